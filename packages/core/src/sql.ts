@@ -18,6 +18,15 @@ export interface SqlEvent extends Recordable {
     readonly describeError: (error: unknown) => string;
     /** Sets the event's digest: to the stored one, or to what the transaction's function has read. */
     readonly updateDigest?: (stored?: string) => void;
+    /** Reports suspicious code. The text must hold no payload: each text is logged only once. */
+    readonly warn?: (text: string) => void;
+    /**
+     * Call it after a rollback, with what the transaction's function threw. If Todoke's watching of
+     * `message.body` caused the error, it replaces the event's `sql`.
+     *
+     * @returns true if the event must be tried again, with its new `sql`
+     */
+    readonly rebuildAfter?: (error: unknown) => boolean;
   };
 }
 
