@@ -70,7 +70,7 @@ export async function getRow(
   return (await dynamodb.send(get)).Item;
 }
 
-/** Reads receipts without their fingerprints, from which a payload could be guessed. */
+/** Reads the receipts of recorded events without their fingerprints, from which a payload could be guessed. */
 export async function readReceipts(
   eventIds: readonly string[],
   { dynamodb, tables }: Reading,
@@ -79,6 +79,7 @@ export async function readReceipts(
   const items = await readItems(dynamodb, tables.ProcessedEvents, keys);
   return items
     .map(readReceipt)
+    .filter(({ superseded }) => !superseded)
     .map(({ event_id, event_type, recorded_at }) => ({ event_id, event_type, recorded_at }));
 }
 

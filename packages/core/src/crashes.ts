@@ -7,9 +7,8 @@ import {
 import pMap from "p-map";
 import { inBatches } from "./batches.ts";
 import { daysToSeconds, limits } from "./limits.ts";
-import type { QueueRecord } from "./message.ts";
+import { type QueueRecord, receiveCount } from "./message.ts";
 import { messageGroupOf } from "./message-group.ts";
-import { receiveCount } from "./prepare.ts";
 import { abortBefore, type Clock, type TimeLeft } from "./time.ts";
 
 /**

@@ -2,7 +2,7 @@ import { gunzipSync, gzipSync } from "node:zlib";
 import type { MessageAttributeValue } from "@aws-sdk/client-sqs";
 import { isJsonObject, parseJson } from "./json.ts";
 import { limits } from "./limits.ts";
-import { printable, utf8Bytes } from "./text.ts";
+import { printable, textFault, utf8Bytes } from "./text.ts";
 
 // A dead letter as an SQS message: its copy in the dead-letter queue, and its redrive. Both carry
 // the attribute `letter`, which names the row.
@@ -85,7 +85,7 @@ function isAttribute(named: readonly [string, unknown]): named is [string, Queue
 export function plainBody({ body, messageAttributes }: QueueMessage): string | undefined {
   if (messageAttributes[ENCODING_ATTRIBUTE]?.stringValue !== GZIP_BASE64) return body;
   try {
-    // No dead letter is longer than an SQS message. The limit stops a zip bomb.
+    // Todoke compresses no longer body. The limit stops a zip bomb.
     const limit = { maxOutputLength: limits.queueMessageBytes };
     return gunzipSync(Buffer.from(body, "base64"), limit).toString("utf8");
   } catch {
@@ -137,7 +137,7 @@ export function withLabel(message: QueueMessage, label: Label, cause?: Cause): Q
 }
 
 /**
- * As {@link withLabel}, within SQS's size limit. A body that is too large is compressed. If that is
+ * As {@link withLabel}, within SQS's limits. A body that SQS would refuse is compressed. If that is
  * not enough, the message only refers to the stored body, and the consumer reads it from the table.
  */
 export function fitWithLabel(
@@ -147,8 +147,10 @@ export function fitWithLabel(
   cause?: Cause,
 ): QueueMessage {
   const plain = withLabel(message, label, cause);
-  if (messageBytes(plain) <= limits.queueMessageBytes) return plain;
-  if (plain.messageAttributes[ENCODING_ATTRIBUTE] === undefined) {
+  if (messageBytes(plain) <= limits.queueMessageBytes && !textFault(plain.body)) return plain;
+  // An element of a decoded message can be longer than `plainBody` reads.
+  const isReadable = utf8Bytes(plain.body) <= limits.queueMessageBytes;
+  if (isReadable && plain.messageAttributes[ENCODING_ATTRIBUTE] === undefined) {
     const compressed = {
       body: gzipSync(plain.body).toString("base64"),
       messageAttributes: { ...plain.messageAttributes, [ENCODING_ATTRIBUTE]: text(GZIP_BASE64) },

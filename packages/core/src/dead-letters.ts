@@ -4,18 +4,24 @@ import { bodiesOf } from "./dead-letter-items.ts";
 import type { DeadLetterRow } from "./dead-letter-row.ts";
 import { type Failure, storeFailures } from "./dead-letter-store.ts";
 import { type DeadLetterTable, readDeadLetters } from "./dead-letter-table.ts";
-import { errorText, type Refusal } from "./errors.ts";
+import { deadLetterReasons, errorText, type Refusal } from "./errors.ts";
 import { sha256Hex } from "./fingerprint.ts";
 import type { QueueRecord } from "./message.ts";
 import { type OutgoingMessage, type SendOutcome, sendToQueue } from "./queue.ts";
 import type { TimeLeft } from "./time.ts";
 import { version } from "./version.ts";
 
-/** An event that cannot succeed as it is, with its SQS message and the reason. */
-export interface DeadLetter extends Refusal {
+/** What decides the id of an event's dead letter. */
+export interface EventInMessage {
   readonly record: QueueRecord;
   /** A message body that holds only this event, so that a redrive can send it. */
   readonly body: string;
+  /** Set if the message holds several events: how many earlier ones have the same `body`. */
+  readonly occurrence?: number;
+}
+
+/** An event that cannot succeed as it is, with its SQS message and the reason. */
+export interface DeadLetter extends EventInMessage, Refusal {
   /** Undefined if the event failed before they were known. */
   readonly eventId: string | undefined;
   readonly eventType: string | undefined;
@@ -30,6 +36,17 @@ export interface DeadLetters {
    *   be deleted only if the outcome is `sent`.
    */
   send(deadLetters: readonly DeadLetter[], timeLeft: TimeLeft): Promise<readonly SendOutcome[]>;
+  /** Stores only the rows, for a message that will be delivered again. It never throws. */
+  store(deadLetters: readonly DeadLetter[], timeLeft: TimeLeft): Promise<void>;
+  /**
+   * Finds the dead letters that earlier deliveries of these events' messages have stored.
+   *
+   * @returns a refusal or undefined for each event; nothing if the table does not answer
+   */
+  find(
+    events: readonly EventInMessage[],
+    timeLeft: TimeLeft,
+  ): Promise<readonly (Refusal | undefined)[]>;
 }
 
 /** @param sqs a client, or a function that loads it when the first dead letter occurs */
@@ -38,30 +55,58 @@ export function createDeadLetters(
   queueUrl: string,
   table: DeadLetterTable,
 ): DeadLetters {
+  const readRedriven = (events: readonly EventInMessage[], timeLeft: TimeLeft) => {
+    const ids = events.flatMap(
+      ({ record }) => readLabel(record.messageAttributes)?.message_id ?? [],
+    );
+    return readDeadLetters(ids, table, timeLeft);
+  };
+  const store = async (deadLetters: readonly DeadLetter[], timeLeft: TimeLeft) => {
+    const redriven = await readRedriven(deadLetters, timeLeft);
+    const now = table.clock();
+    const failures = deadLetters.map((deadLetter) => toFailure(deadLetter, redriven, now));
+    await storeFailures(failures, timeLeft, table);
+    return failures;
+  };
   return {
     async send(deadLetters, timeLeft) {
       try {
-        const redrivenIds = deadLetters.flatMap(
-          ({ record }) => readLabel(record.messageAttributes)?.message_id ?? [],
-        );
-        const redriven = await readDeadLetters(redrivenIds, table, timeLeft);
-        const now = table.clock();
-        const failures = deadLetters.map((deadLetter) => toFailure(deadLetter, redriven, now));
-        await storeFailures(failures, timeLeft, table);
+        const failures = await store(deadLetters, timeLeft);
         const client = typeof sqs === "function" ? await sqs() : sqs;
         return await sendToQueue(client, queueUrl, failures.map(toCopy), timeLeft);
       } catch (error) {
         return deadLetters.map(() => ({ kind: "unsent", error: errorText(error) }));
       }
     },
+    async store(deadLetters, timeLeft) {
+      // After a failure, the redelivery tries these events again.
+      await store(deadLetters, timeLeft).catch(() => undefined);
+    },
+    async find(events, timeLeft) {
+      try {
+        const redriven = await readRedriven(events, timeLeft);
+        const ids = events.map((event) => rowOf(event, redriven).id);
+        const rows = await readDeadLetters(ids, table, timeLeft);
+        return ids.map((id, index) => {
+          const row = rows.get(id);
+          const reason = deadLetterReasons.find((one) => one === row?.reason);
+          const isOwn = row?.source_message_id === events[index]?.record.messageId;
+          return isOwn && reason ? { reason, detail: row?.detail ?? "" } : undefined;
+        });
+      } catch {
+        // Valid events must not wait for the table of dead letters.
+        return [];
+      }
+    },
   };
 }
 
-function toFailure(
-  { record, body, reason, detail, eventId, eventType }: DeadLetter,
-  redriven: ReadonlyMap<string, DeadLetterRow>,
-  at: number,
-): Failure {
+type Rows = ReadonlyMap<string, DeadLetterRow>;
+
+function rowOf(
+  { record, body, occurrence = 0 }: EventInMessage,
+  redriven: Rows,
+): Pick<Failure, "id" | "message"> {
   const whole = originalMessage(record);
   const message = body === record.body ? whole : { ...whole, body };
   const hash = sha256Hex(message.body);
@@ -75,13 +120,23 @@ function toFailure(
   const isWhole =
     bodiesOf(parent).some((stored) => stored.hash === hash) ||
     (message.body === whole.body && (parent === undefined || mayBeReplaced));
+  if (isWhole && occurrence === 0) return { id: base, message };
+  // Equal elements get a row each, also if they come from the corrections of two other elements.
+  const [root, parentSuffix] = base.split(".");
+  const suffix =
+    occurrence === 0 && !parentSuffix ? hash : sha256Hex(`${base} ${occurrence} ${hash}`);
+  return { id: `${root}.${suffix.slice(0, 16)}`, message };
+}
+
+function toFailure(deadLetter: DeadLetter, redriven: Rows, at: number): Failure {
+  const { record, reason, detail, eventId, eventType } = deadLetter;
   return {
-    id: isWhole ? base : `${base.split(".")[0]}.${hash.slice(0, 16)}`,
-    ...{ kind: "dead_letter", message, reason, detail, eventId, eventType, version, at },
+    ...rowOf(deadLetter, redriven),
+    ...{ kind: "dead_letter", reason, detail, eventId, eventType, version, at },
     sourceMessageId: record.messageId,
     receiveCount: Number(record.attributes.ApproximateReceiveCount),
     messageGroupId: record.attributes.MessageGroupId,
-    jobId: label?.job_id,
+    jobId: readLabel(record.messageAttributes)?.job_id,
   };
 }
 

@@ -46,10 +46,21 @@ export class DefinitionFault extends TypeError {
   override readonly name = "DefinitionFault";
 }
 
+/** A row is invalid, or its condition failed. A retry fails too unless the rows or the code change. */
+export class WriteRefused extends Error {
+  override readonly name = "WriteRefused";
+}
+
 /** The name of an error, as AWS's SDK sets it, for logs and decisions. Unknown means transient. */
 export const errorName = (error: unknown): string =>
   error instanceof Error ? error.name : "UnknownError";
 
 /** Name and message, for a log line. AWS's messages hold no payload. */
-export const errorText = (error: unknown): string =>
-  error instanceof Error ? `${error.name}: ${error.message}` : String(error);
+export function errorText(error: unknown): string {
+  try {
+    return error instanceof Error ? `${error.name}: ${error.message}` : String(error);
+  } catch {
+    // An app can throw anything, such as an object without a prototype.
+    return "A value that is not an Error was thrown";
+  }
+}

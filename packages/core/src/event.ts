@@ -1,18 +1,14 @@
 import type { StandardSchemaV1 } from "@standard-schema/spec";
-import { DefinitionFault } from "./errors.ts";
+import { type BusinessWrite, toBusinessWrites, type WriteInput } from "./business-write.ts";
+import type { Decode } from "./decode.ts";
+import { DefinitionFault, errorText } from "./errors.ts";
 import type { Json } from "./json.ts";
 import type { Message, Split } from "./message.ts";
 import type { NotificationContent } from "./notification.ts";
 import { describeIssues } from "./redact.ts";
+import type { Warn } from "./warnings.ts";
 
-/**
- * A business write, as an ElectroDB entity makes it: `create`, `update`, `patch`, `upsert`,
- * `remove`, `delete`, `put`.
- */
-export interface BusinessWrite {
-  /** The DynamoDB parameters. Called with no options. */
-  params(): unknown;
-}
+export { type BusinessWrite, unlessSuperseded } from "./business-write.ts";
 
 /** The second argument of `write()` and `notify()`. */
 export interface EventContext {
@@ -26,6 +22,7 @@ export interface EventDefinition<
   Schema extends StandardSchemaV1,
   Type extends string = string,
   Content extends NotificationContent = NotificationContent,
+  Write extends WriteInput = BusinessWrite,
 > {
   /** As producers state it, e.g. `order.placed`, or an EventBridge detail-type. */
   readonly type: Type;
@@ -55,7 +52,7 @@ export interface EventDefinition<
   readonly write?: (
     payload: StandardSchemaV1.InferOutput<Schema>,
     context: EventContext,
-  ) => readonly BusinessWrite[];
+  ) => readonly Write[];
   /** Returns the notification that is published for the event. */
   readonly notify: (
     payload: StandardSchemaV1.InferOutput<Schema>,
@@ -98,6 +95,8 @@ export interface EventType<Type extends string = string, Body = unknown> {
   readonly aliases?: readonly string[];
   /** True if the definition has its own `identity`. */
   readonly hasIdentity?: boolean;
+  /** Keys of the definition that have no effect. One may be a misspelled `write`. */
+  readonly unknownKeys?: readonly string[];
   /** Its stack points to the call of `defineEvent`. It is never thrown. */
   readonly definedAt?: Error;
   /**
@@ -105,6 +104,12 @@ export interface EventType<Type extends string = string, Body = unknown> {
    * @throws what the schema or `eventId()` throw
    */
   read(payload: Json, message: Message): ReadPayload;
+  /**
+   * Calls `eventId()` without the schema, to find an event that an earlier schema accepted.
+   *
+   * @throws what `eventId()` throws
+   */
+  uncheckedId?(payload: Json, message: Message): Json | undefined;
 }
 
 export type ReadPayload =
@@ -113,7 +118,7 @@ export type ReadPayload =
       readonly eventId: Json | undefined;
       readonly identity: () => Json;
       readonly notify: (context: EventContext) => NotificationContent;
-      readonly write: (context: EventContext) => readonly BusinessWrite[];
+      readonly write: (context: EventContext, warn?: Warn) => readonly BusinessWrite[];
     }
   | { readonly kind: "invalid"; readonly detail: string };
 
@@ -133,19 +138,35 @@ export function defineEvent<
   Schema extends StandardSchemaV1,
   const Type extends string,
   Content extends NotificationContent,
->(definition: EventDefinition<Schema, Type, Content>): EventType<Type, BodyOf<Content>> {
-  const { type, schema, eventId, identity, write, notify, keepForever = false } = definition;
+>(
+  definition: EventDefinition<Schema, Type, Content, WriteInput>,
+): EventType<Type, BodyOf<Content>> {
+  const {
+    type,
+    schema,
+    eventId,
+    identity,
+    write,
+    notify,
+    keepForever = false,
+    aliases,
+    ...unknown
+  } = definition;
   const definedAt = new Error();
   Error.captureStackTrace(definedAt, defineEvent);
   return {
     type,
     definedAt,
     keepForever,
-    aliases: definition.aliases ?? [],
+    aliases: aliases ?? [],
+    unknownKeys: Object.keys(unknown),
     hasIdentity: identity !== undefined,
+    uncheckedId: eventId,
     read(payload, message) {
       const result = schema["~standard"].validate(payload);
-      if (result instanceof Promise) {
+      if ("then" in result) {
+        result.then(undefined, () => {});
+        rethrowZodError(schema, payload);
         throw new DefinitionFault(`The schema of ${type} is asynchronous; make it synchronous`);
       }
       if (result.issues) return { kind: "invalid", detail: describeIssues(result.issues, payload) };
@@ -156,33 +177,28 @@ export function defineEvent<
         identity: () => (identity ? identity(payload, message) : payload),
         // A copy, so that write() does not see changes that notify() makes.
         notify: (context) => notify(copyOf(value), context),
-        write: (context) => write?.(value, context) ?? [],
+        write(context, warn) {
+          const writes = write ? write(value, context) : [];
+          if (writes === undefined) warn?.(NO_RETURN);
+          return toBusinessWrites(writes ?? []);
+        },
       };
     },
   };
 }
 
-/**
- * Allows that a later event has already changed the row. If the row exists and the write's
- * `where()` fails, the event is superseded: it is counted, nothing is written or published, and it
- * does not become a dead letter.
- *
- * @example
- * write: ({ customerId, name, renamedAt }) => [
- *   unlessSuperseded(
- *     Customer.patch({ customerId })
- *       .set({ name, renamedAt })
- *       .where((customer, { lt }) => lt(customer.renamedAt, renamedAt)),
- *   ),
- * ],
- */
-export const unlessSuperseded = (write: BusinessWrite): BusinessWrite => ({
-  ...write,
-  params: () => ({ ...Object(write.params()), [SUPERSEDABLE]: true }),
-});
+const NO_RETURN =
+  "write() returned nothing, so no row is written. Return the writes, or an empty array";
 
-/** Marks the parameters of a write that is wrapped in {@link unlessSuperseded}. */
-export const SUPERSEDABLE = Symbol("unlessSuperseded");
+/** If a transform throws, zod's Standard Schema returns a promise. Its own method throws the error. */
+function rethrowZodError(schema: StandardSchemaV1, payload: Json): void {
+  if (!("safeParse" in schema) || typeof schema.safeParse !== "function") return;
+  try {
+    schema.safeParse(payload);
+  } catch (error) {
+    if (!errorText(error).includes("during synchronous parse")) throw error;
+  }
+}
 
 /** How a consumer finds the events of a message, and their types. */
 export interface RegistryOptions {
@@ -199,12 +215,21 @@ export interface RegistryOptions {
   /**
    * Returns an array if the message holds several events. Each element is then read like a message
    * body of its own. Any other result leaves the message as one event. A body that is an array is
-   * split without this function.
+   * split without this function. It gets every producer's messages, so test for yours.
    *
    * @example
-   * split: (_, { body }) => body.events
+   * split: (_, { body }) => (body.type === "batch" ? body.events : undefined)
    */
   readonly split?: Split | undefined;
+  /**
+   * Reads a body that is not JSON, such as a form, base64 or gzip. Return an object or an array, or
+   * JSON as text or bytes, of at most 4 MiB. The result is read like a message body. Return
+   * undefined for a body that you do not know: it becomes a dead letter.
+   *
+   * @example
+   * decode: (text, { gunzip }) => (text.startsWith("H4sI") ? gunzip(Buffer.from(text, "base64")) : undefined)
+   */
+  readonly decode?: Decode | undefined;
   /**
    * Events that are counted and deleted, with no dead letter: a list of types, or a function.
    *
@@ -224,7 +249,7 @@ export interface Registry extends RegistryOptions {
 /** @throws TypeError if a type is defined twice, or is both defined and ignored */
 export function createRegistry(
   events: readonly EventType[],
-  { typeOf, overrideType, split, ignore }: RegistryOptions = {},
+  { typeOf, overrideType, split, decode, ignore }: RegistryOptions = {},
 ): Registry {
   const byType = new Map<string, EventType>();
   for (const event of events) {
@@ -239,7 +264,7 @@ export function createRegistry(
     }
   }
   const types = events.map(({ type }) => type);
-  return { find: (type) => byType.get(type), types, typeOf, overrideType, split, ignore };
+  return { find: (type) => byType.get(type), types, typeOf, overrideType, split, decode, ignore };
 }
 
 /** Copies plain objects, arrays, dates, maps and sets. Instances of other classes are shared. */

@@ -28,13 +28,13 @@ interface Content {
   readonly aliases: readonly string[];
   readonly fingerprint: string;
   readonly hasIdentity: boolean;
-  /** What an earlier definition without `identity` would have fingerprinted. */
-  readonly payloads: readonly Json[];
+  /** See {@link payloadFingerprints}. */
+  readonly payloadFingerprints: readonly string[];
   /** The event's JSON, as the producer sent it. */
   readonly json: string;
   readonly reading: Reading;
   readonly reads: FieldReads;
-  /** True for an SQL transaction. Its callback may read more, but never runs for a duplicate. */
+  /** `reads` is incomplete: the definition failed, or has a SQL function, which no duplicate runs. */
   readonly readsLater: boolean;
 }
 
@@ -47,9 +47,10 @@ export function fingerprinted(content: Content): Fingerprinted {
   return {
     eventType,
     fingerprint: content.fingerprint,
-    digest: [text, attributes, ...fields].join(" "),
+    digest: [text, attributes, ...fields, ...(hasIdentity ? [OF_IDENTITY] : [])].join(" "),
     mismatch(stored) {
-      const [storedText, storedAttributes, ...storedFields] = stored.digest?.split(" ") ?? [];
+      const [storedText, storedAttributes, ...rest] = stored.digest?.split(" ") ?? [];
+      const storedFields = rest.filter((field) => field !== OF_IDENTITY);
       // The same message is a duplicate, however the definition has changed since.
       if (storedText === text && storedAttributes === attributes) return undefined;
       const storedType = stored.eventType ?? eventType;
@@ -59,7 +60,9 @@ export function fingerprinted(content: Content): Fingerprinted {
       if (stored.fingerprint === undefined) return undefined;
       const isSame = stored.fingerprint === content.fingerprint;
       if (hasIdentity ? isSame : storedText === text) return undefined;
-      if (!isSame && !content.payloads.some((one) => sha256Of(one) === stored.fingerprint)) {
+      // An identity can equal the payload. Two identities are still compared only with each other.
+      const others = hasIdentity && rest.includes(OF_IDENTITY) ? [] : content.payloadFingerprints;
+      if (!isSame && !others.includes(stored.fingerprint)) {
         return differs(hasIdentity ? "what identity() returns" : "its payload");
       }
       if (stored.digest === undefined) return undefined;
@@ -70,12 +73,45 @@ export function fingerprinted(content: Content): Fingerprinted {
   };
 }
 
+/** In a digest: the fingerprint is of `identity()`. Version 0.2 reads it as a missing field. */
+const OF_IDENTITY = "identity:";
+
+/** Tracing libraries add these to each send. */
+const TRACING_FIELDS = ["traceparent", "tracestate", "_datadog"];
+
+/** The part of a payload that is compared, if the definition has no `identity`. */
+export function withoutTracing(payload: Json): Json {
+  if (!isJsonObject(payload) || !TRACING_FIELDS.some((name) => name in payload)) return payload;
+  return Object.fromEntries(
+    Object.entries(payload).filter(([name]) => !TRACING_FIELDS.includes(name)),
+  );
+}
+
+/**
+ * The fingerprints under which a definition without `identity` may have stored this event: decoded
+ * or not, with or without tracing fields, and for a flat body under each name of its type.
+ *
+ * @param known is left out, so that an ordinary event is hashed only once
+ */
+export function payloadFingerprints(
+  readings: readonly Reading[],
+  typeNames: readonly string[],
+  known?: Json,
+): string[] {
+  const payloads = readings.flatMap(({ payload, payloadField }): Json[] => {
+    if (payloadField !== undefined || !isJsonObject(payload)) return [payload];
+    if (!typeNames.some((type) => type === payload.type)) return [payload];
+    return typeNames.map((type) => (type === payload.type ? payload : { ...payload, type }));
+  });
+  const distinct = new Set([...payloads, ...payloads.map(withoutTracing)]);
+  return [...distinct].flatMap((payload) => (payload === known ? [] : (sha256Of(payload) ?? [])));
+}
+
 const TWO_EVENTS = "If these are two events, make eventId() return two ids.";
 
 const differs = (where: string): string =>
   `An earlier event with this id differs in ${where}. ${TWO_EVENTS} ` +
-  "If the producer changes a field on each retry, leave it out with identity, " +
-  "for example identity: (_, { body }) => body.webhookEventId ?? null";
+  'If the producer changes a field on each retry, leave it out with identity: see "Retries that differ" in docs/events.md';
 
 /** More fields than this share one hash, so that a receipt stays small. */
 const MAX_FIELDS = 8;
@@ -98,7 +134,11 @@ function fieldsOf({ reads, reading, readsLater }: Content): string[] {
 /** Compares the fields that were read from the first message, without running the definition. */
 function hasFields(reading: Reading, stored: readonly string[]): boolean {
   if (stored.length === 0) return true;
-  const all = [...hashFields(possibleReads(reading, MAX_FIELDS)), hashTogether(allFields(reading))];
+  const all = [
+    ...hashFields(possibleReads(reading, MAX_FIELDS)),
+    ...hashFields(allFields(reading)),
+    hashTogether(allFields(reading)),
+  ];
   const byPath = new Map(all.map((field) => [pathOf(field), field]));
   return stored.every((field) => field === (byPath.get(pathOf(field)) ?? `${pathOf(field)}:`));
 }
@@ -151,7 +191,9 @@ export function fingerprint(payload: Json): Fingerprint {
     const canonical = canonicalize(normalForm(payload));
     return { kind: "fingerprint", sha256: sha256Hex(canonical ?? "null") };
   } catch (error) {
-    // A lone surrogate, or nesting deeper than the stack.
+    if (error instanceof RangeError)
+      return { kind: "fault", detail: "The payload is nested too deeply" };
+    // A lone surrogate.
     return { kind: "fault", detail: error instanceof Error ? error.message : String(error) };
   }
 }

@@ -43,6 +43,8 @@ export const Inbox = new Entity({
         group_id: { type: "string" },
         /** SQS's sequence number, on a FIFO queue. */
         sequence: { type: "string" },
+        /** Of the event in its message. It is left out for the first. */
+        position: { type: "number" },
         receive_count: { type: "number" },
         received_at: { type: "string" },
         trace_id: { type: "string" },

@@ -1,12 +1,18 @@
 // What event definitions import. The functions import the other modules of core directly.
 export {
   type BusinessWrite,
+  check,
+  type TransactItem,
+  unlessSuperseded,
+  type WriteInput,
+} from "./business-write.ts";
+export type { DecodeContext } from "./decode.ts";
+export {
   defineEvent,
   type EventContext,
   type EventDefinition,
   type EventType,
   type RegistryOptions,
-  unlessSuperseded,
 } from "./event.ts";
 export type { Message } from "./message.ts";
 export type {

@@ -36,11 +36,25 @@ export const parseForCopy = (text: string): Json | undefined =>
   // An opaque object, which JSON.stringify writes as its digits.
   parse(text, (digits) => rawJSON(digits) as JsonObject);
 
-/** `JSON.stringify`, with bigints as numbers. */
-export const stringifyJson = (value: unknown): string =>
-  JSON.stringify(value, (_, one: unknown) =>
-    typeof one === "bigint" ? rawJSON(String(one)) : one,
-  );
+/** @returns the object or array in a JSON text; undefined for every other value */
+export function parseStructure(text: Json | undefined): Json | undefined {
+  const json = typeof text === "string" ? parseJson(text) : undefined;
+  return typeof json === "object" && json !== null ? json : undefined;
+}
+
+/**
+ * `JSON.stringify`, with bigints as numbers.
+ *
+ * @param inspect gets each value after its `toJSON()`, and before it
+ */
+export const stringifyJson = (
+  value: unknown,
+  inspect?: (key: string, value: unknown, original: unknown) => void,
+): string =>
+  JSON.stringify(value, function (this: Record<string, unknown>, key, one: unknown) {
+    inspect?.(key, one, this[key]);
+    return typeof one === "bigint" ? rawJSON(String(one)) : one;
+  });
 
 const WHOLE = /^-?\d+$/;
 

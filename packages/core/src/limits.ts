@@ -92,6 +92,7 @@ export const limits = {
 
   /** https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/Constraints.html */
   itemBytes: 400 * 1_024,
+  itemLevelCount: 32,
   transactionItems: 100,
   transactionBytes: 4 * 1_024 * 1_024,
   partiqlStatements: 25,
@@ -105,6 +106,9 @@ export const limits = {
   /** https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/quotas-messages.html */
   queueMessageBytes: 1_024 * 1_024,
   queueBatchEntries: 10,
+
+  /** The result of `decode()`. Ten such messages must fit the consumer's memory. */
+  decodedBytes: 4 * 1_024 * 1_024,
 
   /** Time that retries after conflicts leave for publishing the other events of the batch. */
   publishReserveMilliseconds: 4_000,

@@ -5,6 +5,7 @@ import {
   producersAttributes,
   type QueueAttribute,
 } from "./dead-letter-attributes.ts";
+import { type Decode, decodeBody } from "./decode.ts";
 import type { Refusal } from "./errors.ts";
 import {
   isJsonObject,
@@ -12,8 +13,10 @@ import {
   type JsonObject,
   parseForCopy,
   parseJson,
+  parseStructure,
   stringifyJson,
 } from "./json.ts";
+import { opaqueKind, toJsonText } from "./opaque.ts";
 import { definitionErrorText } from "./redact.ts";
 
 /** The fields that Todoke uses of an SQS message, as Lambda delivers it. */
@@ -31,6 +34,18 @@ export interface QueueRecord {
     readonly AWSTraceHeader?: string | undefined;
   };
   readonly messageAttributes: Readonly<Record<string, QueueAttribute>>;
+}
+
+export const receiveCount = (record: QueueRecord): number =>
+  Number(record.attributes.ApproximateReceiveCount);
+
+/** @throws TypeError if middleware has replaced a body. SQS then keeps the messages. */
+export function assertTextBodies(bodies: readonly unknown[]): void {
+  if (bodies.every((body) => typeof body === "string")) return;
+  throw new TypeError(
+    "A message's body is not a text. Middleware such as middy's event normalizer has parsed it, " +
+      "which can round numbers. Remove it, and pass Lambda's event to the handler unchanged.",
+  );
 }
 
 /** The envelope of a payload. Fields that the envelope lacks are undefined. */
@@ -64,6 +79,8 @@ export interface UnwrappedEvent extends Reading {
   readonly json: string;
   /** Set if the payload was decoded from a text. Definitions that accept this reading get it. */
   readonly undecoded?: Reading;
+  /** Set if `data` is a JSON text. Definitions that refuse the text get this reading. */
+  readonly parsed?: Reading;
 }
 
 export type NoEvent =
@@ -80,6 +97,12 @@ export type Unwrapped =
 
 export type Split = (payload: Json, message: Message) => Json | undefined;
 
+/** The app's functions that see a whole message. They never get an element of an array. */
+interface Readers {
+  readonly split?: Split | undefined;
+  readonly decode?: Decode | undefined;
+}
+
 /** Twice the 1,000 events of the largest common webhook batches. */
 export const MAX_EVENTS_PER_MESSAGE = 2_000;
 
@@ -87,7 +110,7 @@ export const MAX_EVENTS_PER_MESSAGE = 2_000;
 const EVENT_TYPE_ATTRIBUTE = "event_type";
 
 /** Takes the events out of one SQS message. docs/messages.md lists the envelopes. */
-export function unwrap(record: QueueRecord, split?: Split): Unwrapped {
+export function unwrap(record: QueueRecord, readers: Readers = {}): Unwrapped {
   const body = plainBody(record);
   if (body === undefined) {
     return refuse(
@@ -99,7 +122,7 @@ export function unwrap(record: QueueRecord, split?: Split): Unwrapped {
     ([name, { stringValue }]) => (stringValue === undefined ? [] : [[name, stringValue]]),
   );
   try {
-    return unwrapText(body, Object.fromEntries(texts), split);
+    return unwrapText(body, Object.fromEntries(texts), readers);
   } catch {
     // JSON.stringify overflows the stack on deep nesting. Throwing would fail the whole batch.
     return refuse("unreadable_envelope", "The body is nested too deeply");
@@ -108,14 +131,23 @@ export function unwrap(record: QueueRecord, split?: Split): Unwrapped {
 
 type Attributes = Message["attributes"];
 
-function unwrapText(text: string, attributes: Attributes, split?: Split): Unwrapped {
+function unwrapText(text: string, attributes: Attributes, readers: Readers = {}): Unwrapped {
+  const { split, decode } = readers;
   const body = parseJson(text);
-  if (body === undefined) {
+  if (typeof body !== "object") {
     if (text.trim() === SES_GREETING) return SES_TEST;
-    return refuse("not_json", `The body (${text.length} characters) is not JSON`);
+    const decoded = isEncodedTwice(body) ? body : decode && decodeBody(text, attributes, decode);
+    if (typeof decoded === "object") return { kind: "refused", ...decoded };
+    if (decoded !== undefined) {
+      return merge([{ unwrapped: unwrapText(decoded, attributes, { split }), text }]);
+    }
+  }
+  if (body === undefined) {
+    const advice = decode ? "decode() returned nothing for it" : "Other formats need decode()";
+    return refuse("not_json", `The body (${text.length} characters) is not JSON. ${advice}`);
   }
   if (isPointer(body)) return refuse("not_an_object", POINTER);
-  if (Array.isArray(body) && (body.length === 0 || body.some(isJsonObject))) {
+  if (Array.isArray(body) && (body.length === 0 || body.some(isElement))) {
     const elements = parseForCopy(text);
     if (Array.isArray(elements)) return unwrapArray(elements, attributes, text);
   }
@@ -125,11 +157,16 @@ function unwrapText(text: string, attributes: Attributes, split?: Split): Unwrap
   if (body.Event === "s3:TestEvent" && body.Service === "Amazon S3") {
     return { kind: "ignored", why: "s3:TestEvent" };
   }
-  if (isSnsEnvelope(body)) return unwrapSns(body, attributes, text, split);
+  if (isSnsEnvelope(body)) return unwrapSns(body, attributes, text, readers);
   if (Array.isArray(body.Records))
-    return unwrapRecords(body, body.Records, attributes, text, split);
+    return unwrapRecords(body, body.Records, attributes, text, readers);
   return splitEvent({ ...readEnvelope(body, attributes), text, json: text }, split);
 }
+
+const isEncodedTwice = (value: Json | undefined): value is string =>
+  parseStructure(value) !== undefined;
+
+const isElement = (value: Json): boolean => isJsonObject(parseStructure(value) ?? value);
 
 const SES_GREETING = "Successfully validated SNS topic for Amazon SES event publishing.";
 const SES_TEST: NoEvent = { kind: "ignored", why: "SES test message" };
@@ -178,9 +215,18 @@ function readEnvelope(
       return { ...envelope, payload: parseJson(detail) ?? detail, undecoded: plain };
     }
   }
-  if (typeof body.specversion !== "string" || type === undefined) return plain;
+  if (type === undefined) return plain;
+  const withParsed = (reading: Reading) => {
+    const payload = parseStructure(data);
+    return payload
+      ? { ...reading, parsed: { ...reading, payload, payloadField: "data" } }
+      : reading;
+  };
+  if (typeof body.specversion !== "string") return withParsed(plain);
   const message = messageOf("cloudevents", type);
-  if ((data ?? null) !== null) return { message, payload: data ?? null, payloadField: "data" };
+  if (data !== undefined && data !== null) {
+    return withParsed({ message, payload: data, payloadField: "data" });
+  }
   const undecoded = { message, payload: data_base64 ?? null, payloadField: "data_base64" };
   const payload = typeof data_base64 === "string" ? parseBase64(data_base64) : undefined;
   return payload === undefined ? undecoded : { ...undecoded, payload, undecoded };
@@ -197,12 +243,18 @@ function splitEvent(event: UnwrappedEvent, split: Split | undefined): Unwrapped 
   const { payload, message, text } = event;
   try {
     const elements = split?.(payload, message);
-    if (elements instanceof Promise) {
-      elements.catch(() => {}); // An unhandled rejection would end the process.
+    if (opaqueKind(elements) === "a promise") {
       return refuse("definition_failed", "split() is asynchronous. Make it synchronous");
     }
-    if (Array.isArray(elements)) return unwrapArray(elements, message.attributes, text);
-    return { kind: "events", events: [event], others: [] };
+    if (!Array.isArray(elements)) return { kind: "events", events: [event], others: [] };
+    // The dead letters of such elements would hold nothing of the message.
+    if (elements.length > 0 && elements.every((element) => element === undefined)) {
+      return refuse(
+        "definition_failed",
+        "split() returned only undefined elements. Return each event",
+      );
+    }
+    return unwrapArray(elements, message.attributes, text);
   } catch (error) {
     const cause = definitionErrorText(error, [payload, message.body, message.attributes]);
     return refuse("definition_failed", `split() failed: ${cause}`);
@@ -218,9 +270,9 @@ function unwrapArray(elements: readonly Json[], attributes: Attributes, text: st
   if (elements.length > MAX_EVENTS_PER_MESSAGE) return tooMany(elements.length);
   const all = merge(
     elements.map((element) => {
-      const json = stringifyJson(element ?? null);
-      const unwrapped = isJsonObject(element)
-        ? unwrapText(json, attributes)
+      const json = toJsonText(element ?? null, "an element");
+      const unwrapped = isElement(element)
+        ? unwrapText(json, { ...attributes })
         : refuse("not_an_object", "This element of the array is not an object");
       return { unwrapped, text: elements.length === 1 ? text : `[${json}]` };
     }),
@@ -277,7 +329,7 @@ function unwrapSns(
   sns: SnsEnvelope,
   attributes: Attributes,
   text: string,
-  split: Split | undefined,
+  { split, decode }: Readers,
 ): Unwrapped {
   const named = isJsonObject(sns.MessageAttributes) ? Object.entries(sns.MessageAttributes) : [];
   const texts = named.flatMap(([name, attribute]) =>
@@ -288,7 +340,7 @@ function unwrapSns(
   const inner = unwrapText(
     sns.Message,
     { ...Object.fromEntries(texts), ...attributes },
-    split && ((payload, message) => split(payload, inSns(message))),
+    { decode, split: split && ((payload, message) => split(payload, inSns(message))) },
   );
   if (inner.kind !== "events") return inner;
   // Dead letters keep the envelope, because its attributes may hold the type or the id.
@@ -298,11 +350,12 @@ function unwrapSns(
     countOf(inner) === 1 ? text : `${head},"Message":${JSON.stringify(own)}}`;
   return {
     kind: "events",
-    events: inner.events.map(({ undecoded, ...event }) => ({
+    events: inner.events.map(({ undecoded, parsed, ...event }) => ({
       ...event,
       message: inSns(event.message),
       text: wrap(event.text),
       ...(undecoded && { undecoded: { ...undecoded, message: inSns(undecoded.message) } }),
+      ...(parsed && { parsed: { ...parsed, message: inSns(parsed.message) } }),
     })),
     others: inner.others.map((other) => ({ ...other, text: wrap(other.text) })),
   };
@@ -313,7 +366,7 @@ function unwrapRecords(
   records: readonly Json[],
   attributes: Attributes,
   text: string,
-  split: Split | undefined,
+  readers: Readers,
 ): Unwrapped {
   if (records.length === 0) return refuse("unreadable_envelope", "Records is empty");
   const objects = records.filter(isJsonObject);
@@ -322,7 +375,7 @@ function unwrapRecords(
   }
   const [first] = objects;
   if (objects.length === 1 && isJsonObject(first?.Sns) && isSnsEnvelope(first.Sns)) {
-    return unwrapSns(first.Sns, attributes, text, split);
+    return unwrapSns(first.Sns, attributes, text, readers);
   }
   const textAt = objects.length === 1 ? () => text : textsOfRecords(text);
   const events = objects.map((record, index): UnwrappedEvent => {
@@ -338,7 +391,9 @@ function unwrapRecords(
     const type = attributes[EVENT_TYPE_ATTRIBUTE] ?? source;
     return { message: { ...common, envelope: "aws", type }, payload: record, text: json, json };
   });
-  return merge(events.map((event) => ({ unwrapped: splitEvent(event, split), text: event.text })));
+  return merge(
+    events.map((event) => ({ unwrapped: splitEvent(event, readers.split), text: event.text })),
+  );
 }
 
 /** Each record as a message of its own, with its numbers as they were sent. */
@@ -368,12 +423,12 @@ function withDecodedKey(record: JsonObject, s3: JsonObject): JsonObject {
   const { object } = s3;
   if (!isJsonObject(object)) return record;
   const { key, ...others } = object;
-  const decoded = typeof key === "string" ? decode(key) : undefined;
+  const decoded = typeof key === "string" ? decodeKey(key) : undefined;
   const named = decoded === undefined ? others : { ...others, key: decoded };
   return { ...record, s3: { ...s3, object: named } };
 }
 
-function decode(key: string): string | undefined {
+function decodeKey(key: string): string | undefined {
   try {
     return decodeURIComponent(key.replaceAll("+", " "));
   } catch {

@@ -1,6 +1,7 @@
-import type { Refusal } from "./errors.ts";
-import { stringifyJson } from "./json.ts";
-import { codePoint, lineFault, textFault, utf8Bytes } from "./text.ts";
+import { DefinitionFault, type Refusal } from "./errors.ts";
+import { opaqueFault, opaqueKind, toJsonText } from "./opaque.ts";
+import { codePoint, lineFault, printable, textFault, utf8Bytes } from "./text.ts";
+import type { Warn } from "./warnings.ts";
 
 /** What `notify()` returns. */
 export interface NotificationContent {
@@ -34,14 +35,71 @@ export interface EventName {
   readonly eventType: string;
 }
 
-export function buildNotification(event: EventName, content: NotificationContent): Notification {
-  const { subject, body, attributes } = content;
-  const names = { event_id: event.eventId, event_type: event.eventType };
+/** @throws DefinitionFault if content would be lost */
+export function buildNotification(
+  event: EventName,
+  content: NotificationContent,
+  warn?: Warn,
+): Notification {
+  if (Array.isArray(content)) {
+    throw new DefinitionFault(
+      "It returned a list, but an event has one notification. Put the list into a field of body",
+    );
+  }
+  // As from `condition && { … }`. It has no content to lose.
+  if (content !== undefined && content !== null && !content) {
+    warn?.("notify() returned no object. A notification with only id and type is still published");
+  } else assertHasFields(content, "its result");
+  const { subject, body, attributes, ...unknown } = content;
+  if (Object.keys(unknown).length > 0) {
+    const keys = printable(Object.keys(unknown).join(", "), 100);
+    warn?.(
+      `notify() returned keys that are not published: ${keys}. Use subject, body or attributes`,
+    );
+  }
+  if (subject !== undefined && typeof subject !== "string") {
+    throw new DefinitionFault("subject is not a text. Convert it, or leave it out");
+  }
+  if (attributes) assertHasFields(attributes, "attributes");
   return {
     ...(subject === undefined ? {} : { subject: shorten(subject) }),
-    body: typeof body === "string" ? body : stringifyJson({ ...names, ...body, ...names }),
+    body: typeof body === "string" ? body : bodyText(event, body, warn),
     ...(attributes === undefined ? {} : { attributes: { ...attributes } }),
   };
+}
+
+function assertHasFields(value: unknown, place: string): asserts value is object {
+  const opaque = opaqueKind(value);
+  if (opaque !== undefined) throw opaqueFault(place, opaque);
+  if (typeof value === "object" && value !== null) return;
+  const kind = value === undefined || value === null ? value : `a ${typeof value}`;
+  throw new DefinitionFault(`${place} is ${kind}, not an object`);
+}
+
+function bodyText(event: EventName, body: unknown, warn: Warn | undefined): string {
+  const names = { event_id: event.eventId, event_type: event.eventType };
+  // `condition && { … }` gives no body.
+  const given = body || {};
+  assertHasFields(given, "body");
+  if (body === 0)
+    warn?.("body is the number 0, which is not published. Put it into a field of body");
+  const fields: Record<string, unknown> = { ...given };
+  if (Array.isArray(given) || ArrayBuffer.isView(given)) {
+    warn?.(
+      'body is an array, and is published as an object with the keys "0", "1" and so on. Put it into a field of body',
+    );
+  } else if (typeof Object.getPrototypeOf(given)?.toJSON === "function") {
+    warn?.(
+      "body is published with its own fields, and its toJSON() is not used. Call it in notify()",
+    );
+  }
+  for (const [name, value] of Object.entries(names)) {
+    const own = fields[name] ?? value;
+    if (typeof own === "object" || String(own) !== value) {
+      warn?.(`body has its own ${name}, which Todoke overwrites. Rename that field`);
+    }
+  }
+  return toJsonText({ ...names, ...fields, ...names }, "body", warn);
 }
 
 const MAX_SUBJECT_LENGTH = 100;
@@ -54,7 +112,7 @@ const MAX_STORED_BYTES = 390 * 1_024;
  * a subject that is one single token is left as it is, and refused.
  */
 function shorten(subject: string): string {
-  if (typeof subject !== "string" || subject.length <= MAX_SUBJECT_LENGTH) return subject;
+  if (subject.length <= MAX_SUBJECT_LENGTH) return subject;
   if (/^\w+$/.test(subject)) return subject;
   const endOf = (granularity: "word" | "grapheme") =>
     new Intl.Segmenter("en", { granularity }).segment(subject).containing(MAX_SUBJECT_LENGTH - 2)

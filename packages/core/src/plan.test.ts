@@ -53,7 +53,7 @@ const twice = (name: string) => ({
 
 test("a get() is refused, although it has the parameters of a delete()", () => {
   expect(plan(Visit.delete(visit))).toHaveProperty("writes.2.item.Delete");
-  expect(() => plan(Visit.get(visit))).toThrow("write() returned a get()");
+  expect(() => plan(Visit.get(visit))).toThrow("is a get()");
 });
 
 test("keys that are equal only when joined belong to different rows", () => {

@@ -1,5 +1,5 @@
+import type { BusinessWrite } from "./business-write.ts";
 import type { Refusal } from "./errors.ts";
-import type { BusinessWrite } from "./event.ts";
 import type { NewRow } from "./inbox-entity.ts";
 import { limits } from "./limits.ts";
 import { receiptOf } from "./receipt.ts";
@@ -16,6 +16,8 @@ export interface Plan {
   readonly receipt: "included" | "no-room";
   /** The inbox row never expires. */
   readonly keep: boolean;
+  /** About the business writes. */
+  readonly warnings: readonly string[];
 }
 
 export interface PlanOptions {
@@ -37,8 +39,13 @@ export function planWrites(
   keepForever: boolean,
   { tableName, tableKeys }: PlanOptions,
 ): Plan | Refusal {
-  const business = businessWrites.map((write) => fromBusinessWrite(write, tableKeys));
-  const wrote = business.flatMap(({ table, key }) => (key ? [{ table, key }] : []));
+  const warnings: string[] = [];
+  const warn = (text: string) => warnings.push(text);
+  const business = businessWrites.map((write) => fromBusinessWrite(write, tableKeys, warn));
+  if (business.some((write) => isKeyedByTime(write, row))) warn(KEYED_BY_TIME);
+  const wrote = business.flatMap(({ table, key, item }) =>
+    key && !item.ConditionCheck ? [{ table, key }] : [],
+  );
   const create = (Item: object) =>
     toWrite({ TableName: tableName, Item, ConditionExpression: IS_NEW }, ["event_id"]);
   const inboxRow = (keep: boolean) =>
@@ -52,10 +59,23 @@ export function planWrites(
   const writes = [inboxRow(keepForever), create(receiptOf(row)), ...business];
   const plan: Plan =
     writes.length <= limits.transactionItems && bytesOf(writes) <= limits.transactionBytes
-      ? { writes, receipt: "included", keep: keepForever }
-      : { writes: [inboxRow(true), ...business], receipt: "no-room", keep: true };
+      ? { writes, receipt: "included", keep: keepForever, warnings }
+      : { writes: [inboxRow(true), ...business], receipt: "no-room", keep: true, warnings };
   return transactionFault(plan.writes) ?? plan;
 }
+
+/** ElectroDB lowercases keys by default. */
+function isKeyedByTime({ key = {} }: Write, { recorded_at, event_id }: NewRow): boolean {
+  const text = Object.values(key)
+    .filter((value) => typeof value === "string")
+    .join()
+    .toLowerCase();
+  if (!text.includes(recorded_at.toLowerCase())) return false;
+  return !text.replace(recorded_at.toLowerCase(), "").includes(event_id.toLowerCase());
+}
+
+const KEYED_BY_TIME =
+  "A row's key has recordedAt but not the event id. Events can have the same recordedAt, and then write the same row. Add eventId to the key";
 
 const IS_NEW = "attribute_not_exists(event_id)";
 

@@ -1,22 +1,17 @@
 import pMap from "p-map";
 import { type Crashes, withQuarantine } from "./crashes.ts";
-import type { DeadLetters } from "./dead-letters.ts";
+import type { DeadLetter, DeadLetters, EventInMessage } from "./dead-letters.ts";
 import type { Refusal, RetryReason } from "./errors.ts";
 import { limits } from "./limits.ts";
-import type { QueueRecord } from "./message.ts";
+import { type QueueRecord, receiveCount } from "./message.ts";
 import { before, isFifo, messageGroupOf } from "./message-group.ts";
 import type { MissingRows } from "./missing-rows.ts";
-import {
-  checkTopicLimit,
-  type Preparing,
-  prepare,
-  type ReceivedEvent,
-  receiveCount,
-} from "./prepare.ts";
+import { checkTopicLimit, type Preparing, prepare, type ReceivedEvent } from "./prepare.ts";
 import type { PendingNotification, Publisher, PublishOutcome } from "./publisher.ts";
-import type { PreparedEvent, Recorder, RecordOutcome } from "./record.ts";
+import type { NotRecorded, PreparedEvent, Recorder, RecordOutcome } from "./record.ts";
 import { type InboxRow, receivedAtOf } from "./row.ts";
 import { type Clock, isoTime, type TimeLeft } from "./time.ts";
+import type { IdentifiedEvent } from "./verdict.ts";
 
 export interface Processor extends Preparing {
   readonly recorder: Recorder;
@@ -34,7 +29,7 @@ export type Outcome =
   /** An earlier delivery recorded it. This one published it and marked it as sent. */
   | { readonly kind: "published-only" }
   /** A duplicate. Nothing was written or published. */
-  | { readonly kind: "skipped" }
+  | { readonly kind: "skipped"; readonly warning?: string }
   /** A later event was applied first (`unlessSuperseded`). Nothing was written or published. */
   | { readonly kind: "superseded" }
   | ({ readonly kind: "dead-lettered" } & Refusal)
@@ -117,13 +112,16 @@ async function processTogether(
 ): Promise<BatchResult> {
   // 1. Unwrap the envelopes, parse each event, and build its writes and its notification.
   const received = records.flatMap((record) => read(record, batch.now, batch));
-  const entries = toEntries(await checkTopicLimit(received, batch.publisher, batch.timeLeft));
+  const entries = (await checkTopicLimit(received, batch.publisher, batch.timeLeft)).map(toEntry);
   const groups = [...Map.groupBy(entries, (one) => messageGroupOf(one.record) ?? one).values()];
+  await keepEarlierRefusals(entries, batch);
+  await findDuplicates(entries, batch);
   await deadLetter(blockingRefusals(groups), batch);
 
   // 2. Record inbox rows, receipts and business rows: one TransactWriteItems.
   await recordEvents(groups, batch);
-  settleCopies(entries);
+  await findDuplicates(entries, batch);
+  skipPendingCopies(entries);
   await waitForMissingRows(entries, batch);
   await deadLetter(blockingRefusals(groups), batch);
 
@@ -132,6 +130,7 @@ async function processTogether(
 
   // 4. Store the remaining invalid events as dead letters.
   await deadLetter(finalRefusals(groups), batch);
+  await storeForRedelivery(groups, batch);
 
   // 5. Tell SQS which messages to redeliver.
   return { events: entries.map(toResult), failedMessageIds: [...messageIdsToRetry(groups)] };
@@ -143,27 +142,24 @@ interface Batch extends Processor {
   readonly now: number;
 }
 
-/** One event of the batch. Its `state` is the only thing that the steps change. */
-interface Entry
-  extends Pick<ReceivedEvent, "record" | "body">,
-    Pick<EventResult, "eventId" | "eventType"> {
+/** One event of the batch. The steps change its `state`. */
+interface Entry extends EventInMessage, Pick<EventResult, "eventType"> {
+  eventId: string | undefined;
   state: State;
 }
 
 /** The step that an event waits for, or its outcome. */
-type State = Prepared | Copy | Pending | Refused | Outcome;
+type State = Prepared | Invalid | Pending | Refused | Outcome;
 
 interface Prepared {
   readonly kind: "prepared";
   readonly event: PreparedEvent;
 }
 
-/** An earlier event of the batch has the same id. It waits for that event's result. */
-interface Copy {
-  readonly kind: "copy";
-  readonly original: Entry;
-  /** Called after recording, because an SQL callback can change the original's digest. */
-  readonly compare: () => string | undefined;
+/** Today's definition refuses it. If an earlier one has recorded it, it is a duplicate. */
+interface Invalid extends Refusal {
+  readonly kind: "invalid";
+  readonly event: IdentifiedEvent;
 }
 
 interface Pending {
@@ -177,6 +173,8 @@ interface Pending {
 
 interface Refused extends Refusal {
   readonly kind: "refused";
+  /** An earlier delivery of its message has stored its dead letter. */
+  readonly isStored?: true;
 }
 
 /** Message groups. On a standard queue, each event is a group of its own. */
@@ -198,28 +196,16 @@ function refuseUnparsed(record: QueueRecord): ReceivedEvent[] {
   ];
 }
 
-function toEntries(received: readonly ReceivedEvent[]): Entry[] {
-  const firsts = new Map<string, { readonly entry: Entry; readonly event: PreparedEvent }>();
-  return received.map(({ record, body, content }) => {
-    if (content.kind !== "prepared") {
-      const { eventId, eventType, ...state } = { ...UNNAMED, ...content };
-      return {
-        record,
-        body,
-        eventId,
-        eventType,
-        state: state.kind === "retry" ? outage(state) : state,
-      };
-    }
-    const { event } = content;
-    const first = firsts.get(event.eventId);
-    const state: State = first
-      ? { kind: "copy", original: first.entry, compare: () => event.mismatch(first.event) }
-      : content;
-    const entry = { record, body, eventId: event.eventId, eventType: event.eventType, state };
-    if (!first) firsts.set(event.eventId, { entry, event });
-    return entry;
-  });
+function toEntry({ content, ...place }: ReceivedEvent): Entry {
+  if (content.kind === "ignored") return { ...place, ...UNNAMED, state: content };
+  const { eventId, eventType } = content.kind === "prepared" ? content.event : content;
+  const entry = (state: State): Entry => ({ ...place, eventId, eventType, state });
+  if (content.kind === "prepared") return entry(content);
+  if (content.kind === "retry") return entry(outage(content));
+  const { reason, detail, identified: event } = content;
+  return entry(
+    event ? { kind: "invalid", reason, detail, event } : { kind: "refused", reason, detail },
+  );
 }
 
 const outage = ({ error }: { readonly error: string }): Outcome => ({
@@ -231,13 +217,54 @@ const outage = ({ error }: { readonly error: string }): Outcome => ({
 
 const UNNAMED = { eventId: undefined, eventType: undefined };
 
+const sharesMessage = ({ occurrence }: Entry): boolean => occurrence !== undefined;
+
+/**
+ * A dead letter stays one when its message is redelivered for another event. Tried again, it could
+ * succeed after the events that follow it. In a message of its own it would have left the queue.
+ */
+async function keepEarlierRefusals(entries: readonly Entry[], batch: Batch): Promise<void> {
+  const redelivered = entries.filter((one) => sharesMessage(one) && receiveCount(one.record) > 1);
+  if (redelivered.length === 0) return;
+  const refusals = await batch.deadLetters.find(redelivered, batch.timeLeft);
+  for (const [index, entry] of redelivered.entries()) {
+    const refusal = refusals[index];
+    if (refusal) entry.state = { kind: "refused", ...refusal, isStored: true };
+  }
+}
+
+/** Decides the invalid events. One that follows a valid event with its id waits until that is recorded. */
+async function findDuplicates(entries: readonly Entry[], batch: Batch): Promise<void> {
+  const unrecorded = new Set<string>();
+  const invalid = entries.flatMap((entry) => {
+    const { state } = entry;
+    if (state.kind === "prepared") unrecorded.add(state.event.eventId);
+    return state.kind === "invalid" && !unrecorded.has(state.event.eventId)
+      ? { ...state, entry }
+      : [];
+  });
+  if (invalid.length === 0) return;
+  const outcomes = await batch.recorder.findDuplicates(
+    invalid.map(({ event }) => event),
+    batch.timeLeft,
+  );
+  for (const { entry, event, reason, detail } of invalid) {
+    const outcome = outcomes.get(event);
+    const state = outcome && afterLookup(outcome, entry.record);
+    if (state) entry.eventId = event.eventId;
+    entry.state = state ?? { kind: "refused", reason, detail };
+  }
+}
+
 // Step 2: record
 
 async function recordEvents(groups: Groups, { recorder, timeLeft, now }: Batch): Promise<void> {
   const events = groups.map((group) =>
     unblocked(group).flatMap(({ state }) => (state.kind === "prepared" ? state.event : [])),
   );
-  const outcomes = await recorder.record(events, timeLeft);
+  // A long message may need several deliveries. Each needs time to store the dead letters that it found.
+  const reserve = groups.flat().some(sharesMessage) ? limits.publishReserveMilliseconds : 0;
+  const outcomes = await recorder.record(events, () => timeLeft() - reserve);
   for (const entry of groups.flat()) {
     if (entry.state.kind !== "prepared") continue;
     const { event } = entry.state;
@@ -252,6 +279,7 @@ function afterRecording(
   message: QueueRecord,
   now: number,
 ): State {
+  if (outcome.kind !== "recorded") return afterLookup(outcome, message, event) ?? BLOCKED;
   const notification: PendingNotification = {
     ...event,
     groupId: message.attributes.MessageGroupId,
@@ -260,14 +288,21 @@ function afterRecording(
     attempts: 1,
     sentBy: "consumer",
   };
+  return { kind: "pending", notification, recorded: true, sweepable: true };
+}
+
+/** @returns undefined if a notification must be published, and there is none */
+function afterLookup(
+  outcome: NotRecorded,
+  message: QueueRecord,
+  rebuilt?: PreparedEvent,
+): State | undefined {
   switch (outcome.kind) {
-    case "recorded":
-      return { kind: "pending", notification, recorded: true, sweepable: true };
     case "duplicate":
       if (outcome.stored.status === "sent") return { kind: "skipped" };
-      return stillPending(outcome.stored, notification);
+      return stillPending(outcome.stored, message, rebuilt);
     case "already-applied":
-      return { kind: "skipped" };
+      return { ...outcome, kind: "skipped" };
     case "superseded":
     case "refused":
       return outcome;
@@ -280,7 +315,11 @@ function afterRecording(
 async function waitForMissingRows(entries: readonly Entry[], batch: Batch): Promise<void> {
   const missing = entries.flatMap((entry) => {
     const { state, record } = entry;
-    const canWait = state.kind === "refused" && state.reason === "row_missing" && !isFifo(record);
+    const canWait =
+      state.kind === "refused" &&
+      state.reason === "row_missing" &&
+      !state.isStored &&
+      !isFifo(record);
     return canWait ? { entry, error: state.detail } : [];
   });
   if (missing.length === 0) return;
@@ -297,38 +336,40 @@ async function waitForMissingRows(entries: readonly Entry[], batch: Batch): Prom
 }
 
 /** The stored notification is published, not the rebuilt one: all copies must have the same bytes. */
-const stillPending = (stored: InboxRow, rebuilt: PendingNotification): Pending => ({
-  kind: "pending",
-  notification: {
-    ...rebuilt,
-    notification: stored.notification ?? rebuilt.notification,
-    eventType: stored.event_type ?? rebuilt.eventType,
-    receivedAt: stored.source.received_at,
-    recordedAt: stored.recorded_at,
-    attempts: stored.attempts + 1,
-    keep: stored.keep,
-    sentBy: "redelivery",
-  },
-  recorded: false,
-  sweepable: stored.notification !== undefined && stored.pending_shard !== undefined,
-});
-
-function settleCopies(entries: readonly Entry[]): void {
-  for (const entry of entries) {
-    if (entry.state.kind === "copy") entry.state = stateOfCopy(entry.state);
-  }
+function stillPending(
+  stored: InboxRow,
+  message: QueueRecord,
+  rebuilt?: PreparedEvent,
+): Pending | undefined {
+  const { notification = rebuilt?.notification, event_type: eventType = rebuilt?.eventType } =
+    stored;
+  if (notification === undefined || eventType === undefined) return undefined;
+  return {
+    kind: "pending",
+    notification: {
+      eventId: stored.event_id,
+      eventType,
+      notification,
+      groupId: message.attributes.MessageGroupId,
+      receivedAt: stored.source.received_at,
+      recordedAt: stored.recorded_at,
+      attempts: stored.attempts + 1,
+      keep: stored.keep,
+      sentBy: "redelivery",
+    },
+    recorded: false,
+    sweepable: stored.notification !== undefined && stored.pending_shard !== undefined,
+  };
 }
 
-function stateOfCopy({ original: { state }, compare }: Copy): State {
-  const mismatch = compare();
-  const isRecorded = state.kind === "pending" || state.kind === "skipped";
-  if (mismatch === undefined) {
-    if (isRecorded) return { kind: "skipped" };
-    return state.kind === "superseded" || state.kind === "refused" ? state : BLOCKED;
+/** Of several copies of an event, only one publishes: the one that recorded it, or else the first. */
+function skipPendingCopies(entries: readonly Entry[]): void {
+  const pending = entries.filter(({ state }) => state.kind === "pending");
+  for (const copies of Map.groupBy(pending, ({ eventId }) => eventId).values()) {
+    const kept =
+      copies.find(({ state }) => state.kind === "pending" && state.recorded) ?? copies[0];
+    for (const copy of copies) if (copy !== kept) copy.state = { kind: "skipped" };
   }
-  // This one may be the valid version. Its redelivery is checked against the table.
-  if (!isRecorded) return BLOCKED;
-  return { kind: "refused", reason: "payload_mismatch", detail: mismatch };
 }
 
 // Step 3: publish and mark
@@ -373,6 +414,10 @@ function afterPublishing(
 // Step 4: dead letters
 
 const isRefused = ({ state }: Entry): boolean => state.kind === "refused";
+const isUnstored = ({ state }: Entry): boolean => state.kind === "refused" && !state.isStored;
+
+const deadLetterOf = ({ state, ...event }: Entry): DeadLetter[] =>
+  state.kind === "refused" ? [{ ...event, reason: state.reason, detail: state.detail }] : [];
 
 /**
  * Invalid events that precede a valid one in a FIFO group. They are dead-lettered before the group
@@ -383,7 +428,7 @@ const blockingRefusals = (groups: Groups): Entry[] =>
     const last = group.findLastIndex(
       ({ state }) => state.kind === "prepared" || state.kind === "pending",
     );
-    return group.slice(0, last + 1).filter(isRefused);
+    return group.slice(0, last + 1).filter(isUnstored);
   });
 
 /** Leaves out messages that are redelivered anyway: each delivery would report the failure again. */
@@ -392,25 +437,31 @@ function finalRefusals(groups: Groups): Entry[] {
   return groups.flat().filter((entry) => isRefused(entry) && !retried.has(entry.record.messageId));
 }
 
+/** The refusals that are left are in messages that SQS redelivers. See {@link keepEarlierRefusals}. */
+async function storeForRedelivery(groups: Groups, { deadLetters, timeLeft }: Batch): Promise<void> {
+  const left = groups.flatMap(unblocked).filter(isUnstored).flatMap(deadLetterOf);
+  if (left.length > 0) await deadLetters.store(left, timeLeft);
+}
+
 /** An event whose dead letter could not be stored is redelivered. */
 async function deadLetter(
   entries: readonly Entry[],
   { deadLetters, timeLeft }: Batch,
 ): Promise<void> {
-  const refused = entries.flatMap((entry) => {
-    const { state, ...event } = entry;
-    return state.kind === "refused" ? { entry, state, deadLetter: { ...event, ...state } } : [];
-  });
+  const refused = entries.flatMap((entry) =>
+    deadLetterOf(entry).map((deadLetter) => ({ entry, deadLetter })),
+  );
   if (refused.length === 0) return;
   const outcomes = await deadLetters.send(
     refused.map(({ deadLetter }) => deadLetter),
     timeLeft,
   );
-  for (const [index, { entry, state }] of refused.entries()) {
+  for (const [index, { entry, deadLetter }] of refused.entries()) {
+    const { reason, detail } = deadLetter;
     const outcome = outcomes[index];
-    if (outcome?.kind === "sent") entry.state = { ...state, kind: "dead-lettered" };
+    if (outcome?.kind === "sent") entry.state = { kind: "dead-lettered", reason, detail };
     else {
-      const error = `${state.reason}; ${outcome?.kind === "unsent" ? outcome.error : "not stored"}`;
+      const error = `${reason}; ${outcome?.kind === "unsent" ? outcome.error : "not stored"}`;
       entry.state = { kind: "given-back", why: "not_dead_lettered", recorded: false, error };
     }
   }
@@ -429,7 +480,7 @@ function messageIdsToRetry(groups: Groups): ReadonlySet<string> {
 
 /** An event that still waits for a step was blocked by a failure in its group or its message. */
 const isOutcome = (state: State): state is Outcome =>
-  !["prepared", "copy", "pending", "refused"].includes(state.kind);
+  !["prepared", "invalid", "pending", "refused"].includes(state.kind);
 
 const toResult = (entry: Omit<Entry, "body">): EventResult => ({
   messageId: entry.record.messageId,

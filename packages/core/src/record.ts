@@ -1,20 +1,22 @@
 import pMap from "p-map";
+import type { BusinessWrite } from "./business-write.ts";
 import { errorText, type Refusal, type RetryReason } from "./errors.ts";
-import type { BusinessWrite } from "./event.ts";
 import { getItems, type InboxTable } from "./get-items.ts";
 import type { NewRow } from "./inbox-entity.ts";
 import { limits } from "./limits.ts";
 import { before } from "./message-group.ts";
 import type { Notification } from "./notification.ts";
 import { bytesOf, type Plan, type PlanOptions, planWrites } from "./plan.ts";
-import { getReceipts } from "./receipt.ts";
+import { getReceipts, putSupersededReceipt } from "./receipt.ts";
 import { readRow } from "./row.ts";
 import { type Backoff, backoffMilliseconds, type TimeLeft } from "./time.ts";
 import { type Contention, type Reason, transact } from "./transaction.ts";
 import {
+  copyVerdict,
   duplicateVerdict,
   expiredVerdict,
   type FinalVerdict,
+  type IdentifiedEvent,
   type PlannedEvent,
   verdictOf,
 } from "./verdict.ts";
@@ -38,7 +40,9 @@ export type MessageGroup = readonly Recordable[];
 
 export type RecordOutcome =
   /** This call committed its writes. */
-  | { readonly kind: "recorded" }
+  { readonly kind: "recorded" } | NotRecorded;
+
+export type NotRecorded =
   | FinalVerdict
   /** It is not known to be recorded. SQS must redeliver it. */
   | { readonly kind: "given-back"; readonly why: RetryReason; readonly error?: string };
@@ -52,26 +56,41 @@ export interface Recorder {
    * Records events, as many in one transaction as fit: ten events cost one round trip.
    *
    * If DynamoDB cancels a transaction, nothing was written. The cancellation reasons identify the
-   * failing events, and the others are retried without them. Events that write the same row are
-   * recorded one after another. In a message group, nothing is recorded after an event that SQS must
+   * failing events, and the others are retried without them. Events with the same id or row are
+   * tried one after another. In a message group, nothing is recorded after an event that SQS must
    * redeliver.
    *
    * @returns one outcome for each event; it never throws
    */
   record(groups: readonly MessageGroup[], timeLeft: TimeLeft): Promise<RecordOutcomes>;
+  /**
+   * Finds the events that are already recorded or superseded with the same content. It writes nothing.
+   *
+   * @returns an outcome for each of them, or `given-back` for all if DynamoDB fails; it never throws
+   */
+  findDuplicates(
+    events: readonly IdentifiedEvent[],
+    timeLeft: TimeLeft,
+  ): Promise<Found<IdentifiedEvent>>;
 }
+
+type Found<Event> = ReadonlyMap<Event, NotRecorded>;
 
 export interface RecorderOptions extends InboxTable, PlanOptions {}
 
 export const createRecorder = (options: RecorderOptions): Recorder => ({
   plan: (row, business, keepForever) => planWrites(row, business, keepForever, options),
   record: (groups, timeLeft) => record(groups, { inbox: options, timeLeft, outcomes: new Map() }),
+  findDuplicates: (events, timeLeft) => findDuplicates(events, { inbox: options, timeLeft }),
 });
 
-/** The state of one call of `record`. */
-interface Recording {
+interface Reading {
   readonly inbox: InboxTable;
   readonly timeLeft: TimeLeft;
+}
+
+/** The state of one call of `record`. */
+interface Recording extends Reading {
   readonly outcomes: Map<Recordable, RecordOutcome>;
 }
 
@@ -92,6 +111,7 @@ async function record(
       (transaction) => commit(transaction, recording),
       CONCURRENCY,
     );
+    settleCopies(waiting.flat(), recording);
     waiting = unsettled(waiting, recording);
   }
   settle(waiting.flat(), { kind: "given-back", why: "out_of_time" }, recording);
@@ -106,6 +126,19 @@ function settle(
   { outcomes }: Recording,
 ): void {
   for (const event of events) outcomes.set(event, outcome);
+}
+
+/** Saves the transaction of each event whose id another event has just recorded or found. */
+function settleCopies(events: readonly Recordable[], { outcomes }: Recording): void {
+  for (const copies of Map.groupBy(events, ({ eventId }) => eventId).values()) {
+    const tried = copies.find((event) => outcomes.has(event));
+    if (tried === undefined) continue;
+    const outcome = outcomes.get(tried);
+    for (const copy of copies.filter((event) => !outcomes.has(event))) {
+      if (outcome?.kind === "recorded") outcomes.set(copy, copyVerdict(copy, tried));
+      if (outcome?.kind === "duplicate") outcomes.set(copy, duplicateVerdict(copy, outcome.stored));
+    }
+  }
 }
 
 /** The events that have no outcome yet and do not follow a failure in their group. */
@@ -123,30 +156,46 @@ const unsettled = (groups: readonly MessageGroup[], { outcomes }: Recording): Me
  *   transaction, and each delivery could run out of time before it reaches the unrecorded events.
  */
 async function lookUpReceipts(all: readonly Recordable[], recording: Recording): Promise<void> {
-  const { inbox, timeLeft, outcomes } = recording;
   const isLarge = all.length > limits.transactionItems;
   const events = all.filter(
     (event) => event.receipt === "no-room" || (isLarge && event.redelivered),
   );
-  if (events.length === 0) return;
+  for (const found of await lookUp(events, recording)) recording.outcomes.set(...found);
+}
+
+/** @returns an outcome for each event whose id is known */
+async function lookUp<Event extends IdentifiedEvent>(
+  events: readonly Event[],
+  { inbox, timeLeft }: Reading,
+): Promise<Found<Event>> {
+  const found = new Map<Event, NotRecorded>();
+  if (events.length === 0) return found;
+  const ids = events.map(({ eventId }) => eventId);
   try {
     // Receipts first. In the other order, an event recorded between the two reads would look expired.
-    const receipts = await getReceipts(
-      inbox,
-      events.map(({ eventId }) => eventId),
-      timeLeft,
-    );
-    const rows = await getItems(inbox, [...receipts.keys()], timeLeft);
+    const receipts = await getReceipts(inbox, ids, timeLeft);
+    const rows = await getItems(inbox, ids, timeLeft);
     for (const event of events) {
       const row = rows.get(event.eventId);
       const receipt = receipts.get(event.eventId);
-      if (row) outcomes.set(event, duplicateVerdict(event, readRow(row)));
-      else if (receipt) outcomes.set(event, expiredVerdict(event, receipt));
+      if (row) found.set(event, duplicateVerdict(event, readRow(row)));
+      else if (receipt) found.set(event, expiredVerdict(event, receipt));
     }
   } catch (error) {
-    settle(events, { kind: "given-back", why: "unavailable", error: errorText(error) }, recording);
+    for (const event of events) found.set(event, unavailable(errorText(error)));
   }
+  return found;
 }
+
+/** Other content is left out, so that an invalid event keeps its own reason. */
+const findDuplicates = async (events: readonly IdentifiedEvent[], reading: Reading) =>
+  new Map([...(await lookUp(events, reading))].filter(([, { kind }]) => kind !== "refused"));
+
+const unavailable = (error: string): NotRecorded => ({
+  kind: "given-back",
+  why: "unavailable",
+  error,
+});
 
 /**
  * Takes from the start of each group the events that can be committed in parallel: no two write the
@@ -226,15 +275,33 @@ async function commit(
     case "committed":
       return settleAll({ kind: "recorded" });
     case "unavailable":
-      return settleAll({ kind: "given-back", why: "unavailable", error: result.error });
-    case "invalid":
-      // The error names no item. Single transactions find the invalid event.
+      return settleAll(unavailable(result.error));
+    // These two errors name no item. Single transactions find the event that causes them.
+    case "inaccessible":
       if (events.length > 1) return commitOneByOne(groups, recording);
-      return settleAll({ kind: "refused", reason: "write_refused", detail: result.error });
+      return settleAll(
+        unavailable(`${result.error}. The event uses these tables: ${tablesOf(events)}`),
+      );
+    case "invalid": {
+      if (events.length > 1) return commitOneByOne(groups, recording);
+      // DynamoDB has checked no condition, so it may be a duplicate. A subscriber's claim rules that out.
+      const [duplicate] = (
+        await findDuplicates(
+          events.filter(({ receipt }) => receipt),
+          recording,
+        )
+      ).values();
+      return settleAll(
+        duplicate ?? { kind: "refused", reason: "write_refused", detail: result.error },
+      );
+    }
     case "cancelled":
       return retryCancelled(groups, result.reasons, (retry?.attempt ?? 0) + 1, recording);
   }
 }
+
+const tablesOf = (events: readonly Recordable[]): string =>
+  [...new Set(events.flatMap(({ writes }) => writes.map(({ table }) => table)))].join(", ");
 
 /** Settles what the reasons decide, commits the unaffected events together, then the rest singly. */
 async function retryCancelled(
@@ -244,17 +311,38 @@ async function retryCancelled(
   recording: Recording,
 ): Promise<void> {
   const retries = new Map<Recordable, Retry>();
+  const superseded: Recordable[] = [];
   const unread = [...reasons];
   for (const event of groups.flat()) {
     const verdict = verdictOf(event, unread.splice(0, event.writes.length));
     if (verdict.kind === "contended") retries.set(event, { ...verdict, attempt });
+    else if (verdict.kind === "newly-superseded") superseded.push(event);
     else if (verdict.kind !== "unaffected") recording.outcomes.set(event, verdict);
   }
+  await pMap(
+    superseded,
+    async (event) => recording.outcomes.set(event, await supersede(event, recording)),
+    CONCURRENCY,
+  );
   const unaffected = unsettled(groups, recording).map((group) =>
     before(group, (event) => retries.has(event)),
   );
   await commit(unaffected, recording);
   await commitOneByOne(unsettled(groups, recording), recording, retries);
+}
+
+async function supersede(event: Recordable, reading: Reading): Promise<RecordOutcome> {
+  const row = event.writes[0]?.item.Put?.Item ?? {};
+  try {
+    if (await putSupersededReceipt(reading.inbox, row, reading.timeLeft))
+      return { kind: "superseded" };
+  } catch (error) {
+    return unavailable(errorText(error));
+  }
+  return (
+    (await lookUp([event], reading)).get(event) ??
+    unavailable("DynamoDB did not return the receipt")
+  );
 }
 
 async function commitOneByOne(

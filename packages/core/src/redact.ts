@@ -1,6 +1,6 @@
 // Error texts go to logs and to viewers, who must not see payloads.
 import type { StandardSchemaV1 } from "@standard-schema/spec";
-import { DefinitionFault, errorText } from "./errors.ts";
+import { DefinitionFault, errorText, WriteRefused } from "./errors.ts";
 import { isJsonObject, type Json } from "./json.ts";
 import { sourceLocation } from "./source-location.ts";
 import { printable } from "./text.ts";
@@ -12,7 +12,7 @@ import { printable } from "./text.ts";
  *   after `write()` has returned.
  */
 export function definitionErrorText(error: unknown, payload: Json, definedAt?: Error): string {
-  const isOurs = error instanceof DefinitionFault;
+  const isOurs = error instanceof DefinitionFault || error instanceof WriteRefused;
   // Shortened here, so that a dead letter's own limit never cuts off the location.
   const text = isOurs ? error.message : printable(withoutPayload(errorText(error), payload), 350);
   const location = (isOurs ? undefined : sourceLocation(error)) ?? sourceLocation(definedAt);
@@ -69,11 +69,12 @@ const MIN_REDACTED_LENGTH = 4;
 /** All strings and numbers. Not recursive, because JSON can be nested deeper than the stack. */
 function leavesOf(payload: Json): string[] {
   const leaves: string[] = [];
-  const open = [payload];
-  for (let value = open.pop(); value !== undefined; value = open.pop()) {
+  // A set visits each value once. A definition may have added a circular reference to its payload.
+  const open = new Set<Json | undefined>([payload]);
+  for (const value of open) {
     if (typeof value === "object" && value !== null) {
-      for (const part of Object.values(value)) open.push(part);
-    } else if (value !== null && typeof value !== "boolean") leaves.push(String(value));
+      for (const part of Object.values(value)) open.add(part);
+    } else if (["string", "number", "bigint"].includes(typeof value)) leaves.push(String(value));
   }
   return leaves;
 }

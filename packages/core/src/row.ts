@@ -51,6 +51,7 @@ export interface InboxRow {
     readonly message_id: string | undefined;
     readonly group_id: string | undefined;
     readonly sequence: string | undefined;
+    readonly position?: number | undefined;
     readonly receive_count: number | undefined;
     /** When SQS received the message from the producer. */
     readonly received_at: string | undefined;
@@ -91,6 +92,7 @@ export function readRow(item: Item): InboxRow {
       message_id: text(source.message_id),
       group_id: text(source.group_id),
       sequence: text(source.sequence),
+      position: number(source.position),
       receive_count: number(source.receive_count),
       received_at: text(source.received_at),
       trace_id: text(source.trace_id),

@@ -1,7 +1,8 @@
 // All that core knows about Postgres. The implementation is in @todoke/postgres and arrives with
 // the value that transaction() returns, so apps without Postgres do not bundle it.
+
+import type { BusinessWrite } from "./business-write.ts";
 import { DefinitionFault } from "./errors.ts";
-import type { BusinessWrite } from "./event.ts";
 import type { Recordable, Recorder, RecorderOptions } from "./record.ts";
 import type { TimeLeft } from "./time.ts";
 
@@ -55,7 +56,7 @@ export function splitWrites(
   writes: readonly BusinessWrite[],
   describeError: (error: unknown) => string,
 ): { readonly business: readonly BusinessWrite[] } & Pick<SqlEvent, "sql"> {
-  const write = writes.flat().find((one): one is SqlWrite => "createSqlRecorder" in Object(one));
+  const write = writes.find((one): one is SqlWrite => "createSqlRecorder" in Object(one));
   if (write === undefined) return { business: writes };
   if (writes.length === 1) return { business: [], sql: { write, describeError } };
   throw new DefinitionFault(

@@ -1,17 +1,21 @@
+import { setImmediate } from "node:timers/promises";
 import {
   ConditionalCheckFailedException,
   type DynamoDBClient,
   PutItemCommand,
   UpdateItemCommand,
 } from "@aws-sdk/client-dynamodb";
-import { errorText } from "./errors.ts";
-import type { BusinessWrite, EventType } from "./event.ts";
-import { isJsonObject, type Json, parseJson } from "./json.ts";
+import { catchBackgroundErrors } from "./background.ts";
+import { toBusinessWrites, type WriteInput } from "./business-write.ts";
+import { errorText, WriteRefused } from "./errors.ts";
+import type { EventType } from "./event.ts";
+import { isJsonObject, type Json, parseStructure } from "./json.ts";
 import { type PlanOptions, repeatedRowFault } from "./plan.ts";
 import type { Recorder } from "./record.ts";
 import { sourceLocation } from "./source-location.ts";
 import { type SqlEvent, splitWrites } from "./sql.ts";
 import { abortBefore, type Clock, type Random, type TimeLeft } from "./time.ts";
+import type { Warn, Warnings } from "./warnings.ts";
 import { fromBusinessWrite, toWrite, type Write } from "./write.ts";
 
 /** The notification of one event, as a subscriber receives it. */
@@ -31,9 +35,10 @@ export interface NotificationContext {
    * Writes rows exactly once, in one transaction with the subscriber's receipt. Call it last: after it
    * succeeds, the handler is never called again for this event.
    *
-   * @throws WriteRefused if a row's condition fails, or the database refuses a row
+   * @throws WriteRefused if a row's condition fails, or the database refuses a row. After an
+   *   outage it throws too, and the notification is delivered again even if you catch the error.
    */
-  once(writes: readonly BusinessWrite[]): Promise<void>;
+  once(writes: readonly WriteInput[]): Promise<void>;
 }
 
 export type NotificationHandler<Body = unknown> = (
@@ -56,13 +61,11 @@ export type {
   ReceivedNotification as Notice,
 };
 
-/** `once` wrote nothing, and a retry will fail too unless the rows or the code change. */
-export class WriteRefused extends Error {
-  override readonly name = "WriteRefused";
-}
+export { WriteRefused };
 
 export type SubscriberOutcome =
-  | { readonly kind: "done" }
+  /** `warning`: the handler failed after `once` had committed. */
+  | { readonly kind: "done"; readonly warning?: string }
   /** An earlier delivery handled it. */
   | { readonly kind: "skipped" }
   /** It must be redelivered: the handler threw, another process has claimed it, or AWS failed. */
@@ -79,6 +82,7 @@ export interface Subscriber extends PlanOptions {
   readonly recorder: Pick<Recorder, "record">;
   readonly clock: Clock;
   readonly random: Random;
+  readonly warn?: Warnings;
 }
 
 /**
@@ -112,39 +116,100 @@ export async function handleNotification(
     return { kind: "given-back", error: exists ? CLAIMED_ELSEWHERE : errorText(error) };
   }
 
+  const warn: Warn = (text) => subscriber.warn?.(text, { type: notification.eventType });
   let hasReceipt = false;
-  const once = async (writes: readonly BusinessWrite[]): Promise<void> => {
-    const { business, ...sql } = splitWrites(writes, errorText);
+  let outage: Error | undefined;
+  const once: Once = async (writes) => {
+    const { business, sql } = splitWrites(toBusinessWrites(writes), errorText);
     const event: SqlEvent = {
-      ...sql,
+      ...(sql && { sql: { ...sql, warn } }),
       eventId: key,
       eventType: notification.eventType,
       // All notifications of an event are identical, so there is nothing to compare.
       fingerprint: "",
       mismatch: () => undefined,
-      writes: [receipt, ...business.map((write) => fromBusinessWrite(write, subscriber.tableKeys))],
+      writes: [
+        receipt,
+        ...business.map((write) => fromBusinessWrite(write, subscriber.tableKeys, warn)),
+      ],
       redelivered: false,
     };
     const repeated = repeatedRowFault(event.writes);
     if (repeated !== undefined) throw new WriteRefused(repeated);
     const outcome = (await subscriber.recorder.record([[event]], timeLeft)).get(event);
     if (outcome?.kind === "refused") throw new WriteRefused(outcome.detail);
-    if (outcome?.kind === "given-back") throw new Error(outcome.error ?? outcome.why);
-    if (outcome?.kind === "duplicate") {
-      throw new Error("once() wrote nothing: it was called before, or another delivery took over");
+    if (outcome?.kind === "given-back") {
+      outage = new Error(outcome.error ?? outcome.why);
+      throw outage;
     }
-    hasReceipt = outcome?.kind === "recorded";
+    if (outcome?.kind === "duplicate") {
+      const text =
+        "once() wrote nothing: it was called before, or another delivery took over. Pass all writes to one call";
+      warn(text);
+      throw new Error(text);
+    }
+    hasReceipt ||= outcome?.kind === "recorded";
   };
   try {
-    await handler(notification, { idempotencyKey: key, once });
+    await runHandler((once) => handler(notification, { idempotencyKey: key, once }), once, warn);
+    // The handler has caught the error. A receipt would now lose the rows.
+    if (!hasReceipt && outage) throw outage;
     if (!hasReceipt) await send(receipt);
     return { kind: "done" };
   } catch (error) {
+    if (hasReceipt) {
+      const warning = `The handler failed after once() had committed, and is not called again. Call once() last. ${describe(error)}`;
+      return { kind: "done", warning };
+    }
     // If this fails too, the claim expires by itself.
-    if (!hasReceipt) await send(release).catch(() => undefined);
-    const location = sourceLocation(error);
-    return { kind: "given-back", error: errorText(error) + (location ? ` (${location})` : "") };
+    await send(release).catch(() => undefined);
+    return { kind: "given-back", error: describe(error) };
   }
+}
+
+type Once = NotificationContext["once"];
+
+/**
+ * Runs a handler, and waits for each call of `once` that the handler did not wait for.
+ *
+ * @throws the first error of the handler, of such a call, or of other work that it did not wait for
+ */
+async function runHandler(handler: (once: Once) => unknown, once: Once, warn: Warn): Promise<void> {
+  const calls: Promise<unknown>[] = [];
+  const errors: unknown[] = [];
+  let phase: "running" | "returned" | "over" = "running";
+  let hasFailedCall = false;
+  const trackedOnce: Once = async (writes) => {
+    if (phase === "over") {
+      const text = "once() was called after the handler had returned, and wrote nothing. Await it";
+      warn(text);
+      throw new Error(text);
+    }
+    const call = once(writes);
+    calls.push(
+      call.catch((error) => {
+        hasFailedCall = true;
+        if (phase === "returned") errors.push(error);
+      }),
+    );
+    await call;
+  };
+  const onError = (error: unknown) => {
+    if (phase !== "over") errors.push(error);
+    else warn(`Work that the handler did not await has failed: ${describe(error)}`);
+  };
+  await catchBackgroundErrors(async () => handler(trackedOnce), onError).catch(onError);
+  phase = "returned";
+  for (const call of calls) await call;
+  // Node reports a rejection as unhandled only after all waiting promises have run.
+  if (hasFailedCall) await setImmediate();
+  phase = "over";
+  if (errors.length > 0) throw errors[0];
+}
+
+function describe(error: unknown): string {
+  const location = sourceLocation(error);
+  return errorText(error) + (location ? ` (${location})` : "");
 }
 
 /** The item has no TTL, because a kept event can be republished at any time. */
@@ -186,16 +251,18 @@ export function readNotification(
   attributes: NotificationAttributes,
   subject?: string,
 ): ReceivedNotification | undefined {
-  const json = parseJson(text);
+  const { event_id, event_type } = attributes;
+  const json = parseStructure(text);
   if (isJsonObject(json) && json.Type === "Notification" && typeof json.Message === "string") {
     const wrapped = isJsonObject(json.MessageAttributes) ? json.MessageAttributes : {};
     const textIn = (one: Json) =>
       isJsonObject(one) && typeof one.Value === "string" ? one.Value : undefined;
     const values = Object.entries(wrapped).map(([name, one]) => [name, textIn(one)]);
     const title = typeof json.Subject === "string" ? json.Subject : undefined;
-    return readNotification(json.Message, Object.fromEntries(values), title);
+    const inner = readNotification(json.Message, Object.fromEntries(values), title);
+    // A notification's own body may be an envelope that the definition passes on.
+    if (event_id === undefined || inner?.eventId === decode(event_id)) return inner;
   }
-  const { event_id, event_type } = attributes;
   if (event_id === undefined || event_type === undefined) return undefined;
   return { eventId: decode(event_id), eventType: decode(event_type), subject, body: json ?? text };
 }

@@ -209,16 +209,21 @@ const positionInGroup = (row: InboxRow) => ({
   group:
     row.source.group_id === undefined ? `event ${row.event_id}` : `group ${row.source.group_id}`,
   sequence: row.source.sequence ?? "",
+  position: row.source.position ?? 0,
   recordedAt: row.recorded_at ?? "",
 });
 
-/** Sequence numbers are decimal texts, so a longer one is later. */
+/** Sequence numbers are decimal texts, so a longer one is later. The events of a message share one. */
 function inOrder(
   a: ReturnType<typeof positionInGroup>,
   b: ReturnType<typeof positionInGroup>,
 ): number {
   if (a.sequence.length !== b.sequence.length) return a.sequence.length - b.sequence.length;
-  return compare(a.sequence, b.sequence) || compare(a.recordedAt, b.recordedAt);
+  return (
+    compare(a.sequence, b.sequence) ||
+    a.position - b.position ||
+    compare(a.recordedAt, b.recordedAt)
+  );
 }
 
 const compare = (a: string, b: string): number => (a < b ? -1 : Number(a > b));

@@ -15,6 +15,8 @@ export type TransactionResult =
   | { readonly kind: "cancelled"; readonly reasons: readonly Reason[] }
   /** DynamoDB refused the whole request and named no item. Nothing was written. */
   | { readonly kind: "invalid"; readonly error: string }
+  /** One of the tables does not exist, or a permission is missing. Nothing was written. */
+  | { readonly kind: "inaccessible"; readonly error: string }
   /** A transient error. The transaction may or may not have been committed. */
   | { readonly kind: "unavailable"; readonly error: string };
 
@@ -35,6 +37,7 @@ export interface Contention {
 
 /** The request holds something that can never be stored, such as an empty key. */
 const INVALID_REQUEST = new Set(["ValidationException", "SerializationException"]);
+const INACCESSIBLE = new Set(["ResourceNotFoundException", "AccessDeniedException"]);
 const INVALID_ITEM = new Set(["ValidationError", "ItemCollectionSizeLimitExceeded"]);
 
 /**
@@ -63,6 +66,8 @@ export async function transact(
       if (reasons.some(({ kind }) => kind !== "none")) return { kind: "cancelled", reasons };
       return { kind: "unavailable", error: "DynamoDB cancelled a transaction without a reason" };
     }
+    if (INACCESSIBLE.has(errorName(error)))
+      return { kind: "inaccessible", error: errorText(error) };
     const kind = INVALID_REQUEST.has(errorName(error)) ? "invalid" : "unavailable";
     return { kind, error: errorText(error) };
   }

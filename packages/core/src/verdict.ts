@@ -1,15 +1,19 @@
 import type { Item } from "./attribute-value.ts";
 import type { Refusal } from "./errors.ts";
-import type { Fingerprinted } from "./fingerprint.ts";
+import type { Fingerprinted, StoredContent } from "./fingerprint.ts";
 import type { Plan } from "./plan.ts";
 import { type Receipt, readReceipt } from "./receipt.ts";
 import { type InboxRow, readRow } from "./row.ts";
 import type { Contention, Reason } from "./transaction.ts";
 import type { Write } from "./write.ts";
 
-/** An event with its writes. */
-export interface PlannedEvent extends Pick<Fingerprinted, "mismatch">, Pick<Plan, "writes"> {
+/** An event that can be compared with what is stored under its id. */
+export interface IdentifiedEvent extends Pick<Fingerprinted, "mismatch"> {
   readonly eventId: string;
+}
+
+/** An event with its writes. */
+export interface PlannedEvent extends IdentifiedEvent, Pick<Plan, "writes"> {
   /** Left out by subscribers: their inbox row is their receipt. */
   readonly receipt?: Plan["receipt"];
 }
@@ -18,14 +22,16 @@ export interface PlannedEvent extends Pick<Fingerprinted, "mismatch">, Pick<Plan
 export type FinalVerdict =
   /** An earlier delivery recorded it. */
   | { readonly kind: "duplicate"; readonly stored: InboxRow }
-  /** It was recorded and sent, and its inbox row has expired. */
-  | { readonly kind: "already-applied" }
+  /** It needs no publishing: its inbox row has expired, or a copy in this batch was recorded. */
+  | { readonly kind: "already-applied"; readonly warning?: string }
   /** The condition of an `unlessSuperseded` write failed: a later event was applied first. */
   | { readonly kind: "superseded" }
   | ({ readonly kind: "refused" } & Refusal);
 
 export type Verdict =
   | FinalVerdict
+  /** It is superseded, and has no receipt that says so. */
+  | { readonly kind: "newly-superseded" }
   /** It can succeed after a pause. */
   | Contention
   /** Another event cancelled the transaction. */
@@ -56,7 +62,7 @@ export function verdictOf(event: PlannedEvent, reasons: readonly Reason[]): Verd
     const write = event.writes[index];
     return write && reason.kind === "condition-failed" ? [{ write, stored: reason.item }] : [];
   });
-  if (failed.length > 0) return businessVerdict(event.eventId, failed);
+  if (failed.length > 0) return businessVerdict(event, failed);
   return reasons.find((reason) => reason.kind === "contended") ?? { kind: "unaffected" };
 }
 
@@ -68,15 +74,21 @@ const ITEM_NOT_RETURNED: Verdict = {
 };
 
 /** For an event whose id has an inbox row. */
-export const duplicateVerdict = (event: PlannedEvent, stored: InboxRow): FinalVerdict =>
-  mismatchOf(event, stored) ?? { kind: "duplicate", stored };
+export const duplicateVerdict = (event: IdentifiedEvent, stored: InboxRow): FinalVerdict =>
+  mismatchOf(event, { ...stored, eventType: stored.event_type }) ?? { kind: "duplicate", stored };
 
-/** For an event whose id has only a receipt. Pending rows never expire, so it was sent. */
-export const expiredVerdict = (event: PlannedEvent, receipt: Receipt): FinalVerdict =>
-  mismatchOf(event, receipt) ?? { kind: "already-applied" };
+/** For an event whose id has only a receipt. Pending rows never expire, so nothing is unsent. */
+export const expiredVerdict = (event: IdentifiedEvent, receipt: Receipt): FinalVerdict =>
+  mismatchOf(event, { ...receipt, eventType: receipt.event_type }) ?? {
+    kind: receipt.superseded ? "superseded" : "already-applied",
+  };
 
-function mismatchOf(event: PlannedEvent, stored: Receipt): FinalVerdict | undefined {
-  const detail = event.mismatch({ ...stored, eventType: stored.event_type });
+/** For an event whose id was just recorded by another event of its batch. */
+export const copyVerdict = (event: IdentifiedEvent, recorded: StoredContent): FinalVerdict =>
+  mismatchOf(event, recorded) ?? { kind: "already-applied" };
+
+function mismatchOf(event: IdentifiedEvent, stored: StoredContent): FinalVerdict | undefined {
+  const detail = event.mismatch(stored);
   return detail === undefined ? undefined : { kind: "refused", reason: "payload_mismatch", detail };
 }
 
@@ -85,22 +97,32 @@ interface FailedCondition {
   readonly stored: Item | undefined;
 }
 
-function businessVerdict(eventId: string, failed: readonly FailedCondition[]): FinalVerdict {
+function businessVerdict(
+  { eventId, receipt }: PlannedEvent,
+  failed: readonly FailedCondition[],
+): Verdict {
   // An event whose inbox row expired under version 0.1 has no receipt. One row with its id is proof
   // enough: all its rows were written together, and later events may have replaced the others.
   const holdsEventId = ({ write, stored }: FailedCondition) =>
     write.item.Put && (stored?.event_id?.S === eventId || stored?.eventId?.S === eventId);
-  if (failed.some(holdsEventId)) return { kind: "already-applied" };
+  const table = failed.find(holdsEventId)?.write.table;
+  if (table !== undefined) {
+    // A row that was imported looks the same.
+    const warning = `Skipped without a receipt, because a row of ${table} already holds this event's id. If that row was imported, the event's other rows and its notification are missing. See docs/warnings.md`;
+    return { kind: "already-applied", warning };
+  }
 
   const missing = failed.find(({ stored }) => stored === undefined);
   if (missing) {
-    const detail = `The row of ${missing.write.table} that this event would change does not exist`;
+    const detail = `The row of ${missing.write.table} that this event would ${verbOf(missing.write)} does not exist`;
     return { kind: "refused", reason: "row_missing", detail };
   }
   const conflict = failed.find(({ write }) => !write.supersedable)?.write;
-  if (conflict === undefined) return { kind: "superseded" };
+  if (conflict === undefined) return { kind: receipt ? "newly-superseded" : "superseded" };
   const detail = conflict.item.Put
-    ? `The row of ${conflict.table} that this event would write already exists, and its create() or where() forbids replacing it`
-    : `The row of ${conflict.table} that this event would change does not match its where()`;
+    ? `The row of ${conflict.table} that this event would write already exists, and its create(), where() or ConditionExpression forbids replacing it`
+    : `The row of ${conflict.table} that this event would ${verbOf(conflict)} does not match its where() or ConditionExpression`;
   return { kind: "refused", reason: "business_conflict", detail };
 }
+
+const verbOf = ({ item }: Write): string => (item.ConditionCheck ? "check" : "change");

@@ -1,9 +1,17 @@
 import type { TransactWriteItem } from "@aws-sdk/client-dynamodb";
 import { type Item, itemBytes, toItem, toSet, toValue } from "./attribute-value.ts";
+import {
+  ACTION,
+  type Action,
+  type BusinessWrite,
+  isAction,
+  NOT_A_WRITE,
+  SUPERSEDABLE,
+} from "./business-write.ts";
 import { DefinitionFault } from "./errors.ts";
-import { type BusinessWrite, SUPERSEDABLE } from "./event.ts";
 import { isJsonObject } from "./json.ts";
 import type { TableKeys } from "./tables.ts";
+import type { Warn } from "./warnings.ts";
 
 /** One item of a transaction. */
 export interface Write {
@@ -29,6 +37,7 @@ interface Params {
   readonly UpdateExpression?: string;
   readonly ExpressionAttributeNames?: Record<string, string>;
   readonly ExpressionAttributeValues?: Values;
+  readonly [ACTION]?: Action;
   readonly [SUPERSEDABLE]?: true;
 }
 
@@ -37,15 +46,77 @@ interface Params {
  *
  * @throws DefinitionFault if it is not a write, or has a value that DynamoDB cannot store
  */
-export function fromBusinessWrite(business: BusinessWrite, tableKeys: TableKeys = {}): Write {
+export function fromBusinessWrite(
+  business: BusinessWrite,
+  tableKeys: TableKeys = {},
+  warn?: Warn,
+): Write {
   const params = business.params();
   assertParams(params);
-  if (params.Item) return toWrite(params, tableKeys[params.TableName] ?? entityKeyOf(business));
-  // ElectroDB gives a get() the same parameters as a delete(). Only commit() tells them apart.
-  if (params.UpdateExpression === undefined && "Get" in commitOf(business)) {
-    throw new DefinitionFault("write() returned a get(), which writes nothing");
+  const action = params[ACTION] ?? actionOf(params, business, warn);
+  checkFields(action, params, warn);
+  const keyNames =
+    action === "Put" ? (tableKeys[params.TableName] ?? entityKeyOf(business)) : undefined;
+  return toWrite({ ...params, [ACTION]: action }, keyNames);
+}
+
+function actionOf(params: Params, business: BusinessWrite, warn: Warn | undefined): Action {
+  if (params.Item) return "Put";
+  if (params.UpdateExpression !== undefined) return "Update";
+  // ElectroDB gives get(), check() and delete() the same parameters. Only commit() tells them apart.
+  const [action] = Object.keys(commitOf(business));
+  if (isAction(action)) return action;
+  if (action !== undefined) throw new DefinitionFault("A write is a get(), which writes nothing");
+  const other = NEVER_IN_A_DELETE.find((name) => name in params);
+  if (other !== undefined) {
+    throw new DefinitionFault(`A write has ${other}. Use an item with Update or ConditionCheck`);
   }
-  return toWrite(params);
+  warn?.(
+    `Parameters with only a key are sent as a delete from ${params.TableName}. State the action: use an item with Delete or ConditionCheck`,
+  );
+  return "Delete";
+}
+
+const NEVER_IN_A_DELETE = ["AttributeUpdates", "ProjectionExpression", "ConsistentRead"];
+
+const REQUIRED_FIELDS: Readonly<Record<Action, readonly (keyof Params & string)[]>> = {
+  Put: ["Item"],
+  Update: ["Key", "UpdateExpression"],
+  Delete: ["Key"],
+  ConditionCheck: ["Key", "ConditionExpression"],
+};
+
+/** `Return…` only changes DynamoDB's answer. */
+const COMMON_FIELD =
+  /^(TableName|ConditionExpression|ExpressionAttribute(Names|Values)|Return\w+)$/;
+
+function checkFields(action: Action, params: Params, warn: Warn | undefined): void {
+  const name = `The ${action} on ${params.TableName}`;
+  const required: readonly string[] = REQUIRED_FIELDS[action];
+  const isItem = params[ACTION] !== undefined;
+  for (const [field, value] of Object.entries(params)) {
+    if (value === undefined || required.includes(field) || COMMON_FIELD.test(field)) continue;
+    const text = `${name} has the field ${field}, which is not sent. Correct or remove it`;
+    // Hand-made params() with such a field are in use, so they only get a warning.
+    if (isItem) throw new DefinitionFault(text);
+    warn?.(text);
+  }
+  const missing = REQUIRED_FIELDS[action].find((field) => params[field] === undefined);
+  if (missing !== undefined) {
+    const advice = missing === "ConditionExpression" ? "Add it, or add where()" : "Add it";
+    throw new DefinitionFault(`${name} has no ${missing}. ${advice}`);
+  }
+  if (!isItem) return;
+  const marshalled = `${name} has values in DynamoDB's own format, with S or N. Use plain values`;
+  // A key is never a map. Any other value may be a map with such a field.
+  if (isMarshalled(params.Item ?? params.Key)) throw new DefinitionFault(marshalled);
+  if (isMarshalled(params.ExpressionAttributeValues)) warn?.(marshalled);
+}
+
+function isMarshalled(values: Values = {}): boolean {
+  const isTagged = (value: unknown) =>
+    isJsonObject(value) && /^([SNB]S?|BOOL|NULL|L|M)$/.test(Object.keys(value).join());
+  return Object.keys(values).length > 0 && Object.values(values).every(isTagged);
 }
 
 /** What ElectroDB would pass to a transaction of its own. Empty for hand-written parameters. */
@@ -71,7 +142,8 @@ function entityKeyOf(business: BusinessWrite): readonly string[] | undefined {
 }
 
 /**
- * Converts the parameters of a put, an update or a delete, in the document client's form.
+ * Converts the parameters of a write, in the document client's form. A delete and a check must be
+ * marked with their {@link ACTION}.
  *
  * @param keyNames the table's key attributes. Only a put needs them: the others have a `Key`.
  * @throws DefinitionFault for a value that DynamoDB cannot store
@@ -96,21 +168,21 @@ export function toWrite(params: unknown, keyNames?: readonly string[]): Write {
     return { item, table, key, rowId, bytes: itemBytes(row), supersedable };
   }
   const Key = toItem(params.Key ?? {}, table);
-  const item =
-    UpdateExpression === undefined
-      ? { Delete: { ...common, Key } }
-      : { Update: { ...common, Key, UpdateExpression } };
+  let item: TransactWriteItem;
+  if (UpdateExpression !== undefined) item = { Update: { ...common, Key, UpdateExpression } };
+  else if (params[ACTION] === "Delete") item = { Delete: { ...common, Key } };
+  else if (params[ACTION] === "ConditionCheck") item = { ConditionCheck: { ...common, Key } };
+  else throw new DefinitionFault(NOT_A_WRITE);
   const bytes = itemBytes({ ...Key, ...common.ExpressionAttributeValues });
   return { item, table, key: params.Key, rowId: rowIdOf(table, Key), bytes, supersedable };
 }
 
 function assertParams(value: unknown): asserts value is Params {
-  const isWrite =
-    isJsonObject(value) &&
-    typeof value.TableName === "string" &&
-    (isJsonObject(value.Item) || isJsonObject(value.Key));
-  if (!isWrite)
-    throw new DefinitionFault("write() returned something that is not an ElectroDB write");
+  if (!isJsonObject(value)) throw new DefinitionFault(NOT_A_WRITE);
+  if (!isJsonObject(value.Item) && !isJsonObject(value.Key)) {
+    throw new DefinitionFault(ACTION in value ? "A write has no Item and no Key" : NOT_A_WRITE);
+  }
+  if (typeof value.TableName !== "string") throw new DefinitionFault("A write has no TableName");
 }
 
 /**
@@ -133,6 +205,9 @@ function expressionValuesOf(params: Params): Item | undefined {
     Object.entries(values).map(([name, value]) => {
       // For error messages only: ElectroDB calls a value of `paid_at` `:paid_at_u0`.
       const place = `${TableName}.${name.slice(1).replace(/_?u?\d+$/, "")}`;
+      if (value === undefined) {
+        throw new DefinitionFault(`${place} is undefined. Leave it out of the write, or use null`);
+      }
       const isSet = Array.isArray(value) && setOperandsOf(UpdateExpression).includes(name);
       return [name, isSet ? toSet(value, place) : toValue(value, place)];
     }),

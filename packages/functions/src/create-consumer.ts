@@ -2,6 +2,7 @@ import { createCrashes } from "@todoke/core/crashes";
 import { createDeadLetters } from "@todoke/core/dead-letters";
 import { dryRun, isDryRun } from "@todoke/core/dry-run";
 import { createRegistry, type EventType, type RegistryOptions } from "@todoke/core/event";
+import { assertTextBodies } from "@todoke/core/message";
 import { createMissingRows } from "@todoke/core/missing-rows";
 import { isProbe, type ProbeAnswer, probeDynamoDb } from "@todoke/core/probe";
 import { type Processor, processBatch } from "@todoke/core/process";
@@ -11,6 +12,7 @@ import { createConsumerSignals } from "@todoke/core/signals";
 import { withSql } from "@todoke/core/sql";
 import type { SQSHandler } from "aws-lambda";
 import { Resource } from "sst";
+import { logWarnings } from "./log.ts";
 import { countBatch, failuresOf, reportBatch } from "./report.ts";
 import { component } from "./settings.ts";
 import { counters, deadLetterTable, dynamodb, inbox, links, loadSqs, publisher } from "./wiring.ts";
@@ -34,12 +36,14 @@ export function createConsumer({ events, ...options }: ConsumerOptions): SQSHand
     crashes: createCrashes(dynamodb, links.Ops.name, Date.now),
     missingRows: createMissingRows(dynamodb, links.Ops.name, Date.now),
     clock: Date.now,
+    warn: logWarnings("consumer"),
   };
   const saveSignals = createConsumerSignals({ ...inbox, tableName: links.Ops.name });
   return async (event, context) => {
     if (isDryRun(event)) return { batchItemFailures: [], ...dryRun(event, Date.now(), processor) };
     // The default test event of Lambda's console has no records.
     if (!Array.isArray(event?.Records)) throw new NotFromQueue();
+    assertTextBodies(event.Records.map(({ body }) => body));
     // `Resource` throws for a missing link, and its message says what to do.
     if (links !== Resource) throw new Error(`Not linked: ${Resource.ProcessedEvents.name}`);
     const begun = performance.now();

@@ -1,6 +1,7 @@
 import { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import type { EventType } from "@todoke/core/event";
 import { limits } from "@todoke/core/limits";
+import { assertTextBodies } from "@todoke/core/message";
 import { messageGroupOf } from "@todoke/core/message-group";
 import { createRecorder } from "@todoke/core/record";
 import { type SubscriberFailure, saveSubscriberFailures } from "@todoke/core/signals";
@@ -24,7 +25,7 @@ import type {
   SQSRecord,
 } from "aws-lambda";
 import pMap from "p-map";
-import { log } from "./log.ts";
+import { log, logWarnings } from "./log.ts";
 import { component, subscriberOpsTable, tableKeys } from "./settings.ts";
 
 export interface SubscriberOptions<Events extends readonly EventType[]> {
@@ -58,7 +59,12 @@ export function createSubscriber<Events extends readonly EventType[]>({
   const dynamodb = new DynamoDBClient();
   const inbox = { dynamodb, tableName, tableKeys, sleep, random: Math.random, clock: Date.now };
   const sql = { ...inbox, component: `${component}/subscribers`, claimed: true };
-  const subscriber = { ...inbox, name, recorder: withSql(createRecorder(inbox), sql) };
+  const subscriber = {
+    ...inbox,
+    name,
+    recorder: withSql(createRecorder(inbox), sql),
+    warn: logWarnings(name),
+  };
 
   const handlerOf = (eventType: string): NotificationHandler | undefined => {
     if (typeof on === "function") return on;
@@ -77,7 +83,7 @@ export function createSubscriber<Events extends readonly EventType[]>({
     }
     const { kind, ...details } = outcome;
     const names = { event_id: notification?.eventId, event_type: notification?.eventType };
-    log(name, kind === "given-back" ? "WARN" : "INFO", kind, {
+    log(name, kind === "given-back" || "warning" in outcome ? "WARN" : "INFO", kind, {
       outcome: kind,
       ...names,
       ...details,
@@ -88,6 +94,7 @@ export function createSubscriber<Events extends readonly EventType[]>({
   return async (event, context) => {
     const timeLeft = () => context.getRemainingTimeInMillis();
     const records: readonly Delivery[] = event.Records;
+    assertTextBodies(records.map((one) => ("Sns" in one ? one.Sns.Message : one.body)));
     for (const record of records.filter((one) => "Sns" in one)) {
       const outcome = await handle(record, timeLeft);
       // SNS invokes asynchronously. Lambda retries twice, but only after an exception.

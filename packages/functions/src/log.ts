@@ -1,4 +1,5 @@
 import { version } from "@todoke/core/version";
+import { createWarnings, type Warnings } from "@todoke/core/warnings";
 
 // Lines have the fields of Powertools' logger and obey its level variables. The library itself is
 // not used: it adds to every cold start, and it writes each line with a system call of its own.
@@ -27,3 +28,7 @@ export function logLine(
 export function log(...line: Parameters<typeof logLine>): void {
   process.stdout.write(logLine(...line));
 }
+
+/** Logs each warning once in a function instance. */
+export const logWarnings = (service: string): Warnings =>
+  createWarnings((warning) => log(service, "WARN", "warning", { warning }));

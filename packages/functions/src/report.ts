@@ -83,16 +83,21 @@ export function reportBatch(result: BatchResult, requestId: string, milliseconds
   const reasons = new Map<string, number>();
   for (const { outcome, eventId, eventType, messageId, receiveCount } of result.events) {
     const { kind, ...details } = outcome;
-    text += logLine("consumer", WARNINGS.has(kind) ? "WARN" : "INFO", kind, {
-      outcome: kind,
-      ...details,
-      event_id: eventId,
-      event_type: eventType,
-      message_id: messageId,
-      receive_count: receiveCount,
-      duration_ms: Math.round(milliseconds),
-      request_id: requestId,
-    });
+    text += logLine(
+      "consumer",
+      WARNINGS.has(kind) || "warning" in outcome ? "WARN" : "INFO",
+      kind,
+      {
+        outcome: kind,
+        ...details,
+        event_id: eventId,
+        event_type: eventType,
+        message_id: messageId,
+        receive_count: receiveCount,
+        duration_ms: Math.round(milliseconds),
+        request_id: requestId,
+      },
+    );
     mostReceives = Math.max(mostReceives, receiveCount);
     if (outcome.kind === "dead-lettered") {
       reasons.set(outcome.reason, (reasons.get(outcome.reason) ?? 0) + 1);

@@ -19,6 +19,12 @@ export interface EventOutcome {
   /** Why the event is retried, or left to the sweeper. */
   readonly why?: string;
   readonly error?: string;
+  readonly warning?: string;
+}
+
+/** A warning about the app's code, or about one event. */
+export interface LoggedWarning extends Pick<EventOutcome, "service" | "event_id" | "event_type"> {
+  readonly warning: string;
 }
 
 /** The output of all functions, as CloudWatch Logs would collect it. */
@@ -26,6 +32,7 @@ export interface FunctionLog {
   write(line: string): void;
   /** @returns a function that removes the listener */
   onOutcome(listener: (outcome: EventOutcome) => void): () => void;
+  onWarning(listener: (warning: LoggedWarning) => void): void;
   stop(): Promise<void>;
 }
 
@@ -33,12 +40,15 @@ export interface FunctionLog {
 export function openFunctionLog(path: string): FunctionLog {
   const file = createWriteStream(path);
   const listeners = new Set<(outcome: EventOutcome) => void>();
+  const warningListeners: ((warning: LoggedWarning) => void)[] = [];
   return {
     write(line) {
       file.write(`${line}\n`);
-      const parsed: unknown = line.includes('"outcome"') ? parseJson(line) : undefined;
+      const parsed: unknown = /"(outcome|warning)"/.test(line) ? parseJson(line) : undefined;
       if (isOutcome(parsed)) for (const listener of listeners) listener(parsed);
+      if (isWarning(parsed)) for (const listener of warningListeners) listener(parsed);
     },
+    onWarning: (listener) => warningListeners.push(listener),
     onOutcome(listener) {
       listeners.add(listener);
       return () => listeners.delete(listener);
@@ -50,3 +60,6 @@ export function openFunctionLog(path: string): FunctionLog {
 /** The app's own code writes to the same log, and may use the word "outcome" too. */
 const isOutcome = (line: unknown): line is EventOutcome =>
   isJsonObject(line) && typeof line.service === "string" && typeof line.outcome === "string";
+
+const isWarning = (line: unknown): line is LoggedWarning =>
+  isJsonObject(line) && typeof line.service === "string" && typeof line.warning === "string";

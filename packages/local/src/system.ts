@@ -44,7 +44,7 @@ export interface SystemSettings {
 }
 
 /** All of Todoke, running on this machine. */
-export interface System extends LocalAws, Pick<FunctionLog, "onOutcome"> {
+export interface System extends LocalAws, Pick<FunctionLog, "onOutcome" | "onWarning"> {
   readonly settings: SystemSettings;
   readonly state: State;
   /** Every table. Its name is its link name. */
@@ -201,6 +201,7 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
     deploy: functions.deploy,
     log: log.write,
     onOutcome: log.onOutcome,
+    onWarning: log.onWarning,
     kill(caller) {
       killed += 1;
       functions.kill(caller);

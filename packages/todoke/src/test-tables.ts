@@ -4,9 +4,9 @@ import {
   TransactWriteItemsCommand,
 } from "@aws-sdk/client-dynamodb";
 import { toItem, toPlain } from "@todoke/core/attribute-value";
-import type { BusinessWrite } from "@todoke/core/event";
+import { toBusinessWrites, type WriteInput } from "@todoke/core/business-write";
 import type { Table, TableKeys, Tables } from "@todoke/core/tables";
-import { fromBusinessWrite, type Write } from "@todoke/core/write";
+import { fromBusinessWrite, toWrite, type Write } from "@todoke/core/write";
 import { localCredentials, localRegion } from "@todoke/local/clients";
 import { resolveDynamoDb, startDynamoDb } from "@todoke/local/dynamodb";
 import { createTables } from "@todoke/local/tables";
@@ -20,7 +20,7 @@ export type Row = Readonly<Record<string, unknown>>;
 export interface TestTables {
   readonly dynamodb: DynamoDBClient;
   readonly tableKeys: TableKeys;
-  seed(rows: readonly BusinessWrite[]): Promise<void>;
+  seed(rows: readonly WriteInput[]): Promise<void>;
   /** Creates the tables of these writes, and adds their rows to {@link rows}. */
   prepareFor(writes: readonly Write[]): Promise<void>;
   rows(): Promise<readonly Row[]>;
@@ -29,14 +29,7 @@ export interface TestTables {
 
 export async function startTestTables(declared: Tables): Promise<TestTables> {
   const tableKeys = Object.fromEntries(
-    Object.entries(declared).map(
-      ([
-        name,
-        {
-          primaryIndex: { hashKey, rangeKey },
-        },
-      ]) => [name, rangeKey === undefined ? [hashKey] : [hashKey, rangeKey]],
-    ),
+    Object.entries(declared).map(([name, table]) => [name, keyNamesOf(table)]),
   );
   // Never AWS_ENDPOINT_URL_DYNAMODB: a test must not write to tables that hold other data.
   const engine = await startDynamoDb(await resolveDynamoDb({ engine: "dynoxide" }));
@@ -45,13 +38,23 @@ export async function startTestTables(declared: Tables): Promise<TestTables> {
     region: localRegion,
     credentials: localCredentials,
   });
-  const created = new Set<string>();
+  const created = new Map<string, Table>();
   const seeded: Write[] = [];
   const written: Write[] = [];
-  const createTableFor = async (write: Write) => {
-    if (created.has(write.table)) return;
-    created.add(write.table);
-    await createTables(dynamodb, { [write.table]: declared[write.table] ?? tableOf(write) });
+  /** A plain Put does not show its key. Another write to its table may. */
+  const createTablesFor = async (writes: readonly Write[]) => {
+    for (const write of writes.toSorted((a, b) => Number(!a.key) - Number(!b.key))) {
+      if (created.has(write.table)) continue;
+      const table = declared[write.table] ?? tableOf(write);
+      created.set(write.table, table);
+      await createTables(dynamodb, { [write.table]: table });
+    }
+  };
+  const withKey = (write: Write): Write => {
+    const table = created.get(write.table);
+    if (write.key || table === undefined) return write;
+    const Item = toPlain(write.item.Put?.Item ?? {});
+    return toWrite({ TableName: write.table, Item }, keyNamesOf(table));
   };
   const read = async ({ table, key = {} }: Write): Promise<Row[]> => {
     try {
@@ -71,24 +74,21 @@ export async function startTestTables(declared: Tables): Promise<TestTables> {
     dynamodb,
     tableKeys,
     async seed(rows) {
-      for (const row of rows) {
-        if (typeof row.params !== "function") {
-          throw new TypeError(
-            "rows takes ElectroDB writes. Pass [Entity.put({ … })], without go().",
-          );
-        }
-        const write = fromBusinessWrite(row, tableKeys);
-        await createTableFor(write);
+      const writes = toBusinessWrites(rows).map((row) => fromBusinessWrite(row, tableKeys));
+      await createTablesFor(writes);
+      for (const write of writes) {
         await dynamodb.send(new TransactWriteItemsCommand({ TransactItems: [write.item] }));
         seeded.push(write);
       }
     },
     async prepareFor(writes) {
-      for (const write of writes) await createTableFor(write);
+      await createTablesFor(writes);
       written.push(...writes.filter(({ table }) => table !== INBOX));
     },
     async rows() {
-      const distinct = new Map([...written, ...seeded].map((write) => [write.rowId, write]));
+      const distinct = new Map(
+        [...written, ...seeded].map(withKey).map((write) => [write.rowId, write]),
+      );
       return (await Promise.all([...distinct.values()].map(read))).flat();
     },
     async stop() {
@@ -97,6 +97,9 @@ export async function startTestTables(declared: Tables): Promise<TestTables> {
     },
   };
 }
+
+const keyNamesOf = ({ primaryIndex: { hashKey, rangeKey } }: Table): string[] =>
+  rangeKey === undefined ? [hashKey] : [hashKey, rangeKey];
 
 function tableOf({ table, key = {} }: Write): Table {
   const [hashKey, rangeKey] = Object.keys(key);

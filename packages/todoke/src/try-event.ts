@@ -1,11 +1,7 @@
 import { randomUUID } from "node:crypto";
+import type { WriteInput } from "@todoke/core/business-write";
 import type { DeadLetterReason, Refusal } from "@todoke/core/errors";
-import {
-  type BusinessWrite,
-  createRegistry,
-  type EventType,
-  type RegistryOptions,
-} from "@todoke/core/event";
+import { createRegistry, type EventType, type RegistryOptions } from "@todoke/core/event";
 import { isJsonObject, stringifyJson } from "@todoke/core/json";
 import { limits } from "@todoke/core/limits";
 import type { QueueRecord } from "@todoke/core/message";
@@ -16,11 +12,12 @@ import { withSql } from "@todoke/core/sql";
 import type { Tables } from "@todoke/core/tables";
 import { utf8Bytes } from "@todoke/core/text";
 import { sleep } from "@todoke/core/time";
+import { createWarnings, type Warnings } from "@todoke/core/warnings";
 import { INBOX, type Row, startTestTables, type TestTables } from "./test-tables.ts";
 
 export interface TryOptions {
-  /** Rows that exist beforehand, as ElectroDB writes: `[Balance.put({ … })]`. */
-  readonly rows?: readonly BusinessWrite[];
+  /** Rows that exist beforehand, as writes: `[Balance.put({ … })]`. */
+  readonly rows?: readonly WriteInput[];
   /**
    * Table declarations by name, so that keys and index keys are checked against them.
    *
@@ -69,9 +66,11 @@ export interface ConsumerTrial {
   readonly events: readonly TriedEvent[];
   /** All DynamoDB rows afterwards, in the order of `write()`. Untouched given rows come last. */
   readonly rows: readonly Row[];
+  /** About code that is suspicious but may be intended. They are also printed. */
+  readonly warnings: readonly string[];
 }
 
-export type EventTrial = Accepted & Pick<ConsumerTrial, "rows">;
+export type EventTrial = Accepted & Pick<ConsumerTrial, "rows" | "warnings">;
 
 /** The event would become a dead letter. */
 export class EventRefused extends Error {
@@ -116,18 +115,18 @@ export async function tryEvent(
     },
     attributes,
   }));
-  const { events, rows } = await tryConsumer({ events: [event] }, messages, options);
+  const { events, rows, warnings } = await tryConsumer({ events: [event] }, messages, options);
   const result = events.find(({ outcome }) => outcome === "refused") ?? events.at(-1);
   if (result?.outcome === "refused") throw new EventRefused(result, rows);
   if (result === undefined || result.outcome === "ignored") {
     throw new Error("The consumer ignores a message with this envelope. Test it with tryConsumer.");
   }
-  return { ...result, rows };
+  return withWarnings({ ...result, rows }, warnings);
 }
 
 /**
  * Delivers whole messages in order. Use it for envelopes, for several event types, and for `typeOf`,
- * `overrideType`, `split` and `ignore`. A refusal is an entry of `events`, not an exception.
+ * `overrideType`, `split`, `decode` and `ignore`. A refusal is an entry of `events`, not an exception.
  *
  * @param consumer the options of `createConsumer`
  */
@@ -148,22 +147,33 @@ export async function tryConsumer(
     // Receipts in Postgres outlive this call. A new name keeps calls independent.
     const component = `tryEvent/${randomUUID()}`;
     const recorder = withSql(createRecorder(inbox), { ...inbox, component });
-    const received = records.flatMap((one) => prepare(one, clock(), { registry, recorder }));
+    const warnings: string[] = [];
+    const warn = createWarnings((warning) => {
+      warnings.push(warning);
+      process.stderr.write(`Todoke warning: ${warning}\n`);
+    });
+    const received = records.flatMap((one) => prepare(one, clock(), { registry, recorder, warn }));
     const topic = { sizeLimit: async () => ({ maxBytes }) };
     const events: TriedEvent[] = [];
     for (const { content } of await checkTopicLimit(received, topic, startTimer())) {
-      events.push(await record(content, recorder, tables));
+      events.push(await record(content, recorder, tables, warn, events));
     }
-    return { events, rows: await tables.rows() };
+    return withWarnings({ events, rows: await tables.rows() }, warnings);
   } finally {
     await tables.stop();
   }
 }
 
+/** Not enumerable, because apps' tests compare the whole result with `toEqual` or a snapshot. */
+const withWarnings = <Result extends object>(result: Result, warnings: readonly string[]) =>
+  Object.defineProperty({ ...result, warnings }, "warnings", { enumerable: false });
+
 async function record(
   content: EventContent,
   recorder: Recorder,
   tables: TestTables,
+  warn: Warnings,
+  earlier: readonly TriedEvent[],
 ): Promise<TriedEvent> {
   const refused = ({ reason, detail }: Refusal): TriedEvent => ({
     outcome: "refused",
@@ -171,7 +181,18 @@ async function record(
     detail,
   });
   if (content.kind === "ignored") return { outcome: "ignored" };
-  if (content.kind === "refused") return refused(content);
+  if (content.kind === "refused") {
+    const { identified } = content;
+    const first = earlier
+      .filter((one) => "eventId" in one)
+      .find(({ eventId }) => eventId === identified?.eventId);
+    const found =
+      first &&
+      identified &&
+      (await recorder.findDuplicates([identified], startTimer())).get(identified);
+    if (!found || found.kind === "given-back") return refused(content);
+    return { ...first, outcome: found.kind === "superseded" ? "superseded" : "duplicate" };
+  }
   if (content.kind === "retry") throw new Error(content.error);
   const { event } = content;
   const { eventId, eventType } = event;
@@ -181,6 +202,7 @@ async function record(
     throw new Error(`The consumer would retry event ${eventId}: ${result?.error ?? result?.why}`);
   }
   if (result.kind === "refused") return refused(result);
+  if ("warning" in result && result.warning) warn(result.warning, { type: eventType });
   const outcome = result.kind === "already-applied" ? "duplicate" : result.kind;
   const attributes = messageAttributes(event, event.notification);
   return { outcome, eventId, eventType, notification: { ...event.notification, attributes } };

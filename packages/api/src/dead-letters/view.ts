@@ -29,7 +29,7 @@ export async function findRecorded(eventIds: readonly string[], context: Operati
   return (eventId = ""): RecordedEvent | undefined => {
     const [row, receipt] = [rows.get(eventId), receipts.get(eventId)];
     if (row) return { ...row, state: stateOf(row, context.clock()) };
-    return receipt && { ...receipt, state: "sent" };
+    return receipt && !receipt.superseded ? { ...receipt, state: "sent" } : undefined;
   };
 }
 

@@ -9,7 +9,14 @@ import { UsageError } from "../usage-error.ts";
 import { type Flags, parseFlags, usage } from "./flags.ts";
 import { messagesIn, messagesOf, runOnce, Stuck } from "./once.ts";
 import { brokenGuarantees, formatSummary } from "./summary.ts";
-import { formatRows, print, printFailures, progressOn, type Row } from "./terminal.ts";
+import {
+  formatRows,
+  print,
+  printFailures,
+  printWarnings,
+  progressOn,
+  type Row,
+} from "./terminal.ts";
 
 const PORT = 4_600;
 const DASHBOARD_PORT = 4_680;
@@ -128,6 +135,7 @@ async function start(app: App, flags: Flags, port: number | undefined): Promise<
     onProblem: print,
   });
   started.onOutcome(printFailures(started.state.path("functions.log")));
+  started.onWarning(printWarnings(started.state.path("functions.log")));
   return started;
 }
 

@@ -1,5 +1,5 @@
 import { CLAIMED_ELSEWHERE } from "@todoke/core/subscriber";
-import type { EventOutcome } from "../function-log.ts";
+import type { EventOutcome, LoggedWarning } from "../function-log.ts";
 
 const CLEAR_LINE = "\r\u001b[2K";
 
@@ -60,5 +60,26 @@ export function printFailures(logFile: string): (outcome: EventOutcome) => void 
     const subject = [what, event_type, event_id].filter(Boolean).join(" ");
     // A producer's text must not control the terminal.
     print(`${subject}: ${cause}`.replace(/\p{Cc}+/gu, " "));
+  };
+}
+
+const MAX_WARNINGS = 100;
+
+/** Prints each warning once. Every function instance logs it. */
+export function printWarnings(logFile: string): (warning: LoggedWarning) => void {
+  const printed = new Set<string>();
+  return ({ service, event_type, event_id, warning }) => {
+    const key = `${service} ${event_type} ${warning}`;
+    if (printed.has(key) || printed.size > MAX_WARNINGS) return;
+    printed.add(key);
+    if (printed.size > MAX_WARNINGS) return print(`More warnings are in ${logFile}`);
+    const subscriber = service !== "consumer" && `subscriber ${service}`;
+    const parts = ["Warning", subscriber, event_id && `${event_type} ${event_id}`, warning];
+    print(
+      parts
+        .filter(Boolean)
+        .join(": ")
+        .replace(/\p{Cc}+/gu, " "),
+    );
   };
 }

@@ -74,7 +74,7 @@ describe("an invalid event becomes a dead letter with its reason, and the others
       "nesting deeper than the stack",
       "invalid_text",
       `{"type":"probe","data":{"id":"p-3","extra":${"[".repeat(9_999)}${"]".repeat(9_999)}}}`,
-      "stack",
+      "nested too deeply",
     ],
     [
       "nesting deeper than the stack beside another fault",

@@ -103,7 +103,7 @@ test("redelivers the events after a failed mark, and does not publish them again
   });
 });
 
-test("publishes nothing after a copy that must be redelivered", async () => {
+test("a copy of a refused id keeps its place in the group", async () => {
   await world.process(batch("joe-1"));
   await world.published();
   // The first copy is a mismatch; the second is right, but waits for the next delivery.
@@ -112,8 +112,8 @@ test("publishes nothing after a copy that must be redelivered", async () => {
     { ...of("joe-1"), messageId: "joe-1-again" },
     of("joe-2"),
   ]);
-  expect(result.failedMessageIds).toEqual(["joe-1-again", "joe-2"]);
-  expect(await world.published()).toEqual([]);
+  expect(result.failedMessageIds).toEqual([]);
+  expect(await world.published()).toMatchObject([{ eventId: "joe-2" }]);
 });
 
 test("records two groups in one transaction", async () => {

@@ -75,10 +75,10 @@ test("all copies of an invalid event become dead letters at once", async () => {
   expect(reasons).toEqual(["business_conflict", "business_conflict", "business_conflict"]);
 });
 
-test("an event with the id of a dead letter in its batch, but other content, is retried", async () => {
+test("an event with the id of a dead letter in its batch, but other content, is decided at once", async () => {
   await world.process([message(order("retried"))]);
   const wrong = message(order("retried", { freight: 0 }), { messageId: "wrong" });
   const right = message(order("retried"), { messageId: "right" });
-  expect((await world.process([wrong, right])).failedMessageIds).toEqual(["right"]);
-  expect(kinds(await world.process([right]))).toEqual({ retried: "skipped" });
+  const { events } = await world.process([wrong, right]);
+  expect(events.map(({ outcome }) => outcome.kind)).toEqual(["dead-lettered", "skipped"]);
 });

@@ -38,7 +38,9 @@ export const producerPermission = (queue: Target): Permission => sqs(["SendMessa
 
 /** For the consumer and for subscribers. */
 export const readerPermissions = (queue: Target, tables: readonly Target[]): Permission[] => [
-  ...tables.map((table) => dynamodb(["PutItem", "UpdateItem", "DeleteItem"], table)),
+  ...tables.map((table) =>
+    dynamodb(["PutItem", "UpdateItem", "DeleteItem", "ConditionCheckItem"], table),
+  ),
   sqs(["ReceiveMessage", "DeleteMessage", "GetQueueAttributes"], queue),
 ];
 

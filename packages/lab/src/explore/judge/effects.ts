@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { isReceiptKey, receiptKey } from "@todoke/core/receipt";
+import { isReceiptKey, readReceipt, receiptKey } from "@todoke/core/receipt";
 import type { Payload } from "../../domain.ts";
 import type { Row } from "../expression.ts";
 import type { Transaction } from "../postgres.ts";
@@ -82,7 +82,12 @@ const describes = (body: string, payload: Payload): boolean =>
   (payload.type !== "counter.raised" || body.includes(`"by":${payload.by}}`));
 
 function checkReceipt(judge: Judge, { key, after }: Change): void {
-  if (!judge.recordings.keys().some((eventId) => receiptKey(eventId) === key)) {
+  if (after?.superseded?.BOOL) {
+    const versions = judge.versionsOf(readReceipt(after).event_id);
+    if (!versions.some((event) => judge.isSuperseded(event))) {
+      judge.violate("no loss", `${key} says that its event is superseded, but it is not`);
+    }
+  } else if (!judge.recordings.keys().some((eventId) => receiptKey(eventId) === key)) {
     judge.violate("atomic", `${key} was written, but its event is not recorded`);
   }
   if (JSON.stringify(after ?? {}).includes('note\\"')) {

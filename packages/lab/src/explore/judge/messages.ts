@@ -27,11 +27,8 @@ export function checkBatch(
   }
   if (consumer.lastFaultAt > 0 || consumer.wasShortOfTime) return;
   const { queue, refused, store } = judge.state;
-  const ids = batch.flatMap(({ events }) => events.map(({ eventId }) => eventId));
   const mayWait = ({ eventId, payload }: SentEvent) =>
     refused.has(eventId) ||
-    // The second copy of an id in one batch may need a redelivery.
-    ids.indexOf(eventId) !== ids.lastIndexOf(eventId) ||
     // On a standard queue, the event that creates the row may arrive later.
     (!queue.fifo && payload.type === "thing.renamed" && !store.rows("Things").has(payload.thing));
   for (const message of batch) {
