@@ -517,6 +517,9 @@ importers:
         specifier: workspace:*
         version: link:../core
     devDependencies:
+      '@aws-sdk/client-dynamodb':
+        specifier: 'catalog:'
+        version: 3.1189.0
       '@electric-sql/pglite':
         specifier: 'catalog:'
         version: 0.6.4
@@ -529,6 +532,9 @@ importers:
       drizzle-orm:
         specifier: 'catalog:'
         version: 0.45.4(@electric-sql/pglite@0.6.4)(@types/pg@8.23.1)(kysely@0.29.10)(pg@8.23.1)(postgres@4.3.0)
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.11.0
       kysely:
         specifier: 'catalog:'
         version: 0.29.10

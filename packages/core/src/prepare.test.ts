@@ -1,50 +1,11 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import * as z from "zod";
-import { inSns, queueRecord, stringAttribute } from "../test/queue-record.ts";
-import {
-  createRegistry,
-  defineEvent,
-  type EventDefinition,
-  type RegistryOptions,
-} from "./event.ts";
+import { inSns } from "../test/queue-record.ts";
+import { type App, eventOf, receive, resultsOf } from "../test/receive.ts";
 import { sha256Hex } from "./fingerprint.ts";
 import type { Message } from "./message.ts";
-import { planWrites } from "./plan.ts";
-import { checkTopicLimit, type Preparing, prepare } from "./prepare.ts";
-
-type App = Partial<EventDefinition<z.ZodType>> & RegistryOptions;
-
-const recorder: Preparing["recorder"] = {
-  plan: (row, writes, keep) => planWrites(row, writes, keep, { tableName: "Inbox" }),
-};
-
-/** By default the app has one type `t`, whose notification is its payload. */
-function receive(app: App, body: string | object, attributes: Record<string, string> = {}) {
-  const definition = defineEvent({
-    type: "t",
-    schema: z.looseObject({}),
-    eventId: () => "e-1",
-    notify: (payload) => ({ body: JSON.stringify(payload) }),
-    ...app,
-  });
-  const named = Object.entries(attributes).map(([name, value]) => [name, stringAttribute(value)]);
-  const record = queueRecord(body, { attributes: Object.fromEntries(named) });
-  return prepare(record, 0, { registry: createRegistry([definition], app), recorder });
-}
-
-function eventOf(...message: Parameters<typeof receive>) {
-  const content = receive(...message)[0]?.content;
-  if (content?.kind !== "prepared") throw new Error(JSON.stringify(content));
-  return content.event;
-}
-
-/** For each event its notification's body, `reason: detail`, or `ignored`. */
-const resultsOf = (...message: Parameters<typeof receive>) =>
-  receive(...message).map(({ content }) => {
-    if (content.kind === "prepared") return content.event.notification.body;
-    return content.kind === "refused" ? `${content.reason}: ${content.detail}` : content.kind;
-  });
+import { checkTopicLimit } from "./prepare.ts";
 
 const reading = (read: (message: Message) => unknown): App => ({
   notify: (_, { message }) => ({ body: { read: read(message) } }),
@@ -268,7 +229,7 @@ test.each(["split", "ignore", "overrideType", "typeOf", "eventId", "identity", "
 
 test("an invalid write is traced to its definition", () => {
   const app = { write: () => [{ params: () => ({ TableName: "T", Item: { at: new Date() } }) }] };
-  expect(resultsOf(app, around({}))[0]).toMatch(/T.at is a Date.*prepare.test.ts:\d+\)$/);
+  expect(resultsOf(app, around({}))[0]).toMatch(/T.at is a Date.*receive.ts:\d+\)$/);
 });
 
 test.each([

@@ -1,4 +1,4 @@
-import { defineEvent, unlessSuperseded } from "@todoke/core";
+import { check, defineEvent, unlessSuperseded } from "@todoke/core";
 import { Entity } from "electrodb";
 import { describe, expect, test } from "vitest";
 import * as z from "zod";
@@ -49,6 +49,70 @@ const booked = defineEvent({
 
 describe("tryEvent", { timeout: 60_000 }, () => {
   const taken = { ...seat, guest: "Ito" };
+  const served = {
+    type: "served",
+    schema: z.object({ guest: z.string() }),
+    eventId: () => "s-1",
+    notify: () => ({}),
+  };
+
+  test.each(["check()", "commit()", "unlessSuperseded"])(
+    "a check leaves its row as it is: %s",
+    async (form) => {
+      const event = defineEvent({
+        ...served,
+        write({ guest }) {
+          const write = check(Seat, seat).where((row, { eq }) => eq(row.guest, guest));
+          return [
+            form === "check()"
+              ? write
+              : form === "commit()"
+                ? write.commit()
+                : unlessSuperseded(write),
+          ];
+        },
+      });
+      const serve = (guest: string) => tryEvent(event, { guest }, { rows: [Seat.put(taken)] });
+      expect(await serve("Ito")).toMatchObject({
+        outcome: "recorded",
+        rows: [taken],
+        warnings: [],
+      });
+      expect(await serve("Abe").catch((error) => error)).toMatchObject({
+        rows: [taken],
+        ...(form === "unlessSuperseded"
+          ? { outcome: "superseded" }
+          : { reason: "business_conflict" }),
+      });
+    },
+  );
+
+  test("takes DynamoDB's own items, and returns warnings", async () => {
+    const TableName = "Drinks";
+    const event = defineEvent({
+      ...served,
+      write: ({ guest }) => [
+        { Put: { TableName, Item: { pk: "tea", guests: new Set([guest]) } } },
+        {
+          Update: {
+            TableName,
+            Key: { pk: "all" },
+            UpdateExpression: "ADD cups :one",
+            ExpressionAttributeValues: { ":one": 1 },
+          },
+        },
+      ],
+      notify: () => ({ body: ["tea"] }),
+    });
+    const { rows, warnings } = await tryEvent(event, { guest: "Ito" }, { deliveries: 2 });
+    expect(rows).toEqual([
+      { pk: "tea", guests: new Set(["Ito"]) },
+      { pk: "all", cups: 1 },
+    ]);
+    expect(warnings).toEqual([
+      expect.stringMatching(/^served: body is an array.*try-event.test.ts:\d+\)$/),
+    ]);
+  });
 
   test("returns the stored rows and the notification", async () => {
     const options = { now: new Date(0), envelope: { id: "e-7" }, attributes: { shop: "s" } };

@@ -64,7 +64,7 @@ const priced = defineEvent({
       ExpressionAttributeValues: { ":version": version },
     }) })];
   },
-  notify: () => ({ body: {
+  notify: () => ({ title: "Price", body: {
     ...Resource.App, greeting: Resource.Greeting.value,
     region: process.env.AWS_REGION, retention: process.env.TODOKE_RETENTION_DAYS,
   } }),
@@ -129,6 +129,12 @@ describe("the first start", () => {
     expect(read(".todoke/state/functions.log").match(/\w+ ran$/gm)).toEqual([
       "Audit ran",
       "Audit ran",
+    ]);
+  });
+
+  test("prints a warning once, with its file and line", () => {
+    expect(first.stderr.match(/^Warning: .*/gm)).toEqual([
+      expect.stringMatching(/priced: .* not published: title.*\(at src\/events.ts:7\)$/),
     ]);
   });
 

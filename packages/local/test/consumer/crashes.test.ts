@@ -1,6 +1,7 @@
 import { processBatch } from "@todoke/core/process";
 import type { Recorder } from "@todoke/core/record";
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
+import { type Call, transactItems } from "../../src/wire.ts";
 import { message, order } from "./domain.ts";
 import { kinds, startWorld, type World } from "./world.ts";
 
@@ -55,18 +56,30 @@ test("a message that crashes every process becomes a dead letter, and the others
   expect(published.sort()).toEqual(ids.filter((id) => id !== "neighbour-4"));
 });
 
-test("an outage of two days does not turn a valid event into a dead letter", async () => {
-  world.faults.add({ service: "dynamodb", fault: { kind: "refuse" } });
-  // 18 receives are an hour of the queue's visibility timeout, 432 a day.
-  for (const receiveCount of [1, 2, 3, 18, 432, 999]) {
-    const result = await world.process([message(order("patient"), { receiveCount })]);
-    expect(kinds(result)).toEqual({ patient: "given-back" });
-  }
-  world.faults.clear();
-  const result = await world.process([message(order("patient"), { receiveCount: 1_000 })]);
-  expect(kinds(result)).toEqual({ patient: "sent" });
-  expect(await world.deadLetters()).toEqual([]);
-});
+test.each(["refuse", "unavailable", "throttle", "transaction-conflict"] as const)(
+  "an outage of two days does not turn a valid event into a dead letter: %s",
+  async (kind) => {
+    // Only the inbox fails. The table of dead letters must be able to take a wrong dead letter.
+    const match = (call: Call) =>
+      transactItems(call).some(({ table }) => table === "ProcessedEvents");
+    world.faults.add({ match, fault: { kind } });
+    const receive = (receiveCount: number) => {
+      world.gateway.resetCounts();
+      // Each attempt takes five seconds.
+      const timeLeft = () =>
+        30_000 - 5_000 * Math.min(5, world.gateway.counts().TransactWriteItems ?? 0);
+      return world.process([message(order(kind), { messageId: kind, receiveCount })], timeLeft);
+    };
+    // 18 receives are an hour of the queue's visibility timeout, 432 a day.
+    for (const receiveCount of [1, 2, 3, 18, 432, 999]) {
+      expect(kinds(await receive(receiveCount))).toEqual({ [kind]: "given-back" });
+    }
+    await world.process([message("not JSON")]);
+    world.faults.clear();
+    expect(kinds(await receive(1_000))).toEqual({ [kind]: "sent" });
+    expect(await world.deadLetters()).toMatchObject([{ reason: "not_json" }]);
+  },
+);
 
 test("a redelivery without a crash is not counted as a crash", async () => {
   await world.process([message(order("calm"), { messageId: "calm", receiveCount: 3 })]);

@@ -106,7 +106,7 @@ test("redelivers the events after a failed mark, and does not publish them again
 test("a copy of a refused id keeps its place in the group", async () => {
   await world.process(batch("joe-1"));
   await world.published();
-  // The first copy is a mismatch; the second is right, but waits for the next delivery.
+  // The first copy is a mismatch; the second is a duplicate.
   const result = await world.process([
     of("joe-1", { freight: 0 }),
     { ...of("joe-1"), messageId: "joe-1-again" },

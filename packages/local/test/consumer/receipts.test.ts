@@ -64,9 +64,12 @@ test("after the inbox row has expired, the receipt tells a duplicate from other 
   expect(await world.rows.order("counter")).toMatchObject({ total: 5 });
 });
 
-test("an event with neither inbox row nor receipt is skipped if its business row has its id", async () => {
+test("an event with neither inbox row nor receipt is skipped with a warning if its business row has its id", async () => {
   await world.rows.putOrder({ order_id: "ancient", event_id: "ancient" });
-  expect(await deliver(order("ancient"))).toBe("skipped");
+  expect((await world.process([message(order("ancient"))])).events[0]?.outcome).toEqual({
+    kind: "skipped",
+    warning: expect.stringContaining("a row of Orders already holds this event's id"),
+  });
   expect(world.asked).toEqual([]);
 });
 

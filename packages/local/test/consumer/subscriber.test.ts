@@ -74,6 +74,71 @@ test("once() writes once, for simultaneous copies and for later ones", async () 
   expect(await pieces("tea")).toBe(-1);
 });
 
+test("once() that is not awaited and meets a conflict still writes its row", async () => {
+  world.faults.add({
+    operation: "TransactWriteItems",
+    times: 2,
+    fault: { kind: "transaction-conflict" },
+  });
+  expect(await deliver("hasty", async (...given) => void reserve("lid")(...given))).toEqual({
+    kind: "done",
+  });
+  expect(await pieces("lid")).toBe(-1);
+});
+
+const absent = () => Stock.patch({ sku: "absent" }).set({ pieces: 1 });
+
+test.each<[string, NotificationHandler]>([
+  ["is refused after the handler", async (_, { once }) => void once([absent()])],
+  ["is refused at once", async (_, { once }) => void once([absent(), absent()])],
+  [
+    "is refused while the handler runs",
+    async (_, { once }) => {
+      void once([absent(), absent()]);
+      await pieces("absent");
+    },
+  ],
+])("no receipt is written if once() is not awaited and %s", async (name, handler) => {
+  expect(await deliver(name, handler)).toMatchObject({
+    kind: "given-back",
+    error: expect.stringContaining("WriteRefused"),
+  });
+  await deliver(name, reserve(name));
+  expect(await pieces(name)).toBe(-1);
+});
+
+test("a handler that catches the error of once() finishes after a refusal, and not after an outage", async () => {
+  expect(await deliver("calm", (_, { once }) => once([absent()]).catch(() => {}))).toEqual({
+    kind: "done",
+  });
+  const catching: NotificationHandler = (_, { once }) =>
+    once([{ Put: { TableName: "Stock", Item: { sku: "mat", pieces: 3 } } }]).catch(() => {});
+  world.faults.add({ operation: "TransactWriteItems", fault: { kind: "refuse" } });
+  expect(await deliver("careless", catching)).toMatchObject({ kind: "given-back" });
+  world.faults.clear();
+  await deliver("careless", catching);
+  expect(await pieces("mat")).toBe(3);
+});
+
+test("an error after once() is reported, and promises no retry", async () => {
+  const outcome = await deliver("late", async (...given) => {
+    await reserve("fan")(...given);
+    throw new Error("no paper");
+  });
+  expect(outcome).toEqual({
+    kind: "done",
+    warning: expect.stringMatching(/is not called again.*no paper/),
+  });
+});
+
+test("a text body stays a text, unless it is a JSON object or array", () => {
+  const bodyOf = (text: string) => readNotification(text, { event_id: "a", event_type: "b" })?.body;
+  const texts = ["2.50", "true", "null", '"quoted"', "12345678901234567890"];
+  expect(texts.map(bodyOf)).toEqual(texts);
+  const passedOn = { Type: "Notification", Message: "x" };
+  expect(["[1]", JSON.stringify(passedOn)].map(bodyOf)).toEqual([[1], passedOn]);
+});
+
 test("a subscriber skips an event that is republished after ten years", async () => {
   expect(await deliver("old", reserve("pot"))).toEqual({ kind: "done" });
   time.now += 3_650 * 86_400_000;
