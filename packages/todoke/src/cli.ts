@@ -26,6 +26,10 @@ Print the SQL of the table that Todoke needs in Postgres, for your migrations.
 
   todoke sql
 
+Find events whose rows Postgres has lost, so that you can send them again.
+
+  todoke recover --help
+
 Print the version of this build.
 
   todoke --version
@@ -122,7 +126,10 @@ function manageTokens(args: readonly string[]): string {
 const [command, ...args] = process.argv.slice(2);
 try {
   if (command === "start") await start(args);
-  else if (command === "sql" && args.length === 0) process.stdout.write(receiptsTable);
+  else if (command === "recover") {
+    const { recover } = await import("./recover/command.ts");
+    process.exitCode = await recover(args);
+  } else if (command === "sql" && args.length === 0) process.stdout.write(receiptsTable);
   else if (command === "sql" && args[0] !== "--help")
     throw new UsageError("todoke sql takes no arguments");
   else if (command === "--version" || command === "-v") process.stdout.write(`${version}\n`);

@@ -1,0 +1,49 @@
+/** Reads `todoke_receipts` for `todoke recover`. It never writes. */
+export interface ReceiptReader {
+  /** The event types of the receipts whose id starts with `prefix`. */
+  types(component: string, prefix: string): Promise<ReadonlySet<string>>;
+  /** Those of `ids` that have a receipt. */
+  existing(component: string, ids: readonly string[]): Promise<ReadonlySet<string>>;
+  close(): Promise<void>;
+}
+
+/** @throws Error if `pg` is not installed, or if this user cannot see all receipts */
+export async function openReceiptReader(connectionString: string): Promise<ReceiptReader> {
+  const { default: pg } = await import("pg").catch((cause: unknown) => {
+    throw new Error("This command needs the package pg. Run: npm install --save-dev pg", { cause });
+  });
+  const pool = new pg.Pool({
+    connectionString,
+    max: 1,
+    connectionTimeoutMillis: 30_000,
+    allowExitOnIdle: true,
+  });
+  // The pool replaces a connection that breaks while it is idle.
+  pool.on("error", () => undefined);
+  const column = async (text: string, values: unknown[] = []): Promise<ReadonlySet<string>> => {
+    try {
+      return new Set((await pool.query<[string]>({ text, values, rowMode: "array" })).rows.flat());
+    } catch (cause) {
+      const { message, code } = Object(cause);
+      throw new Error(`Cannot read todoke_receipts: ${message || code}. Check DATABASE_URL`, {
+        cause,
+      });
+    }
+  };
+  if ((await column("select row_security_active('todoke_receipts')::text")).has("true")) {
+    throw new Error("Row-level security can hide receipts from this user. Connect as their owner");
+  }
+  return {
+    types: (component, prefix) =>
+      column(
+        "select distinct event_type from todoke_receipts where component = $1 and starts_with(event_id, $2)",
+        [component, prefix],
+      ),
+    existing: (component, ids) =>
+      column("select event_id from todoke_receipts where component = $1 and event_id = any($2)", [
+        component,
+        ids,
+      ]),
+    close: () => pool.end(),
+  };
+}

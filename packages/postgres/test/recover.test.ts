@@ -1,0 +1,333 @@
+// Follows the steps of docs/upgrading.md, with the commands on that page.
+import { type ChildProcess, execFile } from "node:child_process";
+import { randomUUID } from "node:crypto";
+import { appendFileSync, existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
+import { createRegistry, defineEvent } from "@todoke/core/event";
+import { processBatch } from "@todoke/core/process";
+import { receiptKey } from "@todoke/core/receipt";
+import { migrateReceipts } from "@todoke/core/receipt-migration";
+import { createRecorder } from "@todoke/core/record";
+import { withSql } from "@todoke/core/sql";
+import { handleNotification } from "@todoke/core/subscriber";
+import { subscriberInbox } from "@todoke/core/tables";
+import { sleep } from "@todoke/core/time";
+import { localCredentials, localRegion } from "@todoke/local/clients";
+import { pass } from "@todoke/local/gateway";
+import { Pool } from "pg";
+import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from "vitest";
+import { z } from "zod";
+import { queueRecord } from "../../core/test/queue-record.ts";
+import { startWorld, type World } from "../../local/test/consumer/world.ts";
+import { transaction } from "../src/pg.ts";
+import { hasRealPostgres, startPostgres, type TestPostgres } from "./server.ts";
+
+const root = resolve(import.meta.dirname, "../../..");
+
+function block(start: string): string {
+  const page = readFileSync(join(root, "docs/upgrading.md"), "utf8");
+  const found = page.split(/^```\w*\n/m).find((code) => code.startsWith(start));
+  if (found === undefined) throw new Error(`No block starts with ${start}`);
+  return found.trim();
+}
+const FIND = block("npx todoke recover find lost");
+const FORGET = block("npx todoke recover forget");
+const CHECK = block("npx todoke recover check");
+
+let postgres: TestPostgres;
+let pool: Pool;
+let aws: World;
+let folder: string;
+let command: ChildProcess;
+let now = Date.now();
+
+beforeAll(async () => {
+  postgres = await startPostgres();
+  pool = new Pool({ connectionString: postgres.url, max: 1 });
+  // No unique key, so that an event that is applied twice leaves two rows.
+  await postgres.query("create table invoices (id text)");
+});
+beforeEach(async () => {
+  const Tallies = { fields: { id: "string" }, primaryIndex: { hashKey: "id" } } as const;
+  aws = await startWorld({ tables: { Tallies, FeesInbox: subscriberInbox } });
+  folder = mkdtempSync(join(tmpdir(), "todoke-recover-"));
+  await postgres.query("truncate invoices, todoke_receipts");
+});
+afterEach(async () => {
+  rmSync(folder, { recursive: true });
+  await aws.stop();
+});
+afterAll(async () => {
+  await pool?.end();
+  await postgres?.stop();
+});
+
+/** @returns the exit status or signal, and the output */
+function run(line: string, variables: Record<string, string> = {}): Promise<string> {
+  const env = {
+    NODE: process.execPath,
+    CLI: join(root, "packages/todoke/src/cli.ts"),
+    AWS_ENDPOINT_URL: aws.gateway.endpointFor("operator"),
+    AWS_REGION: localRegion,
+    AWS_ACCESS_KEY_ID: localCredentials.accessKeyId,
+    AWS_SECRET_ACCESS_KEY: localCredentials.secretAccessKey,
+    DATABASE_URL: postgres.url,
+    APP: "shop",
+    NAME: "Invoices",
+    ...variables,
+  };
+  const script = `of() { echo ProcessedEvents; }; npx() { shift; exec "$NODE" "$CLI" "$@"; }; ${line}`;
+  return new Promise((done) => {
+    command = execFile("/bin/sh", ["-c", script], { cwd: folder, env }, (error, out, errors) =>
+      done(`${error?.signal ?? error?.code ?? 0}: ${out}${error ? errors : ""}`.trim()),
+    );
+  });
+}
+
+const toPostgres = (id: string) =>
+  transaction(pool, (tx) => tx.query("insert into invoices values ($1)", [id]));
+const toDynamoDb = (id: string) => [{ params: () => ({ TableName: "Tallies", Item: { id } }) }];
+
+const table = (tableName: string) => ({
+  dynamodb: aws.client("app"),
+  tableName,
+  tableKeys: { Tallies: ["id"] },
+  sleep,
+  random: Math.random,
+  clock: () => now,
+});
+
+/** One batch, a second after the previous one. */
+async function send(
+  ids: readonly string[],
+  { dynamoDb = false, type = "invoice.paid", note = "" } = {},
+) {
+  now += 1_000;
+  const event = defineEvent({
+    type,
+    schema: z.object({ id: z.string() }),
+    eventId: ({ id }) => id,
+    write: ({ id }) => (dynamoDb ? toDynamoDb(id) : toPostgres(id)),
+    notify: () => ({ body: { note } }),
+  });
+  const inbox = table("ProcessedEvents");
+  const recorder = withSql(createRecorder(inbox), { ...inbox, component: "shop/Invoices" });
+  const records = ids.map((id) => queueRecord({ type, data: { id } }, { messageId: randomUUID() }));
+  const registry = createRegistry([event]);
+  await processBatch(records, () => 60_000, {
+    ...aws.processor,
+    clock: inbox.clock,
+    registry,
+    recorder,
+  });
+}
+
+/** Leaves what a COMMIT that rolled back leaves. */
+async function lose(ids: readonly string[]) {
+  await postgres.query("delete from invoices where id = any($1)", [ids]);
+  await postgres.query("delete from todoke_receipts where event_id = any($1)", [ids]);
+}
+
+const rows = async () =>
+  (await postgres.query("select id from invoices")).map(({ id }) => id).sort();
+const listed = (file = "lost.jsonl") =>
+  readFileSync(join(folder, file), "utf8")
+    .trim()
+    .split("\n")
+    .map((line) => JSON.parse(line));
+const reasons = (file?: string) => listed(file).map(({ event_id, unsure }) => [event_id, unsure]);
+
+test("the steps apply each lost event once, also if they are repeated", async () => {
+  const lost = ["O'Neil", 'a,"b"', "請求書 𠮷", "{x}\\n $HOME", "NULL"];
+  const all = [...lost, ...Array.from({ length: 15 }, (_, index) => `I-${index}`)].sort();
+  // Large rows, so that the scan has several pages.
+  const large = { note: "x".repeat(120_000) };
+  await send(all, large);
+  await lose(lost);
+  await send(all);
+  expect(await rows()).toHaveLength(15);
+
+  expect(await run(FIND)).toBe("0: 15 in both databases, 5 lost, 0 unsure");
+  expect(Object.keys(aws.gateway.counts("operator")).sort()).toEqual(["BatchGetItem", "Scan"]);
+  expect(aws.gateway.counts("operator").Scan).toBeGreaterThan(1);
+  expect(JSON.parse(listed()[0].notification.body)).toMatchObject(large);
+  expect(await run(FORGET)).toBe("0: 5 forgotten, 0 applied");
+  expect(await run(FIND)).toMatch(/^2: lost.jsonl exists/);
+  expect(await run(CHECK)).toMatch(/^1: .*missing\t請求書 𠮷\n.*0 applied, 5 missing$/s);
+
+  await aws.reset();
+  await send(all);
+  expect(await run(CHECK)).toBe("0: 5 applied");
+  expect(await run(FORGET)).toBe("0: 0 forgotten, 5 applied");
+  await send(all);
+  expect(await rows()).toEqual(all);
+  expect(await aws.published()).toHaveLength(5);
+});
+
+test("events that wrote to DynamoDB, or may have, stay duplicates", async () => {
+  const dynamoDb = true;
+  await send(["0.1", "early"], { dynamoDb });
+  await send(["first"]);
+  await send(["between", "expired", "superseded"], { dynamoDb });
+  await send(["other"], { dynamoDb, type: "invoice.sent" });
+  await send(["last"]);
+  await send(["late"], { dynamoDb });
+  const expired = ["0.1", "early", "expired", "superseded", "other", "late"];
+  for (const id of expired) await aws.rows.expire(id);
+  await aws.rows.putInbox({
+    ...(await aws.rows.inbox(receiptKey("superseded"))),
+    superseded: true,
+  });
+  const { digest: _, ...old } = (await aws.rows.inbox(receiptKey("0.1"))) ?? {};
+  await aws.rows.putInbox(old);
+
+  expect(await run(FIND)).toBe(
+    "0: 2 in both databases, 0 lost, 3 unsure\nTypes not checked: invoice.sent",
+  );
+  expect(reasons()).toEqual([
+    ["early", "before_first"],
+    ["expired", "expired"],
+    ["late", "after_last"],
+  ]);
+  expect(await run(FORGET)).toMatch(/^1: .*0 forgotten, 0 applied, 3 unsure$/s);
+  await send([...expired, "between"]);
+  expect(await rows()).toEqual(["first", "last"]);
+});
+
+test("--type and --unsure recover a type whose events are all lost and expired", async () => {
+  const type = "invoice.voided";
+  await send(["a"]);
+  await send(["b"], { type });
+  await lose(["b"]);
+  await aws.rows.expire("b");
+  expect(await run(`${FIND} --type ${type}`)).toContain("0 lost, 1 unsure");
+  expect(await run(`${FORGET} --unsure`)).toBe("0: 1 forgotten, 0 applied");
+  await send(["b"], { type });
+  expect(await rows()).toEqual(["a", "b"]);
+});
+
+test("a wrong name or database gives no list", async () => {
+  await send(["a"]);
+  expect(await run(FIND, { NAME: "Invoice" })).toMatch(/^2: No event .* "shop\/Invoice"/);
+  expect(await run(`${FIND} --type paid`)).toMatch(/^2: .* no event of type "paid"/);
+  expect(await run(`${FIND} --subscriber fees`)).toMatch(/^2: Give both/);
+  expect(await run(FIND, { DATABASE_URL: "" })).toMatch(/^2: Set DATABASE_URL/);
+  await postgres.query("update todoke_receipts set event_id = 'of another stage'");
+  expect(await run(FIND)).toMatch(/^2: No event/);
+  expect(existsSync(join(folder, "lost.jsonl"))).toBe(false);
+});
+
+test.runIf(hasRealPostgres)("a user who may not see all receipts is refused", async () => {
+  await postgres.query(`create role reader login password 'postgres';
+    grant select on todoke_receipts to reader; alter table todoke_receipts enable row level security`);
+  const DATABASE_URL = postgres.url.replace("//postgres", "//reader");
+  expect(await run(FIND, { DATABASE_URL })).toMatch(/^2: Row-level security/);
+});
+
+test("events that arrive during the search are not listed", async () => {
+  await send(["a"]);
+  aws.gateway.onCall(async ({ operation, phase }) => {
+    if (operation === "Scan") await send([phase]);
+    return pass;
+  });
+  expect(await run(FIND)).toBe("0: 2 in both databases, 0 lost, 0 unsure");
+});
+
+test("a pending event is forgotten only after its notification is sent", async () => {
+  const outage = aws.faults.add({ service: "sns", fault: { kind: "unavailable" } });
+  await send(["a", "b"]);
+  await lose(["b"]);
+  await run(FIND);
+  expect(await run(FORGET)).toBe("1: pending\tb\n0 forgotten, 0 applied, 1 pending");
+  expect(await aws.rows.inbox(receiptKey("b"))).toBeDefined();
+  outage.remove();
+  await send(["b"]);
+  expect(await aws.published()).toMatchObject([{ eventId: "b" }]);
+  expect(await run(FORGET)).toBe("0: 1 forgotten, 0 applied");
+});
+
+test("forget continues after a kill, and the sweeper brings no receipt back", async () => {
+  const all = ["a", "b", "c", "d"];
+  await send(all);
+  await lose(["b", "c", "d"]);
+  await run(FIND);
+  const stopKilling = aws.gateway.onCall(({ caller, phase }) => {
+    if (caller === "operator" && phase === "response") command.kill("SIGKILL");
+    return pass;
+  });
+  expect(await run(FORGET)).toBe("SIGKILL:");
+  stopKilling();
+  const tables = { ...table("ProcessedEvents"), inbox: "ProcessedEvents", ops: "Ops" };
+  expect(await migrateReceipts(tables, () => 60_000)).toEqual({ written: 0 });
+  await send(all);
+  expect(await run(FORGET)).toBe("0: 2 forgotten, 1 applied");
+  await send(all);
+  expect(await rows()).toEqual(all);
+});
+
+test("an old or damaged list deletes nothing", async () => {
+  await send(["a", "b"]);
+  await lose(["b"]);
+  await run(FIND);
+  await run(FORGET);
+  await send(["b"], { dynamoDb: true });
+  await aws.rows.expire("b");
+  expect(await run(FORGET)).toBe("1: changed\tb\n0 forgotten, 0 applied, 1 changed");
+  await send(["b"]);
+  expect(await rows()).toEqual(["a"]);
+
+  aws.gateway.resetCounts();
+  appendFileSync(join(folder, "lost.jsonl"), '{"event_id":"a"');
+  expect(await run(FORGET)).toMatch(/^2: Line 2 of lost.jsonl/);
+  expect(aws.gateway.counts("operator")).toEqual({});
+});
+
+test("receipts without rows are recovered after the page's query deletes them", async () => {
+  await send(["a", "b"]);
+  await postgres.query("delete from invoices where id = 'b'");
+  const query = block("select * from todoke_receipts");
+  expect(await postgres.query(query)).toMatchObject([{ event_id: "b" }]);
+  await postgres.query(query.replace("select *", "delete"));
+  await run(FIND);
+  await run(FORGET);
+  await send(["a", "b"]);
+  expect(await rows()).toEqual(["a", "b"]);
+});
+
+test("a subscriber's lost write is applied once, and other receipts stay", async () => {
+  const inbox = table("FeesInbox");
+  const sql = { ...inbox, component: "shop/Invoices/subscribers", claimed: true };
+  const recorder = withSql(createRecorder(inbox), sql);
+  async function publish() {
+    for (const name of ["fees", "tax"]) {
+      for (const eventId of ["a", "甲/1"]) {
+        await handleNotification(
+          { eventId, eventType: "invoice.paid", subject: undefined, body: {} },
+          (_, { once, idempotencyKey }) => once(toPostgres(idempotencyKey)),
+          () => 30_000,
+          { ...inbox, name, recorder },
+        );
+      }
+    }
+  }
+  await send(["a", "甲/1", "not handled yet"], { dynamoDb: true });
+  now += 1_000;
+  await publish();
+  await lose(["fees/甲/1", "tax/a"]);
+
+  const names = { SUBSCRIBER: "fees", SUBSCRIBER_INBOX: "FeesInbox" };
+  await run(block("npx todoke recover find subscriber"), names);
+  expect(reasons("subscriber.jsonl")).toEqual([["甲/1", "subscriber"]]);
+  const forget = `${FORGET.replace("lost", "subscriber")} --unsure`;
+  expect(await run(forget)).toBe("0: 1 forgotten, 0 applied");
+  expect(await aws.rows.inbox("甲/1")).toMatchObject({ status: "sent" });
+  now += 1_000;
+  await publish();
+  expect(await run(forget)).toBe("0: 0 forgotten, 1 applied");
+  await publish();
+  expect(await rows()).toEqual(["fees/a", "fees/甲/1", "tax/甲/1"]);
+
+  await lose(["fees/甲/1"]);
+  expect(await run(forget)).toMatch(/^1: changed/);
+});

@@ -1,0 +1,110 @@
+import { parseArgs } from "node:util";
+import { DynamoDBClient } from "@aws-sdk/client-dynamodb";
+import { UsageError } from "@todoke/local/usage-error";
+import { openReceiptReader } from "@todoke/postgres/receipt-reader";
+import { findLost, type Search } from "./find.ts";
+import { forget } from "./forget.ts";
+import { keyOf, type LostEvent, readList, writeList } from "./list.ts";
+
+const usage = `Recover events that DynamoDB has recorded and Postgres has lost. The steps are in docs/upgrading.md.
+It needs AWS credentials, AWS_REGION, DATABASE_URL and the package pg.
+
+  todoke recover find FILE    list them in a new file, and change nothing
+    --inbox TABLE             the consumer's inbox
+    --component APP/NAME      the names of the app and of the component
+    --type TYPE               can be repeated (default: the types that Postgres knows)
+    --subscriber NAME         list what this subscriber has lost
+    --subscriber-inbox TABLE  that subscriber's inbox
+
+  todoke recover forget FILE  delete their receipts and inbox rows, so that you can send them again
+    --unsure                  also those marked as unsure. Check them first
+
+  todoke recover check FILE   print those that Postgres still lacks
+`;
+
+const FIND_FLAGS = {
+  inbox: { type: "string" },
+  component: { type: "string" },
+  type: { type: "string", multiple: true },
+  subscriber: { type: "string" },
+  "subscriber-inbox": { type: "string" },
+} as const;
+
+type Databases = Pick<Search, "dynamodb" | "postgres">;
+type Step = (file: string, args: string[], databases: Databases) => Promise<0 | 1>;
+
+const print = (line: string) => process.stdout.write(`${line}\n`);
+
+/** @returns the exit status: 1 if events of the list are left for this step */
+export async function recover(args: readonly string[]): Promise<0 | 1> {
+  const [name, file, ...flags] = args;
+  if (name === undefined || args.includes("--help")) {
+    process.stdout.write(usage);
+    return 0;
+  }
+  const step = steps.get(name);
+  if (step === undefined || file === undefined || file.startsWith("-")) {
+    throw new UsageError("todoke recover takes find FILE, forget FILE or check FILE");
+  }
+  const url = process.env.DATABASE_URL;
+  if (!url) throw new UsageError("Set DATABASE_URL to the database that the events write to");
+  const postgres = await openReceiptReader(url);
+  const dynamodb = new DynamoDBClient({ maxAttempts: 8 });
+  return step(file, flags, { dynamodb, postgres }).finally(() => postgres.close());
+}
+
+const findAll: Step = async (file, args, databases) => {
+  const { values } = parseArgs({ args, options: FIND_FLAGS });
+  const { inbox, component, type: types, subscriber: name, "subscriber-inbox": table } = values;
+  if (!inbox || !component)
+    throw new UsageError("todoke recover find needs --inbox and --component");
+  const subscriber = name && table ? { name, inbox: table } : undefined;
+  if (subscriber === undefined && (name ?? table) !== undefined) {
+    throw new UsageError("Give both --subscriber and --subscriber-inbox");
+  }
+  const search = { ...databases, inbox, component, types, subscriber };
+  const { lost, confirmed, uncheckedTypes } = await findLost(search);
+  writeList(file, lost);
+  const unsure = lost.filter((event) => event.unsure).length;
+  print(`${confirmed} in both databases, ${lost.length - unsure} lost, ${unsure} unsure`);
+  if (uncheckedTypes.length > 0) print(`Types not checked: ${uncheckedTypes.join(", ")}`);
+  return 0;
+};
+
+const forgetAll: Step = async (file, args, databases) => {
+  const { values } = parseArgs({ args, options: { unsure: { type: "boolean" } } });
+  const outcomeOf = async (event: LostEvent) => {
+    if (await isApplied(event, databases)) return "applied";
+    return event.unsure && !values.unsure ? "unsure" : forget(event, databases.dynamodb);
+  };
+  return report(file, outcomeOf, ["forgotten", "applied"]);
+};
+
+const checkAll: Step = async (file, args, databases) => {
+  // Refuses every flag.
+  parseArgs({ args });
+  const outcomeOf = async (event: LostEvent) =>
+    (await isApplied(event, databases)) ? "applied" : "missing";
+  return report(file, outcomeOf, ["applied"]);
+};
+
+const steps = new Map(Object.entries({ find: findAll, forget: forgetAll, check: checkAll }));
+
+const isApplied = async (event: LostEvent, { postgres }: Databases): Promise<boolean> =>
+  (await postgres.existing(event.component, [keyOf(event)])).size > 0;
+
+/** Goes through the list. Prints each event whose outcome is not `done`, and then the totals. */
+async function report(
+  file: string,
+  outcomeOf: (event: LostEvent) => Promise<string>,
+  done: readonly string[],
+): Promise<0 | 1> {
+  const totals = new Map(done.map((outcome) => [outcome, 0]));
+  for (const event of readList(file)) {
+    const outcome = await outcomeOf(event);
+    totals.set(outcome, (totals.get(outcome) ?? 0) + 1);
+    if (!done.includes(outcome)) print(`${outcome}\t${event.event_id}`);
+  }
+  print([...totals].map(([outcome, count]) => `${count} ${outcome}`).join(", "));
+  return totals.size > done.length ? 1 : 0;
+}

@@ -1,0 +1,139 @@
+import { type DynamoDBClient, paginateScan } from "@aws-sdk/client-dynamodb";
+import { getItems } from "@todoke/core/get-items";
+import { isReceiptKey, readReceipt } from "@todoke/core/receipt";
+import { type InboxRow, readRow } from "@todoke/core/row";
+import { isoTime, sleep } from "@todoke/core/time";
+import { UsageError } from "@todoke/local/usage-error";
+import type { ReceiptReader } from "@todoke/postgres/receipt-reader";
+import { keyOf, type LostEvent } from "./list.ts";
+
+export interface Search {
+  readonly dynamodb: DynamoDBClient;
+  readonly postgres: ReceiptReader;
+  /** The deployed name of the consumer's inbox. */
+  readonly inbox: string;
+  /** `APP/COMPONENT` */
+  readonly component: string;
+  /** @default the types that have a receipt in Postgres */
+  readonly types: readonly string[] | undefined;
+  /** Searches for this subscriber's lost writes, and not for the consumer's. */
+  readonly subscriber: { readonly name: string; readonly inbox: string } | undefined;
+}
+
+export interface Findings {
+  /** Oldest first. */
+  readonly lost: readonly LostEvent[];
+  /** How many events have a receipt in both databases. */
+  readonly confirmed: number;
+  readonly uncheckedTypes: readonly string[];
+}
+
+type Recorded = Pick<LostEvent, "event_id" | "event_type" | "recorded_at" | "subscriber">;
+
+const timeOf = ({ recorded_at }: Recorded): number => Date.parse(recorded_at);
+
+/** The times of a type's first and last event that both databases know, in epoch milliseconds. */
+interface Period {
+  readonly first: number;
+  readonly last: number;
+}
+
+/**
+ * Compares the receipts of both databases, and changes nothing. It reads DynamoDB first. Postgres
+ * commits first, so an event in flight never looks lost.
+ *
+ * @throws UsageError if the databases have no event in common, or a given type has no event
+ */
+export async function findLost(search: Search): Promise<Findings> {
+  const { postgres, inbox, subscriber } = search;
+  const component = subscriber ? `${search.component}/subscribers` : search.component;
+  const table = subscriber?.inbox ?? inbox;
+  const prefix = subscriber ? `${subscriber.name}/` : "";
+  const types = new Set(search.types ?? (await postgres.types(component, prefix)));
+  const seenTypes = new Set<string>();
+  const periods = new Map<string, Period>();
+  const missing: LostEvent[] = [];
+  let confirmed = 0;
+
+  for await (const page of recordedEvents(search)) {
+    const existing = await postgres.existing(component, page.map(keyOf));
+    for (const event of page) {
+      const type = event.event_type;
+      const time = timeOf(event);
+      seenTypes.add(type);
+      if (existing.has(keyOf(event))) {
+        confirmed += 1;
+        const { first = time, last = time } = periods.get(type) ?? {};
+        periods.set(type, { first: Math.min(first, time), last: Math.max(last, time) });
+      } else if (types.has(type)) missing.push({ ...event, table, component });
+    }
+  }
+  if (confirmed === 0) {
+    throw new UsageError(
+      `No event of ${table} has a receipt of "${component}" in Postgres. Check the names and DATABASE_URL. If they are right, wait until a new event is recorded`,
+    );
+  }
+  const unknown = search.types?.find((type) => !seenTypes.has(type));
+  if (unknown !== undefined) throw new UsageError(`${table} has no event of type "${unknown}"`);
+
+  const rows = await read(
+    inbox,
+    missing.map(({ event_id }) => event_id),
+    search,
+  );
+  const lost = missing.flatMap((event): LostEvent | [] => {
+    const item = rows.get(event.event_id);
+    const row = item && readRow(item);
+    if (subscriber === undefined && row?.wrote.length) return [];
+    const unsure = whyUnsure(event, row, periods.get(event.event_type));
+    return { ...event, unsure, notification: row?.notification };
+  });
+  return {
+    lost: lost.sort((a, b) => timeOf(a) - timeOf(b)),
+    confirmed,
+    uncheckedTypes: [...seenTypes].filter((type) => !types.has(type)).sort(),
+  };
+}
+
+function whyUnsure(event: Recorded, row?: InboxRow, period?: Period): LostEvent["unsure"] {
+  // Outside the period, the type may have used another database or component name.
+  if (period === undefined || timeOf(event) < period.first) return "before_first";
+  if (timeOf(event) > period.last) return "after_last";
+  // Only the inbox row shows that the consumer wrote nothing to DynamoDB.
+  if (row === undefined) return "expired";
+  // Nothing shows whether a subscriber called `once` with a transaction.
+  return event.subscriber === undefined ? undefined : "subscriber";
+}
+
+/** Reads receipts and not the timeline, because receipts outlive their inbox rows. */
+async function* recordedEvents(search: Search): AsyncGenerator<readonly Recorded[]> {
+  const scan = { TableName: search.inbox, ConsistentRead: true };
+  for await (const { Items = [] } of paginateScan({ client: search.dynamodb }, scan)) {
+    const events = Items.flatMap((item): Recorded | [] => {
+      if (!isReceiptKey(item.event_id?.S ?? "") || item.superseded?.BOOL) return [];
+      const { event_id, event_type, recorded_at, digest } = readReceipt(item);
+      // Version 0.1 stored no digest, and could not write to Postgres.
+      if (digest === undefined && search.subscriber === undefined) return [];
+      return event_type && recorded_at ? { event_id, event_type, recorded_at } : [];
+    });
+    yield await asHandled(events, search);
+  }
+}
+
+/** The events that the subscriber has finished, if there is one. Its own receipts have no type. */
+async function asHandled(
+  events: readonly Recorded[],
+  search: Search,
+): Promise<readonly Recorded[]> {
+  const { subscriber } = search;
+  if (subscriber === undefined) return events;
+  const named = events.map((event) => ({ ...event, subscriber: subscriber.name }));
+  const receipts = await read(subscriber.inbox, named.map(keyOf), search);
+  return named.flatMap((event) => {
+    const doneAt = receipts.get(keyOf(event))?.done_at?.N;
+    return doneAt === undefined ? [] : { ...event, recorded_at: isoTime(Number(doneAt)) };
+  });
+}
+
+const read = (tableName: string, keys: readonly string[], { dynamodb }: Search) =>
+  getItems({ dynamodb, tableName, sleep, random: Math.random }, keys, () => 60_000);

@@ -1,0 +1,57 @@
+import { readFileSync, writeFileSync } from "node:fs";
+import { parseJson } from "@todoke/core/json";
+import { UsageError } from "@todoke/local/usage-error";
+import { z } from "zod";
+
+/** Strict, so that a misspelled `unsure` cannot make an event look certain. */
+const LostEvent = z.strictObject({
+  event_id: z.string(),
+  event_type: z.string(),
+  /** From the receipt in DynamoDB. It changes when the event is applied again. */
+  recorded_at: z.iso.datetime(),
+  /** Why the event may have been applied after all. */
+  unsure: z.enum(["expired", "before_first", "after_last", "subscriber"]).optional(),
+  subscriber: z.string().optional(),
+  /** The DynamoDB table that has the receipt. */
+  table: z.string(),
+  /** As in `todoke_receipts`. */
+  component: z.string(),
+  /** Only for the operator: forgetting an event deletes its stored notification. */
+  notification: z.unknown().optional(),
+});
+
+/** An event that has a receipt in DynamoDB and none in Postgres. It is one line of the list. */
+export type LostEvent = z.infer<typeof LostEvent>;
+
+/** The event's id in `todoke_receipts`, and in a subscriber's inbox. */
+export const keyOf = ({
+  subscriber,
+  event_id,
+}: Pick<LostEvent, "subscriber" | "event_id">): string =>
+  subscriber === undefined ? event_id : `${subscriber}/${event_id}`;
+
+/** Never replaces a file: the list is the only record of the events that were forgotten. */
+export function writeList(file: string, events: readonly LostEvent[]): void {
+  const text = events.map((event) => `${JSON.stringify(event)}\n`).join("");
+  try {
+    writeFileSync(file, text, { flag: "wx", mode: 0o600, flush: true });
+  } catch (error) {
+    if (Object(error).code !== "EEXIST") throw error;
+    throw new UsageError(
+      `${file} exists, and may list forgotten events. Keep it, and use another name`,
+    );
+  }
+}
+
+export function readList(file: string): LostEvent[] {
+  return readFileSync(file, "utf8")
+    .split("\n")
+    .flatMap((line, index) => {
+      if (line.trim() === "") return [];
+      const { data } = LostEvent.safeParse(parseJson(line));
+      if (data) return data;
+      throw new UsageError(
+        `Line ${index + 1} of ${file} is not from todoke recover find. Nothing was changed`,
+      );
+    });
+}
