@@ -1,5 +1,8 @@
 import { readFileSync } from "node:fs";
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import type { EventType, RegistryOptions } from "@todoke/core/event";
+import type { ZodType } from "zod";
 import { root } from "../repository/root.ts";
 
 /** The TypeScript blocks of these pages of the docs, as one module. */
@@ -8,3 +11,30 @@ export const codeOf = (...pages: readonly string[]): string =>
     .map((page) => readFileSync(join(root, `docs/${page}.md`), "utf8"))
     .flatMap((text) => [...text.matchAll(/^```ts\n(.*?)^```/gms)].map(([, block]) => block))
     .join("\n");
+
+export type Consumer = RegistryOptions & { readonly events: readonly EventType[] };
+
+/** What the code of docs/events.md and docs/changing-events.md exports. */
+interface Recipes {
+  /** All definitions. */
+  readonly events: readonly EventType[];
+  readonly options: Consumer;
+  readonly [name: `${string}Options`]: Consumer;
+  readonly invoiceSettled: EventType;
+  readonly time: ZodType<string>;
+}
+
+export async function loadRecipes(): Promise<Recipes> {
+  // test-helper.test.ts runs and type-checks the code unchanged. Here it must not load links.
+  const code = codeOf("events", "changing-events")
+    .replaceAll('"todoke"', '"@todoke/core"')
+    .replaceAll("Resource.Billing.name", '"Billing"');
+  const folder = await mkdtemp(join(import.meta.dirname, ".page-"));
+  try {
+    await writeFile(join(folder, "page.ts"), code);
+    const page = await import(join(folder, "page.ts"));
+    return { ...page, events: Object.values<EventType>(page).filter((one) => "read" in one) };
+  } finally {
+    await rm(folder, { recursive: true });
+  }
+}

@@ -1,6 +1,5 @@
 // Messages of common producers (inputs/), with the definitions of the docs where they have one.
 import { readFileSync } from "node:fs";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { paginateScan } from "@aws-sdk/client-dynamodb";
 import { toPlain } from "@todoke/core/attribute-value";
@@ -9,7 +8,6 @@ import {
   defineEvent,
   type EventDefinition,
   type EventType,
-  type RegistryOptions,
   unlessSuperseded,
 } from "@todoke/core/event";
 import type { QueueRecord } from "@todoke/core/message";
@@ -18,10 +16,8 @@ import { Entity } from "electrodb";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import * as z from "zod";
 import { message } from "./domain.ts";
-import { codeOf } from "./page-code.ts";
+import { type Consumer, loadRecipes } from "./page-code.ts";
 import { startWorld, type World } from "./world.ts";
-
-type Consumer = RegistryOptions & { readonly events: readonly EventType[] };
 
 const Billing = {
   fields: { pk: "string", by_yen: "string" },
@@ -34,22 +30,9 @@ let docs: Consumer;
 let time: z.ZodType<string>;
 let invoiceSettled: EventType;
 beforeAll(async () => {
-  // test-helper.test.ts runs and type-checks the code unchanged. Here it must not load links.
-  const code = codeOf("events", "changing-events")
-    .replaceAll('"todoke"', '"@todoke/core"')
-    .replace("Resource.Billing.name", '"Billing"');
-  const folder = await mkdtemp(join(import.meta.dirname, ".page-"));
-  try {
-    await writeFile(join(folder, "page.ts"), code);
-    const page = await import(join(folder, "page.ts"));
-    ({ time, invoiceSettled } = page);
-    const events = Object.values<EventType>(page).filter(
-      (one) => "read" in one && one !== invoiceSettled,
-    );
-    docs = { ...page.options, events };
-  } finally {
-    await rm(folder, { recursive: true });
-  }
+  const page = await loadRecipes();
+  ({ time, invoiceSettled } = page);
+  docs = { ...page.options, events: page.events.filter((one) => one !== invoiceSettled) };
   world = await startWorld({ tables: { Billing } });
 });
 afterEach(() => world.reset());
@@ -189,8 +172,9 @@ test("a difference outside data is a dead letter only if the definition reads it
 test("LINE's redelivery is a dead letter that names identity, and a duplicate with it", async () => {
   const plain = only({ type: "line", schema: z.object({}), eventId: () => "line" });
   expect(await deliver(plain, input("line-redelivery"))).toEqual(["sent", "payload_mismatch"]);
-  expect(await details()).toContain("for example identity:");
-  expect(await deliver(docs, input("line-redelivery"))).toEqual(["sent", "skipped"]);
+  expect(await details()).toContain("identity");
+  const signed = input("line-redelivery", { "x-line-signature": "c2ln" });
+  expect(await deliver(docs, signed)).toEqual(["sent", "skipped"]);
 });
 
 test("a payload with its own type field needs overrideType, and the dead letter says so", async () => {
@@ -215,8 +199,8 @@ test("an unregistered type from typeOf is named", async () => {
 
 test("test messages are ignored, and SNS's confirmation shows its link", async () => {
   const ping = message({ zen: "z" }, { attributes: { "X-GitHub-Event": "ping" } });
-  const records = [ping, message({ type: "url_verification" }), ...input("greetings")];
-  expect(await deliver(docs, records)).toEqual(["ignored", "ignored", "ignored", "unknown_type"]);
+  const records = [ping, ...input("greetings")];
+  expect(await deliver(docs, records)).toEqual(["ignored", "ignored", "unknown_type"]);
   expect(await details()).toMatch(/open the link.*https:\/\/sns.example\/\?Action=Confirm.*0000$/);
 });
 

@@ -34,7 +34,7 @@ const reasons: Reasons = {
   invalid_event_id: {
     title: "Invalid event id",
     means: "The id is empty, longer than 1,024 bytes, or has a control character.",
-    action: "Fix `eventId` and redrive, or correct the body.",
+    action: "Correct the body, or fix `eventId` and redrive. Recorded events must keep their ids.",
   },
   invalid_text: {
     title: "Invalid text",
@@ -65,7 +65,7 @@ const reasons: Reasons = {
     title: "Same id, different data",
     means: "This id was sent twice with different data. The first was recorded, this one was not.",
     action:
-      "Ask the producer which is right. If they are two events, fix `eventId` and redrive. If only a retry counter differs, discard this one and leave the field out: `identity: ({ retry, ...rest }) => rest`.",
+      "Ask the producer which is right. If they are two events, make `eventId` return a new id for this one only, and redrive. Recorded events must keep their ids. If only a retry counter differs, discard this one and leave the field out: `identity: (payload) => ({ ...Object(payload), attempt: null })`. This compares nothing outside the payload.",
   },
   business_conflict: {
     title: "Business conflict",

@@ -30,7 +30,8 @@ const reasons: Reasons = {
   invalid_event_id: {
     title: "イベント ID が不正",
     means: "ID が空か、1,024 バイトを超えているか、制御文字を含んでいます。",
-    action: "`eventId` を直して再処理するか、本文を修正してください。",
+    action:
+      "本文を修正するか、`eventId` を直して再処理してください。記録済みイベントの ID は変えないでください。",
   },
   invalid_text: {
     title: "不正な文字",
@@ -61,7 +62,7 @@ const reasons: Reasons = {
     title: "同じ ID で内容が異なる",
     means: "同じ ID で異なる内容が届きました。記録したのは最初のものだけです。",
     action:
-      "どちらが正しいか送信元に確認してください。別のイベントなら `eventId` を直して再処理します。再試行回数だけの違いなら破棄し、`identity: ({ retry, ...rest }) => rest` で比較から除きます。",
+      "どちらが正しいか送信元に確認してください。別のイベントなら、このイベントだけが新しい ID になるよう `eventId` を直して再処理します。記録済みイベントの ID は変えないでください。再試行回数だけの違いなら破棄し、`identity: (payload) => ({ ...Object(payload), attempt: null })` で比較から除きます。この場合、ペイロードの外側は比較されません。",
   },
   business_conflict: {
     title: "業務データの競合",

@@ -1,0 +1,267 @@
+// Each recipe of the docs, from the page's own text, with the messages that could make it lose an event.
+import { readFileSync } from "node:fs";
+import { runInThisContext } from "node:vm";
+import { defineEvent } from "@todoke/core";
+import { describe, expect, test } from "vitest";
+import * as z from "zod";
+import { type Consumer, loadRecipes } from "../../local/test/consumer/page-code.ts";
+import { type TestMessage, tryConsumer } from "../src/try-event.ts";
+
+const page = await loadRecipes();
+const docs: Consumer = {
+  ...page.options,
+  events: page.events.filter((one) => one !== page.invoiceSettled),
+};
+
+/** @returns the rows, and each event's outcome or the reason of its dead letter */
+async function deliver(messages: readonly TestMessage[], consumer = docs) {
+  const { events, rows } = await tryConsumer(consumer, messages);
+  return {
+    rows,
+    events,
+    outcomes: events.map((one) => (one.outcome === "refused" ? one.reason : one.outcome)),
+  };
+}
+
+const at = "2026-03-01T09:00:00Z";
+const plain = (type: string, data: object, beside = {}): TestMessage => ({
+  body: { type, ...beside, data },
+});
+const bridged = (type: string, detail: object, beside = {}): TestMessage => ({
+  body: { "detail-type": type, ...beside, detail },
+});
+const attribute = (name: string, value: unknown) =>
+  typeof value === "string" ? { [name]: value } : {};
+const invoice = (invoiceId: string) => ({ invoiceId, customerId: "C", yen: 70 });
+
+type Values = Readonly<Record<string, unknown>>;
+interface Producer {
+  /** The values that the id is made of. */
+  readonly key: Values;
+  /** Users have stored receipts under this id, so a recipe must keep it. */
+  readonly id: string;
+  /** `n` is content that is not in the id. */
+  readonly send: (key: Values, n: number) => TestMessage;
+}
+
+const producers = {
+  "invoice.paid": {
+    key: { invoiceId: "I" },
+    id: "I",
+    send: (key, yen) => plain("invoice.paid", { ...key, customerId: "C", yen }),
+  },
+  "invoice.settled": {
+    key: { invoiceId: "I" },
+    id: "I",
+    send: (key, amount) => plain("invoice.settled", { ...key, customerId: "C", amount }),
+  },
+  "customer.renamed": {
+    key: { renameId: "R" },
+    id: "R",
+    send: (key, n) =>
+      plain("customer.renamed", { customerId: "C", name: `N${n}`, renamedAt: at, ...key }),
+  },
+  "customer.subscription.updated": {
+    key: { id: "evt" },
+    id: "evt",
+    send: (key, n) =>
+      plain("customer.subscription.updated", { object: { id: "s", status: `${n}` } }, key),
+  },
+  "payment.updated": {
+    key: { event_id: "sq" },
+    id: "sq",
+    send: (key, n) => plain("payment.updated", { id: `p${n}` }, key),
+  },
+  "com.example.shipment.left": {
+    key: { source: "/kobe", id: "7" },
+    id: "/kobe#7",
+    send: (key, parcels) =>
+      plain("com.example.shipment.left", { parcels }, { specversion: "1.0", ...key }),
+  },
+  "products/update": {
+    key: { id: "w" },
+    id: "w",
+    send: ({ id }, n) => ({
+      body: { title: `T${n}` },
+      attributes: {
+        "X-Shopify-Topic": "products/update",
+        ...attribute("X-Shopify-Webhook-Id", id),
+      },
+    }),
+  },
+  Comment: {
+    key: { action: "update", id: "c", createdAt: at },
+    id: `update/c/${at}`,
+    send: ({ id, ...beside }, n) => plain("Comment", { id, n }, beside),
+  },
+  "sale.closed": {
+    key: { shop: "kobe", saleId: "7" },
+    id: "sale/kobe/7",
+    send: ({ shop, saleId }, yen) => ({
+      ...plain("sale.closed", { saleId, yen }),
+      attributes: attribute("shop", shop),
+    }),
+  },
+  "Scheduled Event": {
+    key: { arn: "arn", time: at },
+    id: `arn#${at}`,
+    send: ({ arn, time }, n) =>
+      bridged("Scheduled Event", { n }, { resources: arn === undefined ? [] : [arn], time }),
+  },
+  "refund.issued": {
+    key: { refundId: "F" },
+    id: "F",
+    send: ({ refundId, metadata = {} }, yen) =>
+      bridged("refund.issued", { metadata, properties: { refundId, yen } }),
+  },
+  message: {
+    key: { webhookEventId: "L" },
+    id: "L",
+    send: (key, n) => ({
+      body: { events: [{ type: "message", ...key, message: { id: "m", text: `${n}` } }] },
+      attributes: { "x-line-signature": "c2ln" },
+    }),
+  },
+  "order.paid": {
+    key: { orderNumber: 12 },
+    id: "12",
+    send: (key, n) => plain("order.paid", { ...key, n }),
+  },
+  "points.earned": {
+    key: { grantId: "G" },
+    id: "G",
+    send: (key, n) =>
+      plain("points.earned", { orderId: "O", earnedAt: "2030-04-01T09:00:00+09:00", n, ...key }),
+  },
+} satisfies Record<string, Producer>;
+
+test("every definition of the docs has a producer here", () => {
+  expect(Object.keys(producers).sort()).toEqual(page.events.map(({ type }) => type).sort());
+});
+
+describe.each(Object.entries<Producer>(producers))("%s", (type, { key, id, send }) => {
+  const consumer = { ...docs, events: page.events.filter((one) => one.type === type) };
+  const withEachPart = (value: unknown) =>
+    Object.keys(key).map((name) => send({ ...key, [name]: value }, 1));
+  const refused = expect.stringMatching(/^(schema_failed|invalid_event_id)$/);
+
+  test("an event that lacks a part of its id is a dead letter", async () => {
+    const messages = [undefined, null, ""].flatMap(withEachPart);
+    expect(await deliver(messages, consumer)).toMatchObject({
+      outcomes: messages.map(() => refused),
+      rows: [],
+    });
+  });
+
+  test("in a tie, only the same id with the same content is a duplicate", async () => {
+    const others = withEachPart("other");
+    const { events, outcomes } = await deliver(
+      [send(key, 1), send(key, 1), send(key, 2), ...others],
+      consumer,
+    );
+    expect(outcomes).toEqual([
+      "recorded",
+      "duplicate",
+      "payload_mismatch",
+      ...others.map(() => "recorded"),
+    ]);
+    expect(events[0]).toMatchObject({ eventId: id });
+  });
+
+  test("another producer's event with this type or this id is a dead letter", async () => {
+    const other = defineEvent({
+      type: "other",
+      schema: z.object({}),
+      eventId: () => id,
+      notify: () => ({}),
+    });
+    const messages = [plain(type, { serial: 1 }), plain("other", {}), send(key, 1)];
+    const { outcomes } = await deliver(messages, {
+      ...consumer,
+      events: [...consumer.events, other],
+    });
+    expect(outcomes).toEqual([refused, "recorded", "payload_mismatch"]);
+  });
+});
+
+test.each(Object.entries(page).filter(([name]) => /options$/i.test(name)))(
+  "%s leaves other producers' events alone",
+  async (_, options) => {
+    const { outcomes } = await deliver(
+      [
+        { body: { type: "invoice.paid", ...invoice("1"), events: [], destination: "Kobe" } },
+        {
+          body: { ...invoice("2"), events: [{ step: 1 }], training: true },
+          attributes: { event_type: "invoice.paid" },
+        },
+        { body: { events: [] } },
+        plain("ping", { vehicle: 4 }),
+        { body: "type=invoice.paid" },
+      ],
+      { ...options, events: docs.events },
+    );
+    expect(outcomes).toEqual(["recorded", "recorded", "unknown_type", "unknown_type", "not_json"]);
+  },
+);
+
+test("of two renames at one time the last one stays, also after a duplicate and an older one", async () => {
+  const { send } = producers["customer.renamed"];
+  const first = send({ renameId: "b" }, 1);
+  const older = send({ renameId: "c", renamedAt: "2026-03-01T17:59:59+09:00" }, 3);
+  expect(await deliver([first, send({ renameId: "a" }, 2), first, older])).toMatchObject({
+    outcomes: ["recorded", "recorded", "duplicate", "superseded"],
+    rows: [{ name: "N2" }],
+  });
+});
+
+test("a slash in a shop's name does not merge two sales", async () => {
+  const { send } = producers["sale.closed"];
+  const { outcomes } = await deliver([
+    send({ shop: "a/b", saleId: "c" }, 1),
+    send({ shop: "a", saleId: "b/c" }, 1),
+  ]);
+  expect(outcomes).toEqual(["recorded", "recorded"]);
+});
+
+test("a resend on SST's bus with other metadata is a duplicate", async () => {
+  const send = (request: number) =>
+    producers["refund.issued"].send({ refundId: "F", metadata: { request } }, 1);
+  expect((await deliver([send(1), send(2)])).outcomes).toEqual(["recorded", "duplicate"]);
+});
+
+test("an old event keeps its id when it is resent with the new field", async () => {
+  const send = (grantId?: string) => producers["points.earned"].send({ grantId, earnedAt: at }, 1);
+  expect((await deliver([send(), send("G")])).outcomes).toEqual(["recorded", "payload_mismatch"]);
+});
+
+test("a training batch is ignored, and a batch without events is a dead letter", async () => {
+  const events = [plain("invoice.paid", invoice("1")).body];
+  const batches = [{ training: true, events }, { training: false, events }, {}];
+  const { outcomes } = await deliver(
+    batches.map((batch) => ({ body: { type: "till.batch", ...batch } })),
+    page.tillOptions,
+  );
+  expect(outcomes).toEqual(["ignored", "recorded", "unknown_type"]);
+});
+
+test.each([
+  "docs/events.md",
+  "packages/dashboard/src/words/en/dead-letters.ts",
+  "packages/dashboard/src/words/ja/dead-letters.ts",
+])("the identity that %s suggests leaves out only the counter", async (path) => {
+  const text = readFileSync(new URL(`../../../${path}`, import.meta.url), "utf8");
+  const [, code = ""] = /`identity: ([^`]+)`/.exec(text) ?? [];
+  const tip = defineEvent({
+    type: "tip",
+    schema: z.object({}),
+    eventId: () => "T",
+    identity: runInThisContext(code),
+    notify: () => ({}),
+  });
+  const payloads = [{ yen: 1 }, { yen: 1, attempt: 2 }, { yen: 2 }];
+  const { outcomes } = await deliver(
+    payloads.map((data) => plain("tip", data)),
+    { events: [tip] },
+  );
+  expect(outcomes).toEqual(["recorded", "duplicate", "payload_mismatch"]);
+});
