@@ -1,0 +1,67 @@
+import { globSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { setTimeout as wait } from "node:timers/promises";
+import { beforeAll, expect, test } from "vitest";
+import { isPrepared } from "../../../infra/platform.ts";
+import { compile, root } from "./snippets/compile.ts";
+import { inMarkdown, inSource, type Snippet } from "./snippets/find.ts";
+
+/** Inline code that is a value in an answer, or an option of another tool. */
+const NOT_OURS =
+  /^(\{ id|canceled|casing|dev|errorCachingMinTtl|extensionsToTreatAsEsm|omitted|partialResponses|protect): /;
+
+const find = (patterns: string[], finder: typeof inSource): Snippet[] =>
+  globSync(patterns, { cwd: root })
+    .filter((path) => !path.includes(".test."))
+    .flatMap((path) => finder(path, readFileSync(join(root, path), "utf8")));
+
+const snippets = [
+  ...find(["*.md", "docs/**/*.md", "packages/*/*.md"], inMarkdown),
+  ...find(["packages/*/src/**/*.{ts,tsx}"], inSource),
+].filter(({ kind, code }) => kind !== "inline" || !NOT_OURS.test(code));
+
+/** One mistake in each place where snippets are found, and the compiler's words for it. */
+const mistakes: [string, Snippet[], string][] = [
+  [
+    "a block",
+    inMarkdown("a.md", "```ts\nconst yen: number = null;\n```"),
+    "'null' is not assignable",
+  ],
+  ["a file's imports", inMarkdown("b.md", "```ts\n// src/b.ts\nz.int();\n```"), "name 'z'"],
+  ["an option's name", inMarkdown("c.md", "Set `ordered: true`."), "'ordered' does not exist"],
+  ["an option's value", inMarkdown("d.md", "Set `fifo: 1`."), "'number' is not assignable"],
+  ["an example", inSource("e.ts", "/**\n * @example\n * tryEvent();\n */"), "arguments"],
+  [
+    "a message",
+    inSource("f.ts", 'fail("Pass new Pool({ most: 1 }) to it.")'),
+    "'most' does not exist",
+  ],
+  [
+    "the dashboard",
+    inSource("g.ts", 'show("`identity: ({ retry }) => retry` で")'),
+    "'retry' does not exist",
+  ],
+];
+
+let errors: Map<Snippet, string>;
+beforeAll(async () => {
+  while (!isPrepared()) await wait(500);
+  errors = compile([...snippets, ...mistakes.flatMap(([, found]) => found)]);
+});
+
+test("every snippet of the docs, docstrings, messages and dashboard compiles", () => {
+  expect(snippets.map(({ source }) => source)).toEqual(
+    expect.arrayContaining([
+      "README.ja.md",
+      "docs/events.md",
+      "packages/todoke/src/sst/args.ts",
+      "packages/dashboard/src/words/ja/dead-letters.ts",
+    ]),
+  );
+  const failed = snippets.filter((one) => errors.has(one));
+  expect(failed.map((one) => `${one.source}\n${one.code}\n${errors.get(one)}`)).toEqual([]);
+});
+
+test.each(mistakes)("a mistake in %s is found", (_, found, words) => {
+  expect(found.map((one) => errors.get(one))).toEqual([expect.stringContaining(words)]);
+});

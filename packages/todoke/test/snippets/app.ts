@@ -1,0 +1,69 @@
+/** The app that the snippets are pasted into. If a new snippet needs a name, add it to `names.ts`. */
+export const app = {
+  "names.ts": `
+    import type { NodePgDatabase } from "drizzle-orm/node-postgres";
+    import { Entity } from "electrodb";
+    import { Kysely, PostgresDialect } from "kysely";
+    import { Pool } from "pg";
+    import type { Sql } from "postgres";
+    import { Resource } from "sst";
+    import { createConsumer, defineEvent, unlessSuperseded } from "todoke";
+    import type { ConsumerOptions, EventDefinition } from "todoke";
+    import { transaction } from "todoke/drizzle";
+    import { guardPool } from "todoke/kysely";
+    import { Todoke, type TodokeArgs, type TodokeDashboardArgs } from "todoke/sst";
+    import { createSubscriber, notificationEvent } from "todoke/subscriber";
+    import { tryConsumer, tryEvent } from "todoke/test";
+    import { expect, test } from "vitest";
+    import * as z from "zod";
+    import { Balance, Invoice, invoicePaid } from "./docs/events.md/src/events.ts";
+    import { invoices as invoicesTable } from "./docs/postgres.md/src/schema.ts";
+
+    type Payload = Record<"invoiceId" | "customerId" | "name" | "renamedAt", string> & { yen: number };
+    type Options = Partial<
+      | EventDefinition<z.ZodType<Payload>>
+      | ConsumerOptions
+      | TodokeArgs
+      | TodokeDashboardArgs
+      | Pick<sst.aws.FunctionArgs, "link">
+      | Pick<sst.aws.VpcArgs, "nat">
+      | Pick<sst.aws.PostgresArgs, "proxy">
+    >;
+
+    const events = [invoicePaid];
+    const Customer = new Entity({
+      model: { service: "billing", entity: "customer", version: "1" },
+      attributes: { customerId: { type: "string" }, name: { type: "string" }, renamedAt: { type: "string" } },
+      indexes: { byId: { pk: { field: "pk", composite: ["customerId"] } } },
+    });
+    declare const note: string | undefined, handler: string;
+    declare const eventId: string, eventType: string, body: { yen: number }, copies: number;
+
+    // The examples give this name to the component and to a table.
+    declare const invoices: Todoke & typeof invoicesTable;
+    declare const billing: sst.aws.Dynamo, bus: sst.aws.Bus, router: sst.aws.Router;
+    declare const database: sst.aws.Postgres, vpc: sst.aws.Vpc;
+    declare const db: NodePgDatabase, pool: Pool, sql: Sql;
+
+    // Prisma's client must be generated. packages/postgres/test/prisma.ts checks the real types.
+    interface PrismaTransaction {
+      $queryRawUnsafe(text: string): Promise<unknown>;
+      invoice: { create(args: { data: { id: string; yen: number } }): Promise<unknown> };
+    }
+    declare const prisma: { $transaction(body: (tx: PrismaTransaction) => Promise<void>): Promise<void> };
+    declare const PrismaPg: new (pool: Pool) => object;
+  `,
+  "kysely.ts": `
+    export declare const $db: import("kysely").Kysely<{ invoices: { id: string; yen: number } }>;
+  `,
+  // postgres.test.ts installs drizzle-kit, and runs it with the page's configuration.
+  "drizzle-kit.d.ts": `declare module "drizzle-kit";`,
+  "links.d.ts": `
+    import "sst";
+    declare module "sst" {
+      interface Resource extends Record<"Billing" | "FeesInbox" | "PointsInbox" | "StatisticsInbox", { name: string }> {
+        Database: Record<"host" | "username" | "password" | "database", string> & { port: number };
+      }
+    }
+  `,
+};
