@@ -5,5 +5,5 @@ import { orderPlaced } from "./order-placed.ts";
 /** Every event type that the consumer accepts: add yours here. */
 export const events = [orderPlaced, documentUploaded];
 
-/** Only orders arrive without a type. `overrideType`, `split` and `ignore` can be exported here too. */
+/** Only orders arrive without a type. Other options of `createConsumer` can be exported here too. */
 export const typeOf: RegistryOptions["typeOf"] = () => orderPlaced.type;

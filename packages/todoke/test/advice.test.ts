@@ -1,7 +1,8 @@
 // Each recipe of the docs, from the page's own text, with the messages that could make it lose an event.
 import { readFileSync } from "node:fs";
 import { runInThisContext } from "node:vm";
-import { defineEvent } from "@todoke/core";
+import { gzipSync } from "node:zlib";
+import { type BusinessWrite, defineEvent } from "@todoke/core";
 import { describe, expect, test } from "vitest";
 import * as z from "zod";
 import { type Consumer, loadRecipes } from "../../local/test/consumer/page-code.ts";
@@ -14,8 +15,13 @@ const docs: Consumer = {
 };
 
 /** @returns the rows, and each event's outcome or the reason of its dead letter */
-async function deliver(messages: readonly TestMessage[], consumer = docs) {
-  const { events, rows } = await tryConsumer(consumer, messages);
+async function deliver(
+  messages: readonly TestMessage[],
+  consumer = docs,
+  given: readonly BusinessWrite[] = [],
+) {
+  const { events, rows, warnings } = await tryConsumer(consumer, messages, { rows: given });
+  expect(warnings).toEqual([]);
   return {
     rows,
     events,
@@ -36,6 +42,8 @@ const invoice = (invoiceId: string) => ({ invoiceId, customerId: "C", yen: 70 })
 
 type Values = Readonly<Record<string, unknown>>;
 interface Producer {
+  /** Rows that the event needs. */
+  readonly rows?: readonly BusinessWrite[];
   /** The values that the id is made of. */
   readonly key: Values;
   /** Users have stored receipts under this id, so a recipe must keep it. */
@@ -49,6 +57,19 @@ const producers = {
     key: { invoiceId: "I" },
     id: "I",
     send: (key, yen) => plain("invoice.paid", { ...key, customerId: "C", yen }),
+  },
+  "invoice.credited": {
+    rows: ["I", "other"].map((invoiceId) =>
+      page.Invoice.put({ invoiceId, eventId: invoiceId, yen: 9 }),
+    ),
+    key: { invoiceId: "I" },
+    id: "credited/I",
+    send: (key, yen) => plain("invoice.credited", { ...key, customerId: "C", yen }),
+  },
+  "deposit.made": {
+    key: { depositId: "D" },
+    id: "D",
+    send: (key, yen) => plain("deposit.made", { ...key, customerId: "C", yen }),
   },
   "invoice.settled": {
     key: { invoiceId: "I" },
@@ -139,7 +160,7 @@ test("every definition of the docs has a producer here", () => {
   expect(Object.keys(producers).sort()).toEqual(page.events.map(({ type }) => type).sort());
 });
 
-describe.each(Object.entries<Producer>(producers))("%s", (type, { key, id, send }) => {
+describe.each(Object.entries<Producer>(producers))("%s", (type, { key, id, send, rows }) => {
   const consumer = { ...docs, events: page.events.filter((one) => one.type === type) };
   const withEachPart = (value: unknown) =>
     Object.keys(key).map((name) => send({ ...key, [name]: value }, 1));
@@ -158,6 +179,7 @@ describe.each(Object.entries<Producer>(producers))("%s", (type, { key, id, send 
     const { events, outcomes } = await deliver(
       [send(key, 1), send(key, 1), send(key, 2), ...others],
       consumer,
+      rows,
     );
     expect(outcomes).toEqual([
       "recorded",
@@ -264,4 +286,73 @@ test.each([
     { events: [tip] },
   );
   expect(outcomes).toEqual(["recorded", "duplicate", "payload_mismatch"]);
+});
+
+test("a credit needs an invoice of at least its amount, and leaves that row as it is", async () => {
+  const credit = (yen: number) => producers["invoice.credited"].send({ invoiceId: "I" }, yen);
+  expect(
+    await deliver([credit(70), plain("invoice.paid", invoice("I")), credit(71), credit(70)]),
+  ).toMatchObject({
+    outcomes: ["row_missing", "recorded", "business_conflict", "recorded"],
+    rows: [
+      { invoiceId: "I", yen: 70 },
+      { customerId: "C", yen: 0 },
+    ],
+  });
+});
+
+test("DynamoDB's own items add each deposit once", async () => {
+  const { rows } = await deliver(
+    ["1", "1", "2"].map((depositId) => producers["deposit.made"].send({ depositId }, 30)),
+  );
+  expect(Object.fromEntries(rows.map(({ pk, yen }) => [pk, yen]))).toEqual({
+    "deposit#1": 30,
+    "deposit#2": 30,
+    "wallet#C": 60,
+  });
+});
+
+describe("decode", () => {
+  const rename = { type: "customer.renamed", customerId: "C", name: "森 & 林", renamedAt: at };
+  type Fields = Record<string, string>;
+  const form = (fields: Fields) => String(new URLSearchParams({ ...rename, ...fields }));
+  const json = (fields: Fields) => Buffer.from(JSON.stringify({ ...rename, ...fields }));
+  const base64 = (fields: Fields) => json(fields).toString("base64");
+  const gzip = (fields: Fields) => gzipSync(json(fields)).toString("base64");
+  const decode = (format: string, bodies: readonly string[]) =>
+    deliver(
+      bodies.map((body) => ({ body, attributes: { format } })),
+      page.decodingOptions,
+    );
+
+  test.each(Object.entries({ form, base64, gzip }))(
+    "%s: a missing id, a duplicate and a tie",
+    async (format, encode) => {
+      const bodies = [{}, { renameId: "1" }, { renameId: "1" }, { renameId: "2" }].map(encode);
+      expect(await decode(format, bodies)).toMatchObject({
+        outcomes: ["schema_failed", "recorded", "duplicate", "recorded"],
+        rows: [{ name: "森 & 林" }],
+      });
+    },
+  );
+
+  test.each([
+    ["a form with two ids", "form", `${form({ renameId: "1" })}&renameId=2`, "schema_failed"],
+    ["a form in Shift_JIS", "form", `${form({})}&renameId=%90%58`, "definition_failed"],
+    [
+      "two joined base64 texts",
+      "base64",
+      btoa("[]") + base64({ renameId: "1" }),
+      "definition_failed",
+    ],
+    ["base64 of plain text", "base64", btoa("hello"), "not_json"],
+    [
+      "gzip of more than 4 MiB",
+      "gzip",
+      gzip({ name: "x".repeat(4 * 1_024 ** 2) }),
+      "unreadable_envelope",
+    ],
+  ])("%s is a dead letter", async (_, format, body, reason) => {
+    expect((await decode(format, [body])).outcomes).toEqual([reason]);
+  });
 });

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import type { EventType, RegistryOptions } from "@todoke/core/event";
+import type { BusinessWrite, EventType, RegistryOptions } from "@todoke/core/event";
 import type { ZodType } from "zod";
 import { root } from "../repository/root.ts";
 
@@ -21,6 +21,7 @@ interface Recipes {
   readonly options: Consumer;
   readonly [name: `${string}Options`]: Consumer;
   readonly invoiceSettled: EventType;
+  readonly Invoice: { put(row: object): BusinessWrite };
   readonly time: ZodType<string>;
 }
 

@@ -301,17 +301,12 @@ describe("docs/changing-events.md", () => {
 
   test.each<[string, Partial<Definition>, string, string]>([
     ["add a default", { schema: base.extend({ tax: z.int().default(0) }) }, "skipped", "sent"],
-    [
-      "add a required field",
-      { schema: base.extend({ tax: z.int() }) },
-      "schema_failed",
-      "schema_failed",
-    ],
+    ["add a required field", { schema: base.extend({ tax: z.int() }) }, "skipped", "schema_failed"],
     ["remove a field", { schema: base.omit({ yen: true }) }, "skipped", "sent"],
     [
       "remove a strict field",
       { schema: z.strictObject({ id: z.string() }) },
-      "schema_failed",
+      "skipped",
       "schema_failed",
     ],
     ["read more", { notify: (_, { message }) => ({ body: message.body }) }, "skipped", "sent"],

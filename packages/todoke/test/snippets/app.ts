@@ -7,8 +7,8 @@ export const app = {
     import { Pool } from "pg";
     import type { Sql } from "postgres";
     import { Resource } from "sst";
-    import { createConsumer, defineEvent, unlessSuperseded } from "todoke";
-    import type { ConsumerOptions, EventDefinition } from "todoke";
+    import { check, createConsumer, defineEvent, unlessSuperseded } from "todoke";
+    import type { ConsumerOptions, EventDefinition, NotificationContent, WriteInput } from "todoke";
     import { transaction } from "todoke/drizzle";
     import { guardPool } from "todoke/kysely";
     import { Todoke, type TodokeArgs, type TodokeDashboardArgs } from "todoke/sst";
@@ -21,7 +21,7 @@ export const app = {
 
     type Payload = Record<"invoiceId" | "customerId" | "name" | "renamedAt", string> & { yen: number };
     type Options = Partial<
-      | EventDefinition<z.ZodType<Payload>>
+      | EventDefinition<z.ZodType<Payload>, string, NotificationContent, WriteInput>
       | ConsumerOptions
       | TodokeArgs
       | TodokeDashboardArgs

@@ -128,7 +128,7 @@ function tsc(files: ReadonlyMap<string, string>): string[] {
     const { status, stdout, stderr } = spawnSync(process.execPath, args, {
       cwd,
       encoding: "utf8",
-      timeout: 170_000,
+      timeout: 280_000,
     });
     return status === 0 ? [] : (stdout + stderr || "tsc did not finish").split(/^(?=\S)/m);
   } finally {

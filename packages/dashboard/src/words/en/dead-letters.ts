@@ -8,7 +8,8 @@ const reasons: Reasons = {
   not_json: {
     title: "Not JSON",
     means: "The body is not JSON. It may be truncated.",
-    action: "Ask the producer to send it again, or correct it.",
+    action:
+      "Ask the producer to send it again, or correct it. For a form, base64 or gzip, add `decode` and redrive.",
   },
   not_an_object: {
     title: "Not an object",
@@ -17,7 +18,8 @@ const reasons: Reasons = {
   },
   unreadable_envelope: {
     title: "Unreadable envelope",
-    means: "The envelope is damaged, or the message holds more than 2,000 events.",
+    means:
+      "The envelope is damaged, the message holds more than 2,000 events, or the decoded body exceeds 4 MiB.",
     action: "Fix the producer, or correct the body.",
   },
   unknown_type: {
@@ -33,7 +35,8 @@ const reasons: Reasons = {
   },
   invalid_event_id: {
     title: "Invalid event id",
-    means: "The id is empty, longer than 1,024 bytes, or has a control character.",
+    means:
+      "The id is missing, is a text such as `null` or `undefined`, exceeds 1,024 bytes, or has a control character.",
     action: "Correct the body, or fix `eventId` and redrive. Recorded events must keep their ids.",
   },
   invalid_text: {
@@ -43,7 +46,8 @@ const reasons: Reasons = {
   },
   definition_failed: {
     title: "Our code failed on it",
-    means: "A function of the event definition threw an error or returned an invalid value.",
+    means:
+      "A function of the event definition threw an error or returned an invalid value, such as a promise or a notification with a `Map`.",
     action: "Fix it, deploy, then redrive.",
   },
   notification_refused: {
@@ -69,7 +73,8 @@ const reasons: Reasons = {
   },
   business_conflict: {
     title: "Business conflict",
-    means: "A condition of a write failed. For example, another event has already created the row.",
+    means:
+      "A condition of a write or check failed. For example, another event has already created the row.",
     action: "Compare the event with the row. Discard it, or fix the data and redrive.",
   },
   row_missing: {

@@ -4,7 +4,8 @@ const reasons: Reasons = {
   not_json: {
     title: "JSON ではない",
     means: "本文が JSON ではありません。途中で切れた可能性があります。",
-    action: "送信元に送り直しを依頼するか、本文を修正してください。",
+    action:
+      "送信元に送り直しを依頼するか、本文を修正してください。フォーム、base64、gzip の場合は `decode` を追加して再処理します。",
   },
   not_an_object: {
     title: "オブジェクトではない",
@@ -13,7 +14,8 @@ const reasons: Reasons = {
   },
   unreadable_envelope: {
     title: "メッセージの形式を読み取れない",
-    means: "外側の形式が壊れているか、イベントが 2,000 件を超えています。",
+    means:
+      "外側の形式が壊れているか、イベントが 2,000 件、またはデコード後の本文が 4 MiB を超えています。",
     action: "送信元の不具合を直すか、本文を修正してください。",
   },
   unknown_type: {
@@ -29,7 +31,8 @@ const reasons: Reasons = {
   },
   invalid_event_id: {
     title: "イベント ID が不正",
-    means: "ID が空か、1,024 バイトを超えているか、制御文字を含んでいます。",
+    means:
+      "ID がないか、`null` や `undefined` などの文字列か、1,024 バイトを超えているか、制御文字を含んでいます。",
     action:
       "本文を修正するか、`eventId` を直して再処理してください。記録済みイベントの ID は変えないでください。",
   },
@@ -40,7 +43,8 @@ const reasons: Reasons = {
   },
   definition_failed: {
     title: "イベント定義のエラー",
-    means: "イベント定義の関数で例外が起きたか、戻り値が不正です。",
+    means:
+      "イベント定義の関数で例外が起きたか、戻り値が不正です（Promise や、`Map` を含む通知など）。",
     action: "修正をデプロイしてから再処理してください。",
   },
   notification_refused: {
@@ -66,7 +70,7 @@ const reasons: Reasons = {
   },
   business_conflict: {
     title: "業務データの競合",
-    means: "行がすでに存在するなど、書き込みの条件を満たしていません。",
+    means: "行がすでに存在するなど、書き込みやチェックの条件を満たしていません。",
     action: "イベントと行を比べ、破棄するか、データを直して再処理してください。",
   },
   row_missing: {
