@@ -284,16 +284,10 @@ async function commit(
       );
     case "invalid": {
       if (events.length > 1) return commitOneByOne(groups, recording);
-      // DynamoDB has checked no condition, so it may be a duplicate. A subscriber's claim rules that out.
-      const [duplicate] = (
-        await findDuplicates(
-          events.filter(({ receipt }) => receipt),
-          recording,
-        )
-      ).values();
-      return settleAll(
-        duplicate ?? { kind: "refused", reason: "write_refused", detail: result.error },
-      );
+      // DynamoDB has checked no condition, so its id may be known. A subscriber's claim rules that out.
+      const unclaimed = events.filter(({ receipt }) => receipt);
+      const [known] = (await lookUp(unclaimed, recording)).values();
+      return settleAll(known ?? { kind: "refused", reason: "write_refused", detail: result.error });
     }
     case "cancelled":
       return retryCancelled(groups, result.reasons, (retry?.attempt ?? 0) + 1, recording);
