@@ -18,26 +18,20 @@ const S3ObjectCreated = z.object({
   }),
 });
 
-/** A bucket without versions sends null, "null" or nothing. S3's sequencer is used then. */
-function versionOf({ s3: { object } }: z.infer<typeof S3ObjectCreated>): string {
-  const version = object.versionId === "null" ? undefined : object.versionId;
-  return version || object.sequencer || object.eTag || "";
-}
-
 /**
  * A document was uploaded to the orders' bucket. It writes no row and is only published.
- * Overwriting an object is a new event, so the id includes the version.
+ * Overwriting an object is a new event, so the id includes the version. A bucket without versions
+ * sends null, "null" or nothing; S3's sequencer is used then.
  */
 export const documentUploaded = defineEvent({
   type: "s3.ObjectCreated",
   schema: S3ObjectCreated,
-  eventId: ({ s3 }) => `s3://${s3.bucket.name}/${s3.object.key}#${versionOf({ s3 })}`,
-  // Request ids and times differ between two messages about one upload; `s3` does not. Without a
-  // version, only they tell two uploads apart, so the whole record is compared.
-  identity: (record) =>
-    isJsonObject(record) && versionOf(S3ObjectCreated.parse(record))
-      ? (record.s3 ?? record)
-      : record,
+  eventId: ({ s3: { bucket, object } }) => {
+    const version = object.versionId === "null" ? undefined : object.versionId;
+    return `s3://${bucket.name}/${object.key}#${version || object.sequencer || object.eTag || ""}`;
+  },
+  // Request ids and times differ between two messages about one upload; `s3` does not.
+  identity: (record) => (isJsonObject(record) ? (record.s3 ?? null) : null),
   notify: ({ s3: { bucket, object } }) => ({
     subject: "Order document uploaded",
     body: { bucket: bucket.name, key: object.key, size: object.size },

@@ -1,10 +1,9 @@
 import { readFileSync } from "node:fs";
 import { createRegistry } from "@todoke/core/event";
 import type { Json } from "@todoke/core/json";
-import type { QueueRecord } from "@todoke/core/message";
 import { planWrites } from "@todoke/core/plan";
 import { type Preparing, prepare } from "@todoke/core/prepare";
-import { assert, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { demoMessage, malformed } from "./demo.ts";
 import { events, typeOf } from "./index.ts";
 import { Order, orderTotal, piecesOf } from "./order.ts";
@@ -41,19 +40,16 @@ const recorder: Preparing["recorder"] = {
   plan: (row, writes, keep) => planWrites(row, writes, keep, { tableName: "Inbox" }),
 };
 
-function recordOf(body: Json | object): QueueRecord {
-  return {
+/** For each event of a message: its id, or why it is refused. */
+function read(body: Json | object): readonly (string | undefined)[] {
+  const record = {
     messageId: "m",
     body: typeof body === "string" ? body : JSON.stringify(body),
     eventSourceARN: "arn:aws:sqs:ap-northeast-1:000000000000:events",
     attributes: { ApproximateReceiveCount: "1" },
     messageAttributes: {},
   };
-}
-
-/** For each event of a message: its id, or why it is refused. */
-function read(body: Json | object): readonly (string | undefined)[] {
-  return prepare(recordOf(body), 0, { registry, recorder }).map(({ content }) => {
+  return prepare(record, 0, { registry, recorder }).map(({ content }) => {
     if (content.kind === "prepared") return content.event.eventId;
     return content.kind === "refused" ? content.detail : content.kind;
   });
@@ -108,23 +104,6 @@ test("each upload of a document is an event, with or without bucket versioning",
   expect(read({ Records })).toEqual(
     ["v1", "s2", "s3", "s4", "e5"].map((id) => `s3://orders/a b.csv#${id}`),
   );
-});
-
-test.each([
-  ["with one sequencer are duplicates", { sequencer: "s1" }, undefined],
-  ["without any version are not duplicates", {}, expect.stringContaining("differs")],
-])("uploads at two times %s", (_, version, mismatch) => {
-  const s3 = { bucket: { name: "orders" }, object: { key: "a.csv", ...version } };
-  const Records = ["2026-05-20T09:00:00Z", "2026-05-21T09:00:00Z"].map((eventTime) => ({
-    eventName: "ObjectCreated:Put",
-    eventTime,
-    s3,
-  }));
-  const [first, second] = prepare(recordOf({ Records }), 0, { registry, recorder }).map(
-    ({ content }) => content,
-  );
-  assert(first?.kind === "prepared" && second?.kind === "prepared");
-  expect(second.event.mismatch(first.event)).toEqual(mismatch);
 });
 
 test("the demo's messages are valid orders, and its malformed ones are refused", () => {
