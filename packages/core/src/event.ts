@@ -227,7 +227,7 @@ export interface RegistryOptions {
    * undefined for a body that you do not know: it becomes a dead letter.
    *
    * @example
-   * decode: (text, { gunzip }) => (text.startsWith("H4sI") ? gunzip(Buffer.from(text, "base64")) : undefined)
+   * decode: (text, { gunzip }) => (text.startsWith("H4sI") ? gunzip(Buffer.from(atob(text), "latin1")) : undefined)
    */
   readonly decode?: Decode | undefined;
   /**

@@ -107,7 +107,8 @@ export function payloadFingerprints(
   return [...distinct].flatMap((payload) => (payload === known ? [] : (sha256Of(payload) ?? [])));
 }
 
-const TWO_EVENTS = "If these are two events, make eventId() return two ids.";
+const TWO_EVENTS =
+  "If these are two events, make eventId() return a new id for this one only. Recorded events must keep their ids.";
 
 const differs = (where: string): string =>
   `An earlier event with this id differs in ${where}. ${TWO_EVENTS} ` +

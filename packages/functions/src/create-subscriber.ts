@@ -45,7 +45,7 @@ export interface SubscriberOptions<Events extends readonly EventType[]> {
  * export const handler = createSubscriber<typeof events>({
  *   name: "points",
  *   inbox: Resource.PointsInbox.name,
- *   on: { "invoice.paid": ({ body }, { once }) => once([Points.update({ … }).add({ … })]) },
+ *   on: { "invoice.paid": (_, { once }) => once([Balance.update({ customerId: "points" }).add({ yen: 10 })]) },
  * });
  */
 export function createSubscriber<Events extends readonly EventType[]>({

@@ -156,10 +156,17 @@ describe("the example and two more components, deployed", () => {
     );
     write(
       "src/consumer.ts",
-      `import { createConsumer } from "todoke";
+      `import { createConsumer, defineEvent } from "todoke";
       import { invoicePaid } from "./events";
       const typeOf = () => { throw new Error("a bug"); };
-      export const handler = createConsumer({ events: [invoicePaid], typeOf });`,
+      import { Resource } from "sst";
+      import * as z from "zod";
+      const row = { TableName: Resource.Billing.name, Key: { pk: "closed" } };
+      const checked = defineEvent({
+        type: "checked", schema: z.object({}), eventId: () => "checked", notify: () => ({}),
+        write: () => [{ ConditionCheck: { ...row, ConditionExpression: "attribute_not_exists(pk)" } }],
+      });
+      export const handler = createConsumer({ events: [invoicePaid, checked], typeOf });`,
     );
     const args = ["token", "create", "--role", "admin", "--stage", "production"];
     const options = { cwd: app, env: aws.environment };
@@ -264,6 +271,10 @@ describe("the example and two more components, deployed", () => {
       .poll(() => [...deployed.asked].join())
       .toContain("Consumer: dynamodb:BatchGetItem");
     recover();
+    await send({ type: "checked" });
+    await expect
+      .poll(() => [...deployed.asked].join())
+      .toContain("Consumer: dynamodb:ConditionCheckItem");
     await send("no JSON");
     await expect.poll(() => [...deployed.asked].join()).toContain("Consumer: sqs:SendMessage");
     const reason = "a test";
