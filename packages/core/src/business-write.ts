@@ -29,7 +29,7 @@ interface KeyFields extends ItemFields {
 /** One item of DynamoDB's `TransactWriteItems`, with plain values. Set exactly one field. */
 export interface TransactItem {
   readonly Put?: (ItemFields & { readonly Item: object | undefined }) | undefined;
-  readonly Update?: (KeyFields & { readonly UpdateExpression: string | undefined }) | undefined;
+  readonly Update?: (KeyFields & { readonly UpdateExpression?: string | undefined }) | undefined;
   readonly Delete?: KeyFields | undefined;
   readonly ConditionCheck?:
     | (KeyFields & { readonly ConditionExpression: string | undefined })
@@ -94,7 +94,11 @@ export function check<
  *   ),
  * ],
  */
-export function unlessSuperseded(input: WriteInput): BusinessWrite {
+export function unlessSuperseded(input: WriteInput): BusinessWrite;
+export function unlessSuperseded(input: WriteInput, second?: unknown): BusinessWrite {
+  if (Array.isArray(input) || isJsonObject(second)) {
+    throw new DefinitionFault("unlessSuperseded() takes one write. Call it for each");
+  }
   const write = toBusinessWrite(input);
   return { ...write, params: () => ({ ...Object(write.params()), [SUPERSEDABLE]: true }) };
 }
@@ -102,7 +106,11 @@ export function unlessSuperseded(input: WriteInput): BusinessWrite {
 /** @throws DefinitionFault if it is not an array of writes */
 export function toBusinessWrites(inputs: readonly WriteInput[]): readonly BusinessWrite[] {
   if (Array.isArray(inputs)) return inputs.flat().map(toBusinessWrite);
-  throw new DefinitionFault("Give an array of writes. The function must not be async");
+  throw new DefinitionFault(
+    opaqueKind(inputs) === "a promise"
+      ? "The writes are a promise. The function that builds them must not be async"
+      : "The writes are not an array. Put a single write in brackets",
+  );
 }
 
 function toBusinessWrite(input: WriteInput): BusinessWrite {
@@ -111,7 +119,11 @@ function toBusinessWrite(input: WriteInput): BusinessWrite {
       "A write is a promise. It may have changed rows outside the transaction. Remove go(), send() or async",
     );
   }
-  if (typeof input !== "object" || input === null) throw new DefinitionFault(NOT_A_WRITE);
+  if (typeof input !== "object" || input === null) {
+    throw new DefinitionFault(
+      `A write is ${input ? `a ${typeof input}` : input}. Leave it out of the array, or add a missing return`,
+    );
+  }
   if ("params" in input) return input;
   const item = "commit" in input ? input.commit() : input;
   const [[action, params] = [], ...others] = Object.entries(item).filter(([, one]) => one);

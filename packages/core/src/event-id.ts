@@ -9,13 +9,14 @@ export function toEventId(id: Json | undefined): string {
 }
 
 /** What JavaScript writes into a text for a value that is missing or is an object. */
-const PLACEHOLDER = /undefined|\[object Object\]|(?<![a-zA-Z\d])(?:null|NaN)(?![a-zA-Z\d])/;
+const PLACEHOLDER =
+  /undefined|\[object \w+\]|Invalid Date|(?<![a-zA-Z\d])(?:null|NaN)(?![a-zA-Z\d])/;
 
 /** Why the id is refused, if it is. */
 export function eventIdFault(eventId: string): string | undefined {
   if (eventId === "")
-    return "eventId() returned no text or integer. Return the producer's id of the event";
-  if (PLACEHOLDER.exec(eventId)?.[0] === eventId) {
+    return "eventId() returned no text or integer. Return the producer's id of the event, without async";
+  if (["null", "undefined", "NaN", "[object Object]"].includes(eventId)) {
     return `The event id is the text "${eventId}", so the producer's id is missing or is not a text. Require it in the schema`;
   }
   const bytes = utf8Bytes(eventId);

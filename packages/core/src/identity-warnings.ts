@@ -15,7 +15,7 @@ export function identityWarnings(
   return [
     eventIdWarning(eventId),
     uncompared &&
-      `identity() returned ${uncompared}, which is equal for all events. An event with the same id and other content is skipped. Return the fields to compare, as plain values`,
+      `identity() returned ${uncompared}. That is equal for all events, so an event with the same id and other content is skipped. Return the fields to compare, as plain values`,
     isFirstEvent(type, registry) &&
       hasUnstableId(type, reading) &&
       "eventId() returns another id each time, so each redelivery is written again. Return the producer's id, and do not generate one",
@@ -24,6 +24,9 @@ export function identityWarnings(
 
 function uncomparedKind(identity: Json | undefined): string | undefined {
   if (identity === undefined || identity === null) return String(identity);
+  const values = typeof identity === "object" ? Object.values(identity) : [];
+  if (values.length > 0 && values.every((value) => value === undefined))
+    return "only missing fields";
   let kind: string | undefined;
   stringifyJson(identity, (_key, _value, original) => {
     kind ??= opaqueKind(original);
@@ -49,6 +52,8 @@ function hasUnstableId(type: EventType, { payload, message }: Reading): boolean 
   };
   try {
     const first = readId();
+    // Waits for the next millisecond, to notice Date.now() in the id.
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1);
     return readId() !== first;
   } catch {
     return false;

@@ -12,10 +12,16 @@ export function opaqueKind(value: unknown): string | undefined {
   // Each read of the watched `message.body` would count as a read by the definition.
   if (tag === "Object" && types.isProxy(value)) return undefined;
   if ("then" in value && typeof value.then === "function") return "a promise";
-  if (tag === "Object" || types.isBoxedPrimitive(value)) return undefined;
+  if (tag === "Object")
+    return hasOnlyPrivateFields(value) ? "an object with only private fields" : undefined;
+  if (types.isBoxedPrimitive(value)) return undefined;
   const isOpaque = tag === "Set" || tag === "Map" || Object.keys(value).length === 0;
   return isOpaque ? `${/^[AEIO]/.test(tag) ? "an" : "a"} ${tag}` : undefined;
 }
+
+/** Only the source of its class tells it from an object that is really empty. */
+const hasOnlyPrivateFields = (value: object): boolean =>
+  Object.keys(value).length === 0 && String(value.constructor).includes("this.#");
 
 /** @param kind from {@link opaqueKind} */
 export function opaqueFault(place: string, kind: string): DefinitionFault {

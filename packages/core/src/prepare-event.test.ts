@@ -3,6 +3,7 @@ import { describe, expect, test } from "vitest";
 import * as z from "zod";
 import { inSns } from "../test/queue-record.ts";
 import { type App, eventOf, resultsOf } from "../test/receive.ts";
+import { unlessSuperseded } from "./business-write.ts";
 import { sha256Hex } from "./fingerprint.ts";
 import { createWarnings } from "./warnings.ts";
 
@@ -28,9 +29,30 @@ test.each<[string, object]>([
   ["T.value is a promise", storing(Promise.resolve(1))],
   ["T.value is a URL", storing(new URL("https://shop.example"))],
   ["T.value is a set", storing(new Set(["a", undefined]))],
+  [
+    "only private fields",
+    storing(
+      new (class {
+        #yen = 5;
+        yen() {
+          return this.#yen;
+        }
+      })(),
+    ),
+  ],
+  [
+    "takes one write",
+    { write: () => [Object(unlessSuperseded)({ Delete: row }, { Delete: row })] },
+  ],
+  [
+    "Use plain values",
+    writing(
+      unlessSuperseded({ Delete: { ...row, ExpressionAttributeValues: { ":a": { N: "1" } } } }),
+    ),
+  ],
   ["must not be async", { write: async () => [] }],
   ["A write is a promise", writing(Promise.resolve())],
-  ["not an ElectroDB write", writing(false)],
+  ["A write is false", writing(false)],
   ["not an ElectroDB write", writing(row)],
   ["not an ElectroDB write", writing({ Get: row })],
   ["ConditionExpression beside Delete", writing({ Delete: row, ConditionExpression: "a" })],
@@ -112,6 +134,10 @@ describe("warnings", () => {
     ['"at" in body is a function', notifying({ body: { at: Date.now } })],
     ['contains "undefined"', { eventId: () => "shop#undefined" }],
     ["another id each time", { eventId: () => randomUUID() }],
+    ["another id each time", { eventId: () => Date.now() }],
+    ['contains "[object Promise]"', { eventId: () => `a/${Promise.resolve()}` }],
+    ["only missing fields", { identity: () => ({ total: undefined }) }],
+    ["has no condition", writing(unlessSuperseded({ Delete: row }))],
     ["identity() returned null", { identity: () => null }],
     ["identity() returned a promise", { identity: async () => 1 }],
     ["identity() returned a Date", { identity: () => ({ at: new Date() }) }],

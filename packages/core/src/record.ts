@@ -280,7 +280,9 @@ async function commit(
     case "inaccessible":
       if (events.length > 1) return commitOneByOne(groups, recording);
       return settleAll(
-        unavailable(`${result.error}. The event uses these tables: ${tablesOf(events)}`),
+        unavailable(
+          `${result.error}. Check that these exist, and that yours are in tables: ${tablesOf(events)}`,
+        ),
       );
     case "invalid": {
       if (events.length > 1) return commitOneByOne(groups, recording);

@@ -158,7 +158,7 @@ export async function handleNotification(
     return { kind: "done" };
   } catch (error) {
     if (hasReceipt) {
-      const warning = `The handler failed after once() had committed, and is not called again. Call once() last. ${describe(error)}`;
+      const warning = `The handler failed after once() had committed, and is not called again. Await all other work, then call once(). ${describe(error)}`;
       return { kind: "done", warning };
     }
     // If this fails too, the claim expires by itself.
@@ -185,6 +185,8 @@ async function runHandler(handler: (once: Once) => unknown, once: Once, warn: Wa
       warn(text);
       throw new Error(text);
     }
+    // Work that was not awaited has failed. A receipt would prevent its retry.
+    if (errors.length > 0) throw errors[0];
     const call = once(writes);
     calls.push(
       call.catch((error) => {

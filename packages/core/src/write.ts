@@ -106,16 +106,26 @@ function checkFields(action: Action, params: Params, warn: Warn | undefined): vo
     const advice = missing === "ConditionExpression" ? "Add it, or add where()" : "Add it";
     throw new DefinitionFault(`${name} has no ${missing}. ${advice}`);
   }
+  if (params[SUPERSEDABLE] && params.ConditionExpression === undefined) {
+    warn?.(
+      `${name} is in unlessSuperseded() but has no condition, so an older event overwrites a newer one. Add a condition`,
+    );
+  }
   if (!isItem) return;
   const marshalled = `${name} has values in DynamoDB's own format, with S or N. Use plain values`;
   // A key is never a map. Any other value may be a map with such a field.
   if (isMarshalled(params.Item ?? params.Key)) throw new DefinitionFault(marshalled);
-  if (isMarshalled(params.ExpressionAttributeValues)) warn?.(marshalled);
+  if (!isMarshalled(params.ExpressionAttributeValues)) return;
+  // The condition would always fail, and each event would be superseded permanently.
+  if (params[SUPERSEDABLE]) throw new DefinitionFault(marshalled);
+  warn?.(marshalled);
 }
 
 function isMarshalled(values: Values = {}): boolean {
   const isTagged = (value: unknown) =>
-    isJsonObject(value) && /^([SNB]S?|BOOL|NULL|L|M)$/.test(Object.keys(value).join());
+    isJsonObject(value) &&
+    /^([SNB]S?|BOOL|NULL|L|M)$/.test(Object.keys(value).join()) &&
+    typeof Object.values(value)[0] !== "number";
   return Object.keys(values).length > 0 && Object.values(values).every(isTagged);
 }
 

@@ -120,6 +120,16 @@ test("a handler that catches the error of once() finishes after a refusal, and n
   expect(await pieces("mat")).toBe(3);
 });
 
+test("once() does not commit after work that was not awaited has failed", async () => {
+  const outcome = await deliver("unmailed", async (...given) => {
+    void Promise.reject(new Error("no stamp"));
+    await pieces("card");
+    await reserve("card")(...given);
+  });
+  expect(outcome).toMatchObject({ kind: "given-back", error: expect.stringContaining("no stamp") });
+  expect(await pieces("card")).toBeUndefined();
+});
+
 test("an error after once() is reported, and promises no retry", async () => {
   const outcome = await deliver("late", async (...given) => {
     await reserve("fan")(...given);
