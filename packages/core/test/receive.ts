@@ -18,7 +18,7 @@ const recorder: Preparing["recorder"] = {
 
 /** By default the app has one type `t`, whose notification is its payload. */
 export function receive(app: App, body: string | object, attributes: Record<string, string> = {}) {
-  const { warn = () => {}, typeOf, overrideType, split, decode, ignore, ...own } = app;
+  const { warn, typeOf, overrideType, split, decode, ignore, ...own } = app;
   const definition = defineEvent({
     type: "t",
     schema: z.looseObject({}),
@@ -28,7 +28,11 @@ export function receive(app: App, body: string | object, attributes: Record<stri
   });
   const named = Object.entries(attributes).map(([name, value]) => [name, stringAttribute(value)]);
   const record = queueRecord(body, { attributes: Object.fromEntries(named) });
-  return prepare(record, 0, { registry: createRegistry([definition], app), recorder, warn });
+  return prepare(record, 0, {
+    registry: createRegistry([definition], app),
+    recorder,
+    ...(warn && { warn }),
+  });
 }
 
 export function eventOf(...message: Parameters<typeof receive>) {
