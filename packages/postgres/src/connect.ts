@@ -14,7 +14,13 @@ import {
   mistakes,
   sqlFailure,
 } from "./failure.ts";
-import { IS_STILL_OPEN, insertReceipts, readReceipts, updateDigests } from "./receipts.ts";
+import {
+  IS_STILL_OPEN,
+  insertReceipts,
+  type Receipt,
+  readReceipts,
+  updateDigests,
+} from "./receipts.ts";
 import { closeSockets, watchSockets } from "./sockets.ts";
 
 /** How one client library runs a transaction. */
@@ -41,15 +47,15 @@ function createDatabase<Tx>(driver: Driver<Tx>): Database {
   const sockets = new Set<Socket>();
   let last = Promise.resolve<Failure | undefined>(undefined);
   return {
-    transact(component, receipts, milliseconds, work) {
+    transact({ component, receipt, milliseconds }, work) {
       const deadline = performance.now() + milliseconds;
       last = last.then(() => {
         const left = deadline - performance.now();
         if (left < milliseconds / 2) return BUSY;
         const attempt: Attempt = { sockets, phase: "begin" };
-        const first = insertReceipts(component, receipts, left);
+        const first = insertReceipts(component, receipt ? [receipt] : [], left);
         const listSockets = watchSockets(sockets, driver.port);
-        return runInTime({ driver, attempt, component, first, work, listSockets }, left);
+        return runInTime({ driver, attempt, component, receipt, first, work, listSockets }, left);
       });
       return last;
     },
@@ -63,6 +69,7 @@ interface Transaction<Tx> {
   readonly driver: Driver<Tx>;
   readonly attempt: Attempt;
   readonly component: string;
+  readonly receipt: Receipt | undefined;
   /** The statement that inserts the receipts. */
   readonly first: string;
   readonly work: Work;
@@ -122,7 +129,7 @@ async function run<Tx>(
     if (attempt.connection === undefined && (await isBlocked(writing, tx, transaction))) {
       // Its query runs as soon as the connection is free, so every retry would repeat that write.
       const error = new DefinitionFault(mistakes.blocked);
-      failure = { kind: "refused", reason: "definition_failed", error, culprit: writeRows };
+      failure = { kind: "refused", reason: "definition_failed", error };
       await closeSockets(transaction.listSockets(), mistakes.blocked);
       throw error;
     }
@@ -139,10 +146,14 @@ async function run<Tx>(
         throw new Error("Roll back");
       }
       const changed = await Promise.race([
-        work(existing, (writeRows) => writeIn(tx, writeRows)),
+        work([...existing.values()][0], (writeRows) => writeIn(tx, writeRows)),
         abandoned,
       ]);
-      if (changed?.length) await driver.query(tx, updateDigests(transaction.component, changed));
+      if (changed && transaction.receipt)
+        await driver.query(
+          tx,
+          updateDigests(transaction.component, [{ ...transaction.receipt, digest: changed }]),
+        );
       // COMMIT of an aborted transaction rolls back without an error, and clients hide that.
       const { phase, connection } = attempt;
       const mustCheck = phase === "write" && (connection === undefined || connection.lastError);

@@ -4,28 +4,36 @@ import type { Receipt } from "./receipts.ts";
 /** The app's function. Only its own {@link Database} knows the type of `tx`. */
 export type WriteRows = (tx: never) => unknown;
 
+export const ISOLATION_LEVELS = ["read committed", "repeatable read", "serializable"] as const;
+export type IsolationLevel = (typeof ISOLATION_LEVELS)[number];
+
+/** The transaction of one event. */
+export interface TransactionRequest {
+  readonly component: string;
+  /** Without it, the transaction only tests the database. */
+  readonly receipt: Receipt | undefined;
+  readonly milliseconds: number;
+  readonly isolationLevel?: IsolationLevel | undefined;
+  readonly warn?: ((text: string) => void) | undefined;
+}
+
 /**
- * @param existing the receipts that were already there, by event id
- * @param run calls a function of the app with `tx`
- * @returns the new receipts whose digest has changed, because a function read more of its message
+ * @param existing the event's receipt, if it was already there
+ * @param run calls the app's function with `tx`
+ * @returns a new digest for the receipt, if the function has read more of its message
  */
 export type Work = (
-  existing: ReadonlyMap<string, Receipt>,
+  existing: Receipt | undefined,
   run: (writeRows: WriteRows) => Promise<void>,
-) => Promise<readonly Receipt[]>;
+) => Promise<string | undefined>;
 
 /** Postgres as the recorder sees it. connect.ts implements it, and the lab simulates it. */
 export interface Database {
   /**
-   * Begins a transaction, inserts the receipts, calls `work` and commits. It rolls back if `work`
-   * throws. It never throws itself, and returns within `milliseconds`.
+   * Begins a transaction, inserts the receipt, calls `work` and commits. It rolls back if `work`
+   * throws. It never throws itself, and returns within the request's `milliseconds`.
    *
-   * @returns undefined if the transaction has committed
+   * @returns undefined if the server has confirmed the commit
    */
-  transact(
-    component: string,
-    receipts: readonly Receipt[],
-    milliseconds: number,
-    work: Work,
-  ): Promise<Failure | undefined>;
+  transact(request: TransactionRequest, work: Work): Promise<Failure | undefined>;
 }

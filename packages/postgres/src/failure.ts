@@ -13,8 +13,6 @@ export type Failure =
       readonly kind: "refused";
       readonly reason: DeadLetterReason;
       readonly error: unknown;
-      /** The function that is at fault, if it must not run again. */
-      readonly culprit?: unknown;
     };
 
 /** An error that the server sent. */

@@ -1,4 +1,4 @@
-// Records events whose rows are in Postgres: first the SQL transaction with the receipts, then the
+// Records events whose rows are in Postgres: first one SQL transaction for each event, then the
 // inbox rows in DynamoDB. After a crash in between, SQS redelivers the event. Its receipt exists,
 // so its rows are not written again, but it must still go on to DynamoDB and be published.
 import { errorText, type RetryReason } from "@todoke/core/errors";
@@ -10,28 +10,30 @@ import type { Recorder, RecordOutcome, RecordOutcomes } from "@todoke/core/recor
 import { readRow } from "@todoke/core/row";
 import type { SqlEvent, SqlOptions, SqlRecorder, SqlWrite } from "@todoke/core/sql";
 import { backoffMilliseconds, type TimeLeft } from "@todoke/core/time";
-import type { Database, Work, WriteRows } from "./database.ts";
+import type { Database, IsolationLevel, Work, WriteRows } from "./database.ts";
 import type { Failure } from "./failure.ts";
 
 export interface PostgresWrite extends SqlWrite {
   readonly database: Database;
   readonly writeRows: WriteRows;
+  readonly isolationLevel: IsolationLevel | undefined;
 }
 
 /** sqlWrite() creates every SqlWrite. Undefined for an event whose rows are in DynamoDB. */
-const writeOf = (event: SqlEvent | undefined) => event?.sql?.write as PostgresWrite | undefined;
+const writeOf = (event: SqlEvent) => event.sql?.write as PostgresWrite | undefined;
 
 /** Events that keep their order. */
 type Group = readonly SqlEvent[];
 
 /** Their inbox rows and receipts fit one DynamoDB call. */
-const EVENTS_PER_TRANSACTION = 50;
-/** A batch holds its locks longer, so after a conflict this many events get a transaction each. */
-const SINGLES_AFTER_CONFLICT = 200;
+const EVENTS_PER_ROUND = 50;
+/** One failure may be a stale connection or a lost answer to COMMIT. */
+const FAILURES_OF_AN_OUTAGE = 2;
 const MIN_TRANSACTION_MILLISECONDS = 500;
 /** Retries end early enough to publish the other events of the batch. */
 const CONFLICT_RESERVE_MILLISECONDS =
   limits.stopStartingMilliseconds + limits.publishReserveMilliseconds;
+const MIN_RETRY_MILLISECONDS = limits.publishReserveMilliseconds + MIN_TRANSACTION_MILLISECONDS;
 const CONFLICT_BACKOFF = { baseMilliseconds: 20, capMilliseconds: 400 };
 
 /** What a function instance remembers between batches. */
@@ -39,7 +41,6 @@ interface Instance {
   readonly inbox: Pick<Recorder, "record">;
   readonly options: SqlOptions;
   readonly unavailable: Set<Database>;
-  singlesLeft: number;
 }
 
 /** The state of one call of `record`. */
@@ -47,22 +48,24 @@ interface Recording {
   readonly instance: Instance;
   readonly timeLeft: TimeLeft;
   readonly outcomes: Map<SqlEvent, RecordOutcome>;
+  readonly lookedUp: Set<SqlEvent>;
   /** Events whose rows are committed, by this delivery or an earlier one. */
   readonly applied: Set<SqlEvent>;
   /** The errors of each event's conflicts. */
   readonly conflicts: Map<SqlEvent, readonly string[]>;
-  /** Errors count against the database if no transaction began, and otherwise against the event. */
-  readonly outages: Map<Database | SqlEvent, readonly string[]>;
+  /** The error of each database that is down. Its other events do not try it again. */
+  readonly outages: Map<Database, string>;
 }
 
 export function createSqlRecorder(inbox: Instance["inbox"], options: SqlOptions): SqlRecorder {
-  const instance: Instance = { inbox, options, unavailable: new Set(), singlesLeft: 0 };
+  const instance: Instance = { inbox, options, unavailable: new Set() };
   return {
     record: (groups, timeLeft) =>
       record(groups, {
         instance,
         timeLeft,
         outcomes: new Map(),
+        lookedUp: new Set(),
         applied: new Set(),
         conflicts: new Map(),
         outages: new Map(),
@@ -71,7 +74,8 @@ export function createSqlRecorder(inbox: Instance["inbox"], options: SqlOptions)
       if (instance.unavailable.size === 0) return undefined;
       for (const database of instance.unavailable) {
         const time = Math.max(MIN_TRANSACTION_MILLISECONDS, Math.min(timeLeft() - 1_000, 3_000));
-        const failure = await database.transact(options.component, [], time, async () => []);
+        const request = { component: options.component, receipt: undefined, milliseconds: time };
+        const failure = await database.transact(request, async () => undefined);
         if (failure) return { error: String(failure.error) };
         instance.unavailable.delete(database);
       }
@@ -82,185 +86,193 @@ export function createSqlRecorder(inbox: Instance["inbox"], options: SqlOptions)
 
 /** Alternates between the databases, so that a message group with both kinds keeps its order. */
 async function record(groups: readonly Group[], recording: Recording): Promise<RecordOutcomes> {
-  const { instance, outcomes, applied, timeLeft } = recording;
-  const needsSql = (event: SqlEvent) => event.sql !== undefined && !applied.has(event);
+  const { instance, outcomes, lookedUp, timeLeft } = recording;
   for (
     let open = unsettled(groups, recording);
     open.length > 0;
-    open = unsettled(open, recording)
+    open = unsettled(groups, recording)
   ) {
-    const ready = open.map((group) => before(group, needsSql)).filter((group) => group.length > 0);
-    if (ready.length === 0) await applyNext(open, recording);
-    else for (const entry of await instance.inbox.record(ready, timeLeft)) outcomes.set(...entry);
+    const ready = leading(open, (event) => !needsSql(event, recording));
+    const unknown = open.flat().filter((event) => event.sql && !lookedUp.has(event));
+    if (ready.length > 0) {
+      for (const entry of await instance.inbox.record(ready, timeLeft)) outcomes.set(...entry);
+    } else if (unknown.length > 0) await lookUp(unknown, recording);
+    else await applyRound(open, recording);
   }
-  const blocked = groups.flat().filter((event) => !outcomes.has(event));
-  retryLater(blocked, "behind_a_failure", undefined, recording);
+  for (const event of groups.flat()) {
+    if (!outcomes.has(event)) outcomes.set(event, retryLater("behind_a_failure"));
+  }
   return outcomes;
 }
 
-const unsettled = (groups: readonly Group[], { outcomes }: Recording): Group[] =>
-  groups
-    .map((group) => before(group, (event) => outcomes.get(event)?.kind === "given-back"))
+const needsSql = (event: SqlEvent, { applied }: Recording): boolean =>
+  event.sql !== undefined && !applied.has(event);
+
+const retryLater = (why: RetryReason, error?: string): RecordOutcome => ({
+  kind: "given-back",
+  why,
+  ...(error && { error }),
+});
+
+/**
+ * The events that have no outcome yet and may continue. An event waits behind a failure in its
+ * group. It also waits for an earlier event with its id that writes to another database: only the
+ * inbox row of that event can keep both from writing.
+ */
+function unsettled(groups: readonly Group[], { outcomes }: Recording): Group[] {
+  const databasesById = new Map<string, Set<Database | undefined>>();
+  const waiting = new Set<SqlEvent>();
+  for (const event of groups.flat()) {
+    const outcome = outcomes.get(event);
+    if (outcome && outcome.kind !== "given-back") continue;
+    const databases = databasesById.get(event.eventId) ?? new Set();
+    databasesById.set(event.eventId, databases.add(writeOf(event)?.database));
+    if (outcome || databases.size > 1) waiting.add(event);
+  }
+  return groups
+    .map((group) => before(group, (event) => waiting.has(event)))
     .map((group) => group.filter((event) => !outcomes.has(event)))
     .filter((group) => group.length > 0);
-
-function retryLater(
-  events: Group,
-  why: RetryReason,
-  error: string | undefined,
-  { outcomes }: Recording,
-): void {
-  for (const event of events)
-    outcomes.set(event, { kind: "given-back", why, ...(error && { error }) });
 }
 
-/** Commits the next events of one database together. If that fails, it commits them one by one. */
-async function applyNext(open: readonly Group[], recording: Recording): Promise<void> {
-  const { instance, applied, outcomes, conflicts } = recording;
-  // Events without conflicts go first, so that a locked row cannot use up their time.
-  const conflictsOf = ([first]: Group = []) => (first && conflicts.get(first)?.length) ?? 0;
-  const sorted = open.toSorted((a, b) => conflictsOf(a) - conflictsOf(b));
-  const tries = conflictsOf(sorted[0]);
-  const { sleep, random } = instance.options;
-  if (tries > 0 && recording.timeLeft() < CONFLICT_RESERVE_MILLISECONDS) {
-    return giveUp(
-      sorted.flatMap((group) => group.slice(0, 1)),
-      undefined,
-      recording,
-    );
-  }
-  if (tries > 0) await sleep(backoffMilliseconds(CONFLICT_BACKOFF, tries, random));
-
-  const groups = takeTransaction(sorted);
-  const isOpen = (event: SqlEvent) => !applied.has(event) && !outcomes.has(event);
-  const events = groups.flat().filter(isOpen);
-  // Not awaited: the read runs while the transaction begins.
-  const recorded = findRecorded(events, recording);
-  if (instance.singlesLeft <= 0 && events.length > 1) await commit(events, recorded, recording);
-  for (const group of groups) {
-    for (const event of group) {
-      if (isOpen(event)) await commit([event], recorded, recording);
-      if (isOpen(event) || outcomes.get(event)?.kind === "given-back") break;
-    }
-  }
-}
-
-/** From each group, the leading events that use the same database as the very first event. */
-function takeTransaction(groups: readonly Group[]): Group[] {
-  const database = writeOf(groups[0]?.[0])?.database;
-  let room = EVENTS_PER_TRANSACTION;
-  return groups.map((group) => {
-    const taken = before(group.slice(0, room), (event) => writeOf(event)?.database !== database);
-    room -= taken.length;
-    return taken;
+/** The first events of each group that pass the test. None overtakes an event with the same id. */
+function leading(groups: readonly Group[], test: (event: SqlEvent) => boolean): Group[] {
+  const idsLeft = new Set<string>();
+  return groups.flatMap((group) => {
+    const taken = before(group, (event) => idsLeft.has(event.eventId) || !test(event));
+    for (const { eventId } of group.slice(taken.length)) idsLeft.add(eventId);
+    return taken.length > 0 ? [taken] : [];
   });
 }
 
-/** The events that DynamoDB knows, or its error. */
-type Recorded = ReadonlySet<SqlEvent> | string;
-
 /**
- * An id can be recorded without a receipt in this database: its definition wrote to DynamoDB at
- * the time, or an event of another type has the same id. Its rows must not be written.
+ * Events that DynamoDB knows get no SQL transaction. Such an id may have no receipt in Postgres: its
+ * definition wrote to DynamoDB at the time, or an event of another type has the same id. And the
+ * redelivery of a large message must have its time for the events that are left.
  */
-async function findRecorded(events: Group, { instance, timeLeft }: Recording): Promise<Recorded> {
-  if (instance.options.claimed) return new Set();
-  const keysOf = ({ eventId }: SqlEvent) => [eventId, receiptKey(eventId)];
-  return getItems(instance.options, events.flatMap(keysOf), timeLeft).then((items) => {
-    const recorded = new Set<SqlEvent>();
+async function lookUp(events: Group, recording: Recording): Promise<void> {
+  const { instance, lookedUp, applied, outcomes, timeLeft } = recording;
+  for (const event of events) lookedUp.add(event);
+  if (instance.options.claimed) return;
+  try {
+    const keys = events.flatMap(({ eventId }) => [eventId, receiptKey(eventId)]);
+    const items = await getItems(instance.options, keys, timeLeft);
     for (const event of events) {
       const item = items.get(event.eventId) ?? items.get(receiptKey(event.eventId));
       if (item === undefined) continue;
       const row = readRow(item);
-      recorded.add(event);
-      // Copies in the batch are compared with this event, also if Postgres does not answer.
+      applied.add(event);
+      // Copies in the batch are compared with this event, although its function does not run.
       if (!event.mismatch({ ...row, eventType: row.event_type }))
         event.sql?.updateDigest?.(row.digest);
     }
-    return recorded;
-  }, errorText);
+  } catch (error) {
+    for (const event of events) outcomes.set(event, retryLater("unavailable", errorText(error)));
+  }
 }
 
-/** Runs one SQL transaction. Events that it neither applies nor settles are tried again. */
-async function commit(
-  events: Group,
-  lookup: Promise<Recorded>,
-  recording: Recording,
-): Promise<void> {
-  const { instance, timeLeft, outcomes, applied, outages } = recording;
-  const database = writeOf(events[0])?.database;
-  if (database === undefined) throw new TypeError("Only events with a transaction() can commit");
-  const time = Math.min(
-    timeLeft() - limits.publishReserveMilliseconds,
-    limits.callTimeoutMilliseconds,
-  );
-  // One failure may be a stale connection or a lost answer to COMMIT. Two are an outage.
-  const alone = events.length === 1 ? events : [];
-  const errors = [...alone, database].flatMap((one) => outages.get(one) ?? []);
-  if (errors.length >= 2 || time < MIN_TRANSACTION_MILLISECONDS) {
-    await lookup;
-    return giveUp(events, errors.at(-1), recording);
+/** Applies the next events in their order, until there are enough for a call to DynamoDB. */
+async function applyRound(open: readonly Group[], recording: Recording): Promise<void> {
+  const { applied, outcomes, conflicts } = recording;
+  const next = leading(open, (event) => needsSql(event, recording));
+  // Events without conflicts go first, so that a locked row cannot use up their time.
+  const untried = leading(next, (event) => !conflicts.has(event));
+  const full = applied.size + EVENTS_PER_ROUND;
+  const idsLeft = new Set<string>();
+  for (const group of untried.length > 0 ? untried : next) {
+    let isBlocked = false;
+    for (const event of group) {
+      if (applied.size === full) return;
+      if (!isBlocked && !idsLeft.has(event.eventId)) await apply(event, recording);
+      isBlocked = !applied.has(event) && outcomes.get(event)?.kind !== "refused";
+      if (!applied.has(event) && !outcomes.has(event)) idsLeft.add(event.eventId);
+    }
+  }
+}
+
+/** Applies one event or gives it an outcome. After a conflict it does neither: a later round retries. */
+async function apply(event: SqlEvent, recording: Recording): Promise<void> {
+  const { instance, timeLeft, outcomes, conflicts, outages } = recording;
+  const settle = (outcome: RecordOutcome): void => void outcomes.set(event, outcome);
+  const earlier = conflicts.get(event) ?? [];
+  if (earlier.length > 0) {
+    if (timeLeft() < CONFLICT_RESERVE_MILLISECONDS)
+      return settle(retryLater("transaction_conflict", earlier.at(-1)));
+    const { sleep, random } = instance.options;
+    await sleep(backoffMilliseconds(CONFLICT_BACKOFF, earlier.length, random));
   }
 
+  const errors: string[] = [];
+  let mayBeRace = true;
+  for (;;) {
+    const [sql, write] = [event.sql, writeOf(event)];
+    if (!sql || !write) return;
+    const milliseconds = Math.min(
+      timeLeft() - limits.publishReserveMilliseconds,
+      limits.callTimeoutMilliseconds,
+    );
+    if (outages.has(write.database) || milliseconds < MIN_TRANSACTION_MILLISECONDS) {
+      const error = outages.get(write.database) ?? errors.at(-1);
+      return settle(retryLater(error ? "unavailable" : "out_of_time", error));
+    }
+
+    const { failure, hasBegun } = await commit(event, write, milliseconds, recording);
+    switch (failure?.kind) {
+      case undefined:
+        return;
+      case "conflict":
+        conflicts.set(event, [...earlier, sql.describeError(failure.error)]);
+        return;
+      case "waiting":
+        return settle(retryLater("unavailable", sql.describeError(failure.error)));
+      case "unavailable":
+        errors.push(failure.error);
+        if (errors.length < FAILURES_OF_AN_OUTAGE && timeLeft() > MIN_RETRY_MILLISECONDS) continue;
+        // One function that always loses its connection must not make the other events wait.
+        if (!hasBegun) outages.set(write.database, failure.error);
+        return settle(retryLater("unavailable", failure.error));
+      case "refused": {
+        const { reason, error } = failure;
+        if (reason === "definition_failed" && sql.rebuildAfter?.(error)) continue;
+        if (reason !== "business_conflict" || !mayBeRace)
+          return settle({ kind: "refused", reason, detail: sql.describeError(error) });
+        // Another transaction may have created the row after the function looked for it.
+        mayBeRace = false;
+      }
+    }
+  }
+}
+
+/** Runs one SQL transaction. Unless it fails, the event is then applied or a `payload_mismatch`. */
+async function commit(
+  event: SqlEvent,
+  { database, writeRows, isolationLevel }: PostgresWrite,
+  milliseconds: number,
+  { instance, outcomes, applied }: Recording,
+): Promise<{ readonly failure: Failure | undefined; readonly hasBegun: boolean }> {
+  const { eventId, eventType, fingerprint, digest, sql } = event;
   let hasBegun = false;
-  let rolledBack = false;
+  let detail: string | undefined;
   const work: Work = async (existing, run) => {
     hasBegun = true;
-    outages.delete(database);
-    const recorded = await lookup;
-    const fresh = events.filter((event) => !existing.has(event.eventId));
-    rolledBack = typeof recorded === "string" || fresh.some((event) => recorded.has(event));
-    if (rolledBack) throw new Error("Roll back the new receipts");
-    for (const event of events) {
-      const receipt = existing.get(event.eventId);
-      const detail = receipt && event.mismatch(receipt);
-      if (detail) outcomes.set(event, { kind: "refused", reason: "payload_mismatch", detail });
-      else if (receipt) event.sql?.updateDigest?.(receipt.digest);
+    if (existing) {
+      detail = event.mismatch(existing);
+      if (detail === undefined) sql?.updateDigest?.(existing.digest);
+      return undefined;
     }
-    for (const { writeRows } of fresh.flatMap((event) => writeOf(event) ?? []))
-      await run(writeRows);
-    const inserted = fresh.map(({ digest }) => digest);
-    for (const { sql } of fresh) sql?.updateDigest?.();
-    return fresh.filter(({ digest }, index) => digest !== inserted[index]);
+    await run(writeRows);
+    sql?.updateDigest?.();
+    return event.digest === digest ? undefined : event.digest;
   };
-  const failure = await database.transact(instance.options.component, events, time, work);
-  instance.singlesLeft -= events.length;
+  const { component } = instance.options;
+  const receipt = { eventId, eventType, fingerprint, digest };
+  const request = { component, receipt, milliseconds, isolationLevel, warn: sql?.warn };
+  const failure = await database.transact(request, work);
 
-  const recorded = await lookup;
-  if (typeof recorded === "string") return retryLater(events, "unavailable", recorded, recording);
-  for (const event of recorded) applied.add(event);
-  if (failure?.kind === "unavailable" && !rolledBack) {
-    instance.unavailable.add(database);
-    // One function that always loses its connection must not make the other events wait.
-    const suspects = hasBegun ? alone : [database];
-    for (const one of suspects) outages.set(one, [...(outages.get(one) ?? []), failure.error]);
-    return;
-  }
-  instance.unavailable.delete(database);
-  if (failure === undefined) for (const event of events) applied.add(event);
-  else if (!rolledBack) noteFailure(events, failure, recording);
-}
-
-function giveUp(events: Group, outage: string | undefined, recording: Recording): void {
-  for (const event of events) {
-    const conflict = recording.conflicts.get(event)?.at(-1);
-    if (outage) retryLater([event], "unavailable", outage, recording);
-    else if (conflict) retryLater([event], "transaction_conflict", conflict, recording);
-    else retryLater([event], "out_of_time", undefined, recording);
-  }
-}
-
-/** A batch's failure counts against no event, because it may depend on the other events. */
-function noteFailure(events: Group, failure: Failure, recording: Recording): void {
-  const { instance, outcomes, conflicts } = recording;
-  if (failure.kind !== "refused") instance.singlesLeft = SINGLES_AFTER_CONFLICT;
-  const culprit = "culprit" in failure && failure.culprit;
-  const event = events.find((one) => events.length === 1 || writeOf(one)?.writeRows === culprit);
-  if (event?.sql === undefined) return;
-  const detail = event.sql.describeError(failure.error);
-  if (failure.kind === "refused")
-    outcomes.set(event, { kind: "refused", reason: failure.reason, detail });
-  else if (failure.kind === "conflict")
-    conflicts.set(event, [...(conflicts.get(event) ?? []), detail]);
-  else retryLater([event], "unavailable", detail, recording);
+  if (failure?.kind === "unavailable") instance.unavailable.add(database);
+  else instance.unavailable.delete(database);
+  if (failure) return { failure, hasBegun };
+  if (detail) outcomes.set(event, { kind: "refused", reason: "payload_mismatch", detail });
+  else applied.add(event);
+  return { failure, hasBegun };
 }

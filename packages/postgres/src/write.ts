@@ -10,6 +10,7 @@ export function sqlWrite(database: Database, writeRows: WriteRows): SqlTransacti
   const write: PostgresWrite = {
     database,
     writeRows,
+    isolationLevel: undefined,
     createSqlRecorder,
     params() {
       throw new DefinitionFault("transaction() is not a DynamoDB write. Return it unchanged");

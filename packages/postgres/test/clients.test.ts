@@ -30,10 +30,10 @@ describe.each(clients)("$name", ({ open, isGuarded, roundTrips }) => {
     world.consumer((one) => client.pay(one, (query) => one.note && then?.(query, one)));
   const marked = () => invoice({ note: "private words" });
 
-  test("one effect: commits a batch in one transaction, and skips its redelivery", async () => {
+  test("one effect: commits each event in its own transaction, and skips its redelivery", async () => {
     const batch = [invoice(), invoice({ id: `'); \\ $1 ? "請求書" ${invoice().id}` }), invoice()];
     expect(summary(await consumer()(batch))).toEqual(["sent", "sent", "sent"]);
-    expect(await world.postgres.query("select distinct xmin::text from invoices")).toHaveLength(1);
+    expect(await world.postgres.query("select distinct xmin::text from invoices")).toHaveLength(3);
     expect(summary(await consumer()(batch))).toEqual(["skipped", "skipped", "skipped"]);
     expect(await world.balance()).toBe(300);
     expect(world.aws.asked).toHaveLength(3);

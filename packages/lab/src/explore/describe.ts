@@ -18,7 +18,7 @@ export function describeCall(service: string, command: unknown): string {
   if (service === "acknowledge") return `acknowledges [${command}]`;
   if (command instanceof SqlStatement) {
     const { sql } = command;
-    const rows = "receipts" in sql ? sql.receipts : "payment" in sql ? [sql.payment] : [];
+    const rows = "receipt" in sql ? [sql.receipt] : "payment" in sql ? [sql.payment] : [];
     return ["runs SQL:", sql.verb, ...rows.map(({ eventId }) => eventId)].join(" ");
   }
   if (command instanceof TransactWriteItemsCommand) {

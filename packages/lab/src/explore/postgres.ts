@@ -21,7 +21,7 @@ export interface Transaction {
 }
 
 type Sql =
-  | { readonly verb: "insert receipts"; readonly receipts: readonly Receipt[] }
+  | { readonly verb: "insert receipt"; readonly receipt: Receipt }
   | { readonly verb: "insert payment"; readonly payment: Payment }
   | { readonly verb: "commit" | "rollback" };
 
@@ -43,29 +43,24 @@ export class Postgres {
   readonly #receipts = new Map<string, Receipt>();
   readonly #locks = new Map<string, Transaction>();
 
-  /** @returns the receipts of the statement that already exist, by event id */
-  execute({ transaction, sql }: Statement, now: number): ReadonlyMap<string, Receipt> {
-    const existing = new Map<string, Receipt>();
+  /** @returns the statement's receipt, if it already exists */
+  execute({ transaction, sql }: Statement, now: number): Receipt | undefined {
     const lock = (row: string) => {
       const holder = this.#locks.get(row) ?? transaction;
       if (holder !== transaction && holder.until > now) throw sqlError("55P03", "lock timeout");
       this.#locks.set(row, transaction);
     };
-    if (sql.verb === "insert receipts") {
-      for (const receipt of sql.receipts) {
-        const stored = this.#receipts.get(receipt.eventId);
-        if (stored) existing.set(stored.eventId, stored);
-        else {
-          lock(`receipt ${receipt.eventId}`);
-          transaction.receipts.push(receipt);
-        }
-      }
+    if (sql.verb === "insert receipt") {
+      const stored = this.#receipts.get(sql.receipt.eventId);
+      if (stored) return stored;
+      lock(`receipt ${sql.receipt.eventId}`);
+      transaction.receipts.push(sql.receipt);
     } else if (sql.verb === "insert payment") {
       if (sql.payment.account === CLOSED_ACCOUNT) throw sqlError("23514", "the account is closed");
       lock(`account ${sql.payment.account}`);
       transaction.payments.push(sql.payment);
     } else this.#end(transaction, sql.verb === "commit");
-    return existing;
+    return undefined;
   }
 
   #end(transaction: Transaction, isCommit: boolean): void {
@@ -83,14 +78,15 @@ export const simulatedDatabase = (
   call: (statement: Statement, timeoutMilliseconds: number) => Promise<unknown>,
   clock: Clock,
 ): Database => ({
-  async transact(_component, receipts, milliseconds, work) {
+  async transact({ receipt, milliseconds }, work) {
     const deadline = clock() + milliseconds;
     const transaction = { until: deadline + 1_000, receipts: [], payments: [] };
     const send = (sql: Sql) => call(new Statement(transaction, sql), deadline - clock());
     const tx: Tx = (payment) => send({ verb: "insert payment", payment });
     try {
       // The answer comes from `Postgres.execute`.
-      const existing = (await send({ verb: "insert receipts", receipts })) as Map<string, Receipt>;
+      const existing =
+        receipt && ((await send({ verb: "insert receipt", receipt })) as Receipt | undefined);
       await work(existing, async (writeRows) => {
         // The lab pairs this database only with functions that take a `Tx`.
         await writeRows(tx as never);

@@ -53,8 +53,6 @@ export async function runCell(cell: Cell, deployment: Deployment): Promise<CellR
   const { lost } = await count(run);
   await sendAgain(run);
   const counts = { ...(await count(run)), lost };
-  // After a lock conflict, a process uses one SQL transaction per event. The next cell needs batches.
-  if (cell.system.usesPostgres && cell.fault === "overtaken") await deployment.stopProcesses();
   const broken = [...brokenGuarantees(cell, counts), ...(isReached ? [] : [NOT_REACHED])];
   return { name: cell.name, counts, broken, steps: run.timeline };
 }
@@ -83,11 +81,15 @@ async function prepare(run: Run): Promise<void> {
 /** Recognises the exchange at the cell's point. The SDK's retries have the same request. */
 function matcherOf({ system, point: { step, phase, nth } }: Cell): (exchange: Exchange) => boolean {
   const requests: string[] = [];
+  let lastWrite = "";
   return (exchange) => {
     if (step === "answer") return exchange.operation === ANSWER;
+    if (system.steps["sql-row"]?.(exchange)) lastWrite = exchange.request;
     if (!system.steps[step]?.(exchange)) return false;
-    if (!requests.includes(exchange.request)) requests.push(exchange.request);
-    return exchange.phase === phase && exchange.request === requests[nth - 1];
+    // Every COMMIT has the same text. The write before it tells whose it is.
+    const request = step === "sql-commit" ? lastWrite : exchange.request;
+    if (!requests.includes(request)) requests.push(request);
+    return exchange.phase === phase && request === requests[nth - 1];
   };
 }
 
@@ -105,7 +107,7 @@ async function interrupt(run: Run): Promise<boolean> {
   };
   const worker = await run.deployment.process(victim);
   const isAtPoint = matcherOf(run.cell);
-  const mayHoldLocks = step === "lookup" || step.startsWith("sql");
+  const mayHoldLocks = step.startsWith("sql");
   const secondIsWaiting = Promise.withResolvers<void>();
   let second: Promise<unknown> | undefined;
   let isReached = false;

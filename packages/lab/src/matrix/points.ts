@@ -50,7 +50,7 @@ export const EVENTS_PER_CELL = 4;
 export const points: readonly Point[] = [
   ...around("batch", "claim", "the subscriber's claim", "サブスクライバーの確保"),
   ...around("batch", "lookup", "reading the inbox", "インボックスの読み取り"),
-  ...around("batch", "sql-begin", "SQL BEGIN and receipts", "SQL の BEGIN とレシート"),
+  ...around("batch", "sql-begin", "SQL BEGIN and receipt", "SQL の BEGIN とレシート"),
   ...Array.from({ length: EVENTS_PER_CELL }, (_, index) => index + 1).flatMap((nth) =>
     around(
       "batch",
@@ -62,6 +62,14 @@ export const points: readonly Point[] = [
     ),
   ),
   ...around("batch", "sql-commit", "SQL COMMIT", "SQL のコミット"),
+  ...around(
+    "batch",
+    "sql-commit",
+    "the last SQL COMMIT",
+    "最後の SQL のコミット",
+    "last-commit",
+    EVENTS_PER_CELL,
+  ),
   ...around("batch", "write", "the DynamoDB write", "DynamoDB への書き込み"),
   ...around("batch", "publish", "the publish", "送信"),
   ...around("batch", "publish", "the second publish", "2回目の送信", "next", 2),

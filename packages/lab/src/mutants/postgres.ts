@@ -29,16 +29,14 @@ const onDatabase = (
   },
 });
 
-type Receipts = ReadonlyMap<string, Receipt>;
+type Found = Receipt | undefined;
 
-/** Changes which receipts the recorder sees as existing. */
-const mapExisting = (
-  change: (existing: Receipts, incoming: readonly Receipt[], system: System) => Receipts,
-) =>
+/** Changes which receipt the recorder sees as existing. */
+const mapExisting = (change: (existing: Found, incoming: Found, system: System) => Found) =>
   onDatabase(
-    (real, system) => (component, receipts, milliseconds, work) =>
-      real.transact(component, receipts, milliseconds, (existing, run) =>
-        work(change(existing, receipts, system), run),
+    (real, system) => (request, work) =>
+      real.transact(request, (existing, run) =>
+        work(change(existing, request.receipt, system), run),
       ),
   );
 
@@ -50,14 +48,14 @@ const takesFailure = (kind: Failure["kind"], instead: Failure | undefined) =>
 
 const REFUSED: Failure = { kind: "refused", reason: "write_refused", error: "Postgres failed" };
 
-/** The receipts that each invocation found in Postgres. */
-const foundBy = new WeakMap<System, Receipts>();
+/** The ids of the receipts that each invocation found in Postgres. */
+const foundBy = new WeakMap<System, Set<string>>();
 
 export const postgresBugs: readonly Bug[] = [
   // After a crash between the two commits, only Postgres knows the event. It must still be published.
   bug("skips every event whose Postgres receipt exists", "no loss", "postgres", {
     ...mapExisting((existing, _, system) => {
-      foundBy.set(system, new Map([...(foundBy.get(system) ?? []), ...existing]));
+      if (existing) foundBy.set(system, new Set(foundBy.get(system)).add(existing.eventId));
       return existing;
     }),
     recorder: (real, system) => ({
@@ -75,27 +73,20 @@ export const postgresBugs: readonly Bug[] = [
     "writes to Postgres although the receipt exists",
     "one effect",
     "postgres",
-    mapExisting(() => new Map()),
+    mapExisting(() => undefined),
   ),
   bug(
     "ignores the fingerprint of a Postgres receipt",
     "atomic",
     "postgres, different content",
-    mapExisting(
-      (existing, incoming) =>
-        new Map(
-          incoming.filter(({ eventId }) => existing.has(eventId)).map((one) => [one.eventId, one]),
-        ),
-    ),
+    mapExisting((existing, incoming) => existing && incoming),
   ),
   bug(
     "commits Postgres rows without their receipts",
     "atomic",
     "postgres",
     onDatabase(
-      (real) =>
-        (component, _, ...rest) =>
-          real.transact(component, [], ...rest),
+      (real) => (request, work) => real.transact({ ...request, receipt: undefined }, work),
     ),
   ),
   bug("records in DynamoDB before Postgres commits", "atomic", "postgres", {
@@ -137,7 +128,7 @@ export const postgresBugs: readonly Bug[] = [
     takesFailure("waiting", REFUSED),
   ),
   bug(
-    "refuses a whole Postgres batch for one invalid event",
+    "refuses the events after one that Postgres refused",
     "valid events are accepted",
     "refused by Postgres",
     onDatabase((real) => {
