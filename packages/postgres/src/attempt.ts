@@ -1,11 +1,20 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import type { Socket } from "node:net";
 import type { SqlError } from "./failure.ts";
+import type { Gate } from "./gate.ts";
 
 /** The state of one SQL transaction. */
 export interface Attempt {
   /** The open connections of the app's client. All its attempts share this set. */
   readonly sockets: Set<Socket>;
+  readonly gate: Gate;
+  readonly warn: (text: string) => void;
+  /** The client's own function for transactions has returned. The connection is no longer ours. */
+  hasReturned?: true;
+  /** Todoke has closed the connection, because the function waited for a second one. */
+  isBlocked?: true;
+  /** The pool of its connection, if that pool is guarded. */
+  pool?: object;
   phase: "begin" | "write" | "commit" | "ended";
   /** Only a guarded `pg` pool provides it. */
   connection?: ObservedConnection;
@@ -13,7 +22,6 @@ export interface Attempt {
 
 /** What the server has sent on the transaction's connection. */
 export interface ObservedConnection {
-  readonly pool: object;
   inTransaction: boolean;
   lastCommand?: string;
   lastError?: SqlError;

@@ -1,7 +1,12 @@
+import { scope } from "./attempt.ts";
 import { connect } from "./connect.ts";
+import { type Gate, intercept, watchBuilders } from "./gate.ts";
+import { warnings } from "./messages.ts";
+import { gateClient } from "./pg-client.ts";
 import { guardPool } from "./pool.ts";
-import { stopAfterDisconnect } from "./stop-after-disconnect.ts";
-import { type SqlTransaction, sqlWrite } from "./write.ts";
+import { gateSql, stopAfterDisconnect } from "./postgres-js.ts";
+import { isWrite } from "./sql-text.ts";
+import { type SqlTransaction, sqlWrite, type TransactionOptions } from "./write.ts";
 
 interface DrizzleTransaction {
   execute(text: string): PromiseLike<unknown>;
@@ -21,19 +26,65 @@ interface DrizzleTransaction {
 export function transaction<Tx extends DrizzleTransaction>(
   db: { transaction(body: (tx: Tx) => Promise<void>): Promise<unknown> },
   writeRows: (tx: Tx) => unknown,
+  options?: TransactionOptions,
 ): SqlTransaction {
   // withReplicas() wraps the database that takes the writes.
-  const client = Object((Object(db).$primary ?? db).$client);
+  const primary = Object(db).$primary ?? db;
+  const client = Object(primary.$client);
   if ("idleCount" in client) guardPool(client);
   const isPostgresJs = "unsafe" in client;
-  const begin = db.transaction.bind(db);
+  const isSingleClient = "connectionParameters" in client;
   const database = connect<Tx>(db, {
-    transaction: isPostgresJs ? stopAfterDisconnect(begin) : begin,
+    transaction(body, isolationLevel) {
+      // On a single Client, all transactions would share one session, and so one gate.
+      const own = isSingleClient
+        ? Object.create(primary, { session: { value: Object.create(primary.session) } })
+        : db;
+      return own.transaction(
+        isPostgresJs ? stopAfterDisconnect(body) : body,
+        isolationLevel && { isolationLevel },
+      );
+    },
     async query(tx, text) {
       const result = await tx.execute(text);
       return Array.isArray(result) ? result : Object(result).rows;
     },
+    gate: gateTransaction,
+    needsOwnCommit: isPostgresJs,
+    warning: isSingleClient
+      ? warnings.singleClient
+      : "send" in client
+        ? warnings.unsupported
+        : undefined,
     port: [client.options?.port].flat()[0],
   });
-  return sqlWrite(database, writeRows);
+  return sqlWrite(database, writeRows, options);
+}
+
+/** All builders of a transaction, also nested and relational ones, use the client of its session. */
+function gateTransaction(tx: DrizzleTransaction, gate: Gate): DrizzleTransaction {
+  const { session } = Object(tx);
+  const client = Object(session?.client);
+  if (!("unsafe" in client || "query" in client)) {
+    // The gate cannot see this driver's queries, so it must not report that there were none.
+    gate.admit("");
+    return tx;
+  }
+  const gated =
+    "unsafe" in client ? gateSql(client, gate, { isLazy: false }) : gateClient(client, gate);
+  Object.defineProperty(session, "client", {
+    configurable: true,
+    // Todoke's statements and Drizzle's COMMIT use the same session.
+    get() {
+      const caller = scope.getStore();
+      return caller?.attempt.gate === gate && !caller.inApp ? client : gated;
+    },
+  });
+  watchBuilders(tx, ["insert", "update", "delete"], gate);
+  intercept(tx, "execute", (build, args) => {
+    const query = Object(build(...args));
+    if (!gate.isClosed && isWrite(query.getQuery?.().sql ?? "")) gate.expectWrite();
+    return query;
+  });
+  return tx;
 }

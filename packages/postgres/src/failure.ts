@@ -1,4 +1,5 @@
 import { type DeadLetterReason, DefinitionFault, errorText } from "@todoke/core/errors";
+import { mistakes } from "./messages.ts";
 
 /** Why a transaction did not commit, or may not have committed. */
 export type Failure =
@@ -37,10 +38,15 @@ function causesOf(error: unknown): Record<string, unknown>[] {
 }
 
 export function findSqlError(error: unknown): SqlError | undefined {
-  for (const { code, message, severity, originalCode, originalMessage } of causesOf(error)) {
+  for (const { name, code, message, severity, originalCode, originalMessage } of causesOf(error)) {
     if (typeof originalCode === "string") {
       return { code: originalCode, message: String(originalMessage) };
     }
+    // The RDS Data API has the code only in its text.
+    const inText =
+      name === "DatabaseErrorException" && /SQLState: (\w{5})\s*$/.exec(String(message));
+    if (inText)
+      return { code: String(inText[1]), message: inText.input.replace(/(\n|;|Detail:).*/s, "") };
     // Node's "EPIPE" and Prisma's "P2002" look like a SQLSTATE, but have no severity.
     if (typeof code === "string" && severity) return { code, message: String(message) };
   }
@@ -53,6 +59,9 @@ export function sqlFailure({ code, message }: SqlError): Failure {
   const text = code.startsWith("22") ? message.replace(/".*"|(?<=: ).*/s, "…") : message;
   const error = `Postgres ${code}: ${text}`;
   if (/^(40001|40P01|55P03)/.test(code)) return { kind: "conflict", error };
+  if (code === "25001" && /isolation/i.test(message)) return mistake(mistakes.isolation);
+  if (code === "26000" || code === "42P05")
+    return { kind: "waiting", error: `${error}. ${PREPARED}` };
   if (code === "23505") return { kind: "refused", reason: "business_conflict", error };
   if (code === "23503") return { kind: "refused", reason: "row_missing", error };
   // Also: several rows where one is allowed, a view's check, a size limit, a trigger's RAISE.
@@ -63,10 +72,27 @@ export function sqlFailure({ code, message }: SqlError): Failure {
   return { kind: "waiting", error };
 }
 
-/** For an error before the app's function has started. It is never the event's fault. */
+const PREPARED =
+  "A pooler in transaction mode may not keep prepared statements. " +
+  "With postgres.js, set `prepare: false`. With other clients, give queries no name";
+
+export const mistake = (text: string): Failure => ({
+  kind: "refused",
+  reason: "definition_failed",
+  error: new DefinitionFault(text),
+});
+
+/** Drivers over HTTP refuse a transaction with an error that has no code. */
+const NO_TRANSACTIONS =
+  /no transactions support|transactions are not supported|support (interactive )?transactions/i;
+
+/** For an error before the app's function has started. */
 export function beginFailure(error: unknown): Failure {
   const sqlError = findSqlError(error);
-  if (sqlError === undefined) return connectionFailure(error);
+  if (sqlError === undefined) {
+    const isRefused = causesOf(error).some(({ message }) => NO_TRANSACTIONS.test(String(message)));
+    return isRefused ? mistake(mistakes.noTransactions) : connectionFailure(error);
+  }
   if (sqlError.code === "42P01") return { kind: "unavailable", error: TABLE_MISSING };
   const failure = sqlFailure(sqlError);
   return failure.kind === "conflict" || failure.kind === "unavailable"
@@ -109,19 +135,3 @@ export function definitionFailure(error: unknown): Failure {
 }
 
 const lastLine = (text: string): string => text.trim().split("\n").at(-1) ?? "";
-
-/** Mistakes in the app's function that would break the guarantees if they went unnoticed. */
-export const mistakes = {
-  caught:
-    "The function caught an SQL error, but Postgres had already aborted the transaction. " +
-    "Let the error through, or use ON CONFLICT or a savepoint",
-  ended:
-    "The function begins or ends a transaction itself. Todoke does that: " +
-    "throw to roll back, and use a savepoint to nest",
-  outside:
-    "The function uses `db` instead of `tx`. That query would run outside the transaction. " +
-    "Use `tx` for every query",
-  blocked:
-    "The function waits, but not for `tx`. It probably uses `db` instead of `tx` and waits for a " +
-    "second connection. Use `tx` for every query, and check whether that query has written a row",
-};

@@ -1,6 +1,8 @@
 import { CompiledQuery, type Kysely, type Transaction } from "kysely";
 import { connect } from "./connect.ts";
-import { type SqlTransaction, sqlWrite } from "./write.ts";
+import { type Gate, intercept, watchBuilders } from "./gate.ts";
+import { warnings } from "./messages.ts";
+import { type SqlTransaction, sqlWrite, type TransactionOptions } from "./write.ts";
 
 /**
  * Writes an event's rows to Postgres exactly once, with Kysely. Create its pool with `guardPool`.
@@ -16,11 +18,39 @@ import { type SqlTransaction, sqlWrite } from "./write.ts";
 export function transaction<Tables>(
   db: Kysely<Tables>,
   writeRows: (tx: Transaction<Tables>) => unknown,
+  options?: TransactionOptions,
 ): SqlTransaction {
   const database = connect<Transaction<Tables>>(db, {
-    transaction: (body) => db.transaction().execute(body),
+    transaction: (body, level) =>
+      (level ? db.transaction().setIsolationLevel(level) : db.transaction()).execute(body),
     query: async (tx, text) =>
       (await tx.withoutPlugins().executeQuery(CompiledQuery.raw(text))).rows,
+    gate(tx, gate) {
+      // A plugin that changes nothing gives the function an executor of its own.
+      const copy = tx.withPlugin({
+        transformQuery: ({ node }) => node,
+        transformResult: async ({ result }) => result,
+      });
+      gateExecutor(copy.getExecutor(), gate);
+      watchBuilders(copy, ["insertInto", "updateTable", "deleteFrom", "mergeInto"], gate);
+      return copy;
+    },
+    warning: warnings.unguarded,
   });
-  return sqlWrite(database, writeRows);
+  return sqlWrite(database, writeRows, options);
+}
+
+/** Plugins see neither compiled queries nor errors. The executor sees both. */
+function gateExecutor(executor: object, gate: Gate): object {
+  intercept(executor, "executeQuery", (execute, args) => {
+    const { sql, parameters } = Object(args[0]);
+    return gate.send(sql, parameters, async () => execute(...args));
+  });
+  intercept(executor, "stream", (stream, args) => {
+    gate.admit(Object(args[0]).sql);
+    return stream(...args);
+  });
+  for (const name of ["withPlugin", "withPlugins", "withPluginAtFront", "withoutPlugins"])
+    intercept(executor, name, (derive, args) => gateExecutor(Object(derive(...args)), gate));
+  return executor;
 }

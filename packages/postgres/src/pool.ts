@@ -2,7 +2,8 @@ import { Socket } from "node:net";
 import { DefinitionFault } from "@todoke/core/errors";
 import type { Pool, PoolClient } from "pg";
 import { type Attempt, type ObservedConnection, scope } from "./attempt.ts";
-import { ABORTED, mistakes, type SqlError } from "./failure.ts";
+import { ABORTED, type SqlError } from "./failure.ts";
+import { mistakes } from "./messages.ts";
 import { addSocket } from "./sockets.ts";
 
 const guarded = new WeakSet<Pool>();
@@ -32,7 +33,9 @@ export function guardPool<Given extends Pool>(pool: Given): Given {
   return Object.assign(pool, {
     connect(callback?: Parameters<Pool["connect"]>[0]) {
       const { attempt, inApp } = scope.getStore() ?? {};
-      if (inApp && attempt?.phase === "write" && attempt.connection?.pool === pool) {
+      if (inApp && attempt?.phase === "write" && attempt.connection && attempt.pool === pool) {
+        // The function may catch the error.
+        attempt.warn(mistakes.outside);
         throw new DefinitionFault(mistakes.outside);
       }
       if (callback) return connect(callback);
@@ -48,6 +51,7 @@ function observe(client: PoolClient, pool: Pool, attempt: Attempt): PoolClient {
     release();
     throw new Error("The transaction timed out while it waited for a connection");
   }
+  attempt.pool = pool;
   // pg-native has no such connection.
   if (!(connection?.stream instanceof Socket)) return client;
   addSocket(attempt.sockets, connection.stream);
@@ -72,7 +76,6 @@ function observe(client: PoolClient, pool: Pool, attempt: Attempt): PoolClient {
   };
   // Drizzle does not return the connection when BEGIN fails. A pool of one would stay empty.
   const observed: ObservedConnection = {
-    pool,
     inTransaction: false,
     release: () => releaseOnce(true),
   };

@@ -1,7 +1,9 @@
+import { DefinitionFault } from "@todoke/core/errors";
 import type { Sql, TransactionSql } from "postgres";
 import { connect } from "./connect.ts";
-import { stopAfterDisconnect } from "./stop-after-disconnect.ts";
-import { type SqlTransaction, sqlWrite } from "./write.ts";
+import { mistakes } from "./messages.ts";
+import { gateSql, stopAfterDisconnect } from "./postgres-js.ts";
+import { type SqlTransaction, sqlWrite, type TransactionOptions } from "./write.ts";
 
 /**
  * Writes an event's rows to Postgres exactly once, with postgres.js.
@@ -17,11 +19,16 @@ import { type SqlTransaction, sqlWrite } from "./write.ts";
 export function transaction<Types extends Record<string, unknown>>(
   sql: Sql<Types>,
   writeRows: (tx: TransactionSql<Types>) => unknown,
+  options?: TransactionOptions,
 ): SqlTransaction {
+  if (!("begin" in sql)) throw new DefinitionFault(mistakes.noTransactions);
   const database = connect<TransactionSql<Types>>(sql, {
-    transaction: stopAfterDisconnect((body) => sql.begin(body)),
+    transaction: (body, level) =>
+      sql.begin(level ? `isolation level ${level}` : "", stopAfterDisconnect(body)),
     query: (tx, text) => tx.unsafe(text),
+    gate: gateSql,
+    needsOwnCommit: true,
     port: sql.options.port[0],
   });
-  return sqlWrite(database, writeRows);
+  return sqlWrite(database, writeRows, options);
 }

@@ -1,5 +1,8 @@
 import { connect } from "./connect.ts";
-import { type SqlTransaction, sqlWrite } from "./write.ts";
+import type { Gate } from "./gate.ts";
+import { warnings } from "./messages.ts";
+import { isWrite } from "./sql-text.ts";
+import { type SqlTransaction, sqlWrite, type TransactionOptions } from "./write.ts";
 
 interface PrismaTransaction {
   $queryRawUnsafe(text: string): PromiseLike<unknown>;
@@ -10,6 +13,7 @@ const TIMEOUTS = { maxWait: 15_000, timeout: 15_000 };
 
 /**
  * Writes an event's rows to Postgres exactly once, with Prisma and its driver adapter for `pg`.
+ * Create its pool with `guardPool`.
  * Return the result from `write`, or pass it to a subscriber's `once`.
  *
  * @param writeRows runs again after a rollback, so it must have no effect except through `tx`
@@ -24,10 +28,75 @@ export function transaction<Tx extends PrismaTransaction>(
     $transaction(body: (tx: Tx) => Promise<void>, options?: typeof TIMEOUTS): Promise<unknown>;
   },
   writeRows: (tx: Tx) => unknown,
+  options?: TransactionOptions,
 ): SqlTransaction {
   const database = connect<Tx>(prisma, {
-    transaction: (body) => prisma.$transaction(body, TIMEOUTS),
+    transaction: (body, level) =>
+      prisma.$transaction(async (tx) => {
+        if (level) await tx.$queryRawUnsafe(`set transaction isolation level ${level}`);
+        await body(tx);
+      }, TIMEOUTS),
     query: async (tx, text) => [await tx.$queryRawUnsafe(text)].flat(),
+    gate: gateMethods,
+    warning: warnings.unguarded,
   });
-  return sqlWrite(database, writeRows);
+  return sqlWrite(database, writeRows, options);
+}
+
+/** A view of `tx`, or of one of its models, whose queries pass the gate. */
+function gateMethods(owner: object, gate: Gate, isModel = false): object {
+  return new Proxy(owner, {
+    get(_, name) {
+      const member = Reflect.get(owner, name);
+      if (typeof name === "symbol" || name.startsWith("_") || name in Object.prototype)
+        return member;
+      if (typeof member !== "function") {
+        const isPlain = !isModel && Object.prototype.toString.call(member) === "[object Object]";
+        return isPlain && !name.startsWith("$") ? gateMethods(member, gate, true) : member;
+      }
+      return (...args: unknown[]) => {
+        const [first, ...rest] = args;
+        if (name !== "$transaction" || typeof first !== "function")
+          return gateQuery(Reflect.apply(member, owner, args), statementOf(name, args), gate);
+        const body = (inner: object) => first(gateMethods(inner, gate));
+        return gate.send("savepoint", [], () => member.call(owner, body, ...rest));
+      };
+    },
+  });
+}
+
+type Statement = readonly [text: string, values: readonly unknown[]];
+
+/** Prisma builds a model's SQL later. The gate only needs to know whether it writes. */
+function statementOf(method: string, [first, ...values]: readonly unknown[]): Statement {
+  if (/^(create|update|upsert|delete)/.test(method)) return ["update", []];
+  if (!/^\$(query|execute)Raw/.test(method)) return ["select", []];
+  if (typeof first === "string") return [first, values];
+  if (Array.isArray(first))
+    return [first.reduce((text, part, at) => `${text}$${at}${part}`), values];
+  return [Object(first).text ?? "", Object(first).values ?? []];
+}
+
+/** Prisma sends a query when it is awaited. */
+function gateQuery(query: unknown, [text, values]: Statement, gate: Gate): unknown {
+  if (typeof Object(query).then !== "function") return query;
+  if (isWrite(text)) gate.expectWrite();
+  // An async method of an extension has already started.
+  if (query instanceof Promise) return gate.send(text, values, () => query);
+  let sent: Promise<unknown> | undefined;
+  return new Proxy(Object(query), {
+    get(target, name) {
+      const member = Reflect.get(target, name);
+      if (typeof member !== "function" || name in Object.prototype) return member;
+      return (...args: unknown[]) => {
+        if (name in Promise.prototype) {
+          sent ??= gate.send(text, values, () => target);
+          return Reflect.apply(Reflect.get(sent, name), sent, args);
+        }
+        // Another way to send it: in a list, or through a relation.
+        gate.admit(text, values);
+        return Reflect.apply(member, target, args);
+      };
+    },
+  });
 }

@@ -18,77 +18,80 @@ export interface Receipt {
   readonly digest?: string | undefined;
 }
 
-/** A batch holds many locks while it waits, so it gives up quickly. */
-const BATCH_LOCK_MILLISECONDS = 50;
+/** Values by name. Null for a setting that does not exist yet. */
+export type Settings = Readonly<Record<string, string | null | undefined>>;
+
+/** The result of {@link insertReceipt}. */
+export interface Start {
+  readonly transactionId: string;
+  /** From before the transaction. */
+  readonly settings: Settings;
+  readonly isNew: boolean;
+  /**
+   * Also missing if another transaction committed the receipt during the statement. The statement
+   * cannot see that row, but a retry can.
+   */
+  readonly existing: Receipt | null;
+}
+
 /** Above the second after which Postgres detects a deadlock. */
-const EVENT_LOCK_MILLISECONDS = 1_500;
+const LOCK_MILLISECONDS = 1_500;
 
 /**
- * The first statement of every transaction: it sets the timeouts, inserts the receipts and returns
- * those that already existed.
- *
- * Receipts are inserted in the order of their ids, so two batches cannot deadlock on them.
+ * The first statement of every transaction: it reads settings, sets the timeouts and inserts the receipt.
  *
  * @param milliseconds after which the client gives up. The server cancels a statement earlier,
  * which keeps the connection usable
  */
-export function insertReceipts(
+export function insertReceipt(
   component: string,
-  receipts: readonly Receipt[],
+  receipt: Receipt | undefined,
   milliseconds: number,
+  settingNames: Iterable<string>,
 ): string {
-  const lock = receipts.length > 1 ? BATCH_LOCK_MILLISECONDS : EVENT_LOCK_MILLISECONDS;
+  const { eventId, eventType, fingerprint, digest } = receipt ?? {};
+  const values = [component, eventId, eventType, fingerprint, digest].map(literal);
+  const names = [...settingNames].map(literal);
+  const settings = names.map((name) => `current_setting(${name}, true)`);
   return `with settings as (
-  select set_config('lock_timeout', '${lock}', true),
+  select json_object(array[${names}], array[${settings}]) as before,
+    set_config('lock_timeout', '${LOCK_MILLISECONDS}', true),
     set_config('statement_timeout', '${Math.ceil(milliseconds * 0.8)}', true),
-    set_config('idle_in_transaction_session_timeout', '${Math.ceil(milliseconds) + 1_000}', true),
-    set_config('todoke.transaction', 'open', true)
-), incoming as (
-  select * from ${asRows(component, receipts)}
+    set_config('idle_in_transaction_session_timeout', '${Math.ceil(milliseconds) + 1_000}', true)
 ), inserted as (
   insert into todoke_receipts (component, event_id, event_type, fingerprint, digest)
-  select incoming.* from incoming, settings order by event_id
-  on conflict (component, event_id) do nothing returning event_id
+  select ${values} from settings where ${receipt !== undefined}
+  on conflict (component, event_id) do nothing returning 1
 )
-select (
-  select json_strip_nulls(json_build_object('eventId', event_id, 'eventType', event_type,
-    'fingerprint', fingerprint, 'digest', digest))::text
-  from todoke_receipts where component = incoming.component and event_id = incoming.event_id
-) as receipt
-from incoming where event_id not in (select event_id from inserted)`;
+select json_build_object('transactionId', txid_current()::text, 'settings', before,
+  'isNew', exists (table inserted),
+  'existing', case when not exists (table inserted) then (
+    select json_strip_nulls(json_build_object('eventId', event_id, 'eventType', event_type,
+      'fingerprint', fingerprint, 'digest', digest))
+    from todoke_receipts where ${hasKey(component, eventId)}
+  ) end)::text as start from settings`;
 }
 
-export const updateDigests = (component: string, receipts: readonly Receipt[]): string =>
-  `update todoke_receipts stored set digest = given.digest from ${asRows(component, receipts)}
-where stored.component = given.component and stored.event_id = given.event_id`;
+export const updateDigest = (component: string, eventId: string, digest: string): string =>
+  `update todoke_receipts set digest = ${literal(digest)} where ${hasKey(component, eventId)}`;
+
+const hasKey = (component: string, eventId: string | undefined): string =>
+  `component = ${literal(component)} and event_id = ${literal(eventId)}`;
+
+/** Returns a row only inside that transaction, and fails if the transaction is aborted. */
+export const isStillOpen = ({ transactionId }: Start): string =>
+  `select 1 as open where txid_current()::text = ${literal(transactionId)}`;
 
 /**
- * Uses no parameters, because clients differ in how they pass them and some spend a round trip on
- * it. The values travel as base64, which cannot end the string literal.
+ * Todoke uses no parameters, because clients differ in how they pass them and some spend a round trip
+ * on it. A text with unusual characters travels as base64, which cannot end the string literal.
  */
-function asRows(component: string, receipts: readonly Receipt[]): string {
-  const rows = receipts.map(({ eventId, eventType, fingerprint, digest }) => {
-    return { component, event_id: eventId, event_type: eventType, fingerprint, digest };
-  });
-  const json = Buffer.from(JSON.stringify(rows)).toString("base64");
-  return `json_to_recordset(convert_from(decode('${json}', 'base64'), 'utf8')::json)
-    as given(component text, event_id text, event_type text, fingerprint text, digest text)`;
+export function literal(text: string | undefined): string {
+  if (text === undefined) return "null";
+  if (/^[\w./-]*$/.test(text)) return `'${text}'`;
+  return `convert_from(decode('${Buffer.from(text).toString("base64")}', 'base64'), 'utf8')`;
 }
 
-/** Returns a row only inside the transaction that ran {@link insertReceipts}. */
-export const IS_STILL_OPEN =
-  "select 1 as open where current_setting('todoke.transaction', true) = 'open'";
-
-/**
- * Reads the result of {@link insertReceipts}.
- *
- * @returns the existing receipts by event id. Undefined if another transaction committed one of
- * them during the statement: the statement cannot see that row, but a retry can
- */
-export function readReceipts(rows: readonly unknown[]): Map<string, Receipt> | undefined {
-  // By position, because clients can be configured to rename columns.
-  const texts = rows.map((row) => Object.values(Object(row))[0]);
-  if (texts.includes(null)) return undefined;
-  const receipts = texts.map((one): Receipt => JSON.parse(String(one)));
-  return new Map(receipts.map((receipt) => [receipt.eventId, receipt]));
-}
+/** Parses the JSON that a statement returns. By position, because clients can rename columns. */
+export const firstValue = <Value>(rows: readonly unknown[]): Value =>
+  JSON.parse(String(Object.values(Object(rows[0]))[0]));

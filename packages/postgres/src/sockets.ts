@@ -30,6 +30,13 @@ export function watchSockets(own: ReadonlySet<Socket>, port = 5432): () => Socke
   ];
 }
 
+/** @returns a function that counts the sockets to the port that were used since now */
+export function countUsedSockets(own: ReadonlySet<Socket>, port: number): () => number {
+  const list = () => [...new Set([...own, ...others])].filter((one) => one.remotePort === port);
+  const before = new Map(list().map((socket) => [socket, socket.bytesWritten]));
+  return () => list().filter((socket) => socket.bytesWritten > (before.get(socket) ?? 0)).length;
+}
+
 /** Resolves when the client has seen the sockets close, so that it does not use them again. */
 export async function closeSockets(sockets: readonly Socket[], why: string): Promise<void> {
   const open = sockets.filter((socket) => !socket.destroyed);

@@ -1,5 +1,11 @@
-import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
-import { type Client, clients, type Query } from "./clients.ts";
+import { execFileSync } from "node:child_process";
+import type { EmbeddedPostgres } from "@todoke/local/pglite";
+import { Client as PgClient } from "pg";
+import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
+import { warnings } from "../src/messages.ts";
+import { type Client, clients, openPrisma, type Query } from "./clients.ts";
+import { startPgBouncer, usesPgBouncer } from "./pgbouncer.ts";
+import { hasRealPostgres } from "./server.ts";
 import {
   type Invoice,
   invoice,
@@ -12,13 +18,15 @@ import {
 let world: SqlWorld;
 beforeAll(async () => {
   world = await startSqlWorld();
+  await world.postgres.query(`create role clerk; create schema branch;
+    create table notes (position serial, note text); grant all on notes, notes_position_seq to clerk`);
 });
-beforeEach(() => world.reset());
+beforeEach(() => Promise.all([world.reset(), world.postgres.query("delete from notes")]));
 afterAll(() => world?.stop());
 
 const raise = (code: string) => `do $$ begin raise sqlstate '${code}'; end $$`;
 
-describe.each(clients)("$name", ({ open, isGuarded, roundTrips }) => {
+describe.each(clients)("$name", ({ name, open, isGuarded, roundTrips }) => {
   let client: Client;
   beforeAll(async () => {
     client = await open(world.relay.url);
@@ -45,6 +53,32 @@ describe.each(clients)("$name", ({ open, isGuarded, roundTrips }) => {
     await consumer()([invoice()]);
     expect(world.relay.sent.length).toBe(roundTrips);
   });
+
+  test("correct code gets no warning", async () => {
+    const deliver = consumer((query) => query("set local shop.branch = 'kyoto'"));
+    await deliver([marked()]);
+    expect([...deliver.warnings]).toEqual(
+      name.includes("without guardPool") ? [warnings.unguarded] : [],
+    );
+  });
+
+  test.runIf(hasRealPostgres)(
+    "replaces a connection that the server closed while Lambda was frozen",
+    async () => {
+      const direct = await open(`${world.postgres.url}?application_name=frozen`);
+      onTestFinished(direct.end);
+      const deliver = world.consumer((one) => direct.pay(one));
+      await deliver([invoice()]);
+      // A synchronous call keeps this process from seeing the connection close.
+      const program = `const pool = new (require("pg").Pool)({ connectionString: process.argv[1] });
+      pool.query("select pg_terminate_backend(pid, 5000) from pg_stat_activity where application_name = 'frozen'")
+        .then(({ rowCount }) => process.exit(rowCount === 1 ? 0 : 1))`;
+      execFileSync(process.execPath, ["--eval", program, world.postgres.url], {
+        cwd: import.meta.dirname,
+      });
+      expect(summary(await deliver([invoice()]))).toEqual(["sent"]);
+    },
+  );
 
   test("isolation: each failing event gets its own reason, without payload", async () => {
     const taken = invoice();
@@ -153,4 +187,243 @@ describe.each(clients)("$name", ({ open, isGuarded, roundTrips }) => {
     expect(summary(await deliver(batch))).toEqual(["sent", "sent"]);
     expect(await world.balance()).toBe(300);
   });
+});
+
+const ADD = "update balances set yen = yen + 1 where id = 'taro'";
+const note = (value: string) => `insert into public.notes (note) select ${value}`;
+const notes = async () =>
+  (await world.postgres.query("select note from notes order by position")).map((row) => row.note);
+const ignore = () => undefined;
+
+/** Delivers one batch, with one event for each function. */
+async function runEach(client: Client, ...bodies: Parameters<Client["run"]>[0][]) {
+  const deliver = world.consumer(({ yen }) => client.run((...given) => bodies[yen]?.(...given)));
+  const outcomes = await deliver(bodies.map((_, yen) => invoice({ yen })));
+  return { results: summary(outcomes), outcomes, warned: deliver.warnings };
+}
+
+/** A function that sends these statements in order. */
+const sends =
+  (...statements: string[]) =>
+  async (query: Query) => {
+    for (const statement of statements) await query(statement);
+  };
+
+for (const isPooled of [false, true]) {
+  const title = isPooled ? "$name behind PgBouncer" : "$name on its own connection";
+  describe.runIf(!isPooled || usesPgBouncer).each(clients)(title, ({ name, open }) => {
+    let client: Client;
+    let pooler: EmbeddedPostgres | undefined;
+    beforeAll(async () => {
+      pooler = isPooled ? await startPgBouncer(world.postgres.url) : undefined;
+      client = await open((pooler ?? world.postgres).url);
+    });
+    afterAll(async () => {
+      await client?.end();
+      await pooler?.stop();
+    });
+
+    /** Takes the server connection that the client used last. */
+    async function takeServerConnection(): Promise<void> {
+      const other = new PgClient(pooler?.url);
+      await other.connect();
+      onTestFinished(() => other.end());
+      await other.query("begin");
+    }
+
+    if (isPooled) {
+      test("no ghosts: commits and rolls back when each transaction gets another server connection", async () => {
+        for (const balance of [1, 2, 3]) {
+          const { results } = await runEach(client, sends(ADD), sends(ADD, "select 1 / 0"));
+          expect([results, await world.balance()]).toEqual([["sent", "write_refused"], balance]);
+          await takeServerConnection();
+        }
+      });
+
+      test("an event whose prepared statement the pooler has lost waits, with advice", async () => {
+        const deliver = world.consumer((one) => client.pay(one));
+        await deliver([invoice()]);
+        await takeServerConnection();
+        const prepares = /^(pg|postgres.js)/.test(name);
+        const waits = { why: "unavailable", error: expect.stringContaining("prepare: false") };
+        expect(await deliver([invoice()])).toMatchObject([prepares ? waits : { kind: "sent" }]);
+        expect(await world.balance()).toBe(prepares ? 100 : 200);
+      });
+    }
+
+    test.each([
+      ["caught", "definition_failed"],
+      ["unhandled", "write_refused"],
+    ])(
+      "no ghosts: a failed query that is not awaited and %s fails its event",
+      async (kind, reason) => {
+        const { results } = await runEach(
+          client,
+          async (query) => {
+            await query(ADD);
+            const background = sends("select 1", "select 1 / 0")(query);
+            if (kind === "caught") background.catch(ignore);
+          },
+          sends(ADD),
+        );
+        expect([results, await world.balance(), await world.receipts()]).toEqual([
+          [reason, "sent"],
+          1,
+          1,
+        ]);
+      },
+    );
+
+    test("waits for queries that the function did not await, and warns", async () => {
+      const { results, warned } = await runEach(
+        client,
+        (query) => void sends(ADD, ADD, ADD)(query),
+      );
+      expect([results, await world.balance()]).toEqual([["sent"], 3]);
+      expect(warned).toContain(warnings.notAwaited);
+    });
+
+    test.each([
+      ["commit", "select 1", "sent", warnings.late],
+      ["rollback", "select 1 / 0", "write_refused", warnings.failedLate],
+    ])("tx refuses a query after the %s, and warns", async (_, statement, result, warning) => {
+      const [resume, tried] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+      const { results, warned } = await runEach(
+        client,
+        (query) => {
+          void resume.promise.then(() => query(ADD)).finally(tried.resolve);
+          return query(statement);
+        },
+        async (query) => {
+          resume.resolve();
+          await tried.promise;
+          await query("select 1");
+        },
+      );
+      expect([results, await world.balance()]).toEqual([[result, "sent"], 0]);
+      expect(warned).toContain(warning);
+    });
+
+    test("atomic: a function cannot end its transaction, in a script or with a caught error", async () => {
+      const { outcomes } = await runEach(
+        client,
+        sends(`/* monthly */ begin; ${ADD}; commit`),
+        (query) =>
+          query("rollback")
+            .catch(ignore)
+            .then(() => query(ADD)),
+      );
+      const refused = { detail: expect.stringContaining("ends a transaction") };
+      expect(outcomes).toMatchObject([refused, refused]);
+      expect([await world.balance(), await world.receipts()]).toEqual([0, 0]);
+    });
+
+    test.each(["local", "session"])(
+      "independent of the batch: SET %s ends with its event",
+      async (kind) => {
+        await client.outside("set shop.branch = 'head office'");
+        const look = note(
+          "concat_ws(' ', current_user, current_setting('search_path') = 'branch', current_setting('shop.branch'))",
+        );
+        const changes = ["shop.branch = 'kyoto'", "search_path = branch", "role clerk"];
+        await runEach(
+          client,
+          sends(...changes.map((one) => `set ${kind} ${one}`), look),
+          sends(look),
+        );
+        expect(await notes()).toEqual(["clerk t kyoto", "postgres f head office"]);
+      },
+    );
+
+    test.each(["", "on commit drop"])(
+      "independent of the batch: a temporary table %s",
+      async (clause) => {
+        const stage = sends(
+          `create temp table if not exists lines (yen int) ${clause}`,
+          "insert into lines values (7)",
+          note("sum(yen) from lines"),
+        );
+        await runEach(client, stage, stage);
+        expect(await notes()).toEqual(["7", "7"]);
+      },
+    );
+
+    test("the function's role and search path do not keep Todoke from its receipt", async () => {
+      const deliver = world.consumer((_, { message }) =>
+        client.run((query) =>
+          sends(
+            "set local role clerk",
+            "set local search_path = branch",
+            note(`'${message.body.till}'`),
+          )(query),
+        ),
+      );
+      expect(summary(await deliver([invoice()], { envelope: { till: "east" } }))).toEqual(["sent"]);
+      expect(await notes()).toEqual(["east"]);
+    });
+
+    test("RESET ALL does not fail the event, and gets a warning", async () => {
+      const { results, warned } = await runEach(client, sends(ADD, "reset all"));
+      expect([results, await world.balance()]).toEqual([["sent"], 1]);
+      expect(warned).toContain(warnings.unknownSetting);
+    });
+
+    test("a statement in finally does not hide the first error", async () => {
+      const { results } = await runEach(client, (query) =>
+        sends(raise("23503"))(query).finally(() => query("select 1")),
+      );
+      expect(results).toEqual(["row_missing"]);
+    });
+
+    test("takes an isolation level, and explains one that the function sets", async () => {
+      const levels = ["serializable", undefined, "repeatable read"] as const;
+      const look = sends(note("current_setting('transaction_isolation')"));
+      await world.consumer(({ yen }) => client.run(look, { isolationLevel: levels[yen] }))(
+        levels.map((_, yen) => invoice({ yen })),
+      );
+      expect(await notes()).toEqual(["serializable", "read committed", "repeatable read"]);
+      const { outcomes } = await runEach(
+        client,
+        sends("set transaction isolation level serializable"),
+      );
+      expect(outcomes).toMatchObject([
+        { reason: "definition_failed", detail: expect.stringContaining("third argument") },
+      ]);
+    });
+
+    test("warns of a function that sends nothing, and of a write that is only built", async () => {
+      expect((await runEach(client, ignore)).warned).toContain(warnings.noStatement);
+      const { results, warned } = await runEach(client, (query, build) =>
+        query("select 1").then(build),
+      );
+      expect(results).toEqual(["sent"]);
+      // pg sends each query at once.
+      expect(warned).toContain(name === "pg" ? warnings.notAwaited : warnings.unsentWrite);
+    });
+
+    test("warns of a lock timeout that a savepoint has swallowed", async () => {
+      const { results, warned } = await runEach(client, (query) =>
+        sends("savepoint s", raise("55P03"))(query).catch(() => sends("rollback to s", ADD)(query)),
+      );
+      expect([results, await world.balance()]).toEqual([["sent"], 1]);
+      expect(warned).toContain(warnings.caughtTimeout);
+    });
+  });
+}
+
+test("Prisma: guardPool refuses an extension that writes outside the transaction", async () => {
+  const client = await openPrisma(world.postgres.url, true, 2);
+  onTestFinished(client.end);
+  expect(await world.consumer(client.addThroughExtension)([invoice()])).toMatchObject([
+    { reason: "definition_failed", detail: expect.stringContaining("extensions") },
+  ]);
+  expect(await world.balance()).toBe(0);
+});
+
+test("Prisma: nested transactions and field references work without a warning", async () => {
+  const client = await openPrisma(world.postgres.url, true);
+  onTestFinished(client.end);
+  const deliver = world.consumer(client.addNested);
+  expect(await deliver([invoice()])).toEqual([{ kind: "sent" }]);
+  expect([await world.balance(), ...deliver.warnings]).toEqual([2]);
 });

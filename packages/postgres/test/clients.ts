@@ -25,7 +25,7 @@ import { transaction as withKysely } from "../src/kysely.ts";
 import { transaction as withPg } from "../src/pg.ts";
 import { guardPool } from "../src/pool.ts";
 import { transaction as withPostgres } from "../src/postgres.ts";
-import type { SqlTransaction } from "../src/write.ts";
+import type { SqlTransaction, TransactionOptions } from "../src/write.ts";
 import { installPrisma } from "./prisma.ts";
 import type { Invoice } from "./world.ts";
 
@@ -34,6 +34,11 @@ export type Query = (text: string) => Promise<unknown>;
 export interface Client {
   /** Inserts the invoice, adds it to the balance, and calls `then` in the same transaction. */
   pay(invoice: Invoice, then?: (query: Query) => unknown): SqlTransaction;
+  /** Runs only `body`. Its `build` builds a write and does not await it. */
+  run(
+    body: (query: Query, build: () => void) => unknown,
+    options?: TransactionOptions,
+  ): SqlTransaction;
   /** Uses `db` instead of `tx`. */
   outside: Query;
   end(): Promise<void>;
@@ -54,13 +59,23 @@ export function openPg(url: string): Client {
         ]);
         await then?.((statement) => tx.query(statement));
       }),
+    run: (body, options) =>
+      withPg(
+        pool,
+        (tx) =>
+          body(
+            (statement) => tx.query(statement),
+            () => void tx.query("update balances set yen = 1"),
+          ),
+        options,
+      ),
     outside: (statement) => pool.query(statement),
     end: () => pool.end(),
   };
 }
 
-function openPostgres(url: string): Client {
-  const db = postgres(url, options);
+function openPostgres(url: string, connect = postgres): Client {
+  const db = connect(url, options);
   return {
     pay: ({ id, customer, yen }, then) =>
       withPostgres(db, async (tx) => {
@@ -68,6 +83,16 @@ function openPostgres(url: string): Client {
         await tx`update balances set yen = yen + ${yen} where id = ${customer}`;
         await then?.((statement) => tx.unsafe(statement));
       }),
+    run: (body, options) =>
+      withPostgres(
+        db,
+        (tx) =>
+          body(
+            (statement) => tx.unsafe(statement),
+            () => void tx`update balances set yen = 1`,
+          ),
+        options,
+      ),
     outside: (statement) => db.unsafe(statement),
     end: () => db.end({ timeout: 0 }),
   };
@@ -89,6 +114,16 @@ function openDrizzle(db: PgDatabase<PgQueryResultHKT> & { $client: Pick<Client, 
           .where(eq(balances.id, customer));
         await then?.((statement) => tx.execute(statement));
       }),
+    run: (body, options) =>
+      withDrizzle(
+        db,
+        (tx) =>
+          body(
+            (statement) => tx.execute(statement),
+            () => void tx.update(balances).set({ yen: 1 }),
+          ),
+        options,
+      ),
     outside: (statement) => db.execute(statement),
     end: () => db.$client.end(),
   };
@@ -112,9 +147,33 @@ function openKysely(url: string): Client {
           .execute();
         await then?.((statement) => tx.executeQuery(CompiledQuery.raw(statement)));
       }),
+    run: (body, options) =>
+      withKysely(
+        db,
+        (tx) =>
+          body(
+            (statement) => tx.executeQuery(CompiledQuery.raw(statement)),
+            () => void tx.updateTable("balances").set({ yen: 1 }),
+          ),
+        options,
+      ),
     outside: (statement) => db.executeQuery(CompiledQuery.raw(statement)),
     end: () => db.destroy(),
   };
+}
+
+interface PrismaClient extends Client {
+  /** Writes through an extension that wraps each query in a transaction of its own. */
+  addThroughExtension(): SqlTransaction;
+  /** Adds 1 in a nested transaction, and 1 in a list. */
+  addNested(): SqlTransaction;
+}
+
+let prismaModule: Promise<string> | undefined;
+
+export async function openPrisma(url: string, isGuarded: boolean, max = 1): Promise<PrismaClient> {
+  prismaModule ??= installPrisma();
+  return (await import(await prismaModule)).open({ connectionString: url, max }, isGuarded);
 }
 
 interface ClientKind {
@@ -137,17 +196,23 @@ export const clients: readonly ClientKind[] = [
   { name: "Kysely", open: openKysely, isGuarded: true, roundTrips: 5 },
   { name: "postgres.js", open: openPostgres, isGuarded: false, roundTrips: 6 },
   {
+    name: "postgres.js 3",
+    open: (url) => openPostgres(url, Object(postgres3)),
+    isGuarded: false,
+    roundTrips: 6,
+  },
+  {
     name: "Drizzle on postgres.js 3",
-    // Not prepared, so that the relay can see COMMIT. Drizzle is installed with the types of version 4.
-    open: (url) =>
-      openDrizzle(drizzleOnPostgres(Object(postgres3(url, { ...options, prepare: false })))),
+    // Drizzle is installed with the types of version 4.
+    open: (url) => openDrizzle(drizzleOnPostgres(Object(postgres3(url, options)))),
     isGuarded: false,
     // This pair spends two on each query with parameters.
     roundTrips: 8,
   },
+  { name: "Prisma", open: (url) => openPrisma(url, true), isGuarded: true, roundTrips: 5 },
   {
-    name: "Prisma",
-    open: async (url) => (await import(await installPrisma())).open(url),
+    name: "Prisma without guardPool",
+    open: (url) => openPrisma(url, false),
     isGuarded: false,
     roundTrips: 6,
   },

@@ -29,11 +29,19 @@ model balances {
 `;
 
 const client = `import { PrismaPg } from "@prisma/adapter-pg";
+import { Pool, type PoolConfig } from "pg";
+import { guardPool } from "../../packages/postgres/src/pool.ts";
+import type { TransactionOptions } from "../../packages/postgres/src/write.ts";
 import { transaction } from "../../packages/postgres/src/prisma.ts";
 import { PrismaClient } from "./generated/client.ts";
 
-export function open(connectionString: string) {
-  const prisma = new PrismaClient({ adapter: new PrismaPg({ connectionString, max: 1 }) });
+export function open(config: PoolConfig, isGuarded: boolean) {
+  const adapter = new PrismaPg(isGuarded ? guardPool(new Pool(config)) : config, { disposeExternalPool: true });
+  const prisma = new PrismaClient({ adapter });
+  const extended = prisma.$extends({
+    query: { balances: { update: async ({ args, query }) => (await prisma.$transaction([prisma.invoices.count(), query(args)]))[1] } },
+  });
+  const add = { where: { id: "taro" }, data: { yen: { increment: 1 } } };
   type Query = (text: string) => Promise<unknown>;
   // @ts-expect-error: tx has the types of the generated client
   transaction(prisma, (tx) => tx.balances.create({ data: { id: 1, yen: 1 } }));
@@ -43,6 +51,15 @@ export function open(connectionString: string) {
         await tx.invoices.create({ data: { id, customer, yen } });
         await tx.balances.update({ where: { id: customer }, data: { yen: { increment: yen } } });
         await then?.((text) => tx.$executeRawUnsafe(text));
+      }),
+    run: (body: (query: Query, build: () => void) => unknown, options?: TransactionOptions) =>
+      transaction(prisma, (tx) => body((text) => tx.$executeRawUnsafe(text), () => void tx.balances.update(add)), options),
+    addThroughExtension: () => transaction(extended, (tx) => tx.balances.update(add)),
+    addNested: () =>
+      transaction(prisma, async (tx) => {
+        await tx.$transaction((inner) => inner.balances.update(add));
+        await tx.$transaction([tx.balances.update(add)]);
+        await tx.balances.count({ where: { yen: { equals: tx.balances.fields.yen } } });
       }),
     outside: (text: string) => prisma.$executeRawUnsafe(text),
     end: () => prisma.$disconnect(),

@@ -54,26 +54,49 @@ export async function startPostgres(): Promise<TestPostgres> {
 }
 
 const NOBODY = 65_534;
+const isRoot = process.getuid?.() === 0;
+/** Postgres and PgBouncer refuse to run as root. */
+const optionsIn = (cwd: string) => ({
+  cwd,
+  env: { LC_ALL: "C" },
+  ...(isRoot && { uid: NOBODY, gid: NOBODY }),
+});
 
 async function startReal(folder: string): Promise<EmbeddedPostgres> {
   const directory = mkdtempSync(join(tmpdir(), "todoke-postgres-"));
-  // Postgres refuses to run as root.
-  const isRoot = process.getuid?.() === 0;
   if (isRoot) chownSync(directory, NOBODY, NOBODY);
-  const options = {
-    cwd: directory,
-    env: { LC_ALL: "C" },
-    ...(isRoot && { uid: NOBODY, gid: NOBODY }),
-  };
   await promisify(execFile)(
     join(folder, "initdb"),
     ["--username=postgres", "--auth=trust", "--encoding=UTF8", "--no-sync", directory],
-    options,
+    optionsIn(directory),
   );
   const port = await freePort();
   const args = ["-D", directory, "-h", "127.0.0.1", "-p", String(port), "-k", "", "-F"];
-  const child = spawnOwn(join(folder, "postgres"), args, {
-    ...options,
+  return startServer(join(folder, "postgres"), args, {
+    directory,
+    port,
+    ready: "ready to accept connections",
+    signal: "SIGINT",
+  });
+}
+
+interface ServerOptions {
+  /** It is deleted when the server stops. */
+  readonly directory: string;
+  readonly port: number;
+  /** What the server logs when it has started. */
+  readonly ready: string;
+  /** Stops it without waiting for clients. */
+  readonly signal: NodeJS.Signals;
+}
+
+export async function startServer(
+  file: string,
+  args: string[],
+  { directory, port, ready, signal }: ServerOptions,
+): Promise<EmbeddedPostgres> {
+  const child = spawnOwn(file, args, {
+    ...optionsIn(directory),
     stdio: ["ignore", "ignore", "pipe"],
   });
   const exited = once(child, "exit");
@@ -81,21 +104,21 @@ async function startReal(folder: string): Promise<EmbeddedPostgres> {
     let log = "";
     child.stderr?.on("data", (chunk) => {
       log = log.slice(-1_000) + chunk;
-      if (log.includes("ready to accept connections")) resolve();
+      if (log.includes(ready)) resolve();
     });
-    exited.then(() => reject(new Error(`Postgres did not start: ${log}`)), reject);
+    exited.then(() => reject(new Error(`${file} did not start: ${log}`)), reject);
   });
   return {
     url: `postgres://postgres:postgres@127.0.0.1:${port}/postgres`,
     async stop() {
-      child.kill("SIGINT");
+      child.kill(signal);
       await exited;
       rmSync(directory, { recursive: true, force: true });
     },
   };
 }
 
-async function freePort(): Promise<number> {
+export async function freePort(): Promise<number> {
   const server = createServer().listen(0, "127.0.0.1");
   await once(server, "listening");
   const { port } = Object(server.address());

@@ -1,2 +1,3 @@
 export { transaction } from "@todoke/postgres/drizzle";
-export type { SqlTransaction } from "@todoke/postgres/write";
+export { todokeReceipts } from "@todoke/postgres/drizzle-table";
+export type { SqlTransaction, TransactionOptions } from "@todoke/postgres/write";

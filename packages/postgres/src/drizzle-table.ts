@@ -1,0 +1,23 @@
+import { pgTable, primaryKey, text, timestamp } from "drizzle-orm/pg-core";
+
+/**
+ * Todoke's table, as `npx todoke sql` prints it. Export it from your Drizzle schema, so that
+ * drizzle-kit creates it and never drops it.
+ *
+ * @example
+ * export { todokeReceipts } from "todoke/drizzle";
+ */
+export const todokeReceipts = pgTable(
+  "todoke_receipts",
+  {
+    component: text("component").notNull(),
+    eventId: text("event_id").notNull(),
+    eventType: text("event_type").notNull(),
+    fingerprint: text("fingerprint").notNull(),
+    digest: text("digest"),
+    recordedAt: timestamp("recorded_at", { withTimezone: true }).notNull().defaultNow(),
+  },
+  ({ component, eventId }) => [
+    primaryKey({ name: "todoke_receipts_pkey", columns: [component, eventId] }),
+  ],
+);

@@ -1,0 +1,146 @@
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { DefinitionFault } from "@todoke/core/errors";
+import { ABORTED, findSqlError, type SqlError } from "./failure.ts";
+import { mistakes, warnings } from "./messages.ts";
+import { readEffects } from "./sql-text.ts";
+
+/** Every query that the app's function sends through `tx` passes the gate of its transaction. */
+export class Gate {
+  /** The settings that the function has changed for the session. */
+  readonly settings = new Set<string>();
+  readonly temporaryTables = new Set<string>();
+  /** The error that aborted the transaction, or the last one that a savepoint took back. */
+  lastError: SqlError | undefined;
+
+  readonly #warn: (text: string) => void;
+  readonly #running = new Set<Promise<unknown>>();
+  /** Errors that fail the event although the function does not throw them. */
+  readonly #faults: unknown[] = [];
+  #state: "open" | "returned" | "finished" | "failed" = "open";
+  #hasSent = false;
+  #unsentWrites = 0;
+
+  constructor(warn: (text: string) => void) {
+    this.#warn = warn;
+  }
+
+  get isClosed(): boolean {
+    return this.#state === "finished" || this.#state === "failed";
+  }
+
+  /** Notes a write that its client sends only when it is awaited. */
+  expectWrite(): void {
+    this.#unsentWrites += 1;
+  }
+
+  /** @throws DefinitionFault if the query must not be sent */
+  admit(text: string, values?: readonly unknown[]): void {
+    if (this.#state === "returned") this.#warn(warnings.notAwaited);
+    if (this.#state === "finished") this.#warn(warnings.late);
+    if (this.isClosed) throw new DefinitionFault(mistakes.late);
+    const { endsTransaction, writes, settings, temporaryTables } = readEffects(text, values);
+    if (endsTransaction) {
+      this.#faults.push(new DefinitionFault(mistakes.ended));
+      throw this.#faults.at(-1);
+    }
+    this.#hasSent = true;
+    this.#unsentWrites = Math.max(0, this.#unsentWrites - writes);
+    for (const table of temporaryTables) this.temporaryTables.add(table);
+    for (const name of settings) {
+      if (name === undefined) this.#warn(warnings.unknownSetting);
+      else this.settings.add(name);
+    }
+  }
+
+  /** Keeps the transaction open until a query has its answer. */
+  track(query: Promise<unknown>): void {
+    const running: Promise<unknown> = query
+      .catch((error: unknown) => {
+        const sqlError = findSqlError(error);
+        if (sqlError && sqlError.code !== ABORTED) this.lastError = sqlError;
+      })
+      .finally(() => this.#running.delete(running));
+    this.#running.add(running);
+  }
+
+  /** Admits, starts and tracks a query. */
+  async send<Result>(
+    text: string,
+    values: readonly unknown[] | undefined,
+    start: () => PromiseLike<Result>,
+  ): Promise<Result> {
+    this.admit(text, values);
+    const query = Promise.resolve(start());
+    this.track(query);
+    return query;
+  }
+
+  /** Takes the error of a promise that the function has neither awaited nor caught. */
+  noteUnhandled(error: unknown): void {
+    if (this.isClosed) this.#warn(warnings.failedLate);
+    else this.#faults.push(error);
+  }
+
+  /**
+   * Runs the function, waits for the queries that it did not await, and closes the gate. After that,
+   * no query can fail between Todoke's last check and COMMIT, or run after ROLLBACK.
+   */
+  async run(writeRows: () => unknown): Promise<void> {
+    try {
+      const result = writeRows();
+      // postgres.js lets the function return a list of queries that have not started yet.
+      await (Array.isArray(result) ? Promise.all(result) : result);
+    } catch (error) {
+      this.close();
+      await Promise.all(this.#running);
+      // Code that sends ROLLBACK in `catch` hides its first error. That is the mistake to fix first.
+      throw this.#faults.find((fault) => fault instanceof DefinitionFault) ?? error;
+    }
+    if (!this.isClosed) this.#state = "returned";
+    if (this.#running.size > 0) this.#warn(warnings.notAwaited);
+    do {
+      await Promise.all(this.#running);
+      // An answer can start the next query, and Node reports unhandled rejections before this turn.
+      await nextTurn();
+    } while (this.#running.size > 0);
+    if (this.#faults.length > 0) {
+      this.close();
+      throw this.#faults[0];
+    }
+    if (!this.isClosed) this.#state = "finished";
+  }
+
+  close(): void {
+    if (!this.isClosed) this.#state = "failed";
+  }
+
+  /** Call it after the commit. */
+  warnOfSuspiciousCode(): void {
+    if (this.#state !== "finished") return;
+    if (!this.#hasSent) this.#warn(warnings.noStatement);
+    else if (this.#unsentWrites > 0) this.#warn(warnings.unsentWrite);
+    if (/^(40|55P03|57014)/.test(this.lastError?.code ?? "")) this.#warn(warnings.caughtTimeout);
+    if (this.settings.size + this.temporaryTables.size > 0) this.#warn(warnings.sessionState);
+  }
+}
+
+/** Replaces a method of an object that exists for one transaction. It ignores a missing method. */
+export function intercept(
+  target: object,
+  name: string,
+  replacement: (original: (...args: unknown[]) => unknown, args: unknown[]) => unknown,
+): void {
+  const original: unknown = Reflect.get(target, name);
+  if (typeof original !== "function") return;
+  Reflect.set(target, name, (...args: unknown[]) => replacement(original.bind(target), args));
+}
+
+/** Tells the gate about each write that the function starts to build with one of these methods. */
+export function watchBuilders(tx: object, methods: readonly string[], gate: Gate): void {
+  for (const name of methods) {
+    intercept(tx, name, (build, args) => {
+      gate.expectWrite();
+      return build(...args);
+    });
+  }
+}

@@ -1,0 +1,105 @@
+// What `todoke/postgres` and Drizzle on postgres.js have in common.
+import { readFileSync } from "node:fs";
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { scope } from "./attempt.ts";
+import { type Gate, intercept } from "./gate.ts";
+import { isWrite } from "./sql-text.ts";
+
+/**
+ * Keeps postgres.js 3 from ending a transaction or a savepoint whose connection has closed. Its
+ * ROLLBACK would end the process, or reach the next transaction after a reconnect.
+ */
+export function stopAfterDisconnect<Tx, Result>(
+  body: (tx: Tx) => Promise<Result>,
+): (tx: Tx) => Promise<Result> {
+  const attempt = scope.getStore()?.attempt;
+  return (tx) =>
+    body(tx).catch(async (error: unknown) => {
+      // A socket reports its error first, and closes in a later turn of the event loop.
+      await nextTurn();
+      await nextTurn();
+      // begin() has already rejected. A promise that never settles prevents the ROLLBACK.
+      if (attempt?.hasReturned) await new Promise(() => undefined);
+      throw error;
+    });
+}
+
+/** A query of postgres.js 3 and 4. When it is awaited, it passes itself to its `handler`. */
+interface Query extends Promise<unknown> {
+  readonly strings: readonly string[];
+  readonly args: readonly unknown[];
+  readonly tagged: boolean;
+  /** The queries of a `batch`. */
+  readonly parts?: readonly Query[];
+  readonly cursorRows?: number;
+  handler(query: Query): void;
+  reject(error: unknown): void;
+}
+
+const isQuery = (value: unknown): value is Query => value instanceof Promise && "handler" in value;
+
+/**
+ * A copy of a transaction's `sql` whose queries pass the gate.
+ *
+ * @param isLazy false below Drizzle, which builds a query only to send it
+ */
+export function gateSql<Sql extends object>(sql: Sql, gate: Gate, { isLazy = true } = {}): Sql {
+  const watch = (query: unknown, file?: string): unknown => {
+    if (!isQuery(query)) return query;
+    if (isLazy && isWrite(query.strings[0] ?? "")) gate.expectWrite();
+    return gateQuery(query, gate, file);
+  };
+  const gated = Object.assign((...args: unknown[]) => watch(Object(sql)(...args)), sql);
+  for (const name of ["unsafe", "batch"])
+    intercept(gated, name, (build, args) => watch(build(...args)));
+  intercept(gated, "file", (build, args) => watch(build(...args), Object(args)[0]));
+  for (const name of ["notify", "rollback"])
+    intercept(gated, name, (call, args) => gate.send(name, [], async () => call(...args)));
+  intercept(gated, "prepare", () => gate.admit("prepare transaction ''"));
+  for (const name of ["savepoint", "begin"]) {
+    intercept(gated, name, (nest, args) => {
+      const isTemplate = Array.isArray(args[0]);
+      const body = stopAfterDisconnect(async (inner: object) => {
+        const tx = gateSql(inner, gate, { isLazy });
+        const result = isTemplate ? Object(tx)(...args) : Object(args.at(-1))(tx);
+        return Array.isArray(result) ? Promise.all(result) : result;
+      });
+      const options = isTemplate ? [] : args.slice(0, -1);
+      return gate.send("savepoint", [], async () => nest(...options, body));
+    });
+  }
+  return gated;
+}
+
+function gateQuery(query: Query, gate: Gate, file?: string): Query {
+  query.handler = new Proxy(query.handler, {
+    apply(send, _, [started]: [Query]) {
+      try {
+        for (const part of started.parts ?? [started]) {
+          const values: unknown[] = [];
+          gate.admit(file ? readFileSync(file, "utf8") : textOf(part, values), values);
+        }
+      } catch (error) {
+        return started.reject(error);
+      }
+      // The promise of a cursor in `for await` never settles.
+      if (!started.cursorRows) gate.track(started);
+      return send(started);
+    },
+  });
+  return query;
+}
+
+/** Joins a query with its fragments, and adds its parameters to `values`. */
+function textOf({ strings, args, tagged }: Query, values: unknown[]): string {
+  if (!tagged) for (const value of args) values.push(value);
+  const inline = (value: unknown): string => {
+    if (isQuery(value)) return textOf(value, values);
+    if (Array.isArray(value) && isQuery(value[0])) return value.map(inline).join(" ");
+    // postgres.js does not export the class of identifiers. Unlike a parameter, they have no type.
+    const identifier = Object(value).value;
+    const isIdentifier = value instanceof Object && "then" in value && !("type" in value);
+    return isIdentifier && typeof identifier === "string" ? identifier : `$${values.push(value)}`;
+  };
+  return strings.map((text, at) => (at === 0 ? text : inline(args[at - 1]) + text)).join("");
+}

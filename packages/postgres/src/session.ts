@@ -1,0 +1,48 @@
+// Keeps the settings of the app's function away from Todoke's statements and from the next event.
+// RESET ALL would be simpler, but it would also remove what the app sets when it connects.
+import type { Gate } from "./gate.ts";
+import { firstValue, literal, type Settings } from "./receipts.ts";
+
+type Query = (text: string) => PromiseLike<readonly unknown[]>;
+
+/** They decide whether Todoke can reach its table. */
+export const ACCESS_SETTINGS = ["role", "search_path"];
+
+const asRows = (settings: Settings, names: Iterable<string>): string => {
+  const chosen = Object.fromEntries([...names].map((name) => [name, settings[name]]));
+  return `json_each_text(${literal(JSON.stringify(chosen))}::json)`;
+};
+
+/** Runs a statement with the role and the search path from before the function. */
+export async function withOriginalAccess(
+  query: Query,
+  original: Settings,
+  text: string,
+): Promise<void> {
+  const switchTo = async (settings: Settings): Promise<Settings | null> =>
+    firstValue(
+      await query(`with changed as (
+  select key, current_setting(key) as before, set_config(key, value, true)
+  from ${asRows(settings, ACCESS_SETTINGS)} where value <> current_setting(key)
+) select json_object_agg(key, before)::text as changed from changed`),
+    );
+  const changed = await switchTo(original);
+  await query(text);
+  // Deferred triggers run at COMMIT, and need the function's settings.
+  if (changed) await switchTo(changed);
+}
+
+/** Makes what the function has changed for the session end with the transaction. */
+export async function restoreSession(
+  query: Query,
+  original: Settings,
+  { settings, temporaryTables }: Gate,
+): Promise<void> {
+  for (const table of temporaryTables) await query(`drop table if exists pg_temp.${table} cascade`);
+  if (settings.size === 0) return;
+  // The session gets its old value. The transaction keeps the new one, for deferred triggers.
+  await query(`with restored as (
+  select key, current_setting(key, true) as own, set_config(key, value, false)
+  from ${asRows(original, settings)}
+) select set_config(key, own, true) from restored`);
+}

@@ -1,0 +1,124 @@
+// Reads from a query's text what would outlast the transaction. It does not see inside stored
+// functions or DO blocks.
+
+/** What one query does. It can hold several statements. */
+export interface Effects {
+  readonly endsTransaction: boolean;
+  /** How often it says INSERT, UPDATE, DELETE or MERGE. */
+  readonly writes: number;
+  /** The settings that it changes for the session. Undefined for a name that cannot be read. */
+  readonly settings: readonly (string | undefined)[];
+  /** The temporary tables that it creates and that keep their rows, as SQL identifiers. */
+  readonly temporaryTables: readonly string[];
+}
+
+/** @param values the query's parameters */
+export function readEffects(text: string, values: readonly unknown[] = []): Effects {
+  const statements = splitStatements(text);
+  const words = statements.flat();
+  // The body of such a function has semicolons, and closes with END.
+  const hasBody = words.some((word, at) => word === "begin" && words[at + 1] === "atomic");
+  return {
+    endsTransaction: statements.some((one) => (one[0] === "end" ? !hasBody : endsTransaction(one))),
+    writes: words.filter((word) => /^(insert|update|delete|merge)$/.test(word)).length,
+    settings: [...statements.flatMap(changedBySet), ...changedBySetConfig(words, values)],
+    temporaryTables: statements.flatMap(temporaryTable),
+  };
+}
+
+export const isWrite = (text: string): boolean => /^\s*(insert|update|delete|merge)\b/i.test(text);
+
+type Words = readonly string[];
+
+/** @see https://www.postgresql.org/docs/current/sql-syntax-lexical.html */
+const TOKEN =
+  /--[^\r\n]*|\/\*|e'[^'\\]*(?:(?:\\.|'')[^'\\]*)*'|'[^']*'|(?:"[^"]*")+|(\$(?!\d)[\w\x80-\uffff]*\$).*?\1|[\w$.\x80-\uffff]+|\S/gis;
+
+/** Drops comments. A quoted text is one word, and all others are in lower case. */
+function splitStatements(text: string): Words[] {
+  const statements: string[][] = [[]];
+  const tokens = new RegExp(TOKEN);
+  for (let match = tokens.exec(text); match; match = tokens.exec(text)) {
+    const [token] = match;
+    if (token === "/*") tokens.lastIndex = endOfComment(text, match.index);
+    else if (token === ";") statements.push([]);
+    else if (/^["']/.test(token)) statements.at(-1)?.push(token);
+    else if (!token.startsWith("--")) statements.at(-1)?.push(token.toLowerCase());
+  }
+  return statements;
+}
+
+/** Comments can be nested. */
+function endOfComment(text: string, start: number): number {
+  let depth = 0;
+  for (const mark of text.slice(start).matchAll(/\/\*|\*\//g)) {
+    depth += mark[0] === "/*" ? 1 : -1;
+    if (depth === 0) return start + mark.index + 2;
+  }
+  return text.length;
+}
+
+const startOf = (words: Words): string => `${words.slice(0, 10).join(" ")} `;
+
+const endsTransaction = (words: Words): boolean =>
+  /^(commit |abort |prepare transaction '|rollback (?!(\w+ )?to ))/.test(startOf(words));
+
+/** SET has special forms, whose first word is not the name of the setting. */
+const SPECIAL_FORMS = new Map<string, Effects["settings"]>([
+  ["local", []],
+  ["transaction", []],
+  ["constraints", []],
+  ["time", ["timezone"]],
+  ["schema", ["search_path"]],
+  ["names", ["client_encoding"]],
+  ["xml", ["xmloption"]],
+  ["characteristics", ["default_transaction_isolation", "default_transaction_read_only"]],
+  ["authorization", [undefined]],
+  ["all", ["search_path", undefined]],
+]);
+
+function changedBySet(words: Words): Effects["settings"] {
+  const start = startOf(words).replace(/ ?\. ?/g, ".");
+  const [, name] = /^(?:re)?set (?:session )*(\S+)/.exec(start) ?? [];
+  return name === undefined ? [] : (SPECIAL_FORMS.get(name) ?? [toName(name.replaceAll('"', ""))]);
+}
+
+function changedBySetConfig(words: Words, values: readonly unknown[]): Effects["settings"] {
+  const constant = ([word = "", next = ":"]: Words = []): unknown => {
+    // Only a cast may follow.
+    if (next !== ":") return undefined;
+    if (/^\$\d+$/.test(word)) return values[Number(word.slice(1)) - 1];
+    return word === "true" || /^'(.*)'$/.exec(word)?.[1];
+  };
+  return words.flatMap((word, at) => {
+    if (!/^(pg_catalog\.)?set_config$/.test(word) || words[at + 1] !== "(") return [];
+    const [name, , isLocal] = splitArguments(words.slice(at + 2));
+    return /^(t|true|on)$/.test(String(constant(isLocal))) ? [] : [toName(constant(name))];
+  });
+}
+
+/** @param words those after the opening parenthesis */
+function splitArguments(words: Words): Words[] {
+  const all: string[][] = [[]];
+  let depth = 0;
+  for (const word of words) {
+    if (word === "(" || word === "[") depth += 1;
+    if (word === ")" || word === "]") depth -= 1;
+    if (depth < 0) break;
+    if (word === "," && depth === 0) all.push([]);
+    else all.at(-1)?.push(word);
+  }
+  return all;
+}
+
+const toName = (name: unknown): string | undefined =>
+  typeof name === "string" && /^[\w.]+$/.test(name) ? name.toLowerCase() : undefined;
+
+function temporaryTable(words: Words): string[] {
+  const at = words.findIndex((word) => word === "temp" || word === "temporary");
+  const isCreate = words[0] === "create" && words[at + 1] === "table";
+  const isSelectInto = words[0] === "select" && words[at - 1] === "into";
+  if (!(isCreate || isSelectInto) || / on commit (drop|delete)/.test(words.join(" "))) return [];
+  const name = words.slice(at + 1).find((word) => !/^(table|if|not|exists)$/.test(word));
+  return name === undefined ? [] : [name.replace(/^pg_temp\./, "")];
+}

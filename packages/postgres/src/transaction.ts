@@ -1,0 +1,259 @@
+import type { Socket } from "node:net";
+import { setTimeout as delay } from "node:timers/promises";
+import { DefinitionFault } from "@todoke/core/errors";
+import { type Attempt, scope } from "./attempt.ts";
+import type { IsolationLevel, TransactionRequest, Work, WriteRows } from "./database.ts";
+import {
+  ABORTED,
+  beginFailure,
+  connectionFailure,
+  definitionFailure,
+  type Failure,
+  findSqlError,
+  isConnectionError,
+  mistake,
+  sqlFailure,
+} from "./failure.ts";
+import type { Gate } from "./gate.ts";
+import { mistakes, warnings } from "./messages.ts";
+import { firstValue, insertReceipt, isStillOpen, type Start, updateDigest } from "./receipts.ts";
+import { restoreSession, withOriginalAccess } from "./session.ts";
+import { closeSockets, countUsedSockets } from "./sockets.ts";
+
+/** How one client library runs a transaction. */
+export interface Driver<Tx> {
+  /** Commits when `body` resolves, and rolls back when it rejects. */
+  transaction(body: (tx: Tx) => Promise<void>, level: IsolationLevel | undefined): Promise<unknown>;
+  /** Sends a statement of Todoke. @returns the rows */
+  query(tx: Tx, text: string): PromiseLike<readonly unknown[]>;
+  /** @returns the `tx` for the app's function, whose queries pass the gate */
+  gate(tx: Tx, gate: Gate): unknown;
+  /** The server's port, if the client tells it. */
+  readonly port?: number | undefined;
+  /**
+   * postgres.js 3 prepares its COMMIT. Behind a pooler that can fail, and the client then takes the
+   * answer ROLLBACK for a success. So Todoke commits first, and leaves it an empty transaction.
+   */
+  readonly needsOwnCommit?: boolean;
+  /** Given for each transaction that does not come from a guarded pool. */
+  readonly warning?: string | undefined;
+}
+
+export interface Transaction<Tx> {
+  readonly driver: Driver<Tx>;
+  readonly attempt: Attempt;
+  readonly request: TransactionRequest;
+  readonly work: Work;
+  /** The settings that the first statement reads. All transactions of a client share this set. */
+  readonly settingNames: Set<string>;
+  readonly listSockets: () => readonly Socket[];
+}
+
+/** The function changed a setting whose old value was not read. The next transaction reads it. */
+export const NEW_SETTINGS: Failure = { kind: "conflict", error: "Postgres has a new setting" };
+const OVERLAP: Failure = { kind: "conflict", error: "Postgres is applying a copy of this event" };
+const PING = "select 1 as answer";
+
+/** Rolls the transaction back for a reason that is already known. */
+class Rollback extends Error {
+  readonly failure: Failure;
+
+  constructor(failure: Failure) {
+    super("Roll back");
+    this.failure = failure;
+  }
+}
+
+/**
+ * @param abandoned resolves after the timeout
+ * @returns undefined if the server has confirmed the commit
+ */
+export async function run<Tx>(
+  transaction: Transaction<Tx>,
+  abandoned: Promise<void>,
+): Promise<Failure | undefined> {
+  const { driver, attempt, request } = transaction;
+  // Kept here, because a client throws the error of its ROLLBACK instead if that fails too.
+  let failure: Failure | undefined;
+  let hasCommitted = false;
+  try {
+    await driver.transaction(async (tx) => {
+      try {
+        await runSteps(tx, transaction, abandoned);
+        hasCommitted = driver.needsOwnCommit ?? false;
+      } catch (error) {
+        if (error instanceof Rollback) failure = error.failure;
+        else if (attempt.phase === "write") failure = await writeFailure(error, tx, transaction);
+        else failure = ownFailure(error, attempt);
+        throw error;
+      }
+    }, request.isolationLevel);
+    if (attempt.connection?.lastCommand === "ROLLBACK") return caughtFailure(attempt);
+  } catch (error) {
+    if (!hasCommitted) return failure ?? ownFailure(error, attempt);
+  } finally {
+    attempt.hasReturned = true;
+  }
+  attempt.gate.warnOfSuspiciousCode();
+  return undefined;
+}
+
+/** Everything between BEGIN and the client's COMMIT. */
+async function runSteps<Tx>(
+  tx: Tx,
+  transaction: Transaction<Tx>,
+  abandoned: Promise<void>,
+): Promise<void> {
+  const { driver, attempt, request, work, settingNames } = transaction;
+  const { component, receipt, milliseconds } = request;
+  const query = (text: string) => send(text, tx, transaction);
+  if (driver.warning && !attempt.pool) attempt.warn(driver.warning);
+
+  const start = firstValue<Start>(
+    await query(insertReceipt(component, receipt, milliseconds, settingNames)),
+  );
+  if (receipt && !start.isNew && !start.existing) throw new Rollback(OVERLAP);
+  const digest = await Promise.race([
+    work(start.existing ?? undefined, (writeRows) => write(writeRows, tx, transaction)),
+    abandoned,
+  ]);
+
+  enter("commit", attempt);
+  const { connection, gate } = attempt;
+  if (connection?.inTransaction === false) throw new Rollback(mistake(mistakes.endedUnseen));
+  const newNames = [...gate.settings].filter((name) => !settingNames.has(name));
+  if (newNames.length > 0) {
+    for (const name of newNames) settingNames.add(name);
+    throw new Rollback(NEW_SETTINGS);
+  }
+  if (receipt && digest)
+    await withOriginalAccess(
+      query,
+      start.settings,
+      updateDigest(component, receipt.eventId, digest),
+    );
+  await restoreSession(query, start.settings, gate);
+
+  // COMMIT of an aborted transaction rolls back without an error, and clients hide that. A guarded
+  // pool shows the answer. Otherwise a statement just before COMMIT must succeed.
+  if (connection && !connection.lastError) return;
+  const rows = await query(
+    isStillOpen(start) + (driver.needsOwnCommit ? "; commit and chain" : ""),
+  );
+  if (rows.flat().length === 0) throw new Rollback(mistake(mistakes.endedUnseen));
+}
+
+function enter(phase: Attempt["phase"], attempt: Attempt): void {
+  if (attempt.phase === "ended") throw new Error("The transaction has ended");
+  attempt.phase = phase;
+}
+
+async function send<Tx>(
+  text: string,
+  tx: Tx,
+  { driver, attempt }: Transaction<Tx>,
+): Promise<readonly unknown[]> {
+  if (attempt.phase === "ended") throw new Error("The transaction has ended");
+  return driver.query(tx, text);
+}
+
+/** Runs the app's function. */
+async function write<Tx>(
+  writeRows: WriteRows,
+  tx: Tx,
+  transaction: Transaction<Tx>,
+): Promise<void> {
+  const { driver, attempt, listSockets } = transaction;
+  const { gate, connection, sockets } = attempt;
+  enter("write", attempt);
+  const writing = scope.run({ attempt, inApp: true }, () =>
+    // transaction() pairs each function with the database of the client that it is typed for.
+    gate.run(() => writeRows(driver.gate(tx, gate) as never)),
+  );
+  if (connection) return writing;
+
+  // Without a guarded pool, only the sockets show a query through `db`.
+  const countUsed = driver.port ? countUsedSockets(sockets, driver.port) : () => 0;
+  if (await isBlocked(writing, tx, transaction)) {
+    gate.close();
+    // Its query runs as soon as the connection is free, so every retry would repeat that write.
+    attempt.isBlocked = true;
+    await closeSockets(listSockets(), mistakes.blocked);
+    throw new Rollback(mistake(mistakes.blocked));
+  }
+  await writing;
+  if (countUsed() > 1) attempt.warn(warnings.secondConnection);
+}
+
+/** For an error of Todoke's statements, or of the client's BEGIN and COMMIT. */
+function ownFailure(error: unknown, attempt: Attempt): Failure {
+  if (attempt.isBlocked) return mistake(mistakes.blocked);
+  // Deferred constraints fail at COMMIT.
+  const sqlError = attempt.phase === "commit" && findSqlError(error);
+  if (!sqlError) return beginFailure(error);
+  return sqlError.code === ABORTED ? caughtFailure(attempt) : sqlFailure(sqlError);
+}
+
+/** An error without a code comes from the app's code or from a lost connection. A query tells which. */
+async function writeFailure<Tx>(
+  error: unknown,
+  tx: Tx,
+  transaction: Transaction<Tx>,
+): Promise<Failure> {
+  const { attempt } = transaction;
+  const sqlError = findSqlError(error);
+  if (sqlError && sqlError.code !== ABORTED) return sqlFailure(sqlError);
+  // A statement in `finally` or `catch` has replaced the first error.
+  if (sqlError) return hiddenFailure(attempt) ?? mistake(mistakes.caught);
+  if (isConnectionError(error)) return connectionFailure(error);
+  try {
+    await send(PING, tx, transaction);
+    return definitionFailure(error);
+  } catch (second) {
+    if (findSqlError(second)?.code !== ABORTED) return connectionFailure(second);
+    return error instanceof DefinitionFault
+      ? caughtFailure(attempt, error.message)
+      : caughtFailure(attempt);
+  }
+}
+
+function hiddenFailure({ connection, gate }: Attempt): Failure | undefined {
+  const hidden = connection?.lastError ?? gate.lastError;
+  return hidden && sqlFailure(hidden);
+}
+
+/** The function has hidden an SQL error. If that error was transient, the event is still retried. */
+function caughtFailure(attempt: Attempt, text = mistakes.caught): Failure {
+  const failure = hiddenFailure(attempt);
+  return failure && failure.kind !== "refused" ? failure : mistake(text);
+}
+
+const SILENCES_MILLISECONDS = [3_000, 2_000];
+const ANSWER_MILLISECONDS = 300;
+
+/**
+ * Whether the function sends nothing for five seconds although its connection is free. Behind a
+ * slow statement or during an outage, the test query gets no quick answer.
+ */
+async function isBlocked<Tx>(
+  writing: Promise<void>,
+  tx: Tx,
+  { driver, attempt, listSockets }: Transaction<Tx>,
+): Promise<boolean> {
+  const sentBytes = () => listSockets().reduce((sum, socket) => sum + socket.bytesWritten, 0);
+  const finished = writing.then(() => true);
+  const finishesIn = (milliseconds: number) =>
+    Promise.race([finished, delay(milliseconds, false, { ref: false })]);
+  if (await finishesIn(1_000)) return false;
+  for (const silence of SILENCES_MILLISECONDS) {
+    const before = sentBytes();
+    if (await finishesIn(silence)) return false;
+    if (before === 0 || sentBytes() !== before || attempt.phase === "ended") return false;
+    const answered = driver.query(tx, PING).then(
+      () => true,
+      () => false,
+    );
+    if (!(await Promise.race([answered, delay(ANSWER_MILLISECONDS, false)]))) return false;
+  }
+  return true;
+}

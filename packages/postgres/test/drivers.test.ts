@@ -1,0 +1,188 @@
+// What only one client or driver does. clients.test.ts has what all of them must do.
+import { execFile } from "node:child_process";
+import { promisify } from "node:util";
+import { drizzle } from "drizzle-orm/node-postgres";
+import { drizzle as drizzleOverHttp } from "drizzle-orm/pg-proxy";
+import { drizzle as drizzleOnPostgres } from "drizzle-orm/postgres-js";
+import { Kysely, PostgresDialect } from "kysely";
+import { Client, Pool } from "pg";
+import postgres from "postgres";
+import postgres3 from "postgres3";
+import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
+import { transaction as withDrizzle } from "../src/drizzle.ts";
+import { transaction as withKysely } from "../src/kysely.ts";
+import { warnings } from "../src/messages.ts";
+import { transaction as withPg } from "../src/pg.ts";
+import { transaction as withPostgres } from "../src/postgres.ts";
+import { hasRealPostgres } from "./server.ts";
+import { invoice, type SqlWorld, startSqlWorld, summary } from "./world.ts";
+
+let world: SqlWorld;
+let pool: Pool;
+beforeAll(async () => {
+  world = await startSqlWorld();
+  pool = new Pool({ connectionString: world.postgres.url, max: 1 });
+});
+beforeEach(() => world.reset());
+afterAll(async () => {
+  await pool?.end();
+  await world?.stop();
+});
+
+const ADD = "update balances set yen = yen + 1 where id = 'taro'";
+
+test("a driver without transactions is explained, and is no outage", async () => {
+  const db = drizzleOverHttp(async (text) => ({ rows: await world.postgres.query(text) }));
+  const queryOnly = Object({ query: world.postgres.query });
+  for (const write of [
+    () => withDrizzle(db, (tx) => tx.execute(ADD)),
+    () => withPg(queryOnly, (tx) => tx.query(ADD)),
+    () => withPostgres(queryOnly, (tx) => tx.unsafe(ADD)),
+  ]) {
+    const deliver = world.consumer(write);
+    expect(await deliver([invoice()])).toMatchObject([
+      {
+        reason: "definition_failed",
+        detail: expect.stringMatching(/cannot keep a transaction open.*`pg`/),
+      },
+    ]);
+    expect(await deliver.recorder.recheckDatabases(() => 30_000)).toBeUndefined();
+  }
+});
+
+test("a client like the Data API's gets a warning, and its SQL errors are no outage", async () => {
+  const execute = (text: string) =>
+    world.postgres.query(text).catch(({ message, detail, code }) => {
+      const error = new Error(`ERROR: ${message}\n  Detail: ${detail}; SQLState: ${code}`);
+      throw Object.assign(error, { name: "DatabaseErrorException" });
+    });
+  const db = {
+    $client: { send: execute },
+    async transaction(body: (tx: { execute: typeof execute }) => Promise<void>) {
+      await execute("begin");
+      await body({ execute }).finally(() => execute("end"));
+    },
+  };
+  const deliver = world.consumer(() =>
+    withDrizzle(db, (tx) => tx.execute("insert into balances values ('jiro', 1)")),
+  );
+  expect(await deliver([invoice(), invoice()])).toMatchObject([
+    { kind: "sent" },
+    { reason: "business_conflict", detail: expect.not.stringContaining("jiro") },
+  ]);
+  expect([...deliver.warnings]).toEqual([warnings.unsupported]);
+});
+
+test("Drizzle on a single Client works, with a warning", async () => {
+  const client = new Client(world.postgres.url);
+  await client.connect();
+  onTestFinished(() => client.end());
+  const db = drizzle(client);
+  const deliver = world.consumer(() => withDrizzle(db, (tx) => tx.execute(ADD)));
+  await deliver([invoice(), invoice()]);
+  await db.execute(ADD);
+  expect([await world.balance(), ...deliver.warnings]).toEqual([3, warnings.singleClient]);
+});
+
+test("Kysely without guardPool works, with a warning", async () => {
+  const dialect = new PostgresDialect({ pool: new Pool({ connectionString: world.postgres.url }) });
+  const db = new Kysely<{ balances: { yen: number } }>({ dialect });
+  onTestFinished(() => db.destroy());
+  const deliver = world.consumer(() =>
+    withKysely(db, (tx) =>
+      tx.withSchema("public").updateTable("balances").set({ yen: 1 }).execute(),
+    ),
+  );
+  await deliver([invoice()]);
+  expect([await world.balance(), ...deliver.warnings]).toEqual([2, warnings.unguarded]);
+});
+
+test("pg: queries with callbacks are part of the transaction", async () => {
+  const deliver = world.consumer(() =>
+    withPg(pool, (tx) => tx.query(ADD, () => tx.query(ADD, [], () => undefined))),
+  );
+  await deliver([invoice()]);
+  expect(await world.balance()).toBe(2);
+});
+
+test("warns of a transaction() inside another", async () => {
+  const add = () => withPg(pool, (tx) => tx.query(ADD));
+  const deliver = world.consumer(() => withPg(pool, (tx) => tx.query(ADD).then(add)));
+  await deliver([invoice()]);
+  expect([await world.balance(), ...deliver.warnings]).toEqual([1, warnings.nested]);
+});
+
+test("refuses an unknown isolation level", () => {
+  // @ts-expect-error: no such level
+  expect(() => withPg(pool, () => undefined, { isolationLevel: "snapshot" })).toThrow(
+    "must be one of",
+  );
+});
+
+describe.each<[number, typeof postgres]>([
+  [3, Object(postgres3)],
+  [4, postgres],
+])("postgres.js %i", (_, connect) => {
+  function open() {
+    const sql = connect(world.postgres.url);
+    onTestFinished(() => sql.end());
+    return sql;
+  }
+
+  test("fragments, cursors and savepoints work without a warning", async () => {
+    const sql = open();
+    const deliver = world.consumer(() =>
+      withPostgres(sql, async (tx) => {
+        const update = tx`update ${tx("balances")} set ${tx({ yen: 5 })}`;
+        await tx`${update} where id = ${"taro"}`;
+        for await (const rows of tx`table balances`.cursor()) expect(rows).toHaveLength(1);
+        await tx
+          .savepoint((inner) => [inner.unsafe(ADD), inner`select 1 / 0`])
+          .catch(() => undefined);
+        await tx.savepoint("named", (inner) => inner.unsafe(ADD));
+      }),
+    );
+    expect(summary(await deliver([invoice()]))).toEqual(["sent"]);
+    expect([await world.balance(), ...deliver.warnings]).toEqual([6]);
+  });
+
+  test("the tx of a nested Drizzle transaction ends with the outer one", async () => {
+    const db = drizzleOnPostgres(open());
+    let late = async (): Promise<unknown> => undefined;
+    await world.consumer(() =>
+      withDrizzle(db, (tx) =>
+        tx.transaction(async (inner) => {
+          late = async () => inner.execute(ADD);
+          await late();
+        }),
+      ),
+    )([invoice()]);
+    await expect(late()).rejects.toThrow();
+    expect(await world.balance()).toBe(1);
+  });
+
+  test.runIf(hasRealPostgres)("warns of a query through a second connection", async () => {
+    const sql = open();
+    const deliver = world.consumer(() =>
+      withPostgres(sql, (tx) => [tx`select 1`, sql.unsafe(ADD)]),
+    );
+    await deliver([invoice()]);
+    expect([...deliver.warnings]).toEqual([warnings.secondConnection]);
+  });
+});
+
+test("only rejections of SQL functions are kept from a listener that ends the process, like Lambda's", async () => {
+  const program = `import { Pool } from "pg";
+    import { transaction } from "../src/pg.ts";
+    process.on("unhandledRejection", (error) => { console.log(error); process.exit(); });
+    const pool = new Pool({ connectionString: process.argv[1] });
+    const [{ database, writeRows }] = transaction(pool, (tx) => { tx.query("select 1 / 0"); });
+    const failure = await database.transact({ component: "", milliseconds: 60000 }, (_, run) => run(writeRows));
+    console.log(failure.reason);
+    Promise.reject("elsewhere");`;
+  const args = ["--input-type=module", "--eval", program, world.postgres.url];
+  const { stdout } = await promisify(execFile)(process.execPath, args, {
+    cwd: import.meta.dirname,
+  });
+  expect(stdout).toBe("write_refused\nelsewhere\n");
+});
