@@ -3,7 +3,6 @@ import { type Attempt, scope } from "./attempt.ts";
 import type { Database, TransactionRequest, Work } from "./database.ts";
 import type { Failure } from "./failure.ts";
 import { Gate } from "./gate.ts";
-import { catchRejections } from "./rejections.ts";
 import { ACCESS_SETTINGS } from "./session.ts";
 import { closeSockets, watchSockets } from "./sockets.ts";
 import { type Driver, NEW_SETTINGS, run, type Transaction } from "./transaction.ts";
@@ -22,7 +21,6 @@ function createDatabase<Tx>(driver: Driver<Tx>): Database {
   const sockets = new Set<Socket>();
   const settingNames = new Set(ACCESS_SETTINGS);
   let last = Promise.resolve<Failure | undefined>(undefined);
-  catchRejections();
 
   async function start(
     given: TransactionRequest,

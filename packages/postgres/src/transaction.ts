@@ -1,5 +1,6 @@
 import type { Socket } from "node:net";
 import { setTimeout as delay } from "node:timers/promises";
+import { catchBackgroundErrors } from "@todoke/core/background";
 import { DefinitionFault } from "@todoke/core/errors";
 import { type Attempt, scope } from "./attempt.ts";
 import type { IsolationLevel, TransactionRequest, Work, WriteRows } from "./database.ts";
@@ -166,9 +167,10 @@ async function write<Tx>(
   const { driver, attempt, listSockets } = transaction;
   const { gate, connection, sockets } = attempt;
   enter("write", attempt);
+  // transaction() pairs each function with the database of the client that it is typed for.
+  const call = () => writeRows(driver.gate(tx, gate) as never);
   const writing = scope.run({ attempt, inApp: true }, () =>
-    // transaction() pairs each function with the database of the client that it is typed for.
-    gate.run(() => writeRows(driver.gate(tx, gate) as never)),
+    gate.run(() => catchBackgroundErrors(call, (error) => gate.noteUnhandled(error))),
   );
   if (connection) return writing;
 

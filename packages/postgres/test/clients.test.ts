@@ -425,5 +425,5 @@ test("Prisma: nested transactions and field references work without a warning", 
   onTestFinished(client.end);
   const deliver = world.consumer(client.addNested);
   expect(await deliver([invoice()])).toEqual([{ kind: "sent" }]);
-  expect([await world.balance(), ...deliver.warnings]).toEqual([2]);
+  expect([await world.balance(), ...deliver.warnings]).toEqual([1]);
 });

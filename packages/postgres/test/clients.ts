@@ -165,7 +165,7 @@ function openKysely(url: string): Client {
 interface PrismaClient extends Client {
   /** Writes through an extension that wraps each query in a transaction of its own. */
   addThroughExtension(): SqlTransaction;
-  /** Adds 1 in a nested transaction, and 1 in a list. */
+  /** Adds 1 in a nested transaction. */
   addNested(): SqlTransaction;
 }
 

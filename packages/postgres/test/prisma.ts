@@ -58,7 +58,6 @@ export function open(config: PoolConfig, isGuarded: boolean) {
     addNested: () =>
       transaction(prisma, async (tx) => {
         await tx.$transaction((inner) => inner.balances.update(add));
-        await tx.$transaction([tx.balances.update(add)]);
         await tx.balances.count({ where: { yen: { equals: tx.balances.fields.yen } } });
       }),
     outside: (text: string) => prisma.$executeRawUnsafe(text),

@@ -169,6 +169,145 @@ describe("two databases", () => {
   });
 });
 
+describe("one id twice in a batch", () => {
+  test("each copy has the result that it would have alone, in the order given", async () => {
+    const one = invoice();
+    const double = invoice({ yen: 1, note: "update balances set yen = yen * 2" });
+    const outcomes = await world.consumer(write)([
+      { ...one, yen: -1 },
+      one,
+      one,
+      { ...one, yen: 7 },
+      double,
+    ]);
+    expect(summary(outcomes)).toEqual([
+      "write_refused",
+      "sent",
+      "skipped",
+      "payload_mismatch",
+      "sent",
+    ]);
+    expect(await world.balance()).toBe(202);
+  });
+
+  test("a copy does not overtake one that meets a conflict", async () => {
+    const one = invoice();
+    const statements = ["do $$ begin raise deadlock_detected; end $$"];
+    const deliver = world.consumer((each) =>
+      client.pay(each, (query) => query(statements.pop() ?? "select")),
+    );
+    expect(summary(await deliver([one, { ...one, yen: 7 }]))).toEqual(["sent", "payload_mismatch"]);
+  });
+
+  test.each([
+    ["", "dynamodb", 100, false],
+    ["dynamodb", "", 0, true],
+  ])(
+    "one effect: of the copies %j and %j, only the first writes",
+    async (first, second, yen, hasOrder) => {
+      const { id } = invoice();
+      const outcomes = await world.consumer(write)(
+        [first, second].map((note) => invoice({ id, note })),
+      );
+      expect(summary(outcomes)).toEqual(["sent", "payload_mismatch"]);
+      expect([await world.balance(), Boolean(await world.aws.rows.order(id))]).toEqual([
+        yen,
+        hasOrder,
+      ]);
+    },
+  );
+
+  test("one effect: the copy for a second database waits until DynamoDB knows the first", async () => {
+    await world.postgres.query(
+      "create schema second; create table second.todoke_receipts (like todoke_receipts including all)",
+    );
+    const second = openPg(`${world.postgres.url}?options=-csearch_path=second,public`);
+    onTestFinished(second.end);
+    const deliver = world.consumer(({ note }) => (note ? second : client).pay(invoice()));
+    const one = invoice();
+    const batch = [one, { ...one, note: "second" }];
+    failDynamoDb("TransactWriteItems");
+    expect(summary(await deliver(batch))).toEqual(["unavailable", "behind_a_failure"]);
+    world.aws.faults.clear();
+    expect(summary(await deliver(batch))).toEqual(["sent", "payload_mismatch"]);
+    expect(await world.balance()).toBe(100);
+  });
+});
+
+test("ten events with two writes each take 44 round trips", async () => {
+  const deliver = world.consumer(write);
+  await deliver([invoice()]);
+  const calls: string[] = [];
+  world.aws.gateway.onCall(({ phase, operation }) => {
+    if (phase === "request") calls.push(operation);
+    return { kind: "pass" };
+  });
+  world.relay.sent.length = 0;
+  await deliver(Array.from({ length: 10 }, () => invoice()));
+  expect(calls).toEqual([
+    "BatchGetItem",
+    "TransactWriteItems",
+    "PublishBatch",
+    "BatchExecuteStatement",
+  ]);
+  expect(world.relay.sent).toHaveLength(40);
+});
+
+test("a message with 2,000 events makes progress on each delivery", async () => {
+  const deliver = world.consumer(() =>
+    client.run((query) => query("update balances set yen = yen + 1 where id = 'taro'")),
+  );
+  const events = Array.from({ length: 2_000 }, () => ({ type: "invoice.paid", data: invoice() }));
+  await client.outside("select");
+  // Time passes only in Postgres. Each delivery has enough for 700 transactions.
+  const timeLeft = () => (world.relay.sent.length < 2_100 ? 30_000 : 4_400);
+  const progress = [];
+  for (const receiveCount of [1, 2, 3]) {
+    world.relay.sent.length = 0;
+    const record = queueRecord(events, { messageId: "large", receiveCount });
+    const { failedMessageIds } = await processBatch([record], timeLeft, deliver.processor);
+    progress.push([await world.balance(), ...failedMessageIds]);
+  }
+  expect(progress).toEqual([[700, "large"], [1_400, "large"], [2_000]]);
+});
+
+test("the function can clone the message's body", async () => {
+  const deliver = world.consumer((one, { message }) =>
+    client.pay(one, () => structuredClone(message.body)),
+  );
+  const one = invoice();
+  expect(summary([...(await deliver([one])), ...(await deliver([one]))])).toEqual([
+    "sent",
+    "skipped",
+  ]);
+  expect(await world.balance()).toBe(100);
+});
+
+test("a COMMIT that passes by tx is reported with its event", async () => {
+  const pool = new Pool({ connectionString: world.postgres.url });
+  onTestFinished(() => pool.end());
+  const deliver = world.consumer(() =>
+    withPg(pool, (tx) => Object.getPrototypeOf(tx).query("commit")),
+  );
+  expect(await deliver([invoice()])).toMatchObject([
+    { detail: expect.stringContaining("may be committed") },
+  ]);
+});
+
+test("a deferred trigger sees the function's settings", async () => {
+  await world.postgres.query(`create table visits (); create function count_visit() returns trigger language plpgsql as $$
+    begin insert into public.balances values (current_setting('search_path'), 9); return null; end $$;
+    create constraint trigger counted after insert on visits initially deferred for each row execute function count_visit()`);
+  await world.consumer((_, { message }) =>
+    client.run((query) =>
+      query(`insert into visits default values; set search_path = ${message.body.branch}`),
+    ),
+  )([invoice()], { envelope: { branch: "kobe" } });
+  expect(await world.postgres.query("select id from balances where yen = 9")).toEqual([
+    { id: "kobe" },
+  ]);
+});
+
 test("without Todoke's table, events wait and the error names the command", async () => {
   const [deliver, one] = [world.consumer(write), invoice()];
   const recheck = () => deliver.recorder.recheckDatabases(() => 30_000);
@@ -331,6 +470,31 @@ describe("a subscriber's once()", () => {
 
 // PGlite has one session, no roles for connections and no timers.
 describe.runIf(hasRealPostgres)("on a real server", () => {
+  test("retries a function whose row another transaction has just created", async () => {
+    const create = "insert into balances values ('jiro', 0)";
+    const deliver = world.consumer(() =>
+      client.run(async (query) => {
+        const { rowCount } = Object(await query("update balances set yen = 30 where id = 'jiro'"));
+        if (rowCount === 0) await world.postgres.query(create).then(() => query(create));
+      }),
+    );
+    expect([summary(await deliver([invoice()])), await world.balance()]).toEqual([["sent"], 30]);
+  });
+
+  test("independent of the batch: each event has its own now(), and the full time for a lock", async () => {
+    const seen: { now: string; wait: string }[] = [];
+    await world.consumer(() =>
+      client.run(async (query) => {
+        seen.push(
+          ...Object(await query("select now()::text, current_setting('lock_timeout') as wait"))
+            .rows,
+        );
+      }),
+    )([invoice(), invoice()]);
+    expect(seen.map(({ wait }) => wait)).toEqual(["1500ms", "1500ms"]);
+    expect(seen[0]?.now).not.toBe(seen[1]?.now);
+  });
+
   test("a lock that never ends delays only the events that need it", async () => {
     const holder = new PgClient(world.postgres.url);
     await holder.connect();

@@ -52,15 +52,16 @@ beforeAll(async () => {
   copy("src/schema.ts", "src/db.ts", "drizzle.config.ts");
   await shell(`npm install --prefix=.. --no-audit --prefer-offline ${PACKAGES}`);
   await shell("npx drizzle-kit generate; npx drizzle-kit migrate", postgres.url);
-  await postgres.query("insert into balances values ('C-7', 1000), ('fees', 0)");
+  await postgres.query("insert into balances values ('C-7', 1000)");
 
   await installInto(app, ["vitest", "@types/node"]);
-  await shell(code("npx drizzle-kit generate"));
+  await shell(code("printf"));
   copy(
     "src/events.ts",
     "src/consumer.ts",
     "src/migrator.ts",
     "src/fees.ts",
+    "src/withdraw.ts",
     "src/events.test.ts",
     "sst.config.ts",
   );
@@ -103,6 +104,23 @@ test("SST's `dev` wins over DATABASE_URL, also for a subscriber", async () => {
     `${postgres.url}_missing`,
   );
   expect([await balance("C-7"), await balance("fees")]).toEqual([6_320, 10]);
+});
+
+test("drizzle-kit push keeps the table of `todoke sql`, and the tables of other apps", async () => {
+  const other = await startPostgres();
+  onTestFinished(other.stop);
+  await other.query(
+    "create table other_app (id int); insert into todoke_receipts values ('c', 'e', 't', 'f')",
+  );
+  const filter = 'tablesFilter: ["invoices", "balances", "todoke_receipts"], $&';
+  writeInto(app, "push.config.ts", code("// drizzle.config.ts").replace("dialect:", filter));
+  const output = await shell(
+    "npx drizzle-kit push --force --verbose --config push.config.ts",
+    other.url,
+  );
+  expect(output).toContain('CREATE TABLE "invoices"');
+  expect(output).not.toMatch(/todoke_receipts|other_app/);
+  expect(await other.query("table other_app; table todoke_receipts")).toHaveLength(1);
 });
 
 test("the example compiles, and its test with tryEvent passes", async () => {
