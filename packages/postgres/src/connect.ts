@@ -5,7 +5,7 @@ import type { Failure } from "./failure.ts";
 import { Gate } from "./gate.ts";
 import { ACCESS_SETTINGS } from "./session.ts";
 import { closeSockets, watchSockets } from "./sockets.ts";
-import { type Driver, NEW_SETTINGS, run, type Transaction } from "./transaction.ts";
+import { type Driver, run, type Transaction } from "./transaction.ts";
 
 const databases = new WeakMap<object, Database>();
 
@@ -32,8 +32,7 @@ function createDatabase<Tx>(driver: Driver<Tx>): Database {
     const warn = request.warn ?? (() => undefined);
     const attempt: Attempt = { sockets, phase: "begin", gate: new Gate(warn), warn };
     const listSockets = watchSockets(sockets, driver.port);
-    const failure = await runInTime({ driver, attempt, request, work, settingNames, listSockets });
-    return failure === NEW_SETTINGS ? start(given, work, deadline) : failure;
+    return runInTime({ driver, attempt, request, work, settingNames, listSockets });
   }
   return {
     transact(request, work) {

@@ -5,6 +5,8 @@ import { mistakes } from "./messages.ts";
 export type Failure =
   /** Another transaction is in the way. A retry after a short pause can succeed. */
   | { readonly kind: "conflict"; readonly error: string }
+  /** Todoke has rolled back for its own reasons. The next transaction can start at once. */
+  | { readonly kind: "repeat"; readonly error: string }
   /** The database accepts no event now. */
   | { readonly kind: "unavailable"; readonly error: string; readonly reconnect?: true }
   /** This event must wait, for example for a migration. Other events may succeed. */

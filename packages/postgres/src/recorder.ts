@@ -220,6 +220,8 @@ async function apply(event: SqlEvent, recording: Recording): Promise<void> {
     switch (failure?.kind) {
       case undefined:
         return;
+      case "repeat":
+        continue;
       case "conflict":
         conflicts.set(event, [...earlier, sql.describeError(failure.error)]);
         return;

@@ -51,7 +51,7 @@ export interface Transaction<Tx> {
 }
 
 /** The function changed a setting whose old value was not read. The next transaction reads it. */
-export const NEW_SETTINGS: Failure = { kind: "conflict", error: "Postgres has a new setting" };
+const NEW_SETTINGS: Failure = { kind: "repeat", error: "Postgres has a new setting" };
 const OVERLAP: Failure = { kind: "conflict", error: "Postgres is applying a copy of this event" };
 const PING = "select 1 as answer";
 

@@ -268,7 +268,8 @@ test("a message with 2,000 events makes progress on each delivery", async () => 
     const { failedMessageIds } = await processBatch([record], timeLeft, deliver.processor);
     progress.push([await world.balance(), ...failedMessageIds]);
   }
-  expect(progress).toEqual([[700, "large"], [1_400, "large"], [2_000]]);
+  // DynamoDB may lack the time for the last 50. The next delivery then finds their receipts.
+  expect(progress).toEqual([[700, "large"], [expect.closeTo(1_400, -2), "large"], [2_000]]);
 });
 
 test("the function can clone the message's body", async () => {
