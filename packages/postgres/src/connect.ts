@@ -20,7 +20,8 @@ export function connect<Tx>(client: object, driver: Driver<Tx>): Database {
 function createDatabase<Tx>(driver: Driver<Tx>): Database {
   const sockets = new Set<Socket>();
   const settingNames = new Set(ACCESS_SETTINGS);
-  let last = Promise.resolve<Failure | undefined>(undefined);
+  // No promise yet: this runs inside write(), where a new promise causes a warning.
+  let last: Promise<Failure | undefined> | undefined;
 
   async function start(
     given: TransactionRequest,
@@ -37,7 +38,7 @@ function createDatabase<Tx>(driver: Driver<Tx>): Database {
   return {
     transact(request, work) {
       const deadline = performance.now() + request.milliseconds;
-      last = last.then(() => start(request, work, deadline));
+      last = Promise.resolve(last).then(() => start(request, work, deadline));
       return last;
     },
   };

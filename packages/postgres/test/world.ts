@@ -7,7 +7,7 @@ import {
 } from "@todoke/core/event";
 import { type Outcome, processBatch } from "@todoke/core/process";
 import { createRecorder } from "@todoke/core/record";
-import { type SqlEvent, withSql } from "@todoke/core/sql";
+import { withSql } from "@todoke/core/sql";
 import { sleep } from "@todoke/core/time";
 import { z } from "zod";
 import { queueRecord, type RecordOptions } from "../../core/test/queue-record.ts";
@@ -63,17 +63,10 @@ export async function startSqlWorld() {
       write,
       notify: ({ id }) => ({ body: { id } }),
     });
-    const real = withSql(createRecorder(inbox), { ...inbox, component: "shop/Invoices" });
+    const recorder = withSql(createRecorder(inbox), { ...inbox, component: "shop/Invoices" });
     const warnings = new Set<string>();
     const warn = (text: string) => warnings.add(text);
-    const recorder: typeof real = {
-      ...real,
-      record(groups: readonly (readonly SqlEvent[])[], timeLeft) {
-        for (const { sql } of groups.flat()) Object.assign(sql ?? {}, { warn });
-        return real.record(groups, timeLeft);
-      },
-    };
-    const processor = { ...aws.processor, registry: createRegistry([invoicePaid]), recorder };
+    const processor = { ...aws.processor, registry: createRegistry([invoicePaid]), recorder, warn };
     async function deliver(
       invoices: readonly Invoice[],
       {
