@@ -259,8 +259,8 @@ test("a message with 2,000 events makes progress on each delivery", async () => 
   );
   const events = Array.from({ length: 2_000 }, () => ({ type: "invoice.paid", data: invoice() }));
   await client.outside("select");
-  // Time passes only in Postgres. Each delivery has enough for 700 transactions.
-  const timeLeft = () => (world.relay.sent.length < 2_100 ? 30_000 : 4_400);
+  // Time passes only in Postgres. Each delivery has enough for 700 transactions, and then only its reserves.
+  const timeLeft = () => (world.relay.sent.length < 2_100 ? 30_000 : 8_400);
   const progress = [];
   for (const receiveCount of [1, 2, 3]) {
     world.relay.sent.length = 0;
@@ -268,8 +268,7 @@ test("a message with 2,000 events makes progress on each delivery", async () => 
     const { failedMessageIds } = await processBatch([record], timeLeft, deliver.processor);
     progress.push([await world.balance(), ...failedMessageIds]);
   }
-  // DynamoDB may lack the time for the last 50. The next delivery then finds their receipts.
-  expect(progress).toEqual([[700, "large"], [expect.closeTo(1_400, -2), "large"], [2_000]]);
+  expect(progress).toEqual([[700, "large"], [1_400, "large"], [2_000]]);
 });
 
 test("the function can clone the message's body", async () => {
