@@ -36,7 +36,7 @@ test.each([
   ],
   [
     "skips every event whose Postgres receipt exists",
-    "todoke-sql/standard/after-sql-commit/killed",
+    "todoke-sql/standard/after-last-commit/killed",
     '"no loss" is broken: 4 of 4 events lost',
   ],
 ])("the crash matrix fails for a consumer that %s", async (bug, cell, expected) => {
