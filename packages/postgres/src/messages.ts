@@ -55,7 +55,7 @@ export const warnings = {
     "Later events can see the change. Use SET LOCAL",
   unguarded:
     "The client's pool is not guarded, so a query can write outside the transaction, and each retry " +
-    "repeats it. Create the pool with guardPool(new Pool({ max: 1 }))",
+    "repeats it. Wrap the `Pool` in guardPool() before you give it to the client",
   singleClient:
     "Drizzle has a single Client, which cannot reconnect. After a lost connection, events wait " +
     `until Lambda replaces this instance. ${WORKING_DRIVER}`,
