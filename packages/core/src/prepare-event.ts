@@ -19,7 +19,7 @@ import { opaqueKind } from "./opaque.ts";
 import type { PreparedEvent, Recorder } from "./record.ts";
 import { definitionErrorText } from "./redact.ts";
 import { receivedAtOf, shardOf } from "./row.ts";
-import { splitWrites } from "./sql.ts";
+import { type SqlWrite, splitWrites, UNUSED_TRANSACTION, unusedTransactions } from "./sql.ts";
 import { printable } from "./text.ts";
 import { isoTime } from "./time.ts";
 import type { IdentifiedEvent } from "./verdict.ts";
@@ -50,6 +50,10 @@ interface Delivery {
   readonly position: number;
   /** Epoch milliseconds. */
   readonly now: number;
+  /** Parses the event again from its message. */
+  readonly reread: () => UnwrappedEvent;
+  /** The recorder knows an event as one object, so a rebuild changes that object. */
+  readonly target?: object;
 }
 
 /** Runs the app's functions on one event. It never throws. */
@@ -57,9 +61,10 @@ export function prepareEvent(
   event: UnwrappedEvent,
   delivery: Delivery,
   preparing: Preparing,
+  watch = true,
 ): EventContent {
   const attempt = (unwrapped: UnwrappedEvent) =>
-    runSteps({ ...preparing, unwrapped, delivery, watch: true });
+    runSteps({ ...preparing, unwrapped, delivery, watch });
   const asSent = attempt(event);
   if (event.parsed === undefined || !isUnread(asSent)) return asSent;
   const parsed = attempt({ ...event, ...event.parsed });
@@ -93,7 +98,6 @@ type Compare = (reads: FieldReads, readsLater: boolean) => Fingerprinted;
 
 function runSteps(input: Input): EventContent {
   const run: Run = { ...input, step: "ignore()", reading: input.unwrapped };
-  const unwatched = () => runSteps({ ...input, watch: false });
   try {
     const type = findType(run);
     if (!("read" in type)) return type;
@@ -106,13 +110,11 @@ function runSteps(input: Input): EventContent {
     }
     const identified = identify(type, run, warn);
     if (identified.kind === "refused") return identified;
-    const [content, hasStarted] = watchPromises(() =>
-      build(type, identified, run, warn, unwatched),
-    );
+    const [content, hasStarted] = watchPromises(() => build(type, identified, run, warn));
     if (hasStarted && content.kind === "prepared") warn(STARTED_WORK);
     return content;
   } catch (error) {
-    if (input.watch && failedOnProxy(error)) return unwatched();
+    if (input.watch && failedOnProxy(error)) return runSteps({ ...input, watch: false });
     // A definition gets the same input on each delivery, so a retry would throw again.
     const reason = error instanceof WriteRefused ? "write_refused" : "definition_failed";
     return refuse(reason, `${run.step} failed: ${describe(error, run)}`, run);
@@ -235,7 +237,6 @@ function build(
   { eventId, compare, notify, write }: Identified,
   run: Run,
   warn: Warn,
-  unwatched: () => EventContent,
 ): EventContent {
   const { reading, delivery, recorder, watch } = run;
   const reads: FieldReads = watch ? new Map() : allFields(reading);
@@ -248,7 +249,11 @@ function build(
   if (refusal) return refuse(refusal.reason, refusal.detail, run);
 
   run.step = "write()";
-  const { business, sql } = splitWrites(write(context, warn), (error) => describe(error, run));
+  const unused = new Set<SqlWrite>();
+  const { business, sql } = unusedTransactions.run(unused, () =>
+    splitWrites(write(context, warn), (error) => describe(error, run)),
+  );
+  if (unused.size > 0) warn(UNUSED_TRANSACTION);
   const planEvent = (digest?: string) => {
     const content = compare(reads, sql !== undefined);
     const event = { eventId, notification, ...content, digest: digest ?? content.digest };
@@ -261,7 +266,8 @@ function build(
   const { event, plan } = reads.size === readCount ? first : planEvent();
   if ("reason" in plan) return refuse(plan.reason, plan.detail, run);
   for (const text of plan.warnings) warn(text);
-  const prepared = { ...event, ...plan, redelivered: receiveCount(delivery.record) > 1 };
+  const redelivered = receiveCount(delivery.record) > 1;
+  const prepared = Object.assign(delivery.target ?? {}, { ...event, ...plan, redelivered });
   if (sql === undefined) return { kind: "prepared", event: prepared };
 
   // Puts what the SQL callback has read, now or in an earlier delivery, into the inbox row.
@@ -270,15 +276,13 @@ function build(
     const next = planEvent(stored);
     if (!("reason" in next.plan)) Object.assign(prepared, next.event, next.plan);
   }
-  // The recorder knows the event as this object, so the object is changed and not replaced.
-  function rebuildAfter(error: unknown): boolean {
-    const next = watch && failedOnProxy(error) ? unwatched() : undefined;
-    if (next?.kind === "prepared") Object.assign(prepared, next.event);
-    return next?.kind === "prepared";
-  }
+  const rebuild = (watches = watch): boolean =>
+    prepareEvent(delivery.reread(), { ...delivery, target: prepared }, run, watches).kind ===
+    "prepared";
+  const rebuildAfter = (error: unknown): boolean => watch && failedOnProxy(error) && rebuild(false);
   return {
     kind: "prepared",
-    event: Object.assign(prepared, { sql: { ...sql, warn, updateDigest, rebuildAfter } }),
+    event: Object.assign(prepared, { sql: { ...sql, warn, updateDigest, rebuild, rebuildAfter } }),
   };
 }
 

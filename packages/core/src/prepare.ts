@@ -32,10 +32,15 @@ export function prepare(record: QueueRecord, now: number, preparing: Preparing):
 }
 
 function prepareEvents(record: QueueRecord, now: number, preparing: Preparing): ReceivedEvent[] {
-  const unwrapped = unwrap(record, { ...preparing.registry, split: checkedSplit(preparing) });
+  const read = () => unwrap(record, { ...preparing.registry, split: checkedSplit(preparing) });
+  const unwrapped = read();
   if (unwrapped.kind !== "events") return [{ record, body: record.body, content: unwrapped }];
   const events = unwrapped.events.map((event, position) => {
-    const content = prepareEvent(event, { record, position, now }, preparing);
+    const reread = () => {
+      const again = read();
+      return (again.kind === "events" && again.events[position]) || event;
+    };
+    const content = prepareEvent(event, { record, position, now, reread }, preparing);
     const isUnidentified = content.kind === "refused" && content.eventId === undefined;
     const setup = isUnidentified ? setupMessage(event.message) : undefined;
     return { record, body: event.text, content: setup ?? content };

@@ -1,6 +1,7 @@
 // All that core knows about Postgres. The implementation is in @todoke/postgres and arrives with
 // the value that transaction() returns, so apps without Postgres do not bundle it.
 
+import { AsyncLocalStorage } from "node:async_hooks";
 import type { BusinessWrite } from "./business-write.ts";
 import { DefinitionFault } from "./errors.ts";
 import type { Recordable, Recorder, RecorderOptions } from "./record.ts";
@@ -28,6 +29,8 @@ export interface SqlEvent extends Recordable {
      * @returns true if the event must be tried again, with its new `sql`
      */
     readonly rebuildAfter?: (error: unknown) => boolean;
+    /** Call it before the function runs again: it may have changed its payload. It replaces `sql`. */
+    readonly rebuild?: () => void;
   };
 }
 
@@ -47,6 +50,12 @@ export interface SqlRecorder extends Pick<Recorder, "record"> {
   recheckDatabases(timeLeft: TimeLeft): Promise<{ readonly error?: string } | undefined>;
 }
 
+/** The transactions that the running `write()` or handler has built and not yet handed to Todoke. */
+export const unusedTransactions = new AsyncLocalStorage<Set<SqlWrite>>();
+
+export const UNUSED_TRANSACTION =
+  "A transaction() was built but never ran, so it wrote nothing. Return it from write(), or pass it to once()";
+
 /**
  * Separates what `write()` returned into DynamoDB writes and the `sql` of a {@link SqlEvent}.
  *
@@ -58,6 +67,7 @@ export function splitWrites(
 ): { readonly business: readonly BusinessWrite[] } & Pick<SqlEvent, "sql"> {
   const write = writes.find((one): one is SqlWrite => "createSqlRecorder" in Object(one));
   if (write === undefined) return { business: writes };
+  unusedTransactions.getStore()?.delete(write);
   if (writes.length === 1) return { business: [], sql: { write, describeError } };
   throw new DefinitionFault(
     "transaction() cannot commit together with other writes. Return only the transaction",

@@ -13,7 +13,13 @@ import { isJsonObject, type Json, parseStructure } from "./json.ts";
 import { type PlanOptions, repeatedRowFault } from "./plan.ts";
 import type { Recorder } from "./record.ts";
 import { sourceLocation } from "./source-location.ts";
-import { type SqlEvent, splitWrites } from "./sql.ts";
+import {
+  type SqlEvent,
+  type SqlWrite,
+  splitWrites,
+  UNUSED_TRANSACTION,
+  unusedTransactions,
+} from "./sql.ts";
 import { abortBefore, type Clock, type Random, type TimeLeft } from "./time.ts";
 import type { Warn, Warnings } from "./warnings.ts";
 import { fromBusinessWrite, toWrite, type Write } from "./write.ts";
@@ -151,7 +157,11 @@ export async function handleNotification(
     hasReceipt ||= outcome?.kind === "recorded";
   };
   try {
-    await runHandler((once) => handler(notification, { idempotencyKey: key, once }), once, warn);
+    const unused = new Set<SqlWrite>();
+    await unusedTransactions.run(unused, () =>
+      runHandler((once) => handler(notification, { idempotencyKey: key, once }), once, warn),
+    );
+    if (unused.size > 0) warn(UNUSED_TRANSACTION);
     // The handler has caught the error. A receipt would now lose the rows.
     if (!hasReceipt && outage) throw outage;
     if (!hasReceipt) await send(receipt);

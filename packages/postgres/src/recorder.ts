@@ -49,6 +49,8 @@ interface Recording {
   readonly timeLeft: TimeLeft;
   readonly outcomes: Map<SqlEvent, RecordOutcome>;
   readonly lookedUp: Set<SqlEvent>;
+  /** Events whose function has run. */
+  readonly started: Set<SqlEvent>;
   /** Events whose rows are committed, by this delivery or an earlier one. */
   readonly applied: Set<SqlEvent>;
   /** The errors of each event's conflicts. */
@@ -66,6 +68,7 @@ export function createSqlRecorder(inbox: Instance["inbox"], options: SqlOptions)
         timeLeft,
         outcomes: new Map(),
         lookedUp: new Set(),
+        started: new Set(),
         applied: new Set(),
         conflicts: new Map(),
         outages: new Map(),
@@ -250,7 +253,7 @@ async function commit(
   event: SqlEvent,
   { database, writeRows, isolationLevel }: PostgresWrite,
   milliseconds: number,
-  { instance, outcomes, applied }: Recording,
+  { instance, outcomes, applied, started }: Recording,
 ): Promise<{ readonly failure: Failure | undefined; readonly hasBegun: boolean }> {
   const { eventId, eventType, fingerprint, digest, sql } = event;
   let hasBegun = false;
@@ -262,8 +265,10 @@ async function commit(
       if (detail === undefined) sql?.updateDigest?.(existing.digest);
       return undefined;
     }
-    await run(writeRows);
-    sql?.updateDigest?.();
+    if (started.has(event)) sql?.rebuild?.();
+    started.add(event);
+    await run(writeOf(event)?.writeRows ?? writeRows);
+    event.sql?.updateDigest?.();
     return event.digest === digest ? undefined : event.digest;
   };
   const { component } = instance.options;

@@ -1,5 +1,6 @@
 import { DefinitionFault } from "@todoke/core/errors";
 import type { BusinessWrite } from "@todoke/core/event";
+import { unusedTransactions } from "@todoke/core/sql";
 import { scope } from "./attempt.ts";
 import {
   type Database,
@@ -40,5 +41,6 @@ export function sqlWrite(
       throw new DefinitionFault("transaction() is not a DynamoDB write. Return it unchanged");
     },
   };
+  unusedTransactions.getStore()?.add(write);
   return [write];
 }

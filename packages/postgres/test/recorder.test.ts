@@ -283,6 +283,27 @@ test("the function can clone the message's body", async () => {
   expect(await world.balance()).toBe(100);
 });
 
+test.each(["deadlock_detected", "unique_violation"])(
+  "after %s, the function gets its payload as it was sent",
+  async (error) => {
+    const statements = [`do $$ begin raise ${error}; end $$`];
+    const deliver = world.consumer((one, { message }) =>
+      client.run(async (query) => {
+        one.yen += Object(message.body.data).tips.pop();
+        await query(statements.pop() ?? `update balances set yen = ${one.yen} where id = 'taro'`);
+      }),
+    );
+    await deliver([Object.assign(invoice(), { tips: [1, 20] })]);
+    expect(await world.balance()).toBe(120);
+  },
+);
+
+test("warns of a transaction() that write() does not return", async () => {
+  const deliver = world.consumer((one) => client.pay(one).slice(1));
+  await deliver([invoice()]);
+  expect([...deliver.warnings]).toEqual([expect.stringContaining("never ran")]);
+});
+
 test("a COMMIT that passes by tx is reported with its event", async () => {
   const pool = new Pool({ connectionString: world.postgres.url });
   onTestFinished(() => pool.end());
@@ -430,7 +451,7 @@ test("replaces a connection that has become read-only, as after a failover", asy
 });
 
 describe("a subscriber's once()", () => {
-  function notify(name: string, eventId: string, handler: NoticeHandler) {
+  function notify(name: string, eventId: string, handler: NoticeHandler, warned: string[] = []) {
     const { inbox } = world;
     const recorder = withSql(createRecorder(inbox), {
       ...inbox,
@@ -443,6 +464,7 @@ describe("a subscriber's once()", () => {
       name,
       recorder,
       clock: Date.now,
+      warn: (text) => warned.push(text),
     });
   }
   const pay: NoticeHandler = (_, { once }) => once(client.pay(invoice()));
@@ -456,6 +478,13 @@ describe("a subscriber's once()", () => {
     expect(await world.balance()).toBe(100);
     await Promise.all(["a", "b", "c"].map((name) => notify(name, "INV-1", pay)));
     expect(await world.balance()).toBe(400);
+  });
+
+  test("warns of a transaction() that is only awaited", async () => {
+    const warned: string[] = [];
+    await notify("points", "INV-3", pay, warned);
+    await notify("points", "INV-4", async () => void (await client.pay(invoice())), warned);
+    expect(warned).toEqual([expect.stringContaining("never ran")]);
   });
 
   test("throws WriteRefused for a violated constraint", async () => {
