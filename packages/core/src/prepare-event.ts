@@ -1,3 +1,4 @@
+import { AsyncLocalStorage } from "node:async_hooks";
 import { watchPromises } from "./background.ts";
 import { type DeadLetterReason, type Refusal, WriteRefused } from "./errors.ts";
 import type { EventType, ReadPayload, Registry } from "./event.ts";
@@ -276,9 +277,11 @@ function build(
     const next = planEvent(stored);
     if (!("reason" in next.plan)) Object.assign(prepared, next.event, next.plan);
   }
-  const rebuild = (watches = watch): boolean =>
-    prepareEvent(delivery.reread(), { ...delivery, target: prepared }, run, watches).kind ===
-    "prepared";
+  // Bound, so that background errors of the definition are caught as in its first run.
+  const rebuild = AsyncLocalStorage.bind((watches = watch): boolean => {
+    const again = { ...delivery, target: prepared };
+    return prepareEvent(delivery.reread(), again, run, watches).kind === "prepared";
+  });
   const rebuildAfter = (error: unknown): boolean => watch && failedOnProxy(error) && rebuild(false);
   return {
     kind: "prepared",

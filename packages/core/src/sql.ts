@@ -31,6 +31,8 @@ export interface SqlEvent extends Recordable {
     readonly rebuildAfter?: (error: unknown) => boolean;
     /** Call it before the function runs again: it may have changed its payload. It replaces `sql`. */
     readonly rebuild?: () => void;
+    /** A subscriber cannot rebuild. If this is true, only a redelivery may run the function again. */
+    readonly hasChangedInput?: () => boolean;
   };
 }
 

@@ -1,4 +1,5 @@
 import { setImmediate } from "node:timers/promises";
+import { inspect } from "node:util";
 import {
   ConditionalCheckFailedException,
   type DynamoDBClient,
@@ -128,7 +129,7 @@ export async function handleNotification(
   const once: Once = async (writes) => {
     const { business, sql } = splitWrites(toBusinessWrites(writes), errorText);
     const event: SqlEvent = {
-      ...(sql && { sql: { ...sql, warn } }),
+      ...(sql && { sql: { ...sql, warn, hasChangedInput: watchChanges(notification.body) } }),
       eventId: key,
       eventType: notification.eventType,
       // All notifications of an event are identical, so there is nothing to compare.
@@ -175,6 +176,13 @@ export async function handleNotification(
     await send(release).catch(() => undefined);
     return { kind: "given-back", error: describe(error) };
   }
+}
+
+/** @returns a function that says whether the value has changed. A handler can put anything into it. */
+function watchChanges(value: unknown): () => boolean {
+  const asText = () => inspect(value, { depth: null, maxArrayLength: null, maxStringLength: null });
+  const before = asText();
+  return () => asText() !== before;
 }
 
 type Once = NotificationContext["once"];

@@ -16,6 +16,7 @@ export const guarantees = [
   "outages are not the event's fault",
   "valid events are accepted",
   "payloads expire",
+  "independent of the batch",
 ] as const;
 
 export type Guarantee = (typeof guarantees)[number];

@@ -218,6 +218,9 @@ async function apply(event: SqlEvent, recording: Recording): Promise<void> {
       const error = outages.get(write.database) ?? errors.at(-1);
       return settle(retryLater(error ? "unavailable" : "out_of_time", error));
     }
+    if (recording.started.has(event) && sql.hasChangedInput?.()) {
+      return settle(retryLater("transaction_conflict", CHANGED_INPUT));
+    }
 
     const { failure, hasBegun } = await commit(event, write, milliseconds, recording);
     switch (failure?.kind) {
@@ -239,7 +242,7 @@ async function apply(event: SqlEvent, recording: Recording): Promise<void> {
       case "refused": {
         const { reason, error } = failure;
         if (reason === "definition_failed" && sql.rebuildAfter?.(error)) continue;
-        if (reason !== "business_conflict" || !mayBeRace)
+        if (reason !== "business_conflict" || !mayBeRace || sql.hasChangedInput?.())
           return settle({ kind: "refused", reason, detail: sql.describeError(error) });
         // Another transaction may have created the row after the function looked for it.
         mayBeRace = false;
@@ -247,6 +250,9 @@ async function apply(event: SqlEvent, recording: Recording): Promise<void> {
     }
   }
 }
+
+const CHANGED_INPUT =
+  "Postgres needs another run of the function, but the function has changed the notification's body. It runs after the redelivery";
 
 /** Runs one SQL transaction. Unless it fails, the event is then applied or a `payload_mismatch`. */
 async function commit(

@@ -377,7 +377,7 @@ test("one effect: four consumers get the same 60 events in different orders", as
   expect([await world.balance(), await world.receipts()]).toEqual([6_000, 60]);
 });
 
-test("atomic: a function cannot commit the receipts of its batch", async () => {
+test("atomic: a function cannot commit its receipt without its rows", async () => {
   const outcomes = await world.consumer(write)([invoice({ note: "COMMIT" }), invoice()]);
   expect(summary(outcomes)).toEqual(["definition_failed", "sent"]);
   expect([await world.balance(), await world.receipts()]).toEqual([100, 1]);
@@ -478,6 +478,22 @@ describe("a subscriber's once()", () => {
     expect(await world.balance()).toBe(100);
     await Promise.all(["a", "b", "c"].map((name) => notify(name, "INV-1", pay)));
     expect(await world.balance()).toBe(400);
+  });
+
+  test("does not run a function again on a body that it has changed", async () => {
+    const statements = ["do $$ begin raise deadlock_detected; end $$"];
+    const handler: NoticeHandler = ({ body }, { once }) => {
+      const { tips } = Object.assign(Object(body), { tips: [1, 20] });
+      return once(
+        client.run(async (query) => {
+          await query(`update balances set yen = ${tips.pop()} where id = 'taro'`);
+          await query(statements.pop() ?? "select 1");
+        }),
+      );
+    };
+    expect(await notify("tips", "INV-5", handler)).toMatchObject({ kind: "given-back" });
+    await notify("tips", "INV-5", handler);
+    expect(await world.balance()).toBe(20);
   });
 
   test("warns of a transaction() that is only awaited", async () => {

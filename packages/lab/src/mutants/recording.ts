@@ -214,6 +214,12 @@ export const recordingBugs: readonly Bug[] = [
     mapNewRows(() => ({ pending_shard: "lost" })),
   ),
   bug(
+    "forgets the place of an event in its message",
+    "independent of the batch",
+    "one message, swept on FIFO",
+    mapNewRows(({ source }) => ({ source: { ...source, position: 0 } })),
+  ),
+  bug(
     "makes a new row due at once",
     "few duplicates",
     "random",

@@ -65,7 +65,7 @@ function checkOrder(judge: Judge, own: Message, eventId: string): void {
       if (event.eventId === eventId) return;
       if (isWaiting(judge, message, event)) {
         judge.violate(
-          "isolation",
+          message === own ? "independent of the batch" : "isolation",
           `${eventId} was published before ${event.eventId} of its message group`,
         );
       }
