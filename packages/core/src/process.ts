@@ -262,10 +262,7 @@ async function recordEvents(groups: Groups, { recorder, timeLeft, now }: Batch):
   const events = groups.map((group) =>
     unblocked(group).flatMap(({ state }) => (state.kind === "prepared" ? state.event : [])),
   );
-  // A long message may need several deliveries. Each needs time to store the dead letters that it found.
-  const isLong = groups.flat().filter(sharesMessage).length > limits.batchSize;
-  const reserve = isLong ? limits.publishReserveMilliseconds : 0;
-  const outcomes = await recorder.record(events, () => timeLeft() - reserve);
+  const outcomes = await recorder.record(events, timeLeft);
   for (const entry of groups.flat()) {
     if (entry.state.kind !== "prepared") continue;
     const { event } = entry.state;

@@ -104,8 +104,13 @@ async function record(
   const events = groups.flat();
   await lookUpReceipts(events, recording);
 
+  // A long message may need several deliveries. Each needs time to store the dead letters that it found.
+  const reserve = () =>
+    outcomes.values().some(({ kind }) => kind === "refused")
+      ? limits.publishReserveMilliseconds
+      : 0;
   let waiting = unsettled(groups, recording);
-  while (waiting.length > 0 && timeLeft() >= limits.stopStartingMilliseconds) {
+  while (waiting.length > 0 && timeLeft() >= limits.stopStartingMilliseconds + reserve()) {
     await pMap(
       packTransactions(waiting),
       (transaction) => commit(transaction, recording),
