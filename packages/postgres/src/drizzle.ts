@@ -83,7 +83,10 @@ function gateTransaction(tx: DrizzleTransaction, gate: Gate): DrizzleTransaction
   watchBuilders(tx, ["insert", "update", "delete"], gate);
   intercept(tx, "execute", (build, args) => {
     const query = Object(build(...args));
-    if (!gate.isClosed && isWrite(query.getQuery?.().sql ?? "")) gate.expectWrite();
+    const text = query.getQuery?.().sql ?? "";
+    // A builder, alone or inside WITH, has been counted already.
+    const mayBeCounted = "then" in Object(args[0]) || /^\s*with\b/i.test(text);
+    if (!gate.isClosed && !mayBeCounted && isWrite(text)) gate.expectWrite();
     return query;
   });
   return tx;

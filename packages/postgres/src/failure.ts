@@ -92,6 +92,7 @@ const NO_TRANSACTIONS =
 export function beginFailure(error: unknown): Failure {
   const sqlError = findSqlError(error);
   if (sqlError === undefined) {
+    if (errorText(error).includes("getSQL is not a function")) return mistake(mistakes.oldDrizzle);
     const isRefused = causesOf(error).some(({ message }) => NO_TRANSACTIONS.test(String(message)));
     return isRefused ? mistake(mistakes.noTransactions) : connectionFailure(error);
   }

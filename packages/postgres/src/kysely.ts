@@ -32,12 +32,18 @@ export function transaction<Tables>(
         transformResult: async ({ result }) => result,
       });
       gateExecutor(copy.getExecutor(), gate);
-      watchBuilders(copy, ["insertInto", "updateTable", "deleteFrom", "mergeInto"], gate);
-      return copy;
+      return watchWrites(copy, gate);
     },
     warning: warnings.unguarded,
   });
   return sqlWrite(database, writeRows, options);
+}
+
+function watchWrites(tx: object, gate: Gate): object {
+  watchBuilders(tx, ["insertInto", "updateTable", "deleteFrom", "mergeInto"], gate);
+  for (const name of ["with", "withRecursive", "withSchema", "withPlugin", "withoutPlugins"])
+    intercept(tx, name, (derive, args) => watchWrites(Object(derive(...args)), gate));
+  return tx;
 }
 
 /** Plugins see neither compiled queries nor errors. The executor sees both. */

@@ -21,6 +21,7 @@ export const mistakes = {
   isolation:
     "The function cannot change the isolation level of a running transaction. " +
     'Pass { isolationLevel: "serializable" }, or another level, as the third argument of transaction()',
+  oldDrizzle: "This version of Drizzle cannot send a plain text. Use drizzle-orm 0.36 or later",
   noTransactions: `This driver cannot keep a transaction open, so Todoke cannot work with it. ${WORKING_DRIVER}`,
 };
 
@@ -28,9 +29,9 @@ export const mistakes = {
 export const warnings = {
   noStatement:
     "The SQL function sent no statement through `tx`, and the event counts as applied. " +
-    "If it should write, use `tx` and await each query. Kysely also needs .execute()",
+    "If it should write, use `tx` and await each query. With Kysely, also call .execute()",
   unsentWrite:
-    "The SQL function built a write that it never sent. Await each query. Kysely also needs .execute()",
+    "The SQL function built a write that it never sent. Await each query. With Kysely, also call .execute()",
   notAwaited:
     "The SQL function returned before its queries had finished. Todoke waited for them, but refuses " +
     "a query that starts later. Await each query, and use for…of instead of forEach",
@@ -49,7 +50,7 @@ export const warnings = {
     "Catch only the error code that you expect",
   sessionState:
     "The SQL function changes a setting or creates a temporary table for the whole session. Todoke " +
-    "undoes that after each event. Use SET LOCAL and ON COMMIT DROP",
+    "undoes that after each event if it can. Use SET LOCAL and ON COMMIT DROP",
   unknownSetting:
     "The SQL function changes settings of the session that Todoke cannot restore. " +
     "Later events can see the change. Use SET LOCAL",

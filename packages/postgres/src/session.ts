@@ -32,13 +32,19 @@ export async function withOriginalAccess(
   if (changed) await switchTo(changed);
 }
 
+/** A cursor, a deferred constraint or another role can prevent it. The event must still commit. */
+const dropTemporary = (table: string): string => `do $$ begin
+  execute ${literal(`drop table pg_temp.${table} cascade`)};
+exception when undefined_table or invalid_schema_name or object_in_use or insufficient_privilege then null;
+end $$`;
+
 /** Makes what the function has changed for the session end with the transaction. */
 export async function restoreSession(
   query: Query,
   original: Settings,
   { settings, temporaryTables }: Gate,
 ): Promise<void> {
-  for (const table of temporaryTables) await query(`drop table if exists pg_temp.${table} cascade`);
+  for (const table of temporaryTables) await query(dropTemporary(table));
   if (settings.size === 0) return;
   // The session gets its old value. The transaction keeps the new one, for deferred triggers.
   await query(`with restored as (

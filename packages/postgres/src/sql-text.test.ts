@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { readEffects } from "./sql-text.ts";
+import { isWrite, readEffects } from "./sql-text.ts";
 
 test.each([
   "COMMIT",
@@ -49,4 +49,13 @@ test.each([
   ["insert into temp values (1); create table temp (a int)", []],
 ])("the lasting temporary tables of %j", (text, tables) => {
   expect(readEffects(text).temporaryTables).toEqual(tables);
+});
+
+test.each([
+  ["call close_day()", true],
+  ["with old as (select 1) delete from t", true],
+  ["with old as (select 'delete') table old", false],
+  ["update set yen = 1", false],
+])("whether %j is a write that must be sent", (text, expected) => {
+  expect(isWrite(text)).toBe(expected);
 });

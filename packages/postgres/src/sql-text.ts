@@ -4,7 +4,7 @@
 /** What one query does. It can hold several statements. */
 export interface Effects {
   readonly endsTransaction: boolean;
-  /** How often it says INSERT, UPDATE, DELETE or MERGE. */
+  /** How often it says INSERT, UPDATE, DELETE, MERGE or CALL. */
   readonly writes: number;
   /** The settings that it changes for the session. Undefined for a name that cannot be read. */
   readonly settings: readonly (string | undefined)[];
@@ -20,13 +20,15 @@ export function readEffects(text: string, values: readonly unknown[] = []): Effe
   const hasBody = words.some((word, at) => word === "begin" && words[at + 1] === "atomic");
   return {
     endsTransaction: statements.some((one) => (one[0] === "end" ? !hasBody : endsTransaction(one))),
-    writes: words.filter((word) => /^(insert|update|delete|merge)$/.test(word)).length,
+    writes: words.filter((word) => /^(insert|update|delete|merge|call)$/.test(word)).length,
     settings: [...statements.flatMap(changedBySet), ...changedBySetConfig(words, values)],
     temporaryTables: statements.flatMap(temporaryTable),
   };
 }
 
-export const isWrite = (text: string): boolean => /^\s*(insert|update|delete|merge)\b/i.test(text);
+export const isWrite = (text: string): boolean =>
+  /^\s*(insert|update(?!\s+set\b)|delete|merge|call|with)\b/i.test(text) &&
+  readEffects(text).writes > 0;
 
 type Words = readonly string[];
 

@@ -31,6 +31,27 @@ afterAll(async () => {
 
 const ADD = "update balances set yen = yen + 1 where id = 'taro'";
 
+test.each([
+  "create temp table open_lines as select 1; declare lines cursor for table open_lines",
+  "create temp table gone (); drop table gone",
+])("a temporary table that Todoke cannot drop does not fail the event: %s", async (text) => {
+  const deliver = world.consumer(() => withPg(pool, (tx) => tx.query(`${text}; ${ADD}`)));
+  expect(summary(await deliver([invoice()]))).toEqual(["sent"]);
+  expect(await world.balance()).toBe(1);
+});
+
+test("Kysely: a write in another schema that is never sent gets a warning", async () => {
+  const db = new Kysely<{ balances: object }>({ dialect: new PostgresDialect({ pool }) });
+  const deliver = world.consumer(() =>
+    withKysely(db, async (tx) => {
+      await tx.selectFrom("balances").selectAll().execute();
+      tx.withSchema("public").deleteFrom("balances");
+    }),
+  );
+  await deliver([invoice()]);
+  expect([...deliver.warnings]).toContain(warnings.unsentWrite);
+});
+
 test("a driver without transactions is explained, and is no outage", async () => {
   const db = drizzleOverHttp(async (text) => ({ rows: await world.postgres.query(text) }));
   const queryOnly = Object({ query: world.postgres.query });
