@@ -1,4 +1,3 @@
-import { setImmediate } from "node:timers/promises";
 import { inspect } from "node:util";
 import {
   ConditionalCheckFailedException,
@@ -6,14 +5,12 @@ import {
   PutItemCommand,
   UpdateItemCommand,
 } from "@aws-sdk/client-dynamodb";
-import { catchBackgroundErrors } from "./background.ts";
 import { toBusinessWrites, type WriteInput } from "./business-write.ts";
 import { errorText, WriteRefused } from "./errors.ts";
 import type { EventType } from "./event.ts";
 import { isJsonObject, type Json, parseStructure } from "./json.ts";
 import { type PlanOptions, repeatedRowFault } from "./plan.ts";
 import type { Recorder } from "./record.ts";
-import { sourceLocation } from "./source-location.ts";
 import {
   type SqlEvent,
   type SqlWrite,
@@ -21,6 +18,7 @@ import {
   UNUSED_TRANSACTION,
   unusedTransactions,
 } from "./sql.ts";
+import { describeError, type Once, runHandler } from "./subscriber-handler.ts";
 import { abortBefore, type Clock, type Random, type TimeLeft } from "./time.ts";
 import type { Warn, Warnings } from "./warnings.ts";
 import { fromBusinessWrite, toWrite, type Write } from "./write.ts";
@@ -169,12 +167,12 @@ export async function handleNotification(
     return { kind: "done" };
   } catch (error) {
     if (hasReceipt) {
-      const warning = `The handler failed after once() had committed, and is not called again. Await all other work, then call once(). ${describe(error)}`;
+      const warning = `The handler failed after once() had committed, and is not called again. Await all other work, then call once(). ${describeError(error)}`;
       return { kind: "done", warning };
     }
     // If this fails too, the claim expires by itself.
     await send(release).catch(() => undefined);
-    return { kind: "given-back", error: describe(error) };
+    return { kind: "given-back", error: describeError(error) };
   }
 }
 
@@ -183,53 +181,6 @@ function watchChanges(value: unknown): () => boolean {
   const asText = () => inspect(value, { depth: null, maxArrayLength: null, maxStringLength: null });
   const before = asText();
   return () => asText() !== before;
-}
-
-type Once = NotificationContext["once"];
-
-/**
- * Runs a handler, and waits for each call of `once` that the handler did not wait for.
- *
- * @throws the first error of the handler, of such a call, or of other work that it did not wait for
- */
-async function runHandler(handler: (once: Once) => unknown, once: Once, warn: Warn): Promise<void> {
-  const calls: Promise<unknown>[] = [];
-  const errors: unknown[] = [];
-  let phase: "running" | "returned" | "over" = "running";
-  let hasFailedCall = false;
-  const trackedOnce: Once = async (writes) => {
-    if (phase === "over") {
-      const text = "once() was called after the handler had returned, and wrote nothing. Await it";
-      warn(text);
-      throw new Error(text);
-    }
-    // Work that was not awaited has failed. A receipt would prevent its retry.
-    if (errors.length > 0) throw errors[0];
-    const call = once(writes);
-    calls.push(
-      call.catch((error) => {
-        hasFailedCall = true;
-        if (phase === "returned") errors.push(error);
-      }),
-    );
-    await call;
-  };
-  const onError = (error: unknown) => {
-    if (phase !== "over") errors.push(error);
-    else warn(`Work that the handler did not await has failed: ${describe(error)}`);
-  };
-  await catchBackgroundErrors(async () => handler(trackedOnce), onError).catch(onError);
-  phase = "returned";
-  for (const call of calls) await call;
-  // Node reports a rejection as unhandled only after all waiting promises have run.
-  if (hasFailedCall) await setImmediate();
-  phase = "over";
-  if (errors.length > 0) throw errors[0];
-}
-
-function describe(error: unknown): string {
-  const location = sourceLocation(error);
-  return errorText(error) + (location ? ` (${location})` : "");
 }
 
 /** The item has no TTL, because a kept event can be republished at any time. */
