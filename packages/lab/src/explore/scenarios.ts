@@ -42,7 +42,8 @@ const repeat = (times: number, ...turns: readonly Turn[]) =>
 
 const OLD = { version: "0.1" } as const;
 const twoEvents = messages(created("e1"), raised("e2"));
-const threeEvents = ["e1", "e2", "e3"].map((id) => created(id));
+// e4 is in an earlier shard than the others, so the index does not have them in their order.
+const threeEvents = ["e1", "e4", "e2"].map((id) => created(id));
 const twoConsumers = [deliver(), deliver({ version: "next" }), rowsBecomeDue, sweep()];
 const sweepThenRedeliver = [deliver(), rowsBecomeDue, sweep(), visibilityEnds, deliver()];
 // Without the migration, which would add a receipt that the consumer failed to write.
