@@ -128,7 +128,7 @@ export const postgresBugs: readonly Bug[] = [
     takesFailure("waiting", REFUSED),
   ),
   bug(
-    "refuses the events after one that Postgres refused",
+    "refuses a whole Postgres batch for one invalid event",
     "valid events are accepted",
     "refused by Postgres",
     onDatabase((real) => {
