@@ -260,7 +260,7 @@ test("a message with 2,000 events makes progress on each delivery", async () => 
   const events = Array.from({ length: 2_000 }, () => ({ type: "invoice.paid", data: invoice() }));
   await client.outside("select");
   // Time passes only in Postgres. Each delivery has enough for 700 transactions, and then only its reserves.
-  const timeLeft = () => (world.relay.sent.length < 2_100 ? 30_000 : 8_400);
+  const timeLeft = () => (world.relay.sent.length < 2_100 ? 30_000 : 4_400);
   const progress = [];
   for (const receiveCount of [1, 2, 3]) {
     world.relay.sent.length = 0;
