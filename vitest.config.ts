@@ -1,4 +1,4 @@
-import { ownTables } from "@todoke/core/tables";
+import { ownTables } from "@todoke/core/dynamodb/tables";
 import { tables } from "@todoke/domain/tables";
 import { defineConfig } from "vitest/config";
 import { BaseSequencer, type Reporter, type TestSpecification } from "vitest/node";

@@ -1,5 +1,5 @@
 import { createHash, randomBytes, timingSafeEqual } from "node:crypto";
-import type { Clock } from "@todoke/core/time";
+import type { Clock } from "@todoke/core/base/time";
 import { createRemoteJWKSet, errors, type JWTPayload, jwtVerify } from "jose";
 import { z } from "zod";
 import { type Caller, roles } from "./caller.ts";

@@ -1,9 +1,9 @@
 import { paginateQuery, QueryCommand } from "@aws-sdk/client-dynamodb";
-import { type Item, toItem, toPlain } from "@todoke/core/attribute-value";
-import { daysToSeconds, limits } from "@todoke/core/limits";
-import type { InboxRow } from "@todoke/core/row";
-import { printable } from "@todoke/core/text";
-import { isoTime } from "@todoke/core/time";
+import { daysToSeconds, limits } from "@todoke/core/base/limits";
+import { printable } from "@todoke/core/base/text";
+import { isoTime } from "@todoke/core/base/time";
+import { type Item, toItem, toPlain } from "@todoke/core/dynamodb/attribute-value";
+import type { InboxRow } from "@todoke/core/inbox/row";
 import type { OperationsContext } from "./context.ts";
 import type * as c from "./contract.ts";
 import { newId, readItems } from "./items.ts";

@@ -1,5 +1,5 @@
-import { limits } from "@todoke/core/limits";
-import type { SweepRun } from "@todoke/core/sweep-runs";
+import { limits } from "@todoke/core/base/limits";
+import type { SweepRun } from "@todoke/core/sweeper/runs";
 import type * as c from "./contract.ts";
 import type { Outage, Outages } from "./outages.ts";
 import type { Probed } from "./prober.ts";

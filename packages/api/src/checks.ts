@@ -1,7 +1,7 @@
 import { GetItemCommand } from "@aws-sdk/client-dynamodb";
 import { GetTopicAttributesCommand } from "@aws-sdk/client-sns";
-import { toItem } from "@todoke/core/attribute-value";
-import { FLAGS_KEY } from "@todoke/core/sweep-runs";
+import { toItem } from "@todoke/core/dynamodb/attribute-value";
+import { FLAGS_KEY } from "@todoke/core/sweeper/runs";
 import type { Caller } from "./caller.ts";
 import type { ApiContext } from "./context.ts";
 import type * as c from "./contract.ts";

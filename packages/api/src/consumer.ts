@@ -7,9 +7,9 @@ import {
   GetEventSourceMappingCommand,
   UpdateEventSourceMappingCommand,
 } from "@aws-sdk/client-lambda";
-import { toItem, toPlain } from "@todoke/core/attribute-value";
-import { errorText } from "@todoke/core/errors";
-import { abortBefore, type TimeLeft } from "@todoke/core/time";
+import { errorText } from "@todoke/core/base/errors";
+import { abortBefore, type TimeLeft } from "@todoke/core/base/time";
+import { toItem, toPlain } from "@todoke/core/dynamodb/attribute-value";
 import { commit } from "./actions.ts";
 import { type Actor, entryOf } from "./activity.ts";
 import { type Caller, errorFor } from "./caller.ts";

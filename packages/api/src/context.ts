@@ -2,11 +2,11 @@ import type { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import type { LambdaClient } from "@aws-sdk/client-lambda";
 import type { SNSClient } from "@aws-sdk/client-sns";
 import type { SQSClient } from "@aws-sdk/client-sqs";
-import type { Backlog } from "@todoke/core/backlog";
-import type { Counters } from "@todoke/core/counters";
-import type { Publisher } from "@todoke/core/publisher";
-import type { TableNames } from "@todoke/core/tables";
-import type { Clock, Random, Sleep } from "@todoke/core/time";
+import type { Clock, Random, Sleep } from "@todoke/core/base/time";
+import type { TableNames } from "@todoke/core/dynamodb/tables";
+import type { Backlog } from "@todoke/core/publishing/backlog";
+import type { Publisher } from "@todoke/core/publishing/publisher";
+import type { Counters } from "@todoke/core/telemetry/counters";
 import type { Access } from "./access.ts";
 import type * as c from "./contract.ts";
 

@@ -1,6 +1,6 @@
 import { ScanCommand } from "@aws-sdk/client-dynamodb";
-import { toPlain } from "@todoke/core/attribute-value";
-import { isoTime } from "@todoke/core/time";
+import { isoTime } from "@todoke/core/base/time";
+import { toPlain } from "@todoke/core/dynamodb/attribute-value";
 import type { Caller } from "./caller.ts";
 import type { ApiContext } from "./context.ts";
 import type * as c from "./contract.ts";

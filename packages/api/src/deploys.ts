@@ -1,8 +1,8 @@
 import { PutItemCommand } from "@aws-sdk/client-dynamodb";
 import { GetFunctionConfigurationCommand } from "@aws-sdk/client-lambda";
-import { toItem } from "@todoke/core/attribute-value";
-import { daysToSeconds, limits } from "@todoke/core/limits";
-import { isoTime } from "@todoke/core/time";
+import { daysToSeconds, limits } from "@todoke/core/base/limits";
+import { isoTime } from "@todoke/core/base/time";
+import { toItem } from "@todoke/core/dynamodb/attribute-value";
 import { listNewest } from "./activity.ts";
 import type { OperationsContext } from "./context.ts";
 import type * as c from "./contract.ts";

@@ -1,8 +1,8 @@
 import { GetItemCommand } from "@aws-sdk/client-dynamodb";
-import { type Item, toItem, toPlain } from "@todoke/core/attribute-value";
-import { rawJSON } from "@todoke/core/json";
-import { messageAttributes } from "@todoke/core/notification";
-import { type InboxRow, readRow, type WrittenRow } from "@todoke/core/row";
+import { rawJSON } from "@todoke/core/base/json";
+import { messageAttributes } from "@todoke/core/definition/notification";
+import { type Item, toItem, toPlain } from "@todoke/core/dynamodb/attribute-value";
+import { type InboxRow, readRow, type WrittenRow } from "@todoke/core/inbox/row";
 import pMap from "p-map";
 import { type Entry, entriesOfEvent } from "./activity.ts";
 import { answerBytes } from "./answer-size.ts";

@@ -1,10 +1,10 @@
 import { GetItemCommand, QueryCommand, type QueryCommandInput } from "@aws-sdk/client-dynamodb";
-import { type Item, toItem } from "@todoke/core/attribute-value";
-import { parseForCopy } from "@todoke/core/json";
-import { limits } from "@todoke/core/limits";
-import { isReceiptKey, readReceipt, receiptKey } from "@todoke/core/receipt";
-import { allShards, type InboxRow, readRow, stoppedPartition } from "@todoke/core/row";
-import { isoTime } from "@todoke/core/time";
+import { parseForCopy } from "@todoke/core/base/json";
+import { limits } from "@todoke/core/base/limits";
+import { isoTime } from "@todoke/core/base/time";
+import { type Item, toItem } from "@todoke/core/dynamodb/attribute-value";
+import { isReceiptKey, readReceipt, receiptKey } from "@todoke/core/inbox/receipt";
+import { allShards, type InboxRow, readRow, stoppedPartition } from "@todoke/core/inbox/row";
 import pMap from "p-map";
 import { z } from "zod";
 import { type Caller, errorFor } from "./caller.ts";

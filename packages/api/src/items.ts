@@ -1,7 +1,7 @@
 import { BatchGetItemCommand, type DynamoDBClient } from "@aws-sdk/client-dynamodb";
-import { type Item, toItem } from "@todoke/core/attribute-value";
-import { inBatches } from "@todoke/core/batches";
-import { isoTime } from "@todoke/core/time";
+import { inBatches } from "@todoke/core/base/batches";
+import { isoTime } from "@todoke/core/base/time";
+import { type Item, toItem } from "@todoke/core/dynamodb/attribute-value";
 import type { OperationsContext } from "./context.ts";
 import { ApiProblem } from "./problem.ts";
 

@@ -1,8 +1,8 @@
 import { GetItemCommand, type TransactWriteItem } from "@aws-sdk/client-dynamodb";
-import { toItem, toPlain } from "@todoke/core/attribute-value";
-import { errorText } from "@todoke/core/errors";
-import { printable } from "@todoke/core/text";
-import { isoTime, type TimeLeft } from "@todoke/core/time";
+import { errorText } from "@todoke/core/base/errors";
+import { printable } from "@todoke/core/base/text";
+import { isoTime, type TimeLeft } from "@todoke/core/base/time";
+import { toItem, toPlain } from "@todoke/core/dynamodb/attribute-value";
 import { commit } from "./actions.ts";
 import { type Actor, type Entry, entryOf } from "./activity.ts";
 import { type Caller, may } from "./caller.ts";

@@ -1,6 +1,8 @@
 import { paginateQuery, QueryCommand } from "@aws-sdk/client-dynamodb";
-import { toPlain } from "@todoke/core/attribute-value";
-import { inBatches } from "@todoke/core/batches";
+import { inBatches } from "@todoke/core/base/batches";
+import { isoTime } from "@todoke/core/base/time";
+import { toPlain } from "@todoke/core/dynamodb/attribute-value";
+import type { SweepRun } from "@todoke/core/sweeper/runs";
 import {
   addTo,
   type CounterName,
@@ -9,10 +11,8 @@ import {
   STEPS,
   type Step,
   type Sums,
-} from "@todoke/core/counters";
-import { histogramOf, percentile, sizeOf } from "@todoke/core/latency";
-import type { SweepRun } from "@todoke/core/sweep-runs";
-import { isoTime } from "@todoke/core/time";
+} from "@todoke/core/telemetry/counters";
+import { histogramOf, percentile, sizeOf } from "@todoke/core/telemetry/latency";
 import type { OperationsContext } from "./context.ts";
 import type * as c from "./contract.ts";
 import { listDeploys } from "./deploys.ts";

@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
-import { errorName, errorText } from "@todoke/core/errors";
-import { isoTime, type TimeLeft } from "@todoke/core/time";
+import { errorName, errorText } from "@todoke/core/base/errors";
+import { isoTime, type TimeLeft } from "@todoke/core/base/time";
 import type { Context, ErrorHandler, MiddlewareHandler } from "hono";
 import { bodyLimit } from "hono/body-limit";
 import { HTTPException } from "hono/http-exception";

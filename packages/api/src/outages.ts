@@ -1,12 +1,12 @@
 import { DeleteItemCommand } from "@aws-sdk/client-dynamodb";
+import { isoTime } from "@todoke/core/base/time";
+import type { SweepRun } from "@todoke/core/sweeper/runs";
 import {
   CONSUMER_SIGNAL,
   type ConsumerFailure,
   SIGNAL_LIFE_MILLISECONDS,
   type Signal,
-} from "@todoke/core/signals";
-import type { SweepRun } from "@todoke/core/sweep-runs";
-import { isoTime } from "@todoke/core/time";
+} from "@todoke/core/telemetry/signals";
 import { listNewest } from "./activity.ts";
 import type { OperationsContext } from "./context.ts";
 import type * as c from "./contract.ts";

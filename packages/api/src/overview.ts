@@ -1,9 +1,9 @@
 import { GetItemCommand, QueryCommand } from "@aws-sdk/client-dynamodb";
-import { toItem, toPlain } from "@todoke/core/attribute-value";
-import { limits } from "@todoke/core/limits";
-import { allShards } from "@todoke/core/row";
-import { FLAGS_KEY, type SweepRun } from "@todoke/core/sweep-runs";
-import { isoTime } from "@todoke/core/time";
+import { limits } from "@todoke/core/base/limits";
+import { isoTime } from "@todoke/core/base/time";
+import { toItem, toPlain } from "@todoke/core/dynamodb/attribute-value";
+import { allShards } from "@todoke/core/inbox/row";
+import { FLAGS_KEY, type SweepRun } from "@todoke/core/sweeper/runs";
 import { NO_END_TIME } from "./actions.ts";
 import { listNewest } from "./activity.ts";
 import { type Caller, errorFor, may } from "./caller.ts";

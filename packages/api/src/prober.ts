@@ -1,8 +1,8 @@
 import { InvokeCommand } from "@aws-sdk/client-lambda";
-import { errorName, errorText } from "@todoke/core/errors";
-import { type DatabaseProbe, PROBE_EVENT, type ProbeAnswer } from "@todoke/core/probe";
-import { printable } from "@todoke/core/text";
-import { isoTime } from "@todoke/core/time";
+import { errorName, errorText } from "@todoke/core/base/errors";
+import { printable } from "@todoke/core/base/text";
+import { isoTime } from "@todoke/core/base/time";
+import { type DatabaseProbe, PROBE_EVENT, type ProbeAnswer } from "@todoke/core/telemetry/probe";
 import type { ConsumerFunction, OperationsContext } from "./context.ts";
 import type * as c from "./contract.ts";
 

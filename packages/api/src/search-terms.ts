@@ -1,5 +1,5 @@
-import { limits } from "@todoke/core/limits";
-import { utf8Bytes } from "@todoke/core/text";
+import { limits } from "@todoke/core/base/limits";
+import { utf8Bytes } from "@todoke/core/base/text";
 
 /** Ways in which people put a label or quotes around a value. The first group is the value. */
 const LABELLED = [

@@ -1,7 +1,7 @@
 import { GetItemCommand, QueryCommand } from "@aws-sdk/client-dynamodb";
-import { toItem, toPlain } from "@todoke/core/attribute-value";
-import { foldText, searchableText } from "@todoke/core/dead-letter-text";
-import { allShards, type InboxRow } from "@todoke/core/row";
+import { foldText, searchableText } from "@todoke/core/dead-letters/text";
+import { toItem, toPlain } from "@todoke/core/dynamodb/attribute-value";
+import { allShards, type InboxRow } from "@todoke/core/inbox/row";
 import pMap from "p-map";
 import { type Caller, may } from "./caller.ts";
 import type { OperationsContext } from "./context.ts";

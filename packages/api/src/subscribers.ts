@@ -1,5 +1,9 @@
-import { SIGNAL_LIFE_MILLISECONDS, type Signal, SUBSCRIBER_SIGNAL } from "@todoke/core/signals";
-import { isoTime } from "@todoke/core/time";
+import { isoTime } from "@todoke/core/base/time";
+import {
+  SIGNAL_LIFE_MILLISECONDS,
+  type Signal,
+  SUBSCRIBER_SIGNAL,
+} from "@todoke/core/telemetry/signals";
 import { listNewest } from "./activity.ts";
 import { type Caller, may } from "./caller.ts";
 import type { ApiContext } from "./context.ts";

@@ -1,6 +1,6 @@
 import { paginateListSubscriptionsByTopic } from "@aws-sdk/client-sns";
 import { ListQueueTagsCommand } from "@aws-sdk/client-sqs";
-import { errorName } from "@todoke/core/errors";
+import { errorName } from "@todoke/core/base/errors";
 import type { OperationsContext } from "./context.ts";
 
 /** `subscribe(NAME)` of the component gives the subscriber's queue this tag, with NAME as value. */

@@ -5,19 +5,19 @@ export {
   type TransactItem,
   unlessSuperseded,
   type WriteInput,
-} from "./business-write.ts";
-export type { DecodeContext } from "./decode.ts";
+} from "./definition/business-write.ts";
 export {
   defineEvent,
   type EventContext,
   type EventDefinition,
   type EventType,
   type RegistryOptions,
-} from "./event.ts";
-export type { Message } from "./message.ts";
+} from "./definition/event.ts";
 export type {
   NotificationContent,
   NotificationContent as NotificationParts,
-} from "./notification.ts";
-export type { NoticeHandlers, NotificationHandlers } from "./subscriber.ts";
-export type { Table, Tables } from "./tables.ts";
+} from "./definition/notification.ts";
+export type { Table, Tables } from "./dynamodb/tables.ts";
+export type { DecodeContext } from "./messages/decode.ts";
+export type { Message } from "./messages/message.ts";
+export type { NoticeHandlers, NotificationHandlers } from "./subscriber/subscriber.ts";

@@ -1,6 +1,6 @@
-import type { QueueAttribute } from "../src/dead-letter-attributes.ts";
-import type { JsonObject } from "../src/json.ts";
-import type { QueueRecord } from "../src/message.ts";
+import type { JsonObject } from "../src/base/json.ts";
+import type { QueueAttribute } from "../src/messages/attributes.ts";
+import type { QueueRecord } from "../src/messages/message.ts";
 
 export interface RecordOptions {
   readonly messageId?: string;

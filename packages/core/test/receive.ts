@@ -1,13 +1,13 @@
 import * as z from "zod";
+import { type Preparing, prepare } from "../src/consumer/prepare.ts";
 import {
   createRegistry,
   defineEvent,
   type EventDefinition,
   type RegistryOptions,
-} from "../src/event.ts";
-import { planWrites } from "../src/plan.ts";
-import { type Preparing, prepare } from "../src/prepare.ts";
-import type { Warnings } from "../src/warnings.ts";
+} from "../src/definition/event.ts";
+import type { Warnings } from "../src/diagnostics/warnings.ts";
+import { planWrites } from "../src/inbox/plan.ts";
 import { queueRecord, stringAttribute } from "./queue-record.ts";
 
 export type App = Partial<EventDefinition<z.ZodType>> & RegistryOptions & { warn?: Warnings };

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { createAccess } from "@todoke/api/access";
 import { createApi } from "@todoke/api/app";
-import { limits } from "@todoke/core/limits";
+import { limits } from "@todoke/core/base/limits";
 import { Hono } from "hono";
 import { handle } from "hono/aws-lambda";
 import { Resource } from "sst";

@@ -1,15 +1,19 @@
-import { createCrashes } from "@todoke/core/crashes";
-import { createDeadLetters } from "@todoke/core/dead-letters";
-import { dryRun, isDryRun } from "@todoke/core/dry-run";
-import { createRegistry, type EventType, type RegistryOptions } from "@todoke/core/event";
-import { assertTextBodies } from "@todoke/core/message";
-import { createMissingRows } from "@todoke/core/missing-rows";
-import { isProbe, type ProbeAnswer, probeDynamoDb } from "@todoke/core/probe";
-import { type Processor, processBatch } from "@todoke/core/process";
-import { createRecorder } from "@todoke/core/record";
-import { trackRedrives } from "@todoke/core/redrives";
-import { createConsumerSignals } from "@todoke/core/signals";
-import { withSql } from "@todoke/core/sql";
+import { createCrashes } from "@todoke/core/consumer/crashes";
+import { dryRun, isDryRun } from "@todoke/core/consumer/dry-run";
+import { createMissingRows } from "@todoke/core/consumer/missing-rows";
+import { type Processor, processBatch } from "@todoke/core/consumer/process";
+import { trackRedrives } from "@todoke/core/consumer/redrives";
+import { createDeadLetters } from "@todoke/core/dead-letters/send";
+import {
+  createRegistry,
+  type EventType,
+  type RegistryOptions,
+} from "@todoke/core/definition/event";
+import { createRecorder } from "@todoke/core/inbox/record";
+import { withSql } from "@todoke/core/inbox/sql";
+import { assertTextBodies } from "@todoke/core/messages/message";
+import { isProbe, type ProbeAnswer, probeDynamoDb } from "@todoke/core/telemetry/probe";
+import { createConsumerSignals } from "@todoke/core/telemetry/signals";
 import type { SQSHandler } from "aws-lambda";
 import { Resource } from "sst";
 import { logWarnings } from "./log.ts";

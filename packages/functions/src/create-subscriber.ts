@@ -1,11 +1,11 @@
 import { DynamoDBClient } from "@aws-sdk/client-dynamodb";
-import type { EventType } from "@todoke/core/event";
-import { limits } from "@todoke/core/limits";
-import { assertTextBodies } from "@todoke/core/message";
-import { messageGroupOf } from "@todoke/core/message-group";
-import { createRecorder } from "@todoke/core/record";
-import { type SubscriberFailure, saveSubscriberFailures } from "@todoke/core/signals";
-import { withSql } from "@todoke/core/sql";
+import { limits } from "@todoke/core/base/limits";
+import { sleep, type TimeLeft } from "@todoke/core/base/time";
+import type { EventType } from "@todoke/core/definition/event";
+import { createRecorder } from "@todoke/core/inbox/record";
+import { withSql } from "@todoke/core/inbox/sql";
+import { assertTextBodies } from "@todoke/core/messages/message";
+import { messageGroupOf } from "@todoke/core/messages/message-group";
 import {
   CLAIMED_ELSEWHERE,
   handleNotification,
@@ -14,8 +14,8 @@ import {
   type ReceivedNotification,
   readNotification,
   type SubscriberOutcome,
-} from "@todoke/core/subscriber";
-import { sleep, type TimeLeft } from "@todoke/core/time";
+} from "@todoke/core/subscriber/subscriber";
+import { type SubscriberFailure, saveSubscriberFailures } from "@todoke/core/telemetry/signals";
 import type {
   Context,
   SNSEvent,

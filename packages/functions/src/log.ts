@@ -1,5 +1,5 @@
-import { version } from "@todoke/core/version";
-import { createWarnings, type Warnings } from "@todoke/core/warnings";
+import { version } from "@todoke/core/base/version";
+import { createWarnings, type Warnings } from "@todoke/core/diagnostics/warnings";
 
 // Lines have the fields of Powertools' logger and obey its level variables. The library itself is
 // not used: it adds to every cold start, and it writes each line with a system call of its own.

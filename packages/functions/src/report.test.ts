@@ -1,5 +1,5 @@
-import type { EventResult, Outcome } from "@todoke/core/process";
-import type { SweepRun } from "@todoke/core/sweep-runs";
+import type { EventResult, Outcome } from "@todoke/core/consumer/process";
+import type { SweepRun } from "@todoke/core/sweeper/runs";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { reportBatch, reportSweep } from "./report.ts";
 

@@ -1,8 +1,8 @@
-import type { Counts } from "@todoke/core/counters";
-import { metrics } from "@todoke/core/metrics";
-import { type BatchResult, type Outcome, wasRecorded } from "@todoke/core/process";
-import type { ConsumerFailure } from "@todoke/core/signals";
-import type { SweepReport } from "@todoke/core/sweep";
+import { type BatchResult, type Outcome, wasRecorded } from "@todoke/core/consumer/process";
+import type { SweepReport } from "@todoke/core/sweeper/sweep";
+import type { Counts } from "@todoke/core/telemetry/counters";
+import { metrics } from "@todoke/core/telemetry/metrics";
+import type { ConsumerFailure } from "@todoke/core/telemetry/signals";
 import { log, logLine } from "./log.ts";
 import { links } from "./wiring.ts";
 

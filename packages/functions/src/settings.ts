@@ -1,4 +1,4 @@
-import type { TableKeys } from "@todoke/core/tables";
+import type { TableKeys } from "@todoke/core/dynamodb/tables";
 
 // Settings that the SST component, or the local system, passes to the functions as variables.
 

@@ -3,7 +3,7 @@ import {
   type DynamoDBClient,
   UpdateItemCommand,
 } from "@aws-sdk/client-dynamodb";
-import { abortBefore, type Clock, type Sleep, type TimeLeft } from "@todoke/core/time";
+import { abortBefore, type Clock, type Sleep, type TimeLeft } from "@todoke/core/base/time";
 
 /**
  * Slack accepts one message a second per webhook. Lambda runs several instances, so they share the

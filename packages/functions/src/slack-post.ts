@@ -1,6 +1,6 @@
-import { stringifyJson } from "@todoke/core/json";
-import type { ReceivedNotification } from "@todoke/core/subscriber";
-import type { TimeLeft } from "@todoke/core/time";
+import { stringifyJson } from "@todoke/core/base/json";
+import type { TimeLeft } from "@todoke/core/base/time";
+import type { ReceivedNotification } from "@todoke/core/subscriber/subscriber";
 import type { Pace } from "./slack-pace.ts";
 
 /** Shorter than the function's timeout, so that the log can name Slack as the cause. */

@@ -1,5 +1,5 @@
 import { DynamoDBClient } from "@aws-sdk/client-dynamodb";
-import { sleep, type TimeLeft } from "@todoke/core/time";
+import { sleep, type TimeLeft } from "@todoke/core/base/time";
 import { Resource } from "sst";
 import { createSubscriber } from "./create-subscriber.ts";
 import { createPace } from "./slack-pace.ts";

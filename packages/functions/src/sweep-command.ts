@@ -1,4 +1,4 @@
-import { sweep } from "@todoke/core/sweep";
+import { sweep } from "@todoke/core/sweeper/sweep";
 import { sweeper } from "./sweeper.ts";
 
 // Runs the sweeper once, on the resources that SST's variables name. `npm run sweep` sets them for

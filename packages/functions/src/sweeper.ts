@@ -1,9 +1,9 @@
 import { watchConsumer } from "@todoke/api/consumer";
 import { importQueues } from "@todoke/api/dead-letters/import";
 import { runJobs } from "@todoke/api/jobs";
-import { migrateReceipts } from "@todoke/core/receipt-migration";
-import { type Sweeper, sweep } from "@todoke/core/sweep";
-import { createSweepRuns } from "@todoke/core/sweep-runs";
+import { createSweepRuns } from "@todoke/core/sweeper/runs";
+import { type Sweeper, sweep } from "@todoke/core/sweeper/sweep";
+import { migrateReceipts } from "@todoke/core/upgrades/receipt-migration";
 import type { ScheduledHandler } from "aws-lambda";
 import { Resource } from "sst";
 import { log } from "./log.ts";

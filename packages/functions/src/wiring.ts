@@ -1,11 +1,11 @@
 import { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import { SNSClient } from "@aws-sdk/client-sns";
 import type { SQSClient } from "@aws-sdk/client-sqs";
-import { createBacklog } from "@todoke/core/backlog";
-import { createCounters } from "@todoke/core/counters";
-import { createPublisher } from "@todoke/core/publisher";
-import { sleep } from "@todoke/core/time";
-import { createTopic } from "@todoke/core/topic";
+import { sleep } from "@todoke/core/base/time";
+import { createBacklog } from "@todoke/core/publishing/backlog";
+import { createPublisher } from "@todoke/core/publishing/publisher";
+import { createTopic } from "@todoke/core/publishing/topic";
+import { createCounters } from "@todoke/core/telemetry/counters";
 import { Resource } from "sst";
 import { withCachedMiddleware } from "./cached-client.ts";
 import { retentionDays, tableKeys } from "./settings.ts";

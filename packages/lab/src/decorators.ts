@@ -17,15 +17,20 @@ import {
   type SendMessageBatchRequest,
   type SendMessageBatchResult,
 } from "@aws-sdk/client-sqs";
-import type { EventType, ReadPayload } from "@todoke/core/event";
-import type { Json } from "@todoke/core/json";
-import { daysToSeconds } from "@todoke/core/limits";
-import type { Message } from "@todoke/core/message";
-import type { EventResult } from "@todoke/core/process";
-import { isReceiptKey } from "@todoke/core/receipt";
-import type { Recordable, Recorder, RecordOutcome, RecordOutcomes } from "@todoke/core/record";
-import type { SqlEvent } from "@todoke/core/sql";
-import type { TimeLeft } from "@todoke/core/time";
+import type { Json } from "@todoke/core/base/json";
+import { daysToSeconds } from "@todoke/core/base/limits";
+import type { TimeLeft } from "@todoke/core/base/time";
+import type { EventResult } from "@todoke/core/consumer/process";
+import type { EventType, ReadPayload } from "@todoke/core/definition/event";
+import { isReceiptKey } from "@todoke/core/inbox/receipt";
+import type {
+  Recordable,
+  Recorder,
+  RecordOutcome,
+  RecordOutcomes,
+} from "@todoke/core/inbox/record";
+import type { SqlEvent } from "@todoke/core/inbox/sql";
+import type { Message } from "@todoke/core/messages/message";
 import type { Decorators, System } from "./wiring.ts";
 
 // Building blocks for planted bugs, and for the explorer's model of version 0.1.

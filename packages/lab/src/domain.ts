@@ -4,7 +4,7 @@ import {
   defineEvent,
   type Registry,
   unlessSuperseded,
-} from "@todoke/core/event";
+} from "@todoke/core/definition/event";
 import * as z from "zod";
 import { Thing } from "./things.ts";
 

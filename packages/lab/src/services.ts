@@ -1,6 +1,6 @@
 import { paginateScan } from "@aws-sdk/client-dynamodb";
-import type { Item } from "@todoke/core/attribute-value";
-import { ownTables, type Tables } from "@todoke/core/tables";
+import type { Item } from "@todoke/core/dynamodb/attribute-value";
+import { ownTables, type Tables } from "@todoke/core/dynamodb/tables";
 import { type Clients, createClients } from "@todoke/local/clients";
 import { type DynamoDbPlan, startDynamoDb } from "@todoke/local/dynamodb";
 import { handlerEnvironment } from "@todoke/local/environment";

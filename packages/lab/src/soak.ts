@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { SendMessageBatchCommand } from "@aws-sdk/client-sqs";
-import { daysToSeconds, limits } from "@todoke/core/limits";
-import { ownTables } from "@todoke/core/tables";
-import type { Random } from "@todoke/core/time";
+import { daysToSeconds, limits } from "@todoke/core/base/limits";
+import type { Random } from "@todoke/core/base/time";
+import { ownTables } from "@todoke/core/dynamodb/tables";
 import { resolveDynamoDb } from "@todoke/local/dynamodb";
 import { startEventSource } from "@todoke/local/event-source";
 import { createFaults, type Rule } from "@todoke/local/faults";

@@ -1,4 +1,4 @@
-import type { Tables } from "@todoke/core/tables";
+import type { Tables } from "@todoke/core/dynamodb/tables";
 import { Entity } from "electrodb";
 
 /** The table of the lab's business rows: created things, counters and names. */

@@ -2,21 +2,21 @@ import type { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import type { SNSClient } from "@aws-sdk/client-sns";
 import type { SQSClient } from "@aws-sdk/client-sqs";
 import type { OperationsContext } from "@todoke/api/context";
-import { type Backlog, createBacklog } from "@todoke/core/backlog";
-import { type Crashes, createCrashes } from "@todoke/core/crashes";
-import { createDeadLetters, type DeadLetters } from "@todoke/core/dead-letters";
-import type { Registry } from "@todoke/core/event";
-import type { QueueRecord } from "@todoke/core/message";
-import { createMissingRows, type MissingRows } from "@todoke/core/missing-rows";
-import { type BatchResult, processBatch } from "@todoke/core/process";
-import { createPublisher, type Publisher } from "@todoke/core/publisher";
-import { createRecorder, type Recorder } from "@todoke/core/record";
-import { trackRedrives } from "@todoke/core/redrives";
-import { withSql } from "@todoke/core/sql";
-import type { Sweeper } from "@todoke/core/sweep";
-import { createSweepRuns, type SweepRuns } from "@todoke/core/sweep-runs";
-import type { Clock, Random, Sleep, TimeLeft } from "@todoke/core/time";
-import { createTopic, type Topic } from "@todoke/core/topic";
+import type { Clock, Random, Sleep, TimeLeft } from "@todoke/core/base/time";
+import { type Crashes, createCrashes } from "@todoke/core/consumer/crashes";
+import { createMissingRows, type MissingRows } from "@todoke/core/consumer/missing-rows";
+import { type BatchResult, processBatch } from "@todoke/core/consumer/process";
+import { trackRedrives } from "@todoke/core/consumer/redrives";
+import { createDeadLetters, type DeadLetters } from "@todoke/core/dead-letters/send";
+import type { Registry } from "@todoke/core/definition/event";
+import { createRecorder, type Recorder } from "@todoke/core/inbox/record";
+import { withSql } from "@todoke/core/inbox/sql";
+import type { QueueRecord } from "@todoke/core/messages/message";
+import { type Backlog, createBacklog } from "@todoke/core/publishing/backlog";
+import { createPublisher, type Publisher } from "@todoke/core/publishing/publisher";
+import { createTopic, type Topic } from "@todoke/core/publishing/topic";
+import { createSweepRuns, type SweepRuns } from "@todoke/core/sweeper/runs";
+import type { Sweeper } from "@todoke/core/sweeper/sweep";
 
 /** What one invocation gets from outside: simulated in the explorer, real in the crash matrix. */
 export interface Ports {

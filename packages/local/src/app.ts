@@ -1,5 +1,5 @@
-import type { Tables } from "@todoke/core/tables";
-import type { Random } from "@todoke/core/time";
+import type { Random } from "@todoke/core/base/time";
+import type { Tables } from "@todoke/core/dynamodb/tables";
 import { localRegion } from "./clients.ts";
 
 /** Everything that the local system knows about the app that it runs. */

@@ -1,5 +1,5 @@
 import { join, relative, resolve } from "node:path";
-import { version } from "@todoke/core/version";
+import { version } from "@todoke/core/base/version";
 import { build, type Plugin } from "esbuild";
 
 export interface BundleOptions {

@@ -1,4 +1,4 @@
-import { ownTables, type Tables } from "@todoke/core/tables";
+import { ownTables, type Tables } from "@todoke/core/dynamodb/tables";
 import { type App, defaultIdentity } from "./app.ts";
 import { localCredentials } from "./clients.ts";
 import type { Messaging } from "./messaging.ts";

@@ -6,8 +6,8 @@ import {
   ReceiveMessageCommand,
   type SQSClient,
 } from "@aws-sdk/client-sqs";
-import { inBatches } from "@todoke/core/batches";
-import { backoffMilliseconds } from "@todoke/core/time";
+import { inBatches } from "@todoke/core/base/batches";
+import { backoffMilliseconds } from "@todoke/core/base/time";
 import type { InvocationOutcome, Pool, Worker } from "./lambda.ts";
 
 /** A message as a handler gets it. */

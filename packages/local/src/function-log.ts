@@ -1,5 +1,5 @@
 import { createWriteStream } from "node:fs";
-import { isJsonObject, parseJson } from "@todoke/core/json";
+import { isJsonObject, parseJson } from "@todoke/core/base/json";
 
 /** What happened to one event of a message: a log line of the consumer or of a subscriber. */
 export interface EventOutcome {

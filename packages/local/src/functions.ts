@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { dirname, relative, resolve } from "node:path";
-import { ownTables, subscriberInbox, type Tables } from "@todoke/core/tables";
+import { ownTables, subscriberInbox, type Tables } from "@todoke/core/dynamodb/tables";
 import { stop as stopBundler } from "esbuild";
 import type { App, AppFunction } from "./app.ts";
 import type { LocalAws } from "./aws.ts";

@@ -5,7 +5,7 @@ import type { Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { createAdaptorServer } from "@hono/node-server";
 import { isCrossSite } from "@todoke/api/local-origin";
-import { type Clock, isoTime } from "@todoke/core/time";
+import { type Clock, isoTime } from "@todoke/core/base/time";
 import { type Context, Hono } from "hono";
 import type { EventSource } from "./event-source.ts";
 import { InitFailed } from "./lambda.ts";

@@ -3,8 +3,8 @@ import { randomUUID } from "node:crypto";
 import { dirname, join } from "node:path";
 import { createInterface } from "node:readline";
 import { setTimeout as wait } from "node:timers/promises";
-import { sourceLocation } from "@todoke/core/source-location";
-import { backoffMilliseconds } from "@todoke/core/time";
+import { backoffMilliseconds } from "@todoke/core/base/time";
+import { sourceLocation } from "@todoke/core/diagnostics/source-location";
 import { spawnOwn } from "./own-process.ts";
 import { UsageError } from "./usage-error.ts";
 

@@ -1,5 +1,5 @@
 import { paginateScan } from "@aws-sdk/client-dynamodb";
-import { isReceiptKey } from "@todoke/core/receipt";
+import { isReceiptKey } from "@todoke/core/inbox/receipt";
 import { inboxOf } from "./environment.ts";
 import type { EventOutcome } from "./function-log.ts";
 import { isConsumer, isSubscriber } from "./functions.ts";

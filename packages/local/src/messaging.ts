@@ -16,7 +16,7 @@ import {
 } from "@aws-sdk/client-sqs";
 import { isCrossSite } from "@todoke/api/local-origin";
 import { INBOX_TAG, SUBSCRIBER_TAG } from "@todoke/api/subscriptions";
-import { daysToSeconds, limits } from "@todoke/core/limits";
+import { daysToSeconds, limits } from "@todoke/core/base/limits";
 import { buildApp } from "fauxqs";
 import { type Clients, createClients, localRegion } from "./clients.ts";
 import { openStores } from "./fauxqs.ts";

@@ -1,9 +1,9 @@
 import { randomUUID } from "node:crypto";
 import { setTimeout as wait } from "node:timers/promises";
 import { SendMessageBatchCommand, type SQSClient } from "@aws-sdk/client-sqs";
-import { inBatches } from "@todoke/core/batches";
-import { limits } from "@todoke/core/limits";
-import { utf8Bytes } from "@todoke/core/text";
+import { inBatches } from "@todoke/core/base/batches";
+import { limits } from "@todoke/core/base/limits";
+import { utf8Bytes } from "@todoke/core/base/text";
 import type { Message } from "./app.ts";
 import type { System } from "./system.ts";
 

@@ -1,9 +1,9 @@
 import { DeleteTableCommand, PutItemCommand } from "@aws-sdk/client-dynamodb";
 import { PurgeQueueCommand } from "@aws-sdk/client-sqs";
-import { limits } from "@todoke/core/limits";
-import { migrateReceipts } from "@todoke/core/receipt-migration";
-import { ownTables, subscriberInbox, type Tables } from "@todoke/core/tables";
-import { sleep } from "@todoke/core/time";
+import { limits } from "@todoke/core/base/limits";
+import { sleep } from "@todoke/core/base/time";
+import { ownTables, subscriberInbox, type Tables } from "@todoke/core/dynamodb/tables";
+import { migrateReceipts } from "@todoke/core/upgrades/receipt-migration";
 import type { App } from "./app.ts";
 import { type LocalAws, startAws } from "./aws.ts";
 import { createMovedClock, type MovedClock } from "./clock.ts";

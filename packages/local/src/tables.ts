@@ -15,7 +15,7 @@ import {
   UpdateTimeToLiveCommand,
   waitUntilTableExists,
 } from "@aws-sdk/client-dynamodb";
-import type { Table as SimpleTable } from "@todoke/core/tables";
+import type { Table as SimpleTable } from "@todoke/core/dynamodb/tables";
 import { UsageError } from "./usage-error.ts";
 
 type Key = string | readonly string[];

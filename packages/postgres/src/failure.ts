@@ -1,4 +1,4 @@
-import { type DeadLetterReason, DefinitionFault, errorText } from "@todoke/core/errors";
+import { type DeadLetterReason, DefinitionFault, errorText } from "@todoke/core/base/errors";
 import { mistakes } from "./messages.ts";
 
 /** Why a transaction did not commit, or may not have committed. */

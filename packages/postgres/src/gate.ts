@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { DefinitionFault } from "@todoke/core/errors";
+import { DefinitionFault } from "@todoke/core/base/errors";
 import { ABORTED, findSqlError, type SqlError } from "./failure.ts";
 import { mistakes, warnings } from "./messages.ts";
 import { readEffects } from "./sql-text.ts";

@@ -1,5 +1,5 @@
 import { Socket } from "node:net";
-import { DefinitionFault } from "@todoke/core/errors";
+import { DefinitionFault } from "@todoke/core/base/errors";
 import type { Pool, PoolClient } from "pg";
 import { type Attempt, type ObservedConnection, scope } from "./attempt.ts";
 import { ABORTED, type SqlError } from "./failure.ts";

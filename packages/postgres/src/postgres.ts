@@ -1,4 +1,4 @@
-import { DefinitionFault } from "@todoke/core/errors";
+import { DefinitionFault } from "@todoke/core/base/errors";
 import type { Sql, TransactionSql } from "postgres";
 import { connect } from "./connect.ts";
 import { mistakes } from "./messages.ts";

@@ -1,15 +1,15 @@
 // Records events whose rows are in Postgres: first one SQL transaction for each event, then the
 // inbox rows in DynamoDB. After a crash in between, SQS redelivers the event. Its receipt exists,
 // so its rows are not written again, but it must still go on to DynamoDB and be published.
-import { errorText, type RetryReason } from "@todoke/core/errors";
-import { getItems } from "@todoke/core/get-items";
-import { limits } from "@todoke/core/limits";
-import { before } from "@todoke/core/message-group";
-import { receiptKey } from "@todoke/core/receipt";
-import type { Recorder, RecordOutcome, RecordOutcomes } from "@todoke/core/record";
-import { readRow } from "@todoke/core/row";
-import type { SqlEvent, SqlOptions, SqlRecorder, SqlWrite } from "@todoke/core/sql";
-import { backoffMilliseconds, type TimeLeft } from "@todoke/core/time";
+import { errorText, type RetryReason } from "@todoke/core/base/errors";
+import { limits } from "@todoke/core/base/limits";
+import { backoffMilliseconds, type TimeLeft } from "@todoke/core/base/time";
+import { getItems } from "@todoke/core/dynamodb/get-items";
+import { receiptKey } from "@todoke/core/inbox/receipt";
+import type { Recorder, RecordOutcome, RecordOutcomes } from "@todoke/core/inbox/record";
+import { readRow } from "@todoke/core/inbox/row";
+import type { SqlEvent, SqlOptions, SqlRecorder, SqlWrite } from "@todoke/core/inbox/sql";
+import { before } from "@todoke/core/messages/message-group";
 import type { Database, IsolationLevel, Work, WriteRows } from "./database.ts";
 import type { Failure } from "./failure.ts";
 

@@ -1,7 +1,7 @@
 import type { Socket } from "node:net";
 import { setTimeout as delay } from "node:timers/promises";
-import { catchBackgroundErrors } from "@todoke/core/background";
-import { DefinitionFault } from "@todoke/core/errors";
+import { DefinitionFault } from "@todoke/core/base/errors";
+import { catchBackgroundErrors } from "@todoke/core/diagnostics/background";
 import { type Attempt, scope } from "./attempt.ts";
 import type { IsolationLevel, TransactionRequest, Work, WriteRows } from "./database.ts";
 import {

@@ -1,7 +1,7 @@
-import { processBatch } from "@todoke/core/process";
-import { createRecorder } from "@todoke/core/record";
-import { withSql } from "@todoke/core/sql";
-import { handleNotification, type NoticeHandler } from "@todoke/core/subscriber";
+import { processBatch } from "@todoke/core/consumer/process";
+import { createRecorder } from "@todoke/core/inbox/record";
+import { withSql } from "@todoke/core/inbox/sql";
+import { handleNotification, type NoticeHandler } from "@todoke/core/subscriber/subscriber";
 import { drizzle } from "drizzle-orm/node-postgres";
 import { Client as PgClient, Pool } from "pg";
 import postgres from "postgres";

@@ -1,14 +1,14 @@
 import { randomUUID } from "node:crypto";
+import { sleep } from "@todoke/core/base/time";
+import { type Outcome, processBatch } from "@todoke/core/consumer/process";
 import {
   type BusinessWrite,
   createRegistry,
   defineEvent,
   type EventContext,
-} from "@todoke/core/event";
-import { type Outcome, processBatch } from "@todoke/core/process";
-import { createRecorder } from "@todoke/core/record";
-import { withSql } from "@todoke/core/sql";
-import { sleep } from "@todoke/core/time";
+} from "@todoke/core/definition/event";
+import { createRecorder } from "@todoke/core/inbox/record";
+import { withSql } from "@todoke/core/inbox/sql";
 import { z } from "zod";
 import { queueRecord, type RecordOptions } from "../../core/test/queue-record.ts";
 import { startWorld } from "../../local/test/consumer/world.ts";

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
-import type { Table } from "@todoke/core/tables";
+import type { Table } from "@todoke/core/dynamodb/tables";
 import { type App, type AppFunction, identityOf } from "@todoke/local/app";
 import { ownLinks } from "@todoke/local/environment";
 import { messageOf, UsageError } from "@todoke/local/usage-error";

@@ -2,7 +2,7 @@ import { randomUUID } from "node:crypto";
 import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import type { Table } from "@todoke/core/tables";
+import type { Table } from "@todoke/core/dynamodb/tables";
 import { type AppSettings, defaultIdentity } from "@todoke/local/app";
 import { commonJsBindings } from "@todoke/local/bundle";
 import { inboxOf } from "@todoke/local/environment";

@@ -8,7 +8,7 @@ export {
   type NotificationHandlers,
   type ReceivedNotification,
   WriteRefused,
-} from "@todoke/core/subscriber";
+} from "@todoke/core/subscriber/subscriber";
 export {
   createSubscriber,
   noticeEvent,

@@ -3,10 +3,10 @@ import {
   GetItemCommand,
   TransactWriteItemsCommand,
 } from "@aws-sdk/client-dynamodb";
-import { toItem, toPlain } from "@todoke/core/attribute-value";
-import { toBusinessWrites, type WriteInput } from "@todoke/core/business-write";
-import type { Table, TableKeys, Tables } from "@todoke/core/tables";
-import { fromBusinessWrite, toWrite, type Write } from "@todoke/core/write";
+import { toBusinessWrites, type WriteInput } from "@todoke/core/definition/business-write";
+import { fromBusinessWrite, toWrite, type Write } from "@todoke/core/definition/write";
+import { toItem, toPlain } from "@todoke/core/dynamodb/attribute-value";
+import type { Table, TableKeys, Tables } from "@todoke/core/dynamodb/tables";
 import { localCredentials, localRegion } from "@todoke/local/clients";
 import { resolveDynamoDb, startDynamoDb } from "@todoke/local/dynamodb";
 import { createTables } from "@todoke/local/tables";

@@ -1,18 +1,22 @@
 import { randomUUID } from "node:crypto";
-import type { WriteInput } from "@todoke/core/business-write";
-import type { DeadLetterReason, Refusal } from "@todoke/core/errors";
-import { createRegistry, type EventType, type RegistryOptions } from "@todoke/core/event";
-import { isJsonObject, stringifyJson } from "@todoke/core/json";
-import { limits } from "@todoke/core/limits";
-import type { QueueRecord } from "@todoke/core/message";
-import { messageAttributes } from "@todoke/core/notification";
-import { checkTopicLimit, type EventContent, prepare } from "@todoke/core/prepare";
-import { createRecorder, type Recorder } from "@todoke/core/record";
-import { withSql } from "@todoke/core/sql";
-import type { Tables } from "@todoke/core/tables";
-import { utf8Bytes } from "@todoke/core/text";
-import { sleep } from "@todoke/core/time";
-import { createWarnings, type Warnings } from "@todoke/core/warnings";
+import type { DeadLetterReason, Refusal } from "@todoke/core/base/errors";
+import { isJsonObject, stringifyJson } from "@todoke/core/base/json";
+import { limits } from "@todoke/core/base/limits";
+import { utf8Bytes } from "@todoke/core/base/text";
+import { sleep } from "@todoke/core/base/time";
+import { checkTopicLimit, type EventContent, prepare } from "@todoke/core/consumer/prepare";
+import type { WriteInput } from "@todoke/core/definition/business-write";
+import {
+  createRegistry,
+  type EventType,
+  type RegistryOptions,
+} from "@todoke/core/definition/event";
+import { messageAttributes } from "@todoke/core/definition/notification";
+import { createWarnings, type Warnings } from "@todoke/core/diagnostics/warnings";
+import type { Tables } from "@todoke/core/dynamodb/tables";
+import { createRecorder, type Recorder } from "@todoke/core/inbox/record";
+import { withSql } from "@todoke/core/inbox/sql";
+import type { QueueRecord } from "@todoke/core/messages/message";
 import { INBOX, type Row, startTestTables, type TestTables } from "./test-tables.ts";
 
 export interface TryOptions {

@@ -165,6 +165,6 @@ describe.each(["npm install URL", "pnpm add URL", "npm install FILE", "pnpm add 
 
 test("a changed source file gives the build another version", () => {
   const before = buildVersion(source);
-  writeInto(source, "packages/core/src/batches.ts", "export {};");
+  writeInto(source, "packages/core/src/base/batches.ts", "export {};");
   expect(buildVersion(source)).not.toBe(before);
 });

@@ -1,5 +1,5 @@
 import { z } from "@hono/zod-openapi";
-import { deadLetterKinds, deadLetterStatuses, historyActions } from "@todoke/core/dead-letter-row";
+import { deadLetterKinds, deadLetterStatuses, historyActions } from "@todoke/core/dead-letters/row";
 import { Instant, nextCursor, PageQuery, Reason, Time, Whole } from "./common.ts";
 import { EventState } from "./events.ts";
 

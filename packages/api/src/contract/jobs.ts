@@ -1,5 +1,5 @@
 import { z } from "@hono/zod-openapi";
-import { resolutions } from "@todoke/core/dead-letter-row";
+import { resolutions } from "@todoke/core/dead-letters/row";
 import { EventId, Instant, nextCursor, PageQuery, Reason, Whole } from "./common.ts";
 import { DeadLetterFilter, MessageIds } from "./dead-letters.ts";
 import { EventFilter, RepublishBody } from "./events.ts";

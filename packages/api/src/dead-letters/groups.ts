@@ -1,5 +1,5 @@
-import type { GroupCounter } from "@todoke/core/dead-letter-items";
-import type { DeadLetterKind } from "@todoke/core/dead-letter-row";
+import type { GroupCounter } from "@todoke/core/dead-letters/items";
+import type { DeadLetterKind } from "@todoke/core/dead-letters/row";
 import { type Caller, may } from "../caller.ts";
 import type { OperationsContext } from "../context.ts";
 import type * as c from "../contract.ts";

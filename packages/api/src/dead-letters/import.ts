@@ -6,14 +6,14 @@ import {
   type Message,
   ReceiveMessageCommand,
 } from "@aws-sdk/client-sqs";
-import { toItem } from "@todoke/core/attribute-value";
-import { inBatches } from "@todoke/core/batches";
-import type { DeadLetterKind } from "@todoke/core/dead-letter-row";
-import { storeFailures } from "@todoke/core/dead-letter-store";
-import { readDeadLetters } from "@todoke/core/dead-letter-table";
-import { errorText } from "@todoke/core/errors";
-import { limits } from "@todoke/core/limits";
-import { abortBefore, type TimeLeft } from "@todoke/core/time";
+import { inBatches } from "@todoke/core/base/batches";
+import { errorText } from "@todoke/core/base/errors";
+import { limits } from "@todoke/core/base/limits";
+import { abortBefore, type TimeLeft } from "@todoke/core/base/time";
+import type { DeadLetterKind } from "@todoke/core/dead-letters/row";
+import { storeFailures } from "@todoke/core/dead-letters/store";
+import { readDeadLetters } from "@todoke/core/dead-letters/table";
+import { toItem } from "@todoke/core/dynamodb/attribute-value";
 import pMap from "p-map";
 import type { OperationsContext } from "../context.ts";
 import { readItems } from "../items.ts";

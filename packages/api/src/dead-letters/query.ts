@@ -1,15 +1,19 @@
 import { QueryCommand, type QueryCommandInput } from "@aws-sdk/client-dynamodb";
-import { type Item, toItem, toPlain } from "@todoke/core/attribute-value";
 import {
   countersPartition,
   type GroupCounter,
   groupShard,
   SHARD_COUNT,
   timeShard,
-} from "@todoke/core/dead-letter-items";
-import type { DeadLetterKind, DeadLetterRow, DeadLetterStatus } from "@todoke/core/dead-letter-row";
-import { type DeadLetterTable, readDeadLetters } from "@todoke/core/dead-letter-table";
-import { usableId } from "@todoke/core/dead-letter-text";
+} from "@todoke/core/dead-letters/items";
+import type {
+  DeadLetterKind,
+  DeadLetterRow,
+  DeadLetterStatus,
+} from "@todoke/core/dead-letters/row";
+import { type DeadLetterTable, readDeadLetters } from "@todoke/core/dead-letters/table";
+import { usableId } from "@todoke/core/dead-letters/text";
+import { type Item, toItem, toPlain } from "@todoke/core/dynamodb/attribute-value";
 import type * as c from "../contract.ts";
 
 export interface Filter extends c.DeadLetterFilter {

@@ -1,10 +1,10 @@
 import type { Message } from "@aws-sdk/client-sqs";
-import { toItem } from "@todoke/core/attribute-value";
-import { originalMessage, readLabel, toQueueAttributes } from "@todoke/core/dead-letter-attributes";
-import type { Failure } from "@todoke/core/dead-letter-store";
-import { readDeadLetters } from "@todoke/core/dead-letter-table";
-import { subscriberFailureKey } from "@todoke/core/signals";
-import { readNotification } from "@todoke/core/subscriber";
+import type { Failure } from "@todoke/core/dead-letters/store";
+import { readDeadLetters } from "@todoke/core/dead-letters/table";
+import { toItem } from "@todoke/core/dynamodb/attribute-value";
+import { originalMessage, readLabel, toQueueAttributes } from "@todoke/core/messages/attributes";
+import { readNotification } from "@todoke/core/subscriber/subscriber";
+import { subscriberFailureKey } from "@todoke/core/telemetry/signals";
 import type { OperationsContext } from "../context.ts";
 import { readItems } from "../items.ts";
 import type { listSubscriptions } from "../subscriptions.ts";

@@ -1,11 +1,11 @@
 import { QueryCommand } from "@aws-sdk/client-dynamodb";
-import { toItem } from "@todoke/core/attribute-value";
-import { inBatches } from "@todoke/core/batches";
-import { timeShard } from "@todoke/core/dead-letter-items";
-import { type DeadLetterRow, deadLetterKinds } from "@todoke/core/dead-letter-row";
-import { readDeadLetters, readMessages } from "@todoke/core/dead-letter-table";
-import { foldText, searchableText } from "@todoke/core/dead-letter-text";
-import { parseJson } from "@todoke/core/json";
+import { inBatches } from "@todoke/core/base/batches";
+import { parseJson } from "@todoke/core/base/json";
+import { timeShard } from "@todoke/core/dead-letters/items";
+import { type DeadLetterRow, deadLetterKinds } from "@todoke/core/dead-letters/row";
+import { readDeadLetters, readMessages } from "@todoke/core/dead-letters/table";
+import { foldText, searchableText } from "@todoke/core/dead-letters/text";
+import { toItem } from "@todoke/core/dynamodb/attribute-value";
 import { z } from "zod";
 import { type Caller, may } from "../caller.ts";
 import type { OperationsContext } from "../context.ts";

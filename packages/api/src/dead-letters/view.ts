@@ -1,9 +1,9 @@
-import { inBatches } from "@todoke/core/batches";
-import { bodyTtl, currentBody, type DeadLetterRow } from "@todoke/core/dead-letter-row";
-import { readDeadLetters, readMessages } from "@todoke/core/dead-letter-table";
-import { limits } from "@todoke/core/limits";
-import { getReceipts } from "@todoke/core/receipt";
-import { isoTime } from "@todoke/core/time";
+import { inBatches } from "@todoke/core/base/batches";
+import { limits } from "@todoke/core/base/limits";
+import { isoTime } from "@todoke/core/base/time";
+import { bodyTtl, currentBody, type DeadLetterRow } from "@todoke/core/dead-letters/row";
+import { readDeadLetters, readMessages } from "@todoke/core/dead-letters/table";
+import { getReceipts } from "@todoke/core/inbox/receipt";
 import { answerBytes } from "../answer-size.ts";
 import { type Caller, may } from "../caller.ts";
 import type { OperationsContext } from "../context.ts";

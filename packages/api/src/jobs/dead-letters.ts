@@ -1,6 +1,7 @@
-import { inBatches } from "@todoke/core/batches";
-import { fitWithLabel, type QueueMessage } from "@todoke/core/dead-letter-attributes";
-import { searchColumns } from "@todoke/core/dead-letter-items";
+import { inBatches } from "@todoke/core/base/batches";
+import { limits } from "@todoke/core/base/limits";
+import { isoTime } from "@todoke/core/base/time";
+import { searchColumns } from "@todoke/core/dead-letters/items";
 import {
   closed,
   currentBody,
@@ -8,12 +9,11 @@ import {
   type HistoryEntry,
   type JobResult,
   withHistory,
-} from "@todoke/core/dead-letter-row";
-import { readDeadLetters, readMessages, updateDeadLetters } from "@todoke/core/dead-letter-table";
-import { sha256Hex } from "@todoke/core/fingerprint";
-import { limits } from "@todoke/core/limits";
-import { sendToQueue } from "@todoke/core/queue";
-import { isoTime } from "@todoke/core/time";
+} from "@todoke/core/dead-letters/row";
+import { readDeadLetters, readMessages, updateDeadLetters } from "@todoke/core/dead-letters/table";
+import { fitWithLabel, type QueueMessage } from "@todoke/core/messages/attributes";
+import { sha256Hex } from "@todoke/core/messages/fingerprint";
+import { sendToQueue } from "@todoke/core/messages/queue";
 import type * as c from "../contract.ts";
 import { byPosition, type Filter, queryRows } from "../dead-letters/query.ts";
 import { listSubscriptions } from "../subscriptions.ts";

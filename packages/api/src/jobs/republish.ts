@@ -1,6 +1,6 @@
 import { UpdateItemCommand } from "@aws-sdk/client-dynamodb";
-import { toItem } from "@todoke/core/attribute-value";
-import { isoTime } from "@todoke/core/time";
+import { isoTime } from "@todoke/core/base/time";
+import { toItem } from "@todoke/core/dynamodb/attribute-value";
 import { republish } from "../actions.ts";
 import { entryOf } from "../activity.ts";
 import type * as c from "../contract.ts";

@@ -1,5 +1,5 @@
 import { QueryCommand, type TransactWriteItem } from "@aws-sdk/client-dynamodb";
-import { type Item, toItem, toPlain } from "@todoke/core/attribute-value";
+import { type Item, toItem, toPlain } from "@todoke/core/dynamodb/attribute-value";
 import type { Entry } from "../activity.ts";
 import type { OperationsContext } from "../context.ts";
 import type * as c from "../contract.ts";

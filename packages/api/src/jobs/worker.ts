@@ -1,7 +1,7 @@
 import { ConditionalCheckFailedException, UpdateItemCommand } from "@aws-sdk/client-dynamodb";
-import { limits } from "@todoke/core/limits";
-import { isoTime, type TimeLeft } from "@todoke/core/time";
-import { transact } from "@todoke/core/transaction";
+import { limits } from "@todoke/core/base/limits";
+import { isoTime, type TimeLeft } from "@todoke/core/base/time";
+import { transact } from "@todoke/core/dynamodb/transaction";
 import type { OperationsContext } from "../context.ts";
 import { setColumns } from "../items.ts";
 import { changeOpenJobs, IS_OPEN, type JobRow, jobKey, toJobRow } from "./rows.ts";

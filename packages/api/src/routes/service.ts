@@ -1,7 +1,7 @@
 import { GetItemCommand } from "@aws-sdk/client-dynamodb";
 import { OpenAPIHono } from "@hono/zod-openapi";
-import { toItem } from "@todoke/core/attribute-value";
-import { FLAGS_KEY } from "@todoke/core/sweep-runs";
+import { toItem } from "@todoke/core/dynamodb/attribute-value";
+import { FLAGS_KEY } from "@todoke/core/sweeper/runs";
 import type { ApiContext } from "../context.ts";
 import * as c from "../contract.ts";
 import type { Env } from "../middleware.ts";

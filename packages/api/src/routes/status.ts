@@ -1,5 +1,5 @@
 import { OpenAPIHono } from "@hono/zod-openapi";
-import { version } from "@todoke/core/version";
+import { version } from "@todoke/core/base/version";
 import { runChecks } from "../checks.ts";
 import { readConsumer, setConsumerPaused } from "../consumer.ts";
 import type { ApiContext } from "../context.ts";

@@ -1,5 +1,5 @@
 import { OpenAPIHono } from "@hono/zod-openapi";
-import type { SweepRun } from "@todoke/core/sweep-runs";
+import type { SweepRun } from "@todoke/core/sweeper/runs";
 import { setPause, sweepNow } from "../actions.ts";
 import { countRows, listNewest } from "../activity.ts";
 import { errorFor } from "../caller.ts";

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { problemCodes } from "@todoke/api/contract";
-import { deadLetterReasons } from "@todoke/core/errors";
+import { deadLetterReasons } from "@todoke/core/base/errors";
 import { expect, test } from "vitest";
 import { words as en } from "./en.ts";
 import { words as ja } from "./ja.ts";

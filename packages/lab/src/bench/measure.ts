@@ -1,4 +1,4 @@
-import type { QueueRecord } from "@todoke/core/message";
+import type { QueueRecord } from "@todoke/core/messages/message";
 import { resolveDynamoDb } from "@todoke/local/dynamodb";
 import { createFaults } from "@todoke/local/faults";
 import type { Worker } from "@todoke/local/lambda";

@@ -1,4 +1,4 @@
-import { defineEvent } from "@todoke/core/event";
+import { defineEvent } from "@todoke/core/definition/event";
 import { createConsumer } from "@todoke/functions/create-consumer";
 import { transaction } from "@todoke/postgres/pg";
 import { pool, writeRows } from "./bench-postgres-rows.ts";

@@ -1,7 +1,7 @@
 import type { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import { UpdateItemCommand } from "@aws-sdk/client-dynamodb";
 import { PublishCommand, type SNSClient } from "@aws-sdk/client-sns";
-import type { QueueRecord } from "@todoke/core/message";
+import type { QueueRecord } from "@todoke/core/messages/message";
 
 // The contestants other than Todoke share this code. They read the same messages, make the same
 // write and publish the event's id.

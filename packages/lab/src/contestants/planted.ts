@@ -1,9 +1,9 @@
 import type { JobBody } from "@todoke/api/contract";
 import { importQueues } from "@todoke/api/dead-letters/import";
 import { runJobs } from "@todoke/api/jobs";
-import { createRegistry } from "@todoke/core/event";
-import { migrateReceipts } from "@todoke/core/receipt-migration";
-import { sweep } from "@todoke/core/sweep";
+import { createRegistry } from "@todoke/core/definition/event";
+import { sweep } from "@todoke/core/sweeper/sweep";
+import { migrateReceipts } from "@todoke/core/upgrades/receipt-migration";
 import { operations } from "@todoke/functions/operations";
 import { bugs } from "../mutants/bugs.ts";
 import { type System, wire } from "../wiring.ts";

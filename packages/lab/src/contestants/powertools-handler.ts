@@ -9,7 +9,7 @@ import { IdempotencyConfig, makeIdempotent } from "@aws-lambda-powertools/idempo
 import { DynamoDBPersistenceLayer } from "@aws-lambda-powertools/idempotency/dynamodb";
 // biome-ignore-end lint/style/noRestrictedImports: the lab compares Todoke with these packages
 import type { DynamoDBClient } from "@aws-sdk/client-dynamodb";
-import type { QueueRecord } from "@todoke/core/message";
+import type { QueueRecord } from "@todoke/core/messages/message";
 
 type Handler = (
   event: Parameters<typeof processPartialResponse>[0],

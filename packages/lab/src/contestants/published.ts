@@ -6,7 +6,7 @@ import {
   UpdateItemCommand,
 } from "@aws-sdk/client-dynamodb";
 import { SNSClient } from "@aws-sdk/client-sns";
-import type { QueueRecord } from "@todoke/core/message";
+import type { QueueRecord } from "@todoke/core/messages/message";
 import { effectOf, idOf, oneByOne, publish } from "./contestant.ts";
 
 // The pattern by hand, as in its article: one transaction for the event's status and the business

@@ -1,4 +1,4 @@
-import { defineEvent } from "@todoke/core/event";
+import { defineEvent } from "@todoke/core/definition/event";
 import { createConsumer } from "@todoke/functions/create-consumer";
 import { counterSchema } from "./counter-schema.ts";
 import { raiseInPostgres } from "./sql-counter.ts";

@@ -1,4 +1,4 @@
-import { limits } from "@todoke/core/limits";
+import { limits } from "@todoke/core/base/limits";
 import {
   startConsumer,
   startImport,

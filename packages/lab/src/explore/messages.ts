@@ -1,4 +1,4 @@
-import { stringifyJson } from "@todoke/core/json";
+import { stringifyJson } from "@todoke/core/base/json";
 import type { Payload } from "../domain.ts";
 import type { NewMessage, SentEvent } from "./queue.ts";
 

@@ -7,7 +7,7 @@ import {
   SendMessageBatchCommand,
   type SendMessageBatchRequestEntry,
 } from "@aws-sdk/client-sqs";
-import { readLabel, toQueueAttributes } from "@todoke/core/dead-letter-attributes";
+import { readLabel, toQueueAttributes } from "@todoke/core/messages/attributes";
 import { checkRedriveOrder } from "./judge/dead-letters.ts";
 import type { Judge } from "./judge/judge.ts";
 import { checkDeletion } from "./judge/messages.ts";

@@ -1,4 +1,4 @@
-import type { Clock } from "@todoke/core/time";
+import type { Clock } from "@todoke/core/base/time";
 import type { Database } from "@todoke/postgres/database";
 import {
   connectionFailure,

@@ -1,4 +1,4 @@
-import type { Random } from "@todoke/core/time";
+import type { Random } from "@todoke/core/base/time";
 import { EMPTY_KEY, type Payload } from "../domain.ts";
 import { CRASHING, startImport, startJobs, startMigration, startOperator } from "./actors.ts";
 import {

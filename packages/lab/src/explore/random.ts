@@ -1,4 +1,4 @@
-import type { Random } from "@todoke/core/time";
+import type { Random } from "@todoke/core/base/time";
 
 /** The same numbers for the same seed, on every machine: mulberry32. */
 export function seededRandom(seed: number): Random {

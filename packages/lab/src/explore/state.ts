@@ -1,4 +1,4 @@
-import { ownTables, subscriberInbox } from "@todoke/core/tables";
+import { ownTables, subscriberInbox } from "@todoke/core/dynamodb/tables";
 import { tables } from "../things.ts";
 import type { Row } from "./expression.ts";
 import { Postgres } from "./postgres.ts";

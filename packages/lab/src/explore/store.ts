@@ -18,7 +18,7 @@ import {
   TransactWriteItemsCommand,
   UpdateItemCommand,
 } from "@aws-sdk/client-dynamodb";
-import type { Table, Tables } from "@todoke/core/tables";
+import type { Table, Tables } from "@todoke/core/dynamodb/tables";
 import { holds, type Row, updated, updatedByStatement } from "./expression.ts";
 
 export interface Change {

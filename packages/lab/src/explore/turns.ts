@@ -1,5 +1,5 @@
 import { BatchExecuteStatementCommand } from "@aws-sdk/client-dynamodb";
-import { daysToSeconds, limits } from "@todoke/core/limits";
+import { daysToSeconds, limits } from "@todoke/core/base/limits";
 import {
   startConsumer,
   startMigration,

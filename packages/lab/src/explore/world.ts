@@ -1,5 +1,5 @@
 import { setImmediate } from "node:timers/promises";
-import { limits } from "@todoke/core/limits";
+import { limits } from "@todoke/core/base/limits";
 import type { Database } from "@todoke/postgres/database";
 import type { Decorators, Ports } from "../wiring.ts";
 import { describeAnswer, describeCall } from "./describe.ts";

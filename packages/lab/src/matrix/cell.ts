@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { receiptKey } from "@todoke/core/receipt";
+import { receiptKey } from "@todoke/core/inbox/receipt";
 import { describeViolation, violationsOf } from "../guarantees.ts";
 import type { Deployment, ProcessName } from "./deployment.ts";
 import type { Exchange } from "./exchange.ts";

@@ -1,6 +1,6 @@
 import { BatchGetItemCommand } from "@aws-sdk/client-dynamodb";
-import type { Item } from "@todoke/core/attribute-value";
-import { subscriberInbox } from "@todoke/core/tables";
+import type { Item } from "@todoke/core/dynamodb/attribute-value";
+import { subscriberInbox } from "@todoke/core/dynamodb/tables";
 import type { DynamoDbPlan } from "@todoke/local/dynamodb";
 import { createWorker, type Worker } from "@todoke/local/lambda";
 import { startPostgres } from "@todoke/postgres/test/server";

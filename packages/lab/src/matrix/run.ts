@@ -4,7 +4,7 @@ import {
   ReceiveMessageCommand,
   SendMessageBatchCommand,
 } from "@aws-sdk/client-sqs";
-import type { Item } from "@todoke/core/attribute-value";
+import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import { runBatch, toRecord } from "@todoke/local/event-source";
 import type { Translated } from "../cli.ts";
 import type { Deployment, ProcessName } from "./deployment.ts";

@@ -4,8 +4,8 @@ import {
   type ReceiveMessageRequest,
   type ReceiveMessageResult,
 } from "@aws-sdk/client-sqs";
-import type { Item } from "@todoke/core/attribute-value";
-import { limits } from "@todoke/core/limits";
+import { limits } from "@todoke/core/base/limits";
+import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import { deletesMessagesIf, inDays, intercept, mapItems, onSendMessages } from "../decorators.ts";
 import type { Decorators, System } from "../wiring.ts";
 import { type Bug, bug } from "./bug.ts";

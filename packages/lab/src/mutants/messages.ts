@@ -1,6 +1,6 @@
-import type { Json } from "@todoke/core/json";
-import { limits } from "@todoke/core/limits";
-import type { Message } from "@todoke/core/message";
+import type { Json } from "@todoke/core/base/json";
+import { limits } from "@todoke/core/base/limits";
+import type { Message } from "@todoke/core/messages/message";
 import * as z from "zod";
 import { mapDefinitions, mapParsed } from "../decorators.ts";
 import type { Decorators } from "../wiring.ts";

@@ -1,6 +1,6 @@
-import { type BacklogOptions, createBacklog, type Mark } from "@todoke/core/backlog";
-import type { InboxRow } from "@todoke/core/row";
-import type { EntryOutcome } from "@todoke/core/topic";
+import type { InboxRow } from "@todoke/core/inbox/row";
+import { type BacklogOptions, createBacklog, type Mark } from "@todoke/core/publishing/backlog";
+import type { EntryOutcome } from "@todoke/core/publishing/topic";
 import { deletesMessagesIf, mapOutcomes, onPublish, onStatements } from "../decorators.ts";
 import type { Decorators } from "../wiring.ts";
 import { type Bug, bug } from "./bug.ts";

@@ -6,9 +6,9 @@ import {
   ScanCommand,
   type ScanInput,
 } from "@aws-sdk/client-dynamodb";
-import type { Item } from "@todoke/core/attribute-value";
-import type { Plan } from "@todoke/core/plan";
-import type { Recorder } from "@todoke/core/record";
+import type { Item } from "@todoke/core/dynamodb/attribute-value";
+import type { Plan } from "@todoke/core/inbox/plan";
+import type { Recorder } from "@todoke/core/inbox/record";
 import {
   inDays,
   intercept,

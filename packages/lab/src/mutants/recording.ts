@@ -1,6 +1,6 @@
 import { type CancellationReason, TransactionCanceledException } from "@aws-sdk/client-dynamodb";
-import { errorName } from "@todoke/core/errors";
-import type { NewRow } from "@todoke/core/inbox-entity";
+import { errorName } from "@todoke/core/base/errors";
+import type { NewRow } from "@todoke/core/inbox/entity";
 import { mapEvents, mapItems, mapOutcomes, onTransaction } from "../decorators.ts";
 import type { Decorators } from "../wiring.ts";
 import { type Bug, bug } from "./bug.ts";

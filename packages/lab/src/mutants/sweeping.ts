@@ -1,7 +1,7 @@
 import type { TransactWriteItem } from "@aws-sdk/client-dynamodb";
-import type { Item } from "@todoke/core/attribute-value";
-import { limits } from "@todoke/core/limits";
-import { isoTime } from "@todoke/core/time";
+import { limits } from "@todoke/core/base/limits";
+import { isoTime } from "@todoke/core/base/time";
+import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import { inDays, mapItems, onStatements } from "../decorators.ts";
 import type { Decorators, System } from "../wiring.ts";
 import { type Bug, bug } from "./bug.ts";

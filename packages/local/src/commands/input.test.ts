@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { parseJson } from "@todoke/core/json";
+import { parseJson } from "@todoke/core/base/json";
 import { afterAll, expect, test, vi } from "vitest";
 import { readInput } from "./input.ts";
 import { findJsonValues } from "./json-values.ts";

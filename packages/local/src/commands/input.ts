@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
-import { limits } from "@todoke/core/limits";
-import { utf8Bytes } from "@todoke/core/text";
+import { limits } from "@todoke/core/base/limits";
+import { utf8Bytes } from "@todoke/core/base/text";
 import { messageOf, UsageError } from "../usage-error.ts";
 import { findJsonValues } from "./json-values.ts";
 

@@ -1,4 +1,4 @@
-import { parseJson } from "@todoke/core/json";
+import { parseJson } from "@todoke/core/base/json";
 
 /** Where a JSON value is in a text. */
 export interface Span {

@@ -1,5 +1,5 @@
 import { setTimeout as wait } from "node:timers/promises";
-import { limits } from "@todoke/core/limits";
+import { limits } from "@todoke/core/base/limits";
 import type { App, Message } from "../app.ts";
 import { isConsumer } from "../functions.ts";
 import {

@@ -1,6 +1,6 @@
 import { resolve } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
-import { version } from "@todoke/core/version";
+import { version } from "@todoke/core/base/version";
 import { type App, defaultIdentity } from "../app.ts";
 import { waitingEvents } from "../ledger.ts";
 import { startDemo } from "../producer.ts";

@@ -1,4 +1,4 @@
-import { CLAIMED_ELSEWHERE } from "@todoke/core/subscriber";
+import { CLAIMED_ELSEWHERE } from "@todoke/core/subscriber/subscriber";
 import type { EventOutcome, LoggedWarning } from "../function-log.ts";
 
 const CLEAR_LINE = "\r\u001b[2K";

@@ -4,7 +4,7 @@ import type { OperationsContext } from "@todoke/api/context";
 import type { DeadLetter } from "@todoke/api/contract";
 import { importQueues } from "@todoke/api/dead-letters/import";
 import { runJobs } from "@todoke/api/jobs";
-import { ownTables } from "@todoke/core/tables";
+import { ownTables } from "@todoke/core/dynamodb/tables";
 import { createTables, deleteExpired } from "../../src/tables.ts";
 import { order } from "../consumer/domain.ts";
 import { startApiWorld } from "./world.ts";

@@ -1,9 +1,9 @@
 import { createHash } from "node:crypto";
 import { searchDeadLetters } from "@todoke/api/dead-letters/search";
-import { closed } from "@todoke/core/dead-letter-row";
-import { type Failure, storeFailures } from "@todoke/core/dead-letter-store";
-import { readDeadLetters, writesOf } from "@todoke/core/dead-letter-table";
-import { transact } from "@todoke/core/transaction";
+import { closed } from "@todoke/core/dead-letters/row";
+import { type Failure, storeFailures } from "@todoke/core/dead-letters/store";
+import { readDeadLetters, writesOf } from "@todoke/core/dead-letters/table";
+import { transact } from "@todoke/core/dynamodb/transaction";
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
 import { order, probing } from "../consumer/domain.ts";
 import { type DeadLetterWorld, startDeadLetterWorld } from "./dead-letter-world.ts";

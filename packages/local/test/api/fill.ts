@@ -1,10 +1,10 @@
 import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { BatchWriteItemCommand, type DynamoDBClient } from "@aws-sdk/client-dynamodb";
-import { toItem } from "@todoke/core/attribute-value";
-import { inBatches } from "@todoke/core/batches";
-import { type Failure, storeFailures } from "@todoke/core/dead-letter-store";
-import { shardOf } from "@todoke/core/row";
+import { inBatches } from "@todoke/core/base/batches";
+import { type Failure, storeFailures } from "@todoke/core/dead-letters/store";
+import { toItem } from "@todoke/core/dynamodb/attribute-value";
+import { shardOf } from "@todoke/core/inbox/row";
 import { order } from "../consumer/domain.ts";
 
 // Writes many rows directly, which is much faster than sending their messages.

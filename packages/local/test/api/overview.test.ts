@@ -1,8 +1,8 @@
 import { PutItemCommand } from "@aws-sdk/client-dynamodb";
 import { SubscribeCommand } from "@aws-sdk/client-sns";
-import { toItem } from "@todoke/core/attribute-value";
-import { createConsumerSignals, saveSubscriberFailures } from "@todoke/core/signals";
-import { isoTime } from "@todoke/core/time";
+import { isoTime } from "@todoke/core/base/time";
+import { toItem } from "@todoke/core/dynamodb/attribute-value";
+import { createConsumerSignals, saveSubscriberFailures } from "@todoke/core/telemetry/signals";
 import { failuresOf } from "@todoke/functions/report";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { counting, order } from "../consumer/domain.ts";

@@ -1,5 +1,5 @@
-import { processBatch } from "@todoke/core/process";
-import type { Recorder } from "@todoke/core/record";
+import { processBatch } from "@todoke/core/consumer/process";
+import type { Recorder } from "@todoke/core/inbox/record";
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 import { type Call, transactItems } from "../../src/wire.ts";
 import { message, order } from "./domain.ts";

@@ -1,6 +1,6 @@
 import { defineEvent, unlessSuperseded } from "@todoke/core";
-import { createRegistry } from "@todoke/core/event";
-import { processBatch } from "@todoke/core/process";
+import { processBatch } from "@todoke/core/consumer/process";
+import { createRegistry } from "@todoke/core/definition/event";
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from "vitest";
 import * as z from "zod";
 import { jsonAnswer, transactItems } from "../../src/wire.ts";

@@ -1,6 +1,6 @@
-import { createRegistry, defineEvent } from "@todoke/core/event";
-import type { QueueRecord } from "@todoke/core/message";
-import type { Tables } from "@todoke/core/tables";
+import { createRegistry, defineEvent } from "@todoke/core/definition/event";
+import type { Tables } from "@todoke/core/dynamodb/tables";
+import type { QueueRecord } from "@todoke/core/messages/message";
 import { Entity } from "electrodb";
 import * as z from "zod";
 

@@ -1,11 +1,11 @@
 import { DynamoDBDocumentClient, ScanCommand } from "@aws-sdk/lib-dynamodb";
+import { processBatch } from "@todoke/core/consumer/process";
 import {
   type BusinessWrite,
   createRegistry,
   defineEvent,
   unlessSuperseded,
-} from "@todoke/core/event";
-import { processBatch } from "@todoke/core/process";
+} from "@todoke/core/definition/event";
 import { Entity, type EntityConfiguration, Service } from "electrodb";
 import fc from "fast-check";
 import { expect, onTestFinished, test } from "vitest";

@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { defineEvent } from "@todoke/core/event";
+import { defineEvent } from "@todoke/core/definition/event";
 import { createConsumer } from "@todoke/functions/create-consumer";
 import { Entity } from "electrodb";
 import * as z from "zod";

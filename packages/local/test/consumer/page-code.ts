@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import type { BusinessWrite, EventType, RegistryOptions } from "@todoke/core/event";
+import type { BusinessWrite, EventType, RegistryOptions } from "@todoke/core/definition/event";
 import type { ZodType } from "zod";
 import { root } from "../repository/root.ts";
 

@@ -1,5 +1,5 @@
-import { createRegistry, defineEvent } from "@todoke/core/event";
-import { receiptKey } from "@todoke/core/receipt";
+import { createRegistry, defineEvent } from "@todoke/core/definition/event";
+import { receiptKey } from "@todoke/core/inbox/receipt";
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 import * as z from "zod";
 import { counting, events, message, order, recordedAt, typeOf } from "./domain.ts";

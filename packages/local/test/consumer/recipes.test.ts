@@ -2,16 +2,16 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { paginateScan } from "@aws-sdk/client-dynamodb";
-import { toPlain } from "@todoke/core/attribute-value";
+import { processBatch } from "@todoke/core/consumer/process";
 import {
   createRegistry,
   defineEvent,
   type EventDefinition,
   type EventType,
   unlessSuperseded,
-} from "@todoke/core/event";
-import type { QueueRecord } from "@todoke/core/message";
-import { processBatch } from "@todoke/core/process";
+} from "@todoke/core/definition/event";
+import { toPlain } from "@todoke/core/dynamodb/attribute-value";
+import type { QueueRecord } from "@todoke/core/messages/message";
 import { Entity } from "electrodb";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import * as z from "zod";

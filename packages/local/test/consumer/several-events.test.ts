@@ -1,4 +1,4 @@
-import { sweep } from "@todoke/core/sweep";
+import { sweep } from "@todoke/core/sweeper/sweep";
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 import { sweeperAt } from "../sweep/sweep-world.ts";
 import { counting, message, now, order, probing } from "./domain.ts";

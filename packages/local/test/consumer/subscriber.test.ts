@@ -1,12 +1,12 @@
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { DynamoDBClient } from "@aws-sdk/client-dynamodb";
-import { createRecorder } from "@todoke/core/record";
+import { createRecorder } from "@todoke/core/inbox/record";
 import {
   handleNotification,
   type NotificationHandler,
   readNotification,
-} from "@todoke/core/subscriber";
+} from "@todoke/core/subscriber/subscriber";
 import { notificationEvent } from "@todoke/functions/create-subscriber";
 import { Entity } from "electrodb";
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from "vitest";

@@ -46,7 +46,7 @@ test("an error in a minified bundle is traced to the app's line, also from insid
       'export const builtIn = () => JSON.parse("{");',
     ].join("\n"),
     "src/main.ts": `
-      import { sourceLocation } from ${JSON.stringify(join(root, "packages/core/src/source-location.ts"))};
+      import { sourceLocation } from ${JSON.stringify(join(root, "packages/core/src/diagnostics/source-location.ts"))};
       import { own, library, builtIn } from "./events.ts";
       for (const run of [own, library, builtIn]) try { run(); } catch (error) { console.log(sourceLocation(error)); }`,
   });

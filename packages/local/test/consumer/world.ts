@@ -13,23 +13,23 @@ import {
   PutCommand,
   QueryCommand,
 } from "@aws-sdk/lib-dynamodb";
-import { createBacklog } from "@todoke/core/backlog";
-import { createCrashes } from "@todoke/core/crashes";
+import type { TimeLeft } from "@todoke/core/base/time";
+import { createCrashes } from "@todoke/core/consumer/crashes";
+import { createMissingRows } from "@todoke/core/consumer/missing-rows";
+import { type BatchResult, type Processor, processBatch } from "@todoke/core/consumer/process";
+import { createDeadLetters } from "@todoke/core/dead-letters/send";
+import type { Registry } from "@todoke/core/definition/event";
+import { ownTables, type Tables } from "@todoke/core/dynamodb/tables";
+import { createRecorder } from "@todoke/core/inbox/record";
 import {
   producersAttributes,
   readLabel,
   toQueueAttributes,
-} from "@todoke/core/dead-letter-attributes";
-import { createDeadLetters } from "@todoke/core/dead-letters";
-import type { Registry } from "@todoke/core/event";
-import type { QueueRecord } from "@todoke/core/message";
-import { createMissingRows } from "@todoke/core/missing-rows";
-import { type BatchResult, type Processor, processBatch } from "@todoke/core/process";
-import { createPublisher } from "@todoke/core/publisher";
-import { createRecorder } from "@todoke/core/record";
-import { ownTables, type Tables } from "@todoke/core/tables";
-import type { TimeLeft } from "@todoke/core/time";
-import { createTopic } from "@todoke/core/topic";
+} from "@todoke/core/messages/attributes";
+import type { QueueRecord } from "@todoke/core/messages/message";
+import { createBacklog } from "@todoke/core/publishing/backlog";
+import { createPublisher } from "@todoke/core/publishing/publisher";
+import { createTopic } from "@todoke/core/publishing/topic";
 import { localCredentials, localRegion } from "../../src/clients.ts";
 import { type DynamoDbPlan, resolveDynamoDb, startDynamoDb } from "../../src/dynamodb.ts";
 import { createFaults, type Faults } from "../../src/faults.ts";

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { DescribeTableCommand, DescribeTimeToLiveCommand } from "@aws-sdk/client-dynamodb";
 import { GetCommand, PutCommand, ScanCommand } from "@aws-sdk/lib-dynamodb";
-import type { Tables } from "@todoke/core/tables";
+import type { Tables } from "@todoke/core/dynamodb/tables";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { type RunningDynamoDb, resolveDynamoDb, startDynamoDb } from "../../src/dynamodb.ts";
 import { checkEngine } from "../../src/engine-check.ts";

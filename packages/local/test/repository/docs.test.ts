@@ -75,12 +75,12 @@ describe("docs/configuration.md", () => {
     ["new Todoke", membersOf("todoke/src/sst/args.ts", "TodokeArgs")],
     ["dashboard", membersOf("todoke/src/sst/args.ts", "TodokeDashboardArgs")],
     ["subscribe", membersOf("todoke/src/sst/args.ts", "TodokeSubscriberArgs")],
-    ["defineEvent", membersOf("core/src/event.ts", "EventDefinition")],
+    ["defineEvent", membersOf("core/src/definition/event.ts", "EventDefinition")],
     [
       "createConsumer",
       [
         ...membersOf("functions/src/create-consumer.ts", "ConsumerOptions"),
-        ...membersOf("core/src/event.ts", "RegistryOptions"),
+        ...membersOf("core/src/definition/event.ts", "RegistryOptions"),
       ],
     ],
     ["createSubscriber", membersOf("functions/src/create-subscriber.ts", "SubscriberOptions")],

@@ -1,7 +1,7 @@
 import { DynamoDBDocumentClient, PutCommand, ScanCommand } from "@aws-sdk/lib-dynamodb";
-import { isReceiptKey } from "@todoke/core/receipt";
-import { migrateReceipts } from "@todoke/core/receipt-migration";
-import { subscriberInbox } from "@todoke/core/tables";
+import { subscriberInbox } from "@todoke/core/dynamodb/tables";
+import { isReceiptKey } from "@todoke/core/inbox/receipt";
+import { migrateReceipts } from "@todoke/core/upgrades/receipt-migration";
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from "vitest";
 import { pass } from "../../src/gateway.ts";
 import { createTables } from "../../src/tables.ts";

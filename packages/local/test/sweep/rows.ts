@@ -1,4 +1,4 @@
-import { shardOf } from "@todoke/core/row";
+import { shardOf } from "@todoke/core/inbox/row";
 
 export type Row = Readonly<Record<string, unknown>>;
 

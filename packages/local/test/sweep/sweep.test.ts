@@ -1,4 +1,4 @@
-import { sweep } from "@todoke/core/sweep";
+import { sweep } from "@todoke/core/sweeper/sweep";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { bodyOf, pendingRow, pendingRows, sentRow, sweptAt, ttlWhenSwept } from "./rows.ts";
 import { type SweepWorld, startSweepWorld } from "./sweep-world.ts";

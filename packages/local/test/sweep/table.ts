@@ -10,8 +10,8 @@ import {
   paginateQuery,
   paginateScan,
 } from "@aws-sdk/lib-dynamodb";
-import { inBatches } from "@todoke/core/batches";
-import { ownTables } from "@todoke/core/tables";
+import { inBatches } from "@todoke/core/base/batches";
+import { ownTables } from "@todoke/core/dynamodb/tables";
 import pMap from "p-map";
 import { createTables } from "../../src/tables.ts";
 import type { Row } from "./rows.ts";

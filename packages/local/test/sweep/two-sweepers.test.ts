@@ -1,4 +1,4 @@
-import { sweep } from "@todoke/core/sweep";
+import { sweep } from "@todoke/core/sweeper/sweep";
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 import { pass } from "../../src/gateway.ts";
 import { pendingRow, pendingRows } from "./rows.ts";

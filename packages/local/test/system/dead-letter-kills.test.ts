@@ -8,7 +8,7 @@ import {
 import type { OperationsContext } from "@todoke/api/context";
 import { countDeadLetters } from "@todoke/api/dead-letters/groups";
 import { createJob, readJobs } from "@todoke/api/jobs";
-import { storeFailures } from "@todoke/core/dead-letter-store";
+import { storeFailures } from "@todoke/core/dead-letters/store";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { System } from "../../src/system.ts";
 import { createOperationsContext } from "../../src/web.ts";

@@ -15,7 +15,7 @@ test("saved code handles the next event, and a syntax error keeps the previous c
     writeFileSync(
       module,
       `import { createConsumer } from "@todoke/functions/create-consumer";
-      import { defineEvent } from "@todoke/core/event";
+      import { defineEvent } from "@todoke/core/definition/event";
       import * as z from "zod";
       const event = defineEvent({
         type: "${type}",

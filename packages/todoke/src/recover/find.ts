@@ -1,8 +1,8 @@
 import { type DynamoDBClient, paginateScan } from "@aws-sdk/client-dynamodb";
-import { getItems } from "@todoke/core/get-items";
-import { isReceiptKey, readReceipt } from "@todoke/core/receipt";
-import { type InboxRow, readRow } from "@todoke/core/row";
-import { isoTime, sleep } from "@todoke/core/time";
+import { isoTime, sleep } from "@todoke/core/base/time";
+import { getItems } from "@todoke/core/dynamodb/get-items";
+import { isReceiptKey, readReceipt } from "@todoke/core/inbox/receipt";
+import { type InboxRow, readRow } from "@todoke/core/inbox/row";
 import { UsageError } from "@todoke/local/usage-error";
 import type { ReceiptReader } from "@todoke/postgres/receipt-reader";
 import { keyOf, type LostEvent } from "./list.ts";

@@ -4,7 +4,7 @@ import {
   TransactionCanceledException,
   TransactWriteItemsCommand,
 } from "@aws-sdk/client-dynamodb";
-import { receiptKey } from "@todoke/core/receipt";
+import { receiptKey } from "@todoke/core/inbox/receipt";
 import { keyOf, type LostEvent } from "./list.ts";
 
 /**

@@ -1,5 +1,5 @@
 import { readFileSync, writeFileSync } from "node:fs";
-import { parseJson } from "@todoke/core/json";
+import { parseJson } from "@todoke/core/base/json";
 import { UsageError } from "@todoke/local/usage-error";
 import { z } from "zod";
 

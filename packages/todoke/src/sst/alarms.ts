@@ -1,5 +1,5 @@
-import { limits } from "@todoke/core/limits";
-import { metrics } from "@todoke/core/metrics";
+import { limits } from "@todoke/core/base/limits";
+import { metrics } from "@todoke/core/telemetry/metrics";
 
 /** The resources of the component that the alarms watch. */
 interface Watched extends $util.ComponentResource {

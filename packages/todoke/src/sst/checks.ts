@@ -1,7 +1,7 @@
 // Refuses settings that would fail in the middle of a deploy, or at the first event.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { limits } from "@todoke/core/limits";
+import { limits } from "@todoke/core/base/limits";
 import { findHandler } from "../handler.ts";
 import type { ReaderArgs, TodokeArgs } from "./args.ts";
 

@@ -1,7 +1,7 @@
 import { createRequire } from "node:module";
 import { dirname, join, relative } from "node:path";
-import { limits } from "@todoke/core/limits";
-import { version } from "@todoke/core/version";
+import { limits } from "@todoke/core/base/limits";
+import { version } from "@todoke/core/base/version";
 import type { ReaderArgs } from "./args.ts";
 import { checkHandler, VisibleError } from "./checks.ts";
 import { readerPermissions } from "./permissions.ts";

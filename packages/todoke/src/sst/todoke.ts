@@ -1,5 +1,5 @@
-import { daysToSeconds, limits } from "@todoke/core/limits";
-import { ownTables, subscriberInbox, type Table } from "@todoke/core/tables";
+import { daysToSeconds, limits } from "@todoke/core/base/limits";
+import { ownTables, subscriberInbox, type Table } from "@todoke/core/dynamodb/tables";
 import { createAlarms } from "./alarms.ts";
 import type { TodokeArgs, TodokeDashboardArgs, TodokeSubscriberArgs } from "./args.ts";
 import { checkArgs, checkQueue } from "./checks.ts";

@@ -1,5 +1,5 @@
-import { unpackMessage } from "@todoke/core/dead-letter-items";
-import { limits } from "@todoke/core/limits";
+import { limits } from "@todoke/core/base/limits";
+import { unpackMessage } from "@todoke/core/dead-letters/items";
 import type { Row } from "../expression.ts";
 import type { Message } from "../queue.ts";
 import { isDeadLetterRow, type Process } from "../state.ts";

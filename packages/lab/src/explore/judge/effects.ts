@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { isReceiptKey, readReceipt, receiptKey } from "@todoke/core/receipt";
+import { isReceiptKey, readReceipt, receiptKey } from "@todoke/core/inbox/receipt";
 import type { Payload } from "../../domain.ts";
 import type { Row } from "../expression.ts";
 import type { Transaction } from "../postgres.ts";

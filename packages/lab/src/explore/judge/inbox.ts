@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
-import { limits } from "@todoke/core/limits";
-import { shardOf, stoppedPartition } from "@todoke/core/row";
+import { limits } from "@todoke/core/base/limits";
+import { shardOf, stoppedPartition } from "@todoke/core/inbox/row";
 import type { Row } from "../expression.ts";
 import type { Process } from "../state.ts";
 import type { Change } from "../store.ts";

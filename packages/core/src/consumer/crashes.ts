@@ -1,0 +1,128 @@
+import {
+  BatchGetItemCommand,
+  DeleteItemCommand,
+  type DynamoDBClient,
+  PutItemCommand,
+} from "@aws-sdk/client-dynamodb";
+import pMap from "p-map";
+import { inBatches } from "../base/batches.ts";
+import { daysToSeconds, limits } from "../base/limits.ts";
+import { abortBefore, type Clock, type TimeLeft } from "../base/time.ts";
+import { type QueueRecord, receiveCount } from "../messages/message.ts";
+import { messageGroupOf } from "../messages/message-group.ts";
+
+/**
+ * Processes a batch so that a message which crashes the process cannot block the others.
+ *
+ * Crashes are counted for messages that were received several times. A message with a crash is
+ * processed alone, after all others. An ordinary batch is processed at once, with no extra call.
+ *
+ * @param process must dead-letter its message without parsing it if `crashedTooOften` is true
+ * @returns the result of each call of `process`, and the messages that were not processed because an
+ *   earlier one of their message group failed
+ */
+export async function withQuarantine<
+  Result extends { readonly failedMessageIds: readonly string[] },
+>(
+  records: readonly QueueRecord[],
+  timeLeft: TimeLeft,
+  crashes: Crashes,
+  process: (records: readonly QueueRecord[], crashedTooOften: boolean) => Promise<Result>,
+): Promise<{ readonly results: readonly Result[]; readonly blocked: readonly QueueRecord[] }> {
+  if (!records.some(isSuspect)) return { results: [await process(records, false)], blocked: [] };
+
+  const suspectIds = records.filter(isSuspect).map(({ messageId }) => messageId);
+  const counts = await crashes.countCrashes(suspectIds, timeLeft);
+  const crashesOf = ({ messageId }: QueueRecord) => counts.get(messageId) ?? 0;
+  const mostCrashes = (some: readonly QueueRecord[]) => Math.max(0, ...some.map(crashesOf));
+  const processCounted = async (some: readonly QueueRecord[]) => {
+    // The count of a dead letter is not cleared. Another message may crash this process before SQS
+    // deletes this one, and it would then cause all its crashes again.
+    if (mostCrashes(some) >= limits.maxCrashes) return process(some, true);
+    const suspects = new Map(some.filter(isSuspect).map((one) => [one.messageId, crashesOf(one)]));
+    await crashes.markInProgress(suspects, timeLeft);
+    const result = await process(some, false);
+    await crashes.clear([...suspects.keys()], timeLeft);
+    return result;
+  };
+
+  const groups = [...Map.groupBy(records, (record) => messageGroupOf(record) ?? record).values()];
+  const quarantined = groups.filter((group) => mostCrashes(group) > 0);
+  const results = [await processCounted(groups.filter((group) => mostCrashes(group) === 0).flat())];
+  const blocked: QueueRecord[] = [];
+  for (const group of quarantined.toSorted((a, b) => mostCrashes(a) - mostCrashes(b))) {
+    for (const [index, record] of group.entries()) {
+      const result = await processCounted([record]);
+      results.push(result);
+      if (result.failedMessageIds.length === 0) continue;
+      blocked.push(...group.slice(index + 1));
+      break;
+    }
+  }
+  return { results, blocked };
+}
+
+const isSuspect = (record: QueueRecord): boolean =>
+  receiveCount(record) >= limits.trackCrashesFromReceive;
+
+/**
+ * How often a process crashed while it handled a message, stored in the Ops table. SQS's receive count
+ * cannot tell: an outage raises it just as a crash does.
+ *
+ * No method throws. If Ops does not answer, no crash is known and processing continues.
+ */
+export interface Crashes {
+  /** @returns the number of crashes by message id, for the messages that have any */
+  countCrashes(
+    messageIds: readonly string[],
+    timeLeft: TimeLeft,
+  ): Promise<ReadonlyMap<string, number>>;
+  /**
+   * Counts a crash in advance; `clear` removes it. A count that could not be read restarts at one,
+   * because that message is processed with others, and any of them may cause the crash.
+   *
+   * @param messages the crashes so far, by message id
+   */
+  markInProgress(messages: ReadonlyMap<string, number>, timeLeft: TimeLeft): Promise<void>;
+  clear(messageIds: readonly string[], timeLeft: TimeLeft): Promise<void>;
+}
+
+const KIND = { S: "crash" };
+
+export function createCrashes(dynamodb: DynamoDBClient, tableName: string, clock: Clock): Crashes {
+  const abort = (timeLeft: TimeLeft) => ({ abortSignal: abortBefore(timeLeft, 1_000) });
+  const each = async <T>(all: Iterable<T>, act: (one: T) => Promise<unknown>) => {
+    await pMap(all, (one) => act(one).catch(() => undefined), { concurrency: limits.concurrency });
+  };
+  return {
+    async countCrashes(messageIds, timeLeft) {
+      const found = new Map<string, number>();
+      await each(inBatches(messageIds, { maxEntries: limits.batchGetKeys }), async (ids) => {
+        const Keys = ids.map((id) => ({ kind: KIND, id: { S: id } }));
+        const RequestItems = { [tableName]: { Keys, ConsistentRead: true } };
+        const command = new BatchGetItemCommand({ RequestItems });
+        const { Responses } = await dynamodb.send(command, abort(timeLeft));
+        for (const { id, crashes } of Responses?.[tableName] ?? []) {
+          found.set(id?.S ?? "", Number(crashes?.N ?? 0));
+        }
+      });
+      return found;
+    },
+    markInProgress: (messages, timeLeft) =>
+      each(messages, ([id, crashes]) => {
+        const ttl = Math.floor(clock() / 1_000) + daysToSeconds(limits.queueRetentionDays);
+        const Item = {
+          kind: KIND,
+          id: { S: id },
+          crashes: { N: String(crashes + 1) },
+          ttl: { N: String(ttl) },
+        };
+        return dynamodb.send(new PutItemCommand({ TableName: tableName, Item }), abort(timeLeft));
+      }),
+    clear: (messageIds, timeLeft) =>
+      each(messageIds, (id) => {
+        const Key = { kind: KIND, id: { S: id } };
+        return dynamodb.send(new DeleteItemCommand({ TableName: tableName, Key }), abort(timeLeft));
+      }),
+  };
+}

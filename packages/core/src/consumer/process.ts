@@ -1,0 +1,494 @@
+import pMap from "p-map";
+import type { Refusal, RetryReason } from "../base/errors.ts";
+import { limits } from "../base/limits.ts";
+import { type Clock, isoTime, type TimeLeft } from "../base/time.ts";
+import type { DeadLetter, DeadLetters, EventInMessage } from "../dead-letters/send.ts";
+import type { NotRecorded, PreparedEvent, Recorder, RecordOutcome } from "../inbox/record.ts";
+import { type InboxRow, receivedAtOf } from "../inbox/row.ts";
+import type { IdentifiedEvent } from "../inbox/verdict.ts";
+import { type QueueRecord, receiveCount } from "../messages/message.ts";
+import { before, isFifo, messageGroupOf } from "../messages/message-group.ts";
+import type { PendingNotification, Publisher, PublishOutcome } from "../publishing/publisher.ts";
+import { type Crashes, withQuarantine } from "./crashes.ts";
+import type { MissingRows } from "./missing-rows.ts";
+import { checkTopicLimit, type Preparing, prepare, type ReceivedEvent } from "./prepare.ts";
+
+export interface Processor extends Preparing {
+  readonly recorder: Recorder;
+  readonly publisher: Publisher;
+  readonly deadLetters: DeadLetters;
+  readonly crashes: Crashes;
+  readonly missingRows: MissingRows;
+  readonly clock: Clock;
+}
+
+/** The result of one delivery of an event, as it is logged. Only `given-back` causes a redelivery. */
+export type Outcome =
+  /** This delivery recorded it, published it and marked it as sent. */
+  | { readonly kind: "sent" }
+  /** An earlier delivery recorded it. This one published it and marked it as sent. */
+  | { readonly kind: "published-only" }
+  /** A duplicate. Nothing was written or published. */
+  | { readonly kind: "skipped"; readonly warning?: string }
+  /** A later event was applied first (`unlessSuperseded`). Nothing was written or published. */
+  | { readonly kind: "superseded" }
+  | ({ readonly kind: "dead-lettered" } & Refusal)
+  /** It is recorded but not sent. The sweeper publishes it. */
+  | ({ readonly kind: "left-pending" } & Unfinished)
+  /** SQS redelivers it. If it is already recorded, the next delivery only publishes it. */
+  | ({ readonly kind: "given-back" } & Unfinished)
+  | { readonly kind: "ignored"; readonly why: string };
+
+interface Unfinished {
+  readonly why: RetryReason;
+  /** This delivery recorded it. */
+  readonly recorded: boolean;
+  readonly error?: string;
+}
+
+/** What happened to one event, for logs and metrics. It holds no payload. */
+export interface EventResult {
+  readonly messageId: string;
+  readonly receiveCount: number;
+  readonly eventId: string | undefined;
+  readonly eventType: string | undefined;
+  readonly outcome: Outcome;
+}
+
+export interface BatchResult {
+  /** One per event, in the order of the messages. */
+  readonly events: readonly EventResult[];
+  /** The messages that SQS must redeliver. */
+  readonly failedMessageIds: readonly string[];
+}
+
+/** Whether this delivery recorded the event. */
+export const wasRecorded = (outcome: Outcome): boolean =>
+  outcome.kind === "sent" || ("recorded" in outcome && outcome.recorded);
+
+/**
+ * Processes one batch of SQS messages.
+ *
+ * @returns the outcome of every event. Failures of AWS services are outcomes, not exceptions.
+ */
+export async function processBatch(
+  records: readonly QueueRecord[],
+  timeLeft: TimeLeft,
+  processor: Processor,
+): Promise<BatchResult> {
+  const { results, blocked } = await withQuarantine(
+    records,
+    timeLeft,
+    processor.crashes,
+    (some, crashedTooOften) =>
+      processTogether(some, crashedTooOften ? refuseUnparsed : prepare, {
+        ...processor,
+        timeLeft,
+        now: processor.clock(),
+      }),
+  );
+  // The quarantine may have split and reordered the batch.
+  const all = [...results, ...blocked.map(returnToQueue)];
+  const byMessage = Map.groupBy(
+    all.flatMap(({ events }) => events),
+    ({ messageId }) => messageId,
+  );
+  const failed = new Set(all.flatMap(({ failedMessageIds }) => failedMessageIds));
+  const messageIds = [...new Set(records.map(({ messageId }) => messageId))];
+  return {
+    events: messageIds.flatMap((id) => byMessage.get(id) ?? []),
+    failedMessageIds: messageIds.filter((id) => failed.has(id)),
+  };
+}
+
+/**
+ * Takes messages through all steps. The order of the steps gives the guarantees: only recorded events
+ * are published, and SQS deletes a message only after its events are recorded or dead-lettered.
+ */
+async function processTogether(
+  records: readonly QueueRecord[],
+  read: typeof prepare,
+  batch: Batch,
+): Promise<BatchResult> {
+  // 1. Unwrap the envelopes, parse each event, and build its writes and its notification.
+  const received = records.flatMap((record) => read(record, batch.now, batch));
+  const entries = (await checkTopicLimit(received, batch.publisher, batch.timeLeft)).map(toEntry);
+  const groups = [...Map.groupBy(entries, (one) => messageGroupOf(one.record) ?? one).values()];
+  await keepEarlierRefusals(entries, batch);
+  await findDuplicates(entries, batch);
+  await deadLetter(blockingRefusals(groups), batch);
+
+  // 2. Record inbox rows, receipts and business rows: one TransactWriteItems.
+  await recordEvents(groups, batch);
+  await findDuplicates(entries, batch);
+  skipPendingCopies(entries);
+  await waitForMissingRows(entries, batch);
+  await deadLetter(blockingRefusals(groups), batch);
+
+  // 3. Publish, then mark what SNS acknowledged: one PublishBatch, one BatchExecuteStatement.
+  await publishAndMark(groups, batch);
+
+  // 4. Store the remaining invalid events as dead letters.
+  await deadLetter(finalRefusals(groups), batch);
+  await storeForRedelivery(groups, batch);
+
+  // 5. Tell SQS which messages to redeliver.
+  return { events: entries.map(toResult), failedMessageIds: [...messageIdsToRetry(groups)] };
+}
+
+interface Batch extends Processor {
+  readonly timeLeft: TimeLeft;
+  /** Epoch milliseconds: the `recorded_at` of all its events. */
+  readonly now: number;
+}
+
+/** One event of the batch. The steps change its `state`. */
+interface Entry extends EventInMessage, Pick<EventResult, "eventType"> {
+  eventId: string | undefined;
+  state: State;
+}
+
+/** The step that an event waits for, or its outcome. */
+type State = Prepared | Invalid | Pending | Refused | Outcome;
+
+interface Prepared {
+  readonly kind: "prepared";
+  readonly event: PreparedEvent;
+}
+
+/** Today's definition refuses it. If an earlier one has recorded it, it is a duplicate. */
+interface Invalid extends Refusal {
+  readonly kind: "invalid";
+  readonly event: IdentifiedEvent;
+}
+
+interface Pending {
+  readonly kind: "pending";
+  readonly notification: PendingNotification;
+  /** This delivery recorded it. */
+  readonly recorded: boolean;
+  /** The sweeper can find and publish it. That may be false for a row that another program wrote. */
+  readonly sweepable: boolean;
+}
+
+interface Refused extends Refusal {
+  readonly kind: "refused";
+  /** An earlier delivery of its message has stored its dead letter. */
+  readonly isStored?: true;
+}
+
+/** Message groups. On a standard queue, each event is a group of its own. */
+type Groups = readonly (readonly Entry[])[];
+
+const BLOCKED: Outcome = { kind: "given-back", why: "behind_a_failure", recorded: false };
+
+/** The events of a group that may continue: none may overtake one that SQS must redeliver. */
+const unblocked = (group: readonly Entry[]): readonly Entry[] =>
+  before(group, ({ state }) => state.kind === "given-back");
+
+// Step 1: read
+
+/** The message is not parsed, because parsing may be what crashes the process. */
+function refuseUnparsed(record: QueueRecord): ReceivedEvent[] {
+  const detail = `The consumer crashed ${limits.maxCrashes} times on this message. It probably ran out of memory or time.`;
+  return [
+    { record, body: record.body, content: { kind: "refused", reason: "ended_process", detail } },
+  ];
+}
+
+function toEntry({ content, ...place }: ReceivedEvent): Entry {
+  if (content.kind === "ignored") return { ...place, ...UNNAMED, state: content };
+  const { eventId, eventType } = content.kind === "prepared" ? content.event : content;
+  const entry = (state: State): Entry => ({ ...place, eventId, eventType, state });
+  if (content.kind === "prepared") return entry(content);
+  if (content.kind === "retry") return entry(outage(content));
+  const { reason, detail, identified: event } = content;
+  return entry(
+    event ? { kind: "invalid", reason, detail, event } : { kind: "refused", reason, detail },
+  );
+}
+
+const outage = ({ error }: { readonly error: string }): Outcome => ({
+  kind: "given-back",
+  why: "unavailable",
+  recorded: false,
+  error,
+});
+
+const UNNAMED = { eventId: undefined, eventType: undefined };
+
+const sharesMessage = ({ occurrence }: Entry): boolean => occurrence !== undefined;
+
+/**
+ * A dead letter stays one when its message is redelivered for another event. Tried again, it could
+ * succeed after the events that follow it. In a message of its own it would have left the queue.
+ */
+async function keepEarlierRefusals(entries: readonly Entry[], batch: Batch): Promise<void> {
+  const redelivered = entries.filter((one) => sharesMessage(one) && receiveCount(one.record) > 1);
+  if (redelivered.length === 0) return;
+  const refusals = await batch.deadLetters.find(redelivered, batch.timeLeft);
+  for (const [index, entry] of redelivered.entries()) {
+    const refusal = refusals[index];
+    if (refusal) entry.state = { kind: "refused", ...refusal, isStored: true };
+  }
+}
+
+/** Decides the invalid events. One that follows a valid event with its id waits until that is recorded. */
+async function findDuplicates(entries: readonly Entry[], batch: Batch): Promise<void> {
+  const unrecorded = new Set<string>();
+  const invalid = entries.flatMap((entry) => {
+    const { state } = entry;
+    if (state.kind === "prepared") unrecorded.add(state.event.eventId);
+    return state.kind === "invalid" && !unrecorded.has(state.event.eventId)
+      ? { ...state, entry }
+      : [];
+  });
+  if (invalid.length === 0) return;
+  const outcomes = await batch.recorder.findDuplicates(
+    invalid.map(({ event }) => event),
+    batch.timeLeft,
+  );
+  for (const { entry, event, reason, detail } of invalid) {
+    const outcome = outcomes.get(event);
+    const state = outcome && afterLookup(outcome, entry.record);
+    if (state) entry.eventId = event.eventId;
+    entry.state = state ?? { kind: "refused", reason, detail };
+  }
+}
+
+// Step 2: record
+
+async function recordEvents(groups: Groups, { recorder, timeLeft, now }: Batch): Promise<void> {
+  const events = groups.map((group) =>
+    unblocked(group).flatMap(({ state }) => (state.kind === "prepared" ? state.event : [])),
+  );
+  const outcomes = await recorder.record(events, timeLeft);
+  for (const entry of groups.flat()) {
+    if (entry.state.kind !== "prepared") continue;
+    const { event } = entry.state;
+    const outcome = outcomes.get(event);
+    entry.state = outcome ? afterRecording(event, outcome, entry.record, now) : BLOCKED;
+  }
+}
+
+function afterRecording(
+  event: PreparedEvent,
+  outcome: RecordOutcome,
+  message: QueueRecord,
+  now: number,
+): State {
+  if (outcome.kind !== "recorded") return afterLookup(outcome, message, event) ?? BLOCKED;
+  const notification: PendingNotification = {
+    ...event,
+    groupId: message.attributes.MessageGroupId,
+    receivedAt: receivedAtOf(message),
+    recordedAt: isoTime(now),
+    attempts: 1,
+    sentBy: "consumer",
+  };
+  return { kind: "pending", notification, recorded: true, sweepable: true };
+}
+
+/** @returns undefined if a notification must be published, and there is none */
+function afterLookup(
+  outcome: NotRecorded,
+  message: QueueRecord,
+  rebuilt?: PreparedEvent,
+): State | undefined {
+  switch (outcome.kind) {
+    case "duplicate":
+      if (outcome.stored.status === "sent") return { kind: "skipped" };
+      return stillPending(outcome.stored, message, rebuilt);
+    case "already-applied":
+      return { ...outcome, kind: "skipped" };
+    case "superseded":
+    case "refused":
+      return outcome;
+    case "given-back":
+      return { ...outcome, recorded: false };
+  }
+}
+
+/** On a standard queue, the event that creates a missing row may still be on its way. */
+async function waitForMissingRows(entries: readonly Entry[], batch: Batch): Promise<void> {
+  const missing = entries.flatMap((entry) => {
+    const { state, record } = entry;
+    const canWait =
+      state.kind === "refused" &&
+      state.reason === "row_missing" &&
+      !state.isStored &&
+      !isFifo(record);
+    return canWait ? { entry, error: state.detail } : [];
+  });
+  if (missing.length === 0) return;
+  await pMap(
+    Map.groupBy(missing, ({ entry }) => entry.record.messageId),
+    async ([messageId, events]) => {
+      const receives = await batch.missingRows.count(messageId, batch.timeLeft);
+      if (receives >= limits.missingRowMaxReceives) return;
+      for (const { entry, error } of events)
+        entry.state = { kind: "given-back", why: "row_missing", recorded: false, error };
+    },
+    { concurrency: limits.concurrency },
+  );
+}
+
+/** The stored notification is published, not the rebuilt one: all copies must have the same bytes. */
+function stillPending(
+  stored: InboxRow,
+  message: QueueRecord,
+  rebuilt?: PreparedEvent,
+): Pending | undefined {
+  const { notification = rebuilt?.notification, event_type: eventType = rebuilt?.eventType } =
+    stored;
+  if (notification === undefined || eventType === undefined) return undefined;
+  return {
+    kind: "pending",
+    notification: {
+      eventId: stored.event_id,
+      eventType,
+      notification,
+      groupId: message.attributes.MessageGroupId,
+      receivedAt: stored.source.received_at,
+      recordedAt: stored.recorded_at,
+      attempts: stored.attempts + 1,
+      keep: stored.keep,
+      sentBy: "redelivery",
+    },
+    recorded: false,
+    sweepable: stored.notification !== undefined && stored.pending_shard !== undefined,
+  };
+}
+
+/** Of several copies of an event, only one publishes: the one that recorded it, or else the first. */
+function skipPendingCopies(entries: readonly Entry[]): void {
+  const pending = entries.filter(({ state }) => state.kind === "pending");
+  for (const copies of Map.groupBy(pending, ({ eventId }) => eventId).values()) {
+    const kept =
+      copies.find(({ state }) => state.kind === "pending" && state.recorded) ?? copies[0];
+    for (const copy of copies) if (copy !== kept) copy.state = { kind: "skipped" };
+  }
+}
+
+// Step 3: publish and mark
+
+async function publishAndMark(groups: Groups, { publisher, timeLeft }: Batch): Promise<void> {
+  const notifications = groups.map((group) =>
+    unblocked(group).flatMap(({ state }) => (state.kind === "pending" ? state.notification : [])),
+  );
+  const outcomes = await publisher.publish(notifications, timeLeft);
+  for (const entry of groups.flat()) {
+    if (entry.state.kind !== "pending") continue;
+    const outcome = outcomes.get(entry.state.notification) ?? { kind: "behind" };
+    entry.state = afterPublishing(entry.state, outcome, entry.record);
+  }
+}
+
+/**
+ * A recorded event that was not sent is left to the sweeper, and SQS deletes its message. On FIFO the
+ * message is redelivered instead, so that it holds back the rest of its group.
+ */
+function afterPublishing(
+  { recorded, sweepable }: Pending,
+  outcome: PublishOutcome,
+  message: QueueRecord,
+): Outcome {
+  const kind = sweepable && !isFifo(message) ? "left-pending" : "given-back";
+  switch (outcome.kind) {
+    case "sent":
+      return { kind: recorded ? "sent" : "published-only" };
+    case "unmarked":
+      return { kind, why: "not_marked", recorded, error: outcome.error };
+    case "refused":
+    case "unknown":
+      return { kind, why: "not_published", recorded, error: outcome.error };
+    case "not-started":
+      return { kind, why: "out_of_time", recorded };
+    case "behind":
+      return { kind, why: "behind_a_failure", recorded };
+  }
+}
+
+// Step 4: dead letters
+
+const isRefused = ({ state }: Entry): boolean => state.kind === "refused";
+const isUnstored = ({ state }: Entry): boolean => state.kind === "refused" && !state.isStored;
+
+const deadLetterOf = ({ state, ...event }: Entry): DeadLetter[] =>
+  state.kind === "refused" ? [{ ...event, reason: state.reason, detail: state.detail }] : [];
+
+/**
+ * Invalid events that precede a valid one in a FIFO group. They are dead-lettered before the group
+ * continues: if that fails they are redelivered, and must not have been overtaken.
+ */
+const blockingRefusals = (groups: Groups): Entry[] =>
+  groups.map(unblocked).flatMap((group) => {
+    const last = group.findLastIndex(
+      ({ state }) => state.kind === "prepared" || state.kind === "pending",
+    );
+    return group.slice(0, last + 1).filter(isUnstored);
+  });
+
+/** Leaves out messages that are redelivered anyway: each delivery would report the failure again. */
+function finalRefusals(groups: Groups): Entry[] {
+  const retried = messageIdsToRetry(groups);
+  return groups.flat().filter((entry) => isRefused(entry) && !retried.has(entry.record.messageId));
+}
+
+/** The refusals that are left are in messages that SQS redelivers. See {@link keepEarlierRefusals}. */
+async function storeForRedelivery(groups: Groups, { deadLetters, timeLeft }: Batch): Promise<void> {
+  const left = groups.flatMap(unblocked).filter(isUnstored).flatMap(deadLetterOf);
+  if (left.length > 0) await deadLetters.store(left, timeLeft);
+}
+
+/** An event whose dead letter could not be stored is redelivered. */
+async function deadLetter(
+  entries: readonly Entry[],
+  { deadLetters, timeLeft }: Batch,
+): Promise<void> {
+  const refused = entries.flatMap((entry) =>
+    deadLetterOf(entry).map((deadLetter) => ({ entry, deadLetter })),
+  );
+  if (refused.length === 0) return;
+  const outcomes = await deadLetters.send(
+    refused.map(({ deadLetter }) => deadLetter),
+    timeLeft,
+  );
+  for (const [index, { entry, deadLetter }] of refused.entries()) {
+    const { reason, detail } = deadLetter;
+    const outcome = outcomes[index];
+    if (outcome?.kind === "sent") entry.state = { kind: "dead-lettered", reason, detail };
+    else {
+      const error = `${reason}; ${outcome?.kind === "unsent" ? outcome.error : "not stored"}`;
+      entry.state = { kind: "given-back", why: "not_dead_lettered", recorded: false, error };
+    }
+  }
+}
+
+// Step 5: answer
+
+/**
+ * Each group is redelivered from its first failure on, including later events that succeeded: on FIFO,
+ * SQS must not delete a message while an earlier one of its group remains.
+ */
+function messageIdsToRetry(groups: Groups): ReadonlySet<string> {
+  const retried = groups.flatMap((group) => group.slice(unblocked(group).length));
+  return new Set(retried.map((entry) => entry.record.messageId));
+}
+
+/** An event that still waits for a step was blocked by a failure in its group or its message. */
+const isOutcome = (state: State): state is Outcome =>
+  !["prepared", "invalid", "pending", "refused"].includes(state.kind);
+
+const toResult = (entry: Omit<Entry, "body">): EventResult => ({
+  messageId: entry.record.messageId,
+  receiveCount: receiveCount(entry.record),
+  eventId: entry.eventId,
+  eventType: entry.eventType,
+  outcome: isOutcome(entry.state) ? entry.state : BLOCKED,
+});
+
+const returnToQueue = (message: QueueRecord): BatchResult => ({
+  events: [toResult({ ...UNNAMED, record: message, state: BLOCKED })],
+  failedMessageIds: [message.messageId],
+});

@@ -1,0 +1,274 @@
+import { gunzipSync, gzipSync } from "node:zlib";
+import type { TransactWriteItem } from "@aws-sdk/client-dynamodb";
+import { daysToSeconds, limits } from "../base/limits.ts";
+import { type Item, toItem } from "../dynamodb/attribute-value.ts";
+import type { QueueMessage } from "../messages/attributes.ts";
+import { sha256Hex } from "../messages/fingerprint.ts";
+import {
+  bodyTtl,
+  type DeadLetterKind,
+  type DeadLetterRow,
+  type DeadLetterStatus,
+  type JobResult,
+  rowTtl,
+  type StoredBody,
+} from "./row.ts";
+import { foldText, searchableText } from "./text.ts";
+
+// The items of dead letters, and the writes that follow from a change of a row.
+//
+//   pk              sk             holds
+//   message ID      row            the dead letter and its history
+//   message ID      body HASH N    one chunk of its message (an item holds 400 KB, a message 1 MiB)
+//   groups KIND     GROUP SHARD    how many of one group are open
+//
+// Ops holds a job's results (kind `job ID`) and their counts (kind `outcomes ID`). One transaction
+// writes all of these, so lists, groups and jobs always have the same figures.
+
+/** Spreads the writes to indexes and counters. Stored rows depend on it: never lower it. */
+export const SHARD_COUNT = 8;
+
+const CHUNK_BYTES = 350 * 1_024;
+const SEARCH_TEXT_LENGTH = 1_000;
+
+const key = (pk: string, sk: string): Item => ({ pk: { S: pk }, sk: { S: sk } });
+
+export const rowKey = (messageId: string): Item => key(`message ${messageId}`, "row");
+
+export const bodyKeys = (messageId: string, { hash, bytes }: StoredBody): Item[] =>
+  Array.from({ length: Math.ceil(bytes / CHUNK_BYTES) }, (_, index) =>
+    key(`message ${messageId}`, `body ${hash} ${index}`),
+  );
+
+/** The partition key of the index `by_time`. */
+export const timeShard = (kind: DeadLetterKind, status: DeadLetterStatus, shard: number): string =>
+  `${kind} ${status} ${shard}`;
+
+/** The partition key of the index `by_group`, and the sort key of a counter. */
+export const groupShard = ({ group, shard }: Pick<DeadLetterRow, "group" | "shard">): string =>
+  `${group} ${shard}`;
+
+export const countersPartition = (kind: DeadLetterKind): string => `groups ${kind}`;
+
+export const counterKey = (row: DeadLetterRow): Item =>
+  key(countersPartition(row.kind), groupShard(row));
+
+/** The open dead letters of one group in one shard. It is deleted when none is left. */
+export interface GroupCounter
+  extends Pick<
+    DeadLetterRow,
+    "group" | "shard" | "reason" | "error" | "event_type" | "subscriber"
+  > {
+  readonly count: number;
+  readonly first: { readonly at: string; readonly version?: string | undefined };
+  readonly latest: { readonly at: string; readonly message_id: string };
+}
+
+/** Compresses a message for the table. */
+export function packMessage(message: QueueMessage): { stored: StoredBody; packed: Uint8Array } {
+  const packed = gzipSync(JSON.stringify(message));
+  return { stored: { hash: sha256Hex(message.body), bytes: packed.byteLength }, packed };
+}
+
+export const unpackMessage = (chunks: readonly Uint8Array[]): QueueMessage =>
+  JSON.parse(gunzipSync(Buffer.concat(chunks)).toString("utf8"));
+
+/** The columns by which a search finds a body. */
+export function searchColumns(body: string): Pick<DeadLetterRow, "search_text" | "search_partial"> {
+  const text = searchableText(body);
+  return {
+    search_text: text.slice(0, SEARCH_TEXT_LENGTH).toWellFormed(),
+    search_partial: text.length > SEARCH_TEXT_LENGTH || undefined,
+  };
+}
+
+export interface RowChange {
+  readonly before: DeadLetterRow | undefined;
+  readonly after: DeadLetterRow;
+  /** The message, if `after` refers to a body that `before` does not. */
+  readonly packed?: Uint8Array | undefined;
+}
+
+export function rowWrite({ before, after }: RowChange, TableName: string): TransactWriteItem {
+  const columns = {
+    ...after,
+    revision: (before?.revision ?? 0) + 1,
+    time_shard: timeShard(after.kind, after.status, after.shard),
+    group_shard: after.status === "open" ? groupShard(after) : undefined,
+    search_id: after.event_id_guessed ? undefined : after.event_id && foldText(after.event_id),
+    ttl: rowTtl(after),
+  };
+  const condition = before
+    ? {
+        ConditionExpression: "revision = :revision",
+        ExpressionAttributeValues: { ":revision": { N: String(before.revision) } },
+      }
+    : { ConditionExpression: "attribute_not_exists(pk)" };
+  const Item = { ...toItem(columns, TableName), ...rowKey(after.message_id) };
+  return { Put: { TableName, Item, ...condition } };
+}
+
+export const bodiesOf = (row: DeadLetterRow | undefined): StoredBody[] =>
+  [row?.original, row?.corrected].filter((body) => body !== undefined);
+
+/** Stores a new body, deletes a correction that was replaced, and sets or removes the TTL. */
+export function bodyWrites(change: RowChange, TableName: string): TransactWriteItem[] {
+  const { before, after, packed } = change;
+  const keysOnlyIn = (row: DeadLetterRow | undefined, other: DeadLetterRow | undefined) =>
+    bodiesOf(row)
+      .filter(({ hash }) => !bodiesOf(other).some((body) => body.hash === hash))
+      .flatMap((body) => bodyKeys(after.message_id, body));
+  const puts = keysOnlyIn(after, before).map((Key, index) => {
+    if (packed === undefined) throw new TypeError("A new body needs its message");
+    const chunk = { B: packed.subarray(index * CHUNK_BYTES, (index + 1) * CHUNK_BYTES) };
+    return { Put: { TableName, Item: { ...Key, chunk } } };
+  });
+  const deletes = keysOnlyIn(before, after).map((Key) => ({ Delete: { TableName, Key } }));
+  const ttl = bodyTtl(after);
+  if (before === undefined || bodyTtl(before) === ttl) return [...puts, ...deletes];
+  const expiry =
+    ttl === undefined
+      ? { UpdateExpression: "REMOVE #ttl", ConditionExpression: "attribute_exists(pk)" }
+      : {
+          UpdateExpression: "SET #ttl = :ttl",
+          ExpressionAttributeValues: { ":ttl": { N: String(ttl) } },
+        };
+  // No change both replaces a body and opens or closes the row.
+  return keysOnlyIn(after, undefined).map((Key) => ({
+    Update: { TableName, Key, ExpressionAttributeNames: { "#ttl": "ttl" }, ...expiry },
+  }));
+}
+
+/** A row enters (+1) or leaves (-1) a group. */
+export interface GroupMove {
+  readonly row: DeadLetterRow;
+  readonly delta: 1 | -1;
+}
+
+export function groupMoves({ before, after }: RowChange): GroupMove[] {
+  const isSameFailure = before?.group === after.group && before.failed_at === after.failed_at;
+  if (isSameFailure && before.status === after.status) return [];
+  return [
+    ...(before?.status === "open" ? [{ row: before, delta: -1 } as const] : []),
+    ...(after.status === "open" ? [{ row: after, delta: 1 } as const] : []),
+  ];
+}
+
+/**
+ * One write per counter. The count is added, so it is exact under concurrent writes. The times are
+ * compared with `counters` as they were read, because DynamoDB has no minimum or maximum.
+ */
+export function counterWrites(
+  moves: readonly GroupMove[],
+  counters: readonly GroupCounter[],
+  TableName: string,
+): TransactWriteItem[] {
+  return [...Map.groupBy(moves, ({ row }) => groupShard(row))].flatMap(
+    ([name, some]): TransactWriteItem[] => {
+      const rows = some
+        .map(({ row }) => row)
+        .toSorted((a, b) => Date.parse(a.failed_at) - Date.parse(b.failed_at));
+      const [first, latest] = [rows[0], rows.at(-1)];
+      if (first === undefined || latest === undefined) return [];
+      const Key = counterKey(first);
+      const delta = some.reduce((sum, move) => sum + move.delta, 0);
+      const known = counters.find((counter) => groupShard(counter) === name);
+      if (known && known.count + delta === 0) {
+        const condition = {
+          ConditionExpression: "#count = :count",
+          ...bind({ count: known.count }),
+        };
+        return [{ Delete: { TableName, Key, ...condition } }];
+      }
+      const { group, shard, reason, error, event_type, subscriber } = first;
+      const columns: Omit<GroupCounter, "count"> = {
+        ...{ group, shard, reason, error, event_type, subscriber },
+        first:
+          known && known.first.at <= first.failed_at
+            ? known.first
+            : { at: first.failed_at, version: first.version },
+        latest:
+          known && known.latest.at > latest.failed_at
+            ? known.latest
+            : { at: latest.failed_at, message_id: latest.message_id },
+      };
+      const Update = { TableName, Key, ...addToCount(delta, columns) };
+      if (delta >= 0) return [{ Update }];
+      // Another writer may have removed the other rows. The retry then deletes the counter.
+      const someRemain = {
+        ConditionExpression: "#count > :removed",
+        ExpressionAttributeValues: {
+          ...Update.ExpressionAttributeValues,
+          ":removed": { N: String(-delta) },
+        },
+      };
+      return [{ Update: { ...Update, ...someRemain } }];
+    },
+  );
+}
+
+/** The writes to Ops: each row's result in its job, and the job's counts by outcome. */
+export function jobWrites(
+  changes: readonly RowChange[],
+  shard: number,
+  TableName: string,
+): TransactWriteItem[] {
+  const ttlOf = ({ at }: JobResult) =>
+    Math.floor(Date.parse(at) / 1_000) + daysToSeconds(limits.auditTtlDays);
+  const counts = new Map<string, { job: JobResult; delta: number }>();
+  const count = (job: JobResult, delta: number) => {
+    const name = `${job.id} ${job.outcome} ${job.detail}`;
+    counts.set(name, { job, delta: delta + (counts.get(name)?.delta ?? 0) });
+  };
+  const writes: TransactWriteItem[] = [];
+  const report = (job: JobResult, row: DeadLetterRow) => {
+    const { message_id, event_id, event_id_guessed, position } = row;
+    count(job, 1);
+    const result = {
+      ...job,
+      ...{ kind: `job ${job.id}`, id: `${job.at} ${position}`, job_id: job.id, ttl: ttlOf(job) },
+      ...{ message_id, event_id, event_id_guessed },
+      error: job.outcome === "came_back" ? row.error : undefined,
+    };
+    writes.push({ Put: { TableName, Item: toItem(result, TableName) } });
+  };
+  for (const { before, after } of changes) {
+    const earlier = before?.job;
+    if (after.job === undefined || after.job === earlier) continue;
+    report(after.job, after);
+    if (earlier?.id === after.job.id) count(earlier, -1);
+    else if (earlier?.outcome === "moved") {
+      // The consumer reports only to the latest job, so the earlier one must stop waiting.
+      count(earlier, -1);
+      report({ ...earlier, outcome: "conflict" }, after);
+    }
+  }
+  for (const { job, delta } of counts.values()) {
+    const { id, outcome, detail } = job;
+    const Key = { kind: { S: `outcomes ${id}` }, id: { S: `${shard} ${outcome} ${detail ?? ""}` } };
+    const update = addToCount(delta, { outcome, detail, ttl: ttlOf(job) });
+    writes.push({ Update: { TableName, Key, ...update } });
+  }
+  return writes;
+}
+
+function addToCount(delta: number, columns: object) {
+  const given = Object.entries(columns).filter(([, value]) => value !== undefined);
+  const assignments = given.map(([name]) => `#${name} = :${name}`).join(", ");
+  return {
+    UpdateExpression: `ADD #count :count SET ${assignments}`,
+    ...bind({ ...Object.fromEntries(given), count: delta }),
+  };
+}
+
+/** Declares `#name` and `:name` for each value. */
+function bind(values: Readonly<Record<string, unknown>>) {
+  const entries = Object.entries(values);
+  return {
+    ExpressionAttributeNames: Object.fromEntries(entries.map(([name]) => [`#${name}`, name])),
+    ExpressionAttributeValues: toItem(
+      Object.fromEntries(entries.map(([name, value]) => [`:${name}`, value])),
+      "values",
+    ),
+  };
+}

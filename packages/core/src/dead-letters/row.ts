@@ -1,0 +1,164 @@
+import { daysToSeconds, limits } from "../base/limits.ts";
+
+/** An event that cannot be recorded as it is, or a notification that a subscriber did not get. */
+export const deadLetterKinds = ["dead_letter", "undelivered"] as const;
+export type DeadLetterKind = (typeof deadLetterKinds)[number];
+
+/** A redriven dead letter stays `open` until the consumer has processed it. */
+export const deadLetterStatuses = ["open", "resolved", "discarded"] as const;
+export type DeadLetterStatus = (typeof deadLetterStatuses)[number];
+
+/** How a dead letter was resolved. `split`: some of its events are now dead letters of their own. */
+export const resolutions = [
+  "recorded",
+  "already_recorded",
+  "superseded",
+  "ignored",
+  "split",
+  "sent",
+] as const;
+export type Resolution = (typeof resolutions)[number];
+
+export const historyActions = [
+  "failed",
+  "redriven",
+  "corrected",
+  "discarded",
+  "restored",
+  ...resolutions,
+] as const;
+
+export interface HistoryEntry {
+  readonly at: string;
+  readonly action: (typeof historyActions)[number];
+  readonly actor?: string | undefined;
+  /** The reason code of a failure, or the reason that the operator gave. */
+  readonly reason?: string | undefined;
+  /** The error of a failure, or the fields that a correction changed. */
+  readonly detail?: string | undefined;
+  readonly version?: string | undefined;
+  readonly job_id?: string | undefined;
+}
+
+/** Refers to the items that hold a message. */
+export interface StoredBody {
+  /** SHA-256 of the body. */
+  readonly hash: string;
+  /** Compressed, with the attributes. */
+  readonly bytes: number;
+}
+
+/** What the latest job did with a dead letter. The table copies it to the job's results. */
+export interface JobResult {
+  readonly id: string;
+  readonly action: string;
+  readonly actor: string;
+  /** When the job took this dead letter. */
+  readonly at: string;
+  readonly outcome:
+    | Resolution
+    | "moved"
+    | "came_back"
+    | "conflict"
+    | "discarded"
+    | "restored"
+    | "expired"
+    | "not_sent";
+  readonly detail?: string | undefined;
+}
+
+/** One dead letter. Times are ISO 8601 in UTC. */
+export interface DeadLetterRow {
+  /** The id of the SQS message, with a suffix if the dead letter is one of several events in it. */
+  readonly message_id: string;
+  readonly kind: DeadLetterKind;
+  readonly status: DeadLetterStatus;
+  /** Sorts by `sent_at`, then by order in the queue. It never changes, so it serves as a cursor. */
+  readonly position: string;
+  readonly shard: number;
+  /** Counts the writes. Each write requires the value that it has read. */
+  readonly revision: number;
+
+  /** A hash of kind, event type, subscriber, reason and error. */
+  readonly group: string;
+  readonly reason: string;
+  readonly detail?: string | undefined;
+  /** `detail` without ids and numbers. */
+  readonly error?: string | undefined;
+  readonly event_id?: string | undefined;
+  /** The id was taken from the body, so viewers must not see it. */
+  readonly event_id_guessed: boolean;
+  readonly event_type?: string | undefined;
+  readonly subscriber?: string | undefined;
+  readonly version?: string | undefined;
+  readonly receive_count: number;
+
+  /** The SQS messages of the first and of the latest failure. */
+  readonly source_message_id: string;
+  readonly last_message_id: string;
+  readonly message_group_id?: string | undefined;
+
+  /** The times of the first and of the latest failure. */
+  readonly sent_at: string;
+  readonly failed_at: string;
+  readonly closed_at?: string | undefined;
+
+  readonly original: StoredBody;
+  readonly corrected?: StoredBody | undefined;
+  /** The beginning of the body's values, for the index. Only open rows have it. */
+  readonly search_text?: string | undefined;
+  /** The body has more values than `search_text` holds. */
+  readonly search_partial?: true | undefined;
+
+  readonly history: readonly HistoryEntry[];
+  readonly job?: JobResult | undefined;
+}
+
+/** The body that a redrive sends. */
+export const currentBody = (row: DeadLetterRow): StoredBody => row.corrected ?? row.original;
+
+const BODY_RETENTION_DAYS = 30;
+
+const daysAfterClosing = ({ closed_at }: DeadLetterRow, days: number): number | undefined =>
+  closed_at === undefined
+    ? undefined
+    : Math.floor(Date.parse(closed_at) / 1_000) + daysToSeconds(days);
+
+/** When the body expires, in epoch seconds. Undefined while the dead letter is open. */
+export const bodyTtl = (row: DeadLetterRow): number | undefined =>
+  daysAfterClosing(row, BODY_RETENTION_DAYS);
+
+/** When the row and its history expire, in epoch seconds. Undefined while it is open. */
+export const rowTtl = (row: DeadLetterRow): number | undefined =>
+  daysAfterClosing(row, limits.auditTtlDays);
+
+const MAX_HISTORY_ENTRIES = 40;
+
+/** Adds to the history. A full history loses its oldest redrive or repeated failure first. */
+export function withHistory(row: DeadLetterRow, entry: HistoryEntry): DeadLetterRow {
+  const history = [...row.history, entry];
+  if (history.length > MAX_HISTORY_ENTRIES) {
+    const routine = row.history.findIndex(
+      ({ action }, index) => index > 0 && (action === "failed" || action === "redriven"),
+    );
+    history.splice(Math.max(1, routine), 1);
+  }
+  return { ...row, history };
+}
+
+/** Resolves or discards a dead letter. `search_text` is removed: the row outlives the payload. */
+export const closed = (row: DeadLetterRow, entry: HistoryEntry): DeadLetterRow => ({
+  ...withHistory(row, entry),
+  status: entry.action === "discarded" ? "discarded" : "resolved",
+  closed_at: row.closed_at ?? entry.at,
+  search_text: undefined,
+  search_partial: undefined,
+});
+
+/** Gives the result to the job that waits for it, if there is one. */
+export const withResult = (
+  row: DeadLetterRow,
+  outcome: JobResult["outcome"],
+  detail?: string,
+): DeadLetterRow =>
+  row.job?.outcome === "moved" ? { ...row, job: { ...row.job, outcome, detail } } : row;

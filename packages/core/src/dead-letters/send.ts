@@ -1,0 +1,156 @@
+import type { SQSClient } from "@aws-sdk/client-sqs";
+import { deadLetterReasons, errorText, type Refusal } from "../base/errors.ts";
+import type { TimeLeft } from "../base/time.ts";
+import { version } from "../base/version.ts";
+import { fitWithLabel, originalMessage, readLabel } from "../messages/attributes.ts";
+import { sha256Hex } from "../messages/fingerprint.ts";
+import type { QueueRecord } from "../messages/message.ts";
+import { type OutgoingMessage, type SendOutcome, sendToQueue } from "../messages/queue.ts";
+import { bodiesOf } from "./items.ts";
+import type { DeadLetterRow } from "./row.ts";
+import { type Failure, storeFailures } from "./store.ts";
+import { type DeadLetterTable, readDeadLetters } from "./table.ts";
+
+/** What decides the id of an event's dead letter. */
+export interface EventInMessage {
+  readonly record: QueueRecord;
+  /** A message body that holds only this event, so that a redrive can send it. */
+  readonly body: string;
+  /** Set if the message holds several events: how many earlier ones have the same `body`. */
+  readonly occurrence?: number;
+}
+
+/** An event that cannot succeed as it is, with its SQS message and the reason. */
+export interface DeadLetter extends EventInMessage, Refusal {
+  /** Undefined if the event failed before they were known. */
+  readonly eventId: string | undefined;
+  readonly eventType: string | undefined;
+}
+
+export interface DeadLetters {
+  /**
+   * Stores each dead letter as a row, then sends a copy to the dead-letter queue for the app's
+   * alarms and subscribers. A redelivery finds the row and sends only the copy.
+   *
+   * @returns one outcome per dead letter, in the order given. It never throws. The SQS message may
+   *   be deleted only if the outcome is `sent`.
+   */
+  send(deadLetters: readonly DeadLetter[], timeLeft: TimeLeft): Promise<readonly SendOutcome[]>;
+  /** Stores only the rows, for a message that will be delivered again. It never throws. */
+  store(deadLetters: readonly DeadLetter[], timeLeft: TimeLeft): Promise<void>;
+  /**
+   * Finds the dead letters that earlier deliveries of these events' messages have stored.
+   *
+   * @returns a refusal or undefined for each event; nothing if the table does not answer
+   */
+  find(
+    events: readonly EventInMessage[],
+    timeLeft: TimeLeft,
+  ): Promise<readonly (Refusal | undefined)[]>;
+}
+
+/** @param sqs a client, or a function that loads it when the first dead letter occurs */
+export function createDeadLetters(
+  sqs: SQSClient | (() => Promise<SQSClient>),
+  queueUrl: string,
+  table: DeadLetterTable,
+): DeadLetters {
+  const readRedriven = (events: readonly EventInMessage[], timeLeft: TimeLeft) => {
+    const ids = events.flatMap(
+      ({ record }) => readLabel(record.messageAttributes)?.message_id ?? [],
+    );
+    return readDeadLetters(ids, table, timeLeft);
+  };
+  const store = async (deadLetters: readonly DeadLetter[], timeLeft: TimeLeft) => {
+    const redriven = await readRedriven(deadLetters, timeLeft);
+    const now = table.clock();
+    const failures = deadLetters.map((deadLetter) => toFailure(deadLetter, redriven, now));
+    await storeFailures(failures, timeLeft, table);
+    return failures;
+  };
+  return {
+    async send(deadLetters, timeLeft) {
+      try {
+        const failures = await store(deadLetters, timeLeft);
+        const client = typeof sqs === "function" ? await sqs() : sqs;
+        return await sendToQueue(client, queueUrl, failures.map(toCopy), timeLeft);
+      } catch (error) {
+        return deadLetters.map(() => ({ kind: "unsent", error: errorText(error) }));
+      }
+    },
+    async store(deadLetters, timeLeft) {
+      // After a failure, the redelivery tries these events again.
+      await store(deadLetters, timeLeft).catch(() => undefined);
+    },
+    async find(events, timeLeft) {
+      try {
+        const redriven = await readRedriven(events, timeLeft);
+        const ids = events.map((event) => rowOf(event, redriven).id);
+        const rows = await readDeadLetters(ids, table, timeLeft);
+        return ids.map((id, index) => {
+          const row = rows.get(id);
+          const reason = deadLetterReasons.find((one) => one === row?.reason);
+          const isOwn = row?.source_message_id === events[index]?.record.messageId;
+          return isOwn && reason ? { reason, detail: row?.detail ?? "" } : undefined;
+        });
+      } catch {
+        // Valid events must not wait for the table of dead letters.
+        return [];
+      }
+    },
+  };
+}
+
+type Rows = ReadonlyMap<string, DeadLetterRow>;
+
+function rowOf(
+  { record, body, occurrence = 0 }: EventInMessage,
+  redriven: Rows,
+): Pick<Failure, "id" | "message"> {
+  const whole = originalMessage(record);
+  const message = body === record.body ? whole : { ...whole, body };
+  const hash = sha256Hex(message.body);
+  const label = readLabel(record.messageAttributes);
+  const parent = redriven.get(label?.message_id ?? "");
+  // The id is the same for each delivery and each redrive, so that there is exactly one row.
+  const base = parent?.message_id ?? record.messageId;
+  // A row keeps only its latest correction, and a job may have queued an earlier one.
+  const mayBeReplaced =
+    label?.job_id !== undefined && parent?.history.some(({ action }) => action === "corrected");
+  const isWhole =
+    bodiesOf(parent).some((stored) => stored.hash === hash) ||
+    (message.body === whole.body && (parent === undefined || mayBeReplaced));
+  if (isWhole && occurrence === 0) return { id: base, message };
+  // Equal elements get a row each, also if they come from the corrections of two other elements.
+  const [root, parentSuffix] = base.split(".");
+  const suffix =
+    occurrence === 0 && !parentSuffix ? hash : sha256Hex(`${base} ${occurrence} ${hash}`);
+  return { id: `${root}.${suffix.slice(0, 16)}`, message };
+}
+
+function toFailure(deadLetter: DeadLetter, redriven: Rows, at: number): Failure {
+  const { record, reason, detail, eventId, eventType } = deadLetter;
+  return {
+    ...rowOf(deadLetter, redriven),
+    ...{ kind: "dead_letter", reason, detail, eventId, eventType, version, at },
+    sourceMessageId: record.messageId,
+    receiveCount: Number(record.attributes.ApproximateReceiveCount),
+    messageGroupId: record.attributes.MessageGroupId,
+    jobId: readLabel(record.messageAttributes)?.job_id,
+  };
+}
+
+function toCopy(failure: Failure): OutgoingMessage {
+  const { id, message, sourceMessageId, reason, detail = "" } = failure;
+  const label = {
+    source_message_id: sourceMessageId,
+    message_id: id,
+    event_id: failure.eventId,
+    event_type: failure.eventType,
+  };
+  return {
+    ...fitWithLabel(message, sha256Hex(message.body), label, { reason, detail }),
+    groupId: failure.messageGroupId,
+    deduplicationId: sha256Hex(`${sourceMessageId} ${id}`),
+  };
+}

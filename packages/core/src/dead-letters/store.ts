@@ -1,0 +1,123 @@
+import { printable } from "../base/text.ts";
+import { isoTime, type TimeLeft } from "../base/time.ts";
+import type { QueueMessage } from "../messages/attributes.ts";
+import { sha256Hex } from "../messages/fingerprint.ts";
+import { packMessage, searchColumns } from "./items.ts";
+import {
+  type DeadLetterKind,
+  type DeadLetterRow,
+  type HistoryEntry,
+  withHistory,
+  withResult,
+} from "./row.ts";
+import { type DeadLetterTable, type Decide, updateDeadLetters } from "./table.ts";
+import { guessEventId, normalizeError, usableId } from "./text.ts";
+
+/** One failure of a message. The first creates the row; the failure of a redrive updates it. */
+export interface Failure {
+  /** The id of the row. */
+  readonly id: string;
+  readonly kind: DeadLetterKind;
+  /** As the producer sent it. */
+  readonly message: QueueMessage;
+  /** The SQS message that failed. */
+  readonly sourceMessageId: string;
+  readonly reason: string;
+  readonly receiveCount: number;
+  /** Epoch milliseconds. */
+  readonly at: number;
+  readonly detail?: string | undefined;
+  readonly eventId?: string | undefined;
+  readonly eventType?: string | undefined;
+  readonly subscriber?: string | undefined;
+  readonly version?: string | undefined;
+  readonly messageGroupId?: string | undefined;
+  /** The job that sent the message, if it was a redrive. */
+  readonly jobId?: string | undefined;
+}
+
+/**
+ * Stores failures as rows. Storing the same failure again changes nothing.
+ *
+ * @returns the rows by id
+ * @throws if DynamoDB is unavailable or the time runs out
+ */
+export function storeFailures(
+  failures: readonly Failure[],
+  timeLeft: TimeLeft,
+  table: DeadLetterTable,
+): Promise<Map<string, DeadLetterRow>> {
+  const byId = Map.groupBy(failures.entries(), ([, { id }]) => id);
+  const decide: Decide = (row, id, shard) => {
+    // Two redrives of one row can be in one batch.
+    const found = byId.get(id)?.find(([, one]) => row === undefined || isNewFailure(row, one));
+    if (found === undefined) return undefined;
+    const [index, failure] = found;
+    return row ? { after: failedAgain(row, failure) } : newRow(failure, index, shard);
+  };
+  return updateDeadLetters([...byId.keys()], decide, timeLeft, table);
+}
+
+/** False for a redelivery, and for a redrive that a later action has replaced. */
+function isNewFailure(row: DeadLetterRow, { jobId, sourceMessageId }: Failure): boolean {
+  if (row.status !== "open") return false;
+  if (jobId !== undefined) return row.job?.id === jobId && row.job.outcome === "moved";
+  return sourceMessageId !== row.source_message_id && sourceMessageId !== row.last_message_id;
+}
+
+function newRow(failure: Failure, index: number, shard: number) {
+  const { id, kind, message } = failure;
+  const { stored, packed } = packMessage(message);
+  const columns = failureColumns(failure);
+  const knownId = usableId(failure.eventId);
+  const after: DeadLetterRow = {
+    ...{ message_id: id, kind, status: "open", shard, revision: 0 },
+    // The index keeps the order of a FIFO batch, whose failures have the same time.
+    position: `${columns.failed_at} ${String(index).padStart(5, "0")} ${id}`,
+    ...columns,
+    event_id: knownId ?? guessEventId(message),
+    event_id_guessed: knownId === undefined,
+    source_message_id: failure.sourceMessageId,
+    message_group_id: failure.messageGroupId,
+    sent_at: columns.failed_at,
+    original: stored,
+    ...searchColumns(message.body),
+    history: [historyEntry(columns, failure)],
+  };
+  return { after, packed };
+}
+
+function failedAgain(row: DeadLetterRow, failure: Failure): DeadLetterRow {
+  const columns = failureColumns({ ...failure, eventType: failure.eventType ?? row.event_type });
+  const event_id = usableId(failure.eventId);
+  const changed = { ...row, ...columns, ...(event_id && { event_id, event_id_guessed: false }) };
+  const after = withHistory(changed, historyEntry(columns, failure));
+  return failure.jobId === undefined ? after : withResult(after, "came_back", columns.reason);
+}
+
+function failureColumns(failure: Failure) {
+  const { kind, subscriber, version } = failure;
+  const reason = printable(failure.reason, 100);
+  const event_type = failure.eventType && printable(failure.eventType, 200);
+  const detail = failure.detail && printable(failure.detail, 2_000);
+  const error = detail && normalizeError(reason, detail);
+  return {
+    group: sha256Hex(JSON.stringify([kind, event_type, subscriber, reason, error])).slice(0, 16),
+    ...{ reason, detail, error, event_type, subscriber, version },
+    receive_count: failure.receiveCount,
+    last_message_id: failure.sourceMessageId,
+    failed_at: isoTime(failure.at),
+  };
+}
+
+const historyEntry = (
+  { failed_at, reason, detail, version }: ReturnType<typeof failureColumns>,
+  { jobId }: Failure,
+): HistoryEntry => ({
+  at: failed_at,
+  action: "failed",
+  reason,
+  detail: detail && printable(detail, 300),
+  version,
+  job_id: jobId,
+});

@@ -1,0 +1,198 @@
+import {
+  BatchGetItemCommand,
+  type DynamoDBClient,
+  type TransactWriteItem,
+} from "@aws-sdk/client-dynamodb";
+import pMap from "p-map";
+import { inBatches } from "../base/batches.ts";
+import { limits } from "../base/limits.ts";
+import {
+  abortBefore,
+  backoffMilliseconds,
+  type Clock,
+  type Random,
+  type Sleep,
+  type TimeLeft,
+} from "../base/time.ts";
+import { type Item, toPlain } from "../dynamodb/attribute-value.ts";
+import { transact } from "../dynamodb/transaction.ts";
+import type { QueueMessage } from "../messages/attributes.ts";
+import {
+  bodiesOf,
+  bodyKeys,
+  bodyWrites,
+  counterKey,
+  counterWrites,
+  type GroupCounter,
+  groupMoves,
+  jobWrites,
+  type RowChange,
+  rowKey,
+  rowWrite,
+  SHARD_COUNT,
+  unpackMessage,
+} from "./items.ts";
+import { bodyTtl, currentBody, type DeadLetterRow, type StoredBody } from "./row.ts";
+
+/** What reading and writing dead letters needs. */
+export interface DeadLetterTable {
+  readonly dynamodb: DynamoDBClient;
+  /** The names as deployed. */
+  readonly tables: { readonly TodokeDeadLetters: string; readonly Ops: string };
+  readonly clock: Clock;
+  readonly sleep: Sleep;
+  readonly random: Random;
+}
+
+const BACKOFF = { baseMilliseconds: 20, capMilliseconds: 500 };
+const MAX_ATTEMPTS = 12;
+const NO_DEADLINE: TimeLeft = () => Number.POSITIVE_INFINITY;
+
+const nameOf = ({ pk, sk }: Item): string => `${pk?.S} ${sk?.S}`;
+
+/** Strongly consistent. Items that do not exist are left out. */
+async function readItems(
+  keys: readonly Item[],
+  { dynamodb, tables }: DeadLetterTable,
+  timeLeft: TimeLeft,
+): Promise<Item[]> {
+  const name = tables.TodokeDeadLetters;
+  const read = async (Keys: Item[]): Promise<Item[]> => {
+    const { Responses, UnprocessedKeys } = await dynamodb.send(
+      new BatchGetItemCommand({ RequestItems: { [name]: { Keys, ConsistentRead: true } } }),
+      { abortSignal: abortBefore(timeLeft, 1_000) },
+    );
+    const left = UnprocessedKeys?.[name]?.Keys ?? [];
+    if (left.length === Keys.length) throw new Error("DynamoDB returned no dead letter");
+    return [...(Responses?.[name] ?? []), ...(left.length > 0 ? await read(left) : [])];
+  };
+  const distinct = [...new Map(keys.map((key) => [nameOf(key), key])).values()];
+  const batches = inBatches(distinct, { maxEntries: 100 });
+  return (await pMap(batches, read, { concurrency: limits.concurrency })).flat();
+}
+
+/** @returns the rows that exist, by id, in the order given */
+export async function readDeadLetters(
+  messageIds: readonly string[],
+  table: DeadLetterTable,
+  timeLeft: TimeLeft = NO_DEADLINE,
+): Promise<Map<string, DeadLetterRow>> {
+  const items = await readItems(messageIds.map(rowKey), table, timeLeft);
+  const byId = new Map(items.map((item) => [item.message_id?.S, item]));
+  return new Map(
+    messageIds.flatMap((id) => {
+      const item = byId.get(id);
+      // Only `rowWrite` writes these items.
+      return item ? [[id, toPlain(item) as unknown as DeadLetterRow]] : [];
+    }),
+  );
+}
+
+/** @returns the stored messages by the id of their row. Expired ones are left out. */
+export async function readMessages(
+  rows: readonly DeadLetterRow[],
+  table: DeadLetterTable,
+  bodyOf: (row: DeadLetterRow) => StoredBody = currentBody,
+): Promise<Map<string, QueueMessage>> {
+  // DynamoDB deletes an expired item up to a few days late.
+  const kept = rows.filter((row) => (bodyTtl(row) ?? Infinity) * 1_000 > table.clock());
+  const keysOf = (row: DeadLetterRow) => bodyKeys(row.message_id, bodyOf(row));
+  const items = await readItems(kept.flatMap(keysOf), table, NO_DEADLINE);
+  const byKey = new Map(items.map((item) => [nameOf(item), item.chunk?.B]));
+  return new Map(
+    kept.flatMap((row) => {
+      const chunks = keysOf(row).map((key) => byKey.get(nameOf(key)));
+      return chunks.every((chunk) => chunk !== undefined)
+        ? [[row.message_id, unpackMessage(chunks)]]
+        : [];
+    }),
+  );
+}
+
+const randomShard = ({ random }: DeadLetterTable): number => Math.floor(random() * SHARD_COUNT);
+
+/** All writes of these changes, for one transaction. It fails if a row has changed meanwhile. */
+export async function writesOf(
+  changes: readonly RowChange[],
+  timeLeft: TimeLeft,
+  table: DeadLetterTable,
+): Promise<TransactWriteItem[]> {
+  const { TodokeDeadLetters: name, Ops } = table.tables;
+  const moves = changes.flatMap(groupMoves);
+  const keys = moves.map(({ row }) => counterKey(row));
+  // Only `counterWrites` writes these items.
+  const counters = (await readItems(keys, table, timeLeft)).map(
+    (item) => toPlain(item) as unknown as GroupCounter,
+  );
+  return [
+    ...changes.flatMap((change) => [rowWrite(change, name), ...bodyWrites(change, name)]),
+    ...counterWrites(moves, counters, name),
+    ...jobWrites(changes, randomShard(table), Ops),
+  ];
+}
+
+/**
+ * Decides how one row changes. It is called again after a conflict, so it must recognise a change
+ * that it has already made.
+ *
+ * @param shard for a new row. Rows of one transaction share it, so that they update one counter.
+ * @returns undefined to leave the row as it is
+ */
+export type Decide = (
+  row: DeadLetterRow | undefined,
+  messageId: string,
+  shard: number,
+) => Omit<RowChange, "before"> | undefined;
+
+/** Ten rows with their bodies, counters and results stay below a transaction's 100 items and 4 MB. */
+const ROWS_PER_TRANSACTION = 10;
+const TRANSACTION = {
+  maxEntries: ROWS_PER_TRANSACTION,
+  maxBytes: 2 * 1_024 * 1_024,
+  bytesOf: ({ after }: RowChange) => bodiesOf(after).reduce((sum, { bytes }) => sum + bytes, 0),
+};
+
+/**
+ * Reads rows, changes them as `decide` says, and retries after a conflict with another writer.
+ *
+ * @returns the rows after the change, by id
+ * @throws if DynamoDB is unavailable or the time runs out. Some rows may have been changed.
+ */
+export async function updateDeadLetters(
+  messageIds: readonly string[],
+  decide: Decide,
+  timeLeft: TimeLeft,
+  table: DeadLetterTable,
+): Promise<Map<string, DeadLetterRow>> {
+  async function commit(changes: readonly RowChange[]): Promise<boolean> {
+    for (const batch of inBatches(changes, TRANSACTION)) {
+      const writes = await writesOf(batch, timeLeft, table);
+      const result = await transact(table.dynamodb, writes, timeLeft);
+      if (result.kind === "cancelled") return false;
+      if (result.kind !== "committed") throw new Error(result.error);
+    }
+    return true;
+  }
+
+  async function update(ids: readonly string[]): Promise<[string, DeadLetterRow][]> {
+    for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
+      if (timeLeft() < limits.stopStartingMilliseconds) throw new Error("No time was left");
+      const rows = await readDeadLetters(ids, table, timeLeft);
+      const shard = randomShard(table);
+      const changes = ids.flatMap((id) => {
+        const change = decide(rows.get(id), id, shard);
+        return change ? [{ before: rows.get(id), ...change }] : [];
+      });
+      if (await commit(changes)) {
+        for (const { after } of changes) rows.set(after.message_id, after);
+        return [...rows];
+      }
+      await table.sleep(backoffMilliseconds(BACKOFF, attempt, table.random));
+    }
+    throw new Error(`DynamoDB cancelled the write of a dead letter ${MAX_ATTEMPTS} times`);
+  }
+
+  const batches = inBatches([...new Set(messageIds)], { maxEntries: ROWS_PER_TRANSACTION });
+  // More at once would mostly conflict with each other on the counters.
+  return new Map((await pMap(batches, update, { concurrency: 2 })).flat());
+}

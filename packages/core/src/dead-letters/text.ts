@@ -1,0 +1,69 @@
+import { isJsonObject, type Json, parseJson } from "../base/json.ts";
+import { limits } from "../base/limits.ts";
+import { lineFault, printable, utf8Bytes } from "../base/text.ts";
+import type { QueueMessage } from "../messages/attributes.ts";
+import { unwrap } from "../messages/message.ts";
+
+// The texts by which dead letters are grouped and found.
+
+/** An error without the ids and numbers of one event, so that one cause has one text. */
+export function normalizeError(reason: string, detail: string): string {
+  // A deploy changes line numbers without changing the cause.
+  const text = printable(detail, 1_000).replace(/; and \d+ more$|:\d+(?=\)$)/, "");
+  // Here the first sentence is the cause and the rest is advice. Digits stay: the types `order.v2`
+  // and `order.v3` are two problems.
+  if (reason === "unknown_type" || reason === "payload_mismatch") {
+    return printable(text.replace(/[.;] .*/, ""), 300);
+  }
+  const withoutValues = text
+    .replace(/https?:\/\/\S+|[^\s@"']+@[\w-]+\.[\w.]+/g, "#")
+    .replace(/\{.*\}/g, "{…}")
+    // In a schema's error, quoted texts are the allowed values.
+    .replace(/"[^"]*"/g, (quoted) => (reason === "schema_failed" ? quoted : '"#"'))
+    // `…` stands where the consumer has removed a value of the payload.
+    .replace(/[\w\u2026-]+/g, (word) => (/[\d\u2026]/.test(word) ? "#" : word))
+    .replace(/#([.,:]#)+/g, "#");
+  // The same mistake in three lines of an order is one cause.
+  return printable([...new Set(withoutValues.split("; "))].join("; "), 300);
+}
+
+/** The form in which texts are compared: lower case, and `１２３` as `123`. */
+export const foldText = (text: string): string =>
+  text.toWellFormed().normalize("NFKC").toLowerCase();
+
+/** The distinct values in a body, folded, one per line. A body that is not JSON is one value. */
+export function searchableText(body: string): string {
+  const values = new Set<string>();
+  // A list instead of recursion: JSON can be nested deeper than the stack.
+  const queue: Json[] = [body];
+  for (const item of queue) {
+    // An envelope can hold its payload as JSON in a string.
+    const value =
+      typeof item === "string" && /^\s*[[{]/.test(item) ? (parseJson(item) ?? item) : item;
+    if (typeof value !== "object") values.add(String(value));
+    else for (const child of Object.values(value ?? {})) queue.push(child);
+  }
+  return foldText([...values].join("\n"));
+}
+
+/** Guesses the event id of a message that failed before `eventId()` ran. It is only shown. */
+export function guessEventId(message: QueueMessage): string | undefined {
+  const attributes = { ApproximateReceiveCount: "1" };
+  const unwrapped = unwrap({ ...message, messageId: "", eventSourceARN: "", attributes });
+  const [first] = unwrapped.kind === "events" ? unwrapped.events : [];
+  const fields = isJsonObject(first?.payload)
+    ? Object.entries(first.payload).filter(([, value]) => typeof value !== "object")
+    : // Truncated JSON can have an id, too.
+      Array.from(
+        message.body.slice(0, 10_000).matchAll(/"(\w+)"\s*:\s*"?([^"\\{[\],}]+)/g),
+        ([, name = "", value]) => [name, value] as const,
+      );
+  const found =
+    fields.find(([name]) => /^(id|event_?id)$/i.test(name)) ??
+    fields.find(([name]) => /(_id|I[dD])$/.test(name));
+  return usableId(found ? String(found[1]) : first?.message.id);
+}
+
+/** @returns the id, unless DynamoDB would refuse it as the key of an index */
+export const usableId = (id: string | undefined): string | undefined =>
+  id && utf8Bytes(id) <= limits.eventIdBytes && lineFault(id) === undefined ? id : undefined;

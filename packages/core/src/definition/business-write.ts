@@ -1,0 +1,142 @@
+// The forms in which an app gives its writes. write.ts converts them for DynamoDB.
+import type { Entity, Schema, TransactWriteEntity } from "electrodb";
+import { DefinitionFault } from "../base/errors.ts";
+import { isJsonObject } from "../base/json.ts";
+import { opaqueKind } from "../diagnostics/opaque.ts";
+
+/**
+ * A business write, as an ElectroDB entity makes it: `create`, `update`, `patch`, `upsert`,
+ * `remove`, `delete`, `put`.
+ */
+export interface BusinessWrite {
+  /** The DynamoDB parameters. Called with no options. */
+  params(): unknown;
+}
+
+// Every field allows undefined, as in the SDK's types, so that the SDK's items can be passed.
+interface ItemFields {
+  readonly TableName: string | undefined;
+  readonly ConditionExpression?: string | undefined;
+  readonly ExpressionAttributeNames?: Readonly<Record<string, string>> | undefined;
+  readonly ExpressionAttributeValues?: object | undefined;
+  readonly ReturnValuesOnConditionCheckFailure?: string | undefined;
+}
+
+interface KeyFields extends ItemFields {
+  readonly Key: object | undefined;
+}
+
+/** One item of DynamoDB's `TransactWriteItems`, with plain values. Set exactly one field. */
+export interface TransactItem {
+  readonly Put?: (ItemFields & { readonly Item: object | undefined }) | undefined;
+  readonly Update?: (KeyFields & { readonly UpdateExpression?: string | undefined }) | undefined;
+  readonly Delete?: KeyFields | undefined;
+  readonly ConditionCheck?:
+    | (KeyFields & { readonly ConditionExpression: string | undefined })
+    | undefined;
+}
+
+export type Action = keyof TransactItem;
+
+/** ElectroDB's types for its own transactions, before and after `commit()`. */
+type ElectroItem = { [Name in Action]: Record<Name, object> }[Action];
+type ElectroWrite =
+  | { commit(): ElectroItem }
+  | ReturnType<
+      ReturnType<TransactWriteEntity<string, string, string, AnySchema>["check"]>["commit"]
+    >;
+type AnySchema = Schema<string, string, string>;
+
+/** All that `write` and `once` accept. */
+export type WriteInput = BusinessWrite | TransactItem | ElectroWrite;
+
+/** Marks the parameters of a {@link TransactItem} with its action. */
+export const ACTION = Symbol("action");
+
+/** Marks the parameters of a write that is wrapped in {@link unlessSuperseded}. */
+export const SUPERSEDABLE = Symbol("unlessSuperseded");
+
+/**
+ * ElectroDB's `check()`, which its types offer only inside its own transactions. The event is
+ * recorded only if the row matches `where()`. The row is not changed.
+ *
+ * @example
+ * write: ({ customerId, yen }) => [
+ *   check(Balance, { customerId }).where((balance, { gte }) => gte(balance.yen, yen)),
+ * ],
+ */
+export function check<
+  A extends string,
+  F extends string,
+  C extends string,
+  S extends Schema<A, F, C>,
+>(
+  entity: Entity<A, F, C, S>,
+  key: Parameters<TransactWriteEntity<A, F, C, S>["check"]>[0],
+): Pick<ReturnType<TransactWriteEntity<A, F, C, S>["check"]>, "where"> {
+  // Inside a transaction, ElectroDB passes this same object under that type.
+  return (entity as unknown as TransactWriteEntity<A, F, C, S>).check(key);
+}
+
+/**
+ * Allows that a later event has already changed the row. If the row exists and the write's
+ * condition fails, the event is superseded: it is counted and remembered, no row is written, nothing
+ * is published, and it does not become a dead letter.
+ *
+ * With `lt` instead of `lte`, the second of two events with the same time would be dropped.
+ *
+ * @example
+ * write: ({ customerId, name, renamedAt }) => [
+ *   unlessSuperseded(
+ *     Customer.update({ customerId })
+ *       .set({ name, renamedAt })
+ *       .where((row, { notExists, lte }) => `${notExists(row.renamedAt)} OR ${lte(row.renamedAt, renamedAt)}`),
+ *   ),
+ * ],
+ */
+export function unlessSuperseded(input: WriteInput): BusinessWrite;
+export function unlessSuperseded(input: WriteInput, second?: unknown): BusinessWrite {
+  if (Array.isArray(input) || isJsonObject(second)) {
+    throw new DefinitionFault("unlessSuperseded() takes one write. Call it for each");
+  }
+  const write = toBusinessWrite(input);
+  return { ...write, params: () => ({ ...Object(write.params()), [SUPERSEDABLE]: true }) };
+}
+
+/** @throws DefinitionFault if it is not an array of writes */
+export function toBusinessWrites(inputs: readonly WriteInput[]): readonly BusinessWrite[] {
+  if (Array.isArray(inputs)) return inputs.flat().map(toBusinessWrite);
+  throw new DefinitionFault(
+    opaqueKind(inputs) === "a promise"
+      ? "The writes are a promise. The function that builds them must not be async"
+      : "The writes are not an array. Put a single write in brackets",
+  );
+}
+
+function toBusinessWrite(input: WriteInput): BusinessWrite {
+  if (opaqueKind(input) === "a promise") {
+    throw new DefinitionFault(
+      "A write is a promise. It may have changed rows outside the transaction. Remove go(), send() or async",
+    );
+  }
+  if (typeof input !== "object" || input === null) {
+    throw new DefinitionFault(
+      `A write is ${input ? `a ${typeof input}` : input}. Leave it out of the array, or add a missing return`,
+    );
+  }
+  if ("params" in input) return input;
+  const item = "commit" in input ? input.commit() : input;
+  const [[action, params] = [], ...others] = Object.entries(item).filter(([, one]) => one);
+  if (!isAction(action) || !isJsonObject(params)) throw new DefinitionFault(NOT_A_WRITE);
+  if (others.length > 0) {
+    throw new DefinitionFault(`A write has ${others[0]?.[0]} beside ${action}. It takes one field`);
+  }
+  const write = { params: () => ({ ...params, [ACTION]: action }), commit: () => item };
+  return write;
+}
+
+export const isAction = (name: unknown): name is Action =>
+  name === "Put" || name === "Update" || name === "Delete" || name === "ConditionCheck";
+
+export const NOT_A_WRITE =
+  "A write is not an ElectroDB write of one row, and not an object with Put, Update, Delete or ConditionCheck";

@@ -1,0 +1,36 @@
+import type { Json } from "../base/json.ts";
+import { limits } from "../base/limits.ts";
+import { lineFault, utf8Bytes } from "../base/text.ts";
+
+/** An integer becomes its digits. Other numbers are refused, because they may have been rounded. */
+export function toEventId(id: Json | undefined): string {
+  if (typeof id === "bigint" || Number.isSafeInteger(id)) return String(id);
+  return typeof id === "string" ? id : "";
+}
+
+/** What JavaScript writes into a text for a value that is missing or is an object. */
+const PLACEHOLDER =
+  /undefined|\[object \w+\]|Invalid Date|(?<![a-zA-Z\d])(?:null|NaN)(?![a-zA-Z\d])/;
+
+/** Why the id is refused, if it is. */
+export function eventIdFault(eventId: string): string | undefined {
+  if (eventId === "")
+    return "eventId() returned no text or integer. Return the producer's id of the event, without async";
+  if (["null", "undefined", "NaN", "[object Object]"].includes(eventId)) {
+    return `The event id is the text "${eventId}", so the producer's id is missing or is not a text. Require it in the schema`;
+  }
+  const bytes = utf8Bytes(eventId);
+  if (bytes > limits.eventIdBytes) {
+    return `The event id is ${bytes} bytes, over ${limits.eventIdBytes}`;
+  }
+  const fault = lineFault(eventId);
+  return fault === undefined ? undefined : `The event id ${fault}`;
+}
+
+export function eventIdWarning(eventId: string): string | undefined {
+  const found = PLACEHOLDER.exec(eventId)?.[0];
+  return (
+    found &&
+    `An event id contains "${found}". If a part of it is missing, different events get one id and are skipped. Check each part in eventId()`
+  );
+}

@@ -1,0 +1,213 @@
+import { DefinitionFault, type Refusal } from "../base/errors.ts";
+import { codePoint, lineFault, printable, textFault, utf8Bytes } from "../base/text.ts";
+import { opaqueFault, opaqueKind, toJsonText } from "../diagnostics/opaque.ts";
+import type { Warn } from "../diagnostics/warnings.ts";
+
+/** What `notify()` returns. */
+export interface NotificationContent {
+  /** One line. If it is longer than 100 characters, it is shortened at a word boundary. */
+  readonly subject?: string;
+  /**
+   * An object is sent as JSON after `event_id` and `event_type`; a string is sent as it is.
+   * Keep it small: it is stored in the row, whose size is paid for three times.
+   */
+  readonly body?: object | string;
+  /**
+   * Message attributes beside `event_id` and `event_type`, for subscribers' filters. Unlike the
+   * body, they cannot hold emoji, 𠮷 or line breaks.
+   */
+  readonly attributes?: Readonly<Record<string, string>>;
+}
+
+/**
+ * What is published, as stored in the inbox row. Every publish of an event is made from this and
+ * nothing else, so that all of them are the same bytes.
+ */
+export interface Notification {
+  readonly subject?: string;
+  readonly body: string;
+  /** Without `event_id` and `event_type`, which the row has already. */
+  readonly attributes?: Readonly<Record<string, string>>;
+}
+
+export interface EventName {
+  readonly eventId: string;
+  readonly eventType: string;
+}
+
+/** @throws DefinitionFault if content would be lost */
+export function buildNotification(
+  event: EventName,
+  content: NotificationContent,
+  warn?: Warn,
+): Notification {
+  if (Array.isArray(content)) {
+    throw new DefinitionFault(
+      "It returned a list, but an event has one notification. Put the list into a field of body",
+    );
+  }
+  // As from `condition && { … }`. It has no content to lose.
+  if (content !== undefined && content !== null && !content) {
+    warn?.("notify() returned no object. A notification with only id and type is still published");
+  } else assertHasFields(content, "its result");
+  const { subject, body, attributes, ...unknown } = content;
+  if (Object.keys(unknown).length > 0) {
+    const keys = printable(Object.keys(unknown).join(", "), 100);
+    warn?.(
+      `notify() returned keys that are not published: ${keys}. Use subject, body or attributes`,
+    );
+  }
+  if (subject !== undefined && typeof subject !== "string") {
+    throw new DefinitionFault("subject is not a text. Convert it, or leave it out");
+  }
+  if (attributes) assertHasFields(attributes, "attributes");
+  return {
+    ...(subject === undefined ? {} : { subject: shorten(subject) }),
+    body: typeof body === "string" ? body : bodyText(event, body, warn),
+    ...(attributes === undefined ? {} : { attributes: { ...attributes } }),
+  };
+}
+
+function assertHasFields(value: unknown, place: string): asserts value is object {
+  const opaque = opaqueKind(value);
+  if (opaque !== undefined) throw opaqueFault(place, opaque);
+  if (typeof value === "object" && value !== null) return;
+  const kind = value === undefined || value === null ? value : `a ${typeof value}`;
+  throw new DefinitionFault(`${place} is ${kind}, not an object`);
+}
+
+function bodyText(event: EventName, body: unknown, warn: Warn | undefined): string {
+  const names = { event_id: event.eventId, event_type: event.eventType };
+  // `condition && { … }` gives no body.
+  const given = body || {};
+  assertHasFields(given, "body");
+  if (body === 0)
+    warn?.("body is the number 0, which is not published. Put it into a field of body");
+  const fields: Record<string, unknown> = { ...given };
+  if (Array.isArray(given) || ArrayBuffer.isView(given)) {
+    warn?.(
+      'body is an array, and is published as an object with the keys "0", "1" and so on. Put it into a field of body',
+    );
+  } else if (typeof Object.getPrototypeOf(given)?.toJSON === "function") {
+    warn?.(
+      "body is published with its own fields, and its toJSON() is not used. Call it in notify()",
+    );
+  }
+  for (const [name, value] of Object.entries(names)) {
+    const own = fields[name] ?? value;
+    if (typeof own === "object" || String(own) !== value) {
+      warn?.(`body has its own ${name}, which Todoke overwrites. Rename that field`);
+    }
+  }
+  return toJsonText({ ...names, ...fields, ...names }, "body", warn);
+}
+
+const MAX_SUBJECT_LENGTH = 100;
+
+/** DynamoDB's 400 KiB, less room for the other columns of the inbox row. */
+const MAX_STORED_BYTES = 390 * 1_024;
+
+/**
+ * Cuts between words if it can, because half of an id looks like another id. For the same reason
+ * a subject that is one single token is left as it is, and refused.
+ */
+function shorten(subject: string): string {
+  if (subject.length <= MAX_SUBJECT_LENGTH) return subject;
+  if (/^\w+$/.test(subject)) return subject;
+  const endOf = (granularity: "word" | "grapheme") =>
+    new Intl.Segmenter("en", { granularity }).segment(subject).containing(MAX_SUBJECT_LENGTH - 2)
+      ?.index;
+  return `${subject.slice(0, endOf("word") || endOf("grapheme")).trimEnd()}…`;
+}
+
+/** All message attributes as SNS gets them. `event_id` is what subscribers deduplicate by. */
+export const messageAttributes = (
+  { eventId, eventType }: EventName,
+  notification: Notification,
+): Readonly<Record<string, string>> => ({
+  ...notification.attributes,
+  event_id: asAttribute(eventId),
+  event_type: asAttribute(eventType),
+});
+
+/**
+ * Encodes an id for a message attribute. SNS refuses the whole request if an attribute has a
+ * surrogate pair (emoji, 𠮷), so these are percent-encoded. `%` is encoded too, to keep different
+ * ids different. `decodeURIComponent` restores the id.
+ */
+const asAttribute = (id: string): string =>
+  id.replace(/[%\u{10000}-\u{10ffff}]/gu, encodeURIComponent);
+
+/** Bytes as SNS counts them: body, and each attribute's name, type and value; and the subject. */
+export function notificationBytes(event: EventName, notification: Notification): number {
+  let bytes = utf8Bytes(notification.body) + utf8Bytes(notification.subject ?? "");
+  for (const [name, value] of Object.entries(messageAttributes(event, notification))) {
+    bytes += utf8Bytes(name) + utf8Bytes("String") + utf8Bytes(value);
+  }
+  return bytes;
+}
+
+/**
+ * Says why SNS would refuse a notification, before anything is written. Once the row is
+ * committed, a refused notification could only be stopped. {@link sizeRefusal} checks the topic's limit.
+ *
+ * @returns undefined if SNS accepts it
+ * @see https://docs.aws.amazon.com/sns/latest/api/API_Publish.html
+ * @see https://docs.aws.amazon.com/sns/latest/dg/sns-message-attributes.html
+ */
+export function preflight(event: EventName, notification: Notification): Refusal | undefined {
+  const bytes = notificationBytes(event, notification);
+  if (bytes > MAX_STORED_BYTES) {
+    const detail = `The notification is ${bytes} bytes, over the ${MAX_STORED_BYTES} that an inbox row can store. Send less in notify()`;
+    return { reason: "notification_too_large", detail };
+  }
+  const fault = faultOf(event, notification);
+  return fault === undefined ? undefined : { reason: "notification_refused", detail: fault };
+}
+
+/** Refuses a notification that is larger than the topic's `MaximumMessageSize`. */
+export function sizeRefusal(sizeBytes: number, maxBytes: number): Refusal | undefined {
+  if (sizeBytes <= maxBytes) return undefined;
+  const detail = `The notification is ${sizeBytes} bytes, over the topic's limit of ${maxBytes}. Send less in notify(), or raise the topic's MaximumMessageSize`;
+  return { reason: "notification_too_large", detail };
+}
+
+function faultOf(event: EventName, notification: Notification): string | undefined {
+  const { subject, body, attributes = {} } = notification;
+  if (body === "") return "The notification's body is empty";
+  const bodyFault = textFault(body);
+  if (bodyFault !== undefined) return `The notification's body ${bodyFault}`;
+  if (subject !== undefined) {
+    if (subject === "") return "The subject is empty. Leave it out, or give it a text";
+    if (subject.length > MAX_SUBJECT_LENGTH) {
+      return "The subject is a single word of more than 100 characters. Shorten it in notify()";
+    }
+    const fault = lineFault(subject);
+    if (fault !== undefined) return `The subject ${fault}`;
+  }
+  if (Object.hasOwn(attributes, "event_id") || Object.hasOwn(attributes, "event_type")) {
+    return "The attributes event_id and event_type are set by Todoke; leave them out of notify()";
+  }
+  const all = Object.entries(messageAttributes(event, notification));
+  // SNS accepts more, and then drops them for subscribers with raw delivery to SQS:
+  // https://docs.aws.amazon.com/sns/latest/dg/sns-large-payload-raw-message-delivery.html
+  if (all.length > 10)
+    return "There are more than 10 message attributes, event_id and event_type included";
+  for (const [name, value] of all) {
+    const fault = attributeFault(name, value);
+    if (fault !== undefined) return `The message attribute ${JSON.stringify(name)} ${fault}`;
+  }
+  return undefined;
+}
+
+function attributeFault(name: string, value: unknown): string | undefined {
+  const legal = /^(?!\.)(?!.*\.\.)[A-Za-z0-9_.-]{1,256}(?<!\.)$/.test(name);
+  if (!legal || /^(aws|amazon)\./i.test(name)) return "has a name that SNS refuses";
+  if (typeof value !== "string") return "is not a string; use String()";
+  if (value === "") return "is empty";
+  const outside = /[\u{10000}-\u{10ffff}]/u.exec(value)?.[0];
+  if (outside !== undefined)
+    return `holds ${codePoint(outside)}, which SNS refuses in an attribute`;
+  // SNS accepts a tab or a line break here, and then delivers to no subscriber with a filter.
+  return lineFault(value);
+}

@@ -1,0 +1,233 @@
+import type { TransactWriteItem } from "@aws-sdk/client-dynamodb";
+import { DefinitionFault } from "../base/errors.ts";
+import { isJsonObject } from "../base/json.ts";
+import type { Warn } from "../diagnostics/warnings.ts";
+import { type Item, itemBytes, toItem, toSet, toValue } from "../dynamodb/attribute-value.ts";
+import type { TableKeys } from "../dynamodb/tables.ts";
+import {
+  ACTION,
+  type Action,
+  type BusinessWrite,
+  isAction,
+  NOT_A_WRITE,
+  SUPERSEDABLE,
+} from "./business-write.ts";
+
+/** One item of a transaction. */
+export interface Write {
+  readonly item: TransactWriteItem;
+  /** The deployed name. */
+  readonly table: string;
+  /** Undefined only for a hand-written put to a table whose key schema is not known. */
+  readonly key: Values | undefined;
+  /** Equal for two writes of the same row. A transaction may write each row only once. */
+  readonly rowId: string;
+  readonly bytes: number;
+  /** It is wrapped in `unlessSuperseded`. */
+  readonly supersedable: boolean;
+}
+
+type Values = Readonly<Record<string, unknown>>;
+
+interface Params {
+  readonly TableName: string;
+  readonly Item?: Values;
+  readonly Key?: Values;
+  readonly ConditionExpression?: string;
+  readonly UpdateExpression?: string;
+  readonly ExpressionAttributeNames?: Record<string, string>;
+  readonly ExpressionAttributeValues?: Values;
+  readonly [ACTION]?: Action;
+  readonly [SUPERSEDABLE]?: true;
+}
+
+/**
+ * Converts one write of an event definition or of a subscriber.
+ *
+ * @throws DefinitionFault if it is not a write, or has a value that DynamoDB cannot store
+ */
+export function fromBusinessWrite(
+  business: BusinessWrite,
+  tableKeys: TableKeys = {},
+  warn?: Warn,
+): Write {
+  const params = business.params();
+  assertParams(params);
+  const action = params[ACTION] ?? actionOf(params, business, warn);
+  checkFields(action, params, warn);
+  const keyNames =
+    action === "Put" ? (tableKeys[params.TableName] ?? entityKeyOf(business)) : undefined;
+  return toWrite({ ...params, [ACTION]: action }, keyNames);
+}
+
+function actionOf(params: Params, business: BusinessWrite, warn: Warn | undefined): Action {
+  if (params.Item) return "Put";
+  if (params.UpdateExpression !== undefined) return "Update";
+  // ElectroDB gives get(), check() and delete() the same parameters. Only commit() tells them apart.
+  const [action] = Object.keys(commitOf(business));
+  if (isAction(action)) return action;
+  if (action !== undefined) throw new DefinitionFault("A write is a get(), which writes nothing");
+  const other = NEVER_IN_A_DELETE.find((name) => name in params);
+  if (other !== undefined) {
+    throw new DefinitionFault(`A write has ${other}. Use an item with Update or ConditionCheck`);
+  }
+  warn?.(
+    `Parameters with only a key are sent as a delete from ${params.TableName}. State the action: use an item with Delete or ConditionCheck`,
+  );
+  return "Delete";
+}
+
+const NEVER_IN_A_DELETE = ["AttributeUpdates", "ProjectionExpression", "ConsistentRead"];
+
+const REQUIRED_FIELDS: Readonly<Record<Action, readonly (keyof Params & string)[]>> = {
+  Put: ["Item"],
+  Update: ["Key", "UpdateExpression"],
+  Delete: ["Key"],
+  ConditionCheck: ["Key", "ConditionExpression"],
+};
+
+/** `Return…` only changes DynamoDB's answer. */
+const COMMON_FIELD =
+  /^(TableName|ConditionExpression|ExpressionAttribute(Names|Values)|Return\w+)$/;
+
+function checkFields(action: Action, params: Params, warn: Warn | undefined): void {
+  const name = `The ${action} on ${params.TableName}`;
+  const required: readonly string[] = REQUIRED_FIELDS[action];
+  const isItem = params[ACTION] !== undefined;
+  for (const [field, value] of Object.entries(params)) {
+    if (value === undefined || required.includes(field) || COMMON_FIELD.test(field)) continue;
+    const text = `${name} has the field ${field}, which is not sent. Correct or remove it`;
+    // Hand-made params() with such a field are in use, so they only get a warning.
+    if (isItem) throw new DefinitionFault(text);
+    warn?.(text);
+  }
+  const missing = REQUIRED_FIELDS[action].find((field) => params[field] === undefined);
+  if (missing !== undefined) {
+    const advice = missing === "ConditionExpression" ? "Add it, or add where()" : "Add it";
+    throw new DefinitionFault(`${name} has no ${missing}. ${advice}`);
+  }
+  if (params[SUPERSEDABLE] && params.ConditionExpression === undefined) {
+    warn?.(
+      `${name} is in unlessSuperseded() but has no condition, so an older event overwrites a newer one. Add a condition`,
+    );
+  }
+  if (!isItem) return;
+  const marshalled = `${name} has values in DynamoDB's own format, with S or N. Use plain values`;
+  // A key is never a map. Any other value may be a map with such a field.
+  if (isMarshalled(params.Item ?? params.Key)) throw new DefinitionFault(marshalled);
+  if (!isMarshalled(params.ExpressionAttributeValues)) return;
+  // The condition would always fail, and each event would be superseded permanently.
+  if (params[SUPERSEDABLE]) throw new DefinitionFault(marshalled);
+  warn?.(marshalled);
+}
+
+function isMarshalled(values: Values = {}): boolean {
+  const isTagged = (value: unknown) =>
+    isJsonObject(value) &&
+    /^([SNB]S?|BOOL|NULL|L|M)$/.test(Object.keys(value).join()) &&
+    typeof Object.values(value)[0] !== "number";
+  return Object.keys(values).length > 0 && Object.values(values).every(isTagged);
+}
+
+/** What ElectroDB would pass to a transaction of its own. Empty for hand-written parameters. */
+const commitOf = (business: BusinessWrite): object =>
+  "commit" in business && typeof business.commit === "function" ? business.commit() : {};
+
+interface EntityIndex {
+  readonly index?: string;
+  readonly pk: { readonly field: string };
+  readonly sk?: { readonly field: string };
+}
+
+/**
+ * The key attributes that the write's entity declares. ElectroDB attaches the entity to the result
+ * of commit(), under a symbol that it does not export.
+ */
+function entityKeyOf(business: BusinessWrite): readonly string[] | undefined {
+  const commit = commitOf(business);
+  const [symbol] = Object.getOwnPropertySymbols(commit);
+  const indexes = symbol && Reflect.get(commit, symbol)?.()?.entity?.schema?.indexes;
+  const primary = Object.values<EntityIndex>(indexes ?? {}).find(({ index }) => !index);
+  return primary && [primary.pk.field, ...(primary.sk ? [primary.sk.field] : [])];
+}
+
+/**
+ * Converts the parameters of a write, in the document client's form. A delete and a check must be
+ * marked with their {@link ACTION}.
+ *
+ * @param keyNames the table's key attributes. Only a put needs them: the others have a `Key`.
+ * @throws DefinitionFault for a value that DynamoDB cannot store
+ */
+export function toWrite(params: unknown, keyNames?: readonly string[]): Write {
+  assertParams(params);
+  const { TableName: table, Item, ConditionExpression, UpdateExpression } = params;
+  const common = {
+    TableName: table,
+    ConditionExpression,
+    ExpressionAttributeNames: params.ExpressionAttributeNames,
+    ExpressionAttributeValues: expressionValuesOf(params),
+    // A failed condition returns the stored row, so a duplicate costs no read.
+    ReturnValuesOnConditionCheckFailure: "ALL_OLD",
+  } as const;
+  const supersedable = params[SUPERSEDABLE] === true;
+  if (Item) {
+    const row = toItem(Item, table);
+    const key = keyNames && Object.fromEntries(keyNames.map((name) => [name, Item[name]]));
+    const item = { Put: { ...common, Item: row } };
+    const rowId = rowIdOf(table, row, keyNames);
+    return { item, table, key, rowId, bytes: itemBytes(row), supersedable };
+  }
+  const Key = toItem(params.Key ?? {}, table);
+  let item: TransactWriteItem;
+  if (UpdateExpression !== undefined) item = { Update: { ...common, Key, UpdateExpression } };
+  else if (params[ACTION] === "Delete") item = { Delete: { ...common, Key } };
+  else if (params[ACTION] === "ConditionCheck") item = { ConditionCheck: { ...common, Key } };
+  else throw new DefinitionFault(NOT_A_WRITE);
+  const bytes = itemBytes({ ...Key, ...common.ExpressionAttributeValues });
+  return { item, table, key: params.Key, rowId: rowIdOf(table, Key), bytes, supersedable };
+}
+
+function assertParams(value: unknown): asserts value is Params {
+  if (!isJsonObject(value)) throw new DefinitionFault(NOT_A_WRITE);
+  if (!isJsonObject(value.Item) && !isJsonObject(value.Key)) {
+    throw new DefinitionFault(ACTION in value ? "A write has no Item and no Key" : NOT_A_WRITE);
+  }
+  if (typeof value.TableName !== "string") throw new DefinitionFault("A write has no TableName");
+}
+
+/**
+ * Without key names the whole row is compared. Different rows then still never look equal, and
+ * DynamoDB itself refuses two different writes of one row.
+ */
+function rowIdOf(table: string, row: Item, names: readonly string[] = Object.keys(row)): string {
+  const values = names.toSorted().map((name) => {
+    const value = row[name];
+    // A Buffer and a Uint8Array with the same bytes have different JSON forms.
+    return [name, value?.B ? Buffer.from(value.B).toString("base64") : value];
+  });
+  return JSON.stringify([table, values]);
+}
+
+function expressionValuesOf(params: Params): Item | undefined {
+  const { TableName, ExpressionAttributeValues: values, UpdateExpression = "" } = params;
+  if (values === undefined) return undefined;
+  return Object.fromEntries(
+    Object.entries(values).map(([name, value]) => {
+      // For error messages only: ElectroDB calls a value of `paid_at` `:paid_at_u0`.
+      const place = `${TableName}.${name.slice(1).replace(/_?u?\d+$/, "")}`;
+      if (value === undefined) {
+        throw new DefinitionFault(`${place} is undefined. Leave it out of the write, or use null`);
+      }
+      const isSet = Array.isArray(value) && setOperandsOf(UpdateExpression).includes(name);
+      return [name, isSet ? toSet(value, place) : toValue(value, place)];
+    }),
+  );
+}
+
+/**
+ * The operands of ADD and DELETE: in DynamoDB's grammar, the only values that directly follow a path.
+ * DynamoDB always refuses a list there, so sending it as a set changes no valid write. Apps rely on
+ * this for `add({ tags: ["a"] })` on an attribute of type `any`, which ElectroDB leaves a list.
+ */
+const setOperandsOf = (update: string): readonly string[] =>
+  update.match(/(?<=[\w\]] ):\w+/g) ?? [];

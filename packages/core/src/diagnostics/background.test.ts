@@ -1,0 +1,30 @@
+import { spawnSync } from "node:child_process";
+import { expect, test } from "vitest";
+
+/** Runs code in a process that exits on an unhandled error, as Lambda's runtime does. */
+function run(code: string) {
+  const script = `
+    import { resultsOf } from ${JSON.stringify(new URL("../../test/receive.ts", import.meta.url))};
+    for (const name of ["unhandledRejection", "uncaughtException"]) process.on(name, () => process.exit(128));
+    const fail = () => { throw new Error("too late"); };
+    const deliver = (app) => resultsOf({ typeOf: () => "t", ...app, warn: (text) => console.log(text) }, {});
+    ${code}`;
+  return spawnSync(process.execPath, ["--input-type=module", "-e", script], {
+    encoding: "utf8",
+    timeout: 50_000,
+  });
+}
+
+test("no error of a definition ends the process", { timeout: 60_000 }, () => {
+  const { status, stdout } = run(`
+    for (const name of ["split", "ignore", "overrideType", "typeOf", "identity", "notify", "write"]) {
+      deliver({ [name]: async () => fail() });
+    }
+    deliver({ write: () => void setTimeout(fail, 1) });`);
+  expect(status).toBe(0);
+  expect(stdout.match(/definition failed: Error: too late/g)).toHaveLength(8);
+});
+
+test("an unhandled error of other code still ends it", { timeout: 60_000 }, () => {
+  expect(run("deliver({}); Promise.resolve().then(fail);").status).toBe(128);
+});

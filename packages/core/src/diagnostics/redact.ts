@@ -1,0 +1,80 @@
+// Error texts go to logs and to viewers, who must not see payloads.
+import type { StandardSchemaV1 } from "@standard-schema/spec";
+import { DefinitionFault, errorText, WriteRefused } from "../base/errors.ts";
+import { isJsonObject, type Json } from "../base/json.ts";
+import { printable } from "../base/text.ts";
+import { sourceLocation } from "./source-location.ts";
+
+/**
+ * Describes an error that the app's code threw, without payload and with its file and line.
+ *
+ * @param definedAt gives the location if the error has none. ElectroDB validates some writes only
+ *   after `write()` has returned.
+ */
+export function definitionErrorText(error: unknown, payload: Json, definedAt?: Error): string {
+  const isOurs = error instanceof DefinitionFault || error instanceof WriteRefused;
+  // Shortened here, so that a dead letter's own limit never cuts off the location.
+  const text = isOurs ? error.message : printable(withoutPayload(errorText(error), payload), 350);
+  const location = (isOurs ? undefined : sourceLocation(error)) ?? sourceLocation(definedAt);
+  return location === undefined ? text : `${text} (at ${location})`;
+}
+
+/** Describes why a schema refuses a payload. At most 10 issues. */
+export function describeIssues(issues: readonly StandardSchemaV1.Issue[], payload: Json): string {
+  const sentences = issues.slice(0, MAX_ISSUES).map((issue) => sentenceOf(issue, payload));
+  const others = issues.length - sentences.length;
+  return [...sentences, ...(others > 0 ? [`and ${others} more`] : [])].join("; ");
+}
+const MAX_ISSUES = 10;
+
+/** `lines.0.quantity: expected a number, got nothing`, even if zod says only `Invalid input`. */
+function sentenceOf(issue: StandardSchemaV1.Issue, payload: Json): string {
+  const path = (issue.path ?? []).map((part) => (typeof part === "object" ? part.key : part));
+  const place = path.length === 0 ? "the payload" : path.map(String).join(".");
+  const code = "code" in issue ? String(issue.code) : "";
+  if (code === "invalid_type" && "expected" in issue) {
+    const found = path.reduce<unknown>(
+      (value, key) => (typeof value === "object" && value ? Reflect.get(value, key) : undefined),
+      payload,
+    );
+    return `${place}: expected ${withArticle(String(issue.expected))}, got ${kindOf(found)}`;
+  }
+  const isBare = issue.message === "Invalid input" && code !== "";
+  return `${place}: ${isBare ? code.replaceAll("_", " ") : withoutPayload(issue.message, payload)}`;
+}
+
+const withArticle = (noun: string): string => `${/^[aeio]/.test(noun) ? "an" : "a"} ${noun}`;
+
+function kindOf(value: unknown): string {
+  if (value === undefined) return "nothing";
+  if (value === null) return "null";
+  if (Array.isArray(value)) return "a list";
+  if (typeof value === "bigint") return "a bigint, as all whole numbers beyond 2^53 are";
+  return isJsonObject(value) ? "an object" : withArticle(typeof value);
+}
+
+/** Removes the payload's values from an error text. `JSON.parse`, for example, quotes its input. */
+export function withoutPayload(text: string, payload: Json): string {
+  const values = leavesOf(payload).filter((value) => value.length >= MIN_REDACTED_LENGTH);
+  const isQuoted = (quoted: string) => values.some((value) => value.includes(quoted));
+  return values
+    .toSorted((a, b) => b.length - a.length)
+    .reduce((result, value) => result.replaceAll(value, "…"), text)
+    .replace(/"([^"]{4,}?)(\.\.\.)?"/g, (all, quoted: string) => (isQuoted(quoted) ? '"…"' : all));
+}
+
+/** Shorter values would match ordinary words of an error. */
+const MIN_REDACTED_LENGTH = 4;
+
+/** All strings and numbers. Not recursive, because JSON can be nested deeper than the stack. */
+function leavesOf(payload: Json): string[] {
+  const leaves: string[] = [];
+  // A set visits each value once. A definition may have added a circular reference to its payload.
+  const open = new Set<Json | undefined>([payload]);
+  for (const value of open) {
+    if (typeof value === "object" && value !== null) {
+      for (const part of Object.values(value)) open.add(part);
+    } else if (["string", "number", "bigint"].includes(typeof value)) leaves.push(String(value));
+  }
+  return leaves;
+}

@@ -1,0 +1,127 @@
+import type { Refusal } from "../base/errors.ts";
+import { limits } from "../base/limits.ts";
+import { printable } from "../base/text.ts";
+import type { BusinessWrite } from "../definition/business-write.ts";
+import { fromBusinessWrite, toWrite, type Write } from "../definition/write.ts";
+import type { TableKeys } from "../dynamodb/tables.ts";
+import type { NewRow } from "./entity.ts";
+import { receiptOf } from "./receipt.ts";
+import { ENTITY_COLUMNS } from "./row.ts";
+
+/** The transaction of one event. */
+export interface Plan {
+  /** The inbox row, then the receipt if it is included, then the business writes. */
+  readonly writes: readonly Write[];
+  /** `no-room`: the business writes fill the transaction, so the inbox row is kept instead. */
+  readonly receipt: "included" | "no-room";
+  /** The inbox row never expires. */
+  readonly keep: boolean;
+  /** About the business writes. */
+  readonly warnings: readonly string[];
+}
+
+export interface PlanOptions {
+  /** The deployed name of the inbox. */
+  readonly tableName: string;
+  /** For a table that is not listed, the key comes from the write's ElectroDB entity. */
+  readonly tableKeys?: TableKeys | undefined;
+}
+
+/**
+ * Builds the transaction of one event, without a call to AWS.
+ *
+ * @returns the plan, or why DynamoDB would never accept it
+ * @throws DefinitionFault for a value that DynamoDB cannot store
+ */
+export function planWrites(
+  row: NewRow,
+  businessWrites: readonly BusinessWrite[],
+  keepForever: boolean,
+  { tableName, tableKeys }: PlanOptions,
+): Plan | Refusal {
+  const warnings: string[] = [];
+  const warn = (text: string) => warnings.push(text);
+  const business = businessWrites.map((write) => fromBusinessWrite(write, tableKeys, warn));
+  if (business.some((write) => isKeyedByTime(write, row))) warn(KEYED_BY_TIME);
+  const wrote = business.flatMap(({ table, key, item }) =>
+    key && !item.ConditionCheck ? [{ table, key }] : [],
+  );
+  const create = (Item: object) =>
+    toWrite({ TableName: tableName, Item, ConditionExpression: IS_NEW }, ["event_id"]);
+  const inboxRow = (keep: boolean) =>
+    create({
+      ...row,
+      ...ENTITY_COLUMNS,
+      ...(wrote.length > 0 && { wrote }),
+      ...(keep && { keep }),
+    });
+
+  const writes = [inboxRow(keepForever), create(receiptOf(row)), ...business];
+  const plan: Plan =
+    writes.length <= limits.transactionItems && bytesOf(writes) <= limits.transactionBytes
+      ? { writes, receipt: "included", keep: keepForever, warnings }
+      : { writes: [inboxRow(true), ...business], receipt: "no-room", keep: true, warnings };
+  return transactionFault(plan.writes) ?? plan;
+}
+
+/** ElectroDB lowercases keys by default. */
+function isKeyedByTime({ key = {} }: Write, { recorded_at, event_id }: NewRow): boolean {
+  const text = Object.values(key)
+    .filter((value) => typeof value === "string")
+    .join()
+    .toLowerCase();
+  if (!text.includes(recorded_at.toLowerCase())) return false;
+  return !text.replace(recorded_at.toLowerCase(), "").includes(event_id.toLowerCase());
+}
+
+const KEYED_BY_TIME =
+  "A row's key has recordedAt but not the event id. Events can have the same recordedAt, and then write the same row. Add eventId to the key";
+
+const IS_NEW = "attribute_not_exists(event_id)";
+
+/** Room for the columns that an inbox row gets later. Without it, the row could not be marked. */
+const INBOX_GROWTH_BYTES = 2_048;
+
+export const bytesOf = (writes: readonly Write[]): number =>
+  writes.reduce((sum, { bytes }) => sum + bytes, 0);
+
+/** Why DynamoDB would refuse the transaction of one event, if so. The first write is the inbox row. */
+function transactionFault(writes: readonly Write[]): Refusal | undefined {
+  if (writes.length > limits.transactionItems) {
+    const detail = `The event has ${writes.length - 1} writes; the limit is ${limits.transactionItems - 1}`;
+    return { reason: "definition_failed", detail };
+  }
+  const repeated = repeatedRowFault(writes);
+  if (repeated !== undefined) return { reason: "definition_failed", detail: repeated };
+  for (const [index, write] of writes.entries()) {
+    const bytes = write.bytes + (index === 0 ? INBOX_GROWTH_BYTES : 0);
+    if (bytes > limits.itemBytes) {
+      const detail = `A row of ${write.table} would be ${bytes} bytes, over DynamoDB's ${limits.itemBytes}`;
+      return { reason: "row_too_large", detail };
+    }
+  }
+  if (bytesOf(writes) > limits.transactionBytes) {
+    const detail = `The event's rows are ${bytesOf(writes)} bytes, over a transaction's ${limits.transactionBytes}`;
+    return { reason: "row_too_large", detail };
+  }
+  return undefined;
+}
+
+/** Names the first row that is written twice, if there is one. */
+export function repeatedRowFault(writes: readonly Write[]): string | undefined {
+  const repeated = writes.find(
+    (write, index) => writes.findIndex(({ rowId }) => rowId === write.rowId) < index,
+  );
+  return (
+    repeated &&
+    `The event writes one row twice: ${nameOf(repeated)}. DynamoDB refuses that in a transaction. Merge the two writes.`
+  );
+}
+
+/** For example `table Seats, hall "A", seat "12"`. */
+function nameOf({ table, key = {} }: Write): string {
+  const values = Object.entries(key).map(
+    ([name, value]) => `${name} "${printable(String(value), 100)}"`,
+  );
+  return [`table ${table}`, ...values].join(", ");
+}

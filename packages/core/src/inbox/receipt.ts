@@ -1,0 +1,85 @@
+import { ConditionalCheckFailedException, PutItemCommand } from "@aws-sdk/client-dynamodb";
+import { abortBefore, type TimeLeft } from "../base/time.ts";
+import { type Item, toItem } from "../dynamodb/attribute-value.ts";
+import { getItems, type InboxTable } from "../dynamodb/get-items.ts";
+import { type InboxRow, readRow } from "./row.ts";
+
+/** The columns that a receipt copies from its inbox row. None holds payload. */
+const RECEIPT_COLUMNS = ["event_type", "fingerprint", "digest", "recorded_at"] as const;
+
+/**
+ * The permanent proof that an event was recorded or superseded. It has no TTL and is in no index.
+ *
+ * Receipts are stored in the inbox table, so a restored or shared inbox always has its own receipts.
+ */
+export interface Receipt extends Pick<InboxRow, "event_id" | (typeof RECEIPT_COLUMNS)[number]> {
+  /** The event wrote no row and has no notification. */
+  readonly superseded?: true;
+}
+
+/** An event id cannot contain a tab, so no inbox row has such a key. */
+const PREFIX = "receipt\t";
+
+/** The value of `event_id` under which an event's receipt is stored. */
+export const receiptKey = (eventId: string): string => PREFIX + eventId;
+
+export const isReceiptKey = (key: string): boolean => key.startsWith(PREFIX);
+
+/** The receipt of an inbox row, as it is stored. */
+export const receiptOf = (
+  row: Partial<Receipt> & Pick<Receipt, "event_id">,
+): Record<string, unknown> => ({
+  event_id: receiptKey(row.event_id),
+  ...Object.fromEntries(RECEIPT_COLUMNS.map((column) => [column, row[column]])),
+});
+
+export function readReceipt(item: Item): Receipt {
+  const { event_id: key, event_type, fingerprint, digest, recorded_at } = readRow(item);
+  const receipt = {
+    event_id: key.slice(PREFIX.length),
+    event_type,
+    fingerprint,
+    digest,
+    recorded_at,
+  };
+  return item.superseded?.BOOL ? { ...receipt, superseded: true } : receipt;
+}
+
+/**
+ * Remembers that an event is superseded. Its condition could pass later, when the row is deleted.
+ *
+ * @param row the inbox row that the event would have had
+ * @returns false if its id already has a receipt
+ * @throws Error if DynamoDB does not answer
+ */
+export async function putSupersededReceipt(
+  { dynamodb, tableName }: InboxTable,
+  row: Item,
+  timeLeft: TimeLeft,
+): Promise<boolean> {
+  const put = new PutItemCommand({
+    TableName: tableName,
+    Item: toItem({ ...receiptOf(readRow(row)), superseded: true }, tableName),
+    ConditionExpression: "attribute_not_exists(event_id)",
+  });
+  try {
+    await dynamodb.send(put, { abortSignal: abortBefore(timeLeft, 1_000) });
+    return true;
+  } catch (error) {
+    if (error instanceof ConditionalCheckFailedException) return false;
+    throw error;
+  }
+}
+
+/**
+ * @returns the receipts that exist, by event id
+ * @throws Error if DynamoDB does not answer
+ */
+export async function getReceipts(
+  inbox: InboxTable,
+  eventIds: readonly string[],
+  timeLeft: TimeLeft,
+): Promise<ReadonlyMap<string, Receipt>> {
+  const items = await getItems(inbox, eventIds.map(receiptKey), timeLeft);
+  return new Map([...items.values()].map(readReceipt).map((one) => [one.event_id, one]));
+}

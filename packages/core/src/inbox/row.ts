@@ -1,0 +1,140 @@
+import { crc32 } from "node:zlib";
+import { isJsonObject } from "../base/json.ts";
+import { limits } from "../base/limits.ts";
+import { isoTime } from "../base/time.ts";
+import type { Notification } from "../definition/notification.ts";
+import { type Item, toPlain } from "../dynamodb/attribute-value.ts";
+import type { QueueRecord } from "../messages/message.ts";
+
+/** The values of `sent_by`. */
+export const senders = ["consumer", "redelivery", "sweeper", "operator"] as const;
+export type Sender = (typeof senders)[number];
+
+/**
+ * What ElectroDB adds to each row of `Inbox`. The consumer writes its rows without ElectroDB, whose
+ * validation would cost CPU time for every event.
+ */
+export const ENTITY_COLUMNS = { __edb_e__: "processed_event", __edb_v__: "1" } as const;
+
+/** A business row that an event wrote: its table as deployed, and its key. */
+export interface WrittenRow {
+  readonly table: string;
+  readonly key: Readonly<Record<string, unknown>>;
+}
+
+/**
+ * An inbox row as it is read. Another program may have written it, with only an id and a status, so
+ * a missing or invalid column is undefined and never an error. Times are ISO 8601 in UTC; `ttl` is
+ * in epoch seconds.
+ */
+export interface InboxRow {
+  readonly event_id: string;
+  /** Any stored value other than `sent` is read as `pending`. */
+  readonly status: "pending" | "sent";
+  readonly event_type: string | undefined;
+  readonly fingerprint: string | undefined;
+  readonly digest: string | undefined;
+  readonly notification: Notification | undefined;
+  readonly recorded_at: string | undefined;
+  readonly due_at: string | undefined;
+  readonly sent_at: string | undefined;
+  readonly parked_at: string | undefined;
+  /** Publish attempts that were started. */
+  readonly attempts: number;
+  /** Why the last attempt failed. Missing during an attempt and after a crash. */
+  readonly last_error: string | undefined;
+  readonly sent_by: Sender | undefined;
+  /** The id that SNS gave the notification. */
+  readonly message_id: string | undefined;
+  readonly source: {
+    readonly envelope: string | undefined;
+    readonly message_id: string | undefined;
+    readonly group_id: string | undefined;
+    readonly sequence: string | undefined;
+    readonly position?: number | undefined;
+    readonly receive_count: number | undefined;
+    /** When SQS received the message from the producer. */
+    readonly received_at: string | undefined;
+    readonly trace_id: string | undefined;
+  };
+  readonly wrote: readonly WrittenRow[];
+  readonly keep: boolean;
+  readonly ttl: number | undefined;
+  readonly pending_shard: string | undefined;
+}
+
+/** The value of `source.received_at` for a message. */
+export function receivedAtOf({ attributes }: QueueRecord): string | undefined {
+  const sent = Number(attributes.SentTimestamp);
+  return sent > 0 ? isoTime(sent) : undefined;
+}
+
+export function readRow(item: Item): InboxRow {
+  const row = toPlain(item);
+  const source = isJsonObject(row.source) ? row.source : {};
+  return {
+    event_id: text(row.event_id) ?? "",
+    status: row.status === "sent" ? "sent" : "pending",
+    event_type: text(row.event_type),
+    fingerprint: text(row.fingerprint),
+    digest: text(row.digest),
+    notification: isNotification(row.notification) ? row.notification : undefined,
+    recorded_at: text(row.recorded_at),
+    due_at: text(row.due_at),
+    sent_at: text(row.sent_at),
+    parked_at: text(row.parked_at),
+    attempts: number(row.attempts) ?? 0,
+    last_error: text(row.last_error),
+    sent_by: senders.find((sender) => sender === row.sent_by),
+    message_id: text(row.message_id),
+    source: {
+      envelope: text(source.envelope),
+      message_id: text(source.message_id),
+      group_id: text(source.group_id),
+      sequence: text(source.sequence),
+      position: number(source.position),
+      receive_count: number(source.receive_count),
+      received_at: text(source.received_at),
+      trace_id: text(source.trace_id),
+    },
+    wrote: Array.isArray(row.wrote) ? row.wrote.filter(isWrittenRow) : [],
+    // Another program's row is not in the timeline, so it never gets a receipt. It must stay.
+    keep: row.keep === true || (row.shard === undefined && row.ttl === undefined),
+    ttl: number(row.ttl),
+    pending_shard: text(row.pending_shard),
+  };
+}
+
+const text = (value: unknown): string | undefined =>
+  typeof value === "string" ? value : undefined;
+
+const number = (value: unknown): number | undefined =>
+  typeof value === "number" ? value : undefined;
+
+const isNotification = (value: unknown): value is Notification =>
+  isJsonObject(value) &&
+  typeof value.body === "string" &&
+  (value.subject === undefined || typeof value.subject === "string") &&
+  (value.attributes === undefined ||
+    (isJsonObject(value.attributes) &&
+      Object.values(value.attributes).every((one) => typeof one === "string")));
+
+const isWrittenRow = (value: unknown): value is WrittenRow =>
+  isJsonObject(value) && typeof value.table === "string" && isJsonObject(value.key);
+
+/**
+ * The partition of both indexes in which an event is listed. CRC-32 spreads even consecutive ids
+ * evenly. Stored rows depend on this function, so it must never change.
+ *
+ * @returns "00" to "15"
+ */
+export const shardOf = (eventId: string): string => shardName(crc32(eventId) % limits.shardCount);
+
+/** All shards, in order. */
+export const allShards = (): readonly string[] =>
+  Array.from({ length: limits.shardCount }, (_, index) => shardName(index));
+
+const shardName = (index: number): string => String(index).padStart(2, "0");
+
+/** The partition of the `pending` index for a shard's stopped rows. The sweeper only counts them. */
+export const stoppedPartition = (shard: string): string => `parked-${shard}`;

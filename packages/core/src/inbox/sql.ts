@@ -1,0 +1,91 @@
+// All that core knows about Postgres. The implementation is in @todoke/postgres and arrives with
+// the value that transaction() returns, so apps without Postgres do not bundle it.
+
+import { AsyncLocalStorage } from "node:async_hooks";
+import { DefinitionFault } from "../base/errors.ts";
+import type { TimeLeft } from "../base/time.ts";
+import type { BusinessWrite } from "../definition/business-write.ts";
+import type { Recordable, Recorder, RecorderOptions } from "./record.ts";
+
+/** The single write that `transaction()` returns. */
+export interface SqlWrite extends BusinessWrite {
+  /** Wraps the recorder, so that it commits SQL transactions before it records their events. */
+  readonly createSqlRecorder: (inbox: Pick<Recorder, "record">, options: SqlOptions) => SqlRecorder;
+}
+
+export interface SqlEvent extends Recordable {
+  readonly sql?: {
+    readonly write: SqlWrite;
+    /** The text of an error, without the event's payload. */
+    readonly describeError: (error: unknown) => string;
+    /** Sets the event's digest: to the stored one, or to what the transaction's function has read. */
+    readonly updateDigest?: (stored?: string) => void;
+    /** Reports suspicious code. The text must hold no payload: each text is logged only once. */
+    readonly warn?: (text: string) => void;
+    /**
+     * Call it after a rollback, with what the transaction's function threw. If Todoke's watching of
+     * `message.body` caused the error, it replaces the event's `sql`.
+     *
+     * @returns true if the event must be tried again, with its new `sql`
+     */
+    readonly rebuildAfter?: (error: unknown) => boolean;
+    /** Call it before the function runs again: it may have changed its payload. It replaces `sql`. */
+    readonly rebuild?: () => void;
+    /** A subscriber cannot rebuild. If this is true, only a redelivery may run the function again. */
+    readonly hasChangedInput?: () => boolean;
+  };
+}
+
+export interface SqlOptions extends RecorderOptions {
+  /** Part of the key of each receipt in Postgres. It must never change. */
+  readonly component: string;
+  /** True in subscribers: their claim has already shown that DynamoDB does not know the event. */
+  readonly claimed?: boolean;
+}
+
+export interface SqlRecorder extends Pick<Recorder, "record"> {
+  /**
+   * Tests each database whose last transaction in this process failed with an outage.
+   *
+   * @returns undefined if there is no such database, so an idle database is never woken
+   */
+  recheckDatabases(timeLeft: TimeLeft): Promise<{ readonly error?: string } | undefined>;
+}
+
+/** The transactions that the running `write()` or handler has built and not yet handed to Todoke. */
+export const unusedTransactions = new AsyncLocalStorage<Set<SqlWrite>>();
+
+export const UNUSED_TRANSACTION =
+  "A transaction() was built but never ran, so it wrote nothing. Return it from write(), or pass it to once()";
+
+/**
+ * Separates what `write()` returned into DynamoDB writes and the `sql` of a {@link SqlEvent}.
+ *
+ * @throws DefinitionFault if a `transaction()` is combined with other writes
+ */
+export function splitWrites(
+  writes: readonly BusinessWrite[],
+  describeError: (error: unknown) => string,
+): { readonly business: readonly BusinessWrite[] } & Pick<SqlEvent, "sql"> {
+  const write = writes.find((one): one is SqlWrite => "createSqlRecorder" in Object(one));
+  if (write === undefined) return { business: writes };
+  unusedTransactions.getStore()?.delete(write);
+  if (writes.length === 1) return { business: [], sql: { write, describeError } };
+  throw new DefinitionFault(
+    "transaction() cannot commit together with other writes. Return only the transaction",
+  );
+}
+
+/** Lets a recorder accept events with `sql`. */
+export function withSql(inbox: Recorder, options: SqlOptions): Recorder & SqlRecorder {
+  let recorder: SqlRecorder | undefined;
+  return {
+    ...inbox,
+    record(groups: readonly (readonly SqlEvent[])[], timeLeft) {
+      for (const { sql } of groups.flat())
+        recorder ??= sql?.write.createSqlRecorder(inbox, options);
+      return (recorder ?? inbox).record(groups, timeLeft);
+    },
+    recheckDatabases: async (timeLeft) => recorder?.recheckDatabases(timeLeft),
+  };
+}

@@ -1,0 +1,128 @@
+import type { Refusal } from "../base/errors.ts";
+import type { Write } from "../definition/write.ts";
+import type { Item } from "../dynamodb/attribute-value.ts";
+import type { Contention, Reason } from "../dynamodb/transaction.ts";
+import type { Fingerprinted, StoredContent } from "../messages/fingerprint.ts";
+import type { Plan } from "./plan.ts";
+import { type Receipt, readReceipt } from "./receipt.ts";
+import { type InboxRow, readRow } from "./row.ts";
+
+/** An event that can be compared with what is stored under its id. */
+export interface IdentifiedEvent extends Pick<Fingerprinted, "mismatch"> {
+  readonly eventId: string;
+}
+
+/** An event with its writes. */
+export interface PlannedEvent extends IdentifiedEvent, Pick<Plan, "writes"> {
+  /** Left out by subscribers: their inbox row is their receipt. */
+  readonly receipt?: Plan["receipt"];
+}
+
+/** Why an event is not recorded now. Repeating the transaction would not change it. */
+export type FinalVerdict =
+  /** An earlier delivery recorded it. */
+  | { readonly kind: "duplicate"; readonly stored: InboxRow }
+  /** It needs no publishing: its inbox row has expired, or a copy in this batch was recorded. */
+  | { readonly kind: "already-applied"; readonly warning?: string }
+  /** The condition of an `unlessSuperseded` write failed: a later event was applied first. */
+  | { readonly kind: "superseded" }
+  | ({ readonly kind: "refused" } & Refusal);
+
+export type Verdict =
+  | FinalVerdict
+  /** It is superseded, and has no receipt that says so. */
+  | { readonly kind: "newly-superseded" }
+  /** It can succeed after a pause. */
+  | Contention
+  /** Another event cancelled the transaction. */
+  | { readonly kind: "unaffected" };
+
+/**
+ * What a cancelled transaction means for one of its events. The inbox row and the receipt are read
+ * first, because the business writes of a duplicate often fail too.
+ *
+ * @param reasons one for each write of the event
+ */
+export function verdictOf(event: PlannedEvent, reasons: readonly Reason[]): Verdict {
+  const [inbox] = reasons;
+  const receipt = event.receipt === "included" ? reasons[1] : undefined;
+  if (inbox?.kind === "condition-failed") {
+    return inbox.item ? duplicateVerdict(event, readRow(inbox.item)) : ITEM_NOT_RETURNED;
+  }
+  // The row may exist and be pending. The other reasons cannot tell.
+  if (inbox?.kind === "contended") return inbox;
+  if (receipt?.kind === "condition-failed") {
+    return receipt.item ? expiredVerdict(event, readReceipt(receipt.item)) : ITEM_NOT_RETURNED;
+  }
+  if (receipt?.kind === "contended") return receipt;
+
+  const invalid = reasons.find((reason) => reason.kind === "invalid");
+  if (invalid) return { kind: "refused", reason: "write_refused", detail: invalid.error };
+  const failed = reasons.flatMap((reason, index) => {
+    const write = event.writes[index];
+    return write && reason.kind === "condition-failed" ? [{ write, stored: reason.item }] : [];
+  });
+  if (failed.length > 0) return businessVerdict(event, failed);
+  return reasons.find((reason) => reason.kind === "contended") ?? { kind: "unaffected" };
+}
+
+/** Without the stored item nothing can be compared. A retry of this event alone may return it. */
+const ITEM_NOT_RETURNED: Verdict = {
+  kind: "contended",
+  why: "unavailable",
+  error: "DynamoDB did not return the stored item",
+};
+
+/** For an event whose id has an inbox row. */
+export const duplicateVerdict = (event: IdentifiedEvent, stored: InboxRow): FinalVerdict =>
+  mismatchOf(event, { ...stored, eventType: stored.event_type }) ?? { kind: "duplicate", stored };
+
+/** For an event whose id has only a receipt. Pending rows never expire, so nothing is unsent. */
+export const expiredVerdict = (event: IdentifiedEvent, receipt: Receipt): FinalVerdict =>
+  mismatchOf(event, { ...receipt, eventType: receipt.event_type }) ?? {
+    kind: receipt.superseded ? "superseded" : "already-applied",
+  };
+
+/** For an event whose id was just recorded by another event of its batch. */
+export const copyVerdict = (event: IdentifiedEvent, recorded: StoredContent): FinalVerdict =>
+  mismatchOf(event, recorded) ?? { kind: "already-applied" };
+
+function mismatchOf(event: IdentifiedEvent, stored: StoredContent): FinalVerdict | undefined {
+  const detail = event.mismatch(stored);
+  return detail === undefined ? undefined : { kind: "refused", reason: "payload_mismatch", detail };
+}
+
+interface FailedCondition {
+  readonly write: Write;
+  readonly stored: Item | undefined;
+}
+
+function businessVerdict(
+  { eventId, receipt }: PlannedEvent,
+  failed: readonly FailedCondition[],
+): Verdict {
+  // An event whose inbox row expired under version 0.1 has no receipt. One row with its id is proof
+  // enough: all its rows were written together, and later events may have replaced the others.
+  const holdsEventId = ({ write, stored }: FailedCondition) =>
+    write.item.Put && (stored?.event_id?.S === eventId || stored?.eventId?.S === eventId);
+  const table = failed.find(holdsEventId)?.write.table;
+  if (table !== undefined) {
+    // A row that was imported looks the same.
+    const warning = `Skipped without a receipt, because a row of ${table} already holds this event's id. If that row was imported, the event's other rows and its notification are missing. See docs/warnings.md`;
+    return { kind: "already-applied", warning };
+  }
+
+  const missing = failed.find(({ stored }) => stored === undefined);
+  if (missing) {
+    const detail = `The row of ${missing.write.table} that this event would ${verbOf(missing.write)} does not exist`;
+    return { kind: "refused", reason: "row_missing", detail };
+  }
+  const conflict = failed.find(({ write }) => !write.supersedable)?.write;
+  if (conflict === undefined) return { kind: receipt ? "newly-superseded" : "superseded" };
+  const detail = conflict.item.Put
+    ? `The row of ${conflict.table} that this event would write already exists, and its create(), where() or ConditionExpression forbids replacing it`
+    : `The row of ${conflict.table} that this event would ${verbOf(conflict)} does not match its where() or ConditionExpression`;
+  return { kind: "refused", reason: "business_conflict", detail };
+}
+
+const verbOf = ({ item }: Write): string => (item.ConditionCheck ? "check" : "change");

@@ -1,0 +1,91 @@
+import { errorText } from "../base/errors.ts";
+import type { Json } from "../base/json.ts";
+import type { Message, Reading } from "./message.ts";
+
+/** The fields outside the payload that a definition has read: their values, by path. */
+export type FieldReads = Map<string, Json | undefined>;
+
+/** These differ between deliveries of one event, so they never count. */
+const DELIVERY_FIELDS = ["id", "time", "replay-name", "traceparent", "tracestate"];
+
+/**
+ * Returns the message with the same values, and adds to `reads` each field outside the payload that
+ * is read from it. The body is a proxy, because reading a missing field must count too.
+ */
+export function watchReads({ message, payloadField }: Reading, reads: FieldReads): Message {
+  if (payloadField === undefined) return message;
+  const proxies = new WeakMap<object, object>();
+
+  function watch<Target extends object>(target: Target, path: string, skipped: string[]): Target {
+    const counts = (key: string | symbol): key is string =>
+      typeof key === "string" && !skipped.includes(key);
+    const notePresence = (key: string | symbol) => {
+      if (counts(key))
+        note(`${path}?${JSON.stringify(key)}`, Object.hasOwn(target, key) || undefined);
+    };
+    return new Proxy(target, {
+      get(_, key) {
+        const value: Json | undefined | (() => unknown) = Reflect.get(Object(target), key);
+        if (!counts(key) || typeof value === "function") return value;
+        const place = `${path}.${JSON.stringify(key)}`;
+        if (typeof value !== "object" || value === null) return note(place, value);
+        note(place, Array.isArray(value) ? [] : {});
+        if (!proxies.has(value)) proxies.set(value, watch(value, place, []));
+        return proxies.get(value);
+      },
+      has(_, key) {
+        notePresence(key);
+        return key in target;
+      },
+      getOwnPropertyDescriptor(_, key) {
+        notePresence(key);
+        return Reflect.getOwnPropertyDescriptor(target, key);
+      },
+      ownKeys() {
+        note(`${path}*`, Object.keys(target).filter(counts).sort());
+        return Reflect.ownKeys(target);
+      },
+    });
+  }
+
+  /** Keeps the first value: the definition may overwrite a field and read it again. */
+  function note<Value extends Json | undefined>(path: string, value: Value): Value {
+    if (!reads.has(path)) reads.set(path, value);
+    return value;
+  }
+
+  return {
+    ...message,
+    body: watch(message.body, "", [payloadField, ...DELIVERY_FIELDS]),
+    get source() {
+      return note("source", message.source);
+    },
+    get type() {
+      return note("type", message.type);
+    },
+  };
+}
+
+/** Every read that a definition could make and that would find a value, to this depth. */
+export function possibleReads(reading: Reading, maxDepth: number): FieldReads {
+  const reads: FieldReads = new Map();
+  const visit = (value: unknown, depth: number) => {
+    if (typeof value !== "object" || value === null || depth > maxDepth) return;
+    for (const key of Reflect.ownKeys(value)) {
+      if (key in value) visit(Reflect.get(value, key), depth + 1);
+    }
+  };
+  visit(watchReads(reading, reads), 0);
+  return reads;
+}
+
+/** `structuredClone` refuses a proxy, and the proxy of a frozen object cannot return proxies. */
+export const failedOnProxy = (error: unknown): boolean =>
+  /could not be cloned|' on proxy:/.test(errorText(error));
+
+/** Counts every field as read, for a definition that cannot work with a proxy. */
+export function allFields({ message, payloadField }: Reading): FieldReads {
+  const counts = (name: string) => name !== payloadField && !DELIVERY_FIELDS.includes(name);
+  const fields = Object.entries(message.body).filter(([name]) => counts(name));
+  return new Map([["", Object.fromEntries(fields)]]);
+}

@@ -1,0 +1,229 @@
+import { hash, randomUUID } from "node:crypto";
+import canonicalize from "canonicalize";
+import { isJsonObject, type Json, type JsonObject } from "../base/json.ts";
+import { allFields, type FieldReads, possibleReads } from "./field-reads.ts";
+import type { Reading } from "./message.ts";
+
+/** What the inbox row and the receipt keep of an event. Rows of other programs have none of it. */
+export interface StoredContent {
+  readonly eventType?: string | undefined;
+  readonly fingerprint?: string | undefined;
+  /** Missing for events that version 0.1 recorded. */
+  readonly digest?: string | undefined;
+}
+
+/** An event that can be compared with an earlier one of the same id. */
+export interface Fingerprinted {
+  readonly eventType: string;
+  /** Of what `identity()` returned, or else of the payload. */
+  readonly fingerprint: string;
+  /** Short hashes: of the event's text, of its attributes, and of each field that was read. */
+  readonly digest: string;
+  /** @returns undefined for a duplicate; otherwise what differs, and what to do */
+  mismatch(stored: StoredContent): string | undefined;
+}
+
+interface Content {
+  readonly eventType: string;
+  readonly aliases: readonly string[];
+  readonly fingerprint: string;
+  readonly hasIdentity: boolean;
+  /** See {@link payloadFingerprints}. */
+  readonly payloadFingerprints: readonly string[];
+  /** The event's JSON, as the producer sent it. */
+  readonly json: string;
+  readonly reading: Reading;
+  readonly reads: FieldReads;
+  /** `reads` is incomplete: the definition failed, or has a SQL function, which no duplicate runs. */
+  readonly readsLater: boolean;
+}
+
+/** Decides what is a duplicate of this event. docs/messages.md explains the rules to users. */
+export function fingerprinted(content: Content): Fingerprinted {
+  const { eventType, hasIdentity, reading, readsLater } = content;
+  const text = shortHash(content.json);
+  const attributes = hashValue(reading.message.attributes);
+  const fields = fieldsOf(content);
+  return {
+    eventType,
+    fingerprint: content.fingerprint,
+    digest: [text, attributes, ...fields, ...(hasIdentity ? [OF_IDENTITY] : [])].join(" "),
+    mismatch(stored) {
+      const [storedText, storedAttributes, ...rest] = stored.digest?.split(" ") ?? [];
+      const storedFields = rest.filter((field) => field !== OF_IDENTITY);
+      // The same message is a duplicate, however the definition has changed since.
+      if (storedText === text && storedAttributes === attributes) return undefined;
+      const storedType = stored.eventType ?? eventType;
+      if (storedType !== eventType && !content.aliases.includes(storedType)) {
+        return `An earlier event with this id has the type "${storedType}". If the type was renamed, add that name to aliases. ${TWO_EVENTS}`;
+      }
+      if (stored.fingerprint === undefined) return undefined;
+      const isSame = stored.fingerprint === content.fingerprint;
+      if (hasIdentity ? isSame : storedText === text) return undefined;
+      // An identity can equal the payload. Two identities are still compared only with each other.
+      const others = hasIdentity && rest.includes(OF_IDENTITY) ? [] : content.payloadFingerprints;
+      if (!isSame && !others.includes(stored.fingerprint)) {
+        return differs(hasIdentity ? "what identity() returns" : "its payload");
+      }
+      if (stored.digest === undefined) return undefined;
+      if (readsLater ? hasFields(reading, storedFields) : fieldsAgree(storedFields, fields))
+        return undefined;
+      return differs("a field outside the payload that the definition reads");
+    },
+  };
+}
+
+/** In a digest: the fingerprint is of `identity()`. Version 0.2 reads it as a missing field. */
+const OF_IDENTITY = "identity:";
+
+/** Tracing libraries add these to each send. */
+const TRACING_FIELDS = ["traceparent", "tracestate", "_datadog"];
+
+/** The part of a payload that is compared, if the definition has no `identity`. */
+export function withoutTracing(payload: Json): Json {
+  if (!isJsonObject(payload) || !TRACING_FIELDS.some((name) => name in payload)) return payload;
+  return Object.fromEntries(
+    Object.entries(payload).filter(([name]) => !TRACING_FIELDS.includes(name)),
+  );
+}
+
+/**
+ * The fingerprints under which a definition without `identity` may have stored this event: decoded
+ * or not, with or without tracing fields, and for a flat body under each name of its type.
+ *
+ * @param known is left out, so that an ordinary event is hashed only once
+ */
+export function payloadFingerprints(
+  readings: readonly Reading[],
+  typeNames: readonly string[],
+  known?: Json,
+): string[] {
+  const payloads = readings.flatMap(({ payload, payloadField }): Json[] => {
+    if (payloadField !== undefined || !isJsonObject(payload)) return [payload];
+    if (!typeNames.some((type) => type === payload.type)) return [payload];
+    return typeNames.map((type) => (type === payload.type ? payload : { ...payload, type }));
+  });
+  const distinct = new Set([...payloads, ...payloads.map(withoutTracing)]);
+  return [...distinct].flatMap((payload) => (payload === known ? [] : (sha256Of(payload) ?? [])));
+}
+
+const TWO_EVENTS =
+  "If these are two events, make eventId() return a new id for this one only. Recorded events must keep their ids.";
+
+const differs = (where: string): string =>
+  `An earlier event with this id differs in ${where}. ${TWO_EVENTS} ` +
+  'If the producer changes a field on each retry, leave it out with identity: see "Retries that differ" in docs/events.md';
+
+/** More fields than this share one hash, so that a receipt stays small. */
+const MAX_FIELDS = 8;
+const ALL_FIELDS = "*";
+
+/** @returns `PATH:VALUE` for each field, both hashed. A missing field has no `VALUE`. */
+const hashFields = (reads: FieldReads): string[] =>
+  [...reads].map(([path, value]) => `${shortHash(path).slice(0, 6)}:${hashValue(value)}`).sort();
+
+const pathOf = (field: string) => field.split(":")[0];
+
+const hashTogether = (reads: FieldReads): string =>
+  `${ALL_FIELDS}:${shortHash(hashFields(reads).join())}`;
+
+function fieldsOf({ reads, reading, readsLater }: Content): string[] {
+  if (reads.size <= MAX_FIELDS) return hashFields(reads);
+  return [hashTogether(readsLater ? allFields(reading) : reads)];
+}
+
+/** Compares the fields that were read from the first message, without running the definition. */
+function hasFields(reading: Reading, stored: readonly string[]): boolean {
+  if (stored.length === 0) return true;
+  const all = [
+    ...hashFields(possibleReads(reading, MAX_FIELDS)),
+    ...hashFields(allFields(reading)),
+    hashTogether(allFields(reading)),
+  ];
+  const byPath = new Map(all.map((field) => [pathOf(field), field]));
+  return stored.every((field) => field === (byPath.get(pathOf(field)) ?? `${pathOf(field)}:`));
+}
+
+/**
+ * Compares the fields that were read both times. A definition reads the same fields of two messages
+ * up to and including the first one that differs. So if all shared fields agree, the others come
+ * from a change of the definition.
+ */
+function fieldsAgree(stored: readonly string[], own: readonly string[]): boolean {
+  if ([...stored, ...own].some((field) => pathOf(field) === ALL_FIELDS)) {
+    return stored.join() === own.join();
+  }
+  return own.every((field) =>
+    stored.every((one) => one === field || pathOf(one) !== pathOf(field)),
+  );
+}
+
+/** 66 bits. It is only compared with the hash of one other message. */
+const shortHash = (text: string): string => hash("sha256", text, "base64url").slice(0, 11);
+
+function hashValue(value: Json | undefined): string {
+  try {
+    return value === undefined ? "" : shortHash(JSON.stringify(normalForm(value)));
+  } catch {
+    // Nested deeper than the stack. It cannot be compared, so it equals nothing.
+    return shortHash(randomUUID());
+  }
+}
+
+function sha256Of(payload: Json): string | undefined {
+  const result = fingerprint(payload);
+  return result.kind === "fingerprint" ? result.sha256 : undefined;
+}
+
+/**
+ * SHA-256 of a payload's canonical form. Stored receipts hold it, so it must never change.
+ *
+ * - Key order does not count. Keys are sorted by UTF-16 code units (RFC 8785).
+ * - Numbers count by value: 1, 1.0 and 1e0 are equal, and so are −0 and 0. Numbers that a double
+ *   cannot hold are compared digit by digit.
+ * - Text and keys are in Unicode normal form C. macOS may send が as か + ゛, Windows does not.
+ * - Array order counts, and null differs from a missing key.
+ *
+ * @returns 64 hexadecimal digits, or the reason why the payload has no canonical form
+ * @see https://www.rfc-editor.org/rfc/rfc8785
+ */
+export function fingerprint(payload: Json): Fingerprint {
+  try {
+    const canonical = canonicalize(normalForm(payload));
+    return { kind: "fingerprint", sha256: sha256Hex(canonical ?? "null") };
+  } catch (error) {
+    if (error instanceof RangeError)
+      return { kind: "fault", detail: "The payload is nested too deeply" };
+    // A lone surrogate.
+    return { kind: "fault", detail: error instanceof Error ? error.message : String(error) };
+  }
+}
+
+export type Fingerprint =
+  | { readonly kind: "fingerprint"; readonly sha256: string }
+  | { readonly kind: "fault"; readonly detail: string };
+
+export const sha256Hex = (text: string): string => hash("sha256", text);
+
+function normalForm(value: Json): Json {
+  if (typeof value === "string") return value.normalize("NFC");
+  // RFC 8785 has only doubles. An integer that a double cannot hold is hashed as text.
+  if (typeof value === "bigint") {
+    return BigInt(Number(value)) === value ? Number(value) : String(value);
+  }
+  if (Array.isArray(value)) return value.map(normalForm);
+  return isJsonObject(value) ? normalKeys(value) : value;
+}
+
+function normalKeys(object: JsonObject): JsonObject {
+  const result: Record<string, Json> = Object.create(null);
+  for (const key of Object.keys(object).sort()) {
+    const value = object[key];
+    if (value === undefined) continue;
+    // Two keys that differ only in normal form must both count: one of them keeps its own form.
+    const normal = key.normalize("NFC");
+    const isTaken = normal in result || Object.hasOwn(object, normal);
+    result[isTaken ? key : normal] = normalForm(value);
+  }
+  return result;
+}

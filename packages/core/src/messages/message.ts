@@ -1,0 +1,438 @@
+import { isUtf8 } from "node:buffer";
+import type { Refusal } from "../base/errors.ts";
+import {
+  isJsonObject,
+  type Json,
+  type JsonObject,
+  parseForCopy,
+  parseJson,
+  parseStructure,
+  stringifyJson,
+} from "../base/json.ts";
+import { opaqueKind, toJsonText } from "../diagnostics/opaque.ts";
+import { definitionErrorText } from "../diagnostics/redact.ts";
+import { GZIP_BASE64, plainBody, producersAttributes, type QueueAttribute } from "./attributes.ts";
+import { type Decode, decodeBody } from "./decode.ts";
+
+/** The fields that Todoke uses of an SQS message, as Lambda delivers it. */
+export interface QueueRecord {
+  readonly messageId: string;
+  readonly body: string;
+  readonly eventSourceARN: string;
+  readonly attributes: {
+    readonly ApproximateReceiveCount: string;
+    readonly MessageGroupId?: string | undefined;
+    /** Of a FIFO queue: increases within the group, up to 128 digits. */
+    readonly SequenceNumber?: string | undefined;
+    /** Epoch milliseconds. */
+    readonly SentTimestamp?: string | undefined;
+    readonly AWSTraceHeader?: string | undefined;
+  };
+  readonly messageAttributes: Readonly<Record<string, QueueAttribute>>;
+}
+
+export const receiveCount = (record: QueueRecord): number =>
+  Number(record.attributes.ApproximateReceiveCount);
+
+/** @throws TypeError if middleware has replaced a body. SQS then keeps the messages. */
+export function assertTextBodies(bodies: readonly unknown[]): void {
+  if (bodies.every((body) => typeof body === "string")) return;
+  throw new TypeError(
+    "A message's body is not a text. Middleware such as middy's event normalizer has parsed it, " +
+      "which can round numbers. Remove it, and pass Lambda's event to the handler unchanged.",
+  );
+}
+
+/** The envelope of a payload. Fields that the envelope lacks are undefined. */
+export interface Message {
+  readonly envelope: "plain" | "cloudevents" | "eventbridge" | "s3" | "sns" | "aws";
+  /** The envelope's `id`. Never the message id of SQS or SNS, which changes on each send. */
+  readonly id: string | undefined;
+  readonly source: string | undefined;
+  /** As the producer wrote it, mostly ISO 8601. */
+  readonly time: string | undefined;
+  readonly type: string | undefined;
+  /** The string attributes of the SQS and SNS message, e.g. a webhook's headers. */
+  readonly attributes: Readonly<Record<string, string>>;
+  /** The whole JSON that the payload was taken from. */
+  readonly body: JsonObject;
+}
+
+/** A payload with its envelope. */
+export interface Reading {
+  readonly message: Message;
+  readonly payload: Json;
+  /** The field of `message.body` that holds the payload, if the event has fields outside it. */
+  readonly payloadField?: string;
+}
+
+/** One event, taken out of its envelopes. */
+export interface UnwrappedEvent extends Reading {
+  /** A message body that holds only this event. Its dead letter stores it for a redrive. */
+  readonly text: string;
+  /** The event's own JSON, without SNS's envelope, which differs on each send. */
+  readonly json: string;
+  /** Set if the payload was decoded from a text. Definitions that accept this reading get it. */
+  readonly undecoded?: Reading;
+  /** Set if `data` is a JSON text. Definitions that refuse the text get this reading. */
+  readonly parsed?: Reading;
+}
+
+export type NoEvent =
+  { readonly kind: "ignored"; readonly why: string } | ({ readonly kind: "refused" } & Refusal);
+
+export type Unwrapped =
+  | {
+      readonly kind: "events";
+      readonly events: readonly UnwrappedEvent[];
+      /** Elements of the same message that are not events. */
+      readonly others: readonly (NoEvent & { readonly text: string })[];
+    }
+  | NoEvent;
+
+export type Split = (payload: Json, message: Message) => Json | undefined;
+
+/** The app's functions that see a whole message. They never get an element of an array. */
+interface Readers {
+  readonly split?: Split | undefined;
+  readonly decode?: Decode | undefined;
+}
+
+/** Twice the 1,000 events of the largest common webhook batches. */
+export const MAX_EVENTS_PER_MESSAGE = 2_000;
+
+/** The attribute by which a producer may state the event's type outside the body. */
+const EVENT_TYPE_ATTRIBUTE = "event_type";
+
+/** Takes the events out of one SQS message. docs/messages.md lists the envelopes. */
+export function unwrap(record: QueueRecord, readers: Readers = {}): Unwrapped {
+  const body = plainBody(record);
+  if (body === undefined) {
+    return refuse(
+      "unreadable_envelope",
+      `The body is marked as ${GZIP_BASE64}, but cannot be decoded`,
+    );
+  }
+  const texts = Object.entries(producersAttributes(record.messageAttributes)).flatMap(
+    ([name, { stringValue }]) => (stringValue === undefined ? [] : [[name, stringValue]]),
+  );
+  try {
+    return unwrapText(body, Object.fromEntries(texts), readers);
+  } catch {
+    // JSON.stringify overflows the stack on deep nesting. Throwing would fail the whole batch.
+    return refuse("unreadable_envelope", "The body is nested too deeply");
+  }
+}
+
+type Attributes = Message["attributes"];
+
+function unwrapText(text: string, attributes: Attributes, readers: Readers = {}): Unwrapped {
+  const { split, decode } = readers;
+  const body = parseJson(text);
+  if (typeof body !== "object") {
+    if (text.trim() === SES_GREETING) return SES_TEST;
+    const decoded = isEncodedTwice(body) ? body : decode && decodeBody(text, attributes, decode);
+    if (typeof decoded === "object") return { kind: "refused", ...decoded };
+    if (decoded !== undefined) {
+      return merge([{ unwrapped: unwrapText(decoded, attributes, { split }), text }]);
+    }
+  }
+  if (body === undefined) {
+    const advice = decode ? "decode() returned nothing for it" : "Other formats need decode()";
+    return refuse("not_json", `The body (${text.length} characters) is not JSON. ${advice}`);
+  }
+  if (isPointer(body)) return refuse("not_an_object", POINTER);
+  if (Array.isArray(body) && (body.length === 0 || body.some(isElement))) {
+    const elements = parseForCopy(text);
+    if (Array.isArray(elements)) return unwrapArray(elements, attributes, text);
+  }
+  if (!isJsonObject(body)) {
+    return refuse("not_an_object", "The body is JSON, but not an object or an array of objects");
+  }
+  if (body.Event === "s3:TestEvent" && body.Service === "Amazon S3") {
+    return { kind: "ignored", why: "s3:TestEvent" };
+  }
+  if (isSnsEnvelope(body)) return unwrapSns(body, attributes, text, readers);
+  if (Array.isArray(body.Records))
+    return unwrapRecords(body, body.Records, attributes, text, readers);
+  return splitEvent({ ...readEnvelope(body, attributes), text, json: text }, split);
+}
+
+const isEncodedTwice = (value: Json | undefined): value is string =>
+  parseStructure(value) !== undefined;
+
+const isElement = (value: Json): boolean => isJsonObject(parseStructure(value) ?? value);
+
+const SES_GREETING = "Successfully validated SNS topic for Amazon SES event publishing.";
+const SES_TEST: NoEvent = { kind: "ignored", why: "SES test message" };
+
+/**
+ * Recognises JSON that AWS sends when a subscription is set up. An app may have a definition for
+ * it, so this is asked only after an event was refused.
+ */
+export function setupMessage({ body }: Message): NoEvent | undefined {
+  if (body.notificationType === "AmazonSnsSubscriptionSucceeded") return SES_TEST;
+  if (body.Type !== "SubscriptionConfirmation" || typeof body.SubscribeURL !== "string") {
+    return undefined;
+  }
+  return refuse(
+    "unknown_type",
+    "SNS subscription is not confirmed. The topic delivers nothing until its link is opened. " +
+      `If you expect this topic, open the link, then discard this dead letter: ${body.SubscribeURL.slice(0, 800)}`,
+  );
+}
+
+function readEnvelope(
+  body: JsonObject,
+  attributes: Attributes,
+): Omit<UnwrappedEvent, "text" | "json"> {
+  const messageOf = (envelope: Message["envelope"], type: string | undefined): Message => ({
+    envelope,
+    id: textOf(body.id),
+    source: textOf(body.source),
+    time: textOf(body.time),
+    type: attributes[EVENT_TYPE_ATTRIBUTE] ?? type,
+    attributes,
+    body,
+  });
+  const { data, data_base64, detail, "detail-type": detailType } = body;
+  const type = typeof body.type === "string" ? body.type : undefined;
+  const plain: Reading =
+    type !== undefined && isJsonObject(data)
+      ? { message: messageOf("plain", type), payload: data, payloadField: "data" }
+      : { message: messageOf("plain", type), payload: body };
+
+  if (typeof detailType === "string") {
+    const envelope = { message: messageOf("eventbridge", detailType), payloadField: "detail" };
+    if (isJsonObject(detail)) return { ...envelope, payload: detail };
+    // EventBridge Scheduler sends `detail` as a JSON text.
+    if (typeof detail === "string" && type === undefined) {
+      return { ...envelope, payload: parseJson(detail) ?? detail, undecoded: plain };
+    }
+  }
+  if (type === undefined) return plain;
+  const withParsed = (reading: Reading) => {
+    const payload = parseStructure(data);
+    return payload
+      ? { ...reading, parsed: { ...reading, payload, payloadField: "data" } }
+      : reading;
+  };
+  if (typeof body.specversion !== "string") return withParsed(plain);
+  const message = messageOf("cloudevents", type);
+  if (data !== undefined && data !== null) {
+    return withParsed({ message, payload: data, payloadField: "data" });
+  }
+  const undecoded = { message, payload: data_base64 ?? null, payloadField: "data_base64" };
+  const payload = typeof data_base64 === "string" ? parseBase64(data_base64) : undefined;
+  return payload === undefined ? undecoded : { ...undecoded, payload, undecoded };
+}
+
+/** Strict, because `Buffer` skips invalid base64 and replaces invalid UTF-8 without an error. */
+function parseBase64(text: string): Json | undefined {
+  if (!/^[\w+/\s-]*={0,2}$/.test(text.trimEnd())) return undefined;
+  const bytes = Buffer.from(text, "base64");
+  return isUtf8(bytes) ? parseJson(bytes.toString("utf8")) : undefined;
+}
+
+function splitEvent(event: UnwrappedEvent, split: Split | undefined): Unwrapped {
+  const { payload, message, text } = event;
+  try {
+    const elements = split?.(payload, message);
+    if (opaqueKind(elements) === "a promise") {
+      return refuse("definition_failed", "split() is asynchronous. Make it synchronous");
+    }
+    if (!Array.isArray(elements)) return { kind: "events", events: [event], others: [] };
+    // The dead letters of such elements would hold nothing of the message.
+    if (elements.length > 0 && elements.every((element) => element === undefined)) {
+      return refuse(
+        "definition_failed",
+        "split() returned only undefined elements. Return each event",
+      );
+    }
+    return unwrapArray(elements, message.attributes, text);
+  } catch (error) {
+    const cause = definitionErrorText(error, [payload, message.body, message.attributes]);
+    return refuse("definition_failed", `split() failed: ${cause}`);
+  }
+}
+
+/**
+ * An element's dead letter is an array with only that element. Elements are never given to
+ * `split`, so a redrive finds the same single event.
+ */
+function unwrapArray(elements: readonly Json[], attributes: Attributes, text: string): Unwrapped {
+  if (elements.length === 0) return { kind: "ignored", why: "empty array" };
+  if (elements.length > MAX_EVENTS_PER_MESSAGE) return tooMany(elements.length);
+  const all = merge(
+    elements.map((element) => {
+      const json = toJsonText(element ?? null, "an element");
+      const unwrapped = isElement(element)
+        ? unwrapText(json, { ...attributes })
+        : refuse("not_an_object", "This element of the array is not an object");
+      return { unwrapped, text: elements.length === 1 ? text : `[${json}]` };
+    }),
+  );
+  return countOf(all) > MAX_EVENTS_PER_MESSAGE ? tooMany(countOf(all)) : all;
+}
+
+const tooMany = (count: number): NoEvent =>
+  refuse(
+    "unreadable_envelope",
+    `The message holds ${count} events, over the limit of ${MAX_EVENTS_PER_MESSAGE}. None was recorded. Send them in several messages`,
+  );
+
+const countOf = (unwrapped: Unwrapped): number =>
+  unwrapped.kind === "events" ? unwrapped.events.length + unwrapped.others.length : 1;
+
+/** Joins the elements of one message. `text` is a body that holds only that element. */
+function merge(elements: readonly { unwrapped: Unwrapped; text: string }[]): Unwrapped {
+  const events: UnwrappedEvent[] = [];
+  const others: (NoEvent & { text: string })[] = [];
+  for (const { unwrapped, text } of elements) {
+    if (unwrapped.kind !== "events") {
+      others.push({ ...unwrapped, text });
+      continue;
+    }
+    const own = countOf(unwrapped) === 1 ? { text } : {};
+    for (const event of unwrapped.events) events.push({ ...event, ...own });
+    for (const other of unwrapped.others) others.push({ ...other, ...own });
+  }
+  return { kind: "events", events, others };
+}
+
+const textOf = (value: Json | undefined): string | undefined =>
+  typeof value === "string" || typeof value === "number" || typeof value === "bigint"
+    ? String(value)
+    : undefined;
+
+const isPointer = (body: Json): boolean =>
+  Array.isArray(body) && typeof body[0] === "string" && body[0].endsWith("S3Pointer");
+const POINTER =
+  "The body is only a pointer to S3, from the SQS extended client. " +
+  "Send the event itself (up to 1 MiB), or send the object's location as an event";
+
+interface SnsEnvelope extends JsonObject {
+  readonly Message: string;
+}
+
+const isSnsEnvelope = (json: JsonObject): json is SnsEnvelope =>
+  json.Type === "Notification" &&
+  typeof json.Message === "string" &&
+  typeof json.TopicArn === "string";
+
+function unwrapSns(
+  sns: SnsEnvelope,
+  attributes: Attributes,
+  text: string,
+  { split, decode }: Readers,
+): Unwrapped {
+  const named = isJsonObject(sns.MessageAttributes) ? Object.entries(sns.MessageAttributes) : [];
+  const texts = named.flatMap(([name, attribute]) =>
+    isJsonObject(attribute) && typeof attribute.Value === "string" ? [[name, attribute.Value]] : [],
+  );
+  const inSns = (message: Message): Message =>
+    message.envelope === "plain" ? { ...message, envelope: "sns" } : message;
+  const inner = unwrapText(
+    sns.Message,
+    { ...Object.fromEntries(texts), ...attributes },
+    { decode, split: split && ((payload, message) => split(payload, inSns(message))) },
+  );
+  if (inner.kind !== "events") return inner;
+  // Dead letters keep the envelope, because its attributes may hold the type or the id.
+  const { Type, TopicArn, MessageAttributes } = sns;
+  const head = stringifyJson({ Type, TopicArn, MessageAttributes }).slice(0, -1);
+  const wrap = (own: string) =>
+    countOf(inner) === 1 ? text : `${head},"Message":${JSON.stringify(own)}}`;
+  return {
+    kind: "events",
+    events: inner.events.map(({ undecoded, parsed, ...event }) => ({
+      ...event,
+      message: inSns(event.message),
+      text: wrap(event.text),
+      ...(undecoded && { undecoded: { ...undecoded, message: inSns(undecoded.message) } }),
+      ...(parsed && { parsed: { ...parsed, message: inSns(parsed.message) } }),
+    })),
+    others: inner.others.map((other) => ({ ...other, text: wrap(other.text) })),
+  };
+}
+
+function unwrapRecords(
+  body: JsonObject,
+  records: readonly Json[],
+  attributes: Attributes,
+  text: string,
+  readers: Readers,
+): Unwrapped {
+  if (records.length === 0) return refuse("unreadable_envelope", "Records is empty");
+  const objects = records.filter(isJsonObject);
+  if (objects.length < records.length) {
+    return refuse("unreadable_envelope", "Records holds something that is not an object");
+  }
+  const [first] = objects;
+  if (objects.length === 1 && isJsonObject(first?.Sns) && isSnsEnvelope(first.Sns)) {
+    return unwrapSns(first.Sns, attributes, text, readers);
+  }
+  const textAt = objects.length === 1 ? () => text : textsOfRecords(text);
+  const events = objects.map((record, index): UnwrappedEvent => {
+    const { s3 } = record;
+    const json = textAt(index);
+    const source = textOf(record.eventSource ?? record.EventSource);
+    const stated = { id: textOf(record.eventID), source, time: textOf(record.eventTime) };
+    const common = { ...stated, attributes, body };
+    if (isJsonObject(s3)) {
+      const message = { ...common, envelope: "s3", type: s3Type(record) } as const;
+      return { message, payload: withDecodedKey(record, s3), text: json, json };
+    }
+    const type = attributes[EVENT_TYPE_ATTRIBUTE] ?? source;
+    return { message: { ...common, envelope: "aws", type }, payload: record, text: json, json };
+  });
+  return merge(
+    events.map((event) => ({ unwrapped: splitEvent(event, readers.split), text: event.text })),
+  );
+}
+
+/** Each record as a message of its own, with its numbers as they were sent. */
+function textsOfRecords(text: string): (index: number) => string {
+  const copy = parseForCopy(text);
+  const records = isJsonObject(copy) && Array.isArray(copy.Records) ? copy.Records : [];
+  return (index) => JSON.stringify({ Records: [records[index]] });
+}
+
+/**
+ * `ObjectCreated:Put` and `ObjectCreated:CompleteMultipartUpload` are one type of event; which of
+ * them it was stays in `eventName`. Lifecycle and replication events carry the prefix `s3:`.
+ */
+function s3Type({ eventName }: JsonObject): string {
+  const name = typeof eventName === "string" ? eventName.replace(/^s3:/, "") : "unnamed";
+  return `s3.${name.split(":")[0]}`;
+}
+
+/**
+ * S3 URL-encodes keys: `Happy+Face.jpg` and `Happy%20Face.jpg` both mean
+ * `Happy Face.jpg`. A key that cannot be decoded is left out: the event's schema then refuses this
+ * record, and no other of its message.
+ *
+ * @see https://docs.aws.amazon.com/AmazonS3/latest/userguide/notification-content-structure.html
+ */
+function withDecodedKey(record: JsonObject, s3: JsonObject): JsonObject {
+  const { object } = s3;
+  if (!isJsonObject(object)) return record;
+  const { key, ...others } = object;
+  const decoded = typeof key === "string" ? decodeKey(key) : undefined;
+  const named = decoded === undefined ? others : { ...others, key: decoded };
+  return { ...record, s3: { ...s3, object: named } };
+}
+
+function decodeKey(key: string): string | undefined {
+  try {
+    return decodeURIComponent(key.replaceAll("+", " "));
+  } catch {
+    return undefined;
+  }
+}
+
+const refuse = (reason: Refusal["reason"], detail: string): NoEvent => ({
+  kind: "refused",
+  reason,
+  detail,
+});

@@ -1,0 +1,67 @@
+import type { SQSClient } from "@aws-sdk/client-sqs";
+import pMap from "p-map";
+import { inBatches } from "../base/batches.ts";
+import { errorText } from "../base/errors.ts";
+import { limits } from "../base/limits.ts";
+import { abortBefore, type TimeLeft } from "../base/time.ts";
+import { messageBytes, type QueueMessage, toSdkAttributes } from "./attributes.ts";
+
+export interface OutgoingMessage extends QueueMessage {
+  readonly groupId: string | undefined;
+  /** A FIFO queue drops a second message with this id within five minutes. */
+  readonly deduplicationId: string;
+}
+
+export type SendOutcome =
+  { readonly kind: "sent" } | { readonly kind: "unsent"; readonly error: string };
+
+/**
+ * Sends messages to an SQS queue in batches, and reads the result of each entry.
+ *
+ * @returns one outcome per message, in the order given. Errors of SQS are outcomes.
+ */
+export async function sendToQueue(
+  sqs: SQSClient,
+  QueueUrl: string,
+  messages: readonly OutgoingMessage[],
+  timeLeft: TimeLeft,
+): Promise<readonly SendOutcome[]> {
+  // Loaded here: a consumer that has no dead letters never needs the SQS client.
+  const { SendMessageBatchCommand } = await import("@aws-sdk/client-sqs");
+  const fifo = QueueUrl.endsWith(".fifo");
+  const unsent = (error: string): SendOutcome => ({ kind: "unsent", error });
+
+  async function sendBatch(batch: readonly OutgoingMessage[]): Promise<SendOutcome[]> {
+    if (timeLeft() < limits.stopStartingMilliseconds) {
+      return batch.map(() => unsent("No time was left"));
+    }
+    const Entries = batch.map(({ body, messageAttributes, groupId, deduplicationId }, index) => ({
+      Id: String(index),
+      MessageBody: body,
+      MessageAttributes: toSdkAttributes(messageAttributes),
+      MessageGroupId: groupId ?? (fifo ? deduplicationId : undefined),
+      MessageDeduplicationId: fifo ? deduplicationId : undefined,
+    }));
+    try {
+      const { Successful = [], Failed = [] } = await sqs.send(
+        new SendMessageBatchCommand({ QueueUrl, Entries }),
+        { abortSignal: abortBefore(timeLeft, 1_000) },
+      );
+      return Entries.map(({ Id }) => {
+        if (Successful.some((entry) => entry.Id === Id)) return { kind: "sent" };
+        const failed = Failed.find((entry) => entry.Id === Id);
+        return unsent(failed ? `${failed.Code}: ${failed.Message ?? ""}` : "SQS gave no result");
+      });
+    } catch (error) {
+      return batch.map(() => unsent(errorText(error)));
+    }
+  }
+
+  const batches = inBatches(messages, {
+    maxEntries: limits.queueBatchEntries,
+    maxBytes: limits.queueMessageBytes,
+    bytesOf: messageBytes,
+  });
+  // A FIFO queue keeps the order in which the batches arrive.
+  return (await pMap(batches, sendBatch, { concurrency: fifo ? 1 : limits.concurrency })).flat();
+}

@@ -1,0 +1,100 @@
+import type { TimeLeft } from "../base/time.ts";
+import type { Sender } from "../inbox/row.ts";
+import type { Backlog } from "./backlog.ts";
+import type { Topic, TopicEntry } from "./topic.ts";
+
+/** The notification of an event that is recorded but not yet sent. */
+export interface PendingNotification extends TopicEntry {
+  readonly sentBy: Sender;
+  /** Publish attempts so far, including this one. */
+  readonly attempts: number;
+  /** ISO 8601, for the latency figures. Undefined if the row does not say. */
+  readonly recordedAt: string | undefined;
+  readonly receivedAt?: string | undefined;
+  /** The inbox row gets no TTL. */
+  readonly keep: boolean;
+}
+
+export type PublishOutcome =
+  /** SNS acknowledged it, and the row is marked. */
+  | { readonly kind: "sent"; readonly messageId: string }
+  /** SNS acknowledged it, but marking failed. It will be published again. */
+  | { readonly kind: "unmarked"; readonly error: string }
+  /** SNS refused this entry. `forGood`: a retry would be refused too. */
+  | { readonly kind: "refused"; readonly error: string; readonly permanent: boolean }
+  /** The call failed. SNS may or may not have it. */
+  | { readonly kind: "unknown"; readonly error: string }
+  /** No time was left. */
+  | { readonly kind: "not-started" }
+  /** An earlier notification of its message group was not published. */
+  | { readonly kind: "behind" };
+
+type Groups = readonly (readonly PendingNotification[])[];
+
+export interface Publisher extends Pick<Topic, "sizeLimit"> {
+  /**
+   * Publishes notifications, then marks as sent what SNS acknowledged.
+   *
+   * Publish before marking: a crash in between publishes twice, which subscribers can skip by
+   * event_id. The other order could lose the notification.
+   *
+   * @param groups message groups, each in its order
+   * @returns one outcome for each notification; it never throws
+   */
+  publish(
+    groups: Groups,
+    timeLeft: TimeLeft,
+  ): Promise<ReadonlyMap<PendingNotification, PublishOutcome>>;
+}
+
+export interface PublisherOptions {
+  readonly topic: Topic;
+  readonly backlog: Pick<Backlog, "markSent">;
+  readonly onAcknowledged?: ((notification: PendingNotification) => void) | undefined;
+}
+
+export const createPublisher = ({
+  topic,
+  backlog,
+  onAcknowledged,
+}: PublisherOptions): Publisher => ({
+  sizeLimit: (timeLeft) => topic.sizeLimit(timeLeft),
+
+  async publish(groups, timeLeft) {
+    const outcomes = new Map<PendingNotification, PublishOutcome>(
+      groups.flat().map((one) => [one, { kind: "behind" }]),
+    );
+    const acknowledged = new Map<PendingNotification, string>();
+    // Each round takes one notification per group. A request can fail in part, so two of one group in
+    // the same request could change their order.
+    let active = groups.filter((group) => group.length > 0);
+    for (let position = 0; active.length > 0; position++) {
+      const round = active.flatMap((group) => group[position] ?? []);
+      const results = await topic.publish(round, timeLeft);
+      for (const [index, one] of round.entries()) {
+        const result = results[index] ?? { kind: "not-started" };
+        if (result.kind === "acknowledged") {
+          acknowledged.set(one, result.messageId);
+          onAcknowledged?.(one);
+        } else outcomes.set(one, result);
+      }
+      active = active.filter(
+        (group, index) => position + 1 < group.length && results[index]?.kind === "acknowledged",
+      );
+    }
+
+    const marks = [...acknowledged].map(([one, messageId]) => ({ ...one, messageId }));
+    const changes = marks.length > 0 ? await backlog.markSent(marks, timeLeft) : [];
+    for (const [index, [one, messageId]] of [...acknowledged].entries()) {
+      const change = changes[index];
+      // A failed condition counts as sent: another process has marked the row.
+      outcomes.set(
+        one,
+        change?.kind === "failed"
+          ? { kind: "unmarked", error: change.error }
+          : { kind: "sent", messageId },
+      );
+    }
+    return outcomes;
+  },
+});

@@ -1,0 +1,250 @@
+import { errorText } from "../base/errors.ts";
+import { limits } from "../base/limits.ts";
+import { type Clock, isoTime, type Random, type TimeLeft } from "../base/time.ts";
+import { preflight } from "../definition/notification.ts";
+import type { InboxRow } from "../inbox/row.ts";
+import type { Backlog, Claim, DueKey } from "../publishing/backlog.ts";
+import type { PendingNotification, Publisher, PublishOutcome } from "../publishing/publisher.ts";
+import { isOutage } from "../publishing/topic.ts";
+import type { SweepRuns, Tally } from "./runs.ts";
+
+export interface Sweeper {
+  readonly backlog: Backlog;
+  readonly publisher: Publisher;
+  readonly runs: SweepRuns;
+  readonly clock: Clock;
+  readonly random: Random;
+  /** Keep the order within each message group. */
+  readonly fifo: boolean;
+}
+
+/** What the rounds of one run share. */
+export interface RoundContext extends Sweeper {
+  readonly timeLeft: TimeLeft;
+  readonly tally: Tally;
+  /** ISO 8601. Rows that are due later are left to the next run. */
+  readonly until: string;
+  readonly farFuture: string;
+}
+
+/** The first round is one request to SNS, so an outage of the topic touches few rows. */
+export const PROBE_ROWS = limits.publishBatchEntries;
+
+/**
+ * A lease ends within minutes. A `due_at` in the far future, or one that is not a time, comes from
+ * a wrong clock or a manual edit. Such a row counts as due, because it would never be published
+ * otherwise.
+ */
+export const isDue = (dueAt: string, { until, farFuture }: RoundContext): boolean =>
+  dueAt <= until || dueAt > farFuture;
+
+interface RoundResult {
+  /** SNS has accepted or judged an entry in this run, so the topic is available. */
+  readonly topicAccepts: boolean;
+  /** The error, if nothing could be published because of the topic. */
+  readonly topicFault: string | undefined;
+  /** Claims were released because the time ran out. */
+  readonly ranOutOfTime: boolean;
+  /** The ids of the events that no longer block their group: published or stopped. */
+  readonly cleared: ReadonlySet<string>;
+  /** The events that must be published alone, with their attempts. */
+  readonly suspects: ReadonlyMap<string, number>;
+}
+
+/**
+ * One round of the sweeper: read, claim, publish, mark.
+ *
+ * A row is claimed before it is published, so one that crashes the process is not retried at once.
+ * A row that fails while others succeed uses up an attempt, or is stopped. During an outage the
+ * claims are released instead; otherwise an hour of outage would use up the attempts of every row.
+ *
+ * @param round `isAlone`: the only row is a suspect. `topicAccepts`: the result of earlier rounds.
+ */
+export async function publishRound(
+  keys: readonly DueKey[],
+  round: { readonly isAlone: boolean; readonly topicAccepts: boolean },
+  context: RoundContext,
+): Promise<RoundResult> {
+  const { backlog, publisher, clock, random, tally, timeLeft } = context;
+  const loaded = await backlog.load(keys, timeLeft);
+  const due = loaded.filter((row) => isDue(row.due_at ?? "", context));
+  tally.loaded(due);
+  const found = new Set(due.map((row) => row.event_id));
+  tally.settled(keys.map(({ eventId }) => eventId).filter((id) => !found.has(id)));
+  const suspects = round.isAlone ? [] : due.filter(isSuspect);
+  const rows = due.filter((row) => !suspects.includes(row)).map(toNotificationOrReason);
+
+  const now = clock();
+  const wanted = rows.flatMap((one) => {
+    if (!("notification" in one)) return [];
+    const lease = leaseMilliseconds(one.row.attempts, random);
+    return [{ ...one, nextDueAt: isoTime(now + lease) }];
+  });
+  const claimed = await backlog.claim(wanted, timeLeft);
+  const claims = wanted.filter((_, index) => claimed[index]?.kind === "done");
+  tally.claimed(claims.length);
+  const taken = wanted.filter((_, index) => claimed[index]?.kind === "condition-failed");
+  tally.settled(taken.map(({ row }) => row.event_id));
+  const unclaimed = claimed.filter((change) => change.kind === "failed");
+  tally.failed(unclaimed.length, unclaimed[0]?.error ?? "");
+
+  const outcomes = await publisher.publish(
+    claims.map(({ notification }) => [notification]),
+    timeLeft,
+  );
+  const attempts = claims.map((claim): Attempt => {
+    return { claim, outcome: outcomes.get(claim.notification) ?? { kind: "not-started" } };
+  });
+  const having = (...kinds: PublishOutcome["kind"][]) =>
+    attempts.filter(({ outcome }) => kinds.includes(outcome.kind));
+  const idsOf = (some: readonly Attempt[]) => some.map(({ claim }) => claim.row.event_id);
+  tally.sent(idsOf(having("sent")));
+  // These are published a second time after their lease.
+  tally.failed(having("unmarked").length, "Published, but not marked as sent");
+
+  // A few failures after earlier successes are caused by the rows. Ten failures are an outage.
+  const topicAccepts =
+    having("sent", "unmarked").length > 0 || (round.topicAccepts && claims.length < PROBE_ROWS);
+  const withResult = (result: AttemptResult) =>
+    attempts.filter(({ outcome }) => resultOf(outcome, topicAccepts) === result);
+  const [refused, released, failed] = [
+    withResult("refused"),
+    withResult("released"),
+    withResult("failed"),
+  ];
+  const error = errorOf(released) ?? "The run ended before it could be published";
+  await backlog.release(
+    released.map(({ claim }) => claim),
+    error,
+    timeLeft,
+  );
+  tally.failed(released.length, error);
+  const errors = new Map(failed.map((one) => [one.claim, errorOf([one]) ?? ""]));
+  await backlog.fail([...errors.keys()], (claim) => errors.get(claim) ?? "", timeLeft);
+  tally.failed(failed.length, errorOf(failed) ?? "");
+
+  const stopped = await stop(
+    [
+      ...rows.flatMap((one) => ("reason" in one ? one : [])),
+      // The claim changed `due_at`, which the condition compares.
+      ...refused.map(({ claim, outcome }) => ({
+        row: { ...claim.row, due_at: claim.nextDueAt },
+        reason: errorOf([{ claim, outcome }]) ?? "",
+      })),
+    ],
+    context,
+  );
+  return {
+    topicAccepts: topicAccepts || refused.length > 0,
+    topicFault: topicAccepts || refused.length > 0 ? undefined : errorOf(released),
+    ranOutOfTime: having("not-started").length > 0,
+    cleared: new Set([...idsOf(having("sent", "unmarked")), ...stopped]),
+    suspects: new Map(suspects.map((row) => [row.event_id, row.attempts])),
+  };
+}
+
+/** A claimed row and the result of publishing it. */
+interface Attempt {
+  readonly claim: Claim;
+  readonly outcome: PublishOutcome;
+}
+
+/**
+ * - `published`: SNS acknowledged it.
+ * - `refused`: SNS will never accept it. The row is stopped.
+ * - `released`: an outage or the deadline prevented it. The attempt does not count.
+ * - `failed`: others were published and this one was not. The attempt counts.
+ */
+type AttemptResult = "published" | "refused" | "released" | "failed";
+
+/** @param topicAccepts true if SNS accepted another entry in this run */
+function resultOf(outcome: PublishOutcome, topicAccepts: boolean): AttemptResult {
+  if (outcome.kind === "sent" || outcome.kind === "unmarked") return "published";
+  if (outcome.kind === "refused" && outcome.permanent) return "refused";
+  const isCausedByRow = "error" in outcome && topicAccepts && !isOutage(outcome.error);
+  return isCausedByRow ? "failed" : "released";
+}
+
+const errorOf = (attempts: readonly Attempt[]): string | undefined =>
+  attempts.flatMap(({ outcome }) => ("error" in outcome ? outcome.error : []))[0];
+
+/**
+ * A failed attempt stores its error. A row that two runs claimed and left without one may have
+ * crashed them.
+ */
+const isSuspect = ({ attempts, last_error }: InboxRow): boolean =>
+  last_error === undefined && attempts > 2 && attempts < limits.maxAttempts;
+
+/**
+ * How long other runs leave a claimed row alone. The first lease is longer than a run. It doubles
+ * with each attempt, up to ten minutes, so a fix takes effect soon. Up to 25 % of jitter separates
+ * rows that failed together.
+ *
+ * @param attempts publish attempts before this claim; the consumer's is the first
+ */
+function leaseMilliseconds(attempts: number, random: Random): number {
+  const lease = limits.sweepLeaseSeconds * 1_000 * 2 ** Math.max(0, Math.min(attempts - 1, 10));
+  return Math.min(lease, limits.sweepBackoffCapSeconds * 1_000) * (1 + random() / 4);
+}
+
+/** The row's notification, or the reason why the row must be stopped. */
+function toNotificationOrReason(
+  row: InboxRow,
+): { readonly row: InboxRow } & (
+  | { readonly notification: PendingNotification }
+  | { readonly reason: string }
+) {
+  const { event_id: eventId, event_type: eventType, notification, attempts, last_error } = row;
+  if (attempts >= limits.maxAttempts) {
+    const last = last_error ?? "no result, it may have crashed the sweeper";
+    return { row, reason: `${attempts} publish attempts failed; the last: ${last}` };
+  }
+  if (eventType === undefined || notification === undefined) {
+    return { row, reason: "The row has no event_type, or no notification that could be published" };
+  }
+  const refusal = preflight({ eventId, eventType }, notification);
+  if (refusal) return { row, reason: refusal.detail };
+  const pending: PendingNotification = {
+    eventId,
+    eventType,
+    notification,
+    groupId: row.source.group_id,
+    recordedAt: row.recorded_at,
+    receivedAt: row.source.received_at,
+    attempts: attempts + 1,
+    keep: row.keep,
+    sentBy: "sweeper",
+  };
+  return { row, notification: pending };
+}
+
+/**
+ * The flag is set first. Later runs count stopped rows, and raise the alarm, only if it is set.
+ *
+ * @returns the ids of the events that were stopped
+ */
+async function stop(
+  unpublishable: readonly { readonly row: InboxRow; readonly reason: string }[],
+  { backlog, runs, clock, tally, timeLeft }: RoundContext,
+): Promise<readonly string[]> {
+  const [first] = unpublishable;
+  if (first === undefined) return [];
+  try {
+    if (tally.counts().parked === 0) await runs.setStoppedFlag(timeLeft, clock());
+  } catch (error) {
+    tally.failed(
+      unpublishable.length,
+      `Not stopped, because the flag could not be set: ${errorText(error)}`,
+    );
+    return [];
+  }
+  const reasons = new Map(unpublishable.map(({ row, reason }) => [row, reason]));
+  const rows = [...reasons.keys()];
+  const changes = await backlog.stop(rows, (row) => reasons.get(row) ?? "", timeLeft);
+  const having = (kind: string) =>
+    rows.filter((_, index) => changes[index]?.kind === kind).map((row) => row.event_id);
+  tally.stopped(having("done"), first.reason);
+  tally.settled(having("condition-failed"));
+  tally.failed(having("failed").length, "A row could not be stopped");
+  return having("done");
+}

@@ -1,0 +1,211 @@
+import { type DynamoDBClient, UpdateItemCommand } from "@aws-sdk/client-dynamodb";
+import { inBatches } from "../base/batches.ts";
+import { errorText } from "../base/errors.ts";
+import { daysToSeconds, limits } from "../base/limits.ts";
+import { type Clock, isoTime, type TimeLeft } from "../base/time.ts";
+import { bucketOf } from "./latency.ts";
+
+/** The columns of a counter row, and the series of the charts. */
+export const counterNames = [
+  "recorded",
+  "duplicates",
+  "superseded",
+  "ignored",
+  "dead_lettered",
+  "given_back",
+  "left_pending",
+  "sent_consumer",
+  "sent_redelivery",
+  "sent_sweeper",
+  "sent_operator",
+] as const;
+
+export type CounterName = (typeof counterNames)[number];
+export type Counts = Readonly<Partial<Record<CounterName, number>>>;
+
+/** An event whose notification SNS has just acknowledged. Times are ISO 8601. */
+interface SentEvent {
+  readonly eventType: string;
+  /** Undefined if the event is not to be measured, for example because it was sent before. */
+  readonly recordedAt: string | undefined;
+  /** When SQS received its message. @default recordedAt */
+  readonly receivedAt?: string | undefined;
+}
+
+export interface Counters {
+  /** Adds to the current minute and hour, in memory. */
+  add(counts: Counts): void;
+  /** Counts how long the event took until now, in memory. */
+  readonly addLatency: (event: SentEvent) => void;
+  /**
+   * Writes the counts to Ops once a minute, or up to once a second under load. Counts that could
+   * not be written are kept for the next flush.
+   *
+   * It never throws and takes at most a second, because counting must not fail a batch.
+   *
+   * @returns the error, if a write failed
+   */
+  flushIfDue(timeLeft: TimeLeft): Promise<string | undefined>;
+}
+
+export interface CountersOptions {
+  readonly dynamodb: DynamoDBClient;
+  /** The deployed name of Ops. */
+  readonly tableName: string;
+  readonly clock: Clock;
+}
+
+/**
+ * A counter row's `kind` is its step. Its `id` is the period (`2026-05-20T17:23`, `2026-05-20T17`),
+ * followed by `#` and an event type if it holds that type's latencies. The other counts belong to
+ * the whole period: they are added to any one of its rows, which saves a write.
+ */
+export const STEPS = {
+  minute: { idLength: 16, milliseconds: 60_000, ttlDays: 8 },
+  hour: { idLength: 13, milliseconds: 3_600_000, ttlDays: limits.auditTtlDays },
+} as const;
+export type Step = keyof typeof STEPS;
+
+export const FLUSH_MILLISECONDS = 60_000;
+/** Both are per event type, so that many types do not cause more writes than one. */
+const FLUSH_EARLY_COUNTS = 20;
+const FLUSH_EARLY_MILLISECONDS = 1_000;
+const FLUSH_TIMEOUT_MILLISECONDS = 1_000;
+/** Without this pause, every batch would wait a second for a table that does not answer. */
+const RETRY_MILLISECONDS = 10_000;
+/** An update expression may be 4 KB long. */
+const COLUMNS_PER_UPDATE = 250;
+
+export type Sums = Map<string, number>;
+
+export function addTo(sums: Sums, counts: Iterable<readonly [string, number]>): Sums {
+  for (const [name, count] of counts) if (count > 0) sums.set(name, (sums.get(name) ?? 0) + count);
+  return sums;
+}
+
+interface Minute {
+  readonly counts: Sums;
+  /** By event type. */
+  readonly latencies: Map<string, Sums>;
+}
+
+interface Update {
+  readonly step: Step;
+  readonly id: string;
+  readonly counts: readonly (readonly [string, number])[];
+}
+
+/**
+ * Counters that a process keeps between invocations and adds to rows of Ops from time to time.
+ *
+ * They are approximate: a process that ends loses what it has not flushed, and an update whose
+ * answer was lost is made twice. Counting in each batch's transaction would be exact, but all
+ * consumers would then conflict on one row.
+ */
+export function createCounters(options: CountersOptions): Counters {
+  const { clock } = options;
+  /** By the minute's start in epoch milliseconds. */
+  const minutes = new Map<number, Minute>();
+  let failed: Update[] = [];
+  let counted = 0;
+  let lastFlush = Number.NEGATIVE_INFINITY;
+
+  function minuteAt(now: number): Minute {
+    const start = now - (now % STEPS.minute.milliseconds);
+    const minute = minutes.get(start) ?? { counts: new Map(), latencies: new Map() };
+    minutes.set(start, minute);
+    return minute;
+  }
+
+  function flushInterval(): number {
+    if (failed.length > 0) return RETRY_MILLISECONDS;
+    let types = 1;
+    for (const { latencies } of minutes.values()) types = Math.max(types, latencies.size);
+    if (counted < FLUSH_EARLY_COUNTS * types) return FLUSH_MILLISECONDS;
+    return Math.min(FLUSH_MILLISECONDS, FLUSH_EARLY_MILLISECONDS * types);
+  }
+
+  return {
+    add(counts) {
+      const sum = Object.values(counts).reduce((all, count) => all + count, 0);
+      if (sum > 0) addTo(minuteAt(clock()).counts, Object.entries(counts));
+      // Dead letters are flushed early: even one must appear on the chart.
+      counted += counts.dead_lettered ? Number.POSITIVE_INFINITY : sum;
+    },
+
+    addLatency({ eventType, recordedAt = "", receivedAt = "" }) {
+      const recorded = Date.parse(recordedAt);
+      if (Number.isNaN(recorded)) return;
+      const now = clock();
+      const { latencies } = minuteAt(now);
+      const buckets = [
+        [bucketOf("recorded", now - recorded), 1],
+        [bucketOf("received", now - (Date.parse(receivedAt) || recorded)), 1],
+      ] as const;
+      latencies.set(eventType, addTo(latencies.get(eventType) ?? new Map(), buckets));
+    },
+
+    async flushIfDue(timeLeft) {
+      const now = clock();
+      const isDue = minutes.size + failed.length > 0 && now - lastFlush >= flushInterval();
+      if (!isDue || timeLeft() < limits.stopStartingMilliseconds) return undefined;
+      // Cleared before the calls: what is added meanwhile belongs to the next flush.
+      const updates = merge([...failed, ...[...minutes].flatMap(updatesOf)]);
+      minutes.clear();
+      failed = [];
+      counted = 0;
+      lastFlush = now;
+      let error: string | undefined;
+      await Promise.all(
+        updates.map((update) =>
+          write(update, options).catch((thrown: unknown) => {
+            failed.push(update);
+            error = errorText(thrown);
+          }),
+        ),
+      );
+      return error;
+    },
+  };
+}
+
+function updatesOf([start, { counts, latencies }]: readonly [number, Minute]): Update[] {
+  const typed = [...latencies].map(([type, sums]) => ({ suffix: `#${type.slice(0, 200)}`, sums }));
+  const rows = [...typed, { suffix: typed[0]?.suffix ?? "", sums: counts }];
+  return (["minute", "hour"] as const).flatMap((step) => {
+    const period = isoTime(start).slice(0, STEPS[step].idLength);
+    return rows.map(({ suffix, sums }) => ({ step, id: period + suffix, counts: [...sums] }));
+  });
+}
+
+/** As few updates per row as DynamoDB accepts. */
+function merge(updates: readonly Update[]): Update[] {
+  const rows = new Map<string, { step: Step; sums: Sums }>();
+  for (const { step, id, counts } of updates) {
+    rows.set(id, { step, sums: addTo(rows.get(id)?.sums ?? new Map(), counts) });
+  }
+  return [...rows].flatMap(([id, { step, sums }]) =>
+    inBatches([...sums], { maxEntries: COLUMNS_PER_UPDATE }).map((counts) => ({
+      step,
+      id,
+      counts,
+    })),
+  );
+}
+
+async function write(
+  { step, id, counts }: Update,
+  { dynamodb, tableName, clock }: CountersOptions,
+) {
+  const ttl = Math.floor(clock() / 1_000) + daysToSeconds(STEPS[step].ttlDays);
+  const update = new UpdateItemCommand({
+    TableName: tableName,
+    Key: { kind: { S: step }, id: { S: id } },
+    UpdateExpression: `ADD ${counts.map(([name]) => `${name} :${name}`).join(", ")} SET #ttl = :ttl`,
+    ExpressionAttributeNames: { "#ttl": "ttl" },
+    ExpressionAttributeValues: Object.fromEntries(
+      [...counts, ["ttl", ttl]].map(([name, value]) => [`:${name}`, { N: String(value) }]),
+    ),
+  });
+  await dynamodb.send(update, { abortSignal: AbortSignal.timeout(FLUSH_TIMEOUT_MILLISECONDS) });
+}

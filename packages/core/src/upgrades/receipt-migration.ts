@@ -1,0 +1,235 @@
+import {
+  BatchWriteItemCommand,
+  GetItemCommand,
+  PutItemCommand,
+  QueryCommand,
+  ScanCommand,
+  UpdateItemCommand,
+  type WriteRequest,
+} from "@aws-sdk/client-dynamodb";
+import pMap from "p-map";
+import { inBatches } from "../base/batches.ts";
+import { errorName, errorText } from "../base/errors.ts";
+import { limits } from "../base/limits.ts";
+import {
+  abortBefore,
+  backoffMilliseconds,
+  type Clock,
+  isoTime,
+  type TimeLeft,
+} from "../base/time.ts";
+import { type Item, toItem } from "../dynamodb/attribute-value.ts";
+import { getItems, type InboxTable } from "../dynamodb/get-items.ts";
+import { getReceipts, receiptOf } from "../inbox/receipt.ts";
+import { allShards, readRow } from "../inbox/row.ts";
+
+/** All tables are given by their deployed names. */
+export interface MigrationOptions extends Omit<InboxTable, "tableName"> {
+  readonly clock: Clock;
+  readonly inbox: string;
+  /** Stores the progress, and lists the subscribers' inboxes. */
+  readonly ops: string;
+}
+
+export interface MigrationResult {
+  /** Receipts that this run wrote, or made permanent in a subscriber's inbox. */
+  readonly written: number;
+  /** The first error. The next run continues from the saved progress. */
+  readonly error?: string;
+}
+
+/**
+ * Gives a receipt to each event that version 0.1 recorded, and removes the TTL that version 0.1 set in
+ * subscribers' inboxes.
+ *
+ * Each step can be repeated, and progress is saved after it. So a run can be killed at any point, and
+ * two runs can overlap. Passes are repeated, because old code can write more rows during a deploy or
+ * after a rollback. Between passes, a run costs one read per table.
+ *
+ * @returns what was done; it never throws
+ */
+export async function migrateReceipts(
+  options: MigrationOptions,
+  timeLeft: TimeLeft,
+): Promise<MigrationResult> {
+  const run: Run = { ...options, timeLeft, written: 0 };
+  const errors: string[] = [];
+  const keepError = (error: unknown) => {
+    errors.push(errorText(error));
+  };
+  const migrateSubscribers = async () =>
+    pMap(await listSubscriberInboxes(run), (table) =>
+      migrateSubscriberInbox(table, run).catch(keepError),
+    );
+  await Promise.all([migrateInbox(run).catch(keepError), migrateSubscribers().catch(keepError)]);
+  const [error] = errors;
+  return { written: run.written, ...(error !== undefined && { error }) };
+}
+
+interface Run extends MigrationOptions {
+  readonly timeLeft: TimeLeft;
+  written: number;
+}
+
+const MINUTE = 60_000;
+const DAY = 24 * 60 * MINUTE;
+
+/** Far less than the shortest retention, which is one day. */
+const INBOX_PASS_INTERVAL = 60 * MINUTE;
+/** Far less than the 400 days after which version 0.1 let a subscriber's row expire. */
+const SUBSCRIBER_PASS_INTERVAL = 30 * DAY;
+/** A row appears in the index some time after its `recorded_at`, so passes overlap by this much. */
+const OVERLAP = 15 * MINUTE;
+/** Version 0.1 set a TTL of 30 days, and DynamoDB deletes a few days later. Older rows are mostly kept. */
+const EXPIRING_AGE = 35 * DAY;
+
+const BACKOFF = { baseMilliseconds: 100, capMilliseconds: 1_000 };
+const CONCURRENCY = { concurrency: limits.concurrency };
+
+const hasTime = ({ timeLeft }: Run): boolean => timeLeft() > 2 * limits.stopStartingMilliseconds;
+const abort = ({ timeLeft }: Run) => ({ abortSignal: abortBefore(timeLeft, 1_000) });
+
+/** A stretch of one shard of the `timeline` index. Times are ISO 8601. */
+interface Range {
+  readonly shard: string;
+  readonly from: string;
+  readonly to: string;
+  readonly lastKey?: Item;
+}
+
+async function migrateInbox(run: Run): Promise<void> {
+  const ranges = (from: number, to: number) =>
+    allShards().map((shard): Range => ({ shard, from: isoTime(from), to: isoTime(to) }));
+  await continuePass<Range>(run.inbox, INBOX_PASS_INTERVAL, run, {
+    // The first pass starts with the rows that expire next. Later passes read only new rows.
+    start: (now, previous) =>
+      previous === undefined
+        ? [...ranges(now - EXPIRING_AGE, now + MINUTE), ...ranges(0, now - EXPIRING_AGE)]
+        : ranges(previous - OVERLAP, now + MINUTE),
+    async step(range) {
+      const query = new QueryCommand({
+        TableName: run.inbox,
+        IndexName: "timeline",
+        KeyConditionExpression: "#shard = :shard AND recorded_at BETWEEN :from AND :to",
+        ExpressionAttributeNames: { "#shard": "shard" },
+        ExpressionAttributeValues: {
+          ":shard": { S: range.shard },
+          ":from": { S: range.from },
+          ":to": { S: range.to },
+        },
+        ExclusiveStartKey: range.lastKey,
+        Limit: limits.batchGetKeys,
+      });
+      const { Items = [], LastEvaluatedKey } = await run.dynamodb.send(query, abort(run));
+      await addMissingReceipts(
+        Items.flatMap((item) => item.event_id?.S ?? []),
+        run,
+      );
+      return LastEvaluatedKey && { ...range, lastKey: LastEvaluatedKey };
+    },
+  });
+}
+
+/**
+ * The writes need no condition. While an inbox row exists, no consumer can write its receipt, and
+ * another run of this migration writes the same item.
+ */
+async function addMissingReceipts(eventIds: readonly string[], run: Run): Promise<void> {
+  const inbox = { ...run, tableName: run.inbox };
+  const receipts = await getReceipts(inbox, eventIds, run.timeLeft);
+  const missing = eventIds.filter((id) => !receipts.has(id));
+  for (const ids of inBatches(missing, { maxEntries: limits.batchWriteItems })) {
+    const rows = await getItems(inbox, ids, run.timeLeft);
+    let unwritten = [...rows.values()].map(
+      (row): WriteRequest => ({ PutRequest: { Item: toItem(receiptOf(readRow(row)), run.inbox) } }),
+    );
+    for (let attempt = 0; unwritten.length > 0; attempt++) {
+      if (attempt > 0) {
+        if (!hasTime(run)) throw new Error(`DynamoDB left ${unwritten.length} receipts unwritten`);
+        await run.sleep(backoffMilliseconds(BACKOFF, attempt, run.random));
+      }
+      const write = new BatchWriteItemCommand({ RequestItems: { [run.inbox]: unwritten } });
+      unwritten = (await run.dynamodb.send(write, abort(run))).UnprocessedItems?.[run.inbox] ?? [];
+    }
+    run.written += rows.size;
+  }
+}
+
+/** The component's `subscribe()` deploys one such item for each subscriber. */
+async function listSubscriberInboxes(run: Run): Promise<readonly string[]> {
+  const query = new QueryCommand({
+    TableName: run.ops,
+    KeyConditionExpression: "kind = :kind",
+    ExpressionAttributeValues: { ":kind": { S: "subscriber_inbox" } },
+  });
+  const { Items = [] } = await run.dynamodb.send(query, abort(run));
+  return Items.flatMap((item) => item.id?.S ?? []);
+}
+
+async function migrateSubscriberInbox(TableName: string, run: Run): Promise<void> {
+  const table = { TableName, ExpressionAttributeNames: { "#ttl": "ttl" } };
+  const expires = "attribute_exists(done_at) AND attribute_exists(#ttl)";
+  const removeTtl = async (Key: Item) => {
+    const update = { ...table, Key, UpdateExpression: "REMOVE #ttl", ConditionExpression: expires };
+    try {
+      await run.dynamodb.send(new UpdateItemCommand(update), abort(run));
+      run.written += 1;
+    } catch (error) {
+      if (errorName(error) !== "ConditionalCheckFailedException") throw error;
+    }
+  };
+  await continuePass<{ readonly lastKey?: Item }>(TableName, SUBSCRIBER_PASS_INTERVAL, run, {
+    start: () => [{}],
+    async step({ lastKey }) {
+      const scan = new ScanCommand({
+        ...table,
+        FilterExpression: expires,
+        ProjectionExpression: "event_id",
+        ExclusiveStartKey: lastKey,
+        Limit: 1_000,
+      });
+      const { Items = [], LastEvaluatedKey } = await run.dynamodb.send(scan, abort(run));
+      await pMap(Items, removeTtl, CONCURRENCY);
+      return LastEvaluatedKey && { lastKey: LastEvaluatedKey };
+    },
+  });
+}
+
+/** One pass over a table. A cursor is a position in it, and must survive JSON. */
+interface Pass<Cursor> {
+  /** @param previous when the previous pass started; both in epoch milliseconds */
+  start(now: number, previous: number | undefined): Cursor[];
+  /** Migrates one page. @returns the next position; undefined after the last page */
+  step(cursor: Cursor): Promise<Cursor | undefined>;
+}
+
+/** Continues the table's unfinished pass, or starts a new one if the interval is over. */
+async function continuePass<Cursor>(
+  table: string,
+  intervalMilliseconds: number,
+  run: Run,
+  pass: Pass<Cursor>,
+): Promise<void> {
+  // The key has the table's name, so a restored inbox gets a first pass of its own.
+  const Key = { kind: { S: "migration" }, id: { S: `receipts/${table}` } };
+  const read = new GetItemCommand({ TableName: run.ops, Key, ConsistentRead: true });
+  const { Item: saved } = await run.dynamodb.send(read, abort(run));
+  let startedAt = saved && Number(saved.started_at?.N);
+  let cursors: readonly Cursor[] = JSON.parse(saved?.cursors?.S ?? "[]");
+  while (hasTime(run)) {
+    if (cursors.length === 0) {
+      const now = run.clock();
+      if (startedAt !== undefined && now < startedAt + intervalMilliseconds) return;
+      cursors = pass.start(now, startedAt);
+      startedAt = now;
+    }
+    const next = await pMap(cursors.slice(0, limits.shardCount), pass.step, CONCURRENCY);
+    cursors = [...next.filter((one) => one !== undefined), ...cursors.slice(limits.shardCount)];
+    const Item = {
+      ...Key,
+      started_at: { N: String(startedAt) },
+      cursors: { S: JSON.stringify(cursors) },
+    };
+    await run.dynamodb.send(new PutItemCommand({ TableName: run.ops, Item }), abort(run));
+  }
+}
