@@ -1,4 +1,4 @@
-import { createToken } from "@todoke/api/access";
+import { createToken } from "@todoke/api/http/access";
 import type { LambdaEvent } from "hono/aws-lambda";
 import { expect, test } from "vitest";
 

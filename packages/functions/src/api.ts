@@ -1,6 +1,6 @@
 import { join } from "node:path";
-import { createAccess } from "@todoke/api/access";
-import { createApi } from "@todoke/api/app";
+import { createAccess } from "@todoke/api/http/access";
+import { createApi } from "@todoke/api/http/app";
 import { limits } from "@todoke/core/base/limits";
 import { Hono } from "hono";
 import { handle } from "hono/aws-lambda";

@@ -1,5 +1,5 @@
 import { LambdaClient } from "@aws-sdk/client-lambda";
-import type { ConsumerFunction } from "@todoke/api/context";
+import type { ConsumerFunction } from "@todoke/api/base/context";
 import { Resource } from "sst";
 
 declare module "sst" {

@@ -1,4 +1,4 @@
-import type { OperationsContext } from "@todoke/api/context";
+import type { OperationsContext } from "@todoke/api/base/context";
 import { Resource } from "sst";
 import { consumer } from "./consumer-function.ts";
 import { sqs } from "./sqs.ts";

@@ -1,6 +1,6 @@
-import { watchConsumer } from "@todoke/api/consumer";
-import { importQueues } from "@todoke/api/dead-letters/import";
-import { runJobs } from "@todoke/api/jobs";
+import { watchConsumer } from "@todoke/api/health/consumer";
+import { runJobs } from "@todoke/api/jobs/jobs";
+import { importQueues } from "@todoke/api/scheduled/import";
 import { createSweepRuns } from "@todoke/core/sweeper/runs";
 import { type Sweeper, sweep } from "@todoke/core/sweeper/sweep";
 import { migrateReceipts } from "@todoke/core/upgrades/receipt-migration";

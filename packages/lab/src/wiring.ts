@@ -1,7 +1,7 @@
 import type { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import type { SNSClient } from "@aws-sdk/client-sns";
 import type { SQSClient } from "@aws-sdk/client-sqs";
-import type { OperationsContext } from "@todoke/api/context";
+import type { OperationsContext } from "@todoke/api/base/context";
 import type { Clock, Random, Sleep, TimeLeft } from "@todoke/core/base/time";
 import { type Crashes, createCrashes } from "@todoke/core/consumer/crashes";
 import { createMissingRows, type MissingRows } from "@todoke/core/consumer/missing-rows";

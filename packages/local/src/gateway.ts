@@ -9,7 +9,7 @@ import {
 import type { AddressInfo } from "node:net";
 import { buffer } from "node:stream/consumers";
 import { setTimeout as wait } from "node:timers/promises";
-import { isCrossSite } from "@todoke/api/local-origin";
+import { isCrossSite } from "@todoke/api/http/local-origin";
 import { type Ask, asStrictAsAws, type PartiqlDialect } from "./strict.ts";
 import {
   type Answer,

@@ -4,7 +4,7 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import type { Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { createAdaptorServer } from "@hono/node-server";
-import { isCrossSite } from "@todoke/api/local-origin";
+import { isCrossSite } from "@todoke/api/http/local-origin";
 import { type Clock, isoTime } from "@todoke/core/base/time";
 import { type Context, Hono } from "hono";
 import type { EventSource } from "./event-source.ts";

@@ -14,8 +14,8 @@ import {
   type SQSClient,
   TagQueueCommand,
 } from "@aws-sdk/client-sqs";
-import { isCrossSite } from "@todoke/api/local-origin";
-import { INBOX_TAG, SUBSCRIBER_TAG } from "@todoke/api/subscriptions";
+import { INBOX_TAG, SUBSCRIBER_TAG } from "@todoke/api/base/subscriptions";
+import { isCrossSite } from "@todoke/api/http/local-origin";
 import { daysToSeconds, limits } from "@todoke/core/base/limits";
 import { buildApp } from "fauxqs";
 import { type Clients, createClients, localRegion } from "./clients.ts";

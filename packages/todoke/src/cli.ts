@@ -1,8 +1,8 @@
 #!/usr/bin/env node
 import { execFileSync } from "node:child_process";
 import { parseArgs } from "node:util";
-import { createToken, type HashedToken, parseTokens } from "@todoke/api/access";
 import { Role, roles } from "@todoke/api/contract";
+import { createToken, type HashedToken, parseTokens } from "@todoke/api/http/access";
 import { version } from "@todoke/core/base/version";
 import { UsageError } from "@todoke/local/usage-error";
 import { receiptsTable } from "@todoke/postgres/receipts";

@@ -9,7 +9,7 @@ import { promisify } from "node:util";
 import { GetItemCommand, UpdateItemCommand } from "@aws-sdk/client-dynamodb";
 import { SubscribeCommand } from "@aws-sdk/client-sns";
 import { SendMessageCommand } from "@aws-sdk/client-sqs";
-import { createToken } from "@todoke/api/access";
+import { createToken } from "@todoke/api/http/access";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type Deployed, find, ofType, runDeployed } from "./deployed.ts";
 import { installInto } from "./install.ts";

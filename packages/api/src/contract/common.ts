@@ -1,5 +1,5 @@
 import { z } from "@hono/zod-openapi";
-import { roles } from "../caller.ts";
+import { roles } from "./caller.ts";
 
 /** ISO 8601, UTC, milliseconds. */
 export const Instant = z.iso.datetime().openapi({ example: "2026-05-20T00:00:00.000Z" });

@@ -1,9 +1,9 @@
 import type { GroupCounter } from "@todoke/core/dead-letters/items";
 import type { DeadLetterKind } from "@todoke/core/dead-letters/row";
-import { type Caller, may } from "../caller.ts";
-import type { OperationsContext } from "../context.ts";
+import { deployBefore, listDeploys } from "../activity/deploys.ts";
+import type { OperationsContext } from "../base/context.ts";
+import { type Caller, may } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
-import { deployBefore, listDeploys } from "../deploys.ts";
 import { queryRows, readCounters, sumOf } from "./query.ts";
 
 const ONGOING_MILLISECONDS = 5 * 60_000;

@@ -7,10 +7,10 @@ import { readDeadLetters, readMessages } from "@todoke/core/dead-letters/table";
 import { foldText, searchableText } from "@todoke/core/dead-letters/text";
 import { toItem } from "@todoke/core/dynamodb/attribute-value";
 import { z } from "zod";
-import { type Caller, may } from "../caller.ts";
-import type { OperationsContext } from "../context.ts";
+import type { OperationsContext } from "../base/context.ts";
+import { ApiProblem } from "../base/problem.ts";
+import { type Caller, may } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
-import { ApiProblem } from "../problem.ts";
 import { byPosition, messageIdOf, queryByEvent, readCounters, sumOf } from "./query.ts";
 import { BODY_BATCH, toDeadLetters, withBodies } from "./view.ts";
 

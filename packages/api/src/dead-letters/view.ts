@@ -4,13 +4,13 @@ import { isoTime } from "@todoke/core/base/time";
 import { bodyTtl, currentBody, type DeadLetterRow } from "@todoke/core/dead-letters/row";
 import { readDeadLetters, readMessages } from "@todoke/core/dead-letters/table";
 import { getReceipts } from "@todoke/core/inbox/receipt";
-import { answerBytes } from "../answer-size.ts";
-import { type Caller, may } from "../caller.ts";
-import type { OperationsContext } from "../context.ts";
+import { deployBefore, listDeploys } from "../activity/deploys.ts";
+import { answerBytes } from "../base/answer-size.ts";
+import type { OperationsContext } from "../base/context.ts";
+import { ApiProblem } from "../base/problem.ts";
+import { type Caller, may } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
-import { deployBefore, listDeploys } from "../deploys.ts";
-import { readRows, showJson, stateOf } from "../events.ts";
-import { ApiProblem } from "../problem.ts";
+import { readRows, showJson, stateOf } from "../events/events.ts";
 import { byPosition, countMatches, queryByEvent, queryRows } from "./query.ts";
 
 interface RecordedEvent {

@@ -14,9 +14,9 @@ import { readDeadLetters, readMessages, updateDeadLetters } from "@todoke/core/d
 import { fitWithLabel, type QueueMessage } from "@todoke/core/messages/attributes";
 import { sha256Hex } from "@todoke/core/messages/fingerprint";
 import { sendToQueue } from "@todoke/core/messages/queue";
+import { listSubscriptions } from "../base/subscriptions.ts";
 import type * as c from "../contract.ts";
 import { byPosition, type Filter, queryRows } from "../dead-letters/query.ts";
-import { listSubscriptions } from "../subscriptions.ts";
 import { hasQueued, readOutcomes } from "./rows.ts";
 import { STEP_MILLISECONDS, type Worker } from "./worker.ts";
 

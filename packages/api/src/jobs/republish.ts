@@ -1,12 +1,12 @@
 import { UpdateItemCommand } from "@aws-sdk/client-dynamodb";
 import { isoTime } from "@todoke/core/base/time";
 import { toItem } from "@todoke/core/dynamodb/attribute-value";
-import { republish } from "../actions.ts";
-import { entryOf } from "../activity.ts";
+import { entryOf } from "../activity/activity.ts";
+import { setColumns } from "../base/items.ts";
+import { ApiProblem } from "../base/problem.ts";
 import type * as c from "../contract.ts";
-import { listRows } from "../events.ts";
-import { setColumns } from "../items.ts";
-import { ApiProblem } from "../problem.ts";
+import { republish } from "../events/actions.ts";
+import { listRows } from "../events/events.ts";
 import { mergeOutcomes, type ResultRow, readResults } from "./rows.ts";
 import type { Worker } from "./worker.ts";
 

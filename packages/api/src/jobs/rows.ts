@@ -1,7 +1,7 @@
 import { QueryCommand, type TransactWriteItem } from "@aws-sdk/client-dynamodb";
 import { type Item, toItem, toPlain } from "@todoke/core/dynamodb/attribute-value";
-import type { Entry } from "../activity.ts";
-import type { OperationsContext } from "../context.ts";
+import type { Entry } from "../activity/activity.ts";
+import type { OperationsContext } from "../base/context.ts";
 import type * as c from "../contract.ts";
 import { queryAll, sumOf } from "../dead-letters/query.ts";
 

@@ -1,11 +1,11 @@
 import pMap from "p-map";
-import { countRows, listNewest } from "../activity.ts";
-import { type Caller, errorFor, may } from "../caller.ts";
-import type { OperationsContext } from "../context.ts";
+import { countRows, listNewest } from "../activity/activity.ts";
+import type { OperationsContext } from "../base/context.ts";
+import { readItems } from "../base/items.ts";
+import { ApiProblem } from "../base/problem.ts";
+import { type Caller, errorFor, may } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
 import { sumOf } from "../dead-letters/query.ts";
-import { readItems } from "../items.ts";
-import { ApiProblem } from "../problem.ts";
 import {
   hasQueued,
   type JobRow,

@@ -2,8 +2,8 @@ import { ConditionalCheckFailedException, UpdateItemCommand } from "@aws-sdk/cli
 import { limits } from "@todoke/core/base/limits";
 import { isoTime, type TimeLeft } from "@todoke/core/base/time";
 import { transact } from "@todoke/core/dynamodb/transaction";
-import type { OperationsContext } from "../context.ts";
-import { setColumns } from "../items.ts";
+import type { OperationsContext } from "../base/context.ts";
+import { setColumns } from "../base/items.ts";
 import { changeOpenJobs, IS_OPEN, type JobRow, jobKey, toJobRow } from "./rows.ts";
 
 /** An operator has stopped the job, or another worker has taken it. */

@@ -1,5 +1,5 @@
 import type { JobBody } from "@todoke/api/contract";
-import { createJob } from "@todoke/api/jobs";
+import { createJob } from "@todoke/api/jobs/jobs";
 import { operations } from "@todoke/functions/operations";
 import type { Context } from "./contestant.ts";
 

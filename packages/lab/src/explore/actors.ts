@@ -1,8 +1,8 @@
-import { republish, setPause, unpark } from "@todoke/api/actions";
+import { ApiProblem } from "@todoke/api/base/problem";
 import { JobBody } from "@todoke/api/contract";
-import { importQueues } from "@todoke/api/dead-letters/import";
-import { createJob, runJobs } from "@todoke/api/jobs";
-import { ApiProblem } from "@todoke/api/problem";
+import { republish, setPause, unpark } from "@todoke/api/events/actions";
+import { createJob, runJobs } from "@todoke/api/jobs/jobs";
+import { importQueues } from "@todoke/api/scheduled/import";
 import { isJsonObject } from "@todoke/core/base/json";
 import { limits } from "@todoke/core/base/limits";
 import type { EventResult } from "@todoke/core/consumer/process";

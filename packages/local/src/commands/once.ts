@@ -186,7 +186,7 @@ async function redriveEnded(system: System, progress: Progress): Promise<boolean
   const reason = "ended_process";
   const deadLetters = await readDeadLetters(system);
   if (!deadLetters.some((one) => one.isOpen && one.reason === reason)) return false;
-  const { createJob, readJobs } = await import("@todoke/api/jobs");
+  const { createJob, readJobs } = await import("@todoke/api/jobs/jobs");
   const { createOperationsContext } = await import("../web.ts");
   const redrive = {
     action: "dead_letters.redrive",

@@ -1,5 +1,5 @@
 import { LambdaClient } from "@aws-sdk/client-lambda";
-import { readConsumer, setConsumerPaused } from "@todoke/api/consumer";
+import { readConsumer, setConsumerPaused } from "@todoke/api/health/consumer";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { localCredentials, localRegion } from "../../src/clients.ts";
 import { consumerLink } from "../../src/lambda-api.ts";

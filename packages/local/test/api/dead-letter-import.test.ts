@@ -1,6 +1,6 @@
 import { SubscribeCommand } from "@aws-sdk/client-sns";
 import { CreateQueueCommand, type Message, ReceiveMessageCommand } from "@aws-sdk/client-sqs";
-import { readDeadLetterMessages } from "@todoke/api/dead-letters/received";
+import { readDeadLetterMessages } from "@todoke/api/scheduled/received";
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
 import { order } from "../consumer/domain.ts";
 import { type DeadLetterWorld, startDeadLetterWorld } from "./dead-letter-world.ts";

@@ -1,9 +1,9 @@
 import { DeleteTableCommand, paginateScan } from "@aws-sdk/client-dynamodb";
 import { PurgeQueueCommand, SendMessageCommand } from "@aws-sdk/client-sqs";
-import type { OperationsContext } from "@todoke/api/context";
+import type { OperationsContext } from "@todoke/api/base/context";
 import type { DeadLetter } from "@todoke/api/contract";
-import { importQueues } from "@todoke/api/dead-letters/import";
-import { runJobs } from "@todoke/api/jobs";
+import { runJobs } from "@todoke/api/jobs/jobs";
+import { importQueues } from "@todoke/api/scheduled/import";
 import { ownTables } from "@todoke/core/dynamodb/tables";
 import { createTables, deleteExpired } from "../../src/tables.ts";
 import { order } from "../consumer/domain.ts";

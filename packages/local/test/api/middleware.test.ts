@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
-import { createAccess } from "@todoke/api/access";
 import { type Role, roles } from "@todoke/api/contract";
+import { createAccess } from "@todoke/api/http/access";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { order } from "../consumer/domain.ts";
 import { type ApiWorld, startApiWorld } from "./world.ts";

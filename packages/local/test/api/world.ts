@@ -8,10 +8,10 @@ import {
   SendMessageCommand,
   SQSClient,
 } from "@aws-sdk/client-sqs";
-import { createAccess, createToken } from "@todoke/api/access";
-import { createApi } from "@todoke/api/app";
-import type { ApiContext, LogLine } from "@todoke/api/context";
+import type { ApiContext, LogLine } from "@todoke/api/base/context";
 import { type Role, roles } from "@todoke/api/contract";
+import { createAccess, createToken } from "@todoke/api/http/access";
+import { createApi } from "@todoke/api/http/app";
 import { createCrashes } from "@todoke/core/consumer/crashes";
 import { createMissingRows } from "@todoke/core/consumer/missing-rows";
 import { type BatchResult, processBatch } from "@todoke/core/consumer/process";

@@ -5,9 +5,9 @@ import {
   PurgeQueueCommand,
   SendMessageBatchCommand,
 } from "@aws-sdk/client-sqs";
-import type { OperationsContext } from "@todoke/api/context";
+import type { OperationsContext } from "@todoke/api/base/context";
 import { countDeadLetters } from "@todoke/api/dead-letters/groups";
-import { createJob, readJobs } from "@todoke/api/jobs";
+import { createJob, readJobs } from "@todoke/api/jobs/jobs";
 import { storeFailures } from "@todoke/core/dead-letters/store";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { System } from "../../src/system.ts";

@@ -1,0 +1,51 @@
+import { PutItemCommand } from "@aws-sdk/client-dynamodb";
+import { GetFunctionConfigurationCommand } from "@aws-sdk/client-lambda";
+import { daysToSeconds, limits } from "@todoke/core/base/limits";
+import { isoTime } from "@todoke/core/base/time";
+import { toItem } from "@todoke/core/dynamodb/attribute-value";
+import type { OperationsContext } from "../base/context.ts";
+import type * as c from "../contract.ts";
+import { listNewest } from "./activity.ts";
+
+const KIND = "deploy";
+const TIMEOUT_MILLISECONDS = 3_000;
+
+/** The consumer's last 200 recorded deploys, newest first. */
+export async function listDeploys(
+  context: Pick<OperationsContext, "dynamodb" | "tables">,
+): Promise<c.Deploy[]> {
+  const { rows } = await listNewest<c.Deploy>(KIND, { limit: 200 }, context);
+  return rows.map(({ at, code_sha256 }) => ({ at, code_sha256 }));
+}
+
+/** The deploy that was running at a time (ISO 8601). */
+export const deployBefore = (deploys: readonly c.Deploy[], time: string): c.Deploy | undefined =>
+  deploys.find(({ at }) => at <= time);
+
+/**
+ * Asks Lambda when the consumer's code or configuration last changed, and records that if it is
+ * new. The consumer cannot do this itself: after a bad deploy it may not start.
+ *
+ * @returns the deploys, newest first
+ * @throws if Lambda or Ops cannot be read
+ */
+export async function recordDeploy(context: OperationsContext): Promise<c.Deploy[]> {
+  const { consumer, dynamodb, tables, clock } = context;
+  const abort = () => ({ abortSignal: AbortSignal.timeout(TIMEOUT_MILLISECONDS) });
+  const [deploys, current] = await Promise.all([
+    listDeploys(context),
+    consumer?.lambda.send(
+      new GetFunctionConfigurationCommand({ FunctionName: consumer.name }),
+      abort(),
+    ),
+  ]);
+  if (!current?.LastModified) return deploys;
+  const at = isoTime(Date.parse(current.LastModified));
+  if (deploys.some((deploy) => deploy.at === at)) return deploys;
+  const deploy = { at, code_sha256: current.CodeSha256 ?? "" };
+  const ttl = Math.floor(clock() / 1_000) + daysToSeconds(limits.auditTtlDays);
+  const Item = toItem({ kind: KIND, id: at, ...deploy, ttl }, "Ops");
+  // If the write fails, the next call repeats it.
+  await dynamodb.send(new PutItemCommand({ TableName: tables.Ops, Item }), abort()).catch(() => {});
+  return [deploy, ...deploys];
+}

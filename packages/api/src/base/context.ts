@@ -1,0 +1,92 @@
+import type { DynamoDBClient } from "@aws-sdk/client-dynamodb";
+import type { LambdaClient } from "@aws-sdk/client-lambda";
+import type { SNSClient } from "@aws-sdk/client-sns";
+import type { SQSClient } from "@aws-sdk/client-sqs";
+import type { Clock, Random, Sleep } from "@todoke/core/base/time";
+import type { TableNames } from "@todoke/core/dynamodb/tables";
+import type { Backlog } from "@todoke/core/publishing/backlog";
+import type { Publisher } from "@todoke/core/publishing/publisher";
+import type { Counters } from "@todoke/core/telemetry/counters";
+import type * as c from "../contract.ts";
+import type { Access } from "../http/access.ts";
+
+/** The consumer as Lambda knows it. */
+export interface ConsumerFunction {
+  readonly lambda: LambdaClient;
+  readonly name: string;
+  /** The UUID of the event source mapping that reads the event queue. */
+  readonly mapping: string;
+}
+
+/** The dependencies of manual actions and jobs, in the API and in the sweeper function. */
+export interface OperationsContext {
+  readonly dynamodb: DynamoDBClient;
+  readonly sqs: SQSClient;
+  readonly sns: SNSClient;
+  readonly topicArn: string;
+  /** Undefined where the consumer is not a Lambda function, as in the lab. */
+  readonly consumer?: ConsumerFunction | undefined;
+  /** The deployed names. */
+  readonly tables: TableNames;
+  /** URLs. */
+  readonly queues: {
+    readonly events: string;
+    readonly deadLetters: string;
+    /** The app passed its own dead-letter queue, which other code may use too. */
+    readonly deadLettersSupplied?: boolean | undefined;
+    /** Where SNS and SQS put undelivered notifications. */
+    readonly undelivered?: string | undefined;
+  };
+  readonly backlog: Backlog;
+  readonly publisher: Publisher;
+  readonly counters: Counters;
+  readonly clock: Clock;
+  readonly sleep: Sleep;
+  readonly random: Random;
+}
+
+/** The dependencies of the API. Lambda and the local system each pass their own. */
+export interface ApiContext extends OperationsContext {
+  readonly access: Access;
+  readonly settings: {
+    readonly stage: string;
+    /** Every write is answered with 405. */
+    readonly readOnly: boolean;
+    readonly sweepIntervalSeconds: number;
+    /** The consumer's log group, for links to AWS's console. */
+    readonly logs?: { readonly region: string; readonly group: string } | undefined;
+  };
+  /** When the oldest message of a queue was sent, in epoch milliseconds. SQS has no such call. */
+  readonly oldestMessageAt?: ((queueUrl: string) => Promise<number | undefined>) | undefined;
+  /** Only in the local system. */
+  readonly sandbox?: Sandbox | undefined;
+  readonly log: (line: LogLine) => void;
+}
+
+/** Fault injection and demo events of the local system. */
+export interface Sandbox {
+  read(): c.Sandbox;
+  change(change: c.SandboxChange): Promise<c.Sandbox>;
+  /** Needs a demo: see `has_demo`. */
+  send(body: c.SendBody): Promise<c.SentEvents>;
+  sendMessages(bodies: readonly string[]): Promise<void>;
+  moveClock(seconds: number): Promise<c.ClockMoved>;
+  /** Stops a demo event, as the sweeper would. @returns its id */
+  stopEvent(): Promise<string>;
+  /** Deletes all events, messages and actions, and removes all faults. */
+  reset(): Promise<c.Sandbox>;
+}
+
+/** One line per request. It has the route's pattern, and no path, query or payload. */
+export interface LogLine {
+  readonly level: "info" | "warn" | "error";
+  readonly request_id: string;
+  readonly method: string;
+  readonly route: string;
+  readonly status: number;
+  readonly duration_ms: number;
+  readonly name?: string | undefined;
+  readonly code?: string | undefined;
+  /** Only for unexpected errors. */
+  readonly error?: string | undefined;
+}

@@ -1,0 +1,330 @@
+import { GetItemCommand, QueryCommand, type QueryCommandInput } from "@aws-sdk/client-dynamodb";
+import { parseForCopy } from "@todoke/core/base/json";
+import { limits } from "@todoke/core/base/limits";
+import { isoTime } from "@todoke/core/base/time";
+import { type Item, toItem } from "@todoke/core/dynamodb/attribute-value";
+import { isReceiptKey, readReceipt, receiptKey } from "@todoke/core/inbox/receipt";
+import { allShards, type InboxRow, readRow, stoppedPartition } from "@todoke/core/inbox/row";
+import pMap from "p-map";
+import { z } from "zod";
+import type { OperationsContext } from "../base/context.ts";
+import { readCursor, writeCursor } from "../base/cursor.ts";
+import { readItems } from "../base/items.ts";
+import { type Caller, errorFor } from "../contract/caller.ts";
+import type * as c from "../contract.ts";
+
+type Reading = Pick<OperationsContext, "dynamodb" | "tables">;
+
+/** @param now epoch milliseconds */
+export function stateOf(row: InboxRow, now: number): c.EventState {
+  if (row.status === "sent") return "sent";
+  if (row.parked_at !== undefined) return "parked";
+  return row.due_at === undefined || row.due_at <= isoTime(now) ? "stale" : "pending";
+}
+
+/** Names each column, so that a new column never reaches viewers by accident. */
+export const toEvent = (row: InboxRow, now: number, caller: Caller): c.Event => ({
+  event_id: row.event_id,
+  state: stateOf(row, now),
+  event_type: row.event_type,
+  recorded_at: row.recorded_at,
+  due_at: row.due_at,
+  sent_at: row.sent_at,
+  parked_at: row.parked_at,
+  attempts: row.attempts,
+  last_error: errorFor(caller, row.last_error),
+  sent_by: row.sent_by,
+  message_id: row.message_id,
+  keep: row.keep,
+  ttl: row.ttl,
+});
+
+/** The columns that lists read. A page of whole rows could hold 25 MB of notifications. */
+const SUMMARY = [
+  ...["event_id", "status", "event_type", "recorded_at", "due_at", "sent_at", "parked_at"],
+  ...["attempts", "last_error", "sent_by", "message_id", "keep", "shard", "ttl", "wrote", "source"],
+];
+
+/** @returns rows by event id, by default without their notifications; missing rows are left out */
+export async function readRows(
+  eventIds: Iterable<string>,
+  { dynamodb, tables }: Reading,
+  columns: readonly string[] = SUMMARY,
+): Promise<ReadonlyMap<string, InboxRow>> {
+  // A dead letter's id may be invalid as a key, which would fail the whole request.
+  const ids = [...new Set(eventIds)].filter(
+    (id) => id !== "" && Buffer.byteLength(id) <= 2_048 && !isReceiptKey(id),
+  );
+  const keys = ids.map((id) => ({ event_id: { S: id } }));
+  const items = await readItems(dynamodb, tables.ProcessedEvents, keys, columns);
+  return new Map(items.map(readRow).map((row) => [row.event_id, row]));
+}
+
+export async function getRow(
+  eventId: string,
+  { dynamodb, tables }: Reading,
+): Promise<Item | undefined> {
+  if (isReceiptKey(eventId)) return undefined;
+  const Key = { event_id: { S: eventId } };
+  const get = new GetItemCommand({ TableName: tables.ProcessedEvents, Key, ConsistentRead: true });
+  return (await dynamodb.send(get)).Item;
+}
+
+/** Reads the receipts of recorded events without their fingerprints, from which a payload could be guessed. */
+export async function readReceipts(
+  eventIds: readonly string[],
+  { dynamodb, tables }: Reading,
+): Promise<c.Receipt[]> {
+  const keys = [...new Set(eventIds)].map((id) => ({ event_id: { S: receiptKey(id) } }));
+  const items = await readItems(dynamodb, tables.ProcessedEvents, keys);
+  return items
+    .map(readReceipt)
+    .filter(({ superseded }) => !superseded)
+    .map(({ event_id, event_type, recorded_at }) => ({ event_id, event_type, recorded_at }));
+}
+
+// Lists
+
+/**
+ * The last key that was read in each shard. A single time for all shards would skip events: those
+ * of one batch share a millisecond, and DynamoDB does not define their order.
+ */
+const Position = z.tuple([z.string().min(1).max(2_048), z.string().min(1).max(100)]);
+type Position = z.infer<typeof Position>;
+const Positions = z.record(z.string(), Position);
+
+/** How far a count or a search has come: its running total, and the shards that it has not finished. */
+const Progress = z.object({
+  count: z.number().int(),
+  shards: z
+    .array(z.object({ shard: z.enum(allShards()), after: Position.optional() }))
+    .max(limits.shardCount),
+});
+type Progress = z.infer<typeof Progress>;
+export type ShardPosition = Progress["shards"][number];
+
+export const readProgress = (cursor: string | undefined): Progress =>
+  readCursor(cursor, Progress) ?? { count: 0, shards: allShards().map((shard) => ({ shard })) };
+
+export const writeProgress = (progress: Progress): string | undefined =>
+  progress.shards.length === 0 ? undefined : writeCursor(progress);
+
+/** Reads the next keys of one shard in list order. `rest` is empty at the end of the shard. */
+export async function readKeys(
+  filter: c.EventFilter,
+  { shard, after }: ShardPosition,
+  options: Pick<QueryCommandInput, "Limit" | "Select">,
+  now: number,
+  reading: Reading,
+) {
+  const { sortKey, isAscending } = indexFor(filter);
+  const { partition, input } = shardQuery(filter, shard, now, reading);
+  const start = after && { ...partition, event_id: after[0], [sortKey]: after[1] };
+  const {
+    Items = [],
+    Count = 0,
+    LastEvaluatedKey,
+  } = await reading.dynamodb.send(
+    new QueryCommand({
+      ...input,
+      ...options,
+      ScanIndexForward: isAscending,
+      ExclusiveStartKey: start && toItem(start, "cursor"),
+    }),
+  );
+  const positionOf = (key: Item): Position => [key.event_id?.S ?? "", key[sortKey]?.S ?? ""];
+  const rest: ShardPosition[] = LastEvaluatedKey
+    ? [{ shard, after: positionOf(LastEvaluatedKey) }]
+    : [];
+  const keys = Items.map(positionOf).map(([id, time]) => ({ shard, id, time }));
+  return { keys, count: Count, rest };
+}
+
+export interface RowPage {
+  readonly rows: readonly InboxRow[];
+  readonly next: string | undefined;
+}
+
+/** Where the index cannot apply the filter, a page reads up to this many times its size. */
+const READ_FACTOR = 5;
+
+/**
+ * Reads one page of a list: it queries the 16 shards of an index, merges their keys, and reads the
+ * rows. The index is eventually consistent, so rows that no longer match are left out.
+ *
+ * @param now epoch milliseconds; decides which events are overdue
+ */
+export async function listRows(
+  filter: c.EventFilter,
+  page: { readonly limit: number; readonly cursor?: string | undefined },
+  now: number,
+  reading: Reading,
+): Promise<RowPage> {
+  const { limit, cursor } = page;
+  const { isAscending, isExact } = indexFor(filter);
+  const positions = readCursor(cursor, Positions) ?? {};
+  const wanted = isExact ? limit : limit * READ_FACTOR;
+  // Ids are spread evenly, so four times a shard's share is nearly always enough.
+  const Limit = Math.ceil(wanted / 4) + 5;
+  const pages = await Promise.all(
+    allShards().map(async (shard) => {
+      const position = { shard, after: positions[shard] };
+      const { keys, rest } = await readKeys(filter, position, { Limit }, now, reading);
+      return { keys, isEnd: rest.length === 0 };
+    }),
+  );
+  const isBefore = (a: string, b: string) => (isAscending ? a < b : a > b);
+  // The merged order is certain only up to the earliest last key of an unfinished shard.
+  const ends = pages.flatMap(({ keys, isEnd }) => (isEnd ? [] : (keys.at(-1)?.time ?? [])));
+  const keys = pages.flatMap((one) => one.keys);
+  const known = keys
+    .filter(({ time }) => !ends.some((end) => isBefore(end, time)))
+    .toSorted((a, b) => (a.time === b.time ? 0 : isBefore(a.time, b.time) ? -1 : 1))
+    .slice(0, wanted);
+  const rows: InboxRow[] = [];
+  let used = 0;
+  while (rows.length < limit && used < known.length) {
+    // Often the first `limit` rows all match, and the others need not be read.
+    const batch = known.slice(used, used === 0 ? limit : undefined);
+    const found = await readRows(
+      batch.map(({ id }) => id),
+      reading,
+    );
+    for (const { shard, id, time } of batch) {
+      if (rows.length === limit) break;
+      used += 1;
+      positions[shard] = [id, time];
+      const row = found.get(id);
+      if (row && matches(row, filter, now)) rows.push(row);
+    }
+  }
+  const isLast = pages.every(({ isEnd }) => isEnd) && used === keys.length;
+  return { rows, next: isLast ? undefined : writeCursor(positions) };
+}
+
+/** How much of each shard one step counts: index entries, or rows where the index cannot decide. */
+const STEP_KEYS = 2_000;
+const STEP_ROWS = 400;
+const FILTER_COLUMNS = ["event_id", "status", "event_type", "recorded_at", "due_at", "parked_at"];
+
+/**
+ * One step of an exact count: up to 32,000 index entries, or 6,400 rows. `count` includes the
+ * earlier steps.
+ */
+export async function countStep(
+  filter: c.EventFilter,
+  cursor: string | undefined,
+  now: number,
+  reading: Reading,
+): Promise<c.EventCount> {
+  const { count, shards } = readProgress(cursor);
+  const { state, ...conditions } = filter;
+  // Sent events have no index. Subtracting the unsent ones from all events avoids reading rows.
+  const isAllSent = state === "sent" && Object.values(conditions).every((one) => one === undefined);
+  const usesIndexOnly = isAllSent || indexFor(filter).isExact;
+  const countShard = async (position: ShardPosition) => {
+    if (usesIndexOnly) {
+      return readKeys(filter, position, { Select: "COUNT", Limit: STEP_KEYS }, now, reading);
+    }
+    const { keys, rest } = await readKeys(filter, position, { Limit: STEP_ROWS }, now, reading);
+    const rows = await readRows(
+      keys.map(({ id }) => id),
+      reading,
+      FILTER_COLUMNS,
+    );
+    return { count: [...rows.values()].filter((row) => matches(row, filter, now)).length, rest };
+  };
+  const [steps, unsent] = await Promise.all([
+    // The rows of one shard are already four requests. More at once would delay the list itself.
+    pMap(shards, countShard, { concurrency: usesIndexOnly ? limits.shardCount : 2 }),
+    isAllSent && cursor === undefined ? countUnsent(now, reading) : 0,
+  ]);
+  const total = steps.reduce((sum, step) => sum + step.count, count - unsent);
+  const next_cursor = writeProgress({ count: total, shards: steps.flatMap(({ rest }) => rest) });
+  return { count: Math.max(0, total), capped: next_cursor !== undefined, next_cursor };
+}
+
+async function countUnsent(now: number, reading: Reading): Promise<number> {
+  const countAll = async (state: c.EventState, cursor?: string): Promise<number> => {
+    const { count, next_cursor } = await countStep({ state }, cursor, now, reading);
+    return next_cursor === undefined ? count : countAll(state, next_cursor);
+  };
+  const [pending, stopped] = await Promise.all([countAll("pending"), countAll("parked")]);
+  return pending + stopped;
+}
+
+/** Counts as far as one step of {@link countStep} gets. */
+export async function countEvents(
+  filter: c.EventFilter,
+  now: number,
+  reading: Reading,
+): Promise<c.Count> {
+  const { count, capped } = await countStep(filter, undefined, now, reading);
+  return { count, capped };
+}
+
+/** The index that serves a filter. `isExact`: the query alone applies the whole filter. */
+function indexFor({ state, event_type, from, to }: c.EventFilter) {
+  if (state === undefined || state === "sent") {
+    const isExact = state === undefined && event_type === undefined;
+    return {
+      index: "timeline",
+      hashKey: "shard",
+      sortKey: "recorded_at",
+      isAscending: false,
+      isExact,
+    };
+  }
+  const isExact = [event_type, from, to].every((one) => one === undefined);
+  return {
+    index: "pending",
+    hashKey: "pending_shard",
+    sortKey: "due_at",
+    isAscending: true,
+    isExact,
+  };
+}
+
+/** The query for one shard of a list, without limit and start key. */
+export function shardQuery(filter: c.EventFilter, shard: string, now: number, { tables }: Reading) {
+  const { index, hashKey, sortKey } = indexFor(filter);
+  const isTimeline = index === "timeline";
+  const first = (isTimeline && filter.from) || "0";
+  const last = isTimeline ? filter.to : filter.state === "stale" ? isoTime(now) : undefined;
+  const partition = { [hashKey]: filter.state === "parked" ? stoppedPartition(shard) : shard };
+  const input = {
+    TableName: tables.ProcessedEvents,
+    IndexName: index,
+    KeyConditionExpression: "#partition = :partition AND #sort BETWEEN :first AND :last",
+    ExpressionAttributeNames: { "#partition": hashKey, "#sort": sortKey },
+    ExpressionAttributeValues: toItem(
+      // Every time sorts before "~". DynamoDB refuses a reversed range, so make it empty.
+      { ":partition": partition[hashKey], ":first": first, ":last": maxOf(first, last ?? "~") },
+      "query",
+    ),
+  };
+  return { partition, input };
+}
+
+const maxOf = (a: string, b: string): string => (a > b ? a : b);
+
+function matches(
+  row: InboxRow,
+  { state, event_type, from, to }: c.EventFilter,
+  now: number,
+): boolean {
+  const { recorded_at = "" } = row;
+  const actual = stateOf(row, now);
+  return (
+    (state === undefined || actual === state || (state === "pending" && actual === "stale")) &&
+    (event_type === undefined || row.event_type === event_type) &&
+    (from === undefined || recorded_at >= from) &&
+    (to === undefined || recorded_at <= to)
+  );
+}
+
+/** Indents JSON and keeps all digits of its numbers. Other text is returned unchanged. */
+export function showJson(text: string): string {
+  const json = parseForCopy(text);
+  return json === undefined ? text : JSON.stringify(json, null, 2);
+}

@@ -1,0 +1,87 @@
+import { GetItemCommand } from "@aws-sdk/client-dynamodb";
+import { GetTopicAttributesCommand } from "@aws-sdk/client-sns";
+import { toItem } from "@todoke/core/dynamodb/attribute-value";
+import { FLAGS_KEY } from "@todoke/core/sweeper/runs";
+import type { ApiContext } from "../base/context.ts";
+import type { Caller } from "../contract/caller.ts";
+import type * as c from "../contract.ts";
+import { listRows } from "../events/events.ts";
+import { readSweeper } from "./overview.ts";
+
+type Result = Omit<c.Check, "id">;
+
+/** Checks what a correct deploy cannot rule out. A check that fails does not affect the others. */
+export async function runChecks(caller: Caller, context: ApiContext): Promise<c.Check[]> {
+  const checks: readonly (readonly [c.Check["id"], () => Promise<Result>])[] = [
+    ["subscriptions", () => subscriptions(context)],
+    ["schedule", () => schedule(caller, context)],
+    ["pending_ttl", () => pendingTtl(context)],
+    ["clock", () => clock(context)],
+  ];
+  return Promise.all(
+    checks.map(async ([id, check]) => {
+      const result = await check().catch((): Result => ({ result: "unknown", facts: {} }));
+      return { id, ...result };
+    }),
+  );
+}
+
+/** A new stage has no subscribers, so only an unconfirmed subscription is a warning. */
+async function subscriptions({ sns, topicArn }: ApiContext): Promise<Result> {
+  const { Attributes = {} } = await sns.send(new GetTopicAttributesCommand({ TopicArn: topicArn }));
+  const confirmed = Number(Attributes.SubscriptionsConfirmed ?? 0);
+  const awaiting_confirmation = Number(Attributes.SubscriptionsPending ?? 0);
+  const otherwise = confirmed === 0 ? "note" : "ok";
+  return {
+    result: awaiting_confirmation > 0 ? "warning" : otherwise,
+    facts: { confirmed, awaiting_confirmation },
+  };
+}
+
+async function schedule(caller: Caller, context: ApiContext): Promise<Result> {
+  const { state, missed_runs, interval_seconds } = await readSweeper(caller, context);
+  const results = {
+    on_schedule: "ok",
+    never_ran: "note",
+    paused: "note",
+    late: "failure",
+    failing: "failure",
+  } as const;
+  return { result: results[state], facts: { state, missed_runs, interval_seconds } };
+}
+
+/** With a TTL, DynamoDB would delete an event that was never published. */
+async function pendingTtl(context: ApiContext): Promise<Result> {
+  const { rows } = await listRows({ state: "pending" }, { limit: 100 }, context.clock(), context);
+  const with_ttl = rows.filter(({ ttl }) => ttl !== undefined).length;
+  return { result: with_ttl === 0 ? "ok" : "failure", facts: { examined: rows.length, with_ttl } };
+}
+
+/** AWS refuses signatures that are five minutes off. */
+const WARNING_SECONDS = 30;
+
+/** Compares the machine's clock, which the sandbox does not move, with DynamoDB's `Date` header. */
+async function clock({ dynamodb, tables }: ApiContext): Promise<Result> {
+  const get = new GetItemCommand({ TableName: tables.Ops, Key: toItem(FLAGS_KEY, "Ops") });
+  let sentAt = Number.NaN;
+  get.middlewareStack.add(
+    (next) => async (args) => {
+      const result = await next(args);
+      // The SDK types it as unknown; over HTTP it is an HttpResponse, with lower-case names.
+      const { headers } = Object(result.response) as {
+        readonly headers?: { readonly date?: string };
+      };
+      sentAt = Date.parse(headers?.date ?? "");
+      return result;
+    },
+    { step: "deserialize" },
+  );
+  await dynamodb.send(get);
+  if (Number.isNaN(sentAt)) return { result: "unknown", facts: {} };
+  // The header has whole seconds, and network time makes our clock look ahead.
+  const ahead_seconds = Math.round((Date.now() - sentAt) / 1_000);
+  return {
+    result: Math.abs(ahead_seconds) < WARNING_SECONDS ? "ok" : "warning",
+    facts: { ahead_seconds },
+  };
+}

@@ -1,0 +1,149 @@
+import {
+  ConditionalCheckFailedException,
+  GetItemCommand,
+  UpdateItemCommand,
+} from "@aws-sdk/client-dynamodb";
+import {
+  GetEventSourceMappingCommand,
+  UpdateEventSourceMappingCommand,
+} from "@aws-sdk/client-lambda";
+import { errorText } from "@todoke/core/base/errors";
+import { abortBefore, type TimeLeft } from "@todoke/core/base/time";
+import { toItem, toPlain } from "@todoke/core/dynamodb/attribute-value";
+import { type Actor, entryOf } from "../activity/activity.ts";
+import { recordDeploy } from "../activity/deploys.ts";
+import type { ConsumerFunction, OperationsContext } from "../base/context.ts";
+import { setColumns } from "../base/items.ts";
+import { ApiProblem } from "../base/problem.ts";
+import { type Caller, errorFor } from "../contract/caller.ts";
+import type * as c from "../contract.ts";
+import { commit } from "../events/actions.ts";
+
+// Pausing the consumer disables its event source mapping. A call to Lambda cannot be part of a
+// transaction, so the request is committed with its audit row first and applied afterwards. If the
+// API dies in between, or Lambda refuses, the sweeper function applies it.
+
+const KEY = { kind: "flag", id: "consumer" } as const;
+
+/** The last request to pause or resume. */
+interface PauseRequest {
+  readonly audit_id: string;
+  readonly paused: boolean;
+  readonly by: string;
+  readonly at: string;
+  readonly reason: string;
+  /** Lambda accepted it. From then on the mapping's state counts, even if it is changed by hand. */
+  readonly applied: boolean;
+  /** Why Lambda refused it last. */
+  readonly error?: string;
+}
+
+/**
+ * Pauses or resumes the consumer. Batches that are being processed are completed.
+ *
+ * @throws ApiProblem if the request could not be committed; nothing has changed then
+ */
+export async function setConsumerPaused(
+  paused: boolean,
+  by: Actor,
+  timeLeft: TimeLeft,
+  context: OperationsContext,
+): Promise<void> {
+  const consumer = linkedConsumer(context);
+  const entry = entryOf(paused ? "consumer.pause" : "consumer.resume", by, context);
+  const { id: audit_id, actor, at, reason = "" } = entry;
+  const request: PauseRequest = { audit_id, paused, by: actor, at, reason, applied: false };
+  const Put = { TableName: context.tables.Ops, Item: toItem({ ...KEY, ...request }, "Ops") };
+  await commit({ entry, effects: [{ Put }], key: by.key }, timeLeft, context);
+  // The request is stored, so a failure here only delays it.
+  await apply(request, consumer, timeLeft, context).catch(() => {});
+}
+
+/** @returns Lambda's error, if it refused */
+async function apply(
+  request: PauseRequest,
+  consumer: ConsumerFunction,
+  timeLeft: TimeLeft,
+  context: OperationsContext,
+): Promise<string | undefined> {
+  const update = { UUID: consumer.mapping, Enabled: !request.paused };
+  const abort = () => ({ abortSignal: abortBefore(timeLeft, 1_000) });
+  const error = await consumer.lambda
+    .send(new UpdateEventSourceMappingCommand(update), abort())
+    .then(() => undefined, errorText);
+  try {
+    const save = new UpdateItemCommand({
+      TableName: context.tables.Ops,
+      Key: toItem(KEY, "Ops"),
+      ConditionExpression: "audit_id = :request",
+      ...setColumns({ applied: error === undefined, error }, { ":request": request.audit_id }),
+    });
+    await context.dynamodb.send(save, abort());
+    return error;
+  } catch (thrown) {
+    if (!(thrown instanceof ConditionalCheckFailedException)) throw thrown;
+    // A newer request exists, and our call may have reached Lambda after its call.
+    const newer = await readRequest(context);
+    return newer && apply(newer, consumer, timeLeft, context);
+  }
+}
+
+/**
+ * The sweeper function calls this on every run. It applies a waiting request and records a deploy.
+ *
+ * @returns the error, if something failed; it never throws
+ */
+export async function watchConsumer(
+  context: OperationsContext,
+  timeLeft: TimeLeft,
+): Promise<string | undefined> {
+  const { consumer } = context;
+  if (consumer === undefined) return undefined;
+  try {
+    const request = await readRequest(context);
+    const isWaiting = request !== undefined && !request.applied;
+    const error = isWaiting ? await apply(request, consumer, timeLeft, context) : undefined;
+    await recordDeploy(context);
+    return error;
+  } catch (error) {
+    return errorText(error);
+  }
+}
+
+const STATES: Readonly<Record<string, c.Consumer["state"]>> = {
+  Disabling: "pausing",
+  Disabled: "paused",
+  Enabling: "resuming",
+};
+
+/** Whether Lambda delivers messages to the consumer, and who paused it. */
+export async function readConsumer(
+  caller: Caller,
+  context: OperationsContext,
+): Promise<c.Consumer> {
+  const { lambda, mapping: UUID } = linkedConsumer(context);
+  const [request, { State = "" }] = await Promise.all([
+    readRequest(context),
+    lambda.send(new GetEventSourceMappingCommand({ UUID })),
+  ]);
+  const pause = request?.paused
+    ? { by: request.by, at: request.at, reason: request.reason }
+    : undefined;
+  if (request?.applied === false) {
+    return { state: pause ? "pausing" : "resuming", pause, error: errorFor(caller, request.error) };
+  }
+  // A deploy passes through `Updating`, and leaves the mapping enabled or disabled as it was.
+  const state = State === "Updating" && pause ? "paused" : (STATES[State] ?? "running");
+  return state === "pausing" || state === "paused" ? { state, pause } : { state };
+}
+
+async function readRequest({ dynamodb, tables }: OperationsContext) {
+  const get = { TableName: tables.Ops, Key: toItem(KEY, "Ops"), ConsistentRead: true };
+  const { Item } = await dynamodb.send(new GetItemCommand(get));
+  return Item && (toPlain(Item) as unknown as PauseRequest); // Only this file writes the row.
+}
+
+function linkedConsumer({ consumer }: OperationsContext): ConsumerFunction {
+  if (consumer === undefined) throw new ApiProblem("not_found");
+  return consumer;
+}

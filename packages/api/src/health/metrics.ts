@@ -1,0 +1,158 @@
+import { paginateQuery, QueryCommand } from "@aws-sdk/client-dynamodb";
+import { inBatches } from "@todoke/core/base/batches";
+import { isoTime } from "@todoke/core/base/time";
+import { toPlain } from "@todoke/core/dynamodb/attribute-value";
+import type { SweepRun } from "@todoke/core/sweeper/runs";
+import {
+  addTo,
+  type CounterName,
+  counterNames,
+  FLUSH_MILLISECONDS,
+  STEPS,
+  type Step,
+  type Sums,
+} from "@todoke/core/telemetry/counters";
+import { histogramOf, percentile, sizeOf } from "@todoke/core/telemetry/latency";
+import { listDeploys } from "../activity/deploys.ts";
+import type { OperationsContext } from "../base/context.ts";
+import { ApiProblem } from "../base/problem.ts";
+import type * as c from "../contract.ts";
+
+const HOUR_MILLISECONDS = 3_600_000;
+const MOST_POINTS = 2_000;
+
+/**
+ * The figures of a time range. Charts and tiles use the same answer, so they agree.
+ *
+ * @throws ApiProblem invalid_request for more than 2,000 points
+ */
+export async function readMetrics(
+  query: c.MetricsQuery,
+  context: OperationsContext,
+): Promise<c.Metrics> {
+  const { step } = query;
+  const { milliseconds } = STEPS[step];
+  const to = query.to === undefined ? context.clock() : Date.parse(query.to);
+  const usual = step === "minute" ? HOUR_MILLISECONDS : 24 * HOUR_MILLISECONDS;
+  const from = query.from === undefined ? to - usual : Date.parse(query.from);
+  if (from > to || (to - from) / milliseconds > MOST_POINTS) {
+    const message = `is later than \`to\`, or more than ${MOST_POINTS} ${step}s earlier`;
+    throw new ApiProblem("invalid_request", { issues: [{ path: "from", message }] });
+  }
+  const range = { from: isoTime(from), to: isoTime(to) };
+  const [figures, runs, deploys] = await Promise.all([
+    readFigures(step, from, to, context),
+    readRuns(range, context),
+    listDeploys(context),
+  ]);
+  const inRange = deploys.filter(({ at }) => at >= range.from && at <= range.to);
+  return { ...range, step, ...figures, runs, deploys: inRange };
+}
+
+/** A day of runs, which fits one page of a query. */
+const RUNS = 1_500;
+const RUN_POINTS = 300;
+
+/**
+ * What sweeps left pending, oldest first. Several runs become one point with their highest values,
+ * so that no peak is missing from the chart.
+ */
+async function readRuns(
+  { from, to }: { readonly from: string; readonly to: string },
+  { dynamodb, tables }: OperationsContext,
+): Promise<c.Metrics["runs"]> {
+  const { Items = [] } = await dynamodb.send(
+    new QueryCommand({
+      TableName: tables.Ops,
+      KeyConditionExpression: "kind = :kind AND id BETWEEN :from AND :to",
+      // An id is a time and a random suffix, and `~` sorts after every suffix.
+      ExpressionAttributeValues: {
+        ":kind": { S: "run" },
+        ":from": { S: from },
+        ":to": { S: `${to}~` },
+      },
+      ScanIndexForward: false,
+      Limit: RUNS,
+    }),
+  );
+  // Only the sweeper writes rows of this kind.
+  const runs = Items.map((item) => toPlain(item) as unknown as SweepRun).toReversed();
+  const measured = runs.filter(({ status }) => status !== "paused");
+  const maxEntries = Math.max(1, Math.ceil(measured.length / RUN_POINTS));
+  return inBatches(measured, { maxEntries }).map((batch) => ({
+    started_at: batch[0]?.started_at ?? from,
+    remaining: Math.max(...batch.map(({ remaining }) => remaining)),
+    oldest_pending_seconds: Math.max(...batch.map((run) => run.oldest_pending_seconds)),
+  }));
+}
+
+/**
+ * The counters between two times, oldest first, with zeros for periods that have no row.
+ *
+ * @param from epoch milliseconds, like `to`; the periods that contain them are included
+ */
+export async function readFigures(
+  step: Step,
+  from: number,
+  to: number,
+  { dynamodb, tables, clock }: OperationsContext,
+): Promise<Pick<c.Metrics, "points" | "total" | "latency" | "latency_by_type">> {
+  const { idLength, milliseconds } = STEPS[step];
+  const periodOf = (time: number) => isoTime(time).slice(0, idLength);
+  const query = {
+    TableName: tables.Ops,
+    KeyConditionExpression: "kind = :kind AND id BETWEEN :from AND :to",
+    ExpressionAttributeValues: {
+      ":kind": { S: step },
+      ":from": { S: periodOf(from) },
+      ":to": { S: `${periodOf(to)}~` },
+    },
+  };
+  const total: Sums = new Map();
+  const byPeriod = new Map<string, Sums>();
+  const byType = new Map<string, Sums>();
+  for await (const { Items = [] } of paginateQuery({ client: dynamodb }, query)) {
+    for (const { kind, id: key, ttl, ...columns } of Items) {
+      const counts = Object.entries(columns).map(([name, { N }]) => [name, Number(N)] as const);
+      const id = key?.S ?? "";
+      const [period, type] = [id.slice(0, idLength), id.slice(idLength + 1)];
+      addTo(total, counts);
+      byPeriod.set(period, addTo(byPeriod.get(period) ?? new Map(), counts));
+      if (type !== "") byType.set(type, addTo(byType.get(type) ?? new Map(), counts));
+    }
+  }
+
+  const points: c.Metrics["points"] = [];
+  for (let start = from - (from % milliseconds); start <= to; start += milliseconds) {
+    points.push({
+      at: isoTime(start),
+      ...figuresOf(byPeriod.get(periodOf(start)) ?? new Map()),
+      ...(start + milliseconds + FLUSH_MILLISECONDS > clock() ? { unfinished: true } : {}),
+    });
+  }
+  const latency_by_type = [...byType]
+    .map(([event_type, sums]) => ({ event_type, ...latencyOf(sums) }))
+    .toSorted((a, b) => a.event_type.localeCompare(b.event_type));
+  return { points, total: figuresOf(total), latency: latencyOf(total), latency_by_type };
+}
+
+function figuresOf(sums: Sums): c.Figures {
+  const counts = counterNames.map((name) => [name, sums.get(name) ?? 0]);
+  const histogram = histogramOf("recorded", sums);
+  return {
+    // Object.fromEntries widens the keys, which are exactly counterNames.
+    ...(Object.fromEntries(counts) as Record<CounterName, number>),
+    p50_ms: percentile(histogram, 0.5),
+    p95_ms: percentile(histogram, 0.95),
+  };
+}
+
+function latencyOf(sums: Sums): c.Metrics["latency"] {
+  const histogram = histogramOf("received", sums);
+  return {
+    count: sizeOf(histogram),
+    p50_ms: percentile(histogram, 0.5),
+    p95_ms: percentile(histogram, 0.95),
+    p99_ms: percentile(histogram, 0.99),
+  };
+}

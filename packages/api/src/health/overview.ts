@@ -1,0 +1,244 @@
+import { GetItemCommand, QueryCommand } from "@aws-sdk/client-dynamodb";
+import { limits } from "@todoke/core/base/limits";
+import { isoTime } from "@todoke/core/base/time";
+import { toItem, toPlain } from "@todoke/core/dynamodb/attribute-value";
+import { allShards } from "@todoke/core/inbox/row";
+import { FLAGS_KEY, type SweepRun } from "@todoke/core/sweeper/runs";
+import { listNewest } from "../activity/activity.ts";
+import { recordDeploy } from "../activity/deploys.ts";
+import type { ApiContext } from "../base/context.ts";
+import { within } from "../base/deadline.ts";
+import { type Caller, errorFor, may } from "../contract/caller.ts";
+import type * as c from "../contract.ts";
+import { countDeadLetters, pageOfGroups } from "../dead-letters/groups.ts";
+import { NO_END_TIME } from "../events/actions.ts";
+import { countEvents, readRows, shardQuery } from "../events/events.ts";
+import { causesOf } from "./causes.ts";
+import { readConsumer } from "./consumer.ts";
+import { readFigures } from "./metrics.ts";
+import { readOutages } from "./outages.ts";
+import type { Prober } from "./prober.ts";
+import {
+  appErrorFor,
+  countNewUndelivered,
+  readQueueState,
+  readSubscribers,
+} from "./subscribers.ts";
+
+const READ_TIMEOUT_MILLISECONDS = 8_000;
+/** More cards would hide the other problems. The Dead letters page lists all groups. */
+const GROUPS = 5;
+
+/**
+ * Finds the current problems on the whole path of an event, from the queue to the subscribers. It
+ * takes about fifty small requests, whatever the size of the tables.
+ *
+ * If SQS, SNS or Lambda does not answer, the answer says so and has everything else.
+ *
+ * @throws ApiProblem `unavailable`, or the SDK's error, if DynamoDB does not answer
+ */
+export async function readOverview(
+  caller: Caller,
+  probe: Prober,
+  context: ApiContext,
+): Promise<c.Overview> {
+  const unanswered = new Set<c.Overview["unanswered"][number]>();
+  const required = <T>(read: Promise<T>) => within(READ_TIMEOUT_MILLISECONDS, "DynamoDB", read);
+  const optional = <T>(service: "SQS" | "SNS" | "Lambda", read: Promise<T>) =>
+    within(READ_TIMEOUT_MILLISECONDS, service, read).catch(() => void unanswered.add(service));
+
+  const [
+    { runs, hasCounters, ...stored },
+    event_queue,
+    newUndelivered = 0,
+    subscribers,
+    consumer,
+    deploys,
+  ] = await Promise.all([
+    required(readTables(caller, context)),
+    optional("SQS", readEventQueue(context)),
+    optional("SQS", countNewUndelivered(context)),
+    optional("SNS", readSubscribers(caller, context)),
+    context.consumer && optional("Lambda", readConsumer(caller, context)),
+    optional("Lambda", recordDeploy(context)),
+  ]);
+  const { backlog } = stored;
+  const deployedAt = deploys?.[0]?.at;
+  const hasMessages = !event_queue || event_queue.waiting + event_queue.in_flight > 0;
+  const probed = await probe({ hasMessages, deployedAt });
+  if (!probed.isKnown) unanswered.add("Lambda");
+  const outages = await required(readOutages({ probed, hasMessages, backlog, runs }, context));
+
+  // Not their sum: during an import a notification is in both.
+  const undelivered = Math.max(stored.undelivered, newUndelivered);
+  const state = { ...stored, undelivered, event_queue, subscribers, consumer };
+  const causes = causesOf({
+    ...state,
+    ...outages,
+    runs,
+    hasRetried: hasMessages && (await required(hasRetried(context))),
+    recovered: probed.recovered,
+    now: context.clock(),
+  });
+  return {
+    causes: causes.map((cause) => ({ ...cause, error: errorOf(cause, caller) })),
+    unanswered: [...unanswered].toSorted(),
+    is_new: !hasCounters && !hasMessages && backlog.pending.count === 0,
+    ...state,
+    backlog: { ...backlog, last_error: errorFor(caller, backlog.last_error) },
+    deployed_at: deployedAt,
+    log_url: may(caller, "operator") ? logUrl(context) : undefined,
+  };
+}
+
+function errorOf({ source, error }: c.Cause, caller: Caller): string | undefined {
+  const isOfApp = source === "consumer" || source === "postgres";
+  return isOfApp && error !== undefined ? appErrorFor(caller, error) : errorFor(caller, error);
+}
+
+function logUrl({ settings: { logs } }: ApiContext): string | undefined {
+  if (logs === undefined) return undefined;
+  // The console encodes its fragment twice, with `$` for `%`.
+  const group = encodeURIComponent(logs.group).replaceAll("%", "$25");
+  const page = `https://${logs.region}.console.aws.amazon.com/cloudwatch/home?region=${logs.region}`;
+  return `${page}#logsV2:log-groups/log-group/${group}`;
+}
+
+async function readTables(caller: Caller, context: ApiContext) {
+  const [backlog, sweeper, runs, hours, dead_letters, failed, undelivered] = await Promise.all([
+    readBacklog(context),
+    readSweeper(caller, context),
+    listNewest<SweepRun>("run", { limit: 3 }, context),
+    listNewest("hour", { limit: 1 }, context),
+    countDeadLetters(context),
+    pageOfGroups({ kind: "dead_letter", limit: Infinity }, caller, context),
+    pageOfGroups({ kind: "undelivered", limit: Infinity }, caller, context),
+  ]);
+  return {
+    backlog,
+    sweeper,
+    runs: runs.rows,
+    hasCounters: hours.rows.length > 0,
+    // From the same read as the groups, so that the cards and the tile agree.
+    dead_letters: { ...dead_letters, count: failed.count },
+    undelivered: undelivered.count,
+    groups: [failed, undelivered].flatMap(({ items }) =>
+      items.toSorted((a, b) => Number(b.ongoing) - Number(a.ongoing)).slice(0, GROUPS),
+    ),
+  };
+}
+
+async function hasRetried(context: ApiContext): Promise<boolean> {
+  const now = context.clock();
+  const from = now - (limits.visibilitySeconds + 60) * 1_000;
+  return (await readFigures("minute", from, now, context)).total.given_back > 0;
+}
+
+/** What the queue holds, and what the consumer counted in this minute and the one before. */
+async function readEventQueue(context: ApiContext): Promise<c.Overview["event_queue"]> {
+  const now = context.clock();
+  const [queue, { total }] = await Promise.all([
+    readQueueState(context.queues.events, context),
+    readFigures("minute", now - 60_000, now, context),
+  ]);
+  return {
+    ...queue,
+    recorded: total.recorded + total.duplicates + total.superseded,
+    refused: total.given_back,
+  };
+}
+
+/** Per shard. Ids are spread evenly, so about 16,000 pending events are counted exactly. */
+const KEYS = 1_000;
+const OLDEST_ROWS = 100;
+
+/**
+ * Queries each shard, then reads the rows that are due first. An attempt postpones a row by about
+ * ten minutes at most, so the oldest events are among them.
+ */
+async function readBacklog(context: ApiContext): Promise<c.Overview["backlog"]> {
+  const now = context.clock();
+  const [parked, ...shards] = await Promise.all([
+    countEvents({ state: "parked" }, now, context),
+    ...allShards().map((shard) => {
+      const { input } = shardQuery({ state: "pending" }, shard, now, context);
+      return context.dynamodb.send(new QueryCommand({ ...input, Limit: KEYS }));
+    }),
+  ]);
+  const isDue = ({ due_at }: { readonly due_at?: { S?: string | undefined } }) =>
+    (due_at?.S ?? "") <= isoTime(now);
+  const keys = shards.flatMap(({ Items = [] }) => Items);
+  const cut = shards.filter(({ LastEvaluatedKey }) => LastEvaluatedKey !== undefined);
+  const first = keys
+    .toSorted((a, b) => ((a.due_at?.S ?? "") < (b.due_at?.S ?? "") ? -1 : 1))
+    .slice(0, OLDEST_ROWS);
+  const rows = await readRows(
+    first.flatMap(({ event_id }) => event_id?.S ?? []),
+    context,
+  );
+  const pending = [...rows.values()]
+    .filter(({ status, parked_at }) => status === "pending" && parked_at === undefined)
+    .toSorted((a, b) => ((a.recorded_at ?? "") < (b.recorded_at ?? "") ? -1 : 1));
+  return {
+    pending: { count: keys.length, capped: cut.length > 0 },
+    stale: {
+      count: keys.filter(isDue).length,
+      capped: cut.some(({ Items = [] }) => Items.every(isDue)),
+    },
+    oldest_at: pending[0]?.recorded_at,
+    last_error: pending.find(({ last_error }) => last_error)?.last_error,
+    parked,
+  };
+}
+
+/** A run that timed out keeps the status `running`. */
+const wasKilled = (run: SweepRun, now: number): boolean =>
+  run.status === "running" &&
+  now - Date.parse(run.started_at) > limits.sweeperTimeoutSeconds * 1_000;
+
+/** The sweeper's state, from its last runs and its pause. */
+export async function readSweeper(caller: Caller, context: ApiContext): Promise<c.Sweeper> {
+  const { dynamodb, tables, clock, settings } = context;
+  const Key = toItem(FLAGS_KEY, "Ops");
+  const get = new GetItemCommand({ TableName: tables.Ops, Key, ConsistentRead: true });
+  const [{ Item }, { rows }] = await Promise.all([
+    dynamodb.send(get),
+    listNewest<SweepRun>("run", { limit: 2 }, context),
+  ]);
+  const now = clock();
+  const pause = pauseIn(Item ? toPlain(Item) : {}, now);
+  const [last, before] = rows;
+  const interval = settings.sweepIntervalSeconds * 1_000;
+  const startedAt = Date.parse(last?.started_at ?? "");
+  const missed = Math.max(0, Math.floor((now - startedAt) / interval) - 1) || 0;
+  // One run may be skipped, and a run may write its row only at its end.
+  const isLate = now - startedAt > 2 * interval + limits.sweeperTimeoutSeconds * 1_000;
+  // A run in progress has no result yet.
+  const ended = last?.status === "running" && !wasKilled(last, now) ? before : last;
+  const state = (): c.Sweeper["state"] => {
+    if (pause) return "paused";
+    if (last === undefined) return "never_ran";
+    if (isLate) return "late";
+    // `topic_fault` is an outage of SNS, not a failure of the sweeper.
+    return ended && (ended.status === "failed" || wasKilled(ended, now))
+      ? "failing"
+      : "on_schedule";
+  };
+  return {
+    state: state(),
+    pause,
+    last_run: last && { ...last, error: errorFor(caller, last.error) },
+    missed_runs: missed,
+    next_run_at: last && isoTime(startedAt + interval),
+    interval_seconds: settings.sweepIntervalSeconds,
+    max_attempts: limits.maxAttempts,
+  };
+}
+
+function pauseIn(flags: Readonly<Record<string, unknown>>, now: number): c.Pause | undefined {
+  const { paused, paused_by = "", paused_at = "", paused_reason = "" } = flags;
+  const until = String(flags.paused_until ?? NO_END_TIME);
+  if (paused !== true || until <= isoTime(now)) return undefined;
+  const pause = { by: String(paused_by), at: String(paused_at), reason: String(paused_reason) };
+  return until === NO_END_TIME ? pause : { ...pause, until };
+}

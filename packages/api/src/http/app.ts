@@ -1,0 +1,54 @@
+import { OpenAPIHono } from "@hono/zod-openapi";
+import type { ApiContext } from "../base/context.ts";
+import { ApiProblem } from "../base/problem.ts";
+import { type Env, middleware, onError, problem } from "./middleware.ts";
+import { activityRoutes } from "./routes/activity.ts";
+import { deadLetterRoutes } from "./routes/dead-letters.ts";
+import { eventsRoutes } from "./routes/events.ts";
+import { sandboxRoutes } from "./routes/sandbox.ts";
+import { searchRoutes } from "./routes/search.ts";
+import { serviceRoutes } from "./routes/service.ts";
+import { statusRoutes } from "./routes/status.ts";
+import { sweeperRoutes } from "./routes/sweeper.ts";
+
+/** For `hc<Api>`. It includes the sandbox's routes; `GET /me` says whether a stage has them. */
+export type Api = ReturnType<typeof createApi>;
+
+/** Creates the operations API. The host, Lambda or the local system, supplies `context`. */
+export function createApi(context: ApiContext) {
+  const routes = new OpenAPIHono<Env>()
+    .route("/", serviceRoutes(context))
+    .route("/", statusRoutes(context))
+    .route("/", searchRoutes(context))
+    .route("/", eventsRoutes(context))
+    .route("/", deadLetterRoutes(context))
+    .route("/", sweeperRoutes(context))
+    .route("/", activityRoutes(context))
+    .route("/", sandboxRoutes(context));
+
+  const app = new OpenAPIHono<Env>({
+    defaultHook: (result) => {
+      if (result.success) return;
+      const issues = result.error.issues.map(({ path, message }) => ({
+        path: path.join("."),
+        message,
+      }));
+      throw new ApiProblem("invalid_request", { issues });
+    },
+  });
+  app.use("*", ...middleware(context));
+  app.onError(onError);
+  app.notFound((http) => problem(http, new ApiProblem("not_found")));
+  const api = app.route("/api/v1", routes);
+  app.openAPIRegistry.registerComponent("securitySchemes", "bearer", {
+    type: "http",
+    scheme: "bearer",
+  });
+  app.openAPIRegistry.registerComponent("securitySchemes", "opsToken", {
+    type: "apiKey",
+    in: "header",
+    name: "X-Ops-Token",
+  });
+  app.doc31("/api/openapi.json", { openapi: "3.1.0", info: { title: "Todoke", version: "1" } });
+  return api;
+}

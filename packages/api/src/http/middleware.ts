@@ -1,0 +1,179 @@
+import { randomUUID } from "node:crypto";
+import { errorName, errorText } from "@todoke/core/base/errors";
+import { isoTime, type TimeLeft } from "@todoke/core/base/time";
+import type { Context, ErrorHandler, MiddlewareHandler } from "hono";
+import { bodyLimit } from "hono/body-limit";
+import { HTTPException } from "hono/http-exception";
+import { routePath } from "hono/route";
+import { secureHeaders } from "hono/secure-headers";
+import { timeout } from "hono/timeout";
+import { lambdaBytes, MAX_ANSWER_BYTES } from "../base/answer-size.ts";
+import type { ApiContext } from "../base/context.ts";
+import { ApiProblem } from "../base/problem.ts";
+import type { Caller } from "../contract/caller.ts";
+import { type Problem, type ProblemCode, problemCodes } from "../contract.ts";
+import type { Access } from "./access.ts";
+import { isCrossSite } from "./local-origin.ts";
+
+/** Values that handlers read from Hono's context. */
+export interface Env {
+  Variables: {
+    request_id: string;
+    access: Access;
+    /** Set by `allow`, before any handler of a route that is not public. */
+    caller: Caller;
+    timeLeft: TimeLeft;
+  };
+}
+
+/** CloudFront waits 30 s for an answer, and the function has 28. */
+const TIMEOUT_MILLISECONDS = 25_000;
+
+/** Enough for 5,000 message ids. A job's selection must also fit its row. */
+const BODY_BYTES = 256 * 1_024;
+
+/** A corrected message of 1 MiB, escaped as a JSON string. */
+const CORRECTION_BYTES = 3 * 1_024 * 1_024;
+
+const headers = secureHeaders({
+  // API answers are never rendered.
+  contentSecurityPolicy: { defaultSrc: ["'none'"], frameAncestors: ["'none'"] },
+  strictTransportSecurity: "max-age=63072000; includeSubDomains",
+  xFrameOptions: "DENY",
+});
+
+/**
+ * The middleware of every route.
+ *
+ * Cross-site requests cannot act: the token travels in a header, and writes must be JSON. Both need
+ * a CORS preflight, which the API never allows. Without authentication, the host and the origin
+ * must be this machine.
+ */
+export const middleware = (context: ApiContext): MiddlewareHandler<Env>[] => [
+  requestValues(context),
+  headers,
+  log(context),
+  timeout(TIMEOUT_MILLISECONDS),
+  async (http, next) => {
+    const { method } = http.req;
+    const { host } = new URL(http.req.url);
+    const isLocal = context.access.mode === "none";
+    if (isLocal && isCrossSite({ host, origin: http.req.header("origin") })) {
+      throw new ApiProblem("foreign_origin");
+    }
+    if (context.settings.readOnly && !["GET", "HEAD"].includes(method))
+      throw new ApiProblem("read_only");
+    await next();
+  },
+  limitRequestSize,
+  limitAnswerSize,
+];
+
+const limitRequestSize: MiddlewareHandler<Env> = (http, next) => {
+  const isCorrection = /^\/api\/v1\/dead-letters\/[^/]+\/(check|correct)$/.test(http.req.path);
+  const maxSize = isCorrection ? CORRECTION_BYTES : BODY_BYTES;
+  const onError = () => {
+    throw new ApiProblem("body_too_large", { detail: `The limit is ${maxSize / 1_024} KiB.` });
+  };
+  return bodyLimit({ maxSize, onError })(http, next);
+};
+
+/**
+ * Routes keep their answers small. If one is still too large, the caller gets a problem that says
+ * so instead of Lambda's 502, and the local system behaves as AWS does.
+ */
+const limitAnswerSize: MiddlewareHandler<Env> = async (http, next) => {
+  await next();
+  if (lambdaBytes(await http.res.clone().text()) > MAX_ANSWER_BYTES) {
+    throw new ApiProblem("answer_too_large");
+  }
+};
+
+/** Set by Hono's Lambda adapter. */
+interface Bindings {
+  readonly lambdaContext?: {
+    readonly awsRequestId: string;
+    getRemainingTimeInMillis(): number;
+  };
+}
+
+const requestValues =
+  ({ access, clock }: ApiContext): MiddlewareHandler<Env> =>
+  async (http, next) => {
+    const { lambdaContext }: Bindings = http.env ?? {};
+    // A monotonic clock, because the sandbox moves `clock`.
+    const end = performance.now() + TIMEOUT_MILLISECONDS;
+    const lambdaLeft = () => lambdaContext?.getRemainingTimeInMillis() ?? Number.POSITIVE_INFINITY;
+    http.set("access", access);
+    // Never taken from the client, which could send the id of another request.
+    http.set("request_id", lambdaContext?.awsRequestId ?? randomUUID());
+    http.set("timeLeft", () => Math.min(end - performance.now(), lambdaLeft()));
+    await next();
+    http.header("x-request-id", http.get("request_id"));
+    http.header("x-time", isoTime(clock()));
+    http.header("cache-control", "no-store");
+  };
+
+const log =
+  (context: ApiContext): MiddlewareHandler<Env> =>
+  async (http, next) => {
+    const startedAt = performance.now();
+    await next();
+    const { status } = http.res;
+    const { error } = http;
+    context.log({
+      level: status >= 500 ? "error" : status >= 400 ? "warn" : "info",
+      request_id: http.get("request_id"),
+      method: http.req.method,
+      route: routePath(http, -1),
+      status,
+      duration_ms: Math.round(performance.now() - startedAt),
+      // Unset on public routes and when authentication fails.
+      name: (http.get("caller") as Caller | undefined)?.name,
+      code: error && toProblem(error).code,
+      error: error && !(error instanceof ApiProblem) ? errorText(error) : undefined,
+    });
+  };
+
+/** Maps any error to a problem code. AWS's messages go only to the log. */
+function toProblem(error: unknown): ApiProblem {
+  if (error instanceof ApiProblem) return error;
+  if (error instanceof HTTPException)
+    return new ApiProblem(honoCodes[error.status] ?? "internal_error");
+  // Checked first: the SDK also names a broken connection TimeoutError.
+  if (isTransient(error)) return new ApiProblem("unavailable");
+  const isTimeout = ["TimeoutError", "AbortError"].includes(errorName(error));
+  return new ApiProblem(isTimeout ? "timed_out" : "internal_error");
+}
+
+const honoCodes: Readonly<Record<number, ProblemCode>> = {
+  400: "invalid_request",
+  415: "not_json",
+  504: "timed_out",
+};
+
+/** Whether AWS or the network failed, so that a retry may succeed. */
+function isTransient(error: unknown): boolean {
+  const { code, $fault } = Object(error) as { readonly code?: unknown; readonly $fault?: unknown };
+  return (
+    $fault === "server" ||
+    /^E[A-Z]+$/.test(String(code)) ||
+    /Throttl|ThroughputExceeded|RequestLimit|ResourceNotFound|QueueDoesNotExist/.test(
+      errorName(error),
+    )
+  );
+}
+
+/** Answers an error as RFC 9457 problem details. */
+export const onError: ErrorHandler<Env> = (error, http) => problem(http, toProblem(error));
+
+export function problem(http: Context<Env>, { code, more }: ApiProblem): Response {
+  const status = problemCodes[code];
+  const title = code.replaceAll("_", " ");
+  const body: Problem = { title, status, code, request_id: http.get("request_id"), ...more };
+  return http.body(JSON.stringify(body), status, {
+    "content-type": "application/problem+json",
+    ...(status === 401 ? { "www-authenticate": 'Bearer realm="todoke"' } : {}),
+    ...(status === 405 ? { allow: "GET, HEAD" } : {}),
+  });
+}

@@ -1,0 +1,69 @@
+import { createRoute, type RouteConfig, z } from "@hono/zod-openapi";
+import type { Context, MiddlewareHandler } from "hono";
+import type { Actor } from "../activity/activity.ts";
+import { ApiProblem } from "../base/problem.ts";
+import { may } from "../contract/caller.ts";
+import * as c from "../contract.ts";
+import type { Env } from "./middleware.ts";
+
+type Method = "get" | "post" | "put";
+type Request = NonNullable<RouteConfig["request"]>;
+
+const problem = {
+  description: "A problem with a stable code",
+  content: { "application/problem+json": { schema: c.Problem } },
+};
+
+/** Authenticates the caller and requires at least this role. */
+const allow =
+  (role: c.Role): MiddlewareHandler<Env> =>
+  async (http, next) => {
+    const caller = await http.get("access").authenticate(http.req.raw.headers);
+    http.set("caller", caller);
+    if (!may(caller, role)) throw new ApiProblem("forbidden", { role });
+    await next();
+  };
+
+/**
+ * Declares a route that answers with JSON or a problem. The role is checked before the request is
+ * validated, and appears in the OpenAPI document as `x-role`.
+ */
+export function route<
+  M extends Method,
+  P extends string,
+  Answer extends z.ZodType,
+  R extends Request = Record<never, never>,
+>(method: M, path: P, role: c.Role | "public", summary: string, answer: Answer, request?: R) {
+  const config = {
+    method,
+    path,
+    summary,
+    tags: [path.split("/")[1] ?? ""],
+    // If `request` is omitted, R is the empty record.
+    request: (request ?? {}) as R,
+    responses: {
+      200: { description: "Done", content: { "application/json": { schema: answer } } },
+      // Not `default`: its type includes successful statuses, so clients could not narrow by `ok`.
+      "4XX": problem,
+      "5XX": problem,
+    },
+    security: role === "public" ? [] : [{ bearer: [] }, { opsToken: [] }],
+    "x-role": role,
+    ...(role === "public" ? {} : { middleware: allow(role) }),
+  };
+  // Drops only the middleware's type, which handlers do not need.
+  return createRoute(config as Omit<typeof config, "middleware">);
+}
+
+/** The request of a write: a JSON body, and an optional key that makes retries safe for a week. */
+export const body = <Schema extends z.ZodType>(schema: Schema) => ({
+  headers: z.object({ "idempotency-key": z.string().min(8).max(200).optional() }),
+  body: { required: true as const, content: { "application/json": { schema } } },
+});
+
+/** The caller and the reason of a manual action. */
+export const actorOf = (http: Context<Env>, { reason }: { readonly reason: string }): Actor => ({
+  name: http.get("caller").name,
+  reason,
+  key: http.req.header("idempotency-key"),
+});

@@ -1,0 +1,18 @@
+import { OpenAPIHono } from "@hono/zod-openapi";
+import { listActivity } from "../../activity/activity.ts";
+import type { ApiContext } from "../../base/context.ts";
+import * as c from "../../contract.ts";
+import { readJobs } from "../../jobs/jobs.ts";
+import type { Env } from "../middleware.ts";
+import { route } from "../route.ts";
+
+export const activityRoutes = (context: ApiContext) =>
+  new OpenAPIHono<Env>().openapi(
+    route("get", "/activity", "viewer", "List manual actions, newest first", c.ActivityPage, {
+      query: c.PageQuery,
+    }),
+    async (http) => {
+      const jobsOf = (ids: readonly string[]) => readJobs(ids, http.get("caller"), context);
+      return http.json(await listActivity(http.req.valid("query"), jobsOf, context), 200);
+    },
+  );

@@ -1,0 +1,139 @@
+import { OpenAPIHono, z } from "@hono/zod-openapi";
+import type { ApiContext } from "../../base/context.ts";
+import * as c from "../../contract.ts";
+import { republish, unpark } from "../../events/actions.ts";
+import { countStep, listRows, toEvent } from "../../events/events.ts";
+import { readDeliveries } from "../../lookup/deliveries.ts";
+import { viewBusinessRow, viewEvent } from "../../lookup/event-detail.ts";
+import type { Env } from "../middleware.ts";
+import { actorOf, body, route } from "../route.ts";
+
+const event = { params: z.object({ event_id: c.EventId }) };
+
+export const eventsRoutes = (context: ApiContext) =>
+  new OpenAPIHono<Env>()
+    .openapi(
+      route("get", "/events", "viewer", "List events", c.EventPage, { query: c.EventQuery }),
+      async (http) => {
+        const { limit, cursor, ...filter } = http.req.valid("query");
+        const { rows, next } = await listRows(filter, { limit, cursor }, context.clock(), context);
+        const items = rows.map((row) => toEvent(row, context.clock(), http.get("caller")));
+        return http.json({ items, ...(next && { next_cursor: next }) }, 200);
+      },
+    )
+    .openapi(
+      route("get", "/event-count", "viewer", "Count events", c.EventCount, {
+        query: c.EventCountQuery,
+      }),
+      async (http) => {
+        const { cursor, ...filter } = http.req.valid("query");
+        return http.json(await countStep(filter, cursor, context.clock(), context), 200);
+      },
+    )
+    .openapi(
+      route(
+        "get",
+        "/events/{event_id}/deliveries",
+        "viewer",
+        "Get an event's state at each subscriber",
+        c.Deliveries,
+        event,
+      ),
+      async (http) => {
+        const { event_id } = http.req.valid("param");
+        return http.json(
+          { items: await readDeliveries(event_id, http.get("caller"), context) },
+          200,
+        );
+      },
+    )
+    .openapi(
+      route(
+        "get",
+        "/events/{event_id}/rows/{index}",
+        "operator",
+        "Get one business row of an event",
+        c.BusinessRow,
+        { params: event.params.extend({ index: z.coerce.number().int().min(0) }) },
+      ),
+      async (http) => {
+        const { event_id, index } = http.req.valid("param");
+        return http.json(await viewBusinessRow(event_id, index, context), 200);
+      },
+    )
+    .openapi(
+      route(
+        "get",
+        "/event-types",
+        "viewer",
+        "List the types of the latest 100 events",
+        c.EventTypes,
+      ),
+      async (http) => {
+        const { rows } = await listRows({}, { limit: 100 }, context.clock(), context);
+        const event_types = [...new Set(rows.flatMap(({ event_type }) => event_type ?? []))];
+        return http.json({ event_types: event_types.toSorted() }, 200);
+      },
+    )
+    .openapi(
+      route(
+        "get",
+        "/events/{event_id}",
+        "viewer",
+        "Get one event with its timeline",
+        c.EventDetail,
+        { ...event, query: z.object({ include: z.literal("receipt").optional() }) },
+      ),
+      async (http) =>
+        http.json(
+          await viewEvent(
+            http.req.valid("param").event_id,
+            http.req.valid("query"),
+            http.get("caller"),
+            context,
+          ),
+          200,
+        ),
+    )
+    .openapi(
+      route(
+        "post",
+        "/events/{event_id}/republish",
+        "operator",
+        "Publish one event now",
+        c.Republished,
+        { ...event, ...body(c.RepublishBody) },
+      ),
+      async (http) => {
+        const { force, ...body } = http.req.valid("json");
+        const { event_id } = http.req.valid("param");
+        return http.json(
+          await republish(
+            event_id,
+            { ...actorOf(http, body), force },
+            http.get("timeLeft"),
+            context,
+          ),
+          200,
+        );
+      },
+    )
+    .openapi(
+      route(
+        "post",
+        "/events/{event_id}/unpark",
+        "operator",
+        "Restart retries for a stopped event",
+        c.Done,
+        { ...event, ...body(c.ActionBody) },
+      ),
+      async (http) => {
+        await unpark(
+          http.req.valid("param").event_id,
+          actorOf(http, http.req.valid("json")),
+          http.get("timeLeft"),
+          context,
+        );
+        return http.json({ done: true } as const, 200);
+      },
+    );

@@ -1,0 +1,69 @@
+import { OpenAPIHono, z } from "@hono/zod-openapi";
+import type { ApiContext } from "../../base/context.ts";
+import * as c from "../../contract.ts";
+import { createJob, stopJob } from "../../jobs/jobs.ts";
+import { listJobs, listResults } from "../../jobs/view.ts";
+import type { Env } from "../middleware.ts";
+import { actorOf, body, route } from "../route.ts";
+
+const params = z.object({ job_id: z.string().min(1).max(100) });
+
+export const jobRoutes = (context: ApiContext) =>
+  new OpenAPIHono<Env>()
+    .openapi(
+      route("get", "/jobs", "viewer", "List jobs, newest first", c.JobPage, { query: c.PageQuery }),
+      async (http) =>
+        http.json(await listJobs(http.req.valid("query"), http.var.caller, context), 200),
+    )
+    .openapi(
+      route(
+        "post",
+        "/jobs",
+        "operator",
+        "Start a job. Answers when it ends, or after 20 seconds",
+        c.Job,
+        body(c.JobBody),
+      ),
+      async (http) => {
+        const { caller, timeLeft } = http.var;
+        const key = http.req.header("idempotency-key");
+        const job = await createJob(http.req.valid("json"), caller, key, timeLeft, context);
+        return http.json(job, 200);
+      },
+    )
+    .openapi(
+      route("get", "/jobs/{job_id}", "viewer", "Read a job", c.JobDetail, { params }),
+      async (http) => {
+        const { job_id } = http.req.valid("param");
+        const { job, items } = await listResults(
+          job_id,
+          { limit: 1_000 },
+          http.var.caller,
+          context,
+        );
+        return http.json({ ...job, events: items }, 200);
+      },
+    )
+    .openapi(
+      route("get", "/jobs/{job_id}/results", "viewer", "List a job's results", c.JobResultPage, {
+        params,
+        query: c.JobResultQuery,
+      }),
+      async (http) => {
+        const { job_id } = http.req.valid("param");
+        const page = await listResults(job_id, http.req.valid("query"), http.var.caller, context);
+        return http.json(page, 200);
+      },
+    )
+    .openapi(
+      route("post", "/jobs/{job_id}/stop", "operator", "Stop a job", c.Job, {
+        params,
+        ...body(c.ActionBody),
+      }),
+      async (http) => {
+        const { caller, timeLeft } = http.var;
+        const { job_id } = http.req.valid("param");
+        const actor = actorOf(http, http.req.valid("json"));
+        return http.json(await stopJob(job_id, actor, caller, timeLeft, context), 200);
+      },
+    );

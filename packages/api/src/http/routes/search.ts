@@ -1,0 +1,46 @@
+import { OpenAPIHono } from "@hono/zod-openapi";
+import type { ApiContext } from "../../base/context.ts";
+import * as c from "../../contract.ts";
+import { searchDeadLetters } from "../../dead-letters/search.ts";
+import { lookUp, searchEvents } from "../../lookup/search.ts";
+import { searchTerms } from "../../lookup/search-terms.ts";
+import type { Env } from "../middleware.ts";
+import { route } from "../route.ts";
+
+const step = { query: c.SearchStepQuery };
+
+export const searchRoutes = (context: ApiContext) =>
+  new OpenAPIHono<Env>()
+    .openapi(
+      route("get", "/search", "viewer", "Find events by id or business key", c.Found, {
+        query: c.SearchQuery,
+      }),
+      async (http) =>
+        http.json(await lookUp(http.req.valid("query").text, http.get("caller"), context), 200),
+    )
+    .openapi(
+      route("get", "/search/events", "viewer", "Search inside events", c.EventHits, step),
+      async (http) =>
+        http.json(await searchEvents(http.req.valid("query"), http.get("caller"), context), 200),
+    )
+    .openapi(
+      route(
+        "get",
+        "/search/dead-letters",
+        "viewer",
+        "Search inside dead letters and undelivered notifications",
+        c.DeadLetterHits,
+        step,
+      ),
+      async (http) => {
+        const { text, cursor } = http.req.valid("query");
+        const query = { terms: searchTerms(text), cursor };
+        const { letters, ...progress } = await searchDeadLetters(
+          query,
+          http.get("caller"),
+          context,
+        );
+        const hits: c.DeadLetterHits = { items: letters, ...progress };
+        return http.json(hits, 200);
+      },
+    );

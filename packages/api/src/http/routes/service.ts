@@ -1,0 +1,34 @@
+import { GetItemCommand } from "@aws-sdk/client-dynamodb";
+import { OpenAPIHono } from "@hono/zod-openapi";
+import { toItem } from "@todoke/core/dynamodb/attribute-value";
+import { FLAGS_KEY } from "@todoke/core/sweeper/runs";
+import type { ApiContext } from "../../base/context.ts";
+import * as c from "../../contract.ts";
+import type { Env } from "../middleware.ts";
+import { route } from "../route.ts";
+
+export const serviceRoutes = (context: ApiContext) =>
+  new OpenAPIHono<Env>()
+    .openapi(route("get", "/healthz", "public", "Check that the API runs", c.Health), (http) =>
+      http.json({ status: "ok" } as const, 200),
+    )
+    .openapi(
+      route("get", "/readyz", "public", "Check that DynamoDB answers", c.Health),
+      async (http) => {
+        const get = { TableName: context.tables.Ops, Key: toItem(FLAGS_KEY, "Ops") };
+        await context.dynamodb.send(new GetItemCommand(get));
+        return http.json({ status: "ok" } as const, 200);
+      },
+    )
+    .openapi(route("get", "/me", "viewer", "Get the caller's name and role", c.Me), (http) =>
+      http.json(
+        {
+          ...http.get("caller"),
+          authentication: context.access.mode,
+          stage: context.settings.stage,
+          read_only: context.settings.readOnly,
+          sandbox: context.sandbox !== undefined,
+        },
+        200,
+      ),
+    );

@@ -1,0 +1,79 @@
+import { OpenAPIHono } from "@hono/zod-openapi";
+import { version } from "@todoke/core/base/version";
+import { listDeploys } from "../../activity/deploys.ts";
+import type { ApiContext } from "../../base/context.ts";
+import * as c from "../../contract.ts";
+import { runChecks } from "../../health/checks.ts";
+import { readConsumer, setConsumerPaused } from "../../health/consumer.ts";
+import { readMetrics } from "../../health/metrics.ts";
+import { readOverview } from "../../health/overview.ts";
+import { createProber } from "../../health/prober.ts";
+import { readSubscribers } from "../../health/subscribers.ts";
+import type { Env } from "../middleware.ts";
+import { actorOf, body, route } from "../route.ts";
+
+export function statusRoutes(context: ApiContext) {
+  const probe = createProber(context);
+  return new OpenAPIHono<Env>()
+    .openapi(
+      route("get", "/overview", "viewer", "List current problems by cause", c.Overview),
+      async (http) => http.json(await readOverview(http.get("caller"), probe, context), 200),
+    )
+    .openapi(
+      route("get", "/metrics", "viewer", "Read counters, latency and deploys", c.Metrics, {
+        query: c.MetricsQuery,
+      }),
+      async (http) => http.json(await readMetrics(http.req.valid("query"), context), 200),
+    )
+    .openapi(
+      route("get", "/subscribers", "viewer", "List the topic's subscribers", c.Subscribers),
+      async (http) => {
+        const items = await readSubscribers(http.get("caller"), context);
+        return http.json({ items, total: items.length }, 200);
+      },
+    )
+    .openapi(
+      route("get", "/consumer", "viewer", "Say whether the consumer is paused", c.Consumer),
+      async (http) => http.json(await readConsumer(http.get("caller"), context), 200),
+    )
+    .openapi(
+      route(
+        "post",
+        "/consumer/pause",
+        "operator",
+        "Pause the consumer",
+        c.Done,
+        body(c.ActionBody),
+      ),
+      async (http) => {
+        const actor = actorOf(http, http.req.valid("json"));
+        await setConsumerPaused(true, actor, http.get("timeLeft"), context);
+        return http.json({ done: true } as const, 200);
+      },
+    )
+    .openapi(
+      route(
+        "post",
+        "/consumer/resume",
+        "operator",
+        "Resume the consumer",
+        c.Done,
+        body(c.ActionBody),
+      ),
+      async (http) => {
+        const actor = actorOf(http, http.req.valid("json"));
+        await setConsumerPaused(false, actor, http.get("timeLeft"), context);
+        return http.json({ done: true } as const, 200);
+      },
+    )
+    .openapi(
+      route("get", "/system/checks", "viewer", "Check the deployed system", c.Checks),
+      async (http) => {
+        const [checks, deploys] = await Promise.all([
+          runChecks(http.get("caller"), context),
+          listDeploys(context).catch(() => []),
+        ]);
+        return http.json({ checks, version, deploys: deploys.slice(0, 10) }, 200);
+      },
+    );
+}

@@ -1,0 +1,86 @@
+import { OpenAPIHono } from "@hono/zod-openapi";
+import type { SweepRun } from "@todoke/core/sweeper/runs";
+import { countRows, listNewest } from "../../activity/activity.ts";
+import type { ApiContext } from "../../base/context.ts";
+import { errorFor } from "../../contract/caller.ts";
+import * as c from "../../contract.ts";
+import { setPause, sweepNow } from "../../events/actions.ts";
+import { readSweeper } from "../../health/overview.ts";
+import type { Env } from "../middleware.ts";
+import { actorOf, body, route } from "../route.ts";
+
+export const sweeperRoutes = (context: ApiContext) =>
+  new OpenAPIHono<Env>()
+    .openapi(
+      route("get", "/sweeper/run-count", "viewer", "Count sweeper runs", c.Count),
+      async (http) => http.json({ count: await countRows("run", context), capped: false }, 200),
+    )
+    .openapi(
+      route("get", "/sweeper", "viewer", "Get the sweeper's status", c.Sweeper),
+      async (http) => http.json(await readSweeper(http.get("caller"), context), 200),
+    )
+    .openapi(
+      route("get", "/sweeper/runs", "viewer", "List sweeper runs, newest first", c.SweepRunPage, {
+        query: c.PageQuery,
+      }),
+      async (http) => {
+        const { rows, next_cursor } = await listNewest<SweepRun>(
+          "run",
+          http.req.valid("query"),
+          context,
+        );
+        const items = rows.map(({ error, ...run }) => {
+          const shown = errorFor(http.get("caller"), error);
+          return { ...run, ...(shown && { error: shown }) };
+        });
+        return http.json({ items, ...(next_cursor && { next_cursor }) }, 200);
+      },
+    )
+    .openapi(
+      route(
+        "post",
+        "/sweeper/run",
+        "operator",
+        "Run the sweeper now",
+        c.SweepRun,
+        body(c.SweepBody),
+      ),
+      async (http) => {
+        const { reason = "", dry_run } = http.req.valid("json");
+        return http.json(
+          await sweepNow(
+            dry_run ? undefined : actorOf(http, { reason }),
+            http.get("timeLeft"),
+            context,
+          ),
+          200,
+        );
+      },
+    )
+    .openapi(
+      route("post", "/sweeper/pause", "operator", "Pause the sweeper", c.Done, body(c.PauseBody)),
+      async (http) => {
+        const { until, ...body } = http.req.valid("json");
+        await setPause({ until }, actorOf(http, body), http.get("timeLeft"), context);
+        return http.json({ done: true } as const, 200);
+      },
+    )
+    .openapi(
+      route(
+        "post",
+        "/sweeper/resume",
+        "operator",
+        "Resume the sweeper",
+        c.Done,
+        body(c.ActionBody),
+      ),
+      async (http) => {
+        await setPause(
+          undefined,
+          actorOf(http, http.req.valid("json")),
+          http.get("timeLeft"),
+          context,
+        );
+        return http.json({ done: true } as const, 200);
+      },
+    );

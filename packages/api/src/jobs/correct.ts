@@ -1,0 +1,127 @@
+import { InvokeCommand } from "@aws-sdk/client-lambda";
+import { type Json, parseJson } from "@todoke/core/base/json";
+import { limits } from "@todoke/core/base/limits";
+import { printable, textFault } from "@todoke/core/base/text";
+import { abortBefore, type TimeLeft } from "@todoke/core/base/time";
+import type { DryRunRequest } from "@todoke/core/consumer/dry-run";
+import { packMessage, searchColumns } from "@todoke/core/dead-letters/items";
+import { type DeadLetterRow, withHistory } from "@todoke/core/dead-letters/row";
+import { readMessages, writesOf } from "@todoke/core/dead-letters/table";
+import { ENCODING_ATTRIBUTE, GZIP_BASE64, messageBytes } from "@todoke/core/messages/attributes";
+import { type Actor, entryOf } from "../activity/activity.ts";
+import type { OperationsContext } from "../base/context.ts";
+import { newId } from "../base/items.ts";
+import { ApiProblem } from "../base/problem.ts";
+import * as c from "../contract.ts";
+import { findRecorded, getDeadLetter } from "../dead-letters/view.ts";
+import { commit } from "../events/actions.ts";
+import { newJobWrites, runJob } from "./jobs.ts";
+
+/** Reads an open dead letter, and builds its message with another body. */
+async function withBody(id: string, body: string, context: OperationsContext) {
+  const row = await getDeadLetter(id, context);
+  const current = (await readMessages([row], context)).get(id);
+  // An undelivered notification cannot be corrected: all notifications of an event are identical.
+  if (row.kind !== "dead_letter" || row.status !== "open" || current === undefined) {
+    throw new ApiProblem("conflict", { detail: "Only an open dead letter can be corrected." });
+  }
+  const { [ENCODING_ATTRIBUTE]: encoding, ...others } = current.messageAttributes;
+  const isCompressed = encoding?.stringValue === GZIP_BASE64;
+  const message = { body, messageAttributes: isCompressed ? others : current.messageAttributes };
+  const isTooLarge = messageBytes(message) > limits.queueMessageBytes;
+  if (isTooLarge || textFault(body) !== undefined) {
+    const fault = isTooLarge ? "is larger than SQS's 1 MiB" : "has a character that SQS refuses";
+    throw new ApiProblem("invalid_request", { issues: [{ path: "body", message: fault }] });
+  }
+  return { row, current, message };
+}
+
+/** Asks the deployed consumer whether it accepts a body. Only the consumer knows the schemas. */
+export async function checkBody(
+  id: string,
+  body: string,
+  timeLeft: TimeLeft,
+  context: OperationsContext,
+): Promise<c.BodyCheck> {
+  const { message } = await withBody(id, body, context);
+  const request: DryRunRequest = { todokeDryRun: message };
+  const answer = await context.consumer?.lambda.send(
+    new InvokeCommand({ FunctionName: context.consumer.name, Payload: JSON.stringify(request) }),
+    { abortSignal: abortBefore(timeLeft, 1_000) },
+  );
+  const { data } = c.BodyCheck.safeParse(parseJson(answer?.Payload?.transformToString() ?? ""));
+  if (data === undefined) {
+    throw new ApiProblem("unavailable", { detail: "The consumer failed. Its log shows why." });
+  }
+  const recordedOf = await findRecorded(
+    data.events.flatMap(({ event_id }) => event_id ?? []),
+    context,
+  );
+  return {
+    events: data.events.map((one) => ({
+      ...one,
+      id_taken: recordedOf(one.event_id) !== undefined,
+    })),
+  };
+}
+
+/**
+ * Replaces the body and redrives it. One transaction writes the new body, the audit row and the
+ * job, so a crash cannot leave a correction that is never sent.
+ *
+ * @returns the id of the job
+ */
+export async function correct(
+  id: string,
+  { body, revision }: c.CorrectBody,
+  by: Actor,
+  timeLeft: TimeLeft,
+  context: OperationsContext,
+): Promise<string> {
+  const { row, current, message } = await withBody(id, body, context);
+  if (revision !== undefined && revision !== row.revision) throw new ApiProblem("conflict");
+  const job_id = newId(context);
+  const event_id = row.event_id_guessed ? undefined : row.event_id;
+  const entry = entryOf("dead_letters.correct", by, context, { job_id, event_id });
+  const { at, actor, reason } = entry;
+  const { stored, packed } = packMessage(message);
+  const fields = changedFields(parseJson(current.body), parseJson(body), []);
+  const detail = printable(fields.join(", "), 500) || undefined;
+  const after: DeadLetterRow = {
+    ...withHistory(row, { at, action: "corrected", actor, reason, detail, job_id }),
+    ...searchColumns(body),
+    corrected: stored.hash === row.original.hash ? undefined : stored,
+    job: { id: job_id, action: "dead_letters.redrive", actor, at, outcome: "moved" },
+  };
+  const redrive: c.JobBody = {
+    action: "dead_letters.redrive",
+    letters: { message_ids: [id] },
+    reason: by.reason,
+    rate_per_second: 1,
+  };
+  const effects = [
+    ...(await writesOf([{ before: row, after, packed }], timeLeft, context)),
+    ...(await newJobWrites(job_id, redrive, entry, context)),
+  ];
+  await commit({ entry, effects, key: by.key }, timeLeft, context);
+  await runJob(job_id, timeLeft, context);
+  return job_id;
+}
+
+const MAX_DEPTH = 20;
+
+/** The paths whose values differ. Without the values: the history outlives the payload. */
+function changedFields(
+  a: Json | undefined,
+  b: Json | undefined,
+  path: readonly string[],
+): string[] {
+  if (a === b) return [];
+  if (!a || !b || typeof a !== "object" || typeof b !== "object" || path.length === MAX_DEPTH) {
+    return [path.join(".")];
+  }
+  const [before, after] = [new Map(Object.entries(a)), new Map(Object.entries(b))];
+  return [...new Set([...before.keys(), ...after.keys()])].flatMap((name) =>
+    changedFields(before.get(name), after.get(name), [...path, name]),
+  );
+}

@@ -1,0 +1,157 @@
+import { GetItemCommand, type TransactWriteItem } from "@aws-sdk/client-dynamodb";
+import { errorText } from "@todoke/core/base/errors";
+import { printable } from "@todoke/core/base/text";
+import { isoTime, type TimeLeft } from "@todoke/core/base/time";
+import { toItem, toPlain } from "@todoke/core/dynamodb/attribute-value";
+import { type Actor, type Entry, entryOf } from "../activity/activity.ts";
+import type { OperationsContext } from "../base/context.ts";
+import { newId, readItems, setColumns } from "../base/items.ts";
+import { ApiProblem } from "../base/problem.ts";
+import { type Caller, may } from "../contract/caller.ts";
+import type * as c from "../contract.ts";
+import { countMatches } from "../dead-letters/query.ts";
+import { commit } from "../events/actions.ts";
+import { countEvents } from "../events/events.ts";
+import { filterOf, workOnDeadLetters } from "./dead-letters.ts";
+import { republishEvents } from "./republish.ts";
+import { changeOpenJobs, IS_OPEN, jobKey, OPEN_JOBS_KEY } from "./rows.ts";
+import { getJob } from "./view.ts";
+import { LeaseLost, leaseJob } from "./worker.ts";
+
+export { readJobs } from "./view.ts";
+
+// A job is an action on many events or dead letters. The API starts it, and the sweeper function
+// continues it every minute. It does not depend on an open browser.
+
+/** A job that makes no progress for this long fails. */
+const STALLED_MILLISECONDS = 60 * 60_000;
+
+/**
+ * Stores a job with its audit row, and works on it.
+ *
+ * @param key the request's idempotency key
+ * @returns the job when it has ended or the time is up
+ */
+export async function createJob(
+  request: c.JobBody,
+  caller: Caller,
+  key: string | undefined,
+  timeLeft: TimeLeft,
+  context: OperationsContext,
+): Promise<c.Job> {
+  if (request.action === "dead_letters.discard" && !may(caller, "admin")) {
+    throw new ApiProblem("forbidden", { role: "admin" });
+  }
+  const id = newId(context);
+  const by = { name: caller.name, reason: request.reason };
+  const entry = entryOf(request.action, by, context, { job_id: id });
+  const effects = await newJobWrites(id, request, entry, context);
+  await commit({ entry, effects, key }, timeLeft, context);
+  await runJob(id, timeLeft, context);
+  return getJob(id, caller, context);
+}
+
+/** The writes that create a job, for the transaction of its audit row. */
+export async function newJobWrites(
+  id: string,
+  request: c.JobBody,
+  { at, actor, reason, ttl }: Entry,
+  context: OperationsContext,
+): Promise<TransactWriteItem[]> {
+  const { action, rate_per_second } = request;
+  const job = {
+    ...{ kind: "job", id, action, actor, reason, rate_per_second, ttl },
+    ...{ state: "running", created_at: at, progress_at: at, outcomes: [] },
+    total: await totalOf(request, context),
+  };
+  // The request can hold 5,000 ids. In a row of its own, it is not rewritten with each progress.
+  const puts = [job, { kind: "choice", id, ...request, ttl }].map((row) => ({
+    Put: { TableName: context.tables.Ops, Item: toItem(row, "Ops") },
+  }));
+  return [...puts, changeOpenJobs("ADD", id, context)];
+}
+
+async function totalOf(
+  request: c.JobBody,
+  context: OperationsContext,
+): Promise<number | undefined> {
+  if (request.action === "event.republish") {
+    if ("event_ids" in request.events) return new Set(request.events.event_ids).size;
+    const { count, capped } = await countEvents(request.events, context.clock(), context);
+    return capped ? undefined : count;
+  }
+  if ("message_ids" in request.letters) return new Set(request.letters.message_ids).size;
+  return countMatches(filterOf(request.action, request.letters), context);
+}
+
+/** Stops a job. Its worker notices within about two seconds. */
+export async function stopJob(
+  id: string,
+  by: Actor,
+  caller: Caller,
+  timeLeft: TimeLeft,
+  context: OperationsContext,
+): Promise<c.Job> {
+  await getJob(id, caller, context);
+  const entry = entryOf("job.stop", by, context, { job_id: id });
+  const Update = {
+    TableName: context.tables.Ops,
+    Key: jobKey(id),
+    ...setColumns({ state: "stopped", ended_at: entry.at }),
+    ConditionExpression: IS_OPEN,
+  };
+  const effects = [{ Update }, changeOpenJobs("DELETE", id, context)];
+  await commit({ entry, effects, key: by.key }, timeLeft, context);
+  return getJob(id, caller, context);
+}
+
+/**
+ * Continues all unfinished jobs, each for its share of the time. Two calls at once are harmless.
+ *
+ * @returns the error, if there was one. It never throws.
+ */
+export async function runJobs(
+  context: OperationsContext,
+  timeLeft: TimeLeft,
+): Promise<string | undefined> {
+  try {
+    const { Item } = await context.dynamodb.send(
+      new GetItemCommand({ TableName: context.tables.Ops, Key: OPEN_JOBS_KEY }),
+    );
+    const open = (Item?.open?.SS ?? []).toSorted();
+    for (const [index, id] of open.entries()) {
+      const end = timeLeft() - timeLeft() / (open.length - index);
+      await runJob(id, () => timeLeft() - end, context);
+    }
+    return undefined;
+  } catch (error) {
+    return errorText(error);
+  }
+}
+
+/** Works on one job until it ends or the time is up, unless another worker has it. */
+export async function runJob(
+  id: string,
+  timeLeft: TimeLeft,
+  context: OperationsContext,
+): Promise<void> {
+  const worker = await leaseJob(id, timeLeft, context);
+  if (worker === undefined) return;
+  const release = (error?: string) => worker.save({ error, lease_until: isoTime(context.clock()) });
+  try {
+    const key = toItem({ kind: "choice", id }, "Ops");
+    const [item = {}] = await readItems(context.dynamodb, context.tables.Ops, [key]);
+    const request = toPlain(item) as c.JobBody; // As `newJobWrites` has written it.
+    const state =
+      request.action === "event.republish"
+        ? await republishEvents(request, worker)
+        : await workOnDeadLetters(request, worker);
+    await (state === "done" ? worker.end("done") : release());
+  } catch (error) {
+    if (error instanceof LeaseLost) return;
+    // Usually a transient error: the next worker tries again.
+    const text = printable(errorText(error), 300);
+    const isStalled = context.clock() - Date.parse(worker.job.progress_at) > STALLED_MILLISECONDS;
+    await (isStalled ? worker.end("failed", text) : release(text)).catch(() => undefined);
+  }
+}

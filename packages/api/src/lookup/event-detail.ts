@@ -1,0 +1,182 @@
+import { GetItemCommand } from "@aws-sdk/client-dynamodb";
+import { rawJSON } from "@todoke/core/base/json";
+import { messageAttributes } from "@todoke/core/definition/notification";
+import { type Item, toItem, toPlain } from "@todoke/core/dynamodb/attribute-value";
+import { type InboxRow, readRow, type WrittenRow } from "@todoke/core/inbox/row";
+import pMap from "p-map";
+import { type Entry, entriesOfEvent } from "../activity/activity.ts";
+import { answerBytes } from "../base/answer-size.ts";
+import type { ApiContext } from "../base/context.ts";
+import { ApiProblem } from "../base/problem.ts";
+import { type Caller, errorFor, may } from "../contract/caller.ts";
+import type * as c from "../contract.ts";
+import { deadLettersOfEvent } from "../dead-letters/search.ts";
+import { getRow, readReceipts, showJson, toEvent } from "../events/events.ts";
+
+/**
+ * Reads one event with its timeline, and for operators its payload.
+ *
+ * @throws ApiProblem `not_found` if it has no inbox row, receipt or audit row
+ */
+export async function viewEvent(
+  eventId: string,
+  { include }: { readonly include?: "receipt" | undefined },
+  caller: Caller,
+  context: ApiContext,
+): Promise<c.EventDetail> {
+  const [item, entries, dead_letters] = await Promise.all([
+    getRow(eventId, context),
+    entriesOfEvent(eventId, context),
+    deadLettersOfEvent(eventId, caller, context),
+  ]);
+  const isOperator = may(caller, "operator");
+  const { logs } = context.settings;
+  const common = {
+    event_id: eventId,
+    dead_letters,
+    log_url: isOperator && logs ? logUrl(eventId, logs) : undefined,
+  };
+  // Only on request: existing scripts expect 404 for an expired event, not an answer without `event`.
+  const [receipt] = item || include !== "receipt" ? [] : await readReceipts([eventId], context);
+  // The event may have been recorded between the two reads. It has not expired then.
+  const current = receipt ? await getRow(eventId, context) : item;
+  if (current === undefined) {
+    if (receipt === undefined && entries.length === 0) throw new ApiProblem("not_found");
+    const recorded: c.Step[] = receipt ? [{ kind: "recorded", at: receipt.recorded_at }] : [];
+    return {
+      ...common,
+      receipt,
+      timeline: [...recorded, ...timelineOf(undefined, entries, caller)],
+    };
+  }
+  const row = readRow(current);
+  return {
+    ...common,
+    event: toEvent(row, context.clock(), caller),
+    timeline: timelineOf(row, entries, caller),
+    source: { message_id: row.source.message_id, trace_id: row.source.trace_id },
+    payload: isOperator ? await payloadOf(row, current, context) : undefined,
+  };
+}
+
+/** An event can name 99 business rows of 400 KB, and Lambda answers at most 6 MB. */
+const PAYLOAD_BYTES = 5_000_000;
+/** Indenting can multiply the size of nested JSON. Above this length it is not indented. */
+const MAX_INDENTED_LENGTH = 500_000;
+
+async function payloadOf(row: InboxRow, item: Item, context: ApiContext): Promise<c.EventPayload> {
+  const { event_id: eventId, event_type: eventType = "", notification } = row;
+  const indented = showJson(notification?.body ?? "");
+  const payload = {
+    notification: notification && {
+      subject: notification.subject,
+      body: indented.length > MAX_INDENTED_LENGTH ? notification.body : indented,
+      attributes: messageAttributes({ eventId, eventType }, notification),
+    },
+    group_id: row.source.group_id,
+    raw: showItem(item),
+  };
+  let bytesLeft = PAYLOAD_BYTES - answerBytes(payload);
+  const readIfItFits = async (written: WrittenRow): Promise<c.BusinessRow> => {
+    const omitted = { ...nameOf(written), omitted: true };
+    if (bytesLeft < 0) return omitted;
+    const read = await readBusinessRow(written, context);
+    bytesLeft -= answerBytes(read);
+    return bytesLeft < 0 ? omitted : read;
+  };
+  return { ...payload, rows: await pMap(row.wrote, readIfItFits, { concurrency: 10 }) };
+}
+
+/** Reads one business row that {@link viewEvent} omitted. `index` counts from 0. */
+export async function viewBusinessRow(
+  eventId: string,
+  index: number,
+  context: ApiContext,
+): Promise<c.BusinessRow> {
+  const item = await getRow(eventId, context);
+  const written = item && readRow(item).wrote[index];
+  if (written === undefined) throw new ApiProblem("not_found");
+  return readBusinessRow(written, context);
+}
+
+function nameOf({ table, key }: WrittenRow): c.BusinessRow {
+  // DynamoDB returns the attributes of a key in any order.
+  const names = Object.keys(key).toSorted();
+  return { table, key: names.map((name) => String(key[name])).join(" / ") };
+}
+
+async function readBusinessRow(
+  written: WrittenRow,
+  { dynamodb }: ApiContext,
+): Promise<c.BusinessRow> {
+  const { table, key } = written;
+  try {
+    const { Item } = await dynamodb.send(
+      new GetItemCommand({ TableName: table, Key: toItem(key, table) }),
+    );
+    return { ...nameOf(written), item: Item && showItem(Item) };
+  } catch {
+    // An unavailable or deleted table must not hide the rest of the event.
+    return { ...nameOf(written), unreadable: true };
+  }
+}
+
+function showItem(item: Item): string {
+  const toJson = (_: string, value: unknown) => {
+    if (typeof value === "bigint") return rawJSON(String(value));
+    if (value instanceof Uint8Array) return Buffer.from(value).toString("base64");
+    return value instanceof Set ? [...value] : value;
+  };
+  const indented = JSON.stringify(toPlain(item), toJson, 2);
+  return indented.length > MAX_INDENTED_LENGTH ? JSON.stringify(toPlain(item), toJson) : indented;
+}
+
+/** @see https://docs.aws.amazon.com/AmazonCloudWatch/latest/logs/FilterAndPatternSyntax.html */
+function logUrl(eventId: string, { region, group }: { region: string; group: string }): string {
+  // The console encodes its fragment twice, with `$` for `%`.
+  const encode = (text: string) =>
+    encodeURIComponent(encodeURIComponent(text)).replaceAll("%", "$");
+  const filter = encode(`?filterPattern=${encodeURIComponent(JSON.stringify(eventId))}`);
+  const page = `https://${region}.console.aws.amazon.com/cloudwatch/home?region=${region}`;
+  return `${page}#logsV2:log-groups/log-group/${encode(group)}/log-events${filter}`;
+}
+
+/**
+ * Builds the timeline, oldest first. If a manual action overwrote a state of the inbox row, its
+ * audit row holds that state.
+ */
+function timelineOf(
+  row: InboxRow | undefined,
+  entries: readonly Entry[],
+  caller: Caller,
+): c.Step[] {
+  // A job also has a row for an event that it skipped. That row has overwritten nothing.
+  const applied = entries.filter(({ action, before }) => action !== "event.republish" || before);
+  const past = applied.flatMap(({ at, action, actor, reason, job_id, before }): c.Step[] => [
+    ...(before ? stepsOf(before, caller) : []),
+    { kind: "action", at, action, actor, reason, job_id },
+  ]);
+  const present = row ? stepsOf(row, caller) : [];
+  const later = [...past, ...present].toSorted((a, b) => ((a.at ?? "~") < (b.at ?? "~") ? -1 : 1));
+  if (row === undefined) return later;
+  const { envelope, receive_count, received_at: at } = row.source;
+  return [
+    ...(envelope ? [{ kind: "received" as const, at, envelope, receive_count }] : []),
+    { kind: "recorded", at: row.recorded_at },
+    ...later,
+  ];
+}
+
+/** The steps for a row's publishing state. */
+function stepsOf(row: Partial<InboxRow>, caller: Caller): c.Step[] {
+  const { attempts, due_at, parked_at, sent_at, sent_by, message_id, ttl } = row;
+  const facts = { attempts, last_error: errorFor(caller, row.last_error) };
+  if (row.status === "sent") {
+    const sent = { kind: "sent", at: sent_at, ...facts, sent_by, message_id } as const;
+    const expiry = new Date((ttl ?? Number.NaN) * 1_000);
+    const isDate = !Number.isNaN(expiry.getTime());
+    return isDate ? [sent, { kind: "expires", at: expiry.toISOString() }] : [sent];
+  }
+  if (parked_at !== undefined) return [{ kind: "parked", at: parked_at, ...facts }];
+  return due_at === undefined ? [] : [{ kind: "due", at: due_at, ...facts }];
+}

@@ -1,0 +1,195 @@
+import { GetItemCommand, QueryCommand } from "@aws-sdk/client-dynamodb";
+import { foldText, searchableText } from "@todoke/core/dead-letters/text";
+import { toItem, toPlain } from "@todoke/core/dynamodb/attribute-value";
+import { allShards, type InboxRow } from "@todoke/core/inbox/row";
+import pMap from "p-map";
+import type { OperationsContext } from "../base/context.ts";
+import { countMessages } from "../base/queues.ts";
+import { type Caller, may } from "../contract/caller.ts";
+import type * as c from "../contract.ts";
+import { deadLettersOfEvent } from "../dead-letters/search.ts";
+import {
+  listRows,
+  readKeys,
+  readProgress,
+  readReceipts,
+  readRows,
+  type ShardPosition,
+  shardQuery,
+  toEvent,
+  writeProgress,
+} from "../events/events.ts";
+import { searchTerms } from "./search-terms.ts";
+
+// Search has no index of its own, which every event would pay for. `lookUp` answers at once from
+// keys. `searchEvents` then reads the rows, newest first, one bounded step for each request.
+// Viewers search only ids: a match in a key or a notification would reveal payload.
+
+const MAX_LOOKUP_HITS = 50;
+
+/** Finds events by id, by the beginning of an id, or by the key of a business row. */
+export async function lookUp(
+  text: string,
+  caller: Caller,
+  context: OperationsContext,
+): Promise<c.Found> {
+  const terms = searchTerms(text);
+  const isOperator = may(caller, "operator");
+  const [byPrefix, writers, deadLetters, queue] = await Promise.all([
+    idsBeginningWith(terms, context),
+    isOperator ? writersOf(terms, context) : [],
+    Promise.all(
+      terms.map((id) => deadLettersOfEvent(id, caller, context, { bodies: id === text })),
+    ),
+    // The hits are still useful while SQS is unavailable.
+    countMessages(context.queues.events, context).catch(() => undefined),
+  ]);
+  // Receipts before rows: an event that is recorded in between must not look expired.
+  const receipts = await readReceipts([...terms, ...writers], context);
+  const ids = new Set([...terms, ...writers, ...byPrefix.ids]);
+  const rows = await readRows(ids, context);
+  const hits = [...ids].flatMap((id) => rows.get(id) ?? []).slice(0, MAX_LOOKUP_HITS);
+  return {
+    events: hits.map((row) => toEvent(row, context.clock(), caller)),
+    exact: rows.has(text),
+    expired: receipts.filter(({ event_id }) => !rows.has(event_id)),
+    letters: deadLetters.flat().filter(({ status }) => status === "open"),
+    closed_letters: deadLetters.flat().filter(({ status }) => status !== "open"),
+    waiting: queue && queue.waiting + queue.in_flight,
+    since: byPrefix.since,
+  };
+}
+
+/** Reads the newest megabyte of each shard's index: about 150,000 events for 2,000 read units. */
+async function idsBeginningWith(terms: readonly string[], context: OperationsContext) {
+  // The value of "order 10532" may stand anywhere in the id, as in `order-10532`.
+  const conditions = terms.map(
+    (_, index) => `${index === 0 ? "begins_with" : "contains"}(event_id, :term${index})`,
+  );
+  const values = Object.fromEntries(terms.map((term, index) => [`:term${index}`, { S: term }]));
+  const pages = await Promise.all(
+    allShards().map((shard) => {
+      const { input } = shardQuery({}, shard, context.clock(), context);
+      const query = new QueryCommand({
+        ...input,
+        FilterExpression: conditions.join(" OR "),
+        ExpressionAttributeValues: { ...input.ExpressionAttributeValues, ...values },
+        ScanIndexForward: false,
+      });
+      return context.dynamodb.send(query);
+    }),
+  );
+  const newest = pages
+    .flatMap(({ Items = [] }) => Items.slice(0, MAX_LOOKUP_HITS))
+    .map((key) => ({ id: key.event_id?.S ?? "", recorded_at: key.recorded_at?.S }))
+    .toSorted(newestFirst);
+  const ends = pages.flatMap(({ LastEvaluatedKey }) => LastEvaluatedKey?.recorded_at?.S ?? []);
+  return {
+    ids: newest.slice(0, MAX_LOOKUP_HITS).map(({ id }) => id),
+    since: ends.toSorted().at(-1),
+  };
+}
+
+type Dated = Pick<InboxRow, "recorded_at">;
+const newestFirst = (a: Dated, b: Dated): number =>
+  (b.recorded_at ?? "").localeCompare(a.recorded_at ?? "");
+
+/**
+ * Finds the events that wrote the business row with this key. The latest 100 events reveal the
+ * tables and their key names. A row that holds its event's id is found at any age.
+ */
+async function writersOf(
+  terms: readonly string[],
+  context: OperationsContext,
+): Promise<readonly string[]> {
+  const { rows } = await listRows({}, { limit: 100 }, context.clock(), context);
+  const recent = rows.filter(({ wrote }) =>
+    wrote.some(({ key }) => Object.values(key).some((value) => terms.includes(String(value)))),
+  );
+  const keyByTable = new Map(
+    rows.flatMap(({ wrote }) =>
+      wrote.flatMap(({ table, key }) => {
+        const [first, second] = Object.entries(key);
+        if (first === undefined || second !== undefined) return [];
+        const [name, value] = first;
+        return [[table, { name, isNumber: typeof value === "number" }] as const];
+      }),
+    ),
+  );
+  const candidates = [...keyByTable].flatMap(([table, key]) =>
+    terms.map((text) => ({ table, ...key, text })),
+  );
+  const holders = await Promise.all(
+    candidates.map(async ({ table, name, isNumber, text }) => {
+      if (isNumber && !/^\d{1,38}$/.test(text)) return [];
+      const Key = toItem({ [name]: isNumber ? BigInt(text) : text }, table);
+      const get = new GetItemCommand({ TableName: table, Key });
+      // An unavailable table must not fail the search.
+      const { Item } = await context.dynamodb.send(get).catch(() => ({ Item: undefined }));
+      const { event_id, eventId } = Item ? toPlain(Item) : {};
+      return [event_id ?? eventId].filter((id) => typeof id === "string");
+    }),
+  );
+  return [...recent.map((row) => row.event_id), ...holders.flat()];
+}
+
+const ROWS_PER_SHARD = 100;
+/** The first step is short, so that the newest hits appear at once. */
+const FIRST_ROWS_PER_SHARD = 30;
+/** A step starts no further shard after this many hits, or this much text. */
+const STEP_HITS = 200;
+const STEP_CHARACTERS = 8_000_000;
+
+/**
+ * One step of a search through all inbox rows. An event matches if a term is part of its id, of a
+ * value in its notification, or of the key of a business row, ignoring case and character width.
+ */
+export async function searchEvents(
+  { text, cursor }: c.SearchStepQuery,
+  caller: Caller,
+  context: OperationsContext,
+): Promise<c.EventHits> {
+  const terms = searchTerms(text).map(foldText);
+  const now = context.clock();
+  const progress = readProgress(cursor);
+  const hits: string[] = [];
+  const skipped: ShardPosition[] = [];
+  let scanned = progress.count;
+  let characters = 0;
+  const Limit = cursor === undefined ? FIRST_ROWS_PER_SHARD : ROWS_PER_SHARD;
+
+  async function searchShard(position: ShardPosition): Promise<ShardPosition[]> {
+    if (hits.length >= STEP_HITS || characters >= STEP_CHARACTERS) {
+      skipped.push(position);
+      return [];
+    }
+    const { keys, rest } = await readKeys({}, position, { Limit }, now, context);
+    const ids = keys.map(({ id }) => id);
+    const readable = may(caller, "operator") ? ids : [];
+    const rows = await readRows(readable, context, ["event_id", "notification", "wrote"]);
+    for (const id of ids) {
+      const values = valuesOf(id, rows.get(id));
+      if (terms.some((term) => values.includes(term))) hits.push(id);
+      characters += rows.get(id)?.notification?.body.length ?? 0;
+    }
+    scanned += ids.length;
+    return rest;
+  }
+
+  // Four at a time bounds the memory: 100 rows can hold 25 MB of notifications.
+  const unfinished = await pMap(progress.shards, searchShard, { concurrency: 4 });
+  const rows = [...(await readRows(hits, context)).values()].toSorted(newestFirst);
+  return {
+    items: rows.map((row) => toEvent(row, now, caller)),
+    scanned,
+    // Skipped shards go first, so that all shards advance at the same pace.
+    next_cursor: writeProgress({ count: scanned, shards: [...skipped, ...unfinished.flat()] }),
+  };
+}
+
+function valuesOf(id: string, row: InboxRow | undefined): string {
+  const { subject = "", body = "", attributes = {} } = row?.notification ?? {};
+  const keys = row?.wrote.flatMap(({ key }) => Object.values(key)) ?? [];
+  const values = [id, subject, ...Object.values(attributes), ...keys];
+  return `${foldText(values.join("\n"))}\n${searchableText(body)}`;
+}
