@@ -59,8 +59,8 @@ export async function build(folder: string): Promise<void> {
     },
     {
       entry: {
-        "functions/api": "../functions/src/api.ts",
-        "functions/sweeper": "../functions/src/sweeper.ts",
+        "functions/api": "../functions/src/library/api.ts",
+        "functions/sweeper": "../functions/src/library/sweeper.ts",
       },
       dts: false,
     },

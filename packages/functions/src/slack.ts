@@ -1,9 +1,9 @@
 import { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import { sleep, type TimeLeft } from "@todoke/core/base/time";
 import { Resource } from "sst";
-import { createSubscriber } from "./create-subscriber.ts";
-import { createPace } from "./slack-pace.ts";
-import { postTo } from "./slack-post.ts";
+import { createSubscriber } from "./library/create-subscriber.ts";
+import { createPace } from "./slack/pace.ts";
+import { postTo } from "./slack/post.ts";
 
 // SST declares these only if Slack is enabled. This file must compile without it too.
 declare module "sst" {

@@ -1,8 +1,8 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import { subscriberInbox } from "@todoke/core/dynamodb/tables";
-import { createPace } from "@todoke/functions/slack-pace";
-import { postTo } from "@todoke/functions/slack-post";
+import { createPace } from "@todoke/functions/slack/pace";
+import { postTo } from "@todoke/functions/slack/post";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { startWorld, type World } from "./world.ts";
 

@@ -79,11 +79,14 @@ describe("docs/configuration.md", () => {
     [
       "createConsumer",
       [
-        ...membersOf("functions/src/create-consumer.ts", "ConsumerOptions"),
+        ...membersOf("functions/src/library/create-consumer.ts", "ConsumerOptions"),
         ...membersOf("core/src/definition/event.ts", "RegistryOptions"),
       ],
     ],
-    ["createSubscriber", membersOf("functions/src/create-subscriber.ts", "SubscriberOptions")],
+    [
+      "createSubscriber",
+      membersOf("functions/src/library/create-subscriber.ts", "SubscriberOptions"),
+    ],
     ["todoke start", flagsOf("local/src/commands/flags.ts")],
     ["todoke token", flagsOf("todoke/src/cli.ts")],
   ])("lists exactly the arguments of %s", (heading, names) => {

@@ -1,7 +1,7 @@
 import { stringifyJson } from "@todoke/core/base/json";
 import type { TimeLeft } from "@todoke/core/base/time";
 import type { ReceivedNotification } from "@todoke/core/subscriber/subscriber";
-import type { Pace } from "./slack-pace.ts";
+import type { Pace } from "./pace.ts";
 
 /** Shorter than the function's timeout, so that the log can name Slack as the cause. */
 const TIMEOUT_MILLISECONDS = 5_000;

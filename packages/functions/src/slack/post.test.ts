@@ -2,7 +2,7 @@ import { createServer } from "node:http";
 import { text } from "node:stream/consumers";
 import { inspect } from "node:util";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import * as slack from "./slack-post.ts";
+import * as slack from "./post.ts";
 
 // packages/local/test/consumer/slack.test.ts tests the rate limit, on DynamoDB.
 const unlimited = { takeTurn: async () => true, pause: async () => {} };
