@@ -77,8 +77,8 @@ export async function build(folder: string): Promise<void> {
   });
 
   // Scripts that the local system starts as processes of their own.
-  for (const script of globSync("*.mjs", { cwd: join(packages, "local/src") })) {
-    cpSync(join(packages, "local/src", script), join(folder, script));
+  for (const script of globSync("*.mjs", { cwd: join(packages, "local/src/lambda") })) {
+    cpSync(join(packages, "local/src/lambda", script), join(folder, script));
   }
   for (const path of ["README.md", "README.ja.md", "docs"]) {
     cpSync(join(repository, path), join(folder, path), { recursive: true });

@@ -1,6 +1,6 @@
 import { createRequire } from "node:module";
 import { join } from "node:path";
-import { bundleHandlers } from "@todoke/local/bundle";
+import { bundleHandlers } from "@todoke/local/lambda/bundle";
 import { stop as stopBundler } from "esbuild";
 
 /** The path of each bundle, by name. */

@@ -1,4 +1,4 @@
-import { UsageError } from "@todoke/local/usage-error";
+import { UsageError } from "@todoke/local/base/usage-error";
 import { type Command, enter } from "./cli.ts";
 
 /** Each command is loaded on demand, because the commands need different engines. */

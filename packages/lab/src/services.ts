@@ -1,13 +1,13 @@
 import { paginateScan } from "@aws-sdk/client-dynamodb";
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import { ownTables, type Tables } from "@todoke/core/dynamodb/tables";
-import { type Clients, createClients } from "@todoke/local/clients";
-import { type DynamoDbPlan, startDynamoDb } from "@todoke/local/dynamodb";
-import { handlerEnvironment } from "@todoke/local/environment";
-import { type Gateway, startGateway } from "@todoke/local/gateway";
-import { type RunningMessaging, startMessaging } from "@todoke/local/messaging";
-import { createTables } from "@todoke/local/tables";
-import { type Call, publishEntries } from "@todoke/local/wire";
+import { type Clients, createClients } from "@todoke/local/base/clients";
+import { type DynamoDbPlan, startDynamoDb } from "@todoke/local/engines/dynamodb";
+import { type RunningMessaging, startMessaging } from "@todoke/local/engines/messaging";
+import { createTables } from "@todoke/local/engines/tables";
+import { type Gateway, startGateway } from "@todoke/local/faults/gateway";
+import { type Call, publishEntries } from "@todoke/local/faults/wire";
+import { handlerEnvironment } from "@todoke/local/lambda/environment";
 import { tables } from "./things.ts";
 
 /** DynamoDB, SQS and SNS for one experiment, behind a gateway that sees every call. */

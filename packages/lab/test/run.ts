@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { join } from "node:path";
-import { spawnOwn } from "@todoke/local/own-process";
+import { spawnOwn } from "@todoke/local/base/own-process";
 import { onTestFinished } from "vitest";
 
 export interface Exit {

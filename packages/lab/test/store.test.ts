@@ -6,10 +6,10 @@ import {
   TransactionCanceledException,
 } from "@aws-sdk/client-dynamodb";
 
-import { createClients } from "@todoke/local/clients";
-import { resolveDynamoDb, startDynamoDb } from "@todoke/local/dynamodb";
-import { startGateway } from "@todoke/local/gateway";
-import { createTables } from "@todoke/local/tables";
+import { createClients } from "@todoke/local/base/clients";
+import { resolveDynamoDb, startDynamoDb } from "@todoke/local/engines/dynamodb";
+import { createTables } from "@todoke/local/engines/tables";
+import { startGateway } from "@todoke/local/faults/gateway";
 import { expect, test, vi } from "vitest";
 import { searchRandomly } from "../src/explore/search.ts";
 import { simulatedTables } from "../src/explore/state.ts";

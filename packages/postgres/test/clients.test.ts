@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import type { EmbeddedPostgres } from "@todoke/local/pglite";
+import type { EmbeddedPostgres } from "@todoke/local/engines/pglite";
 import { Client as PgClient } from "pg";
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { warnings } from "../src/messages.ts";

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { sendMessages, toMessage } from "@todoke/local/producer";
+import { sendMessages, toMessage } from "@todoke/local/system/producer";
 import { expect, onTestFinished, test } from "vitest";
 import { app } from "../../local/test/app/app.ts";
 import { startWhole } from "../../local/test/app/whole.ts";

@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { chmodSync, existsSync, mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
-import type { EmbeddedPostgres } from "@todoke/local/pglite";
+import type { EmbeddedPostgres } from "@todoke/local/engines/pglite";
 import { freePort, hasRealPostgres, startServer } from "./server.ts";
 
 const binary = [...(process.env.PATH ?? "").split(delimiter), "/usr/sbin"]

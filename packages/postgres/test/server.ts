@@ -5,8 +5,8 @@ import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { promisify } from "node:util";
-import { spawnOwn } from "@todoke/local/own-process";
-import { type EmbeddedPostgres, startPglite } from "@todoke/local/pglite";
+import { spawnOwn } from "@todoke/local/base/own-process";
+import { type EmbeddedPostgres, startPglite } from "@todoke/local/engines/pglite";
 import { Pool } from "pg";
 import { receiptsTable } from "../src/receipts.ts";
 

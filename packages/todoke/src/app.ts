@@ -2,9 +2,9 @@ import { existsSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import type { Table } from "@todoke/core/dynamodb/tables";
-import { type App, type AppFunction, identityOf } from "@todoke/local/app";
-import { ownLinks } from "@todoke/local/environment";
-import { messageOf, UsageError } from "@todoke/local/usage-error";
+import { type App, type AppFunction, identityOf } from "@todoke/local/base/app";
+import { messageOf, UsageError } from "@todoke/local/base/usage-error";
+import { ownLinks } from "@todoke/local/lambda/environment";
 import {
   type Component,
   type Configuration,

@@ -4,7 +4,7 @@ import { parseArgs } from "node:util";
 import { Role, roles } from "@todoke/api/contract";
 import { createToken, type HashedToken, parseTokens } from "@todoke/api/http/access";
 import { version } from "@todoke/core/base/version";
-import { UsageError } from "@todoke/local/usage-error";
+import { UsageError } from "@todoke/local/base/usage-error";
 import { receiptsTable } from "@todoke/postgres/receipts";
 
 const usage = `Run your app on this machine, with its tables and the dashboard. No AWS account is needed.

@@ -3,10 +3,10 @@ import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { Table } from "@todoke/core/dynamodb/tables";
-import { type AppSettings, defaultIdentity } from "@todoke/local/app";
-import { commonJsBindings } from "@todoke/local/bundle";
-import { inboxOf } from "@todoke/local/environment";
-import { type DatabaseArgs, databaseLink } from "@todoke/local/postgres";
+import { type AppSettings, defaultIdentity } from "@todoke/local/base/app";
+import { type DatabaseArgs, databaseLink } from "@todoke/local/engines/postgres";
+import { commonJsBindings } from "@todoke/local/lambda/bundle";
+import { inboxOf } from "@todoke/local/lambda/environment";
 import { build, type Plugin } from "esbuild";
 import { Anything, anything, known, standInWith } from "./stand-ins.ts";
 

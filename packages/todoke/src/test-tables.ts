@@ -7,9 +7,9 @@ import { toBusinessWrites, type WriteInput } from "@todoke/core/definition/busin
 import { fromBusinessWrite, toWrite, type Write } from "@todoke/core/definition/write";
 import { toItem, toPlain } from "@todoke/core/dynamodb/attribute-value";
 import type { Table, TableKeys, Tables } from "@todoke/core/dynamodb/tables";
-import { localCredentials, localRegion } from "@todoke/local/clients";
-import { resolveDynamoDb, startDynamoDb } from "@todoke/local/dynamodb";
-import { createTables } from "@todoke/local/tables";
+import { localCredentials, localRegion } from "@todoke/local/base/clients";
+import { resolveDynamoDb, startDynamoDb } from "@todoke/local/engines/dynamodb";
+import { createTables } from "@todoke/local/engines/tables";
 
 export const INBOX = "TodokeTestInbox";
 

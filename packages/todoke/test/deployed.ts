@@ -3,13 +3,19 @@ import { join } from "node:path";
 import { CreateTableCommand, PutItemCommand } from "@aws-sdk/client-dynamodb";
 import { CreateTopicCommand, SubscribeCommand } from "@aws-sdk/client-sns";
 import { CreateQueueCommand } from "@aws-sdk/client-sqs";
-import { type Clients, createClients } from "@todoke/local/clients";
-import { resolveDynamoDb, startDynamoDb } from "@todoke/local/dynamodb";
-import { startEventSource } from "@todoke/local/event-source";
-import { startGateway } from "@todoke/local/gateway";
-import { createPool, createWorker } from "@todoke/local/lambda";
-import { startMessaging } from "@todoke/local/messaging";
-import { type Call, entryFields, recordsIn, transactItems, unavailable } from "@todoke/local/wire";
+import { type Clients, createClients } from "@todoke/local/base/clients";
+import { resolveDynamoDb, startDynamoDb } from "@todoke/local/engines/dynamodb";
+import { startMessaging } from "@todoke/local/engines/messaging";
+import { startGateway } from "@todoke/local/faults/gateway";
+import {
+  type Call,
+  entryFields,
+  recordsIn,
+  transactItems,
+  unavailable,
+} from "@todoke/local/faults/wire";
+import { startEventSource } from "@todoke/local/lambda/event-source";
+import { createPool, createWorker } from "@todoke/local/lambda/lambda";
 import { account, type Deployment, type Resource, region } from "./sst/deploy.ts";
 import { startLambda } from "./sst/lambda.ts";
 

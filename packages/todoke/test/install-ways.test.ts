@@ -5,9 +5,9 @@ import { basename, delimiter, dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { promisify } from "node:util";
 import { ScanCommand } from "@aws-sdk/client-dynamodb";
+import { createClients } from "@todoke/local/base/clients";
 import { buildVersion } from "@todoke/local/build-version";
-import { createClients } from "@todoke/local/clients";
-import { resolveDynamoDb, startDynamoDb } from "@todoke/local/dynamodb";
+import { resolveDynamoDb, startDynamoDb } from "@todoke/local/engines/dynamodb";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { packedFile } from "./install.ts";
 import { block, page, writeExample, writeInto } from "./manual.ts";
@@ -16,7 +16,7 @@ import { repository } from "./sst/deploy.ts";
 // Each way of docs/getting-started.md, with the real package managers, outside the repository.
 const scratch = mkdtempSync(join(tmpdir(), "todoke-ways-"));
 const source = join(scratch, "source");
-const PNPM = `npx --yes ${/pnpm@[\d.]+/.exec(readFileSync(join(repository, "packages/local/bin/run.mjs"), "utf8"))}`;
+const PNPM = `npx --yes ${/pnpm@[\d.]+/.exec(readFileSync(join(repository, "packages/tools/src/run.mjs"), "utf8"))}`;
 const INSTALL_MILLISECONDS = 600_000;
 
 /** A user's shell: without the variables of npm, vitest and AWS, and without this repository's tools. */

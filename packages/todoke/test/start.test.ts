@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { text } from "node:stream/consumers";
-import { spawnOwn } from "@todoke/local/own-process";
+import { spawnOwn } from "@todoke/local/base/own-process";
 import { beforeAll, describe, expect, test } from "vitest";
 import { installInto } from "./install.ts";
 import { repository } from "./sst/deploy.ts";

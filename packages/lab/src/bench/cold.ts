@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { statSync } from "node:fs";
 import { join } from "node:path";
-import { createWorker } from "@todoke/local/lambda";
+import { createWorker } from "@todoke/local/lambda/lambda";
 import * as z from "zod";
 import { bundleProcesses } from "../bundles.ts";
 import type { Services } from "../services.ts";

@@ -1,7 +1,7 @@
 import type { QueueRecord } from "@todoke/core/messages/message";
-import { resolveDynamoDb } from "@todoke/local/dynamodb";
-import { createFaults } from "@todoke/local/faults";
-import type { Worker } from "@todoke/local/lambda";
+import { resolveDynamoDb } from "@todoke/local/engines/dynamodb";
+import { createFaults } from "@todoke/local/faults/faults";
+import type { Worker } from "@todoke/local/lambda/lambda";
 import { type Services, startServices } from "../services.ts";
 
 export interface BenchSettings {

@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
-import { createWorker, type Worker } from "@todoke/local/lambda";
-import { publishEntries } from "@todoke/local/wire";
+import { publishEntries } from "@todoke/local/faults/wire";
+import { createWorker, type Worker } from "@todoke/local/lambda/lambda";
 import { startRelay } from "@todoke/postgres/test/relay";
 import { startPostgres } from "@todoke/postgres/test/server";
 import { bundleProcesses } from "../bundles.ts";

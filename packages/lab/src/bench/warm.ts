@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { createWorker, type Worker } from "@todoke/local/lambda";
+import { createWorker, type Worker } from "@todoke/local/lambda/lambda";
 import { bundleProcesses } from "../bundles.ts";
 import type { Services } from "../services.ts";
 import {

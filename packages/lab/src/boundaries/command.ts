@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { NoEngineError, resolveDynamoDb } from "@todoke/local/dynamodb";
-import { UsageError } from "@todoke/local/usage-error";
+import { UsageError } from "@todoke/local/base/usage-error";
+import { NoEngineError, resolveDynamoDb } from "@todoke/local/engines/dynamodb";
 import { columns, intoFolder, oneOf, readFlags } from "../cli.ts";
 import { ARTICLE, cases } from "./cases.ts";
 import {

@@ -2,12 +2,12 @@ import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { ScanCommand } from "@aws-sdk/client-dynamodb";
-import { createClients } from "@todoke/local/clients";
-import { type DynamoDbPlan, startDynamoDb } from "@todoke/local/dynamodb";
-import { createFaults } from "@todoke/local/faults";
-import { startGateway } from "@todoke/local/gateway";
-import { spawnOwn } from "@todoke/local/own-process";
-import { createTables } from "@todoke/local/tables";
+import { createClients } from "@todoke/local/base/clients";
+import { spawnOwn } from "@todoke/local/base/own-process";
+import { type DynamoDbPlan, startDynamoDb } from "@todoke/local/engines/dynamodb";
+import { createTables } from "@todoke/local/engines/tables";
+import { createFaults } from "@todoke/local/faults/faults";
+import { startGateway } from "@todoke/local/faults/gateway";
 import type { Translated } from "../cli.ts";
 import type { Delivery, Outcome, Point, WorkerReport } from "./worker.ts";
 

@@ -8,7 +8,7 @@ import {
   TransactionCanceledException,
   TransactWriteItemsCommand,
 } from "@aws-sdk/client-dynamodb";
-import { localCredentials, localRegion } from "@todoke/local/clients";
+import { localCredentials, localRegion } from "@todoke/local/base/clients";
 
 // A worker process. It handles the one delivery in its argument and reports the outcome.
 

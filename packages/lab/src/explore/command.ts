@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { Worker } from "node:worker_threads";
-import { UsageError } from "@todoke/local/usage-error";
+import { UsageError } from "@todoke/local/base/usage-error";
 import { readFlags, whole } from "../cli.ts";
 import { describeViolation } from "../guarantees.ts";
 import { resultJson } from "../result-json.ts";

@@ -1,8 +1,8 @@
 import { rmSync, writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join, matchesGlob } from "node:path";
-import { resolveDynamoDb } from "@todoke/local/dynamodb";
-import { UsageError } from "@todoke/local/usage-error";
+import { UsageError } from "@todoke/local/base/usage-error";
+import { resolveDynamoDb } from "@todoke/local/engines/dynamodb";
 import pMap from "p-map";
 import { bundleProcesses } from "../bundles.ts";
 import { columns, intoFolder, readFlags } from "../cli.ts";

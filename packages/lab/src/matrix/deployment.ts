@@ -1,8 +1,8 @@
 import { BatchGetItemCommand } from "@aws-sdk/client-dynamodb";
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import { subscriberInbox } from "@todoke/core/dynamodb/tables";
-import type { DynamoDbPlan } from "@todoke/local/dynamodb";
-import { createWorker, type Worker } from "@todoke/local/lambda";
+import type { DynamoDbPlan } from "@todoke/local/engines/dynamodb";
+import { createWorker, type Worker } from "@todoke/local/lambda/lambda";
 import { startPostgres } from "@todoke/postgres/test/server";
 import type { Bundles } from "../bundles.ts";
 import { publishedBy, type Services, startServices } from "../services.ts";

@@ -5,7 +5,7 @@ import {
   SendMessageBatchCommand,
 } from "@aws-sdk/client-sqs";
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
-import { runBatch, toRecord } from "@todoke/local/event-source";
+import { runBatch, toRecord } from "@todoke/local/lambda/event-source";
 import type { Translated } from "../cli.ts";
 import type { Deployment, ProcessName } from "./deployment.ts";
 import type { Exchange, OnExchange } from "./exchange.ts";

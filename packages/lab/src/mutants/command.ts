@@ -1,4 +1,4 @@
-import { UsageError } from "@todoke/local/usage-error";
+import { UsageError } from "@todoke/local/base/usage-error";
 import { readFlags, whole } from "../cli.ts";
 import { scenarios } from "../explore/scenarios.ts";
 import { play, type SearchResult, searchAll, searchRandomly } from "../explore/search.ts";

@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { UsageError } from "@todoke/local/usage-error";
+import { UsageError } from "@todoke/local/base/usage-error";
 import { cases } from "../boundaries/cases.ts";
 import { runCases } from "../boundaries/command.ts";
 import { intoFolder, readFlags } from "../cli.ts";

@@ -1,6 +1,6 @@
 import { parseArgs } from "node:util";
-import { defaultIdentity } from "../app.ts";
-import { messageOf, UsageError } from "../usage-error.ts";
+import { defaultIdentity } from "../base/app.ts";
+import { messageOf, UsageError } from "../base/usage-error.ts";
 
 /** @param command what the user types, such as "npm start" */
 export const usage = (command: string): string => `\

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { limits } from "@todoke/core/base/limits";
 import { utf8Bytes } from "@todoke/core/base/text";
-import { messageOf, UsageError } from "../usage-error.ts";
+import { messageOf, UsageError } from "../base/usage-error.ts";
 import { findJsonValues } from "./json-values.ts";
 
 /**

@@ -1,18 +1,18 @@
 import { setTimeout as wait } from "node:timers/promises";
 import { limits } from "@todoke/core/base/limits";
-import type { App, Message } from "../app.ts";
-import { isConsumer } from "../functions.ts";
+import type { App, Message } from "../base/app.ts";
+import { UsageError } from "../base/usage-error.ts";
+import type { Queue } from "../engines/messaging.ts";
+import { isConsumer } from "../lambda/functions.ts";
 import {
   keepLedger,
   type Ledger,
   readDeadLetters,
   waitingEvents,
   writesDeadLetters,
-} from "../ledger.ts";
-import type { Queue } from "../messaging.ts";
-import { sendMessages, toMessage, withCopies } from "../producer.ts";
-import type { System } from "../system.ts";
-import { UsageError } from "../usage-error.ts";
+} from "../system/ledger.ts";
+import { sendMessages, toMessage, withCopies } from "../system/producer.ts";
+import type { System } from "../system/system.ts";
 import type { Flags } from "./flags.ts";
 import { readInput } from "./input.ts";
 import type { Summary } from "./summary.ts";
@@ -187,7 +187,7 @@ async function redriveEnded(system: System, progress: Progress): Promise<boolean
   const deadLetters = await readDeadLetters(system);
   if (!deadLetters.some((one) => one.isOpen && one.reason === reason)) return false;
   const { createJob, readJobs } = await import("@todoke/api/jobs/jobs");
-  const { createOperationsContext } = await import("../web.ts");
+  const { createOperationsContext } = await import("../web/web.ts");
   const redrive = {
     action: "dead_letters.redrive",
     letters: { reason },

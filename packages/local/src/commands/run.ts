@@ -1,11 +1,11 @@
 import { resolve } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
 import { version } from "@todoke/core/base/version";
-import { type App, defaultIdentity } from "../app.ts";
-import { waitingEvents } from "../ledger.ts";
-import { startDemo } from "../producer.ts";
-import { type System, startSystem } from "../system.ts";
-import { UsageError } from "../usage-error.ts";
+import { type App, defaultIdentity } from "../base/app.ts";
+import { UsageError } from "../base/usage-error.ts";
+import { waitingEvents } from "../system/ledger.ts";
+import { startDemo } from "../system/producer.ts";
+import { type System, startSystem } from "../system/system.ts";
 import { type Flags, parseFlags, usage } from "./flags.ts";
 import { messagesIn, messagesOf, runOnce, Stuck } from "./once.ts";
 import { brokenGuarantees, formatSummary } from "./summary.ts";
@@ -165,7 +165,7 @@ async function once(flags: Flags, app: App, { command }: Program): Promise<numbe
 async function live(flags: Flags, app: App, { page }: Program): Promise<number> {
   system = await start(app, flags, flags.port ?? PORT);
   // Loaded late, because it doubles the load time and `--once` does not need it.
-  const { startWeb } = await import("../web.ts");
+  const { startWeb } = await import("../web/web.ts");
   const { gateway, messaging, state } = system;
   const demo = startDemo(system);
   const web = await startWeb({

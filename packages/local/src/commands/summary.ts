@@ -1,4 +1,4 @@
-import type { Account } from "../ledger.ts";
+import type { Account } from "../system/ledger.ts";
 import { formatRows } from "./terminal.ts";
 
 /** The result of `--once`. `--json` prints it, so its field names are a public interface. */

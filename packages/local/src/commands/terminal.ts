@@ -1,5 +1,5 @@
 import { CLAIMED_ELSEWHERE } from "@todoke/core/subscriber/subscriber";
-import type { EventOutcome, LoggedWarning } from "../function-log.ts";
+import type { EventOutcome, LoggedWarning } from "../lambda/function-log.ts";
 
 const CLEAR_LINE = "\r\u001b[2K";
 

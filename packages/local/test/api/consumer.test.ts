@@ -1,9 +1,9 @@
 import { LambdaClient } from "@aws-sdk/client-lambda";
 import { readConsumer, setConsumerPaused } from "@todoke/api/health/consumer";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { localCredentials, localRegion } from "../../src/clients.ts";
-import { consumerLink } from "../../src/lambda-api.ts";
-import { createOperationsContext } from "../../src/web.ts";
+import { localCredentials, localRegion } from "../../src/base/clients.ts";
+import { consumerLink } from "../../src/lambda/lambda-api.ts";
+import { createOperationsContext } from "../../src/web/web.ts";
 import { startWhole, type Whole } from "../app/whole.ts";
 
 let whole: Whole;

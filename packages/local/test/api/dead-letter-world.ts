@@ -5,7 +5,7 @@ import type { DeadLetter } from "@todoke/api/contract";
 import { runJobs } from "@todoke/api/jobs/jobs";
 import { importQueues } from "@todoke/api/scheduled/import";
 import { ownTables } from "@todoke/core/dynamodb/tables";
-import { createTables, deleteExpired } from "../../src/tables.ts";
+import { createTables, deleteExpired } from "../../src/engines/tables.ts";
 import { order } from "../consumer/domain.ts";
 import { startApiWorld } from "./world.ts";
 

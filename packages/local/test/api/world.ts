@@ -22,7 +22,7 @@ import { createBacklog } from "@todoke/core/publishing/backlog";
 import { createPublisher } from "@todoke/core/publishing/publisher";
 import { createTopic } from "@todoke/core/publishing/topic";
 import { createCounters } from "@todoke/core/telemetry/counters";
-import { localCredentials, localRegion } from "../../src/clients.ts";
+import { localCredentials, localRegion } from "../../src/base/clients.ts";
 import { registry } from "../consumer/domain.ts";
 import { startWorld, type World } from "../consumer/world.ts";
 

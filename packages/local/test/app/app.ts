@@ -1,6 +1,6 @@
 import { join } from "node:path";
-import type { App } from "../../src/app.ts";
-import { domain } from "../../src/domain.ts";
+import { domain } from "@todoke/tools/domain";
+import type { App } from "../../src/base/app.ts";
 import { order, tables } from "../consumer/domain.ts";
 
 /** The tests' own app, so that they do not depend on the repository's domain. */

@@ -1,7 +1,7 @@
 import { join } from "node:path";
-import { startDemo } from "../../src/producer.ts";
-import { type System, type SystemSettings, startSystem } from "../../src/system.ts";
-import { startWeb, type Web, type WebOptions } from "../../src/web.ts";
+import { startDemo } from "../../src/system/producer.ts";
+import { type System, type SystemSettings, startSystem } from "../../src/system/system.ts";
+import { startWeb, type Web, type WebOptions } from "../../src/web/web.ts";
 import { cacheDirectory, scratchDirectory } from "../engines/dynamodb-engines.ts";
 import { app } from "./app.ts";
 

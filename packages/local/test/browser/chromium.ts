@@ -4,7 +4,7 @@ import { createRequire } from "node:module";
 import { homedir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import { chromium } from "playwright-core";
-import { killOwn, spawnOwn } from "../../src/own-process.ts";
+import { killOwn, spawnOwn } from "../../src/base/own-process.ts";
 import { isCi } from "../ci.ts";
 
 /** The headless shell is first, because it needs half the CPU time. */

@@ -1,7 +1,7 @@
 import { cpus } from "node:os";
 import { resolve } from "node:path";
 import { chromium } from "playwright-core";
-import { buildPage } from "../../src/page.ts";
+import { buildPage } from "../../src/web/page.ts";
 import { failure, putFailures, putRows, sentRow } from "../api/fill.ts";
 import { startWhole } from "../app/whole.ts";
 import { findChromium, noBrowser } from "./chromium.ts";

@@ -1,6 +1,6 @@
 import { resolve } from "node:path";
 import type { TestProject } from "vitest/node";
-import { buildPage } from "../../src/page.ts";
+import { buildPage } from "../../src/web/page.ts";
 import { findChromium, noBrowser } from "./chromium.ts";
 
 declare module "vitest" {

@@ -1,7 +1,7 @@
 import { processBatch } from "@todoke/core/consumer/process";
 import type { Recorder } from "@todoke/core/inbox/record";
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
-import { type Call, transactItems } from "../../src/wire.ts";
+import { type Call, transactItems } from "../../src/faults/wire.ts";
 import { message, order } from "./domain.ts";
 import { kinds, startWorld, type World } from "./world.ts";
 

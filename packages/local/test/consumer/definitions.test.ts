@@ -3,7 +3,7 @@ import { processBatch } from "@todoke/core/consumer/process";
 import { createRegistry } from "@todoke/core/definition/event";
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from "vitest";
 import * as z from "zod";
-import { jsonAnswer, transactItems } from "../../src/wire.ts";
+import { jsonAnswer, transactItems } from "../../src/faults/wire.ts";
 import { message } from "./domain.ts";
 import { startWorld, type World } from "./world.ts";
 

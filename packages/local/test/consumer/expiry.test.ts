@@ -2,7 +2,7 @@ import { hash } from "node:crypto";
 import { join } from "node:path";
 import { DynamoDBDocumentClient, ScanCommand } from "@aws-sdk/lib-dynamodb";
 import { expect, onTestFinished, test } from "vitest";
-import { sendMessages, toMessage } from "../../src/producer.ts";
+import { sendMessages, toMessage } from "../../src/system/producer.ts";
 import { app } from "../app/app.ts";
 import { startWhole } from "../app/whole.ts";
 import { sentRow } from "../sweep/rows.ts";

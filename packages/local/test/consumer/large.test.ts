@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { CallListener } from "../../src/gateway.ts";
-import { jsonAnswer, transactItems } from "../../src/wire.ts";
+import type { CallListener } from "../../src/faults/gateway.ts";
+import { jsonAnswer, transactItems } from "../../src/faults/wire.ts";
 import { message, order } from "./domain.ts";
 import { startWorld, type World } from "./world.ts";
 

@@ -1,5 +1,5 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
-import type { TransactItem } from "../../src/wire.ts";
+import type { TransactItem } from "../../src/faults/wire.ts";
 import { enginesUnderTest, planOf } from "../engines/dynamodb-engines.ts";
 import { counting, dueAt, message, order, probing, recordedAt, ttlWhenSent } from "./domain.ts";
 import { kinds, startWorld, type World } from "./world.ts";

@@ -10,10 +10,10 @@ import {
 import { notificationEvent } from "@todoke/functions/create-subscriber";
 import { Entity } from "electrodb";
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from "vitest";
-import { bundleHandler } from "../../src/bundle.ts";
-import { handlerEnvironment } from "../../src/environment.ts";
-import { createWorker } from "../../src/lambda.ts";
-import { deleteExpired } from "../../src/tables.ts";
+import { deleteExpired } from "../../src/engines/tables.ts";
+import { bundleHandler } from "../../src/lambda/bundle.ts";
+import { handlerEnvironment } from "../../src/lambda/environment.ts";
+import { createWorker } from "../../src/lambda/lambda.ts";
 import { codeOf } from "./page-code.ts";
 import { startWorld, type World } from "./world.ts";
 

@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { bundleHandler } from "../../src/bundle.ts";
+import { bundleHandler } from "../../src/lambda/bundle.ts";
 import { root } from "../repository/root.ts";
 import { codeOf } from "./page-code.ts";
 

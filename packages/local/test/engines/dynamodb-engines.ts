@@ -2,9 +2,9 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { DynamoDBClient } from "@aws-sdk/client-dynamodb";
-import { localCredentials, localRegion } from "../../src/clients.ts";
-import { type DynamoDbPlan, NoEngineError, resolveDynamoDb } from "../../src/dynamodb.ts";
-import { NoDynamoDbLocalError, obtainDynamoDbLocal } from "../../src/dynamodb-local.ts";
+import { localCredentials, localRegion } from "../../src/base/clients.ts";
+import { type DynamoDbPlan, NoEngineError, resolveDynamoDb } from "../../src/engines/dynamodb.ts";
+import { NoDynamoDbLocalError, obtainDynamoDbLocal } from "../../src/engines/dynamodb-local.ts";
 import { isCi } from "../ci.ts";
 
 export const cacheDirectory = join(import.meta.dirname, "../../../../.todoke/engines");

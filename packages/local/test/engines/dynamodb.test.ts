@@ -5,9 +5,13 @@ import { DescribeTableCommand, DescribeTimeToLiveCommand } from "@aws-sdk/client
 import { GetCommand, PutCommand, ScanCommand } from "@aws-sdk/lib-dynamodb";
 import type { Tables } from "@todoke/core/dynamodb/tables";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
-import { type RunningDynamoDb, resolveDynamoDb, startDynamoDb } from "../../src/dynamodb.ts";
-import { checkEngine } from "../../src/engine-check.ts";
-import { createTables } from "../../src/tables.ts";
+import {
+  type RunningDynamoDb,
+  resolveDynamoDb,
+  startDynamoDb,
+} from "../../src/engines/dynamodb.ts";
+import { checkEngine } from "../../src/engines/engine-check.ts";
+import { createTables } from "../../src/engines/tables.ts";
 import { clientFor, enginesUnderTest, planOf, scratchDirectory } from "./dynamodb-engines.ts";
 
 const tables = {

@@ -1,11 +1,11 @@
 import { ListTablesCommand } from "@aws-sdk/client-dynamodb";
 import { GetQueueUrlCommand, SQSClient } from "@aws-sdk/client-sqs";
 import { beforeAll, expect, onTestFinished, test } from "vitest";
-import { type LocalAws, startAws } from "../../src/aws.ts";
-import { localCredentials } from "../../src/clients.ts";
-import { checkEngine } from "../../src/engine-check.ts";
-import { pass } from "../../src/gateway.ts";
-import { errorAnswer, jsonAnswer } from "../../src/wire.ts";
+import { localCredentials } from "../../src/base/clients.ts";
+import { type LocalAws, startAws } from "../../src/engines/aws.ts";
+import { checkEngine } from "../../src/engines/engine-check.ts";
+import { pass } from "../../src/faults/gateway.ts";
+import { errorAnswer, jsonAnswer } from "../../src/faults/wire.ts";
 import { npm, stateDirectory } from "../system/command.ts";
 import { clientFor } from "./dynamodb-engines.ts";
 

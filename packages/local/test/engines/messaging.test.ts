@@ -6,8 +6,8 @@ import {
   SendMessageCommand,
 } from "@aws-sdk/client-sqs";
 import { expect, onTestFinished, test } from "vitest";
-import { createClients } from "../../src/clients.ts";
-import { type MessagingOptions, type Queue, startMessaging } from "../../src/messaging.ts";
+import { createClients } from "../../src/base/clients.ts";
+import { type MessagingOptions, type Queue, startMessaging } from "../../src/engines/messaging.ts";
 import { scratchDirectory } from "./dynamodb-engines.ts";
 
 // Behaviour of SQS and SNS that Todoke relies on, and that fauxqs.ts adds to fauxqs.

@@ -2,12 +2,12 @@ import { BatchExecuteStatementCommand, TransactWriteItemsCommand } from "@aws-sd
 import { PublishBatchCommand } from "@aws-sdk/client-sns";
 import { SendMessageBatchCommand } from "@aws-sdk/client-sqs";
 import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { type LocalAws, startAws } from "../../src/aws.ts";
-import { type Clients, createClients } from "../../src/clients.ts";
-import type { Fault } from "../../src/faults.ts";
-import { commaClauses } from "../../src/strict.ts";
-import { createTables } from "../../src/tables.ts";
-import type { Call } from "../../src/wire.ts";
+import { type Clients, createClients } from "../../src/base/clients.ts";
+import { type LocalAws, startAws } from "../../src/engines/aws.ts";
+import { createTables } from "../../src/engines/tables.ts";
+import type { Fault } from "../../src/faults/faults.ts";
+import { commaClauses } from "../../src/faults/strict.ts";
+import type { Call } from "../../src/faults/wire.ts";
 
 // Real clients over real sockets, with real engines behind the gateway.
 

@@ -2,10 +2,14 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { SendMessageBatchCommand } from "@aws-sdk/client-sqs";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { createClients } from "../../src/clients.ts";
-import { type EventSourceOptions, readOutcome, startEventSource } from "../../src/event-source.ts";
-import { createPool, createWorker, type InvocationOutcome } from "../../src/lambda.ts";
-import { startMessaging } from "../../src/messaging.ts";
+import { createClients } from "../../src/base/clients.ts";
+import { startMessaging } from "../../src/engines/messaging.ts";
+import {
+  type EventSourceOptions,
+  readOutcome,
+  startEventSource,
+} from "../../src/lambda/event-source.ts";
+import { createPool, createWorker, type InvocationOutcome } from "../../src/lambda/lambda.ts";
 import { scratchDirectory } from "../engines/dynamodb-engines.ts";
 
 /** One line that the handler wrote: the bodies of a batch, and their receive counts. */

@@ -3,9 +3,9 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { stop } from "esbuild";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
-import { bundleHandler } from "../../src/bundle.ts";
-import { createPool, createWorker, type WorkerOptions } from "../../src/lambda.ts";
-import { findProcess } from "../../src/own-process.ts";
+import { findProcess } from "../../src/base/own-process.ts";
+import { bundleHandler } from "../../src/lambda/bundle.ts";
+import { createPool, createWorker, type WorkerOptions } from "../../src/lambda/lambda.ts";
 import { scratchDirectory } from "../engines/dynamodb-engines.ts";
 
 // Handlers in real processes. Each is a module of its own, written here.
@@ -116,7 +116,7 @@ describe("an execution environment", () => {
   test("does not outlive its parent", async () => {
     const handler = fileOf("export const handler = async () => {}");
     const parent = fileOf(`
-      import { createWorker } from ${JSON.stringify(join(import.meta.dirname, "../../src/lambda.ts"))};
+      import { createWorker } from ${JSON.stringify(join(import.meta.dirname, "../../src/lambda/lambda.ts"))};
       const options = { name: "c", environment: {}, timeoutMilliseconds: 1, bundle: ${JSON.stringify(handler)} };
       const worker = createWorker(options);
       await worker.start();

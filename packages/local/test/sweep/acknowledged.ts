@@ -1,5 +1,5 @@
-import { type CallListener, pass } from "../../src/gateway.ts";
-import { type BatchEntry, type Call, publishEntries } from "../../src/wire.ts";
+import { type CallListener, pass } from "../../src/faults/gateway.ts";
+import { type BatchEntry, type Call, publishEntries } from "../../src/faults/wire.ts";
 
 /** One entry that SNS has acknowledged, with everything that was given to it. */
 export interface AcknowledgedEntry extends BatchEntry {

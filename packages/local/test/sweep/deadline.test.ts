@@ -1,5 +1,5 @@
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
-import { pass } from "../../src/gateway.ts";
+import { pass } from "../../src/faults/gateway.ts";
 import { pendingRows } from "./rows.ts";
 import { type SweepWorld, startSweepWorld } from "./sweep-world.ts";
 

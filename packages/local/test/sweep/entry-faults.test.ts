@@ -1,7 +1,7 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
-import { pass } from "../../src/gateway.ts";
-import type { BatchEntry } from "../../src/wire.ts";
-import { xmlAnswer } from "../../src/wire.ts";
+import { pass } from "../../src/faults/gateway.ts";
+import type { BatchEntry } from "../../src/faults/wire.ts";
+import { xmlAnswer } from "../../src/faults/wire.ts";
 import { pendingRow, pendingRows } from "./rows.ts";
 import { type SweepWorld, startSweepWorld } from "./sweep-world.ts";
 

@@ -1,5 +1,5 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
-import type { Call } from "../../src/wire.ts";
+import type { Call } from "../../src/faults/wire.ts";
 import { pendingRow, pendingRows } from "./rows.ts";
 import { type SweepWorld, startSweepWorld } from "./sweep-world.ts";
 import { publishes, startVictim, type Victim } from "./victim.ts";

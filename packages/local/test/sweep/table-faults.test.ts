@@ -1,5 +1,5 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
-import type { Fault } from "../../src/faults.ts";
+import type { Fault } from "../../src/faults/faults.ts";
 import { pendingRow, pendingRows } from "./rows.ts";
 import { type SweepWorld, startSweepWorld } from "./sweep-world.ts";
 

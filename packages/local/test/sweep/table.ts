@@ -13,7 +13,7 @@ import {
 import { inBatches } from "@todoke/core/base/batches";
 import { ownTables } from "@todoke/core/dynamodb/tables";
 import pMap from "p-map";
-import { createTables } from "../../src/tables.ts";
+import { createTables } from "../../src/engines/tables.ts";
 import type { Row } from "./rows.ts";
 
 export type SweepTables = ReturnType<typeof tablesBehind>;

@@ -1,6 +1,6 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
-import { pass } from "../../src/gateway.ts";
-import { escapeXml, xmlAnswer } from "../../src/wire.ts";
+import { pass } from "../../src/faults/gateway.ts";
+import { escapeXml, xmlAnswer } from "../../src/faults/wire.ts";
 import { pendingRow, pendingRows } from "./rows.ts";
 import { type SweepWorld, startSweepWorld, sweeperAt } from "./sweep-world.ts";
 

@@ -1,6 +1,6 @@
 import { sweep } from "@todoke/core/sweeper/sweep";
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
-import { pass } from "../../src/gateway.ts";
+import { pass } from "../../src/faults/gateway.ts";
 import { pendingRow, pendingRows } from "./rows.ts";
 import { fortyFiveSeconds, type SweepWorld, startSweepWorld } from "./sweep-world.ts";
 

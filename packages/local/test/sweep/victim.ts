@@ -1,9 +1,9 @@
 import { createRequire } from "node:module";
-import { bundleHandler } from "../../src/bundle.ts";
-import { handlerEnvironment } from "../../src/environment.ts";
-import { pass } from "../../src/gateway.ts";
-import { createPool, createWorker, type InvocationOutcome } from "../../src/lambda.ts";
-import { type Call, publishEntries } from "../../src/wire.ts";
+import { pass } from "../../src/faults/gateway.ts";
+import { type Call, publishEntries } from "../../src/faults/wire.ts";
+import { bundleHandler } from "../../src/lambda/bundle.ts";
+import { handlerEnvironment } from "../../src/lambda/environment.ts";
+import { createPool, createWorker, type InvocationOutcome } from "../../src/lambda/lambda.ts";
 import { scratchDirectory } from "../engines/dynamodb-engines.ts";
 import { dueAt } from "./rows.ts";
 import type { SweepWorld } from "./sweep-world.ts";

@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { onTestFinished } from "vitest";
-import { spawnOwn } from "../../src/own-process.ts";
+import { spawnOwn } from "../../src/base/own-process.ts";
 import { scratchDirectory } from "../engines/dynamodb-engines.ts";
 import { root } from "../repository/root.ts";
 

@@ -10,9 +10,9 @@ import { countDeadLetters } from "@todoke/api/dead-letters/groups";
 import { createJob, readJobs } from "@todoke/api/jobs/jobs";
 import { storeFailures } from "@todoke/core/dead-letters/store";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { System } from "../../src/system.ts";
-import { createOperationsContext } from "../../src/web.ts";
-import type { Call } from "../../src/wire.ts";
+import type { Call } from "../../src/faults/wire.ts";
+import type { System } from "../../src/system/system.ts";
+import { createOperationsContext } from "../../src/web/web.ts";
 import { startWhole, type Whole } from "../app/whole.ts";
 import { counting } from "../consumer/domain.ts";
 

@@ -2,11 +2,11 @@ import { once } from "node:events";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { findProcess, killOwn, spawnOwn } from "../../src/own-process.ts";
-import { openState, readEnvironment } from "../../src/state.ts";
+import { findProcess, killOwn, spawnOwn } from "../../src/base/own-process.ts";
+import { openState, readEnvironment } from "../../src/base/state.ts";
 import { stateDirectory } from "./command.ts";
 
-const source = (file: string) => JSON.stringify(new URL(`../../src/${file}`, import.meta.url));
+const source = (file: string) => JSON.stringify(new URL(`../../src/base/${file}`, import.meta.url));
 
 /** Runs a program that prints one line and then waits. */
 async function start(program: string) {

@@ -1,8 +1,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { sendMessages, toMessage } from "../../src/producer.ts";
-import { startSystem } from "../../src/system.ts";
+import { sendMessages, toMessage } from "../../src/system/producer.ts";
+import { startSystem } from "../../src/system/system.ts";
 import { app } from "../app/app.ts";
 import { cacheDirectory } from "../engines/dynamodb-engines.ts";
 import { stateDirectory } from "./command.ts";

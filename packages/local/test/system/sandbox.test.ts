@@ -1,7 +1,7 @@
 import type { Event, Overview, Sandbox } from "@todoke/api/contract";
 import { beforeAll, expect, test } from "vitest";
-import type { System } from "../../src/system.ts";
-import type { Web } from "../../src/web.ts";
+import type { System } from "../../src/system/system.ts";
+import type { Web } from "../../src/web/web.ts";
 import { startWhole } from "../app/whole.ts";
 
 let system: System;

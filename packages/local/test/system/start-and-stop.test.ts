@@ -69,7 +69,7 @@ describe("a problem that the user can fix gives one line and status 2:", () => {
   ])("npm %s with Node %s on %s", (script, version, platform) => {
     const pretend = `Object.defineProperty(process.versions, "node", { value: "${version}" });
       Object.defineProperty(process, "platform", { value: "${platform}" });`;
-    const run = join(import.meta.dirname, "../../bin/run.mjs");
+    const run = join(import.meta.dirname, "../../../tools/src/run.mjs");
     const args = ["--import", `data:text/javascript,${pretend}`, run, script, "--help"];
     expect(spawnSync(process.execPath, args, { encoding: "utf8" })).toMatchObject({
       status: 2,

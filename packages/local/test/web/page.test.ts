@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { servePage } from "../../src/page.ts";
+import { servePage } from "../../src/web/page.ts";
 import { scratchDirectory } from "../engines/dynamodb-engines.ts";
 
 const get = (path: string) => new Request(`http://localhost${path}`);

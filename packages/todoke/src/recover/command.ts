@@ -1,6 +1,6 @@
 import { parseArgs } from "node:util";
 import { DynamoDBClient } from "@aws-sdk/client-dynamodb";
-import { UsageError } from "@todoke/local/usage-error";
+import { UsageError } from "@todoke/local/base/usage-error";
 import { openReceiptReader } from "@todoke/postgres/receipt-reader";
 import { findLost, type Search } from "./find.ts";
 import { forget } from "./forget.ts";

@@ -3,7 +3,7 @@ import { isoTime, sleep } from "@todoke/core/base/time";
 import { getItems } from "@todoke/core/dynamodb/get-items";
 import { isReceiptKey, readReceipt } from "@todoke/core/inbox/receipt";
 import { type InboxRow, readRow } from "@todoke/core/inbox/row";
-import { UsageError } from "@todoke/local/usage-error";
+import { UsageError } from "@todoke/local/base/usage-error";
 import type { ReceiptReader } from "@todoke/postgres/receipt-reader";
 import { keyOf, type LostEvent } from "./list.ts";
 

@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { parseJson } from "@todoke/core/base/json";
-import { UsageError } from "@todoke/local/usage-error";
+import { UsageError } from "@todoke/local/base/usage-error";
 import { z } from "zod";
 
 /** Strict, so that a misspelled `unsure` cannot make an event look certain. */

@@ -2,7 +2,7 @@ import { on, once } from "node:events";
 import { createServer } from "node:http";
 import { dirname } from "node:path";
 import { text } from "node:stream/consumers";
-import { spawnOwn } from "@todoke/local/own-process";
+import { spawnOwn } from "@todoke/local/base/own-process";
 import type { Context } from "aws-lambda";
 
 /**

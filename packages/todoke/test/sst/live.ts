@@ -1,7 +1,7 @@
 import { createCipheriv } from "node:crypto";
 import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { commonJsBindings } from "@todoke/local/bundle";
+import { commonJsBindings } from "@todoke/local/lambda/bundle";
 import { build, stop } from "esbuild";
 import { findHandler } from "../../src/handler.ts";
 import type { Deployment } from "./deploy.ts";

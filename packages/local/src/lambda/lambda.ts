@@ -5,8 +5,8 @@ import { createInterface } from "node:readline";
 import { setTimeout as wait } from "node:timers/promises";
 import { backoffMilliseconds } from "@todoke/core/base/time";
 import { sourceLocation } from "@todoke/core/diagnostics/source-location";
-import { spawnOwn } from "./own-process.ts";
-import { UsageError } from "./usage-error.ts";
+import { spawnOwn } from "../base/own-process.ts";
+import { UsageError } from "../base/usage-error.ts";
 
 const RUNTIME_FILE = "lambda-runtime.mjs";
 

@@ -1,4 +1,7 @@
-import { type Clients, createClients } from "./clients.ts";
+import { type Clients, createClients } from "../base/clients.ts";
+import { createFaults, type Faults } from "../faults/faults.ts";
+import { type Gateway, startGateway } from "../faults/gateway.ts";
+import type { PartiqlDialect } from "../faults/strict.ts";
 import {
   type DynamoDbPlan,
   type RunningDynamoDb,
@@ -6,10 +9,7 @@ import {
   startDynamoDb,
 } from "./dynamodb.ts";
 import { checkEngine } from "./engine-check.ts";
-import { createFaults, type Faults } from "./faults.ts";
-import { type Gateway, startGateway } from "./gateway.ts";
 import { type MessagingOptions, type RunningMessaging, startMessaging } from "./messaging.ts";
-import type { PartiqlDialect } from "./strict.ts";
 
 export interface AwsOptions extends Omit<MessagingOptions, "directory"> {
   /** Where tables and queues are kept over restarts; without it, in memory. */

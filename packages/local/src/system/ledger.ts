@@ -1,10 +1,6 @@
 import { paginateScan } from "@aws-sdk/client-dynamodb";
 import { isReceiptKey } from "@todoke/core/inbox/receipt";
-import { inboxOf } from "./environment.ts";
-import type { EventOutcome } from "./function-log.ts";
-import { isConsumer, isSubscriber } from "./functions.ts";
-import { pass } from "./gateway.ts";
-import type { System } from "./system.ts";
+import { pass } from "../faults/gateway.ts";
 import {
   type Call,
   isRecord,
@@ -12,7 +8,11 @@ import {
   type ResponseCall,
   recordsIn,
   transactItems,
-} from "./wire.ts";
+} from "../faults/wire.ts";
+import { inboxOf } from "../lambda/environment.ts";
+import type { EventOutcome } from "../lambda/function-log.ts";
+import { isConsumer, isSubscriber } from "../lambda/functions.ts";
+import type { System } from "./system.ts";
 
 /** What happened to the messages of one run. `--json` prints these names, so they cannot change. */
 export interface Account {

@@ -8,10 +8,10 @@ import { join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
 import { promisify } from "node:util";
 import { DynamoDBClient, ListTablesCommand } from "@aws-sdk/client-dynamodb";
-import { localCredentials, localRegion } from "./clients.ts";
+import { localCredentials, localRegion } from "../base/clients.ts";
+import { spawnOwn } from "../base/own-process.ts";
+import { UsageError } from "../base/usage-error.ts";
 import { type DynamoDbLocal, dynamoDbLocalArguments, findDynamoDbLocal } from "./dynamodb-local.ts";
-import { spawnOwn } from "./own-process.ts";
-import { UsageError } from "./usage-error.ts";
 
 /** Which DynamoDB will be used, before anything is started. */
 export type DynamoDbPlan =

@@ -16,7 +16,7 @@ import {
   waitUntilTableExists,
 } from "@aws-sdk/client-dynamodb";
 import type { Table as SimpleTable } from "@todoke/core/dynamodb/tables";
-import { UsageError } from "./usage-error.ts";
+import { UsageError } from "../base/usage-error.ts";
 
 type Key = string | readonly string[];
 type GlobalIndex = Pick<NonNullable<SimpleTable["globalIndexes"]>[string], "projection"> & {

@@ -1,7 +1,7 @@
 import { parseArgs } from "node:util";
 import { SQSClient } from "@aws-sdk/client-sqs";
-import { domain } from "../domain.ts";
-import { sendMessages } from "../producer.ts";
+import { sendMessages } from "@todoke/local/system/producer";
+import { domain } from "./domain.ts";
 
 const usage = `Sends the domain's demo messages to a stage's queue. Use the Producer pane of sst dev, or:
 

@@ -4,7 +4,7 @@ import { SendMessageBatchCommand, type SQSClient } from "@aws-sdk/client-sqs";
 import { inBatches } from "@todoke/core/base/batches";
 import { limits } from "@todoke/core/base/limits";
 import { utf8Bytes } from "@todoke/core/base/text";
-import type { Message } from "./app.ts";
+import type { Message } from "../base/app.ts";
 import type { System } from "./system.ts";
 
 /**

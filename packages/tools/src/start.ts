@@ -1,18 +1,18 @@
 import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
-import { type App, identityOf } from "../app.ts";
-import { buildVersion } from "../build-version.ts";
+import { type App, identityOf } from "@todoke/local/base/app";
+import { buildVersion } from "@todoke/local/build-version";
 
-const repository = resolve(import.meta.dirname, "../../../..");
+const repository = resolve(import.meta.dirname, "../../..");
 
 // A build would define the version. It must be set before the modules that read it are loaded.
 Object.assign(globalThis, { TODOKE_VERSION: buildVersion(repository) });
-const { run } = await import("./run.ts");
-const { buildPage } = await import("../page.ts");
+const { run } = await import("@todoke/local/commands/run");
+const { buildPage } = await import("@todoke/local/web/page");
 
 async function app(stage: string): Promise<App> {
   // Loaded here, so that `run` reports a missing file of the domain in one line.
-  const { domain } = await import("../domain.ts");
+  const { domain } = await import("./domain.ts");
   Object.assign(globalThis, { $config: (config: unknown) => config });
   const { default: config } = await import(pathToFileURL(join(repository, "sst.config.ts")).href);
   return { ...domain, identity: identityOf(await config.app({ stage }), stage) };

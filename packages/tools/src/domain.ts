@@ -1,7 +1,7 @@
 import { createRequire } from "node:module";
 import { demoMessage, malformed } from "@todoke/domain/demo";
 import { tables } from "@todoke/domain/tables";
-import type { App } from "./app.ts";
+import type { App } from "@todoke/local/base/app";
 
 const { resolve } = createRequire(import.meta.url);
 const own = (name: string) => ({ module: resolve(`@todoke/functions/${name}`) });

@@ -1,10 +1,10 @@
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { delimiter, resolve } from "node:path";
-import { type App, type AppFunction, defaultIdentity } from "./app.ts";
-import { spawnOwn } from "./own-process.ts";
+import { type App, type AppFunction, defaultIdentity } from "../base/app.ts";
+import { spawnOwn } from "../base/own-process.ts";
+import { UsageError } from "../base/usage-error.ts";
 import { startPglite } from "./pglite.ts";
-import { UsageError } from "./usage-error.ts";
 
 /** PGlite uses a free port instead if this one is taken. */
 const PGLITE_PORT = 4_632;

@@ -12,9 +12,9 @@ import { createRequire } from "node:module";
 import { constants, setPriority } from "node:os";
 import { dirname, join, relative, resolve } from "node:path";
 import { createPage } from "@todoke/functions/page";
-import { spawnOwn } from "./own-process.ts";
+import { spawnOwn } from "../base/own-process.ts";
 
-const root = resolve(import.meta.dirname, "../../..");
+const root = resolve(import.meta.dirname, "../../../..");
 const dashboard = join(root, "packages/dashboard");
 
 /** Every file that affects the built page. */

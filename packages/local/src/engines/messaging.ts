@@ -18,7 +18,7 @@ import { INBOX_TAG, SUBSCRIBER_TAG } from "@todoke/api/base/subscriptions";
 import { isCrossSite } from "@todoke/api/http/local-origin";
 import { daysToSeconds, limits } from "@todoke/core/base/limits";
 import { buildApp } from "fauxqs";
-import { type Clients, createClients, localRegion } from "./clients.ts";
+import { type Clients, createClients, localRegion } from "../base/clients.ts";
 import { openStores } from "./fauxqs.ts";
 
 export interface MessagingOptions {

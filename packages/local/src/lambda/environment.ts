@@ -1,8 +1,8 @@
 import { ownTables, type Tables } from "@todoke/core/dynamodb/tables";
-import { type App, defaultIdentity } from "./app.ts";
-import { localCredentials } from "./clients.ts";
-import type { Messaging } from "./messaging.ts";
-import type { Variables } from "./state.ts";
+import { type App, defaultIdentity } from "../base/app.ts";
+import { localCredentials } from "../base/clients.ts";
+import type { Variables } from "../base/state.ts";
+import type { Messaging } from "../engines/messaging.ts";
 
 const messagingLinks = {
   EventQueue: ({ events }: Messaging) => ({ url: events.url }),

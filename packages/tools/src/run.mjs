@@ -16,15 +16,15 @@ const canInstallNode =
 const UNSUITABLE_NODE = `Todoke needs Node ${NEEDED_NODE} or later and this is ${process.versions.node}: install it from https://nodejs.org and run the command again.`;
 
 const commands = {
-  start: [["packages/local/src/commands/start.ts"]],
-  sweep: [["packages/local/src/commands/sweep.ts"]],
-  produce: [["packages/local/src/commands/produce.ts"]],
+  start: [["packages/tools/src/start.ts"]],
+  sweep: [["packages/tools/src/sweep.ts"]],
+  produce: [["packages/tools/src/produce.ts"]],
   token: [["packages/todoke/src/cli.ts", "token"]],
   package: [["packages/todoke/pack.ts"]],
   lab: [["packages/lab/src/lab.ts"]],
   bench: [["packages/lab/src/bench.ts"]],
   "page-times": [["packages/local/test/browser/page-times.ts"]],
-  bundle: [["packages/local/src/commands/bundle.ts"]],
+  bundle: [["packages/tools/src/bundle.ts"]],
   test: [["node_modules/vitest/vitest.mjs", "run"]],
   format: [["node_modules/@biomejs/biome/bin/biome", "check", "--write"]],
   check: [

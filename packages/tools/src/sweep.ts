@@ -1,9 +1,9 @@
 import { createRequire } from "node:module";
 import { resolve } from "node:path";
 import { parseArgs } from "node:util";
-import { spawnOwn } from "../own-process.ts";
-import { readEnvironment } from "../state.ts";
-import { messageOf, UsageError } from "../usage-error.ts";
+import { spawnOwn } from "@todoke/local/base/own-process";
+import { readEnvironment } from "@todoke/local/base/state";
+import { messageOf, UsageError } from "@todoke/local/base/usage-error";
 
 const usage = `Publishes the notifications of pending events now.
 

@@ -1,9 +1,9 @@
 import { randomUUID } from "node:crypto";
 import { DynamoDB, TransactionCanceledException } from "@aws-sdk/client-dynamodb";
-import { localCredentials, localRegion } from "./clients.ts";
-import { commaClauses, type PartiqlDialect } from "./strict.ts";
+import { localCredentials, localRegion } from "../base/clients.ts";
+import { messageOf, UsageError } from "../base/usage-error.ts";
+import { commaClauses, type PartiqlDialect } from "../faults/strict.ts";
 import { createTables } from "./tables.ts";
-import { messageOf, UsageError } from "./usage-error.ts";
 
 const table = {
   fields: { id: "string", shard: "string" },

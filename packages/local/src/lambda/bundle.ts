@@ -98,4 +98,4 @@ export async function bundleHandlers<Name extends string>(
   return Object.fromEntries(bundles) as Record<Name, Bundle>;
 }
 
-const root = resolve(import.meta.dirname, "../../..");
+const root = resolve(import.meta.dirname, "../../../..");

@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { bundleHandlers } from "@todoke/local/lambda/bundle";
 import { stop } from "esbuild";
-import { bundleHandlers } from "../bundle.ts";
 
 // Prints the size of each function's bundle, by package.
 

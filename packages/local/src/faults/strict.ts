@@ -1,4 +1,4 @@
-import { localRegion } from "./clients.ts";
+import { localRegion } from "../base/clients.ts";
 import {
   type Answer,
   type Call,

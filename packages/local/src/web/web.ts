@@ -20,16 +20,16 @@ import { createCounters } from "@todoke/core/telemetry/counters";
 import { PROBE_EVENT_ID } from "@todoke/core/telemetry/probe";
 import { Hono } from "hono";
 import { compress } from "hono/compress";
-import { defaultIdentity } from "./app.ts";
-import { createClients, localCredentials, localRegion } from "./clients.ts";
-import type { Rule } from "./faults.ts";
-import type { EventOutcome } from "./function-log.ts";
-import { isConsumer } from "./functions.ts";
-import { consumerLink } from "./lambda-api.ts";
+import { defaultIdentity } from "../base/app.ts";
+import { createClients, localCredentials, localRegion } from "../base/clients.ts";
+import type { Rule } from "../faults/faults.ts";
+import type { Call } from "../faults/wire.ts";
+import type { EventOutcome } from "../lambda/function-log.ts";
+import { isConsumer } from "../lambda/functions.ts";
+import { consumerLink } from "../lambda/lambda-api.ts";
+import { type Demo, sendMessages, toMessage } from "../system/producer.ts";
+import type { System } from "../system/system.ts";
 import { servePage } from "./page.ts";
-import { type Demo, sendMessages, toMessage } from "./producer.ts";
-import type { System } from "./system.ts";
-import type { Call } from "./wire.ts";
 
 export interface WebOptions {
   readonly system: System;
