@@ -276,6 +276,9 @@ importers:
         specifier: 'catalog:'
         version: 4.6.7
     devDependencies:
+      '@aws-sdk/lib-dynamodb':
+        specifier: 'catalog:'
+        version: 3.1186.0(@aws-sdk/client-dynamodb@3.1189.0)
       fast-check:
         specifier: 'catalog:'
         version: 4.11.0
@@ -301,6 +304,12 @@ importers:
       '@todoke/core':
         specifier: workspace:*
         version: link:../core
+      axe-core:
+        specifier: 'catalog:'
+        version: 4.14.1
+      playwright-core:
+        specifier: 'catalog:'
+        version: 1.66.0
       vite:
         specifier: 'catalog:'
         version: 8.4.4(@types/node@24.19.5)(esbuild@0.28.2)(yaml@2.9.1)
@@ -444,9 +453,6 @@ importers:
       '@todoke/core':
         specifier: workspace:*
         version: link:../core
-      '@todoke/domain':
-        specifier: workspace:*
-        version: link:../orders
       '@todoke/functions':
         specifier: workspace:*
         version: link:../functions
@@ -463,21 +469,12 @@ importers:
       '@aws-sdk/lib-dynamodb':
         specifier: 'catalog:'
         version: 3.1186.0(@aws-sdk/client-dynamodb@3.1189.0)
-      axe-core:
-        specifier: 'catalog:'
-        version: 4.14.1
       electrodb:
         specifier: 'catalog:'
         version: 3.9.3(@aws-sdk/client-dynamodb@3.1189.0)
-      fast-check:
-        specifier: 'catalog:'
-        version: 4.11.0
       p-map:
         specifier: 'catalog:'
         version: 7.1.2
-      playwright-core:
-        specifier: 'catalog:'
-        version: 1.66.0
       vitest:
         specifier: 'catalog:'
         version: 5.1.2(@types/node@24.19.5)(jsdom@31.0.1)(vite@8.4.4(@types/node@24.19.5)(esbuild@0.28.2)(yaml@2.9.1))

@@ -84,7 +84,7 @@ export default defineConfig({
           ...real,
           name: "real",
           include: ["packages/*/test/**/*.test.ts"],
-          exclude: ["packages/local/test/browser/**", "packages/{lab,todoke}/**"],
+          exclude: ["packages/dashboard/test/**", "packages/{lab,todoke}/**"],
           ...shared,
         },
       },
@@ -94,9 +94,9 @@ export default defineConfig({
         test: {
           ...real,
           name: "browser",
-          include: ["packages/local/test/browser/*.test.ts"],
-          globalSetup: ["packages/local/test/browser/setup.ts"],
-          runner: "packages/local/test/browser/runner.ts",
+          include: ["packages/dashboard/test/*.test.ts"],
+          globalSetup: ["packages/dashboard/test/setup.ts"],
+          runner: "packages/dashboard/test/runner.ts",
         },
       },
       {

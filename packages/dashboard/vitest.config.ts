@@ -1,6 +1,6 @@
 import { defineConfig } from "vitest/config";
 
-/** Unit tests. The browser tests are in `packages/local/test/browser`. */
+/** Unit tests. The browser tests are in `test`. */
 export default defineConfig({
   test: {
     name: "dashboard",

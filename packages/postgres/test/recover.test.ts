@@ -19,7 +19,7 @@ import { Pool } from "pg";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from "vitest";
 import { z } from "zod";
 import { queueRecord } from "../../core/test/queue-record.ts";
-import { startWorld, type World } from "../../local/test/consumer/world.ts";
+import { startWorld, type World } from "../../core/test/world.ts";
 import { transaction } from "../src/pg.ts";
 import { hasRealPostgres, startPostgres, type TestPostgres } from "./server.ts";
 

@@ -11,7 +11,7 @@ import { createRecorder } from "@todoke/core/inbox/record";
 import { withSql } from "@todoke/core/inbox/sql";
 import { z } from "zod";
 import { queueRecord, type RecordOptions } from "../../core/test/queue-record.ts";
-import { startWorld } from "../../local/test/consumer/world.ts";
+import { startWorld } from "../../core/test/world.ts";
 import { startRelay } from "./relay.ts";
 import { startPostgres } from "./server.ts";
 

@@ -5,7 +5,7 @@ import { gzipSync } from "node:zlib";
 import { type BusinessWrite, defineEvent } from "@todoke/core";
 import { describe, expect, test } from "vitest";
 import * as z from "zod";
-import { type Consumer, loadRecipes } from "../../local/test/consumer/page-code.ts";
+import { type Consumer, loadRecipes } from "../../tools/test/page-code.ts";
 import { type TestMessage, tryConsumer } from "../src/try-event.ts";
 
 const page = await loadRecipes();

@@ -23,7 +23,7 @@ const commands = {
   package: [["packages/todoke/pack.ts"]],
   lab: [["packages/lab/src/lab.ts"]],
   bench: [["packages/lab/src/bench.ts"]],
-  "page-times": [["packages/local/test/browser/page-times.ts"]],
+  "page-times": [["packages/dashboard/test/page-times.ts"]],
   bundle: [["packages/tools/src/bundle.ts"]],
   test: [["node_modules/vitest/vitest.mjs", "run"]],
   format: [["node_modules/@biomejs/biome/bin/biome", "check", "--write"]],

@@ -4,7 +4,7 @@ import { inspect } from "node:util";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import * as slack from "./post.ts";
 
-// packages/local/test/consumer/slack.test.ts tests the rate limit, on DynamoDB.
+// packages/functions/test/slack.test.ts tests the rate limit, on DynamoDB.
 const unlimited = { takeTurn: async () => true, pause: async () => {} };
 const postTo = (url: string, one: ReturnType<typeof notification>) =>
   slack.postTo(url, one, unlimited, () => 30_000);

@@ -39,7 +39,7 @@ process.on("SIGTERM", () => end(143));
 process.on("SIGHUP", () => end(129));
 // The reader of a pipe has gone. 141 is the status of SIGPIPE: an unfinished run has not succeeded.
 for (const stream of [process.stdout, process.stderr]) stream.on("error", () => end(141));
-// `bin/run.mjs` forwards signals, but cannot if it is killed itself.
+// `packages/tools/src/run.mjs` forwards signals, but cannot if it is killed itself.
 const parent = process.ppid;
 const watch = setInterval(() => {
   if (process.env.npm_lifecycle_event === undefined || process.ppid === parent) return;

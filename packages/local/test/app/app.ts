@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { domain } from "@todoke/tools/domain";
+import { order, tables } from "../../../core/test/domain.ts";
 import type { App } from "../../src/base/app.ts";
-import { order, tables } from "../consumer/domain.ts";
 
 /** The tests' own app, so that they do not depend on the repository's domain. */
 export const app = {

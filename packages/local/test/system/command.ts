@@ -2,9 +2,9 @@ import { spawnSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { onTestFinished } from "vitest";
+import { root } from "../../../tools/test/root.ts";
 import { spawnOwn } from "../../src/base/own-process.ts";
 import { scratchDirectory } from "../engines/dynamodb-engines.ts";
-import { root } from "../repository/root.ts";
 
 /** An npm command in its own process group, as if run in a terminal. */
 export interface Command {

@@ -1,0 +1,97 @@
+import { execFile, spawnSync } from "node:child_process";
+import { createHash } from "node:crypto";
+import { once } from "node:events";
+import { readFileSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { text } from "node:stream/consumers";
+import { promisify } from "node:util";
+import { problemCodes } from "@todoke/api/contract";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { sentRow } from "./fill.ts";
+import { type ApiWorld, startApiWorld } from "./world.ts";
+
+// Executes the examples of docs/api.md.
+
+const manual = readFileSync(new URL("../../../docs/api.md", import.meta.url), "utf8");
+const blocks = (language: string) =>
+  Array.from(
+    manual.matchAll(new RegExp(`\`\`\`${language}\\n([^]*?)\`\`\``, "g")),
+    ([, code = ""]) => code,
+  );
+
+let world: ApiWorld;
+
+/** Applies the two rules of CloudFront's origin access control that affect a client. */
+const cloudFront = createServer(async (request, response) => {
+  const { method = "GET", url = "" } = request;
+  const body = method === "GET" ? null : await text(request);
+  const headers = new Headers(
+    Object.entries(request.headers).map(([name, value]): [string, string] => [name, String(value)]),
+  );
+  const hash = createHash("sha256")
+    .update(body ?? "")
+    .digest("hex");
+  if (body !== null && headers.get("x-amz-content-sha256") !== hash) {
+    return void response.writeHead(403).end("{}");
+  }
+  headers.set("authorization", "AWS4-HMAC-SHA256 Credential=cloudfront");
+  const answer = await world.app.request(url, { method, headers, body });
+  response.writeHead(answer.status).end(await answer.text());
+});
+
+beforeAll(async () => {
+  world = await startApiWorld();
+  await world.rows.putInbox({ ...sentRow("I-1001"), event_type: "invoice.paid" });
+  await once(cloudFront.listen(0, "127.0.0.1"), "listening");
+});
+afterAll(() => {
+  cloudFront.close();
+  return world.stop();
+});
+
+async function run(command: string, ...args: string[]): Promise<string> {
+  // A server that listens on a port has an address of this form.
+  const { port } = cloudFront.address() as AddressInfo;
+  const env = {
+    PATH: process.env.PATH,
+    TODOKE_URL: `http://127.0.0.1:${port}`,
+    TODOKE_TOKEN: world.tokens.find(({ hashed }) => hashed.role === "operator")?.token,
+  };
+  return (await promisify(execFile)(command, args, { env, timeout: 30_000 })).stdout;
+}
+
+test("each request gets the answer that is printed under it", async () => {
+  expect(blocks("http").length).toBeGreaterThan(4);
+  for (const block of blocks("http")) {
+    const [request = "", answer = ""] = block.split("\n\n");
+    const [line = "", ...json] = request.replace("/api/v1", "").split("\n");
+    const body = json.length > 0 ? JSON.parse(json.join("")) : undefined;
+    const expected = { status: Number(answer.slice(0, 3)), body: JSON.parse(answer.slice(3)) };
+    expect(await world.ask(line, { body }), line).toMatchObject(expected);
+  }
+});
+
+const hasTools = spawnSync("sh", ["-c", "command -v curl && command -v openssl"]).status === 0;
+
+test.skipIf(!hasTools)("the shell example works behind CloudFront", async () => {
+  const output = await run("sh", "-ec", blocks("sh").join("\n"));
+  expect(output).toMatch(/"event_id":"I-1001".*\{"outcome":"sent"\}$/);
+});
+
+test("the Node example works behind CloudFront, and needs both of its headers", async () => {
+  const [script = ""] = blocks("js");
+  const node = (code: string) => run(process.execPath, "--input-type=module", "-e", code);
+  expect(await node(script)).toBe("I-1001 sent\ndone\n");
+  await expect(node(script.replace("x-amz-content-sha256", "x-other"))).rejects.toThrow(
+    "Error: 403",
+  );
+  const withBearer = script.replace('"x-ops-token":', 'authorization: "Bearer " +');
+  await expect(node(withBearer)).rejects.toThrow("Error: 401");
+});
+
+test("every problem code is listed with its status", () => {
+  for (const [code, status] of Object.entries(problemCodes)) {
+    expect(manual).toContain(`| \`${code}\` | ${status} |`);
+  }
+});

@@ -1,0 +1,201 @@
+import { PutItemCommand } from "@aws-sdk/client-dynamodb";
+import { SubscribeCommand } from "@aws-sdk/client-sns";
+import { isoTime } from "@todoke/core/base/time";
+import { toItem } from "@todoke/core/dynamodb/attribute-value";
+import { createConsumerSignals, saveSubscriberFailures } from "@todoke/core/telemetry/signals";
+import { failuresOf } from "@todoke/functions/report";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { counting, order } from "../../core/test/domain.ts";
+import { type ApiWorld, startApiWorld } from "./world.ts";
+
+let world: ApiWorld;
+beforeAll(async () => {
+  world = await startApiWorld();
+});
+afterAll(() => world.stop());
+
+const because = { reason: "to see what happens" };
+const minutes = (count: number) => {
+  world.time.ahead += count * 60_000;
+};
+const overview = async () => (await world.ask("GET /overview", { as: "viewer" })).body;
+const causes = async () =>
+  (await overview()).causes.map(
+    ({ code, severity }: Record<string, string>) => `${severity} ${code}`,
+  );
+/** Nothing here runs on a schedule. */
+const sweep = () => world.ask("POST /sweeper/run", { body: because });
+
+test("there are no problems before and after the first event", async () => {
+  expect(await overview()).toMatchObject({ causes: [], is_new: true });
+  await sweep();
+  await world.send(order("calm-1"));
+  await world.consume();
+  world.context.counters.add({ recorded: 1, sent_consumer: 1 });
+  await world.context.counters.flushIfDue(() => 10_000);
+  expect(await overview()).toMatchObject({
+    ...{ causes: [], is_new: false, event_queue: { waiting: 0, in_flight: 0 } },
+    sweeper: { state: "on_schedule", missed_runs: 0 },
+  });
+  const { checks } = (await world.ask("GET /system/checks")).body;
+  expect(checks.map(({ id, result }: Record<string, string>) => `${id} ${result}`)).toEqual([
+    ...["subscriptions ok", "schedule ok", "pending_ttl ok", "clock ok"],
+  ]);
+});
+
+const ops = () => ({ ...world.context, tableName: "Ops" });
+
+async function failToRecord(id: string): Promise<void> {
+  await world.send(order(id));
+  const fault = world.faults.add({
+    operation: "TransactWriteItems",
+    fault: { kind: "unavailable" },
+  });
+  const failures = failuresOf({ events: await world.consume(), failedMessageIds: [] });
+  fault.remove();
+  await createConsumerSignals(ops())(failures, () => 10_000);
+}
+
+test("a failure to record lasts until an event of the same type is recorded", async () => {
+  await failToRecord("stuck-1");
+  minutes(10);
+  await sweep();
+  const second = isoTime(world.clock());
+  await failToRecord("stuck-2");
+  const [cause] = (await overview()).causes;
+  expect(cause).toMatchObject({
+    code: "not_recording",
+    source: "dynamodb",
+    event_types: ["order.placed"],
+  });
+  expect(cause.since >= second, "the first outage had ended").toBe(true);
+
+  minutes(0.2);
+  await world.send(counting("other-type", "counter", 1));
+  await world.consume();
+  expect(await causes()).toEqual(["critical not_recording"]);
+  await world.send(order("works-again"));
+  await world.consume();
+  expect(await causes()).toEqual([]);
+});
+
+test("a service that does not answer is named, and the rest is answered", async () => {
+  const fault = world.faults.add({ operation: "GetQueueAttributes", fault: { kind: "refuse" } });
+  const answer = await overview();
+  fault.remove();
+  expect(answer).toMatchObject({ unanswered: ["SQS"], backlog: { pending: { count: 0 } } });
+  expect(answer.event_queue).toBeUndefined();
+});
+
+test("while SNS refuses, SNS is the cause and not the sweeper", async () => {
+  minutes(10);
+  await world.send(order("quiet-1"), order("quiet-2"));
+  const fault = world.faults.add({ service: "sns", fault: { kind: "unavailable" } });
+  await world.consume();
+  minutes(2);
+  expect((await sweep()).body).toMatchObject({ status: "topic_fault" });
+  // A transient error needs no operator for 15 minutes.
+  expect(await overview()).toMatchObject({
+    causes: [{ code: "not_announcing", severity: "info" }],
+    backlog: { pending: { count: 2, capped: false }, last_error: expect.stringMatching(/^\w+$/) },
+    sweeper: { state: "on_schedule" },
+  });
+  minutes(15);
+  await sweep();
+  expect(await causes()).toEqual(["critical not_announcing"]);
+  fault.remove();
+  await sweep();
+  expect(await causes()).toEqual([]);
+});
+
+test("a paused sweeper says by whom and until when, and resumes by itself", async () => {
+  const until = new Date(world.clock() + 10 * 60_000).toISOString();
+  await world.ask("POST /sweeper/pause", { body: { ...because, until } });
+  expect((await sweep()).body.status).toBe("paused");
+  expect(await overview()).toMatchObject({
+    causes: [{ code: "sweeper_paused", severity: "info" }],
+    sweeper: { state: "paused", pause: { by: "operator@example.jp", until, ...because } },
+  });
+  minutes(11);
+  expect((await sweep()).body.status).toBe("done");
+  expect(await causes()).toEqual([]);
+  await world.ask("POST /sweeper/pause", { body: because });
+  expect(await causes()).toEqual(["warning sweeper_paused"]);
+  await world.ask("POST /sweeper/resume", { body: because });
+  // The schedule has stopped.
+  minutes(5);
+  expect(await overview()).toMatchObject({
+    causes: [{ code: "sweeper_late", severity: "critical" }],
+    sweeper: { missed_runs: 4 },
+  });
+  await sweep();
+});
+
+test("dead letters are grouped by cause at once", async () => {
+  await world.send("{half", order("odd-1", { lines: [] }), order("odd-2", { lines: [] }));
+  await world.consume();
+  expect(await overview()).toMatchObject({
+    causes: [{ code: "dead_letters", severity: "warning" }],
+    dead_letters: { count: 3 },
+    groups: [
+      { reason: "schema_failed", count: 2, ongoing: true },
+      { reason: "not_json", count: 1 },
+    ],
+  });
+});
+
+test("every subscriber is listed, and viewers see neither its address nor its error's text", async () => {
+  const { sns, topicArn: TopicArn } = world.context;
+  await sns.send(
+    new SubscribeCommand({ TopicArn, Protocol: "email", Endpoint: "hanako@example.jp" }),
+  );
+  const queueArn = world.messaging.notifications.arn;
+  const failure = { messageId: "m-1", queueArn, error: "TypeError: no address for Yamada" };
+  await saveSubscriberFailures([failure], () => 10_000, ops());
+  expect((await world.ask("GET /subscribers")).body.items).toMatchObject([
+    { name: "ha…@example.jp", protocol: "email" },
+    { state: "failing", failing: { failures: 1, error: failure.error } },
+  ]);
+  for (const request of ["GET /subscribers", "GET /overview"]) {
+    const text = JSON.stringify((await world.ask(request, { as: "viewer" })).body);
+    expect(text).toContain("TypeError");
+    expect(text).not.toMatch(/Yamada|hanako/);
+  }
+});
+
+test("counters add up over event types, a failed flush and rows of version 0.1", async () => {
+  minutes(70);
+  const from = isoTime(world.clock());
+  const { counters, dynamodb } = world.context;
+  for (const [kind, length] of [
+    ["minute", 16],
+    ["hour", 13],
+  ] as const) {
+    const Item = toItem({ kind, id: from.slice(0, length), recorded: 5, l1: 5 }, "Ops");
+    await dynamodb.send(new PutItemCommand({ TableName: "Ops", Item }));
+  }
+  counters.add({ recorded: 10, ignored: 2 });
+  // More buckets than one update expression holds.
+  for (let index = 0; index < 600; index++) {
+    const receivedAt = isoTime(world.clock() - 1_000 * 1.02 ** index);
+    counters.addLatency({ eventType: "slow", recordedAt: from, receivedAt });
+  }
+  counters.addLatency({ eventType: "quick", recordedAt: from });
+  const fault = world.faults.add({ operation: "UpdateItem", times: 2, fault: { kind: "refuse" } });
+  expect(await counters.flushIfDue(() => 10_000)).toBeDefined();
+  fault.remove();
+  minutes(3);
+  counters.add({ duplicates: 20 });
+  expect(await counters.flushIfDue(() => 10_000)).toBeUndefined();
+  for (const step of ["minute", "hour"]) {
+    const { body } = await world.ask(`GET /metrics?step=${step}&from=${from}`);
+    expect(body.total).toMatchObject({ recorded: 15, ignored: 2, duplicates: 20 });
+    expect(body.points.at(-1)).toMatchObject({ duplicates: 20, unfinished: true });
+    expect(body.latency_by_type).toMatchObject([
+      { event_type: "quick", count: 1 },
+      { event_type: "slow", count: 600 },
+    ]);
+    expect(body.latency_by_type[1].p50_ms / 372_800).toBeCloseTo(1, 1);
+  }
+  expect((await world.ask("GET /metrics?from=2020-01-01T00:00:00.000Z")).status).toBe(400);
+});

@@ -1,0 +1,117 @@
+import type { Role } from "@todoke/api/contract";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+import { order, probing } from "../../core/test/domain.ts";
+import { putFailures, putRows, sentRow, undelivered } from "./fill.ts";
+import { type ApiWorld, startApiWorld } from "./world.ts";
+
+let world: ApiWorld;
+/** All in one shard and one millisecond, so that a search and a count need several steps. */
+const many = Array.from({ length: 2_100 }, (_, index) => ({
+  ...sentRow(`many-${index}`, index % 700 === 0 ? "K-0815" : "C-1", Date.parse("2026-05-20")),
+  shard: "03",
+}));
+beforeAll(async () => {
+  world = await startApiWorld();
+  await putRows(world.context.dynamodb, "ProcessedEvents", many);
+  await putFailures(world.context.dynamodb, [undelivered("many-0", "K-0815")]);
+  await world.send(
+    ...[order("10532"), order("order-20644"), probing({ id: "probe-1", orderId: "O-777" })],
+    order("30755", { customerId: "K-0815", lines: [] }),
+  );
+  await world.consume();
+});
+afterAll(() => world.stop());
+
+const idsOf = (items: readonly { event_id: string }[]) =>
+  items.map(({ event_id }) => event_id).toSorted();
+const lookUp = async (text: string, as: Role = "operator") =>
+  (await world.ask(`GET /search?text=${encodeURIComponent(text)}`, { as })).body;
+
+/** Follows `next_cursor`, and returns the body of every answer. */
+async function allSteps(path: string, as: Role = "operator") {
+  const steps = [];
+  let cursor: string | undefined = "";
+  while (cursor !== undefined) {
+    const { status, body } = await world.ask(`GET ${path}${cursor && `&cursor=${cursor}`}`, { as });
+    expect(status).toBe(200);
+    steps.push(body);
+    cursor = body.next_cursor;
+  }
+  return steps;
+}
+const hitsOf = async (path: string, as?: Role) =>
+  idsOf((await allSteps(path, as)).flatMap(({ items }) => items));
+
+test.each([
+  ["10532", "10532"],
+  ["105", "10532"],
+  ["order 10532", "10532"],
+  ["#10532", "10532"],
+  ["注文番号：１０５３２", "10532"],
+  ["order 20644", "order-20644"],
+  ["O-777", "probe-1"],
+])("the first request for %s finds %s", async (text, event_id) => {
+  expect(await lookUp(text)).toMatchObject({ exact: text === event_id, events: [{ event_id }] });
+});
+
+test("the first request finds a dead letter by its event id", async () => {
+  expect((await lookUp("#30755")).letters).toMatchObject([{ reason: "schema_failed" }]);
+  expect((await lookUp("30755")).letters[0].body).toContain("K-0815");
+});
+
+test("a customer's number is found in events, dead letters and undelivered notifications", async () => {
+  const steps = await allSteps("/search/events?text=customer+k-0815");
+  expect(steps.length).toBeGreaterThan(1);
+  expect(steps.at(-1).scanned).toBe(2_103);
+  expect(idsOf(steps.flatMap(({ items }) => items))).toEqual(["many-0", "many-1400", "many-700"]);
+  expect(await hitsOf("/search/dead-letters?text=customer+k-0815")).toEqual(["30755", "many-0"]);
+});
+
+test("a viewer finds ids, and cannot test a guess about a payload", async () => {
+  expect(await hitsOf("/search/events?text=20644", "viewer")).toEqual(["order-20644"]);
+  expect(await hitsOf("/search/events?text=K-0815", "viewer")).toEqual([]);
+  expect(await hitsOf("/search/dead-letters?text=K-0815", "viewer")).toEqual([]);
+  expect((await lookUp("O-777", "viewer")).events).toEqual([]);
+  expect(JSON.stringify(await lookUp("many-0", "viewer"))).not.toMatch(/K-0815|mailbox/);
+});
+
+test("a count that needs several steps ends with the exact total", async () => {
+  const fault = world.faults.add({ service: "sns", fault: { kind: "unavailable" } });
+  await world.send(order("unsent-1"));
+  await world.consume();
+  fault.remove();
+  const totals = { "": 2_104, "state=sent": 2_103, "state=sent&event_type=order.placed": 2_102 };
+  for (const [filter, count] of Object.entries(totals)) {
+    const steps = await allSteps(`/event-count?${filter}`);
+    expect([steps[0].capped, steps.at(-1)], filter).toEqual([true, { count, capped: false }]);
+  }
+});
+
+test("a step that ends early because of many hits loses none of them", async () => {
+  const rows = Array.from({ length: 600 }, (_, index) => sentRow(`spread-${index}`));
+  await putRows(world.context.dynamodb, "ProcessedEvents", rows);
+  const steps = await allSteps("/search/events?text=spread", "viewer");
+  expect(steps[0].items.length).toBeLessThan(600);
+  expect(idsOf(steps.flatMap(({ items }) => items))).toEqual(idsOf(rows));
+});
+
+test("an expired event is found with the time at which it was recorded", async () => {
+  const [{ recorded_at }] = (await lookUp("10532")).events;
+  expect((await lookUp("10532")).expired).toEqual([]);
+  await world.rows.expire("10532");
+  const { events, expired } = await lookUp("order 10532", "viewer");
+  expect(events).toEqual([]);
+  expect(expired).toEqual([{ event_id: "10532", event_type: "order.placed", recorded_at }]);
+  expect((await world.ask("GET /events/10532")).status).toBe(404);
+  expect((await world.ask("GET /events/10532?include=receipt")).body.receipt).toEqual(expired[0]);
+  // A receipt is in the inbox table, but it is not an event.
+  expect((await lookUp("receipt\t10532")).events).toEqual([]);
+  expect((await world.ask("GET /events/receipt%0910532")).status).toBe(404);
+});
+
+test("while SQS is unavailable, search works and does not call the queue empty", async () => {
+  const fault = world.faults.add({ service: "sqs", fault: { kind: "unavailable" } });
+  onTestFinished(() => void fault.remove());
+  const { exact, waiting } = await lookUp("probe-1");
+  expect([exact, waiting]).toEqual([true, undefined]);
+});

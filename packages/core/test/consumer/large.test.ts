@@ -1,0 +1,60 @@
+import type { CallListener } from "@todoke/local/faults/gateway";
+import { jsonAnswer, transactItems } from "@todoke/local/faults/wire";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { message, order } from "../domain.ts";
+import { startWorld, type World } from "../world.ts";
+
+let world: World;
+beforeAll(async () => {
+  world = await startWorld();
+});
+afterAll(() => world?.stop());
+
+test("records and publishes Lambda's largest batch: 10,000 messages, just under 6 MB", async () => {
+  const table = acceptingTable();
+  world.gateway.onCall(table.listener);
+  const filler = "x".repeat(365);
+  const records = Array.from({ length: 10_000 }, (_, index) =>
+    message(order(`large-${index}`, { filler })),
+  );
+  const bytes = records.reduce((sum, { body }) => sum + Buffer.byteLength(body), 0);
+  expect(bytes).toBeGreaterThan(5_500_000);
+  expect(bytes).toBeLessThan(6_000_000);
+
+  const result = await world.process(records, () => 300_000);
+
+  expect(result.failedMessageIds).toEqual([]);
+  expect(result.events).toHaveLength(10_000);
+  expect(result.events.filter(({ outcome }) => outcome.kind !== "sent")).toEqual([]);
+  // 33 orders per transaction, ten notifications per publish, 25 rows per mark.
+  expect(world.gateway.counts()).toEqual({
+    TransactWriteItems: 304,
+    PublishBatch: 1_000,
+    BatchExecuteStatement: 400,
+  });
+  expect(table.put).toHaveLength(30_000);
+  expect(new Set(table.put).size).toBe(30_000);
+  expect(table.statements()).toBe(10_000);
+  expect(new Set(world.asked.map(({ attributes }) => attributes.event_id)).size).toBe(10_000);
+});
+
+/**
+ * Replaces DynamoDB, and keeps what was written: an engine would take half a minute to write
+ * these rows, and only their grouping is tested here.
+ */
+function acceptingTable() {
+  const put: string[] = [];
+  let statements = 0;
+  const listener: CallListener = (call) => {
+    if (call.phase !== "request" || call.service !== "dynamodb") return { kind: "pass" };
+    const { Statements } = call.parsed;
+    const marks = Array.isArray(Statements) ? Statements.length : 0;
+    statements += marks;
+    for (const { table, values } of transactItems(call)) {
+      put.push(`${table} ${JSON.stringify(values.order_id ?? values.event_id)}`);
+    }
+    const Responses = Array.from({ length: marks }, () => ({}));
+    return { kind: "answer", answer: jsonAnswer(200, marks === 0 ? {} : { Responses }) };
+  };
+  return { put, statements: () => statements, listener };
+}

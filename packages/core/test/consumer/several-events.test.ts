@@ -1,0 +1,88 @@
+import { sweep } from "@todoke/core/sweeper/sweep";
+import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
+import { counting, message, now, order, probing } from "../domain.ts";
+import { sweeperAt } from "../sweeper/sweep-world.ts";
+import { startWorld, type World } from "../world.ts";
+
+let world: World;
+beforeAll(async () => {
+  world = await startWorld({ fifo: true });
+});
+afterEach(() => world.reset());
+afterAll(() => world?.stop());
+
+const inGroup = (messageId: string, body: string | object, receiveCount = 1) =>
+  message(body, { messageId, groupId: messageId, receiveCount });
+const published = async () => (await world.published()).map(({ eventId }) => eventId);
+const moving = (id: string, orderId: string) => ({
+  type: "moved",
+  data: { id, orderId, freight: 1 },
+});
+
+test("the sweeper publishes the events of one message in their order", async () => {
+  const ids = Array.from({ length: 12 }, (_, index) => `step-${index}`);
+  world.faults.add({ service: "sns", fault: { kind: "refuse" } });
+  await world.process([
+    inGroup(
+      "steps",
+      ids.map((id) => order(id)),
+    ),
+  ]);
+  world.faults.clear();
+  const endpoint = world.gateway.endpointFor("sweeper");
+  const sweeper = sweeperAt(endpoint, world.messaging.topicArn, () => now + 120_000);
+  await sweep(sweeper, () => 45_000, { trigger: "schedule" });
+  expect(await published()).toEqual(ids);
+});
+
+test("if the table refuses an event, the next one with its id is recorded in its place", async () => {
+  const body = [moving("twin", "nowhere"), counting("twin", "twins", 4), order("after-twin")];
+  expect((await world.process([inGroup("twins", body)])).failedMessageIds).toEqual([]);
+  expect(await published()).toEqual(["twin", "after-twin"]);
+  expect(await world.deadLetters()).toMatchObject([{ reason: "row_missing" }]);
+});
+
+test("equal invalid elements get one dead letter each, also after a redelivery", async () => {
+  const body = Array(3).fill({ type: "unheard-of" });
+  await world.process([inGroup("equal", body)]);
+  await world.process([inGroup("equal", body, 2)]);
+  // A FIFO queue drops the second copy of each row.
+  expect(await world.deadLetters()).toHaveLength(3);
+});
+
+test("an element with a character that SQS refuses is a dead letter that can be sent again", async () => {
+  const element = String.raw`{"type":"later","note":"\uffff\ufffe"}`;
+  const result = await world.process([
+    inGroup("escape", `[${element},${JSON.stringify(order("plain"))}]`),
+  ]);
+  expect(result.failedMessageIds).toEqual([]);
+  expect(await world.deadLetters()).toMatchObject([{ body: `[${element}]` }]);
+});
+
+test("a dead letter is not applied out of order when its message is redelivered", async () => {
+  const body = [moving("early", "late"), order("late")];
+  world.faults.add({ service: "sns", fault: { kind: "refuse" } });
+  await world.process([inGroup("reversed", body)]);
+  world.faults.clear();
+  expect((await world.process([inGroup("reversed", body, 2)])).failedMessageIds).toEqual([]);
+  expect(await world.rows.order("late")).toMatchObject({ freight: 550 });
+  expect(await published()).toEqual(["late"]);
+  expect(await world.deadLetters()).toMatchObject([{ eventId: "early" }]);
+});
+
+test("a message finishes even if one invocation is too short for the events that the table refuses", async () => {
+  await world.rows.putOrder({ order_id: "occupied" });
+  const body = Array.from({ length: 40 }, (_, index) =>
+    probing({ id: `rival-${index}`, orderId: "occupied" }),
+  );
+  // Each transaction takes one second.
+  const timeLeft = () => 30_000 - 1_000 * (world.gateway.counts().TransactWriteItems ?? 0);
+  expect((await world.process([inGroup("rivals", body)], timeLeft)).failedMessageIds).toEqual([
+    "rivals",
+  ]);
+  world.gateway.resetCounts();
+  expect((await world.process([inGroup("rivals", body, 2)], timeLeft)).failedMessageIds).toEqual(
+    [],
+  );
+  expect(await world.deadLetters()).toHaveLength(40);
+});

@@ -1,0 +1,84 @@
+import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
+import { message, order, probing } from "../domain.ts";
+import { kinds, startWorld, type World } from "../world.ts";
+
+let world: World;
+beforeAll(async () => {
+  world = await startWorld();
+});
+afterEach(() => world.reset());
+afterAll(() => world?.stop());
+
+describe("an id that is taken", () => {
+  test("by other content recorded before: payload_mismatch", async () => {
+    await world.process([message(order("taken-1"))]);
+    const result = await world.process([
+      message(order("taken-1", { freight: 0 })),
+      message(order("taken-1-neighbour")),
+    ]);
+    expect(kinds(result)).toEqual({ "taken-1": "dead-lettered", "taken-1-neighbour": "sent" });
+    expect(await world.deadLetters()).toMatchObject([
+      { reason: "payload_mismatch", detail: expect.stringContaining("differs in its payload") },
+    ]);
+    expect(await world.rows.order("taken-1")).toMatchObject({ freight: 550 });
+  });
+
+  test("by other content in the same batch: payload_mismatch for the later one", async () => {
+    const later = order("taken-2", { freight: 0 });
+    const result = await world.process([message(order("taken-2")), message(later)]);
+    expect(result.events.map(({ outcome }) => outcome.kind)).toEqual(["sent", "dead-lettered"]);
+    expect(await world.deadLetters()).toMatchObject([
+      {
+        body: JSON.stringify(later),
+        reason: "payload_mismatch",
+        detail: expect.stringContaining("differs in its payload"),
+      },
+    ]);
+    expect(await world.rows.order("taken-2")).toMatchObject({ freight: 550 });
+    expect(await world.published()).toHaveLength(1);
+  });
+
+  test("by the same content under another type: payload_mismatch, not a silent duplicate", async () => {
+    const data = { id: "two-types" };
+    const result = await world.process([
+      message({ type: "probe", data }),
+      message({ type: "probe.again", data }),
+    ]);
+    expect(result.events.map(({ outcome }) => outcome.kind)).toEqual(["sent", "dead-lettered"]);
+    expect(await world.deadLetters()).toMatchObject([{ reason: "payload_mismatch" }]);
+  });
+
+  test("by another event's order: business_conflict, and nothing of it is written", async () => {
+    const result = await world.process([
+      message(probing({ id: "owner", orderId: "shared" })),
+      message(order("shared-neighbour")),
+    ]);
+    expect(result.failedMessageIds).toEqual([]);
+    await world.published();
+    const second = await world.process([
+      message(probing({ id: "second", orderId: "shared" })),
+      message(order("shared-neighbour-2")),
+    ]);
+    expect(kinds(second)).toEqual({ second: "dead-lettered", "shared-neighbour-2": "sent" });
+    expect(await world.deadLetters()).toMatchObject([{ reason: "business_conflict" }]);
+    expect(await world.rows.inbox("second")).toBeUndefined();
+    expect((await world.published()).map(({ eventId }) => eventId)).toEqual(["shared-neighbour-2"]);
+  });
+});
+
+test("all copies of an invalid event become dead letters at once", async () => {
+  await world.process([message(probing({ id: "owner-2", orderId: "shared-2" }))]);
+  const second = () => message(probing({ id: "second-2", orderId: "shared-2" }));
+  const result = await world.process([second(), second(), message(order("valid")), second()]);
+  expect(result.failedMessageIds).toEqual([]);
+  const reasons = (await world.deadLetters()).map(({ reason }) => reason);
+  expect(reasons).toEqual(["business_conflict", "business_conflict", "business_conflict"]);
+});
+
+test("an event with the id of a dead letter in its batch, but other content, is decided at once", async () => {
+  await world.process([message(order("retried"))]);
+  const wrong = message(order("retried", { freight: 0 }), { messageId: "wrong" });
+  const right = message(order("retried"), { messageId: "right" });
+  const { events } = await world.process([wrong, right]);
+  expect(events.map(({ outcome }) => outcome.kind)).toEqual(["dead-lettered", "skipped"]);
+});

@@ -1,0 +1,261 @@
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import type { DynamoDBClient } from "@aws-sdk/client-dynamodb";
+import { createRecorder } from "@todoke/core/inbox/record";
+import {
+  handleNotification,
+  type NotificationHandler,
+  readNotification,
+} from "@todoke/core/subscriber/subscriber";
+import { notificationEvent } from "@todoke/functions/create-subscriber";
+import { deleteExpired } from "@todoke/local/engines/tables";
+import { bundleHandler } from "@todoke/local/lambda/bundle";
+import { handlerEnvironment } from "@todoke/local/lambda/environment";
+import { createWorker } from "@todoke/local/lambda/lambda";
+import { Entity } from "electrodb";
+import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from "vitest";
+import { codeOf } from "../../../tools/test/page-code.ts";
+import { startWorld, type World } from "../world.ts";
+
+const tables = {
+  Stock: { fields: { sku: "string" }, primaryIndex: { hashKey: "sku" } },
+  Billing: { fields: { pk: "string" }, primaryIndex: { hashKey: "pk" } },
+  StockInbox: { fields: { event_id: "string" }, primaryIndex: { hashKey: "event_id" }, ttl: "ttl" },
+} as const;
+
+const Stock = new Entity(
+  {
+    model: { service: "test", entity: "stock", version: "1" },
+    attributes: { sku: { type: "string", required: true }, pieces: { type: "number" } },
+    indexes: {
+      bySku: { pk: { field: "sku", composite: ["sku"], template: "${sku}", casing: "none" } },
+    },
+  },
+  { table: "Stock" },
+);
+
+let world: World;
+let dynamodb: DynamoDBClient;
+beforeAll(async () => {
+  world = await startWorld({ tables });
+  dynamodb = world.client("subscriber");
+});
+afterEach(() => world.reset());
+afterAll(() => world?.stop());
+
+const time = { now: 1_779_235_200_000 };
+
+/** One delivery to a subscriber that may run for 10 seconds. */
+function deliver(eventId: string, handler: NotificationHandler) {
+  const inbox = { dynamodb, tableName: "StockInbox", sleep: async () => {}, random: Math.random };
+  const notification = { eventId, eventType: "order.placed", subject: undefined, body: {} };
+  const options = {
+    ...inbox,
+    name: "stock",
+    recorder: createRecorder(inbox),
+    clock: () => time.now,
+  };
+  return handleNotification(notification, handler, () => 10_000, options);
+}
+
+const pieces = async (sku: string) => (await world.rows.get("Stock", { sku }))?.pieces;
+
+const reserve =
+  (sku: string): NotificationHandler =>
+  (_, { once }) =>
+    once([Stock.update({ sku }).subtract({ pieces: 1 })]);
+
+test("once() writes once, for simultaneous copies and for later ones", async () => {
+  const copies = await Promise.all([1, 2, 3].map(() => deliver("A-1", reserve("tea"))));
+  expect(copies.filter(({ kind }) => kind === "done")).toHaveLength(1);
+  // The claim has expired.
+  time.now += 3_600_000;
+  expect(await deliver("A-1", reserve("tea"))).toEqual({ kind: "skipped" });
+  expect(await pieces("tea")).toBe(-1);
+});
+
+test("once() that is not awaited and meets a conflict still writes its row", async () => {
+  world.faults.add({
+    operation: "TransactWriteItems",
+    times: 2,
+    fault: { kind: "transaction-conflict" },
+  });
+  expect(await deliver("hasty", async (...given) => void reserve("lid")(...given))).toEqual({
+    kind: "done",
+  });
+  expect(await pieces("lid")).toBe(-1);
+});
+
+const absent = () => Stock.patch({ sku: "absent" }).set({ pieces: 1 });
+
+test.each<[string, NotificationHandler]>([
+  ["is refused after the handler", async (_, { once }) => void once([absent()])],
+  ["is refused at once", async (_, { once }) => void once([absent(), absent()])],
+  [
+    "is refused while the handler runs",
+    async (_, { once }) => {
+      void once([absent(), absent()]);
+      await pieces("absent");
+    },
+  ],
+])("no receipt is written if once() is not awaited and %s", async (name, handler) => {
+  expect(await deliver(name, handler)).toMatchObject({
+    kind: "given-back",
+    error: expect.stringContaining("WriteRefused"),
+  });
+  await deliver(name, reserve(name));
+  expect(await pieces(name)).toBe(-1);
+});
+
+test("a handler that catches the error of once() finishes after a refusal, and not after an outage", async () => {
+  expect(await deliver("calm", (_, { once }) => once([absent()]).catch(() => {}))).toEqual({
+    kind: "done",
+  });
+  const catching: NotificationHandler = (_, { once }) =>
+    once([{ Put: { TableName: "Stock", Item: { sku: "mat", pieces: 3 } } }]).catch(() => {});
+  world.faults.add({ operation: "TransactWriteItems", fault: { kind: "refuse" } });
+  expect(await deliver("careless", catching)).toMatchObject({ kind: "given-back" });
+  world.faults.clear();
+  await deliver("careless", catching);
+  expect(await pieces("mat")).toBe(3);
+});
+
+test("once() does not commit after work that was not awaited has failed", async () => {
+  const outcome = await deliver("unmailed", async (...given) => {
+    void Promise.reject(new Error("no stamp"));
+    await pieces("card");
+    await reserve("card")(...given);
+  });
+  expect(outcome).toMatchObject({ kind: "given-back", error: expect.stringContaining("no stamp") });
+  expect(await pieces("card")).toBeUndefined();
+});
+
+test("an error after once() is reported, and promises no retry", async () => {
+  const outcome = await deliver("late", async (...given) => {
+    await reserve("fan")(...given);
+    throw new Error("no paper");
+  });
+  expect(outcome).toEqual({
+    kind: "done",
+    warning: expect.stringMatching(/is not called again.*no paper/),
+  });
+});
+
+test("a text body stays a text, unless it is a JSON object or array", () => {
+  const bodyOf = (text: string) => readNotification(text, { event_id: "a", event_type: "b" })?.body;
+  const texts = ["2.50", "true", "null", '"quoted"', "12345678901234567890"];
+  expect(texts.map(bodyOf)).toEqual(texts);
+  const passedOn = { Type: "Notification", Message: "x" };
+  expect(["[1]", JSON.stringify(passedOn)].map(bodyOf)).toEqual([[1], passedOn]);
+});
+
+test("a subscriber skips an event that is republished after ten years", async () => {
+  expect(await deliver("old", reserve("pot"))).toEqual({ kind: "done" });
+  time.now += 3_650 * 86_400_000;
+  await deleteExpired(dynamodb, tables, Math.floor(time.now / 1_000));
+  expect(await deliver("old", reserve("pot"))).toEqual({ kind: "skipped" });
+  expect(await pieces("pot")).toBe(-1);
+});
+
+test("once() names a row that is written twice, and does not take a get() for a delete", async () => {
+  const key = { sku: "tray" };
+  await deliver("tray-1", reserve("tray"));
+  expect(
+    await deliver("tray-2", (_, { once }) => once([Stock.put(key), Stock.delete(key)])),
+  ).toHaveProperty("error", expect.stringMatching(/^WriteRefused: .* table Stock, sku "tray"/));
+  expect(await deliver("tray-3", (_, { once }) => once([Stock.get(key)]))).toHaveProperty(
+    "error",
+    expect.stringContaining("get()"),
+  );
+  expect(await pieces("tray")).toBe(-1);
+});
+
+test("a notification is handled again after the handler threw or the process died", async () => {
+  const failing = await deliver("A-2", async () => {
+    throw new Error("the mailer is down");
+  });
+  expect(failing).toMatchObject({
+    kind: "given-back",
+    error: expect.stringMatching(/^Error: the mailer is down \(.*subscriber.test.ts:\d+\)$/),
+  });
+  // This handler never returns, like a killed process. Its claim lasts until its timeout.
+  void deliver("A-2", () => new Promise(() => {}));
+  await expect
+    .poll(() => world.rows.get("StockInbox", { event_id: "stock/A-2" }))
+    .toHaveProperty("claimed_until", time.now + 10_000);
+  expect(await deliver("A-2", reserve("cup"))).toMatchObject({ kind: "given-back" });
+  time.now += 10_001;
+  expect(await deliver("A-2", reserve("cup"))).toEqual({ kind: "done" });
+  expect(await pieces("cup")).toBe(-1);
+});
+
+test("every attempt gets the same idempotency key", async () => {
+  const keys: string[] = [];
+  const mail: NotificationHandler = async (_, { idempotencyKey }) => keys.push(idempotencyKey);
+  world.faults.add({ operation: "UpdateItem", fault: { kind: "refuse" } });
+  // The mail is sent but the receipt is not written, so the handler runs again.
+  expect(await deliver("A-3", mail)).toMatchObject({ kind: "given-back" });
+  world.faults.clear();
+  time.now += 10_001;
+  expect(await deliver("A-3", mail)).toEqual({ kind: "done" });
+  expect(await deliver("A-3", mail)).toEqual({ kind: "skipped" });
+  expect(keys).toEqual(["stock/A-3", "stock/A-3"]);
+});
+
+test("reads a notification with SNS's envelope or raw, and refuses other messages", () => {
+  const attributes = { event_id: "%F0%A0%AE%B7", event_type: "order.placed" };
+  const notification = { eventId: "𠮷", eventType: "order.placed", body: { total: 1 } };
+  expect(readNotification('{"total":1}', attributes)).toMatchObject(notification);
+  const MessageAttributes = Object.fromEntries(
+    Object.entries(attributes).map(([name, Value]) => [name, { Type: "String", Value }]),
+  );
+  const envelope = {
+    Type: "Notification",
+    Subject: "Hi",
+    Message: '{"total":1}',
+    MessageAttributes,
+  };
+  expect(readNotification(JSON.stringify(envelope), {})).toEqual({
+    ...notification,
+    subject: "Hi",
+  });
+  expect(readNotification("Hello from SNS!", {})).toBeUndefined();
+});
+
+test("the subscriber of the docs counts an invoice once, and keeps the order of a FIFO group", async () => {
+  const folder = await mkdtemp(join(import.meta.dirname, ".page-"));
+  onTestFinished(() => rm(folder, { recursive: true }));
+  const entry = join(folder, "statistics.ts");
+  await writeFile(
+    entry,
+    codeOf("subscribers").replace("todoke/subscriber", "@todoke/functions/create-subscriber"),
+  );
+  const worker = createWorker({
+    name: "statistics",
+    bundle: (await bundleHandler({ entry, outDirectory: folder })).file,
+    timeoutMilliseconds: 30_000,
+    environment: {
+      ...handlerEnvironment(world.messaging, world.gateway.endpointFor("statistics")),
+      SST_RESOURCE_Billing: '{"name":"Billing"}',
+      SST_RESOURCE_StatisticsInbox: '{"name":"StockInbox"}',
+    },
+  });
+  onTestFinished(() => worker.stop());
+  await worker.start();
+  const paid = (eventId: string, copies = 1) =>
+    notificationEvent(
+      { eventId, eventType: "invoice.paid", body: { invoice_id: eventId } },
+      copies,
+    ).Records.map((record) => ({ ...record, eventSourceARN: `${record.eventSourceARN}.fifo` }));
+  const foreign = paid("foreign").map((record) => ({ ...record, messageAttributes: {} }));
+
+  expect(
+    await worker.invoke({ Records: [...paid("I-1", 3), ...foreign, ...paid("I-2")] }),
+  ).toMatchObject({
+    value: { batchItemFailures: [{ itemIdentifier: "foreign-1" }, { itemIdentifier: "I-2-1" }] },
+  });
+  expect(await world.rows.get("Billing", { pk: "$billing$statistic_1#name_paid" })).toMatchObject({
+    count: 1,
+    latest: "I-1",
+  });
+});

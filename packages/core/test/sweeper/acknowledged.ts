@@ -1,0 +1,57 @@
+import { type CallListener, pass } from "@todoke/local/faults/gateway";
+import { type BatchEntry, type Call, publishEntries } from "@todoke/local/faults/wire";
+
+/** One entry that SNS has acknowledged, with everything that was given to it. */
+export interface AcknowledgedEntry extends BatchEntry {
+  readonly eventId: string;
+  readonly messageId: string;
+  readonly subject: string | undefined;
+}
+
+export interface AcknowledgedEntries {
+  /** To be given to `gateway.onCall`. */
+  readonly listener: CallListener;
+  /** In the order in which SNS accepted them, even if its response was lost. */
+  readonly all: readonly AcknowledgedEntry[];
+  readonly ids: readonly string[];
+  /** How often each event was published. */
+  counts(): Readonly<Record<string, number>>;
+  clear(): void;
+}
+
+/** Collects the entries that SNS accepted, as the gateway sees them. */
+export function watchAcknowledged(): AcknowledgedEntries {
+  const all: AcknowledgedEntry[] = [];
+  return {
+    all,
+    get ids() {
+      return all.map(({ eventId }) => eventId);
+    },
+    counts: () => {
+      const counts: Record<string, number> = {};
+      for (const { eventId } of all) counts[eventId] = (counts[eventId] ?? 0) + 1;
+      return counts;
+    },
+    clear: () => {
+      all.length = 0;
+    },
+    listener: (call) => {
+      all.push(...acknowledgedIn(call));
+      return pass;
+    },
+  };
+}
+
+function acknowledgedIn(call: Call): AcknowledgedEntry[] {
+  if (call.operation !== "PublishBatch" || call.phase !== "response") return [];
+  const answer = call.responseBody.toString("utf8");
+  const pattern = /<Id>([^<]*)<\/Id><MessageId>([^<]*)<\/MessageId>/g;
+  const messageIds = new Map([...answer.matchAll(pattern)].map(([, id, message]) => [id, message]));
+  return publishEntries(call).flatMap((entry, index) => {
+    const messageId = messageIds.get(entry.id);
+    if (messageId === undefined) return [];
+    const subject = call.parsed[`PublishBatchRequestEntries.member.${index + 1}.Subject`];
+    const eventId = entry.attributes.event_id ?? "";
+    return { ...entry, eventId, messageId, subject: subject ? String(subject) : undefined };
+  });
+}

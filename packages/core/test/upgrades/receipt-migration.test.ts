@@ -1,0 +1,115 @@
+import { DynamoDBDocumentClient, PutCommand, ScanCommand } from "@aws-sdk/lib-dynamodb";
+import { subscriberInbox } from "@todoke/core/dynamodb/tables";
+import { isReceiptKey } from "@todoke/core/inbox/receipt";
+import { migrateReceipts } from "@todoke/core/upgrades/receipt-migration";
+import { createTables } from "@todoke/local/engines/tables";
+import { pass } from "@todoke/local/faults/gateway";
+import { jsonAnswer } from "@todoke/local/faults/wire";
+import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from "vitest";
+import { pendingRow, type Row, recordedAt, sentRow } from "../sweeper/rows.ts";
+import { fortyFiveSeconds, type SweepWorld, startSweepWorld } from "../sweeper/sweep-world.ts";
+import { startVictim } from "../sweeper/victim.ts";
+
+// The rows of rows.ts are as version 0.1 stored them: they have no receipt.
+
+let world: SweepWorld;
+beforeAll(async () => {
+  world = await startSweepWorld();
+});
+afterEach(() => world.reset());
+afterAll(() => world?.stop());
+
+const migrate = (timeLeft = fortyFiveSeconds) =>
+  migrateReceipts(
+    {
+      dynamodb: world.dynamodb,
+      inbox: "ProcessedEvents",
+      ops: "Ops",
+      clock: () => world.now,
+      sleep: async () => {},
+      random: () => 0,
+    },
+    timeLeft,
+  );
+const receipts = async () =>
+  (await world.tables.events()).filter((row) => isReceiptKey(String(row.event_id)));
+/** In one shard and with one time, so that pages end between equal sort keys. */
+const manyRows = (count: number): Row[] =>
+  Array.from({ length: count }, (_, index) => ({ ...sentRow(`many-${index}`), shard: "03" }));
+const keptRow = { ...sentRow("kept"), recorded_at: "2024-01-01T00:00:00.000Z", keep: true };
+
+test("every inbox row of version 0.1 gets a receipt, and is not changed", async () => {
+  const rows = [sentRow("sent"), pendingRow("pending"), keptRow];
+  await world.tables.put(rows);
+  expect(await migrate()).toEqual({ written: 3 });
+  expect(await world.tables.events()).toEqual(expect.arrayContaining(rows));
+  expect(await receipts()).toContainEqual({
+    event_id: "receipt\tsent",
+    event_type: "order.placed",
+    fingerprint: "f".repeat(64),
+    recorded_at: recordedAt,
+  });
+  world.gateway.resetCounts();
+  expect(await migrate()).toEqual({ written: 0 });
+  expect(world.gateway.counts()).toEqual({ GetItem: 1, Query: 1 });
+});
+
+test("the rows that expire next go first, and the next run continues", async () => {
+  const expiring = { ...sentRow("expiring"), shard: "03", recorded_at: "2026-04-20T01:00:00.000Z" };
+  await world.tables.put([keptRow, ...manyRows(150), expiring]);
+  const timeForOneStep = () => (world.gateway.counts().PutItem ? 4_000 : 45_000);
+  expect(await migrate(timeForOneStep)).toEqual({ written: 100 });
+  expect(await world.tables.row("receipt\texpiring")).toBeDefined();
+  expect(await migrate()).toEqual({ written: 52 });
+});
+
+test("rows that an old consumer writes after a pass get their receipt within an hour", async () => {
+  await world.tables.put([sentRow("before")]);
+  await migrate();
+  // One was in flight during the pass, so its time is earlier than the pass.
+  const later = { ...sentRow("after-rollback"), recorded_at: "2026-05-20T00:30:00.000Z" };
+  await world.tables.put([sentRow("in-flight"), later]);
+  world.now += 3_600_000;
+  expect(await migrate()).toEqual({ written: 2 });
+});
+
+test("no row is skipped if DynamoDB fails or leaves items unprocessed", async () => {
+  await world.tables.put([sentRow("throttled")]);
+  world.faults.add({ operation: "BatchWriteItem", times: 1, fault: { kind: "throttle" } });
+  expect(await migrate()).toEqual({ written: 0, error: expect.stringContaining("Throughput") });
+  const stop = world.gateway.onCall(({ operation, parsed }) => {
+    if (operation !== "BatchWriteItem") return pass;
+    stop();
+    return { kind: "answer", answer: jsonAnswer(200, { UnprocessedItems: parsed.RequestItems }) };
+  });
+  await migrate();
+  expect(await receipts()).toHaveLength(1);
+});
+
+test("the sweeper function finishes the migration although it is paused and killed", async () => {
+  await world.tables.putOps({ kind: "flag", id: "sweeper", paused: true });
+  await world.tables.put(manyRows(250));
+  const victim = await startVictim(world, ({ body }) => body.includes("receipt"));
+  onTestFinished(victim.stop);
+  for (const operation of ["BatchWriteItem", "PutItem"]) {
+    for (const phase of ["request", "response"]) {
+      expect(
+        await victim.killedAt((call) => call.operation === operation && call.phase === phase),
+      ).toBe("crashed");
+    }
+  }
+  expect((await receipts()).length).toBeLessThan(250);
+  expect((await victim.run()).kind).toBe("returned");
+  expect(await receipts()).toHaveLength(250);
+});
+
+test("a subscriber's receipts of version 0.1 lose their TTL", async () => {
+  const TableName = "MailInbox";
+  await createTables(world.dynamodb, { [TableName]: subscriberInbox });
+  await world.tables.putOps({ kind: "subscriber_inbox", id: TableName });
+  const documents = DynamoDBDocumentClient.from(world.dynamodb);
+  const receipt = { event_id: "mail/I-1", done_at: 1_779_235_200_000 };
+  await documents.send(new PutCommand({ TableName, Item: { ...receipt, ttl: 1_813_795_200 } }));
+  expect(await migrate()).toEqual({ written: 1 });
+  expect((await documents.send(new ScanCommand({ TableName }))).Items).toEqual([receipt]);
+});

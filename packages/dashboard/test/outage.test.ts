@@ -1,0 +1,243 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { SetQueueAttributesCommand } from "@aws-sdk/client-sqs";
+import type { Page } from "playwright-core";
+import { afterAll, afterEach, expect, test } from "vitest";
+import { app } from "../../local/test/app/app.ts";
+import {
+  act,
+  heading,
+  open,
+  recorded,
+  says,
+  send,
+  startSystemAndBrowser,
+  system,
+  textOf,
+} from "./visit.ts";
+
+// Every fault here is real. The sweeper runs only when a test says so, so no sentence depends on it.
+
+const directory = mkdtempSync(join(tmpdir(), "todoke-outage-"));
+afterAll(() => rmSync(directory, { recursive: true }));
+
+function writeHandler(name: "consumer" | "mailer", { hasBug = false, atStart = "" } = {}) {
+  const module = join(directory, `${name}.ts`);
+  const source = JSON.stringify(join(import.meta.dirname, "../../local/test/app/deployable.ts"));
+  writeFileSync(
+    module,
+    `import { ${name} } from ${source}; ${atStart}; export const handler = ${name}(${hasBug});`,
+  );
+  return { module };
+}
+
+function deploy(...handler: Parameters<typeof writeHandler>): Promise<void> {
+  writeHandler(...handler);
+  return system.deploy();
+}
+
+startSystemAndBrowser({
+  app: {
+    ...app,
+    consumer: writeHandler("consumer"),
+    subscribers: { Mailer: writeHandler("mailer") },
+  },
+  sweepIntervalSeconds: 600,
+});
+afterEach(() => system.faults.clear());
+
+let lastNumber = 0;
+const sendOrders = (count: number) =>
+  send(Array.from({ length: count }, () => JSON.stringify({ number: ++lastNumber })));
+
+const breakSns = () =>
+  system.faults.add({
+    operation: "PublishBatch",
+    fault: { kind: "fail-entries", entries: () => true },
+  });
+
+const problems = (page: Page) => page.getByRole("list", { name: "Problems" });
+const healthy = /^No problems\.$/;
+
+/** Skips 11 of the 30 seconds that the page may take, and waits for its own polling. */
+async function headingBecomes(page: Page, sentence: RegExp): Promise<void> {
+  system.clock.advance(11_000);
+  await says(heading(page), sentence);
+}
+
+async function confirm(page: Page, button: string | RegExp, submit: string | RegExp) {
+  await page.getByRole("button", { name: button }).click();
+  const dialog = page.getByRole("dialog");
+  await dialog.getByRole("textbox").first().fill("Wrong totals");
+  await dialog.getByRole("button", { name: submit }).click();
+  await dialog.waitFor({ state: "hidden" });
+}
+
+test("an outage of SNS is named, then the catching up, then the latency that it caused", async () => {
+  const page = await open("/");
+  await says(heading(page), "No events yet.");
+  const outage = breakSns();
+  await sendOrders(10);
+  await says(heading(page), /^SNS has refused notifications since \d\d:\d\d.*No action needed yet/);
+  await says(problems(page), "10 notifications wait.");
+  for (const pending of [20, 30]) {
+    system.clock.advance(7 * 60_000);
+    await sendOrders(10);
+    await recorded(pending, "pending");
+    await expect.poll(() => system.consumer.underWay).toBe(0);
+  }
+  await system.sweeper.run();
+
+  outage.remove();
+  await sendOrders(1);
+  await recorded(1, "sent");
+  await headingBecomes(page, /^Catching up: 30 notifications left, about 11m\. No action needed/);
+  system.clock.advance(60_000);
+  await system.sweeper.run();
+
+  // The three groups of ten waited about 15, 8 and 1 minutes, plus the time that this test has taken.
+  const events: { recorded_at: string; sent_at: string }[] = (await act("GET", "/events")).items;
+  const waited = events
+    .map(({ recorded_at, sent_at }) => (Date.parse(sent_at) - Date.parse(recorded_at)) / 1_000)
+    .toSorted((a, b) => a - b);
+  await page.reload();
+  await says(heading(page), healthy);
+  const row = page.getByRole("row", { name: /order\.placed/ });
+  await row.waitFor();
+  const [median, p95] = Array.from(
+    (await textOf(row)).matchAll(/(\d+)m(?: (\d+)s)?/g),
+    ([, minutes, seconds = 0]) => Number(minutes) * 60 + Number(seconds),
+  );
+  expect(Number(median) / Number(waited[15])).toBeCloseTo(1, 1);
+  expect(Number(p95) / Number(waited[29])).toBeCloseTo(1, 1);
+});
+
+test("a paused sweeper does not hide an outage of SNS", async () => {
+  await act("POST", "/sweeper/pause", { reason: "Maintenance" });
+  const outage = breakSns();
+  await sendOrders(2);
+  await recorded(2, "pending");
+  const page = await open("/");
+  await says(
+    heading(page),
+    /paused the sweeper at \d\d:.*SNS has refused notifications since \d\d:/,
+  );
+  await says(
+    heading(await open("/", { language: "ja" })),
+    /一時停止しました。.*SNS に送信できません/,
+  );
+
+  // Nothing calls SNS any more, so its state is not known.
+  outage.remove();
+  system.clock.advance(61_000);
+  await page.reload();
+  await says(heading(page), /SNS failed at the last attempt.*Recovery is not confirmed yet/);
+  await act("POST", "/sweeper/resume", { reason: "Done" });
+  await system.sweeper.run();
+  await headingBecomes(page, healthy);
+});
+
+test("DynamoDB is named when it refuses every write, including the signals", async () => {
+  const page = await open("/");
+  const outage = system.faults.add({
+    service: "dynamodb",
+    match: ({ operation }) => !/Get|Query/.test(operation),
+    fault: { kind: "unavailable" },
+  });
+  await sendOrders(3);
+  await headingBecomes(page, /^DynamoDB has refused writes since \d\d:\d\d.*Action needed/);
+  await says(problems(page), "3 messages wait in the queue.");
+  outage.remove();
+  await headingBecomes(page, healthy);
+});
+
+test("when DynamoDB stops answering, the figures are marked as old", async () => {
+  const page = await open("/");
+  await says(heading(page), healthy);
+  const outage = system.faults.add({
+    service: "dynamodb",
+    fault: { kind: "delay", milliseconds: 9_000 },
+  });
+  await expect
+    .poll(() => textOf(heading(page)), { timeout: 30_000 })
+    .toMatch(/^DynamoDB has not answered since \d\d:/);
+  outage.remove();
+  await says(page.getByRole("main"), /The figures below are from \d\d:\d\d/);
+  expect(await page.locator(".live-on").count()).toBe(0);
+  await says(heading(page), healthy);
+});
+
+test("a consumer that cannot start is named before any event arrives", async () => {
+  await deploy("consumer", { atStart: 'throw new ReferenceError("Stripe is not defined")' });
+  const page = await open("/");
+  await says(heading(page), "The consumer cannot start. Action needed.");
+  await says(problems(page), "ReferenceError: Stripe is not defined");
+  await deploy("consumer");
+  await says(heading(page), healthy);
+});
+
+test("undelivered notifications show their subscriber and reason, and are sent again", async () => {
+  await deploy("mailer", { hasBug: true });
+  await sendOrders(7);
+  const page = await open("/");
+  await says(heading(page), /^Mailer has been failing since/);
+
+  // SQS gives up after three receives instead of half a day.
+  const { subscriberQueues, undelivered, inspect } = system.messaging;
+  const RedrivePolicy = JSON.stringify({
+    deadLetterTargetArn: undelivered.arn,
+    maxReceiveCount: 3,
+  });
+  await system.clients.sqs.send(
+    new SetQueueAttributesCommand({
+      QueueUrl: subscriberQueues.Mailer?.url,
+      Attributes: { RedrivePolicy },
+    }),
+  );
+  await expect.poll(() => inspect(undelivered).ready).toBe(7);
+  await says(heading(page), "7 undelivered notifications. Action needed.");
+  await system.sweeper.run();
+  await page.reload();
+  await says(heading(page), "7 notifications did not reach Mailer.");
+
+  await page.goto("/subscribers");
+  await says(page.getByRole("main"), /Mailer.*7 undelivered notifications.*The mailbox is full/);
+  await deploy("mailer");
+  const handled = new Set<string | undefined>();
+  system.onOutcome(({ outcome, event_id }) => outcome === "done" && handled.add(event_id));
+  await confirm(page, /again/, /again/);
+  await expect.poll(() => handled.size).toBe(7);
+  await page.goto("/");
+  await says(heading(page), healthy);
+});
+
+test("a notify() that throws for a third of the orders is one problem, with its deploy", async () => {
+  await deploy("consumer", { hasBug: true });
+  await send([JSON.stringify({ type: "ping", data: {} })]);
+  await sendOrders(30);
+  const page = await open("/");
+  await says(
+    heading(page),
+    /^order\.placed has been failing since .*notify\(\).*TypeError.*Action needed/,
+  );
+  await says(problems(page), /notify\(\).*TypeError.*10 dead letters.*Began after the deploy of/);
+  expect(await problems(page).getByRole("listitem").count()).toBe(1);
+  await says(page.getByRole("region", { name: "Failures" }), /Dead letters.*Deploy \(last: /);
+  await says(page.getByRole("main"), "1 ignored");
+});
+
+test("an operator pauses the consumer, a deploy keeps the pause, and resuming loses nothing", async () => {
+  const page = await open("/");
+  const { count } = await act("GET", "/event-count");
+  await confirm(page, "Pause the consumer", "Pause");
+  await says(heading(page), /paused the consumer at \d\d:\d\d/);
+  await sendOrders(4);
+  await deploy("consumer");
+  await says(problems(page), /4 messages wait in the queue.*Reason: Wrong totals/);
+  await recorded(count);
+  await confirm(page, "Resume the consumer", "Resume");
+  await recorded(count + 4);
+  await page.goto("/activity");
+  await says(page.getByRole("main"), /Resumed the consumer.*Paused the consumer/);
+});

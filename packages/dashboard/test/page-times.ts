@@ -1,0 +1,114 @@
+import { cpus } from "node:os";
+import { resolve } from "node:path";
+import { buildPage } from "@todoke/local/web/page";
+import { chromium } from "playwright-core";
+import { failure, putFailures, putRows, sentRow } from "../../api/test/fill.ts";
+import { startWhole } from "../../local/test/app/whole.ts";
+import { findChromium, noBrowser } from "./chromium.ts";
+
+// `npm run page-times`: fills a local system and prints how long each page takes to show its data.
+
+const ROWS = 20_000;
+const LOADS = 3;
+const GOAL_MILLISECONDS = 1_000;
+
+const print = (line: string) => process.stdout.write(`${line}\n`);
+
+const executablePath = await findChromium();
+if (executablePath === undefined) {
+  process.stderr.write(`${noBrowser(process.env)}\n`);
+  process.exit(2);
+}
+
+await using running = new AsyncDisposableStack();
+const built = await buildPage(resolve(".todoke/dashboard-tested"));
+const { system, web, stop } = await startWhole({
+  page: Promise.resolve(built),
+  sweepIntervalSeconds: 60,
+});
+running.defer(stop);
+
+print(`Writing ${ROWS} events and ${ROWS} dead letters …`);
+const numbers = Array.from({ length: ROWS }, (_, index) => index);
+const customerOf = (index: number) => `K-${1_000 + (index % 500)}`;
+const fields = ["currency", "freight", "lines", "customerId", "shipTo"];
+const events = numbers.map((index) =>
+  sentRow(String(10_000 + index), customerOf(index), Date.now() - (ROWS - index) * 1_000),
+);
+const failures = numbers.map((index) => ({
+  ...failure(String(50_000 + index), customerOf(index)),
+  detail: `${fields[index % fields.length]}: Invalid input`,
+}));
+await putRows(system.clients.dynamodb, "ProcessedEvents", events);
+await putFailures(system.clients.dynamodb, failures);
+const job = await fetch(`${web.url}/api/v1/jobs`, {
+  method: "POST",
+  headers: { "content-type": "application/json" },
+  body: JSON.stringify({
+    action: "event.republish",
+    events: { event_ids: ["10001"] },
+    force: true,
+    reason: "Page times",
+  }),
+});
+const jobId = String(Object(await job.json()).id);
+
+/** A page is useful when it shows `useful`. Some go on reading until they show `complete`. */
+const pages: readonly (readonly [name: string, path: string, useful: RegExp, complete?: RegExp])[] =
+  [
+    ["Overview", "/", /20,000/],
+    ["Events", "/events", /29999/, /20,000 events/],
+    ["Events of one type", "/events?event_type=order.placed", /29999/, /20,000 events/],
+    ["Event", "/events/10532", /Sent by consumer/],
+    ["Dead letters: groups and list", "/dead-letters", /4,000.*69\d\d\d/],
+    ["Dead letter", `/dead-letters/${failures[0]?.id}`, /K-1000/],
+    ["Search: event id", "/search?text=10532", /Sent by consumer/],
+    ["Search: order 10532", "/search?text=order+10532", /in total/, /Search complete/],
+    ["Search: dead letter's id", "/search?text=50532", /in total/, /Search complete/],
+    ["Search: customer's number", "/search?text=K-1234", /in total/, /Search complete/],
+    ["Subscribers", "/subscribers", /Protocol|no subscribers/],
+    ["Sweeper", "/sweeper", /Missed runs/],
+    ["Activity", "/activity", /Page times/],
+    ["Job", `/jobs/${jobId}`, /10001/],
+    ["System", "/system", /No TTL on pending rows/],
+    ["Sandbox", "/sandbox", /29999/],
+  ];
+
+const browser = await chromium.launch({ executablePath });
+running.defer(() => browser.close());
+
+/** Milliseconds from the start of navigation, with an empty cache, until each text is rendered. */
+async function load(path: string, texts: readonly RegExp[]): Promise<number[]> {
+  const page = await browser.newPage({ locale: "en", bypassCSP: true });
+  await page.goto(web.url + path, { waitUntil: "commit" });
+  const times: number[] = [];
+  for (const text of texts) {
+    const shown = `${text}.test(document.querySelector("main")?.textContent) && performance.now()`;
+    const time = await page.waitForFunction(shown, undefined, { polling: 20, timeout: 120_000 });
+    times.push(Number(await time.jsonValue()));
+  }
+  await page.close();
+  return times;
+}
+
+print(`Median of ${LOADS} loads in milliseconds, on ${cpus().length} × ${cpus()[0]?.model}\n`);
+print("| page | useful | complete |\n| --- | ---: | ---: |");
+const slow: string[] = [];
+for (const [name, path, useful, complete] of pages) {
+  const loads: number[][] = [];
+  while (loads.length < LOADS)
+    loads.push(await load(path, complete ? [useful, complete] : [useful]));
+  const median = (column: number) =>
+    Math.round(
+      loads.map((times) => times[column] ?? 0).toSorted((a, b) => a - b)[Math.floor(LOADS / 2)] ??
+        0,
+    );
+  print(`| ${name} | ${median(0)} | ${complete ? median(1) : ""} |`);
+  if (median(0) > GOAL_MILLISECONDS) slow.push(name);
+}
+print(
+  slow.length === 0
+    ? "\nEvery page is useful within one second."
+    : `\nSlower than one second: ${slow.join(", ")}`,
+);
+process.exitCode = slow.length === 0 ? 0 : 1;

@@ -1,0 +1,62 @@
+// Code that an app's developers write, run in a process of its own.
+import { spawnSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { bundleHandler } from "@todoke/local/lambda/bundle";
+import { expect, onTestFinished, test } from "vitest";
+import { codeOf } from "../../tools/test/page-code.ts";
+import { root } from "../../tools/test/root.ts";
+
+function createApp(files: Readonly<Record<string, string>>) {
+  const folder = mkdtempSync(join(tmpdir(), "todoke-definitions-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  symlinkSync(join(root, "node_modules"), join(folder, "node_modules"));
+  mkdirSync(join(folder, "src"));
+  for (const [name, text] of Object.entries({ "package.json": '{"type":"module"}', ...files })) {
+    writeFileSync(join(folder, name), text);
+  }
+  // No links, no region and no credentials.
+  const env = { PATH: process.env.PATH, NO_COLOR: "1", AWS_EC2_METADATA_DISABLED: "true" };
+  const node = (...args: string[]) =>
+    spawnSync(process.execPath, args, { cwd: folder, env, encoding: "utf8", timeout: 150_000 });
+  return { folder, node };
+}
+
+test("the docs' definitions compile, and their tests pass silently without links", () => {
+  const { node } = createApp({
+    "src/events.ts": codeOf("events", "changing-events"),
+    "src/events.test.ts": codeOf("testing"),
+    "src/sst-env.d.ts":
+      'import "sst"; declare module "sst" { interface Resource { Billing: { name: string } } }',
+    "tsconfig.json": JSON.stringify({ extends: join(root, "tsconfig.json"), include: ["src"] }),
+  });
+  const { stdout, stderr } = node("node_modules/vitest/vitest.mjs", "run", "--no-cache");
+  expect(stderr).toBe("");
+  expect(stdout).toContain("4 passed (4)");
+  expect(node("node_modules/typescript/bin/tsc")).toMatchObject({ stdout: "", status: 0 });
+});
+
+test("an error in a minified bundle is traced to the app's line, also from inside a library", async () => {
+  const { folder, node } = createApp({
+    "src/events.ts": [
+      'import { string } from "zod/mini";',
+      'export const own = () => { throw new Error("x\\n    at payload.ts:1:1"); };',
+      "export const library = () => string().parse(1);",
+      'export const builtIn = () => JSON.parse("{");',
+    ].join("\n"),
+    "src/main.ts": `
+      import { sourceLocation } from ${JSON.stringify(join(root, "packages/core/src/diagnostics/source-location.ts"))};
+      import { own, library, builtIn } from "./events.ts";
+      for (const run of [own, library, builtIn]) try { run(); } catch (error) { console.log(sourceLocation(error)); }`,
+  });
+  const outDirectory = join(folder, ".sst/artifacts/Consumer-src");
+  const { file } = await bundleHandler({
+    entry: join(folder, "src/main.ts"),
+    outDirectory,
+    sourceMaps: true,
+  });
+  for (const flags of [[], ["--enable-source-maps"]]) {
+    expect(node(...flags, file).stdout).toBe("src/events.ts:2\nsrc/events.ts:3\nsrc/events.ts:4\n");
+  }
+});
