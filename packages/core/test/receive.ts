@@ -7,7 +7,7 @@ import {
   type RegistryOptions,
 } from "../src/definition/event.ts";
 import type { Warnings } from "../src/diagnostics/warnings.ts";
-import { planWrites } from "../src/inbox/plan.ts";
+import { planWrites } from "../src/recording/plan.ts";
 import { queueRecord, stringAttribute } from "./queue-record.ts";
 
 export type App = Partial<EventDefinition<z.ZodType>> & RegistryOptions & { warn?: Warnings };

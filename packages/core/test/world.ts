@@ -20,7 +20,6 @@ import { type BatchResult, type Processor, processBatch } from "@todoke/core/con
 import { createDeadLetters } from "@todoke/core/dead-letters/send";
 import type { Registry } from "@todoke/core/definition/event";
 import { ownTables, type Tables } from "@todoke/core/dynamodb/tables";
-import { createRecorder } from "@todoke/core/inbox/record";
 import {
   producersAttributes,
   readLabel,
@@ -30,6 +29,7 @@ import type { QueueRecord } from "@todoke/core/messages/message";
 import { createBacklog } from "@todoke/core/publishing/backlog";
 import { createPublisher } from "@todoke/core/publishing/publisher";
 import { createTopic } from "@todoke/core/publishing/topic";
+import { createRecorder } from "@todoke/core/recording/record";
 import { localCredentials, localRegion } from "@todoke/local/base/clients";
 import { type DynamoDbPlan, resolveDynamoDb, startDynamoDb } from "@todoke/local/engines/dynamodb";
 import { type RunningMessaging, startMessaging } from "@todoke/local/engines/messaging";

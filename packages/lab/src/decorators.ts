@@ -23,14 +23,14 @@ import type { TimeLeft } from "@todoke/core/base/time";
 import type { EventResult } from "@todoke/core/consumer/process";
 import type { EventType, ReadPayload } from "@todoke/core/definition/event";
 import { isReceiptKey } from "@todoke/core/inbox/receipt";
+import type { Message } from "@todoke/core/messages/message";
 import type {
   Recordable,
   Recorder,
   RecordOutcome,
   RecordOutcomes,
-} from "@todoke/core/inbox/record";
-import type { SqlEvent } from "@todoke/core/inbox/sql";
-import type { Message } from "@todoke/core/messages/message";
+} from "@todoke/core/recording/record";
+import type { SqlEvent } from "@todoke/core/recording/sql";
 import type { Decorators, System } from "./wiring.ts";
 
 // Building blocks for planted bugs, and for the explorer's model of version 0.1.

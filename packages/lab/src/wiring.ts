@@ -9,12 +9,12 @@ import { type BatchResult, processBatch } from "@todoke/core/consumer/process";
 import { trackRedrives } from "@todoke/core/consumer/redrives";
 import { createDeadLetters, type DeadLetters } from "@todoke/core/dead-letters/send";
 import type { Registry } from "@todoke/core/definition/event";
-import { createRecorder, type Recorder } from "@todoke/core/inbox/record";
-import { withSql } from "@todoke/core/inbox/sql";
 import type { QueueRecord } from "@todoke/core/messages/message";
 import { type Backlog, createBacklog } from "@todoke/core/publishing/backlog";
 import { createPublisher, type Publisher } from "@todoke/core/publishing/publisher";
 import { createTopic, type Topic } from "@todoke/core/publishing/topic";
+import { createRecorder, type Recorder } from "@todoke/core/recording/record";
+import { withSql } from "@todoke/core/recording/sql";
 import { createSweepRuns, type SweepRuns } from "@todoke/core/sweeper/runs";
 import type { Sweeper } from "@todoke/core/sweeper/sweep";
 

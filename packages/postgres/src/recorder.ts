@@ -6,10 +6,10 @@ import { limits } from "@todoke/core/base/limits";
 import { backoffMilliseconds, type TimeLeft } from "@todoke/core/base/time";
 import { getItems } from "@todoke/core/dynamodb/get-items";
 import { receiptKey } from "@todoke/core/inbox/receipt";
-import type { Recorder, RecordOutcome, RecordOutcomes } from "@todoke/core/inbox/record";
 import { readRow } from "@todoke/core/inbox/row";
-import type { SqlEvent, SqlOptions, SqlRecorder, SqlWrite } from "@todoke/core/inbox/sql";
 import { before } from "@todoke/core/messages/message-group";
+import type { Recorder, RecordOutcome, RecordOutcomes } from "@todoke/core/recording/record";
+import type { SqlEvent, SqlOptions, SqlRecorder, SqlWrite } from "@todoke/core/recording/sql";
 import type { Database, IsolationLevel, Work, WriteRows } from "./database.ts";
 import type { Failure } from "./failure.ts";
 

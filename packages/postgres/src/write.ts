@@ -1,6 +1,6 @@
 import { DefinitionFault } from "@todoke/core/base/errors";
 import type { BusinessWrite } from "@todoke/core/definition/event";
-import { unusedTransactions } from "@todoke/core/inbox/sql";
+import { unusedTransactions } from "@todoke/core/recording/sql";
 import { scope } from "./attempt.ts";
 import {
   type Database,

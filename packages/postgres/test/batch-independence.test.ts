@@ -1,8 +1,8 @@
 import { paginateScan } from "@aws-sdk/client-dynamodb";
 import { processBatch } from "@todoke/core/consumer/process";
 import { createRegistry, defineEvent, unlessSuperseded } from "@todoke/core/definition/event";
-import { createRecorder } from "@todoke/core/inbox/record";
-import { withSql } from "@todoke/core/inbox/sql";
+import { createRecorder } from "@todoke/core/recording/record";
+import { withSql } from "@todoke/core/recording/sql";
 import fc from "fast-check";
 import pg from "pg";
 import { afterAll, beforeAll, expect, test } from "vitest";

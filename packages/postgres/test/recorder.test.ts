@@ -1,6 +1,6 @@
 import { processBatch } from "@todoke/core/consumer/process";
-import { createRecorder } from "@todoke/core/inbox/record";
-import { withSql } from "@todoke/core/inbox/sql";
+import { createRecorder } from "@todoke/core/recording/record";
+import { withSql } from "@todoke/core/recording/sql";
 import { handleNotification, type NoticeHandler } from "@todoke/core/subscriber/subscriber";
 import { drizzle } from "drizzle-orm/node-postgres";
 import { Client as PgClient, Pool } from "pg";

@@ -7,8 +7,8 @@ import {
   defineEvent,
   type EventContext,
 } from "@todoke/core/definition/event";
-import { createRecorder } from "@todoke/core/inbox/record";
-import { withSql } from "@todoke/core/inbox/sql";
+import { createRecorder } from "@todoke/core/recording/record";
+import { withSql } from "@todoke/core/recording/sql";
 import { z } from "zod";
 import { queueRecord, type RecordOptions } from "../../core/test/queue-record.ts";
 import { startWorld } from "../../core/test/world.ts";

@@ -14,9 +14,9 @@ import {
 import { messageAttributes } from "@todoke/core/definition/notification";
 import { createWarnings, type Warnings } from "@todoke/core/diagnostics/warnings";
 import type { Tables } from "@todoke/core/dynamodb/tables";
-import { createRecorder, type Recorder } from "@todoke/core/inbox/record";
-import { withSql } from "@todoke/core/inbox/sql";
 import type { QueueRecord } from "@todoke/core/messages/message";
+import { createRecorder, type Recorder } from "@todoke/core/recording/record";
+import { withSql } from "@todoke/core/recording/sql";
 import { INBOX, type Row, startTestTables, type TestTables } from "./test-tables.ts";
 
 export interface TryOptions {

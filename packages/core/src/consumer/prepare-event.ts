@@ -12,15 +12,7 @@ import { watchPromises } from "../diagnostics/background.ts";
 import { opaqueKind } from "../diagnostics/opaque.ts";
 import { definitionErrorText } from "../diagnostics/redact.ts";
 import type { Warn, Warnings } from "../diagnostics/warnings.ts";
-import type { PreparedEvent, Recorder } from "../inbox/record.ts";
 import { receivedAtOf, shardOf } from "../inbox/row.ts";
-import {
-  type SqlWrite,
-  splitWrites,
-  UNUSED_TRANSACTION,
-  unusedTransactions,
-} from "../inbox/sql.ts";
-import type { IdentifiedEvent } from "../inbox/verdict.ts";
 import { allFields, type FieldReads, failedOnProxy, watchReads } from "../messages/field-reads.ts";
 import {
   type Fingerprinted,
@@ -35,6 +27,14 @@ import {
   receiveCount,
   type UnwrappedEvent,
 } from "../messages/message.ts";
+import type { PreparedEvent, Recorder } from "../recording/record.ts";
+import {
+  type SqlWrite,
+  splitWrites,
+  UNUSED_TRANSACTION,
+  unusedTransactions,
+} from "../recording/sql.ts";
+import type { IdentifiedEvent } from "../recording/verdict.ts";
 
 export type EventContent =
   | { readonly kind: "prepared"; readonly event: PreparedEvent }

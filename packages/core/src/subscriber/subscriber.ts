@@ -12,15 +12,15 @@ import { toBusinessWrites, type WriteInput } from "../definition/business-write.
 import type { EventType } from "../definition/event.ts";
 import { fromBusinessWrite, toWrite, type Write } from "../definition/write.ts";
 import type { Warn, Warnings } from "../diagnostics/warnings.ts";
-import { type PlanOptions, repeatedRowFault } from "../inbox/plan.ts";
-import type { Recorder } from "../inbox/record.ts";
+import { type PlanOptions, repeatedRowFault } from "../recording/plan.ts";
+import type { Recorder } from "../recording/record.ts";
 import {
   type SqlEvent,
   type SqlWrite,
   splitWrites,
   UNUSED_TRANSACTION,
   unusedTransactions,
-} from "../inbox/sql.ts";
+} from "../recording/sql.ts";
 import { describeError, type Once, runHandler } from "./handler.ts";
 
 /** The notification of one event, as a subscriber receives it. */

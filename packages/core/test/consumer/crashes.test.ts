@@ -1,5 +1,5 @@
 import { processBatch } from "@todoke/core/consumer/process";
-import type { Recorder } from "@todoke/core/inbox/record";
+import type { Recorder } from "@todoke/core/recording/record";
 import { type Call, transactItems } from "@todoke/local/faults/wire";
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 import { message, order } from "../domain.ts";

@@ -1,7 +1,7 @@
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { DynamoDBClient } from "@aws-sdk/client-dynamodb";
-import { createRecorder } from "@todoke/core/inbox/record";
+import { createRecorder } from "@todoke/core/recording/record";
 import {
   handleNotification,
   type NotificationHandler,

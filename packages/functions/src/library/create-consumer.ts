@@ -9,9 +9,9 @@ import {
   type EventType,
   type RegistryOptions,
 } from "@todoke/core/definition/event";
-import { createRecorder } from "@todoke/core/inbox/record";
-import { withSql } from "@todoke/core/inbox/sql";
 import { assertTextBodies } from "@todoke/core/messages/message";
+import { createRecorder } from "@todoke/core/recording/record";
+import { withSql } from "@todoke/core/recording/sql";
 import { isProbe, type ProbeAnswer, probeDynamoDb } from "@todoke/core/telemetry/probe";
 import { createConsumerSignals } from "@todoke/core/telemetry/signals";
 import type { SQSHandler } from "aws-lambda";

@@ -2,10 +2,10 @@ import { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import { limits } from "@todoke/core/base/limits";
 import { sleep, type TimeLeft } from "@todoke/core/base/time";
 import type { EventType } from "@todoke/core/definition/event";
-import { createRecorder } from "@todoke/core/inbox/record";
-import { withSql } from "@todoke/core/inbox/sql";
 import { assertTextBodies } from "@todoke/core/messages/message";
 import { messageGroupOf } from "@todoke/core/messages/message-group";
+import { createRecorder } from "@todoke/core/recording/record";
+import { withSql } from "@todoke/core/recording/sql";
 import {
   CLAIMED_ELSEWHERE,
   handleNotification,

@@ -1,4 +1,4 @@
-import type { RecordOutcome } from "@todoke/core/inbox/record";
+import type { RecordOutcome } from "@todoke/core/recording/record";
 import type { Database } from "@todoke/postgres/database";
 import type { Failure } from "@todoke/postgres/failure";
 import type { Receipt } from "@todoke/postgres/receipts";

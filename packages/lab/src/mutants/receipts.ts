@@ -7,8 +7,8 @@ import {
   type ScanInput,
 } from "@aws-sdk/client-dynamodb";
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
-import type { Plan } from "@todoke/core/inbox/plan";
-import type { Recorder } from "@todoke/core/inbox/record";
+import type { Plan } from "@todoke/core/recording/plan";
+import type { Recorder } from "@todoke/core/recording/record";
 import {
   inDays,
   intercept,

@@ -1,7 +1,7 @@
 import { Entity } from "electrodb";
 import { expect, test } from "vitest";
 import type { BusinessWrite } from "../definition/event.ts";
-import type { NewRow } from "./entity.ts";
+import type { NewRow } from "../inbox/entity.ts";
 import { bytesOf, planWrites } from "./plan.ts";
 
 const Visit = new Entity(

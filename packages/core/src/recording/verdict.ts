@@ -2,10 +2,10 @@ import type { Refusal } from "../base/errors.ts";
 import type { Write } from "../definition/write.ts";
 import type { Item } from "../dynamodb/attribute-value.ts";
 import type { Contention, Reason } from "../dynamodb/transaction.ts";
+import { type Receipt, readReceipt } from "../inbox/receipt.ts";
+import { type InboxRow, readRow } from "../inbox/row.ts";
 import type { Fingerprinted, StoredContent } from "../messages/fingerprint.ts";
 import type { Plan } from "./plan.ts";
-import { type Receipt, readReceipt } from "./receipt.ts";
-import { type InboxRow, readRow } from "./row.ts";
 
 /** An event that can be compared with what is stored under its id. */
 export interface IdentifiedEvent extends Pick<Fingerprinted, "mismatch"> {

@@ -6,11 +6,11 @@ import type { BusinessWrite } from "../definition/business-write.ts";
 import type { Notification } from "../definition/notification.ts";
 import { getItems, type InboxTable } from "../dynamodb/get-items.ts";
 import { type Contention, type Reason, transact } from "../dynamodb/transaction.ts";
+import type { NewRow } from "../inbox/entity.ts";
+import { getReceipts, putSupersededReceipt } from "../inbox/receipt.ts";
+import { readRow } from "../inbox/row.ts";
 import { before } from "../messages/message-group.ts";
-import type { NewRow } from "./entity.ts";
 import { bytesOf, type Plan, type PlanOptions, planWrites } from "./plan.ts";
-import { getReceipts, putSupersededReceipt } from "./receipt.ts";
-import { readRow } from "./row.ts";
 import {
   copyVerdict,
   duplicateVerdict,

@@ -4,9 +4,9 @@ import { printable } from "../base/text.ts";
 import type { BusinessWrite } from "../definition/business-write.ts";
 import { fromBusinessWrite, toWrite, type Write } from "../definition/write.ts";
 import type { TableKeys } from "../dynamodb/tables.ts";
-import type { NewRow } from "./entity.ts";
-import { receiptOf } from "./receipt.ts";
-import { ENTITY_COLUMNS } from "./row.ts";
+import type { NewRow } from "../inbox/entity.ts";
+import { receiptOf } from "../inbox/receipt.ts";
+import { ENTITY_COLUMNS } from "../inbox/row.ts";
 
 /** The transaction of one event. */
 export interface Plan {
