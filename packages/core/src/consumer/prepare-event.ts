@@ -7,7 +7,12 @@ import { isoTime } from "../base/time.ts";
 import type { EventType, ReadPayload, Registry } from "../definition/event.ts";
 import { eventIdFault, toEventId } from "../definition/event-id.ts";
 import { identityWarnings } from "../definition/identity-warnings.ts";
-import { buildNotification, type EventName, preflight } from "../definition/notification.ts";
+import {
+  buildNotification,
+  type EventName,
+  type Notification,
+  preflight,
+} from "../definition/notification.ts";
 import { watchPromises } from "../diagnostics/background.ts";
 import { opaqueKind } from "../diagnostics/opaque.ts";
 import { definitionErrorText } from "../diagnostics/redact.ts";
@@ -75,7 +80,7 @@ export function prepareEvent(
   watch = true,
 ): EventContent {
   const attempt = (unwrapped: UnwrappedEvent) =>
-    runSteps({ ...preparing, unwrapped, delivery, watch });
+    trySteps({ ...preparing, unwrapped, delivery, watch });
   const asSent = attempt(event);
   if (event.parsed === undefined || !isUnread(asSent)) return asSent;
   const parsed = attempt({ ...event, ...event.parsed });
@@ -107,29 +112,50 @@ interface Run extends Input {
 
 type Compare = (reads: FieldReads, readsLater: boolean) => Fingerprinted;
 
-function runSteps(input: Input): EventContent {
+/** Takes one event through all steps. Each step can refuse it. */
+function runSteps(run: Run): EventContent {
+  // 1. Find its definition: ignore(), overrideType() and typeOf().
+  const type = findType(run);
+  if (!("read" in type)) return type;
+  run.type = type;
+
+  // 2. Validate it and name it: the schema, eventId() and identity().
+  const identified = identify(type, run);
+  if (identified.kind === "refused") return identified;
+
+  return warnIfAsynchronous(run, () => {
+    // 3. Build its notification and its writes: notify() and write().
+    const built = build(type, identified, run);
+    if (built.kind === "refused") return built;
+
+    // 4. Plan its transaction: inbox row, receipt and business rows.
+    return planTransaction(type, identified, built, run);
+  });
+}
+
+/** Turns an exception of the app's code into a refusal. */
+function trySteps(input: Input): EventContent {
   const run: Run = { ...input, step: "ignore()", reading: input.unwrapped };
   try {
-    const type = findType(run);
-    if (!("read" in type)) return type;
-    run.type = type;
-    const warn: Warn = (text) => input.warn?.(text, type);
-    if (type.unknownKeys?.length) {
-      warn(
-        `The definition has keys that Todoke does not use: ${type.unknownKeys.join(", ")}. Check their spelling`,
-      );
-    }
-    const identified = identify(type, run, warn);
-    if (identified.kind === "refused") return identified;
-    const [content, hasStarted] = watchPromises(() => build(type, identified, run, warn));
-    if (hasStarted && content.kind === "prepared") warn(STARTED_WORK);
-    return content;
+    return runSteps(run);
   } catch (error) {
-    if (input.watch && failedOnProxy(error)) return runSteps({ ...input, watch: false });
+    if (input.watch && failedOnProxy(error)) return trySteps({ ...input, watch: false });
     // A definition gets the same input on each delivery, so a retry would throw again.
     const reason = error instanceof WriteRefused ? "write_refused" : "definition_failed";
     return refuse(reason, `${run.step} failed: ${describe(error, run)}`, run);
   }
+}
+
+/** Each warning names the event's definition. */
+const warnerOf =
+  (run: Run): Warn =>
+  (text) =>
+    run.warn?.(text, run.type);
+
+function warnIfAsynchronous(run: Run, steps: () => EventContent): EventContent {
+  const [content, hasStarted] = watchPromises(steps);
+  if (hasStarted && content.kind === "prepared") warnerOf(run)(STARTED_WORK);
+  return content;
 }
 
 const STARTED_WORK =
@@ -201,7 +227,13 @@ interface Identified extends Extract<ReadPayload, { kind: "read" }> {
   readonly compare: Compare;
 }
 
-function identify(type: EventType, run: Run, warn: Warn): Identified | RefusedEvent {
+function identify(type: EventType, run: Run): Identified | RefusedEvent {
+  const warn = warnerOf(run);
+  if (type.unknownKeys?.length) {
+    warn(
+      `The definition has keys that Todoke does not use: ${type.unknownKeys.join(", ")}. Check their spelling`,
+    );
+  }
   const { payload, message } = run.reading;
   run.step = "the schema or eventId()";
   const read = type.read(payload, message);
@@ -243,13 +275,20 @@ function comparerOf(
 
 // Step 3: the notification and the writes
 
+interface Built extends ReturnType<typeof splitWrites> {
+  readonly kind: "built";
+  readonly notification: Notification;
+  /** It grows whenever the definition reads another field. */
+  readonly reads: FieldReads;
+}
+
 function build(
   type: EventType,
-  { eventId, compare, notify, write }: Identified,
+  { eventId, notify, write }: Identified,
   run: Run,
-  warn: Warn,
-): EventContent {
-  const { reading, delivery, recorder, watch } = run;
+): Built | RefusedEvent {
+  const { reading, delivery, watch } = run;
+  const warn = warnerOf(run);
   const reads: FieldReads = watch ? new Map() : allFields(reading);
   const message = watch ? watchReads(reading, reads) : reading.message;
   const context = { eventId, recordedAt: isoTime(delivery.now), message };
@@ -261,14 +300,27 @@ function build(
 
   run.step = "write()";
   const unused = new Set<SqlWrite>();
-  const { business, sql } = unusedTransactions.run(unused, () =>
+  const writes = unusedTransactions.run(unused, () =>
     splitWrites(write(context, warn), (error) => describe(error, run)),
   );
   if (unused.size > 0) warn(UNUSED_TRANSACTION);
+  return { kind: "built", notification, reads, ...writes };
+}
+
+// Step 4: the transaction
+
+function planTransaction(
+  type: EventType,
+  { eventId, compare }: Identified,
+  { notification, reads, business, sql }: Built,
+  run: Run,
+): EventContent {
+  const { reading, delivery, recorder, watch } = run;
+  const warn = warnerOf(run);
   const planEvent = (digest?: string) => {
     const content = compare(reads, sql !== undefined);
     const event = { eventId, notification, ...content, digest: digest ?? content.digest };
-    const row = newRow(event, message.envelope, delivery);
+    const row = newRow(event, reading.message.envelope, delivery);
     return { event, plan: recorder.plan(row, business, type.keepForever) };
   };
   const readCount = reads.size;
