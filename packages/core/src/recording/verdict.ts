@@ -5,6 +5,7 @@ import type { Contention, Reason } from "../dynamodb/transaction.ts";
 import { type Receipt, readReceipt } from "../inbox/receipt.ts";
 import { type InboxRow, readRow } from "../inbox/row.ts";
 import type { Fingerprinted, StoredContent } from "../messages/fingerprint.ts";
+import { appliedWithoutReceipt } from "../upgrades/without-receipt.ts";
 import type { Plan } from "./plan.ts";
 
 /** An event that can be compared with what is stored under its id. */
@@ -101,16 +102,8 @@ function businessVerdict(
   { eventId, receipt }: PlannedEvent,
   failed: readonly FailedCondition[],
 ): Verdict {
-  // An event whose inbox row expired under version 0.1 has no receipt. One row with its id is proof
-  // enough: all its rows were written together, and later events may have replaced the others.
-  const holdsEventId = ({ write, stored }: FailedCondition) =>
-    write.item.Put && (stored?.event_id?.S === eventId || stored?.eventId?.S === eventId);
-  const table = failed.find(holdsEventId)?.write.table;
-  if (table !== undefined) {
-    // A row that was imported looks the same.
-    const warning = `Skipped without a receipt, because a row of ${table} already holds this event's id. If that row was imported, the event's other rows and its notification are missing. See docs/warnings.md`;
-    return { kind: "already-applied", warning };
-  }
+  const warning = appliedWithoutReceipt(eventId, failed);
+  if (warning !== undefined) return { kind: "already-applied", warning };
 
   const missing = failed.find(({ stored }) => stored === undefined);
   if (missing) {

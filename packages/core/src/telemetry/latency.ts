@@ -1,3 +1,5 @@
+import { coarseBucket } from "../upgrades/coarse-latency.ts";
+
 // Latencies are counted in histograms, because counts of many processes and minutes can be added
 // and percentiles cannot. A bucket is a column of a counter row, such as `q17`.
 
@@ -17,11 +19,6 @@ export function bucketOf(start: LatencyStart, milliseconds: number): string {
   return `${PREFIXES[start]}${Math.floor(index)}`;
 }
 
-/** Lower bounds of the columns `l0` to `l11`, in which version 0.1 counted from `recorded`. */
-const COARSE_BOUNDS = [
-  0, 100, 250, 500, 1_000, 2_500, 5_000, 10_000, 30_000, 60_000, 300_000, 1_800_000,
-];
-
 interface Bucket {
   readonly lower: number;
   readonly upper: number;
@@ -36,9 +33,8 @@ export function histogramOf(start: LatencyStart, columns: ReadonlyMap<string, nu
     if (name[0] === PREFIXES[start]) {
       return { lower: lowerBound(index), upper: lowerBound(index + 1), count };
     }
-    const lower = COARSE_BOUNDS[index];
-    if (name[0] !== "l" || start !== "recorded" || lower === undefined) return [];
-    return { lower, upper: COARSE_BOUNDS[index + 1] ?? lower + 1, count };
+    const coarse = start === "recorded" && coarseBucket(name);
+    return coarse ? { ...coarse, count } : [];
   });
 }
 

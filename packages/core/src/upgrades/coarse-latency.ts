@@ -1,0 +1,12 @@
+/** Lower bounds of the columns `l0` to `l11`, in which version 0.1 counted from `recorded`. */
+const COARSE_BOUNDS = [
+  0, 100, 250, 500, 1_000, 2_500, 5_000, 10_000, 30_000, 60_000, 300_000, 1_800_000,
+];
+
+/** @returns the bounds in milliseconds, if this column of a counter row is such a bucket */
+export function coarseBucket(column: string): { lower: number; upper: number } | undefined {
+  const index = Number(column.slice(1));
+  const lower = COARSE_BOUNDS[index];
+  if (column[0] !== "l" || lower === undefined) return undefined;
+  return { lower, upper: COARSE_BOUNDS[index + 1] ?? lower + 1 };
+}

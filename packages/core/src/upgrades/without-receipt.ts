@@ -1,0 +1,21 @@
+import type { Write } from "../definition/write.ts";
+import type { Item } from "../dynamodb/attribute-value.ts";
+
+/**
+ * An event whose inbox row expired under version 0.1 has no receipt. One row with its id is proof
+ * enough: all its rows were written together, and later events may have replaced the others.
+ *
+ * @param failed the event's writes whose condition failed
+ * @returns a warning if the event counts as applied, because a row that was imported looks the same
+ */
+export function appliedWithoutReceipt(
+  eventId: string,
+  failed: readonly { readonly write: Write; readonly stored: Item | undefined }[],
+): string | undefined {
+  const proof = failed.find(
+    ({ write, stored }) =>
+      write.item.Put && (stored?.event_id?.S === eventId || stored?.eventId?.S === eventId),
+  );
+  if (proof === undefined) return undefined;
+  return `Skipped without a receipt, because a row of ${proof.write.table} already holds this event's id. If that row was imported, the event's other rows and its notification are missing. See docs/warnings.md`;
+}
