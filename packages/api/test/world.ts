@@ -3,7 +3,6 @@ import { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import { SNSClient } from "@aws-sdk/client-sns";
 import {
   DeleteMessageCommand,
-  type MessageAttributeValue,
   ReceiveMessageCommand,
   SendMessageCommand,
   SQSClient,
@@ -12,26 +11,14 @@ import type { ApiContext, LogLine } from "@todoke/api/base/context";
 import { type Role, roles } from "@todoke/api/contract";
 import { createAccess, createToken } from "@todoke/api/http/access";
 import { createApi } from "@todoke/api/http/app";
-import { createCrashes } from "@todoke/core/consumer/crashes";
-import { createMissingRows } from "@todoke/core/consumer/missing-rows";
-import { type BatchResult, processBatch } from "@todoke/core/consumer/process";
-import { trackRedrives } from "@todoke/core/consumer/redrives";
-import { createDeadLetters } from "@todoke/core/dead-letters/send";
-import { createBacklog } from "@todoke/core/publishing/backlog";
-import { createPublisher } from "@todoke/core/publishing/publisher";
-import { createTopic } from "@todoke/core/publishing/topic";
-import { createRecorder } from "@todoke/core/recording/record";
-import { createCounters } from "@todoke/core/telemetry/counters";
+import { type BatchResult } from "@todoke/core/consumer/process";
+import { toQueueAttributes } from "@todoke/core/messages/attributes";
+import { wireConsumer } from "@todoke/core/wiring/consumer";
+import { wirePublishing } from "@todoke/core/wiring/publishing";
 import { localCredentials, localRegion } from "@todoke/local/base/clients";
-import { registry } from "../../core/test/domain.ts";
 import { startWorld, type World } from "../../core/test/world.ts";
 
 const account = { region: localRegion, credentials: localCredentials, maxAttempts: 1 };
-const tables = {
-  ProcessedEvents: "ProcessedEvents",
-  Ops: "Ops",
-  TodokeDeadLetters: "TodokeDeadLetters",
-};
 
 export interface RequestOptions {
   /** The role whose token is sent. null sends no token. */
@@ -74,27 +61,13 @@ export async function startApiWorld({ fifo = false } = {}) {
       },
       { step: "initialize" },
     );
-    const inbox = { dynamodb, tableName: "ProcessedEvents", clock, sleep, random: Math.random };
-    const counters = createCounters({ dynamodb, tableName: "Ops", clock });
-    const backlog = createBacklog(inbox);
-    const publisher = createPublisher({
-      topic: createTopic(sns, messaging.topicArn),
-      backlog,
-      onAcknowledged: counters.addLatency,
-    });
-    return { ...inbox, tables, sns, sqs, counters, backlog, publisher };
+    return wirePublishing({ ...world.host, dynamodb, sns, sqs, clock, sleep, random: Math.random });
   };
 
   const tokens = roles.map((role) => createToken({ name: `${role}@example.jp`, role }));
   const log: LogLine[] = [];
   const context: ApiContext = {
     ...contextOf("api"),
-    queues: {
-      events: messaging.events.url,
-      deadLetters: messaging.deadLetters.url,
-      undelivered: messaging.undelivered.url,
-    },
-    topicArn: messaging.topicArn,
     access: createAccess(
       { mode: "token", stage: "test", tokens: JSON.stringify(tokens.map(({ hashed }) => hashed)) },
       clock,
@@ -136,14 +109,7 @@ export async function startApiWorld({ fifo = false } = {}) {
 
   const app = createApi(context);
   const consumer = contextOf("consumer");
-  const processor = {
-    ...consumer,
-    registry,
-    recorder: createRecorder(consumer),
-    deadLetters: createDeadLetters(consumer.sqs, messaging.deadLetters.url, consumer),
-    crashes: createCrashes(consumer.dynamodb, "Ops", clock),
-    missingRows: createMissingRows(consumer.dynamodb, "Ops", clock),
-  };
+  const { process: processRecords } = wireConsumer(consumer);
 
   return {
     ...world,
@@ -187,15 +153,9 @@ export async function startApiWorld({ fifo = false } = {}) {
           body: Body,
           eventSourceARN: `arn:aws:sqs:x:0:${fifo ? "events.fifo" : "events"}`,
           attributes: { ApproximateReceiveCount: "1", ...message.Attributes },
-          messageAttributes: toLambda(message.MessageAttributes),
+          messageAttributes: toQueueAttributes(message.MessageAttributes ?? {}),
         }));
-        const timeLeft = () => 60_000;
-        const { events, failedMessageIds } = await trackRedrives(
-          records,
-          timeLeft,
-          consumer,
-          (batch) => processBatch(batch, timeLeft, processor),
-        );
+        const { events, failedMessageIds } = await processRecords(records, () => 60_000);
         results.push(...events);
         for (const { MessageId = "", ReceiptHandle } of Messages) {
           if (failedMessageIds.includes(MessageId)) continue;
@@ -205,11 +165,3 @@ export async function startApiWorld({ fifo = false } = {}) {
     },
   };
 }
-
-const toLambda = (attributes: Readonly<Record<string, MessageAttributeValue>> = {}) =>
-  Object.fromEntries(
-    Object.entries(attributes).map(([name, { DataType = "String", StringValue }]) => [
-      name,
-      { dataType: DataType, stringValue: StringValue },
-    ]),
-  );

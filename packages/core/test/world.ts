@@ -3,6 +3,7 @@ import { SNSClient } from "@aws-sdk/client-sns";
 import {
   DeleteMessageBatchCommand,
   type Message,
+  PurgeQueueCommand,
   ReceiveMessageCommand,
   SQSClient,
 } from "@aws-sdk/client-sqs";
@@ -14,30 +15,26 @@ import {
   QueryCommand,
 } from "@aws-sdk/lib-dynamodb";
 import type { TimeLeft } from "@todoke/core/base/time";
-import { createCrashes } from "@todoke/core/consumer/crashes";
-import { createMissingRows } from "@todoke/core/consumer/missing-rows";
-import { type BatchResult, type Processor, processBatch } from "@todoke/core/consumer/process";
-import { createDeadLetters } from "@todoke/core/dead-letters/send";
+import { type BatchResult } from "@todoke/core/consumer/process";
 import type { Registry } from "@todoke/core/definition/event";
-import { ownTables, type Tables } from "@todoke/core/dynamodb/tables";
+import { localTableNames, ownTables, type Tables } from "@todoke/core/dynamodb/tables";
 import {
   producersAttributes,
   readLabel,
   toQueueAttributes,
 } from "@todoke/core/messages/attributes";
 import type { QueueRecord } from "@todoke/core/messages/message";
-import { createBacklog } from "@todoke/core/publishing/backlog";
-import { createPublisher } from "@todoke/core/publishing/publisher";
-import { createTopic } from "@todoke/core/publishing/topic";
-import { createRecorder } from "@todoke/core/recording/record";
+import { wireConsumer } from "@todoke/core/wiring/consumer";
+import { wirePublishing } from "@todoke/core/wiring/publishing";
 import { localCredentials, localRegion } from "@todoke/local/base/clients";
 import { type DynamoDbPlan, resolveDynamoDb, startDynamoDb } from "@todoke/local/engines/dynamodb";
-import { type RunningMessaging, startMessaging } from "@todoke/local/engines/messaging";
+import { startMessaging } from "@todoke/local/engines/messaging";
 import { createTables } from "@todoke/local/engines/tables";
-import { createFaults, type Faults } from "@todoke/local/faults/faults";
-import { type Gateway, startGateway } from "@todoke/local/faults/gateway";
+import { createFaults } from "@todoke/local/faults/faults";
+import { startGateway } from "@todoke/local/faults/gateway";
 import { type BatchEntry, publishEntries } from "@todoke/local/faults/wire";
-import { cacheDirectory, scratchDirectory } from "../../local/test/engines/dynamodb-engines.ts";
+import { cacheDirectory } from "../../local/test/engines/dynamodb-engines.ts";
+import { watchAcknowledged } from "./acknowledged.ts";
 import * as testDomain from "./domain.ts";
 
 export interface QueuedDeadLetter {
@@ -55,27 +52,7 @@ export interface Published {
   readonly messageId: string;
 }
 
-/** The consumer's code on real local engines, behind the gateway. */
-export interface World {
-  readonly gateway: Gateway;
-  readonly faults: Faults;
-  readonly rows: Rows;
-  readonly messaging: RunningMessaging;
-  readonly processor: Processor;
-  /** A client whose calls pass the gateway. */
-  client(caller: string): DynamoDBClient;
-  /** By default the batch has one minute, less the time that it sleeps. */
-  process(records: readonly QueueRecord[], timeLeft?: TimeLeft): Promise<BatchResult>;
-  /** Every entry that was sent to SNS, including those that a fault stopped. */
-  readonly asked: BatchEntry[];
-  /** Receives and deletes all messages of the dead-letter queue. */
-  deadLetters(): Promise<readonly QueuedDeadLetter[]>;
-  /** Receives and deletes all messages of the subscriber's queue, in order. */
-  published(): Promise<readonly Published[]>;
-  /** Empties the queues, and removes all faults and counts. */
-  reset(): Promise<void>;
-  stop(): Promise<void>;
-}
+export type World = Awaited<ReturnType<typeof startWorld>>;
 
 export interface WorldOptions {
   readonly fifo?: boolean;
@@ -87,11 +64,11 @@ export interface WorldOptions {
 
 const account = { region: localRegion, credentials: localCredentials };
 
-export async function startWorld(options: WorldOptions = {}): Promise<World> {
+/** Core on real local engines, behind the gateway, with a fixed clock and without real sleeps. */
+export async function startWorld(options: WorldOptions = {}) {
   const { fifo = false, registry = testDomain.registry, tables = testDomain.tables } = options;
-  const directory = await scratchDirectory();
   const plan = options.plan ?? (await resolveDynamoDb({ engine: "dynoxide", cacheDirectory }));
-  const engine = await startDynamoDb(plan, { directory: directory.path });
+  const engine = await startDynamoDb(plan);
   const messaging = await startMessaging({ fifo, visibilitySeconds: 30, maxReceives: 5 });
   const gateway = await startGateway({
     engines: { dynamodb: engine.url, sqs: messaging.address, sns: messaging.address },
@@ -102,12 +79,35 @@ export async function startWorld(options: WorldOptions = {}): Promise<World> {
     if (call.phase === "request") asked.push(...publishEntries(call));
     return { kind: "pass" };
   });
+  const acknowledged = watchAcknowledged();
+  gateway.onCall(acknowledged.listener);
   const faults = createFaults({ random: () => 0 });
   gateway.onCall(faults.listener);
   const direct = new DynamoDBClient({ ...account, endpoint: engine.url });
   await createTables(direct, { ...ownTables, ...tables });
   const time = { slept: 0 };
-  const processor = processorAt(gateway.endpointFor("consumer"), messaging, registry, time);
+  const clientOf = (caller: string) => ({ ...account, endpoint: gateway.endpointFor(caller) });
+  const host = wirePublishing({
+    dynamodb: new DynamoDBClient(clientOf("consumer")),
+    sns: new SNSClient(clientOf("consumer")),
+    sqs: new SQSClient({ ...clientOf("consumer"), useQueueUrlAsEndpoint: false }),
+    topicArn: messaging.topicArn,
+    queues: {
+      events: messaging.events.url,
+      deadLetters: messaging.deadLetters.url,
+      undelivered: messaging.undelivered.url,
+    },
+    tables: localTableNames,
+    tableKeys: { Orders: ["order_id"] },
+    registry,
+    component: "shop/Invoices",
+    clock: () => testDomain.now,
+    sleep: async (milliseconds: number) => {
+      time.slept += milliseconds;
+    },
+    random: () => 0.5,
+  });
+  const processor = wireConsumer(host);
   const sqs = new SQSClient({
     ...account,
     endpoint: messaging.address,
@@ -121,20 +121,31 @@ export async function startWorld(options: WorldOptions = {}): Promise<World> {
     rows: rowsBehind(direct),
     messaging,
     processor,
-    client: (caller) => new DynamoDBClient({ ...account, endpoint: gateway.endpointFor(caller) }),
-    process: (records, timeLeft) => {
+    host,
+    /** A client that does not pass the gateway. */
+    direct,
+    client: (caller: string) => new DynamoDBClient(clientOf(caller)),
+    /** By default the batch has one minute, less the time that it sleeps. */
+    process: (records: readonly QueueRecord[], timeLeft: TimeLeft = () => 60_000 - time.slept) => {
       time.slept = 0;
-      return processBatch(records, timeLeft ?? (() => 60_000 - time.slept), processor);
+      return processor.process(records, timeLeft);
     },
+    /** Every entry that was sent to SNS, including those that a fault stopped. */
     asked,
+    /** The entries that SNS accepted. */
+    acknowledged,
+    /** Receives and deletes all messages of the dead-letter queue. */
     deadLetters,
+    /** Receives and deletes all messages of the subscriber's queue, in order. */
     published,
+    /** Empties the queues, and removes all faults and counts. */
     reset: async () => {
       faults.clear();
       gateway.resetCounts();
       asked.length = 0;
-      await deadLetters();
-      await published();
+      acknowledged.clear();
+      for (const { url } of [messaging.deadLetters, messaging.notifications])
+        await sqs.send(new PurgeQueueCommand({ QueueUrl: url }));
     },
     stop: async () => {
       direct.destroy();
@@ -142,45 +153,7 @@ export async function startWorld(options: WorldOptions = {}): Promise<World> {
       await gateway.stop();
       await messaging.stop();
       await engine.stop();
-      await directory.remove();
     },
-  };
-}
-
-/** Wired as in the Lambda function, but with a fixed clock and without real sleeps. */
-function processorAt(
-  endpoint: string,
-  { topicArn, deadLetters }: RunningMessaging,
-  registry: Registry,
-  time: { slept: number },
-): Processor {
-  const dynamodb = new DynamoDBClient({ ...account, endpoint });
-  const sqs = new SQSClient({ ...account, endpoint, useQueueUrlAsEndpoint: false });
-  const clock = () => testDomain.now;
-  const inbox = {
-    dynamodb,
-    tableName: "ProcessedEvents",
-    tableKeys: { Orders: ["order_id"] },
-    clock,
-    sleep: async (milliseconds: number) => {
-      time.slept += milliseconds;
-    },
-    random: () => 0.5,
-  };
-  return {
-    registry,
-    clock,
-    recorder: createRecorder(inbox),
-    publisher: createPublisher({
-      topic: createTopic(new SNSClient({ ...account, endpoint }), topicArn),
-      backlog: createBacklog(inbox),
-    }),
-    deadLetters: createDeadLetters(sqs, deadLetters.url, {
-      ...inbox,
-      tables: { TodokeDeadLetters: "TodokeDeadLetters", Ops: "Ops" },
-    }),
-    crashes: createCrashes(dynamodb, "Ops", clock),
-    missingRows: createMissingRows(dynamodb, "Ops", clock),
   };
 }
 

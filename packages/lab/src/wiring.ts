@@ -3,20 +3,21 @@ import type { SNSClient } from "@aws-sdk/client-sns";
 import type { SQSClient } from "@aws-sdk/client-sqs";
 import type { OperationsContext } from "@todoke/api/base/context";
 import type { Clock, Random, Sleep, TimeLeft } from "@todoke/core/base/time";
-import { type Crashes, createCrashes } from "@todoke/core/consumer/crashes";
-import { createMissingRows, type MissingRows } from "@todoke/core/consumer/missing-rows";
-import { type BatchResult, processBatch } from "@todoke/core/consumer/process";
-import { trackRedrives } from "@todoke/core/consumer/redrives";
-import { createDeadLetters, type DeadLetters } from "@todoke/core/dead-letters/send";
+import { type Crashes } from "@todoke/core/consumer/crashes";
+import { type MissingRows } from "@todoke/core/consumer/missing-rows";
+import { type BatchResult } from "@todoke/core/consumer/process";
+import { type DeadLetters } from "@todoke/core/dead-letters/send";
 import type { Registry } from "@todoke/core/definition/event";
+import { localTableNames } from "@todoke/core/dynamodb/tables";
 import type { QueueRecord } from "@todoke/core/messages/message";
-import { type Backlog, createBacklog } from "@todoke/core/publishing/backlog";
-import { createPublisher, type Publisher } from "@todoke/core/publishing/publisher";
-import { createTopic, type Topic } from "@todoke/core/publishing/topic";
-import { createRecorder, type Recorder } from "@todoke/core/recording/record";
-import { withSql } from "@todoke/core/recording/sql";
-import { createSweepRuns, type SweepRuns } from "@todoke/core/sweeper/runs";
+import { type Backlog } from "@todoke/core/publishing/backlog";
+import { type Publisher } from "@todoke/core/publishing/publisher";
+import { type Topic } from "@todoke/core/publishing/topic";
+import { type Recorder } from "@todoke/core/recording/record";
+import { type SweepRuns } from "@todoke/core/sweeper/runs";
 import type { Sweeper } from "@todoke/core/sweeper/sweep";
+import { wireConsumer } from "@todoke/core/wiring/consumer";
+import { wirePublishing } from "@todoke/core/wiring/publishing";
 
 /** What one invocation gets from outside: simulated in the explorer, real in the crash matrix. */
 export interface Ports {
@@ -63,48 +64,38 @@ export type Decorators = {
   ) => Partial<Components[Name]>;
 };
 
-const tables = {
-  ProcessedEvents: "ProcessedEvents",
-  Ops: "Ops",
-  TodokeDeadLetters: "TodokeDeadLetters",
-};
-
-/** Connects Todoke's components as `packages/functions` does, with decorators around them. */
+/** Todoke's own wiring, with decorators around its components. */
 export function wire(given: Ports, events: Registry, layers: readonly Decorators[]): System {
-  function decorate<Name extends keyof Components>(name: Name, real: Components[Name]) {
+  const components: Partial<Components> = {};
+  function decorate<Real extends object>(name: keyof Components, real: Real): Real {
     let component = real;
     for (const layer of layers) {
-      const replaced = layer[name]?.(component, () => system);
+      // The wiring passes each component under its own name.
+      const replaced = layer[name]?.(component as never, () => system);
       if (replaced) component = { ...component, ...replaced };
     }
+    Object.assign(components, { [name]: component });
     return component;
   }
-  const { clock, timeLeft, topicArn, queues } = given;
-  const dynamodb = decorate("dynamodb", given.dynamodb);
-  const sns = decorate("sns", given.sns);
-  const sqs = decorate("sqs", given.sqs);
-  const ports = { ...given, dynamodb, sns, sqs, tables, tableName: tables.ProcessedEvents };
-  const recorder = decorate("recorder", createRecorder(ports));
-  const sqlRecorder = decorate("sqlRecorder", withSql(recorder, { ...ports, component: "lab" }));
-  const topic = decorate("topic", createTopic(sns, topicArn, clock));
-  const backlog = decorate("backlog", createBacklog(ports));
-  const publisher = decorate("publisher", createPublisher({ topic, backlog }));
-  const runs = decorate("runs", createSweepRuns(dynamodb, tables.Ops));
-  const fifo = topicArn.endsWith(".fifo");
-  const system: System = {
-    ...ports,
-    ...{ recorder, sqlRecorder, topic, backlog, publisher, runs },
+  const host = {
+    ...given,
+    dynamodb: decorate("dynamodb", given.dynamodb),
+    sns: decorate("sns", given.sns),
+    sqs: decorate("sqs", given.sqs),
     registry: decorate("registry", events),
-    deadLetters: decorate("deadLetters", createDeadLetters(sqs, queues.deadLetters, ports)),
-    crashes: decorate("crashes", createCrashes(dynamodb, tables.Ops, clock)),
-    missingRows: decorate("missingRows", createMissingRows(dynamodb, tables.Ops, clock)),
-    sweeper: decorate("sweeper", { ...ports, backlog, publisher, runs, fifo }),
-    handler: decorate("handler", {
-      process: (received) =>
-        trackRedrives(received, timeLeft, ports, (records) =>
-          processBatch(records, timeLeft, { ...system, recorder: sqlRecorder }),
-        ),
-    }),
+    tables: localTableNames,
+    component: "lab",
+  };
+  const publishing = wirePublishing(host, decorate);
+  const consumer = wireConsumer(publishing, decorate);
+  decorate("sweeper", { ...publishing, runs: decorate("runs", publishing.runs) });
+  decorate("handler", {
+    process: (records: readonly QueueRecord[]) => consumer.process(records, given.timeLeft),
+  });
+  const system: System = {
+    ...publishing,
+    // Each component has passed `decorate` by now.
+    ...(components as Components),
     // No guarantee depends on the dashboard's counters.
     counters: { add: () => {}, addLatency: () => {}, flushIfDue: async () => undefined },
   };

@@ -1,13 +1,8 @@
-import {
-  BatchGetItemCommand,
-  DeleteItemCommand,
-  type DynamoDBClient,
-  PutItemCommand,
-} from "@aws-sdk/client-dynamodb";
+import { DeleteItemCommand, PutItemCommand } from "@aws-sdk/client-dynamodb";
 import pMap from "p-map";
-import { inBatches } from "../base/batches.ts";
 import { daysToSeconds, limits } from "../base/limits.ts";
 import { abortBefore, type Clock, type TimeLeft } from "../base/time.ts";
+import { batchGet, type TableClient } from "../dynamodb/get-items.ts";
 import { type QueueRecord, receiveCount } from "../messages/message.ts";
 import { messageGroupOf } from "../messages/message-group.ts";
 
@@ -89,24 +84,18 @@ export interface Crashes {
 
 const KIND = { S: "crash" };
 
-export function createCrashes(dynamodb: DynamoDBClient, tableName: string, clock: Clock): Crashes {
+export function createCrashes(ops: TableClient, clock: Clock): Crashes {
+  const { dynamodb, tableName } = ops;
   const abort = (timeLeft: TimeLeft) => ({ abortSignal: abortBefore(timeLeft, 1_000) });
   const each = async <T>(all: Iterable<T>, act: (one: T) => Promise<unknown>) => {
     await pMap(all, (one) => act(one).catch(() => undefined), { concurrency: limits.concurrency });
   };
   return {
     async countCrashes(messageIds, timeLeft) {
-      const found = new Map<string, number>();
-      await each(inBatches(messageIds, { maxEntries: limits.batchGetKeys }), async (ids) => {
-        const Keys = ids.map((id) => ({ kind: KIND, id: { S: id } }));
-        const RequestItems = { [tableName]: { Keys, ConsistentRead: true } };
-        const command = new BatchGetItemCommand({ RequestItems });
-        const { Responses } = await dynamodb.send(command, abort(timeLeft));
-        for (const { id, crashes } of Responses?.[tableName] ?? []) {
-          found.set(id?.S ?? "", Number(crashes?.N ?? 0));
-        }
-      });
-      return found;
+      const keys = messageIds.map((id) => ({ kind: KIND, id: { S: id } }));
+      const options = { abort: () => abort(timeLeft).abortSignal };
+      const items = await batchGet(ops, keys, options).catch(() => []);
+      return new Map(items.map(({ id, crashes }) => [id?.S ?? "", Number(crashes?.N ?? 0)]));
     },
     markInProgress: (messages, timeLeft) =>
       each(messages, ([id, crashes]) => {

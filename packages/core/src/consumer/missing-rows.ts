@@ -1,6 +1,7 @@
-import { BatchGetItemCommand, type DynamoDBClient, PutItemCommand } from "@aws-sdk/client-dynamodb";
+import { PutItemCommand } from "@aws-sdk/client-dynamodb";
 import { daysToSeconds, limits } from "../base/limits.ts";
 import { abortBefore, type Clock, type TimeLeft } from "../base/time.ts";
+import { batchGet, type TableClient } from "../dynamodb/get-items.ts";
 
 /**
  * How often a message found a row missing, stored in the Ops table. SQS's receive count cannot tell:
@@ -11,21 +12,18 @@ export interface MissingRows {
   count(messageId: string, timeLeft: TimeLeft): Promise<number>;
 }
 
-export const createMissingRows = (
-  dynamodb: DynamoDBClient,
-  tableName: string,
-  clock: Clock,
-): MissingRows => ({
+export const createMissingRows = (ops: TableClient, clock: Clock): MissingRows => ({
   async count(messageId, timeLeft) {
     const key = { kind: { S: "missing_row" }, id: { S: messageId } };
     const ttl = Math.floor(clock() / 1_000) + daysToSeconds(limits.queueRetentionDays);
     try {
-      const abort = { abortSignal: abortBefore(timeLeft, limits.publishReserveMilliseconds) };
-      const RequestItems = { [tableName]: { Keys: [key], ConsistentRead: true } };
-      const { Responses } = await dynamodb.send(new BatchGetItemCommand({ RequestItems }), abort);
-      const receives = Number(Responses?.[tableName]?.[0]?.receives?.N ?? 0) + 1;
+      const abortSignal = abortBefore(timeLeft, limits.publishReserveMilliseconds);
+      const [stored] = await batchGet(ops, [key], { abort: () => abortSignal });
+      const receives = Number(stored?.receives?.N ?? 0) + 1;
       const Item = { ...key, receives: { N: String(receives) }, ttl: { N: String(ttl) } };
-      await dynamodb.send(new PutItemCommand({ TableName: tableName, Item }), abort);
+      await ops.dynamodb.send(new PutItemCommand({ TableName: ops.tableName, Item }), {
+        abortSignal,
+      });
       return receives;
     } catch {
       return 0;

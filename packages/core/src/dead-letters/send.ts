@@ -49,9 +49,11 @@ export interface DeadLetters {
   ): Promise<readonly (Refusal | undefined)[]>;
 }
 
-/** @param sqs a client, or a function that loads it when the first dead letter occurs */
+/** A client, or a function that loads it when the first dead letter occurs. */
+export type LazySqs = SQSClient | (() => Promise<SQSClient>);
+
 export function createDeadLetters(
-  sqs: SQSClient | (() => Promise<SQSClient>),
+  sqs: LazySqs,
   queueUrl: string,
   table: DeadLetterTable,
 ): DeadLetters {

@@ -1,8 +1,4 @@
-import {
-  BatchGetItemCommand,
-  type DynamoDBClient,
-  type TransactWriteItem,
-} from "@aws-sdk/client-dynamodb";
+import { type DynamoDBClient, type TransactWriteItem } from "@aws-sdk/client-dynamodb";
 import pMap from "p-map";
 import { inBatches } from "../base/batches.ts";
 import { limits } from "../base/limits.ts";
@@ -15,6 +11,7 @@ import {
   type TimeLeft,
 } from "../base/time.ts";
 import { type Item, toPlain } from "../dynamodb/attribute-value.ts";
+import { batchGet } from "../dynamodb/get-items.ts";
 import { transact } from "../dynamodb/transaction.ts";
 import type { QueueMessage } from "../messages/attributes.ts";
 import {
@@ -50,26 +47,10 @@ const NO_DEADLINE: TimeLeft = () => Number.POSITIVE_INFINITY;
 
 const nameOf = ({ pk, sk }: Item): string => `${pk?.S} ${sk?.S}`;
 
-/** Strongly consistent. Items that do not exist are left out. */
-async function readItems(
-  keys: readonly Item[],
-  { dynamodb, tables }: DeadLetterTable,
-  timeLeft: TimeLeft,
-): Promise<Item[]> {
-  const name = tables.TodokeDeadLetters;
-  const read = async (Keys: Item[]): Promise<Item[]> => {
-    const { Responses, UnprocessedKeys } = await dynamodb.send(
-      new BatchGetItemCommand({ RequestItems: { [name]: { Keys, ConsistentRead: true } } }),
-      { abortSignal: abortBefore(timeLeft, 1_000) },
-    );
-    const left = UnprocessedKeys?.[name]?.Keys ?? [];
-    if (left.length === Keys.length) throw new Error("DynamoDB returned no dead letter");
-    return [...(Responses?.[name] ?? []), ...(left.length > 0 ? await read(left) : [])];
-  };
-  const distinct = [...new Map(keys.map((key) => [nameOf(key), key])).values()];
-  const batches = inBatches(distinct, { maxEntries: 100 });
-  return (await pMap(batches, read, { concurrency: limits.concurrency })).flat();
-}
+const readItems = (keys: readonly Item[], table: DeadLetterTable, timeLeft: TimeLeft) =>
+  batchGet({ ...table, tableName: table.tables.TodokeDeadLetters }, keys, {
+    abort: () => abortBefore(timeLeft, 1_000),
+  });
 
 /** @returns the rows that exist, by id, in the order given */
 export async function readDeadLetters(

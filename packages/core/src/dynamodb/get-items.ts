@@ -11,8 +11,8 @@ import {
 } from "../base/time.ts";
 import type { Item } from "./attribute-value.ts";
 
-/** An inbox table, and what is needed to call it with retries. */
-export interface InboxTable {
+/** A table, and what is needed to call it with retries. */
+export interface TableClient {
   readonly dynamodb: DynamoDBClient;
   /** The deployed name. */
   readonly tableName: string;
@@ -23,40 +23,62 @@ export interface InboxTable {
 const BACKOFF = { baseMilliseconds: 50, capMilliseconds: 500 };
 const TRIES_WITHOUT_PROGRESS = 3;
 
+/** DynamoDB keeps returning keys as unprocessed. They must not be taken for missing items. */
+export class KeysUnread extends Error {}
+
+interface ReadOptions {
+  /** Called for each request. */
+  readonly abort?: () => AbortSignal;
+  /** @default all */
+  readonly columns?: readonly string[] | undefined;
+}
+
 /**
- * Reads items of an inbox table, strongly consistent.
+ * Reads any number of items by key, strongly consistent.
  *
- * @returns the items that exist, by key
- * @throws Error if DynamoDB fails or leaves keys unread: they must not be taken for missing items
+ * @returns the items that exist, in no order
+ * @throws KeysUnread, or the error of DynamoDB
  */
-export async function getItems(
-  { dynamodb, tableName, sleep, random }: InboxTable,
-  keys: readonly string[],
-  timeLeft: TimeLeft,
-): Promise<ReadonlyMap<string, Item>> {
-  const items = new Map<string, Item>();
+export async function batchGet(
+  { dynamodb, tableName, sleep, random }: TableClient,
+  keys: readonly Item[],
+  { abort, columns }: ReadOptions = {},
+): Promise<Item[]> {
+  const projection = columns && {
+    ProjectionExpression: columns.map((name) => `#${name}`).join(", "),
+    ExpressionAttributeNames: Object.fromEntries(columns.map((name) => [`#${name}`, name])),
+  };
   // One response holds at most 16 MB, and less if the table is throttled.
-  const getBatch = async (batch: readonly string[]) => {
-    let unread: Item[] = batch.map((key) => ({ event_id: { S: key } }));
-    for (let stalled = 0; unread.length > 0; ) {
-      const RequestItems = { [tableName]: { Keys: unread, ConsistentRead: true } };
-      const { Responses, UnprocessedKeys } = await dynamodb.send(
-        new BatchGetItemCommand({ RequestItems }),
-        { abortSignal: abortBefore(timeLeft, 500) },
-      );
-      for (const item of Responses?.[tableName] ?? []) items.set(item.event_id?.S ?? "", item);
-      const left = UnprocessedKeys?.[tableName]?.Keys ?? [];
-      if (left.length === unread.length) {
-        stalled += 1;
-        if (stalled === TRIES_WITHOUT_PROGRESS)
-          throw new Error(`DynamoDB left ${left.length} rows unread`);
-        await sleep(backoffMilliseconds(BACKOFF, stalled, random));
-      }
-      unread = left;
-    }
+  const read = async (Keys: Item[], stalls: number): Promise<Item[]> => {
+    const RequestItems = { [tableName]: { Keys, ConsistentRead: true, ...projection } };
+    const { Responses, UnprocessedKeys } = await dynamodb.send(
+      new BatchGetItemCommand({ RequestItems }),
+      abort && { abortSignal: abort() },
+    );
+    const found = Responses?.[tableName] ?? [];
+    const left = UnprocessedKeys?.[tableName]?.Keys ?? [];
+    if (left.length === 0) return found;
+    if (left.length < Keys.length) return [...found, ...(await read(left, stalls))];
+    if (stalls + 1 === TRIES_WITHOUT_PROGRESS)
+      throw new KeysUnread(`DynamoDB left ${left.length} rows unread`);
+    await sleep(backoffMilliseconds(BACKOFF, stalls + 1, random));
+    return read(left, stalls + 1);
   };
   // BatchGetItem refuses a key that is given twice.
-  const batches = inBatches([...new Set(keys)], { maxEntries: limits.batchGetKeys });
-  await pMap(batches, getBatch, { concurrency: limits.concurrency });
-  return items;
+  const distinct = [...new Map(keys.map((key) => [JSON.stringify(key), key])).values()];
+  const batches = inBatches(distinct, { maxEntries: limits.batchGetKeys });
+  return (
+    await pMap(batches, (batch) => read(batch, 0), { concurrency: limits.concurrency })
+  ).flat();
+}
+
+/** {@link batchGet} for an inbox. @returns the items that exist, by `event_id` */
+export async function getItems(
+  inbox: TableClient,
+  ids: readonly string[],
+  timeLeft: TimeLeft,
+): Promise<ReadonlyMap<string, Item>> {
+  const keys = ids.map((id) => ({ event_id: { S: id } }));
+  const items = await batchGet(inbox, keys, { abort: () => abortBefore(timeLeft, 500) });
+  return new Map(items.map((item) => [item.event_id?.S ?? "", item]));
 }

@@ -102,3 +102,10 @@ export const subscriberInbox = {
 
 /** The deployed names of Todoke's tables. */
 export type TableNames = Readonly<Record<keyof typeof ownTables, string>>;
+
+/** Outside AWS, each table has the name of its link. */
+export const localTableNames: TableNames = {
+  ProcessedEvents: "ProcessedEvents",
+  Ops: "Ops",
+  TodokeDeadLetters: "TodokeDeadLetters",
+};

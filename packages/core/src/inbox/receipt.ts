@@ -1,7 +1,7 @@
 import { ConditionalCheckFailedException, PutItemCommand } from "@aws-sdk/client-dynamodb";
 import { abortBefore, type TimeLeft } from "../base/time.ts";
 import { type Item, toItem } from "../dynamodb/attribute-value.ts";
-import { getItems, type InboxTable } from "../dynamodb/get-items.ts";
+import { getItems, type TableClient } from "../dynamodb/get-items.ts";
 import { type InboxRow, readRow } from "./row.ts";
 
 /** The columns that a receipt copies from its inbox row. None holds payload. */
@@ -53,7 +53,7 @@ export function readReceipt(item: Item): Receipt {
  * @throws Error if DynamoDB does not answer
  */
 export async function putSupersededReceipt(
-  { dynamodb, tableName }: InboxTable,
+  { dynamodb, tableName }: TableClient,
   row: Item,
   timeLeft: TimeLeft,
 ): Promise<boolean> {
@@ -76,7 +76,7 @@ export async function putSupersededReceipt(
  * @throws Error if DynamoDB does not answer
  */
 export async function getReceipts(
-  inbox: InboxTable,
+  inbox: TableClient,
   eventIds: readonly string[],
   timeLeft: TimeLeft,
 ): Promise<ReadonlyMap<string, Receipt>> {

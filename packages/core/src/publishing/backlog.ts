@@ -18,7 +18,7 @@ import {
   type TimeLeft,
 } from "../base/time.ts";
 import type { Item } from "../dynamodb/attribute-value.ts";
-import { getItems, type InboxTable } from "../dynamodb/get-items.ts";
+import { getItems, type TableClient } from "../dynamodb/get-items.ts";
 import { type InboxRow, readRow, type Sender, shardOf, stoppedPartition } from "../inbox/row.ts";
 
 /** An entry of the `pending` index. */
@@ -122,9 +122,9 @@ export interface Backlog {
   markSent(marks: readonly Mark[], timeLeft: TimeLeft): Promise<readonly Change[]>;
 }
 
-export interface BacklogOptions extends InboxTable {
+export interface BacklogOptions extends TableClient {
   readonly clock: Clock;
-  /** Days from sending until an inbox row expires. The default is `limits.sentTtlDays`. */
+  /** Days from sending until an inbox row expires. The default is `limits.defaultRetentionDays`. */
   readonly retentionDays?: number | undefined;
 }
 

@@ -20,7 +20,7 @@ export type PublishOutcome =
   | { readonly kind: "sent"; readonly messageId: string }
   /** SNS acknowledged it, but marking failed. It will be published again. */
   | { readonly kind: "unmarked"; readonly error: string }
-  /** SNS refused this entry. `forGood`: a retry would be refused too. */
+  /** SNS refused this entry. `permanent`: a retry would be refused too. */
   | { readonly kind: "refused"; readonly error: string; readonly permanent: boolean }
   /** The call failed. SNS may or may not have it. */
   | { readonly kind: "unknown"; readonly error: string }

@@ -28,7 +28,7 @@ export interface TopicEntry {
 export type EntryOutcome =
   /** SNS returned a message id for this entry. */
   | { readonly kind: "acknowledged"; readonly messageId: string }
-  /** SNS refused this entry. `forGood` is true if the entry's content is the cause. */
+  /** SNS refused this entry. `permanent` is true if the entry's content is the cause. */
   | { readonly kind: "refused"; readonly error: string; readonly permanent: boolean }
   /** SNS may or may not have it. The event stays pending and is published again. */
   | { readonly kind: "unknown"; readonly error: string }

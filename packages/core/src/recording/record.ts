@@ -4,7 +4,7 @@ import { limits } from "../base/limits.ts";
 import { type Backoff, backoffMilliseconds, type TimeLeft } from "../base/time.ts";
 import type { BusinessWrite } from "../definition/business-write.ts";
 import type { Notification } from "../definition/notification.ts";
-import { getItems, type InboxTable } from "../dynamodb/get-items.ts";
+import { getItems, type TableClient } from "../dynamodb/get-items.ts";
 import { type Contention, type Reason, transact } from "../dynamodb/transaction.ts";
 import type { NewRow } from "../inbox/entity.ts";
 import { getReceipts, putSupersededReceipt } from "../inbox/receipt.ts";
@@ -76,7 +76,7 @@ export interface Recorder {
 
 type Found<Event> = ReadonlyMap<Event, NotRecorded>;
 
-export interface RecorderOptions extends InboxTable, PlanOptions {}
+export interface RecorderOptions extends TableClient, PlanOptions {}
 
 export const createRecorder = (options: RecorderOptions): Recorder => ({
   plan: (row, business, keepForever) => planWrites(row, business, keepForever, options),
@@ -85,7 +85,7 @@ export const createRecorder = (options: RecorderOptions): Recorder => ({
 });
 
 interface Reading {
-  readonly inbox: InboxTable;
+  readonly inbox: TableClient;
   readonly timeLeft: TimeLeft;
 }
 

@@ -19,12 +19,12 @@ import {
   type TimeLeft,
 } from "../base/time.ts";
 import { type Item, toItem } from "../dynamodb/attribute-value.ts";
-import { getItems, type InboxTable } from "../dynamodb/get-items.ts";
+import { getItems, type TableClient } from "../dynamodb/get-items.ts";
 import { getReceipts, receiptOf } from "../inbox/receipt.ts";
 import { allShards, readRow } from "../inbox/row.ts";
 
 /** All tables are given by their deployed names. */
-export interface MigrationOptions extends Omit<InboxTable, "tableName"> {
+export interface MigrationOptions extends Omit<TableClient, "tableName"> {
   readonly clock: Clock;
   readonly inbox: string;
   /** Stores the progress, and lists the subscribers' inboxes. */

@@ -2,15 +2,12 @@ import type { OperationsContext } from "@todoke/api/base/context";
 import { Resource } from "sst";
 import { consumer } from "./consumer-function.ts";
 import { sqs } from "./sqs.ts";
-import { backlog, counters, deadLetterTable, inbox, publisher, sns } from "./wiring.ts";
+import { publishing } from "./wiring.ts";
 
 /** What manual actions and jobs need, in the API function and in the sweeper function. */
 export const operations: OperationsContext = {
-  ...inbox,
+  ...publishing,
   sqs,
-  sns,
-  topicArn: Resource.Notifications.arn,
-  tables: { ...deadLetterTable.tables, ProcessedEvents: Resource.ProcessedEvents.name },
   queues: {
     events: Resource.EventQueue.url,
     deadLetters: Resource.DeadLetterQueue.url,
@@ -18,7 +15,4 @@ export const operations: OperationsContext = {
     undelivered: Resource.SubscriptionDeadLetters.url,
   },
   consumer,
-  backlog,
-  publisher,
-  counters,
 };

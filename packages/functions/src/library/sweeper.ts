@@ -1,24 +1,13 @@
 import { watchConsumer } from "@todoke/api/health/consumer";
 import { runJobs } from "@todoke/api/jobs/jobs";
 import { importQueues } from "@todoke/api/scheduled/import";
-import { createSweepRuns } from "@todoke/core/sweeper/runs";
-import { type Sweeper, sweep } from "@todoke/core/sweeper/sweep";
+import { sweep } from "@todoke/core/sweeper/sweep";
 import { migrateReceipts } from "@todoke/core/upgrades/receipt-migration";
 import type { ScheduledHandler } from "aws-lambda";
-import { Resource } from "sst";
 import { log } from "./log.ts";
 import { operations } from "./operations.ts";
 import { reportDeadLetters, reportJobs, reportSweep } from "./report.ts";
-import { backlog, counters, dynamodb, inbox, publisher } from "./wiring.ts";
-
-export const sweeper: Sweeper = {
-  backlog,
-  publisher,
-  runs: createSweepRuns(dynamodb, Resource.Ops.name),
-  clock: Date.now,
-  random: Math.random,
-  fifo: Resource.Notifications.arn.endsWith(".fifo"),
-};
+import { publishing } from "./wiring.ts";
 
 /**
  * Runs every minute and publishes pending notifications. The other periodic tasks run in parallel,
@@ -28,7 +17,8 @@ export const sweeper: Sweeper = {
  */
 export const handler: ScheduledHandler = async (_, context) => {
   const timeLeft = () => context.getRemainingTimeInMillis();
-  const migration = { ...inbox, inbox: inbox.tableName, ops: Resource.Ops.name };
+  const { tables, counters } = publishing;
+  const migration = { ...publishing, inbox: tables.ProcessedEvents, ops: tables.Ops };
   // None of these throws.
   const tasks = Promise.all([
     runJobs(operations, timeLeft).then(reportJobs),
@@ -40,7 +30,7 @@ export const handler: ScheduledHandler = async (_, context) => {
     }),
   ]);
   try {
-    const report = await sweep(sweeper, timeLeft, { trigger: "schedule" });
+    const report = await sweep(publishing, timeLeft, { trigger: "schedule" });
     counters.add({ sent_sweeper: report.run.sent });
     await counters.flushIfDue(timeLeft);
     reportSweep(report);

@@ -1,14 +1,10 @@
 import { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import { SNSClient } from "@aws-sdk/client-sns";
-import type { SQSClient } from "@aws-sdk/client-sqs";
 import { sleep } from "@todoke/core/base/time";
-import { createBacklog } from "@todoke/core/publishing/backlog";
-import { createPublisher } from "@todoke/core/publishing/publisher";
-import { createTopic } from "@todoke/core/publishing/topic";
-import { createCounters } from "@todoke/core/telemetry/counters";
+import { wirePublishing } from "@todoke/core/wiring/publishing";
 import { Resource } from "sst";
 import { withCachedMiddleware } from "./cached-client.ts";
-import { retentionDays, tableKeys } from "./settings.ts";
+import { retentionDays } from "./settings.ts";
 
 // The SST component links its resources under these names.
 declare module "sst" {
@@ -41,43 +37,18 @@ export const links =
         Notifications: none,
       };
 
-// Region, credentials and endpoints come from the SDK's variables, which Lambda or the local system
-// sets.
-
-export const dynamodb = withCachedMiddleware(new DynamoDBClient({ cacheMiddleware: true }));
-export const sns = withCachedMiddleware(new SNSClient({ cacheMiddleware: true }));
-/** The consumer needs SQS only for dead letters, so a cold start does not load its client. */
-export const loadSqs = async (): Promise<SQSClient> => (await import("./sqs.ts")).sqs;
-
-export const inbox = {
-  dynamodb,
-  tableName: links.ProcessedEvents.name,
+/** Region, credentials and endpoints come from variables, which Lambda or the local system sets. */
+export const publishing = wirePublishing({
+  dynamodb: withCachedMiddleware(new DynamoDBClient({ cacheMiddleware: true })),
+  sns: withCachedMiddleware(new SNSClient({ cacheMiddleware: true })),
+  topicArn: links.Notifications.arn,
+  tables: {
+    ProcessedEvents: links.ProcessedEvents.name,
+    Ops: links.Ops.name,
+    TodokeDeadLetters: links.TodokeDeadLetters.name,
+  },
   clock: Date.now,
   sleep,
   random: Math.random,
   retentionDays,
-  tableKeys,
-};
-
-export const deadLetterTable = {
-  dynamodb,
-  tables: { TodokeDeadLetters: links.TodokeDeadLetters.name, Ops: links.Ops.name },
-  clock: Date.now,
-  sleep,
-  random: Math.random,
-};
-
-export const backlog = createBacklog(inbox);
-
-/** Collected over several invocations. No guarantee depends on them. */
-export const counters = createCounters({
-  dynamodb,
-  tableName: links.Ops.name,
-  clock: Date.now,
-});
-
-export const publisher = createPublisher({
-  topic: createTopic(sns, links.Notifications.arn),
-  backlog,
-  onAcknowledged: counters.addLatency,
 });

@@ -12,12 +12,10 @@ import { createAccess, createToken } from "@todoke/api/http/access";
 import { createApi } from "@todoke/api/http/app";
 import { isCrossSite } from "@todoke/api/http/local-origin";
 import { sleep } from "@todoke/core/base/time";
+import { localTableNames } from "@todoke/core/dynamodb/tables";
 import { readRow } from "@todoke/core/inbox/row";
-import { createBacklog } from "@todoke/core/publishing/backlog";
-import { createPublisher } from "@todoke/core/publishing/publisher";
-import { createTopic } from "@todoke/core/publishing/topic";
-import { createCounters } from "@todoke/core/telemetry/counters";
 import { PROBE_EVENT_ID } from "@todoke/core/telemetry/probe";
+import { wirePublishing } from "@todoke/core/wiring/publishing";
 import { Hono } from "hono";
 import { compress } from "hono/compress";
 import { defaultIdentity } from "../base/app.ts";
@@ -118,22 +116,12 @@ export function createOperationsContext({
   settings,
 }: System): OperationsContext {
   const { dynamodb, sqs, sns } = createClients(gateway.endpointFor("api"));
-  const common = { dynamodb, clock: clock.now, sleep, random: Math.random };
-  const tables = {
-    ProcessedEvents: "ProcessedEvents",
-    Ops: "Ops",
-    TodokeDeadLetters: "TodokeDeadLetters",
-  };
-  const backlog = createBacklog({
-    ...common,
-    tableName: tables.ProcessedEvents,
+  return wirePublishing({
+    ...{ dynamodb, sqs, sns },
+    clock: clock.now,
+    sleep,
+    random: Math.random,
     retentionDays: settings.app.retentionDays,
-  });
-  const counters = createCounters({ ...common, tableName: tables.Ops });
-  return {
-    ...common,
-    sqs,
-    sns,
     topicArn: messaging.topicArn,
     consumer: {
       ...consumerLink,
@@ -143,20 +131,13 @@ export function createOperationsContext({
         credentials: localCredentials,
       }),
     },
-    tables,
+    tables: localTableNames,
     queues: {
       events: messaging.events.url,
       deadLetters: messaging.deadLetters.url,
       undelivered: messaging.undelivered.url,
     },
-    backlog,
-    publisher: createPublisher({
-      topic: createTopic(sns, messaging.topicArn),
-      backlog,
-      onAcknowledged: counters.addLatency,
-    }),
-    counters,
-  };
+  });
 }
 
 const healthy: Omit<SandboxSettings, "demo_events"> = {

@@ -1,0 +1,50 @@
+import type { TimeLeft } from "../base/time.ts";
+import { createCrashes } from "../consumer/crashes.ts";
+import { createMissingRows } from "../consumer/missing-rows.ts";
+import { type BatchResult, type Processor, processBatch } from "../consumer/process.ts";
+import { trackRedrives } from "../consumer/redrives.ts";
+import { createDeadLetters, type LazySqs } from "../dead-letters/send.ts";
+import type { QueueRecord } from "../messages/message.ts";
+import { createRecorder } from "../recording/record.ts";
+import { type SqlOptions, type SqlRecorder, withSql } from "../recording/sql.ts";
+import type { Decorate, Publishing } from "./publishing.ts";
+
+export interface ConsumerHost
+  extends Publishing,
+    Pick<Processor, "registry" | "warn">,
+    Pick<SqlOptions, "component" | "tableKeys"> {
+  readonly sqs: LazySqs;
+  /** URLs. */
+  readonly queues: { readonly deadLetters: string };
+}
+
+export interface Consumer extends Processor, Pick<SqlRecorder, "recheckDatabases"> {
+  process(records: readonly QueueRecord[], timeLeft: TimeLeft): Promise<BatchResult>;
+}
+
+/** `sqlRecorder` commits in Postgres, then calls `recorder`, which records in DynamoDB. */
+type ComponentName = "recorder" | "sqlRecorder" | "deadLetters" | "crashes" | "missingRows";
+
+/** Builds one instance of the consumer. */
+export function wireConsumer(
+  host: ConsumerHost,
+  decorate: Decorate<ComponentName> = (_, real) => real,
+): Consumer {
+  const { sqs, queues, tables, clock } = host;
+  const inbox = { ...host, tableName: tables.ProcessedEvents };
+  const ops = { ...host, tableName: tables.Ops };
+  const recorder = withSql(decorate("recorder", createRecorder(inbox)), inbox);
+  const consumer: Consumer = {
+    ...host,
+    recorder: decorate("sqlRecorder", recorder),
+    recheckDatabases: recorder.recheckDatabases,
+    deadLetters: decorate("deadLetters", createDeadLetters(sqs, queues.deadLetters, host)),
+    crashes: decorate("crashes", createCrashes(ops, clock)),
+    missingRows: decorate("missingRows", createMissingRows(ops, clock)),
+    process: (received, timeLeft) =>
+      trackRedrives(received, timeLeft, host, (records) =>
+        processBatch(records, timeLeft, consumer),
+      ),
+  };
+  return consumer;
+}
