@@ -4,7 +4,7 @@ import { defineConfig } from "vitest/config";
 import { BaseSequencer, type Reporter, type TestSpecification } from "vitest/node";
 
 /** Ends the output with one line of totals. */
-const closingLine: Reporter = {
+export const closingLine: Reporter = {
   onTestRunEnd(modules, errors) {
     const tests = modules.flatMap((module) => [...module.children.allTests()]);
     const having = (state: string) => tests.filter((test) => test.result().state === state).length;
@@ -27,7 +27,7 @@ const resources = {
   SubscriptionDeadLetters: { url: "http://127.0.0.1:1/000000000000/undelivered" },
   SlackInbox: { name: "SlackInbox" },
 };
-const links = {
+export const links = {
   AWS_REGION: "ap-northeast-1",
   ...Object.fromEntries(
     Object.entries(resources).map(([name, value]) => [
@@ -55,8 +55,9 @@ class LongFirst extends BaseSequencer {
 /** Files share modules, which keep no state, because the AWS SDK takes a second to load. */
 const shared = { isolate: false };
 
-const real = {
+export const real = {
   expect: { poll: { timeout: 20_000, interval: 100 } },
+  tags: [{ name: "slow", description: "npm run test:quick skips it." }],
   testTimeout: 180_000,
   hookTimeout: 300_000,
 };

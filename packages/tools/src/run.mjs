@@ -26,6 +26,8 @@ const commands = {
   "page-times": [["packages/dashboard/test/page-times.ts"]],
   bundle: [["packages/tools/src/bundle.ts"]],
   test: [["node_modules/vitest/vitest.mjs", "run"]],
+  "test:quick": [["node_modules/vitest/vitest.mjs", "run", "-c", "packages/tools/vitest.quick.ts"]],
+  "test:mutations": [["packages/tools/src/mutations/command.ts"]],
   format: [["node_modules/@biomejs/biome/bin/biome", "check", "--write"]],
   check: [
     ["node_modules/@biomejs/biome/bin/biome", "check"],

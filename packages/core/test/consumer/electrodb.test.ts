@@ -99,7 +99,9 @@ function build(Seat: Seat, { method, key, values, change, condition }: Operation
   return changes[change]().where(where);
 }
 
-test("random writes give the same rows and refusals as plain ElectroDB", async () => {
+test("random writes give the same rows and refusals as plain ElectroDB", {
+  tags: "slow",
+}, async () => {
   const world = await startWorld({ tables: { WithTodoke: table, Plain: table } });
   onTestFinished(world.stop);
   const client = DynamoDBDocumentClient.from(world.client("electrodb"));

@@ -1,3 +1,4 @@
+// @module-tag slow
 import type { CallListener } from "@todoke/local/faults/gateway";
 import { jsonAnswer, transactItems } from "@todoke/local/faults/wire";
 import { afterAll, beforeAll, expect, test } from "vitest";

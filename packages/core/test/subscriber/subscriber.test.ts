@@ -222,7 +222,9 @@ test("reads a notification with SNS's envelope or raw, and refuses other message
   expect(readNotification("Hello from SNS!", {})).toBeUndefined();
 });
 
-test("the subscriber of the docs counts an invoice once, and keeps the order of a FIFO group", async () => {
+test("the subscriber of the docs counts an invoice once, and keeps the order of a FIFO group", {
+  tags: "slow",
+}, async () => {
   const folder = await mkdtemp(join(import.meta.dirname, ".page-"));
   onTestFinished(() => rm(folder, { recursive: true }));
   const entry = join(folder, "statistics.ts");

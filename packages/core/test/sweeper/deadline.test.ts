@@ -50,7 +50,7 @@ test("what SNS acknowledged is marked, even near the deadline", async () => {
   expect(await pending()).toEqual([]);
 });
 
-test("a long run saves its progress at most every five seconds", async () => {
+test("a long run saves its progress at most every five seconds", { tags: "slow" }, async () => {
   await world.tables.put(pendingRows(1_000, "slow-"));
   const notes: { readonly status: string; readonly sent: number; readonly after: number }[] = [];
   const end = world.gateway.onCall(({ phase, operation, parsed }) => {

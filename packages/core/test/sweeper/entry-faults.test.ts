@@ -87,9 +87,10 @@ test("while SNS refuses every entry, no row uses up an attempt", async () => {
     operation: "PublishBatch",
     fault: { kind: "fail-entries", entries: () => true },
   });
-  for (let minute = 0; minute < 120; minute++) {
+  // Two hours, with more runs than a row has attempts. Any lease has ended before the next run.
+  for (let run = 0; run < 12; run++) {
     await world.run();
-    seconds(60);
+    seconds(600);
   }
   expect(await world.tables.row("patient-1")).toMatchObject({ status: "pending", attempts: 1 });
   fault.remove();

@@ -1,3 +1,4 @@
+// @module-tag slow
 import type { Call } from "@todoke/local/faults/wire";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { pendingRow, pendingRows } from "./rows.ts";

@@ -86,7 +86,9 @@ test("no row is skipped if DynamoDB fails or leaves items unprocessed", async ()
   expect(await receipts()).toHaveLength(1);
 });
 
-test("the sweeper function finishes the migration although it is paused and killed", async () => {
+test("the sweeper function finishes the migration although it is paused and killed", {
+  tags: "slow",
+}, async () => {
   await world.tables.putOps({ kind: "flag", id: "sweeper", paused: true });
   await world.tables.put(manyRows(250));
   const victim = await startVictim(world, ({ body }) => body.includes("receipt"));

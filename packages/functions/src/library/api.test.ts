@@ -1,18 +1,15 @@
+import { Resource } from "sst";
 import { createToken } from "@todoke/api/http/access";
 import type { LambdaEvent } from "hono/aws-lambda";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 
 const { token, hashed } = createToken({ name: "hanako", role: "viewer" });
 
-const links = {
+// Not through variables: an earlier test file may have made SST read them.
+Object.assign(Resource, {
   OpsTokens: { value: JSON.stringify([hashed]) },
   ApiSettings: { settings: JSON.stringify({ authentication: "token", readOnly: true }) },
-  SubscriptionDeadLetters: { url: "http://127.0.0.1:1/000000000000/undelivered" },
-};
-for (const [name, value] of Object.entries(links)) {
-  process.env[`SST_RESOURCE_${name}`] = JSON.stringify(value);
-}
-// SST reads its variables when it is imported.
+});
 const { handler } = await import("./api.ts");
 
 /** https://docs.aws.amazon.com/lambda/latest/dg/urls-invocation.html#urls-payloads */
@@ -33,6 +30,8 @@ async function ask(path: string, headers: Record<string, string> = {}) {
 }
 
 test("reads the token from X-Ops-Token, and answers with Lambda's request id", async () => {
+const log = vi.spyOn(process.stdout, "write").mockReturnValue(true);
+onTestFinished(() => log.mockRestore());
   const authorization = "AWS4-HMAC-SHA256 Credential=x";
   expect(await ask("/api/v1/me", { authorization })).toMatchObject({
     statusCode: 401,

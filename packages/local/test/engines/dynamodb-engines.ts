@@ -19,7 +19,11 @@ export interface EngineUnderTest {
 
 /** Both engines, for suites that must pass on each. A missing engine is skipped, except in CI. */
 export const enginesUnderTest = (): Promise<readonly EngineUnderTest[]> =>
-  Promise.all([lookFor("dynoxide"), lookFor("dynamodb-local")]);
+  // The quick tests download nothing.
+  Promise.all([
+    lookFor("dynoxide"),
+    ...(process.env.TODOKE_TEST_QUICK ? [] : [lookFor("dynamodb-local")]),
+  ]);
 
 const lookFor = async (engine: EngineUnderTest["engine"]): Promise<EngineUnderTest> => {
   try {

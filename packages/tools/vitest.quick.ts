@@ -1,0 +1,53 @@
+// For `npm run test:quick` and `npm run test:mutations`.
+import { basename, dirname, resolve } from "node:path";
+import { defineConfig } from "vitest/config";
+import { BaseSequencer, type TestSpecification } from "vitest/node";
+import { closingLine, links, real } from "../../vitest.config.ts";
+
+const root = resolve(import.meta.dirname, "../..");
+
+/** A mutation's run ends at the first failure, so the tests closest to the changed file go first. */
+class NearestFirst extends BaseSequencer {
+  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    const [changed] = this.ctx.config.related ?? [];
+    if (changed === undefined) return super.sort(files);
+    const folder = basename(dirname(changed));
+    const order = [
+      changed.replace(/ts$/, "test.ts"),
+      `src/${folder}/`,
+      `test/${folder}/`,
+      "core/src/",
+      "core/test/",
+      "",
+    ];
+    const placeOf = ({ moduleId }: TestSpecification) =>
+      order.findIndex((part) => moduleId.includes(part));
+    return files.toSorted(
+      (a, b) => placeOf(a) - placeOf(b) || a.moduleId.localeCompare(b.moduleId),
+    );
+  }
+}
+
+export default defineConfig({
+  // In Stryker's copy of the repository, the links in node_modules lead to the unchanged source.
+  resolve: {
+    alias: [
+      { find: /^@todoke\/(core|api)\/(.+\/.+)$/, replacement: `${root}/packages/$1/src/$2.ts` },
+    ],
+  },
+  test: {
+    ...real,
+    root,
+    include: [
+      "packages/{core,api,functions,local,postgres,orders}/src/**/*.test.ts",
+      "packages/core/test/**/*.test.ts",
+      "packages/api/test/{dead-letters,jobs}.test.ts",
+    ],
+    tags: [{ name: "slow", skip: true }],
+    env: { ...links, TODOKE_TEST_QUICK: "1" },
+    isolate: false,
+    maxWorkers: 3,
+    sequence: { sequencer: NearestFirst },
+    reporters: ["default", closingLine],
+  },
+});
