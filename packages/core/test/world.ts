@@ -1,4 +1,4 @@
-import { DynamoDBClient } from "@aws-sdk/client-dynamodb";
+import { DeleteTableCommand, DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import { SNSClient } from "@aws-sdk/client-sns";
 import {
   DeleteMessageBatchCommand,
@@ -12,7 +12,8 @@ import {
   DynamoDBDocumentClient,
   GetCommand,
   PutCommand,
-  QueryCommand,
+  paginateQuery,
+  paginateScan,
 } from "@aws-sdk/lib-dynamodb";
 import type { TimeLeft } from "@todoke/core/base/time";
 import { type BatchResult } from "@todoke/core/consumer/process";
@@ -162,31 +163,46 @@ export type Rows = ReturnType<typeof rowsBehind>;
 
 /** Reads and writes without the gateway, so no call is counted and no fault applies. */
 export function rowsBehind(client: DynamoDBClient) {
-  const documents = DynamoDBDocumentClient.from(client);
+  const documents = DynamoDBDocumentClient.from(client, {
+    unmarshallOptions: { wrapNumbers: Number },
+  });
   const get = async (TableName: string, Key: Row): Promise<Row | undefined> =>
     (await documents.send(new GetCommand({ TableName, Key, ConsistentRead: true }))).Item;
+  const remove = (TableName: string, Key: Row) =>
+    documents.send(new DeleteCommand({ TableName, Key }));
+  const itemsOf = async (pages: AsyncIterable<{ Items?: Row[] | undefined }>) =>
+    (await Array.fromAsync(pages)).flatMap(({ Items = [] }) => Items);
   return {
+    documents,
     get,
+    delete: remove,
+    all: (TableName: string) => itemsOf(paginateScan({ client: documents }, { TableName })),
+    /** Creates the tables again, which is faster than deleting thousands of rows. */
+    async clear(...names: (keyof typeof ownTables)[]) {
+      for (const TableName of names) await client.send(new DeleteTableCommand({ TableName }));
+      await createTables(client, Object.fromEntries(names.map((name) => [name, ownTables[name]])));
+    },
     inbox: (event_id: string) => get("ProcessedEvents", { event_id }),
     order: (order_id: string) => get("Orders", { order_id }),
     putInbox: (Item: Row) => documents.send(new PutCommand({ TableName: "ProcessedEvents", Item })),
     putOrder: (Item: Row) => documents.send(new PutCommand({ TableName: "Orders", Item })),
     /** As DynamoDB does some time after a row's ttl. */
-    expire: (event_id: string) =>
-      documents.send(new DeleteCommand({ TableName: "ProcessedEvents", Key: { event_id } })),
+    expire: (event_id: string) => remove("ProcessedEvents", { event_id }),
     /** All that an index lists in one of its partitions. */
     async listed(index: "pending" | "timeline", partition: string): Promise<readonly Row[]> {
       const { hashKey } = ownTables.ProcessedEvents.globalIndexes[index];
-      const { Items = [] } = await documents.send(
-        new QueryCommand({
-          TableName: "ProcessedEvents",
-          IndexName: index,
-          KeyConditionExpression: "#p = :p",
-          ExpressionAttributeNames: { "#p": hashKey },
-          ExpressionAttributeValues: { ":p": partition },
-        }),
+      return itemsOf(
+        paginateQuery(
+          { client: documents },
+          {
+            TableName: "ProcessedEvents",
+            IndexName: index,
+            KeyConditionExpression: "#p = :p",
+            ExpressionAttributeNames: { "#p": hashKey },
+            ExpressionAttributeValues: { ":p": partition },
+          },
+        ),
       );
-      return Items;
     },
   };
 }

@@ -16,7 +16,7 @@ export const fortyFiveSeconds: TimeLeft = () => 45_000;
 
 export async function startSweepWorld({ fifo = false } = {}) {
   const base = await startWorld({ fifo, tables: {} });
-  const tables = tablesBehind(base.direct);
+  const tables = tablesBehind(base.rows);
   const world = {
     ...base,
     /** A client behind the gateway, without the SDK's retries. */

@@ -1,6 +1,6 @@
-import { Resource } from "sst";
 import { createToken } from "@todoke/api/http/access";
 import type { LambdaEvent } from "hono/aws-lambda";
+import { Resource } from "sst";
 import { expect, onTestFinished, test, vi } from "vitest";
 
 const { token, hashed } = createToken({ name: "hanako", role: "viewer" });
@@ -10,7 +10,10 @@ Object.assign(Resource, {
   OpsTokens: { value: JSON.stringify([hashed]) },
   ApiSettings: { settings: JSON.stringify({ authentication: "token", readOnly: true }) },
 });
+// Hono warns that the sources have no built page beside them.
+const warnings = vi.spyOn(console, "error").mockReturnValue();
 const { handler } = await import("./api.ts");
+warnings.mockRestore();
 
 /** https://docs.aws.amazon.com/lambda/latest/dg/urls-invocation.html#urls-payloads */
 async function ask(path: string, headers: Record<string, string> = {}) {
@@ -30,8 +33,8 @@ async function ask(path: string, headers: Record<string, string> = {}) {
 }
 
 test("reads the token from X-Ops-Token, and answers with Lambda's request id", async () => {
-const log = vi.spyOn(process.stdout, "write").mockReturnValue(true);
-onTestFinished(() => log.mockRestore());
+  const log = vi.spyOn(process.stdout, "write").mockReturnValue(true);
+  onTestFinished(() => log.mockRestore());
   const authorization = "AWS4-HMAC-SHA256 Credential=x";
   expect(await ask("/api/v1/me", { authorization })).toMatchObject({
     statusCode: 401,

@@ -1,0 +1,178 @@
+// Answers that a local engine does not give. test/recording has the tests on real engines.
+import {
+  type CancellationReason,
+  ConditionalCheckFailedException,
+  TransactionCanceledException,
+  type TransactWriteItemsInput,
+} from "@aws-sdk/client-dynamodb";
+import { expect, test } from "vitest";
+import { toWrite } from "../definition/write.ts";
+import { createRecorder, type Recordable } from "./record.ts";
+
+/** Its writes are the inbox row, the receipt and the given rows. */
+const event = (
+  eventId: string,
+  { rows = [eventId], bytes = 1, supersedable = false, ...changes }: Changes = {},
+): Recordable => ({
+  ...{ eventId, eventType: "t", fingerprint: "", receipt: "included", redelivered: false },
+  mismatch: () => undefined,
+  writes: [eventId, `receipt ${eventId}`, ...rows.map((row) => `row ${row}`)].map((event_id) => ({
+    ...toWrite({ TableName: "T", Item: { event_id } }, ["event_id"]),
+    ...{ bytes, supersedable },
+  })),
+  ...changes,
+});
+type Changes = Partial<Recordable & { rows: string[]; bytes: number; supersedable: boolean }>;
+
+const cancel = (...reasons: (string | CancellationReason)[]) =>
+  new TransactionCanceledException({
+    ...{ message: "", $metadata: {} },
+    CancellationReasons: reasons.map((Code) => (typeof Code === "string" ? { Code } : Code)),
+  });
+const error = (name: string) => Object.assign(new Error(), { name });
+const [NONE, FAILED, CONFLICT] = ["None", "ConditionalCheckFailed", "TransactionConflict"];
+const EXISTS = { Code: FAILED, Item: {} };
+
+/**
+ * @param answers to the first calls; later ones succeed
+ * @returns the outcomes, and a log of each pause and of the events in each transaction
+ */
+async function record(groups: Recordable[][], answers: object[] = [], timeLeft = 30_000) {
+  const log: (string | number)[] = [];
+  const send = async ({ input }: { input: TransactWriteItemsInput }) => {
+    const keys = input.TransactItems?.map(({ Put }) => Put?.Item?.event_id?.S ?? "");
+    log.push(keys?.filter((key) => !key.includes(" ")).join("") ?? "other");
+    const answer = answers.shift() ?? {};
+    if (answer instanceof Error) throw answer;
+    return answer;
+  };
+  const sleep = async (milliseconds: number) => void log.push(milliseconds);
+  const recorder = createRecorder({
+    dynamodb: { send } as never,
+    tableName: "T",
+    sleep,
+    random: () => 1,
+  });
+  const found = await recorder.record(groups, () => timeLeft);
+  const outcomes = groups.flat().map((one) => Object(found.get(one)));
+  return {
+    log,
+    outcomes: outcomes.map(
+      ({ kind, reason, why }) => ({ refused: reason, "given-back": why })[String(kind)] ?? kind,
+    ),
+  };
+}
+
+// With this little time nothing is retried, so the first answer decides.
+test.each([
+  [
+    "a conflict hides whether the inbox row is pending",
+    cancel(CONFLICT, EXISTS, EXISTS),
+    "transaction_conflict",
+  ],
+  [
+    "a conflict hides whether the receipt exists",
+    cancel(NONE, CONFLICT, EXISTS),
+    "transaction_conflict",
+  ],
+  ["the inbox row is not returned", cancel(FAILED, EXISTS, NONE), "unavailable"],
+  ["the receipt is not returned", cancel(NONE, FAILED, EXISTS), "unavailable"],
+  ["a row is throttled", cancel(NONE, {}, "ThrottlingError"), "throttled"],
+  ["a table is throttled", cancel(NONE, NONE, "ProvisionedThroughputExceeded"), "throttled"],
+  ["the reason is unknown", cancel(NONE, NONE, "SomethingNew"), "unavailable"],
+  ["there is no reason", cancel(NONE, {}, NONE), "unavailable"],
+  ["a row is invalid", cancel(NONE, NONE, "ValidationError"), "write_refused"],
+  ["a partition is full", cancel(NONE, NONE, "ItemCollectionSizeLimitExceeded"), "write_refused"],
+  ["the request is invalid", error("SerializationException"), "write_refused"],
+  ["a duplicate has an invalid row", cancel(EXISTS, EXISTS, "ValidationError"), "duplicate"],
+])("if %s", async (_, answer, outcome) => {
+  expect((await record([[event("a")]], [answer], 6_999)).outcomes).toEqual([outcome]);
+});
+
+test("pauses grow with each retry, and are longer for throttling", async () => {
+  const answers = [cancel(CONFLICT), cancel(CONFLICT), cancel("ThrottlingError"), cancel(FAILED)];
+  expect((await record([[event("a")]], answers, 7_000)).log).toEqual([
+    "a",
+    40,
+    "a",
+    80,
+    "a",
+    400,
+    "a",
+    800,
+    "a",
+  ]);
+});
+
+const rows = (count: number, prefix: string) =>
+  Array.from({ length: count }, (_, index) => prefix + index);
+
+test.each([
+  ["100 items", [[event("a", { rows: rows(95, "a") })], [event("b")], [event("c")]], ["ab", "c"]],
+  ["4 MB", [..."abc"].map((id) => [event(id, { rows: [], bytes: 1_048_576 })]), ["ab", "c"]],
+  [
+    "new events, or redelivered ones",
+    [[event("a", { redelivered: true }), event("b")], [event("c")]],
+    ["c", "ab"],
+  ],
+  [
+    "no event before the creator of its row",
+    [[event("a")], [event("b", { rows: ["a", "c"] })], [event("c")]],
+    ["a", "b", "c"],
+  ],
+  ["no copy of a recorded event", [[event("a")], [event("a")]], ["a"]],
+])("a transaction holds %s", async (_, groups, transactions) => {
+  expect((await record(groups)).log).toEqual(transactions);
+});
+
+test.each([
+  ["in a later transaction", event("b", { rows: rows(98, "b") }), [error("Timeout")]],
+  ["when events are tried singly", event("b"), [error("ValidationException"), error("Timeout")]],
+  ["after a conflict", event("b"), [cancel(CONFLICT), error("Timeout")]],
+])("no event overtakes a failure in its group %s", async (_, second, answers) => {
+  expect((await record([[event("a"), second]], answers)).outcomes).toEqual([
+    "unavailable",
+    "behind_a_failure",
+  ]);
+});
+
+test("the copy of a duplicate needs no call", async () => {
+  expect(await record([[event("a")], [event("a")]], [cancel(EXISTS)])).toEqual({
+    log: ["a"],
+    outcomes: ["duplicate", "duplicate"],
+  });
+});
+
+test.each([
+  [100, true, false],
+  [101, false, false],
+  [101, true, true],
+])(
+  "%i events, redelivered: %s, are looked up first: %s",
+  async (count, redelivered, isLookedUp) => {
+    const { log } = await record(rows(count, "e").map((id) => [event(id, { redelivered })]));
+    expect(log.includes("other")).toBe(isLookedUp);
+  },
+);
+
+const receipt = { Responses: { T: [{ event_id: { S: "receipt\ta" } }] } };
+const taken = new ConditionalCheckFailedException({ message: "", $metadata: {} });
+
+test.each([
+  ["is written", [], "superseded"],
+  ["cannot be written", [error("Timeout"), receipt], "unavailable"],
+  ["was written by another consumer", [taken, receipt], "already-applied"],
+  ["exists but is not returned", [taken], "unavailable"],
+])("the receipt of a superseded event %s", async (_, answers, outcome) => {
+  const { outcomes } = await record(
+    [[event("a", { supersedable: true })]],
+    [cancel(NONE, NONE, EXISTS), ...answers],
+  );
+  expect(outcomes).toEqual([outcome]);
+});
+
+test("a recorded event is not refused, although its request is now invalid", async () => {
+  expect((await record([[event("a")]], [error("ValidationException"), receipt])).outcomes).toEqual([
+    "already-applied",
+  ]);
+});

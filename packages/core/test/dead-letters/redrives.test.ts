@@ -1,0 +1,168 @@
+import type { Outcome } from "@todoke/core/consumer/process";
+import { trackRedrives } from "@todoke/core/consumer/redrives";
+import { type DeadLetterRow, withHistory } from "@todoke/core/dead-letters/row";
+import { readMessages, updateDeadLetters } from "@todoke/core/dead-letters/table";
+import { withLabel } from "@todoke/core/messages/attributes";
+import { sha256Hex } from "@todoke/core/messages/fingerprint";
+import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
+import { recordedAt as at, message, order } from "../domain.ts";
+import { startWorld, type World } from "../world.ts";
+
+let world: World;
+beforeAll(async () => {
+  world = await startWorld();
+});
+afterEach(() => Promise.all([world.reset(), world.rows.clear("TodokeDeadLetters")]));
+afterAll(() => world?.stop());
+
+const timeLeft = () => 30_000;
+const rows = async () =>
+  (await world.rows.all("TodokeDeadLetters")).filter(
+    ({ sk }) => sk === "row",
+  ) as unknown as DeadLetterRow[];
+const change = (to: (row: DeadLetterRow) => DeadLetterRow) =>
+  updateDeadLetters(["m"], (row) => row && { after: to(row) }, timeLeft, world.host);
+
+/** Stores the dead letter `m`, for which the job `j` waits. */
+async function waitFor(body: string | object) {
+  const record = message(body, { messageId: "m" });
+  const cause = { reason: "unknown_type", detail: "", eventId: undefined, eventType: "t" } as const;
+  await world.processor.deadLetters.store([{ record, body: record.body, ...cause }], timeLeft);
+  await change((row) => ({
+    ...row,
+    job: { id: "j", action: "redrive", actor: "", at, outcome: "moved" },
+  }));
+}
+
+function redrive(body: string | object, label = {}) {
+  const record = message(body);
+  return {
+    ...record,
+    ...withLabel(record, { source_message_id: "m", message_id: "m", job_id: "j", ...label }),
+  };
+}
+
+test("each invalid event of a message has its own dead letter, also after a redrive", async () => {
+  await world.process([
+    message([{ type: "a" }, { type: "b" }, order("valid")], { messageId: "m" }),
+  ]);
+  const bodies = await readMessages(await rows(), world.host);
+  expect([...bodies.values()].map(({ body }) => body).sort()).toEqual([
+    '[{"type":"a"}]',
+    '[{"type":"b"}]',
+  ]);
+  for (const [message_id, { body }] of bodies) {
+    expect(message_id).toBe(`m.${sha256Hex(body).slice(0, 16)}`);
+    await world.process([redrive(body, { message_id, job_id: undefined })]);
+  }
+  expect(await rows()).toMatchObject(Array(2).fill({ status: "open", revision: 2 }));
+  // Both are changed by hand to the same body.
+  await world.process([...bodies.keys()].map((message_id) => redrive("?", { message_id })));
+  expect(await rows()).toHaveLength(4);
+});
+
+test.each([
+  ["a job sent it after a correction", "corrected", "j", 1],
+  ["it was sent by hand", "corrected", undefined, 2],
+  ["there was no correction", "redriven", "j", 2],
+] as const)("a failed redrive with an unknown body, if %s", async (_, action, job_id, count) => {
+  await waitFor("?");
+  await change((row) => withHistory(row, { at, action }));
+  await world.process([redrive("??", { job_id })]);
+  expect(await rows()).toMatchObject(Array(count).fill({ status: "open" }));
+});
+
+test.each([
+  [["skipped", "sent"], "recorded"],
+  [["sent", "dead-lettered"], "split"],
+  [["ignored"], "ignored"],
+  [["superseded"], "superseded"],
+  [["ignored", "superseded"], "already_recorded"],
+])("the outcomes %j resolve a dead letter as %s, once", async (kinds, action) => {
+  await waitFor("?");
+  const [other, record] = [message("other"), redrive("?")];
+  const resultOf = ({ messageId }: typeof other, kind: string) => ({
+    messageId,
+    receiveCount: 1,
+    eventId: "e",
+    eventType: "t",
+    outcome: { kind } as Outcome,
+  });
+  const events = [resultOf(other, "sent"), ...kinds.map((kind) => resultOf(record, kind))];
+  const result = { events, failedMessageIds: [] };
+  for (const _ of [1, 2]) {
+    expect(await trackRedrives([other, record], timeLeft, world.host, async () => result)).toBe(
+      result,
+    );
+  }
+  const [row] = await rows();
+  expect(row).toMatchObject({
+    status: "resolved",
+    job: { outcome: action },
+    history: [{}, { action, at, job_id: "j" }],
+  });
+  expect([row?.event_id, row?.event_id_guessed]).toEqual(
+    kinds.length === 1 ? ["e", false] : [undefined, true],
+  );
+});
+
+test.each(["ProcessedEvents", "TodokeDeadLetters"])(
+  "a redrive stays open and is delivered again while %s fails",
+  async (table) => {
+    await waitFor(order(table));
+    const records = [redrive(order(table)), message(order(`after ${table}`))];
+    world.faults.add({
+      match: ({ body }) => body.includes(`"TableName":"${table}"`),
+      fault: { kind: "refuse" },
+    });
+    expect((await world.process(records)).failedMessageIds).toEqual(
+      records.map((one) => one.messageId),
+    );
+    expect(await rows()).toMatchObject([{ status: "open" }]);
+    world.faults.clear();
+    expect((await world.process(records)).failedMessageIds).toEqual([]);
+    expect(await rows()).toMatchObject([{ status: "resolved" }]);
+  },
+);
+
+test("a dead letter is resolved only by its own redrive, with its current body", async () => {
+  await waitFor(order("own"));
+  const records = [redrive(order("replaced")), redrive(order("own"), { message_id: "gone" })];
+  expect((await world.process(records)).failedMessageIds).toEqual([]);
+  expect(await rows()).toMatchObject([{ status: "open" }]);
+  await world.process([...records, redrive(order("own"))]);
+  expect(await rows()).toMatchObject([{ status: "resolved" }]);
+});
+
+test.each(["j", "an earlier job"])(
+  "a redrive of %s that fails again stays open",
+  async (job_id) => {
+    await waitFor("?");
+    await world.process([redrive("?", { job_id })]);
+    expect(await rows()).toMatchObject([{ status: "open" }]);
+  },
+);
+
+test("a redrive that refers to a stored body gets that body, and no other", async () => {
+  await waitFor(order("stored"));
+  const stored_body = sha256Hex(JSON.stringify(order("stored")));
+  const labels = [{ stored_body: "other" }, { stored_body, message_id: "gone" }, { stored_body }];
+  const { events } = await world.process(labels.map((label) => redrive("too large", label)));
+  expect(events.map(({ outcome }) => outcome.kind)).toEqual([
+    "dead-lettered",
+    "dead-lettered",
+    "sent",
+  ]);
+});
+
+test("a refusal counts only for redeliveries of its own message, and an outage hides none of the events", async () => {
+  await waitFor("?");
+  const events = [message("?", { messageId: "m" }), redrive("?"), message("?")].map((record) => ({
+    record,
+    body: "?",
+  }));
+  const find = () => world.processor.deadLetters.find(events, timeLeft);
+  expect(await find()).toEqual([{ reason: "unknown_type", detail: "" }, undefined, undefined]);
+  world.faults.add({ fault: { kind: "refuse" } });
+  expect(await find()).toEqual([]);
+});
