@@ -1,8 +1,10 @@
 // For `npm run test:quick` and `npm run test:mutations`.
+
 import { basename, dirname, resolve } from "node:path";
 import { defineConfig } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
 import { closingLine, links, real } from "../../vitest.config.ts";
+import core from "../core/package.json" with { type: "json" };
 
 const root = resolve(import.meta.dirname, "../..");
 
@@ -31,9 +33,12 @@ class NearestFirst extends BaseSequencer {
 export default defineConfig({
   // In Stryker's copy of the repository, the links in node_modules lead to the unchanged source.
   resolve: {
-    alias: [
-      { find: /^@todoke\/(core|api)\/(.+\/.+)$/, replacement: `${root}/packages/$1/src/$2.ts` },
-    ],
+    alias: Object.entries(core.exports)
+      .reverse()
+      .map(([name, file]) => ({
+        find: new RegExp(`^@todoke/core${name.slice(1).replace("*", "(.+)")}$`),
+        replacement: resolve(root, "packages/core", file.replace("*", "$1")),
+      })),
   },
   test: {
     ...real,

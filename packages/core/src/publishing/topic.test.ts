@@ -61,3 +61,44 @@ test("splits a request that is too large for the topic, and sends none like it a
   const sizes = inputs.flatMap((input) => Object(input).PublishBatchRequestEntries?.length ?? []);
   expect(sizes).toEqual([4, 2, 2, 2, 2]);
 });
+
+test("an entry is acknowledged only by its own message id", async () => {
+  const Failed = [
+    { Id: "3", Code: "Bad", SenderFault: true },
+    { Id: "2", Code: "Down" },
+  ];
+  const { topic } = topicWith({ Successful: [{ Id: "1", MessageId: "m" }], Failed });
+  expect(await topic.publish(Array(3).fill(entry), timeLeft)).toEqual([
+    { kind: "unknown", error: expect.any(String) },
+    { kind: "acknowledged", messageId: "m" },
+    { kind: "refused", error: "Down: ", permanent: false },
+  ]);
+});
+
+test.each([
+  ["Subject", [{ kind: "refused", permanent: true }, { kind: "acknowledged" }]],
+  ["TopicArn", [{ kind: "unknown" }, { kind: "unknown" }]],
+])(
+  "an invalid %s is the fault of an entry only if it is a part of it",
+  async (message, outcomes) => {
+    const invalid = Object.assign(failure("InvalidParameter"), { message });
+    const { topic } = topicWith(invalid, invalid, { Successful: [{ Id: "0", MessageId: "m" }] });
+    expect(await topic.publish([entry, entry], () => 3_000)).toMatchObject(outcomes);
+  },
+);
+
+test("a standard topic gets the message group, and no deduplication id", async () => {
+  const { topic, inputs } = topicWith();
+  await topic.publish([{ ...entry, groupId: "g" }], timeLeft);
+  expect(Object(inputs[0]).PublishBatchRequestEntries).toEqual([
+    {
+      Id: "0",
+      Message: "b",
+      MessageGroupId: "g",
+      MessageAttributes: {
+        event_id: { DataType: "String", StringValue: "e" },
+        event_type: { DataType: "String", StringValue: "t" },
+      },
+    },
+  ]);
+});

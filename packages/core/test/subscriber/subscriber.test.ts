@@ -1,8 +1,10 @@
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { DynamoDBClient } from "@aws-sdk/client-dynamodb";
+import { unlessSuperseded } from "@todoke/core";
 import { createRecorder } from "@todoke/core/recording/record";
 import {
+  CLAIMED_ELSEWHERE,
   handleNotification,
   type NotificationHandler,
   readNotification,
@@ -13,7 +15,7 @@ import { bundleHandler } from "@todoke/local/lambda/bundle";
 import { handlerEnvironment } from "@todoke/local/lambda/environment";
 import { createWorker } from "@todoke/local/lambda/lambda";
 import { Entity } from "electrodb";
-import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from "vitest";
+import { afterAll, afterEach, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { codeOf } from "../../../tools/test/page-code.ts";
 import { startWorld, type World } from "../world.ts";
 
@@ -40,7 +42,11 @@ beforeAll(async () => {
   world = await startWorld({ tables });
   dynamodb = world.client("subscriber");
 });
-afterEach(() => world.reset());
+const warn = vi.fn();
+afterEach(() => {
+  warn.mockClear();
+  return world.reset();
+});
 afterAll(() => world?.stop());
 
 const time = { now: 1_779_235_200_000 };
@@ -52,6 +58,7 @@ function deliver(eventId: string, handler: NotificationHandler) {
   const options = {
     ...inbox,
     name: "stock",
+    warn,
     recorder: createRecorder(inbox),
     clock: () => time.now,
   };
@@ -72,6 +79,7 @@ test("once() writes once, for simultaneous copies and for later ones", async () 
   time.now += 3_600_000;
   expect(await deliver("A-1", reserve("tea"))).toEqual({ kind: "skipped" });
   expect(await pieces("tea")).toBe(-1);
+  expect(warn).not.toHaveBeenCalled();
 });
 
 test("once() that is not awaited and meets a conflict still writes its row", async () => {
@@ -141,6 +149,45 @@ test("an error after once() is reported, and promises no retry", async () => {
   });
 });
 
+test("once() writes nothing after another delivery has taken over", async () => {
+  const outcome = await deliver("slow", async (...given) => {
+    time.now += 10_001;
+    await deliver("slow", reserve("jar"));
+    await reserve("jar")(...given);
+  });
+  expect(outcome).toEqual({ kind: "given-back", error: expect.stringContaining("took over") });
+  expect(warn).toHaveBeenCalledWith(expect.stringContaining("took over"), { type: "order.placed" });
+  expect(await pieces("jar")).toBe(-1);
+});
+
+test("once() after the end of the handler is refused with warnings", async () => {
+  const ended = Promise.withResolvers<void>();
+  await deliver(
+    "over",
+    async (...given) => void ended.promise.then(() => reserve("urn")(...given)),
+  );
+  ended.resolve();
+  await expect.poll(() => warn.mock.calls.join()).toMatch(/had returned.*did not await/);
+  expect(await pieces("urn")).toBeUndefined();
+});
+
+test("a notification whose write is superseded gets its receipt", async () => {
+  await deliver("first", reserve("box"));
+  const late: NotificationHandler = (_, { once }) =>
+    once([unlessSuperseded(Stock.create({ sku: "box" }))]);
+  expect(await deliver("second", late)).toEqual({ kind: "done" });
+  expect(await deliver("second", late)).toEqual({ kind: "skipped" });
+});
+
+test("a handler is not called without a claim", async () => {
+  world.faults.add({ operation: "PutItem", fault: { kind: "unavailable" } });
+  expect(await deliver("unclaimed", reserve("tin"))).toEqual({
+    kind: "given-back",
+    error: expect.stringContaining("Unavailable"),
+  });
+  expect(await pieces("tin")).toBeUndefined();
+});
+
 test("a text body stays a text, unless it is a JSON object or array", () => {
   const bodyOf = (text: string) => readNotification(text, { event_id: "a", event_type: "b" })?.body;
   const texts = ["2.50", "true", "null", '"quoted"', "12345678901234567890"];
@@ -183,7 +230,10 @@ test("a notification is handled again after the handler threw or the process die
   await expect
     .poll(() => world.rows.get("StockInbox", { event_id: "stock/A-2" }))
     .toHaveProperty("claimed_until", time.now + 10_000);
-  expect(await deliver("A-2", reserve("cup"))).toMatchObject({ kind: "given-back" });
+  expect(await deliver("A-2", reserve("cup"))).toEqual({
+    kind: "given-back",
+    error: CLAIMED_ELSEWHERE,
+  });
   time.now += 10_001;
   expect(await deliver("A-2", reserve("cup"))).toEqual({ kind: "done" });
   expect(await pieces("cup")).toBe(-1);
@@ -219,7 +269,18 @@ test("reads a notification with SNS's envelope or raw, and refuses other message
     ...notification,
     subject: "Hi",
   });
-  expect(readNotification("Hello from SNS!", {})).toBeUndefined();
+  expect(readNotification(JSON.stringify({ ...envelope, Subject: null }), attributes)).toEqual(
+    notification,
+  );
+  for (const other of [
+    { Type: "Other" },
+    { Message: 1 },
+    { MessageAttributes: { ...MessageAttributes, event_id: { Value: 1 } } },
+  ]) {
+    expect(readNotification(JSON.stringify({ ...envelope, ...other }), {})).toBeUndefined();
+  }
+  expect(readNotification("Hello from SNS!", { event_id: "a" })).toBeUndefined();
+  expect(readNotification("", { ...attributes, event_id: "5%" })?.eventId).toBe("5%");
 });
 
 test("the subscriber of the docs counts an invoice once, and keeps the order of a FIFO group", {

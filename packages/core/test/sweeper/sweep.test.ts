@@ -169,3 +169,10 @@ test.each([false, true])(
     expect(await world.tables.runs()).toEqual([]);
   },
 );
+
+test("a pause ends at its time", async () => {
+  await world.tables.putOps({ kind: "flag", id: "sweeper", paused: true, paused_until: sweptAt });
+  const isPaused = async (now: number) =>
+    (await world.host.runs.readFlags(() => 9_000, now)).paused;
+  expect([await isPaused(world.now - 1), await isPaused(world.now)]).toEqual([true, false]);
+});
