@@ -7,8 +7,8 @@ import type { TableNames } from "@todoke/core/dynamodb/tables";
 import type { Backlog } from "@todoke/core/publishing/backlog";
 import type { Publisher } from "@todoke/core/publishing/publisher";
 import type { Counters } from "@todoke/core/telemetry/counters";
+import type { Caller } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
-import type { Access } from "../http/access.ts";
 
 /** The consumer as Lambda knows it. */
 export interface ConsumerFunction {
@@ -61,6 +61,13 @@ export interface ApiContext extends OperationsContext {
   /** Only in the local system. */
   readonly sandbox?: Sandbox | undefined;
   readonly log: (line: LogLine) => void;
+}
+
+/** Authenticates requests. */
+export interface Access {
+  readonly mode: c.Me["authentication"];
+  /** @throws ApiProblem if the caller is refused, or the issuer's keys are unavailable */
+  authenticate(headers: Headers): Promise<Caller>;
 }
 
 /** Fault injection and demo events of the local system. */

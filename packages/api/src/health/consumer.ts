@@ -11,13 +11,13 @@ import { errorText } from "@todoke/core/base/errors";
 import { abortBefore, type TimeLeft } from "@todoke/core/base/time";
 import { toItem, toPlain } from "@todoke/core/dynamodb/attribute-value";
 import { type Actor, entryOf } from "../activity/activity.ts";
+import { commit } from "../activity/commit.ts";
 import { recordDeploy } from "../activity/deploys.ts";
 import type { ConsumerFunction, OperationsContext } from "../base/context.ts";
 import { setColumns } from "../base/items.ts";
 import { ApiProblem } from "../base/problem.ts";
 import { type Caller, errorFor } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
-import { commit } from "../events/actions.ts";
 
 // Pausing the consumer disables its event source mapping. A call to Lambda cannot be part of a
 // transaction, so the request is committed with its audit row first and applied afterwards. If the

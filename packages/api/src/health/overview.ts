@@ -11,7 +11,6 @@ import { within } from "../base/deadline.ts";
 import { type Caller, errorFor, may } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
 import { countDeadLetters, pageOfGroups } from "../dead-letters/groups.ts";
-import { NO_END_TIME } from "../events/actions.ts";
 import { countEvents, readRows, shardQuery } from "../events/events.ts";
 import { causesOf } from "./causes.ts";
 import { readConsumer } from "./consumer.ts";
@@ -24,6 +23,7 @@ import {
   readQueueState,
   readSubscribers,
 } from "./subscribers.ts";
+import { NO_END_TIME } from "./sweeper.ts";
 
 const READ_TIMEOUT_MILLISECONDS = 8_000;
 /** More cards would hide the other problems. The Dead letters page lists all groups. */

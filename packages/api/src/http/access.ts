@@ -2,16 +2,10 @@ import { createHash, randomBytes, timingSafeEqual } from "node:crypto";
 import type { Clock } from "@todoke/core/base/time";
 import { createRemoteJWKSet, errors, type JWTPayload, jwtVerify } from "jose";
 import { z } from "zod";
+import type { Access } from "../base/context.ts";
 import { ApiProblem } from "../base/problem.ts";
-import { type Caller, roles } from "../contract/caller.ts";
-import { type Me, Role } from "../contract.ts";
-
-/** Authenticates requests. */
-export interface Access {
-  readonly mode: Me["authentication"];
-  /** @throws ApiProblem if the caller is refused, or the issuer's keys are unavailable */
-  authenticate(headers: Headers): Promise<Caller>;
-}
+import { roles } from "../contract/caller.ts";
+import { Role } from "../contract.ts";
 
 /** A deployment's authentication settings. */
 export interface AccessSettings {

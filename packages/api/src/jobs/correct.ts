@@ -9,12 +9,12 @@ import { type DeadLetterRow, withHistory } from "@todoke/core/dead-letters/row";
 import { readMessages, writesOf } from "@todoke/core/dead-letters/table";
 import { ENCODING_ATTRIBUTE, GZIP_BASE64, messageBytes } from "@todoke/core/messages/attributes";
 import { type Actor, entryOf } from "../activity/activity.ts";
+import { commit } from "../activity/commit.ts";
 import type { OperationsContext } from "../base/context.ts";
 import { newId } from "../base/items.ts";
 import { ApiProblem } from "../base/problem.ts";
 import * as c from "../contract.ts";
 import { findRecorded, getDeadLetter } from "../dead-letters/view.ts";
-import { commit } from "../events/actions.ts";
 import { newJobWrites, runJob } from "./jobs.ts";
 
 /** Reads an open dead letter, and builds its message with another body. */

@@ -1,6 +1,7 @@
 import { ApiProblem } from "@todoke/api/base/problem";
 import { JobBody } from "@todoke/api/contract";
-import { republish, setPause, unpark } from "@todoke/api/events/actions";
+import { republish, unpark } from "@todoke/api/events/actions";
+import { setPause } from "@todoke/api/health/sweeper";
 import { createJob, runJobs } from "@todoke/api/jobs/jobs";
 import { importQueues } from "@todoke/api/scheduled/import";
 import { isJsonObject } from "@todoke/core/base/json";

@@ -4,8 +4,8 @@ import { countRows, listNewest } from "../../activity/activity.ts";
 import type { ApiContext } from "../../base/context.ts";
 import { errorFor } from "../../contract/caller.ts";
 import * as c from "../../contract.ts";
-import { setPause, sweepNow } from "../../events/actions.ts";
 import { readSweeper } from "../../health/overview.ts";
+import { setPause, sweepNow } from "../../health/sweeper.ts";
 import type { Env } from "../middleware.ts";
 import { actorOf, body, route } from "../route.ts";
 

@@ -1,0 +1,61 @@
+import type { TransactWriteItem } from "@aws-sdk/client-dynamodb";
+import type { TimeLeft } from "@todoke/core/base/time";
+import { toItem } from "@todoke/core/dynamodb/attribute-value";
+import { createSweepRuns, FLAGS_KEY, type SweepRun } from "@todoke/core/sweeper/runs";
+import { sweep } from "@todoke/core/sweeper/sweep";
+import { type Actor, entryOf } from "../activity/activity.ts";
+import { commit } from "../activity/commit.ts";
+import type { ApiContext, OperationsContext } from "../base/context.ts";
+import { setColumns } from "../base/items.ts";
+
+export const NO_END_TIME = "9999-12-31T23:59:59.999Z";
+
+/**
+ * Pauses or resumes the sweeper. A run in progress is not interrupted.
+ *
+ * @param pause undefined to resume; `until` (ISO 8601) ends the pause automatically
+ */
+export async function setPause(
+  pause: { readonly until?: string | undefined } | undefined,
+  by: Actor,
+  timeLeft: TimeLeft,
+  context: OperationsContext,
+): Promise<void> {
+  const entry = entryOf(pause ? "sweeper.pause" : "sweeper.resume", by, context);
+  const effect: TransactWriteItem = {
+    Update: {
+      TableName: context.tables.Ops,
+      // Sweeper runs write to this row too, so update only these columns.
+      Key: toItem(FLAGS_KEY, "Ops"),
+      ...setColumns({
+        paused: pause !== undefined,
+        paused_by: entry.actor,
+        paused_at: entry.at,
+        paused_reason: entry.reason,
+        // Always set, so that the end time of an earlier pause cannot end this one.
+        paused_until: pause?.until ?? NO_END_TIME,
+      }),
+    },
+  };
+  await commit({ entry, effects: [effect], key: by.key }, timeLeft, context);
+}
+
+/**
+ * Writes the audit row, then runs the sweeper.
+ *
+ * @param by undefined for a dry run, which only counts and leaves no audit row
+ */
+export async function sweepNow(
+  by: Actor | undefined,
+  timeLeft: TimeLeft,
+  context: ApiContext,
+): Promise<SweepRun> {
+  if (by)
+    await commit({ entry: entryOf("sweeper.run", by, context), key: by.key }, timeLeft, context);
+  const runs = createSweepRuns(context.dynamodb, context.tables.Ops);
+  const sweeper = { ...context, runs, fifo: context.topicArn.endsWith(".fifo") };
+  const { run } = await sweep(sweeper, timeLeft, { trigger: "operator", dryRun: by === undefined });
+  context.counters.add({ sent_sweeper: run.sent });
+  await context.counters.flushIfDue(timeLeft);
+  return run;
+}
