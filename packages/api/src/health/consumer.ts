@@ -12,7 +12,6 @@ import { abortBefore, type TimeLeft } from "@todoke/core/base/time";
 import { toItem, toPlain } from "@todoke/core/dynamodb/attribute-value";
 import { type Actor, entryOf } from "../activity/activity.ts";
 import { commit } from "../activity/commit.ts";
-import { recordDeploy } from "../activity/deploys.ts";
 import type { ConsumerFunction, OperationsContext } from "../base/context.ts";
 import { setColumns } from "../base/items.ts";
 import { ApiProblem } from "../base/problem.ts";
@@ -88,26 +87,14 @@ async function apply(
   }
 }
 
-/**
- * The sweeper function calls this on every run. It applies a waiting request and records a deploy.
- *
- * @returns the error, if something failed; it never throws
- */
-export async function watchConsumer(
-  context: OperationsContext,
+/** Applies the last request, unless Lambda has accepted it. @returns Lambda's error, if it refused */
+export async function applyWaitingRequest(
   timeLeft: TimeLeft,
+  context: OperationsContext,
 ): Promise<string | undefined> {
-  const { consumer } = context;
-  if (consumer === undefined) return undefined;
-  try {
-    const request = await readRequest(context);
-    const isWaiting = request !== undefined && !request.applied;
-    const error = isWaiting ? await apply(request, consumer, timeLeft, context) : undefined;
-    await recordDeploy(context);
-    return error;
-  } catch (error) {
-    return errorText(error);
-  }
+  const request = await readRequest(context);
+  if (request === undefined || request.applied) return undefined;
+  return apply(request, linkedConsumer(context), timeLeft, context);
 }
 
 const STATES: Readonly<Record<string, c.Consumer["state"]>> = {

@@ -1,4 +1,4 @@
-import { GetItemCommand, type TransactWriteItem } from "@aws-sdk/client-dynamodb";
+import type { TransactWriteItem } from "@aws-sdk/client-dynamodb";
 import { errorText } from "@todoke/core/base/errors";
 import { printable } from "@todoke/core/base/text";
 import { isoTime, type TimeLeft } from "@todoke/core/base/time";
@@ -14,7 +14,7 @@ import { countMatches } from "../dead-letters/query.ts";
 import { countEvents } from "../events/events.ts";
 import { filterOf, workOnDeadLetters } from "./dead-letters.ts";
 import { republishEvents } from "./republish.ts";
-import { changeOpenJobs, IS_OPEN, jobKey, OPEN_JOBS_KEY } from "./rows.ts";
+import { changeOpenJobs, IS_OPEN, jobKey } from "./rows.ts";
 import { getJob } from "./view.ts";
 import { LeaseLost, leaseJob } from "./worker.ts";
 
@@ -103,30 +103,6 @@ export async function stopJob(
   const effects = [{ Update }, changeOpenJobs("DELETE", id, context)];
   await commit({ entry, effects, key: by.key }, timeLeft, context);
   return getJob(id, caller, context);
-}
-
-/**
- * Continues all unfinished jobs, each for its share of the time. Two calls at once are harmless.
- *
- * @returns the error, if there was one. It never throws.
- */
-export async function runJobs(
-  context: OperationsContext,
-  timeLeft: TimeLeft,
-): Promise<string | undefined> {
-  try {
-    const { Item } = await context.dynamodb.send(
-      new GetItemCommand({ TableName: context.tables.Ops, Key: OPEN_JOBS_KEY }),
-    );
-    const open = (Item?.open?.SS ?? []).toSorted();
-    for (const [index, id] of open.entries()) {
-      const end = timeLeft() - timeLeft() / (open.length - index);
-      await runJob(id, () => timeLeft() - end, context);
-    }
-    return undefined;
-  } catch (error) {
-    return errorText(error);
-  }
 }
 
 /** Works on one job until it ends or the time is up, unless another worker has it. */

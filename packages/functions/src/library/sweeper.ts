@@ -1,6 +1,6 @@
-import { watchConsumer } from "@todoke/api/health/consumer";
-import { runJobs } from "@todoke/api/jobs/jobs";
+import { watchConsumer } from "@todoke/api/scheduled/consumer";
 import { importQueues } from "@todoke/api/scheduled/import";
+import { runJobs } from "@todoke/api/scheduled/jobs";
 import { sweep } from "@todoke/core/sweeper/sweep";
 import { migrateReceipts } from "@todoke/core/upgrades/receipt-migration";
 import type { ScheduledHandler } from "aws-lambda";
