@@ -1,3 +1,4 @@
+import { mayHaveGuessedId } from "@todoke/core/upgrades/queued-dead-letters";
 import pMap from "p-map";
 import { countRows, listNewest } from "../activity/activity.ts";
 import type { OperationsContext } from "../base/context.ts";
@@ -101,8 +102,7 @@ export async function listResults(
 function toResult(row: ResultRow, caller: Caller): c.JobResult {
   const { event_id, message_id, outcome, detail, error, at } = row;
   if (may(caller, "operator")) return { event_id, message_id, outcome, detail, error, at };
-  // An id that was taken from the body is payload. Version 0.1 did not note where an id came from.
-  const isGuessed =
-    row.event_id_guessed ?? (message_id !== undefined && !outcome.endsWith("recorded"));
+  // An id that was taken from the body is payload.
+  const isGuessed = row.event_id_guessed ?? mayHaveGuessedId(message_id, outcome);
   return { event_id: isGuessed ? undefined : event_id, message_id, outcome, detail, at };
 }

@@ -5,6 +5,7 @@ import { toItem } from "@todoke/core/dynamodb/attribute-value";
 import { originalMessage, readLabel, toQueueAttributes } from "@todoke/core/messages/attributes";
 import { readNotification } from "@todoke/core/subscriber/subscriber";
 import { subscriberFailureKey } from "@todoke/core/telemetry/signals";
+import { isLabelWithoutRow } from "@todoke/core/upgrades/queued-dead-letters";
 import type { OperationsContext } from "../base/context.ts";
 import { readItems } from "../base/items.ts";
 import type { listSubscriptions } from "../base/subscriptions.ts";
@@ -56,9 +57,9 @@ export async function readDeadLetterMessages(
     const row = rows.get(label?.message_id ?? "");
     if (movedFrom !== undefined && movedFrom !== events.split("/").at(-1)) return [];
     if (row && !isMoved) return [{ message, rowId: row.message_id, arrivedAt }];
-    // Version 0.1 sent dead letters without a row. A label that names an unknown row is from
-    // another component. In a queue that the app supplied, only proof makes a message ours.
-    const isFromOldVersion = label !== undefined && label.message_id === undefined;
+    // A label that names an unknown row is from another component. In a queue that the app
+    // supplied, only proof makes a message ours.
+    const isFromOldVersion = label !== undefined && isLabelWithoutRow(label);
     const isOurs = row !== undefined || movedFrom !== undefined || isFromOldVersion;
     if (!isOurs && (deadLettersSupplied || label !== undefined)) return [];
 

@@ -1,0 +1,12 @@
+// Version 0.1 kept dead letters only in their queue. They had no rows.
+
+/** Whether version 0.1 wrote a dead letter's label. Later labels name a row. */
+export const isLabelWithoutRow = (label: { readonly message_id?: string | undefined }): boolean =>
+  label.message_id === undefined;
+
+/**
+ * Whether the event id in a job's result may come from the message's body. Version 0.1 did not store
+ * that. The id of a dead letter is certain only if its event was recorded.
+ */
+export const mayHaveGuessedId = (messageId: string | undefined, outcome: string): boolean =>
+  messageId !== undefined && !outcome.endsWith("recorded");
