@@ -1,6 +1,6 @@
 import { cpus } from "node:os";
 import { resolve } from "node:path";
-import { buildPage } from "@todoke/local/web/page";
+import { buildPage } from "@todoke/tools/build-page";
 import { chromium } from "playwright-core";
 import { failure, putFailures, putRows, sentRow } from "../../api/test/fill.ts";
 import { startWhole } from "../../local/test/app/whole.ts";

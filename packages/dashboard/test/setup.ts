@@ -1,5 +1,5 @@
 import { resolve } from "node:path";
-import { buildPage } from "@todoke/local/web/page";
+import { buildPage } from "@todoke/tools/build-page";
 import type { TestProject } from "vitest/node";
 import { findChromium, noBrowser } from "./chromium.ts";
 

@@ -8,7 +8,7 @@ const repository = resolve(import.meta.dirname, "../../..");
 // A build would define the version. It must be set before the modules that read it are loaded.
 Object.assign(globalThis, { TODOKE_VERSION: buildVersion(repository) });
 const { run } = await import("@todoke/local/commands/run");
-const { buildPage } = await import("@todoke/local/web/page");
+const { buildPage } = await import("./build-page.ts");
 
 async function app(stage: string): Promise<App> {
   // Loaded here, so that `run` reports a missing file of the domain in one line.
