@@ -55,6 +55,7 @@ export async function bundleHandlers<Name extends string>(
   { outDirectory, plugins = [], sourceMaps = false }: Omit<BundleOptions, "entry">,
 ): Promise<Readonly<Record<Name, Bundle>>> {
   const names = Object.keys(entries) as Name[]; // The keys of `entries`.
+  const root = process.cwd();
   const { metafile } = await build({
     absWorkingDir: root,
     entryPoints: names.map((name) => ({ in: resolve(entries[name]), out: join(name, "bundle") })),
@@ -97,5 +98,3 @@ export async function bundleHandlers<Name extends string>(
   // One for each name.
   return Object.fromEntries(bundles) as Record<Name, Bundle>;
 }
-
-const root = resolve(import.meta.dirname, "../../../..");
