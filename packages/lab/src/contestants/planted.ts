@@ -1,6 +1,6 @@
 import type { JobBody } from "@todoke/api/contract";
-import { runJobs } from "@todoke/api/jobs/jobs";
 import { importQueues } from "@todoke/api/scheduled/import";
+import { runJobs } from "@todoke/api/scheduled/jobs";
 import { createRegistry } from "@todoke/core/definition/event";
 import { sweep } from "@todoke/core/sweeper/sweep";
 import { migrateReceipts } from "@todoke/core/upgrades/receipt-migration";
