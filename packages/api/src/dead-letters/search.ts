@@ -6,7 +6,7 @@ import { type DeadLetterRow, deadLetterKinds } from "@todoke/core/dead-letters/r
 import { readDeadLetters, readMessages } from "@todoke/core/dead-letters/table";
 import { foldText, searchableText } from "@todoke/core/dead-letters/text";
 import { toItem } from "@todoke/core/dynamodb/attribute-value";
-import { z } from "zod";
+import * as z from "zod";
 import type { OperationsContext } from "../base/context.ts";
 import { ApiProblem } from "../base/problem.ts";
 import { type Caller, may } from "../contract/caller.ts";

@@ -6,7 +6,7 @@ import { type Item, toItem } from "@todoke/core/dynamodb/attribute-value";
 import { isReceiptKey, readReceipt, receiptKey } from "@todoke/core/inbox/receipt";
 import { allShards, type InboxRow, readRow, stoppedPartition } from "@todoke/core/inbox/row";
 import pMap from "p-map";
-import { z } from "zod";
+import * as z from "zod";
 import type { OperationsContext } from "../base/context.ts";
 import { readCursor, writeCursor } from "../base/cursor.ts";
 import { readItems } from "../base/items.ts";
