@@ -72,6 +72,8 @@ export interface RunningMessaging extends Messaging {
   oldestIn(queue: Queue): number | undefined;
   /** The messages of the dead-letter queue, read without hiding them as a receive would. */
   deadLetterMessages(): readonly QueuedMessage[];
+  /** Ends long polls early until `work` is done. A poller stops only between two polls. */
+  withShortPolls(work: Promise<void>): Promise<void>;
   stop(): Promise<void>;
 }
 
@@ -107,6 +109,12 @@ export async function startMessaging(options: MessagingOptions): Promise<Running
     ...messaging,
     address,
     stop: () => app.close(),
+    withShortPolls(work) {
+      const timer = setInterval(() => {
+        for (const queue of stores.sqsStore.allQueues()) queue.cancelWaiters();
+      }, 50);
+      return work.finally(() => clearInterval(timer));
+    },
     inspect(queue) {
       const { ready, delayed, inflight } = messagesIn(queue);
       // fauxqs moves messages between these lists only on a receive, so compare with the clock.

@@ -5,6 +5,7 @@
  * @see https://docs.aws.amazon.com/lambda/latest/dg/runtimes-api.html
  * @see https://docs.aws.amazon.com/lambda/latest/dg/nodejs-context.html
  */
+import { flushCompileCache } from "node:module";
 import { pathToFileURL } from "node:url";
 
 /** @typedef {import("./lambda.ts").Report} Report */
@@ -34,6 +35,8 @@ globalThis.Date = new Proxy(Date, {
 });
 
 const handler = await load();
+// Node writes to NODE_COMPILE_CACHE at exit, which a killed process never reaches.
+flushCompileCache();
 process.on("message", invoke);
 await report({ kind: "ready" });
 

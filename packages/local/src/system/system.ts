@@ -211,7 +211,7 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
     },
     expire: () => expire(system),
     reset: () => reset(system, functions.killAll),
-    stop: () => running.disposeAsync(),
+    stop: () => messaging.withShortPolls(running.disposeAsync()),
   };
   return system;
 }
@@ -246,7 +246,7 @@ async function reset(system: System, killAll: () => void): Promise<void> {
   const { clients, messaging, tables } = system;
   const sources = [system.consumer, ...Object.values(system.subscribers)];
   system.faults.clear();
-  for (const source of sources) await source.pause();
+  for (const source of sources) await messaging.withShortPolls(source.pause());
   await system.sweeper.idle();
   const { events, deadLetters, undelivered, notifications, subscriberQueues } = messaging;
   for (const queue of [

@@ -49,7 +49,7 @@ async function serve(
     ...others,
   });
   onTestFinished(async () => {
-    await poller.stop();
+    await messaging.withShortPolls(poller.stop());
     destroy();
     await messaging.stop();
     await directory.remove();
