@@ -23,7 +23,7 @@ let whole: Whole;
 let system: System;
 let context: OperationsContext;
 beforeAll(async () => {
-  whole = await startWhole({ sweepIntervalSeconds: 3_600 });
+  whole = await startWhole({ sweepIntervalSeconds: 3_600, redeliverySeconds: 0 });
   system = whole.system;
   context = createOperationsContext(system);
 });

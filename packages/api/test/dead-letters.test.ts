@@ -81,28 +81,25 @@ test("one cause is one group, and viewers see no payload in it", async () => {
   expect((await world.get("/dead-letters/groups")).items[0].ongoing).toBe(false);
 });
 
-test.each([
-  ["", (_: number) => true],
-  // Few groups are read from the group index, many from the time index.
-  ["event_type=type-3", (index: number) => index % 40 === 3],
-  ["reason=row_missing", (index: number) => index % 2 === 1],
-  [
-    "from=2026-01-01T00:00:10Z&to=2026-01-01T00:00:40Z",
-    (index: number) => index >= 10 && index <= 40,
-  ],
-  ["from=2027-01-01T00:00:00Z&to=2026-01-01T00:00:00Z", (_: number) => false],
-])(
-  "the list with filter '%s' has every match once, newest first, and an exact total",
-  async (query, matches) => {
-    const all = Array.from({ length: 120 }, (_, index) => index);
-    await store(
-      all.map((index) =>
-        failure(index, {
-          eventType: `type-${index % 40}`,
-          reason: index % 2 ? "row_missing" : "not_json",
-        }),
-      ),
-    );
+test("a filtered list has every match once, newest first, and an exact total", async () => {
+  const filters: Record<string, (index: number) => boolean> = {
+    "": () => true,
+    // Few groups are read from the group index, many from the time index.
+    "event_type=type-3": (index) => index % 40 === 3,
+    "reason=row_missing": (index) => index % 2 === 1,
+    "from=2026-01-01T00:00:10Z&to=2026-01-01T00:00:40Z": (index) => index >= 10 && index <= 40,
+    "from=2027-01-01T00:00:00Z&to=2026-01-01T00:00:00Z": () => false,
+  };
+  const all = Array.from({ length: 120 }, (_, index) => index);
+  await store(
+    all.map((index) =>
+      failure(index, {
+        eventType: `type-${index % 40}`,
+        reason: index % 2 ? "row_missing" : "not_json",
+      }),
+    ),
+  );
+  for (const [query, matches] of Object.entries(filters)) {
     const path = `/dead-letters/list?limit=17&${query}`;
     let page = await world.get(path);
     const { items, total } = page;
@@ -111,9 +108,10 @@ test.each([
       items.push(...page.items);
     }
     const expected = all.filter(matches).map((index) => ({ message_id: `m-${index}` }));
-    expect({ items, total }).toMatchObject({ items: expected.reverse(), total: expected.length });
-  },
-);
+    expect(items, query).toMatchObject(expected.reverse());
+    expect(total, query).toBe(expected.length);
+  }
+});
 
 test("a search finds every match, also beyond the indexed part of a body, without a call to SQS", async () => {
   const messageOf = (index: number) => ({

@@ -5,7 +5,7 @@ import { type App, defaultIdentity } from "../base/app.ts";
 import { UsageError } from "../base/usage-error.ts";
 import { waitingEvents } from "../system/ledger.ts";
 import { startDemo } from "../system/producer.ts";
-import { type System, startSystem } from "../system/system.ts";
+import { type System, type SystemSettings, startSystem } from "../system/system.ts";
 import { type Flags, parseFlags, usage } from "./flags.ts";
 import { messagesIn, messagesOf, runOnce, Stuck } from "./once.ts";
 import { brokenGuarantees, formatSummary } from "./summary.ts";
@@ -49,7 +49,7 @@ const watch = setInterval(() => {
 watch.unref();
 
 /** An app, and the command that runs it locally. */
-export interface Program {
+export interface Program extends Pick<SystemSettings, "bundler"> {
   /** What the user types, such as "npm start". */
   readonly command: string;
   /** @throws UsageError */
@@ -119,7 +119,7 @@ function appRows(
   ];
 }
 
-async function start(app: App, flags: Flags, port: number | undefined): Promise<System> {
+async function start(app: App, flags: Flags, bundler: Program["bundler"]): Promise<System> {
   const started = await startSystem({
     app: { ...app, subscribers: chooseSubscribers(app, flags) },
     stateDirectory: resolve(flags.state),
@@ -127,7 +127,8 @@ async function start(app: App, flags: Flags, port: number | undefined): Promise<
     fresh: flags.fresh,
     migrate: flags.migrate,
     fifo: flags.fifo || app.fifo === true,
-    port,
+    port: flags.once ? flags.port : (flags.port ?? PORT),
+    bundler,
     concurrency: 4,
     redeliverySeconds: 1,
     sweepIntervalSeconds: flags.once ? 3 : 30,
@@ -139,9 +140,9 @@ async function start(app: App, flags: Flags, port: number | undefined): Promise<
   return started;
 }
 
-async function once(flags: Flags, app: App, { command }: Program): Promise<number> {
+async function once(flags: Flags, app: App, { command, bundler }: Program): Promise<number> {
   const messages = messagesOf(flags, app);
-  system = await start(app, flags, flags.port);
+  system = await start(app, flags, bundler);
   if (system.lambdaApi.isPaused) {
     throw new UsageError(`Nothing was sent. Open the dashboard with ${command}, or add --fresh.`);
   }
@@ -162,8 +163,8 @@ async function once(flags: Flags, app: App, { command }: Program): Promise<numbe
   return brokenGuarantees(summary).length === 0 ? 0 : 1;
 }
 
-async function live(flags: Flags, app: App, { page }: Program): Promise<number> {
-  system = await start(app, flags, flags.port ?? PORT);
+async function live(flags: Flags, app: App, { page, bundler }: Program): Promise<number> {
+  system = await start(app, flags, bundler);
   // Loaded late, because it doubles the load time and `--once` does not need it.
   const { startWeb } = await import("../web/web.ts");
   const { gateway, messaging, state } = system;

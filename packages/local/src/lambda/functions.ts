@@ -34,6 +34,7 @@ export interface Functions {
 interface FunctionsOptions {
   readonly app: App;
   readonly bundles: Bundles;
+  readonly bundleAgain: () => Promise<Bundles>;
   readonly bundleDirectory: string;
   readonly aws: LocalAws;
   readonly lambdaApi: LambdaApi;
@@ -51,7 +52,7 @@ export function createFunctions(options: FunctionsOptions): Functions {
     for (const worker of processes.values()) worker.kill();
   };
   const deploy = async () => {
-    bundles = await bundleFunctions(app, options.bundleDirectory);
+    bundles = await options.bundleAgain();
     // A process cannot load another bundle. SQS redelivers the messages that it held.
     killAll();
     if (bundles.consumer) lambdaApi.deployed(bundles.consumer.file);
@@ -105,14 +106,17 @@ export function createFunctions(options: FunctionsOptions): Functions {
   };
 }
 
+/** The file of each function, by function name. */
+export const modulesOf = (app: App): Readonly<Record<string, string>> =>
+  Object.fromEntries([...functionsOf(app)].map(([name, { module }]) => [name, module]));
+
 /** @throws esbuild's `BuildFailure` */
-export async function bundleFunctions(app: App, outDirectory: string): Promise<Bundles> {
-  const entries = [...functionsOf(app)].map(([name, { module }]) => [name, module]);
+export async function bundleFunctions(
+  modules: Readonly<Record<string, string>>,
+  outDirectory: string,
+): Promise<Bundles> {
   try {
-    const bundles = await bundleHandlers(Object.fromEntries(entries), {
-      outDirectory,
-      sourceMaps: true,
-    });
+    const bundles = await bundleHandlers(modules, { outDirectory, sourceMaps: true });
     for (const { file } of Object.values(bundles)) rebaseSourceMap(`${file}.map`);
     return bundles;
   } finally {

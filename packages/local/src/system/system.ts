@@ -14,7 +14,12 @@ import { createTables, deleteExpired } from "../engines/tables.ts";
 import { handlerEnvironment, inboxOf } from "../lambda/environment.ts";
 import { type EventSource, startEventSource } from "../lambda/event-source.ts";
 import { type FunctionLog, openFunctionLog } from "../lambda/function-log.ts";
-import { bundleFunctions, createFunctions, subscriberFunction } from "../lambda/functions.ts";
+import {
+  bundleFunctions,
+  createFunctions,
+  modulesOf,
+  subscriberFunction,
+} from "../lambda/functions.ts";
 import { createPool } from "../lambda/lambda.ts";
 import { type LambdaApi, startLambdaApi } from "../lambda/lambda-api.ts";
 import { type LocalSweeper, startSweeper } from "../lambda/sweeper.ts";
@@ -39,6 +44,8 @@ export interface SystemSettings {
   readonly migrate?: string | undefined;
   /** Reloads the functions when their sources change. @default false */
   readonly watch?: boolean;
+  /** Tests pass one that reuses bundles. @default bundleFunctions */
+  readonly bundler?: typeof bundleFunctions | undefined;
   /** Receives lines for the user's terminal. */
   readonly onProblem: (problem: string) => void;
 }
@@ -80,7 +87,7 @@ const SUBSCRIBER_TIMEOUT_SECONDS = 10;
  * @throws UsageError for what the user can fix, or EADDRINUSE for the port
  */
 export async function startSystem(settings: SystemSettings): Promise<System> {
-  const { app, onProblem } = settings;
+  const { app, onProblem, bundler = bundleFunctions } = settings;
   const subscriberNames = Object.keys(app.subscribers);
   const tables: Tables = {
     ...ownTables,
@@ -95,7 +102,8 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
   const state = await openState(settings.stateDirectory, settings.fresh);
   cleanup.defer(() => state.release());
   const bundleDirectory = state.path("bundles");
-  const bundling = bundleFunctions(app, bundleDirectory);
+  const bundle = () => bundler(modulesOf(app), bundleDirectory);
+  const bundling = bundle();
   // Runs while the engines start. Its failure is thrown where it is awaited below.
   bundling.catch(() => {});
 
@@ -144,6 +152,7 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
   const functions = createFunctions({
     ...{ bundles, aws, lambdaApi, clock, bundleDirectory, onProblem },
     app: postgres.app,
+    bundleAgain: bundle,
     onLog: log.write,
   });
 

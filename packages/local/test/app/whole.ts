@@ -1,9 +1,11 @@
 import { join } from "node:path";
+import { type CallListener, pass } from "../../src/faults/gateway.ts";
 import { startDemo } from "../../src/system/producer.ts";
 import { type System, type SystemSettings, startSystem } from "../../src/system/system.ts";
 import { startWeb, type Web, type WebOptions } from "../../src/web/web.ts";
 import { cacheDirectory, scratchDirectory } from "../engines/dynamodb-engines.ts";
 import { app } from "./app.ts";
+import { cachedBundler } from "./bundles.ts";
 
 export interface Whole {
   readonly system: System;
@@ -26,6 +28,7 @@ export async function startWhole({
   cleanup.defer(directory.remove);
   const system = await startSystem({
     app,
+    bundler: cachedBundler,
     stateDirectory: join(directory.path, "state"),
     engineCacheDirectory: cacheDirectory,
     ...{ fresh: true, fifo: false, concurrency: 2, redeliverySeconds: 1, sweepIntervalSeconds: 60 },
@@ -33,6 +36,7 @@ export async function startWhole({
     ...settings,
   });
   cleanup.defer(system.stop);
+  system.gateway.onCall(skipSweepersWait);
   const demo = startDemo(system);
   if (demo) demo.on = false;
   cleanup.defer(async () => demo?.stop());
@@ -41,3 +45,10 @@ export async function startWhole({
   const running = cleanup.move();
   return { system, web, stop: () => running.disposeAsync() };
 }
+
+/** The sweeper waits a second for more messages. Unlike SQS, the engine misses none without that. */
+const skipSweepersWait: CallListener = ({ caller, operation, parsed }) => {
+  if (caller !== "sweeper" || operation !== "ReceiveMessage") return pass;
+  const body = Buffer.from(JSON.stringify({ ...parsed, WaitTimeSeconds: 0 }));
+  return { kind: "change", body, mapAnswer: (answer) => answer };
+};

@@ -6,7 +6,7 @@ import { type LocalAws, startAws } from "../../src/engines/aws.ts";
 import { checkEngine } from "../../src/engines/engine-check.ts";
 import { pass } from "../../src/faults/gateway.ts";
 import { errorAnswer, jsonAnswer } from "../../src/faults/wire.ts";
-import { npm, stateDirectory } from "../system/command.ts";
+import { start, stateDirectory } from "../system/command.ts";
 import { clientFor } from "./dynamodb-engines.ts";
 
 // A gateway simulates the user's own engine by removing features from a real one.
@@ -49,13 +49,13 @@ test.each([
 
 test("the start refuses an engine without PartiQL in one line, and runs on a complete one", async () => {
   const state = await stateDirectory();
-  const start = (url: string) =>
-    npm("start --once --fresh --no-subscribers", state, { AWS_ENDPOINT_URL_DYNAMODB: url });
-  const refused = start(engineWithout("BatchExecuteStatement"));
+  const startOn = (url: string) =>
+    start("--once --fresh --no-subscribers", state, { AWS_ENDPOINT_URL_DYNAMODB: url });
+  const refused = startOn(engineWithout("BatchExecuteStatement"));
   expect(await refused.ended()).toBe(2);
   expect(refused.output()).toMatch(/^The DynamoDB at .* which mark events as sent\. Unset .*\n$/);
 
-  const complete = start(aws.dynamodb.url);
+  const complete = startOn(aws.dynamodb.url);
   expect(await complete.ended(), complete.output()).toBe(0);
   expect(complete.output()).toMatch(/published +100 events/);
 });

@@ -38,7 +38,6 @@ async function start(options: Partial<MessagingOptions> = {}) {
     const command = new ReceiveMessageCommand({
       QueueUrl,
       MaxNumberOfMessages: 10,
-      WaitTimeSeconds: 1,
       MessageSystemAttributeNames: ["All"],
     });
     return (await clients.sqs.send(command)).Messages ?? [];

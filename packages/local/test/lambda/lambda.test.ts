@@ -167,11 +167,13 @@ describe("a pool", () => {
   test("reuses the latest environment, so that the others are stopped", async () => {
     const { pool } = poolOf("export const handler = async () => {}");
     const [one, other] = [await pool.acquire(), await pool.acquire()];
+    vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"], shouldAdvanceTime: true });
+    onTestFinished(() => void vi.useRealTimers());
     for (const worker of [other, one]) pool.release(worker);
     while (pool.workers.length === 2) {
       expect(await pool.acquire()).toBe(one);
       pool.release(one);
-      await new Promise((later) => setTimeout(later, 500));
+      await vi.advanceTimersByTimeAsync(500);
     }
     expect(other.hasEnded).toBe(true);
   });

@@ -6,26 +6,37 @@ import { root } from "../../../tools/test/root.ts";
 import { spawnOwn } from "../../src/base/own-process.ts";
 import { scratchDirectory } from "../engines/dynamodb-engines.ts";
 
-/** An npm command in its own process group, as if run in a terminal. */
+/** A command in its own process group, as if run in a terminal. */
 export interface Command {
   /** Both streams, so far. */
   output(): string;
-  /** Sends a signal to npm alone, as `kill` does. */
+  /** Sends a signal to the first process alone, as `kill` does. */
   kill(signal: NodeJS.Signals): void;
   /** Sends SIGINT to the process group, as Ctrl-C does. */
   interrupt(): void;
   /** Stops reading, as `head` does. */
   closePipe(): void;
-  /** Npm's exit status. */
+  /** Its exit status. */
   readonly status: Promise<number | null>;
   /** Resolves with the exit status when all processes of the system have ended too. */
   ended(): Promise<number | null>;
 }
 
 /** @param words e.g. `start --once` */
-export function npm(words: string, state: string, env: NodeJS.ProcessEnv = {}): Command {
+export function npm(words: string, state: string): Command {
   const [script = "", ...args] = words.split(" ");
-  const child = spawnOwn("npm", ["run", "--silent", script, "--", ...args, "--state", state], {
+  return launch("npm", ["run", "--silent", script, "--", ...args, "--state", state], state);
+}
+
+/** Runs what `npm start` runs, but without npm, with cached bundles, and without building the page. */
+export function start(flags: string, state: string, env?: NodeJS.ProcessEnv): Command {
+  const program = join(import.meta.dirname, "../app/start.ts");
+  const args = [program, ...flags.split(" ").filter(Boolean), "--state", state];
+  return launch(process.execPath, args, state, env);
+}
+
+function launch(file: string, args: string[], state: string, env?: NodeJS.ProcessEnv): Command {
+  const child = spawnOwn(file, args, {
     cwd: resolve(root),
     env: { ...process.env, ...env },
     stdio: ["ignore", "pipe", "pipe"],

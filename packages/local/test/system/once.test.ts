@@ -11,15 +11,13 @@ import { pass } from "../../src/faults/gateway.ts";
 import { jsonAnswer } from "../../src/faults/wire.ts";
 import { keepLedger, writesDeadLetters } from "../../src/system/ledger.ts";
 import { sendMessages, toMessage } from "../../src/system/producer.ts";
-import { startSystem } from "../../src/system/system.ts";
 import { app } from "../app/app.ts";
-import { cacheDirectory } from "../engines/dynamodb-engines.ts";
-import { npm, stateDirectory } from "./command.ts";
+import { startWhole } from "../app/whole.ts";
+import { type Command, npm, start, stateDirectory } from "./command.ts";
 
 const demo = (number: number) => domain.demo.message(number, 1_800_000_000_000, () => 0.5);
 
-async function once(words: string, state: string): Promise<Summary> {
-  const command = npm(`start --once --json ${words}`, state);
+async function summaryOf(command: Command): Promise<Summary> {
   expect(await command.ended(), command.output()).toBe(0);
   return JSON.parse(command.output().trim().split("\n").at(-1) ?? "");
 }
@@ -39,12 +37,13 @@ test("every message is accounted for, with duplicates and crashes in a third of 
   ];
   const file = `${state}.jsonl`;
   writeFileSync(file, lines.join("\n"));
-  const first = await once(`--input ${file} --deliveries 2 --crash 0.3`, state);
+  const flags = `--once --json --input ${file}`;
+  const first = await summaryOf(start(`${flags} --deliveries 2 --crash 0.3`, state));
   expect(first).toMatchObject({
     ...{ sent: 12, recorded: 5, writtenTwice: 0, announced: 5, pending: 0, parked: 0 },
     ...{ deadLetters: { unknown_type: 2 }, lost: 0 },
   });
-  const again = await once(`--input ${file}`, state);
+  const again = await summaryOf(npm(`start ${flags}`, state));
   expect(again).toMatchObject({ sent: 6, recorded: 0, skipped: 5, lost: 0 });
 });
 
@@ -52,7 +51,7 @@ test("a message that crashed every process is redriven when the crashes are over
   const state = await stateDirectory();
   const file = `${state}.jsonl`;
   writeFileSync(file, demo(1).body);
-  const summary = await once(`--input ${file} --crash 1`, state);
+  const summary = await summaryOf(start(`--once --json --input ${file} --crash 1`, state));
   expect(summary).toMatchObject({
     recorded: 1,
     announced: 1,
@@ -64,20 +63,8 @@ test("a message that crashed every process is redriven when the crashes are over
 });
 
 test("the ledger finds a second write, lost messages, a lost dead letter and a pending event", async () => {
-  const system = await startSystem({
-    app,
-    stateDirectory: await stateDirectory(),
-    engineCacheDirectory: cacheDirectory,
-    ...{
-      fresh: true,
-      fifo: false,
-      concurrency: 1,
-      redeliverySeconds: 1,
-      sweepIntervalSeconds: 600,
-    },
-    onProblem: () => {},
-  });
-  onTestFinished(() => system.stop());
+  const { system, stop } = await startWhole({ concurrency: 1, sweepIntervalSeconds: 600 });
+  onTestFinished(stop);
   const { messaging, clients, gateway, consumer } = system;
   const { url: QueueUrl } = messaging.events;
   const ledger = keepLedger(system);
@@ -96,7 +83,7 @@ test("the ledger finds a second write, lost messages, a lost dead letter and a p
   const own = (number: number) => app.demo.message(number, 1_800_000_000_000);
   await sendMessages(clients.sqs, QueueUrl, [own(1)]);
   await expect.poll(async () => (await system.notifications.byEvent()).size).toBe(1);
-  await consumer.pause();
+  await messaging.withShortPolls(consumer.pause());
   const broken = async () =>
     brokenGuarantees({ ...(await ledger.close()), sent: 1, crashes: 0, awsCalls: {}, seconds: 1 });
   expect(await ledger.close()).toMatchObject({ recorded: 1, writtenTwice: 1, lost: 0 });
@@ -106,7 +93,7 @@ test("the ledger finds a second write, lost messages, a lost dead letter and a p
     consumer.resume();
     await sendMessages(clients.sqs, QueueUrl, [message]);
     await expect.poll(() => messagesIn(system, messaging.events)).toBe(0);
-    await consumer.pause();
+    await messaging.withShortPolls(consumer.pause());
   };
   system.faults.add({ fault: { kind: "fail-entries", entries: () => true }, service: "sns" });
   await deliver(own(4));

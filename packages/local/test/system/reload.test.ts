@@ -2,10 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { sendMessages, toMessage } from "../../src/system/producer.ts";
-import { startSystem } from "../../src/system/system.ts";
 import { app } from "../app/app.ts";
-import { cacheDirectory } from "../engines/dynamodb-engines.ts";
-import { stateDirectory } from "./command.ts";
+import { startWhole } from "../app/whole.ts";
 
 test("saved code handles the next event, and a syntax error keeps the previous code", async () => {
   const folder = mkdtempSync(join(import.meta.dirname, ".reload-"));
@@ -27,15 +25,12 @@ test("saved code handles the next event, and a syntax error keeps the previous c
     );
   save("noted");
   const problems: string[] = [];
-  const system = await startSystem({
+  const { system, stop } = await startWhole({
     app: { ...app, consumer: { module } },
-    stateDirectory: await stateDirectory(),
-    engineCacheDirectory: cacheDirectory,
-    ...{ fresh: true, fifo: false, concurrency: 1, redeliverySeconds: 1, sweepIntervalSeconds: 60 },
     onProblem: (problem) => problems.push(problem),
     watch: true,
   });
-  onTestFinished(() => system.stop());
+  onTestFinished(stop);
   const outcomes: string[] = [];
   system.onOutcome(({ event_id, outcome }) => outcomes.push(`${event_id} ${outcome}`));
   const send = async (type: string, id: string) => {

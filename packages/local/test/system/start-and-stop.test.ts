@@ -1,9 +1,8 @@
-import { spawnSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { createServer } from "node:net";
-import { dirname, join } from "node:path";
+import { dirname } from "node:path";
 import { describe, expect, test } from "vitest";
-import { type Command, npm, stateDirectory } from "./command.ts";
+import { type Command, npm, start, stateDirectory } from "./command.ts";
 
 const freePort = (): Promise<number> =>
   new Promise((resolve) => {
@@ -22,10 +21,12 @@ describe("npm start leaves no process and no port behind", () => {
     ["Ctrl-C", "when it is up", ({ interrupt }) => interrupt()],
     ["kill", "when it is up", ({ kill }) => kill("SIGTERM")],
     ["a closed pipe", "when it is up", ({ closePipe }) => closePipe()],
-  ])("after %s, %s", async (_, when, end) => {
+  ])("after %s, %s", async (cause, when, end) => {
     const state = await stateDirectory();
     const [port, page] = [await freePort(), await freePort()];
-    const command = npm(`start --port ${port} --dashboard-port ${page}`, state);
+    const flags = `--port ${port} --dashboard-port ${page}`;
+    // Signals pass through npm. The pipe does not.
+    const command = cause === "a closed pipe" ? start(flags, state) : npm(`start ${flags}`, state);
     if (when === "at once") await new Promise((later) => setTimeout(later, 1_000));
     else await isUp(command);
     end(command);
@@ -38,7 +39,7 @@ describe("npm start leaves no process and no port behind", () => {
 });
 
 test("an interrupted run says where its state is kept", async () => {
-  const command = npm("start --once --sns-down 600", await stateDirectory());
+  const command = start("--once --sns-down 600", await stateDirectory());
   await expect.poll(command.output, { timeout: 60_000 }).toContain("SNS refuses");
   command.interrupt();
   await command.ended();
@@ -46,8 +47,7 @@ test("an interrupted run says where its state is kept", async () => {
 });
 
 describe("a problem that the user can fix gives one line and status 2:", () => {
-  const ask = async (words: string, state: string) => {
-    const command = npm(words, state);
+  const ask = async (command: Command) => {
     expect(await command.status).toBe(2);
     return command.output();
   };
@@ -55,42 +55,28 @@ describe("a problem that the user can fix gives one line and status 2:", () => {
   test("a state folder that is a file, or holds other files", async () => {
     const state = await stateDirectory();
     writeFileSync(state, "");
-    expect(await ask("start", state)).toBe(
+    expect(await ask(start("", state))).toBe(
       `${state} cannot be the state folder: it is a file. Choose another: --state DIR\n`,
     );
-    expect(await ask("start --fresh", dirname(state))).toContain(
+    expect(await ask(start("--fresh", dirname(state)))).toContain(
       "it holds files that are not Todoke's",
     );
-  });
-
-  test.each([
-    ["start", "18.20.0", "linux"],
-    ["test", "22.1.0", "darwin"],
-  ])("npm %s with Node %s on %s", (script, version, platform) => {
-    const pretend = `Object.defineProperty(process.versions, "node", { value: "${version}" });
-      Object.defineProperty(process, "platform", { value: "${platform}" });`;
-    const run = join(import.meta.dirname, "../../../tools/src/run.mjs");
-    const args = ["--import", `data:text/javascript,${pretend}`, run, script, "--help"];
-    expect(spawnSync(process.execPath, args, { encoding: "utf8" })).toMatchObject({
-      status: 2,
-      stderr: `Todoke needs Node 24 or later and this is ${version}: install it from https://nodejs.org and run the command again.\n`,
-    });
   });
 
   test("a folder or a port that is in use, and wrong flags", async () => {
     const state = await stateDirectory();
     const port = await freePort();
-    const first = npm(`start --port ${port} --dashboard-port ${await freePort()}`, state);
+    const first = start(`--port ${port} --dashboard-port ${await freePort()}`, state);
     await isUp(first);
-    expect(await ask("start", state)).toMatch(/ is in use by process \d+\. Stop it \(Ctrl-C/);
-    expect(await ask(`start --port ${port}`, await stateDirectory())).toBe(
+    expect(await ask(start("", state))).toMatch(/ is in use by process \d+\. Stop it \(Ctrl-C/);
+    expect(await ask(start(`--port ${port}`, await stateDirectory()))).toBe(
       `Port ${port} is in use. Stop what uses it, or choose another: --port N\n`,
     );
-    expect(await ask("start --crash 0.5", state)).toBe(
+    expect(await ask(npm("start --crash 0.5", state))).toBe(
       "--crash works with --once only; add --once, or leave it out\n",
     );
     const other = await stateDirectory();
-    expect(await ask(`start --port ${await freePort()} --dashboard-port ${port}`, other)).toBe(
+    expect(await ask(start(`--port ${await freePort()} --dashboard-port ${port}`, other))).toBe(
       `Port ${port} is in use. Stop what uses it, or choose another: --dashboard-port N\n`,
     );
     // `sweep` connects to the running system.

@@ -1,0 +1,51 @@
+import { hash, randomUUID } from "node:crypto";
+import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { root } from "../../../tools/test/root.ts";
+import { buildVersion } from "../../src/build-version.ts";
+import type { Bundle } from "../../src/lambda/bundle.ts";
+import { bundleFunctions } from "../../src/lambda/functions.ts";
+
+const cache = join(root, "node_modules/.cache/bundles");
+const cacheFile = (module: string) => join(cache, hash("sha256", module));
+const read = (file: string) => (existsSync(file) ? readFileSync(file, "utf8") : "");
+
+/** Other modules belong to one test, and may have a new path in each run. */
+const isShared = (module: string) =>
+  dirname(module) === import.meta.dirname || module.startsWith(join(root, "packages/functions"));
+
+/** Bundles a shared function once for all tests, and again when a source or a dependency changes. */
+export const cachedBundler: typeof bundleFunctions = async (modules, outDirectory) => {
+  const version = buildVersion(root);
+  // The version does not cover the sources in test folders.
+  const stampOf = ({ sources }: Bundle) => hash("sha256", [version, ...sources.map(read)].join());
+  const bundles: Record<string, Bundle> = {};
+  const missing: Record<string, string> = {};
+  for (const [name, module] of Object.entries(modules)) {
+    const { bundle, stamp, code, map } = JSON.parse(read(cacheFile(module)) || "{}");
+    if (bundle && stamp === stampOf(bundle)) {
+      const file = join(outDirectory, name, "bundle.mjs");
+      write(file, code);
+      write(`${file}.map`, map);
+      bundles[name] = { ...bundle, file };
+    } else missing[name] = module;
+  }
+  if (Object.keys(missing).length === 0) return bundles;
+
+  const built = await bundleFunctions(missing, outDirectory);
+  for (const [name, module] of Object.entries(missing)) {
+    const bundle = built[name];
+    if (!bundle || !isShared(module)) continue;
+    const [code, map] = [read(bundle.file), read(`${bundle.file}.map`)];
+    write(cacheFile(module), JSON.stringify({ bundle, stamp: stampOf(bundle), code, map }));
+  }
+  return { ...bundles, ...built };
+};
+
+/** Another process never reads a partial file. */
+function write(file: string, text: string): void {
+  const partial = `${file}.${randomUUID()}`;
+  mkdirSync(dirname(file), { recursive: true });
+  writeFileSync(partial, text);
+  renameSync(partial, file);
+}
