@@ -1,6 +1,6 @@
 import { LambdaClient } from "@aws-sdk/client-lambda";
 import { readConsumer, setConsumerPaused } from "@todoke/api/health/consumer";
-import { localCredentials, localRegion } from "@todoke/local/base/clients";
+import { clientConfig } from "@todoke/local/base/clients";
 import { consumerLink } from "@todoke/local/lambda/lambda-api";
 import { createOperationsContext } from "@todoke/local/web/web";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -17,8 +17,7 @@ const read = () => readConsumer(hanako, createOperationsContext(whole.system));
 
 /** @param beforeCall runs before each of its calls reaches Lambda */
 function setPaused(paused: boolean, beforeCall = async () => {}): Promise<void> {
-  const { url: endpoint } = whole.system.lambdaApi;
-  const lambda = new LambdaClient({ endpoint, region: localRegion, credentials: localCredentials });
+  const lambda = new LambdaClient(clientConfig(whole.system.lambdaApi.url));
   lambda.middlewareStack.add((next) => (args) => beforeCall().then(() => next(args)));
   const context = {
     ...createOperationsContext(whole.system),

@@ -3,31 +3,31 @@ import {
   ChangeMessageVisibilityCommand,
   type Message,
   PurgeQueueCommand,
-  SendMessageBatchCommand,
 } from "@aws-sdk/client-sqs";
 import type { OperationsContext } from "@todoke/api/base/context";
 import { countDeadLetters } from "@todoke/api/dead-letters/groups";
 import { createJob, readJobs } from "@todoke/api/jobs/jobs";
 import { storeFailures } from "@todoke/core/dead-letters/store";
+import { messagesIn } from "@todoke/local/commands/once";
 import type { Call } from "@todoke/local/faults/wire";
+import { sendMessages, toMessage } from "@todoke/local/system/producer";
 import type { System } from "@todoke/local/system/system";
 import { createOperationsContext } from "@todoke/local/web/web";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { beforeAll, expect, test } from "vitest";
 import { counting } from "../../core/test/domain.ts";
-import { startWhole, type Whole } from "../../local/test/app/whole.ts";
+import { startWhole } from "../../local/test/app/whole.ts";
 
 // Real processes and SIGKILL. Only writes change what the next process finds, so a kill before the
 // first write and one after each write cover every point at which a process can die.
 
-let whole: Whole;
 let system: System;
 let context: OperationsContext;
 beforeAll(async () => {
-  whole = await startWhole({ sweepIntervalSeconds: 3_600, redeliverySeconds: 0 });
+  const whole = await startWhole({ sweepIntervalSeconds: 3_600, redeliverySeconds: 0 });
   system = whole.system;
   context = createOperationsContext(system);
+  return whole.stop;
 });
-afterAll(() => whole.stop());
 
 const admin = { name: "test", role: "admin" } as const;
 
@@ -68,10 +68,7 @@ async function killAtEveryPoint(victim: string, scenario: (name: string) => Prom
   }
 }
 
-const depthOf = (queue: "events" | "deadLetters") => {
-  const { ready, delayed, inflight } = system.messaging.inspect(system.messaging[queue]);
-  return ready + delayed + inflight;
-};
+const depthOf = (queue: "events" | "deadLetters") => messagesIn(system, system.messaging[queue]);
 const untilProcessed = () => expect.poll(() => depthOf("events"), { timeout: 60_000 }).toBe(0);
 
 /** Runs the sweeper until one run ends by itself. Leases and visibility timeouts pass in between. */
@@ -116,10 +113,8 @@ async function timesApplied(name: string): Promise<number> {
   return Number((await context.dynamodb.send(get)).Item?.total?.N ?? 0);
 }
 
-async function send(QueueUrl: string, name: string): Promise<void> {
-  const Entries = bodiesOf(name).map((MessageBody, index) => ({ Id: `${index}`, MessageBody }));
-  await context.sqs.send(new SendMessageBatchCommand({ QueueUrl, Entries }));
-}
+const send = (url: string, name: string) =>
+  sendMessages(context.sqs, url, bodiesOf(name).map(toMessage));
 
 /** Stores two dead letters, and lets the sweeper run a job on them. @returns its outcomes */
 async function runJob(action: "dead_letters.redrive" | "dead_letters.discard", name: string) {

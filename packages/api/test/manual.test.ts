@@ -1,12 +1,11 @@
 import { execFile, spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { createServer } from "node:http";
-import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
 import { promisify } from "node:util";
 import { problemCodes } from "@todoke/api/contract";
+import { listen } from "@todoke/local/base/server";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { sentRow } from "./fill.ts";
 import { type ApiWorld, startApiWorld } from "./world.ts";
@@ -21,6 +20,7 @@ const blocks = (language: string) =>
   );
 
 let world: ApiWorld;
+let port: number;
 
 /** Applies the two rules of CloudFront's origin access control that affect a client. */
 const cloudFront = createServer(async (request, response) => {
@@ -43,7 +43,7 @@ const cloudFront = createServer(async (request, response) => {
 beforeAll(async () => {
   world = await startApiWorld();
   await world.rows.putInbox({ ...sentRow("I-1001"), event_type: "invoice.paid" });
-  await once(cloudFront.listen(0, "127.0.0.1"), "listening");
+  port = await listen(cloudFront);
 });
 afterAll(() => {
   cloudFront.close();
@@ -51,8 +51,6 @@ afterAll(() => {
 });
 
 async function run(command: string, ...args: string[]): Promise<string> {
-  // A server that listens on a port has an address of this form.
-  const { port } = cloudFront.address() as AddressInfo;
   const env = {
     PATH: process.env.PATH,
     TODOKE_URL: `http://127.0.0.1:${port}`,

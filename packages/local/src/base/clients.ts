@@ -17,8 +17,12 @@ export interface Clients {
 }
 
 /** @param maxAttempts of each call, the first included */
-export function createClients(endpoint: string, maxAttempts = 3): Clients {
-  const account = { endpoint, region: localRegion, credentials: localCredentials, maxAttempts };
+export function clientConfig(endpoint: string, maxAttempts = 3) {
+  return { endpoint, region: localRegion, credentials: localCredentials, maxAttempts };
+}
+
+export function createClients(endpoint: string, maxAttempts?: number): Clients {
+  const account = clientConfig(endpoint, maxAttempts);
   const dynamodb = new DynamoDBClient(account);
   const sqs = new SQSClient({ ...account, useQueueUrlAsEndpoint: false });
   const sns = new SNSClient(account);

@@ -1,15 +1,15 @@
 import { type ChildProcess, execFile } from "node:child_process";
 import { randomInt } from "node:crypto";
-import { once } from "node:events";
 import { mkdir } from "node:fs/promises";
 import { createRequire } from "node:module";
-import { type AddressInfo, createServer } from "node:net";
+import { createServer } from "node:net";
 import { join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
 import { promisify } from "node:util";
 import { DynamoDBClient, ListTablesCommand } from "@aws-sdk/client-dynamodb";
-import { localCredentials, localRegion } from "../base/clients.ts";
+import { clientConfig } from "../base/clients.ts";
 import { spawnOwn } from "../base/own-process.ts";
+import { listen } from "../base/server.ts";
 import { UsageError } from "../base/usage-error.ts";
 import { type DynamoDbLocal, dynamoDbLocalArguments, findDynamoDbLocal } from "./dynamodb-local.ts";
 
@@ -176,15 +176,13 @@ interface Address {
  * listens on a random one of 2^24 loopback addresses, which a page cannot guess, and clients use
  * the gateway. macOS has only 127.0.0.1, where a page that tries all ports can find it.
  */
-async function freeAddress(hidden: boolean): Promise<Address> {
+export async function freeAddress(hidden: boolean): Promise<Address> {
   const host = hidden
     ? `127.${randomInt(256)}.${randomInt(256)}.${randomInt(1, 255)}`
     : "127.0.0.1";
-  const probe = createServer().listen(0, host);
+  const probe = createServer();
   try {
-    await once(probe, "listening");
-    // A TCP server's address is always an AddressInfo.
-    const { port } = probe.address() as AddressInfo;
+    const port = await listen(probe, [0], host);
     await new Promise((closed) => probe.close(closed));
     return { host, port };
   } catch (error) {
@@ -231,12 +229,7 @@ async function startEngine(
     // A program that could not be spawned at all never closes.
     child.once("error", () => child.pid === undefined && resolve(output));
   });
-  const client = new DynamoDBClient({
-    endpoint: `http://${host}:${port}`,
-    region: localRegion,
-    credentials: localCredentials,
-    maxAttempts: 1,
-  });
+  const client = new DynamoDBClient(clientConfig(`http://${host}:${port}`, 1));
   const giveUp = new AbortController();
   const answers = async () => {
     while (!giveUp.signal.aborted) {

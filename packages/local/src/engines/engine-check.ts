@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { DynamoDB, TransactionCanceledException } from "@aws-sdk/client-dynamodb";
-import { localCredentials, localRegion } from "../base/clients.ts";
+import { clientConfig } from "../base/clients.ts";
 import { messageOf, UsageError } from "../base/usage-error.ts";
 import { commaClauses, type PartiqlDialect } from "../faults/strict.ts";
 import { createTables } from "./tables.ts";
@@ -37,7 +37,7 @@ export async function checkEngine(endpoint: string): Promise<PartiqlDialect> {
 
   await using cleanup = new AsyncDisposableStack();
   const client = new DynamoDB({
-    ...{ endpoint, region: localRegion, credentials: localCredentials, maxAttempts: 1 },
+    ...clientConfig(endpoint, 1),
     requestHandler: { requestTimeout: 10_000, throwOnRequestTimeout: true },
   });
   cleanup.defer(() => client.destroy());

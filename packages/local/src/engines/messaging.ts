@@ -8,7 +8,6 @@ import {
   CreateQueueCommand,
   GetQueueAttributesCommand,
   GetQueueUrlCommand,
-  type MessageAttributeValue,
   QueueDoesNotExist,
   SetQueueAttributesCommand,
   type SQSClient,
@@ -46,11 +45,6 @@ export interface QueueCounts {
   readonly inflight: number;
 }
 
-export interface QueuedMessage {
-  readonly messageId: string;
-  readonly attributes: Readonly<Record<string, MessageAttributeValue>>;
-}
-
 /** SQS and SNS with Todoke's queues, topic and subscribers. */
 export interface Messaging {
   readonly events: Queue;
@@ -69,9 +63,7 @@ export interface RunningMessaging extends Messaging {
   readonly address: string;
   inspect(queue: Queue): QueueCounts;
   /** When the oldest message was sent, in epoch milliseconds. On AWS, CloudWatch reports this. */
-  oldestIn(queue: Queue): number | undefined;
-  /** The messages of the dead-letter queue, read without hiding them as a receive would. */
-  deadLetterMessages(): readonly QueuedMessage[];
+  oldestIn(queue: Pick<Queue, "name">): number | undefined;
   /** Ends long polls early until `work` is done. A poller stops only between two polls. */
   withShortPolls(work: Promise<void>): Promise<void>;
   stop(): Promise<void>;
@@ -92,7 +84,7 @@ export async function startMessaging(options: MessagingOptions): Promise<Running
   });
   app.addHook("onClose", async () => stores.close());
   const address = await app.listen({ port: 0, host: "127.0.0.1" });
-  const messagesIn = ({ name }: Queue) =>
+  const messagesIn = ({ name }: Pick<Queue, "name">) =>
     stores.sqsStore.inspectQueue(name)?.messages ?? {
       ready: [],
       delayed: [],
@@ -134,15 +126,6 @@ export async function startMessaging(options: MessagingOptions): Promise<Running
       return all.length === 0
         ? undefined
         : all.reduce((oldest, one) => Math.min(oldest, one.sentTimestamp), Infinity);
-    },
-    deadLetterMessages() {
-      const { ready, delayed, inflight } = messagesIn(messaging.deadLetters);
-      const all = [...ready, ...delayed, ...inflight.map(({ message }) => message)];
-      // The same shape as in the SDK, except that binary values are text.
-      return all.map(({ messageId, messageAttributes }) => ({
-        messageId,
-        attributes: messageAttributes as unknown as QueuedMessage["attributes"],
-      }));
     },
   };
 }

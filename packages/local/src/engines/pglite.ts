@@ -1,9 +1,9 @@
 // PGlite is Postgres with a single session. This server lets several processes share it over TCP:
 // a connection has the session until its transaction ends. The package pglite-socket does a similar
 // job, but it would install seven extensions into every app.
-import { once } from "node:events";
 import { createServer, type Socket } from "node:net";
 import type { PGlite } from "@electric-sql/pglite";
+import { listen } from "../base/server.ts";
 
 export interface EmbeddedPostgres {
   readonly url: string;
@@ -36,10 +36,9 @@ export async function startPglite(directory?: string, port = 0): Promise<Embedde
       .finally(() => connections.delete(socket.destroy()));
     connections.set(socket, serving);
   });
-  const listen = (on: number) => once(server.listen(on, "127.0.0.1"), "listening");
-  await listen(port).catch(() => listen(0));
+  const actualPort = await listen(server, [port, 0]);
   return {
-    url: `postgres://postgres:postgres@127.0.0.1:${Object(server.address()).port}/postgres`,
+    url: `postgres://postgres:postgres@127.0.0.1:${actualPort}/postgres`,
     async stop() {
       server.close();
       for (const socket of connections.keys()) socket.destroy();

@@ -1,4 +1,5 @@
 import { randomUUID } from "node:crypto";
+import { isJsonObject } from "@todoke/core/base/json";
 import {
   type CallerFilter,
   type CallListener,
@@ -17,7 +18,6 @@ import {
   entryFields,
   entryOf,
   escapeXml,
-  isRecord,
   jsonAnswer,
   type RequestCall,
   recordsIn,
@@ -223,10 +223,10 @@ function failSendEntries(
 }
 
 function sendEntry({ Id, MessageBody, MessageAttributes }: Readonly<Record<string, unknown>>) {
-  const all = isRecord(MessageAttributes) ? Object.entries(MessageAttributes) : [];
+  const all = isJsonObject(MessageAttributes) ? Object.entries(MessageAttributes) : [];
   const attributes = all.map(([name, value]) => [
     name,
-    isRecord(value) ? String(value.StringValue ?? value.BinaryValue ?? "") : "",
+    isJsonObject(value) ? String(value.StringValue ?? value.BinaryValue ?? "") : "",
   ]);
   return {
     id: String(Id),
@@ -278,7 +278,7 @@ function withoutFailed(
       // The engine refused the whole request, as AWS would have.
       if (answer.status !== 200) return answer;
       const parsed: unknown = JSON.parse(answer.body.toString("utf8"));
-      return jsonAnswer(200, merge(isRecord(parsed) ? parsed : {}));
+      return jsonAnswer(200, merge(isJsonObject(parsed) ? parsed : {}));
     },
   };
 }

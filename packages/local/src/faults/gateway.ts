@@ -6,10 +6,10 @@ import {
   type IncomingMessage,
   type ServerResponse,
 } from "node:http";
-import type { AddressInfo } from "node:net";
 import { buffer } from "node:stream/consumers";
 import { setTimeout as wait } from "node:timers/promises";
 import { isCrossSite } from "@todoke/api/http/local-origin";
+import { close, listen } from "../base/server.ts";
 import { type Ask, asStrictAsAws, type PartiqlDialect } from "./strict.ts";
 import {
   type Answer,
@@ -176,10 +176,7 @@ export async function startGateway(options: GatewayOptions): Promise<Gateway> {
     // The client's or the engine's connection broke. In both cases the client sees a broken one.
     handle(request, response).catch(() => response.destroy());
   });
-  server.listen(options.port ?? 0, "127.0.0.1");
-  await once(server, "listening");
-  // A TCP server's address is always an AddressInfo.
-  const { port } = server.address() as AddressInfo;
+  const port = await listen(server, [options.port ?? 0]);
   return {
     port,
     endpointFor: (caller) => `http://127.0.0.1:${port}/caller/${encodeURIComponent(caller)}`,
@@ -198,10 +195,7 @@ export async function startGateway(options: GatewayOptions): Promise<Gateway> {
     resetCounts: () => byCaller.clear(),
     stop: async () => {
       stopping.abort();
-      const closed = once(server, "close");
-      server.close();
-      server.closeAllConnections();
-      await closed;
+      await close(server);
       agent.destroy();
       if (listenerErrors.length > 0) throw new AggregateError(listenerErrors, "listeners threw");
     },

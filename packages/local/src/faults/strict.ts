@@ -1,10 +1,10 @@
+import { isJsonObject } from "@todoke/core/base/json";
 import { localRegion } from "../base/clients.ts";
 import {
   type Answer,
   type Call,
   cancelled,
   errorAnswer,
-  isRecord,
   parseBody,
   publishEntries,
   recordsIn,
@@ -92,7 +92,7 @@ function conflicting(ask: Ask): Ask {
       headers: { ...headers, "x-amz-target": target.replace(/\w+$/, operation) },
     });
     const { Table } = parseBody("dynamodb", answer.body);
-    const keys = recordsIn(isRecord(Table) ? Table.KeySchema : []);
+    const keys = recordsIn(isJsonObject(Table) ? Table.KeySchema : []);
     // The table may be created later.
     if (keys.length === 0) keyNames.delete(TableName);
     return keys.map(({ AttributeName }) => String(AttributeName));

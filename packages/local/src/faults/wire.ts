@@ -1,4 +1,5 @@
 import { randomUUID } from "node:crypto";
+import { isJsonObject } from "@todoke/core/base/json";
 
 // Reads the requests and writes the answers of AWS's protocols, for the gateway and its listeners.
 
@@ -59,17 +60,14 @@ export function parseBody(service: Service, body: Buffer): Record<string, unknow
   if (service === "sns") return Object.fromEntries(new URLSearchParams(text));
   try {
     const value: unknown = JSON.parse(text);
-    return isRecord(value) ? value : {};
+    return isJsonObject(value) ? value : {};
   } catch {
     return {};
   }
 }
 
-export const isRecord = (value: unknown): value is Record<string, unknown> =>
-  typeof value === "object" && value !== null && !Array.isArray(value);
-
 export const recordsIn = (value: unknown): readonly Record<string, unknown>[] =>
-  Array.isArray(value) ? value.filter(isRecord) : [];
+  Array.isArray(value) ? value.filter(isJsonObject) : [];
 
 /** One item of a TransactWriteItems request. */
 export interface TransactItem {
@@ -89,13 +87,13 @@ export function transactItems({
   return recordsIn(parsed.TransactItems).flatMap((item, index) => {
     for (const action of ["Put", "Update", "Delete", "ConditionCheck"] as const) {
       const what = item[action];
-      if (!isRecord(what)) continue;
+      if (!isJsonObject(what)) continue;
       const values = action === "Put" ? what.Item : what.Key;
       return {
         index,
         action,
         table: String(what.TableName),
-        values: isRecord(values) ? values : {},
+        values: isJsonObject(values) ? values : {},
       };
     }
     return [];

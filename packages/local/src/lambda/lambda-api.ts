@@ -1,12 +1,11 @@
 import { createHash } from "node:crypto";
-import { once } from "node:events";
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import type { Server } from "node:http";
-import type { AddressInfo } from "node:net";
 import { createAdaptorServer } from "@hono/node-server";
 import { isCrossSite } from "@todoke/api/http/local-origin";
 import { type Clock, isoTime } from "@todoke/core/base/time";
 import { type Context, Hono } from "hono";
+import { close, listen } from "../base/server.ts";
 import type { EventSource } from "./event-source.ts";
 import { InitFailed } from "./lambda.ts";
 
@@ -85,8 +84,7 @@ export async function startLambdaApi(options: LambdaApiOptions): Promise<LambdaA
       refuse(http, 404, "ResourceNotFoundException", "Only the consumer is available locally."),
     );
   const server = createAdaptorServer({ fetch: app.fetch }) as Server; // HTTP/1 is the default.
-  await once(server.listen(0, "127.0.0.1"), "listening");
-  const { port } = server.address() as AddressInfo; // It listens on TCP.
+  const port = await listen(server);
   return {
     url: `http://127.0.0.1:${port}`,
     get isPaused() {
@@ -98,11 +96,7 @@ export async function startLambdaApi(options: LambdaApiOptions): Promise<LambdaA
       code = { CodeSha256, LastModified: isoTime(clock()).replace("Z", "+0000") };
     },
     reset: enable,
-    async stop() {
-      const closed = once(server.close(), "close");
-      server.closeAllConnections();
-      await closed;
-    },
+    stop: () => close(server),
   };
 }
 

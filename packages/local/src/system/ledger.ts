@@ -1,9 +1,9 @@
 import { paginateScan } from "@aws-sdk/client-dynamodb";
+import { isJsonObject } from "@todoke/core/base/json";
 import { isReceiptKey } from "@todoke/core/inbox/receipt";
 import { pass } from "../faults/gateway.ts";
 import {
   type Call,
-  isRecord,
   parseBody,
   type ResponseCall,
   recordsIn,
@@ -144,7 +144,7 @@ function watchWrites(system: System) {
     let eventId = "";
     for (const { table, values } of transactItems(call)) {
       const { hashKey = "", rangeKey = "" } = system.tables[table]?.primaryIndex ?? {};
-      const id = isRecord(values[hashKey]) ? String(values[hashKey].S) : "";
+      const id = isJsonObject(values[hashKey]) ? String(values[hashKey].S) : "";
       if (isSubscriber(call.caller) && inboxes.has(table)) {
         const receipt = `${table} ${id}`;
         (written.has(receipt) ? handledTwice : written).add(receipt);

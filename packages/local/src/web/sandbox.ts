@@ -1,8 +1,8 @@
 import { setTimeout as wait } from "node:timers/promises";
-import { GetItemCommand } from "@aws-sdk/client-dynamodb";
 import type { OperationsContext, Sandbox } from "@todoke/api/base/context";
 import { ApiProblem } from "@todoke/api/base/problem";
 import type { SandboxSettings } from "@todoke/api/contract";
+import { getRow } from "@todoke/api/events/events";
 import { readRow } from "@todoke/core/inbox/row";
 import { PROBE_EVENT_ID } from "@todoke/core/telemetry/probe";
 import type { Rule } from "../faults/faults.ts";
@@ -24,7 +24,7 @@ const healthy: Omit<SandboxSettings, "demo_events"> = {
 export function createSandbox(
   system: System,
   demo: Demo | undefined,
-  { backlog }: OperationsContext,
+  context: OperationsContext,
 ): Sandbox {
   const { clock, faults } = system;
   let settings = healthy;
@@ -73,11 +73,9 @@ export function createSandbox(
       try {
         await made().send({ count: 1, duplicate_share: 0, malformed_share: 0 });
         const { event_id = "" } = await Promise.race([left.promise, tooLate()]);
-        const Key = { event_id: { S: event_id } };
-        const get = new GetItemCommand({ TableName: "ProcessedEvents", Key, ConsistentRead: true });
-        const { Item = {} } = await system.clients.dynamodb.send(get);
-        await backlog.stop(
-          [readRow(Item)],
+        const row = readRow((await getRow(event_id, context)) ?? {});
+        await context.backlog.stop(
+          [row],
           () => "Stopped in the sandbox",
           () => 10_000,
         );

@@ -1,6 +1,4 @@
-import { once } from "node:events";
 import type { Server } from "node:http";
-import type { AddressInfo } from "node:net";
 import { LambdaClient } from "@aws-sdk/client-lambda";
 import { createAdaptorServer } from "@hono/node-server";
 import type { OperationsContext } from "@todoke/api/base/context";
@@ -15,6 +13,7 @@ import { Hono } from "hono";
 import { compress } from "hono/compress";
 import { defaultIdentity } from "../base/app.ts";
 import { createClients, localCredentials, localRegion } from "../base/clients.ts";
+import { close, listen } from "../base/server.ts";
 import { consumerLink } from "../lambda/lambda-api.ts";
 import type { Demo } from "../system/producer.ts";
 import type { System } from "../system/system.ts";
@@ -56,7 +55,7 @@ export async function startWeb({ system, demo, auth, ports, page }: WebOptions):
     access: createAccess({ mode: auth, stage: "local", hostname: "127.0.0.1", tokens }, clock.now),
     settings: { stage, readOnly: false, sweepIntervalSeconds: settings.sweepIntervalSeconds },
     oldestMessageAt: async (url) => {
-      const sentAt = messaging.oldestIn({ name: url.split("/").at(-1) ?? "", url, arn: "" });
+      const sentAt = messaging.oldestIn({ name: url.split("/").at(-1) ?? "" });
       // SQS runs on the machine's clock.
       return sentAt && sentAt + clock.aheadMilliseconds;
     },
@@ -78,25 +77,8 @@ export async function startWeb({ system, demo, auth, ports, page }: WebOptions):
   return {
     url: `http://localhost:${port}`,
     tokens: Object.fromEntries(made.map(({ token, hashed }) => [hashed.role, token])),
-    stop: async () => {
-      const closed = once(server, "close");
-      server.close();
-      server.closeAllConnections();
-      await closed;
-    },
+    stop: () => close(server),
   };
-}
-
-async function listen(server: Server, [port = 0, ...others]: readonly number[]): Promise<number> {
-  try {
-    server.listen(port, "127.0.0.1");
-    await once(server, "listening");
-    // A TCP server's address is always an AddressInfo.
-    return (server.address() as AddressInfo).port;
-  } catch (error) {
-    if (others.length === 0) throw error;
-    return listen(server, others);
-  }
 }
 
 /** The API's dependencies, on the local engines and clock. */

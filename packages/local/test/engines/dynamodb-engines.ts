@@ -2,7 +2,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { DynamoDBClient } from "@aws-sdk/client-dynamodb";
-import { localCredentials, localRegion } from "../../src/base/clients.ts";
+import { clientConfig } from "../../src/base/clients.ts";
 import { type DynamoDbPlan, NoEngineError, resolveDynamoDb } from "../../src/engines/dynamodb.ts";
 import { NoDynamoDbLocalError, obtainDynamoDbLocal } from "../../src/engines/dynamodb-local.ts";
 import { isCi } from "../ci.ts";
@@ -44,7 +44,7 @@ export const planOf = ({ plan, title }: EngineUnderTest): DynamoDbPlan => {
 };
 
 export const clientFor = (endpoint: string): DynamoDBClient =>
-  new DynamoDBClient({ endpoint, region: localRegion, credentials: localCredentials });
+  new DynamoDBClient(clientConfig(endpoint));
 
 /** A folder of its own for each test file; `remove` it at the end. */
 export const scratchDirectory = async () => {

@@ -1,5 +1,4 @@
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { DescribeTableCommand, DescribeTimeToLiveCommand } from "@aws-sdk/client-dynamodb";
 import { GetCommand, PutCommand, ScanCommand } from "@aws-sdk/lib-dynamodb";
@@ -12,7 +11,8 @@ import {
 } from "../../src/engines/dynamodb.ts";
 import { checkEngine } from "../../src/engines/engine-check.ts";
 import { createTables } from "../../src/engines/tables.ts";
-import { clientFor, enginesUnderTest, planOf, scratchDirectory } from "./dynamodb-engines.ts";
+import { testDirectory } from "../system/command.ts";
+import { clientFor, enginesUnderTest, planOf } from "./dynamodb-engines.ts";
 
 const tables = {
   Invoices: {
@@ -28,10 +28,8 @@ const engines = await enginesUnderTest();
 test("an engine that finds its port in use is started on another", async ({ skip }) => {
   const plan = await resolveDynamoDb();
   if (plan.kind !== "dynoxide") return skip();
-  const folder = mkdtempSync(join(tmpdir(), "todoke-port-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
   // Refuses the first port that it is given, each time. `$4` is the value of --port.
-  const binary = join(folder, "engine");
+  const binary = join(await testDirectory(), "engine");
   const script = `#!/bin/sh
     [ -e "$0.port" ] || echo "$4" > "$0.port"
     [ "$(cat "$0.port")" = "$4" ] && echo "error: port $4 is already in use" && exit 1
@@ -125,11 +123,10 @@ describe.each(engines)("on $title", (under) => {
 });
 
 test("an engine that is killed is started again, at the same address, with its data", async () => {
-  const directory = await scratchDirectory();
-  onTestFinished(directory.remove);
+  const directory = await testDirectory();
   const onRestart = vi.fn<(words: string) => void>();
   const engine = await startDynamoDb(await resolveDynamoDb({ engine: "dynoxide" }), {
-    directory: directory.path,
+    directory,
     onRestart,
   });
   const client = clientFor(engine.url);

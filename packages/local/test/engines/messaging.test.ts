@@ -8,7 +8,7 @@ import {
 import { expect, onTestFinished, test } from "vitest";
 import { createClients } from "../../src/base/clients.ts";
 import { type MessagingOptions, type Queue, startMessaging } from "../../src/engines/messaging.ts";
-import { scratchDirectory } from "./dynamodb-engines.ts";
+import { testDirectory } from "../system/command.ts";
 
 // Behaviour of SQS and SNS that Todoke relies on, and that fauxqs.ts adds to fauxqs.
 
@@ -62,22 +62,19 @@ test("a message holds all of Unicode, and a subscriber gets SNS's envelope", asy
 });
 
 test("a removed subscriber gets no more notifications", async () => {
-  const directory = await scratchDirectory();
-  onTestFinished(directory.remove);
-  const kept = { directory: directory.path };
-  const first = await start({ ...kept, subscribers: ["Left", "Stays"] });
+  const directory = await testDirectory();
+  const first = await start({ directory, subscribers: ["Left", "Stays"] });
   const { Left, Stays } = first.messaging.subscriberQueues;
   await first.messaging.stop();
-  const { messaging, clients, receive } = await start({ ...kept, subscribers: ["Stays"] });
+  const { messaging, clients, receive } = await start({ directory, subscribers: ["Stays"] });
   await clients.sns.send(new PublishCommand({ TopicArn: messaging.topicArn, Message: "news" }));
   expect(await receive(Stays as Queue)).toHaveLength(1);
   expect(messaging.inspect(Left as Queue)).toEqual({ ready: 0, delayed: 0, inflight: 0 });
 });
 
 test("messages and their receive counts survive a restart", async () => {
-  const directory = await scratchDirectory();
-  onTestFinished(directory.remove);
-  const first = await start({ directory: directory.path });
+  const directory = await testDirectory();
+  const first = await start({ directory });
   // This message is still in flight at the restart.
   await first.send(first.messaging.events, "held");
   expect(await first.receive(first.messaging.events)).toHaveLength(1);
@@ -87,7 +84,7 @@ test("messages and their receive counts survive a restart", async () => {
   await first.send(first.messaging.events, "unread");
   await first.messaging.stop();
 
-  const { messaging, receive, show } = await start({ directory: directory.path });
+  const { messaging, receive, show } = await start({ directory });
   expect(messaging.inspect(messaging.events)).toEqual({ ready: 3, delayed: 0, inflight: 0 });
   const again = await receive(messaging.events);
   const receives = again.map(({ Body, Attributes }) => [Body, Attributes?.ApproximateReceiveCount]);
@@ -105,9 +102,7 @@ test("messages and their receive counts survive a restart", async () => {
     again.find(({ Body }) => Body === "read"),
   );
   expect(await receive(messaging.events)).toEqual([]);
-  expect(messaging.deadLetterMessages()).toMatchObject([
-    { messageId: read?.MessageId, attributes: {} },
-  ]);
+  expect(await receive(messaging.deadLetters)).toMatchObject([{ MessageId: read?.MessageId }]);
 });
 
 test("a FIFO queue returns several messages of a group in order, also on redelivery", async () => {

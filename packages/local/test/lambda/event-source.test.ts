@@ -10,7 +10,7 @@ import {
   startEventSource,
 } from "../../src/lambda/event-source.ts";
 import { createPool, createWorker, type InvocationOutcome } from "../../src/lambda/lambda.ts";
-import { scratchDirectory } from "../engines/dynamodb-engines.ts";
+import { testDirectory } from "../system/command.ts";
 
 /** One line that the handler wrote: the bodies of a batch, and their receive counts. */
 type Batch = readonly (readonly [body: string, receiveCount: string])[];
@@ -21,8 +21,8 @@ async function serve(
   options: Partial<EventSourceOptions> & { readonly fifo?: boolean; readonly size?: number } = {},
 ) {
   const { fifo = false, size = 2, ...others } = options;
-  const directory = await scratchDirectory();
-  const bundle = join(directory.path, "handler.mjs");
+  const directory = await testDirectory();
+  const bundle = join(directory, "handler.mjs");
   writeFileSync(
     bundle,
     `const handle = ${source};
@@ -52,7 +52,6 @@ async function serve(
     await messaging.withShortPolls(poller.stop());
     destroy();
     await messaging.stop();
-    await directory.remove();
     expect(problems).toEqual([]);
   });
   return {

@@ -212,9 +212,7 @@ test("a bundle is what SST would upload, with what CommonJS dependencies need", 
   onTestFinished(stop);
   expect(file).toBe(join(outDirectory, "bundle.mjs"));
   expect(bytes).toBeGreaterThan(Object.values(inputs).reduce((sum, size) => sum + size, 0));
-  const environment = {};
-  const worker = createWorker({ name: "b", bundle: file, environment, timeoutMilliseconds: 5_000 });
-  onTestFinished(() => worker.stop());
+  const { worker } = workerOf("", { bundle: file });
   await worker.start();
   expect(await worker.invoke({})).toMatchObject({ value: ["function", `${outDirectory}/`] });
 });

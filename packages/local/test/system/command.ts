@@ -88,8 +88,11 @@ function processesIn(state: string): readonly string[] {
   });
 }
 
-export async function stateDirectory(): Promise<string> {
+/** An empty folder that is removed after the test. */
+export async function testDirectory(): Promise<string> {
   const { path, remove } = await scratchDirectory();
   onTestFinished(remove);
-  return join(path, "state");
+  return path;
 }
+
+export const stateDirectory = async (): Promise<string> => join(await testDirectory(), "state");

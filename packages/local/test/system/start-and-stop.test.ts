@@ -1,16 +1,10 @@
 import { writeFileSync } from "node:fs";
-import { createServer } from "node:net";
 import { dirname } from "node:path";
 import { describe, expect, test } from "vitest";
+import { freeAddress } from "../../src/engines/dynamodb.ts";
 import { type Command, npm, start, stateDirectory } from "./command.ts";
 
-const freePort = (): Promise<number> =>
-  new Promise((resolve) => {
-    const server = createServer().listen(0, "127.0.0.1", () => {
-      const address = server.address();
-      server.close(() => resolve(typeof address === "object" && address ? address.port : 0));
-    });
-  });
+const freePort = async () => (await freeAddress(false)).port;
 
 const isUp = (command: Command) =>
   expect.poll(command.output, { timeout: 60_000 }).toContain("Ctrl-C");

@@ -28,47 +28,33 @@ const sqs = {
   "x-amz-target": "AmazonSQS.ListQueues",
 };
 
-/** Requests that a foreign page must not be able to make. */
-const endpoints = (): Record<
-  string,
-  [url: string, headers: Record<string, string>, body: string]
-> => {
-  const deleteTopic = `Action=DeleteTopic&TopicArn=${encodeURIComponent(system.messaging.topicArn)}`;
-  return {
-    "the AWS endpoint": [`http://127.0.0.1:${system.gateway.port}/`, form, deleteTopic],
-    "SNS itself": [`${system.messaging.address}/`, form, deleteTopic],
-    "SQS itself": [`${system.messaging.address}/`, sqs, "{}"],
-    "the sandbox": [`${web.url}/api/v1/sandbox/reset`, json, "{}"],
-    "the API": [`${web.url}/api/v1/sweeper/pause`, json, '{"reason":"because"}'],
-    "the page": [web.url, {}, ""],
-  };
-};
+const deleteTopic = () =>
+  `Action=DeleteTopic&TopicArn=${encodeURIComponent(system.messaging.topicArn)}`;
 
-describe.each([
-  "the AWS endpoint",
-  "SNS itself",
-  "SQS itself",
-  "the sandbox",
-  "the API",
-  "the page",
-])("%s", (endpoint) => {
+// Requests that a foreign page must not be able to make.
+describe.each<[string, () => Parameters<typeof ask>]>([
+  ["the AWS endpoint", () => [`http://127.0.0.1:${system.gateway.port}/`, form, deleteTopic()]],
+  ["SNS itself", () => [`${system.messaging.address}/`, form, deleteTopic()]],
+  ["SQS itself", () => [`${system.messaging.address}/`, sqs, "{}"]],
+  ["the sandbox", () => [`${web.url}/api/v1/sandbox/reset`, json, "{}"]],
+  ["the API", () => [`${web.url}/api/v1/sweeper/pause`, json, '{"reason":"because"}']],
+  ["the page", () => [web.url, {}, ""]],
+])("%s", (_, requestOf) => {
   test.each([
     ["another site's page", { origin: "https://evil.example" }],
     ["a page without an origin, such as a sandboxed frame", { origin: "null" }],
     ["another project's page on this machine", { origin: "http://localhost:5173" }],
     ["a host name from DNS rebinding", { host: "evil.example" }],
   ])("refuses %s", async (_, foreignHeaders) => {
-    const [url = "", headers, body = ""] = endpoints()[endpoint] ?? [];
+    const [url, headers, body] = requestOf();
     expect(await ask(url, { ...headers, ...foreignHeaders }, body)).toBe(403);
   });
 });
 
 test("local programs and the dashboard itself are accepted", async () => {
-  const { "the AWS endpoint": aws, "the sandbox": sandbox } = endpoints();
-  const [, headers] = aws ?? ["", {}, ""];
   const list = "Action=ListTopics";
-  expect(await ask(`http://127.0.0.1:${system.gateway.port}/`, headers, list)).toBe(200);
-  expect(await ask(...(sandbox ?? ["", {}, ""]))).toBe(200);
+  expect(await ask(`http://127.0.0.1:${system.gateway.port}/`, form, list)).toBe(200);
+  expect(await ask(`${web.url}/api/v1/sandbox/reset`, json, "{}")).toBe(200);
   const own = { ...json, origin: web.url, host: new URL(web.url).host };
   expect(await ask(`${web.url}/api/v1/sandbox/reset`, own, "{}")).toBe(200);
 });

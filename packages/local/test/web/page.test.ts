@@ -1,14 +1,13 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { servePage } from "../../src/web/page.ts";
-import { scratchDirectory } from "../engines/dynamodb-engines.ts";
+import { testDirectory } from "../system/command.ts";
 
 const get = (path: string) => new Request(`http://localhost${path}`);
 
 test("every route gets index.html, and only hashed assets are cached", async () => {
-  const { path, remove } = await scratchDirectory();
-  onTestFinished(remove);
+  const path = await testDirectory();
   mkdirSync(join(path, "assets"));
   writeFileSync(join(path, "index.html"), "<title>届け</title>");
   writeFileSync(join(path, "assets/index-1a2b.js"), "1");
