@@ -5,6 +5,7 @@ import { isoTime } from "@todoke/core/base/time";
 import { type Item, toItem, toPlain } from "@todoke/core/dynamodb/attribute-value";
 import type { InboxRow } from "@todoke/core/inbox/row";
 import type { OperationsContext } from "../base/context.ts";
+import type { PageRequest } from "../base/cursor.ts";
 import { newId, readItems } from "../base/items.ts";
 import type * as c from "../contract.ts";
 
@@ -71,18 +72,22 @@ export function entryOf(
 
 type Reading = Pick<OperationsContext, "dynamodb" | "tables">;
 
+export const kindQuery = (kind: string, { tables }: Pick<Reading, "tables">) => ({
+  TableName: tables.Ops,
+  KeyConditionExpression: "kind = :kind",
+  ExpressionAttributeValues: { ":kind": { S: kind } },
+  ConsistentRead: true,
+});
+
 /** Lists Ops rows of one kind, newest first. The cursor is the id of the last row. */
 export async function listNewest<Row>(
   kind: string,
-  { limit, cursor }: { readonly limit: number; readonly cursor?: string | undefined },
+  { limit, cursor }: PageRequest,
   { dynamodb, tables }: Reading,
 ): Promise<{ readonly rows: readonly Row[]; readonly next_cursor: string | undefined }> {
   const { Items = [], LastEvaluatedKey } = await dynamodb.send(
     new QueryCommand({
-      TableName: tables.Ops,
-      KeyConditionExpression: "kind = :kind",
-      ExpressionAttributeValues: { ":kind": { S: kind } },
-      ConsistentRead: true,
+      ...kindQuery(kind, { tables }),
       ScanIndexForward: false,
       Limit: limit,
       ExclusiveStartKey:
@@ -98,15 +103,8 @@ export async function listNewest<Row>(
 
 /** Counts the Ops rows of one kind exactly. It reads them all: 128 read units for each megabyte. */
 export async function countRows(kind: string, { dynamodb, tables }: Reading): Promise<number> {
-  const pages = paginateQuery(
-    { client: dynamodb },
-    {
-      TableName: tables.Ops,
-      KeyConditionExpression: "kind = :kind",
-      ExpressionAttributeValues: { ":kind": { S: kind } },
-      Select: "COUNT",
-    },
-  );
+  const query = { ...kindQuery(kind, { tables }), ConsistentRead: false, Select: "COUNT" } as const;
+  const pages = paginateQuery({ client: dynamodb }, query);
   let total = 0;
   for await (const { Count = 0 } of pages) total += Count;
   return total;
@@ -135,7 +133,7 @@ export async function entriesOfEvent(
 
 /** Lists manual actions, newest first, with the current state of their jobs. */
 export async function listActivity(
-  page: { readonly limit: number; readonly cursor?: string | undefined },
+  page: PageRequest,
   jobsOf: (ids: readonly string[]) => Promise<ReadonlyMap<string, c.Job>>,
   reading: Reading,
 ): Promise<c.ActivityPage> {

@@ -2,6 +2,11 @@ import { deflateRawSync, inflateRawSync } from "node:zlib";
 import type { z } from "zod";
 import { ApiProblem } from "./problem.ts";
 
+export interface PageRequest {
+  readonly limit: number;
+  readonly cursor?: string | undefined;
+}
+
 /** Compressed, because a cursor holds sixteen similar event ids and must fit in a URL. */
 export const writeCursor = (value: object): string =>
   deflateRawSync(JSON.stringify(value)).toString("base64url");

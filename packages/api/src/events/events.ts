@@ -8,7 +8,7 @@ import { allShards, type InboxRow, readRow, stoppedPartition } from "@todoke/cor
 import pMap from "p-map";
 import * as z from "zod";
 import type { OperationsContext } from "../base/context.ts";
-import { readCursor, writeCursor } from "../base/cursor.ts";
+import { type PageRequest, readCursor, writeCursor } from "../base/cursor.ts";
 import { readItems } from "../base/items.ts";
 import { type Caller, errorFor } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
@@ -156,7 +156,7 @@ const READ_FACTOR = 5;
  */
 export async function listRows(
   filter: c.EventFilter,
-  page: { readonly limit: number; readonly cursor?: string | undefined },
+  page: PageRequest,
   now: number,
   reading: Reading,
 ): Promise<RowPage> {

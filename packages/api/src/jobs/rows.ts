@@ -1,6 +1,6 @@
 import { QueryCommand, type TransactWriteItem } from "@aws-sdk/client-dynamodb";
 import { type Item, toItem, toPlain } from "@todoke/core/dynamodb/attribute-value";
-import type { Entry } from "../activity/activity.ts";
+import { type Entry, kindQuery } from "../activity/activity.ts";
 import type { OperationsContext } from "../base/context.ts";
 import type * as c from "../contract.ts";
 import { queryAll, sumOf } from "../dead-letters/query.ts";
@@ -42,13 +42,6 @@ export const changeOpenJobs = (
 
 // Only `newJobWrites` and the worker write these items.
 export const toJobRow = (item: Item): JobRow => toPlain(item) as unknown as JobRow;
-
-const kindQuery = (kind: string, { tables }: OperationsContext) => ({
-  TableName: tables.Ops,
-  KeyConditionExpression: "kind = :kind",
-  ExpressionAttributeValues: { ":kind": { S: kind } },
-  ConsistentRead: true,
-});
 
 /** A job's results in order. Without a limit: as many as one query returns. */
 export async function readResults(

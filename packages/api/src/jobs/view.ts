@@ -2,6 +2,7 @@ import { mayHaveGuessedId } from "@todoke/core/upgrades/queued-dead-letters";
 import pMap from "p-map";
 import { countRows, listNewest } from "../activity/activity.ts";
 import type { OperationsContext } from "../base/context.ts";
+import type { PageRequest } from "../base/cursor.ts";
 import { readItems } from "../base/items.ts";
 import { ApiProblem } from "../base/problem.ts";
 import { type Caller, errorFor, may } from "../contract/caller.ts";
@@ -17,11 +18,6 @@ import {
   readResults,
   toJobRow,
 } from "./rows.ts";
-
-interface PageRequest {
-  readonly limit: number;
-  readonly cursor?: string | undefined;
-}
 
 function toJobs(rows: readonly JobRow[], caller: Caller, context: OperationsContext) {
   const toJob = async (row: JobRow): Promise<c.Job> => {

@@ -12,7 +12,7 @@ export const activityRoutes = (context: ApiContext) =>
       query: c.PageQuery,
     }),
     async (http) => {
-      const jobsOf = (ids: readonly string[]) => readJobs(ids, http.get("caller"), context);
+      const jobsOf = (ids: readonly string[]) => readJobs(ids, http.var.caller, context);
       return http.json(await listActivity(http.req.valid("query"), jobsOf, context), 200);
     },
   );

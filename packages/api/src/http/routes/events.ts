@@ -17,7 +17,7 @@ export const eventsRoutes = (context: ApiContext) =>
       async (http) => {
         const { limit, cursor, ...filter } = http.req.valid("query");
         const { rows, next } = await listRows(filter, { limit, cursor }, context.clock(), context);
-        const items = rows.map((row) => toEvent(row, context.clock(), http.get("caller")));
+        const items = rows.map((row) => toEvent(row, context.clock(), http.var.caller));
         return http.json({ items, ...(next && { next_cursor: next }) }, 200);
       },
     )
@@ -41,10 +41,7 @@ export const eventsRoutes = (context: ApiContext) =>
       ),
       async (http) => {
         const { event_id } = http.req.valid("param");
-        return http.json(
-          { items: await readDeliveries(event_id, http.get("caller"), context) },
-          200,
-        );
+        return http.json({ items: await readDeliveries(event_id, http.var.caller, context) }, 200);
       },
     )
     .openapi(
@@ -84,16 +81,11 @@ export const eventsRoutes = (context: ApiContext) =>
         c.EventDetail,
         { ...event, query: z.object({ include: z.literal("receipt").optional() }) },
       ),
-      async (http) =>
-        http.json(
-          await viewEvent(
-            http.req.valid("param").event_id,
-            http.req.valid("query"),
-            http.get("caller"),
-            context,
-          ),
-          200,
-        ),
+      async (http) => {
+        const { event_id } = http.req.valid("param");
+        const detail = await viewEvent(event_id, http.req.valid("query"), http.var.caller, context);
+        return http.json(detail, 200);
+      },
     )
     .openapi(
       route(
@@ -107,15 +99,8 @@ export const eventsRoutes = (context: ApiContext) =>
       async (http) => {
         const { force, ...body } = http.req.valid("json");
         const { event_id } = http.req.valid("param");
-        return http.json(
-          await republish(
-            event_id,
-            { ...actorOf(http, body), force },
-            http.get("timeLeft"),
-            context,
-          ),
-          200,
-        );
+        const actor = { ...actorOf(http, body), force };
+        return http.json(await republish(event_id, actor, http.var.timeLeft, context), 200);
       },
     )
     .openapi(
@@ -128,12 +113,8 @@ export const eventsRoutes = (context: ApiContext) =>
         { ...event, ...body(c.ActionBody) },
       ),
       async (http) => {
-        await unpark(
-          http.req.valid("param").event_id,
-          actorOf(http, http.req.valid("json")),
-          http.get("timeLeft"),
-          context,
-        );
+        const actor = actorOf(http, http.req.valid("json"));
+        await unpark(http.req.valid("param").event_id, actor, http.var.timeLeft, context);
         return http.json({ done: true } as const, 200);
       },
     );

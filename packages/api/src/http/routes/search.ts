@@ -16,12 +16,12 @@ export const searchRoutes = (context: ApiContext) =>
         query: c.SearchQuery,
       }),
       async (http) =>
-        http.json(await lookUp(http.req.valid("query").text, http.get("caller"), context), 200),
+        http.json(await lookUp(http.req.valid("query").text, http.var.caller, context), 200),
     )
     .openapi(
       route("get", "/search/events", "viewer", "Search inside events", c.EventHits, step),
       async (http) =>
-        http.json(await searchEvents(http.req.valid("query"), http.get("caller"), context), 200),
+        http.json(await searchEvents(http.req.valid("query"), http.var.caller, context), 200),
     )
     .openapi(
       route(
@@ -35,11 +35,7 @@ export const searchRoutes = (context: ApiContext) =>
       async (http) => {
         const { text, cursor } = http.req.valid("query");
         const query = { terms: searchTerms(text), cursor };
-        const { letters, ...progress } = await searchDeadLetters(
-          query,
-          http.get("caller"),
-          context,
-        );
+        const { letters, ...progress } = await searchDeadLetters(query, http.var.caller, context);
         const hits: c.DeadLetterHits = { items: letters, ...progress };
         return http.json(hits, 200);
       },

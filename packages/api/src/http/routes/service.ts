@@ -23,7 +23,7 @@ export const serviceRoutes = (context: ApiContext) =>
     .openapi(route("get", "/me", "viewer", "Get the caller's name and role", c.Me), (http) =>
       http.json(
         {
-          ...http.get("caller"),
+          ...http.var.caller,
           authentication: context.access.mode,
           stage: context.settings.stage,
           read_only: context.settings.readOnly,

@@ -17,7 +17,7 @@ export function statusRoutes(context: ApiContext) {
   return new OpenAPIHono<Env>()
     .openapi(
       route("get", "/overview", "viewer", "List current problems by cause", c.Overview),
-      async (http) => http.json(await readOverview(http.get("caller"), probe, context), 200),
+      async (http) => http.json(await readOverview(http.var.caller, probe, context), 200),
     )
     .openapi(
       route("get", "/metrics", "viewer", "Read counters, latency and deploys", c.Metrics, {
@@ -28,13 +28,13 @@ export function statusRoutes(context: ApiContext) {
     .openapi(
       route("get", "/subscribers", "viewer", "List the topic's subscribers", c.Subscribers),
       async (http) => {
-        const items = await readSubscribers(http.get("caller"), context);
+        const items = await readSubscribers(http.var.caller, context);
         return http.json({ items, total: items.length }, 200);
       },
     )
     .openapi(
       route("get", "/consumer", "viewer", "Say whether the consumer is paused", c.Consumer),
-      async (http) => http.json(await readConsumer(http.get("caller"), context), 200),
+      async (http) => http.json(await readConsumer(http.var.caller, context), 200),
     )
     .openapi(
       route(
@@ -47,7 +47,7 @@ export function statusRoutes(context: ApiContext) {
       ),
       async (http) => {
         const actor = actorOf(http, http.req.valid("json"));
-        await setConsumerPaused(true, actor, http.get("timeLeft"), context);
+        await setConsumerPaused(true, actor, http.var.timeLeft, context);
         return http.json({ done: true } as const, 200);
       },
     )
@@ -62,7 +62,7 @@ export function statusRoutes(context: ApiContext) {
       ),
       async (http) => {
         const actor = actorOf(http, http.req.valid("json"));
-        await setConsumerPaused(false, actor, http.get("timeLeft"), context);
+        await setConsumerPaused(false, actor, http.var.timeLeft, context);
         return http.json({ done: true } as const, 200);
       },
     )
@@ -70,7 +70,7 @@ export function statusRoutes(context: ApiContext) {
       route("get", "/system/checks", "viewer", "Check the deployed system", c.Checks),
       async (http) => {
         const [checks, deploys] = await Promise.all([
-          runChecks(http.get("caller"), context),
+          runChecks(http.var.caller, context),
           listDeploys(context).catch(() => []),
         ]);
         return http.json({ checks, version, deploys: deploys.slice(0, 10) }, 200);

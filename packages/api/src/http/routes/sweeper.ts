@@ -17,7 +17,7 @@ export const sweeperRoutes = (context: ApiContext) =>
     )
     .openapi(
       route("get", "/sweeper", "viewer", "Get the sweeper's status", c.Sweeper),
-      async (http) => http.json(await readSweeper(http.get("caller"), context), 200),
+      async (http) => http.json(await readSweeper(http.var.caller, context), 200),
     )
     .openapi(
       route("get", "/sweeper/runs", "viewer", "List sweeper runs, newest first", c.SweepRunPage, {
@@ -30,7 +30,7 @@ export const sweeperRoutes = (context: ApiContext) =>
           context,
         );
         const items = rows.map(({ error, ...run }) => {
-          const shown = errorFor(http.get("caller"), error);
+          const shown = errorFor(http.var.caller, error);
           return { ...run, ...(shown && { error: shown }) };
         });
         return http.json({ items, ...(next_cursor && { next_cursor }) }, 200);
@@ -47,21 +47,15 @@ export const sweeperRoutes = (context: ApiContext) =>
       ),
       async (http) => {
         const { reason = "", dry_run } = http.req.valid("json");
-        return http.json(
-          await sweepNow(
-            dry_run ? undefined : actorOf(http, { reason }),
-            http.get("timeLeft"),
-            context,
-          ),
-          200,
-        );
+        const actor = dry_run ? undefined : actorOf(http, { reason });
+        return http.json(await sweepNow(actor, http.var.timeLeft, context), 200);
       },
     )
     .openapi(
       route("post", "/sweeper/pause", "operator", "Pause the sweeper", c.Done, body(c.PauseBody)),
       async (http) => {
         const { until, ...body } = http.req.valid("json");
-        await setPause({ until }, actorOf(http, body), http.get("timeLeft"), context);
+        await setPause({ until }, actorOf(http, body), http.var.timeLeft, context);
         return http.json({ done: true } as const, 200);
       },
     )
@@ -75,12 +69,8 @@ export const sweeperRoutes = (context: ApiContext) =>
         body(c.ActionBody),
       ),
       async (http) => {
-        await setPause(
-          undefined,
-          actorOf(http, http.req.valid("json")),
-          http.get("timeLeft"),
-          context,
-        );
+        const actor = actorOf(http, http.req.valid("json"));
+        await setPause(undefined, actor, http.var.timeLeft, context);
         return http.json({ done: true } as const, 200);
       },
     );
