@@ -58,10 +58,12 @@ export function printFailures(logFile: string): (outcome: EventOutcome) => void 
     const who = service === "consumer" ? "The consumer" : `Subscriber ${service}`;
     const what = isDeadLetter ? "Dead letter" : `${who} will retry`;
     const subject = [what, event_type, event_id].filter(Boolean).join(" ");
-    // A producer's text must not control the terminal.
-    print(`${subject}: ${cause}`.replace(/\p{Cc}+/gu, " "));
+    printLogged(`${subject}: ${cause}`);
   };
 }
+
+/** A producer's text must not control the terminal. */
+const printLogged = (text: string): void => print(text.replace(/\p{Cc}+/gu, " "));
 
 const MAX_WARNINGS = 100;
 
@@ -75,11 +77,6 @@ export function printWarnings(logFile: string): (warning: LoggedWarning) => void
     if (printed.size > MAX_WARNINGS) return print(`More warnings are in ${logFile}`);
     const subscriber = service !== "consumer" && `subscriber ${service}`;
     const parts = ["Warning", subscriber, event_id && `${event_type} ${event_id}`, warning];
-    print(
-      parts
-        .filter(Boolean)
-        .join(": ")
-        .replace(/\p{Cc}+/gu, " "),
-    );
+    printLogged(parts.filter(Boolean).join(": "));
   };
 }

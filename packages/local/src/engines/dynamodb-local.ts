@@ -1,5 +1,6 @@
 import { execFile } from "node:child_process";
-import { access, mkdir, mkdtemp, readdir, rename, rm } from "node:fs/promises";
+import { existsSync } from "node:fs";
+import { mkdir, mkdtemp, readdir, rename, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
 
@@ -24,10 +25,7 @@ export interface DynamoDbLocal {
 /** @returns undefined if the folder has no DynamoDB Local, or the machine no Java 11 or later */
 export async function findDynamoDbLocal(cache: string): Promise<DynamoDbLocal | undefined> {
   const emulator = emulatorIn(cache);
-  const isThere = await access(join(emulator, "DynamoDBLocal.jar")).then(
-    () => true,
-    () => false,
-  );
+  const isThere = existsSync(join(emulator, "DynamoDBLocal.jar"));
   const java = isThere ? await findJava() : undefined;
   return java === undefined ? undefined : { java, emulator };
 }

@@ -1,5 +1,6 @@
 import {
   type AttributeDefinition,
+  ConditionalCheckFailedException,
   CreateTableCommand,
   DeleteItemCommand,
   DescribeTableCommand,
@@ -215,15 +216,12 @@ export async function deleteExpired(
           ExpressionAttributeNames: { "#ttl": ttl },
           ExpressionAttributeValues: { ":ttl": item[ttl] ?? { NULL: true } },
         });
-        await client.send(command).then(
-          () => {
-            deleted += 1;
-          },
-          (error: unknown) => {
-            if (!(error instanceof Error) || error.name !== "ConditionalCheckFailedException")
-              throw error;
-          },
-        );
+        try {
+          await client.send(command);
+          deleted += 1;
+        } catch (error) {
+          if (!(error instanceof ConditionalCheckFailedException)) throw error;
+        }
       }
     }
   }

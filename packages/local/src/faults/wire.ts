@@ -112,8 +112,7 @@ export interface BatchEntry {
 export type EntryFields = ReadonlyMap<string, string>;
 
 export const ENTRY_FIELD = /^PublishBatchRequestEntries\.member\.(\d+)\.(.+)$/;
-const ATTRIBUTE_FIELD =
-  /^MessageAttributes\.entry\.(\d+)\.(Name|Value\.StringValue|Value\.BinaryValue)$/;
+const ATTRIBUTE_NAME = /^(MessageAttributes\.entry\.\d+)\.Name$/;
 
 /** SNS's form numbers its entries, from 1. */
 export function entryFields({ parsed }: Pick<Call, "parsed">): readonly EntryFields[] {
@@ -128,20 +127,13 @@ export function entryFields({ parsed }: Pick<Call, "parsed">): readonly EntryFie
 }
 
 export function entryOf(fields: EntryFields): BatchEntry {
-  const attributes: Record<string, { name?: string; value?: string }> = {};
-  for (const [field, value] of fields) {
-    const [, number, part] = ATTRIBUTE_FIELD.exec(field) ?? [];
-    if (number === undefined) continue;
-    const known = attributes[number] ?? {};
-    attributes[number] = part === "Name" ? { ...known, name: value } : { ...known, value };
+  const attributes: Record<string, string> = {};
+  for (const [field, name] of fields) {
+    const entry = ATTRIBUTE_NAME.exec(field)?.[1];
+    const value = (type: string) => fields.get(`${entry}.Value.${type}Value`);
+    if (entry !== undefined) attributes[name] = value("String") ?? value("Binary") ?? "";
   }
-  return {
-    id: fields.get("Id") ?? "",
-    message: fields.get("Message") ?? "",
-    attributes: Object.fromEntries(
-      Object.values(attributes).map(({ name = "", value = "" }) => [name, value]),
-    ),
-  };
+  return { id: fields.get("Id") ?? "", message: fields.get("Message") ?? "", attributes };
 }
 
 /** The entries of a PublishBatch call, in its order; none for any other call. */

@@ -258,13 +258,8 @@ async function reset(system: System, killAll: () => void): Promise<void> {
   for (const source of sources) await messaging.withShortPolls(source.pause());
   await system.sweeper.idle();
   const { events, deadLetters, undelivered, notifications, subscriberQueues } = messaging;
-  for (const queue of [
-    events,
-    deadLetters,
-    undelivered,
-    notifications,
-    ...Object.values(subscriberQueues),
-  ]) {
+  const queues = [events, deadLetters, undelivered, notifications];
+  for (const queue of [...queues, ...Object.values(subscriberQueues)]) {
     await clients.sqs.send(new PurgeQueueCommand({ QueueUrl: queue.url }));
   }
   system.notifications.forget();

@@ -1,4 +1,6 @@
 import { createPage } from "@todoke/functions/page";
+import { messageOf } from "../base/usage-error.ts";
+import { escapeXml } from "../faults/wire.ts";
 
 /**
  * Serves the page as the deployed function does, or a placeholder while there is no build.
@@ -14,14 +16,11 @@ export function servePage(
       answer = createPage(folder).fetch;
     },
     (error: unknown) => {
-      const why = String(error instanceof Error ? error.message : error);
-      answer = () => placeholder(500, `${FAILED}<pre>${why.replace(/[&<>]/g, escaped)}</pre>`);
+      answer = () => placeholder(500, `${FAILED}<pre>${escapeXml(messageOf(error))}</pre>`);
     },
   );
   return (request) => answer(request);
 }
-
-const escaped = (character: string) => `&#${character.charCodeAt(0)};`;
 
 const placeholder = (status: number, html: string): Response =>
   new Response(

@@ -44,13 +44,14 @@ test("an engine that finds its port in use is started on another", async ({ skip
 describe.each(engines)("on $title", (under) => {
   describe.skipIf(under.isSkipped)("tables", () => {
     let engine: RunningDynamoDb;
+    let client: ReturnType<typeof clientFor>;
     beforeAll(async () => {
       engine = await startDynamoDb(planOf(under));
+      client = clientFor(engine.url);
     });
     afterAll(() => engine?.stop());
 
     test("are created as declared, and not changed by a second start", async () => {
-      const client = clientFor(engine.url);
       await createTables(client, tables);
       await createTables(client, tables);
       const { Table } = await client.send(new DescribeTableCommand({ TableName: "Invoices" }));
@@ -76,7 +77,6 @@ describe.each(engines)("on $title", (under) => {
     const note = { id: "n-1", area: "kanto", topic: "tea" };
 
     test("get a new global index, which holds their stored rows", async () => {
-      const client = clientFor(engine.url);
       await createTables(client, { Notes: notes });
       await client.send(new PutCommand({ TableName: "Notes", Item: note }));
       const globalIndexes = { byArea: { hashKey: "area" } };
@@ -88,7 +88,6 @@ describe.each(engines)("on $title", (under) => {
     });
 
     test("work without an index that has a composite key, and each start says so", async () => {
-      const client = clientFor(engine.url);
       const Composite = {
         ...notes,
         fields: { id: "string", area: "string", topic: "string" },
@@ -111,9 +110,7 @@ describe.each(engines)("on $title", (under) => {
     });
 
     test("with other keys are refused, not replaced", async () => {
-      const client = clientFor(engine.url);
-      const before = { fields: { id: "string" }, primaryIndex: { hashKey: "id" } } as const;
-      await createTables(client, { Customers: before });
+      await createTables(client, { Customers: notes });
       const now = { fields: { name: "string" }, primaryIndex: { hashKey: "name" } } as const;
       await expect(createTables(client, { Customers: now })).rejects.toThrow(
         "The stored table Customers has other keys (id) than declared (name)",
@@ -136,12 +133,10 @@ test("an engine that is killed is started again, at the same address, with its d
 
   const { pid: first = 0 } = engine;
   process.kill(first, "SIGKILL");
-  await expect.poll(() => engine.pid, { timeout: 20_000 }).not.toBe(first);
+  await expect.poll(() => engine.pid).not.toBe(first);
   const Key = { customer: "鈴木", number: 1 };
   const read = () => client.send(new GetCommand({ TableName: "Invoices", Key }));
-  await expect
-    .poll(async () => (await read().catch(() => undefined))?.Item, { timeout: 20_000 })
-    .toEqual(Item);
+  await expect.poll(async () => (await read()).Item).toEqual(Item);
   expect(onRestart).toHaveBeenCalledOnce();
 
   const { pid: second = 0 } = engine;

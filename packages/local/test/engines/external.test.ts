@@ -1,7 +1,7 @@
 import { ListTablesCommand } from "@aws-sdk/client-dynamodb";
 import { GetQueueUrlCommand, SQSClient } from "@aws-sdk/client-sqs";
 import { beforeAll, expect, onTestFinished, test } from "vitest";
-import { localCredentials } from "../../src/base/clients.ts";
+import { clientConfig } from "../../src/base/clients.ts";
 import { type LocalAws, startAws } from "../../src/engines/aws.ts";
 import { checkEngine } from "../../src/engines/engine-check.ts";
 import { pass } from "../../src/faults/gateway.ts";
@@ -61,11 +61,7 @@ test("the start refuses an engine without PartiQL in one line, and runs on a com
 });
 
 test.each(["ap-northeast-1", "eu-central-1"])("a client in %s finds the queue", async (region) => {
-  const sqs = new SQSClient({
-    region,
-    endpoint: aws.gateway.endpointFor("user"),
-    credentials: localCredentials,
-  });
+  const sqs = new SQSClient({ ...clientConfig(aws.gateway.endpointFor("user")), region });
   const { QueueUrl } = await sqs.send(new GetQueueUrlCommand({ QueueName: "todoke-events" }));
   expect(QueueUrl).toBe(aws.messaging.events.url);
 });

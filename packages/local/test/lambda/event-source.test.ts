@@ -67,7 +67,7 @@ async function serve(
     },
     drained: () =>
       expect
-        .poll(() => messaging.inspect(messaging.events), { timeout: 20_000 })
+        .poll(() => messaging.inspect(messaging.events))
         .toEqual({ ready: 0, delayed: 0, inflight: 0 }),
   };
 }
@@ -82,17 +82,8 @@ test("only the messages that the handler reports are redelivered", async () => {
   const { send, drained, batches } = await serve(FAIL_FIRST_TIME);
   await send("a", "b!", "c", "d!");
   await drained();
-  const receives = batches
-    .flat()
-    .toSorted(([a, one], [b, other]) => `${a}${one}`.localeCompare(`${b}${other}`));
-  expect(receives).toEqual([
-    ["a", "1"],
-    ["b!", "1"],
-    ["b!", "2"],
-    ["c", "1"],
-    ["d!", "1"],
-    ["d!", "2"],
-  ]);
+  const receives = batches.flat().map((receive) => receive.join(" "));
+  expect(receives.toSorted()).toEqual(["a 1", "b! 1", "b! 2", "c 1", "d! 1", "d! 2"]);
 });
 
 test("a batch whose process dies is redelivered as a whole, although its work was done", async () => {

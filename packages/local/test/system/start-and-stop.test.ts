@@ -1,4 +1,4 @@
-import { writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { describe, expect, test } from "vitest";
 import { freeAddress } from "../../src/engines/dynamodb.ts";
@@ -33,8 +33,10 @@ describe("npm start leaves no process and no port behind", () => {
 });
 
 test("an interrupted run says where its state is kept", async () => {
-  const command = start("--once --sns-down 600", await stateDirectory());
-  await expect.poll(command.output, { timeout: 60_000 }).toContain("SNS refuses");
+  const state = await stateDirectory();
+  const command = start("--once --sns-down 600", state);
+  const log = () => readFileSync(`${state}/functions.log`, "utf8");
+  await expect.poll(log, { timeout: 60_000 }).toContain("left-pending");
   command.interrupt();
   await command.ended();
   expect(command.output()).toContain("Interrupted. The state is kept in ");

@@ -29,5 +29,5 @@ test("every route gets index.html, and only hashed assets are cached", async () 
 test("a failed build shows its error as escaped text", async () => {
   const page = servePage(Promise.reject(new Error("Expected </div>")));
   await expect.poll(async () => (await page(get("/"))).status).toBe(500);
-  expect(await (await page(get("/"))).text()).toContain("<pre>Expected &#60;/div&#62;</pre>");
+  expect(await (await page(get("/"))).text()).toContain("<pre>Expected &lt;/div&gt;</pre>");
 });
