@@ -1,56 +1,31 @@
 import {
-  BatchExecuteStatementCommand,
-  type BatchExecuteStatementInput,
-  type BatchExecuteStatementOutput,
   type TransactWriteItem,
   TransactWriteItemsCommand,
   type TransactWriteItemsInput,
   UpdateItemCommand,
 } from "@aws-sdk/client-dynamodb";
-import {
-  PublishBatchCommand,
-  type PublishBatchInput,
-  type PublishBatchResponse,
-} from "@aws-sdk/client-sns";
-import {
-  SendMessageBatchCommand,
-  type SendMessageBatchRequest,
-  type SendMessageBatchResult,
-} from "@aws-sdk/client-sqs";
-import type { Json } from "@todoke/core/base/json";
 import { daysToSeconds } from "@todoke/core/base/limits";
 import type { TimeLeft } from "@todoke/core/base/time";
-import type { EventResult } from "@todoke/core/consumer/process";
-import type { EventType, ReadPayload } from "@todoke/core/definition/event";
 import { isReceiptKey } from "@todoke/core/inbox/receipt";
-import type { Message } from "@todoke/core/messages/message";
-import type {
-  Recordable,
-  Recorder,
-  RecordOutcome,
-  RecordOutcomes,
-} from "@todoke/core/recording/record";
+import type { Recorder, RecordOutcome, RecordOutcomes } from "@todoke/core/recording/record";
 import type { SqlEvent } from "@todoke/core/recording/sql";
 import type { Decorators, System } from "./wiring.ts";
 
 // Building blocks for planted bugs, and for the explorer's model of version 0.1.
 
 /** Handles one call to AWS. It can change the input or the answer, or not call `send` at all. */
-type Interceptor<Input, Output> = (
+type Interceptor<Input> = (
   input: Input,
-  send: (input: Input) => Promise<Output>,
+  send: (input: Input) => Promise<object>,
   system: System,
-) => Promise<Output>;
+) => Promise<object>;
 
 /** Makes decorators for one command of an SDK client. */
 export const intercept =
-  <Input, Output = object>(
-    client: "dynamodb" | "sns" | "sqs",
-    Command: new (input: Input) => { readonly input: Input },
-  ) =>
-  (interceptor: Interceptor<Input, Output>): Decorators => ({
+  <Input>(client: "dynamodb" | "sqs", Command: new (input: Input) => { readonly input: Input }) =>
+  (interceptor: Interceptor<Input>): Decorators => ({
     [client]: (
-      real: { send(command: unknown, options: unknown): Promise<Output> },
+      real: { send(command: unknown, options: unknown): Promise<object> },
       system: () => System,
     ) => ({
       send: (command: unknown, options: unknown) =>
@@ -64,18 +39,6 @@ export const onTransaction = intercept<TransactWriteItemsInput>(
   "dynamodb",
   TransactWriteItemsCommand,
 );
-export const onStatements = intercept<BatchExecuteStatementInput, BatchExecuteStatementOutput>(
-  "dynamodb",
-  BatchExecuteStatementCommand,
-);
-export const onPublish = intercept<PublishBatchInput, PublishBatchResponse>(
-  "sns",
-  PublishBatchCommand,
-);
-export const onSendMessages = intercept<SendMessageBatchRequest, SendMessageBatchResult>(
-  "sqs",
-  SendMessageBatchCommand,
-);
 
 /** Replaces each item of each transaction. An empty array removes the item. */
 export const mapItems = (
@@ -85,7 +48,7 @@ export const mapItems = (
     send({ TransactItems: TransactItems.flatMap((item) => change(item, system)) }),
   );
 
-export const isReceipt = ({ Put }: TransactWriteItem): boolean =>
+const isReceipt = ({ Put }: TransactWriteItem): boolean =>
   isReceiptKey(Put?.Item?.event_id?.S ?? "");
 
 /** The value of a TTL attribute. */
@@ -116,54 +79,11 @@ export const mapEvents = (change: (event: SqlEvent) => SqlEvent): Decorators => 
 });
 
 /** Changes the outcomes of recording. */
-export const mapOutcomes = (
-  change: (outcome: RecordOutcome, event: Recordable) => RecordOutcome,
-): Decorators => ({
+export const mapOutcomes = (change: (outcome: RecordOutcome) => RecordOutcome): Decorators => ({
   sqlRecorder: (real) => ({
     async record(groups, timeLeft) {
       const outcomes = [...(await real.record(groups, timeLeft))];
-      return new Map(outcomes.map(([event, outcome]) => [event, change(outcome, event)]));
-    },
-  }),
-});
-
-/** Replaces members of each event definition. */
-export const mapDefinitions = (change: (real: EventType) => Partial<EventType>): Decorators => ({
-  registry: (real) => ({
-    find(type) {
-      const definition = real.find(type);
-      return definition && { ...definition, ...change(definition) };
-    },
-  }),
-});
-
-type Parsed = Extract<ReadPayload, { kind: "read" }>;
-
-/** Replaces members of each event that its schema has accepted. */
-export const mapParsed = (
-  change: (real: Parsed, payload: Json, message: Message) => Partial<Parsed>,
-): Decorators =>
-  mapDefinitions((real) => ({
-    read(payload, message) {
-      const parsed = real.read(payload, message);
-      return parsed.kind === "read" ? { ...parsed, ...change(parsed, payload, message) } : parsed;
-    },
-  }));
-
-/** Lets SQS delete the messages of these events, although the consumer asked for a redelivery. */
-export const deletesMessagesIf = (
-  matches: (event: EventResult, all: readonly EventResult[]) => boolean,
-): Decorators => ({
-  handler: (real) => ({
-    async process(records) {
-      const result = await real.process(records);
-      const deleted = result.events
-        .filter((event) => matches(event, result.events))
-        .map(({ messageId }) => messageId);
-      return {
-        ...result,
-        failedMessageIds: result.failedMessageIds.filter((id) => !deleted.includes(id)),
-      };
+      return new Map(outcomes.map(([event, outcome]) => [event, change(outcome)]));
     },
   }),
 });

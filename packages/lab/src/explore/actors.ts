@@ -8,13 +8,14 @@ import { runJobs } from "@todoke/api/scheduled/jobs";
 import { isJsonObject } from "@todoke/core/base/json";
 import { limits } from "@todoke/core/base/limits";
 import type { EventResult } from "@todoke/core/consumer/process";
+import type { EventType, Registry } from "@todoke/core/definition/event";
 import { toQueueAttributes } from "@todoke/core/messages/attributes";
 import type { QueueRecord } from "@todoke/core/messages/message";
 import { handleNotification } from "@todoke/core/subscriber/subscriber";
 import { type SweepReport, sweep } from "@todoke/core/sweeper/sweep";
 import { migrateReceipts } from "@todoke/core/upgrades/receipt-migration";
 import { sqlWrite } from "@todoke/postgres/write";
-import { mapParsed, withoutReceipts, withSubscriberTtl } from "../decorators.ts";
+import { withoutReceipts, withSubscriberTtl } from "../decorators.ts";
 import { createLabRegistry } from "../domain.ts";
 import { Thing } from "../things.ts";
 import { type Decorators, type System, wire } from "../wiring.ts";
@@ -37,6 +38,27 @@ const VERSION_0_1: Decorators = {
   recorder: (real) => ({ plan: ({ digest: _, ...row }, ...rest) => real.plan(row, ...rest) }),
 };
 
+/** These definitions can crash the process, and add its version to each notification. */
+function registryOf(process: Process, registry: Registry): Registry {
+  const attributes = { version: process.version ?? "current" };
+  const adapt = (definition: EventType): EventType => ({
+    ...definition,
+    read(payload, message) {
+      const parsed = definition.read(payload, message);
+      if (parsed.kind !== "read") return parsed;
+      if (isJsonObject(payload) && payload.note === CRASHING) process.isCrashing = true;
+      return { ...parsed, notify: (context) => ({ ...parsed.notify(context), attributes }) };
+    },
+  });
+  return {
+    ...registry,
+    find(type) {
+      const definition = registry.find(type);
+      return definition && adapt(definition);
+    },
+  };
+}
+
 function start(
   world: World,
   kind: ProcessKind,
@@ -44,14 +66,10 @@ function start(
   options: ProcessOptions,
   body: (system: System, process: Process) => Promise<unknown>,
 ): Promise<void> {
-  const { version = "current" } = options;
   return world.start(kind, what, options, (ports, database, process) => {
     const registry = createLabRegistry((payment) => sqlWrite(database, (tx: Tx) => tx(payment)));
-    const app = mapParsed((real, payload) => {
-      if (isJsonObject(payload) && payload.note === CRASHING) process.isCrashing = true;
-      return { notify: (context) => ({ ...real.notify(context), attributes: { version } }) };
-    });
-    return body(wire(ports, registry, [app, version === "0.1" ? VERSION_0_1 : world.bug]), process);
+    const decorators = options.version === "0.1" ? VERSION_0_1 : world.bug;
+    return body(wire(ports, registryOf(process, registry), [decorators]), process);
   });
 }
 

@@ -6,7 +6,7 @@ import { resolveDynamoDb } from "@todoke/local/engines/dynamodb";
 import pMap from "p-map";
 import { bundleProcesses } from "../bundles.ts";
 import { columns, intoFolder, readFlags } from "../cli.ts";
-import { bugs } from "../mutants/bugs.ts";
+import { chooseBugs } from "../mutants/choose.ts";
 import { resultJson } from "../result-json.ts";
 import { type CellResult, NOT_REACHED, runCell } from "./cell.ts";
 import { startDeployment } from "./deployment.ts";
@@ -64,11 +64,7 @@ export async function matrixCommand(args: readonly string[]): Promise<number> {
     return 0;
   }
   const chosen = chooseCells(flags.cell ?? (flags.quick ? QUICK : ["*"]));
-  const bug =
-    flags.bug === undefined ? undefined : bugs.find(({ name }) => name.includes(flags.bug ?? ""));
-  if (flags.bug !== undefined && bug === undefined) {
-    throw new UsageError(`There is no bug "${flags.bug}"; npm run lab -- mutants lists them`);
-  }
+  const [bug] = flags.bug === undefined ? [] : chooseBugs(flags.bug);
   return intoFolder(flags.output, async (folder) => {
     const results = await runMatrix(chosen, folder, bug?.name);
     return printMatrix(chosen, results);

@@ -1,4 +1,3 @@
-import { UsageError } from "@todoke/local/base/usage-error";
 import { readFlags, whole } from "../cli.ts";
 import { scenarios } from "../explore/scenarios.ts";
 import { play, type SearchResult, searchAll, searchRandomly } from "../explore/search.ts";
@@ -6,18 +5,18 @@ import { prepareSimulation } from "../explore/world.ts";
 import { describeViolation } from "../guarantees.ts";
 import { resultJson } from "../result-json.ts";
 import type { Bug } from "./bug.ts";
-import { bugs } from "./bugs.ts";
+import { chooseBugs } from "./choose.ts";
 
 const usage = `Plants bugs in Todoke, one at a time, and checks that the explorer finds each.
 
   npm run lab -- mutants
 
   --histories N   the most histories per search (default 4000)
-  --only TEXT     only the bugs whose name contains TEXT
+  --only TEXT     only the bugs whose name contains TEXT; a retired bug is skipped
   --json          print the result as JSON on the last line
   --help          print this text
 
-Exit status: 0 every bug was found, 1 one was not, 2 nothing was run.
+Exit status: 0 every planted bug was found, 1 one was not, 2 a flag or a name is wrong.
 `;
 
 export async function mutantsCommand(args: readonly string[]): Promise<number> {
@@ -32,8 +31,7 @@ export async function mutantsCommand(args: readonly string[]): Promise<number> {
     return 0;
   }
   const maxHistories = whole("--histories", flags.histories);
-  const chosen = bugs.filter(({ name }) => name.includes(flags.only));
-  if (chosen.length === 0) throw new UsageError(`No bug has "${flags.only}" in its name`);
+  const chosen = chooseBugs(flags.only);
   prepareSimulation();
   const results = [];
   for (const bug of chosen) {

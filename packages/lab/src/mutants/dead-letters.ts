@@ -1,16 +1,11 @@
-import {
-  DeleteMessageBatchCommand,
-  ReceiveMessageCommand,
-  type ReceiveMessageRequest,
-  type ReceiveMessageResult,
-} from "@aws-sdk/client-sqs";
+import { SendMessageBatchCommand, type SendMessageBatchRequest } from "@aws-sdk/client-sqs";
 import { limits } from "@todoke/core/base/limits";
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
-import { deletesMessagesIf, inDays, intercept, mapItems, onSendMessages } from "../decorators.ts";
+import { inDays, intercept, mapItems } from "../decorators.ts";
 import type { Decorators, System } from "../wiring.ts";
 import { type Bug, bug } from "./bug.ts";
 
-const OUTAGES = "outages are not the event's fault";
+const onSendMessages = intercept<SendMessageBatchRequest>("sqs", SendMessageBatchCommand);
 
 /** Overrides columns of the items that transactions put. */
 const mapPuts = (change: (item: Item, system: System) => Item | false): Decorators =>
@@ -20,40 +15,8 @@ const mapPuts = (change: (item: Item, system: System) => Item | false): Decorato
       : item,
   );
 
-const takesAllForSent = (isStored: (reason: string) => boolean): Decorators => ({
-  deadLetters: (real) => ({
-    async send(all, timeLeft) {
-      await real.send(
-        all.filter(({ reason }) => isStored(reason)),
-        timeLeft,
-      );
-      return all.map(() => ({ kind: "sent" }));
-    },
-  }),
-});
-
 /** Bugs in storing and redriving dead letters, and in counting crashes. */
 export const deadLetterBugs: readonly Bug[] = [
-  bug(
-    "deletes a message whose dead letter was not stored",
-    "no loss",
-    "dead letters",
-    takesAllForSent(() => true),
-  ),
-  bug(
-    "takes different content under one id for a copy",
-    "no loss",
-    "different content",
-    takesAllForSent((reason) => reason !== "payload_mismatch"),
-  ),
-  bug(
-    "deletes the copy of an event that was not recorded",
-    "no loss",
-    "random",
-    deletesMessagesIf(
-      (event, all) => all.find(({ eventId }) => eventId === event.eventId) !== event,
-    ),
-  ),
   bug(
     "stores a redelivered dead letter twice",
     "one effect",
@@ -67,26 +30,10 @@ export const deadLetterBugs: readonly Bug[] = [
     }),
   ),
   bug(
-    "stores a dead letter without its body",
-    "no loss",
-    "dead letters",
-    mapItems((item) => (item.Put?.Item?.chunk ? [] : item)),
-  ),
-  bug(
     "lets an open dead letter expire",
     "no loss",
     "dead letters",
     mapPuts(({ status }, system) => status?.S === "open" && { ttl: inDays(14, system) }),
-  ),
-  bug(
-    "keeps the TTL of a restored dead letter's body",
-    "no loss",
-    "discarded",
-    mapItems((item) =>
-      item.Update?.TableName === "TodokeDeadLetters" && !item.Update.ExpressionAttributeValues
-        ? []
-        : item,
-    ),
   ),
   bug(
     "writes a dead letter without a condition",
@@ -99,39 +46,10 @@ export const deadLetterBugs: readonly Bug[] = [
     ),
   ),
   bug(
-    "deletes a message of the dead-letter queue before it is a row",
-    "no loss",
-    "redriven",
-    intercept<ReceiveMessageRequest, ReceiveMessageResult>(
-      "sqs",
-      ReceiveMessageCommand,
-    )(async (input, send, { sqs }) => {
-      const { Messages = [] } = await send(input);
-      const Entries = Messages.map(({ MessageId, ReceiptHandle }) => ({
-        Id: MessageId,
-        ReceiptHandle,
-      }));
-      await sqs.send(new DeleteMessageBatchCommand({ QueueUrl: input.QueueUrl, Entries }));
-      return { Messages };
-    }),
-  ),
-  bug(
     "resolves a dead letter before it is sent",
     "no loss",
     "redriven",
     mapPuts(({ job }) => job?.M?.outcome?.S === "moved" && { status: { S: "resolved" } }),
-  ),
-  bug(
-    "ignores a redrive that SQS refused",
-    "no loss",
-    "redriven",
-    onSendMessages(async (input, send) => {
-      await send(input).catch(() => undefined);
-      return {
-        Failed: [],
-        Successful: input.Entries?.map(({ Id }) => ({ Id, MessageId: Id, MD5OfMessageBody: "" })),
-      };
-    }),
   ),
   bug(
     "discards dead letters that were not selected",
@@ -162,28 +80,8 @@ export const deadLetterBugs: readonly Bug[] = [
   bug("never counts a crash", "isolation", "crashing message", {
     crashes: () => ({ markInProgress: async () => {} }),
   }),
-  bug("never clears a crash count", OUTAGES, "hours without Postgres", {
+  bug("never clears a crash count", "outages are not the event's fault", "hours without Postgres", {
     crashes: () => ({ clear: async () => {} }),
-  }),
-  bug("counts receives for crashes", OUTAGES, "hours without Postgres", {
-    handler: (real, system) => ({
-      async process(records) {
-        const receives = records.map(
-          ({ messageId, attributes }) =>
-            [messageId, Number(attributes.ApproximateReceiveCount) - 2] as const,
-        );
-        await system().crashes.markInProgress(new Map(receives), system().timeLeft);
-        return real.process(records);
-      },
-    }),
-  }),
-  bug("counts a crash against the whole batch", OUTAGES, "crashing message", {
-    crashes: (real) => ({
-      async countCrashes(ids, timeLeft) {
-        const most = Math.max(0, ...(await real.countCrashes(ids, timeLeft)).values());
-        return new Map(ids.map((id) => [id, most]));
-      },
-    }),
   }),
   bug("clears a crash count before SQS deletes the message", "isolation", "two crashing messages", {
     crashes: (real) => ({

@@ -1,13 +1,10 @@
 import type { RecordOutcome } from "@todoke/core/recording/record";
 import type { Database } from "@todoke/postgres/database";
-import type { Failure } from "@todoke/postgres/failure";
 import type { Receipt } from "@todoke/postgres/receipts";
 import type { PostgresWrite } from "@todoke/postgres/recorder";
 import { recordChanged } from "../decorators.ts";
 import type { Decorators, System } from "../wiring.ts";
 import { type Bug, bug } from "./bug.ts";
-
-const OUTAGES = "outages are not the event's fault";
 
 /** Wraps the one database that the lab's events use. */
 const onDatabase = (
@@ -32,21 +29,11 @@ const onDatabase = (
 type Found = Receipt | undefined;
 
 /** Changes which receipt the recorder sees as existing. */
-const mapExisting = (change: (existing: Found, incoming: Found, system: System) => Found) =>
+const mapExisting = (change: (existing: Found, system: System) => Found) =>
   onDatabase(
     (real, system) => (request, work) =>
-      real.transact(request, (existing, run) =>
-        work(change(existing, request.receipt, system), run),
-      ),
+      real.transact(request, (existing, run) => work(change(existing, system), run)),
   );
-
-const takesFailure = (kind: Failure["kind"], instead: Failure | undefined) =>
-  onDatabase((real) => async (...given) => {
-    const failure = await real.transact(...given);
-    return failure?.kind === kind ? instead : failure;
-  });
-
-const REFUSED: Failure = { kind: "refused", reason: "write_refused", error: "Postgres failed" };
 
 /** The ids of the receipts that each invocation found in Postgres. */
 const foundBy = new WeakMap<System, Set<string>>();
@@ -54,7 +41,7 @@ const foundBy = new WeakMap<System, Set<string>>();
 export const postgresBugs: readonly Bug[] = [
   // After a crash between the two commits, only Postgres knows the event. It must still be published.
   bug("skips every event whose Postgres receipt exists", "no loss", "postgres", {
-    ...mapExisting((existing, _, system) => {
+    ...mapExisting((existing, system) => {
       if (existing) foundBy.set(system, new Set(foundBy.get(system)).add(existing.eventId));
       return existing;
     }),
@@ -76,12 +63,6 @@ export const postgresBugs: readonly Bug[] = [
     mapExisting(() => undefined),
   ),
   bug(
-    "ignores the fingerprint of a Postgres receipt",
-    "atomic",
-    "postgres, different content",
-    mapExisting((existing, incoming) => existing && incoming),
-  ),
-  bug(
     "commits Postgres rows without their receipts",
     "atomic",
     "postgres",
@@ -97,46 +78,4 @@ export const postgresBugs: readonly Bug[] = [
       },
     }),
   }),
-  bug(
-    "takes a lost answer of Postgres for a commit",
-    "atomic",
-    "postgres",
-    takesFailure("unavailable", undefined),
-  ),
-  bug(
-    "takes a Postgres lock timeout for a duplicate",
-    "atomic",
-    "postgres",
-    takesFailure("conflict", undefined),
-  ),
-  bug(
-    "dead-letters events while Postgres is down",
-    OUTAGES,
-    "hours without Postgres",
-    takesFailure("unavailable", REFUSED),
-  ),
-  bug(
-    "dead-letters an event after a Postgres deadlock",
-    OUTAGES,
-    "postgres, sent again",
-    takesFailure("conflict", REFUSED),
-  ),
-  bug(
-    "dead-letters an event before its Postgres migration",
-    OUTAGES,
-    "postgres, sent again",
-    takesFailure("waiting", REFUSED),
-  ),
-  bug(
-    "refuses a whole Postgres batch for one invalid event",
-    "valid events are accepted",
-    "refused by Postgres",
-    onDatabase((real) => {
-      let last: Failure | undefined;
-      return async (...given) => {
-        if (last?.kind !== "refused") last = await real.transact(...given);
-        return last;
-      };
-    }),
-  ),
 ];

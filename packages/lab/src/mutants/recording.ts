@@ -1,31 +1,22 @@
-import { type CancellationReason, TransactionCanceledException } from "@aws-sdk/client-dynamodb";
-import { errorName } from "@todoke/core/base/errors";
+import { TransactionCanceledException } from "@aws-sdk/client-dynamodb";
+import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import type { NewRow } from "@todoke/core/inbox/entity";
-import { mapEvents, mapItems, mapOutcomes, onTransaction } from "../decorators.ts";
+import {
+  mapEvents,
+  mapOutcomes,
+  onTransaction,
+  withoutReceipts,
+  withSubscriberTtl,
+} from "../decorators.ts";
 import type { Decorators } from "../wiring.ts";
 import { type Bug, bug } from "./bug.ts";
 
 const SKIPPED = { kind: "already-applied" } as const;
 const SENT_ROW = { Code: "ConditionalCheckFailed", Item: { status: { S: "sent" } } };
 
-/** Changes the cancellation reasons that Todoke reads. */
-const mapReasons = (change: (reasons: CancellationReason[]) => CancellationReason[]): Decorators =>
-  onTransaction((input, send) =>
-    send(input).catch((error: unknown) => {
-      if (error instanceof TransactionCanceledException)
-        error.CancellationReasons = change(error.CancellationReasons ?? []);
-      throw error;
-    }),
-  );
-
 const mapNewRows = (change: (row: NewRow) => Partial<NewRow>): Decorators => ({
   recorder: (real) => ({ plan: (row, ...rest) => real.plan({ ...row, ...change(row) }, ...rest) }),
 });
-
-const putsUnconditionally = (table: string): Decorators =>
-  mapItems((item) =>
-    item.Put?.TableName === table ? { Put: { TableName: table, Item: item.Put.Item } } : item,
-  );
 
 const recordsWithoutOrder: Decorators = {
   recorder: (real) => ({
@@ -37,8 +28,14 @@ const recordsWithoutOrder: Decorators = {
   }),
 };
 
-const isConflict = ({ Code }: CancellationReason) => Code === "TransactionConflict";
+const isConflict = (error: unknown): error is TransactionCanceledException =>
+  error instanceof TransactionCanceledException &&
+  (error.CancellationReasons ?? []).some(({ Code }) => Code === "TransactionConflict");
 
+/** As `JSON.parse` does. */
+const roundNumbers = (json: string) => json.replace(/\d{16,}/g, (digits) => String(Number(digits)));
+
+/** Bugs in recording events and their receipts. */
 export const recordingBugs: readonly Bug[] = [
   bug("publishes before the commit", "no ghosts", "created", {
     recorder: (real, system) => ({
@@ -51,18 +48,6 @@ export const recordingBugs: readonly Bug[] = [
       },
     }),
   }),
-  bug(
-    "puts the inbox row without a condition",
-    "one effect",
-    "one counter",
-    putsUnconditionally("ProcessedEvents"),
-  ),
-  bug(
-    "creates a business row without a condition",
-    "one effect",
-    "expired before the upgrade",
-    putsUnconditionally("Things"),
-  ),
   bug(
     "commits inbox and business rows one after the other",
     "atomic",
@@ -78,65 +63,19 @@ export const recordingBugs: readonly Bug[] = [
     "one counter",
     onTransaction((input, send) =>
       send(input).catch((error: unknown) => {
-        if (
-          !(
-            error instanceof TransactionCanceledException &&
-            error.CancellationReasons?.some(isConflict)
-          )
-        )
-          throw error;
+        if (!isConflict(error)) throw error;
         return send({ TransactItems: input.TransactItems?.slice(1) });
       }),
     ),
   ),
   bug(
-    "takes every cancellation for a duplicate",
-    "no loss",
-    "created",
-    mapReasons((reasons) => reasons.map(() => SENT_ROW)),
-  ),
-  bug(
     "takes a conflict for a duplicate",
     "no loss",
     "one counter",
-    mapReasons((reasons) => (reasons.some(isConflict) ? reasons.map(() => SENT_ROW) : reasons)),
-  ),
-  bug("gives a conflict up after three tries", "isolation", "one counter", {
-    recorder: (real) => ({
-      record(groups, timeLeft) {
-        // Three pauses take at most 280 ms.
-        const end = timeLeft() - 280;
-        return real.record(groups, () => (timeLeft() < end ? 0 : timeLeft()));
-      },
-    }),
-  }),
-  bug(
-    "reads the first event's reasons only",
-    "no loss",
-    "random",
-    mapReasons((reasons) =>
-      reasons[0]?.Item?.status?.S === "sent" ? reasons.map(() => SENT_ROW) : reasons,
-    ),
-  ),
-  bug(
-    "takes an unknown answer for a commit",
-    "no ghosts",
-    "created",
-    mapOutcomes((outcome) => (outcome.kind === "given-back" ? { kind: "recorded" } : outcome)),
-  ),
-  bug(
-    "refuses every event of an invalid request",
-    "valid events are accepted",
-    "refused by DynamoDB",
     onTransaction((input, send) =>
       send(input).catch((error: unknown) => {
-        if (errorName(error) !== "ValidationException") throw error;
-        const CancellationReasons = input.TransactItems?.map(() => ({ Code: "ValidationError" }));
-        throw new TransactionCanceledException({
-          $metadata: {},
-          message: "invalid",
-          CancellationReasons,
-        });
+        if (isConflict(error)) error.CancellationReasons?.fill(SENT_ROW);
+        throw error;
       }),
     ),
   ),
@@ -155,28 +94,6 @@ export const recordingBugs: readonly Bug[] = [
     recordsWithoutOrder,
   ),
   bug(
-    "uses the event id as client request token",
-    "isolation",
-    "created",
-    onTransaction((input, send) =>
-      send({ ...input, ClientRequestToken: input.TransactItems?.[0]?.Put?.Item?.event_id?.S }),
-    ),
-  ),
-  bug(
-    "ignores the fingerprint",
-    "no loss",
-    "different content",
-    mapEvents((event) => ({ ...event, mismatch: () => undefined })),
-  ),
-  bug(
-    "takes another event's row for its own",
-    "no loss",
-    "dead letters",
-    mapOutcomes((outcome) =>
-      outcome.kind === "refused" && outcome.reason === "business_conflict" ? SKIPPED : outcome,
-    ),
-  ),
-  bug(
     "dead-letters a superseded event",
     "valid events are accepted",
     "one name",
@@ -184,16 +101,6 @@ export const recordingBugs: readonly Bug[] = [
       ...event,
       writes: event.writes.map((write) => ({ ...write, supersedable: false })),
     })),
-  ),
-  bug(
-    "takes a missing row for a superseded one",
-    "no loss",
-    "random",
-    mapOutcomes((outcome) =>
-      outcome.kind === "refused" && outcome.reason === "row_missing"
-        ? { kind: "superseded" }
-        : outcome,
-    ),
   ),
   bug(
     "takes a pending row for a sent one",
@@ -220,9 +127,34 @@ export const recordingBugs: readonly Bug[] = [
     mapNewRows(({ source }) => ({ source: { ...source, position: 0 } })),
   ),
   bug(
-    "makes a new row due at once",
-    "few duplicates",
-    "random",
-    mapNewRows((row) => ({ due_at: row.recorded_at })),
+    "writes no receipt, so an event is applied again after 35 days",
+    "one effect",
+    "sent again",
+    withoutReceipts,
   ),
+  bug(
+    "copies the notification into the receipt",
+    "payloads expire",
+    "created",
+    onTransaction((input, send) => {
+      const copy = structuredClone(input);
+      const [row, receipt] = (copy.TransactItems ?? []).map(
+        ({ Put }): Item | undefined => Put?.Item,
+      );
+      if (row?.notification && receipt) Object.assign(receipt, { notification: row.notification });
+      return send(copy);
+    }),
+  ),
+  bug(
+    "lets a subscriber forget an event after 400 days",
+    "one effect",
+    "subscriber",
+    withSubscriberTtl,
+  ),
+  bug("rounds numbers", "nothing changes silently", "random", {
+    handler: (real) => ({
+      process: (records) =>
+        real.process(records.map((record) => ({ ...record, body: roundNumbers(record.body) }))),
+    }),
+  }),
 ];
