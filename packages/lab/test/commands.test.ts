@@ -45,6 +45,20 @@ test.each([
   expect(status).toBe(1);
 });
 
+test("the explorer's command adds up scenarios and random histories", async () => {
+  const flags = ["--scenario=fifo", "--surprises=0", "--seed=1", "--histories=2"];
+  const { status, output } = await run("lab", "explore", ...flags);
+  expect(output).toContain("\n3 histories: every guarantee held\n");
+  expect(status).toBe(0);
+});
+
+test("the name of a retired bug is accepted, and the bug does not count as found", async () => {
+  const { status, output } = await run("lab", "mutants", "--only", "ignores split");
+  expect(output).toContain('Not planted: "ignores split"');
+  expect(output).toContain("0 of 0 caught");
+  expect(status).toBe(0);
+});
+
 test("a short soak test keeps every guarantee", SLOW, async () => {
   const { status, output } = await run("lab", "soak", "--minutes", "0.1");
   expect(output.match(/Every guarantee held/g), output).toHaveLength(2);
@@ -70,6 +84,7 @@ test.each([
   [["boundaries", "--case", "H"], 'no case "H"'],
   [["matrix", "--cell", "oracle"], 'No cell is called "oracle"'],
   [["explore", "--seed", "x"], '--seed takes a whole number, not "x"'],
+  [["mutants", "--only", "ignores spilt"], 'No bug has "ignores spilt"'],
   [["report"], "needs --output DIR"],
   [["report", "--output", tmpdir()], "already exists"],
   [["dance"], 'no command "dance"'],

@@ -100,16 +100,22 @@ export const startSubscriber = (
   eventId: string,
   options: ProcessOptions = {},
 ): Promise<void> =>
-  start(world, "subscriber", `receives the notification of ${eventId}`, options, (system) => {
+  start(world, "subscriber", `receives the notification of ${eventId}`, options, async (system) => {
     const count = {
       params: () => Thing.update({ id: eventId }).add({ total: 1 }).params({ table: "Handled" }),
     };
-    return handleNotification(
+    const { kind } = await handleNotification(
       { eventId, eventType: "any", subject: undefined, body: {} },
       (_, { once }) => once([count]),
       system.timeLeft,
       { ...system, name: "lab", tableName: "SubscriberInbox" },
     );
+    // SQS deletes the message after this answer. The redelivery in `drain` would hide the loss.
+    if (kind !== "given-back" && !world.store.rows("Handled").has(eventId))
+      world.judge.violate(
+        "no loss",
+        `the subscriber answers ${kind}, but has not handled ${eventId}`,
+      );
   });
 
 export const startSweeper = (

@@ -1,5 +1,5 @@
 import { EMPTY_KEY } from "../domain.ts";
-import { CRASHING, startImport, startMigration } from "./actors.ts";
+import { CRASHING, startImport, startJobs, startMigration } from "./actors.ts";
 import {
   created,
   documented,
@@ -135,6 +135,17 @@ const publishing = {
       sweep(),
     ],
   },
+  "paused sweeper": {
+    refused: { e1: "transient" },
+    messages: messages(created("e1")),
+    turns: [
+      deliver(),
+      operate({ kind: "pause" }),
+      rowsBecomeDue,
+      sweep(),
+      operate({ kind: "resume" }),
+    ],
+  },
   "stopped event": {
     refused: { e1: "permanent" },
     messages: messages(created("e1")),
@@ -154,6 +165,17 @@ const deadLetters = {
   redriven: {
     movedBySqs: twoEvents,
     turns: [startImport, ...repeat(2, operate({ kind: "redrive", key: "k" })), deliver()],
+  },
+  "continued job": {
+    movedBySqs: messages(created("e1")),
+    turns: [
+      startImport,
+      outage("sqs"),
+      operate({ kind: "redrive" }),
+      recovery,
+      leasesEnd,
+      startJobs,
+    ],
   },
   "redriven on FIFO": {
     fifo: true,
@@ -328,17 +350,18 @@ const producers = {
   },
 } satisfies Record<string, Scenario>;
 
-/** Each is small enough to play every history with one or two surprises. */
-export const scenarios = {
-  ...recording,
-  ...publishing,
-  ...deadLetters,
-  ...receipts,
-  ...postgres,
-  ...producers,
-};
+const kinds = { recording, publishing, deadLetters, receipts, postgres, producers };
 
-export type ScenarioName = keyof typeof scenarios;
+export type ScenarioKind = keyof typeof kinds;
+export type ScenarioName<Kind extends ScenarioKind = ScenarioKind> = {
+  [One in Kind]: keyof (typeof kinds)[One];
+}[Kind];
+
+/** Each is small enough to play every history with one or two surprises. */
+export const scenarios: Readonly<Record<ScenarioName, Scenario>> = Object.assign(
+  {},
+  ...Object.values(kinds),
+);
 
 export const isScenarioName = (name: string): name is ScenarioName =>
   Object.hasOwn(scenarios, name);

@@ -81,7 +81,7 @@ export const leasesEnd = wait(limits.sweepLeaseSeconds * 1.25 + 1, "leases end")
 export const visibilityEnds = wait(limits.visibilitySeconds + 1, "visibility timeouts end");
 
 export const outage =
-  (service: "sns" | "dynamodb" | "postgres"): Turn =>
+  (service: "sns" | "sqs" | "dynamodb" | "postgres"): Turn =>
   (world) => {
     world.log("world", () => `${service} is down`);
     world.down.add(service);
