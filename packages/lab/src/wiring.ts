@@ -3,21 +3,16 @@ import type { SNSClient } from "@aws-sdk/client-sns";
 import type { SQSClient } from "@aws-sdk/client-sqs";
 import type { OperationsContext } from "@todoke/api/base/context";
 import type { Clock, Random, Sleep, TimeLeft } from "@todoke/core/base/time";
-import { type Crashes } from "@todoke/core/consumer/crashes";
-import { type MissingRows } from "@todoke/core/consumer/missing-rows";
-import { type BatchResult } from "@todoke/core/consumer/process";
-import { type DeadLetters } from "@todoke/core/dead-letters/send";
+import type { Crashes } from "@todoke/core/consumer/crashes";
+import type { BatchResult } from "@todoke/core/consumer/process";
 import type { Registry } from "@todoke/core/definition/event";
 import { localTableNames } from "@todoke/core/dynamodb/tables";
 import type { QueueRecord } from "@todoke/core/messages/message";
-import { type Backlog } from "@todoke/core/publishing/backlog";
-import { type Publisher } from "@todoke/core/publishing/publisher";
-import { type Topic } from "@todoke/core/publishing/topic";
-import { type Recorder } from "@todoke/core/recording/record";
-import { type SweepRuns } from "@todoke/core/sweeper/runs";
-import type { Sweeper } from "@todoke/core/sweeper/sweep";
+import type { Backlog } from "@todoke/core/publishing/backlog";
+import type { Topic } from "@todoke/core/publishing/topic";
+import type { Recorder } from "@todoke/core/recording/record";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
-import { wirePublishing } from "@todoke/core/wiring/publishing";
+import { type Publishing, wirePublishing } from "@todoke/core/wiring/publishing";
 
 /** What one invocation gets from outside: simulated in the explorer, real in the crash matrix. */
 export interface Ports {
@@ -33,25 +28,19 @@ export interface Ports {
 }
 
 /** The interfaces that a decorator can wrap. */
-export interface Components extends Pick<Ports, "dynamodb" | "sns" | "sqs"> {
-  readonly registry: Registry;
+export interface Components extends Pick<Ports, "dynamodb" | "sqs"> {
   /** Records in DynamoDB. */
   readonly recorder: Recorder;
   /** Commits in Postgres, then calls `recorder`. */
   readonly sqlRecorder: Recorder;
   readonly topic: Topic;
   readonly backlog: Backlog;
-  readonly publisher: Publisher;
-  readonly deadLetters: DeadLetters;
   readonly crashes: Crashes;
-  readonly missingRows: MissingRows;
-  readonly runs: SweepRuns;
-  readonly sweeper: Sweeper;
   /** The consumer as a whole. */
   readonly handler: { process(records: readonly QueueRecord[]): Promise<BatchResult> };
 }
 
-export type System = Ports & Components & OperationsContext;
+export type System = Ports & Components & OperationsContext & Publishing;
 
 /**
  * Changes Todoke's behaviour from outside. A decorator gets the real component and returns the
@@ -65,30 +54,25 @@ export type Decorators = {
 };
 
 /** Todoke's own wiring, with decorators around its components. */
-export function wire(given: Ports, events: Registry, layers: readonly Decorators[]): System {
+export function wire(given: Ports, registry: Registry, decorators: Decorators): System {
   const components: Partial<Components> = {};
-  function decorate<Real extends object>(name: keyof Components, real: Real): Real {
-    let component = real;
-    for (const layer of layers) {
-      // The wiring passes each component under its own name.
-      const replaced = layer[name]?.(component as never, () => system);
-      if (replaced) component = { ...component, ...replaced };
-    }
+  function decorate<Real extends object>(name: string, real: Real): Real {
+    // The wiring passes each component under its own name.
+    const replaced = decorators[name as keyof Components]?.(real as never, () => system);
+    const component = replaced ? { ...real, ...replaced } : real;
     Object.assign(components, { [name]: component });
     return component;
   }
   const host = {
     ...given,
     dynamodb: decorate("dynamodb", given.dynamodb),
-    sns: decorate("sns", given.sns),
     sqs: decorate("sqs", given.sqs),
-    registry: decorate("registry", events),
+    registry,
     tables: localTableNames,
     component: "lab",
   };
   const publishing = wirePublishing(host, decorate);
   const consumer = wireConsumer(publishing, decorate);
-  decorate("sweeper", { ...publishing, runs: decorate("runs", publishing.runs) });
   decorate("handler", {
     process: (records: readonly QueueRecord[]) => consumer.process(records, given.timeLeft),
   });

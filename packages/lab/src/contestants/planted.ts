@@ -14,13 +14,11 @@ import { counterRaised as inPostgres } from "./todoke-sql.ts";
 
 // Todoke's functions with the bug that PLANTED_BUG names, for `matrix --bug`.
 
-const layers = bugs
-  .filter(({ name }) => name === process.env.PLANTED_BUG)
-  .map((bug) => bug.decorators);
+const decorators = bugs.find(({ name }) => name === process.env.PLANTED_BUG)?.decorators ?? {};
 const registry = createRegistry([process.env.DATABASE_URL ? inPostgres : inDynamoDb]);
 
 const systemOf = (context: Context): System =>
-  wire({ ...operations, timeLeft: () => context.getRemainingTimeInMillis() }, registry, layers);
+  wire({ ...operations, timeLeft: () => context.getRemainingTimeInMillis() }, registry, decorators);
 
 export async function consumer({ Records }: Batch, context: Context): Promise<BatchAnswer> {
   const { failedMessageIds } = await systemOf(context).handler.process(Records);
@@ -31,7 +29,7 @@ export async function sweeper(_: unknown, context: Context): Promise<void> {
   const system = systemOf(context);
   const { timeLeft, tables } = system;
   await Promise.allSettled([
-    sweep(system.sweeper, timeLeft, { trigger: "schedule" }),
+    sweep(system, timeLeft, { trigger: "schedule" }),
     runJobs(system, timeLeft),
     importQueues(system, timeLeft),
     migrateReceipts({ ...system, inbox: tables.ProcessedEvents, ops: tables.Ops }, timeLeft),

@@ -69,7 +69,7 @@ function start(
   return world.start(kind, what, options, (ports, database, process) => {
     const registry = createLabRegistry((payment) => sqlWrite(database, (tx: Tx) => tx(payment)));
     const decorators = options.version === "0.1" ? VERSION_0_1 : world.bug;
-    return body(wire(ports, registryOf(process, registry), [decorators]), process);
+    return body(wire(ports, registryOf(process, registry), decorators), process);
   });
 }
 
@@ -123,8 +123,8 @@ export const startSweeper = (
   options: ProcessOptions = {},
   onReport: (report: SweepReport) => void = () => {},
 ): Promise<void> =>
-  start(world, "sweeper", "starts", options, async ({ sweeper, timeLeft }) => {
-    onReport(await sweep(sweeper, timeLeft, { trigger: "schedule" }));
+  start(world, "sweeper", "starts", options, async (system) => {
+    onReport(await sweep(system, system.timeLeft, { trigger: "schedule" }));
   });
 
 export const startJobs = (world: World): Promise<void> =>
