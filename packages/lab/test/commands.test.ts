@@ -2,15 +2,20 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import { warmBatches } from "../src/bench/warm.ts";
 import { run, SLOW } from "./run.ts";
+
+function temporaryFolder(): string {
+  const folder = mkdtempSync(join(tmpdir(), "todoke-test-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  return folder;
+}
 
 test(
   "killed processes lose and duplicate nothing, with DynamoDB and with Postgres",
   SLOW,
   async () => {
-    const parent = mkdtempSync(join(tmpdir(), "todoke-test-"));
-    onTestFinished(() => rmSync(parent, { recursive: true }));
-    const folder = join(parent, "report");
+    const folder = join(temporaryFolder(), "report");
     const { status, output } = await run("lab", "report", "--quick", "--output", folder);
     expect(output).toContain("B-marker-first            1 → 1      0 → 0      0 → 0");
     expect(output).toContain("G-side-effect-outside-db  0 → 1      0 → 1      1 → 2");
@@ -65,18 +70,26 @@ test("a short soak test keeps every guarantee", SLOW, async () => {
   expect(status).toBe(0);
 });
 
-test("the bench counts three calls for ten events, and measures cold starts", SLOW, async () => {
-  const { status, output } = await run(
-    "bench",
-    "--rounds",
-    "1",
-    "--batches",
-    "1",
-    "--latency",
-    "0",
-  );
-  expect(output).toMatch(/every event new.*\nTodoke +3 +0\.3 .*\nThe pattern by hand +30 +3 /);
-  expect(output).toMatch(/cold start.*\nTodoke( +[1-9]\d*){6}\n/);
+test("the bench counts three calls for ten events", async () => {
+  expect.hasAssertions();
+  const settings = { rounds: 1, batches: 1, latencyMilliseconds: 0, folder: temporaryFolder() };
+  for await (const { figures } of warmBatches(settings)) {
+    expect(figures.slice(0, 2)).toMatchObject([
+      { name: "Todoke", callsPerBatch: 3, callsPerEvent: 0.3 },
+      { name: "The pattern by hand", callsPerBatch: 30, callsPerEvent: 3 },
+    ]);
+    // The other tables run the same code with other batches.
+    break;
+  }
+});
+
+test.each([
+  ["cold", /cold start.*\nTodoke( +[1-9]\d*){6}\n/],
+  ["postgres", /4 consumers on 3 rows.*\nTodoke +[1-9]/],
+])("the bench measures Todoke with --only %s", async (name, expected) => {
+  const flags = ["--rounds=1", "--batches=1", "--latency=0"];
+  const { status, output } = await run("bench", "--only", name, ...flags);
+  expect(output).toMatch(expected);
   expect(status).toBe(0);
 });
 

@@ -1,8 +1,8 @@
 import {
   DeleteItemCommand,
-  DeleteTableCommand,
   type DynamoDBClient,
   PutItemCommand,
+  ScanCommand,
   TransactionCanceledException,
 } from "@aws-sdk/client-dynamodb";
 
@@ -35,23 +35,29 @@ test("the simulated store answers Todoke's commands as a real engine does", asyn
   });
   const { dynamodb, destroy } = createClients(gateway.endpointFor("test"), 1);
   let compared = 0;
+  await createTables(dynamodb, simulatedTables);
   for (const history of histories) {
-    await createTables(dynamodb, simulatedTables);
     for (const { command, answer } of history) {
       const real = await answerOf(() => send(dynamodb, command));
       if (answer === undefined) continue;
       expect(real, JSON.stringify(Object(command).input)).toBe(answer);
       compared += 1;
     }
-    for (const TableName of Object.keys(simulatedTables)) {
-      await dynamodb.send(new DeleteTableCommand({ TableName }));
-    }
+    await emptyTables(dynamodb);
   }
   expect(compared).toBeGreaterThan(500);
   destroy();
   await gateway.stop();
   await engine.stop();
 });
+
+async function emptyTables(dynamodb: DynamoDBClient): Promise<void> {
+  for (const [TableName, { primaryIndex }] of Object.entries(simulatedTables)) {
+    const AttributesToGet = Object.values(primaryIndex);
+    const { Items = [] } = await dynamodb.send(new ScanCommand({ TableName, AttributesToGet }));
+    for (const Key of Items) await dynamodb.send(new DeleteItemCommand({ TableName, Key }));
+  }
+}
 
 // Each is a DynamoDB command, but the union of their types is too wide for `send`.
 const send = (client: DynamoDBClient, command: unknown) => client.send(command as never);

@@ -1,14 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { appendFileSync } from "node:fs";
 import { DatabaseSync } from "node:sqlite";
-import {
-  DynamoDBClient,
-  GetItemCommand,
-  PutItemCommand,
-  TransactionCanceledException,
-  TransactWriteItemsCommand,
-} from "@aws-sdk/client-dynamodb";
-import { localCredentials, localRegion } from "@todoke/local/base/clients";
 
 // A worker process. It handles the one delivery in its argument and reports the outcome.
 
@@ -59,7 +51,7 @@ async function deliver({
   outside,
   database: where,
 }: Delivery): Promise<Outcome> {
-  const database = where.kind === "sqlite" ? sqlite(where.file) : dynamodb(where);
+  const database = where.kind === "sqlite" ? sqlite(where.file) : await dynamodb(where);
   const pause = async (point: Point) => {
     if (point === pauseAt) await waitForResume(point);
   };
@@ -126,16 +118,19 @@ function sqlite(file: string): Database {
   };
 }
 
-function dynamodb({
+async function dynamodb({
   endpoint,
   prefix,
 }: {
   readonly endpoint: string;
   readonly prefix: string;
-}): Database {
+}): Promise<Database> {
+  // Loading the SDK takes longer than a whole delivery on SQLite.
+  const sdk = await import("@aws-sdk/client-dynamodb");
+  const { localCredentials, localRegion } = await import("@todoke/local/base/clients");
   // The SDK's retries would hide the errors that the cases test.
   const settings = { endpoint, region: localRegion, credentials: localCredentials, maxAttempts: 1 };
-  const client = new DynamoDBClient(settings);
+  const client = new sdk.DynamoDBClient(settings);
   const key = { event_id: { S: EVENT.id } };
   const receipt = {
     TableName: `${prefix}.processed`,
@@ -149,7 +144,7 @@ function dynamodb({
     Item: { effect_id: { S: randomUUID() }, amount: { N: String(EVENT.amount) } },
   };
   const hasReceipt = async () => {
-    const get = new GetItemCommand({
+    const get = new sdk.GetItemCommand({
       TableName: receipt.TableName,
       Key: key,
       ConsistentRead: true,
@@ -159,7 +154,7 @@ function dynamodb({
   return {
     hasReceipt,
     addReceipt: () =>
-      client.send(new PutItemCommand(receipt)).then(
+      client.send(new sdk.PutItemCommand(receipt)).then(
         () => true,
         (error: unknown) => {
           if (error instanceof Error && error.name === "ConditionalCheckFailedException")
@@ -168,7 +163,7 @@ function dynamodb({
         },
       ),
     addEffect: async () => {
-      await client.send(new PutItemCommand(effect));
+      await client.send(new sdk.PutItemCommand(effect));
     },
     async addBoth(beforeCommit) {
       // This read only distinguishes a duplicate from a lost race. The transaction's condition is
@@ -177,10 +172,10 @@ function dynamodb({
       await beforeCommit();
       const TransactItems = [{ Put: receipt }, { Put: effect }];
       try {
-        await client.send(new TransactWriteItemsCommand({ TransactItems }));
+        await client.send(new sdk.TransactWriteItemsCommand({ TransactItems }));
         return "applied";
       } catch (error) {
-        if (error instanceof TransactionCanceledException) return "busy";
+        if (error instanceof sdk.TransactionCanceledException) return "busy";
         throw error;
       }
     },
