@@ -1,5 +1,6 @@
-import { BatchGetItemCommand } from "@aws-sdk/client-dynamodb";
+import { setTimeout as sleep } from "node:timers/promises";
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
+import { batchGet } from "@todoke/core/dynamodb/get-items";
 import { subscriberInbox } from "@todoke/core/dynamodb/tables";
 import type { DynamoDbPlan } from "@todoke/local/engines/dynamodb";
 import { createWorker, type Worker } from "@todoke/local/lambda/lambda";
@@ -49,15 +50,11 @@ export async function startDeployment(
   const ghosts = new Set<string>();
   const isPlanted = bug !== undefined && system.isTodoke && !system.isSubscriber;
 
-  const read = async (table: string, key: string, ids: readonly string[]) => {
-    const RequestItems = {
-      [table]: { Keys: ids.map((S) => ({ [key]: { S } })), ConsistentRead: true },
-    };
-    const { Responses } = await services.clients.dynamodb.send(
-      new BatchGetItemCommand({ RequestItems }),
+  const read = (tableName: string, key: string, ids: readonly string[]) =>
+    batchGet(
+      { ...services.clients, tableName, sleep, random: Math.random },
+      ids.map((S) => ({ [key]: { S } })),
     );
-    return Responses?.[table] ?? [];
-  };
   const deployment: Deployment = {
     ...services,
     ghosts,
