@@ -1,4 +1,4 @@
-import { type CallListener, pass } from "@todoke/local/faults/gateway";
+import { pass } from "@todoke/local/faults/gateway";
 import { type BatchEntry, type Call, publishEntries } from "@todoke/local/faults/wire";
 
 /** One entry that SNS has acknowledged, with everything that was given to it. */
@@ -8,25 +8,15 @@ export interface AcknowledgedEntry extends BatchEntry {
   readonly subject: string | undefined;
 }
 
-export interface AcknowledgedEntries {
-  /** To be given to `gateway.onCall`. */
-  readonly listener: CallListener;
-  /** In the order in which SNS accepted them, even if its response was lost. */
-  readonly all: readonly AcknowledgedEntry[];
-  readonly ids: readonly string[];
-  /** How often each event was published. */
-  counts(): Readonly<Record<string, number>>;
-  clear(): void;
-}
-
-/** Collects the entries that SNS accepted, as the gateway sees them. */
-export function watchAcknowledged(): AcknowledgedEntries {
+/** Collects the entries that SNS accepted, in order, even if its response was lost. */
+export function watchAcknowledged() {
   const all: AcknowledgedEntry[] = [];
   return {
     all,
     get ids() {
       return all.map(({ eventId }) => eventId);
     },
+    /** How often each event was published. */
     counts: () => {
       const counts: Record<string, number> = {};
       for (const { eventId } of all) counts[eventId] = (counts[eventId] ?? 0) + 1;
@@ -35,7 +25,7 @@ export function watchAcknowledged(): AcknowledgedEntries {
     clear: () => {
       all.length = 0;
     },
-    listener: (call) => {
+    listener: (call: Call) => {
       all.push(...acknowledgedIn(call));
       return pass;
     },

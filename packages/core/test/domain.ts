@@ -1,8 +1,8 @@
 import { createRegistry, defineEvent } from "@todoke/core/definition/event";
 import type { Tables } from "@todoke/core/dynamodb/tables";
-import type { QueueRecord } from "@todoke/core/messages/message";
 import { Entity } from "electrodb";
 import * as z from "zod";
+import { queueRecord, type RecordOptions } from "./queue-record.ts";
 
 // The tests' own domain, so that they do not depend on the repository's example.
 
@@ -191,33 +191,8 @@ export const events = [orderPlaced, uploaded, counted, moved, probe, probeAgain]
 export const typeOf = () => "order.placed";
 export const registry = createRegistry(events, { typeOf });
 
-export interface MessageOptions {
-  readonly messageId?: string;
-  readonly receiveCount?: number;
-  /** Makes it a message of a FIFO queue. */
-  readonly groupId?: string;
-  readonly attributes?: Readonly<Record<string, string>>;
-}
-
 let messages = 0;
 
-/** A message as Lambda delivers it. An object is converted to JSON. */
-export function message(body: string | object, options: MessageOptions = {}): QueueRecord {
-  messages += 1;
-  const { groupId, receiveCount = 1, attributes = {} } = options;
-  return {
-    messageId: options.messageId ?? `message-${messages}`,
-    body: typeof body === "string" ? body : JSON.stringify(body),
-    eventSourceARN: `arn:aws:sqs:ap-northeast-1:000000000000:todoke-events${groupId === undefined ? "" : ".fifo"}`,
-    attributes: {
-      ApproximateReceiveCount: String(receiveCount),
-      ...(groupId === undefined ? {} : { MessageGroupId: groupId }),
-    },
-    messageAttributes: Object.fromEntries(
-      Object.entries(attributes).map(([name, stringValue]) => [
-        name,
-        { dataType: "String", stringValue },
-      ]),
-    ),
-  };
-}
+/** A message with an id of its own. */
+export const message = (body: string | object, options: RecordOptions = {}) =>
+  queueRecord(body, { messageId: `message-${++messages}`, ...options });

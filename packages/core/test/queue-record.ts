@@ -5,19 +5,24 @@ import type { QueueRecord } from "../src/messages/message.ts";
 export interface RecordOptions {
   readonly messageId?: string;
   readonly receiveCount?: number;
-  readonly attributes?: Readonly<Record<string, QueueAttribute>>;
+  readonly attributes?: Readonly<Record<string, QueueAttribute | string>>;
+  /** Makes it a message of a FIFO queue. */
   readonly groupId?: string;
 }
 
 /** An SQS message as Lambda delivers it; an object becomes its JSON. */
 export function queueRecord(body: string | object, options: RecordOptions = {}): QueueRecord {
   const fifo = options.groupId === undefined ? {} : { MessageGroupId: options.groupId };
+  const attributes = Object.entries(options.attributes ?? {}).map(([name, value]) => [
+    name,
+    typeof value === "string" ? stringAttribute(value) : value,
+  ]);
   return {
     messageId: options.messageId ?? "message-1",
     body: typeof body === "string" ? body : JSON.stringify(body),
     eventSourceARN: `arn:aws:sqs:ap-northeast-1:000000000000:events${options.groupId === undefined ? "" : ".fifo"}`,
     attributes: { ApproximateReceiveCount: String(options.receiveCount ?? 1), ...fifo },
-    messageAttributes: options.attributes ?? {},
+    messageAttributes: Object.fromEntries(attributes),
   };
 }
 

@@ -8,7 +8,7 @@ import {
 } from "../src/definition/event.ts";
 import type { Warnings } from "../src/diagnostics/warnings.ts";
 import { planWrites } from "../src/recording/plan.ts";
-import { queueRecord, stringAttribute } from "./queue-record.ts";
+import { queueRecord } from "./queue-record.ts";
 
 export type App = Partial<EventDefinition<z.ZodType>> & RegistryOptions & { warn?: Warnings };
 
@@ -26,9 +26,7 @@ export function receive(app: App, body: string | object, attributes: Record<stri
     notify: (payload) => ({ body: JSON.stringify(payload) }),
     ...own,
   });
-  const named = Object.entries(attributes).map(([name, value]) => [name, stringAttribute(value)]);
-  const record = queueRecord(body, { attributes: Object.fromEntries(named) });
-  return prepare(record, 0, {
+  return prepare(queueRecord(body, { attributes }), 0, {
     registry: createRegistry([definition], app),
     recorder,
     ...(warn && { warn }),

@@ -1,11 +1,10 @@
-import { DeleteTableCommand, DynamoDBClient } from "@aws-sdk/client-dynamodb";
-import { SNSClient } from "@aws-sdk/client-sns";
+import { DeleteTableCommand, type DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import {
   DeleteMessageBatchCommand,
   type Message,
   PurgeQueueCommand,
   ReceiveMessageCommand,
-  SQSClient,
+  type SQSClient,
 } from "@aws-sdk/client-sqs";
 import {
   DeleteCommand,
@@ -16,7 +15,7 @@ import {
   paginateScan,
 } from "@aws-sdk/lib-dynamodb";
 import type { TimeLeft } from "@todoke/core/base/time";
-import { type BatchResult } from "@todoke/core/consumer/process";
+import type { BatchResult } from "@todoke/core/consumer/process";
 import type { Registry } from "@todoke/core/definition/event";
 import { localTableNames, ownTables, type Tables } from "@todoke/core/dynamodb/tables";
 import {
@@ -27,7 +26,7 @@ import {
 import type { QueueRecord } from "@todoke/core/messages/message";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
 import { wirePublishing } from "@todoke/core/wiring/publishing";
-import { localCredentials, localRegion } from "@todoke/local/base/clients";
+import { createClients } from "@todoke/local/base/clients";
 import { type DynamoDbPlan, resolveDynamoDb, startDynamoDb } from "@todoke/local/engines/dynamodb";
 import { startMessaging } from "@todoke/local/engines/messaging";
 import { createTables } from "@todoke/local/engines/tables";
@@ -38,21 +37,6 @@ import { cacheDirectory } from "../../local/test/engines/dynamodb-engines.ts";
 import { watchAcknowledged } from "./acknowledged.ts";
 import * as testDomain from "./domain.ts";
 
-export interface QueuedDeadLetter {
-  readonly body: string;
-  readonly reason: string | undefined;
-  readonly detail: string | undefined;
-  readonly eventId: string | undefined;
-  readonly attributes: Readonly<Record<string, string | undefined>>;
-}
-
-/** What a subscriber got, out of SNS's envelope. */
-export interface Published {
-  readonly eventId: string;
-  readonly body: string;
-  readonly messageId: string;
-}
-
 export type World = Awaited<ReturnType<typeof startWorld>>;
 
 export interface WorldOptions {
@@ -62,8 +46,6 @@ export interface WorldOptions {
   readonly registry?: Registry;
   readonly tables?: Tables;
 }
-
-const account = { region: localRegion, credentials: localCredentials };
 
 /** Core on real local engines, behind the gateway, with a fixed clock and without real sleeps. */
 export async function startWorld(options: WorldOptions = {}) {
@@ -84,14 +66,11 @@ export async function startWorld(options: WorldOptions = {}) {
   gateway.onCall(acknowledged.listener);
   const faults = createFaults({ random: () => 0 });
   gateway.onCall(faults.listener);
-  const direct = new DynamoDBClient({ ...account, endpoint: engine.url });
+  const direct = createClients(engine.url).dynamodb;
   await createTables(direct, { ...ownTables, ...tables });
   const time = { slept: 0 };
-  const clientOf = (caller: string) => ({ ...account, endpoint: gateway.endpointFor(caller) });
   const host = wirePublishing({
-    dynamodb: new DynamoDBClient(clientOf("consumer")),
-    sns: new SNSClient(clientOf("consumer")),
-    sqs: new SQSClient({ ...clientOf("consumer"), useQueueUrlAsEndpoint: false }),
+    ...createClients(gateway.endpointFor("consumer")),
     topicArn: messaging.topicArn,
     queues: {
       events: messaging.events.url,
@@ -109,11 +88,7 @@ export async function startWorld(options: WorldOptions = {}) {
     random: () => 0.5,
   });
   const processor = wireConsumer(host);
-  const sqs = new SQSClient({
-    ...account,
-    endpoint: messaging.address,
-    useQueueUrlAsEndpoint: false,
-  });
+  const { sqs } = createClients(messaging.address);
   const deadLetters = async () => (await takeAll(sqs, messaging.deadLetters.url)).map(toDeadLetter);
   const published = async () => (await takeAll(sqs, messaging.notifications.url)).map(toPublished);
   return {
@@ -125,7 +100,7 @@ export async function startWorld(options: WorldOptions = {}) {
     host,
     /** A client that does not pass the gateway. */
     direct,
-    client: (caller: string) => new DynamoDBClient(clientOf(caller)),
+    client: (caller: string) => createClients(gateway.endpointFor(caller)).dynamodb,
     /** By default the batch has one minute, less the time that it sleeps. */
     process: (records: readonly QueueRecord[], timeLeft: TimeLeft = () => 60_000 - time.slept) => {
       time.slept = 0;
@@ -228,7 +203,7 @@ async function takeAll(sqs: SQSClient, QueueUrl: string): Promise<readonly Messa
   }
 }
 
-function toDeadLetter({ Body = "", MessageAttributes = {} }: Message): QueuedDeadLetter {
+function toDeadLetter({ Body = "", MessageAttributes = {} }: Message) {
   const attributes = toQueueAttributes(MessageAttributes);
   // A message that SQS moved has no label.
   const label = readLabel(attributes);
@@ -245,7 +220,8 @@ function toDeadLetter({ Body = "", MessageAttributes = {} }: Message): QueuedDea
   };
 }
 
-function toPublished({ Body = "" }: Message): Published {
+/** What a subscriber got, out of SNS's envelope. */
+function toPublished({ Body = "" }: Message) {
   const envelope = JSON.parse(Body);
   return {
     eventId: envelope.MessageAttributes.event_id.Value,

@@ -3,14 +3,11 @@ import { createServer } from "node:http";
 import { subscriberInbox } from "@todoke/core/dynamodb/tables";
 import { createPace } from "@todoke/functions/slack/pace";
 import { postTo } from "@todoke/functions/slack/post";
-import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { startWorld, type World } from "../../core/test/world.ts";
+import { expect, onTestFinished, test } from "vitest";
+import { useWorld } from "../../core/test/use-world.ts";
+import { startWorld } from "../../core/test/world.ts";
 
-let world: World;
-beforeAll(async () => {
-  world = await startWorld({ tables: { SlackInbox: subscriberInbox } });
-});
-afterAll(() => world?.stop());
+const world = useWorld(() => startWorld({ tables: { SlackInbox: subscriberInbox } }));
 
 let now = 0;
 

@@ -7,6 +7,8 @@ import { stop } from "esbuild";
 
 // Prints the size of each function's bundle, by package.
 
+// The bundler names packages by their path from the current folder.
+process.chdir(join(import.meta.dirname, "../../.."));
 const { resolve } = createRequire(import.meta.url);
 const outDirectory = mkdtempSync(join(tmpdir(), "todoke-bundle-"));
 try {

@@ -15,7 +15,10 @@ test.each(Object.entries(orders))("imports in %s point one way", (name, order) =
   const placeOf = (file: string) => order.split(" ").indexOf(file.replace(/[\\/.].*/, ""));
   const files = globSync("*/**/*.{ts,tsx}", { cwd, exclude: ["**/*.test.*"] });
   expect(files.length).toBeGreaterThan(10);
-  expect(files.filter((file) => placeOf(file) < 0), "not in a listed folder").toEqual([]);
+  expect(
+    files.filter((file) => placeOf(file) < 0),
+    "not in a listed folder",
+  ).toEqual([]);
   const wrong = files.flatMap((file) =>
     (readFileSync(join(cwd, file), "utf8").match(/(?<=from "|import\(")\..+?(?=")/g) ?? [])
       .filter((path) => placeOf(join(file, "..", path)) > placeOf(file))

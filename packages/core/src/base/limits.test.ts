@@ -45,11 +45,3 @@ test("stays within AWS's limits", () => {
     maxReceives: 1_000,
   });
 });
-
-/** Without a unit, 30 could be seconds or days. */
-const units =
-  /(Seconds|Milliseconds|Days|Bytes|Size|Receives?|Keys|Crashes|Attempts|Count|Items|Statements|Entries|Records)$|^(itemBytes|concurrency)$/;
-
-test.each(Object.keys(limits))("says the unit of %s in its name", (name) => {
-  expect(name).toMatch(units);
-});

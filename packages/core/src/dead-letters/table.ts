@@ -1,17 +1,10 @@
-import { type DynamoDBClient, type TransactWriteItem } from "@aws-sdk/client-dynamodb";
+import type { TransactWriteItem } from "@aws-sdk/client-dynamodb";
 import pMap from "p-map";
 import { inBatches } from "../base/batches.ts";
 import { limits } from "../base/limits.ts";
-import {
-  abortBefore,
-  backoffMilliseconds,
-  type Clock,
-  type Random,
-  type Sleep,
-  type TimeLeft,
-} from "../base/time.ts";
+import { abortBefore, backoffMilliseconds, type Clock, type TimeLeft } from "../base/time.ts";
 import { type Item, toPlain } from "../dynamodb/attribute-value.ts";
-import { batchGet } from "../dynamodb/get-items.ts";
+import { batchGet, type TableClient } from "../dynamodb/get-items.ts";
 import { transact } from "../dynamodb/transaction.ts";
 import type { QueueMessage } from "../messages/attributes.ts";
 import {
@@ -32,13 +25,10 @@ import {
 import { bodyTtl, currentBody, type DeadLetterRow, type StoredBody } from "./row.ts";
 
 /** What reading and writing dead letters needs. */
-export interface DeadLetterTable {
-  readonly dynamodb: DynamoDBClient;
+export interface DeadLetterTable extends Omit<TableClient, "tableName"> {
   /** The names as deployed. */
   readonly tables: { readonly TodokeDeadLetters: string; readonly Ops: string };
   readonly clock: Clock;
-  readonly sleep: Sleep;
-  readonly random: Random;
 }
 
 const BACKOFF = { baseMilliseconds: 20, capMilliseconds: 500 };

@@ -23,7 +23,7 @@ export interface Consumer extends Processor, Pick<SqlRecorder, "recheckDatabases
 }
 
 /** `sqlRecorder` commits in Postgres, then calls `recorder`, which records in DynamoDB. */
-type ComponentName = "recorder" | "sqlRecorder" | "deadLetters" | "crashes" | "missingRows";
+type ComponentName = "recorder" | "sqlRecorder" | "crashes";
 
 /** Builds one instance of the consumer. */
 export function wireConsumer(
@@ -38,9 +38,9 @@ export function wireConsumer(
     ...host,
     recorder: decorate("sqlRecorder", recorder),
     recheckDatabases: recorder.recheckDatabases,
-    deadLetters: decorate("deadLetters", createDeadLetters(sqs, queues.deadLetters, host)),
+    deadLetters: createDeadLetters(sqs, queues.deadLetters, host),
     crashes: decorate("crashes", createCrashes(ops, clock)),
-    missingRows: decorate("missingRows", createMissingRows(ops, clock)),
+    missingRows: createMissingRows(ops, clock),
     process: (received, timeLeft) =>
       trackRedrives(received, timeLeft, host, (records) =>
         processBatch(records, timeLeft, consumer),

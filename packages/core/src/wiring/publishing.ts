@@ -25,7 +25,7 @@ export interface Publishing extends Host, Sweeper {
 
 export function wirePublishing<Given extends Host>(
   host: Given,
-  decorate: Decorate<"topic" | "backlog" | "publisher"> = (_, real) => real,
+  decorate: Decorate<"topic" | "backlog"> = (_, real) => real,
 ): Given & Publishing {
   const { dynamodb, sns, topicArn, tables, clock } = host;
   const counters = createCounters({ dynamodb, tableName: tables.Ops, clock });
@@ -34,12 +34,11 @@ export function wirePublishing<Given extends Host>(
     "backlog",
     createBacklog({ ...host, tableName: tables.ProcessedEvents }),
   );
-  const publisher = createPublisher({ topic, backlog, onAcknowledged: counters.addLatency });
   return {
     ...host,
     counters,
     backlog,
-    publisher: decorate("publisher", publisher),
+    publisher: createPublisher({ topic, backlog, onAcknowledged: counters.addLatency }),
     runs: createSweepRuns(dynamodb, tables.Ops),
     fifo: topicArn.endsWith(".fifo"),
   };

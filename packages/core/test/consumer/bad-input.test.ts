@@ -1,15 +1,11 @@
 import { randomBytes } from "node:crypto";
 import { gunzipSync } from "node:zlib";
-import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { message, order, probing } from "../domain.ts";
-import { kinds, startWorld, type World } from "../world.ts";
+import { useWorld } from "../use-world.ts";
+import { kinds, startWorld } from "../world.ts";
 
-let world: World;
-beforeAll(async () => {
-  world = await startWorld();
-});
-afterEach(() => world.reset());
-afterAll(() => world?.stop());
+const world = useWorld(startWorld);
 
 const removed = {
   eventSource: "aws:s3",

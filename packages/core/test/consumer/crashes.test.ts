@@ -1,16 +1,12 @@
 import { processBatch } from "@todoke/core/consumer/process";
 import type { Recorder } from "@todoke/core/recording/record";
 import { type Call, transactItems } from "@todoke/local/faults/wire";
-import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { message, order } from "../domain.ts";
-import { kinds, startWorld, type World } from "../world.ts";
+import { useWorld } from "../use-world.ts";
+import { kinds, startWorld } from "../world.ts";
 
-let world: World;
-beforeAll(async () => {
-  world = await startWorld();
-});
-afterEach(() => world.reset());
-afterAll(() => world?.stop());
+const world = useWorld(startWorld);
 
 /** Ends the invocation at once, as running out of memory would. */
 class Killed extends Error {}

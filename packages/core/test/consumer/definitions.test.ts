@@ -2,17 +2,13 @@ import { defineEvent, unlessSuperseded } from "@todoke/core";
 import { processBatch } from "@todoke/core/consumer/process";
 import { createRegistry } from "@todoke/core/definition/event";
 import { jsonAnswer, transactItems } from "@todoke/local/faults/wire";
-import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import * as z from "zod";
 import { message } from "../domain.ts";
-import { startWorld, type World } from "../world.ts";
+import { useWorld } from "../use-world.ts";
+import { startWorld } from "../world.ts";
 
-let world: World;
-beforeAll(async () => {
-  world = await startWorld();
-});
-afterEach(() => world.reset());
-afterAll(() => world?.stop());
+const world = useWorld(startWorld);
 
 const schema = z.object({
   id: z.string(),

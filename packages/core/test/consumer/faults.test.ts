@@ -1,13 +1,9 @@
-import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { message, order } from "../domain.ts";
+import { useWorld } from "../use-world.ts";
 import { kinds, startWorld, type World } from "../world.ts";
 
-let world: World;
-beforeAll(async () => {
-  world = await startWorld();
-});
-afterEach(() => world.reset());
-afterAll(() => world?.stop());
+const world = useWorld(startWorld);
 
 /** The same message, delivered once more. */
 const again = (id: string, changes: object = {}) =>

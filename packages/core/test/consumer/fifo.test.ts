@@ -1,13 +1,9 @@
-import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { message, order } from "../domain.ts";
-import { kinds, startWorld, type World } from "../world.ts";
+import { useWorld } from "../use-world.ts";
+import { kinds, startWorld } from "../world.ts";
 
-let world: World;
-beforeAll(async () => {
-  world = await startWorld({ fifo: true });
-});
-afterEach(() => world.reset());
-afterAll(() => world?.stop());
+const world = useWorld(() => startWorld({ fifo: true }));
 
 /** An order whose message group is the start of its id: `alice-3` is in `alice`. */
 const of = (id: string, changes: object = {}) =>

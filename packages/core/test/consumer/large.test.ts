@@ -1,15 +1,13 @@
 // @module-tag slow
+
 import type { CallListener } from "@todoke/local/faults/gateway";
 import { jsonAnswer, transactItems } from "@todoke/local/faults/wire";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { message, order } from "../domain.ts";
-import { startWorld, type World } from "../world.ts";
+import { useWorld } from "../use-world.ts";
+import { startWorld } from "../world.ts";
 
-let world: World;
-beforeAll(async () => {
-  world = await startWorld();
-});
-afterAll(() => world?.stop());
+const world = useWorld(startWorld);
 
 test("records and publishes Lambda's largest batch: 10,000 messages, just under 6 MB", async () => {
   const table = acceptingTable();

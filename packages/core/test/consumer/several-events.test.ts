@@ -1,15 +1,10 @@
 import { sweep } from "@todoke/core/sweeper/sweep";
-import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { counting, message, now, order, probing } from "../domain.ts";
-import { sweeperAt } from "../sweeper/sweep-world.ts";
-import { startWorld, type World } from "../world.ts";
+import { useWorld } from "../use-world.ts";
+import { startWorld } from "../world.ts";
 
-let world: World;
-beforeAll(async () => {
-  world = await startWorld({ fifo: true });
-});
-afterEach(() => world.reset());
-afterAll(() => world?.stop());
+const world = useWorld(() => startWorld({ fifo: true }));
 
 const inGroup = (messageId: string, body: string | object, receiveCount = 1) =>
   message(body, { messageId, groupId: messageId, receiveCount });
@@ -29,8 +24,7 @@ test("the sweeper publishes the events of one message in their order", async () 
     ),
   ]);
   world.faults.clear();
-  const endpoint = world.gateway.endpointFor("sweeper");
-  const sweeper = sweeperAt(endpoint, world.messaging.topicArn, () => now + 120_000);
+  const sweeper = { ...world.host, clock: () => now + 120_000 };
   await sweep(sweeper, () => 45_000, { trigger: "schedule" });
   expect(await published()).toEqual(ids);
 });

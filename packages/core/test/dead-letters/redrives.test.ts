@@ -4,16 +4,13 @@ import { type DeadLetterRow, withHistory } from "@todoke/core/dead-letters/row";
 import { readMessages, updateDeadLetters } from "@todoke/core/dead-letters/table";
 import { withLabel } from "@todoke/core/messages/attributes";
 import { sha256Hex } from "@todoke/core/messages/fingerprint";
-import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
+import { afterEach, expect, test } from "vitest";
 import { recordedAt as at, message, order } from "../domain.ts";
-import { startWorld, type World } from "../world.ts";
+import { useWorld } from "../use-world.ts";
+import { startWorld } from "../world.ts";
 
-let world: World;
-beforeAll(async () => {
-  world = await startWorld();
-});
-afterEach(() => Promise.all([world.reset(), world.rows.clear("TodokeDeadLetters")]));
-afterAll(() => world?.stop());
+const world = useWorld(startWorld);
+afterEach(() => world.rows.clear("TodokeDeadLetters"));
 
 const timeLeft = () => 30_000;
 const rows = async () =>

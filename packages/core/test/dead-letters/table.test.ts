@@ -15,16 +15,13 @@ import {
   writesOf,
 } from "@todoke/core/dead-letters/table";
 import { transact } from "@todoke/core/dynamodb/transaction";
-import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
+import { afterEach, expect, test } from "vitest";
 import { recordedAt as at, ttlWhenSent as in30Days, now } from "../domain.ts";
-import { startWorld, type World } from "../world.ts";
+import { useWorld } from "../use-world.ts";
+import { startWorld } from "../world.ts";
 
-let world: World;
-beforeAll(async () => {
-  world = await startWorld();
-});
-afterEach(() => Promise.all([world.reset(), world.rows.clear("TodokeDeadLetters", "Ops")]));
-afterAll(() => world?.stop());
+const world = useWorld(startWorld);
+afterEach(() => world.rows.clear("TodokeDeadLetters", "Ops"));
 
 const timeLeft = () => 30_000;
 const in400Days = 1_813_795_200;

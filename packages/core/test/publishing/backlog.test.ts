@@ -1,18 +1,10 @@
 import { shardOf } from "@todoke/core/inbox/row";
-import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { dueAt, pendingRow, pendingRows, sweptAt } from "../sweeper/rows.ts";
-import {
-  type SweepWorld,
-  startSweepWorld,
-  fortyFiveSeconds as timeLeft,
-} from "../sweeper/sweep-world.ts";
+import { startSweepWorld, fortyFiveSeconds as timeLeft } from "../sweeper/sweep-world.ts";
+import { useWorld } from "../use-world.ts";
 
-let world: SweepWorld;
-beforeAll(async () => {
-  world = await startSweepWorld();
-});
-afterEach(() => world.reset());
-afterAll(() => world?.stop());
+const world = useWorld(startSweepWorld);
 
 const load = (...ids: string[]) =>
   world.host.backlog.load(

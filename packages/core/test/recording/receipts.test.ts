@@ -1,9 +1,10 @@
 import { createRegistry, defineEvent } from "@todoke/core/definition/event";
 import { receiptKey } from "@todoke/core/inbox/receipt";
-import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import * as z from "zod";
 import { counting, events, message, order, recordedAt, typeOf } from "../domain.ts";
-import { kinds, startWorld, type World } from "../world.ts";
+import { useWorld } from "../use-world.ts";
+import { kinds, startWorld } from "../world.ts";
 
 /** The number of rows comes from the delivery, as if the definition had changed in between. */
 const wide = defineEvent({
@@ -18,12 +19,9 @@ const wide = defineEvent({
   notify: () => ({}),
 });
 
-let world: World;
-beforeAll(async () => {
-  world = await startWorld({ registry: createRegistry([...events, wide], { typeOf }) });
-});
-afterEach(() => world.reset());
-afterAll(() => world?.stop());
+const world = useWorld(() =>
+  startWorld({ registry: createRegistry([...events, wide], { typeOf }) }),
+);
 
 const deliver = async (...options: Parameters<typeof message>) =>
   (await world.process([message(...options)])).events[0]?.outcome.kind;

@@ -1,8 +1,9 @@
 import type { TransactItem } from "@todoke/local/faults/wire";
-import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { enginesUnderTest, planOf } from "../../../local/test/engines/dynamodb-engines.ts";
 import { counting, dueAt, message, order, probing, recordedAt, ttlWhenSent } from "../domain.ts";
-import { kinds, startWorld, type World } from "../world.ts";
+import { useWorld } from "../use-world.ts";
+import { kinds, startWorld } from "../world.ts";
 
 const times = <T>(count: number, value: T): T[] => Array.from({ length: count }, () => value);
 const ordersOf = (prefix: string, count: number) =>
@@ -17,12 +18,7 @@ const inboxOf =
 // These run on every engine, so that they do not depend on the behaviour of one.
 for (const underTest of await enginesUnderTest()) {
   describe.skipIf(underTest.isSkipped)(`recording on ${underTest.title}`, () => {
-    let world: World;
-    beforeAll(async () => {
-      world = await startWorld({ plan: planOf(underTest) });
-    });
-    afterEach(() => world.reset());
-    afterAll(() => world?.stop());
+    const world = useWorld(() => startWorld({ plan: planOf(underTest) }));
 
     const conflict = (eventId: string, times?: number) =>
       world.faults.add({

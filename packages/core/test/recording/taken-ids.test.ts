@@ -1,13 +1,9 @@
-import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { message, order, probing } from "../domain.ts";
-import { kinds, startWorld, type World } from "../world.ts";
+import { useWorld } from "../use-world.ts";
+import { kinds, startWorld } from "../world.ts";
 
-let world: World;
-beforeAll(async () => {
-  world = await startWorld();
-});
-afterEach(() => world.reset());
-afterAll(() => world?.stop());
+const world = useWorld(startWorld);
 
 describe("an id that is taken", () => {
   test("by other content recorded before: payload_mismatch", async () => {

@@ -1,6 +1,5 @@
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import type { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import { unlessSuperseded } from "@todoke/core";
 import { createRecorder } from "@todoke/core/recording/record";
 import {
@@ -15,9 +14,10 @@ import { bundleHandler } from "@todoke/local/lambda/bundle";
 import { handlerEnvironment } from "@todoke/local/lambda/environment";
 import { createWorker } from "@todoke/local/lambda/lambda";
 import { Entity } from "electrodb";
-import { afterAll, afterEach, beforeAll, expect, onTestFinished, test, vi } from "vitest";
+import { afterEach, expect, onTestFinished, test, vi } from "vitest";
 import { codeOf } from "../../../tools/test/page-code.ts";
-import { startWorld, type World } from "../world.ts";
+import { useWorld } from "../use-world.ts";
+import { startWorld } from "../world.ts";
 
 const tables = {
   Stock: { fields: { sku: "string" }, primaryIndex: { hashKey: "sku" } },
@@ -36,24 +36,15 @@ const Stock = new Entity(
   { table: "Stock" },
 );
 
-let world: World;
-let dynamodb: DynamoDBClient;
-beforeAll(async () => {
-  world = await startWorld({ tables });
-  dynamodb = world.client("subscriber");
-});
+const world = useWorld(() => startWorld({ tables }));
 const warn = vi.fn();
-afterEach(() => {
-  warn.mockClear();
-  return world.reset();
-});
-afterAll(() => world?.stop());
+afterEach(() => warn.mockClear());
 
 const time = { now: 1_779_235_200_000 };
 
 /** One delivery to a subscriber that may run for 10 seconds. */
 function deliver(eventId: string, handler: NotificationHandler) {
-  const inbox = { dynamodb, tableName: "StockInbox", sleep: async () => {}, random: Math.random };
+  const inbox = { ...world.host, tableName: "StockInbox", random: Math.random };
   const notification = { eventId, eventType: "order.placed", subject: undefined, body: {} };
   const options = {
     ...inbox,
@@ -199,7 +190,7 @@ test("a text body stays a text, unless it is a JSON object or array", () => {
 test("a subscriber skips an event that is republished after ten years", async () => {
   expect(await deliver("old", reserve("pot"))).toEqual({ kind: "done" });
   time.now += 3_650 * 86_400_000;
-  await deleteExpired(dynamodb, tables, Math.floor(time.now / 1_000));
+  await deleteExpired(world.direct, tables, Math.floor(time.now / 1_000));
   expect(await deliver("old", reserve("pot"))).toEqual({ kind: "skipped" });
   expect(await pieces("pot")).toBe(-1);
 });

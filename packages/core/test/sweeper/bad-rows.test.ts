@@ -1,14 +1,10 @@
 import { NumberValue } from "@aws-sdk/lib-dynamodb";
-import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
+import { useWorld } from "../use-world.ts";
 import { pendingRow, pendingRows, type Row, without } from "./rows.ts";
-import { type SweepWorld, startSweepWorld } from "./sweep-world.ts";
+import { startSweepWorld } from "./sweep-world.ts";
 
-let world: SweepWorld;
-beforeAll(async () => {
-  world = await startSweepWorld();
-});
-afterEach(() => world.reset());
-afterAll(() => world?.stop());
+const world = useWorld(startSweepWorld);
 
 const bad = (changes: Row = {}) => pendingRow("bad", changes);
 const words = { body: "words" };

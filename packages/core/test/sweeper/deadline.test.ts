@@ -1,14 +1,10 @@
 import { pass } from "@todoke/local/faults/gateway";
-import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
+import { useWorld } from "../use-world.ts";
 import { pendingRows } from "./rows.ts";
-import { type SweepWorld, startSweepWorld } from "./sweep-world.ts";
+import { startSweepWorld } from "./sweep-world.ts";
 
-let world: SweepWorld;
-beforeAll(async () => {
-  world = await startSweepWorld();
-});
-afterEach(() => world.reset());
-afterAll(() => world?.stop());
+const world = useWorld(startSweepWorld);
 
 /** Enough time until the operation was called `calls` times, then `milliseconds`. */
 const leftAfter = (operation: string, calls: number, milliseconds: number) => () =>

@@ -1,16 +1,12 @@
 import { pass } from "@todoke/local/faults/gateway";
 import type { BatchEntry } from "@todoke/local/faults/wire";
 import { xmlAnswer } from "@todoke/local/faults/wire";
-import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
+import { useWorld } from "../use-world.ts";
 import { pendingRow, pendingRows } from "./rows.ts";
-import { type SweepWorld, startSweepWorld } from "./sweep-world.ts";
+import { startSweepWorld } from "./sweep-world.ts";
 
-let world: SweepWorld;
-beforeAll(async () => {
-  world = await startSweepWorld();
-});
-afterEach(() => world.reset());
-afterAll(() => world?.stop());
+const world = useWorld(startSweepWorld);
 
 const seconds = (count: number) => {
   world.now += count * 1_000;

@@ -1,14 +1,10 @@
-import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
+import { useWorld } from "../use-world.ts";
 import { pendingRow, type Row } from "./rows.ts";
-import { type SweepWorld, startSweepWorld } from "./sweep-world.ts";
+import { startSweepWorld } from "./sweep-world.ts";
 import { publishes, startVictim } from "./victim.ts";
 
-let world: SweepWorld;
-beforeAll(async () => {
-  world = await startSweepWorld({ fifo: true });
-});
-afterEach(() => world.reset());
-afterAll(() => world?.stop());
+const world = useWorld(() => startSweepWorld({ fifo: true }));
 
 /** A row of a message group, with a sequence number of twenty digits. */
 const inGroup = (group: string, number: number, changes: Row = {}) =>

@@ -1,24 +1,17 @@
 // @module-tag slow
+
 import type { Call } from "@todoke/local/faults/wire";
-import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
+import { useWorld } from "../use-world.ts";
 import { pendingRow, pendingRows } from "./rows.ts";
-import { type SweepWorld, startSweepWorld } from "./sweep-world.ts";
-import { publishes, startVictim, type Victim } from "./victim.ts";
+import { startSweepWorld } from "./sweep-world.ts";
+import { publishes, startVictim } from "./victim.ts";
 
 // The bundled handler runs in its own process and is killed with SIGKILL. Its claims last 90 s, so
 // the following run has its clock moved forward.
 
-let world: SweepWorld;
-let victim: Victim;
-beforeAll(async () => {
-  world = await startSweepWorld();
-  victim = await startVictim(world);
-});
-afterEach(() => world.reset());
-afterAll(async () => {
-  await victim?.stop();
-  await world?.stop();
-});
+const world = useWorld(startSweepWorld);
+const victim = useWorld(() => startVictim(world));
 
 /** Matches the sweep's nth call of an operation, before or after the engine executes it. */
 function nth(operation: string, count: number, phase: Call["phase"]) {

@@ -1,10 +1,7 @@
-import { DynamoDBClient } from "@aws-sdk/client-dynamodb";
-import { SNSClient } from "@aws-sdk/client-sns";
 import type { Clock, TimeLeft } from "@todoke/core/base/time";
-import { localTableNames } from "@todoke/core/dynamodb/tables";
 import { type Sweeper, type SweepReport, sweep } from "@todoke/core/sweeper/sweep";
-import { wirePublishing } from "@todoke/core/wiring/publishing";
-import { localCredentials, localRegion } from "@todoke/local/base/clients";
+import { type Publishing, wirePublishing } from "@todoke/core/wiring/publishing";
+import { createClients } from "@todoke/local/base/clients";
 import { startWorld } from "../world.ts";
 import { sweepTime } from "./rows.ts";
 import { tablesBehind } from "./table.ts";
@@ -19,19 +16,18 @@ export async function startSweepWorld({ fifo = false } = {}) {
   const tables = tablesBehind(base.rows);
   const world = {
     ...base,
-    /** A client behind the gateway, without the SDK's retries. */
-    dynamodb: new DynamoDBClient(clientAt(base.gateway.endpointFor("test"))),
     tables,
     published: base.acknowledged,
     /** Epoch milliseconds: the sweeper's clock stands still until a test moves it. */
     now: sweepTime,
-    /** @param caller the name under which its calls pass the gateway */
-    sweeper: (caller = "sweeper", clock?: Clock): Sweeper =>
-      sweeperAt(
-        base.gateway.endpointFor(caller),
-        base.messaging.topicArn,
-        clock ?? (() => world.now),
-      ),
+    /** Without real time, jitter or the SDK's retries. @param caller its name at the gateway */
+    sweeper: (caller = "sweeper", clock?: Clock): Publishing =>
+      wirePublishing({
+        ...base.host,
+        ...createClients(base.gateway.endpointFor(caller), 1),
+        clock: clock ?? (() => world.now),
+        random: () => 0,
+      }),
     run: (timeLeft = fortyFiveSeconds, changes: Partial<Sweeper> = {}): Promise<SweepReport> =>
       sweep({ ...world.sweeper(), ...changes }, timeLeft, { trigger: "schedule" }),
     /** Removes all rows, faults and counts. */
@@ -43,22 +39,3 @@ export async function startSweepWorld({ fifo = false } = {}) {
   };
   return world;
 }
-
-const clientAt = (endpoint: string) => ({
-  region: localRegion,
-  credentials: localCredentials,
-  endpoint,
-  maxAttempts: 1,
-});
-
-/** A sweeper without real time, sleeps, randomness or the SDK's retries. */
-export const sweeperAt = (endpoint: string, topicArn: string, clock: Clock): Sweeper =>
-  wirePublishing({
-    dynamodb: new DynamoDBClient(clientAt(endpoint)),
-    sns: new SNSClient(clientAt(endpoint)),
-    topicArn,
-    tables: localTableNames,
-    clock,
-    sleep: async () => {},
-    random: () => 0,
-  });

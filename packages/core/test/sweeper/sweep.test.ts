@@ -1,14 +1,10 @@
 import { sweep } from "@todoke/core/sweeper/sweep";
-import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
+import { useWorld } from "../use-world.ts";
 import { bodyOf, pendingRow, pendingRows, sentRow, sweptAt, ttlWhenSwept } from "./rows.ts";
-import { type SweepWorld, startSweepWorld } from "./sweep-world.ts";
+import { startSweepWorld } from "./sweep-world.ts";
 
-let world: SweepWorld;
-beforeAll(async () => {
-  world = await startSweepWorld();
-});
-afterEach(() => world.reset());
-afterAll(() => world?.stop());
+const world = useWorld(startSweepWorld);
 
 /** The calls of a run that finds nothing. */
 const idle = { GetItem: 1, Query: 16, PutItem: 1 };

@@ -1,14 +1,10 @@
 import type { Fault } from "@todoke/local/faults/faults";
-import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
+import { useWorld } from "../use-world.ts";
 import { pendingRow, pendingRows } from "./rows.ts";
-import { type SweepWorld, startSweepWorld } from "./sweep-world.ts";
+import { startSweepWorld } from "./sweep-world.ts";
 
-let world: SweepWorld;
-beforeAll(async () => {
-  world = await startSweepWorld();
-});
-afterEach(() => world.reset());
-afterAll(() => world?.stop());
+const world = useWorld(startSweepWorld);
 
 const fail = (operation: string, fault: Fault, times = Number.POSITIVE_INFINITY) =>
   world.faults.add({ operation, fault, times });

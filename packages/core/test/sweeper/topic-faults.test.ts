@@ -1,15 +1,11 @@
 import { pass } from "@todoke/local/faults/gateway";
 import { escapeXml, xmlAnswer } from "@todoke/local/faults/wire";
-import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
+import { useWorld } from "../use-world.ts";
 import { pendingRow, pendingRows } from "./rows.ts";
-import { type SweepWorld, startSweepWorld, sweeperAt } from "./sweep-world.ts";
+import { startSweepWorld, sweeperAt } from "./sweep-world.ts";
 
-let world: SweepWorld;
-beforeAll(async () => {
-  world = await startSweepWorld();
-});
-afterEach(() => world.reset());
-afterAll(() => world?.stop());
+const world = useWorld(startSweepWorld);
 
 /** SNS refuses every request with this code. Returns a function that ends the fault. */
 const refuseWith = (status: number, code: string) => () =>

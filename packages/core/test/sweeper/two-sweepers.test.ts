@@ -1,15 +1,11 @@
 import { sweep } from "@todoke/core/sweeper/sweep";
 import { pass } from "@todoke/local/faults/gateway";
-import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
+import { useWorld } from "../use-world.ts";
 import { pendingRow, pendingRows } from "./rows.ts";
-import { fortyFiveSeconds, type SweepWorld, startSweepWorld } from "./sweep-world.ts";
+import { fortyFiveSeconds, startSweepWorld } from "./sweep-world.ts";
 
-let world: SweepWorld;
-beforeAll(async () => {
-  world = await startSweepWorld();
-});
-afterEach(() => world.reset());
-afterAll(() => world?.stop());
+const world = useWorld(startSweepWorld);
 
 const TEN_MINUTES = 600_000;
 const sweepAs = (caller: string, clock = () => world.now) =>

@@ -1,41 +1,34 @@
 import { createRequire } from "node:module";
 import { pass } from "@todoke/local/faults/gateway";
 import { type Call, publishEntries } from "@todoke/local/faults/wire";
-import { bundleHandler } from "@todoke/local/lambda/bundle";
 import { handlerEnvironment } from "@todoke/local/lambda/environment";
-import { createPool, createWorker, type InvocationOutcome } from "@todoke/local/lambda/lambda";
+import { createPool, createWorker } from "@todoke/local/lambda/lambda";
+import { cachedBundler } from "../../../local/test/app/bundles.ts";
 import { scratchDirectory } from "../../../local/test/engines/dynamodb-engines.ts";
 import { dueAt } from "./rows.ts";
 import type { SweepWorld } from "./sweep-world.ts";
 
-/** The bundled sweeper in its own process, so that it can be killed. */
-export interface Victim {
-  run(): Promise<InvocationOutcome>;
-  /**
-   * Runs once and kills the process at the first matching call: before the engine executes a
-   * request, or before a response arrives.
-   *
-   * @returns how the invocation ended
-   */
-  killedAt(matches: (call: Call) => boolean): Promise<InvocationOutcome["kind"]>;
-  /** Makes all claimed rows due again. */
-  endLeases(): Promise<void>;
-  stop(): Promise<void>;
-}
-
-/** @param isRelevant the calls at which it can be killed */
-export async function startVictim(world: SweepWorld, isRelevant = isOfSweep): Promise<Victim> {
+/**
+ * The bundled sweeper in its own process, so that it can be killed.
+ *
+ * @param isRelevant the calls at which it can be killed
+ */
+export async function startVictim(world: SweepWorld, isRelevant = isOfSweep) {
   const directory = await scratchDirectory();
   const entry = createRequire(import.meta.url).resolve("@todoke/functions/sweeper");
-  const { file: bundle } = await bundleHandler({ entry, outDirectory: directory.path });
+  const bundle = (await cachedBundler({ entry }, directory.path)).entry?.file ?? "";
   const name = "sweeper";
-  const environment = handlerEnvironment(world.messaging, world.gateway.endpointFor(name));
+  const environment = {
+    ...handlerEnvironment(world.messaging, world.gateway.endpointFor(name)),
+    NODE_COMPILE_CACHE: directory.path,
+  };
   const create = () => createWorker({ name, bundle, environment, timeoutMilliseconds: 50_000 });
   const pool = createPool({ size: 1, create });
   const run = () => pool.invoke({ source: "todoke.schedule" });
   return {
     run,
-    killedAt: async (matches) => {
+    /** Runs once, and kills the process at the first matching request or response. */
+    killedAt: async (matches: (call: Call) => boolean) => {
       const end = world.gateway.onCall((call) => {
         if (call.caller !== name || !isRelevant(call) || !matches(call)) return pass;
         for (const worker of pool.workers) worker.kill();
@@ -45,6 +38,7 @@ export async function startVictim(world: SweepWorld, isRelevant = isOfSweep): Pr
       end();
       return kind;
     },
+    /** Makes all claimed rows due again. */
     endLeases: async () => {
       for (const { status, event_id } of await world.tables.events()) {
         if (status === "pending") await world.tables.set(String(event_id), "due_at", dueAt);

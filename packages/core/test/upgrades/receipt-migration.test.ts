@@ -1,36 +1,22 @@
-import { DynamoDBDocumentClient, PutCommand, ScanCommand } from "@aws-sdk/lib-dynamodb";
+import { PutCommand, ScanCommand } from "@aws-sdk/lib-dynamodb";
 import { subscriberInbox } from "@todoke/core/dynamodb/tables";
 import { isReceiptKey } from "@todoke/core/inbox/receipt";
 import { migrateReceipts } from "@todoke/core/upgrades/receipt-migration";
 import { createTables } from "@todoke/local/engines/tables";
 import { pass } from "@todoke/local/faults/gateway";
 import { jsonAnswer } from "@todoke/local/faults/wire";
-import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { pendingRow, type Row, recordedAt, sentRow } from "../sweeper/rows.ts";
-import { fortyFiveSeconds, type SweepWorld, startSweepWorld } from "../sweeper/sweep-world.ts";
+import { fortyFiveSeconds, startSweepWorld } from "../sweeper/sweep-world.ts";
 import { startVictim } from "../sweeper/victim.ts";
+import { useWorld } from "../use-world.ts";
 
 // The rows of rows.ts are as version 0.1 stored them: they have no receipt.
 
-let world: SweepWorld;
-beforeAll(async () => {
-  world = await startSweepWorld();
-});
-afterEach(() => world.reset());
-afterAll(() => world?.stop());
+const world = useWorld(startSweepWorld);
 
 const migrate = (timeLeft = fortyFiveSeconds) =>
-  migrateReceipts(
-    {
-      dynamodb: world.dynamodb,
-      inbox: "ProcessedEvents",
-      ops: "Ops",
-      clock: () => world.now,
-      sleep: async () => {},
-      random: () => 0,
-    },
-    timeLeft,
-  );
+  migrateReceipts({ ...world.sweeper(), inbox: "ProcessedEvents", ops: "Ops" }, timeLeft);
 const receipts = async () =>
   (await world.tables.events()).filter((row) => isReceiptKey(String(row.event_id)));
 /** In one shard and with one time, so that pages end between equal sort keys. */
@@ -107,9 +93,9 @@ test("the sweeper function finishes the migration although it is paused and kill
 
 test("a subscriber's receipts of version 0.1 lose their TTL", async () => {
   const TableName = "MailInbox";
-  await createTables(world.dynamodb, { [TableName]: subscriberInbox });
+  await createTables(world.direct, { [TableName]: subscriberInbox });
   await world.tables.putOps({ kind: "subscriber_inbox", id: TableName });
-  const documents = DynamoDBDocumentClient.from(world.dynamodb);
+  const documents = world.rows.documents;
   const receipt = { event_id: "mail/I-1", done_at: 1_779_235_200_000 };
   await documents.send(new PutCommand({ TableName, Item: { ...receipt, ttl: 1_813_795_200 } }));
   expect(await migrate()).toEqual({ written: 1 });

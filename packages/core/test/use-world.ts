@@ -1,0 +1,18 @@
+import { afterAll, afterEach, beforeAll } from "vitest";
+
+/** Starts a world for the tests of one file or suite, and resets it after each. */
+export function useWorld<World extends { reset?(): unknown; stop(): unknown }>(
+  start: () => Promise<World>,
+): World {
+  let world: World;
+  beforeAll(async () => {
+    world = await start();
+  });
+  afterEach(() => world.reset?.());
+  afterAll(() => world?.stop());
+  // The tests refer to it before it has started.
+  return new Proxy({} as World, {
+    get: (_, key) => Reflect.get(world, key),
+    set: (_, key, value) => Reflect.set(world, key, value),
+  });
+}
