@@ -1,9 +1,10 @@
+import { wirePublishing } from "@todoke/core/wiring/publishing";
 import { pass } from "@todoke/local/faults/gateway";
 import { escapeXml, xmlAnswer } from "@todoke/local/faults/wire";
 import { describe, expect, test } from "vitest";
 import { useWorld } from "../use-world.ts";
 import { pendingRow, pendingRows } from "./rows.ts";
-import { startSweepWorld, sweeperAt } from "./sweep-world.ts";
+import { startSweepWorld } from "./sweep-world.ts";
 
 const world = useWorld(startSweepWorld);
 
@@ -68,7 +69,7 @@ describe.each(Object.entries(faults))("while %s", (_, { begin, says }) => {
 test("a deleted topic is reported as a fault of the topic", async () => {
   await world.tables.put(pendingRows(12, "orphan-"));
   const gone = `${world.messaging.topicArn}-gone`;
-  const sweeper = sweeperAt(world.gateway.endpointFor("sweeper"), gone, () => world.now);
+  const sweeper = wirePublishing({ ...world.sweeper(), topicArn: gone });
   const { run } = await world.run(undefined, sweeper);
   expect(run).toMatchObject({ status: "topic_fault", claimed: 10, remaining: 12 });
   expect(run.error).toMatch(/^NotFound/);
