@@ -6,7 +6,8 @@ import {
 } from "@aws-sdk/client-sqs";
 import type { OperationsContext } from "@todoke/api/base/context";
 import { countDeadLetters } from "@todoke/api/dead-letters/groups";
-import { createJob, readJobs } from "@todoke/api/jobs/jobs";
+import { createJob } from "@todoke/api/jobs/jobs";
+import { getJob } from "@todoke/api/jobs/view";
 import { storeFailures } from "@todoke/core/dead-letters/store";
 import { messagesIn } from "@todoke/local/commands/once";
 import type { Call } from "@todoke/local/faults/wire";
@@ -136,9 +137,9 @@ async function runJob(action: "dead_letters.redrive" | "dead_letters.discard", n
   );
   await sweep();
   await untilProcessed();
-  const job = (await readJobs([id], admin, context)).get(id);
-  expect(job?.state).toBe("done");
-  return job?.outcomes
+  const job = await getJob(id, admin, context);
+  expect(job.state).toBe("done");
+  return job.outcomes
     .map(({ outcome, count }) => `${count} ${outcome.replace("already_", "")}`)
     .toSorted();
 }

@@ -34,7 +34,7 @@ async function search(term: string, role: "viewer" | "operator" = "operator") {
       { name: "", role },
       world.context,
     );
-    found.push(...step.letters.map(({ event_id }) => event_id));
+    found.push(...step.items.map(({ event_id }) => event_id));
     cursor = step.next_cursor;
   } while (cursor !== undefined);
   return found;

@@ -70,9 +70,7 @@ export function entryOf(
   };
 }
 
-type Reading = Pick<OperationsContext, "dynamodb" | "tables">;
-
-export const kindQuery = (kind: string, { tables }: Pick<Reading, "tables">) => ({
+export const kindQuery = (kind: string, { tables }: OperationsContext) => ({
   TableName: tables.Ops,
   KeyConditionExpression: "kind = :kind",
   ExpressionAttributeValues: { ":kind": { S: kind } },
@@ -83,11 +81,11 @@ export const kindQuery = (kind: string, { tables }: Pick<Reading, "tables">) => 
 export async function listNewest<Row>(
   kind: string,
   { limit, cursor }: PageRequest,
-  { dynamodb, tables }: Reading,
+  context: OperationsContext,
 ): Promise<{ readonly rows: readonly Row[]; readonly next_cursor: string | undefined }> {
-  const { Items = [], LastEvaluatedKey } = await dynamodb.send(
+  const { Items = [], LastEvaluatedKey } = await context.dynamodb.send(
     new QueryCommand({
-      ...kindQuery(kind, { tables }),
+      ...kindQuery(kind, context),
       ScanIndexForward: false,
       Limit: limit,
       ExclusiveStartKey:
@@ -102,9 +100,9 @@ export async function listNewest<Row>(
 }
 
 /** Counts the Ops rows of one kind exactly. It reads them all: 128 read units for each megabyte. */
-export async function countRows(kind: string, { dynamodb, tables }: Reading): Promise<number> {
-  const query = { ...kindQuery(kind, { tables }), ConsistentRead: false, Select: "COUNT" } as const;
-  const pages = paginateQuery({ client: dynamodb }, query);
+export async function countRows(kind: string, context: OperationsContext): Promise<number> {
+  const query = { ...kindQuery(kind, context), ConsistentRead: false, Select: "COUNT" } as const;
+  const pages = paginateQuery({ client: context.dynamodb }, query);
   let total = 0;
   for await (const { Count = 0 } of pages) total += Count;
   return total;
@@ -113,11 +111,11 @@ export async function countRows(kind: string, { dynamodb, tables }: Reading): Pr
 /** The latest 50 audit rows of one event, in any order. */
 export async function entriesOfEvent(
   eventId: string,
-  { dynamodb, tables }: Reading,
-): Promise<readonly Entry[]> {
-  const { Items = [] } = await dynamodb.send(
+  context: OperationsContext,
+): Promise<Entry[]> {
+  const { Items = [] } = await context.dynamodb.send(
     new QueryCommand({
-      TableName: tables.Ops,
+      TableName: context.tables.Ops,
       IndexName: "by_event",
       KeyConditionExpression: "event_id = :event",
       ExpressionAttributeValues: toItem({ ":event": eventId }, "query"),
@@ -126,7 +124,7 @@ export async function entriesOfEvent(
     }),
   );
   const keys = Items.flatMap(({ kind, id }): Item[] => (kind && id ? [{ kind, id }] : []));
-  const entries = await readItems(dynamodb, tables.Ops, keys);
+  const entries = await readItems(context, context.tables.Ops, keys);
   // In Ops, only audit rows have an `event_id`.
   return entries.map((item) => toPlain(item) as unknown as Entry);
 }
@@ -135,14 +133,14 @@ export async function entriesOfEvent(
 export async function listActivity(
   page: PageRequest,
   jobsOf: (ids: readonly string[]) => Promise<ReadonlyMap<string, c.Job>>,
-  reading: Reading,
+  context: OperationsContext,
 ): Promise<c.ActivityPage> {
-  const { rows, next_cursor } = await listNewest<Entry>("audit", page, reading);
+  const { rows, next_cursor } = await listNewest<Entry>("audit", page, context);
   const jobs = await jobsOf(rows.flatMap(({ job_id }) => job_id ?? []));
   const items = rows.map(({ id, at, action, actor, reason = "", event_id, job_id = "" }) => {
     return { id, at, action, actor, reason, event_id, job: jobs.get(job_id) };
   });
   if (page.cursor !== undefined) return { items, next_cursor };
-  const total = next_cursor === undefined ? items.length : await countRows("audit", reading);
+  const total = next_cursor === undefined ? items.length : await countRows("audit", context);
   return { items, next_cursor, total };
 }

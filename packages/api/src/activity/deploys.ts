@@ -11,9 +11,7 @@ const KIND = "deploy";
 const TIMEOUT_MILLISECONDS = 3_000;
 
 /** The consumer's last 200 recorded deploys, newest first. */
-export async function listDeploys(
-  context: Pick<OperationsContext, "dynamodb" | "tables">,
-): Promise<c.Deploy[]> {
+export async function listDeploys(context: OperationsContext): Promise<c.Deploy[]> {
   const { rows } = await listNewest<c.Deploy>(KIND, { limit: 200 }, context);
   return rows.map(({ at, code_sha256 }) => ({ at, code_sha256 }));
 }

@@ -46,14 +46,11 @@ export const JobBody = z
   .openapi("JobBody");
 export type JobBody = z.infer<typeof JobBody>;
 
-export const JobState = z
-  .enum(["running", "watching", "done", "stopped", "failed"])
-  .openapi("JobState", {
-    description:
-      "`watching`: all dead letters are queued, and the job waits up to two minutes for results. " +
-      "`failed`: it made no progress for an hour; `error` says why.",
-  });
-export type JobState = z.infer<typeof JobState>;
+const JobState = z.enum(["running", "watching", "done", "stopped", "failed"]).openapi("JobState", {
+  description:
+    "`watching`: all dead letters are queued, and the job waits up to two minutes for results. " +
+    "`failed`: it made no progress for an hour; `error` says why.",
+});
 
 export const JobOutcome = z
   .enum([
@@ -118,7 +115,6 @@ export type JobResult = z.infer<typeof JobResult>;
 export const JobDetail = Job.extend({
   events: z.array(JobResult).describe("The first 1,000 results. `/jobs/{job_id}/results` has all."),
 }).openapi("JobDetail");
-export type JobDetail = z.infer<typeof JobDetail>;
 
 export const JobResultQuery = PageQuery.extend({
   limit: z.coerce.number().int().min(1).max(1_000).default(100),

@@ -14,6 +14,7 @@ import type {
 import { type DeadLetterTable, readDeadLetters } from "@todoke/core/dead-letters/table";
 import { usableId } from "@todoke/core/dead-letters/text";
 import { type Item, toItem, toPlain } from "@todoke/core/dynamodb/attribute-value";
+import type { PageRequest } from "../base/cursor.ts";
 import type * as c from "../contract.ts";
 
 export interface Filter extends c.DeadLetterFilter {
@@ -63,7 +64,7 @@ export async function readCounters(
 export const sumOf = (counted: readonly { readonly count: number }[]): number =>
   counted.reduce((sum, { count }) => sum + count, 0);
 
-export const allShards = Array.from({ length: SHARD_COUNT }, (_, shard) => shard);
+const allShards = Array.from({ length: SHARD_COUNT }, (_, shard) => shard);
 
 /** With more partitions than this, a filter on the time index takes fewer calls. */
 const MAX_GROUP_PARTITIONS = 3 * SHARD_COUNT;
@@ -118,17 +119,10 @@ export async function countMatches(filter: Filter, table: DeadLetterTable): Prom
   );
 }
 
-interface PageRequest {
-  readonly limit: number;
-  /** The position of the last row of the previous page. */
-  readonly cursor?: string | undefined;
-  readonly oldestFirst?: boolean;
-}
-
-/** One page of the rows that match, merged from all shards. */
+/** One page of the rows that match, merged from all shards. A cursor is the position of a row. */
 export async function queryRows(
   filter: Filter,
-  { limit, cursor, oldestFirst = false }: PageRequest,
+  { limit, cursor, oldestFirst = false }: PageRequest & { readonly oldestFirst?: boolean },
   table: DeadLetterTable,
 ): Promise<{ rows: DeadLetterRow[]; next_cursor: string | undefined }> {
   const [lowest, highest] = rangeOf(filter);

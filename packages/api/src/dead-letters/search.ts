@@ -73,7 +73,7 @@ export async function searchDeadLetters(
   { terms, cursor }: { readonly terms: readonly string[]; readonly cursor?: string | undefined },
   caller: Caller,
   context: OperationsContext,
-) {
+): Promise<c.DeadLetterHits> {
   const { scanned, total, partitions } = await startOf(cursor, context);
   const folded = terms.map(foldText);
   const ids = cursor === undefined ? terms.filter((term) => /^[\w.-]{1,200}$/.test(term)) : [];
@@ -90,7 +90,7 @@ export async function searchDeadLetters(
     partitions: rest,
   };
   return {
-    letters: await toDeadLetters(rows, caller, context),
+    items: await toDeadLetters(rows, caller, context),
     scanned: progress.scanned,
     total,
     next_cursor:

@@ -24,7 +24,7 @@ export async function findRecorded(eventIds: readonly string[], context: Operati
   const inbox = { ...context, tableName: context.tables.ProcessedEvents };
   const [rows, receipts] = await Promise.all([
     readRows(eventIds, context),
-    getReceipts(inbox, [...new Set(eventIds)], () => limits.callTimeoutMilliseconds),
+    getReceipts(inbox, eventIds, () => limits.callTimeoutMilliseconds),
   ]);
   return (eventId = ""): RecordedEvent | undefined => {
     const [row, receipt] = [rows.get(eventId), receipts.get(eventId)];

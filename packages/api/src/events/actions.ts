@@ -88,17 +88,10 @@ export async function republish(
   return { outcome: "still_pending", error };
 }
 
-const publishState = ({
-  status,
-  attempts,
-  last_error,
-  sent_at,
-  sent_by,
-  message_id,
-  parked_at,
-}: InboxRow) => ({
-  ...{ status, attempts, last_error, sent_at, sent_by, message_id, parked_at },
-});
+function publishState(row: InboxRow): Partial<InboxRow> {
+  const { status, attempts, last_error, sent_at, sent_by, message_id, parked_at } = row;
+  return { status, attempts, last_error, sent_at, sent_by, message_id, parked_at };
+}
 
 /**
  * Makes a stopped event due now and resets its attempts, so that the sweeper retries it.

@@ -13,8 +13,6 @@ import { readItems } from "../base/items.ts";
 import { type Caller, errorFor } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
 
-type Reading = Pick<OperationsContext, "dynamodb" | "tables">;
-
 /** @param now epoch milliseconds */
 export function stateOf(row: InboxRow, now: number): c.EventState {
   if (row.status === "sent") return "sent";
@@ -48,35 +46,34 @@ const SUMMARY = [
 /** @returns rows by event id, by default without their notifications; missing rows are left out */
 export async function readRows(
   eventIds: Iterable<string>,
-  { dynamodb, tables }: Reading,
+  context: OperationsContext,
   columns: readonly string[] = SUMMARY,
 ): Promise<ReadonlyMap<string, InboxRow>> {
   // A dead letter's id may be invalid as a key, which would fail the whole request.
-  const ids = [...new Set(eventIds)].filter(
+  const ids = [...eventIds].filter(
     (id) => id !== "" && Buffer.byteLength(id) <= 2_048 && !isReceiptKey(id),
   );
   const keys = ids.map((id) => ({ event_id: { S: id } }));
-  const items = await readItems(dynamodb, tables.ProcessedEvents, keys, columns);
+  const items = await readItems(context, context.tables.ProcessedEvents, keys, columns);
   return new Map(items.map(readRow).map((row) => [row.event_id, row]));
 }
 
 export async function getRow(
   eventId: string,
-  { dynamodb, tables }: Reading,
+  context: OperationsContext,
 ): Promise<Item | undefined> {
   if (isReceiptKey(eventId)) return undefined;
-  const Key = { event_id: { S: eventId } };
-  const get = new GetItemCommand({ TableName: tables.ProcessedEvents, Key, ConsistentRead: true });
-  return (await dynamodb.send(get)).Item;
+  const get = { TableName: context.tables.ProcessedEvents, Key: { event_id: { S: eventId } } };
+  return (await context.dynamodb.send(new GetItemCommand({ ...get, ConsistentRead: true }))).Item;
 }
 
 /** Reads the receipts of recorded events without their fingerprints, from which a payload could be guessed. */
 export async function readReceipts(
   eventIds: readonly string[],
-  { dynamodb, tables }: Reading,
+  context: OperationsContext,
 ): Promise<c.Receipt[]> {
-  const keys = [...new Set(eventIds)].map((id) => ({ event_id: { S: receiptKey(id) } }));
-  const items = await readItems(dynamodb, tables.ProcessedEvents, keys);
+  const keys = eventIds.map((id) => ({ event_id: { S: receiptKey(id) } }));
+  const items = await readItems(context, context.tables.ProcessedEvents, keys);
   return items
     .map(readReceipt)
     .filter(({ superseded }) => !superseded)
@@ -115,34 +112,24 @@ export async function readKeys(
   { shard, after }: ShardPosition,
   options: Pick<QueryCommandInput, "Limit" | "Select">,
   now: number,
-  reading: Reading,
+  context: OperationsContext,
 ) {
   const { sortKey, isAscending } = indexFor(filter);
-  const { partition, input } = shardQuery(filter, shard, now, reading);
+  const { partition, input } = shardQuery(filter, shard, now, context);
   const start = after && { ...partition, event_id: after[0], [sortKey]: after[1] };
-  const {
-    Items = [],
-    Count = 0,
-    LastEvaluatedKey,
-  } = await reading.dynamodb.send(
-    new QueryCommand({
-      ...input,
-      ...options,
-      ScanIndexForward: isAscending,
-      ExclusiveStartKey: start && toItem(start, "cursor"),
-    }),
-  );
+  const query = new QueryCommand({
+    ...input,
+    ...options,
+    ScanIndexForward: isAscending,
+    ExclusiveStartKey: start && toItem(start, "cursor"),
+  });
+  const { Items = [], Count = 0, LastEvaluatedKey } = await context.dynamodb.send(query);
   const positionOf = (key: Item): Position => [key.event_id?.S ?? "", key[sortKey]?.S ?? ""];
   const rest: ShardPosition[] = LastEvaluatedKey
     ? [{ shard, after: positionOf(LastEvaluatedKey) }]
     : [];
   const keys = Items.map(positionOf).map(([id, time]) => ({ shard, id, time }));
-  return { keys, count: Count, rest };
-}
-
-export interface RowPage {
-  readonly rows: readonly InboxRow[];
-  readonly next: string | undefined;
+  return { keys, ids: keys.map(({ id }) => id), count: Count, rest };
 }
 
 /** Where the index cannot apply the filter, a page reads up to this many times its size. */
@@ -156,26 +143,24 @@ const READ_FACTOR = 5;
  */
 export async function listRows(
   filter: c.EventFilter,
-  page: PageRequest,
+  { limit, cursor }: PageRequest,
   now: number,
-  reading: Reading,
-): Promise<RowPage> {
-  const { limit, cursor } = page;
+  context: OperationsContext,
+): Promise<{ readonly rows: readonly InboxRow[]; readonly next_cursor: string | undefined }> {
   const { isAscending, isExact } = indexFor(filter);
   const positions = readCursor(cursor, Positions) ?? {};
   const wanted = isExact ? limit : limit * READ_FACTOR;
   // Ids are spread evenly, so four times a shard's share is nearly always enough.
   const Limit = Math.ceil(wanted / 4) + 5;
   const pages = await Promise.all(
-    allShards().map(async (shard) => {
-      const position = { shard, after: positions[shard] };
-      const { keys, rest } = await readKeys(filter, position, { Limit }, now, reading);
-      return { keys, isEnd: rest.length === 0 };
-    }),
+    allShards().map((shard) =>
+      readKeys(filter, { shard, after: positions[shard] }, { Limit }, now, context),
+    ),
   );
+  const unfinished = pages.filter(({ rest }) => rest.length > 0);
   const isBefore = (a: string, b: string) => (isAscending ? a < b : a > b);
   // The merged order is certain only up to the earliest last key of an unfinished shard.
-  const ends = pages.flatMap(({ keys, isEnd }) => (isEnd ? [] : (keys.at(-1)?.time ?? [])));
+  const ends = unfinished.flatMap(({ keys }) => keys.at(-1)?.time ?? []);
   const keys = pages.flatMap((one) => one.keys);
   const known = keys
     .filter(({ time }) => !ends.some((end) => isBefore(end, time)))
@@ -188,7 +173,7 @@ export async function listRows(
     const batch = known.slice(used, used === 0 ? limit : undefined);
     const found = await readRows(
       batch.map(({ id }) => id),
-      reading,
+      context,
     );
     for (const { shard, id, time } of batch) {
       if (rows.length === limit) break;
@@ -198,8 +183,8 @@ export async function listRows(
       if (row && matches(row, filter, now)) rows.push(row);
     }
   }
-  const isLast = pages.every(({ isEnd }) => isEnd) && used === keys.length;
-  return { rows, next: isLast ? undefined : writeCursor(positions) };
+  const isLast = unfinished.length === 0 && used === keys.length;
+  return { rows, next_cursor: isLast ? undefined : writeCursor(positions) };
 }
 
 /** How much of each shard one step counts: index entries, or rows where the index cannot decide. */
@@ -215,7 +200,7 @@ export async function countStep(
   filter: c.EventFilter,
   cursor: string | undefined,
   now: number,
-  reading: Reading,
+  context: OperationsContext,
 ): Promise<c.EventCount> {
   const { count, shards } = readProgress(cursor);
   const { state, ...conditions } = filter;
@@ -224,29 +209,25 @@ export async function countStep(
   const usesIndexOnly = isAllSent || indexFor(filter).isExact;
   const countShard = async (position: ShardPosition) => {
     if (usesIndexOnly) {
-      return readKeys(filter, position, { Select: "COUNT", Limit: STEP_KEYS }, now, reading);
+      return readKeys(filter, position, { Select: "COUNT", Limit: STEP_KEYS }, now, context);
     }
-    const { keys, rest } = await readKeys(filter, position, { Limit: STEP_ROWS }, now, reading);
-    const rows = await readRows(
-      keys.map(({ id }) => id),
-      reading,
-      FILTER_COLUMNS,
-    );
+    const { ids, rest } = await readKeys(filter, position, { Limit: STEP_ROWS }, now, context);
+    const rows = await readRows(ids, context, FILTER_COLUMNS);
     return { count: [...rows.values()].filter((row) => matches(row, filter, now)).length, rest };
   };
   const [steps, unsent] = await Promise.all([
     // The rows of one shard are already four requests. More at once would delay the list itself.
     pMap(shards, countShard, { concurrency: usesIndexOnly ? limits.shardCount : 2 }),
-    isAllSent && cursor === undefined ? countUnsent(now, reading) : 0,
+    isAllSent && cursor === undefined ? countUnsent(now, context) : 0,
   ]);
   const total = steps.reduce((sum, step) => sum + step.count, count - unsent);
   const next_cursor = writeProgress({ count: total, shards: steps.flatMap(({ rest }) => rest) });
   return { count: Math.max(0, total), capped: next_cursor !== undefined, next_cursor };
 }
 
-async function countUnsent(now: number, reading: Reading): Promise<number> {
+async function countUnsent(now: number, context: OperationsContext): Promise<number> {
   const countAll = async (state: c.EventState, cursor?: string): Promise<number> => {
-    const { count, next_cursor } = await countStep({ state }, cursor, now, reading);
+    const { count, next_cursor } = await countStep({ state }, cursor, now, context);
     return next_cursor === undefined ? count : countAll(state, next_cursor);
   };
   const [pending, stopped] = await Promise.all([countAll("pending"), countAll("parked")]);
@@ -257,36 +238,32 @@ async function countUnsent(now: number, reading: Reading): Promise<number> {
 export async function countEvents(
   filter: c.EventFilter,
   now: number,
-  reading: Reading,
+  context: OperationsContext,
 ): Promise<c.Count> {
-  const { count, capped } = await countStep(filter, undefined, now, reading);
+  const { count, capped } = await countStep(filter, undefined, now, context);
   return { count, capped };
 }
+
+const TIMELINE = { index: "timeline", hashKey: "shard", sortKey: "recorded_at" };
+const PENDING = { index: "pending", hashKey: "pending_shard", sortKey: "due_at" };
 
 /** The index that serves a filter. `isExact`: the query alone applies the whole filter. */
 function indexFor({ state, event_type, from, to }: c.EventFilter) {
   if (state === undefined || state === "sent") {
     const isExact = state === undefined && event_type === undefined;
-    return {
-      index: "timeline",
-      hashKey: "shard",
-      sortKey: "recorded_at",
-      isAscending: false,
-      isExact,
-    };
+    return { ...TIMELINE, isAscending: false, isExact };
   }
   const isExact = [event_type, from, to].every((one) => one === undefined);
-  return {
-    index: "pending",
-    hashKey: "pending_shard",
-    sortKey: "due_at",
-    isAscending: true,
-    isExact,
-  };
+  return { ...PENDING, isAscending: true, isExact };
 }
 
 /** The query for one shard of a list, without limit and start key. */
-export function shardQuery(filter: c.EventFilter, shard: string, now: number, { tables }: Reading) {
+export function shardQuery(
+  filter: c.EventFilter,
+  shard: string,
+  now: number,
+  { tables }: OperationsContext,
+) {
   const { index, hashKey, sortKey } = indexFor(filter);
   const isTimeline = index === "timeline";
   const first = (isTimeline && filter.from) || "0";

@@ -5,18 +5,7 @@ import type { Outage, Outages } from "./outages.ts";
 import type { Probed } from "./prober.ts";
 
 /** Everything that the overview has read. */
-export interface Facts
-  extends Outages,
-    Pick<
-      c.Overview,
-      | "event_queue"
-      | "consumer"
-      | "backlog"
-      | "sweeper"
-      | "dead_letters"
-      | "undelivered"
-      | "subscribers"
-    > {
+export interface Facts extends Outages, Omit<c.Overview, "causes" | "unanswered" | "is_new"> {
   /** Epoch milliseconds. */
   readonly now: number;
   readonly recovered: Probed["recovered"];
@@ -116,10 +105,8 @@ function secondsToCatchUp({ backlog, sweeper, runs }: Facts): number {
 }
 
 function sweeping(facts: Facts): c.Cause[] {
-  const {
-    sweeper: { state, pause, last_run },
-    backlog,
-  } = facts;
+  const { sweeper, backlog } = facts;
+  const { state, pause, last_run } = sweeper;
   if (pause) {
     const isHarmless = pause.until !== undefined && backlog.stale.count === 0;
     return [{ code: "sweeper_paused", severity: isHarmless ? "info" : "warning", since: pause.at }];

@@ -9,21 +9,20 @@ import { listRows } from "../events/events.ts";
 import { readSweeper } from "./overview.ts";
 
 type Result = Omit<c.Check, "id">;
+const UNKNOWN: Result = { result: "unknown", facts: {} };
 
 /** Checks what a correct deploy cannot rule out. A check that fails does not affect the others. */
 export async function runChecks(caller: Caller, context: ApiContext): Promise<c.Check[]> {
-  const checks: readonly (readonly [c.Check["id"], () => Promise<Result>])[] = [
-    ["subscriptions", () => subscriptions(context)],
-    ["schedule", () => schedule(caller, context)],
-    ["pending_ttl", () => pendingTtl(context)],
-    ["clock", () => clock(context)],
-  ];
-  return Promise.all(
-    checks.map(async ([id, check]) => {
-      const result = await check().catch((): Result => ({ result: "unknown", facts: {} }));
-      return { id, ...result };
-    }),
-  );
+  const check = async (id: c.Check["id"], result: Promise<Result>): Promise<c.Check> => ({
+    id,
+    ...(await result.catch(() => UNKNOWN)),
+  });
+  return Promise.all([
+    check("subscriptions", subscriptions(context)),
+    check("schedule", schedule(caller, context)),
+    check("pending_ttl", pendingTtl(context)),
+    check("clock", clock(context)),
+  ]);
 }
 
 /** A new stage has no subscribers, so only an unconfirmed subscription is a warning. */
@@ -68,16 +67,13 @@ async function clock({ dynamodb, tables }: ApiContext): Promise<Result> {
     (next) => async (args) => {
       const result = await next(args);
       // The SDK types it as unknown; over HTTP it is an HttpResponse, with lower-case names.
-      const { headers } = Object(result.response) as {
-        readonly headers?: { readonly date?: string };
-      };
-      sentAt = Date.parse(headers?.date ?? "");
+      sentAt = Date.parse(Object(result.response).headers?.date ?? "");
       return result;
     },
     { step: "deserialize" },
   );
   await dynamodb.send(get);
-  if (Number.isNaN(sentAt)) return { result: "unknown", facts: {} };
+  if (Number.isNaN(sentAt)) return UNKNOWN;
   // The header has whole seconds, and network time makes our clock look ahead.
   const ahead_seconds = Math.round((Date.now() - sentAt) / 1_000);
   return {

@@ -1,7 +1,7 @@
 import { paginateQuery, QueryCommand } from "@aws-sdk/client-dynamodb";
 import { inBatches } from "@todoke/core/base/batches";
 import { isoTime } from "@todoke/core/base/time";
-import { toPlain } from "@todoke/core/dynamodb/attribute-value";
+import { toItem, toPlain } from "@todoke/core/dynamodb/attribute-value";
 import type { SweepRun } from "@todoke/core/sweeper/runs";
 import {
   addTo,
@@ -49,6 +49,13 @@ export async function readMetrics(
   return { ...range, step, ...figures, runs, deploys: inRange };
 }
 
+/** The Ops rows between two times. An id is a time and a suffix, and `~` sorts after every suffix. */
+const rangeQuery = (kind: string, from: string, to: string, { tables }: OperationsContext) => ({
+  TableName: tables.Ops,
+  KeyConditionExpression: "kind = :kind AND id BETWEEN :from AND :to",
+  ExpressionAttributeValues: toItem({ ":kind": kind, ":from": from, ":to": `${to}~` }, "query"),
+});
+
 /** A day of runs, which fits one page of a query. */
 const RUNS = 1_500;
 const RUN_POINTS = 300;
@@ -59,18 +66,11 @@ const RUN_POINTS = 300;
  */
 async function readRuns(
   { from, to }: { readonly from: string; readonly to: string },
-  { dynamodb, tables }: OperationsContext,
+  context: OperationsContext,
 ): Promise<c.Metrics["runs"]> {
-  const { Items = [] } = await dynamodb.send(
+  const { Items = [] } = await context.dynamodb.send(
     new QueryCommand({
-      TableName: tables.Ops,
-      KeyConditionExpression: "kind = :kind AND id BETWEEN :from AND :to",
-      // An id is a time and a random suffix, and `~` sorts after every suffix.
-      ExpressionAttributeValues: {
-        ":kind": { S: "run" },
-        ":from": { S: from },
-        ":to": { S: `${to}~` },
-      },
+      ...rangeQuery("run", from, to, context),
       ScanIndexForward: false,
       Limit: RUNS,
     }),
@@ -95,23 +95,15 @@ export async function readFigures(
   step: Step,
   from: number,
   to: number,
-  { dynamodb, tables, clock }: OperationsContext,
+  context: OperationsContext,
 ): Promise<Pick<c.Metrics, "points" | "total" | "latency" | "latency_by_type">> {
   const { idLength, milliseconds } = STEPS[step];
   const periodOf = (time: number) => isoTime(time).slice(0, idLength);
-  const query = {
-    TableName: tables.Ops,
-    KeyConditionExpression: "kind = :kind AND id BETWEEN :from AND :to",
-    ExpressionAttributeValues: {
-      ":kind": { S: step },
-      ":from": { S: periodOf(from) },
-      ":to": { S: `${periodOf(to)}~` },
-    },
-  };
+  const query = rangeQuery(step, periodOf(from), periodOf(to), context);
   const total: Sums = new Map();
   const byPeriod = new Map<string, Sums>();
   const byType = new Map<string, Sums>();
-  for await (const { Items = [] } of paginateQuery({ client: dynamodb }, query)) {
+  for await (const { Items = [] } of paginateQuery({ client: context.dynamodb }, query)) {
     for (const { kind, id: key, ttl, ...columns } of Items) {
       const counts = Object.entries(columns).map(([name, { N }]) => [name, Number(N)] as const);
       const id = key?.S ?? "";
@@ -127,7 +119,7 @@ export async function readFigures(
     points.push({
       at: isoTime(start),
       ...figuresOf(byPeriod.get(periodOf(start)) ?? new Map()),
-      ...(start + milliseconds + FLUSH_MILLISECONDS > clock() ? { unfinished: true } : {}),
+      ...(start + milliseconds + FLUSH_MILLISECONDS > context.clock() ? { unfinished: true } : {}),
     });
   }
   const latency_by_type = [...byType]

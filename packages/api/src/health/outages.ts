@@ -84,15 +84,13 @@ export async function readOutages(
   await Promise.allSettled(ended.map((signal) => deleteSignal(signal, context)));
 
   const failures: Outage[] = [
-    ...signals.filter(lasts).map(({ dependency, since, failed_at, error, event_type }) => {
-      return {
-        source: dependency,
-        since,
-        failed_at,
-        error,
-        event_types: event_type ? [event_type] : [],
-      };
-    }),
+    ...signals.filter(lasts).map(({ dependency, since, failed_at, error, event_type }) => ({
+      source: dependency,
+      since,
+      failed_at,
+      error,
+      event_types: event_type ? [event_type] : [],
+    })),
     ...Array.from(probed.failing, ([source, failure]) => ({ source, ...failure })),
   ];
   const refused = runs.find(({ status }) => status === "topic_fault");

@@ -1,17 +1,18 @@
 import { GetItemCommand, QueryCommand } from "@aws-sdk/client-dynamodb";
 import { limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
-import { toItem, toPlain } from "@todoke/core/dynamodb/attribute-value";
+import { type Item, toItem, toPlain } from "@todoke/core/dynamodb/attribute-value";
 import { allShards } from "@todoke/core/inbox/row";
 import { FLAGS_KEY, type SweepRun } from "@todoke/core/sweeper/runs";
 import { listNewest } from "../activity/activity.ts";
 import { recordDeploy } from "../activity/deploys.ts";
 import type { ApiContext } from "../base/context.ts";
 import { within } from "../base/deadline.ts";
-import { type Caller, errorFor, may } from "../contract/caller.ts";
+import { type Caller, errorFor } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
 import { countDeadLetters, pageOfGroups } from "../dead-letters/groups.ts";
 import { countEvents, readRows, shardQuery } from "../events/events.ts";
+import { logUrl } from "../lookup/event-detail.ts";
 import { causesOf } from "./causes.ts";
 import { readConsumer } from "./consumer.ts";
 import { readFigures } from "./metrics.ts";
@@ -87,21 +88,13 @@ export async function readOverview(
     ...state,
     backlog: { ...backlog, last_error: errorFor(caller, backlog.last_error) },
     deployed_at: deployedAt,
-    log_url: may(caller, "operator") ? logUrl(context) : undefined,
+    log_url: logUrl(caller, context),
   };
 }
 
 function errorOf({ source, error }: c.Cause, caller: Caller): string | undefined {
   const isOfApp = source === "consumer" || source === "postgres";
   return isOfApp && error !== undefined ? appErrorFor(caller, error) : errorFor(caller, error);
-}
-
-function logUrl({ settings: { logs } }: ApiContext): string | undefined {
-  if (logs === undefined) return undefined;
-  // The console encodes its fragment twice, with `$` for `%`.
-  const group = encodeURIComponent(logs.group).replaceAll("%", "$25");
-  const page = `https://${logs.region}.console.aws.amazon.com/cloudwatch/home?region=${logs.region}`;
-  return `${page}#logsV2:log-groups/log-group/${group}`;
 }
 
 async function readTables(caller: Caller, context: ApiContext) {
@@ -165,8 +158,7 @@ async function readBacklog(context: ApiContext): Promise<c.Overview["backlog"]> 
       return context.dynamodb.send(new QueryCommand({ ...input, Limit: KEYS }));
     }),
   ]);
-  const isDue = ({ due_at }: { readonly due_at?: { S?: string | undefined } }) =>
-    (due_at?.S ?? "") <= isoTime(now);
+  const isDue = ({ due_at }: Item) => (due_at?.S ?? "") <= isoTime(now);
   const keys = shards.flatMap(({ Items = [] }) => Items);
   const cut = shards.filter(({ LastEvaluatedKey }) => LastEvaluatedKey !== undefined);
   const first = keys

@@ -12,6 +12,7 @@ import { listSubscriptions, type Subscription } from "../base/subscriptions.ts";
 import { type Caller, may } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
 import { listGroups } from "../dead-letters/groups.ts";
+import { sumOf } from "../dead-letters/query.ts";
 
 const BEHIND_MILLISECONDS = 15 * 60_000;
 
@@ -44,7 +45,7 @@ export async function readSubscribers(
         id === endpoint && queue?.waiting !== 0 && ageOf(failed_at) < SIGNAL_LIFE_MILLISECONDS,
     );
     const its = groups.filter(({ subscriber }) => subscriber === name);
-    const undelivered = its.reduce((sum, { count }) => sum + count, 0);
+    const undelivered = sumOf(its);
     const stateOf = (): c.Subscriber["state"] => {
       if (!isConfirmed) return "unconfirmed";
       if (signal) return "failing";
@@ -90,11 +91,11 @@ export async function readQueueState(queueUrl: string, context: ApiContext) {
 
 /** Undelivered notifications that have arrived since the sweeper last turned them into rows. */
 export async function countNewUndelivered(context: ApiContext): Promise<number> {
-  const { queues, dynamodb, tables } = context;
+  const { queues } = context;
   if (queues.undelivered === undefined) return 0;
   const { waiting } = await countMessages(queues.undelivered, context);
   if (waiting === 0) return 0;
   const key = { kind: { S: "flag" }, id: { S: "import undelivered" } };
-  const [lastImport] = await readItems(dynamodb, tables.Ops, [key]);
+  const [lastImport] = await readItems(context, context.tables.Ops, [key]);
   return Math.max(0, waiting - Number(lastImport?.left?.N ?? 0));
 }

@@ -23,7 +23,7 @@ export interface AccessSettings {
  * The settings are invalid, so the API does not start: guessing could admit the wrong people. The
  * message says what to fix.
  */
-export class SettingsError extends Error {
+class SettingsError extends Error {
   override readonly name = "SettingsError";
 }
 
@@ -59,11 +59,7 @@ function tokenIn(headers: Headers): string {
   return token;
 }
 
-function read<Schema extends z.ZodType>(
-  schema: Schema,
-  value: unknown,
-  what: string,
-): z.infer<Schema> {
+function read<Value>(schema: z.ZodType<Value>, value: unknown, what: string): Value {
   const { data, error } = schema.safeParse(value);
   if (error === undefined) return data;
   const [issue] = error.issues;

@@ -1,3 +1,7 @@
+import type { IncomingHttpHeaders } from "node:http";
+
+const LOOPBACK = /^(?:(?:[\w-]+\.)*localhost|127(?:\.\d{1,3}){3}|\[::1\])(?::\d{1,5})?$/i;
+
 /**
  * Whether a request comes from another site's page. Local servers have no authentication, so they
  * all refuse such requests.
@@ -8,17 +12,8 @@
  *
  * @see https://en.wikipedia.org/wiki/DNS_rebinding
  */
-export function isCrossSite({
-  host = "",
-  origin,
-}: {
-  readonly host?: string | undefined;
-  readonly origin?: string | undefined;
-}): boolean {
-  const isLoopback = /^(?:(?:[\w-]+\.)*localhost|127(?:\.\d{1,3}){3}|\[::1\])(?::\d{1,5})?$/i.test(
-    host,
-  );
-  return (
-    !isLoopback || (origin !== undefined && origin.toLowerCase() !== `http://${host.toLowerCase()}`)
-  );
+export function isCrossSite(headers: Pick<IncomingHttpHeaders, "host" | "origin">): boolean {
+  const { host = "", origin } = headers;
+  if (!LOOPBACK.test(host)) return true;
+  return origin !== undefined && origin.toLowerCase() !== `http://${host.toLowerCase()}`;
 }

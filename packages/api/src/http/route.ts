@@ -7,7 +7,9 @@ import * as c from "../contract.ts";
 import type { Env } from "./middleware.ts";
 
 type Method = "get" | "post" | "put";
-type Request = NonNullable<RouteConfig["request"]>;
+type Request = Pick<NonNullable<RouteConfig["request"]>, "params" | "query"> & { body?: z.ZodType };
+type Declared<R extends Request> = Omit<R, "body"> &
+  (R extends { body: z.ZodType } ? ReturnType<typeof write<R["body"]>> : unknown);
 
 const problem = {
   description: "A problem with a stable code",
@@ -39,8 +41,8 @@ export function route<
     path,
     summary,
     tags: [path.split("/")[1] ?? ""],
-    // If `request` is omitted, R is the empty record.
-    request: (request ?? {}) as R,
+    // TypeScript cannot follow a condition into a conditional type.
+    request: { ...request, ...(request?.body && write(request.body)) } as Declared<R>,
     responses: {
       200: { description: "Done", content: { "application/json": { schema: answer } } },
       // Not `default`: its type includes successful statuses, so clients could not narrow by `ok`.
@@ -56,7 +58,7 @@ export function route<
 }
 
 /** The request of a write: a JSON body, and an optional key that makes retries safe for a week. */
-export const body = <Schema extends z.ZodType>(schema: Schema) => ({
+const write = <Schema extends z.ZodType>(schema: Schema) => ({
   headers: z.object({ "idempotency-key": z.string().min(8).max(200).optional() }),
   body: { required: true as const, content: { "application/json": { schema } } },
 });

@@ -18,8 +18,6 @@ import { changeOpenJobs, IS_OPEN, jobKey } from "./rows.ts";
 import { getJob } from "./view.ts";
 import { LeaseLost, leaseJob } from "./worker.ts";
 
-export { readJobs } from "./view.ts";
-
 // A job is an action on many events or dead letters. The API starts it, and the sweeper function
 // continues it every minute. It does not depend on an open browser.
 
@@ -116,7 +114,7 @@ export async function runJob(
   const release = (error?: string) => worker.save({ error, lease_until: isoTime(context.clock()) });
   try {
     const key = toItem({ kind: "choice", id }, "Ops");
-    const [item = {}] = await readItems(context.dynamodb, context.tables.Ops, [key]);
+    const [item = {}] = await readItems(context, context.tables.Ops, [key]);
     const request = toPlain(item) as c.JobBody; // As `newJobWrites` has written it.
     const state =
       request.action === "event.republish"

@@ -67,10 +67,10 @@ async function* selectedIds(events: RepublishRequest["events"], worker: Worker) 
   };
   const asOf = Date.parse(job.created_at);
   for (let { cursor } = job; ; ) {
-    const { rows, next } = await listRows(filter, { limit: 100, cursor }, asOf, context);
+    const { rows, next_cursor } = await listRows(filter, { limit: 100, cursor }, asOf, context);
     yield* rows.map(({ event_id }) => event_id);
-    if (next === undefined) return;
-    cursor = next;
+    if (next_cursor === undefined) return;
+    cursor = next_cursor;
     await worker.save({ cursor });
   }
 }

@@ -6,7 +6,7 @@ import type * as c from "../contract.ts";
 import { queryAll, sumOf } from "../dead-letters/query.ts";
 
 // A job in Ops, by kind: `job` is its state, `choice` its request, `job ID` one result per event.
-// Jobs on dead letters also have counters, `outcomes ID`: see core's dead-letter-items.ts.
+// Jobs on dead letters also have counters, `outcomes ID`: see core's dead-letters/items.ts.
 
 export interface JobRow extends c.Job {
   /** Where the next worker continues. */

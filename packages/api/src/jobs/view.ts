@@ -43,11 +43,7 @@ export async function readJobs(
   caller: Caller,
   context: OperationsContext,
 ): Promise<ReadonlyMap<string, c.Job>> {
-  const items = await readItems(
-    context.dynamodb,
-    context.tables.Ops,
-    [...new Set(ids)].map(jobKey),
-  );
+  const items = await readItems(context, context.tables.Ops, ids.map(jobKey));
   const jobs = await toJobs(items.map(toJobRow), caller, context);
   return new Map(jobs.map((job) => [job.id, job]));
 }

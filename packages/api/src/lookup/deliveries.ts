@@ -36,21 +36,17 @@ export async function readDeliveries(
 
 type Evidence = Pick<c.Delivery, "state" | "at">;
 
-async function readInbox(
-  table: string,
-  eventId: string,
-  { dynamodb, clock }: ApiContext,
-): Promise<Evidence> {
+async function readInbox(table: string, eventId: string, context: ApiContext): Promise<Evidence> {
   // Keys are `NAME/EVENT_ID`. NAME is set in the subscriber's code, so a few keys must reveal it.
-  const { Items = [] } = await dynamodb.send(
+  const { Items = [] } = await context.dynamodb.send(
     new ScanCommand({ TableName: table, ProjectionExpression: "event_id", Limit: 10 }),
   );
   const names = new Set(Items.map(({ event_id }) => event_id?.S?.split("/")[0]));
   const keys = Array.from(names, (name) => ({ event_id: { S: `${name}/${eventId}` } }));
-  const rows = (await readItems(dynamodb, table, keys)).map((item) => toPlain(item));
+  const rows = (await readItems(context, table, keys)).map((item) => toPlain(item));
   const doneAt = rows.map(({ done_at }) => done_at).find((time) => typeof time === "number");
   if (doneAt !== undefined) return { state: "handled", at: isoTime(doneAt) };
   if (rows.length === 0) return { state: "not_seen" };
-  const isClaimed = rows.some(({ claimed_until }) => Number(claimed_until) > clock());
+  const isClaimed = rows.some(({ claimed_until }) => Number(claimed_until) > context.clock());
   return { state: isClaimed ? "handling" : "failed" };
 }

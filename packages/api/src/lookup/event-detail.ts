@@ -29,13 +29,7 @@ export async function viewEvent(
     entriesOfEvent(eventId, context),
     deadLettersOfEvent(eventId, caller, context),
   ]);
-  const isOperator = may(caller, "operator");
-  const { logs } = context.settings;
-  const common = {
-    event_id: eventId,
-    dead_letters,
-    log_url: isOperator && logs ? logUrl(eventId, logs) : undefined,
-  };
+  const common = { event_id: eventId, dead_letters, log_url: logUrl(caller, context, eventId) };
   // Only on request: existing scripts expect 404 for an expired event, not an answer without `event`.
   const [receipt] = item || include !== "receipt" ? [] : await readReceipts([eventId], context);
   // The event may have been recorded between the two reads. It has not expired then.
@@ -55,7 +49,7 @@ export async function viewEvent(
     event: toEvent(row, context.clock(), caller),
     timeline: timelineOf(row, entries, caller),
     source: { message_id: row.source.message_id, trace_id: row.source.trace_id },
-    payload: isOperator ? await payloadOf(row, current, context) : undefined,
+    payload: may(caller, "operator") ? await payloadOf(row, current, context) : undefined,
   };
 }
 
@@ -131,14 +125,22 @@ function showItem(item: Item): string {
   return indented.length > MAX_INDENTED_LENGTH ? JSON.stringify(toPlain(item), toJson) : indented;
 }
 
-/** @see https://docs.aws.amazon.com/AmazonCloudWatch/latest/logs/FilterAndPatternSyntax.html */
-function logUrl(eventId: string, { region, group }: { region: string; group: string }): string {
+/**
+ * For operators: the consumer's log in AWS's console, or only the lines of one event.
+ *
+ * @see https://docs.aws.amazon.com/AmazonCloudWatch/latest/logs/FilterAndPatternSyntax.html
+ */
+export function logUrl(caller: Caller, context: ApiContext, eventId?: string): string | undefined {
+  if (context.settings.logs === undefined || !may(caller, "operator")) return undefined;
+  const { region, group } = context.settings.logs;
   // The console encodes its fragment twice, with `$` for `%`.
   const encode = (text: string) =>
     encodeURIComponent(encodeURIComponent(text)).replaceAll("%", "$");
-  const filter = encode(`?filterPattern=${encodeURIComponent(JSON.stringify(eventId))}`);
   const page = `https://${region}.console.aws.amazon.com/cloudwatch/home?region=${region}`;
-  return `${page}#logsV2:log-groups/log-group/${encode(group)}/log-events${filter}`;
+  const url = `${page}#logsV2:log-groups/log-group/${encode(group)}`;
+  if (eventId === undefined) return url;
+  const filter = encode(`?filterPattern=${encodeURIComponent(JSON.stringify(eventId))}`);
+  return `${url}/log-events${filter}`;
 }
 
 /**

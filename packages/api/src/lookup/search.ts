@@ -163,8 +163,7 @@ export async function searchEvents(
       skipped.push(position);
       return [];
     }
-    const { keys, rest } = await readKeys({}, position, { Limit }, now, context);
-    const ids = keys.map(({ id }) => id);
+    const { ids, rest } = await readKeys({}, position, { Limit }, now, context);
     const readable = may(caller, "operator") ? ids : [];
     const rows = await readRows(readable, context, ["event_id", "notification", "wrote"]);
     for (const id of ids) {

@@ -18,7 +18,7 @@ import pMap from "p-map";
 import type { OperationsContext } from "../base/context.ts";
 import { readItems } from "../base/items.ts";
 import { countMessages } from "../base/queues.ts";
-import { listSubscriptions } from "../base/subscriptions.ts";
+import { listSubscriptions, type Subscription } from "../base/subscriptions.ts";
 import { readCounters, sumOf } from "../dead-letters/query.ts";
 import { type OwnMessage, readDeadLetterMessages, readUndeliveredMessages } from "./received.ts";
 
@@ -58,7 +58,7 @@ export async function importQueues(context: OperationsContext, timeLeft: TimeLef
     await importQueue(source, timeLeft, context).catch(noteError);
     return readCounters(source.kind, context).then(sumOf, noteError);
   };
-  let subscriptions: ReturnType<typeof listSubscriptions> | undefined;
+  let subscriptions: Promise<Subscription[]> | undefined;
   const counts = await Promise.all([
     run({
       ...{ kind: "dead_letter", url: deadLetters, supplied: deadLettersSupplied },
@@ -83,7 +83,7 @@ async function importQueue(source: Source, timeLeft: TimeLeft, context: Operatio
   const depth = waiting + in_flight;
   if (depth === 0) return;
   const key = { kind: "flag", id: `import ${source.kind}` };
-  const [last] = await readItems(dynamodb, tables.Ops, [toItem(key, "Ops")]);
+  const [last] = await readItems(context, tables.Ops, [toItem(key, "Ops")]);
   if (Number(last?.left?.N) === depth && clock() < Number(last?.next_at?.N)) return;
   if (source.supplied && (await limitsReceives(source.url, context))) return;
 

@@ -8,7 +8,7 @@ import { subscriberFailureKey } from "@todoke/core/telemetry/signals";
 import { isLabelWithoutRow } from "@todoke/core/upgrades/queued-dead-letters";
 import type { OperationsContext } from "../base/context.ts";
 import { readItems } from "../base/items.ts";
-import type { listSubscriptions } from "../base/subscriptions.ts";
+import type { Subscription } from "../base/subscriptions.ts";
 
 /** A message in the dead-letter queue or the undelivered queue that belongs to this component. */
 export interface OwnMessage {
@@ -87,11 +87,11 @@ const FAILURE_ATTRIBUTE = /^(RequestID|ErrorCode|ErrorMessage|AWS\..*)$/;
 /** Finds the event, the subscriber and the error of each message in the undelivered queue. */
 export async function readUndeliveredMessages(
   messages: readonly Message[],
-  subscriptions: Awaited<ReturnType<typeof listSubscriptions>>,
+  subscriptions: readonly Subscription[],
   context: OperationsContext,
 ): Promise<OwnMessage[]> {
   const keyOf = ({ MessageId = "" }: Message) => toItem(subscriberFailureKey(MessageId), "Ops");
-  const notes = await readItems(context.dynamodb, context.tables.Ops, messages.map(keyOf));
+  const notes = await readItems(context, context.tables.Ops, messages.map(keyOf));
   return messages.map((message) => {
     const { body, messageAttributes } = toQueueMessage(message);
     const attributes = Object.entries(messageAttributes);

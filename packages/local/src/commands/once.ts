@@ -186,7 +186,8 @@ async function redriveEnded(system: System, progress: Progress): Promise<boolean
   const reason = "ended_process";
   const deadLetters = await readDeadLetters(system);
   if (!deadLetters.some((one) => one.isOpen && one.reason === reason)) return false;
-  const { createJob, readJobs } = await import("@todoke/api/jobs/jobs");
+  const { createJob } = await import("@todoke/api/jobs/jobs");
+  const { getJob } = await import("@todoke/api/jobs/view");
   const { createOperationsContext } = await import("../web/web.ts");
   const redrive = {
     action: "dead_letters.redrive",
@@ -204,7 +205,7 @@ async function redriveEnded(system: System, progress: Progress): Promise<boolean
   while (job.state === "running" && Date.now() < started + 600_000) {
     progress("Redriving the messages that became dead letters because of the crashes");
     await wait(100);
-    job = (await readJobs([job.id], caller, context)).get(job.id) ?? job;
+    job = await getJob(job.id, caller, context);
   }
   return true;
 }

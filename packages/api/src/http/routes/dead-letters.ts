@@ -6,7 +6,7 @@ import { listDeadLetters, peek, viewDeadLetter, viewOriginal } from "../../dead-
 import { checkBody, correct } from "../../jobs/correct.ts";
 import { getJob } from "../../jobs/view.ts";
 import type { Env } from "../middleware.ts";
-import { actorOf, body, route } from "../route.ts";
+import { actorOf, route } from "../route.ts";
 import { jobRoutes } from "./jobs.ts";
 
 const params = z.object({ message_id: c.MessageId });
@@ -38,7 +38,7 @@ export const deadLetterRoutes = (context: ApiContext) =>
         "operator",
         "Read many dead letters with their bodies",
         c.Letters,
-        body(c.LookBody),
+        { body: c.LookBody },
       ),
       async (http) => http.json(await peek(http.req.valid("json"), http.var.caller, context), 200),
     )
@@ -75,7 +75,7 @@ export const deadLetterRoutes = (context: ApiContext) =>
         "operator",
         "Check a corrected body without sending it",
         c.BodyCheck,
-        { params, ...body(c.MessageBody) },
+        { params, body: c.MessageBody },
       ),
       async (http) => {
         const { message_id } = http.req.valid("param");
@@ -90,7 +90,7 @@ export const deadLetterRoutes = (context: ApiContext) =>
         "operator",
         "Correct the body and redrive it",
         c.Job,
-        { params, ...body(c.CorrectBody) },
+        { params, body: c.CorrectBody },
       ),
       async (http) => {
         const { caller, timeLeft } = http.var;

@@ -6,9 +6,9 @@ import { countStep, listRows, toEvent } from "../../events/events.ts";
 import { readDeliveries } from "../../lookup/deliveries.ts";
 import { viewBusinessRow, viewEvent } from "../../lookup/event-detail.ts";
 import type { Env } from "../middleware.ts";
-import { actorOf, body, route } from "../route.ts";
+import { actorOf, route } from "../route.ts";
 
-const event = { params: z.object({ event_id: c.EventId }) };
+const params = z.object({ event_id: c.EventId });
 
 export const eventsRoutes = (context: ApiContext) =>
   new OpenAPIHono<Env>()
@@ -16,9 +16,10 @@ export const eventsRoutes = (context: ApiContext) =>
       route("get", "/events", "viewer", "List events", c.EventPage, { query: c.EventQuery }),
       async (http) => {
         const { limit, cursor, ...filter } = http.req.valid("query");
-        const { rows, next } = await listRows(filter, { limit, cursor }, context.clock(), context);
+        const now = context.clock();
+        const { rows, next_cursor } = await listRows(filter, { limit, cursor }, now, context);
         const items = rows.map((row) => toEvent(row, context.clock(), http.var.caller));
-        return http.json({ items, ...(next && { next_cursor: next }) }, 200);
+        return http.json({ items, ...(next_cursor && { next_cursor }) }, 200);
       },
     )
     .openapi(
@@ -37,7 +38,7 @@ export const eventsRoutes = (context: ApiContext) =>
         "viewer",
         "Get an event's state at each subscriber",
         c.Deliveries,
-        event,
+        { params },
       ),
       async (http) => {
         const { event_id } = http.req.valid("param");
@@ -51,7 +52,7 @@ export const eventsRoutes = (context: ApiContext) =>
         "operator",
         "Get one business row of an event",
         c.BusinessRow,
-        { params: event.params.extend({ index: z.coerce.number().int().min(0) }) },
+        { params: params.extend({ index: z.coerce.number().int().min(0) }) },
       ),
       async (http) => {
         const { event_id, index } = http.req.valid("param");
@@ -79,7 +80,7 @@ export const eventsRoutes = (context: ApiContext) =>
         "viewer",
         "Get one event with its timeline",
         c.EventDetail,
-        { ...event, query: z.object({ include: z.literal("receipt").optional() }) },
+        { params, query: z.object({ include: z.literal("receipt").optional() }) },
       ),
       async (http) => {
         const { event_id } = http.req.valid("param");
@@ -94,7 +95,7 @@ export const eventsRoutes = (context: ApiContext) =>
         "operator",
         "Publish one event now",
         c.Republished,
-        { ...event, ...body(c.RepublishBody) },
+        { params, body: c.RepublishBody },
       ),
       async (http) => {
         const { force, ...body } = http.req.valid("json");
@@ -110,7 +111,7 @@ export const eventsRoutes = (context: ApiContext) =>
         "operator",
         "Restart retries for a stopped event",
         c.Done,
-        { ...event, ...body(c.ActionBody) },
+        { params, body: c.ActionBody },
       ),
       async (http) => {
         const actor = actorOf(http, http.req.valid("json"));

@@ -4,7 +4,7 @@ import * as c from "../../contract.ts";
 import { createJob, stopJob } from "../../jobs/jobs.ts";
 import { listJobs, listResults } from "../../jobs/view.ts";
 import type { Env } from "../middleware.ts";
-import { actorOf, body, route } from "../route.ts";
+import { actorOf, route } from "../route.ts";
 
 const params = z.object({ job_id: z.string().min(1).max(100) });
 
@@ -22,7 +22,7 @@ export const jobRoutes = (context: ApiContext) =>
         "operator",
         "Start a job. Answers when it ends, or after 20 seconds",
         c.Job,
-        body(c.JobBody),
+        { body: c.JobBody },
       ),
       async (http) => {
         const { caller, timeLeft } = http.var;
@@ -35,12 +35,8 @@ export const jobRoutes = (context: ApiContext) =>
       route("get", "/jobs/{job_id}", "viewer", "Read a job", c.JobDetail, { params }),
       async (http) => {
         const { job_id } = http.req.valid("param");
-        const { job, items } = await listResults(
-          job_id,
-          { limit: 1_000 },
-          http.var.caller,
-          context,
-        );
+        const { caller } = http.var;
+        const { job, items } = await listResults(job_id, { limit: 1_000 }, caller, context);
         return http.json({ ...job, events: items }, 200);
       },
     )
@@ -58,7 +54,7 @@ export const jobRoutes = (context: ApiContext) =>
     .openapi(
       route("post", "/jobs/{job_id}/stop", "operator", "Stop a job", c.Job, {
         params,
-        ...body(c.ActionBody),
+        body: c.ActionBody,
       }),
       async (http) => {
         const { caller, timeLeft } = http.var;

@@ -3,7 +3,7 @@ import type { ApiContext } from "../../base/context.ts";
 import { ApiProblem } from "../../base/problem.ts";
 import * as c from "../../contract.ts";
 import type { Env } from "../middleware.ts";
-import { body, route } from "../route.ts";
+import { route } from "../route.ts";
 
 function sandboxOf({ sandbox }: ApiContext) {
   if (sandbox === undefined) throw new ApiProblem("not_found");
@@ -16,25 +16,15 @@ export const sandboxRoutes = (context: ApiContext) =>
       http.json(sandboxOf(context).read(), 200),
     )
     .openapi(
-      route(
-        "put",
-        "/sandbox",
-        "operator",
-        "Inject or clear faults",
-        c.Sandbox,
-        body(c.SandboxChange),
-      ),
+      route("put", "/sandbox", "operator", "Inject or clear faults", c.Sandbox, {
+        body: c.SandboxChange,
+      }),
       async (http) => http.json(await sandboxOf(context).change(http.req.valid("json")), 200),
     )
     .openapi(
-      route(
-        "post",
-        "/sandbox/events",
-        "operator",
-        "Send demo events",
-        c.SentEvents,
-        body(c.SendBody),
-      ),
+      route("post", "/sandbox/events", "operator", "Send demo events", c.SentEvents, {
+        body: c.SendBody,
+      }),
       async (http) => http.json(await sandboxOf(context).send(http.req.valid("json")), 200),
     )
     .openapi(
@@ -44,7 +34,7 @@ export const sandboxRoutes = (context: ApiContext) =>
         "operator",
         "Send messages to the event queue",
         c.SentMessages,
-        body(c.SendMessagesBody),
+        { body: c.SendMessagesBody },
       ),
       async (http) => {
         const { messages } = http.req.valid("json");
@@ -59,20 +49,15 @@ export const sandboxRoutes = (context: ApiContext) =>
         "operator",
         "Advance the clock and delete expired rows",
         c.ClockMoved,
-        body(c.ClockBody),
+        { body: c.ClockBody },
       ),
       async (http) =>
         http.json(await sandboxOf(context).moveClock(http.req.valid("json").seconds), 200),
     )
     .openapi(
-      route(
-        "post",
-        "/sandbox/park",
-        "operator",
-        "Create a stopped event",
-        c.StoppedEvent,
-        body(z.object({})),
-      ),
+      route("post", "/sandbox/park", "operator", "Create a stopped event", c.StoppedEvent, {
+        body: z.object({}),
+      }),
       async (http) => http.json({ event_id: await sandboxOf(context).stopEvent() }, 200),
     )
     .openapi(
@@ -82,7 +67,7 @@ export const sandboxRoutes = (context: ApiContext) =>
         "operator",
         "Delete all data and clear all faults",
         c.Sandbox,
-        body(z.object({})),
+        { body: z.object({}) },
       ),
       async (http) => http.json(await sandboxOf(context).reset(), 200),
     );

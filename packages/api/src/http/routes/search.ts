@@ -35,8 +35,6 @@ export const searchRoutes = (context: ApiContext) =>
       async (http) => {
         const { text, cursor } = http.req.valid("query");
         const query = { terms: searchTerms(text), cursor };
-        const { letters, ...progress } = await searchDeadLetters(query, http.var.caller, context);
-        const hits: c.DeadLetterHits = { items: letters, ...progress };
-        return http.json(hits, 200);
+        return http.json(await searchDeadLetters(query, http.var.caller, context), 200);
       },
     );

@@ -10,7 +10,7 @@ import { readOverview } from "../../health/overview.ts";
 import { createProber } from "../../health/prober.ts";
 import { readSubscribers } from "../../health/subscribers.ts";
 import type { Env } from "../middleware.ts";
-import { actorOf, body, route } from "../route.ts";
+import { actorOf, route } from "../route.ts";
 
 export function statusRoutes(context: ApiContext) {
   const probe = createProber(context);
@@ -37,14 +37,9 @@ export function statusRoutes(context: ApiContext) {
       async (http) => http.json(await readConsumer(http.var.caller, context), 200),
     )
     .openapi(
-      route(
-        "post",
-        "/consumer/pause",
-        "operator",
-        "Pause the consumer",
-        c.Done,
-        body(c.ActionBody),
-      ),
+      route("post", "/consumer/pause", "operator", "Pause the consumer", c.Done, {
+        body: c.ActionBody,
+      }),
       async (http) => {
         const actor = actorOf(http, http.req.valid("json"));
         await setConsumerPaused(true, actor, http.var.timeLeft, context);
@@ -52,14 +47,9 @@ export function statusRoutes(context: ApiContext) {
       },
     )
     .openapi(
-      route(
-        "post",
-        "/consumer/resume",
-        "operator",
-        "Resume the consumer",
-        c.Done,
-        body(c.ActionBody),
-      ),
+      route("post", "/consumer/resume", "operator", "Resume the consumer", c.Done, {
+        body: c.ActionBody,
+      }),
       async (http) => {
         const actor = actorOf(http, http.req.valid("json"));
         await setConsumerPaused(false, actor, http.var.timeLeft, context);

@@ -7,7 +7,7 @@ import * as c from "../../contract.ts";
 import { readSweeper } from "../../health/overview.ts";
 import { setPause, sweepNow } from "../../health/sweeper.ts";
 import type { Env } from "../middleware.ts";
-import { actorOf, body, route } from "../route.ts";
+import { actorOf, route } from "../route.ts";
 
 export const sweeperRoutes = (context: ApiContext) =>
   new OpenAPIHono<Env>()
@@ -24,11 +24,8 @@ export const sweeperRoutes = (context: ApiContext) =>
         query: c.PageQuery,
       }),
       async (http) => {
-        const { rows, next_cursor } = await listNewest<SweepRun>(
-          "run",
-          http.req.valid("query"),
-          context,
-        );
+        const page = http.req.valid("query");
+        const { rows, next_cursor } = await listNewest<SweepRun>("run", page, context);
         const items = rows.map(({ error, ...run }) => {
           const shown = errorFor(http.var.caller, error);
           return { ...run, ...(shown && { error: shown }) };
@@ -37,14 +34,9 @@ export const sweeperRoutes = (context: ApiContext) =>
       },
     )
     .openapi(
-      route(
-        "post",
-        "/sweeper/run",
-        "operator",
-        "Run the sweeper now",
-        c.SweepRun,
-        body(c.SweepBody),
-      ),
+      route("post", "/sweeper/run", "operator", "Run the sweeper now", c.SweepRun, {
+        body: c.SweepBody,
+      }),
       async (http) => {
         const { reason = "", dry_run } = http.req.valid("json");
         const actor = dry_run ? undefined : actorOf(http, { reason });
@@ -52,7 +44,9 @@ export const sweeperRoutes = (context: ApiContext) =>
       },
     )
     .openapi(
-      route("post", "/sweeper/pause", "operator", "Pause the sweeper", c.Done, body(c.PauseBody)),
+      route("post", "/sweeper/pause", "operator", "Pause the sweeper", c.Done, {
+        body: c.PauseBody,
+      }),
       async (http) => {
         const { until, ...body } = http.req.valid("json");
         await setPause({ until }, actorOf(http, body), http.var.timeLeft, context);
@@ -60,14 +54,9 @@ export const sweeperRoutes = (context: ApiContext) =>
       },
     )
     .openapi(
-      route(
-        "post",
-        "/sweeper/resume",
-        "operator",
-        "Resume the sweeper",
-        c.Done,
-        body(c.ActionBody),
-      ),
+      route("post", "/sweeper/resume", "operator", "Resume the sweeper", c.Done, {
+        body: c.ActionBody,
+      }),
       async (http) => {
         const actor = actorOf(http, http.req.valid("json"));
         await setPause(undefined, actor, http.var.timeLeft, context);
