@@ -9,19 +9,14 @@ export const localRegion = "ap-northeast-1";
 export const localCredentials = { accessKeyId: "local", secretAccessKey: "local" } as const;
 
 /** SDK clients of the local system itself. Handlers create their own. */
-export interface Clients {
-  readonly dynamodb: DynamoDBClient;
-  readonly sqs: SQSClient;
-  readonly sns: SNSClient;
-  destroy(): void;
-}
+export type Clients = ReturnType<typeof createClients>;
 
 /** @param maxAttempts of each call, the first included */
 export function clientConfig(endpoint: string, maxAttempts = 3) {
   return { endpoint, region: localRegion, credentials: localCredentials, maxAttempts };
 }
 
-export function createClients(endpoint: string, maxAttempts?: number): Clients {
+export function createClients(endpoint: string, maxAttempts?: number) {
   const account = clientConfig(endpoint, maxAttempts);
   const dynamodb = new DynamoDBClient(account);
   const sqs = new SQSClient({ ...account, useQueueUrlAsEndpoint: false });

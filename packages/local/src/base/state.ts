@@ -13,16 +13,7 @@ import { findProcess } from "./own-process.ts";
 import { messageOf, UsageError } from "./usage-error.ts";
 
 /** The folder in which a local system keeps its tables, queues and logs between runs. */
-export interface State {
-  readonly directory: string;
-  path(name: string): string;
-  /** Stores the DynamoDB engine's process id, so that the next run can make sure it has ended. */
-  rememberEngine(pid: number | undefined): void;
-  /** Stores the handlers' variables, for commands that connect to a running system. */
-  rememberEnvironment(variables: Variables): void;
-  /** Lets another run use the folder. */
-  release(): void;
-}
+export type State = Awaited<ReturnType<typeof openState>>;
 
 export type Variables = Readonly<Record<string, string>>;
 
@@ -36,7 +27,7 @@ const ENVIRONMENT = "environment.json";
  * @param fresh deletes everything that earlier runs stored
  * @throws UsageError if another run uses the folder, or it cannot be a state folder
  */
-export async function openState(directory: string, fresh: boolean): Promise<State> {
+export async function openState(directory: string, fresh: boolean) {
   const path = (name: string) => join(directory, name);
   const owner = lockOwner(directory);
   if (owner !== undefined && owner !== process.pid) {
@@ -65,9 +56,12 @@ export async function openState(directory: string, fresh: boolean): Promise<Stat
   return {
     directory,
     path,
-    rememberEngine: (pid) => writeFileSync(path("engine"), String(pid)),
-    rememberEnvironment: (variables) =>
+    /** Stores the DynamoDB engine's process id, so that the next run can make sure it has ended. */
+    rememberEngine: (pid: number | undefined) => writeFileSync(path("engine"), String(pid)),
+    /** Stores the handlers' variables, for commands that connect to a running system. */
+    rememberEnvironment: (variables: Variables) =>
       writeFileSync(path(ENVIRONMENT), JSON.stringify(variables, undefined, 2)),
+    /** Lets another run use the folder. */
     release: () => rmSync(path(LOCK), { force: true }),
   };
 }

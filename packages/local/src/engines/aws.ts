@@ -1,15 +1,10 @@
-import { type Clients, createClients } from "../base/clients.ts";
-import { createFaults, type Faults } from "../faults/faults.ts";
-import { type Gateway, startGateway } from "../faults/gateway.ts";
+import { createClients } from "../base/clients.ts";
+import { createFaults } from "../faults/faults.ts";
+import { startGateway } from "../faults/gateway.ts";
 import type { PartiqlDialect } from "../faults/strict.ts";
-import {
-  type DynamoDbPlan,
-  type RunningDynamoDb,
-  resolveDynamoDb,
-  startDynamoDb,
-} from "./dynamodb.ts";
+import { type DynamoDbPlan, resolveDynamoDb, startDynamoDb } from "./dynamodb.ts";
 import { checkEngine } from "./engine-check.ts";
-import { type MessagingOptions, type RunningMessaging, startMessaging } from "./messaging.ts";
+import { type MessagingOptions, startMessaging } from "./messaging.ts";
 
 export interface AwsOptions extends Omit<MessagingOptions, "directory"> {
   /** Where tables and queues are kept over restarts; without it, in memory. */
@@ -24,18 +19,10 @@ export interface AwsOptions extends Omit<MessagingOptions, "directory"> {
 }
 
 /** DynamoDB, SQS and SNS behind one endpoint, with fault injection. */
-export interface LocalAws {
-  readonly dynamodb: RunningDynamoDb;
-  readonly messaging: RunningMessaging;
-  readonly gateway: Gateway;
-  readonly faults: Faults;
-  /** Their caller name at the gateway is "local". */
-  readonly clients: Clients;
-  stop(): Promise<void>;
-}
+export type LocalAws = Awaited<ReturnType<typeof startAws>>;
 
 /** @throws UsageError if there is no usable DynamoDB, or EADDRINUSE for the port */
-export async function startAws(options: AwsOptions): Promise<LocalAws> {
+export async function startAws(options: AwsOptions) {
   const { directory, engineCacheDirectory, port, onEngine, onProblem = () => {} } = options;
   await using cleanup = new AsyncDisposableStack();
   const plan = await resolveDynamoDb({ cacheDirectory: engineCacheDirectory });

@@ -97,7 +97,7 @@ export interface DynamoDbOptions {
 }
 
 /** The engine did not start. The message has its last output. */
-export class EngineFailed extends UsageError {
+class EngineFailed extends UsageError {
   override readonly name = "EngineFailed";
 }
 

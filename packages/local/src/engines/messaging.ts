@@ -38,13 +38,6 @@ export interface Queue {
   readonly arn: string;
 }
 
-/** Messages of one queue by state, counted without receiving any. */
-export interface QueueCounts {
-  readonly ready: number;
-  readonly delayed: number;
-  readonly inflight: number;
-}
-
 /** SQS and SNS with Todoke's queues, topic and subscribers. */
 export interface Messaging {
   readonly events: Queue;
@@ -58,16 +51,7 @@ export interface Messaging {
   readonly topicArn: string;
 }
 
-export interface RunningMessaging extends Messaging {
-  /** Where SQS and SNS listen, e.g. `http://127.0.0.1:4566`. */
-  readonly address: string;
-  inspect(queue: Queue): QueueCounts;
-  /** When the oldest message was sent, in epoch milliseconds. On AWS, CloudWatch reports this. */
-  oldestIn(queue: Pick<Queue, "name">): number | undefined;
-  /** Ends long polls early until `work` is done. A poller stops only between two polls. */
-  withShortPolls(work: Promise<void>): Promise<void>;
-  stop(): Promise<void>;
-}
+export type RunningMessaging = Awaited<ReturnType<typeof startMessaging>>;
 
 /**
  * Starts SQS and SNS in this process.
@@ -75,7 +59,7 @@ export interface RunningMessaging extends Messaging {
  * With a directory, messages and their receive counts survive a restart or a SIGKILL. FIFO
  * deduplication ids do not.
  */
-export async function startMessaging(options: MessagingOptions): Promise<RunningMessaging> {
+export async function startMessaging(options: MessagingOptions) {
   const stores = await openStores(options.directory);
   // fauxqs's own start function listens on every interface and accepts requests from web pages.
   const app = buildApp({ logger: false, defaultRegion: localRegion, stores });
@@ -85,11 +69,7 @@ export async function startMessaging(options: MessagingOptions): Promise<Running
   app.addHook("onClose", async () => stores.close());
   const address = await app.listen({ port: 0, host: "127.0.0.1" });
   const messagesIn = ({ name }: Pick<Queue, "name">) =>
-    stores.sqsStore.inspectQueue(name)?.messages ?? {
-      ready: [],
-      delayed: [],
-      inflight: [],
-    };
+    stores.sqsStore.inspectQueue(name)?.messages ?? { ready: [], delayed: [], inflight: [] };
   const clients = createClients(address);
   const messaging = await createResources(clients, options)
     .catch(async (error: unknown) => {
@@ -99,15 +79,18 @@ export async function startMessaging(options: MessagingOptions): Promise<Running
     .finally(() => clients.destroy());
   return {
     ...messaging,
+    /** Where SQS and SNS listen, e.g. `http://127.0.0.1:4566`. */
     address,
-    stop: () => app.close(),
-    withShortPolls(work) {
+    stop: (): Promise<void> => app.close(),
+    /** Ends long polls early until `work` is done. A poller stops only between two polls. */
+    withShortPolls(work: Promise<void>): Promise<void> {
       const timer = setInterval(() => {
         for (const queue of stores.sqsStore.allQueues()) queue.cancelWaiters();
       }, 50);
       return work.finally(() => clearInterval(timer));
     },
-    inspect(queue) {
+    /** Counts the messages by state, without receiving any. */
+    inspect(queue: Queue) {
       const { ready, delayed, inflight } = messagesIn(queue);
       // fauxqs moves messages between these lists only on a receive, so compare with the clock.
       const now = Date.now();
@@ -120,7 +103,8 @@ export async function startMessaging(options: MessagingOptions): Promise<Running
         inflight: stillInflight,
       };
     },
-    oldestIn(queue) {
+    /** When the oldest message was sent, in epoch milliseconds. On AWS, CloudWatch reports this. */
+    oldestIn(queue: Pick<Queue, "name">): number | undefined {
       const { ready, delayed, inflight } = messagesIn(queue);
       const all = [...ready, ...delayed, ...inflight.map(({ message }) => message)];
       return all.length === 0
@@ -142,16 +126,16 @@ async function createResources(clients: Clients, options: MessagingOptions): Pro
   const { sqs, sns } = clients;
   const { fifo, visibilitySeconds, maxReceives, subscribers = [] } = options;
   const named = (name: string) => (fifo ? `${name}.fifo` : name);
+  const retriesThen = ({ arn }: Queue) => ({
+    VisibilityTimeout: String(visibilitySeconds),
+    RedrivePolicy: JSON.stringify({ deadLetterTargetArn: arn, maxReceiveCount: maxReceives }),
+  });
   const deadLetters = await ensureQueue(sqs, named("todoke-dead-letters"), {
     MessageRetentionPeriod: String(daysToSeconds(limits.deadLetterRetentionDays)),
   });
   const events = await ensureQueue(sqs, named("todoke-events"), {
-    VisibilityTimeout: String(visibilitySeconds),
+    ...retriesThen(deadLetters),
     MessageRetentionPeriod: String(daysToSeconds(limits.queueRetentionDays)),
-    RedrivePolicy: JSON.stringify({
-      deadLetterTargetArn: deadLetters.arn,
-      maxReceiveCount: maxReceives,
-    }),
   });
   const notifications = await ensureQueue(sqs, named("todoke-announcements"), {
     VisibilityTimeout: String(NOTIFICATION_VISIBILITY_SECONDS),
@@ -159,13 +143,8 @@ async function createResources(clients: Clients, options: MessagingOptions): Pro
   const undelivered = await ensureQueue(sqs, named("todoke-undelivered"), {});
   const subscriberQueues: Record<string, Queue> = {};
   for (const name of subscribers) {
-    subscriberQueues[name] = await ensureQueue(sqs, named(`todoke-notices-${name}`), {
-      VisibilityTimeout: String(visibilitySeconds),
-      RedrivePolicy: JSON.stringify({
-        deadLetterTargetArn: undelivered.arn,
-        maxReceiveCount: maxReceives,
-      }),
-    });
+    const queueName = named(`todoke-notices-${name}`);
+    subscriberQueues[name] = await ensureQueue(sqs, queueName, retriesThen(undelivered));
     const Tags = { [SUBSCRIBER_TAG]: name, [INBOX_TAG]: `${name}Inbox` };
     await sqs.send(new TagQueueCommand({ QueueUrl: subscriberQueues[name].url, Tags }));
   }

@@ -1,12 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { isJsonObject } from "@todoke/core/base/json";
-import {
-  type CallerFilter,
-  type CallListener,
-  includesCaller,
-  pass,
-  type Verdict,
-} from "./gateway.ts";
+import { type CallerFilter, includesCaller, pass, type Verdict } from "./gateway.ts";
 import {
   type Answer,
   type BatchEntry,
@@ -19,6 +13,7 @@ import {
   entryOf,
   escapeXml,
   jsonAnswer,
+  parseBody,
   type RequestCall,
   recordsIn,
   type Service,
@@ -51,20 +46,13 @@ export type Fault =
   | { readonly kind: "unavailable" }
   | { readonly kind: "delay"; readonly milliseconds: number }
   | { readonly kind: "drop-response" }
-  | {
-      readonly kind: "throttle";
-      readonly items?: ItemChoice;
-      readonly reason?: Exclude<CancellationCode, "TransactionConflict">;
-    }
+  | { readonly kind: "throttle"; readonly items?: ItemChoice }
   | { readonly kind: "transaction-conflict"; readonly items?: ItemChoice }
   | ({
       readonly kind: "fail-entries";
       readonly entries: (entry: BatchEntry) => boolean;
     } & Partial<EntryFailure>)
-  | ({
-      readonly kind: "fail-statements";
-      readonly statements: (statement: BatchStatement) => boolean;
-    } & Partial<Omit<EntryFailure, "senderFault">>);
+  | { readonly kind: "fail-statements"; readonly statements: (one: BatchStatement) => boolean };
 
 interface EntryFailure {
   readonly code: string;
@@ -94,19 +82,7 @@ export interface Rule {
   readonly onHit?: (call: Call) => void;
 }
 
-export interface FaultHandle {
-  /** How often it happened. */
-  readonly hits: number;
-  remove(): void;
-}
-
-export interface Faults {
-  /** To be given to `gateway.onCall`, after the observers that should see refused calls too. */
-  readonly listener: CallListener;
-  /** Rules are tried in the order in which they were added; the first that applies decides. */
-  add(rule: Rule): FaultHandle;
-  clear(): void;
-}
+export type Faults = ReturnType<typeof createFaults>;
 
 /**
  * Faults to put between clients and engines.
@@ -114,10 +90,11 @@ export interface Faults {
  * @param random numbers in [0, 1) for rules with a probability: seeded, so that a run can be
  *   repeated. It is called only for calls that match such a rule.
  */
-export function createFaults({ random }: { readonly random: () => number }): Faults {
+export function createFaults({ random }: { readonly random: () => number }) {
   const active = new Set<{ readonly rule: Rule; hits: number }>();
   return {
-    listener: (call) => {
+    /** To be given to `gateway.onCall`, after the observers that should see refused calls too. */
+    listener: (call: Call): Verdict => {
       for (const entry of active) {
         const { rule } = entry;
         if (entry.hits >= (rule.times ?? Infinity) || !concerns(rule, call)) continue;
@@ -131,7 +108,8 @@ export function createFaults({ random }: { readonly random: () => number }): Fau
       }
       return pass;
     },
-    add: (rule) => {
+    /** Rules are tried in the order in which they were added; the first that applies decides. */
+    add: (rule: Rule) => {
       const entry = { rule, hits: 0 };
       active.add(entry);
       return {
@@ -169,7 +147,7 @@ function happen(fault: Fault, call: Call): Verdict | undefined {
       return fault;
     case "throttle":
       return call.operation === "TransactWriteItems"
-        ? cancel(call, fault.reason ?? "ThrottlingError", fault.items)
+        ? cancel(call, "ThrottlingError", fault.items)
         : { kind: "answer", answer: throttled(call.service) };
     case "transaction-conflict":
       return cancel(call, "TransactionConflict", fault.items);
@@ -182,7 +160,7 @@ function happen(fault: Fault, call: Call): Verdict | undefined {
         : failSendEntries(call, failure);
     }
     case "fail-statements":
-      return failStatements(call, { code: "ThrottlingError", message: "Rate exceeded", ...fault });
+      return failStatements(call, fault);
   }
 }
 
@@ -236,10 +214,7 @@ function sendEntry({ Id, MessageBody, MessageAttributes }: Readonly<Record<strin
 }
 
 /** Keeps the order, because responses are matched to statements by position. */
-function failStatements(
-  call: RequestCall,
-  fault: Chosen<"fail-statements"> & Omit<EntryFailure, "senderFault">,
-): Verdict | undefined {
+function failStatements(call: RequestCall, fault: Chosen<"fail-statements">): Verdict | undefined {
   if (call.operation !== "BatchExecuteStatement") return undefined;
   const statements = recordsIn(call.parsed.Statements);
   const blamed = statements.map(({ Statement, Parameters }, index) =>
@@ -253,7 +228,7 @@ function failStatements(
   const count = statements.length - others.length;
   return withoutFailed(call, "Statements", others, count, (answer) => {
     const responses = recordsIn(answer.Responses).values();
-    const failed = { Error: { Code: fault.code, Message: fault.message } };
+    const failed = { Error: { Code: "ThrottlingError", Message: "Rate exceeded" } };
     return {
       ...answer,
       Responses: blamed.map((isBlamed) => (isBlamed ? failed : responses.next().value)),
@@ -277,8 +252,7 @@ function withoutFailed(
     mapAnswer: (answer) => {
       // The engine refused the whole request, as AWS would have.
       if (answer.status !== 200) return answer;
-      const parsed: unknown = JSON.parse(answer.body.toString("utf8"));
-      return jsonAnswer(200, merge(isJsonObject(parsed) ? parsed : {}));
+      return jsonAnswer(200, merge(parseBody(call.service, answer.body)));
     },
   };
 }

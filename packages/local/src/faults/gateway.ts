@@ -45,9 +45,6 @@ export const pass: Verdict = { kind: "pass" };
 
 export type CallListener = (call: Call) => Verdict | Promise<Verdict>;
 
-/** Calls by operation, e.g. `{ TransactWriteItems: 12, PublishBatch: 12 }`. */
-export type Counts = Readonly<Record<string, number>>;
-
 /** One caller's name, or a test for names. */
 export type CallerFilter = string | ((caller: string) => boolean);
 
@@ -66,27 +63,13 @@ export interface GatewayOptions {
 }
 
 /** The local AWS endpoint, between the clients and the engines. */
-export interface Gateway {
-  readonly port: number;
-  /** For a client's `AWS_ENDPOINT_URL`; its calls then carry this caller's name. */
-  endpointFor(caller: string): string;
-  /** Listeners run in the order in which they were added. @returns a function that removes it */
-  onCall(listener: CallListener): () => void;
-  /** Counts requests, successful or not. @param callers all by default */
-  counts(callers?: CallerFilter): Counts;
-  resetCounts(): void;
-  /**
-   * Closes all connections and frees the port.
-   * @throws AggregateError if listeners threw, so that a broken check cannot pass
-   */
-  stop(): Promise<void>;
-}
+export type Gateway = Awaited<ReturnType<typeof startGateway>>;
 
 /**
  * Starts the gateway on the loopback interface. Bodies are not streamed, because listeners need the
  * whole request. The largest is 4 MB.
  */
-export async function startGateway(options: GatewayOptions): Promise<Gateway> {
+export async function startGateway(options: GatewayOptions) {
   const listeners = new Set<CallListener>();
   const listenerErrors: unknown[] = [];
   const stopping = new AbortController();
@@ -179,12 +162,16 @@ export async function startGateway(options: GatewayOptions): Promise<Gateway> {
   const port = await listen(server, [options.port ?? 0]);
   return {
     port,
-    endpointFor: (caller) => `http://127.0.0.1:${port}/caller/${encodeURIComponent(caller)}`,
-    onCall: (listener) => {
+    /** For a client's `AWS_ENDPOINT_URL`; its calls then carry this caller's name. */
+    endpointFor: (caller: string) =>
+      `http://127.0.0.1:${port}/caller/${encodeURIComponent(caller)}`,
+    /** Listeners run in the order in which they were added. @returns a function that removes it */
+    onCall: (listener: CallListener): (() => void) => {
       listeners.add(listener);
       return () => listeners.delete(listener);
     },
-    counts: (callers) => {
+    /** Counts requests by operation, successful or not. @param callers all by default */
+    counts: (callers?: CallerFilter) => {
       const total: Record<string, number> = {};
       for (const [caller, operations] of byCaller) {
         if (!includesCaller(callers, caller)) continue;
@@ -193,6 +180,10 @@ export async function startGateway(options: GatewayOptions): Promise<Gateway> {
       return total;
     },
     resetCounts: () => byCaller.clear(),
+    /**
+     * Closes all connections and frees the port.
+     * @throws AggregateError if listeners threw, so that a broken check cannot pass
+     */
     stop: async () => {
       stopping.abort();
       await close(server);

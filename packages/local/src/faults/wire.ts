@@ -79,12 +79,9 @@ export interface TransactItem {
 }
 
 /** The items of a TransactWriteItems call, in its order; none for any other call. */
-export function transactItems({
-  operation,
-  parsed,
-}: Pick<Call, "operation" | "parsed">): readonly TransactItem[] {
-  if (operation !== "TransactWriteItems") return [];
-  return recordsIn(parsed.TransactItems).flatMap((item, index) => {
+export function transactItems(call: Pick<Call, "operation" | "parsed">): readonly TransactItem[] {
+  if (call.operation !== "TransactWriteItems") return [];
+  return recordsIn(call.parsed.TransactItems).flatMap((item, index) => {
     for (const action of ["Put", "Update", "Delete", "ConditionCheck"] as const) {
       const what = item[action];
       if (!isJsonObject(what)) continue;
@@ -196,16 +193,13 @@ export function errorAnswer(service: Service, { status, code, message }: Service
   }
 }
 
-export type CancellationCode =
-  "TransactionConflict" | "ThrottlingError" | "ProvisionedThroughputExceeded";
+export type CancellationCode = "TransactionConflict" | "ThrottlingError";
 
-// Word for word from the API reference; the throttling ones are one of several variants.
+// Word for word from the API reference; the throttling one is one of several variants.
 const cancellations: Readonly<Record<CancellationCode, string>> = {
   TransactionConflict: "Transaction is ongoing for the item.",
   ThrottlingError:
     "Throughput exceeds the current capacity of your table or index. DynamoDB is automatically scaling your table or index so please try again shortly.",
-  ProvisionedThroughputExceeded:
-    "The level of configured provisioned throughput for the table was exceeded. Consider increasing your provisioning level with the UpdateTable API.",
 };
 
 /**

@@ -19,10 +19,8 @@ export interface BatchUnderWay {
   readonly worker: Worker;
 }
 
-/** Hooks for injecting crashes. */
+/** For injecting crashes. */
 export interface BatchHooks {
-  /** Before the handler is invoked. Killing the worker here crashes the invocation. */
-  readonly onBatch?: (batch: BatchUnderWay) => void;
   /**
    * When the invocation has ended, with any outcome, and before anything is deleted. `"discard"`
    * drops the answer: the handler has done its work, but no message is deleted.
@@ -54,15 +52,7 @@ export interface EventSourceOptions extends BatchHooks {
   readonly onProblem: (problem: string) => void;
 }
 
-export interface EventSource {
-  readonly pool: Pool;
-  /** Resolves when nothing more is received, and no batch is running. */
-  pause(): Promise<void>;
-  resume(): void;
-  /** Ends polling, waits three seconds at most for running batches, and stops the pool. */
-  stop(): Promise<void>;
-  readonly underWay: number;
-}
+export type EventSource = ReturnType<typeof startEventSource>;
 
 /** `pause` and `stop` wait for the poll, because an aborted receive can still hide messages. */
 const LONG_POLL_SECONDS = 1;
@@ -80,7 +70,7 @@ const RETRY = { baseMilliseconds: 100, capMilliseconds: 5_000 };
  *
  * @see https://docs.aws.amazon.com/lambda/latest/dg/with-sqs.html
  */
-export function startEventSource(options: EventSourceOptions): EventSource {
+export function startEventSource(options: EventSourceOptions) {
   const { sqs, queueUrl, queueArn, batchSize, batchWindowSeconds, pool, onProblem } = options;
   const stopping = new AbortController();
   const stopped = new Promise((resolve) => stopping.signal.addEventListener("abort", resolve));
@@ -179,6 +169,7 @@ export function startEventSource(options: EventSourceOptions): EventSource {
     get underWay() {
       return batches.size;
     },
+    /** Resolves when nothing more is received, and no batch is running. */
     async pause() {
       paused ??= Promise.withResolvers();
       await delivering?.catch(() => {});
@@ -190,6 +181,7 @@ export function startEventSource(options: EventSourceOptions): EventSource {
       paused?.resolve();
       paused = undefined;
     },
+    /** Ends polling, waits three seconds at most for running batches, and stops the pool. */
     async stop() {
       stopping.abort(new Error("The event source was stopped"));
       paused?.resolve();
@@ -208,7 +200,6 @@ export async function runBatch(
   options: BatchHooks & Settings,
 ): Promise<void> {
   const { records, worker } = batch;
-  options.onBatch?.(batch);
   const outcome = await worker.invoke({ Records: records });
   const isDiscarded = (await options.onAnswer?.({ ...batch, outcome })) === "discard";
   const ids = records.map(({ messageId }) => messageId);
@@ -297,8 +288,8 @@ export function toRecord(message: Message, eventSourceARN: string) {
     ([name, { DataType, StringValue, BinaryValue }]) => [
       name,
       {
-        ...(StringValue === undefined ? {} : { stringValue: StringValue }),
-        ...(BinaryValue ? { binaryValue: Buffer.from(BinaryValue).toString("base64") } : {}),
+        stringValue: StringValue,
+        binaryValue: BinaryValue && Buffer.from(BinaryValue).toString("base64"),
         stringListValues: [],
         binaryListValues: [],
         dataType: DataType,
@@ -313,9 +304,7 @@ export function toRecord(message: Message, eventSourceARN: string) {
     md5OfBody: MD5OfBody ?? "",
     attributes: message.Attributes ?? {},
     messageAttributes: Object.fromEntries(attributes),
-    ...(MD5OfMessageAttributes === undefined
-      ? {}
-      : { md5OfMessageAttributes: MD5OfMessageAttributes }),
+    md5OfMessageAttributes: MD5OfMessageAttributes,
     eventSource: "aws:sqs",
     eventSourceARN,
     awsRegion: eventSourceARN.split(":")[3] ?? "",

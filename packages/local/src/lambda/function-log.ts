@@ -28,32 +28,27 @@ export interface LoggedWarning extends Pick<EventOutcome, "service" | "event_id"
 }
 
 /** The output of all functions, as CloudWatch Logs would collect it. */
-export interface FunctionLog {
-  write(line: string): void;
-  /** @returns a function that removes the listener */
-  onOutcome(listener: (outcome: EventOutcome) => void): () => void;
-  onWarning(listener: (warning: LoggedWarning) => void): void;
-  stop(): Promise<void>;
-}
+export type FunctionLog = ReturnType<typeof openFunctionLog>;
 
 /** Replaces the file of the previous run, so that logs do not fill the disk over time. */
-export function openFunctionLog(path: string): FunctionLog {
+export function openFunctionLog(path: string) {
   const file = createWriteStream(path);
   const listeners = new Set<(outcome: EventOutcome) => void>();
   const warningListeners: ((warning: LoggedWarning) => void)[] = [];
   return {
-    write(line) {
+    write(line: string) {
       file.write(`${line}\n`);
       const parsed: unknown = /"(outcome|warning)"/.test(line) ? parseJson(line) : undefined;
       if (isOutcome(parsed)) for (const listener of listeners) listener(parsed);
       if (isWarning(parsed)) for (const listener of warningListeners) listener(parsed);
     },
-    onWarning: (listener) => warningListeners.push(listener),
-    onOutcome(listener) {
+    onWarning: (listener: (warning: LoggedWarning) => void) => warningListeners.push(listener),
+    /** @returns a function that removes the listener */
+    onOutcome(listener: (outcome: EventOutcome) => void): () => void {
       listeners.add(listener);
       return () => listeners.delete(listener);
     },
-    stop: () => new Promise((closed) => file.end(closed)),
+    stop: () => new Promise<void>((closed) => file.end(closed)),
   };
 }
 

@@ -19,18 +19,6 @@ export const subscriberFunction = (subscriber: string): string => `subscriber-${
 /** By function name: `consumer`, `sweeper`, `subscriber-Stock`. */
 type Bundles = Readonly<Record<string, Bundle>>;
 
-/** The processes of the app's functions. */
-export interface Functions {
-  createProcess(functionName: string, processName: string, timeoutSeconds: number): Worker;
-  /** Sends SIGKILL to one process. */
-  kill(processName: string): void;
-  killAll(): void;
-  /** Bundles the sources again and restarts the functions. @throws esbuild's `BuildFailure` */
-  deploy(): Promise<void>;
-  /** Bundles and restarts the functions whenever one of their sources changes. */
-  watch(): { stop(): Promise<void> };
-}
-
 interface FunctionsOptions {
   readonly app: App;
   readonly bundles: Bundles;
@@ -43,7 +31,8 @@ interface FunctionsOptions {
   readonly onProblem: (problem: string) => void;
 }
 
-export function createFunctions(options: FunctionsOptions): Functions {
+/** The processes of the app's functions. */
+export function createFunctions(options: FunctionsOptions) {
   const { app, aws, lambdaApi, clock, onLog, onProblem } = options;
   let { bundles } = options;
   const definitions = functionsOf(app);
@@ -59,7 +48,7 @@ export function createFunctions(options: FunctionsOptions): Functions {
   };
   if (bundles.consumer) lambdaApi.deployed(bundles.consumer.file);
   return {
-    createProcess(functionName, name, timeoutSeconds) {
+    createProcess(functionName: string, name: string, timeoutSeconds: number): Worker {
       const definition = definitions.get(functionName);
       const bundle = bundles[functionName];
       if (!definition || !bundle) throw new Error(`The app has no function ${functionName}`);
@@ -88,9 +77,12 @@ export function createFunctions(options: FunctionsOptions): Functions {
       void worker.ended.then(() => processes.get(name) === worker && processes.delete(name));
       return worker;
     },
-    kill: (name) => processes.get(name)?.kill(),
+    /** Sends SIGKILL to one process. */
+    kill: (name: string) => processes.get(name)?.kill(),
     killAll,
+    /** Bundles the sources again and restarts the functions. @throws esbuild's `BuildFailure` */
     deploy,
+    /** Bundles and restarts the functions whenever one of their sources changes. */
     watch: () =>
       watchFiles(
         () => new Set(Object.values(bundles).flatMap(({ sources }) => sources)),

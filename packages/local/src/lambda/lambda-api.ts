@@ -20,22 +20,13 @@ export interface LambdaApiOptions {
   readonly clock: Clock;
 }
 
-export interface LambdaApi {
-  /** For `AWS_ENDPOINT_URL_LAMBDA`. */
-  readonly url: string;
-  readonly isPaused: boolean;
-  /** Sets the consumer's code. Like a deploy, it changes nothing if the bundle is the same. */
-  deployed(bundleFile: string): void;
-  /** Enables the event source mapping. */
-  reset(): void;
-  stop(): Promise<void>;
-}
+export type LambdaApi = Awaited<ReturnType<typeof startLambdaApi>>;
 
 /**
  * Serves the calls of Lambda's API that Todoke makes, for the consumer: Invoke,
  * GetFunctionConfiguration, GetEventSourceMapping and UpdateEventSourceMapping.
  */
-export async function startLambdaApi(options: LambdaApiOptions): Promise<LambdaApi> {
+export async function startLambdaApi(options: LambdaApiOptions) {
   const { eventSource, pausedFile, clock } = options;
   let code = { CodeSha256: "", LastModified: "" };
   let state = existsSync(pausedFile) ? "Disabled" : "Enabled";
@@ -86,15 +77,18 @@ export async function startLambdaApi(options: LambdaApiOptions): Promise<LambdaA
   const server = createAdaptorServer({ fetch: app.fetch }) as Server; // HTTP/1 is the default.
   const port = await listen(server);
   return {
+    /** For `AWS_ENDPOINT_URL_LAMBDA`. */
     url: `http://127.0.0.1:${port}`,
     get isPaused() {
       return state !== "Enabled";
     },
-    deployed(bundleFile) {
+    /** Sets the consumer's code. Like a deploy, it changes nothing if the bundle is the same. */
+    deployed(bundleFile: string) {
       const CodeSha256 = createHash("sha256").update(readFileSync(bundleFile)).digest("base64");
       if (CodeSha256 === code.CodeSha256) return;
       code = { CodeSha256, LastModified: isoTime(clock()).replace("Z", "+0000") };
     },
+    /** Enables the event source mapping. */
     reset: enable,
     stop: () => close(server),
   };

@@ -45,7 +45,8 @@ async function load() {
   try {
     const { [name]: handler } = await import(pathToFileURL(bundleFile).href);
     if (typeof handler === "function") return handler;
-    throw named("Runtime.HandlerNotFound", `${name} is undefined or not exported`);
+    const missing = new Error(`${name} is undefined or not exported`);
+    throw Object.assign(missing, { name: "Runtime.HandlerNotFound" });
   } catch (error) {
     await report({ kind: "init-failed", error: describe(error) });
     process.exit(1);
@@ -101,8 +102,4 @@ function describe(thrown) {
   }
   const stackTrace = (thrown.stack ?? "").split("\n").map((line) => line.trim());
   return { errorType: thrown.name, errorMessage: thrown.message, stackTrace };
-}
-
-function named(name, message) {
-  return Object.assign(new Error(message), { name });
 }

@@ -81,7 +81,7 @@ export interface Worker {
    * so that it cannot overlap with a redelivery.
    * @throws Error if an invocation is already in progress
    */
-  invoke(event: unknown, requestId?: string): Promise<InvocationOutcome>;
+  invoke(event: unknown): Promise<InvocationOutcome>;
   /** Sends SIGKILL. A current invocation ends as `crashed`, even if it has just answered. */
   kill(): void;
   /** Asks the process to exit, kills it after one second, and resolves when it has ended. */
@@ -161,10 +161,11 @@ export function createWorker(options: WorkerOptions): Worker {
         clearTimeout(timer);
       }
     },
-    async invoke(event, requestId = randomUUID()) {
+    async invoke(event) {
       if (current) throw new Error("An execution environment runs one invocation at a time");
       if (ending !== undefined || child === undefined) return { kind: "crashed" };
       current = Promise.withResolvers();
+      const requestId = randomUUID();
       const timer = setTimeout(() => {
         // Lambda logs the same line.
         const seconds = (timeoutMilliseconds / 1_000).toFixed(2);
@@ -225,12 +226,7 @@ function spawnRuntime(
  *
  * @see https://docs.aws.amazon.com/lambda/latest/dg/configuration-envvars.html#configuration-envvars-runtime
  */
-export const lambdaEnvironment = ({
-  name,
-  bundle,
-  handler = "handler",
-  environment,
-}: Pick<WorkerOptions, "name" | "bundle" | "handler" | "environment">): Record<string, string> => ({
+const lambdaEnvironment = ({ name, bundle, handler = "handler", environment }: WorkerOptions) => ({
   _HANDLER: `bundle.${handler}`,
   AWS_REGION: "us-east-1",
   AWS_DEFAULT_REGION: "us-east-1",
@@ -263,24 +259,7 @@ export interface PoolOptions {
 }
 
 /** The execution environments of one function, started and stopped with demand. */
-export interface Pool {
-  readonly size: number;
-  /** All environments that have a process, busy or idle. */
-  readonly workers: readonly Worker[];
-  /** Starts the first environment. @throws InitFailed */
-  warm(): Promise<void>;
-  /**
-   * Reserves a ready environment. A failed start is retried with backoff while a caller waits.
-   * @throws the signal's reason if it is aborted first, or Error if the pool is stopped
-   */
-  acquire(signal?: AbortSignal): Promise<Worker>;
-  /** Returns an environment to the pool. One that has ended is dropped. */
-  release(worker: Worker): void;
-  /** Invokes the function once, directly. @throws InitFailed */
-  invoke(event: unknown): Promise<InvocationOutcome>;
-  /** Stops every process, and rejects the callers that wait in `acquire`. */
-  stop(): Promise<void>;
-}
+export type Pool = ReturnType<typeof createPool>;
 
 /**
  * How long a caller waits for a busy environment before another is started. Most batches take less,
@@ -293,7 +272,7 @@ const IDLE_MILLISECONDS = 5_000;
 
 const RETRY = { baseMilliseconds: 100, capMilliseconds: 5_000 };
 
-export function createPool({ size, create, onProblem = () => {} }: PoolOptions): Pool {
+export function createPool({ size, create, onProblem = () => {} }: PoolOptions) {
   const stopping = new AbortController();
   const workers = new Set<Worker>();
   const idle = new Map<Worker, NodeJS.Timeout>();
@@ -381,18 +360,27 @@ export function createPool({ size, create, onProblem = () => {} }: PoolOptions):
 
   return {
     size,
+    /** All environments that have a process, busy or idle. */
     get workers() {
       return [...workers];
     },
+    /** Starts the first environment. @throws InitFailed */
     warm: startWorker,
+    /**
+     * Reserves a ready environment. A failed start is retried with backoff while a caller waits.
+     * @throws the signal's reason if it is aborted first, or Error if the pool is stopped
+     */
     acquire,
+    /** Returns an environment to the pool. One that has ended is dropped. */
     release,
-    async invoke(event) {
+    /** Invokes the function once, directly. @throws InitFailed */
+    async invoke(event: unknown): Promise<InvocationOutcome> {
       const invocation = new AbortController();
       invocations.add(invocation);
       const worker = await acquire(invocation.signal).finally(() => invocations.delete(invocation));
       return worker.invoke(event).finally(() => release(worker));
     },
+    /** Stops every process, and rejects the callers that wait in `acquire`. */
     async stop() {
       stopping.abort(new Error("The pool was stopped"));
       await Promise.all([...workers].map((worker) => worker.stop()));

@@ -1,21 +1,10 @@
-import { createPool, type InvocationOutcome, type PoolOptions } from "./lambda.ts";
+import { createPool, type PoolOptions } from "./lambda.ts";
 
 /** The sweeper function on its schedule, one run at a time. */
-export interface LocalSweeper {
-  /** Runs that returned without an error. */
-  readonly runs: number;
-  /** Runs once: now, or after the current run. */
-  run(): Promise<InvocationOutcome>;
-  /** Resolves when no run is in progress. */
-  idle(): Promise<void>;
-  stop(): Promise<void>;
-}
+export type LocalSweeper = ReturnType<typeof startSweeper>;
 
 /** The first run starts after one interval, as on AWS. */
-export function startSweeper(
-  sweepIntervalSeconds: number,
-  options: Omit<PoolOptions, "size">,
-): LocalSweeper {
+export function startSweeper(sweepIntervalSeconds: number, options: Omit<PoolOptions, "size">) {
   const pool = createPool({ ...options, size: 1 });
   let current: Promise<unknown> = Promise.resolve();
   let runs = 0;
@@ -39,10 +28,13 @@ export function startSweeper(
   };
   const timer = setInterval(() => void tick(), sweepIntervalSeconds * 1_000);
   return {
+    /** Runs that returned without an error. */
     get runs() {
       return runs;
     },
+    /** Runs once: now, or after the current run. */
     run,
+    /** Resolves when no run is in progress. */
     idle: async () => {
       await current;
     },

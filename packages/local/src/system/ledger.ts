@@ -1,4 +1,4 @@
-import { paginateScan } from "@aws-sdk/client-dynamodb";
+import { paginateScan, type ScanCommandInput } from "@aws-sdk/client-dynamodb";
 import { isJsonObject } from "@todoke/core/base/json";
 import { isReceiptKey } from "@todoke/core/inbox/receipt";
 import { pass } from "../faults/gateway.ts";
@@ -44,14 +44,7 @@ export interface Account {
   readonly lost: number;
 }
 
-export interface Ledger {
-  /** Events recorded so far. */
-  readonly recorded: number;
-  /** The cause of the latest retry. */
-  readonly lastFailure: string;
-  /** Call it when the queues are empty. */
-  close(): Promise<Account>;
-}
+export type Ledger = ReturnType<typeof keepLedger>;
 
 /**
  * Counts, from now on, what SQS accepted, what DynamoDB committed and what the topic delivered. The
@@ -60,17 +53,20 @@ export interface Ledger {
  * An event whose business rows are in Postgres is counted by its inbox row. Its SQL does not pass
  * the gateway.
  */
-export function keepLedger(system: System): Ledger {
+export function keepLedger(system: System) {
   const writes = watchWrites(system);
   const deliveries = watchDeliveries(system);
   return {
+    /** Events recorded so far. */
     get recorded() {
       return writes.recorded.size;
     },
+    /** The cause of the latest retry. */
     get lastFailure() {
       return deliveries.lastFailure;
     },
-    async close() {
+    /** Call it when the queues are empty. */
+    async close(): Promise<Account> {
       const { messages } = deliveries;
       const outcomes = [...messages.values()].flat();
       const having = (...kinds: string[]) => outcomes.filter((one) => kinds.includes(one.outcome));
@@ -217,19 +213,20 @@ interface StoredDeadLetter {
   readonly isOpen: boolean;
 }
 
+async function scan({ clients }: System, input: ScanCommandInput) {
+  const pages = await Array.fromAsync(paginateScan({ client: clients.dynamodb }, input));
+  return pages.flatMap(({ Items = [] }) => Items);
+}
+
 /** The dead letters of all runs of this state folder. */
-export async function readDeadLetters({ clients }: System): Promise<readonly StoredDeadLetter[]> {
-  const pages = paginateScan(
-    { client: clients.dynamodb },
-    {
-      TableName: "TodokeDeadLetters",
-      ConsistentRead: true,
-      FilterExpression: "sk = :row AND kind = :kind",
-      ExpressionAttributeValues: { ":row": { S: "row" }, ":kind": { S: "dead_letter" } },
-    },
-  );
-  const items = await Array.fromAsync(pages, ({ Items = [] }) => Items);
-  return items.flat().map(({ source_message_id, last_message_id, event_id, reason, status }) => ({
+export async function readDeadLetters(system: System): Promise<readonly StoredDeadLetter[]> {
+  const items = await scan(system, {
+    TableName: "TodokeDeadLetters",
+    ConsistentRead: true,
+    FilterExpression: "sk = :row AND kind = :kind",
+    ExpressionAttributeValues: { ":row": { S: "row" }, ":kind": { S: "dead_letter" } },
+  });
+  return items.map(({ source_message_id, last_message_id, event_id, reason, status }) => ({
     messageIds: [source_message_id?.S ?? "", last_message_id?.S ?? ""],
     eventId: event_id?.S,
     reason: reason?.S ?? "",
@@ -238,19 +235,12 @@ export async function readDeadLetters({ clients }: System): Promise<readonly Sto
 }
 
 /** Events that are not published yet, from the index that the sweeper reads. */
-export async function waitingEvents({
-  clients,
-}: System): Promise<ReadonlyMap<string, "pending" | "parked">> {
-  const waiting = new Map<string, "pending" | "parked">();
-  const pages = paginateScan(
-    { client: clients.dynamodb },
-    { TableName: "ProcessedEvents", IndexName: "pending" },
+export async function waitingEvents(system: System): Promise<Map<string, "pending" | "parked">> {
+  const items = await scan(system, { TableName: "ProcessedEvents", IndexName: "pending" });
+  return new Map(
+    items.map(({ event_id, pending_shard }) => [
+      event_id?.S ?? "",
+      pending_shard?.S?.startsWith("parked-") ? "parked" : "pending",
+    ]),
   );
-  for await (const { Items = [] } of pages) {
-    for (const { event_id, pending_shard } of Items) {
-      const isStopped = pending_shard?.S?.startsWith("parked-");
-      waiting.set(event_id?.S ?? "", isStopped ? "parked" : "pending");
-    }
-  }
-  return waiting;
 }

@@ -8,15 +8,7 @@ import {
 } from "@aws-sdk/client-sqs";
 
 /** Every notification that the topic delivered, as a subscriber of the local system's own saw it. */
-export interface Notifications {
-  /** Notifications received since the start. */
-  readonly count: number;
-  /** The number of notifications by event id, over all runs of this state folder. */
-  byEvent(): Promise<ReadonlyMap<string, number>>;
-  /** Forgets every notification published so far, including those still in the queue. */
-  forget(): void;
-  stop(): Promise<void>;
-}
+export type Notifications = ReturnType<typeof collectNotifications>;
 
 /**
  * Copies the queue's messages to a file, one SNS envelope per line. A message is deleted after its
@@ -24,11 +16,7 @@ export interface Notifications {
  *
  * @see https://docs.aws.amazon.com/sns/latest/dg/sns-message-and-json-formats.html
  */
-export function collectNotifications(
-  sqs: SQSClient,
-  QueueUrl: string,
-  file: string,
-): Notifications {
+export function collectNotifications(sqs: SQSClient, QueueUrl: string, file: string) {
   const stopping = new AbortController();
   let since = 0;
   let count = 0;
@@ -59,9 +47,11 @@ export function collectNotifications(
   };
   const draining = drain();
   return {
+    /** Notifications received since the start. */
     get count() {
       return count;
     },
+    /** The number of notifications by event id, over all runs of this state folder. */
     async byEvent() {
       const counts = new Map<string, number>();
       const seen = new Set<string>();
@@ -78,6 +68,7 @@ export function collectNotifications(
       }
       return counts;
     },
+    /** Forgets every notification published so far, including those still in the queue. */
     forget() {
       since = Date.now();
       rmSync(file, { force: true });

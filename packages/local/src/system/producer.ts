@@ -1,6 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { setTimeout as wait } from "node:timers/promises";
 import { SendMessageBatchCommand, type SQSClient } from "@aws-sdk/client-sqs";
+import type { SendBody, SentEvents } from "@todoke/api/contract";
 import { inBatches } from "@todoke/core/base/batches";
 import { limits } from "@todoke/core/base/limits";
 import { utf8Bytes } from "@todoke/core/base/text";
@@ -50,15 +51,9 @@ export function withCopies<T>(items: readonly T[], deliveries: number): T[] {
   return placed.toSorted((a, b) => a.place - b.place).map(({ item }) => item);
 }
 
-/** Fisher-Yates shuffle. */
-export function shuffled<T>(items: readonly T[]): T[] {
-  const result = [...items];
-  for (let last = result.length - 1; last > 0; last--) {
-    const other = Math.floor(Math.random() * (last + 1));
-    // Both indexes are within the array.
-    [result[last], result[other]] = [result[other] as T, result[last] as T];
-  }
-  return result;
+function shuffled<T>(items: readonly T[]): T[] {
+  const placed = items.map((item) => ({ item, place: Math.random() }));
+  return placed.toSorted((a, b) => a.place - b.place).map(({ item }) => item);
 }
 
 /** Sends an app's demo messages, continuously and on demand. */
@@ -66,15 +61,7 @@ export interface Demo {
   /** Whether messages are sent continuously. */
   on: boolean;
   /** @returns the number of messages sent, and of duplicates and invalid ones among them */
-  send(wanted: {
-    readonly count: number;
-    readonly duplicate_share: number;
-    readonly malformed_share: number;
-  }): Promise<{
-    readonly messages: number;
-    readonly duplicates: number;
-    readonly malformed: number;
-  }>;
+  send(wanted: SendBody): Promise<SentEvents>;
   stop(): Promise<void>;
 }
 

@@ -12,7 +12,7 @@ import { wirePublishing } from "@todoke/core/wiring/publishing";
 import { Hono } from "hono";
 import { compress } from "hono/compress";
 import { defaultIdentity } from "../base/app.ts";
-import { createClients, localCredentials, localRegion } from "../base/clients.ts";
+import { clientConfig, createClients } from "../base/clients.ts";
 import { close, listen } from "../base/server.ts";
 import { consumerLink } from "../lambda/lambda-api.ts";
 import type { Demo } from "../system/producer.ts";
@@ -32,19 +32,14 @@ export interface WebOptions {
 }
 
 /** The page and the API, at one address of this machine. */
-export interface Web {
-  readonly url: string;
-  /** By role; empty with `auth: "none"`. */
-  readonly tokens: Readonly<Record<string, string>>;
-  stop(): Promise<void>;
-}
+export type Web = Awaited<ReturnType<typeof startWeb>>;
 
 /**
  * Serves the page and the API at one address, as CloudFront does, so the API needs no CORS.
  *
  * @throws EADDRINUSE when none of the ports is free
  */
-export async function startWeb({ system, demo, auth, ports, page }: WebOptions): Promise<Web> {
+export async function startWeb({ system, demo, auth, ports, page }: WebOptions) {
   const { messaging, settings, clock } = system;
   const context = createOperationsContext(system);
   const made = auth === "none" ? [] : roles.map((role) => createToken({ name: role, role }));
@@ -68,7 +63,7 @@ export async function startWeb({ system, demo, auth, ports, page }: WebOptions):
     .use(compress())
     .all("*", ({ req, env }) => {
       const { pathname } = new URL(req.url);
-      if (isCrossSite({ host: req.header("host") ?? "", origin: req.header("origin") }))
+      if (isCrossSite(req.header()))
         return new Response("Requests from other sites are refused.\n", { status: 403 });
       return /^\/api(\/|$)/.test(pathname) ? api.fetch(req.raw, env) : show(req.raw);
     });
@@ -76,19 +71,15 @@ export async function startWeb({ system, demo, auth, ports, page }: WebOptions):
   const port = await listen(server, ports);
   return {
     url: `http://localhost:${port}`,
+    /** By role; empty with `auth: "none"`. */
     tokens: Object.fromEntries(made.map(({ token, hashed }) => [hashed.role, token])),
     stop: () => close(server),
   };
 }
 
 /** The API's dependencies, on the local engines and clock. */
-export function createOperationsContext({
-  gateway,
-  messaging,
-  lambdaApi,
-  clock,
-  settings,
-}: System): OperationsContext {
+export function createOperationsContext(system: System): OperationsContext {
+  const { gateway, messaging, lambdaApi, clock, settings } = system;
   const { dynamodb, sqs, sns } = createClients(gateway.endpointFor("api"));
   return wirePublishing({
     ...{ dynamodb, sqs, sns },
@@ -97,14 +88,7 @@ export function createOperationsContext({
     random: Math.random,
     retentionDays: settings.app.retentionDays,
     topicArn: messaging.topicArn,
-    consumer: {
-      ...consumerLink,
-      lambda: new LambdaClient({
-        endpoint: lambdaApi.url,
-        region: localRegion,
-        credentials: localCredentials,
-      }),
-    },
+    consumer: { ...consumerLink, lambda: new LambdaClient(clientConfig(lambdaApi.url)) },
     tables: localTableNames,
     queues: {
       events: messaging.events.url,
