@@ -1,12 +1,9 @@
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
+import { useWorld } from "../../core/test/use-world.ts";
 import { putRows, sentRow } from "./fill.ts";
-import { type ApiWorld, startApiWorld } from "./world.ts";
+import { startApiWorld } from "./world.ts";
 
-let world: ApiWorld;
-beforeAll(async () => {
-  world = await startApiWorld();
-});
-afterAll(() => world.stop());
+const world = useWorld(startApiWorld);
 
 /** Gets an answer, and checks that Lambda could return it. */
 async function get(path: string) {

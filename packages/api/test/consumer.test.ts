@@ -3,14 +3,11 @@ import { readConsumer, setConsumerPaused } from "@todoke/api/health/consumer";
 import { clientConfig } from "@todoke/local/base/clients";
 import { consumerLink } from "@todoke/local/lambda/lambda-api";
 import { createOperationsContext } from "@todoke/local/web/web";
-import { afterAll, beforeAll, expect, test } from "vitest";
-import { startWhole, type Whole } from "../../local/test/app/whole.ts";
+import { expect, test } from "vitest";
+import { useWorld } from "../../core/test/use-world.ts";
+import { startWhole } from "../../local/test/app/whole.ts";
 
-let whole: Whole;
-beforeAll(async () => {
-  whole = await startWhole({ sweepIntervalSeconds: 600 });
-});
-afterAll(() => whole.stop());
+const whole = useWorld(() => startWhole({ sweepIntervalSeconds: 600 }));
 
 const hanako = { name: "hanako", role: "operator", reason: "Wrong totals" } as const;
 const read = () => readConsumer(hanako, createOperationsContext(whole.system));

@@ -1,16 +1,12 @@
 import { SubscribeCommand } from "@aws-sdk/client-sns";
 import { CreateQueueCommand, type Message, ReceiveMessageCommand } from "@aws-sdk/client-sqs";
 import { readDeadLetterMessages } from "@todoke/api/scheduled/received";
-import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { order } from "../../core/test/domain.ts";
-import { type DeadLetterWorld, startDeadLetterWorld } from "./dead-letter-world.ts";
+import { useWorld } from "../../core/test/use-world.ts";
+import { startDeadLetterWorld } from "./dead-letter-world.ts";
 
-let world: DeadLetterWorld;
-beforeAll(async () => {
-  world = await startDeadLetterWorld();
-});
-beforeEach(() => world.clear());
-afterAll(() => world.stop());
+const world = useWorld(startDeadLetterWorld);
 
 const MINUTE = 60_000;
 const visible = () => world.messaging.inspect(world.messaging.deadLetters).ready;

@@ -1,31 +1,22 @@
-import { DeleteTableCommand, paginateScan } from "@aws-sdk/client-dynamodb";
 import { PurgeQueueCommand, SendMessageCommand } from "@aws-sdk/client-sqs";
 import type { OperationsContext } from "@todoke/api/base/context";
 import type { DeadLetter } from "@todoke/api/contract";
 import { importQueues } from "@todoke/api/scheduled/import";
 import { runJobs } from "@todoke/api/scheduled/jobs";
 import { ownTables } from "@todoke/core/dynamodb/tables";
-import { createTables, deleteExpired } from "@todoke/local/engines/tables";
+import { deleteExpired } from "@todoke/local/engines/tables";
 import { order } from "../../core/test/domain.ts";
 import { startApiWorld } from "./world.ts";
-
-export type DeadLetterWorld = Awaited<ReturnType<typeof startDeadLetterWorld>>;
 
 /** The API's test world, with the steps that tests of dead letters share. */
 export async function startDeadLetterWorld({ fifo = false } = {}) {
   const world = await startApiWorld({ fifo });
   const { context, messaging, time } = world;
   const { dynamodb, sqs } = context;
-  const get = async (path: string) => (await world.ask(`GET ${path}`)).body;
   const list = async (query = ""): Promise<DeadLetter[]> =>
-    (await get(`/dead-letters/list?${query}`)).items;
+    (await world.get(`/dead-letters/list?${query}`)).items;
   const runImport = (changes: Partial<OperationsContext> = {}) =>
     importQueues({ ...context, ...changes }, () => 50_000);
-
-  async function process(...bodies: readonly (string | object)[]) {
-    await world.send(...bodies);
-    return world.consume();
-  }
 
   function put(QueueUrl: string, MessageBody: string, attributes: Record<string, string> = {}) {
     const MessageAttributes = Object.fromEntries(
@@ -39,7 +30,7 @@ export async function startDeadLetterWorld({ fifo = false } = {}) {
 
   /** Posts as an admin while the consumer is running. */
   async function post(path: string, body: object) {
-    time.meanwhile = world.consume;
+    time.meanwhile = world.process;
     const answer = await world.ask(`POST ${path}`, {
       as: "admin",
       body: { reason: "a test", ...body },
@@ -50,14 +41,14 @@ export async function startDeadLetterWorld({ fifo = false } = {}) {
 
   return {
     ...world,
-    ...{ context, get, list, post, process, put, runImport },
+    ...{ list, post, put, runImport },
     eventIds: async (query = "") => (await list(query)).map(({ event_id }) => event_id),
     job: (action: string, letters: object) =>
       post("/jobs", { action, letters, rate_per_second: 200 }),
     /** Sends orders that fail the schema, one at a time: a standard queue would reorder them. */
     async refuse(name: string, count: number) {
       for (let index = 0; index < count; index++) {
-        await process(order(`${name}-${index}`, { currency: "yen" }));
+        await world.process(order(`${name}-${index}`, { currency: "yen" }));
       }
     },
     /** As SQS does after too many receives. The sweeper then imports them. */
@@ -76,20 +67,13 @@ export async function startDeadLetterWorld({ fifo = false } = {}) {
       time.ahead += milliseconds;
       await deleteExpired(dynamodb, ownTables, Math.floor(world.clock() / 1_000));
     },
-    async scan() {
-      const pages = paginateScan({ client: dynamodb }, { TableName: "TodokeDeadLetters" });
-      return (await Array.fromAsync(pages)).flatMap(({ Items = [] }) => Items);
-    },
-    async clear() {
-      world.faults.clear();
+    async reset() {
+      await world.reset();
       time.ahead = 0;
-      for (const { url } of [messaging.events, messaging.deadLetters, messaging.undelivered]) {
+      for (const { url } of [messaging.events, messaging.undelivered]) {
         await sqs.send(new PurgeQueueCommand({ QueueUrl: url }));
       }
-      for (const TableName of Object.keys(ownTables)) {
-        await dynamodb.send(new DeleteTableCommand({ TableName }));
-      }
-      await createTables(dynamodb, ownTables);
+      await world.rows.clear("ProcessedEvents", "Ops", "TodokeDeadLetters");
     },
   };
 }

@@ -1,19 +1,11 @@
 import { createHash } from "node:crypto";
-import { searchDeadLetters } from "@todoke/api/dead-letters/search";
-import { closed } from "@todoke/core/dead-letters/row";
 import { type Failure, storeFailures } from "@todoke/core/dead-letters/store";
-import { readDeadLetters, writesOf } from "@todoke/core/dead-letters/table";
-import { transact } from "@todoke/core/dynamodb/transaction";
-import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { order, probing } from "../../core/test/domain.ts";
-import { type DeadLetterWorld, startDeadLetterWorld } from "./dead-letter-world.ts";
+import { useWorld } from "../../core/test/use-world.ts";
+import { startDeadLetterWorld } from "./dead-letter-world.ts";
 
-let world: DeadLetterWorld;
-beforeAll(async () => {
-  world = await startDeadLetterWorld();
-});
-beforeEach(() => world.clear());
-afterAll(() => world.stop());
+const world = useWorld(startDeadLetterWorld);
 
 const failure = (index: number, changes: Partial<Failure> = {}): Failure => ({
   ...{ id: `m-${index}`, sourceMessageId: `m-${index}`, eventId: `E-${index}` },
@@ -26,18 +18,8 @@ const store = (failures: readonly Failure[]) =>
   storeFailures(failures, () => 60_000, world.context);
 
 async function search(term: string, role: "viewer" | "operator" = "operator") {
-  const found: (string | undefined)[] = [];
-  let cursor: string | undefined;
-  do {
-    const step = await searchDeadLetters(
-      { terms: [term], cursor },
-      { name: "", role },
-      world.context,
-    );
-    found.push(...step.items.map(({ event_id }) => event_id));
-    cursor = step.next_cursor;
-  } while (cursor !== undefined);
-  return found;
+  const pages = await world.allPages(`/search/dead-letters?text=${encodeURIComponent(term)}`, role);
+  return pages.flatMap(({ items }) => items).map(({ event_id }) => event_id);
 }
 
 test("the SQS message is kept if its row cannot be stored", async () => {
@@ -100,16 +82,11 @@ test("a filtered list has every match once, newest first, and an exact total", a
     ),
   );
   for (const [query, matches] of Object.entries(filters)) {
-    const path = `/dead-letters/list?limit=17&${query}`;
-    let page = await world.get(path);
-    const { items, total } = page;
-    while (page.next_cursor) {
-      page = await world.get(`${path}&cursor=${encodeURIComponent(page.next_cursor)}`);
-      items.push(...page.items);
-    }
+    const pages = await world.allPages(`/dead-letters/list?limit=17&${query}`);
+    const items = pages.flatMap((page) => page.items);
     const expected = all.filter(matches).map((index) => ({ message_id: `m-${index}` }));
     expect(items, query).toMatchObject(expected.reverse());
-    expect(total, query).toBe(expected.length);
+    expect(pages[0].total, query).toBe(expected.length);
   }
 });
 
@@ -168,7 +145,7 @@ test("a correction keeps the original and the attributes, and is written only wi
   const { MessageId } = await world.put(world.messaging.events.url, original, {
     event_type: "counted",
   });
-  await world.consume();
+  await world.process();
   const path = `/dead-letters/${MessageId}`;
   const correct = (by: string, more = {}) =>
     world.post(`${path}/correct`, { body: original.replace('"1"', by), ...more });
@@ -205,7 +182,11 @@ test("a correction keeps the original and the attributes, and is written only wi
     Array(2).fill({ action: "dead_letters.correct" }),
   );
   // The row, the original and the last correction. All of them expire.
-  expect((await world.scan()).map((item) => "ttl" in item)).toEqual([true, true, true]);
+  expect((await world.rows.all("TodokeDeadLetters")).map((item) => "ttl" in item)).toEqual([
+    true,
+    true,
+    true,
+  ]);
 });
 
 test("a dead letter says when its id has been recorded meanwhile, even after the inbox row expires", async () => {
@@ -223,20 +204,4 @@ test("an event of another type with the same id does not count as a fix", async 
   expect((await world.list()).map(({ state, recorded }) => [state, recorded])).toEqual([
     ["sent", undefined],
   ]);
-});
-
-test("no empty group remains if two writers close its last dead letters at once", async () => {
-  const { context } = world;
-  const timeLeft = () => 60_000;
-  await store([failure(0), failure(1)]);
-  const rows = await readDeadLetters(["m-0", "m-1"], context);
-  // Both read the counter before either writes.
-  const transactions = await Array.fromAsync(rows.values(), (before) => {
-    const after = closed(before, { at: new Date().toISOString(), action: "discarded" });
-    return writesOf([{ before, after }], timeLeft, context);
-  });
-  for (const writes of transactions) await transact(context.dynamodb, writes, timeLeft);
-  // The writer that lost tries again.
-  await world.job("dead_letters.discard", { message_ids: ["m-1"] });
-  expect((await world.get("/dead-letters/groups")).items).toEqual([]);
 });

@@ -1,31 +1,26 @@
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { order } from "../../core/test/domain.ts";
-import { type ApiWorld, startApiWorld } from "./world.ts";
+import { useWorld } from "../../core/test/use-world.ts";
+import { startApiWorld } from "./world.ts";
 
-let world: ApiWorld;
-beforeAll(async () => {
-  world = await startApiWorld();
-});
-afterAll(() => world.stop());
+const world = useWorld(startApiWorld);
 
 const because = { reason: "the shop asks for it" };
+const republish = (id: string, options = {}) =>
+  world.ask(`POST /events/${id}/republish`, { body: { ...because, force: true }, ...options });
 
 test("a republished event keeps its history and names the operator", async () => {
-  await world.send(order("again-1"));
-  await world.consume();
-  const before = (await world.ask("GET /events/again-1")).body;
+  await world.process(order("again-1"));
+  const before = await world.get("/events/again-1");
   expect(before.event).toMatchObject({ state: "sent", sent_by: "consumer", attempts: 1 });
-  expect(await world.ask("POST /events/again-1/republish", { body: because })).toMatchObject({
+  expect(await republish("again-1", { body: because })).toMatchObject({
     status: 409,
     body: { code: "already_sent" },
   });
 
-  const forced = { ...because, force: true };
-  expect((await world.ask("POST /events/again-1/republish", { body: forced })).body).toEqual({
-    outcome: "sent",
-  });
+  expect((await republish("again-1")).body).toEqual({ outcome: "sent" });
 
-  const { event, timeline } = (await world.ask("GET /events/again-1", { as: "viewer" })).body;
+  const { event, timeline } = await world.get("/events/again-1", "viewer");
   expect(event).toMatchObject({ state: "sent", sent_by: "operator" });
   expect(timeline).toMatchObject([
     { kind: "received", envelope: "plain", receive_count: 1 },
@@ -42,59 +37,47 @@ test("a republished event keeps its history and names the operator", async () =>
   ]);
   const published = (await world.published()).filter(({ eventId }) => eventId === "again-1");
   expect(published.map(({ body }) => body)).toEqual([published[0]?.body, published[0]?.body]);
-  const { items } = (await world.ask("GET /activity")).body;
+  const { items } = await world.get("/activity");
   expect(items).toMatchObject([{ action: "event.republish", event_id: "again-1", ...because }]);
 });
 
 test("a job that skips a sent event does not appear in its timeline", async () => {
-  await world.send(order("skipped-1"));
-  await world.consume();
+  await world.process(order("skipped-1"));
   const body = { action: "event.republish", events: { event_ids: ["skipped-1"] }, ...because };
   const { outcomes } = (await world.ask("POST /jobs", { body })).body;
   expect(outcomes).toEqual([{ outcome: "already_sent", count: 1 }]);
-  const { timeline } = (await world.ask("GET /events/skipped-1")).body;
+  const { timeline } = await world.get("/events/skipped-1");
   expect(timeline).not.toContainEqual(expect.objectContaining({ kind: "action" }));
 });
 
 test("if two operators republish one event at once, one gets a conflict", async () => {
-  await world.send(order("both-1"));
-  await world.consume();
-  const body = { ...because, force: true };
-  const both = await Promise.all([
-    world.ask("POST /events/both-1/republish", { body }),
-    world.ask("POST /events/both-1/republish", { as: "admin", body }),
-  ]);
+  await world.process(order("both-1"));
+  const both = await Promise.all([republish("both-1"), republish("both-1", { as: "admin" })]);
   expect(both.map(({ status }) => status).toSorted()).toEqual([200, 409]);
-  const { timeline } = (await world.ask("GET /events/both-1")).body;
+  const { timeline } = await world.get("/events/both-1");
   expect(timeline.filter(({ kind }: { kind: string }) => kind === "action")).toHaveLength(1);
 });
 
 test("a retry with the same key does nothing twice, even when the first answer was lost", async () => {
-  await world.send(order("retry-1"));
-  await world.consume();
-  const body = { ...because, force: true };
+  await world.process(order("retry-1"));
   const headers = { "idempotency-key": "a-click-of-taro" };
   const isAudited = { operation: "TransactWriteItems", caller: "api" };
   world.faults.add({ ...isAudited, times: 1, fault: { kind: "drop-response" } });
-  expect((await world.ask("POST /events/retry-1/republish", { body, headers })).status).toBe(200);
-  expect(await world.ask("POST /events/retry-1/republish", { body, headers })).toMatchObject({
+  expect((await republish("retry-1", { headers })).status).toBe(200);
+  expect(await republish("retry-1", { headers })).toMatchObject({
     status: 409,
     body: { code: "repeated" },
   });
-  const { timeline } = (await world.ask("GET /events/retry-1")).body;
+  const { timeline } = await world.get("/events/retry-1");
   expect(timeline.filter(({ kind }: { kind: string }) => kind === "action")).toHaveLength(1);
 });
 
 test("a republish that SNS refuses stays pending with its error, and the sweeper retries", async () => {
-  await world.send(order("refused-1"));
-  await world.consume();
+  await world.process(order("refused-1"));
   const fault = world.faults.add({ service: "sns", fault: { kind: "unavailable" } });
-  const forced = { body: { ...because, force: true } };
-  expect((await world.ask("POST /events/refused-1/republish", forced)).body).toMatchObject({
-    outcome: "still_pending",
-  });
+  expect((await republish("refused-1")).body).toMatchObject({ outcome: "still_pending" });
   fault.remove();
-  expect((await world.ask("GET /events?state=pending")).body.items).toMatchObject([
+  expect((await world.get("/events?state=pending")).items).toMatchObject([
     { event_id: "refused-1", attempts: 1, last_error: expect.stringContaining("Unavailable") },
   ]);
   // Its lease is 90 seconds.
@@ -102,7 +85,7 @@ test("a republish that SNS refuses stays pending with its error, and the sweeper
   expect((await world.ask("POST /sweeper/run", { body: because })).body).toMatchObject({
     ...{ trigger: "operator", status: "done", sent: 1 },
   });
-  expect((await world.ask("GET /events/refused-1")).body.event.sent_by).toBe("sweeper");
+  expect((await world.get("/events/refused-1")).event.sent_by).toBe("sweeper");
 });
 
 test("restarting a stopped event resets its attempts and keeps its error in the timeline", async () => {
@@ -112,14 +95,14 @@ test("restarting a stopped event resets its attempts and keeps its error in the 
     ...{ last_error: "10 publish attempts failed", due_at: "2026-05-20T01:00:00.000Z" },
     ...{ shard: "08", pending_shard: "parked-08", notification: { body: "{}" } },
   });
-  expect((await world.ask("GET /events?state=parked")).body.items).toMatchObject([
+  expect((await world.get("/events?state=parked")).items).toMatchObject([
     { event_id: "parked-1", state: "parked" },
   ]);
   expect((await world.ask("POST /events/parked-1/unpark", { body: because })).status).toBe(200);
   expect(await world.ask("POST /events/parked-1/unpark", { body: because })).toMatchObject({
     body: { code: "not_parked" },
   });
-  const { event, timeline } = (await world.ask("GET /events/parked-1")).body;
+  const { event, timeline } = await world.get("/events/parked-1");
   expect(event).toMatchObject({ state: "stale", attempts: 0 });
   expect(timeline).toMatchObject([
     { kind: "recorded" },
@@ -131,13 +114,11 @@ test("restarting a stopped event resets its attempts and keeps its error in the 
 
 test("operators see payloads with every digit, and viewers see none", async () => {
   const secret = { customerId: "C-高橋", shipTo: { city: "札幌市", country: "JP" } };
-  await world.send(
+  await world.process(
     JSON.stringify(order("big-1", secret)).replace('"freight":550', '"freight":9007199254740993'),
   );
-  await world.consume();
-  await world.send(order("seen-1", secret));
-  await world.consume();
-  const { payload } = (await world.ask("GET /events/seen-1")).body;
+  await world.process(order("seen-1", secret));
+  const { payload } = await world.get("/events/seen-1");
   expect(payload.notification).toMatchObject({
     subject: "Order placed",
     attributes: { currency: "JPY" },
@@ -164,13 +145,12 @@ test("operators see payloads with every digit, and viewers see none", async () =
     for (const value of ["C-高橋", "札幌市", "JPY", String(row?.fingerprint)])
       expect(json).not.toContain(value);
   }
-  expect((await world.ask("GET /search?text=C-高橋", { as: "viewer" })).body.events).toEqual([]);
+  expect((await world.get("/search?text=C-高橋", "viewer")).events).toEqual([]);
 });
 
 test("an expired event still shows when it was recorded, and its manual actions", async () => {
-  await world.send(order("gone-1"));
-  await world.consume();
-  await world.ask("POST /events/gone-1/republish", { body: { ...because, force: true } });
+  await world.process(order("gone-1"));
+  await republish("gone-1");
   await world.rows.expire("gone-1");
   const { body } = await world.ask("GET /events/gone-1?include=receipt");
   expect(body.event).toBeUndefined();
@@ -184,33 +164,25 @@ test("an expired event still shows when it was recorded, and its manual actions"
 
 test("pages of a list reach each event once, however many share a millisecond", async () => {
   const ids = Array.from({ length: 45 }, (_, index) => `page-${index}`);
-  await world.send(
+  await world.process(
     ...ids.map((id) => (id.endsWith("7") ? { type: "probe", data: { id } } : order(id))),
   );
-  await world.consume();
   const walk = async (filter: string) => {
-    const seen: string[] = [];
-    let cursor: string | undefined = "";
-    while (cursor !== undefined) {
-      const { body }: Awaited<ReturnType<ApiWorld["ask"]>> = await world.ask(
-        `GET /events?limit=10${filter}${cursor && `&cursor=${cursor}`}`,
-      );
-      seen.push(...body.items.map((event: { event_id: string }) => event.event_id));
-      cursor = body.next_cursor;
-    }
+    const pages = await world.allPages(`/events?limit=10${filter}`);
+    const seen = pages.flatMap(({ items }) => items).map(({ event_id }) => event_id);
     return seen.filter((id) => id.startsWith("page-"));
   };
   expect((await walk("")).toSorted()).toEqual(ids.toSorted());
   expect((await walk("&state=sent&event_type=probe")).toSorted()).toEqual([
     ...["page-17", "page-27", "page-37", "page-7"],
   ]);
-  expect((await world.ask("GET /event-count?event_type=probe")).body).toEqual({
+  expect(await world.get("/event-count?event_type=probe")).toEqual({
     count: 4,
     capped: false,
   });
   // A time without milliseconds is accepted too.
-  const { recorded_at } = (await world.ask("GET /events/page-7")).body.event;
+  const { recorded_at } = (await world.get("/events/page-7")).event;
   const second = `${recorded_at.slice(0, 19)}Z`;
   expect(await walk(`&from=${second}`)).toContain("page-7");
-  expect((await world.ask("GET /event-types")).body.event_types).toEqual(["order.placed", "probe"]);
+  expect((await world.get("/event-types")).event_types).toEqual(["order.placed", "probe"]);
 });

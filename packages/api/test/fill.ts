@@ -34,8 +34,8 @@ export function sentRow(event_id: string, customer_id = "C-42", at = Date.now())
 export async function putRows(
   dynamodb: DynamoDBClient,
   table: string,
-  rows: readonly Record<string, unknown>[],
-): Promise<void> {
+  rows: Record<string, unknown>[],
+) {
   for (const batch of inBatches(rows, { maxEntries: 25 })) {
     const requests = batch.map((row) => ({ PutRequest: { Item: toItem(row, table) } }));
     await dynamodb.send(new BatchWriteItemCommand({ RequestItems: { [table]: requests } }));
@@ -65,10 +65,7 @@ export const undelivered = (eventId: string, customerId?: string): Failure => ({
   detail: "Error: The mailbox is full",
 });
 
-export async function putFailures(
-  dynamodb: DynamoDBClient,
-  failures: readonly Failure[],
-): Promise<void> {
+export async function putFailures(dynamodb: DynamoDBClient, failures: Failure[]) {
   const tables = { TodokeDeadLetters: "TodokeDeadLetters", Ops: "Ops" };
   const table = { dynamodb, tables, clock: Date.now, sleep, random: Math.random };
   for (const batch of inBatches(failures, { maxEntries: 25 })) {

@@ -1,13 +1,9 @@
-import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { order } from "../../core/test/domain.ts";
-import { type DeadLetterWorld, startDeadLetterWorld } from "./dead-letter-world.ts";
+import { useWorld } from "../../core/test/use-world.ts";
+import { startDeadLetterWorld } from "./dead-letter-world.ts";
 
-let world: DeadLetterWorld;
-beforeAll(async () => {
-  world = await startDeadLetterWorld();
-});
-beforeEach(() => world.clear());
-afterAll(() => world.stop());
+const world = useWorld(startDeadLetterWorld);
 
 const because = { reason: "the cause is fixed", rate_per_second: 50 };
 const DAY = 86_400_000;
@@ -46,7 +42,7 @@ test("a redriven dead letter stays open until its result, which counts even afte
     outcomes: [{ outcome: "moved" }],
   });
   expect(await world.list()).toMatchObject([{ status: "open", queued: true }]);
-  await world.consume();
+  await world.process();
   expect((await world.get(`/jobs/${job.id}`)).outcomes).toEqual([
     { outcome: "recorded", count: 1 },
   ]);
@@ -77,13 +73,12 @@ test("two workers never run one job at once, and an operator can stop it", async
   expect((await world.ask(`POST /jobs/${job.id}/stop`, stop)).body.state).toBe("stopped");
   expect((await world.ask(`POST /jobs/${job.id}/stop`, stop)).body.code).toBe("conflict");
   await world.continueJobs();
-  expect(await world.consume()).toHaveLength(6);
+  expect(await world.process()).toHaveLength(6);
 });
 
 test("all events that match a filter are republished, and no later ones", async () => {
   const begun = new Date(world.clock()).toISOString();
-  await world.send(order("many-1"), order("many-2"), { type: "probe", data: { id: "many-3" } });
-  await world.consume();
+  await world.process(order("many-1"), order("many-2"), { type: "probe", data: { id: "many-3" } });
   await world.published();
   const filter = { state: "sent", event_type: "order.placed", from: begun };
   const body = {
@@ -95,8 +90,7 @@ test("all events that match a filter are republished, and no later ones", async 
   };
   world.time.meanwhile = async () => {
     world.time.meanwhile = async () => undefined;
-    await world.send(order("many-4"));
-    await world.consume();
+    await world.process(order("many-4"));
   };
   expect((await world.ask("POST /jobs", { body })).body).toMatchObject({
     ...{ state: "done", total: 2 },
@@ -105,7 +99,7 @@ test("all events that match a filter are republished, and no later ones", async 
   const published = (await world.published()).map(({ eventId }) => eventId);
   expect(published.toSorted()).toEqual(["many-1", "many-2", "many-4"]);
   // The event's timeline shows both publishes.
-  const { timeline } = (await world.ask("GET /events/many-1")).body;
+  const { timeline } = await world.get("/events/many-1");
   expect(
     timeline.map((step: { kind: string; sent_by?: string }) => step.sent_by ?? step.kind),
   ).toEqual([...["received", "recorded", "consumer", "action", "operator", "expires"]]);
@@ -153,7 +147,9 @@ test("a discard can be undone for 30 days, its history stays a year, and open de
     { action: "failed" },
     { action: "discarded", actor: "admin@example.jp" },
   ]);
-  const items = (await world.scan()).filter(({ pk }) => pk?.S === `message ${lost}`);
+  const items = (await world.rows.all("TodokeDeadLetters")).filter(
+    ({ pk }) => pk === `message ${lost}`,
+  );
   expect(items).toHaveLength(1);
   expect(JSON.stringify([items, expired])).not.toContain("札幌");
   await world.pass(1_000 * DAY);
@@ -175,20 +171,17 @@ test("a redriven message with several events leaves one dead letter per invalid 
 
 test("dead letters of a FIFO message group are redriven in their order, even if SQS refuses one", async () => {
   const fifo = await startDeadLetterWorld({ fifo: true });
-  try {
-    const ids = Array.from({ length: 12 }, (_, index) => `fifo-${index}`);
-    await fifo.process(...ids.map((id) => ({ type: "probe", data: { id, breaks: "notify" } })));
-    // Selected newest first.
-    const letters = { message_ids: (await fifo.list()).map(({ message_id }) => message_id) };
-    const entries = ({ id }: { id: string }) => id === "0";
-    fifo.faults.add({ caller: "api", times: 1, fault: { kind: "fail-entries", entries } });
-    const body = { action: "dead_letters.redrive", letters, ...because };
-    expect((await fifo.ask("POST /jobs", { body })).body.error).toBeDefined();
-    await fifo.continueJobs();
-    expect((await fifo.consume()).map(({ eventId }) => eventId)).toEqual(ids);
-  } finally {
-    await fifo.stop();
-  }
+  onTestFinished(fifo.stop);
+  const ids = Array.from({ length: 12 }, (_, index) => `fifo-${index}`);
+  await fifo.process(...ids.map((id) => ({ type: "probe", data: { id, breaks: "notify" } })));
+  // Selected newest first.
+  const letters = { message_ids: (await fifo.list()).map(({ message_id }) => message_id) };
+  const entries = ({ id }: { id: string }) => id === "0";
+  fifo.faults.add({ caller: "api", times: 1, fault: { kind: "fail-entries", entries } });
+  const body = { action: "dead_letters.redrive", letters, ...because };
+  expect((await fifo.ask("POST /jobs", { body })).body.error).toBeDefined();
+  await fifo.continueJobs();
+  expect((await fifo.process()).map(({ eventId }) => eventId)).toEqual(ids);
 });
 
 test("a correction that was replaced while it was queued does not become a second dead letter", async () => {
@@ -199,7 +192,7 @@ test("a correction that was replaced while it was queued does not become a secon
       body: { reason: "a typo", body: JSON.stringify(order("typo-0", changes)) },
     });
   }
-  await world.consume();
+  await world.process();
   expect(await world.eventIds("status=resolved")).toEqual(["typo-0"]);
   expect(await world.list()).toEqual([]);
 });

@@ -1,5 +1,5 @@
 import { execFile, spawnSync } from "node:child_process";
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { text } from "node:stream/consumers";
@@ -7,8 +7,9 @@ import { promisify } from "node:util";
 import { problemCodes } from "@todoke/api/contract";
 import { listen } from "@todoke/local/base/server";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { useWorld } from "../../core/test/use-world.ts";
 import { sentRow } from "./fill.ts";
-import { type ApiWorld, startApiWorld } from "./world.ts";
+import { startApiWorld } from "./world.ts";
 
 // Executes the examples of docs/api.md.
 
@@ -19,20 +20,15 @@ const blocks = (language: string) =>
     ([, code = ""]) => code,
   );
 
-let world: ApiWorld;
+const world = useWorld(startApiWorld);
 let port: number;
 
 /** Applies the two rules of CloudFront's origin access control that affect a client. */
 const cloudFront = createServer(async (request, response) => {
   const { method = "GET", url = "" } = request;
   const body = method === "GET" ? null : await text(request);
-  const headers = new Headers(
-    Object.entries(request.headers).map(([name, value]): [string, string] => [name, String(value)]),
-  );
-  const hash = createHash("sha256")
-    .update(body ?? "")
-    .digest("hex");
-  if (body !== null && headers.get("x-amz-content-sha256") !== hash) {
+  const headers = new Headers(request.headers as Record<string, string>);
+  if (body !== null && headers.get("x-amz-content-sha256") !== hash("sha256", body)) {
     return void response.writeHead(403).end("{}");
   }
   headers.set("authorization", "AWS4-HMAC-SHA256 Credential=cloudfront");
@@ -41,14 +37,10 @@ const cloudFront = createServer(async (request, response) => {
 });
 
 beforeAll(async () => {
-  world = await startApiWorld();
   await world.rows.putInbox({ ...sentRow("I-1001"), event_type: "invoice.paid" });
   port = await listen(cloudFront);
 });
-afterAll(() => {
-  cloudFront.close();
-  return world.stop();
-});
+afterAll(() => cloudFront.close());
 
 async function run(command: string, ...args: string[]): Promise<string> {
   const env = {

@@ -1,15 +1,13 @@
 import { readFileSync } from "node:fs";
 import { type Role, roles } from "@todoke/api/contract";
 import { createAccess } from "@todoke/api/http/access";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { createApi } from "@todoke/api/http/app";
+import { expect, test } from "vitest";
 import { order } from "../../core/test/domain.ts";
-import { type ApiWorld, startApiWorld } from "./world.ts";
+import { useWorld } from "../../core/test/use-world.ts";
+import { startApiWorld } from "./world.ts";
 
-let world: ApiWorld;
-beforeAll(async () => {
-  world = await startApiWorld();
-});
-afterAll(() => world.stop());
+const world = useWorld(startApiWorld);
 
 /** The table of routes in the manual, as "GET /me: viewer". */
 const documented = readFileSync(new URL("../../../docs/api.md", import.meta.url), "utf8")
@@ -22,18 +20,13 @@ const documented = readFileSync(new URL("../../../docs/api.md", import.meta.url)
 
 test("every route is in the manual, and needs the role that is listed there", async () => {
   const response = await world.app.request("/api/openapi.json");
-  const { openapi, paths } = (await response.json()) as {
-    readonly openapi: string;
-    readonly paths: Record<string, Record<string, { readonly "x-role": Role | "public" }>>;
-  };
+  const { openapi, paths } = JSON.parse(await response.text());
   expect(openapi).toBe("3.1.0");
-  const found = Object.entries(paths).flatMap(([path, methods]) =>
-    Object.entries(methods).map(([method, route]) => {
-      return {
-        name: `${method.toUpperCase()} ${path.replace("/api/v1", "")}`,
-        least: route["x-role"],
-      };
-    }),
+  const found = Object.entries<object>(paths).flatMap(([path, methods]) =>
+    Object.entries(methods).map(([method, route]) => ({
+      name: `${method.toUpperCase()} ${path.replace("/api/v1", "")}`,
+      least: route["x-role"],
+    })),
   );
   expect(found.map(({ name, least }) => `${name}: ${least}`).toSorted()).toEqual(
     documented.toSorted(),
@@ -58,7 +51,7 @@ test("thirty requests with an invalid token do not lock out other users", async 
   for (let one = 0; one < 30; one++) {
     expect((await world.ask("GET /me", { as: null, headers })).status).toBe(401);
   }
-  expect((await world.ask("GET /me")).body).toMatchObject({ name: "operator@example.jp" });
+  expect(await world.get("/me")).toMatchObject({ name: "operator@example.jp" });
 });
 
 const republish = "POST /events/none-1/republish";
@@ -76,25 +69,26 @@ test.each<[string, object, number, string]>([
 });
 
 test("an invalid request names each invalid field, including a made-up cursor", async () => {
-  const { issues } = (await world.ask("GET /events?limit=0&state=lost")).body;
+  const { issues } = await world.get("/events?limit=0&state=lost");
   expect(issues.map(({ path }: { path: string }) => path).toSorted()).toEqual(["limit", "state"]);
-  expect((await world.ask("GET /events?cursor=abc")).body).toMatchObject({
+  expect(await world.get("/events?cursor=abc")).toMatchObject({
     ...{ code: "invalid_request", issues: [{ path: "cursor" }] },
   });
 });
 
 test("a read-only API refuses every write", async () => {
-  const ask = world.askWith({ settings: { ...world.context.settings, readOnly: true } });
-  expect(await ask(republish, { as: "admin", body })).toMatchObject({
+  const settings = { ...world.context.settings, readOnly: true };
+  const api = createApi({ ...world.context, settings });
+  expect(await world.ask(republish, { as: "admin", body, api })).toMatchObject({
     status: 405,
     body: { code: "read_only" },
   });
-  expect((await ask("GET /events")).status).toBe(200);
+  expect((await world.ask("GET /events", { api })).status).toBe(200);
 });
 
 test("without authentication, requests from other sites are refused", async () => {
   const access = createAccess({ mode: "none", stage: "local", hostname: "127.0.0.1" }, world.clock);
-  const app = world.appOf({ access });
+  const app = createApi({ ...world.context, access });
   const statusOf = async (host: string, headers: Record<string, string> = {}) =>
     (await app.request(`http://${host}/api/v1/me`, { headers })).status;
   expect(await statusOf("localhost:3000")).toBe(200);
@@ -105,14 +99,12 @@ test("without authentication, requests from other sites are refused", async () =
 });
 
 test("viewers get no AWS messages, and the log has no id or payload", async () => {
-  await world.send(order("worded-1"));
   const fault = world.faults.add({ service: "sns", fault: { kind: "unavailable" } });
-  await world.consume();
+  await world.process(order("worded-1"));
   world.time.ahead += 61_000;
   await world.ask("POST /sweeper/run", { body });
   fault.remove();
-  const errorFor = async (as: Role) =>
-    (await world.ask("GET /events/worded-1", { as })).body.event.last_error;
+  const errorFor = async (as: Role) => (await world.get("/events/worded-1", as)).event.last_error;
   expect(await errorFor("operator")).toMatch(/^\w+: .+/);
   expect(await errorFor("viewer")).toMatch(/^\w+$/);
 

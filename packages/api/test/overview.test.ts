@@ -4,21 +4,18 @@ import { isoTime } from "@todoke/core/base/time";
 import { toItem } from "@todoke/core/dynamodb/attribute-value";
 import { createConsumerSignals, saveSubscriberFailures } from "@todoke/core/telemetry/signals";
 import { failuresOf } from "@todoke/functions/report";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { counting, order } from "../../core/test/domain.ts";
-import { type ApiWorld, startApiWorld } from "./world.ts";
+import { useWorld } from "../../core/test/use-world.ts";
+import { startApiWorld } from "./world.ts";
 
-let world: ApiWorld;
-beforeAll(async () => {
-  world = await startApiWorld();
-});
-afterAll(() => world.stop());
+const world = useWorld(startApiWorld);
 
 const because = { reason: "to see what happens" };
 const minutes = (count: number) => {
   world.time.ahead += count * 60_000;
 };
-const overview = async () => (await world.ask("GET /overview", { as: "viewer" })).body;
+const overview = () => world.get("/overview", "viewer");
 const causes = async () =>
   (await overview()).causes.map(
     ({ code, severity }: Record<string, string>) => `${severity} ${code}`,
@@ -29,15 +26,14 @@ const sweep = () => world.ask("POST /sweeper/run", { body: because });
 test("there are no problems before and after the first event", async () => {
   expect(await overview()).toMatchObject({ causes: [], is_new: true });
   await sweep();
-  await world.send(order("calm-1"));
-  await world.consume();
+  await world.process(order("calm-1"));
   world.context.counters.add({ recorded: 1, sent_consumer: 1 });
   await world.context.counters.flushIfDue(() => 10_000);
   expect(await overview()).toMatchObject({
     ...{ causes: [], is_new: false, event_queue: { waiting: 0, in_flight: 0 } },
     sweeper: { state: "on_schedule", missed_runs: 0 },
   });
-  const { checks } = (await world.ask("GET /system/checks")).body;
+  const { checks } = await world.get("/system/checks");
   expect(checks.map(({ id, result }: Record<string, string>) => `${id} ${result}`)).toEqual([
     ...["subscriptions ok", "schedule ok", "pending_ttl ok", "clock ok"],
   ]);
@@ -46,12 +42,11 @@ test("there are no problems before and after the first event", async () => {
 const ops = () => ({ ...world.context, tableName: "Ops" });
 
 async function failToRecord(id: string): Promise<void> {
-  await world.send(order(id));
   const fault = world.faults.add({
     operation: "TransactWriteItems",
     fault: { kind: "unavailable" },
   });
-  const failures = failuresOf({ events: await world.consume(), failedMessageIds: [] });
+  const failures = failuresOf({ events: await world.process(order(id)), failedMessageIds: [] });
   fault.remove();
   await createConsumerSignals(ops())(failures, () => 10_000);
 }
@@ -71,27 +66,23 @@ test("a failure to record lasts until an event of the same type is recorded", as
   expect(cause.since >= second, "the first outage had ended").toBe(true);
 
   minutes(0.2);
-  await world.send(counting("other-type", "counter", 1));
-  await world.consume();
+  await world.process(counting("other-type", "counter", 1));
   expect(await causes()).toEqual(["critical not_recording"]);
-  await world.send(order("works-again"));
-  await world.consume();
+  await world.process(order("works-again"));
   expect(await causes()).toEqual([]);
 });
 
 test("a service that does not answer is named, and the rest is answered", async () => {
-  const fault = world.faults.add({ operation: "GetQueueAttributes", fault: { kind: "refuse" } });
+  world.faults.add({ operation: "GetQueueAttributes", fault: { kind: "refuse" } });
   const answer = await overview();
-  fault.remove();
   expect(answer).toMatchObject({ unanswered: ["SQS"], backlog: { pending: { count: 0 } } });
   expect(answer.event_queue).toBeUndefined();
 });
 
 test("while SNS refuses, SNS is the cause and not the sweeper", async () => {
   minutes(10);
-  await world.send(order("quiet-1"), order("quiet-2"));
   const fault = world.faults.add({ service: "sns", fault: { kind: "unavailable" } });
-  await world.consume();
+  await world.process(order("quiet-1"), order("quiet-2"));
   minutes(2);
   expect((await sweep()).body).toMatchObject({ status: "topic_fault" });
   // A transient error needs no operator for 15 minutes.
@@ -132,8 +123,7 @@ test("a paused sweeper says by whom and until when, and resumes by itself", asyn
 });
 
 test("dead letters are grouped by cause at once", async () => {
-  await world.send("{half", order("odd-1", { lines: [] }), order("odd-2", { lines: [] }));
-  await world.consume();
+  await world.process("{half", order("odd-1", { lines: [] }), order("odd-2", { lines: [] }));
   expect(await overview()).toMatchObject({
     causes: [{ code: "dead_letters", severity: "warning" }],
     dead_letters: { count: 3 },
@@ -149,10 +139,12 @@ test("every subscriber is listed, and viewers see neither its address nor its er
   await sns.send(
     new SubscribeCommand({ TopicArn, Protocol: "email", Endpoint: "hanako@example.jp" }),
   );
+  // A subscriber is failing only while its queue has a message.
+  await world.process(order("waiting"));
   const queueArn = world.messaging.notifications.arn;
   const failure = { messageId: "m-1", queueArn, error: "TypeError: no address for Yamada" };
   await saveSubscriberFailures([failure], () => 10_000, ops());
-  expect((await world.ask("GET /subscribers")).body.items).toMatchObject([
+  expect((await world.get("/subscribers")).items).toMatchObject([
     { name: "ha…@example.jp", protocol: "email" },
     { state: "failing", failing: { failures: 1, error: failure.error } },
   ]);

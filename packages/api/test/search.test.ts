@@ -1,46 +1,32 @@
 import type { Role } from "@todoke/api/contract";
-import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+import { beforeAll, expect, test } from "vitest";
 import { order, probing } from "../../core/test/domain.ts";
+import { useWorld } from "../../core/test/use-world.ts";
 import { putFailures, putRows, sentRow, undelivered } from "./fill.ts";
-import { type ApiWorld, startApiWorld } from "./world.ts";
+import { startApiWorld } from "./world.ts";
 
-let world: ApiWorld;
+const world = useWorld(startApiWorld);
 /** All in one shard and one millisecond, so that a search and a count need several steps. */
 const many = Array.from({ length: 2_100 }, (_, index) => ({
   ...sentRow(`many-${index}`, index % 700 === 0 ? "K-0815" : "C-1", Date.parse("2026-05-20")),
   shard: "03",
 }));
 beforeAll(async () => {
-  world = await startApiWorld();
   await putRows(world.context.dynamodb, "ProcessedEvents", many);
   await putFailures(world.context.dynamodb, [undelivered("many-0", "K-0815")]);
-  await world.send(
+  await world.process(
     ...[order("10532"), order("order-20644"), probing({ id: "probe-1", orderId: "O-777" })],
     order("30755", { customerId: "K-0815", lines: [] }),
   );
-  await world.consume();
 });
-afterAll(() => world.stop());
 
 const idsOf = (items: readonly { event_id: string }[]) =>
   items.map(({ event_id }) => event_id).toSorted();
-const lookUp = async (text: string, as: Role = "operator") =>
-  (await world.ask(`GET /search?text=${encodeURIComponent(text)}`, { as })).body;
+const lookUp = (text: string, as: Role = "operator") =>
+  world.get(`/search?text=${encodeURIComponent(text)}`, as);
 
-/** Follows `next_cursor`, and returns the body of every answer. */
-async function allSteps(path: string, as: Role = "operator") {
-  const steps = [];
-  let cursor: string | undefined = "";
-  while (cursor !== undefined) {
-    const { status, body } = await world.ask(`GET ${path}${cursor && `&cursor=${cursor}`}`, { as });
-    expect(status).toBe(200);
-    steps.push(body);
-    cursor = body.next_cursor;
-  }
-  return steps;
-}
 const hitsOf = async (path: string, as?: Role) =>
-  idsOf((await allSteps(path, as)).flatMap(({ items }) => items));
+  idsOf((await world.allPages(path, as)).flatMap(({ items }) => items));
 
 test.each([
   ["10532", "10532"],
@@ -60,7 +46,7 @@ test("the first request finds a dead letter by its event id", async () => {
 });
 
 test("a customer's number is found in events, dead letters and undelivered notifications", async () => {
-  const steps = await allSteps("/search/events?text=customer+k-0815");
+  const steps = await world.allPages("/search/events?text=customer+k-0815");
   expect(steps.length).toBeGreaterThan(1);
   expect(steps.at(-1).scanned).toBe(2_103);
   expect(idsOf(steps.flatMap(({ items }) => items))).toEqual(["many-0", "many-1400", "many-700"]);
@@ -76,13 +62,11 @@ test("a viewer finds ids, and cannot test a guess about a payload", async () => 
 });
 
 test("a count that needs several steps ends with the exact total", async () => {
-  const fault = world.faults.add({ service: "sns", fault: { kind: "unavailable" } });
-  await world.send(order("unsent-1"));
-  await world.consume();
-  fault.remove();
+  world.faults.add({ service: "sns", fault: { kind: "unavailable" } });
+  await world.process(order("unsent-1"));
   const totals = { "": 2_104, "state=sent": 2_103, "state=sent&event_type=order.placed": 2_102 };
   for (const [filter, count] of Object.entries(totals)) {
-    const steps = await allSteps(`/event-count?${filter}`);
+    const steps = await world.allPages(`/event-count?${filter}`);
     expect([steps[0].capped, steps.at(-1)], filter).toEqual([true, { count, capped: false }]);
   }
 });
@@ -90,7 +74,7 @@ test("a count that needs several steps ends with the exact total", async () => {
 test("a step that ends early because of many hits loses none of them", async () => {
   const rows = Array.from({ length: 600 }, (_, index) => sentRow(`spread-${index}`));
   await putRows(world.context.dynamodb, "ProcessedEvents", rows);
-  const steps = await allSteps("/search/events?text=spread", "viewer");
+  const steps = await world.allPages("/search/events?text=spread", "viewer");
   expect(steps[0].items.length).toBeLessThan(600);
   expect(idsOf(steps.flatMap(({ items }) => items))).toEqual(idsOf(rows));
 });
@@ -103,15 +87,14 @@ test("an expired event is found with the time at which it was recorded", async (
   expect(events).toEqual([]);
   expect(expired).toEqual([{ event_id: "10532", event_type: "order.placed", recorded_at }]);
   expect((await world.ask("GET /events/10532")).status).toBe(404);
-  expect((await world.ask("GET /events/10532?include=receipt")).body.receipt).toEqual(expired[0]);
+  expect((await world.get("/events/10532?include=receipt")).receipt).toEqual(expired[0]);
   // A receipt is in the inbox table, but it is not an event.
   expect((await lookUp("receipt\t10532")).events).toEqual([]);
   expect((await world.ask("GET /events/receipt%0910532")).status).toBe(404);
 });
 
 test("while SQS is unavailable, search works and does not call the queue empty", async () => {
-  const fault = world.faults.add({ service: "sqs", fault: { kind: "unavailable" } });
-  onTestFinished(() => void fault.remove());
+  world.faults.add({ service: "sqs", fault: { kind: "unavailable" } });
   const { exact, waiting } = await lookUp("probe-1");
   expect([exact, waiting]).toEqual([true, undefined]);
 });

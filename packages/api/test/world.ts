@@ -1,58 +1,31 @@
-import { setTimeout as wait } from "node:timers/promises";
-import { DynamoDBClient } from "@aws-sdk/client-dynamodb";
-import { SNSClient } from "@aws-sdk/client-sns";
-import {
-  DeleteMessageCommand,
-  ReceiveMessageCommand,
-  SendMessageCommand,
-  SQSClient,
-} from "@aws-sdk/client-sqs";
+import { DeleteMessageCommand, ReceiveMessageCommand } from "@aws-sdk/client-sqs";
 import type { ApiContext, LogLine } from "@todoke/api/base/context";
 import { type Role, roles } from "@todoke/api/contract";
 import { createAccess, createToken } from "@todoke/api/http/access";
 import { createApi } from "@todoke/api/http/app";
-import { type BatchResult } from "@todoke/core/consumer/process";
-import { toQueueAttributes } from "@todoke/core/messages/attributes";
+import type { BatchResult } from "@todoke/core/consumer/process";
+import type { QueueRecord } from "@todoke/core/messages/message";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
 import { wirePublishing } from "@todoke/core/wiring/publishing";
-import { localCredentials, localRegion } from "@todoke/local/base/clients";
-import { startWorld, type World } from "../../core/test/world.ts";
-
-const account = { region: localRegion, credentials: localCredentials, maxAttempts: 1 };
-
-export interface RequestOptions {
-  /** The role whose token is sent. null sends no token. */
-  readonly as?: Role | null;
-  readonly body?: unknown;
-  readonly headers?: Readonly<Record<string, string>>;
-}
-
-export interface Answer {
-  readonly status: number;
-  readonly headers: Headers;
-  // biome-ignore lint/suspicious/noExplicitAny: tests assert the shape of each answer.
-  readonly body: any;
-}
-
-export type ApiWorld = Awaited<ReturnType<typeof startApiWorld>>;
+import { createClients } from "@todoke/local/base/clients";
+import { toRecord } from "@todoke/local/lambda/event-source";
+import { sendMessages, toMessage } from "@todoke/local/system/producer";
+import { expect } from "vitest";
+import { startWorld } from "../../core/test/world.ts";
 
 /** Starts the API and a consumer on real engines behind the gateway, with a token for each role. */
 export async function startApiWorld({ fifo = false } = {}) {
-  const world: World = await startWorld({ fifo });
+  const world = await startWorld({ fifo });
   const { messaging, gateway } = world;
   // `sleep` advances the clock instead of waiting, and runs the test's `meanwhile`.
   const time = { ahead: 0, meanwhile: async (): Promise<unknown> => undefined };
   const clock = () => Date.now() + time.ahead;
   const sleep = async (milliseconds: number) => {
     time.ahead += milliseconds;
-    await wait(Math.min(milliseconds, 20));
     await time.meanwhile();
   };
   const contextOf = (caller: string) => {
-    const endpoint = gateway.endpointFor(caller);
-    const dynamodb = new DynamoDBClient({ ...account, endpoint });
-    const sns = new SNSClient({ ...account, endpoint });
-    const sqs = new SQSClient({ ...account, endpoint, useQueueUrlAsEndpoint: false });
+    const { dynamodb, sns, sqs } = createClients(gateway.endpointFor(caller), 1);
     sqs.middlewareStack.add(
       (next) => async (args) => {
         // No long polling: tests must not wait on an empty queue.
@@ -79,35 +52,40 @@ export async function startApiWorld({ fifo = false } = {}) {
     },
   };
 
-  /** Returns a function that sends requests, such as "GET /events", to this API. */
-  const asker = (app: ReturnType<typeof createApi>) => {
-    return async (
-      request: string,
-      { as = "operator", body, headers }: RequestOptions = {},
-    ): Promise<Answer> => {
-      const [method = "GET", path = ""] = request.split(" ");
-      const end = clock() + 25_000;
-      const lambdaContext = {
-        awsRequestId: "request-1",
-        getRemainingTimeInMillis: () => end - clock(),
-      };
-      const token = tokens.find(({ hashed }) => hashed.role === as)?.token;
-      const init = {
-        method,
-        headers: {
-          ...(token === undefined ? {} : { "x-ops-token": token }),
-          ...(body === undefined ? {} : { "content-type": "application/json" }),
-          ...headers,
-        },
-        ...(body === undefined ? {} : { body: JSON.stringify(body) }),
-      };
-      const url = `http://todoke.example/api/v1${path}`;
-      const response = await app.request(url, init, { lambdaContext });
-      return { status: response.status, headers: response.headers, body: await response.json() };
-    };
-  };
-
   const app = createApi(context);
+
+  /** Sends a request, such as "GET /events", with the token of the role `as`. null sends none. */
+  async function ask(
+    request: string,
+    options: { as?: Role | null; body?: unknown; headers?: object; api?: typeof app } = {},
+  ) {
+    const { as = "operator", body, headers, api = app } = options;
+    const [method = "GET", path = ""] = request.split(" ");
+    const end = clock() + 25_000;
+    const lambdaContext = {
+      awsRequestId: "request-1",
+      getRemainingTimeInMillis: () => end - clock(),
+    };
+    const token = tokens.find(({ hashed }) => hashed.role === as)?.token;
+    const init = {
+      method,
+      headers: {
+        ...(token && { "x-ops-token": token }),
+        "content-type": "application/json",
+        ...headers,
+      },
+      body: JSON.stringify(body),
+    };
+    const answer = await api.request(`http://todoke.example/api/v1${path}`, init, {
+      lambdaContext,
+    });
+    return {
+      status: answer.status,
+      headers: answer.headers,
+      body: JSON.parse(await answer.text()),
+    };
+  }
+
   const consumer = contextOf("consumer");
   const { process: processRecords } = wireConsumer(consumer);
 
@@ -119,24 +97,24 @@ export async function startApiWorld({ fifo = false } = {}) {
     time,
     tokens,
     app,
-    ask: asker(app),
-    /** Another instance, with other settings. */
-    appOf: (changes: Partial<ApiContext>) => createApi({ ...context, ...changes }),
-    askWith: (changes: Partial<ApiContext>) => asker(createApi({ ...context, ...changes })),
-    /** Puts messages into the event queue: objects as JSON. */
-    async send(...bodies: readonly (string | object)[]): Promise<void> {
-      for (const [index, body] of bodies.entries()) {
-        const MessageBody = typeof body === "string" ? body : JSON.stringify(body);
-        const group = fifo
-          ? { MessageGroupId: "G-1", MessageDeduplicationId: `${clock()}-${index}` }
-          : {};
-        const QueueUrl = messaging.events.url;
-        await consumer.sqs.send(new SendMessageCommand({ QueueUrl, MessageBody, ...group }));
+    ask,
+    get: async (path: string, as: Role = "operator") => (await ask(`GET ${path}`, { as })).body,
+    /** Follows `next_cursor`, and returns the body of every answer. */
+    async allPages(path: string, as: Role = "operator") {
+      const pages = [];
+      for (let next = path; ; ) {
+        const { status, body } = await ask(`GET ${next}`, { as });
+        expect(status).toBe(200);
+        pages.push(body);
+        if (body.next_cursor === undefined) return pages;
+        next = `${path}&cursor=${encodeURIComponent(body.next_cursor)}`;
       }
     },
-    /** Processes the event queue as Lambda does, until it has no visible message. */
-    async consume(): Promise<readonly BatchResult["events"][number][]> {
+    /** Adds messages to the event queue, objects as JSON. Then processes the queue as Lambda does. */
+    async process(...bodies: readonly (string | object)[]) {
       const QueueUrl = messaging.events.url;
+      const texts = bodies.map((body) => (typeof body === "string" ? body : JSON.stringify(body)));
+      await sendMessages(consumer.sqs, QueueUrl, texts.map(toMessage));
       const results: BatchResult["events"][number][] = [];
       for (;;) {
         const { Messages = [] } = await consumer.sqs.send(
@@ -148,13 +126,7 @@ export async function startApiWorld({ fifo = false } = {}) {
           }),
         );
         if (Messages.length === 0) return results;
-        const records = Messages.map(({ MessageId = "", Body = "", ...message }) => ({
-          messageId: MessageId,
-          body: Body,
-          eventSourceARN: `arn:aws:sqs:x:0:${fifo ? "events.fifo" : "events"}`,
-          attributes: { ApproximateReceiveCount: "1", ...message.Attributes },
-          messageAttributes: toQueueAttributes(message.MessageAttributes ?? {}),
-        }));
+        const records = Messages.map((one) => toRecord(one, messaging.events.arn) as QueueRecord);
         const { events, failedMessageIds } = await processRecords(records, () => 60_000);
         results.push(...events);
         for (const { MessageId = "", ReceiptHandle } of Messages) {

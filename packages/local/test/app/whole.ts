@@ -1,17 +1,11 @@
 import { join } from "node:path";
 import { type CallListener, pass } from "../../src/faults/gateway.ts";
 import { startDemo } from "../../src/system/producer.ts";
-import { type System, type SystemSettings, startSystem } from "../../src/system/system.ts";
-import { startWeb, type Web, type WebOptions } from "../../src/web/web.ts";
+import { type SystemSettings, startSystem } from "../../src/system/system.ts";
+import { startWeb, type WebOptions } from "../../src/web/web.ts";
 import { cacheDirectory, scratchDirectory } from "../engines/dynamodb-engines.ts";
 import { app } from "./app.ts";
 import { cachedBundler } from "./bundles.ts";
-
-export interface Whole {
-  readonly system: System;
-  readonly web: Web;
-  stop(): Promise<void>;
-}
 
 /**
  * Starts the tests' app with page and API, as `npm start` does, but without continuous demo events.
@@ -22,7 +16,7 @@ export async function startWhole({
   auth = "none",
   page = new Promise<string>(() => {}),
   ...settings
-}: Partial<Pick<WebOptions, "auth" | "page">> & Partial<SystemSettings> = {}): Promise<Whole> {
+}: Partial<Pick<WebOptions, "auth" | "page">> & Partial<SystemSettings> = {}) {
   await using cleanup = new AsyncDisposableStack();
   const directory = await scratchDirectory();
   cleanup.defer(directory.remove);

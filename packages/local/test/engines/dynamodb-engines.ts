@@ -3,29 +3,22 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import { clientConfig } from "../../src/base/clients.ts";
-import { type DynamoDbPlan, NoEngineError, resolveDynamoDb } from "../../src/engines/dynamodb.ts";
+import { NoEngineError, resolveDynamoDb } from "../../src/engines/dynamodb.ts";
 import { NoDynamoDbLocalError, obtainDynamoDbLocal } from "../../src/engines/dynamodb-local.ts";
 import { isCi } from "../ci.ts";
 
 export const cacheDirectory = join(import.meta.dirname, "../../../../.todoke/engines");
 
-export interface EngineUnderTest {
-  readonly engine: "dynoxide" | "dynamodb-local";
-  readonly plan: DynamoDbPlan | undefined;
-  /** The suite's name, with the reason if it is skipped. */
-  readonly title: string;
-  readonly isSkipped: boolean;
-}
-
 /** Both engines, for suites that must pass on each. A missing engine is skipped, except in CI. */
-export const enginesUnderTest = (): Promise<readonly EngineUnderTest[]> =>
+export const enginesUnderTest = () =>
   // The quick tests download nothing.
   Promise.all([
     lookFor("dynoxide"),
     ...(process.env.TODOKE_TEST_QUICK ? [] : [lookFor("dynamodb-local")]),
   ]);
 
-const lookFor = async (engine: EngineUnderTest["engine"]): Promise<EngineUnderTest> => {
+/** `title` is the name of the suite, with the reason if it is skipped. */
+const lookFor = async (engine: "dynoxide" | "dynamodb-local") => {
   try {
     if (engine === "dynamodb-local") await obtainDynamoDbLocal(cacheDirectory);
     const plan = await resolveDynamoDb({ engine, cacheDirectory });
@@ -38,13 +31,12 @@ const lookFor = async (engine: EngineUnderTest["engine"]): Promise<EngineUnderTe
 };
 
 /** In CI, a missing engine fails here. */
-export const planOf = ({ plan, title }: EngineUnderTest): DynamoDbPlan => {
+export const planOf = ({ plan, title }: Awaited<ReturnType<typeof lookFor>>) => {
   if (plan === undefined) throw new Error(title);
   return plan;
 };
 
-export const clientFor = (endpoint: string): DynamoDBClient =>
-  new DynamoDBClient(clientConfig(endpoint));
+export const clientFor = (endpoint: string) => new DynamoDBClient(clientConfig(endpoint));
 
 /** A folder of its own for each test file; `remove` it at the end. */
 export const scratchDirectory = async () => {

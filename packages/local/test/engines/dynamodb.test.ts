@@ -3,12 +3,9 @@ import { join } from "node:path";
 import { DescribeTableCommand, DescribeTimeToLiveCommand } from "@aws-sdk/client-dynamodb";
 import { GetCommand, PutCommand, ScanCommand } from "@aws-sdk/lib-dynamodb";
 import type { Tables } from "@todoke/core/dynamodb/tables";
-import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
-import {
-  type RunningDynamoDb,
-  resolveDynamoDb,
-  startDynamoDb,
-} from "../../src/engines/dynamodb.ts";
+import { beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
+import { useWorld } from "../../../core/test/use-world.ts";
+import { resolveDynamoDb, startDynamoDb } from "../../src/engines/dynamodb.ts";
 import { checkEngine } from "../../src/engines/engine-check.ts";
 import { createTables } from "../../src/engines/tables.ts";
 import { testDirectory } from "../system/command.ts";
@@ -43,13 +40,11 @@ test("an engine that finds its port in use is started on another", async ({ skip
 
 describe.each(engines)("on $title", (under) => {
   describe.skipIf(under.isSkipped)("tables", () => {
-    let engine: RunningDynamoDb;
+    const engine = useWorld(() => startDynamoDb(planOf(under)));
     let client: ReturnType<typeof clientFor>;
-    beforeAll(async () => {
-      engine = await startDynamoDb(planOf(under));
+    beforeAll(() => {
       client = clientFor(engine.url);
     });
-    afterAll(() => engine?.stop());
 
     test("are created as declared, and not changed by a second start", async () => {
       await createTables(client, tables);

@@ -1,8 +1,9 @@
 import { ListTablesCommand } from "@aws-sdk/client-dynamodb";
 import { GetQueueUrlCommand, SQSClient } from "@aws-sdk/client-sqs";
-import { beforeAll, expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
+import { useWorld } from "../../../core/test/use-world.ts";
 import { clientConfig } from "../../src/base/clients.ts";
-import { type LocalAws, startAws } from "../../src/engines/aws.ts";
+import { startAws } from "../../src/engines/aws.ts";
 import { checkEngine } from "../../src/engines/engine-check.ts";
 import { pass } from "../../src/faults/gateway.ts";
 import { errorAnswer, jsonAnswer } from "../../src/faults/wire.ts";
@@ -11,11 +12,7 @@ import { clientFor } from "./dynamodb-engines.ts";
 
 // A gateway simulates the user's own engine by removing features from a real one.
 
-let aws: LocalAws;
-beforeAll(async () => {
-  aws = await startAws({ fifo: false, visibilitySeconds: 30, maxReceives: 5 });
-  return aws.stop;
-});
+const aws = useWorld(() => startAws({ fifo: false, visibilitySeconds: 30, maxReceives: 5 }));
 
 const unknown = errorAnswer("dynamodb", {
   status: 400,

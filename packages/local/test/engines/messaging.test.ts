@@ -3,11 +3,11 @@ import {
   ChangeMessageVisibilityCommand,
   type Message,
   ReceiveMessageCommand,
-  SendMessageCommand,
 } from "@aws-sdk/client-sqs";
 import { expect, onTestFinished, test } from "vitest";
 import { createClients } from "../../src/base/clients.ts";
 import { type MessagingOptions, type Queue, startMessaging } from "../../src/engines/messaging.ts";
+import { sendMessages } from "../../src/system/producer.ts";
 import { testDirectory } from "../system/command.ts";
 
 // Behaviour of SQS and SNS that Todoke relies on, and that fauxqs.ts adds to fauxqs.
@@ -24,16 +24,8 @@ async function start(options: Partial<MessagingOptions> = {}) {
     clients.destroy();
     await messaging.stop();
   });
-  const send = ({ url: QueueUrl, name }: Queue, MessageBody: string, group = "g") =>
-    clients.sqs.send(
-      new SendMessageCommand({
-        QueueUrl,
-        MessageBody,
-        ...(name.endsWith(".fifo")
-          ? { MessageGroupId: group, MessageDeduplicationId: MessageBody }
-          : {}),
-      }),
-    );
+  const send = ({ url }: Queue, body: string, group = "g") =>
+    sendMessages(clients.sqs, url, [{ body, group }]);
   const receive = async ({ url: QueueUrl }: Queue): Promise<readonly Message[]> => {
     const command = new ReceiveMessageCommand({
       QueueUrl,
@@ -88,13 +80,7 @@ test("messages and their receive counts survive a restart", async () => {
   expect(messaging.inspect(messaging.events)).toEqual({ ready: 3, delayed: 0, inflight: 0 });
   const again = await receive(messaging.events);
   const receives = again.map(({ Body, Attributes }) => [Body, Attributes?.ApproximateReceiveCount]);
-  expect(new Map(receives as [string, string][])).toEqual(
-    new Map([
-      ["held", "2"],
-      ["read", "2"],
-      ["unread", "1"],
-    ]),
-  );
+  expect(Object.fromEntries(receives)).toEqual({ held: "2", read: "2", unread: "1" });
 
   // The limit is two receives: the next receive moves it to the dead-letter queue.
   await show(

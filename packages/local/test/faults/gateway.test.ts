@@ -2,8 +2,9 @@ import { BatchExecuteStatementCommand, TransactWriteItemsCommand } from "@aws-sd
 import { PublishBatchCommand } from "@aws-sdk/client-sns";
 import { SendMessageBatchCommand } from "@aws-sdk/client-sqs";
 import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { useWorld } from "../../../core/test/use-world.ts";
 import { type Clients, createClients } from "../../src/base/clients.ts";
-import { type LocalAws, startAws } from "../../src/engines/aws.ts";
+import { startAws } from "../../src/engines/aws.ts";
 import { createTables } from "../../src/engines/tables.ts";
 import type { Fault } from "../../src/faults/faults.ts";
 import { commaClauses } from "../../src/faults/strict.ts";
@@ -11,19 +12,15 @@ import type { Call } from "../../src/faults/wire.ts";
 
 // Real clients over real sockets, with real engines behind the gateway.
 
-let aws: LocalAws;
+const aws = useWorld(() => startAws({ fifo: false, visibilitySeconds: 30, maxReceives: 5 }));
 let clients: Clients;
 beforeAll(async () => {
-  aws = await startAws({ fifo: false, visibilitySeconds: 30, maxReceives: 5 });
   clients = createClients(aws.gateway.endpointFor("tester"), 1);
   const orders = { fields: { id: "string" }, primaryIndex: { hashKey: "id" } } as const;
   await createTables(clients.dynamodb, { Orders: orders });
 });
 afterEach(() => aws.faults.clear());
-afterAll(async () => {
-  clients?.destroy();
-  await aws?.stop();
-});
+afterAll(() => clients.destroy());
 
 const put = (...ids: string[]) =>
   new TransactWriteItemsCommand({

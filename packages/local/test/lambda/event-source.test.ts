@@ -1,6 +1,5 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { SendMessageBatchCommand } from "@aws-sdk/client-sqs";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { createClients } from "../../src/base/clients.ts";
 import { startMessaging } from "../../src/engines/messaging.ts";
@@ -10,6 +9,7 @@ import {
   startEventSource,
 } from "../../src/lambda/event-source.ts";
 import { createPool, createWorker, type InvocationOutcome } from "../../src/lambda/lambda.ts";
+import { sendMessages } from "../../src/system/producer.ts";
 import { testDirectory } from "../system/command.ts";
 
 /** One line that the handler wrote: the bodies of a batch, and their receive counts. */
@@ -57,13 +57,10 @@ async function serve(
   return {
     batches,
     bodies: () => batches.flat().map(([body]) => body),
-    send: async (...bodies: string[]) => {
-      const Entries = bodies.map((MessageBody, index) => ({
-        Id: String(index),
-        MessageBody,
-        ...(fifo ? { MessageGroupId: MessageBody[0], MessageDeduplicationId: MessageBody } : {}),
-      }));
-      await sqs.send(new SendMessageBatchCommand({ QueueUrl: messaging.events.url, Entries }));
+    /** The first letter of a body is its message group. */
+    send(...bodies: string[]) {
+      const messages = bodies.map((body) => ({ body, group: body.charAt(0) }));
+      return sendMessages(sqs, messaging.events.url, messages);
     },
     drained: () =>
       expect

@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { stop } from "esbuild";
-import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
+import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { findProcess } from "../../src/base/own-process.ts";
 import { bundleHandler } from "../../src/lambda/bundle.ts";
 import { createPool, createWorker, type WorkerOptions } from "../../src/lambda/lambda.ts";
@@ -10,11 +10,8 @@ import { scratchDirectory } from "../engines/dynamodb-engines.ts";
 
 // Handlers in real processes. Each is a module of its own, written here.
 
-let directory: Awaited<ReturnType<typeof scratchDirectory>>;
-beforeAll(async () => {
-  directory = await scratchDirectory();
-});
-afterAll(() => directory?.remove());
+const directory = await scratchDirectory();
+afterAll(directory.remove);
 
 let modules = 0;
 function fileOf(source: string): string {

@@ -7,20 +7,7 @@ import { spawnOwn } from "../../src/base/own-process.ts";
 import { scratchDirectory } from "../engines/dynamodb-engines.ts";
 
 /** A command in its own process group, as if run in a terminal. */
-export interface Command {
-  /** Both streams, so far. */
-  output(): string;
-  /** Sends a signal to the first process alone, as `kill` does. */
-  kill(signal: NodeJS.Signals): void;
-  /** Sends SIGINT to the process group, as Ctrl-C does. */
-  interrupt(): void;
-  /** Stops reading, as `head` does. */
-  closePipe(): void;
-  /** Its exit status. */
-  readonly status: Promise<number | null>;
-  /** Resolves with the exit status when all processes of the system have ended too. */
-  ended(): Promise<number | null>;
-}
+export type Command = ReturnType<typeof launch>;
 
 /** @param words e.g. `start --once` */
 export function npm(words: string, state: string): Command {
@@ -35,7 +22,7 @@ export function start(flags: string, state: string, env?: NodeJS.ProcessEnv): Co
   return launch(process.execPath, args, state, env);
 }
 
-function launch(file: string, args: string[], state: string, env?: NodeJS.ProcessEnv): Command {
+function launch(file: string, args: string[], state: string, env?: NodeJS.ProcessEnv) {
   const child = spawnOwn(file, args, {
     cwd: resolve(root),
     env: { ...process.env, ...env },
@@ -57,14 +44,20 @@ function launch(file: string, args: string[], state: string, env?: NodeJS.Proces
   };
   onTestFinished(interrupt);
   return {
+    /** Both streams, so far. */
     output: () => output,
-    kill: (signal) => void child.kill(signal),
+    /** Sends a signal to the first process alone, as `kill` does. */
+    kill: (signal: NodeJS.Signals) => void child.kill(signal),
+    /** Sends SIGINT to the process group, as Ctrl-C does. */
     interrupt,
+    /** Stops reading, as `head` does. */
     closePipe: () => {
       child.stdout?.destroy();
       child.stderr?.destroy();
     },
+    /** Its exit status. */
     status,
+    /** Resolves with the exit status when all processes of the system have ended too. */
     async ended() {
       const code = await status;
       while (processesIn(state).length > 0) await new Promise((turn) => setTimeout(turn, 50));

@@ -1,30 +1,21 @@
-import type { Event, Overview, Sandbox } from "@todoke/api/contract";
-import { beforeAll, expect, test } from "vitest";
-import type { System } from "../../src/system/system.ts";
-import type { Web } from "../../src/web/web.ts";
+import { expect, test } from "vitest";
+import { useWorld } from "../../../core/test/use-world.ts";
 import { startWhole } from "../app/whole.ts";
 
-let system: System;
-let web: Web;
-beforeAll(async () => {
-  const whole = await startWhole({ auth: "token", sweepIntervalSeconds: 60 });
-  ({ system, web } = whole);
-  return whole.stop;
-});
+const whole = useWorld(() => startWhole({ auth: "token" }));
 
 /** Calls the API as the page does. Each test checks the answer's shape. */
-async function ask<Answer>(method: string, path: string, body?: object): Promise<Answer> {
-  const answer = await fetch(`${web.url}/api/v1${path}`, {
+async function ask(method: string, path: string, body?: object) {
+  const answer = await fetch(`${whole.web.url}/api/v1${path}`, {
     method,
-    headers: { "content-type": "application/json", "x-ops-token": web.tokens.admin ?? "" },
+    headers: { "content-type": "application/json", "x-ops-token": whole.web.tokens.admin ?? "" },
     ...(body ? { body: JSON.stringify(body) } : {}),
   });
   if (!answer.ok) throw new Error(`${answer.status} ${await answer.text()}`);
-  return answer.json() as Promise<Answer>;
+  return JSON.parse(await answer.text());
 }
 
-const countOf = async (state: string): Promise<number> =>
-  (await ask<{ items: Event[] }>("GET", `/events?state=${state}`)).items.length;
+const countOf = async (state: string) => (await ask("GET", `/events?state=${state}`)).items.length;
 
 test("after an SNS outage and an hour on the clock, the sweeper publishes the pending events", async () => {
   await ask("PUT", "/sandbox", { sns_refuses: true, crash_share: 0.3 });
@@ -37,8 +28,8 @@ test("after an SNS outage and an hour on the clock, the sweeper publishes the pe
   await ask("POST", "/sandbox/clock", { seconds: 3_600 });
   expect(await countOf("pending")).toBe(0);
   expect(await countOf("sent")).toBe(18);
-  expect(await ask<Sandbox>("GET", "/sandbox")).toMatchObject({ clock_ahead_seconds: 3_600 });
-  expect(system.sweeper.runs).toBe(1);
+  expect(await ask("GET", "/sandbox")).toMatchObject({ clock_ahead_seconds: 3_600 });
+  expect(whole.system.sweeper.runs).toBe(1);
 
   // Its inbox rows expire thirty days after they were sent.
   const moved = await ask("POST", "/sandbox/clock", { seconds: 31 * 86_400 });
@@ -47,14 +38,14 @@ test("after an SNS outage and an hour on the clock, the sweeper publishes the pe
 });
 
 test("the sandbox stops an event, and a reset deletes everything", async () => {
-  const { event_id } = await ask<{ event_id: string }>("POST", "/sandbox/park", {});
-  const { items } = await ask<{ items: Event[] }>("GET", "/events?state=parked");
+  const { event_id } = await ask("POST", "/sandbox/park", {});
+  const { items } = await ask("GET", "/events?state=parked");
   expect(items).toMatchObject([
     { event_id, state: "parked", last_error: "Stopped in the sandbox" },
   ]);
   await ask("POST", "/sandbox/reset", {});
-  expect(await ask<Sandbox>("GET", "/sandbox")).toMatchObject({ clock_ahead_seconds: 0 });
-  expect(await ask<Overview>("GET", "/overview")).toMatchObject({
+  expect(await ask("GET", "/sandbox")).toMatchObject({ clock_ahead_seconds: 0 });
+  expect(await ask("GET", "/overview")).toMatchObject({
     ...{ is_new: true, causes: [], dead_letters: { count: 0 } },
   });
   await ask("POST", "/sandbox/events", { count: 1 });

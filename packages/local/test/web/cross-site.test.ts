@@ -1,16 +1,9 @@
 import { request } from "node:http";
-import { beforeAll, describe, expect, test } from "vitest";
-import type { System } from "../../src/system/system.ts";
-import type { Web } from "../../src/web/web.ts";
+import { describe, expect, test } from "vitest";
+import { useWorld } from "../../../core/test/use-world.ts";
 import { startWhole } from "../app/whole.ts";
 
-let system: System;
-let web: Web;
-beforeAll(async () => {
-  const whole = await startWhole({ sweepIntervalSeconds: 60 });
-  ({ system, web } = whole);
-  return whole.stop;
-});
+const whole = useWorld(startWhole);
 
 /** As a browser would send it, which sets these headers itself and lets no page change them. */
 const ask = (url: string, headers: Record<string, string>, body: string): Promise<number> =>
@@ -29,16 +22,19 @@ const sqs = {
 };
 
 const deleteTopic = () =>
-  `Action=DeleteTopic&TopicArn=${encodeURIComponent(system.messaging.topicArn)}`;
+  `Action=DeleteTopic&TopicArn=${encodeURIComponent(whole.system.messaging.topicArn)}`;
 
 // Requests that a foreign page must not be able to make.
 describe.each<[string, () => Parameters<typeof ask>]>([
-  ["the AWS endpoint", () => [`http://127.0.0.1:${system.gateway.port}/`, form, deleteTopic()]],
-  ["SNS itself", () => [`${system.messaging.address}/`, form, deleteTopic()]],
-  ["SQS itself", () => [`${system.messaging.address}/`, sqs, "{}"]],
-  ["the sandbox", () => [`${web.url}/api/v1/sandbox/reset`, json, "{}"]],
-  ["the API", () => [`${web.url}/api/v1/sweeper/pause`, json, '{"reason":"because"}']],
-  ["the page", () => [web.url, {}, ""]],
+  [
+    "the AWS endpoint",
+    () => [`http://127.0.0.1:${whole.system.gateway.port}/`, form, deleteTopic()],
+  ],
+  ["SNS itself", () => [`${whole.system.messaging.address}/`, form, deleteTopic()]],
+  ["SQS itself", () => [`${whole.system.messaging.address}/`, sqs, "{}"]],
+  ["the sandbox", () => [`${whole.web.url}/api/v1/sandbox/reset`, json, "{}"]],
+  ["the API", () => [`${whole.web.url}/api/v1/sweeper/pause`, json, '{"reason":"because"}']],
+  ["the page", () => [whole.web.url, {}, ""]],
 ])("%s", (_, requestOf) => {
   test.each([
     ["another site's page", { origin: "https://evil.example" }],
@@ -53,15 +49,19 @@ describe.each<[string, () => Parameters<typeof ask>]>([
 
 test("local programs and the dashboard itself are accepted", async () => {
   const list = "Action=ListTopics";
-  expect(await ask(`http://127.0.0.1:${system.gateway.port}/`, form, list)).toBe(200);
-  expect(await ask(`${web.url}/api/v1/sandbox/reset`, json, "{}")).toBe(200);
-  const own = { ...json, origin: web.url, host: new URL(web.url).host };
-  expect(await ask(`${web.url}/api/v1/sandbox/reset`, own, "{}")).toBe(200);
+  expect(await ask(`http://127.0.0.1:${whole.system.gateway.port}/`, form, list)).toBe(200);
+  expect(await ask(`${whole.web.url}/api/v1/sandbox/reset`, json, "{}")).toBe(200);
+  const own = { ...json, origin: whole.web.url, host: new URL(whole.web.url).host };
+  expect(await ask(`${whole.web.url}/api/v1/sandbox/reset`, own, "{}")).toBe(200);
 });
 
 // On Linux, a server that listens on every interface also answers at 127.0.0.2.
 test.runIf(process.platform === "linux")("the servers listen only on 127.0.0.1", async () => {
-  for (const url of [web.url, system.messaging.address, system.gateway.endpointFor("x")]) {
+  for (const url of [
+    whole.web.url,
+    whole.system.messaging.address,
+    whole.system.gateway.endpointFor("x"),
+  ]) {
     const { port } = new URL(url);
     await expect(ask(`http://127.0.0.2:${port}`, {}, "")).rejects.toThrow("ECONNREFUSED");
   }
@@ -70,6 +70,6 @@ test.runIf(process.platform === "linux")("the servers listen only on 127.0.0.1",
 test.runIf(process.platform === "linux")(
   "dynoxide, which accepts any page, listens on a random loopback address",
   () => {
-    expect(new URL(system.dynamodb.url).hostname).toMatch(/^127\.(?!0\.0\.1$)/);
+    expect(new URL(whole.system.dynamodb.url).hostname).toMatch(/^127\.(?!0\.0\.1$)/);
   },
 );
