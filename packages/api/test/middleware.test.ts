@@ -2,7 +2,9 @@ import { readFileSync } from "node:fs";
 import { type Role, roles } from "@todoke/api/contract";
 import { createAccess } from "@todoke/api/http/access";
 import { createApi } from "@todoke/api/http/app";
-import { expect, test } from "vitest";
+import { pass } from "@todoke/local/faults/gateway";
+import { jsonAnswer } from "@todoke/local/faults/wire";
+import { expect, onTestFinished, test } from "vitest";
 import { order } from "../../core/test/domain.ts";
 import { useWorld } from "../../core/test/use-world.ts";
 import { startApiWorld } from "./world.ts";
@@ -120,4 +122,13 @@ test("viewers get no AWS messages, and the log has no id or payload", async () =
     ...{ name: "operator@example.jp", code: "unavailable", error: expect.any(String) },
   });
   expect(JSON.stringify(world.log)).not.toMatch(/worded-1|just because/);
+});
+
+test("a row that DynamoDB leaves unread is not reported as missing", async () => {
+  const remove = world.gateway.onCall(({ operation, parsed }) => {
+    const answer = jsonAnswer(200, { UnprocessedKeys: parsed.RequestItems });
+    return operation === "BatchGetItem" ? { kind: "answer", answer } : pass;
+  });
+  onTestFinished(remove);
+  expect(await world.get("/jobs/unread")).toMatchObject({ status: 503, code: "unavailable" });
 });
