@@ -23,18 +23,13 @@ const usage = `Compares the time, calls and memory that Todoke and its alternati
 `;
 
 await enter(async (args) => {
-  const flags = readFlags("bench --", args, {
+  const flags = readFlags("bench --", usage, args, {
     only: { type: "string" },
     rounds: { type: "string", default: "3" },
     batches: { type: "string", default: "20" },
     latency: { type: "string", default: "4" },
     json: { type: "boolean", default: false },
-    help: { type: "boolean", default: false },
   });
-  if (flags.help) {
-    process.stdout.write(usage);
-    return 0;
-  }
   const only = flags.only && oneOf("--only", flags.only, Object.keys(benchmarks));
   const rounds = whole("--rounds", flags.rounds);
   const batches = whole("--batches", flags.batches);

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { type ParseArgsOptionsConfig, parseArgs } from "node:util";
-import { UsageError } from "@todoke/local/base/usage-error";
+import { messageOf, UsageError } from "@todoke/local/base/usage-error";
 
 /** A lab command. It takes the arguments after its name and returns the exit status. */
 export type Command = (args: readonly string[]) => Promise<number>;
@@ -14,34 +14,36 @@ export async function enter(command: Command): Promise<never> {
 
 /** An error that the user can fix gets one line and status 2. Any other error gets its stack. */
 function explain(error: unknown): number {
-  const isUserError = error instanceof UsageError;
-  const text = error instanceof Error ? error.message : String(error);
+  const text = messageOf(error);
   // The messages of Node, SQLite and dynoxide for a full disk.
   const isFull = /\bENOSPC\b|no space left on device|disk is full/i.test(text);
   const line = isFull ? "The disk is full. Free some space and run the command again." : text;
-  const isExpected = isUserError || isFull;
+  const isExpected = error instanceof UsageError || isFull;
   process.stderr.write(`${isExpected || !(error instanceof Error) ? line : error.stack}\n`);
   return isExpected ? 2 : 1;
 }
 
 /**
- * Reads the flags of one command.
+ * Reads the flags of one command. With `--help`, it prints `usage` and exits.
  *
  * @param name as it is typed, `lab -- matrix`
  * @throws UsageError with one line that names the flag
  */
 export function readFlags<Options extends ParseArgsOptionsConfig>(
   name: string,
+  usage: string,
   args: readonly string[],
   options: Options,
 ) {
   try {
-    return parseArgs({ args: [...args], allowPositionals: false, options }).values;
+    const help = { type: "boolean" } as const;
+    const { values } = parseArgs({ args: [...args], options: { ...options, help } });
+    if (!args.includes("--help")) return values;
+    process.stdout.write(usage);
+    process.exit(0);
   } catch (error) {
     // Node's first sentence names the flag. The rest is about positional arguments.
-    const [sentence = ""] = (error instanceof Error ? error.message : String(error)).split(
-      /[.\n] ?/,
-    );
+    const [sentence = ""] = messageOf(error).split(/[.\n] ?/);
     throw new UsageError(`${sentence}. See npm run ${name} --help`);
   }
 }
@@ -98,6 +100,8 @@ function createFolder(given: string): string {
     throw new UsageError(`${given} cannot be created (${code ?? error}). Choose another folder.`);
   }
 }
+
+export const print = (line: string): void => void process.stdout.write(`${line}\n`);
 
 /** Text in columns; every cell but the last is padded. */
 export function columns(rows: readonly (readonly string[])[]): string {

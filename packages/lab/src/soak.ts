@@ -28,15 +28,10 @@ Exit status: 0 every guarantee held, 1 one was broken, 130 after Ctrl-C.
 `;
 
 export async function soakCommand(args: readonly string[]): Promise<number> {
-  const flags = readFlags("lab -- soak", args, {
+  const flags = readFlags("lab -- soak", usage, args, {
     minutes: { type: "string", default: "1" },
     seed: { type: "string" },
-    help: { type: "boolean", default: false },
   });
-  if (flags.help) {
-    process.stdout.write(usage);
-    return 0;
-  }
   const seconds = Math.round(60 * (Number(flags.minutes) || whole("--minutes", flags.minutes)));
   const seed = whole("--seed", flags.seed ?? String(Date.now() % 1_000_000));
   process.stdout.write(`Seed ${seed}\n`);

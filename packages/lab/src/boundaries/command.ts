@@ -38,16 +38,11 @@ export interface StoreRecord {
 }
 
 export async function boundariesCommand(args: readonly string[]): Promise<number> {
-  const flags = readFlags("lab -- boundaries", args, {
+  const flags = readFlags("lab -- boundaries", usage, args, {
     store: { type: "string" },
     case: { type: "string", default: "" },
     output: { type: "string" },
-    help: { type: "boolean", default: false },
   });
-  if (flags.help) {
-    process.stdout.write(usage);
-    return 0;
-  }
   const stores = flags.store === undefined ? STORES : [oneOf("--store", flags.store, STORES)];
   const chosen = cases.filter(({ name }) => name.startsWith(flags.case));
   if (chosen.length === 0) {

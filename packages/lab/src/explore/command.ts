@@ -3,7 +3,7 @@ import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { Worker } from "node:worker_threads";
 import { UsageError } from "@todoke/local/base/usage-error";
-import { readFlags, whole } from "../cli.ts";
+import { print, readFlags, whole } from "../cli.ts";
 import { describeViolation } from "../guarantees.ts";
 import { resultJson } from "../result-json.ts";
 import { isScenarioName, scenarios } from "./scenarios.ts";
@@ -39,19 +39,14 @@ const FORMER_NAMES = new Map([
 ]);
 
 export async function exploreCommand(args: readonly string[]): Promise<number> {
-  const flags = readFlags("lab -- explore", args, {
+  const flags = readFlags("lab -- explore", usage, args, {
     surprises: { type: "string" },
     scenario: { type: "string", multiple: true },
     histories: { type: "string" },
     seed: { type: "string" },
     seconds: { type: "string", default: "3600" },
     json: { type: "boolean", default: false },
-    help: { type: "boolean", default: false },
   });
-  if (flags.help) {
-    process.stdout.write(usage);
-    return 0;
-  }
   const until = Date.now() + whole("--seconds", flags.seconds) * 1_000;
   const wantsRandom = flags.histories !== undefined || flags.seed !== undefined;
   const wantsScenarios = flags.surprises !== undefined || flags.scenario !== undefined;
@@ -65,17 +60,11 @@ export async function exploreCommand(args: readonly string[]): Promise<number> {
     if (isScenarioName(scenario)) return { scenario, surprises, until };
     throw new UsageError(`There is no scenario "${name}". Choose one of: ${names.join("; ")}`);
   });
-  const random = Array.from(
-    { length: Math.ceil(histories / HISTORIES_PER_TASK) },
-    (_, index): Task => {
-      const before = index * HISTORIES_PER_TASK;
-      return {
-        seed: seed + before,
-        histories: Math.min(HISTORIES_PER_TASK, histories - before),
-        until,
-      };
-    },
-  );
+  const random: Task[] = [];
+  for (let before = 0; before < histories; before += HISTORIES_PER_TASK) {
+    const count = Math.min(HISTORIES_PER_TASK, histories - before);
+    random.push({ seed: seed + before, histories: count, until });
+  }
   const results = await runInThreads([
     ...(wantsScenarios || !wantsRandom ? exhaustive : []),
     ...(wantsRandom || !wantsScenarios ? random : []),
@@ -127,5 +116,3 @@ function printResult(task: Task, { name, histories, isComplete, broken }: NamedR
       : `--seed ${task.seed + histories - 1} --histories 1`;
   print(`To repeat it: npm run lab -- explore ${flags}`);
 }
-
-const print = (line: string): void => void process.stdout.write(`${line}\n`);

@@ -5,7 +5,7 @@ import { UsageError } from "@todoke/local/base/usage-error";
 import { resolveDynamoDb } from "@todoke/local/engines/dynamodb";
 import pMap from "p-map";
 import { bundleProcesses } from "../bundles.ts";
-import { columns, intoFolder, readFlags } from "../cli.ts";
+import { columns, intoFolder, print, readFlags } from "../cli.ts";
 import { chooseBugs } from "../mutants/choose.ts";
 import { resultJson } from "../result-json.ts";
 import { type CellResult, NOT_REACHED, runCell } from "./cell.ts";
@@ -52,17 +52,12 @@ export interface MatrixResults {
 }
 
 export async function matrixCommand(args: readonly string[]): Promise<number> {
-  const flags = readFlags("lab -- matrix", args, {
+  const flags = readFlags("lab -- matrix", usage, args, {
     cell: { type: "string", multiple: true },
     quick: { type: "boolean", default: false },
     output: { type: "string" },
     bug: { type: "string" },
-    help: { type: "boolean", default: false },
   });
-  if (flags.help) {
-    process.stdout.write(usage);
-    return 0;
-  }
   const chosen = chooseCells(flags.cell ?? (flags.quick ? QUICK : ["*"]));
   const [bug] = flags.bug === undefined ? [] : chooseBugs(flags.bug);
   return intoFolder(flags.output, async (folder) => {
@@ -132,7 +127,6 @@ export function printMatrix(
   chosen: readonly Cell[],
   { cells: results, seconds }: MatrixResults,
 ): number {
-  const print = (text: string) => process.stdout.write(`${text}\n`);
   const resultsOf = (matches: (cell: Cell) => boolean) =>
     results.filter((_, index) => chosen[index] && matches(chosen[index]));
   if (results.length <= MAX_TIMELINES) for (const result of results) print(timelineOf(result));

@@ -20,16 +20,11 @@ Exit status: 0 every planted bug was found, 1 one was not, 2 a flag or a name is
 `;
 
 export async function mutantsCommand(args: readonly string[]): Promise<number> {
-  const flags = readFlags("lab -- mutants", args, {
+  const flags = readFlags("lab -- mutants", usage, args, {
     histories: { type: "string", default: "4000" },
     only: { type: "string", default: "" },
     json: { type: "boolean", default: false },
-    help: { type: "boolean", default: false },
   });
-  if (flags.help) {
-    process.stdout.write(usage);
-    return 0;
-  }
   const maxHistories = whole("--histories", flags.histories);
   const chosen = chooseBugs(flags.only);
   prepareSimulation();

@@ -21,15 +21,10 @@ Exit status: 0 as expected, 1 a result differs or Todoke broke a guarantee, 2 no
 `;
 
 export async function reportCommand(args: readonly string[]): Promise<number> {
-  const flags = readFlags("lab -- report", args, {
+  const flags = readFlags("lab -- report", usage, args, {
     output: { type: "string" },
     quick: { type: "boolean", default: false },
-    help: { type: "boolean", default: false },
   });
-  if (flags.help) {
-    process.stdout.write(usage);
-    return 0;
-  }
   const { output } = flags;
   if (!output)
     throw new UsageError("The report needs --output DIR, a folder that does not exist yet");
