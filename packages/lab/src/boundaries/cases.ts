@@ -12,12 +12,7 @@ export const cases: readonly Case[] = [
       en: "The id is not stored, so each delivery adds 1. A redelivery alone applies the event twice, without any crash.",
       ja: "ID を保存しないため、配信のたびに加算されます。プロセスが停止しなくても、再配信だけで二重に反映されます。",
     },
-    async play(runner) {
-      await runner.deliver({ strategy: "no-dedup" });
-      await runner.count();
-      await runner.deliver({ strategy: "no-dedup" });
-      await runner.count();
-    },
+    strategy: "no-dedup",
     expected: [
       [0, 1, 0],
       [0, 2, 0],
@@ -31,12 +26,8 @@ export const cases: readonly Case[] = [
       en: "The process dies after the receipt and before the effect. Every redelivery is skipped as a duplicate, so the event is lost.",
       ja: "処理済み記録の確定後、反映の前にプロセスが停止します。再配信はすべて重複としてスキップされ、イベントは失われます。",
     },
-    async play(runner) {
-      await runner.killAt("after-receipt", { strategy: "receipt-first" });
-      await runner.count();
-      await runner.deliver({ strategy: "receipt-first" });
-      await runner.count();
-    },
+    strategy: "receipt-first",
+    killAt: "after-receipt",
     expected: [
       [1, 0, 0],
       [1, 0, 0],
@@ -50,12 +41,8 @@ export const cases: readonly Case[] = [
       en: "The process dies after the effect and before the receipt. The redelivery applies the event a second time.",
       ja: "反映の確定後、処理済み記録の前にプロセスが停止します。再配信で二重に反映されます。",
     },
-    async play(runner) {
-      await runner.killAt("after-effect", { strategy: "effect-first" });
-      await runner.count();
-      await runner.deliver({ strategy: "effect-first" });
-      await runner.count();
-    },
+    strategy: "effect-first",
+    killAt: "after-effect",
     expected: [
       [0, 1, 0],
       [1, 2, 0],
@@ -72,12 +59,8 @@ export const cases: readonly Case[] = [
       en: "Neither row was committed, so the redelivery applies the event once. On DynamoDB a transaction is one request, and the process dies before sending it.",
       ja: "どちらの行もコミットされていないため、再配信で1回だけ反映されます。DynamoDB のトランザクションは1回のリクエストなので、その送信前に停止させます。",
     },
-    async play(runner) {
-      await runner.killAt("before-commit", { strategy: "atomic" });
-      await runner.count();
-      await runner.deliver({ strategy: "atomic" });
-      await runner.count();
-    },
+    strategy: "atomic",
+    killAt: "before-commit",
     expected: [
       [0, 0, 0],
       [1, 1, 0],
@@ -94,12 +77,8 @@ export const cases: readonly Case[] = [
       en: "Both rows are committed, but the process dies before it answers. The redelivery finds the receipt and changes nothing.",
       ja: "両方の行をコミットした後、応答の前にプロセスが停止します。再配信では処理済み記録が見つかるため、何も変更しません。",
     },
-    async play(runner) {
-      await runner.killAt("after-commit", { strategy: "atomic" });
-      await runner.count();
-      await runner.deliver({ strategy: "atomic" });
-      await runner.count();
-    },
+    strategy: "atomic",
+    killAt: "after-commit",
     expected: [
       [1, 1, 0],
       [1, 1, 0],
@@ -113,17 +92,8 @@ export const cases: readonly Case[] = [
       en: "The second worker gets SQLITE_BUSY or TransactionConflict. This does not mean a duplicate: if it deleted the message and the first worker died, the event would be lost. Its retry after the first worker's commit finds the receipt.",
       ja: "2つ目のワーカーは SQLITE_BUSY または TransactionConflict で失敗します。これは重複を意味しません。ここでメッセージを削除すると、1つ目が停止した場合にイベントが失われます。1つ目のコミット後に再試行すると、処理済み記録が見つかります。",
     },
-    async play(runner) {
-      const first = runner.begin({ strategy: "atomic", pauseAt: "before-commit" });
-      await first.pausedAt("before-commit");
-      await runner.deliver({ strategy: "atomic" }, { isConcurrent: true });
-      await runner.count();
-      first.resume();
-      await runner.end(first);
-      await runner.count();
-      await runner.deliver({ strategy: "atomic" });
-      await runner.count();
-    },
+    strategy: "atomic",
+    overlapAt: "before-commit",
     expected: [
       [0, 0, 0],
       [1, 1, 0],
@@ -141,12 +111,9 @@ export const cases: readonly Case[] = [
       en: "A rollback does not undo a write to a file, so the line is written twice. An effect outside the transaction happens at least once, and needs an id with which the receiver drops copies. Todoke's notifications have event_id for this.",
       ja: "ファイルへの書き込みはロールバックされないため、同じ行が2回出力されます。トランザクション外の処理は少なくとも1回実行されるので、受信側で重複を除くための ID が必要です。Todoke の通知には event_id が付きます。",
     },
-    async play(runner) {
-      await runner.killAt("before-commit", { strategy: "atomic", isOutside: true });
-      await runner.count();
-      await runner.deliver({ strategy: "atomic", isOutside: true });
-      await runner.count();
-    },
+    strategy: "atomic",
+    killAt: "before-commit",
+    writesOutside: true,
     expected: [
       [0, 0, 1],
       [1, 1, 2],

@@ -26,7 +26,7 @@ expected ones. Runs on SQLite and on the DynamoDB engines of this machine.
 Exit status: 0 as expected, 1 a result differs, 2 nothing was run, 130 after Ctrl-C.
 `;
 
-const STORES = ["sqlite", "dynoxide", "dynamodb-local"] as const;
+export const STORES = ["sqlite", "dynoxide", "dynamodb-local"] as const;
 export type StoreName = (typeof STORES)[number];
 
 /** The results on one database engine. */

@@ -9,7 +9,7 @@ import { createTables } from "@todoke/local/engines/tables";
 import { createFaults } from "@todoke/local/faults/faults";
 import { startGateway } from "@todoke/local/faults/gateway";
 import type { Translated } from "../cli.ts";
-import type { Delivery, Outcome, Point, WorkerReport } from "./worker.ts";
+import type { Delivery, Outcome, Point, Strategy, WorkerReport } from "./worker.ts";
 
 /** Rows of `processed`, sum of `effects`, and lines written outside the database. */
 export type Counts = readonly [processed: number, effects: number, outside: number];
@@ -21,33 +21,17 @@ export interface Case {
   readonly title: Translated;
   /** Explains the counts. */
   readonly meaning: Translated;
-  play(runner: CaseRunner): Promise<void>;
-  /** One entry for each call of `count()`. */
+  readonly strategy: Strategy;
+  /** The first worker gets SIGKILL here. */
+  readonly killAt?: Point;
+  /** The first worker waits here while a second one handles the same input. */
+  readonly overlapAt?: Point;
+  /** Each worker also writes a line outside the database. */
+  readonly writesOutside?: true;
+  /** What is committed after each worker has ended. */
   readonly expected: readonly Counts[];
   /** How each worker ends. */
   readonly ends: readonly string[];
-}
-
-/** One delivery. The runner adds the database. */
-export interface Work extends Pick<Delivery, "strategy" | "pauseAt"> {
-  /** Also writes a line outside the database. */
-  readonly isOutside?: boolean;
-}
-
-/** The steps that a case can take. */
-export interface CaseRunner {
-  begin(work: Work): Worker;
-  /** Waits until a worker exits, and saves its outcome. */
-  end(worker: Worker): Promise<void>;
-  /**
-   * Runs a whole delivery. `isConcurrent` means that another worker is between its write and its
-   * commit. SQLite detects that. No local DynamoDB does, so the gateway injects the conflict.
-   */
-  deliver(work: Work, circumstances?: { readonly isConcurrent: boolean }): Promise<void>;
-  /** Runs a delivery up to a point, where its process is ended with SIGKILL. */
-  killAt(point: Point, work: Work): Promise<void>;
-  /** Counts what is committed, through a connection that no worker uses. */
-  count(): Promise<void>;
 }
 
 interface Worker {
@@ -68,45 +52,43 @@ export interface CaseRecord {
 
 /** A database engine. It creates an empty database for each case. */
 export interface Backend {
-  readonly name: string;
   create(name: string): Promise<{
     readonly database: Delivery["database"];
+    /** Reads through a connection that no worker uses. */
     counts(): Promise<readonly [processed: number, effects: number]>;
   }>;
-  /** Makes the next transaction fail with a conflict. */
+  /** Makes the next transaction conflict. SQLite detects an overlap itself; no local DynamoDB does. */
   conflict(): void;
   stop(): Promise<void>;
 }
 
+/** Delivers the input, interrupts the worker as the case says, and delivers the input again. */
 export async function play(one: Case, backend: Backend, folder: string): Promise<CaseRecord> {
-  const { database, counts } = await backend.create(one.name);
-  const outside = join(folder, `${one.name}.outside.txt`);
+  const { name, strategy, killAt, overlapAt, writesOutside } = one;
+  const { database, counts } = await backend.create(name);
+  const outside = join(folder, `${name}.outside.txt`);
   const observed: Counts[] = [];
   const ends: string[] = [];
-  const begin = ({ isOutside, ...work }: Work) =>
-    startWorker({ ...work, database, outside: isOutside ? outside : undefined });
-  const end = async (worker: Worker) => {
+  const begin = (pauseAt?: Point) =>
+    startWorker({ strategy, pauseAt, database, outside: writesOutside && outside });
+  const countAfter = async (worker: Worker) => {
     ends.push(await worker.ended);
+    const lines = existsSync(outside) ? readFileSync(outside, "utf8").split("\n").length - 1 : 0;
+    observed.push([...(await counts()), lines]);
   };
-  await one.play({
-    begin,
-    end,
-    async deliver(work, { isConcurrent } = { isConcurrent: false }) {
-      if (isConcurrent) backend.conflict();
-      await end(begin(work));
-    },
-    async killAt(pauseAt, work) {
-      const worker = begin({ ...work, pauseAt });
-      await worker.pausedAt(pauseAt);
-      worker.kill();
-      await end(worker);
-    },
-    async count() {
-      const lines = existsSync(outside) ? readFileSync(outside, "utf8").split("\n").length - 1 : 0;
-      observed.push([...(await counts()), lines]);
-    },
-  });
-  return { name: one.name, counts: observed, ends };
+  const first = begin(killAt ?? overlapAt);
+  if (killAt) {
+    await first.pausedAt(killAt);
+    first.kill();
+  } else if (overlapAt) {
+    await first.pausedAt(overlapAt);
+    backend.conflict();
+    await countAfter(begin());
+    first.resume();
+  }
+  await countAfter(first);
+  await countAfter(begin());
+  return { name, counts: observed, ends };
 }
 
 function startWorker(delivery: Delivery): Worker {
@@ -148,23 +130,20 @@ function startWorker(delivery: Delivery): Worker {
 
 /** The databases stay in the folder. */
 export const sqliteBackend = (folder: string): Backend => ({
-  name: "sqlite",
   async create(name) {
     const file = join(folder, `${name}.db`);
     const open = () => new DatabaseSync(file, { timeout: 0 });
-    const database = open();
+    using database = open();
     database.exec(
       "CREATE TABLE processed (event_id TEXT PRIMARY KEY); CREATE TABLE effects (event_id TEXT, amount INTEGER)",
     );
-    database.close();
     return {
       database: { kind: "sqlite", file },
       async counts() {
-        const reader = open();
+        using reader = open();
         const number = (sql: string) => Number(reader.prepare(sql).get()?.n);
         const processed = number("SELECT COUNT(*) AS n FROM processed");
         const effects = number("SELECT COALESCE(SUM(amount), 0) AS n FROM effects");
-        reader.close();
         return [processed, effects];
       },
     };
@@ -172,6 +151,9 @@ export const sqliteBackend = (folder: string): Backend => ({
   conflict: () => {},
   stop: async () => {},
 });
+
+const keyedBy = (hashKey: string) =>
+  ({ fields: { [hashKey]: "string" }, primaryIndex: { hashKey } }) as const;
 
 /** Starts DynamoDB with its files in the folder, behind a gateway that can inject conflicts. */
 export async function dynamoDbBackend(plan: DynamoDbPlan, folder: string): Promise<Backend> {
@@ -186,17 +168,10 @@ export async function dynamoDbBackend(plan: DynamoDbPlan, folder: string): Promi
   const rows = async (TableName: string) =>
     (await dynamodb.send(new ScanCommand({ TableName, ConsistentRead: true }))).Items ?? [];
   return {
-    name: plan.kind,
     async create(prefix) {
       await createTables(dynamodb, {
-        [`${prefix}.processed`]: {
-          fields: { event_id: "string" },
-          primaryIndex: { hashKey: "event_id" },
-        },
-        [`${prefix}.effects`]: {
-          fields: { effect_id: "string" },
-          primaryIndex: { hashKey: "effect_id" },
-        },
+        [`${prefix}.processed`]: keyedBy("event_id"),
+        [`${prefix}.effects`]: keyedBy("effect_id"),
       });
       return {
         database: { kind: "dynamodb", endpoint: gateway.endpointFor("worker"), prefix },

@@ -45,13 +45,10 @@ interface Database {
   addBoth(beforeCommit: () => Promise<void>): Promise<Outcome>;
 }
 
-async function deliver({
-  strategy,
-  pauseAt,
-  outside,
-  database: where,
-}: Delivery): Promise<Outcome> {
-  const database = where.kind === "sqlite" ? sqlite(where.file) : await dynamodb(where);
+async function deliver(delivery: Delivery): Promise<Outcome> {
+  const { strategy, pauseAt, outside, database: where } = delivery;
+  const database =
+    where.kind === "sqlite" ? sqlite(where.file) : await dynamodb(where.endpoint, where.prefix);
   const pause = async (point: Point) => {
     if (point === pauseAt) await waitForResume(point);
   };
@@ -118,19 +115,12 @@ function sqlite(file: string): Database {
   };
 }
 
-async function dynamodb({
-  endpoint,
-  prefix,
-}: {
-  readonly endpoint: string;
-  readonly prefix: string;
-}): Promise<Database> {
+async function dynamodb(endpoint: string, prefix: string): Promise<Database> {
   // Loading the SDK takes longer than a whole delivery on SQLite.
   const sdk = await import("@aws-sdk/client-dynamodb");
-  const { localCredentials, localRegion } = await import("@todoke/local/base/clients");
+  const { clientConfig } = await import("@todoke/local/base/clients");
   // The SDK's retries would hide the errors that the cases test.
-  const settings = { endpoint, region: localRegion, credentials: localCredentials, maxAttempts: 1 };
-  const client = new sdk.DynamoDBClient(settings);
+  const client = new sdk.DynamoDBClient(clientConfig(endpoint, 1));
   const key = { event_id: { S: EVENT.id } };
   const receipt = {
     TableName: `${prefix}.processed`,
@@ -157,8 +147,7 @@ async function dynamodb({
       client.send(new sdk.PutItemCommand(receipt)).then(
         () => true,
         (error: unknown) => {
-          if (error instanceof Error && error.name === "ConditionalCheckFailedException")
-            return false;
+          if (error instanceof sdk.ConditionalCheckFailedException) return false;
           throw error;
         },
       ),

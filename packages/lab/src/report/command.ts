@@ -2,7 +2,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { UsageError } from "@todoke/local/base/usage-error";
 import { cases } from "../boundaries/cases.ts";
-import { runCases } from "../boundaries/command.ts";
+import { runCases, STORES } from "../boundaries/command.ts";
 import { intoFolder, readFlags } from "../cli.ts";
 import { chooseCells, printMatrix, runMatrix } from "../matrix/command.ts";
 import { page } from "./page.ts";
@@ -35,7 +35,7 @@ export async function reportCommand(args: readonly string[]): Promise<number> {
     };
     const stores = await runCases(
       cases,
-      flags.quick ? ["sqlite"] : ["sqlite", "dynoxide", "dynamodb-local"],
+      flags.quick ? ["sqlite"] : STORES,
       subfolder("boundaries"),
     );
     const chosen = chooseCells(flags.quick ? undefined : ["*"]);
