@@ -1,9 +1,6 @@
 // The pattern written by hand on Postgres: receipt and rows, then publish, then mark.
-import { SNSClient } from "@aws-sdk/client-sns";
 import { pool, writeRows } from "./bench-postgres-rows.ts";
 import { idOf, oneByOne, publish } from "./contestant.ts";
-
-const sns = new SNSClient();
 
 export const handler = oneByOne(async (record) => {
   const key = [idOf(record)];
@@ -18,7 +15,7 @@ export const handler = oneByOne(async (record) => {
     await tx.query("commit");
     if (!isNew && (await tx.query("select from inbox where id = $1 and sent", key)).rowCount)
       return;
-    await publish(sns, record);
+    await publish(record);
     await tx.query("update inbox set sent = true where id = $1", key);
   } catch (error) {
     await tx.query("rollback");

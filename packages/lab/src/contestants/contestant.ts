@@ -1,10 +1,12 @@
-import type { DynamoDBClient } from "@aws-sdk/client-dynamodb";
-import { UpdateItemCommand } from "@aws-sdk/client-dynamodb";
-import { PublishCommand, type SNSClient } from "@aws-sdk/client-sns";
+import { DynamoDBClient, UpdateItemCommand } from "@aws-sdk/client-dynamodb";
+import { PublishCommand, SNSClient } from "@aws-sdk/client-sns";
 import type { QueueRecord } from "@todoke/core/messages/message";
 
 // The contestants other than Todoke share this code. They read the same messages, make the same
 // write and publish the event's id.
+
+export const dynamodb = new DynamoDBClient();
+const sns = new SNSClient();
 
 /** Lambda's partial batch response: the messages that SQS must deliver again. */
 export interface BatchAnswer {
@@ -35,11 +37,11 @@ export const effectOf = ({ body }: Pick<QueueRecord, "body">) => ({
   ExpressionAttributeValues: { ":one": { N: "1" } },
 });
 
-export const write = async (dynamodb: DynamoDBClient, record: QueueRecord): Promise<void> => {
+export const write = async (record: QueueRecord): Promise<void> => {
   await dynamodb.send(new UpdateItemCommand(effectOf(record)));
 };
 
-export async function publish(sns: SNSClient, record: QueueRecord): Promise<void> {
+export async function publish(record: QueueRecord): Promise<void> {
   const id = idOf(record);
   const { MessageGroupId } = record.attributes;
   await sns.send(

@@ -8,8 +8,8 @@ import {
 import { IdempotencyConfig, makeIdempotent } from "@aws-lambda-powertools/idempotency";
 import { DynamoDBPersistenceLayer } from "@aws-lambda-powertools/idempotency/dynamodb";
 // biome-ignore-end lint/style/noRestrictedImports: the lab compares Todoke with these packages
-import type { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import type { QueueRecord } from "@todoke/core/messages/message";
+import { dynamodb } from "./contestant.ts";
 
 type Handler = (
   event: Parameters<typeof processPartialResponse>[0],
@@ -26,7 +26,6 @@ export const EVENT_ID = "powertools_json(body).id";
  * @see https://docs.aws.amazon.com/powertools/typescript/latest/features/idempotency/#batch-integration
  */
 export function powertoolsHandler(
-  dynamodb: DynamoDBClient,
   eventKeyJmesPath: string,
   processRecord: (record: QueueRecord) => Promise<void>,
 ): Handler {

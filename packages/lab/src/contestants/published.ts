@@ -1,26 +1,22 @@
 import {
-  DynamoDBClient,
   GetItemCommand,
   TransactionCanceledException,
   TransactWriteItemsCommand,
   UpdateItemCommand,
 } from "@aws-sdk/client-dynamodb";
-import { SNSClient } from "@aws-sdk/client-sns";
 import type { QueueRecord } from "@todoke/core/messages/message";
-import { effectOf, idOf, oneByOne, publish } from "./contestant.ts";
+import { dynamodb, effectOf, idOf, oneByOne, publish } from "./contestant.ts";
 
 // The pattern by hand, as in its article: one transaction for the event's status and the business
 // row, then the publish, then the mark; and three branches for an event that is already recorded.
 // https://dev.classmethod.jp, 2026-05-20: "SQS → Lambda → DB / SNS … を成立させる冪等パターン"
 
-const dynamodb = new DynamoDBClient();
-const sns = new SNSClient();
 const TableName = "ProcessedEvents";
 const keyOf = (record: QueueRecord) => ({ event_id: { S: idOf(record) } });
 
 export const handler = oneByOne(async (record) => {
   if ((await recordOnce(record)) === "sent") return;
-  await publish(sns, record);
+  await publish(record);
   await dynamodb.send(
     new UpdateItemCommand({
       TableName,
