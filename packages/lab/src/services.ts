@@ -1,19 +1,17 @@
 import { paginateScan } from "@aws-sdk/client-dynamodb";
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
-import { ownTables, type Tables } from "@todoke/core/dynamodb/tables";
+import { ownTables, subscriberInbox } from "@todoke/core/dynamodb/tables";
 import { type Clients, createClients } from "@todoke/local/base/clients";
-import { type DynamoDbPlan, startDynamoDb } from "@todoke/local/engines/dynamodb";
-import { type RunningMessaging, startMessaging } from "@todoke/local/engines/messaging";
+import { type LocalAws, startAws } from "@todoke/local/engines/aws";
 import { createTables } from "@todoke/local/engines/tables";
-import { type Gateway, startGateway } from "@todoke/local/faults/gateway";
 import { type Call, publishEntries } from "@todoke/local/faults/wire";
 import { handlerEnvironment } from "@todoke/local/lambda/environment";
 import { tables } from "./things.ts";
 
 /** DynamoDB, SQS and SNS for one experiment, behind a gateway that sees every call. */
-export interface Services {
-  readonly messaging: RunningMessaging;
-  readonly gateway: Gateway;
+export interface Services
+  extends Pick<LocalAws, "messaging" | "gateway" | "faults">,
+    AsyncDisposable {
   /** These clients bypass the gateway, so the lab's own calls are not counted. */
   readonly clients: Clients;
   /**
@@ -26,31 +24,24 @@ export interface Services {
   scan(table: string): Promise<readonly Item[]>;
   /** The rows of dead letters, without their bodies and counters. */
   deadLetterRows(): Promise<readonly Item[]>;
-  stop(): Promise<void>;
 }
 
-/** @param more tables in addition to those of Todoke and the lab */
-export async function startServices(
-  plan: DynamoDbPlan,
-  fifo: boolean,
-  more: Tables = {},
-): Promise<Services> {
+const TABLES = {
+  ...ownTables,
+  ...tables,
+  SubscriberInbox: subscriberInbox,
+  Idempotency: { fields: { id: "string" }, primaryIndex: { hashKey: "id" }, ttl: "expiration" },
+} as const;
+
+export async function startServices(fifo = false): Promise<Services> {
   await using cleanup = new AsyncDisposableStack();
-  const engine = await startDynamoDb(plan);
-  cleanup.defer(() => engine.stop());
-  const messaging = await startMessaging({ fifo, visibilitySeconds: 300, maxReceives: 1_000 });
-  cleanup.defer(() => messaging.stop());
-  const gateway = await startGateway({
-    engines: { dynamodb: engine.url, sqs: messaging.address, sns: messaging.address },
-    partiql: engine.kind === "dynoxide" ? "commas" : "documented",
-  });
-  cleanup.defer(() => gateway.stop());
-  const [store, queues] = [createClients(engine.url), createClients(messaging.address)];
-  cleanup.defer(() => {
-    store.destroy();
-    queues.destroy();
-  });
-  await createTables(store.dynamodb, { ...ownTables, ...tables, ...more });
+  const aws = await startAws({ fifo, visibilitySeconds: 300, maxReceives: 1_000 });
+  cleanup.defer(aws.stop);
+  const { messaging, gateway, faults } = aws;
+  const [store, queues] = [createClients(aws.dynamodb.url), createClients(messaging.address)];
+  cleanup.defer(store.destroy);
+  cleanup.defer(queues.destroy);
+  await createTables(store.dynamodb, TABLES);
   const published: string[] = [];
   gateway.onCall((call) => {
     if (call.phase === "response" && call.status === 200) {
@@ -66,7 +57,7 @@ export async function startServices(
   };
   const running = cleanup.move();
   return {
-    ...{ messaging, gateway, published, scan },
+    ...{ messaging, gateway, faults, published, scan },
     deadLetterRows: async () =>
       (await scan("TodokeDeadLetters")).filter(({ sk }) => sk?.S === "row"),
     clients: { ...queues, dynamodb: store.dynamodb },
@@ -74,7 +65,7 @@ export async function startServices(
       ...handlerEnvironment(messaging, gateway.endpointFor(caller)),
       TOPIC_ARN: messaging.topicArn,
     }),
-    stop: () => running.disposeAsync(),
+    [Symbol.asyncDispose]: () => running.disposeAsync(),
   };
 }
 

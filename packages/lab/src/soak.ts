@@ -3,7 +3,6 @@ import { SendMessageBatchCommand } from "@aws-sdk/client-sqs";
 import { daysToSeconds, limits } from "@todoke/core/base/limits";
 import type { Random } from "@todoke/core/base/time";
 import { ownTables } from "@todoke/core/dynamodb/tables";
-import { resolveDynamoDb } from "@todoke/local/engines/dynamodb";
 import { deleteExpired } from "@todoke/local/engines/tables";
 import { createFaults, type Rule } from "@todoke/local/faults/faults";
 import { startEventSource } from "@todoke/local/lambda/event-source";
@@ -67,7 +66,7 @@ async function soak(
   random: Random,
   bundles: Bundles,
 ): Promise<readonly Violation[]> {
-  const services = await startServices(await resolveDynamoDb(), fifo);
+  await using services = await startServices(fifo);
   const { gateway, messaging, clients } = services;
   const processes = new Map<string, Worker>();
   let aheadMilliseconds = sweeperAheadMilliseconds(fifo);
@@ -156,7 +155,6 @@ async function soak(
   );
   await source.stop();
   await sweepers.stop();
-  await services.stop();
   return broken;
 }
 
@@ -229,10 +227,7 @@ function createProducer(services: Services, fifo: boolean, random: Random) {
         const by = payload.type === "counter.raised" ? Number(payload.by) : 1;
         if (counter) totals.set(counter, (totals.get(counter) ?? 0) + by);
       }
-      const firsts = new Map<string, number>();
-      for (const [index, eventId] of published.entries()) {
-        if (!firsts.has(eventId)) firsts.set(eventId, index);
-      }
+      const firsts = new Map([...new Set(published)].map((eventId, place) => [eventId, place]));
       const idOf = ({ payload }: (typeof sent)[number]) => String(payload.id);
       const groups = fifo ? [...Map.groupBy(sent, ({ group }) => group).values()] : [];
       const overtaken = groups.flatMap((group) =>
@@ -244,6 +239,10 @@ function createProducer(services: Services, fifo: boolean, random: Random) {
       const deadLetters = await services.deadLetterRows();
       const notJson = deadLetters.filter(({ reason }) => reason?.S === "not_json").length;
       const created = sent.filter(({ payload }) => payload.type === "thing.created");
+      const missingRows = created.filter((one) => !things.has(idOf(one)));
+      const unpublished = sent.filter((one) => !firsts.has(idOf(one)));
+      const wrongTotals = [...totals].filter(([id, total]) => things.get(id) !== total);
+      const validRefused = deadLetters.length - notJson;
       return violationsOf([
         ["isolation", messagesLeft, "messages are still in the queue"],
         [
@@ -251,29 +250,13 @@ function createProducer(services: Services, fifo: boolean, random: Random) {
           overtaken.length,
           "events were published before an earlier one of their group",
         ],
-        [
-          "no loss",
-          sent.filter((one) => !firsts.has(idOf(one))).length,
-          "events were never published",
-        ],
+        ["no loss", unpublished.length, "events were never published"],
         ["no loss", await pendingIn(services), "events are still pending"],
         ["no loss", invalid - notJson, "invalid messages have no dead letter"],
-        [
-          "atomic",
-          created.filter((one) => !things.has(idOf(one))).length,
-          "rows were never created",
-        ],
-        [
-          "one effect",
-          [...totals].filter(([id, total]) => things.get(id) !== total).length,
-          "counters are wrong",
-        ],
+        ["atomic", missingRows.length, "rows were never created"],
+        ["one effect", wrongTotals.length, "counters are wrong"],
         ["one effect", notJson - invalid, "dead letters are stored twice"],
-        [
-          "outages are not the event's fault",
-          deadLetters.length - notJson,
-          "valid events are dead letters",
-        ],
+        ["outages are not the event's fault", validRefused, "valid events are dead letters"],
       ]);
     },
   };

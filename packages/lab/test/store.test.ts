@@ -5,12 +5,10 @@ import {
   ScanCommand,
   TransactionCanceledException,
 } from "@aws-sdk/client-dynamodb";
-
 import { createClients } from "@todoke/local/base/clients";
-import { resolveDynamoDb, startDynamoDb } from "@todoke/local/engines/dynamodb";
+import { startAws } from "@todoke/local/engines/aws";
 import { createTables } from "@todoke/local/engines/tables";
-import { startGateway } from "@todoke/local/faults/gateway";
-import { expect, test, vi } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { searchRandomly } from "../src/explore/search.ts";
 import { simulatedTables } from "../src/explore/state.ts";
 import { Store } from "../src/explore/store.ts";
@@ -27,18 +25,15 @@ interface RecordedCall {
 
 test("the simulated store answers Todoke's commands as a real engine does", async () => {
   const histories = await record(25);
-  const engine = await startDynamoDb(await resolveDynamoDb());
-  const { url } = engine;
-  const gateway = await startGateway({
-    engines: { dynamodb: url, sqs: url, sns: url },
-    partiql: engine.kind === "dynoxide" ? "commas" : "documented",
-  });
+  const { gateway, stop } = await startAws({ fifo: false, visibilitySeconds: 30, maxReceives: 1 });
+  onTestFinished(stop);
   const { dynamodb, destroy } = createClients(gateway.endpointFor("test"), 1);
   let compared = 0;
   await createTables(dynamodb, simulatedTables);
   for (const history of histories) {
     for (const { command, answer } of history) {
-      const real = await answerOf(() => send(dynamodb, command));
+      // Each is a DynamoDB command, but the union of their types is too wide for `send`.
+      const real = await dynamodb.send(command as never).then(summarise, summarise);
       if (answer === undefined) continue;
       expect(real, JSON.stringify(Object(command).input)).toBe(answer);
       compared += 1;
@@ -47,8 +42,6 @@ test("the simulated store answers Todoke's commands as a real engine does", asyn
   }
   expect(compared).toBeGreaterThan(500);
   destroy();
-  await gateway.stop();
-  await engine.stop();
 });
 
 async function emptyTables(dynamodb: DynamoDBClient): Promise<void> {
@@ -58,9 +51,6 @@ async function emptyTables(dynamodb: DynamoDBClient): Promise<void> {
     for (const Key of Items) await dynamodb.send(new DeleteItemCommand({ TableName, Key }));
   }
 }
-
-// Each is a DynamoDB command, but the union of their types is too wide for `send`.
-const send = (client: DynamoDBClient, command: unknown) => client.send(command as never);
 
 /** Plays random histories, and returns the commands and answers of each. */
 async function record(count: number): Promise<readonly (readonly RecordedCall[])[]> {
@@ -74,22 +64,15 @@ async function record(count: number): Promise<readonly (readonly RecordedCall[])
     // With a fault, the rows that were written reach the engine through `set`.
     const { forced, lag = 0, unprocessed } = given;
     isExecuting = !forced?.size && lag === 0 && !unprocessed;
-    const answering = () => execute.call(this, command, given);
+    let result: unknown;
     try {
-      if (!isExecuting) return answering();
-      const call = { command, answer: "" };
-      keep(this, call);
-      let result: unknown;
-      try {
-        result = answering();
-        return result;
-      } catch (error) {
-        result = error;
-        throw error;
-      } finally {
-        call.answer = summarise(result);
-      }
+      result = execute.call(this, command, given);
+      return result;
+    } catch (error) {
+      result = error;
+      throw error;
     } finally {
+      if (isExecuting) keep(this, { command, answer: summarise(result) });
       isExecuting = false;
     }
   });
@@ -107,8 +90,6 @@ async function record(count: number): Promise<readonly (readonly RecordedCall[])
   vi.restoreAllMocks();
   return [...histories.values()];
 }
-
-const answerOf = (ask: () => Promise<unknown>): Promise<string> => ask().then(summarise, summarise);
 
 /** The fields of an answer that Todoke reads, sorted where DynamoDB guarantees no order. */
 function summarise(answer: unknown): string {

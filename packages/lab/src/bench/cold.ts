@@ -4,16 +4,14 @@ import { join } from "node:path";
 import { createWorker } from "@todoke/local/lambda/lambda";
 import * as z from "zod";
 import { bundleProcesses } from "../bundles.ts";
-import type { Services } from "../services.ts";
+import { type Services, startServices } from "../services.ts";
 import {
-  addLatency,
   type BenchSettings,
   contestants,
   counterMessage,
   interleaved,
   median,
   type ResultTable,
-  startBenchServices,
   timeBatch,
 } from "./measure.ts";
 
@@ -32,13 +30,11 @@ interface Sample extends z.infer<typeof Usage> {
 /** Measures new processes that handle one event each. */
 export async function* coldStarts(settings: BenchSettings): AsyncIterable<ResultTable> {
   const { rounds, batches, latencyMilliseconds, folder } = settings;
-  await using cleanup = new AsyncDisposableStack();
   const bundles = await bundleProcesses(contestants.keys(), folder);
-  const services = await startBenchServices();
-  cleanup.defer(() => services.stop());
+  await using services = await startServices();
   // Not counted: the first contestant would also pay for the first calls to the local engines.
   for (const [name, bundle] of bundles) await coldStart(services, name, bundle);
-  addLatency(services, latencyMilliseconds);
+  services.faults.add({ fault: { kind: "delay", milliseconds: latencyMilliseconds } });
   const samples: Sample[] = [];
   for (const [name, bundle] of interleaved([...bundles], rounds * Math.ceil(batches / 4))) {
     samples.push(await coldStart(services, name, bundle));

@@ -1,8 +1,5 @@
 import type { QueueRecord } from "@todoke/core/messages/message";
-import { resolveDynamoDb } from "@todoke/local/engines/dynamodb";
-import { createFaults } from "@todoke/local/faults/faults";
 import type { Worker } from "@todoke/local/lambda/lambda";
-import { type Services, startServices } from "../services.ts";
 
 export interface BenchSettings {
   readonly rounds: number;
@@ -36,17 +33,6 @@ export const contestants: ReadonlyMap<string, string> = new Map([
   ["powertools-validated", "Powertools with Zod and ElectroDB"],
   ["unprotected", "No protection"],
 ]);
-
-export const startBenchServices = async (): Promise<Services> =>
-  startServices(await resolveDynamoDb(), false, {
-    Idempotency: { fields: { id: "string" }, primaryIndex: { hashKey: "id" } },
-  });
-
-export function addLatency({ gateway }: Services, milliseconds: number): void {
-  const faults = createFaults({ random: () => 0 });
-  gateway.onCall(faults.listener);
-  faults.add({ fault: { kind: "delay", milliseconds } });
-}
 
 /**
  * The order of measurement. Contestants take turns, and each round starts with the next one, so

@@ -4,14 +4,13 @@ import { createWorker, type Worker } from "@todoke/local/lambda/lambda";
 import { startRelay } from "@todoke/postgres/test/relay";
 import { startPostgres } from "@todoke/postgres/test/server";
 import { bundleProcesses } from "../bundles.ts";
+import { startServices } from "../services.ts";
 import {
-  addLatency,
   type BenchSettings,
   counterMessage,
   interleaved,
   median,
   type ResultTable,
-  startBenchServices,
   timeBatch,
 } from "./measure.ts";
 
@@ -47,7 +46,7 @@ export async function* postgresBatches(settings: BenchSettings): AsyncIterable<R
   await using cleanup = new AsyncDisposableStack();
   const own = <T extends { stop(): Promise<void> | void }>(one: T) =>
     cleanup.adopt(one, () => one.stop());
-  const services = own(await startBenchServices());
+  const services = cleanup.use(await startServices());
   const postgres = own(await startPostgres());
   await postgres.query(TABLES);
   const relay = own(await startRelay(postgres.url));
@@ -72,7 +71,7 @@ export async function* postgresBatches(settings: BenchSettings): AsyncIterable<R
     }
     teams.set(name, workers);
   }
-  addLatency(services, latencyMilliseconds);
+  services.faults.add({ fault: { kind: "delay", milliseconds: latencyMilliseconds } });
   relay.delayMilliseconds = latencyMilliseconds;
 
   for (const workload of workloads) {

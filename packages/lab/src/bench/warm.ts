@@ -1,16 +1,14 @@
 import { randomUUID } from "node:crypto";
 import { createWorker, type Worker } from "@todoke/local/lambda/lambda";
 import { bundleProcesses } from "../bundles.ts";
-import type { Services } from "../services.ts";
+import { type Services, startServices } from "../services.ts";
 import {
-  addLatency,
   type BenchSettings,
   contestants,
   counterMessage,
   interleaved,
   median,
   type ResultTable,
-  startBenchServices,
   timeBatch,
 } from "./measure.ts";
 
@@ -44,8 +42,7 @@ export async function* warmBatches(settings: BenchSettings): AsyncIterable<Resul
   const { rounds, batches, latencyMilliseconds, folder } = settings;
   await using cleanup = new AsyncDisposableStack();
   const bundles = await bundleProcesses(contestants.keys(), folder);
-  const services = await startBenchServices();
-  cleanup.defer(() => services.stop());
+  const services = cleanup.use(await startServices());
   const workers = new Map<string, Worker>();
   for (const [name, bundle] of bundles) {
     const environment = services.environmentFor(name);
@@ -56,7 +53,7 @@ export async function* warmBatches(settings: BenchSettings): AsyncIterable<Resul
     // Single events, so that V8 has seen about as many SDK calls of each contestant.
     await runRound(services, name, worker, { title: "warm-up", batchSize: 1 }, 10 * batches);
   }
-  addLatency(services, latencyMilliseconds);
+  services.faults.add({ fault: { kind: "delay", milliseconds: latencyMilliseconds } });
   for (const workload of workloads) {
     const count = Math.ceil((10 * batches) / Math.max(10, workload.batchSize));
     const samples: Sample[] = [];

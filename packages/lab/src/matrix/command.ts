@@ -2,7 +2,6 @@ import { rmSync, writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join, matchesGlob } from "node:path";
 import { UsageError } from "@todoke/local/base/usage-error";
-import { resolveDynamoDb } from "@todoke/local/engines/dynamodb";
 import pMap from "p-map";
 import { bundleProcesses } from "../bundles.ts";
 import { columns, intoFolder, print, readFlags } from "../cli.ts";
@@ -88,7 +87,6 @@ export async function runMatrix(
 ): Promise<MatrixResults> {
   const startedAt = new Date().toISOString();
   const begun = performance.now();
-  const plan = await resolveDynamoDb();
   const bundleFolder = join(folder, "bundles");
   const names = chosen.flatMap(({ system: { key, isTodoke, isSubscriber } }) => {
     if (!isTodoke || isSubscriber) return [key];
@@ -98,15 +96,11 @@ export async function runMatrix(
   const results = new Map<Cell, CellResult>();
   const runGroup = async (group: readonly Cell[]) => {
     if (group[0] === undefined) return;
-    const deployment = await startDeployment(group[0], plan, bundles, bug);
-    try {
-      for (const cell of group) {
-        results.set(cell, await runCell(cell, deployment));
-        if (results.size % 50 === 0)
-          process.stderr.write(`${results.size} of ${chosen.length} cells\n`);
-      }
-    } finally {
-      await deployment.stop();
+    await using deployment = await startDeployment(group[0], bundles, bug);
+    for (const cell of group) {
+      results.set(cell, await runCell(cell, deployment));
+      if (results.size % 50 === 0)
+        process.stderr.write(`${results.size} of ${chosen.length} cells\n`);
     }
   };
   const groups = Map.groupBy(chosen, ({ system, fifo }) => `${system.key} ${fifo}`);

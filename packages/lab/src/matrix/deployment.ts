@@ -1,8 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import { batchGet } from "@todoke/core/dynamodb/get-items";
-import { subscriberInbox } from "@todoke/core/dynamodb/tables";
-import type { DynamoDbPlan } from "@todoke/local/engines/dynamodb";
 import { createWorker, type Worker } from "@todoke/local/lambda/lambda";
 import { startPostgres } from "@todoke/postgres/test/server";
 import type { Bundles } from "../bundles.ts";
@@ -23,25 +21,18 @@ export interface Deployment extends Services {
   aheadMilliseconds: number;
   /** Returns the running process of this name, or starts a new one. */
   process(name: ProcessName): Promise<Worker>;
-  stopProcesses(): Promise<void>;
   inboxRows(ids: readonly string[]): Promise<readonly Item[]>;
   /** The values of the counters that exist. */
   totals(ids: readonly string[]): Promise<ReadonlyMap<string, number>>;
 }
 
-const TABLES = {
-  SubscriberInbox: subscriberInbox,
-  Idempotency: { fields: { id: "string" }, primaryIndex: { hashKey: "id" }, ttl: "expiration" },
-} as const;
-
 /** @param bug the name of a bug to plant in Todoke's consumer, sweeper and jobs */
 export async function startDeployment(
   { system, fifo }: Cell,
-  plan: DynamoDbPlan,
   bundles: Bundles,
   bug: string | undefined,
 ): Promise<Deployment> {
-  const services = await startServices(plan, fifo, TABLES);
+  const services = await startServices(fifo);
   const postgres = system.usesPostgres && (await startPostgres());
   await postgres?.query("create table counters (id text primary key, total int not null)");
   const proxy =
@@ -93,14 +84,11 @@ export async function startDeployment(
       await worker.start();
       return worker;
     },
-    async stopProcesses() {
+    async [Symbol.asyncDispose]() {
       await Promise.all([...processes.values()].map((worker) => worker.stop()));
-    },
-    async stop() {
-      await deployment.stopProcesses();
       await proxy?.stop();
       await postgres?.stop();
-      await services.stop();
+      await services[Symbol.asyncDispose]();
     },
   };
   services.gateway.onCall(async (call) => {
