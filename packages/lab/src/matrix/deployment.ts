@@ -1,3 +1,4 @@
+import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import { batchGet } from "@todoke/core/dynamodb/get-items";
@@ -65,13 +66,16 @@ export async function startDeployment(
       const running = processes.get(name);
       if (running && !running.hasEnded) return running;
       const [actor = ""] = name.split("-");
-      const bundle = actor === "consumer" ? system.key : actor;
+      const own = actor === "consumer" ? system.key : actor;
+      const bundle = bundles.get(isPlanted ? "planted" : own) ?? "";
       const worker = createWorker({
         name,
-        bundle: bundles.get(isPlanted ? "planted" : bundle) ?? "",
+        bundle,
         handler: isPlanted ? actor : "handler",
         environment: {
           ...services.environmentFor(name),
+          // Each kill is followed by a new process of the same bundle.
+          NODE_COMPILE_CACHE: join(bundle, "../compiled"),
           // Powertools prefixes its keys with this name, so both processes need the same one.
           AWS_LAMBDA_FUNCTION_NAME: actor,
           ...(proxy && actor === "consumer" && { DATABASE_URL: proxy.urlFor(name) }),
