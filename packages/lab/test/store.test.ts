@@ -62,8 +62,7 @@ async function record(count: number): Promise<readonly (readonly RecordedCall[])
   let isExecuting = false;
   vi.spyOn(Store.prototype, "execute").mockImplementation(function (this: Store, command, given) {
     // With a fault, the rows that were written reach the engine through `set`.
-    const { forced, lag = 0, unprocessed } = given;
-    isExecuting = !forced?.size && lag === 0 && !unprocessed;
+    isExecuting = given.forced.size === 0 && given.lag === 0;
     let result: unknown;
     try {
       result = execute.call(this, command, given);

@@ -62,11 +62,8 @@ const describeKey = (values: Readonly<Record<string, AttributeValue | undefined>
     .join(" ");
 
 function describeStatement({ Statement = "", Parameters = [] }: BatchStatementRequest): string {
-  let position = 0;
-  return Statement.replace(/^UPDATE "\w+" /, "").replace(/\?/g, () => {
-    const value = Parameters[position++];
-    return value?.S ?? value?.N ?? "";
-  });
+  const values = Parameters.map(({ S, N }) => S ?? N);
+  return Statement.replace(/^UPDATE "\w+" /, "").replace(/\?/g, () => values.shift() ?? "");
 }
 
 export function describeAnswer(answer: unknown, response: Response): string {

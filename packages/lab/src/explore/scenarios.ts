@@ -48,6 +48,7 @@ const twoConsumers = [deliver(), deliver({ version: "next" }), rowsBecomeDue, sw
 const sweepThenRedeliver = [deliver(), rowsBecomeDue, sweep(), visibilityEnds, deliver()];
 // Without the migration, which would add a receipt that the consumer failed to write.
 const monthsLater = [expire(35), sendAgain, deliver(), expire(400), deliver()];
+const leftToSweeper = [outage("sns"), deliver(), recovery, rowsBecomeDue];
 const manySweeps = repeat(6, wait(800, "all leases end"), sweep());
 
 const recording = {
@@ -102,29 +103,21 @@ const publishing = {
   "hours without SNS": { messages: twoEvents, turns: [outage("sns"), deliver(), ...manySweeps] },
   "two sweepers": {
     messages: twoEvents,
-    turns: [outage("sns"), deliver(), recovery, rowsBecomeDue, twice(sweep()), leasesEnd, sweep()],
+    turns: [...leftToSweeper, twice(sweep()), leasesEnd, sweep()],
   },
   "two sweepers on FIFO": {
     fifo: true,
     messages: twoEvents,
-    turns: [
-      outage("sns"),
-      deliver(),
-      recovery,
-      rowsBecomeDue,
-      twice(sweep()),
-      visibilityEnds,
-      deliver(),
-    ],
+    turns: [...leftToSweeper, twice(sweep()), visibilityEnds, deliver()],
   },
   "one message, swept on FIFO": {
     fifo: true,
     messages: [envelope(threeEvents, ...threeEvents.map((one) => eventOf(one)))],
-    turns: [outage("sns"), deliver(), recovery, rowsBecomeDue, sweep(), visibilityEnds, deliver()],
+    turns: [...leftToSweeper, sweep(), visibilityEnds, deliver()],
   },
   "two claims at once": {
     messages: twoEvents,
-    turns: [outage("sns"), deliver(), recovery, rowsBecomeDue, twice(sweepUntilClaim)],
+    turns: [...leftToSweeper, twice(sweepUntilClaim)],
   },
   "two operators": {
     messages: messages(created("e1")),

@@ -9,8 +9,8 @@ import {
 } from "@aws-sdk/client-dynamodb";
 import { PublishBatchCommand } from "@aws-sdk/client-sns";
 import { SendMessageBatchCommand } from "@aws-sdk/client-sqs";
-import { type Call, NORMAL, type Response } from "./state.ts";
-import type { Scenario } from "./turns.ts";
+import { type Call, NORMAL, NOT_ARRIVED, type Response } from "./state.ts";
+import type { Scenario, Turn } from "./turns.ts";
 import type { World } from "./world.ts";
 
 /** One thing that may happen next. */
@@ -50,31 +50,26 @@ export class Scheduler {
     const others = running.filter((one) => one !== current);
     const calls = [...(current?.calls ?? []), ...others.flatMap((one) => one.calls)];
     const next = this.#turns[this.#turn];
-    const begin: Option[] = next
-      ? [
-          {
-            weight: 15,
-            run: async () => {
-              this.#turn += 1;
-              const before = this.#world.processes.length;
-              await next(this.#world);
-              // The new process runs first. Otherwise an early start would change nothing.
-              this.#current = this.#world.processes[before] ?? this.#current;
-            },
-          },
-        ]
-      : [];
     return [
       ...calls.map((call) => this.#answer(call, NORMAL, 60 / calls.length)),
-      ...begin,
+      ...(next ? [{ weight: 15, run: () => this.#begin(next) }] : []),
       ...calls.flatMap((call) => this.#surprises(call, 1 / calls.length)),
     ];
+  }
+
+  async #begin(turn: Turn): Promise<void> {
+    this.#turn += 1;
+    const before = this.#world.processes.length;
+    await turn(this.#world);
+    // The new process runs first. Otherwise an early start would change nothing.
+    this.#current = this.#world.processes[before] ?? this.#current;
   }
 
   #answer(call: Call, response: Response, weight: number): Option {
     return {
       weight,
       run: () => {
+        if (response.kind === "lost" || response.kind === "partial") this.#left.faults -= 1;
         this.#current = call.process;
         return this.#world.answer(call, response);
       },
@@ -89,19 +84,8 @@ export class Scheduler {
     const options = contended.map((response) =>
       this.#answer(call, response, (30 * share) / contended.length),
     );
-    if (this.#left.faults > 0) {
-      const faults = faultsOf(call);
-      for (const response of faults) {
-        const { weight, run } = this.#answer(call, response, (20 * share) / faults.length);
-        options.push({
-          weight,
-          run: () => {
-            this.#left.faults -= 1;
-            return run();
-          },
-        });
-      }
-    }
+    const faults = this.#left.faults > 0 ? faultsOf(call) : [];
+    options.push(...faults.map((fault) => this.#answer(call, fault, (20 * share) / faults.length)));
     if (this.#left.crashes > 0 && call.service !== "sleep") {
       const crash = (arrives: boolean): Option => ({
         weight: 3 * share,
@@ -127,18 +111,11 @@ export class Scheduler {
         .filter((one) => one !== process)
         .flatMap(({ calls }) => calls.flatMap((call) => store.targetsOf(call.command))),
     );
-    const having = (matches: (target: string) => boolean) =>
-      [...own.keys()].filter((index) => matches(own[index] ?? ""));
-    const contended = having((target) => others.has(target));
-    const shared = having((target) => SHARED.has(target));
-    return [
-      ...(contended.length > 0
-        ? [{ kind: "conflict", positions: contended, milliseconds: 0 } as const]
-        : []),
-      ...(shared.length > 0
-        ? [{ kind: "conflict", positions: shared, milliseconds: CONTENTION_MILLISECONDS } as const]
-        : []),
-    ];
+    const conflictOn = (held: ReadonlySet<string>, milliseconds: number): Response[] => {
+      const positions = own.flatMap((target, index) => (held.has(target) ? index : []));
+      return positions.length > 0 ? [{ kind: "conflict", positions, milliseconds }] : [];
+    };
+    return [...conflictOn(others, 0), ...conflictOn(SHARED, CONTENTION_MILLISECONDS)];
   }
 }
 
@@ -152,14 +129,13 @@ const isWrite = ({ service, command }: Call): boolean =>
 
 /** The ways in which a call can fail. */
 function faultsOf(call: Call): readonly Response[] {
-  const lost: Response = { kind: "lost", arrives: false, slow: false };
   if (call.service === "sleep") return [];
-  if (call.service === "acknowledge") return [lost];
+  if (call.service === "acknowledge") return [NOT_ARRIVED];
   const [entries = [], ...codes] = entryFaultsOf(call);
   const partial = codes.flatMap((code) =>
     entries.map((_, position): Response => ({ kind: "partial", position, code })),
   );
-  return [lost, { kind: "lost", arrives: true, slow: true }, ...partial];
+  return [NOT_ARRIVED, { kind: "lost", arrives: true }, ...partial];
 }
 
 /** The entries of a call, and the error codes that a single entry can get. */

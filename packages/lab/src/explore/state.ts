@@ -27,8 +27,8 @@ export type Response =
   | { readonly kind: "normal" }
   /** An index read misses the last `lag` changes. DynamoDB allows that, so it is not a fault. */
   | { readonly kind: "stale"; readonly lag: number }
-  /** The call gets no answer. If it `arrives`, it is executed. If `slow`, it waits until its timeout. */
-  | { readonly kind: "lost"; readonly arrives: boolean; readonly slow: boolean }
+  /** The call gets no answer. If it `arrives`, it is executed and waits until its timeout. */
+  | { readonly kind: "lost"; readonly arrives: boolean }
   /** One entry of the call fails. */
   | { readonly kind: "partial"; readonly position: number; readonly code: string }
   /** Other transactions hold these items for this long. */
@@ -39,6 +39,7 @@ export type Response =
     };
 
 export const NORMAL: Response = { kind: "normal" };
+export const NOT_ARRIVED: Response = { kind: "lost", arrives: false };
 
 /** `jobs`, `import` and `migration` run beside the sweep in the sweeper function. */
 export type ProcessKind =

@@ -33,13 +33,11 @@ export interface Circumstances {
   /** Epoch milliseconds. */
   readonly now: number;
   /** The number of changes that an index read misses. */
-  readonly lag?: number;
-  /** Codes with which single items or statements are refused, by position. */
-  readonly forced?: ReadonlyMap<number, string>;
-  /** The positions that a BatchGetItem or BatchWriteItem leaves unprocessed. */
-  readonly unprocessed?: ReadonlySet<number>;
+  readonly lag: number;
+  /** Codes with which single items or statements are refused or left unprocessed, by position. */
+  readonly forced: ReadonlyMap<number, string>;
   /** Called once for each atomic write. */
-  readonly onChange?: (changes: readonly Change[]) => void;
+  readonly onChange: (changes: readonly Change[]) => void;
 }
 
 /** The longest that an index is assumed to lag, in changes and in milliseconds. */
@@ -124,7 +122,7 @@ export class Store {
   }
 
   execute(command: unknown, circumstances: Circumstances): unknown {
-    const { now, lag = 0, forced, onChange } = circumstances;
+    const { now, lag, forced, onChange } = circumstances;
     if (command instanceof TransactWriteItemsCommand) {
       const { TransactItems = [], ClientRequestToken: token = "" } = command.input;
       const request = JSON.stringify(TransactItems);
@@ -136,8 +134,7 @@ export class Store {
       if (new Set(this.targetsOf(command)).size < TransactItems.length)
         throw invalid("a row twice");
       if (TransactItems.length > 100) throw invalid("more than 100 items");
-      const changes = this.#transact(TransactItems, now, forced);
-      onChange?.(changes);
+      onChange(this.#transact(TransactItems, circumstances));
       if (token !== "") this.#tokens.set(token, { until: now + TOKEN_MILLISECONDS, request });
       return {};
     }
@@ -146,7 +143,7 @@ export class Store {
       return {
         Responses: Statements.map(({ Statement = "", Parameters = [] }, index) => {
           const Code =
-            forced?.get(index) ?? this.#executeStatement(Statement, Parameters, circumstances);
+            forced.get(index) ?? this.#executeStatement(Statement, Parameters, circumstances);
           return Code === undefined ? {} : { Error: { Code, Message: Code } };
         }),
       };
@@ -171,7 +168,7 @@ export class Store {
         Item: plan.returnsOld ? plan.before : undefined,
       });
     const change = this.#apply(plan, now);
-    onChange?.([change]);
+    onChange([change]);
     return { Attributes: change.after };
   }
 
@@ -193,13 +190,13 @@ export class Store {
     return found;
   }
 
-  #batchGet({ RequestItems = {} }: BatchGetItemInput, { unprocessed }: Circumstances): unknown {
+  #batchGet({ RequestItems = {} }: BatchGetItemInput, { forced }: Circumstances): unknown {
     const [[name, request] = ["", { Keys: [] }]] = Object.entries(RequestItems);
     const { Keys = [] } = request;
     const { table, rows } = this.#stored(name);
     if (new Set(Keys.map((key) => keyOf(table, key))).size < Keys.length)
       throw invalid("a key twice");
-    const left = Keys.filter((_, index) => unprocessed?.has(index));
+    const left = Keys.filter((_, index) => forced.has(index));
     const found = Keys.filter((key) => !left.includes(key))
       .map((key) => rows.get(keyOf(table, key)))
       .filter((row) => row !== undefined);
@@ -210,15 +207,12 @@ export class Store {
     };
   }
 
-  #batchPut(
-    { RequestItems = {} }: BatchWriteItemInput,
-    { now, unprocessed, onChange }: Circumstances,
-  ): unknown {
+  #batchPut({ RequestItems = {} }: BatchWriteItemInput, { now, forced, onChange }: Circumstances) {
     const [[TableName, requests] = ["", []]] = Object.entries(RequestItems);
-    const left = requests.filter((_, index) => unprocessed?.has(index));
+    const left = requests.filter((_, index) => forced.has(index));
     for (const { PutRequest } of requests.filter((request) => !left.includes(request))) {
       const change = this.#apply(this.#plan({ Put: { TableName, Item: PutRequest?.Item } }), now);
-      onChange?.([change]);
+      onChange([change]);
     }
     return { UnprocessedItems: left.length > 0 ? { [TableName]: left } : {} };
   }
@@ -262,21 +256,17 @@ export class Store {
     const after = before && updatedByStatement(statement, before, parameters);
     if (after === undefined) return "ConditionalCheckFailed";
     this.set(name, key, after, now);
-    onChange?.([{ table: name, key, before, after }]);
+    onChange([{ table: name, key, before, after }]);
     return undefined;
   }
 
   /** Writes all items or none. A cancellation lists the reason of every item. */
-  #transact(
-    items: readonly TransactWriteItem[],
-    now: number,
-    forced?: ReadonlyMap<number, string>,
-  ) {
+  #transact(items: readonly TransactWriteItem[], { now, forced }: Circumstances) {
     const plans = items.map((item) => this.#plan(item));
     if (plans.some(({ isEmpty }) => isEmpty)) throw invalid("an empty key");
     const reasons = plans.map((plan, index) => {
       const own = plan.key === "" ? "ValidationError" : "ConditionalCheckFailed";
-      const Code = forced?.get(index) ?? (plan.holds && plan.key !== "" ? "None" : own);
+      const Code = forced.get(index) ?? (plan.holds && plan.key !== "" ? "None" : own);
       const returnsItem = Code === "ConditionalCheckFailed" && plan.returnsOld && plan.before;
       return returnsItem ? { Code, Item: plan.before } : { Code };
     });

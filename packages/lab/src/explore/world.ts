@@ -16,6 +16,7 @@ import {
   type Call,
   type InitialState,
   NORMAL,
+  NOT_ARRIVED,
   type Process,
   type ProcessKind,
   type ProcessOptions,
@@ -24,7 +25,6 @@ import {
   State,
 } from "./state.ts";
 
-const NOT_ARRIVED: Response = { kind: "lost", arrives: false, slow: false };
 const NO_ANSWER = Object.assign(new Error("no answer"), { name: "TimeoutError" });
 const TIMEOUT_SECONDS: Readonly<Record<ProcessKind, number>> = {
   consumer: limits.consumerTimeoutSeconds,
@@ -140,7 +140,7 @@ export class World extends State {
     const timesOut = call.until - this.now < SHORTEST_CALL_MILLISECONDS && service !== "sleep";
     const actual = timesOut || this.down.has(service) ? NOT_ARRIVED : response;
     const answer = this.#respond(call, actual);
-    if (service === "sleep" || (actual.kind === "lost" && actual.slow))
+    if (service === "sleep" || (actual.kind === "lost" && actual.arrives))
       await this.#passTo(call.until);
     this.log(
       process.name,
@@ -317,29 +317,23 @@ export class World extends State {
             for (const check of [checkAudit, checkEffects, checkInboxRows, checkDeadLetters])
               check(this.judge, changes, process);
           },
-          ...this.#circumstances(command, response),
+          lag: response.kind === "stale" ? response.lag : 0,
+          forced: this.#forcedCodes(command, response),
         });
     }
   }
 
-  #circumstances(command: unknown, response: Response) {
-    const targets = this.store.targetsOf(command);
-    if (response.kind === "conflict" && response.milliseconds > 0) {
-      for (const index of response.positions) {
-        this.#contended.set(targets[index] ?? "", this.now + response.milliseconds);
-      }
+  #forcedCodes(command: unknown, response: Response): ReadonlyMap<number, string> {
+    const forced = new Map<number, string>();
+    for (const [index, target] of this.store.targetsOf(command).entries()) {
+      const isNew = response.kind === "conflict" && response.positions.includes(index);
+      if (isNew && response.milliseconds > 0)
+        this.#contended.set(target, this.now + response.milliseconds);
+      if (isNew || (this.#contended.get(target) ?? 0) > this.now)
+        forced.set(index, "TransactionConflict");
     }
-    const positions = [
-      ...targets.flatMap((target, index) =>
-        (this.#contended.get(target) ?? 0) > this.now ? index : [],
-      ),
-      ...(response.kind === "conflict" ? response.positions : []),
-    ];
-    const forced = new Map(positions.map((one) => [one, "TransactionConflict"]));
-    if (response.kind === "stale") return { lag: response.lag };
-    if (response.kind !== "partial") return { forced };
-    if (response.code === "Unprocessed") return { unprocessed: new Set([response.position]) };
-    return { forced: forced.set(response.position, response.code) };
+    if (response.kind === "partial") forced.set(response.position, response.code);
+    return forced;
   }
 }
 

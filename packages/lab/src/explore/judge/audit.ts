@@ -47,10 +47,7 @@ export function checkAnswer(
     );
   }
   const done = [...judge.audited].map((process) => judge.actions.get(process));
-  if (
-    key !== undefined &&
-    done.filter((other) => other?.kind === kind && other.key === key).length > 1
-  ) {
-    judge.violate("audit", `one idempotency key led to two actions`);
-  }
+  const same = done.filter((other) => other?.kind === kind && other.key === key);
+  if (key !== undefined && same.length > 1)
+    judge.violate("audit", "one idempotency key led to two actions");
 }

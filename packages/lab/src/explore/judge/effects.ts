@@ -27,13 +27,9 @@ export function checkSqlCommit(judge: Judge, { receipts, payments }: Transaction
     }
     judge.paid.set(eventId, note);
   }
-  const [receiptIds, paymentIds] = [receipts, payments].map((rows) =>
-    rows
-      .map(({ eventId }) => eventId)
-      .toSorted()
-      .join(),
-  );
-  if (receiptIds !== paymentIds) {
+  const receiptIds = receipts.map(({ eventId }) => eventId).toSorted();
+  const paymentIds = payments.map(({ eventId }) => eventId).toSorted();
+  if (!isDeepStrictEqual(receiptIds, paymentIds)) {
     judge.violate(
       "atomic",
       `Postgres committed the receipts [${receiptIds}] with the rows of [${paymentIds}]`,
