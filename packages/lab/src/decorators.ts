@@ -1,7 +1,6 @@
 import {
   type TransactWriteItem,
   TransactWriteItemsCommand,
-  type TransactWriteItemsInput,
   UpdateItemCommand,
 } from "@aws-sdk/client-dynamodb";
 import { daysToSeconds } from "@todoke/core/base/limits";
@@ -35,10 +34,7 @@ export const intercept =
     }),
   });
 
-export const onTransaction = intercept<TransactWriteItemsInput>(
-  "dynamodb",
-  TransactWriteItemsCommand,
-);
+export const onTransaction = intercept("dynamodb", TransactWriteItemsCommand);
 
 /** Replaces each item of each transaction. An empty array removes the item. */
 export const mapItems = (

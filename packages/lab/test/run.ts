@@ -3,14 +3,8 @@ import { join } from "node:path";
 import { spawnOwn } from "@todoke/local/base/own-process";
 import { onTestFinished } from "vitest";
 
-export interface Exit {
-  readonly status: number;
-  /** Standard output and standard error. */
-  readonly output: string;
-}
-
-/** Runs `npm run lab` or `npm run bench` in a process of its own. */
-export async function run(script: "lab" | "bench", ...args: readonly string[]): Promise<Exit> {
+/** Runs `npm run lab` or `npm run bench` in a process of its own. `output` has both streams. */
+export async function run(script: "lab" | "bench", ...args: readonly string[]) {
   const file = join(import.meta.dirname, `../src/${script}.ts`);
   const child = spawnOwn(process.execPath, [file, ...args], { stdio: ["ignore", "pipe", "pipe"] });
   onTestFinished(() => void child.kill());

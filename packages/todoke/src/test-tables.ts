@@ -7,7 +7,7 @@ import { toBusinessWrites, type WriteInput } from "@todoke/core/definition/busin
 import { fromBusinessWrite, toWrite, type Write } from "@todoke/core/definition/write";
 import { toItem, toPlain } from "@todoke/core/dynamodb/attribute-value";
 import type { Table, TableKeys, Tables } from "@todoke/core/dynamodb/tables";
-import { localCredentials, localRegion } from "@todoke/local/base/clients";
+import { clientConfig } from "@todoke/local/base/clients";
 import { resolveDynamoDb, startDynamoDb } from "@todoke/local/engines/dynamodb";
 import { createTables } from "@todoke/local/engines/tables";
 
@@ -33,11 +33,7 @@ export async function startTestTables(declared: Tables): Promise<TestTables> {
   );
   // Never AWS_ENDPOINT_URL_DYNAMODB: a test must not write to tables that hold other data.
   const engine = await startDynamoDb(await resolveDynamoDb({ engine: "dynoxide" }));
-  const dynamodb = new DynamoDBClient({
-    endpoint: engine.url,
-    region: localRegion,
-    credentials: localCredentials,
-  });
+  const dynamodb = new DynamoDBClient(clientConfig(engine.url));
   const created = new Map<string, Table>();
   const seeded: Write[] = [];
   const written: Write[] = [];

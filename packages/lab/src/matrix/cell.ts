@@ -95,10 +95,8 @@ function matcherOf({ system, point: { step, phase, nth } }: Cell): (exchange: Ex
 
 /** @returns whether the process reached the point */
 async function interrupt(run: Run): Promise<boolean> {
-  const {
-    fault,
-    point: { task, step },
-  } = run.cell;
+  const { fault, point } = run.cell;
+  const { task, step } = point;
   const { actor } = tasks[task];
   const victim: ProcessName = `${actor}-1`;
   const work = (name: ProcessName) => {

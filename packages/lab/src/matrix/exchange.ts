@@ -8,7 +8,7 @@ export interface Exchange {
   readonly operation: string;
   readonly request: string;
   /** The response is an error. */
-  readonly isRefused: boolean;
+  readonly isRefused?: boolean;
 }
 
 /** `drop` closes the connection. The exchange waits until the promise resolves. */

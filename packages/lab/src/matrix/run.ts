@@ -74,11 +74,8 @@ export class Run {
     const { caller, phase, operation, request, isRefused } = exchange;
     const verdict = (await this.fault?.(exchange)) ?? "pass";
     if (verdict === "drop") {
-      this.note(
-        caller,
-        `${operation} (${phase === "request" ? "not received" : "answer lost"})`,
-        request,
-      );
+      const loss = phase === "request" ? "not received" : "answer lost";
+      this.note(caller, `${operation} (${loss})`, request);
     } else if (operation === ANSWER || (phase === "response" && operation !== "Query")) {
       this.note(caller, isRefused ? `${operation} (refused)` : operation, request);
     }
@@ -109,10 +106,8 @@ export class Run {
 
   /** Delivers one batch as Lambda does. Failed messages stay in flight. @returns false if there was none */
   async deliver(caller: ProcessName = "consumer-1"): Promise<boolean> {
-    const {
-      clients: { sqs },
-      messaging: { events },
-    } = this.deployment;
+    const { sqs } = this.deployment.clients;
+    const { events } = this.deployment.messaging;
     const { Messages = [] } = await sqs.send(
       new ReceiveMessageCommand({
         QueueUrl: events.url,
@@ -132,13 +127,7 @@ export class Run {
         ...{ sqs, queueUrl: events.url, redeliverySeconds: 300, onProblem: () => {} },
         onAnswer: async ({ outcome }) => {
           if (outcome.kind === "crashed" || outcome.kind === "timed-out") return undefined;
-          const answer = {
-            caller,
-            phase: "request",
-            operation: ANSWER,
-            request: "",
-            isRefused: false,
-          } as const;
+          const answer: Exchange = { caller, phase: "request", operation: ANSWER, request: "" };
           return (await this.#onExchange(answer)) === "drop" ? "discard" : undefined;
         },
       },

@@ -52,7 +52,7 @@ async function relay(client: Socket, upstream: Socket, onExchange: OnExchange): 
       request,
       operation: `SQL ${/[a-z]+/i.exec(request)?.[0].toUpperCase()}`,
     };
-    if ((await onExchange({ ...statement, phase: "request", isRefused: false })) === "drop") return;
+    if ((await onExchange({ ...statement, phase: "request" })) === "drop") return;
     upstream.write(bytes);
     const answer = await fromServer.until(READY);
     const isRefused = answer.includes("SERROR\0");

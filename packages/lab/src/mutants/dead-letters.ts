@@ -1,11 +1,11 @@
-import { SendMessageBatchCommand, type SendMessageBatchRequest } from "@aws-sdk/client-sqs";
+import { SendMessageBatchCommand } from "@aws-sdk/client-sqs";
 import { limits } from "@todoke/core/base/limits";
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import { inDays, intercept, mapItems } from "../decorators.ts";
 import type { Decorators, System } from "../wiring.ts";
 import { type Bug, bug } from "./bug.ts";
 
-const onSendMessages = intercept<SendMessageBatchRequest>("sqs", SendMessageBatchCommand);
+const onSendMessages = intercept("sqs", SendMessageBatchCommand);
 
 /** Overrides columns of the items that transactions put. */
 const mapPuts = (change: (item: Item, system: System) => Item | false): Decorators =>

@@ -1,16 +1,9 @@
-import {
-  BatchExecuteStatementCommand,
-  type BatchExecuteStatementInput,
-  type BatchStatementRequest,
-} from "@aws-sdk/client-dynamodb";
+import { BatchExecuteStatementCommand, type BatchStatementRequest } from "@aws-sdk/client-dynamodb";
 import { limits } from "@todoke/core/base/limits";
 import { intercept, mapItems, mapOutcomes } from "../decorators.ts";
 import { type Bug, bug } from "./bug.ts";
 
-const onStatements = intercept<BatchExecuteStatementInput>(
-  "dynamodb",
-  BatchExecuteStatementCommand,
-);
+const onStatements = intercept("dynamodb", BatchExecuteStatementCommand);
 
 /** Replaces members of each PartiQL statement. */
 const mapStatements = (change: (real: BatchStatementRequest) => Partial<BatchStatementRequest>) =>

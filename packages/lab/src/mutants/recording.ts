@@ -1,5 +1,4 @@
 import { TransactionCanceledException } from "@aws-sdk/client-dynamodb";
-import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import type { NewRow } from "@todoke/core/inbox/entity";
 import {
   mapEvents,
@@ -17,16 +16,6 @@ const SENT_ROW = { Code: "ConditionalCheckFailed", Item: { status: { S: "sent" }
 const mapNewRows = (change: (row: NewRow) => Partial<NewRow>): Decorators => ({
   recorder: (real) => ({ plan: (row, ...rest) => real.plan({ ...row, ...change(row) }, ...rest) }),
 });
-
-const recordsWithoutOrder: Decorators = {
-  recorder: (real) => ({
-    record: (groups, timeLeft) =>
-      real.record(
-        groups.flat().map((event) => [event]),
-        timeLeft,
-      ),
-  }),
-};
 
 const isConflict = (error: unknown): error is TransactionCanceledException =>
   error instanceof TransactionCanceledException &&
@@ -87,12 +76,15 @@ export const recordingBugs: readonly Bug[] = [
       outcome.kind === "refused" ? { kind: "given-back", why: "unavailable" } : outcome,
     ),
   ),
-  bug(
-    "records an event after a failure in its message group",
-    "isolation",
-    "refused by DynamoDB",
-    recordsWithoutOrder,
-  ),
+  bug("records an event after a failure in its message group", "isolation", "refused by DynamoDB", {
+    recorder: (real) => ({
+      record: (groups, timeLeft) =>
+        real.record(
+          groups.flat().map((event) => [event]),
+          timeLeft,
+        ),
+    }),
+  }),
   bug(
     "dead-letters a superseded event",
     "valid events are accepted",
@@ -138,9 +130,7 @@ export const recordingBugs: readonly Bug[] = [
     "created",
     onTransaction((input, send) => {
       const copy = structuredClone(input);
-      const [row, receipt] = (copy.TransactItems ?? []).map(
-        ({ Put }): Item | undefined => Put?.Item,
-      );
+      const [row, receipt] = (copy.TransactItems ?? []).map(({ Put }) => Put?.Item);
       if (row?.notification && receipt) Object.assign(receipt, { notification: row.notification });
       return send(copy);
     }),
