@@ -410,6 +410,9 @@ importers:
       esbuild:
         specifier: 'catalog:'
         version: 0.28.2
+      hono:
+        specifier: 'catalog:'
+        version: 4.13.27
       p-map:
         specifier: 'catalog:'
         version: 7.1.2

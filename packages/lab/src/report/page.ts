@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { html, raw } from "hono/html";
 import { ARTICLE, cases } from "../boundaries/cases.ts";
 import { countsInOrder, type StoreRecord } from "../boundaries/command.ts";
 import type { Translated } from "../cli.ts";
@@ -9,25 +10,7 @@ import { faults, faultTexts, points } from "../matrix/points.ts";
 import type { TimelineEntry } from "../matrix/run.ts";
 import { type System, systems } from "../matrix/systems.ts";
 
-/** Text that is already escaped. */
-class Html {
-  readonly text: string;
-  constructor(text: string) {
-    this.text = text;
-  }
-}
-
-type TemplateValue = Html | string | number | readonly Html[];
-
-/** A template whose values are escaped, unless they are `Html` themselves. */
-function html(strings: TemplateStringsArray, ...values: readonly TemplateValue[]): Html {
-  const render = (value: TemplateValue): string => {
-    if (value instanceof Html) return value.text;
-    if (Array.isArray(value)) return value.map(render).join("");
-    return String(value).replace(/[&<>"']/g, (one) => `&#${one.charCodeAt(0)};`);
-  };
-  return new Html(strings.map((text, index) => text + render(values[index] ?? "")).join(""));
-}
+type Html = ReturnType<typeof html>;
 
 /** Both languages; the page shows one of them. */
 const translate = ({ en, ja }: Translated): Html =>
@@ -48,9 +31,8 @@ const CLEAN = {
   title: { en: "nothing lost or duplicated", ja: "消失も重複もなし" },
 };
 
-const [subscribers = [], consumers = []] = [true, false].map((isSubscriber) =>
-  systems.filter((system) => (system.isSubscriber ?? false) === isSubscriber),
-);
+const consumers = systems.filter(({ isSubscriber }) => !isSubscriber);
+const subscribers = systems.filter(({ isSubscriber }) => isSubscriber);
 
 const outcomeOf = ({ counts }: CellResult) => outcomes.find(({ key }) => counts[key] > 0) ?? CLEAN;
 
@@ -60,9 +42,9 @@ const outcomeOf = ({ counts }: CellResult) => outcomes.find(({ key }) => counts[
  */
 export function page(stores: readonly StoreRecord[], matrix: MatrixResults): string {
   const { startedAt, seconds, cells } = matrix;
-  const style = new Html(readFileSync(join(import.meta.dirname, "page.css"), "utf8"));
+  const style = raw(readFileSync(join(import.meta.dirname, "page.css"), "utf8"));
   // The default language is `?lang=` or the browser's. The button switches it.
-  const script = new Html(`const root = document.documentElement;
+  const script = raw(`const root = document.documentElement;
 root.lang = new URLSearchParams(location.search).get("lang") ?? (navigator.language.startsWith("ja") ? "ja" : "en");
 document.querySelector("button").onclick = () => { root.lang = root.lang === "ja" ? "en" : "ja"; };`);
   const legend = [...outcomes, CLEAN].map(
@@ -72,27 +54,25 @@ document.querySelector("button").onclick = () => { root.lang = root.lang === "ja
     (fault) =>
       html`<li><b>${translate(faultTexts[fault].title)}</b>: ${translate(faultTexts[fault].meaning)}</li>`,
   );
-  return `${
-    html`<!doctype html><html lang="en"><head><meta charset="utf-8">
+  return html`<!doctype html><html lang="en"><head><meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1"><title>Todoke: crash lab</title>
 <style>${style}</style></head><body>
 <header><h1>${both("Crash test results", "クラッシュテストの結果")}</h1><button type="button">English / 日本語</button></header>
 <p>${both(
-      "The lab interrupts real processes at each step and redelivers their messages. When the queues are empty, it counts lost and duplicated events.",
-      "実際のプロセスを処理の各段階で中断し、メッセージを再配信します。キューが空になった後に、失われた件数と重複した件数を数えます。",
-    )}</p><p class="quiet">${startedAt} · ${seconds} s · Node ${process.versions.node}</p>
+    "The lab interrupts real processes at each step and redelivers their messages. When the queues are empty, it counts lost and duplicated events.",
+    "実際のプロセスを処理の各段階で中断し、メッセージを再配信します。キューが空になった後に、失われた件数と重複した件数を数えます。",
+  )}</p><p class="quiet">${startedAt} · ${seconds} s · Node ${process.versions.node}</p>
 <h2>${both("Consumers", "コンシューマー")}</h2><div class="cards">${consumers.map((system) => card(system, cells))}</div>
 <ul>${ways}</ul><p class="legend">${legend}</p>${grid(consumers, cells)}
 <h2>${both("Subscribers", "サブスクライバー")}</h2><p>${both(
-      "Each notification arrives twice, in two different messages, as it does when the sweeper republishes it.",
-      "通知は2回届きます。2回目は、スイーパーが再送したときと同じく別のメッセージです。",
-    )}</p><div class="cards">${subscribers.map((system) => card(system, cells))}</div>
+    "Each notification arrives twice, in two different messages, as it does when the sweeper republishes it.",
+    "通知は2回届きます。2回目は、スイーパーが再送したときと同じく別のメッセージです。",
+  )}</p><div class="cards">${subscribers.map((system) => card(system, cells))}</div>
 ${grid(subscribers, cells)}${cells.map(timeline)}
 <h2>${both("Why the order of two writes matters", "なぜ2つの書き込みの順序が問題になるのか")}</h2>
 <p class="quiet">${ARTICLE} · ${stores.map(({ store }) => store).join(", ")}</p>${boundaries(stores)}
 <h2>${both("What this does not show", "このテストの対象外")}</h2><ul>${limits.map((one) => html`<li>${translate(one)}</li>`)}</ul>
-<script>${script}</script></body></html>`.text
-  }\n`;
+<script>${script}</script></body></html>\n`.toString();
 }
 
 /** A system's description and totals. */
