@@ -1,6 +1,6 @@
 import { check, defineEvent, unlessSuperseded } from "@todoke/core";
 import { Entity } from "electrodb";
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import * as z from "zod";
 import { type TryEventOptions, tryEvent } from "./try-event.ts";
 
@@ -88,6 +88,7 @@ describe("tryEvent", { timeout: 60_000 }, () => {
   );
 
   test("takes DynamoDB's own items, and returns warnings", async () => {
+    using stderr = vi.spyOn(process.stderr, "write").mockReturnValue(true);
     const TableName = "Drinks";
     const event = defineEvent({
       ...served,
@@ -109,6 +110,7 @@ describe("tryEvent", { timeout: 60_000 }, () => {
       { pk: "tea", guests: new Set(["Ito"]) },
       { pk: "all", cups: 1 },
     ]);
+    expect(stderr).toHaveBeenCalledWith(`Todoke warning: ${warnings[0]}\n`);
     expect(warnings).toEqual([
       expect.stringMatching(/^served: body is an array.*try-event.test.ts:\d+\)$/),
     ]);
