@@ -20,6 +20,7 @@ test("the overview names an outage and a missing table, and sees the recovery be
   const { system, web, stop } = await startWhole({
     app: { ...app, consumer },
     concurrency: 1,
+    onProblem: () => undefined,
     redeliverySeconds: 200,
     sweepIntervalSeconds: 600,
   });

@@ -1,11 +1,11 @@
 // Prisma's client must be generated, and its packages are larger than all other dependencies
 // together. So they are installed only when this test runs, and then kept.
-import { execFile } from "node:child_process";
-import { existsSync, mkdirSync, writeFileSync } from "node:fs";
+import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { promisify } from "node:util";
+import { installPackages, shell, TSC } from "./shell.ts";
 
 const VERSION = "7.10.1";
+const PACKAGES = `prisma@${VERSION} @prisma/client@${VERSION} @prisma/adapter-pg@${VERSION}`;
 const folder = join(import.meta.dirname, "../../../.todoke", `prisma-${VERSION}`);
 
 const schema = `generator client {
@@ -74,31 +74,11 @@ export async function installPrisma(): Promise<string> {
     CHECKPOINT_DISABLE: "1",
     PRISMA_SCHEMA_ENGINE_BINARY: process.execPath,
   };
-  const run = (file: string, ...args: string[]) =>
-    promisify(execFile)(file, args, { cwd: folder, env }).catch(({ stdout, message }) => {
-      throw new Error(`${message}\n${stdout}`);
-    });
   const tsconfig = { extends: "../../tsconfig.json", include: ["client.ts"] };
-  mkdirSync(folder, { recursive: true });
+  if (!existsSync(join(folder, "generated"))) await installPackages(folder, PACKAGES);
   writeFileSync(join(folder, "schema.prisma"), schema);
   writeFileSync(join(folder, "client.ts"), client);
   writeFileSync(join(folder, "tsconfig.json"), JSON.stringify(tsconfig));
-  if (!existsSync(join(folder, "generated"))) {
-    writeFileSync(join(folder, "package.json"), '{ "type": "module" }');
-    const packages = ["prisma", "@prisma/client", "@prisma/adapter-pg"].map(
-      (name) => `${name}@${VERSION}`,
-    );
-    await run(
-      "npm",
-      "install",
-      "--prefix=.",
-      "--ignore-scripts",
-      "--no-audit",
-      "--prefer-offline",
-      ...packages,
-    );
-  }
-  await run(process.execPath, "node_modules/prisma/build/index.js", "generate");
-  await run(process.execPath, "../../node_modules/typescript/bin/tsc", "-p", ".");
+  await shell(folder, `node node_modules/prisma/build/index.js generate; ${TSC}`, env);
   return join(folder, "client.ts");
 }

@@ -67,6 +67,7 @@ afterAll(async () => {
 function run(line: string, variables: Record<string, string> = {}): Promise<string> {
   const env = {
     NODE: process.execPath,
+    NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE,
     CLI: join(root, "packages/todoke/src/cli.ts"),
     AWS_ENDPOINT_URL: aws.gateway.endpointFor("operator"),
     AWS_REGION: localRegion,

@@ -17,6 +17,9 @@ export type Relay = Awaited<ReturnType<typeof startRelay>>;
 export async function startRelay(target: string) {
   const sockets = new Set<Socket>();
   let planned: { readonly at: RegExp; readonly fault: Fault } | undefined;
+  // Even a timer of 0 takes a millisecond, which is longer than most statements.
+  const afterDelay = (send: () => void): unknown =>
+    relay.delayMilliseconds > 0 ? setTimeout(send, relay.delayMilliseconds) : send();
   const server = createServer({ noDelay: true }, (client) => {
     if (relay.isDown) return client.destroy();
     const upstream = connect({
@@ -34,7 +37,7 @@ export async function startRelay(target: string) {
       if (planned?.at.test(String(chunk))) [fault, planned] = [planned.fault, undefined];
       if (fault === "disconnect") client.destroy();
       else if (fault === "late") held = chunk;
-      else if (fault !== "hang") setTimeout(() => upstream.write(chunk), relay.delayMilliseconds);
+      else if (fault !== "hang") afterDelay(() => upstream.write(chunk));
     });
     client.on("close", () => {
       sockets.delete(client);
