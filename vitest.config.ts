@@ -106,6 +106,8 @@ export default defineConfig({
           name: "deploy",
           include: ["packages/todoke/test/*.test.ts"],
           globalSetup: ["packages/todoke/test/setup.ts"],
+          // SST, esbuild and tsc are Go programs. With more memory they collect garbage less often.
+          env: { GOGC: "400" },
         },
       },
     ],

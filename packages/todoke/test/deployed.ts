@@ -1,8 +1,13 @@
 import { symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { CreateTableCommand, PutItemCommand } from "@aws-sdk/client-dynamodb";
+import {
+  type AttributeValue,
+  CreateTableCommand,
+  GetItemCommand,
+  PutItemCommand,
+} from "@aws-sdk/client-dynamodb";
 import { CreateTopicCommand, SubscribeCommand } from "@aws-sdk/client-sns";
-import { CreateQueueCommand } from "@aws-sdk/client-sqs";
+import { CreateQueueCommand, SendMessageCommand } from "@aws-sdk/client-sqs";
 import { type Clients, createClients } from "@todoke/local/base/clients";
 import { resolveDynamoDb, startDynamoDb } from "@todoke/local/engines/dynamodb";
 import { startMessaging } from "@todoke/local/engines/messaging";
@@ -26,6 +31,16 @@ export interface Deployed {
   breakDown(operation: string): () => void;
   /** Runs a function as SST has bundled it, with its variables. @returns the handler's result */
   invoke(name: string, event: unknown): Promise<unknown>;
+  /** Sends a message to the component `Invoices`. */
+  send(body: object | string): Promise<unknown>;
+  /** Calls that component's API as a function URL does: a POST if there is a body. */
+  request(
+    token: string,
+    path: string,
+    body?: object,
+  ): Promise<{ statusCode: number; body: string }>;
+  /** @param table its name in the configuration */
+  row(table: string, key: string, id: string): Promise<Record<string, AttributeValue> | undefined>;
   /** The calls that the functions' permissions do not allow. */
   readonly refused: ReadonlySet<string>;
   /** All calls of the functions. */
@@ -38,14 +53,12 @@ export interface Deployed {
  * names, and runs its functions against them.
  *
  * @param app the folder that was deployed
- * @param page what is deployed beside the API's bundle
  * @param aheadMilliseconds how far the functions' clocks are ahead of this machine's
  */
 export async function runDeployed(
   { resources }: Deployment,
   app: string,
-  page: string,
-  aheadMilliseconds: () => number,
+  aheadMilliseconds: () => number = () => 0,
 ): Promise<Deployed> {
   const dynamodb = await startDynamoDb(await resolveDynamoDb());
   const messaging = await startMessaging({ fifo: false, visibilitySeconds: 30, maxReceives: 5 });
@@ -108,6 +121,7 @@ export async function runDeployed(
 
   const onProblem = (problem: string) => problems.push(problem);
   const problems: string[] = [];
+  const page = join(app, "node_modules/todoke/page");
   const functions = ofType(resources, "lambda/function:Function").map(({ name, inputs }) => {
     const caller = name.replace(/Function$/, "");
     const folder = join(app, ".sst/artifacts", `${caller}-src`);
@@ -156,6 +170,28 @@ export async function runDeployed(
     asked,
     refused,
     invoke,
+    send(body) {
+      const QueueUrl = String(find(resources, "sqs/queue:Queue", "InvoicesQueueQueue").outputs.url);
+      const MessageBody = typeof body === "string" ? body : JSON.stringify(body);
+      return clients.sqs.send(new SendMessageCommand({ QueueUrl, MessageBody }));
+    },
+    request(token, path, body) {
+      const [rawPath, rawQueryString = ""] = path.split("?");
+      return invoke("InvoicesApi", {
+        version: "2.0",
+        rawPath,
+        rawQueryString,
+        headers: { host: "shop.example", "x-ops-token": token, "content-type": "application/json" },
+        requestContext: { http: { method: body ? "POST" : "GET", path: rawPath } },
+        body: body && JSON.stringify(body),
+        isBase64Encoded: false,
+      }).then(Object);
+    },
+    async row(table, key, id) {
+      const TableName = find(resources, "dynamodb/table:Table", `${table}Table`).inputs.name;
+      const get = { TableName, Key: { [key]: { S: id } }, ConsistentRead: true };
+      return (await clients.dynamodb.send(new GetItemCommand(get))).Item;
+    },
     async stop() {
       await Promise.all(sources.map((source) => source.stop()));
       await Promise.all([...pools.values()].map((pool) => pool.stop()));

@@ -1,39 +1,42 @@
-import { execFile } from "node:child_process";
 import {
   existsSync,
   globSync,
   mkdirSync,
-  mkdtempSync,
   readFileSync,
   realpathSync,
   renameSync,
   rmSync,
   symlinkSync,
-  writeFileSync,
 } from "node:fs";
 import { dirname, join } from "node:path";
-import { promisify } from "node:util";
+import { setTimeout as wait } from "node:timers/promises";
 import { buildVersion } from "@todoke/local/build-version";
-import { build, pack } from "../pack.ts";
+import { shell, TSC } from "@todoke/postgres/test/shell";
+import { writeInto } from "./manual.ts";
 import { repository, sst } from "./sst/deploy.ts";
 
 /** The packed file of the current sources. Test files share it. */
 export async function packedFile(): Promise<string> {
   const cache = join(repository, "node_modules/.cache/todoke-packed");
   const archive = join(cache, `todoke-${buildVersion(repository)}.tgz`);
-  if (existsSync(archive)) return archive;
+  // The workers of a run have one parent. The one that creates this folder builds, and the others wait.
+  const scratch = join(cache, `build-${process.ppid}`);
   mkdirSync(cache, { recursive: true });
-  // Another test file may be building it at the same time.
-  const scratch = mkdtempSync(join(cache, "build-"));
-  await build(join(scratch, "package"));
-  renameSync(pack(join(scratch, "package"), scratch), archive);
-  rmSync(scratch, { recursive: true });
+  while (!existsSync(archive) && !mkdirSync(scratch, { recursive: true })) await wait(200);
+  if (existsSync(archive)) return archive;
+  try {
+    const { build, pack } = await import("../pack.ts");
+    await build(join(scratch, "package"));
+    renameSync(pack(join(scratch, "package"), scratch), archive);
+  } finally {
+    rmSync(scratch, { recursive: true });
+  }
   return archive;
 }
 
 /**
  * Installs the packed file into an app without a download: the dependencies that its manifest names
- * are linked from this repository. `install-ways.test.ts` uses the real package managers.
+ * are linked from this repository. `install-ways.ts` uses the real package managers.
  *
  * @param others packages that the app installs itself
  * @returns the folder of the installed package
@@ -41,7 +44,7 @@ export async function packedFile(): Promise<string> {
 export async function installInto(app: string, others: readonly string[] = []): Promise<string> {
   const home = join(app, "node_modules/todoke");
   mkdirSync(home, { recursive: true });
-  await promisify(execFile)("tar", ["xzf", await packedFile(), "--strip-components=1", "-C", home]);
+  await shell(home, `tar xzf "${await packedFile()}" --strip-components=1`);
   const manifest = JSON.parse(readFileSync(join(home, "package.json"), "utf8"));
   const optional = Object.keys(manifest.optionalDependencies);
   const names = new Set([...Object.keys(manifest.dependencies), ...optional, "sst", ...others]);
@@ -57,9 +60,15 @@ export async function installInto(app: string, others: readonly string[] = []): 
   }
   link(sst, join(app, "node_modules/.bin/sst"));
   link(join(home, "cli.js"), join(app, "node_modules/.bin/todoke"));
-  link(join(repository, ".sst/platform"), join(app, ".sst/platform"));
-  writeFileSync(join(app, "package.json"), '{ "name": "shop", "type": "module" }');
+  writeInto(app, "package.json", '{ "name": "shop", "type": "module" }');
   return home;
+}
+
+/** Checks an app's types, without its configuration. @throws Error with the compiler's messages */
+export function checkTypes(app: string, options: object = {}): Promise<string> {
+  const compilerOptions = { strict: true, skipLibCheck: true, module: "preserve", ...options };
+  writeInto(app, "tsconfig.json", JSON.stringify({ compilerOptions, exclude: ["*.config.ts"] }));
+  return shell(app, `${TSC} --noEmit`);
 }
 
 function link(target: string, path: string): void {

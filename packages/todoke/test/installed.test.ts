@@ -3,8 +3,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { GetItemCommand } from "@aws-sdk/client-dynamodb";
-import { GetQueueAttributesCommand, SendMessageCommand } from "@aws-sdk/client-sqs";
+import { GetQueueAttributesCommand } from "@aws-sdk/client-sqs";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { type Deployed, find, ofType, runDeployed } from "./deployed.ts";
 import { installInto } from "./install.ts";
@@ -34,16 +33,11 @@ const invoice = (invoiceId: string, yen = 1) => ({
   data: { invoiceId, customerId: "C-7", yen },
 });
 
-let aws: Account;
 beforeAll(async () => {
-  aws = await openAccount();
   await installInto(app);
   writeExample(app);
 });
-afterAll(() => {
-  aws.close();
-  rmSync(app, { recursive: true, force: true });
-});
+afterAll(() => rmSync(app, { recursive: true, force: true }));
 
 describe("without AWS", () => {
   const shell = (text: string) =>
@@ -124,7 +118,9 @@ describe("the example and two more components, deployed", () => {
   let aheadMilliseconds = 0;
   let deployment: Deployment;
   let deployed: Deployed;
+  let aws: Account;
   beforeAll(async () => {
+    aws = await openAccount(app);
     const config = `
       ${example.replace("tables: [billing],", "tables: [billing], retentionDays: 7,")}
       invoices.subscribe("Mail", { handler: "src/mail.handler" });
@@ -172,36 +168,25 @@ describe("the example and two more components, deployed", () => {
     const options = { cwd: app, env: aws.environment };
     const cli = await run(process.execPath, [join(home, "cli.js"), ...args], options);
     token = /^ {2}(todoke_\S+)$/m.exec(cli.stdout)?.[1] ?? "";
-    deployment = await aws.deploy(app, "--stage", "production");
+    deployment = await aws.deploy("--stage", "production");
     expect(deployment.said).toContain("Invoices: https://");
-    deployed = await runDeployed(deployment, app, join(home, "page"), () => aheadMilliseconds);
+    deployed = await runDeployed(deployment, app, () => aheadMilliseconds);
   });
-  afterAll(() => deployed.stop());
+  afterAll(() => Promise.all([aws.close(), deployed.stop()]));
 
-  const queueUrl = () =>
-    String(find(deployment.resources, "sqs/queue:Queue", "InvoicesQueueQueue").outputs.url);
-  const send = async (body: object | string) => {
-    const MessageBody = typeof body === "string" ? body : JSON.stringify(body);
-    const message = { QueueUrl: queueUrl(), MessageBody };
-    await deployed.clients.sqs.send(new SendMessageCommand(message));
-  };
   const messagesLeft = async () => {
-    const ask = { QueueUrl: queueUrl(), AttributeNames: ["All" as const] };
+    const { url } = find(deployment.resources, "sqs/queue:Queue", "InvoicesQueueQueue").outputs;
+    const ask = { QueueUrl: String(url), AttributeNames: ["All" as const] };
     const { Attributes } = await deployed.clients.sqs.send(new GetQueueAttributesCommand(ask));
     const { ApproximateNumberOfMessages, ApproximateNumberOfMessagesNotVisible } = Attributes ?? {};
     return Number(ApproximateNumberOfMessages) + Number(ApproximateNumberOfMessagesNotVisible);
   };
-  const rowOf = async (table: string, key: string, id: string) => {
-    const TableName = find(deployment.resources, "dynamodb/table:Table", table).inputs.name;
-    const get = new GetItemCommand({ TableName, Key: { [key]: { S: id } }, ConsistentRead: true });
-    return (await deployed.clients.dynamodb.send(get)).Item;
-  };
-  const inboxRow = (id: string) => rowOf("InvoicesInboxTable", "event_id", id);
+  const inboxRow = (id: string) => deployed.row("InvoicesInbox", "event_id", id);
 
   test("records an event and publishes it", async () => {
-    await send(invoice("I-1", 5_000));
+    await deployed.send(invoice("I-1", 5_000));
     await expect.poll(() => inboxRow("I-1")).toMatchObject({ sent_by: { S: "consumer" } });
-    expect(await rowOf("BillingTable", "pk", "$billing$invoice_1#invoiceId_I-1")).toMatchObject({
+    expect(await deployed.row("Billing", "pk", "$billing$invoice_1#invoiceId_I-1")).toMatchObject({
       yen: { N: "5000" },
     });
   });
@@ -213,7 +198,7 @@ describe("the example and two more components, deployed", () => {
 
   test("the sweeper publishes what SNS refused", async () => {
     const recover = deployed.breakDown("PublishBatch");
-    await send(invoice("I-2", 1));
+    await deployed.send(invoice("I-2", 1));
     await expect.poll(() => inboxRow("I-2")).toMatchObject({ status: { S: "pending" } });
     // The message is deleted, so only the sweeper can retry.
     await expect.poll(messagesLeft).toBe(0);
@@ -223,24 +208,7 @@ describe("the example and two more components, deployed", () => {
     expect(await inboxRow("I-2")).toMatchObject({ sent_by: { S: "sweeper" } });
   });
 
-  const ask = async (path: string, body?: object) => {
-    const [rawPath, rawQueryString = ""] = path.split("?");
-    const answer = await deployed.invoke("InvoicesApi", {
-      version: "2.0",
-      rawPath,
-      rawQueryString,
-      headers: {
-        host: "invoices.example",
-        "x-ops-token": token,
-        "content-type": "application/json",
-      },
-      requestContext: { http: { method: body ? "POST" : "GET", path: rawPath } },
-      body: body && JSON.stringify(body),
-      isBase64Encoded: false,
-    });
-    // The response format of Lambda's function URLs.
-    return answer as { statusCode: number; headers: Record<string, string>; body: string };
-  };
+  const ask = (path: string, body?: object) => deployed.request(token, path, body);
 
   test("shows the page, and the event with the rows that it wrote", async () => {
     expect(await ask("/events/I-1")).toMatchObject({
@@ -252,7 +220,7 @@ describe("the example and two more components, deployed", () => {
   });
 
   test("a dead letter names the app's file and line, and the build's version", async () => {
-    await send({ id: "has no type" });
+    await deployed.send({ id: "has no type" });
     const list = async () => (await ask("/api/v1/dead-letters/list")).body;
     await expect.poll(list).toContain("src/consumer.ts:3");
     expect(await list()).toContain(
@@ -266,16 +234,16 @@ describe("the example and two more components, deployed", () => {
   test("every AWS call is allowed by the function's permissions", async () => {
     // After several receives the consumer counts crashes in Ops.
     const recover = deployed.breakDown("TransactWriteItems");
-    await send(invoice("I-3", 1));
+    await deployed.send(invoice("I-3", 1));
     await expect
       .poll(() => [...deployed.asked].join())
       .toContain("Consumer: dynamodb:BatchGetItem");
     recover();
-    await send({ type: "checked" });
+    await deployed.send({ type: "checked" });
     await expect
       .poll(() => [...deployed.asked].join())
       .toContain("Consumer: dynamodb:ConditionCheckItem");
-    await send("no JSON");
+    await deployed.send("no JSON");
     await expect.poll(() => [...deployed.asked].join()).toContain("Consumer: sqs:SendMessage");
     const reason = "a test";
     const answers = [
@@ -388,7 +356,8 @@ describe("the example and two more components, deployed", () => {
       const dlq = new sst.aws.Queue("DeadLetters").arn;
       new Todoke("Refunds", { ...others, queue: new sst.aws.Queue("FewReceives", { ...wait, dlq }) });`;
     write("sst.config.ts", configuration(config));
-    const { succeeded, said } = await aws.deploy(app, "--stage", "hanako");
+    // With --dev, SST does not bundle the six functions.
+    const { succeeded, said } = await aws.deploy("--stage", "hanako", "--dev");
     expect(succeeded).toBe(false);
     expect(said).toContain("Invoices: the queue is FIFO and the topic is not");
     expect(said).toContain("Orders: the queue is FIFO, but the queues that Todoke creates");

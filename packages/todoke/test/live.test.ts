@@ -6,12 +6,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { promisify } from "node:util";
-import { GetItemCommand, UpdateItemCommand } from "@aws-sdk/client-dynamodb";
-import { SubscribeCommand } from "@aws-sdk/client-sns";
-import { SendMessageCommand } from "@aws-sdk/client-sqs";
+import { UpdateItemCommand } from "@aws-sdk/client-dynamodb";
 import { createToken } from "@todoke/api/http/access";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type Deployed, find, ofType, runDeployed } from "./deployed.ts";
+import { type Deployed, find, runDeployed } from "./deployed.ts";
 import { installInto } from "./install.ts";
 import { type Deployment, openAccount, repository, sst } from "./sst/deploy.ts";
 import { buildLive } from "./sst/live.ts";
@@ -68,49 +66,24 @@ beforeAll(async () => {
     response.end("ok");
   });
   await once(cleanup.use(slack.listen(0, "127.0.0.1")), "listening");
-  const aws = cleanup.adopt(await openAccount(), (account) => account.close());
-  const home = await installInto(app);
+  await installInto(app);
+  const aws = cleanup.adopt(await openAccount(app), (account) => account.close());
   const files = sources(`http://127.0.0.1:${Object(slack.address()).port}/`);
   for (const [name, source] of Object.entries(files)) writeFileSync(join(app, name), source);
   const secret = [sst, "secret", "set", "OpsTokens", JSON.stringify([hashed]), "--stage", "hanako"];
   await promisify(execFile)(process.execPath, secret, { cwd: app, env: aws.environment });
 
-  deployment = await aws.deploy(app, "--stage", "hanako", "--dev");
+  deployment = await aws.deploy("--stage", "hanako", "--dev");
   // A new function must get a test in this file.
   expect(await buildLive(deployment, app), deployment.said).toHaveLength(5);
-  deployed = await runDeployed(deployment, app, join(home, "page"), () => 0);
+  deployed = await runDeployed(deployment, app);
   cleanup.defer(() => deployed.stop());
-  for (const { inputs } of ofType(
-    deployment.resources,
-    "sns/topicSubscription:TopicSubscription",
-  )) {
-    const subscription = { TopicArn: inputs.topic, Protocol: "sqs", Endpoint: inputs.endpoint };
-    await deployed.clients.sns.send(new SubscribeCommand(subscription));
-  }
 });
 afterAll(() => cleanup.disposeAsync());
 
-async function send(invoiceId: string, yen: number): Promise<void> {
-  const { url } = find(deployment.resources, "sqs/queue:Queue", "InvoicesQueueQueue").outputs;
-  const MessageBody = JSON.stringify({ type: "invoice.paid", data: { invoiceId, yen } });
-  await deployed.clients.sqs.send(new SendMessageCommand({ QueueUrl: String(url), MessageBody }));
-}
-
-const keyIn = (table: string, name: string, value: string) => ({
-  TableName: find(deployment.resources, "dynamodb/table:Table", `${table}Table`).inputs.name,
-  Key: { [name]: { S: value } },
-});
+const send = (invoiceId: string, yen: number) =>
+  deployed.send({ type: "invoice.paid", data: { invoiceId, yen } });
 const eventually = <T>(read: () => T) => expect.poll(read, { timeout: 90_000, interval: 300 });
-const row = (key: ReturnType<typeof keyIn>) => async () =>
-  (await deployed.clients.dynamodb.send(new GetItemCommand(key))).Item;
-
-const request = (method: "GET" | "POST", path: string) =>
-  deployed.invoke("InvoicesApi", {
-    ...{ version: "2.0", rawPath: path, rawQueryString: "", isBase64Encoded: false },
-    headers: { host: "invoices.example", "x-ops-token": token, "content-type": "application/json" },
-    requestContext: { http: { method, path } },
-    ...(method === "POST" && { body: "{}" }),
-  });
 const answerWith = (content: string) => ({
   statusCode: 200,
   body: expect.stringContaining(content),
@@ -118,30 +91,34 @@ const answerWith = (content: string) => ({
 
 test("the consumer records and publishes an event, and both subscribers handle it", async () => {
   await send("I-1", 5_000);
-  await eventually(row(keyIn("Billing", "pk", "I-1"))).toMatchObject({ yen: { N: "5000" } });
-  await eventually(row(keyIn("Billing", "pk", "points I-1"))).toBeDefined();
+  await eventually(() => deployed.row("Billing", "pk", "I-1")).toMatchObject({
+    yen: { N: "5000" },
+  });
+  await eventually(() => deployed.row("Billing", "pk", "points I-1")).toBeDefined();
   await eventually(() => slackPosts).toEqual([expect.stringContaining("Paid I-1")]);
 });
 
 test("the sweeper publishes an event that SNS refused", async () => {
   const recover = deployed.breakDown("PublishBatch");
-  const key = keyIn("InvoicesInbox", "event_id", "I-2");
+  const row = () => deployed.row("InvoicesInbox", "event_id", "I-2");
   await send("I-2", 1);
-  await eventually(row(key)).toMatchObject({ status: { S: "pending" } });
+  await eventually(row).toMatchObject({ status: { S: "pending" } });
   // The consumer has one process, so it has given up on I-2 when it answers this.
   await deployed.invoke("InvoicesConsumer", { Records: [] });
   recover();
   // SST's runtime has no movable clock, so make the row due instead.
+  const { name } = find(deployment.resources, "dynamodb/table:Table", "InvoicesInboxTable").inputs;
+  const key = { TableName: name, Key: { event_id: { S: "I-2" } } };
   const due = { ...key, UpdateExpression: "SET due_at = recorded_at" };
   await deployed.clients.dynamodb.send(new UpdateItemCommand(due));
   await deployed.invoke("InvoicesSweeperHandler", {});
-  expect(await row(key)()).toMatchObject({ sent_by: { S: "sweeper" } });
+  expect(await row()).toMatchObject({ sent_by: { S: "sweeper" } });
 });
 
 test("the API serves the page, and a dead letter with its file and line", async () => {
   await send("I-3", -1);
-  expect(await request("GET", "/")).toMatchObject(answerWith("<title>Todoke</title>"));
-  await eventually(() => request("POST", "/api/v1/dead-letters/look")).toMatchObject(
+  expect(await deployed.request(token, "/")).toMatchObject(answerWith("<title>Todoke</title>"));
+  await eventually(() => deployed.request(token, "/api/v1/dead-letters/look", {})).toMatchObject(
     answerWith("negative (at events.ts:9)"),
   );
 });

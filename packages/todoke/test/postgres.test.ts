@@ -1,18 +1,17 @@
 // Follows docs/postgres.md in a Drizzle app that has tables, migrations and data before Todoke.
-import { exec } from "node:child_process";
+
 import { cpSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { promisify } from "node:util";
-import { SendMessageCommand } from "@aws-sdk/client-sqs";
 import { startPostgres, type TestPostgres } from "@todoke/postgres/test/server";
+import { installPackages, shell } from "@todoke/postgres/test/shell";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { find, ofType, runDeployed } from "./deployed.ts";
-import { installInto } from "./install.ts";
+import { ofType, runDeployed } from "./deployed.ts";
+import { checkTypes, installInto } from "./install.ts";
 import { block, page, writeInto } from "./manual.ts";
-import { openAccount, repository } from "./sst/deploy.ts";
+import { openAccount } from "./sst/deploy.ts";
 
-// npm installs the app's own packages one folder above, where they do not meet the linked ones.
+// The app's own packages are one folder above, where they do not meet the linked ones.
 const root = mkdtempSync(join(tmpdir(), "todoke-drizzle-"));
 const app = join(root, "shop");
 const PACKAGES =
@@ -22,16 +21,11 @@ const code = (start: string) => block("postgres.md", start);
 function copy(...files: string[]): void {
   for (const file of files) writeInto(app, file, code(`// ${file}`));
 }
+/** Commands that are not from the page start without npx, which takes a second. */
+const PATH = `${app}/node_modules/.bin:${root}/node_modules/.bin:${process.env.PATH}`;
 /** The developer's own DATABASE_URL must never be used. */
-async function shell(command: string, DATABASE_URL = ""): Promise<string> {
-  const { stdout, stderr } = await promisify(exec)(`set -e; ${command}`, {
-    cwd: app,
-    env: { ...process.env, DATABASE_URL },
-  }).catch((error) => {
-    throw new Error(`${error.message}\n${error.stdout}`);
-  });
-  return stderr + stdout;
-}
+const run = (script: string, DATABASE_URL = "") =>
+  shell(app, script, { ...process.env, PATH, DATABASE_URL });
 const message = (invoiceId: string, yen: number) =>
   JSON.stringify({ type: "invoice.paid", data: { invoiceId, customerId: "C-7", yen } });
 
@@ -50,12 +44,12 @@ beforeAll(async () => {
   postgres = await startPostgres();
   await postgres.query("drop table todoke_receipts");
   copy("src/schema.ts", "src/db.ts", "drizzle.config.ts");
-  await shell(`npm install --prefix=.. --no-audit --prefer-offline ${PACKAGES}`);
-  await shell("npx drizzle-kit generate; npx drizzle-kit migrate", postgres.url);
+  await installPackages(root, PACKAGES);
+  await run("drizzle-kit generate; drizzle-kit migrate", postgres.url);
   await postgres.query("insert into balances values ('C-7', 1000)");
 
   await installInto(app, ["vitest", "@types/node"]);
-  await shell(code("printf"));
+  await run(code("printf"));
   copy(
     "src/events.ts",
     "src/consumer.ts",
@@ -72,7 +66,7 @@ afterAll(async () => {
 });
 
 test("without a database it migrates an embedded PGlite, which keeps its rows", async () => {
-  expect(await shell(code("cat > invoices"))).toMatch(/embedded PGlite.*recorded +2/s);
+  expect(await run(code("cat > invoices"))).toMatch(/embedded PGlite.*recorded +2/s);
   writeInto(
     app,
     "show.mjs",
@@ -81,13 +75,13 @@ test("without a database it migrates an embedded PGlite, which keeps its rows", 
     process.exit(3);`,
   );
   await expect(
-    shell('npx todoke start --migrate "node show.mjs" --once --input invoices.jsonl'),
+    run('todoke start --migrate "node show.mjs" --once --input invoices.jsonl'),
   ).rejects.toThrow(/balance 5300\n--migrate: the command failed \(3\)/);
 });
 
 test("it adds to the existing data in the database of DATABASE_URL", async () => {
   rmSync(join(app, ".todoke"), { recursive: true, force: true });
-  const output = await shell(code("cat > invoices"), postgres.url);
+  const output = await run(code("cat > invoices"), postgres.url);
   expect(output).toContain(`using your database at 127.0.0.1:${address().port}/postgres`);
   expect(await balance("C-7")).toBe(6_300);
 });
@@ -99,10 +93,7 @@ test("SST's `dev` wins over DATABASE_URL, also for a subscriber", async () => {
     .replace("const migrator", `${subscribe}; $&`);
   writeInto(app, "sst.config.ts", config);
   writeInto(app, "more.jsonl", message("I-3", 20));
-  await shell(
-    "npx todoke start --once --input more.jsonl --deliveries 2",
-    `${postgres.url}_missing`,
-  );
+  await run("todoke start --once --input more.jsonl --deliveries 2", `${postgres.url}_missing`);
   expect([await balance("C-7"), await balance("fees")]).toEqual([6_320, 10]);
 });
 
@@ -114,32 +105,17 @@ test("drizzle-kit push keeps the table of `todoke sql`, and the tables of other 
   );
   const filter = 'tablesFilter: ["invoices", "balances", "todoke_receipts"], $&';
   writeInto(app, "push.config.ts", code("// drizzle.config.ts").replace("dialect:", filter));
-  const output = await shell(
-    "npx drizzle-kit push --force --verbose --config push.config.ts",
-    other.url,
-  );
+  const output = await run("drizzle-kit push --force --verbose --config push.config.ts", other.url);
   expect(output).toContain('CREATE TABLE "invoices"');
   expect(output).not.toMatch(/todoke_receipts|other_app/);
   expect(await other.query("table other_app; table todoke_receipts")).toHaveLength(1);
 });
 
 test("the example compiles, and its test with tryEvent passes", async () => {
-  const compilerOptions = {
-    strict: true,
-    noEmit: true,
-    skipLibCheck: true,
-    module: "preserve",
-    target: "esnext",
-  };
-  writeInto(
-    app,
-    "tsconfig.json",
-    JSON.stringify({ compilerOptions, include: ["src", "sst-env.d.ts"] }),
-  );
-  await shell(`node "${repository}/node_modules/typescript/bin/tsc"`);
-  expect(
-    await shell("node node_modules/vitest/vitest.mjs run --dir src --testTimeout=60000"),
-  ).toMatch(/1 passed/);
+  await checkTypes(app, { target: "esnext" });
+  // For one test, optimizing PGlite's WebAssembly takes longer than it saves.
+  const flags = "--dir src --testTimeout=150000 --execArgv=--liftoff-only";
+  expect(await run(`node node_modules/vitest/vitest.mjs run ${flags}`)).toMatch(/1 passed/);
 });
 
 test("SST deploys it, and the deployed consumer waits for the deployed migration", async () => {
@@ -148,10 +124,10 @@ test("SST deploys it, and the deployed consumer waits for the deployed migration
     "sst.config.ts",
     code("// sst.config.ts").replace("{ vpc }", '{ vpc, database: "postgres" }'),
   );
-  const aws = await openAccount();
+  const aws = await openAccount(app);
   onTestFinished(aws.close);
   Object.assign(aws.environment, { SST_TEST_DATABASE_PORT: String(address().port) });
-  const deployment = await aws.deploy(app, "--stage", "hanako");
+  const deployment = await aws.deploy("--stage", "hanako");
   expect(deployment.succeeded, deployment.said).toBe(true);
   const { resources } = deployment;
   expect(ofType(resources, "rds/instance:Instance")).toHaveLength(1);
@@ -174,17 +150,9 @@ test("SST deploys it, and the deployed consumer waits for the deployed migration
     "drop table if exists todoke_receipts, invoices, balances; drop schema drizzle cascade",
   );
   cpSync(join(app, "drizzle"), artifact("Migrator", "drizzle"), { recursive: true });
-  const deployed = await runDeployed(
-    deployment,
-    app,
-    join(app, "node_modules/todoke/page"),
-    () => 0,
-  );
+  const deployed = await runDeployed(deployment, app);
   onTestFinished(deployed.stop);
-  const QueueUrl = String(find(resources, "sqs/queue:Queue", "InvoicesQueueQueue").outputs.url);
-  await deployed.clients.sqs.send(
-    new SendMessageCommand({ QueueUrl, MessageBody: message("I-9", 700) }),
-  );
+  await deployed.send(message("I-9", 700));
   await expect.poll(() => [...deployed.asked].join()).toContain("BatchGetItem");
   await deployed.invoke("Migrator", {});
   await expect.poll(() => [...deployed.asked].join()).toContain("sns:Publish");

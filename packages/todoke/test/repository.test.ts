@@ -1,9 +1,8 @@
-import { execFile } from "node:child_process";
-import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
+import { copyFileSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { promisify } from "node:util";
 import { buildVersion } from "@todoke/local/build-version";
+import { shell, TSC } from "@todoke/postgres/test/shell";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { find, ofType } from "./deployed.ts";
 import {
@@ -20,7 +19,7 @@ const app = mkdtempSync(join(tmpdir(), "todoke-repository-"));
 
 let aws: Account;
 beforeAll(async () => {
-  aws = await openAccount();
+  aws = await openAccount(app);
   for (const name of [
     "docs",
     "infra",
@@ -32,8 +31,6 @@ beforeAll(async () => {
   ]) {
     symlinkSync(join(repository, name), join(app, name));
   }
-  mkdirSync(join(app, ".sst"));
-  symlinkSync(join(repository, ".sst/platform"), join(app, ".sst/platform"));
   copyFileSync(join(repository, "sst.config.ts"), join(app, "sst.config.ts"));
 });
 afterAll(() => {
@@ -44,7 +41,7 @@ afterAll(() => {
 describe("production", () => {
   let production: Deployment;
   beforeAll(async () => {
-    production = await aws.deploy(app, "--stage", "production");
+    production = await aws.deploy("--stage", "production");
     expect(production.said).toContain("dashboard: https://");
   });
 
@@ -133,7 +130,7 @@ describe("production", () => {
 describe("a personal stage, as `sst dev` makes it", () => {
   let personal: Deployment;
   beforeAll(async () => {
-    personal = await aws.deploy(app, "--stage", "hanako", "--dev");
+    personal = await aws.deploy("--stage", "hanako", "--dev");
   });
 
   test("can be removed completely, and has no CloudFront", () => {
@@ -158,11 +155,7 @@ describe("a personal stage, as `sst dev` makes it", () => {
 
 // `npm run check` does not install SST's components, which are 350 MB.
 test("the configuration has no type errors", async () => {
-  const tsc = join(repository, "node_modules/typescript/bin/tsc");
-  const { stdout } = await promisify(execFile)(process.execPath, [tsc, "-p", "infra"], {
-    cwd: repository,
-  }).catch((error: unknown) => Object(error));
-  expect(stdout).toBe("");
+  expect(await shell(repository, `${TSC} -p infra`)).toBe("");
 });
 
 /** A role's statements, as they were passed to `aws.iam.getPolicyDocument`. */

@@ -1,28 +1,25 @@
 import { once } from "node:events";
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { spawnOwn } from "@todoke/local/base/own-process";
 import { beforeAll, describe, expect, test } from "vitest";
-import { installInto } from "./install.ts";
-import { repository } from "./sst/deploy.ts";
+import { checkTypes, installInto } from "./install.ts";
+import { writeInto } from "./manual.ts";
 
 // `todoke start` of the packed file, in an app on which SST has never run.
 const app = mkdtempSync(join(tmpdir(), "todoke-start-"));
 const read = (file: string) => readFileSync(join(app, file), "utf8");
-function write(file: string, content: string): void {
-  mkdirSync(dirname(join(app, file)), { recursive: true });
-  writeFileSync(join(app, file), content);
-}
+const write = (file: string, content: string) => writeInto(app, file, content);
 
-async function node(...args: string[]) {
+async function todoke(words: string) {
+  const args = ["node_modules/todoke/cli.js", ...words.split(" ")];
   const child = spawnOwn(process.execPath, args, { cwd: app });
   const outputs = Promise.all([child.stdout, child.stderr].map((one) => one && text(one)));
   const [[status], [stdout, stderr]] = await Promise.all([once(child, "close"), outputs]);
   return { status, stdout: stdout ?? "", stderr: stderr ?? "" };
 }
-const todoke = (words: string) => node("node_modules/todoke/cli.js", ...words.split(" "));
 const start = (flags: string) => todoke(`start --once --fresh --input prices.json ${flags}`);
 
 const configuration = `export default $config({
@@ -158,10 +155,7 @@ describe("the first start", () => {
       // @ts-expect-error A deployed bucket has no URL.
       Resource.Uploads.url;`,
     );
-    const compilerOptions = { strict: true, noEmit: true, skipLibCheck: true, module: "preserve" };
-    write("packages/web/tsconfig.json", JSON.stringify({ compilerOptions }));
-    const tsc = join(repository, "node_modules/typescript/bin/tsc");
-    expect(await node(tsc, "-p", "packages/web")).toMatchObject({ status: 0, stdout: "" });
+    expect(await checkTypes(join(app, "packages/web"))).toBe("");
     expect(existsSync(join(app, "packages/old/sst-env.d.ts"))).toBe(false);
     expect(existsSync(join(app, "node_modules/todoke/sst-env.d.ts"))).toBe(false);
   });

@@ -1,9 +1,11 @@
 // Code that an app's developers write, run in a process of its own.
+
 import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { bundleHandler } from "@todoke/local/lambda/bundle";
+import { shell, TSC } from "@todoke/postgres/test/shell";
 import { expect, onTestFinished, test } from "vitest";
 import { codeOf } from "../../tools/test/page-code.ts";
 import { root } from "../../tools/test/root.ts";
@@ -23,8 +25,8 @@ function createApp(files: Readonly<Record<string, string>>) {
   return { folder, node };
 }
 
-test("the docs' definitions compile, and their tests pass silently without links", () => {
-  const { node } = createApp({
+test("the docs' definitions compile, and their tests pass silently without links", async () => {
+  const { folder, node } = createApp({
     "src/events.ts": codeOf("events", "changing-events"),
     "src/events.test.ts": codeOf("testing"),
     "src/sst-env.d.ts":
@@ -34,7 +36,7 @@ test("the docs' definitions compile, and their tests pass silently without links
   const { stdout, stderr } = node("node_modules/vitest/vitest.mjs", "run", "--no-cache");
   expect(stderr).toBe("");
   expect(stdout).toContain("4 passed (4)");
-  expect(node("node_modules/typescript/bin/tsc")).toMatchObject({ stdout: "", status: 0 });
+  expect(await shell(folder, TSC)).toBe("");
 });
 
 test("an error in a minified bundle is traced to the app's line, also from inside a library", async () => {

@@ -124,7 +124,7 @@ function tsc(files: ReadonlyMap<string, string>): string[] {
       include: [],
     };
     writeFileSync(join(cwd, "tsconfig.json"), JSON.stringify(config));
-    const args = ["node_modules/typescript/bin/tsc", "--pretty", "false"];
+    const args = ["node_modules/typescript/bin/tsc", "--pretty", "false", "--singleThreaded"];
     const { status, stdout, stderr } = spawnSync(process.execPath, args, {
       cwd,
       encoding: "utf8",

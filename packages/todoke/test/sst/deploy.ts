@@ -1,5 +1,13 @@
 import { spawn } from "node:child_process";
-import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  copyFileSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { text } from "node:stream/consumers";
@@ -44,10 +52,9 @@ export interface Account {
   /**
    * Runs SST's own `deploy` command to its end.
    *
-   * @param app a folder with `sst.config.ts`
    * @param options as for the command, e.g. `--stage production`
    */
-  deploy(app: string, ...options: readonly string[]): Promise<Deployment>;
+  deploy(...options: readonly string[]): Promise<Deployment>;
   /** For other commands, such as `sst secret set`. */
   readonly environment: Readonly<Record<string, string>>;
   close(): void;
@@ -56,9 +63,15 @@ export interface Account {
 /**
  * Opens an account on this machine: SST's AWS calls go to a local server, and `engine.ts` replaces
  * Pulumi.
+ *
+ * @param app the folder to deploy. It gets the repository's copy of SST's components
  */
-export async function openAccount(): Promise<Account> {
+export async function openAccount(app: string): Promise<Account> {
   while (!isPrepared()) await wait(500);
+  mkdirSync(join(app, ".sst"), { recursive: true });
+  symlinkSync(join(repository, ".sst/platform"), join(app, ".sst/platform"));
+  // Without this file, SST installs the components again, while other tests use them.
+  copyFileSync(join(repository, ".sst/provider-lock.json"), join(app, ".sst/provider-lock.json"));
   const home = mkdtempSync(join(tmpdir(), "todoke-account-"));
   const resources = join(home, "resources.json");
   const aws = await startAws(account);
@@ -75,6 +88,7 @@ export async function openAccount(): Promise<Account> {
     AWS_REGION: "us-west-2",
     AWS_REQUEST_CHECKSUM_CALCULATION: "when_required",
     NODE_COMPILE_CACHE: join(repository, "node_modules/.cache/node"),
+    GOGC: process.env.GOGC ?? "",
     SST_TELEMETRY_DISABLED: "1",
     SST_NO_BUN: "1",
     SST_SKIP_DEPENDENCY_CHECK: "1",
@@ -83,7 +97,7 @@ export async function openAccount(): Promise<Account> {
   };
   return {
     environment,
-    async deploy(app, ...options) {
+    async deploy(...options) {
       rmSync(resources, { force: true });
       const child = spawn(process.execPath, [sst, "deploy", ...options], {
         cwd: app,
@@ -115,6 +129,7 @@ function installEngine(home: string): void {
   const pulumi = join(home, config, "sst/bin/pulumi");
   mkdirSync(dirname(pulumi), { recursive: true });
   const engine = join(import.meta.dirname, "engine.ts");
-  writeFileSync(pulumi, `#!/bin/sh\nexec "${process.execPath}" "${engine}" "$@"\n`);
-  chmodSync(pulumi, 0o755);
+  writeFileSync(pulumi, `#!/bin/sh\nexec "${process.execPath}" "${engine}" "$@"\n`, {
+    mode: 0o755,
+  });
 }

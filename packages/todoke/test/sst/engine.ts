@@ -103,10 +103,16 @@ async function deploy(): Promise<number> {
 
   const args = { monitor, engine, organization, project, stack: stage, pwd: dirname(main) };
   const options = Object.entries(args).map(([name, value]) => `--${name}=${value}`);
+  // Pulumi takes a stack trace for each promise. Mapping them to the sources is a third of its time.
+  const plainTraces = "Object.defineProperty(Error,'prepareStackTrace',{get(){},set(){}})";
+  const NODE_OPTIONS = `--no-warnings --import=data:text/javascript,${plainTraces}`;
   const program = spawn(
     process.execPath,
     [platform.resolve(`${PULUMI}/cmd/run`), `--root-directory=${process.cwd()}`, ...options, main],
-    { stdio: ["ignore", "pipe", "inherit"], env: { ...process.env, PULUMI_CONFIG: "{}" } },
+    {
+      stdio: ["ignore", "pipe", "inherit"],
+      env: { ...process.env, NODE_OPTIONS, PULUMI_CONFIG: "{}" },
+    },
   );
   const printed = text(program.stdout);
   const status = await new Promise<number | null>((ended) => program.once("close", ended));

@@ -1,0 +1,54 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { buildVersion } from "@todoke/local/build-version";
+import { INSTALL_MILLISECONDS, PNPM } from "@todoke/postgres/test/shell";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { run, testInstall } from "./install-ways.ts";
+import { block, writeInto } from "./manual.ts";
+
+const scratch = mkdtempSync(join(tmpdir(), "todoke-ways-"));
+afterAll(() => rmSync(scratch, { recursive: true, force: true }));
+
+describe("pnpm add URL", () => {
+  testInstall("pnpm add URL", join(scratch, "url"));
+
+  test("a changed source file gives the build another version", () => {
+    const source = join(scratch, "url-source");
+    const before = buildVersion(source);
+    writeInto(source, "packages/core/src/base/batches.ts", "export {};");
+    expect(buildVersion(source)).not.toBe(before);
+  });
+});
+
+describe("pnpm add FILE", () => {
+  const app = join(scratch, "file");
+  testInstall("pnpm add FILE", app);
+
+  describe("tryEvent passes silently in", () => {
+    beforeAll(async () => {
+      const runners = "vitest@5 jest@30 @jest/globals@30 expect@30 @babel/preset-typescript@7";
+      await run(app, `${PNPM} add --ignore-scripts --prefer-offline -D ${runners}`);
+      writeInto(app, "babel.config.json", '{ "presets": ["@babel/preset-typescript"] }');
+      writeInto(app, "jest.config.json", '{ "extensionsToTreatAsEsm": [".ts"] }');
+    }, INSTALL_MILLISECONDS);
+
+    const jest =
+      "node --experimental-vm-modules --disable-warning=ExperimentalWarning node_modules/jest/bin/jest.js";
+    test.each([
+      ["vitest", "node_modules/.bin/vitest run", 'import { expect, test } from "vitest";'],
+      ["jest", jest, 'import { expect, test } from "@jest/globals";'],
+      [
+        "node:test",
+        "node --test",
+        'import { test } from "node:test"; import { expect } from "expect";',
+      ],
+    ])("%s", async (_, command, imports) => {
+      const example = block("testing.md", "// src/events.test.ts");
+      writeInto(app, "src/events.test.ts", example.replace(/^import .* from "vitest";/m, imports));
+      const output = await run(app, command);
+      expect(output).toMatch(/[1-9] passed|pass [1-9]/);
+      expect(output).not.toMatch(/warn|did not exit/i);
+    });
+  });
+});
