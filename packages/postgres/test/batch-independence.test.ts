@@ -1,8 +1,8 @@
-import { paginateScan } from "@aws-sdk/client-dynamodb";
-import { processBatch } from "@todoke/core/consumer/process";
+import { DeleteTableCommand, paginateScan } from "@aws-sdk/client-dynamodb";
 import { createRegistry, defineEvent, unlessSuperseded } from "@todoke/core/definition/event";
-import { createRecorder } from "@todoke/core/recording/record";
-import { withSql } from "@todoke/core/recording/sql";
+import { ownTables } from "@todoke/core/dynamodb/tables";
+import { wireConsumer } from "@todoke/core/wiring/consumer";
+import { createTables } from "@todoke/local/engines/tables";
 import fc from "fast-check";
 import pg from "pg";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -101,12 +101,10 @@ async function resultOf(
   form: "singly" | "one batch" | "one array",
   isFifo: boolean,
 ) {
-  const { aws, inbox, postgres } = world;
+  const { aws, postgres } = world;
   const prefix = `run-${++runs}/`;
-  const recorder = withSql(createRecorder({ ...inbox, tableKeys: { Orders: ["order_id"] } }), {
-    ...inbox,
-    component: "lockers",
-  });
+  // This test has no faults, so its calls to DynamoDB need not pass the gateway.
+  const consumer = wireConsumer({ ...aws.host, dynamodb: aws.direct, registry });
   const events = uses.map(({ type, ...use }) => ({
     type,
     data: { ...use, id: prefix + use.id, locker: prefix + use.locker },
@@ -114,6 +112,9 @@ async function resultOf(
   const bodies: object[] = form === "one array" ? [events] : events;
   let queue = bodies.map((body, index) => ({ body, messageId: prefix + index }));
   await aws.reset();
+  // Otherwise each scan would read the dead letters of all earlier runs.
+  await aws.direct.send(new DeleteTableCommand({ TableName: "TodokeDeadLetters" }));
+  await createTables(aws.direct, { TodokeDeadLetters: ownTables.TodokeDeadLetters });
   for (let receiveCount = 1; queue.length > 0; receiveCount++) {
     expect(receiveCount, "the message never finishes").toBeLessThan(5);
     const records = queue.map(({ body, messageId }) =>
@@ -121,25 +122,16 @@ async function resultOf(
     );
     const failed: string[] = [];
     for (const batch of form === "singly" ? records.map((one) => [one]) : [records]) {
-      const result = await processBatch(batch, () => 30_000, {
-        ...aws.processor,
-        registry,
-        recorder,
-      });
+      const result = await consumer.process(batch, () => 30_000);
       failed.push(...result.failedMessageIds);
     }
     queue = queue.filter(({ messageId }) => failed.includes(messageId));
   }
 
-  const pages = paginateScan(
-    { client: inbox.dynamodb },
-    {
-      TableName: "TodokeDeadLetters",
-      FilterExpression: "begins_with(source_message_id, :prefix)",
-      ExpressionAttributeValues: { ":prefix": { S: prefix } },
-    },
-  );
-  const stored = (await Array.fromAsync(pages, ({ Items = [] }) => Items)).flat();
+  const pages = paginateScan({ client: aws.direct }, { TableName: "TodokeDeadLetters" });
+  const stored = (await Array.fromAsync(pages, ({ Items = [] }) => Items))
+    .flat()
+    .filter((item) => item.source_message_id);
   const notifications = aws.asked.map(({ message }) => message);
   const result = {
     items: await Promise.all(lockers.map((locker) => aws.rows.order(prefix + locker))),
