@@ -19,8 +19,8 @@ import { repository, sst } from "./sst/deploy.ts";
 export async function packedFile(): Promise<string> {
   const cache = join(repository, "node_modules/.cache/todoke-packed");
   const archive = join(cache, `todoke-${buildVersion(repository)}.tgz`);
-  // The workers of a run have one parent. The one that creates this folder builds, and the others wait.
-  const scratch = join(cache, `build-${process.ppid}`);
+  // The worker that creates this folder builds, and the others of this run wait.
+  const scratch = join(cache, `build-${process.env.TODOKE_TEST_RUN}`);
   mkdirSync(cache, { recursive: true });
   while (!existsSync(archive) && !mkdirSync(scratch, { recursive: true })) await wait(200);
   if (existsSync(archive)) return archive;
