@@ -1,0 +1,321 @@
+import { createEffect, createMemo, createRoot, createSignal, on, onCleanup } from "solid-js";
+import { createStore, reconcile, unwrap } from "solid-js/store";
+import { settings } from "../settings/settings.ts";
+import { reach, signedOut } from "./client.ts";
+
+// Polling, and the cache of the API's answers.
+
+const BOOSTED_SECONDS = 1;
+const BOOST_LASTS_MILLISECONDS = 15_000;
+/** After a failed request, even if live updates are off. */
+const RETRY_SECONDS = 3;
+
+const [visible, setVisible] = createSignal(!document.hidden);
+document.addEventListener("visibilitychange", () => setVisible(!document.hidden));
+/** Updates are paused while a dialog is open or rows are selected. */
+const [holds, setHolds] = createSignal<readonly ("dialog" | "selecting")[]>([]);
+const [boosted, setBoosted] = createSignal(false);
+const [refreshes, setRefreshes] = createSignal(0);
+let boostEnds: ReturnType<typeof setTimeout> | undefined;
+
+/** Why polling is paused, if it is. */
+export function paused(): "off" | "hidden" | "dialog" | "selecting" | undefined {
+  if (!settings.live) return "off";
+  if (!visible()) return "hidden";
+  return holds().includes("dialog") ? "dialog" : holds()[0];
+}
+
+/** Reloads everything that is shown. */
+export const refresh = (): void => void setRefreshes((before) => before + 1);
+
+/** Polls faster for a while, so that the effect of an action appears quickly. */
+export function boost(): void {
+  refresh();
+  clearTimeout(boostEnds);
+  setBoosted(true);
+  boostEnds = setTimeout(() => setBoosted(false), BOOST_LASTS_MILLISECONDS);
+}
+
+/** Pauses polling while `when` is true and the component is mounted. */
+export function createHold(why: "dialog" | "selecting", when: () => boolean = () => true): void {
+  createEffect(() => {
+    if (!when()) return;
+    setHolds((before) => [...before, why]);
+    onCleanup(() => {
+      const at = holds().indexOf(why);
+      setHolds((before) => before.toSpliced(at, 1));
+    });
+  });
+}
+
+createRoot(() => {
+  // Reload when the network is back or the user has signed in.
+  createEffect(
+    on([reach.offline, signedOut], ([off, out]) => off || out || refresh(), { defer: true }),
+  );
+});
+
+/**
+ * Calls `work` at once, and again some seconds after it has ended, never twice at a time.
+ *
+ * @param everySeconds undefined: only on `refresh`
+ * @param hasFailed if so, it is retried also while polling is paused
+ */
+function createPolling(
+  work: () => Promise<void>,
+  everySeconds: () => number | undefined,
+  hasFailed: () => boolean,
+): () => Promise<void> {
+  const [endedAt, setEndedAt] = createSignal<number>();
+  let working: Promise<void> | undefined;
+  let isWanted = false;
+  /** A request in progress may have started before an action, so another one follows it. */
+  async function run(): Promise<void> {
+    isWanted = true;
+    working ??= (async () => {
+      setEndedAt(undefined);
+      while (isWanted) {
+        isWanted = false;
+        await work();
+      }
+      working = undefined;
+      setEndedAt(Date.now());
+    })();
+    return working;
+  }
+  const seconds = createMemo(() => {
+    if (hasFailed() || reach.silent()) return visible() ? RETRY_SECONDS : undefined;
+    if (paused() || everySeconds() === undefined) return undefined;
+    return boosted() ? BOOSTED_SECONDS : everySeconds();
+  });
+  createEffect(() => {
+    const [ended, wait] = [endedAt(), seconds()];
+    if (ended === undefined || wait === undefined) return;
+    const timer = setTimeout(run, Math.max(100, ended + wait * 1_000 - Date.now()));
+    onCleanup(() => clearTimeout(timer));
+  });
+  createEffect(on(refreshes, () => void run()));
+  return run;
+}
+
+interface Known<T> {
+  data: T | undefined;
+  /** Of the last request. An earlier answer stays in `data`. */
+  error: unknown;
+  asking: boolean;
+  /** The time of the last answer, in epoch milliseconds by this browser's clock. */
+  at: number;
+}
+
+/** The last answer and the state of the request. Shown with `<Loaded>`. */
+export interface Polled<T> extends Readonly<Known<T>> {
+  readonly ask: () => Promise<void>;
+  /** Stores an answer that a write has returned. */
+  take(answer: T): void;
+}
+
+/** A page that is opened again shows its last answer until the new one arrives. */
+const kept = new Map<string, unknown>();
+const KEPT = 30;
+
+function keep<T>(name: string, make: () => T): T {
+  // Answers that are cached under one name have the same type.
+  const found = (kept.get(name) as T | undefined) ?? make();
+  kept.delete(name);
+  kept.set(name, found);
+  for (const old of [...kept.keys()].slice(0, -KEPT)) kept.delete(old);
+  return found;
+}
+
+/**
+ * Polls one route. Each answer is merged into the previous one, so that only changes are rendered.
+ */
+export function createPolled<T extends object>(
+  name: string,
+  ask: (signal: AbortSignal) => Promise<T>,
+  everySeconds: number | "once" = 5,
+): Polled<T> {
+  const [known, setKnown] = keep(name, () =>
+    createStore<Known<T>>({ data: undefined, error: undefined, asking: false, at: 0 }),
+  );
+  const left = new AbortController();
+  onCleanup(() => left.abort());
+  // Solid's setter types cannot be resolved for a generic T.
+  const take = (answer: T) =>
+    setKnown(
+      reconcile({ data: answer, error: undefined, asking: false, at: Date.now() } as Known<T>),
+    );
+  const run = createPolling(
+    async () => {
+      setKnown("asking", true);
+      try {
+        take(await ask(left.signal));
+      } catch (error) {
+        if (!left.signal.aborted) setKnown({ error, asking: false });
+      }
+    },
+    () => (everySeconds === "once" ? undefined : everySeconds),
+    () => known.error !== undefined,
+  );
+  return {
+    get data() {
+      return known.data;
+    },
+    get error() {
+      return known.error;
+    },
+    get asking() {
+      return known.asking;
+    },
+    get at() {
+      return known.at;
+    },
+    ask: run,
+    take,
+  };
+}
+
+interface PageOf<Item> {
+  readonly items: readonly Item[];
+  readonly next_cursor?: string | undefined;
+  readonly total?: number | undefined;
+}
+
+interface List<Item> {
+  items: Item[];
+  /** The first index and the cursor of each loaded page. */
+  pages: { at: number; cursor: string | undefined }[];
+  next: string | undefined;
+  /** As the first page last reported it. */
+  total: number | undefined;
+  /** How many newer items are not shown yet. */
+  fresh: number;
+  /** Ids of shown items that no longer belong in the list. */
+  gone: string[];
+  loaded: boolean;
+  loading: boolean;
+  error: unknown;
+}
+
+/**
+ * A paged list whose rows never move by themselves, so that a click cannot hit the wrong row.
+ * Polling updates rows in place. New rows are only counted until `show` is called.
+ *
+ * @param ask loads one page; without a cursor, the first
+ * @param options.seen the index of the first visible row, whose page is polled too
+ * @param options.prepends for logs: new rows appear at once, at the top
+ * @param options.drains rows leave this list when they are resolved
+ */
+export function createList<Item extends object>(
+  name: string,
+  ask: (cursor: string | undefined, signal: AbortSignal) => Promise<PageOf<Item>>,
+  idOf: (item: Item) => string,
+  options: {
+    readonly prepends?: boolean;
+    readonly drains?: boolean;
+    readonly seen?: () => number;
+  } = {},
+) {
+  const nothing = (): List<Item> => ({
+    ...{ items: [], pages: [], next: undefined, total: undefined, fresh: 0, gone: [] },
+    ...{ loaded: false, loading: false, error: undefined },
+  });
+  const [list, setList] = keep(name, () => createStore(nothing()));
+  const left = new AbortController();
+  onCleanup(() => left.abort());
+  const begin = ({ items, next_cursor }: PageOf<Item>) =>
+    setList({
+      ...nothing(),
+      items: [...items],
+      pages: [{ at: 0, cursor: undefined }],
+      next: next_cursor,
+      loaded: true,
+    });
+
+  /** Compares a reloaded page with the rows that are shown. */
+  function compare(index: number, { items: answer, next_cursor }: PageOf<Item>): void {
+    const known = new Set(list.items.map(idOf));
+    const now = new Map(answer.map((item) => [idOf(item), item]));
+    for (const [at, item] of list.items.entries()) {
+      const newer = now.get(idOf(item));
+      // Solid's setter types cannot be resolved for a generic Item.
+      if (newer) setList("items", at, reconcile(newer) as never);
+    }
+    const end = list.pages[index + 1]?.at ?? list.items.length;
+    const shown = list.items.slice(list.pages[index]?.at, end).map(idOf);
+    if (options.drains) {
+      // Rows missing at the end of a page may have moved to the next one.
+      const last = shown.findLastIndex((id) => now.has(id));
+      const gone = shown
+        .slice(0, last < 0 || !next_cursor ? undefined : last)
+        .filter((id) => !now.has(id));
+      const elsewhere = list.gone.filter((id) => !shown.includes(id));
+      setList("gone", [...elsewhere, ...gone]);
+    }
+    if (index > 0) return;
+    const joint = answer.findIndex((item) => known.has(idOf(item)));
+    const fresh = joint < 0 ? answer : answer.slice(0, joint);
+    if (!options.prepends) setList("fresh", options.drains ? 0 : fresh.length);
+    else if (fresh.length > 0) {
+      setList("items", (before) => [...fresh, ...unwrap(before)]);
+      setList("pages", {}, "at", (at) => (at === 0 ? 0 : at + fresh.length));
+    }
+  }
+
+  const run = createPolling(
+    async () => {
+      try {
+        const first = await ask(undefined, left.signal);
+        // If more than a page is new, a log would have a gap, so it starts again.
+        const joins = first.items.some((item) =>
+          list.items.some((one) => idOf(one) === idOf(item)),
+        );
+        if (!list.loaded || list.items.length === 0 || (options.prepends && !joins)) begin(first);
+        else compare(0, first);
+        setList("total", first.total);
+        const index = list.pages.findLastIndex(({ at }) => at <= (options.seen?.() ?? 0));
+        const cursor = list.pages[index]?.cursor;
+        if (cursor) compare(index, await ask(cursor, left.signal));
+        setList("error", undefined);
+      } catch (error) {
+        if (!left.signal.aborted) setList({ error });
+      }
+    },
+    () => 5,
+    () => list.error !== undefined,
+  );
+
+  return {
+    /** In the order of loading, each with its current values. */
+    list,
+    ask: run,
+    /** Loads the next page. */
+    async more(): Promise<void> {
+      const { next } = list;
+      if (next === undefined || list.loading) return;
+      setList({ loading: true, error: undefined });
+      try {
+        const page = await ask(next, left.signal);
+        // The list was reloaded meanwhile.
+        if (list.next !== next) return;
+        const known = new Set(list.items.map(idOf));
+        const items = page.items.filter((item) => !known.has(idOf(item)));
+        setList({
+          items: [...unwrap(list.items), ...items],
+          pages: [...list.pages, { at: list.items.length, cursor: next }],
+          next: page.next_cursor,
+        });
+      } catch (error) {
+        if (!left.signal.aborted) setList({ error });
+      }
+      setList({ loading: false });
+    },
+    /** Reloads the list from its first page. */
+    async show(): Promise<void> {
+      setList(nothing());
+      await run();
+    },
+  };
+}
+
+export type Listed<Item extends object> = ReturnType<typeof createList<Item>>;

@@ -1,0 +1,416 @@
+import type { Role } from "@todoke/api/contract";
+import { createSignal, createUniqueId, For, type JSX, onCleanup, onMount, Show } from "solid-js";
+import { Refused } from "../api/client.ts";
+import { boost, createHold } from "../api/live.ts";
+import { Button, type IconName, ProblemNote } from "../elements/elements.tsx";
+import { showToast, type Toast } from "../state/toasts.ts";
+import { number, t } from "../text/text.ts";
+
+// Form fields and dialogs.
+
+interface Labelled {
+  readonly label: string;
+  readonly hint?: string | undefined;
+  readonly wrong?: string | undefined;
+}
+
+/** A control with its label, and its hint or validation error. */
+function Field(
+  props: Labelled & { children: (id: string, described: string | undefined) => JSX.Element },
+): JSX.Element {
+  const id = createUniqueId();
+  const described = () => (props.hint || props.wrong ? `${id}-hint` : undefined);
+  return (
+    <div class="field">
+      <label for={id}>{props.label}</label>
+      {props.children(id, described())}
+      <Show when={described()}>
+        <p id={`${id}-hint`} class="field-hint" classList={{ "field-wrong": !!props.wrong }}>
+          {props.wrong || props.hint}
+        </p>
+      </Show>
+    </div>
+  );
+}
+
+export function TextField(
+  props: Labelled & {
+    readonly value: string;
+    readonly onInput?: (value: string) => void;
+    /** Called when the field loses the focus, or on Enter. */
+    readonly onChange?: (value: string) => void;
+    readonly type?: "text" | "password" | "number" | "datetime-local";
+    readonly most?: number;
+    readonly placeholder?: string;
+    readonly mono?: boolean;
+    /** Suggested values. */
+    readonly options?: readonly string[];
+  },
+): JSX.Element {
+  return (
+    <Field label={props.label} hint={props.hint} wrong={props.wrong}>
+      {(id, described) => (
+        <>
+          <input
+            id={id}
+            class="input"
+            classList={{ mono: props.mono === true }}
+            type={props.type ?? "text"}
+            value={props.value}
+            min={props.most === undefined ? undefined : 1}
+            max={props.most}
+            placeholder={props.placeholder}
+            autocomplete={props.type === "password" ? "current-password" : "off"}
+            spellcheck={false}
+            list={props.options ? `${id}-options` : undefined}
+            aria-describedby={described}
+            aria-invalid={props.wrong ? "true" : undefined}
+            onInput={(event) => props.onInput?.(event.currentTarget.value)}
+            onChange={(event) => props.onChange?.(event.currentTarget.value)}
+          />
+          <Show when={props.options}>
+            <datalist id={`${id}-options`}>
+              <For each={props.options}>{(value) => <option value={value} />}</For>
+            </datalist>
+          </Show>
+        </>
+      )}
+    </Field>
+  );
+}
+
+export function TextArea(
+  props: Labelled & {
+    readonly value: string;
+    readonly onInput: (value: string) => void;
+    /** @default 2 */
+    readonly rows?: number;
+    /** The maximum length. */
+    readonly most?: number;
+    readonly placeholder?: string | undefined;
+    readonly mono?: boolean;
+    readonly autofocus?: boolean;
+  },
+): JSX.Element {
+  return (
+    <Field label={props.label} hint={props.hint} wrong={props.wrong}>
+      {(id, described) => (
+        <textarea
+          id={id}
+          class="input textarea"
+          classList={{ mono: props.mono === true }}
+          rows={props.rows ?? 2}
+          maxlength={props.most}
+          autofocus={props.autofocus}
+          spellcheck={!props.mono}
+          placeholder={props.placeholder}
+          aria-describedby={described}
+          value={props.value}
+          onInput={(event) => props.onInput(event.currentTarget.value)}
+        />
+      )}
+    </Field>
+  );
+}
+
+interface Choice<Value> extends Labelled {
+  readonly value: Value;
+  readonly options: readonly { readonly value: Value; readonly label: string }[];
+  readonly onChange: (value: Value) => void;
+}
+
+export function Select<Value extends string | number>(props: Choice<Value>): JSX.Element {
+  return (
+    <Field label={props.label} hint={props.hint}>
+      {(id, described) => (
+        <select
+          id={id}
+          class="input select"
+          aria-describedby={described}
+          onChange={({ currentTarget }) => {
+            const chosen = props.options[currentTarget.selectedIndex];
+            if (chosen) props.onChange(chosen.value);
+          }}
+        >
+          <For each={props.options}>
+            {(option) => <option selected={option.value === props.value}>{option.label}</option>}
+          </For>
+        </select>
+      )}
+    </Field>
+  );
+}
+
+/** Radio buttons that look like one control. */
+export function Segments<Value extends string>(props: Choice<Value>): JSX.Element {
+  const name = createUniqueId();
+  return (
+    <fieldset class="field">
+      <legend>{props.label}</legend>
+      <div class="segments">
+        <For each={props.options}>
+          {(option) => (
+            <label class="segment">
+              <input
+                type="radio"
+                name={name}
+                checked={option.value === props.value}
+                onChange={() => props.onChange(option.value)}
+              />
+              <span>{option.label}</span>
+            </label>
+          )}
+        </For>
+      </div>
+    </fieldset>
+  );
+}
+
+/** The checkbox that selects a row. Its label is only for screen readers. */
+export function Tick(props: {
+  label: string;
+  checked: boolean;
+  onChange: (checked: boolean) => void;
+}): JSX.Element {
+  return (
+    // The label makes the click target larger than the box.
+    <label class="tick">
+      <input
+        type="checkbox"
+        aria-label={props.label}
+        checked={props.checked}
+        onChange={(event) => props.onChange(event.currentTarget.checked)}
+      />
+    </label>
+  );
+}
+
+export function Checkbox(props: {
+  checked: boolean;
+  onChange: (checked: boolean) => void;
+  hint?: string;
+  children: JSX.Element;
+}): JSX.Element {
+  return (
+    <label class="checkbox">
+      <input
+        type="checkbox"
+        checked={props.checked}
+        onChange={(event) => props.onChange(event.currentTarget.checked)}
+      />
+      <span>
+        {props.children}
+        <Show when={props.hint}>
+          <span class="field-hint">{props.hint}</span>
+        </Show>
+      </span>
+    </label>
+  );
+}
+
+/** Shows its value while it is dragged, and calls `onChange` when it is released. */
+export function Slider(props: {
+  label: string;
+  hint: string;
+  value: number;
+  most: number;
+  step: number;
+  /** Formats the value, also for screen readers. */
+  text: (value: number) => string;
+  onChange: (value: number) => void;
+}): JSX.Element {
+  const id = createUniqueId();
+  const [dragged, setDragged] = createSignal<number>();
+  const text = () => props.text(dragged() ?? props.value);
+  return (
+    <div class="control">
+      <div class="line slider-head">
+        <label class="control-label" for={id}>
+          {props.label}
+        </label>
+        <output for={id}>{text()}</output>
+      </div>
+      <input
+        id={id}
+        class="slider"
+        type="range"
+        min={0}
+        max={props.most}
+        step={props.step}
+        value={props.value}
+        aria-valuetext={text()}
+        aria-describedby={`${id}-hint`}
+        onInput={(event) => setDragged(event.currentTarget.valueAsNumber)}
+        onChange={(event) => {
+          props.onChange(event.currentTarget.valueAsNumber);
+          setDragged(undefined);
+        }}
+      />
+      <p class="field-hint" id={`${id}-hint`}>
+        {props.hint}
+      </p>
+    </div>
+  );
+}
+
+// Dialogs
+
+/**
+ * A native modal dialog, open while it is mounted. Polling pauses meanwhile. When it closes, the
+ * focus returns to where it was.
+ */
+export function Dialog(props: {
+  title: string;
+  onClose: () => void;
+  /** The dialog has unsent input: Escape and the close button ask for confirmation. */
+  typed?: boolean;
+  /** The dialog cannot be closed while this is set. */
+  locked?: boolean;
+  children: JSX.Element;
+}): JSX.Element {
+  createHold("dialog");
+  const titleId = createUniqueId();
+  const before = document.activeElement;
+  let dialog!: HTMLDialogElement;
+  const [confirming, setConfirming] = createSignal(false);
+  onMount(() => dialog.showModal());
+  onCleanup(() => {
+    dialog.close();
+    // If the element that had the focus was removed, focus the main area.
+    const home = before?.isConnected ? before : document.querySelector("main");
+    if (home instanceof HTMLElement) home.focus({ preventScroll: true });
+  });
+  function close(): void {
+    if (props.locked) return;
+    if (props.typed) setConfirming(!confirming());
+    else props.onClose();
+  }
+  return (
+    <dialog
+      ref={dialog}
+      class="dialog"
+      aria-labelledby={titleId}
+      onKeyDown={(event) => {
+        // Handle the key itself: on a second Escape, browsers ignore a prevented `cancel` event.
+        if (event.key !== "Escape" || event.isComposing) return;
+        event.preventDefault();
+        close();
+      }}
+      onCancel={(event) => event.preventDefault()}
+    >
+      <div class="dialog-head">
+        <h2 id={titleId}>{props.title}</h2>
+        <Show when={!props.locked}>
+          <Button icon="close" label={t().common.close} look="quiet" onPress={close} />
+        </Show>
+      </div>
+      <Show when={confirming()}>
+        <div class="line dialog-asking" role="alert">
+          <p>
+            <strong>{t().common.typedTitle}</strong> {t().common.typedBody}
+          </p>
+          <Button look="main" onPress={() => setConfirming(false)}>
+            {t().common.keepWriting}
+          </Button>
+          <Button onPress={() => props.onClose()}>{t().common.closeAnyway}</Button>
+        </div>
+      </Show>
+      <div class="stack dialog-body">{props.children}</div>
+    </dialog>
+  );
+}
+
+const REASON_MIN = 3;
+const REASON_MAX = 500;
+
+/** The header that makes a request safe to retry. */
+export interface Once {
+  readonly header: { readonly "idempotency-key": string };
+}
+
+/**
+ * Confirms a manual action and asks for its reason. The input is kept if the request fails. A retry
+ * uses the same idempotency key, so the action is never applied twice.
+ */
+export function ActionDialog(props: {
+  title: string;
+  submit: string;
+  icon?: IconName;
+  look?: "main" | "danger";
+  needs: Role;
+  /** An example of a reason. */
+  placeholder?: string;
+  /** Why the action cannot be submitted yet, apart from a missing reason. */
+  refusal?: string | undefined;
+  /** @returns the toast to show afterwards */
+  act: (reason: string, once: Once) => Promise<Toast | undefined>;
+  onRefused?: (error: Refused) => void;
+  onClose: () => void;
+  children?: JSX.Element;
+}): JSX.Element {
+  const [reason, setReason] = createSignal("");
+  const [busy, setBusy] = createSignal(false);
+  const [error, setError] = createSignal<unknown>();
+  const key = crypto.randomUUID();
+  const left = () => REASON_MAX - reason().length;
+  const why = () => (reason().trim().length < REASON_MIN ? t().common.reasonHint : props.refusal);
+
+  async function act(): Promise<void> {
+    setBusy(true);
+    setError(undefined);
+    try {
+      const toast = await props.act(reason().trim(), { header: { "idempotency-key": key } });
+      done(toast);
+    } catch (failure) {
+      if (!(failure instanceof Refused)) return void setError(failure);
+      // An earlier attempt succeeded, and only its answer was lost.
+      if (failure.problem.code === "repeated") {
+        return done({ tone: "good", text: t().problems.repeated });
+      }
+
+      props.onRefused?.(failure);
+      setError(failure);
+    } finally {
+      setBusy(false);
+    }
+  }
+  function done(toast: Toast | undefined): void {
+    if (toast) showToast(toast);
+    boost();
+    props.onClose();
+  }
+
+  return (
+    <Dialog
+      title={props.title}
+      typed={reason().trim() !== ""}
+      locked={busy()}
+      onClose={props.onClose}
+    >
+      {props.children}
+      <TextArea
+        label={t().common.reason}
+        hint={left() < 100 ? t().common.left(number(left())) : t().common.reasonHint}
+        most={REASON_MAX}
+        autofocus
+        placeholder={props.placeholder}
+        value={reason()}
+        onInput={setReason}
+      />
+      <Show when={error()}>{(failure) => <ProblemNote error={failure()} />}</Show>
+      <div class="line dialog-actions">
+        <Button onPress={props.onClose}>{t().common.cancel}</Button>
+        <Button
+          icon={props.icon}
+          look={props.look ?? "main"}
+          needs={props.needs}
+          busy={busy()}
+          refusal={why()}
+          onPress={() => void act()}
+        >
+          {props.submit}
+        </Button>
+      </div>
+    </Dialog>
+  );
+}

@@ -1,0 +1,98 @@
+import { createSignal, type JSX, Match, onMount, Show, Switch } from "solid-js";
+import { keepToken, reach, type SignedOut, signedOut } from "../api/client.ts";
+import { refresh } from "../api/live.ts";
+import { Button, Empty } from "../elements/elements.tsx";
+import { Dialog, TextField } from "../forms/form.tsx";
+import { me } from "../state/session.ts";
+import { clock, t } from "../text/text.ts";
+import { Logo } from "./frame.tsx";
+
+/**
+ * Renders the pages at once, so that their requests run in parallel with `GET /me`. The first
+ * sign-in fills the window. A later one is a dialog, so that typed input is kept.
+ */
+export function Gate(props: { children: JSX.Element }): JSX.Element {
+  return (
+    <Switch
+      fallback={
+        <>
+          {props.children}
+          <Show when={signedOut()}>
+            {(why) => (
+              <Dialog title={t().signIn.title} locked onClose={() => undefined}>
+                <p>{t().signIn.resume}</p>
+                <SignIn why={why()} />
+              </Dialog>
+            )}
+          </Show>
+        </>
+      }
+    >
+      <Match when={me.data === undefined && signedOut()}>
+        {(why) => (
+          <main class="standalone">
+            <div class="stack panel">
+              <Logo />
+              <h1>{t().signIn.title}</h1>
+              <SignIn why={why()} />
+            </div>
+          </main>
+        )}
+      </Match>
+      <Match when={me.data === undefined && reach.silent()}>
+        {(silent) => (
+          <main class="standalone">
+            <Empty
+              kind="bad"
+              title={t().silent.title}
+              action={
+                <Button icon="refresh" look="main" busy={me.asking} onPress={refresh}>
+                  {t().common.retry}
+                </Button>
+              }
+            >
+              <p>{t().silent.body}</p>
+              <p class="quiet">
+                {t().problems[silent().failure]} {t().silent.since(clock(silent().since))}
+              </p>
+            </Empty>
+          </main>
+        )}
+      </Match>
+    </Switch>
+  );
+}
+
+function SignIn(props: { why: SignedOut }): JSX.Element {
+  const [token, setToken] = createSignal("");
+  let form!: HTMLFormElement;
+  onMount(() => form.querySelector("input")?.focus());
+  function submit(): void {
+    if (token().trim() === "") return;
+    keepToken(token().trim());
+    refresh();
+  }
+  return (
+    <form
+      ref={form}
+      class="stack sign-in"
+      onSubmit={(event) => {
+        event.preventDefault();
+        submit();
+      }}
+    >
+      <p role={props.why === "never" ? undefined : "alert"}>{t().signIn[props.why]}</p>
+      <TextField
+        mono
+        type="password"
+        label={t().signIn.label}
+        hint={t().signIn.hint}
+        value={token()}
+        onInput={setToken}
+      />
+      <Button look="main" onPress={submit}>
+        {t().signIn.title}
+      </Button>
+    </form>
+  );
+}

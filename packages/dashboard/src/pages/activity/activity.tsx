@@ -1,0 +1,104 @@
+import type { AuditEntry } from "@todoke/api/contract";
+import { For, type JSX, Show } from "solid-js";
+import { api, ask, until } from "../../api/client.ts";
+import { createList } from "../../api/live.ts";
+import { Empty, EventLink, ListError, Moment, More, Skeleton } from "../../elements/elements.tsx";
+import { ExportButton } from "../../elements/export.tsx";
+import { PageHead } from "../../frame/frame.tsx";
+import { number, t } from "../../text/text.ts";
+import { JobLink, JobProgress } from "./jobs.tsx";
+
+/** The log of manual actions, with the progress of their jobs. */
+export function ActivityPage(): JSX.Element {
+  const {
+    list,
+    more,
+    ask: again,
+  } = createList<AuditEntry>(
+    "activity",
+    (cursor, signal) => ask(api.activity.$get({ query: { cursor } }, until(signal))),
+    ({ id }) => id,
+    { prepends: true },
+  );
+  return (
+    <>
+      <PageHead
+        title={t().frame.places.activity}
+        beside={
+          <Show when={list.total}>
+            {(total) => <span class="quiet">{t().common.total(number(total()))}</span>}
+          </Show>
+        }
+        actions={
+          <ExportButton
+            name="activity"
+            columns={["at", "action", "actor", "reason", "event_id", "job_id"]}
+            load={async (cursor, signal) => {
+              const page = await ask(
+                api.activity.$get({ query: { cursor, limit: 200 } }, until(signal)),
+              );
+              return {
+                ...page,
+                items: page.items.map((entry) => ({ ...entry, job_id: entry.job?.id })),
+              };
+            }}
+          />
+        }
+      />
+      <ListError list={list} onRetry={() => void again()} />
+      <Show when={list.loaded} fallback={<Skeleton lines={6} />}>
+        <Show
+          when={list.items.length > 0}
+          fallback={
+            <Empty kind="nothing" title={t().activity.none}>
+              <p>{t().activity.noneBody}</p>
+            </Empty>
+          }
+        >
+          <ol class="panel">
+            <For each={list.items}>{(entry) => <Entry entry={entry} />}</For>
+          </ol>
+          <More
+            more={list.next !== undefined}
+            busy={list.loading}
+            end={t().activity.whole}
+            onMore={() => void more()}
+          />
+        </Show>
+      </Show>
+    </>
+  );
+}
+
+function Entry(props: { entry: AuditEntry }): JSX.Element {
+  return (
+    <li class="row entry">
+      <div class="entry-when">
+        <Moment at={props.entry.at} />
+        <span class="quiet small">
+          <Moment at={props.entry.at} as="nearly" />
+        </span>
+      </div>
+      <div>
+        <p>
+          <strong>{t().activity.actionOf(props.entry.action)}</strong>{" "}
+          <Show when={props.entry.event_id}>{(id) => <EventLink whole id={id()} />}</Show>
+        </p>
+        <p class="quiet">
+          {t().activity.by(props.entry.actor)}
+          <Show when={props.entry.reason}>
+            {(reason) => <> {t().activity.because(reason())}</>}
+          </Show>
+        </p>
+        <Show when={props.entry.job}>
+          {(job) => (
+            <>
+              <JobProgress job={job()} />
+              <JobLink id={job().id} />
+            </>
+          )}
+        </Show>
+      </div>
+    </li>
+  );
+}

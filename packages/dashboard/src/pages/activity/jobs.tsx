@@ -1,0 +1,318 @@
+import { useParams } from "@solidjs/router";
+import type { Job, JobBody, JobResult, JobResultPage } from "@todoke/api/contract";
+import { createEffect, createMemo, createSignal, For, type JSX, on, Show } from "solid-js";
+import { api, ask, now, Refused, until } from "../../api/client.ts";
+import { boost, createPolled } from "../../api/live.ts";
+import {
+  Button,
+  Empty,
+  EventLink,
+  Id,
+  Loaded,
+  Moment,
+  More,
+  Panel,
+  Pill,
+  ProblemNote,
+  Table,
+} from "../../elements/elements.tsx";
+import { ExportButton } from "../../elements/export.tsx";
+import { type Once, Select } from "../../forms/form.tsx";
+import { PageHead } from "../../frame/frame.tsx";
+import { deadLetterPath, reasonTitle } from "../../rows/dead-letter-table.tsx";
+import { showToast } from "../../state/toasts.ts";
+import { duration, number, t } from "../../text/text.ts";
+
+// Jobs run on the server. The page starts them, shows their progress and stops them.
+
+const ACCEPTED_MILLISECONDS = 1_500;
+
+/**
+ * Waits only until a job is accepted. The API works on it for up to 20 seconds before it answers,
+ * but it refuses at once.
+ */
+export async function untilAccepted(answer: Promise<unknown>): Promise<undefined> {
+  await Promise.race([answer, new Promise((done) => setTimeout(done, ACCEPTED_MILLISECONDS))]);
+  answer.then(boost, (error: unknown) => {
+    // A lost answer does not stop the job.
+    if (error instanceof Refused)
+      showToast({ tone: "bad", text: t().problems[error.problem.code] });
+  });
+}
+
+export const startJob = (json: JobBody, once: Once): Promise<undefined> =>
+  untilAccepted(ask(api.jobs.$post({ json, ...once })));
+
+const isOpen = ({ state }: Job): boolean => state === "running" || state === "watching";
+
+const detailText = (detail: string | undefined): string | undefined =>
+  detail === "no_queue" || detail === "access_denied"
+    ? t().jobs.notSent[detail]
+    : detail && reasonTitle(detail);
+
+/** "71 failed again (Does not fit the schema), 7 recorded" */
+const outcomesText = ({ outcomes }: Job): string =>
+  outcomes
+    .map(({ outcome, detail, count }) =>
+      t().jobs.of(t().jobs.outcome[outcome], number(count), detailText(detail)),
+    )
+    .join(t().jobs.list);
+
+const UNSUCCESSFUL = [
+  "came_back",
+  "split",
+  "moved",
+  "not_sent",
+  "expired",
+  "not_found",
+  "still_pending",
+  "conflict",
+  "nothing_to_publish",
+];
+
+const countOf = (outcomes: Job["outcomes"]): number =>
+  outcomes.reduce((sum, { count }) => sum + count, 0);
+
+const tones = {
+  running: "calm",
+  watching: "calm",
+  done: "good",
+  stopped: "idle",
+  failed: "bad",
+} as const;
+
+/** A job's state, its outcomes so far, and the button that stops it. */
+export function JobProgress(props: { job: Job }): JSX.Element {
+  const [error, setError] = createSignal<unknown>();
+  const done = () => countOf(props.job.outcomes);
+  const succeeded = () =>
+    countOf(props.job.outcomes.filter(({ outcome }) => !UNSUCCESSFUL.includes(outcome)));
+  const isPartial = () => props.job.state === "done" && succeeded() < done();
+  const state = () =>
+    isPartial()
+      ? t().jobs.succeeded(number(succeeded()), number(done()))
+      : t().jobs.states[props.job.state];
+  const total = () => (props.job.total === undefined ? undefined : number(props.job.total));
+  async function stop(): Promise<void> {
+    try {
+      const param = { job_id: encodeURIComponent(props.job.id) };
+      const json = { reason: t().jobs.stopReason };
+      await ask(api.jobs[":job_id"].stop.$post({ param, json, header: {} }));
+    } catch (failure) {
+      setError(failure);
+    }
+    boost();
+  }
+  return (
+    <div class="line job">
+      <p>
+        <Pill tone={isPartial() ? "warn" : tones[props.job.state]}>{state()}</Pill>{" "}
+        {t().jobs.progress[props.job.action](number(done()), total())}
+        <Show when={done() > 0}> {outcomesText(props.job)}</Show>
+      </p>
+      <Show when={isOpen(props.job)}>
+        <Show when={props.job.total} fallback={<progress aria-label={state()} />}>
+          {(most) => <progress aria-label={state()} max={most()} value={done()} />}
+        </Show>
+        <Button small needs="operator" onPress={() => void stop()}>
+          {t().jobs.stop}
+        </Button>
+      </Show>
+      <Show when={props.job.error}>{(text) => <p class="error">{text()}</p>}</Show>
+      <Show when={error()}>{(failure) => <ProblemNote error={failure()} />}</Show>
+    </div>
+  );
+}
+
+const RECENT_MILLISECONDS = 15 * 60_000;
+const [dismissed, setDismissed] = createSignal<readonly string[]>([]);
+
+export function JobLink(props: { id: string; children?: JSX.Element }): JSX.Element {
+  return <a href={`/jobs/${encodeURIComponent(props.id)}`}>{props.children ?? t().jobs.results}</a>;
+}
+
+const rates = [1, 10, 50, 200] as const;
+export type Rate = (typeof rates)[number];
+
+/** Selects a job's rate and shows the expected duration. */
+export function RateField(props: {
+  count: number | undefined;
+  value: Rate;
+  onChange: (rate: Rate) => void;
+}): JSX.Element {
+  const takes = () => props.count && t().jobs.takes(duration(Math.ceil(props.count / props.value)));
+  return (
+    <Select
+      label={t().jobs.rate}
+      hint={takes() || undefined}
+      value={props.value}
+      options={rates.map((value) => ({ value, label: t().jobs.perSecond(number(value)) }))}
+      onChange={props.onChange}
+    />
+  );
+}
+
+/** The running jobs of all operators, and the one that ended last. */
+export function JobsUnderWay(props: {
+  about: "event." | "dead_letters.";
+  /** Called when their figures change, so that the page can update its own. */
+  onProgress?: () => void;
+}): JSX.Element {
+  const jobs = createPolled("jobs", (signal) =>
+    ask(api.jobs.$get({ query: { limit: 10 } }, until(signal))),
+  );
+  const shown = createMemo(() => {
+    const related = (jobs.data?.items ?? []).filter(
+      ({ action, id }) =>
+        (action === "event.republish") === (props.about === "event.") && !dismissed().includes(id),
+    );
+    const last = related.find((job) => !isOpen(job));
+    const isRecent =
+      now() - Date.parse(last?.ended_at ?? last?.created_at ?? "") < RECENT_MILLISECONDS;
+    return related.filter((job) => isOpen(job) || (job === last && isRecent));
+  });
+  const figures = createMemo(() => shown().map(outcomesText).join());
+  createEffect(on(figures, () => props.onProgress?.(), { defer: true }));
+  return (
+    <Show when={shown().length > 0}>
+      <ul class="panel" aria-label={t().jobs.title}>
+        <For each={shown()}>
+          {(job) => (
+            <li class="line row job-row">
+              <JobProgress job={job} />
+              <JobLink id={job.id} />
+              <Show when={!isOpen(job)}>
+                <Button
+                  small
+                  look="quiet"
+                  icon="close"
+                  label={t().common.close}
+                  onPress={() => setDismissed([...dismissed(), job.id])}
+                />
+              </Show>
+            </li>
+          )}
+        </For>
+      </ul>
+    </Show>
+  );
+}
+
+const RESULTS_PER_PAGE = 1_000;
+const PAGES_PER_STEP = 2;
+
+/** One job, with the result of each event. */
+export function JobPage(): JSX.Element {
+  const job_id = useParams<{ id: string }>().id;
+  const load = (cursor: string | undefined, signal: AbortSignal, limit = RESULTS_PER_PAGE) =>
+    ask(
+      api.jobs[":job_id"].results.$get(
+        { param: { job_id }, query: { cursor, limit } },
+        until(signal),
+      ),
+    );
+  let wanted = PAGES_PER_STEP;
+  let pages: JobResultPage[] = [];
+  let loadedFor = "";
+  const polled = createPolled(`job ${job_id}`, async (signal) => {
+    const { job, total } = await load(undefined, signal, 1);
+    // The results are read again only if the job's figures have changed.
+    const figures = JSON.stringify(job.outcomes);
+    if (figures !== loadedFor) pages = [];
+    loadedFor = figures;
+    while (pages.length === 0 || (pages.length < wanted && pages.at(-1)?.next_cursor)) {
+      pages.push(await load(pages.at(-1)?.next_cursor, signal));
+    }
+    // With an id, a row that is already shown is updated in place.
+    const items = pages.flatMap((page) => page.items).map((item, id) => ({ ...item, id }));
+    return { job, total, items, hasMore: pages.at(-1)?.next_cursor !== undefined };
+  });
+  return (
+    <>
+      <PageHead
+        title={polled.data ? t().activity.actions[polled.data.job.action] : t().jobs.one}
+        above={
+          <a class="above" href="/activity">
+            {t().frame.places.activity}
+          </a>
+        }
+      />
+      <Loaded of={polled}>
+        {(known) => (
+          <>
+            <Panel
+              title={t().activity.by(known().job.actor)}
+              note={<Moment at={known().job.created_at} />}
+            >
+              <p>{known().job.reason}</p>
+              <JobProgress job={known().job} />
+            </Panel>
+            <Panel
+              flush
+              title={t().jobs.results}
+              note={t().common.total(number(known().total))}
+              actions={
+                <ExportButton
+                  name="job"
+                  columns={["event_id", "message_id", "outcome", "detail", "error", "at"]}
+                  load={load}
+                />
+              }
+            >
+              <Show
+                when={known().items.length > 0}
+                fallback={<Empty kind="nothing" title={t().jobs.noneYet} />}
+              >
+                <Table
+                  label={t().jobs.results}
+                  columns={[t().events.columns.event_id, t().jobs.result, t().chart.time]}
+                  texts={3}
+                >
+                  <For each={known().items}>{(result) => <ResultRow result={result} />}</For>
+                </Table>
+                <More
+                  more={known().hasMore}
+                  onMore={() => {
+                    wanted += PAGES_PER_STEP;
+                    void polled.ask();
+                  }}
+                />
+              </Show>
+            </Panel>
+          </>
+        )}
+      </Loaded>
+    </>
+  );
+}
+
+function ResultRow(props: { result: JobResult }): JSX.Element {
+  return (
+    <tr>
+      <th scope="row">
+        <Show
+          when={props.result.message_id}
+          fallback={<EventLink id={props.result.event_id ?? ""} />}
+        >
+          {(id) => (
+            <a href={deadLetterPath(id())}>
+              <Id text={props.result.event_id ?? id()} />
+            </a>
+          )}
+        </Show>
+      </th>
+      <td class="job-result">
+        {[
+          t().jobs.outcome[props.result.outcome],
+          detailText(props.result.detail),
+          props.result.error,
+        ]
+          .filter(Boolean)
+          .join(" · ")}
+      </td>
+      <td>
+        <Moment at={props.result.at} />
+      </td>
+    </tr>
+  );
+}

@@ -1,0 +1,104 @@
+import type { JobBody } from "@todoke/api/contract";
+import { createSignal, type JSX, Show } from "solid-js";
+import { Button } from "../../elements/elements.tsx";
+import { ActionDialog, TextField } from "../../forms/form.tsx";
+import { number, t } from "../../text/text.ts";
+import { type Rate, RateField, startJob } from "../activity/jobs.tsx";
+
+type Request = Exclude<JobBody, { action: "event.republish" }>;
+
+interface Selection {
+  readonly filter: Request["letters"];
+  readonly count: number;
+}
+
+interface Props extends Selection {
+  readonly onStarted?: (() => void) | undefined;
+}
+
+/** A button that opens the dialog of an action on dead letters, and starts the job. */
+function JobButton(props: Props & { action: Request["action"] }): JSX.Element {
+  // Fixed when the dialog opens, so that the number does not change while the operator reads it.
+  const [selection, setSelection] = createSignal<Selection>();
+  const [rate, setRate] = createSignal<Rate>(50);
+  const [typed, setTyped] = createSignal("");
+  const words = () => t().deadLetters.dialogs[props.action];
+  const isDiscard = () => props.action === "dead_letters.discard";
+  const sends = () => !isDiscard() && props.action !== "dead_letters.restore";
+  const role = () => (isDiscard() ? "admin" : "operator");
+  const phrase = () => `discard ${selection()?.count}`;
+  return (
+    <>
+      <Button
+        needs={role()}
+        icon={sends() ? "send" : undefined}
+        onPress={() => {
+          setTyped("");
+          setSelection({ filter: props.filter, count: props.count });
+        }}
+      >
+        {words().submit(number(props.count))} …
+      </Button>
+      <Show when={selection()} keyed>
+        {({ filter, count }) => (
+          <ActionDialog
+            title={words().submit(number(count))}
+            submit={words().submit(number(count))}
+            look={isDiscard() ? "danger" : "main"}
+            needs={role()}
+            refusal={
+              isDiscard() && typed().trim() !== phrase()
+                ? t().deadLetters.confirm(phrase())
+                : undefined
+            }
+            onClose={() => setSelection(undefined)}
+            act={async (reason, once) => {
+              const rate_per_second = sends() ? rate() : 200;
+              await startJob(
+                { action: props.action, letters: filter, reason, rate_per_second },
+                once,
+              );
+              props.onStarted?.();
+              return undefined;
+            }}
+          >
+            <p>{words().body}</p>
+            <Show when={sends() && count > 1}>
+              <RateField count={count} value={rate()} onChange={setRate} />
+            </Show>
+            <Show when={isDiscard()}>
+              <TextField
+                mono
+                label={t().deadLetters.confirm(phrase())}
+                value={typed()}
+                onInput={setTyped}
+              />
+            </Show>
+          </ActionDialog>
+        )}
+      </Show>
+    </>
+  );
+}
+
+/** Redrives dead letters, or sends undelivered notifications to their subscriber again. */
+export function ResendButton(props: Props & { kind?: string }): JSX.Element {
+  const action = () =>
+    props.kind === "dead_letter" ? "dead_letters.redrive" : "undelivered.resend";
+  return <JobButton {...props} action={action()} />;
+}
+
+/** All actions that apply to dead letters of this kind and status. */
+export function DeadLetterActions(props: Props & { kind: string; status: string }): JSX.Element {
+  return (
+    <>
+      <Show when={props.status === "open"}>
+        <JobButton {...props} action="dead_letters.discard" />
+        <ResendButton {...props} />
+      </Show>
+      <Show when={props.status === "discarded"}>
+        <JobButton {...props} action="dead_letters.restore" />
+      </Show>
+    </>
+  );
+}

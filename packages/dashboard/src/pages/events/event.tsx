@@ -1,0 +1,408 @@
+import { useParams } from "@solidjs/router";
+import type { BusinessRow, Event, EventDetail, EventPayload } from "@todoke/api/contract";
+import { createSignal, For, type JSX, Match, Show, Switch } from "solid-js";
+import { api, ask, now, Refused, until } from "../../api/client.ts";
+import { createPolled } from "../../api/live.ts";
+import {
+  Button,
+  CodeBlock,
+  Copy,
+  Empty,
+  Fact,
+  Facts,
+  Icon,
+  Id,
+  Loaded,
+  Moment,
+  Panel,
+  Pill,
+  StatePill,
+} from "../../elements/elements.tsx";
+import { ActionDialog, Checkbox } from "../../forms/form.tsx";
+import { cameFrom, PageHead } from "../../frame/frame.tsx";
+import { DeadLetterTable } from "../../rows/dead-letter-table.tsx";
+import { createShortcuts } from "../../state/keyboard.ts";
+import { has } from "../../state/session.ts";
+import { duration, relative, t } from "../../text/text.ts";
+import { Timeline } from "./timeline.tsx";
+
+export function EventPage(): JSX.Element {
+  const params = useParams<{ id: string }>();
+  return (
+    <Show keyed when={params.id}>
+      {(id) => <OneEvent id={decodeURIComponent(id)} />}
+    </Show>
+  );
+}
+
+function OneEvent(props: { id: string }): JSX.Element {
+  const param = { event_id: encodeURIComponent(props.id) };
+  const detail = createPolled(`event ${props.id}`, (signal) =>
+    ask(api.events[":event_id"].$get({ param, query: { include: "receipt" } }, until(signal))),
+  );
+  const event = () => detail.data?.event;
+  const [acting, setActing] = createSignal<"republish" | "restart">();
+  const close = () => setActing(undefined);
+  createShortcuts({
+    keys: "r",
+    group: "list",
+    label: () => t().events.republish,
+    run: () => event() && has("operator") && setActing("republish"),
+  });
+  const isMissing = () =>
+    detail.error instanceof Refused && detail.error.problem.code === "not_found";
+  return (
+    <>
+      <PageHead
+        title={props.id}
+        heading={<Id whole text={props.id} />}
+        above={
+          <a class="above" href="/events" onClick={back}>
+            <Icon name="previous" size={14} />
+            {t().frame.places.events}
+          </a>
+        }
+        beside={
+          <Show when={detail.data}>
+            <Show when={event()} fallback={<Pill tone="idle">{t().event.expired}</Pill>}>
+              {(known) => <StatePill state={known().state} />}
+            </Show>
+          </Show>
+        }
+        actions={
+          <Show when={event()}>
+            {(known) => (
+              <>
+                <Show when={known().state === "parked"}>
+                  <Button needs="operator" onPress={() => setActing("restart")}>
+                    {t().event.restart}
+                  </Button>
+                </Show>
+                <Button
+                  icon="send"
+                  look={["parked", "stale"].includes(known().state) ? "main" : "plain"}
+                  needs="operator"
+                  onPress={() => setActing("republish")}
+                >
+                  {t().events.republish}
+                </Button>
+              </>
+            )}
+          </Show>
+        }
+      />
+      <Show when={!isMissing()} fallback={<Missing id={props.id} />}>
+        <Loaded of={detail}>{(known) => <Details detail={known()} />}</Loaded>
+      </Show>
+      <Switch>
+        <Match when={acting() === "republish" && event()}>
+          {(known) => <RepublishDialog event={known()} onClose={close} />}
+        </Match>
+        <Match when={acting() === "restart"}>
+          <ActionDialog
+            title={t().event.restarting.title}
+            submit={t().event.restarting.submit}
+            needs="operator"
+            onClose={close}
+            act={async (reason, once) => {
+              const json = { reason };
+              await ask(api.events[":event_id"].unpark.$post({ param, json, ...once }));
+              return { tone: "good", text: t().event.restarting.done };
+            }}
+          >
+            <p>{t().event.restarting.body}</p>
+          </ActionDialog>
+        </Match>
+      </Switch>
+    </>
+  );
+}
+
+/** Goes back in the history if the user came from the list, to keep its filter and position. */
+function back(event: MouseEvent): void {
+  if (!/^\/events(\?|$)/.test(cameFrom) || event.ctrlKey || event.metaKey) return;
+  event.preventDefault();
+  history.back();
+}
+
+function Missing(props: { id: string }): JSX.Element {
+  return (
+    <Empty
+      kind="noMatch"
+      title={t().event.missing}
+      action={
+        <a class="button button-main" href={`/search?${new URLSearchParams({ text: props.id })}`}>
+          {t().event.searchIt}
+        </a>
+      }
+    >
+      <p>{t().event.missingBody}</p>
+    </Empty>
+  );
+}
+
+function Details(props: { detail: EventDetail }): JSX.Element {
+  const event = () => props.detail.event;
+  return (
+    <div class="columns">
+      <div class="stack">
+        <Panel title={t().event.timeline}>
+          <Show when={!event()}>
+            <p class="quiet">{t().event.expiredBody}</p>
+          </Show>
+          <Timeline detail={props.detail} />
+        </Panel>
+        <Show when={props.detail.dead_letters.length > 0}>
+          <Panel flush title={t().search.deadLetters}>
+            <DeadLetterTable letters={props.detail.dead_letters} />
+          </Panel>
+        </Show>
+        <Show when={props.detail.payload}>
+          {(payload) => (
+            <Payload
+              eventId={props.detail.event_id}
+              payload={payload()}
+              sent={event()?.state === "sent"}
+            />
+          )}
+        </Show>
+      </div>
+      <div class="stack">
+        <Show when={event()}>{(known) => <Ttl event={known()} />}</Show>
+        <Origin detail={props.detail} />
+      </div>
+    </div>
+  );
+}
+
+// Notification and business rows
+
+function Payload(props: { eventId: string; payload: EventPayload; sent: boolean }): JSX.Element {
+  const words = () => t().event;
+  return (
+    <>
+      <Panel title={props.sent ? words().published : words().toBePublished}>
+        <Show
+          when={props.payload.notification}
+          fallback={<p class="quiet">{words().nothingToPublish}</p>}
+        >
+          {(notification) => (
+            <>
+              <Facts>
+                <Show when={notification().subject}>
+                  {(subject) => <Fact name={words().subject}>{subject()}</Fact>}
+                </Show>
+                <For each={Object.entries(notification().attributes)}>
+                  {([name, value]) => (
+                    <Fact name={name}>
+                      <Id whole text={value} />
+                    </Fact>
+                  )}
+                </For>
+              </Facts>
+              <CodeBlock label={words().body} text={notification().body} />
+            </>
+          )}
+        </Show>
+      </Panel>
+      <Panel title={words().rows}>
+        <For each={props.payload.rows} fallback={<p class="quiet">{words().noRows}</p>}>
+          {(row, index) => (
+            <Show when={row.omitted} fallback={<RowItem row={row} />}>
+              <OmittedRow row={row} eventId={props.eventId} index={index()} />
+            </Show>
+          )}
+        </For>
+      </Panel>
+      <details class="panel raw">
+        <summary>{words().raw}</summary>
+        <CodeBlock label="ProcessedEvents" text={props.payload.raw} />
+      </details>
+    </>
+  );
+}
+
+function RowItem(props: { row: BusinessRow }): JSX.Element {
+  const words = () => t().event;
+  return (
+    <Show
+      when={props.row.item}
+      fallback={
+        <p>
+          {props.row.table} <Id whole text={props.row.key} />{" "}
+          <span class="quiet">{props.row.unreadable ? words().unreadable : words().rowGone}</span>
+        </p>
+      }
+    >
+      {(item) => (
+        <CodeBlock
+          text={item()}
+          label={
+            <>
+              {props.row.table} <Id whole text={props.row.key} />
+            </>
+          }
+        />
+      )}
+    </Show>
+  );
+}
+
+/** A row that did not fit in the event's answer. It is loaded on request. */
+function OmittedRow(props: { row: BusinessRow; eventId: string; index: number }): JSX.Element {
+  const [isWanted, setWanted] = createSignal(false);
+  function Row(): JSX.Element {
+    const param = { event_id: encodeURIComponent(props.eventId), index: props.index };
+    const row = createPolled(
+      `row ${props.index} ${props.eventId}`,
+      (signal) => ask(api.events[":event_id"].rows[":index"].$get({ param }, until(signal))),
+      "once",
+    );
+    return <Loaded of={row}>{(known) => <RowItem row={known()} />}</Loaded>;
+  }
+  return (
+    <Show when={!isWanted()} fallback={<Row />}>
+      <p>
+        {props.row.table} <Id whole text={props.row.key} />{" "}
+        <Button small onPress={() => setWanted(true)}>
+          {t().event.loadRow}
+        </Button>
+      </p>
+    </Show>
+  );
+}
+
+// Side panels
+
+/** When the inbox row expires, or why it does not. */
+function Ttl(props: { event: Event }): JSX.Element {
+  const words = () => t().event.ttl;
+  const expiresAt = () =>
+    props.event.ttl === undefined ? undefined : new Date(props.event.ttl * 1_000).toISOString();
+  return (
+    <Panel title={words().title}>
+      <Show
+        when={expiresAt()}
+        fallback={
+          <>
+            <p class="figure-value">{props.event.keep ? words().kept : words().none}</p>
+            <p class="quiet small">{props.event.keep ? words().keptWhy : words().noneWhy}</p>
+          </>
+        }
+      >
+        {(at) => (
+          <>
+            <p class="figure-value">
+              {Date.parse(at()) > now()
+                ? words().left(duration((Date.parse(at()) - now()) / 1_000))
+                : words().passed(relative(at()))}
+            </p>
+            <Facts>
+              <Fact name={t().event.steps.expires}>
+                <Moment at={at()} />
+              </Fact>
+              <Fact name={words().epoch}>
+                {props.event.ttl} <Copy text={String(props.event.ttl)} />
+              </Fact>
+            </Facts>
+            <p class="quiet small">{words().background}</p>
+            <p class="quiet small">{words().afterwards}</p>
+          </>
+        )}
+      </Show>
+    </Panel>
+  );
+}
+
+function Origin(props: { detail: EventDetail }): JSX.Element {
+  const words = () => t().event.facts;
+  const facts = () => {
+    const { event, source, payload } = props.detail;
+    return [
+      [words().event_type, (event ?? props.detail.receipt)?.event_type],
+      [words().message_id, source?.message_id],
+      [words().group_id, payload?.group_id],
+      [words().trace_id, source?.trace_id],
+      [words().sns_message_id, event?.message_id],
+    ] as const;
+  };
+  return (
+    <Panel
+      title={words().title}
+      actions={
+        <Show when={props.detail.log_url}>
+          {(url) => (
+            <a
+              class="button button-quiet button-small"
+              href={url()}
+              target="_blank"
+              rel="noreferrer"
+            >
+              {words().logs} <Icon name="external" size={13} />
+            </a>
+          )}
+        </Show>
+      }
+    >
+      <Facts>
+        <For each={facts().filter(([, value]) => value)}>
+          {([name, value]) => (
+            <Fact name={name}>
+              <Id whole copy text={value ?? ""} />
+            </Fact>
+          )}
+        </For>
+      </Facts>
+      <a class="small" href={`/search?${new URLSearchParams({ text: props.detail.event_id })}&all`}>
+        {t().event.searchIt}
+      </a>
+    </Panel>
+  );
+}
+
+// Actions
+
+/** Publishes one event now. A sent event needs a separate confirmation. */
+export function RepublishDialog(props: { event: Event; onClose: () => void }): JSX.Element {
+  const words = () => t().event.republishing;
+  const [force, setForce] = createSignal(false);
+  const [isSent, setIsSent] = createSignal(props.event.state === "sent");
+  const explanation = () => {
+    const { state, sent_at, sent_by } = props.event;
+    if (!isSent()) return state === "parked" ? words().parked : words().pending;
+    return words().sentOn(sent_at && relative(sent_at), sent_by && t().common.sentBy[sent_by]);
+  };
+  return (
+    <ActionDialog
+      title={words().title}
+      submit={words().submit}
+      icon="send"
+      needs="operator"
+      refusal={isSent() && !force() ? words().consentFirst : undefined}
+      onRefused={({ problem }) => problem.code === "already_sent" && setIsSent(true)}
+      onClose={props.onClose}
+      act={async (reason, once) => {
+        const request = {
+          param: { event_id: encodeURIComponent(props.event.event_id) },
+          json: { reason, force: force() },
+        };
+        const answer = ask(api.events[":event_id"].republish.$post({ ...request, ...once }));
+        const { outcome, error } = await answer;
+        if (outcome === "sent") return { tone: "good", text: words().done };
+        return { tone: "warn", text: words().stillPending(error ?? "") };
+      }}
+    >
+      <div class="whom">
+        <strong>
+          <Id whole text={props.event.event_id} />
+        </strong>
+        <p>{explanation()}</p>
+      </div>
+      <Show when={isSent()}>
+        <Checkbox checked={force()} hint={words().consentHint} onChange={setForce}>
+          {words().consent}
+        </Checkbox>
+      </Show>
+    </ActionDialog>
+  );
+}

@@ -1,0 +1,435 @@
+import { useLocation, useNavigate } from "@solidjs/router";
+import type { Event, EventFilter, JobBody } from "@todoke/api/contract";
+import {
+  createEffect,
+  createMemo,
+  createSignal,
+  For,
+  type JSX,
+  Match,
+  onCleanup,
+  onMount,
+  Show,
+  Switch,
+} from "solid-js";
+import { api, ask, now, until } from "../../api/client.ts";
+import { createHold, createList, createPolled } from "../../api/live.ts";
+import { Button, Empty, ListError, Skeleton } from "../../elements/elements.tsx";
+import { ExportButton } from "../../elements/export.tsx";
+import { ActionDialog, Checkbox, Segments, TextField, Tick } from "../../forms/form.tsx";
+import { PageHead } from "../../frame/frame.tsx";
+import { csvColumns, EventColumns, EventRow } from "../../rows/event-row.tsx";
+import { createRowKeys, createShortcuts } from "../../state/keyboard.ts";
+import { has } from "../../state/session.ts";
+import { countText, fromField, number, t, toField, zoneName } from "../../text/text.ts";
+import { JobsUnderWay, type Rate, RateField, startJob } from "../activity/jobs.tsx";
+import { RepublishDialog } from "./event.tsx";
+import { readFilter, states, writeFilter } from "./filter.ts";
+import { createTotal } from "./total.ts";
+
+export function EventsPage(): JSX.Element {
+  const route = useLocation();
+  const navigate = useNavigate();
+  // During navigation away, the location is already that of the next page.
+  const address = createMemo<string>(
+    (before) => (route.pathname === "/events" ? writeFilter(readFilter(route.search)) : before),
+    "?",
+  );
+  const filter = createMemo(() => readFilter(address()));
+  const choose = (chosen: EventFilter) =>
+    navigate(`/events${writeFilter(chosen)}`, { scroll: false });
+  // Counting reads far more than the first page does, so it starts after that page has arrived.
+  const [listed, setListed] = createSignal<string>();
+  const total = createMemo(() => (listed() === address() ? createTotal(filter()) : undefined));
+  return (
+    <>
+      <PageHead
+        title={t().frame.places.events}
+        beside={
+          <>
+            <Show when={total()?.count()}>
+              {(known) => (
+                <span class="quiet">{t().events.total(countText(known()), known().count)}</span>
+              )}
+            </Show>
+            <Show when={total()?.isPaused()}>
+              <Button small onPress={() => total()?.resume()}>
+                {t().events.countMore}
+              </Button>
+            </Show>
+          </>
+        }
+        actions={
+          // Keyed: changing the filter cancels a running export.
+          <Show keyed when={filter()}>
+            {(query) => (
+              <ExportButton
+                name="events"
+                columns={csvColumns}
+                load={(cursor, signal) =>
+                  ask(api.events.$get({ query: { ...query, cursor, limit: 200 } }, until(signal)))
+                }
+              />
+            )}
+          </Show>
+        }
+      />
+      <Filters filter={filter()} onChoose={choose} />
+      <JobsUnderWay about="event." />
+      <Show keyed when={address()}>
+        {(name) => (
+          <EventList
+            name={name}
+            filter={readFilter(name)}
+            total={total()?.count()}
+            onListed={() => setListed(name)}
+            onClear={() => choose({})}
+          />
+        )}
+      </Show>
+    </>
+  );
+}
+
+// Filters
+
+function Filters(props: { filter: EventFilter; onChoose: (filter: EventFilter) => void }) {
+  const words = () => t().events.filters;
+  const isOpen = () => Object.keys(props.filter).some((name) => name !== "state");
+  const [opened, setOpened] = createSignal(false);
+  const types = createPolled(
+    "event types",
+    (signal) => ask(api["event-types"].$get({}, until(signal))),
+    60,
+  );
+  /** Sets one condition of the filter. Undefined removes it. */
+  const change = <N extends keyof EventFilter>(name: N, value: EventFilter[N]) => {
+    const { [name]: _, ...others } = props.filter;
+    props.onChoose(value === undefined ? others : { ...others, [name]: value });
+  };
+  const bound = (name: "from" | "to") => (
+    <TextField
+      label={words()[name]}
+      hint={words().zone(zoneName())}
+      type="datetime-local"
+      value={toField(props.filter[name])}
+      onChange={(value) => change(name, fromField(value))}
+    />
+  );
+  return (
+    <section class="stack filters" aria-label={words().label}>
+      <div class="line">
+        <Segments
+          label={t().events.columns.state}
+          value={props.filter.state ?? "all"}
+          options={[
+            { value: "all", label: words().all },
+            ...states.map((value) => ({ value, label: t().common.states[value] })),
+          ]}
+          onChange={(state) => change("state", state === "all" ? undefined : state)}
+        />
+        <Button look="quiet" expanded={isOpen() || opened()} onPress={() => setOpened(!opened())}>
+          {words().more}
+        </Button>
+        <Show when={Object.keys(props.filter).length > 0}>
+          <Button icon="close" look="quiet" onPress={() => props.onChoose({})}>
+            {words().clear}
+          </Button>
+        </Show>
+      </div>
+      <Show when={isOpen() || opened()}>
+        <div class="panel more-filters">
+          <TextField
+            label={t().events.columns.event_type}
+            options={types.data?.event_types ?? []}
+            value={props.filter.event_type ?? ""}
+            onChange={(value) => change("event_type", value.trim() || undefined)}
+          />
+          {bound("from")}
+          {bound("to")}
+        </div>
+      </Show>
+    </section>
+  );
+}
+
+// The list
+
+/** Kept outside the component, so that the selection survives opening an event. */
+const [selection, setSelection] = createSignal<{
+  readonly list: string;
+  readonly ids: ReadonlySet<string>;
+  /** All matching events are selected, including those not loaded yet. */
+  readonly all: boolean;
+}>({ list: "", ids: new Set(), all: false });
+
+/** The last opened event. Its row gets the focus when the user returns. */
+let opened: string | undefined;
+
+function EventList(props: {
+  name: string;
+  filter: EventFilter;
+  total: { readonly count: number; readonly capped: boolean } | undefined;
+  onListed: () => void;
+  onClear: () => void;
+}): JSX.Element {
+  let table!: HTMLTableElement;
+  const {
+    list,
+    more,
+    show,
+    ask: again,
+  } = createList<Event>(
+    `events ${props.name}`,
+    async (cursor, signal) => {
+      const page = await ask(
+        api.events.$get({ query: { ...props.filter, cursor } }, until(signal)),
+      );
+      props.onListed();
+      return page;
+    },
+    ({ event_id }) => event_id,
+    {
+      drains: props.filter.state !== undefined && props.filter.state !== "sent",
+      seen: () => {
+        const rows = [...table.querySelectorAll("tbody tr")];
+        return rows.findIndex((row) => row.getBoundingClientRect().bottom > 0);
+      },
+    },
+  );
+  const mine = () => (selection().list === props.name ? selection() : undefined);
+  const ids = () => mine()?.ids ?? new Set<string>();
+  const choose = (chosen: Iterable<string>, all = false) =>
+    setSelection({ list: props.name, ids: new Set(chosen), all });
+  const toggle = (id: string) => choose(ids().symmetricDifference(new Set([id])));
+  const [republishing, setRepublishing] = createSignal<string | "selection">();
+  createHold("selecting", () => ids().size > 0);
+  createRowKeys();
+  createShortcuts({
+    keys: "r",
+    group: "list",
+    label: () => t().events.republish,
+    run: () => {
+      if (!has("operator")) return;
+      const row = document.activeElement?.closest<HTMLElement>("[data-row]");
+      if (ids().size > 0) setRepublishing("selection");
+      else if (row?.dataset.row) setRepublishing(row.dataset.row);
+    },
+  });
+  onMount(() => {
+    const row = [...table.querySelectorAll<HTMLElement>("[data-row]")].find(
+      (one) => one.dataset.row === opened,
+    );
+    row?.querySelector("a")?.focus({ preventScroll: true });
+    opened = undefined;
+  });
+  const isReady = () => list.next !== undefined && !list.loading && !list.error;
+  const allLoadedSelected = () => list.items.length > 0 && ids().size === list.items.length;
+  return (
+    <>
+      <Show
+        when={!list.loaded || list.items.length > 0 || list.next !== undefined}
+        fallback={<NoEvents filter={props.filter} onClear={props.onClear} />}
+      >
+        <div class="panel events">
+          <div class="fresh" role="status">
+            <Show when={list.fresh > 0 || list.gone.length > 0}>
+              <Button icon="up" look="main" small onPress={() => void show()}>
+                {list.fresh > 0
+                  ? t().events.fresh(
+                      list.fresh >= 100 ? t().common.atLeast("100") : number(list.fresh),
+                    )
+                  : t().events.gone(number(list.gone.length))}
+              </Button>
+            </Show>
+          </div>
+          <table ref={table}>
+            <caption class="unseen">{t().frame.places.events}</caption>
+            <thead>
+              <tr>
+                <th scope="col" class="cell-check">
+                  <Tick
+                    label={t().events.selectLoaded}
+                    checked={allLoadedSelected()}
+                    onChange={(isOn) => choose(isOn ? list.items.map(idOf) : [])}
+                  />
+                </th>
+                <EventColumns />
+              </tr>
+            </thead>
+            <tbody>
+              <For each={list.items}>
+                {(event) => (
+                  <EventRow
+                    onFocus={() => {
+                      opened = event.event_id;
+                    }}
+                    event={event}
+                    selected={ids().has(event.event_id)}
+                    gone={list.gone.includes(event.event_id)}
+                    onSelect={() => toggle(event.event_id)}
+                  />
+                )}
+              </For>
+            </tbody>
+          </table>
+          <ListError list={list} onRetry={() => void again()} />
+          <Show when={list.loaded} fallback={<Skeleton lines={8} />}>
+            <Foot more={list.next !== undefined} ready={isReady()} onNear={() => void more()} />
+          </Show>
+        </div>
+      </Show>
+      <Show when={ids().size > 0}>
+        <fieldset class="line selection" aria-label={t().events.selection}>
+          <p>
+            {mine()?.all && props.total
+              ? t().events.selectedAll(countText(props.total))
+              : t().events.selected(number(ids().size))}
+          </p>
+          <Show when={allLoadedSelected() && list.next && !mine()?.all ? props.total : undefined}>
+            {(total) => (
+              <Button look="quiet" onPress={() => choose(ids(), true)}>
+                {t().events.selectAll(countText(total()))}
+              </Button>
+            )}
+          </Show>
+          <Button look="quiet" onPress={() => choose([])}>
+            {t().events.clearSelection}
+          </Button>
+          <Button
+            icon="send"
+            look="main"
+            needs="operator"
+            onPress={() => setRepublishing("selection")}
+          >
+            {t().events.republish}
+          </Button>
+        </fieldset>
+      </Show>
+      <Switch>
+        <Match when={republishing() === "selection"}>
+          <RepublishMany
+            events={mine()?.all ? everyOf(props.filter) : { event_ids: [...ids()] }}
+            count={mine()?.all ? props.total : { count: ids().size, capped: false }}
+            onDone={() => choose([])}
+            onClose={() => setRepublishing(undefined)}
+          />
+        </Match>
+        <Match when={list.items.find(({ event_id }) => event_id === republishing())}>
+          {(event) => (
+            <RepublishDialog event={event()} onClose={() => setRepublishing(undefined)} />
+          )}
+        </Match>
+      </Switch>
+    </>
+  );
+}
+
+const idOf = ({ event_id }: Event): string => event_id;
+
+/** Adds an end time, because the API refuses an empty filter as a likely mistake. */
+const everyOf = (filter: EventFilter): EventFilter => ({
+  ...filter,
+  to: filter.to ?? new Date(now()).toISOString(),
+});
+
+const NEAR_PIXELS = 600;
+
+/** Loads the next page when the end of the list is near, or when the button is pressed. */
+function Foot(props: { more: boolean; ready: boolean; onNear: () => void }): JSX.Element {
+  let foot!: HTMLParagraphElement;
+  const loadIfNear = () => {
+    const isNear = foot.getBoundingClientRect().top < innerHeight + NEAR_PIXELS;
+    if (props.ready && isNear) props.onNear();
+  };
+  // After a short page, the end may still be near.
+  createEffect(() => props.ready && requestAnimationFrame(loadIfNear));
+  addEventListener("scroll", loadIfNear, { passive: true });
+  onCleanup(() => removeEventListener("scroll", loadIfNear));
+  return (
+    <p ref={foot} class="list-foot">
+      <Show when={props.more} fallback={<span class="quiet small">{t().common.end}</span>}>
+        <Button busy={!props.ready} onPress={() => props.onNear()}>
+          {t().common.older}
+        </Button>
+      </Show>
+    </p>
+  );
+}
+
+/** Explains an empty list: nothing is unsent, nothing matches, or there are no events yet. */
+function NoEvents(props: { filter: EventFilter; onClear: () => void }): JSX.Element {
+  const words = () => t().events.empty;
+  const names = () => Object.keys(props.filter);
+  /** Set if the only condition is an unsent state. An empty list is then good news. */
+  const unsentState = () => {
+    const { state } = props.filter;
+    return names().length === 1 && state && state !== "sent" ? state : undefined;
+  };
+  return (
+    <Switch
+      fallback={
+        <Empty kind="nothing" title={words().nothingYet}>
+          <p>{words().sendOne}</p>
+        </Empty>
+      }
+    >
+      <Match when={unsentState()}>
+        {(state) => (
+          <Empty kind="good" title={words()[state()]}>
+            <p>{words().noAction}</p>
+          </Empty>
+        )}
+      </Match>
+      <Match when={names().length > 0}>
+        <Empty
+          kind="noMatch"
+          title={words().noMatch}
+          action={
+            <Button icon="close" look="main" onPress={props.onClear}>
+              {t().events.filters.clear}
+            </Button>
+          }
+        >
+          <p>{words().otherFilters}</p>
+        </Empty>
+      </Match>
+    </Switch>
+  );
+}
+
+/** Republishes a selection as a job on the server. */
+function RepublishMany(props: {
+  events: Extract<JobBody, { action: "event.republish" }>["events"];
+  count: { readonly count: number; readonly capped: boolean } | undefined;
+  onDone: () => void;
+  onClose: () => void;
+}): JSX.Element {
+  const [force, setForce] = createSignal(false);
+  const [rate, setRate] = createSignal<Rate>(10);
+  const words = () => t().events.many;
+  // Not reactive: the job gets the selection that the dialog was opened with.
+  const { events, count } = props;
+  const text = () => (count ? countText(count) : "");
+  return (
+    <ActionDialog
+      title={words().title(text())}
+      submit={words().submit(text())}
+      icon="send"
+      needs="operator"
+      onClose={props.onClose}
+      act={async (reason, once) => {
+        const how = { force: force(), reason, rate_per_second: rate() };
+        const toast = await startJob({ action: "event.republish", events, ...how }, once);
+        props.onDone();
+        return toast;
+      }}
+    >
+      <p>{words().body}</p>
+      <Checkbox checked={force()} hint={words().forceHint} onChange={setForce}>
+        {words().force}
+      </Checkbox>
+      <RateField count={count?.count} value={rate()} onChange={setRate} />
+    </ActionDialog>
+  );
+}

@@ -1,0 +1,292 @@
+import { useLocation, useNavigate } from "@solidjs/router";
+import type { Found } from "@todoke/api/contract";
+import {
+  createEffect,
+  createMemo,
+  createSignal,
+  createUniqueId,
+  For,
+  type JSX,
+  Show,
+} from "solid-js";
+import { api, ask, until } from "../../api/client.ts";
+import { createPolled } from "../../api/live.ts";
+import { createSteps } from "../../api/steps.ts";
+import {
+  Button,
+  Empty,
+  EventLink,
+  Id,
+  Loaded,
+  More,
+  Panel,
+  ProblemNote,
+} from "../../elements/elements.tsx";
+import { ExportButton } from "../../elements/export.tsx";
+import { PageHead } from "../../frame/frame.tsx";
+import { DeadLetterTable } from "../../rows/dead-letter-table.tsx";
+import { csvColumns, EventColumns, EventRow } from "../../rows/event-row.tsx";
+import { createRowKeys } from "../../state/keyboard.ts";
+import { has } from "../../state/session.ts";
+import { countText, fullMoment, number, t } from "../../text/text.ts";
+
+export function SearchPage(): JSX.Element {
+  const route = useLocation();
+  // During navigation away, the location is already that of the next page.
+  const query = createMemo<URLSearchParams>(
+    (before) => (route.pathname === "/search" ? new URLSearchParams(route.search) : before),
+    new URLSearchParams(),
+  );
+  const text = () => query().get("text")?.trim() ?? "";
+  return (
+    <>
+      <PageHead
+        manual
+        title={t().frame.search}
+        beside={
+          <span class="quiet">
+            <Id whole text={text()} />
+          </span>
+        }
+      />
+      <Show keyed when={text()} fallback={<Empty kind="noMatch" title={t().frame.searchFor} />}>
+        {(sought) => <LookUp text={sought} opensExact={!query().has("all")} />}
+      </Show>
+    </>
+  );
+}
+
+function LookUp(props: { text: string; opensExact: boolean }): JSX.Element {
+  const navigate = useNavigate();
+  const found = createPolled(
+    // A unique name, so that the result of an earlier search is never shown.
+    `search ${createUniqueId()}`,
+    (signal) => ask(api.search.$get({ query: { text: props.text } }, until(signal))),
+    "once",
+  );
+  const opensEvent = () => props.opensExact && found.data?.exact;
+  createEffect(() => {
+    if (opensEvent()) navigate(`/events/${encodeURIComponent(props.text)}`, { replace: true });
+  });
+  createRowKeys();
+  return (
+    <Loaded of={found}>
+      {(known) => (
+        // Keyed by the time of the answer: a refresh repeats the whole search.
+        <Show keyed when={!opensEvent() && found.at}>
+          <Results text={props.text} found={known()} />
+        </Show>
+      )}
+    </Loaded>
+  );
+}
+
+/** Keeps the first of each id, so that later hits never move a row that is already shown. */
+function distinct<Item>(items: readonly Item[], idOf: (item: Item) => string): Item[] {
+  return [...Map.groupBy(items, idOf).values()].flatMap((same) => same.slice(0, 1));
+}
+
+/** Shows the hits of the lookup at once, and adds those of the two searches as they arrive. */
+function Results(props: { text: string; found: Found }): JSX.Element {
+  const words = () => t().search;
+  const { text } = props;
+  const inEvents = createSteps((cursor, signal) =>
+    ask(api.search.events.$get({ query: { text, cursor } }, until(signal))),
+  );
+  const inDeadLetters = createSteps((cursor, signal) =>
+    ask(api.search["dead-letters"].$get({ query: { text, cursor } }, until(signal))),
+  );
+  // Only the progress bar needs the count, so it must not delay the first hits.
+  const hasBegun = createMemo(() => inEvents.answers().length > 0);
+  const eventCount = createMemo(() =>
+    hasBegun()
+      ? createPolled(
+          "events to search",
+          (signal) => ask(api["event-count"].$get({ query: {} }, until(signal))),
+          "once",
+        )
+      : undefined,
+  );
+  const events = createMemo(() =>
+    distinct(
+      [...props.found.events, ...inEvents.answers().flatMap(({ items }) => items)],
+      ({ event_id }) => event_id,
+    ),
+  );
+  const deadLetters = createMemo(() =>
+    distinct(
+      [
+        ...props.found.letters,
+        ...props.found.closed_letters,
+        ...inDeadLetters.answers().flatMap(({ items }) => items),
+      ],
+      ({ message_id }) => message_id,
+    ),
+  );
+
+  const searches = [inEvents, inDeadLetters];
+  const isDone = () => searches.every(({ state }) => state() === "done");
+  const isPaused = () => searches.some(({ state }) => state() === "paused");
+  const resume = () => {
+    for (const search of searches) search.resume();
+  };
+  const scannedEvents = () => inEvents.answers().at(-1)?.scanned ?? 0;
+  const scannedDeadLetters = () => inDeadLetters.answers().at(-1)?.scanned ?? 0;
+  /** Undefined while unknown, and for more events than one step counts. */
+  const rowsToSearch = () => {
+    const counted = eventCount()?.data;
+    return counted?.capped === false
+      ? counted.count + (inDeadLetters.answers()[0]?.total ?? 0)
+      : undefined;
+  };
+  const isEmpty = () => events().length + deadLetters().length + props.found.expired.length === 0;
+  const queue = () => {
+    const { waiting } = props.found;
+    if (waiting === undefined) return words().queueUnknown;
+    return waiting === 0 ? words().queueEmpty : words().waiting(number(waiting));
+  };
+  return (
+    <>
+      <div class="search-progress">
+        <p class="line quiet" role="status" aria-busy={!isDone() && !isPaused()}>
+          <Show
+            when={!isDone()}
+            fallback={words().done(number(scannedEvents()), number(scannedDeadLetters()))}
+          >
+            {words().progress(number(scannedEvents()), number(scannedDeadLetters()))}
+            <Show when={rowsToSearch()}>
+              {(max) => (
+                <progress
+                  aria-label={t().frame.search}
+                  max={max()}
+                  value={scannedEvents() + scannedDeadLetters()}
+                />
+              )}
+            </Show>
+          </Show>
+        </p>
+        <Show when={!isDone() || !isEmpty()}>
+          <p class="quiet">{queue()}</p>
+        </Show>
+        <Show when={!has("operator")}>
+          <p class="quiet">{words().idsOnly}</p>
+        </Show>
+      </div>
+      <Show when={isPaused()}>
+        <Show
+          when={inEvents.error() ?? inDeadLetters.error()}
+          fallback={
+            <p>
+              <Button onPress={resume}>{words().more}</Button>
+            </p>
+          }
+        >
+          {(error) => <ProblemNote error={error()} onRetry={resume} />}
+        </Show>
+      </Show>
+      <Show when={isDone() && isEmpty()}>
+        <Empty
+          kind="noMatch"
+          title={props.found.waiting ? words().notRecordedYet : words().nothing}
+        >
+          <p>{queue()}</p>
+          <p>{words().scope}</p>
+        </Empty>
+      </Show>
+      <For each={props.found.expired}>
+        {(receipt) => (
+          <p class="panel row">
+            <EventLink whole id={receipt.event_id} />{" "}
+            {words().expired(
+              receipt.recorded_at ? fullMoment(receipt.recorded_at) : t().common.unknown,
+            )}
+          </p>
+        )}
+      </For>
+      <Hits
+        title={t().frame.places.events}
+        items={events()}
+        complete={inEvents.state() === "done"}
+        exportButton={() => (
+          <ExportButton
+            name="found-events"
+            columns={csvColumns}
+            load={async () => ({ items: events() })}
+          />
+        )}
+      >
+        {(shown) => (
+          <div class="events">
+            <table>
+              <caption class="unseen">{t().frame.places.events}</caption>
+              <thead>
+                <tr>
+                  <td class="cell-check" />
+                  <EventColumns />
+                </tr>
+              </thead>
+              <tbody>
+                <For each={shown()}>
+                  {(event) => <EventRow event={event} selected={false} gone={false} />}
+                </For>
+              </tbody>
+            </table>
+          </div>
+        )}
+      </Hits>
+      <Hits
+        title={words().deadLetters}
+        items={deadLetters()}
+        complete={inDeadLetters.state() === "done"}
+        exportButton={() => (
+          <ExportButton
+            name="found-dead-letters"
+            columns={[
+              "message_id",
+              "kind",
+              "status",
+              "event_id",
+              "event_type",
+              "subscriber",
+              "reason",
+              "detail",
+              "failed_at",
+            ]}
+            load={async () => ({ items: deadLetters() })}
+          />
+        )}
+      >
+        {(shown) => <DeadLetterTable letters={shown()} />}
+      </Hits>
+    </>
+  );
+}
+
+const ROWS_AT_ONCE = 50;
+
+/** One kind of hit. The total is exact, and the export is offered, once its search is complete. */
+function Hits<Item>(props: {
+  title: string;
+  items: readonly Item[];
+  complete: boolean;
+  exportButton: () => JSX.Element;
+  children: (shown: () => Item[]) => JSX.Element;
+}): JSX.Element {
+  const [limit, setLimit] = createSignal(ROWS_AT_ONCE);
+  const total = () => countText({ count: props.items.length, capped: !props.complete });
+  return (
+    <Show when={props.items.length > 0}>
+      <Panel
+        flush
+        title={props.title}
+        note={t().common.total(total())}
+        actions={props.complete && props.exportButton()}
+      >
+        {props.children(() => props.items.slice(0, limit()))}
+        <Show when={props.items.length > limit()}>
+          <More more onMore={() => setLimit(limit() + ROWS_AT_ONCE)} />
+        </Show>
+      </Panel>
+    </Show>
+  );
+}

@@ -1,0 +1,182 @@
+import type { Delivery, EventDetail, Step } from "@todoke/api/contract";
+import { For, type JSX, Show } from "solid-js";
+import { api, ask, now, until } from "../../api/client.ts";
+import { createPolled } from "../../api/live.ts";
+import { Icon, type IconName, Moment, ProblemNote } from "../../elements/elements.tsx";
+import { deadLetterPath } from "../../rows/dead-letter-table.tsx";
+import { number, t } from "../../text/text.ts";
+import { JobLink } from "../activity/jobs.tsx";
+
+/** One event from the event queue to each subscriber, and then its expiry. */
+export function Timeline(props: { detail: EventDetail }): JSX.Element {
+  const steps = () => props.detail.timeline;
+  const wasSent = () => !props.detail.event || steps().some(({ kind }) => kind === "sent");
+  return (
+    <ol class="timeline">
+      <For each={steps().filter(({ kind }) => kind !== "expires")}>
+        {(step) => <StepItem step={step} />}
+      </For>
+      <Show when={wasSent()}>
+        <Deliveries eventId={props.detail.event_id} />
+      </Show>
+      <Show when={steps().find(({ kind }) => kind === "expires")}>
+        {(step) => <StepItem step={step()} />}
+      </Show>
+    </ol>
+  );
+}
+
+const deliveryTones: Readonly<Record<Delivery["state"], StepView["tone"]>> = {
+  handled: "good",
+  handling: "accent",
+  failed: "warn",
+  undelivered: "bad",
+  not_seen: "idle",
+  untracked: "idle",
+};
+
+/** A request of its own, so that the rest of the page works while SNS is unavailable. */
+function Deliveries(props: { eventId: string }): JSX.Element {
+  const words = () => t().event;
+  const param = { event_id: encodeURIComponent(props.eventId) };
+  const deliveries = createPolled(`deliveries ${props.eventId}`, (signal) =>
+    ask(api.events[":event_id"].deliveries.$get({ param }, until(signal))),
+  );
+  return (
+    <>
+      <For each={deliveries.data?.items}>
+        {(delivery) => (
+          <Item
+            icon="subscribers"
+            tone={deliveryTones[delivery.state]}
+            title={words().delivery[delivery.state](delivery.subscriber)}
+            note={words().deliveryNote[delivery.state]}
+            at={delivery.at}
+            error={delivery.detail}
+          >
+            <Show when={delivery.message_id}>
+              {(id) => (
+                <a class="small" href={deadLetterPath(id())}>
+                  {words().openUndelivered}
+                </a>
+              )}
+            </Show>
+          </Item>
+        )}
+      </For>
+      <Show when={deliveries.data?.items.length === 0}>
+        <Item icon="subscribers" tone="idle" title={words().noSubscribers} />
+      </Show>
+      <Show when={deliveries.error}>
+        <Item icon="subscribers" tone="warn" title={t().frame.places.subscribers}>
+          <ProblemNote error={deliveries.error} onRetry={() => void deliveries.ask()} />
+        </Item>
+      </Show>
+    </>
+  );
+}
+
+interface StepView {
+  readonly icon: IconName;
+  readonly tone: "idle" | "good" | "warn" | "bad" | "accent";
+  readonly title: string;
+  readonly note?: string | undefined;
+}
+
+function describeStep(step: Step, isAhead: boolean): StepView {
+  const words = t().event.steps;
+  switch (step.kind) {
+    case "received": {
+      const times = step.receive_count ?? 1;
+      const note = [
+        step.envelope !== "plain" && step.envelope,
+        times > 1 && words.receives(number(times)),
+      ];
+      return {
+        icon: "letters",
+        tone: "idle",
+        title: words.received,
+        note: note.filter(Boolean).join(" · "),
+      };
+    }
+    case "recorded":
+      return { icon: "check", tone: "good", title: words.recorded };
+    case "sent": {
+      const title = words.sent(step.sent_by && t().common.sentBy[step.sent_by]);
+      return { icon: "send", tone: "good", title, note: words.attempts(step.attempts ?? 1) };
+    }
+    case "parked":
+      return {
+        icon: "pause",
+        tone: "bad",
+        title: words.stopped,
+        note: words.attempts(step.attempts ?? 0),
+      };
+    case "due": {
+      const note = step.attempts ? words.attempts(step.attempts) : undefined;
+      return isAhead
+        ? { icon: "clock", tone: "idle", title: words.due, note }
+        : { icon: "clock", tone: "warn", title: words.wasDue, note };
+    }
+    case "action": {
+      const note = step.reason ? `${step.actor}: ${step.reason}` : step.actor;
+      return { icon: "person", tone: "accent", title: t().activity.actionOf(step.action), note };
+    }
+    case "expires":
+      return { icon: "clock", tone: "idle", title: isAhead ? words.expires : words.expired };
+  }
+}
+
+function StepItem(props: { step: Step }): JSX.Element {
+  const isAhead = () =>
+    ["due", "expires"].includes(props.step.kind) && Date.parse(props.step.at ?? "") > now();
+  const error = () => ("last_error" in props.step ? props.step.last_error : undefined);
+  const job = () => (props.step.kind === "action" ? props.step.job_id : undefined);
+  return (
+    <Item
+      {...describeStep(props.step, isAhead())}
+      at={props.step.at}
+      ahead={isAhead()}
+      error={error()}
+    >
+      <Show when={job()}>{(id) => <JobLink id={id()}>{t().event.steps.ofMany}</JobLink>}</Show>
+    </Item>
+  );
+}
+
+function Item(
+  props: StepView & {
+    at?: string | undefined;
+    ahead?: boolean;
+    error?: string | undefined;
+    children?: JSX.Element;
+  },
+): JSX.Element {
+  return (
+    <li class={`step tone-${props.tone}`} classList={{ ahead: props.ahead }}>
+      <span class="step-mark">
+        <Icon name={props.icon} size={14} />
+      </span>
+      <div>
+        <p>
+          <strong>{props.title}</strong>
+        </p>
+        <Show when={props.note}>
+          <p class="small quiet">{props.note}</p>
+        </Show>
+        {props.children}
+        <Show when={props.error}>{(text) => <p class="error">{text()}</p>}</Show>
+      </div>
+      <Show when={props.at}>
+        {(at) => (
+          <div class="step-time">
+            <Moment at={at()} />
+            <span class="quiet small">
+              <Moment at={at()} as="relative" />
+            </span>
+          </div>
+        )}
+      </Show>
+    </li>
+  );
+}

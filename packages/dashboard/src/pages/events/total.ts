@@ -1,0 +1,38 @@
+import type { EventFilter } from "@todoke/api/contract";
+import { createMemo } from "solid-js";
+import { api, ask, until } from "../../api/client.ts";
+import { createPolled } from "../../api/live.ts";
+import { createSteps } from "../../api/steps.ts";
+import { writeFilter } from "./filter.ts";
+
+/** A count of several steps is expensive, so it is repeated only this often. */
+const RECOUNT_MILLISECONDS = 300_000;
+
+/** The exact number of events that match a filter. It is capped until the last step has answered. */
+export function createTotal(filter: EventFilter) {
+  const { state, event_type, from, to } = filter;
+  const readsRows = event_type || (state && (from || to));
+  const step = (cursor: string | undefined, signal: AbortSignal) =>
+    ask(api["event-count"].$get({ query: { ...filter, cursor } }, until(signal)));
+  let latest: (Awaited<ReturnType<typeof step>> & { readonly at: number }) | undefined;
+  const first = createPolled(
+    `count ${writeFilter(filter)}`,
+    async (signal) => {
+      if (!latest?.capped || Date.now() - latest.at > RECOUNT_MILLISECONDS) {
+        latest = { ...(await step(undefined, signal)), at: Date.now() };
+      }
+      return { ...latest };
+    },
+    readsRows ? "once" : 10,
+  );
+  const rest = createMemo(() => {
+    // Reading `at` starts the steps again after each recount.
+    const start = first.data?.at && first.data.next_cursor;
+    return start ? createSteps((cursor, signal) => step(cursor ?? start, signal)) : undefined;
+  });
+  return {
+    count: () => rest()?.answers().at(-1) ?? first.data,
+    isPaused: () => rest()?.state() === "paused",
+    resume: () => rest()?.resume(),
+  };
+}

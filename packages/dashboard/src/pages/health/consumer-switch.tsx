@@ -1,0 +1,40 @@
+import { createSignal, type JSX, Show } from "solid-js";
+import { api, ask } from "../../api/client.ts";
+import { Button } from "../../elements/elements.tsx";
+import { ActionDialog } from "../../forms/form.tsx";
+import { t } from "../../text/text.ts";
+
+/** The button that pauses or resumes the consumer, with its dialog. */
+export function ConsumerSwitch(props: { action: "pause" | "resume" }): JSX.Element {
+  // The dialog keeps its action, even if a colleague changes the state meanwhile.
+  const [chosen, setChosen] = createSignal<"pause" | "resume">();
+  const words = () => t().consumer[chosen() ?? props.action];
+  return (
+    <>
+      <Button
+        needs="operator"
+        icon={props.action === "pause" ? "pause" : "play"}
+        onPress={() => setChosen(props.action)}
+      >
+        {words().title}
+      </Button>
+      <Show when={chosen()} keyed>
+        {(action) => (
+          <ActionDialog
+            title={words().title}
+            submit={words().submit}
+            placeholder={words().placeholder}
+            needs="operator"
+            onClose={() => setChosen(undefined)}
+            act={async (reason, once) => {
+              await ask(api.consumer[action].$post({ json: { reason }, ...once }));
+              return { tone: "good", text: words().done };
+            }}
+          >
+            <p>{words().body}</p>
+          </ActionDialog>
+        )}
+      </Show>
+    </>
+  );
+}

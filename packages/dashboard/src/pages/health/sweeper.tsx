@@ -1,0 +1,354 @@
+import type { Pause, Sweeper, SweepRun } from "@todoke/api/contract";
+import { createSignal, For, type JSX, Match, Show, Switch } from "solid-js";
+import { api, ask, now, until } from "../../api/client.ts";
+import { createList, createPolled } from "../../api/live.ts";
+import {
+  Button,
+  Empty,
+  Fact,
+  Facts,
+  Figure,
+  Figures,
+  ListError,
+  Loaded,
+  Moment,
+  More,
+  Panel,
+  Pill,
+  Table,
+  type Tone,
+} from "../../elements/elements.tsx";
+import { ExportButton } from "../../elements/export.tsx";
+import { ActionDialog, Dialog, TextField } from "../../forms/form.tsx";
+import { PageHead } from "../../frame/frame.tsx";
+import { overview } from "../../state/session.ts";
+import { duration, fromField, milliseconds, number, t, zoneName } from "../../text/text.ts";
+
+const tones: Readonly<Record<Sweeper["state"], Tone>> = {
+  on_schedule: "good",
+  late: "bad",
+  failing: "bad",
+  paused: "warn",
+  never_ran: "idle",
+};
+
+/** The sweeper's status, its runs, and the buttons to run, pause and resume it. */
+export function SweeperPage(): JSX.Element {
+  const sweeper = () => overview.data?.sweeper;
+  const [open, setOpen] = createSignal<"run" | "dryRun" | "pause" | "resume">();
+  const close = () => setOpen(undefined);
+  const words = () => t().sweeper;
+  const pause = () => sweeper()?.pause;
+  return (
+    <>
+      <PageHead
+        title={words().title}
+        beside={
+          <Show when={sweeper()?.state}>
+            {(state) => <Pill tone={tones[state()]}>{words().states[state()]}</Pill>}
+          </Show>
+        }
+        actions={
+          <>
+            <Button needs="operator" onPress={() => setOpen("dryRun")}>
+              {words().dryRun.button}
+            </Button>
+            <Button
+              needs="operator"
+              icon={pause() ? "play" : "pause"}
+              look={pause() ? "main" : "plain"}
+              onPress={() => setOpen(pause() ? "resume" : "pause")}
+            >
+              {pause() ? words().resume.submit : words().pause.submit}
+            </Button>
+            <Button needs="operator" icon="sweeper" onPress={() => setOpen("run")}>
+              {words().run.submit}
+            </Button>
+          </>
+        }
+      />
+      <Loaded of={overview}>{(known) => <Status sweeper={known().sweeper} />}</Loaded>
+      <Runs />
+      <Switch>
+        <Match when={open() === "dryRun"}>
+          <DryRunDialog onClose={close} />
+        </Match>
+        <Match when={open() === "pause"}>
+          <PauseDialog onClose={close} />
+        </Match>
+        <Match when={open() === "resume"}>
+          <ActionDialog
+            title={words().resume.title}
+            submit={words().resume.submit}
+            placeholder={words().resume.placeholder}
+            needs="operator"
+            onClose={close}
+            act={async (reason, once) => {
+              await ask(api.sweeper.resume.$post({ json: { reason }, ...once }));
+              return { tone: "good", text: words().resume.done };
+            }}
+          >
+            <p>{words().resume.body}</p>
+          </ActionDialog>
+        </Match>
+        <Match when={open() === "run"}>
+          <ActionDialog
+            title={words().run.title}
+            submit={words().run.submit}
+            placeholder={words().run.placeholder}
+            needs="operator"
+            onClose={close}
+            act={async (reason, once) => {
+              const run = await ask(api.sweeper.run.$post({ json: { reason }, ...once }));
+              const text = words().run.done(number(run.sent), number(run.remaining));
+              return { tone: run.failed > 0 || run.status !== "done" ? "warn" : "good", text };
+            }}
+          >
+            <p>{words().run.body}</p>
+          </ActionDialog>
+        </Match>
+      </Switch>
+    </>
+  );
+}
+
+function Status(props: { sweeper: Sweeper }): JSX.Element {
+  const words = () => t().sweeper.figures;
+  const last = () => props.sweeper.last_run;
+  const next = () => Date.parse(props.sweeper.next_run_at ?? "") - now();
+  return (
+    <>
+      <p class="quiet">
+        {t().sweeper.what(
+          duration(props.sweeper.interval_seconds),
+          number(props.sweeper.max_attempts),
+        )}
+      </p>
+      <Show when={props.sweeper.pause}>{(pause) => <Paused pause={pause()} />}</Show>
+      <Figures label={words().label}>
+        <Figure name={words().last}>
+          <Moment at={last()?.started_at} as="relative" />
+        </Figure>
+        <Figure name={words().next}>
+          <Switch fallback={<Moment at={props.sweeper.next_run_at} as="relative" />}>
+            <Match when={props.sweeper.pause}>{words().whilePaused}</Match>
+            <Match when={next() < 1_000}>{words().soon}</Match>
+          </Switch>
+        </Figure>
+        <Figure name={words().missed} tone={props.sweeper.missed_runs > 1 ? "bad" : undefined}>
+          {number(props.sweeper.missed_runs)}
+        </Figure>
+        <Figure name={words().left}>{number(last()?.remaining ?? 0)}</Figure>
+      </Figures>
+    </>
+  );
+}
+
+function Paused(props: { pause: Pause }): JSX.Element {
+  return (
+    <p class="caution">
+      {t().frame.paused(props.pause.by, props.pause.reason)}{" "}
+      <Show when={props.pause.until}>
+        {(end) => (
+          <>
+            {t().sweeper.pausedUntil} <Moment at={end()} as="relative" />
+          </>
+        )}
+      </Show>
+    </p>
+  );
+}
+
+const counts = ["scanned", "sent", "failed", "parked", "remaining"] as const;
+const columns = ["started_at", "status", ...counts, "duration_ms"] as const;
+type Row = SweepRun | { readonly idle: readonly SweepRun[] };
+
+/** Merges consecutive idle runs into one row, so that the others stand out. */
+function mergeIdleRuns(runs: readonly SweepRun[]): readonly Row[] {
+  const rows: (SweepRun | { idle: SweepRun[] })[] = [];
+  for (const run of runs) {
+    const last = rows.at(-1);
+    const isIdle = run.status === "done" && run.scanned === 0 && run.trigger === "schedule";
+    if (!isIdle) rows.push(run);
+    else if (last && "idle" in last) last.idle.push(run);
+    else rows.push({ idle: [run] });
+  }
+  return rows;
+}
+
+function Runs(): JSX.Element {
+  const words = () => t().sweeper.runs;
+  const {
+    list,
+    more,
+    ask: again,
+  } = createList<SweepRun>(
+    "runs",
+    (cursor, signal) => ask(api.sweeper.runs.$get({ query: { cursor } }, until(signal))),
+    ({ id }) => id,
+    { prepends: true },
+  );
+  // Counting reads 30 days of runs, so it has its own, slower poll.
+  const counted = createPolled(
+    "run count",
+    (signal) => ask(api.sweeper["run-count"].$get({}, until(signal))),
+    60,
+  );
+  const total = () => (list.next === undefined ? list.items.length : counted.data?.count);
+  /** In an outage every run has the same error. Only the newest shows it. */
+  const firstWith = (error: string | undefined) => list.items.find((run) => run.error === error);
+  return (
+    <Panel
+      title={words().title}
+      flush
+      note={total() && t().common.total(number(total() ?? 0))}
+      actions={
+        <ExportButton
+          name="sweeper-runs"
+          columns={[...columns, "trigger", "error"]}
+          load={(cursor, signal) =>
+            ask(api.sweeper.runs.$get({ query: { cursor, limit: 200 } }, until(signal)))
+          }
+        />
+      }
+    >
+      <ListError list={list} onRetry={() => void again()} />
+      <Show
+        when={list.items.length > 0}
+        fallback={
+          <Show when={list.loaded}>
+            <Empty kind="nothing" title={words().none} />
+          </Show>
+        }
+      >
+        <Table label={words().title} columns={columns.map((name) => words()[name])} texts={2}>
+          <For each={mergeIdleRuns(list.items)}>
+            {(row) =>
+              "idle" in row ? (
+                <IdleRow runs={row.idle} />
+              ) : (
+                <RunRow run={row} isFirst={firstWith(row.error) === row} />
+              )
+            }
+          </For>
+        </Table>
+        <More more={list.next !== undefined} busy={list.loading} onMore={() => void more()} />
+      </Show>
+    </Panel>
+  );
+}
+
+function IdleRow(props: { runs: readonly SweepRun[] }): JSX.Element {
+  return (
+    <tr class="quiet">
+      <th scope="row">
+        <Moment at={props.runs[0]?.started_at} />
+      </th>
+      <td colspan={counts.length + 2}>{t().sweeper.runs.idle(number(props.runs.length))}</td>
+    </tr>
+  );
+}
+
+const runTones: Readonly<Record<SweepRun["status"] | "killed", Tone>> = {
+  done: "good",
+  out_of_time: "warn",
+  topic_fault: "bad",
+  paused: "warn",
+  failed: "bad",
+  running: "calm",
+  killed: "bad",
+};
+
+/** Longer than the sweeper function's timeout. */
+const KILLED_MILLISECONDS = 120_000;
+
+function RunRow(props: { run: SweepRun; isFirst: boolean }): JSX.Element {
+  const status = () => {
+    const { status: stored, started_at } = props.run;
+    return stored === "running" && now() - Date.parse(started_at) > KILLED_MILLISECONDS
+      ? "killed"
+      : stored;
+  };
+  return (
+    <>
+      <tr>
+        <th scope="row">
+          <Moment at={props.run.started_at} />{" "}
+          <Show when={props.run.trigger === "operator"}>
+            <span class="quiet small">{t().sweeper.runs.manual}</span>
+          </Show>
+        </th>
+        <td>
+          <Pill tone={runTones[status()]} title={t().sweeper.means[status()]}>
+            {t().sweeper.status[status()]}
+          </Pill>
+        </td>
+        <For each={counts}>{(name) => <td class="number">{number(props.run[name])}</td>}</For>
+        <td class="number">{milliseconds(props.run.duration_ms)}</td>
+      </tr>
+      <Show when={props.isFirst && props.run.error}>
+        {(error) => (
+          <tr>
+            <td colspan={counts.length + 3}>
+              <p class="error">{error()}</p>
+            </td>
+          </tr>
+        )}
+      </Show>
+    </>
+  );
+}
+
+function DryRunDialog(props: { onClose: () => void }): JSX.Element {
+  const words = () => t().sweeper.dryRun;
+  const found = createPolled(
+    `dry run ${crypto.randomUUID()}`,
+    () => ask(api.sweeper.run.$post({ json: { dry_run: true }, header: {} })),
+    "once",
+  );
+  return (
+    <Dialog title={words().title} onClose={props.onClose}>
+      <p>{words().body}</p>
+      <Loaded of={found}>
+        {(run) => (
+          <Facts>
+            <Fact name={words().due}>{number(run().scanned)}</Fact>
+            <Fact name={words().oldest}>
+              {run().oldest_pending_seconds > 0
+                ? duration(run().oldest_pending_seconds)
+                : t().common.none}
+            </Fact>
+          </Facts>
+        )}
+      </Loaded>
+    </Dialog>
+  );
+}
+
+/** The pause can have an end time, so that the operator need not be awake to resume. */
+function PauseDialog(props: { onClose: () => void }): JSX.Element {
+  const words = () => t().sweeper.pause;
+  const [end, setEnd] = createSignal<string>();
+  return (
+    <ActionDialog
+      title={words().title}
+      submit={words().submit}
+      placeholder={words().placeholder}
+      needs="operator"
+      onClose={props.onClose}
+      act={async (reason, once) => {
+        await ask(api.sweeper.pause.$post({ json: { reason, until: end() }, ...once }));
+        return { tone: "good", text: words().done };
+      }}
+    >
+      <p>{words().body}</p>
+      <TextField
+        label={words().until}
+        hint={words().untilHint(zoneName())}
+        type="datetime-local"
+        value=""
+        onInput={(value) => setEnd(fromField(value))}
+      />
+    </ActionDialog>
+  );
+}

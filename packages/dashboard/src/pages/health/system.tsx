@@ -1,0 +1,164 @@
+import type { Check, Deploy } from "@todoke/api/contract";
+import { For, type JSX, Show } from "solid-js";
+import { aheadMilliseconds, api, ask, until } from "../../api/client.ts";
+import { createPolled } from "../../api/live.ts";
+import {
+  Button,
+  Fact,
+  Facts,
+  Finding,
+  Icon,
+  Loaded,
+  Moment,
+  Panel,
+  type Tone,
+} from "../../elements/elements.tsx";
+import { PageHead } from "../../frame/frame.tsx";
+import { me, overview } from "../../state/session.ts";
+import { duration, number, t } from "../../text/text.ts";
+import { ConsumerSwitch } from "./consumer-switch.tsx";
+
+/** In the order of the list. */
+const tones = {
+  failure: "bad",
+  warning: "warn",
+  unknown: "idle",
+  note: "calm",
+  ok: "good",
+} as const satisfies Record<Check["result"], Tone>;
+const order = Object.keys(tones);
+
+/** Checks of the deployed system, the consumer with its deploys, and the version. */
+export function SystemPage(): JSX.Element {
+  const checks = createPolled(
+    "checks",
+    (signal) => ask(api.system.checks.$get({}, until(signal))),
+    60,
+  );
+  return (
+    <>
+      <PageHead
+        title={t().frame.places.system}
+        actions={
+          <Button busy={checks.asking} onPress={() => void checks.ask()}>
+            {t().system.again}
+          </Button>
+        }
+      />
+      <Loaded of={checks}>
+        {(known) => (
+          <ul class="panel findings" aria-label={t().system.checks}>
+            <For
+              each={known().checks.toSorted(
+                (a, b) => order.indexOf(a.result) - order.indexOf(b.result),
+              )}
+            >
+              {(check) => <CheckItem check={check} />}
+            </For>
+          </ul>
+        )}
+      </Loaded>
+      <ConsumerPanel deploys={checks.data?.deploys ?? []} />
+      <Environment version={checks.data?.version} />
+    </>
+  );
+}
+
+function CheckItem(props: { check: Check }): JSX.Element {
+  const words = () => t().system.of[props.check.id];
+  const isWrong = () => ["warning", "failure"].includes(props.check.result);
+  const shown = (name: string, value: string | number) => {
+    if (typeof value === "string") return t().system.values[value] ?? value;
+    if (!name.endsWith("_seconds")) return number(value);
+    return `${value < 0 ? "−" : ""}${duration(Math.abs(value))}`;
+  };
+  return (
+    <Finding
+      tone={tones[props.check.result]}
+      standing={t().system.results[props.check.result]}
+      title={words().title}
+    >
+      <p>{props.check.result === "note" ? words().note : words().why}</p>
+      <dl class="line evidence">
+        <For each={Object.entries(props.check.facts)}>
+          {([name, value]) => (
+            <Fact name={t().system.facts[name] ?? name}>{shown(name, value)}</Fact>
+          )}
+        </For>
+      </dl>
+      <Show when={isWrong()}>
+        <p class="remedy">
+          <strong>{t().system.remedy}</strong> {words().remedy}
+        </p>
+      </Show>
+      <Show when={props.check.result === "unknown"}>
+        <p class="remedy">{t().system.noAnswer}</p>
+      </Show>
+    </Finding>
+  );
+}
+
+function ConsumerPanel(props: { deploys: readonly Deploy[] }): JSX.Element {
+  return (
+    <Show when={overview.data?.consumer?.state}>
+      {(state) => (
+        <Panel
+          title={t().consumer.states[state()]}
+          actions={
+            <ConsumerSwitch
+              action={state() === "paused" || state() === "pausing" ? "resume" : "pause"}
+            />
+          }
+        >
+          <Facts>
+            <For each={props.deploys}>
+              {(deploy) => (
+                <Fact name={t().consumer.deployed}>
+                  <Moment at={deploy.at} /> <code>{deploy.code_sha256.slice(0, 8)}</code>
+                </Fact>
+              )}
+            </For>
+          </Facts>
+        </Panel>
+      )}
+    </Show>
+  );
+}
+
+function Environment(props: { version: string | undefined }): JSX.Element {
+  const words = () => t().system.environment;
+  const ahead = () => aheadMilliseconds() / 1_000;
+  return (
+    <Panel
+      title={words().title}
+      actions={
+        <a
+          class="button button-quiet button-small"
+          href="/api/openapi.json"
+          target="_blank"
+          rel="noopener external"
+        >
+          OpenAPI <Icon name="external" size={13} />
+        </a>
+      }
+    >
+      <Show when={me.data}>
+        {(known) => (
+          <Facts>
+            <Fact name={words().stage}>{known().stage}</Fact>
+            <Fact name={words().version}>{props.version}</Fact>
+            <Fact name={words().you}>
+              {t().frame.signedIn(known().name, t().common.roles[known().role])}
+            </Fact>
+            <Fact name={words().authentication}>{words().modes[known().authentication]}</Fact>
+            <Fact name={words().clock}>
+              {ahead() === 0
+                ? words().agrees
+                : words().differs(duration(Math.abs(ahead())), ahead() > 0)}
+            </Fact>
+          </Facts>
+        )}
+      </Show>
+    </Panel>
+  );
+}

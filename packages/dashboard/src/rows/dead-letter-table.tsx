@@ -1,0 +1,104 @@
+import type { DeadLetter } from "@todoke/api/contract";
+import { For, type JSX, Show } from "solid-js";
+import { Id, Moment, Pill, type Tone } from "../elements/elements.tsx";
+import { Tick } from "../forms/form.tsx";
+import { t } from "../text/text.ts";
+
+export const deadLetterPath = (id: string): string => `/dead-letters/${encodeURIComponent(id)}`;
+
+const reasonTexts = (reason: string) =>
+  t().deadLetters.reasons[reason] ?? t().deadLetters.undeliveredReasons[reason];
+
+export const reasonTitle = (reason: string): string => reasonTexts(reason)?.title ?? reason;
+
+/** What a reason means and what to do. The texts mark code with backticks, as in the docs. */
+export function Advice(props: { reason: string; error: string | undefined }): JSX.Element {
+  const text = () => {
+    if (props.error?.startsWith("SNS subscription is not confirmed"))
+      return t().deadLetters.unconfirmed;
+    const texts = reasonTexts(props.reason);
+    return texts ? `${texts.means} ${texts.action}` : "";
+  };
+  return (
+    <p class="quiet small">
+      <For each={text().split("`")}>
+        {(part, index) => (index() % 2 ? <code>{part}</code> : part)}
+      </For>
+    </p>
+  );
+}
+
+const tones = {
+  open: "warn",
+  queued: "calm",
+  resolved: "good",
+  discarded: "idle",
+  meanwhile: "good",
+  other_version: "warn",
+  other_version_sent: "warn",
+  id_taken: "warn",
+} as const satisfies Record<string, Tone>;
+
+function standingOf({ kind, status, queued, recorded, state }: DeadLetter): keyof typeof tones {
+  if (queued) return "queued";
+  if (recorded === "other_version" && state === "sent") return "other_version_sent";
+  return recorded ?? (kind === "dead_letter" && status === "open" && state ? "id_taken" : status);
+}
+
+export function DeadLetterPill(props: { of: DeadLetter }): JSX.Element {
+  return (
+    <Pill tone={tones[standingOf(props.of)]}>
+      {t().deadLetters.standings[standingOf(props.of)]}
+    </Pill>
+  );
+}
+
+/** Dead letters and undelivered notifications, each with a link to its page. */
+export function DeadLetterTable(props: {
+  letters: readonly DeadLetter[];
+  /** Ids of rows that have left the list since it was loaded. */
+  gone?: readonly string[];
+  selected?: ReadonlySet<string>;
+  onSelect?: ((id: string) => void) | undefined;
+}): JSX.Element {
+  return (
+    <ul>
+      <For each={props.letters}>
+        {(one) => (
+          <li
+            class="row dead-letter"
+            classList={{ selected: props.selected?.has(one.message_id) }}
+            data-row={one.message_id}
+          >
+            <Show when={props.onSelect}>
+              <Tick
+                label={t().events.select(one.event_id ?? one.message_id)}
+                checked={props.selected?.has(one.message_id) === true}
+                onChange={() => props.onSelect?.(one.message_id)}
+              />
+            </Show>
+            <div>
+              <p class="line">
+                <a href={deadLetterPath(one.message_id)}>
+                  <Id whole text={one.event_id ?? one.message_id} />
+                </a>
+                <Show
+                  when={props.gone?.includes(one.message_id)}
+                  fallback={<DeadLetterPill of={one} />}
+                >
+                  <Pill tone="idle">{t().deadLetters.changed}</Pill>
+                </Show>
+                <span class="quiet small">
+                  {one.subscriber} {one.event_type} <Moment at={one.failed_at} />
+                </span>
+              </p>
+              <p class="small">
+                <strong>{reasonTitle(one.reason)}</strong> {one.detail}
+              </p>
+            </div>
+          </li>
+        )}
+      </For>
+    </ul>
+  );
+}

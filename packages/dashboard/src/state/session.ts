@@ -1,0 +1,48 @@
+import type { Cause, Role } from "@todoke/api/contract";
+import { createRoot, createSignal } from "solid-js";
+import { api, ask, until } from "../api/client.ts";
+import { createPolled } from "../api/live.ts";
+import { t } from "../text/text.ts";
+
+// Every page needs these. They are requested on load, in parallel with the page's own requests.
+
+export const { me, overview } = createRoot(() => ({
+  /** The user and the stage. */
+  me: createPolled("me", (signal) => ask(api.me.$get({}, until(signal))), 60),
+  /** For the overview, the badges and the banners. */
+  overview: createPolled("overview", (signal) => ask(api.overview.$get({}, until(signal)))),
+}));
+
+/** The open dead letters as their page shows them. While it is open, the badge has the same number. */
+export const [shownDeadLetters, setShownDeadLetters] = createSignal<number>();
+
+const order: readonly Role[] = ["viewer", "operator", "admin"];
+
+/** Whether the user has at least this role. The API enforces it. */
+export const has = (role: Role): boolean =>
+  me.data !== undefined && order.indexOf(me.data.role) >= order.indexOf(role);
+
+/** @returns why the user cannot do what needs this role; undefined if they can */
+export function refusalFor(role: Role): string | undefined {
+  if (me.data === undefined) return t().common.loading;
+  if (me.data.read_only) return t().common.readOnly;
+  if (has(role)) return undefined;
+  return t().common.needsRole(t().common.roles[role], t().common.roles[me.data.role]);
+}
+
+/** The page with the details of each cause. */
+export const causePlaces: Readonly<Record<Cause["code"], string>> = {
+  not_recording: "/events",
+  consumer_paused: "/system",
+  awaiting_retry: "/events",
+  catching_up: "/events?state=pending",
+  not_announcing: "/events?state=pending",
+  sweeper_late: "/sweeper",
+  sweeper_failing: "/sweeper",
+  sweeper_paused: "/sweeper",
+  parked: "/events?state=parked",
+  dead_letters: "/dead-letters",
+  undelivered: "/subscribers",
+  subscriber_failing: "/subscribers",
+  subscriber_behind: "/subscribers",
+};
