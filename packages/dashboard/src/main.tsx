@@ -1,9 +1,10 @@
 import { Route, Router } from "@solidjs/router";
 import { createEffect, on } from "solid-js";
 import { render } from "solid-js/web";
-import { Empty } from "./elements/elements.tsx";
-import { Frame, PageHead } from "./frame/frame.tsx";
+import { Empty } from "./elements/loaded.tsx";
+import { Frame } from "./frame/frame.tsx";
 import { Gate } from "./frame/gate.tsx";
+import { PageHead } from "./frame/page-head.tsx";
 import { ActivityPage } from "./pages/activity/activity.tsx";
 import { JobPage } from "./pages/activity/jobs.tsx";
 import { DeadLetterPage } from "./pages/dead-letters/dead-letter.tsx";

@@ -1,6 +1,8 @@
 import { createMemo, createSignal, For, type JSX, Show } from "solid-js";
 import { minute, moment, t } from "../text/text.ts";
-import { Button, Panel, Table } from "./elements.tsx";
+import { Button } from "./button.tsx";
+import { Panel } from "./panel.tsx";
+import { Table } from "./table.tsx";
 
 export interface Series {
   readonly label: string;

@@ -2,7 +2,8 @@ import { createSignal, type JSX, onCleanup, Show } from "solid-js";
 import { now } from "../api/client.ts";
 import { type Cell, toCsv } from "../text/csv.ts";
 import { number, t } from "../text/text.ts";
-import { Button, ProblemNote } from "./elements.tsx";
+import { Button } from "./button.tsx";
+import { ProblemNote } from "./loaded.tsx";
 
 /**
  * Saves a whole list as CSV. The browser reads the list page by page, so Lambda's limit on the size

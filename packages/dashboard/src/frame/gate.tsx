@@ -1,8 +1,10 @@
 import { createSignal, type JSX, Match, onMount, Show, Switch } from "solid-js";
 import { keepToken, reach, type SignedOut, signedOut } from "../api/client.ts";
 import { refresh } from "../api/live.ts";
-import { Button, Empty } from "../elements/elements.tsx";
-import { Dialog, TextField } from "../forms/form.tsx";
+import { Button } from "../elements/button.tsx";
+import { Empty } from "../elements/loaded.tsx";
+import { Dialog } from "../forms/dialog.tsx";
+import { TextField } from "../forms/fields.tsx";
 import { me } from "../state/session.ts";
 import { clock, t } from "../text/text.ts";
 import { Logo } from "./frame.tsx";

@@ -1,7 +1,8 @@
 import type { DeadLetter } from "@todoke/api/contract";
 import { For, type JSX, Show } from "solid-js";
-import { Id, Moment, Pill, type Tone } from "../elements/elements.tsx";
-import { Tick } from "../forms/form.tsx";
+import { Pill, type Tone } from "../elements/pill.tsx";
+import { Id, Moment } from "../elements/values.tsx";
+import { Tick } from "../forms/fields.tsx";
 import { t } from "../text/text.ts";
 
 export const deadLetterPath = (id: string): string => `/dead-letters/${encodeURIComponent(id)}`;

@@ -1,7 +1,8 @@
 import type { Event } from "@todoke/api/contract";
 import { For, type JSX, Show } from "solid-js";
-import { EventLink, Moment, Pill, StatePill } from "../elements/elements.tsx";
-import { Tick } from "../forms/form.tsx";
+import { Pill, StatePill } from "../elements/pill.tsx";
+import { EventLink, Moment } from "../elements/values.tsx";
+import { Tick } from "../forms/fields.tsx";
 import { number, t } from "../text/text.ts";
 
 const columns = [

@@ -2,9 +2,11 @@ import type { AuditEntry } from "@todoke/api/contract";
 import { For, type JSX, Show } from "solid-js";
 import { api, ask, until } from "../../api/client.ts";
 import { createList } from "../../api/live.ts";
-import { Empty, EventLink, ListError, Moment, More, Skeleton } from "../../elements/elements.tsx";
 import { ExportButton } from "../../elements/export.tsx";
-import { PageHead } from "../../frame/frame.tsx";
+import { Empty, ListError, Skeleton } from "../../elements/loaded.tsx";
+import { More } from "../../elements/table.tsx";
+import { EventLink, Moment } from "../../elements/values.tsx";
+import { PageHead } from "../../frame/page-head.tsx";
 import { number, t } from "../../text/text.ts";
 import { JobLink, JobProgress } from "./jobs.tsx";
 

@@ -3,22 +3,16 @@ import type { Job, JobBody, JobResult, JobResultPage } from "@todoke/api/contrac
 import { createEffect, createMemo, createSignal, For, type JSX, on, Show } from "solid-js";
 import { api, ask, now, Refused, until } from "../../api/client.ts";
 import { boost, createPolled } from "../../api/live.ts";
-import {
-  Button,
-  Empty,
-  EventLink,
-  Id,
-  Loaded,
-  Moment,
-  More,
-  Panel,
-  Pill,
-  ProblemNote,
-  Table,
-} from "../../elements/elements.tsx";
+import { Button } from "../../elements/button.tsx";
 import { ExportButton } from "../../elements/export.tsx";
-import { type Once, Select } from "../../forms/form.tsx";
-import { PageHead } from "../../frame/frame.tsx";
+import { Empty, Loaded, ProblemNote } from "../../elements/loaded.tsx";
+import { Panel } from "../../elements/panel.tsx";
+import { Pill } from "../../elements/pill.tsx";
+import { More, Table } from "../../elements/table.tsx";
+import { EventLink, Id, Moment } from "../../elements/values.tsx";
+import type { Once } from "../../forms/action-dialog.tsx";
+import { Select } from "../../forms/fields.tsx";
+import { PageHead } from "../../frame/page-head.tsx";
 import { deadLetterPath, reasonTitle } from "../../rows/dead-letter-table.tsx";
 import { showToast } from "../../state/toasts.ts";
 import { duration, number, t } from "../../text/text.ts";

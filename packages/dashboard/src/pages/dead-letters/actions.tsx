@@ -1,7 +1,8 @@
 import type { JobBody } from "@todoke/api/contract";
 import { createSignal, type JSX, Show } from "solid-js";
-import { Button } from "../../elements/elements.tsx";
-import { ActionDialog, TextField } from "../../forms/form.tsx";
+import { Button } from "../../elements/button.tsx";
+import { ActionDialog } from "../../forms/action-dialog.tsx";
+import { TextField } from "../../forms/fields.tsx";
 import { number, t } from "../../text/text.ts";
 import { type Rate, RateField, startJob } from "../activity/jobs.tsx";
 

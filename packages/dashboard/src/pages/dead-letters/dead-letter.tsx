@@ -3,21 +3,14 @@ import type { BodyCheck, DeadLetterDetail } from "@todoke/api/contract";
 import { createSignal, For, type JSX, Show } from "solid-js";
 import { api, ask, until } from "../../api/client.ts";
 import { createPolled } from "../../api/live.ts";
-import {
-  Button,
-  CodeBlock,
-  EventLink,
-  Fact,
-  Facts,
-  Id,
-  Loaded,
-  Moment,
-  Panel,
-  Pill,
-  ProblemNote,
-} from "../../elements/elements.tsx";
-import { ActionDialog, TextArea } from "../../forms/form.tsx";
-import { PageHead } from "../../frame/frame.tsx";
+import { Button } from "../../elements/button.tsx";
+import { Loaded, ProblemNote } from "../../elements/loaded.tsx";
+import { Fact, Facts, Panel } from "../../elements/panel.tsx";
+import { Pill } from "../../elements/pill.tsx";
+import { CodeBlock, EventLink, Id, Moment } from "../../elements/values.tsx";
+import { ActionDialog } from "../../forms/action-dialog.tsx";
+import { TextArea } from "../../forms/fields.tsx";
+import { PageHead } from "../../frame/page-head.tsx";
 import { Advice, DeadLetterPill, reasonTitle } from "../../rows/dead-letter-table.tsx";
 import { has } from "../../state/session.ts";
 import { indentJson } from "../../text/indent-json.ts";

@@ -3,19 +3,14 @@ import type { DeadLetter, DeadLetterGroup, DeadLetterPage } from "@todoke/api/co
 import { createEffect, createMemo, createSignal, For, type JSX, onCleanup, Show } from "solid-js";
 import { api, ask, until } from "../../api/client.ts";
 import { createHold, createList, createPolled } from "../../api/live.ts";
-import {
-  Button,
-  Empty,
-  Loaded,
-  More,
-  Panel,
-  Pill,
-  ProblemNote,
-  Skeleton,
-} from "../../elements/elements.tsx";
+import { Button } from "../../elements/button.tsx";
 import { ExportButton } from "../../elements/export.tsx";
-import { Segments, Select, TextField } from "../../forms/form.tsx";
-import { PageHead } from "../../frame/frame.tsx";
+import { Empty, Loaded, ProblemNote, Skeleton } from "../../elements/loaded.tsx";
+import { Panel } from "../../elements/panel.tsx";
+import { Pill } from "../../elements/pill.tsx";
+import { More } from "../../elements/table.tsx";
+import { Segments, Select, TextField } from "../../forms/fields.tsx";
+import { PageHead } from "../../frame/page-head.tsx";
 import {
   Advice,
   DeadLetterTable,

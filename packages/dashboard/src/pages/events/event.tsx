@@ -3,23 +3,16 @@ import type { BusinessRow, Event, EventDetail, EventPayload } from "@todoke/api/
 import { createSignal, For, type JSX, Match, Show, Switch } from "solid-js";
 import { api, ask, now, Refused, until } from "../../api/client.ts";
 import { createPolled } from "../../api/live.ts";
-import {
-  Button,
-  CodeBlock,
-  Copy,
-  Empty,
-  Fact,
-  Facts,
-  Icon,
-  Id,
-  Loaded,
-  Moment,
-  Panel,
-  Pill,
-  StatePill,
-} from "../../elements/elements.tsx";
-import { ActionDialog, Checkbox } from "../../forms/form.tsx";
-import { cameFrom, PageHead } from "../../frame/frame.tsx";
+import { Button } from "../../elements/button.tsx";
+import { Icon } from "../../elements/icon.tsx";
+import { Empty, Loaded } from "../../elements/loaded.tsx";
+import { Fact, Facts, Panel } from "../../elements/panel.tsx";
+import { Pill, StatePill } from "../../elements/pill.tsx";
+import { CodeBlock, Copy, Id, Moment } from "../../elements/values.tsx";
+import { ActionDialog } from "../../forms/action-dialog.tsx";
+import { Checkbox } from "../../forms/fields.tsx";
+import { cameFrom } from "../../frame/frame.tsx";
+import { PageHead } from "../../frame/page-head.tsx";
 import { DeadLetterTable } from "../../rows/dead-letter-table.tsx";
 import { createShortcuts } from "../../state/keyboard.ts";
 import { has } from "../../state/session.ts";

@@ -14,10 +14,12 @@ import {
 } from "solid-js";
 import { api, ask, now, until } from "../../api/client.ts";
 import { createHold, createList, createPolled } from "../../api/live.ts";
-import { Button, Empty, ListError, Skeleton } from "../../elements/elements.tsx";
+import { Button } from "../../elements/button.tsx";
 import { ExportButton } from "../../elements/export.tsx";
-import { ActionDialog, Checkbox, Segments, TextField, Tick } from "../../forms/form.tsx";
-import { PageHead } from "../../frame/frame.tsx";
+import { Empty, ListError, Skeleton } from "../../elements/loaded.tsx";
+import { ActionDialog } from "../../forms/action-dialog.tsx";
+import { Checkbox, Segments, TextField, Tick } from "../../forms/fields.tsx";
+import { PageHead } from "../../frame/page-head.tsx";
 import { csvColumns, EventColumns, EventRow } from "../../rows/event-row.tsx";
 import { createRowKeys, createShortcuts } from "../../state/keyboard.ts";
 import { has } from "../../state/session.ts";

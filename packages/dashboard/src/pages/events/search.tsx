@@ -12,18 +12,13 @@ import {
 import { api, ask, until } from "../../api/client.ts";
 import { createPolled } from "../../api/live.ts";
 import { createSteps } from "../../api/steps.ts";
-import {
-  Button,
-  Empty,
-  EventLink,
-  Id,
-  Loaded,
-  More,
-  Panel,
-  ProblemNote,
-} from "../../elements/elements.tsx";
+import { Button } from "../../elements/button.tsx";
 import { ExportButton } from "../../elements/export.tsx";
-import { PageHead } from "../../frame/frame.tsx";
+import { Empty, Loaded, ProblemNote } from "../../elements/loaded.tsx";
+import { Panel } from "../../elements/panel.tsx";
+import { More } from "../../elements/table.tsx";
+import { EventLink, Id } from "../../elements/values.tsx";
+import { PageHead } from "../../frame/page-head.tsx";
 import { DeadLetterTable } from "../../rows/dead-letter-table.tsx";
 import { csvColumns, EventColumns, EventRow } from "../../rows/event-row.tsx";
 import { createRowKeys } from "../../state/keyboard.ts";

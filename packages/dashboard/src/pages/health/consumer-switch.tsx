@@ -1,7 +1,7 @@
 import { createSignal, type JSX, Show } from "solid-js";
 import { api, ask } from "../../api/client.ts";
-import { Button } from "../../elements/elements.tsx";
-import { ActionDialog } from "../../forms/form.tsx";
+import { Button } from "../../elements/button.tsx";
+import { ActionDialog } from "../../forms/action-dialog.tsx";
 import { t } from "../../text/text.ts";
 
 /** The button that pauses or resumes the consumer, with its dialog. */

@@ -3,9 +3,11 @@ import { createEffect, createSignal, For, type JSX, on, Show } from "solid-js";
 import { api, ask, now, until } from "../../api/client.ts";
 import { createPolled, type Polled } from "../../api/live.ts";
 import { Chart, COUNTS, SECONDS, type Series } from "../../elements/chart.tsx";
-import { Figure, Figures, Loaded, Panel, Table } from "../../elements/elements.tsx";
 import { ExportButton } from "../../elements/export.tsx";
-import { Segments } from "../../forms/form.tsx";
+import { Loaded } from "../../elements/loaded.tsx";
+import { Figure, Figures, Panel } from "../../elements/panel.tsx";
+import { Table } from "../../elements/table.tsx";
+import { Segments } from "../../forms/fields.tsx";
 import { age, countText, duration, milliseconds, number, t } from "../../text/text.ts";
 import { ConsumerSwitch } from "./consumer-switch.tsx";
 

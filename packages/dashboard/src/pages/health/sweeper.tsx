@@ -2,25 +2,17 @@ import type { Pause, Sweeper, SweepRun } from "@todoke/api/contract";
 import { createSignal, For, type JSX, Match, Show, Switch } from "solid-js";
 import { api, ask, now, until } from "../../api/client.ts";
 import { createList, createPolled } from "../../api/live.ts";
-import {
-  Button,
-  Empty,
-  Fact,
-  Facts,
-  Figure,
-  Figures,
-  ListError,
-  Loaded,
-  Moment,
-  More,
-  Panel,
-  Pill,
-  Table,
-  type Tone,
-} from "../../elements/elements.tsx";
+import { Button } from "../../elements/button.tsx";
 import { ExportButton } from "../../elements/export.tsx";
-import { ActionDialog, Dialog, TextField } from "../../forms/form.tsx";
-import { PageHead } from "../../frame/frame.tsx";
+import { Empty, ListError, Loaded } from "../../elements/loaded.tsx";
+import { Fact, Facts, Figure, Figures, Panel } from "../../elements/panel.tsx";
+import { Pill, type Tone } from "../../elements/pill.tsx";
+import { More, Table } from "../../elements/table.tsx";
+import { Moment } from "../../elements/values.tsx";
+import { ActionDialog } from "../../forms/action-dialog.tsx";
+import { Dialog } from "../../forms/dialog.tsx";
+import { TextField } from "../../forms/fields.tsx";
+import { PageHead } from "../../frame/page-head.tsx";
 import { overview } from "../../state/session.ts";
 import { duration, fromField, milliseconds, number, t, zoneName } from "../../text/text.ts";
 

@@ -2,18 +2,13 @@ import type { Check, Deploy } from "@todoke/api/contract";
 import { For, type JSX, Show } from "solid-js";
 import { aheadMilliseconds, api, ask, until } from "../../api/client.ts";
 import { createPolled } from "../../api/live.ts";
-import {
-  Button,
-  Fact,
-  Facts,
-  Finding,
-  Icon,
-  Loaded,
-  Moment,
-  Panel,
-  type Tone,
-} from "../../elements/elements.tsx";
-import { PageHead } from "../../frame/frame.tsx";
+import { Button } from "../../elements/button.tsx";
+import { Icon } from "../../elements/icon.tsx";
+import { Loaded } from "../../elements/loaded.tsx";
+import { Fact, Facts, Finding, Panel } from "../../elements/panel.tsx";
+import type { Tone } from "../../elements/pill.tsx";
+import { Moment } from "../../elements/values.tsx";
+import { PageHead } from "../../frame/page-head.tsx";
 import { me, overview } from "../../state/session.ts";
 import { duration, number, t } from "../../text/text.ts";
 import { ConsumerSwitch } from "./consumer-switch.tsx";

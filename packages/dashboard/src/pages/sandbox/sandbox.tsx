@@ -2,19 +2,16 @@ import type { Sandbox, SandboxChange, SendBody } from "@todoke/api/contract";
 import { createEffect, createSignal, For, type JSX, Show } from "solid-js";
 import { api, ask, now, until } from "../../api/client.ts";
 import { boost, createPolled, type Polled } from "../../api/live.ts";
-import {
-  Button,
-  Empty,
-  EventLink,
-  Icon,
-  Loaded,
-  Panel,
-  ProblemNote,
-  StatePill,
-  Table,
-} from "../../elements/elements.tsx";
-import { Checkbox, Dialog, Slider, TextArea, TextField } from "../../forms/form.tsx";
-import { PageHead } from "../../frame/frame.tsx";
+import { Button } from "../../elements/button.tsx";
+import { Icon } from "../../elements/icon.tsx";
+import { Empty, Loaded, ProblemNote } from "../../elements/loaded.tsx";
+import { Panel } from "../../elements/panel.tsx";
+import { StatePill } from "../../elements/pill.tsx";
+import { Table } from "../../elements/table.tsx";
+import { EventLink } from "../../elements/values.tsx";
+import { Dialog } from "../../forms/dialog.tsx";
+import { Checkbox, Slider, TextArea, TextField } from "../../forms/fields.tsx";
+import { PageHead } from "../../frame/page-head.tsx";
 import { me, overview } from "../../state/session.ts";
 import { showToast } from "../../state/toasts.ts";
 import {

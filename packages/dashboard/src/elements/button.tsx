@@ -1,0 +1,56 @@
+import type { Role } from "@todoke/api/contract";
+import { createUniqueId, type JSX, Show } from "solid-js";
+import { refusalFor } from "../state/session.ts";
+import { t } from "../text/text.ts";
+import { Icon, type IconName } from "./icon.tsx";
+
+export interface ButtonProps {
+  readonly onPress: () => void;
+  readonly children?: JSX.Element;
+  readonly icon?: IconName | undefined;
+  /** The accessible name of a button that has only an icon. */
+  readonly label?: string;
+  readonly look?: "plain" | "main" | "danger" | "quiet" | undefined;
+  readonly small?: boolean;
+  readonly busy?: boolean;
+  /** The lowest role that may press it. */
+  readonly needs?: Role;
+  /** Why it cannot be pressed. Unlike a disabled button, it stays focusable and shows this reason. */
+  readonly refusal?: string | undefined;
+  readonly expanded?: boolean;
+}
+
+export function Button(props: ButtonProps): JSX.Element {
+  const id = createUniqueId();
+  const why = () =>
+    (props.needs && refusalFor(props.needs)) ??
+    props.refusal ??
+    (props.busy ? t().common.busy : undefined);
+  return (
+    <>
+      <button
+        type="button"
+        class={`button button-${props.look ?? "plain"}`}
+        classList={{
+          "button-small": props.small === true,
+          "button-icon": props.children === undefined,
+        }}
+        aria-disabled={why() === undefined ? undefined : "true"}
+        aria-describedby={why() === undefined ? undefined : id}
+        aria-label={props.label}
+        aria-expanded={props.expanded}
+        aria-busy={props.busy}
+        title={why() ?? props.label}
+        onClick={() => why() === undefined && props.onPress()}
+      >
+        <Show when={props.icon}>{(icon) => <Icon name={icon()} />}</Show>
+        {props.children}
+      </button>
+      <Show when={why()}>
+        <span class="unseen" id={id}>
+          {why()}
+        </span>
+      </Show>
+    </>
+  );
+}

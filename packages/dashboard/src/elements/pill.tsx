@@ -1,0 +1,36 @@
+import type { EventState } from "@todoke/api/contract";
+import type { JSX } from "solid-js";
+import { t } from "../text/text.ts";
+
+/** Each tone has its own shape, so that it can be recognised without colour. */
+const shapes = {
+  calm: "M7 1.8a5.2 5.2 0 1 0 0 10.4A5.2 5.2 0 0 0 7 1.8z",
+  warn: "M7 1.6 12.9 12H1.1zM7 5.6v2.6M7 10v.1",
+  bad: "M4.6 1.8h4.8l2.8 2.8v4.8l-2.8 2.8H4.6L1.8 9.4V4.6zM7 4.4V7M7 9.4v.1",
+  good: "m2.2 7.4 3.2 3.2 6.4-7",
+  idle: "M3 7h8",
+  held: "M2 2h10v10H2zM5.5 4.8v4.4M8.5 4.8v4.4",
+} as const;
+export type Tone = keyof typeof shapes;
+
+/** A status label. */
+export function Pill(props: { tone: Tone; title?: string; children: JSX.Element }): JSX.Element {
+  return (
+    <span class={`pill tone-${props.tone}`} title={props.title}>
+      <svg viewBox="0 0 14 14" width="12" height="12" aria-hidden="true">
+        <path d={shapes[props.tone]} />
+      </svg>
+      {props.children}
+    </span>
+  );
+}
+
+const tones = { pending: "calm", stale: "warn", parked: "held", sent: "good" } as const;
+
+export function StatePill(props: { state: EventState | undefined }): JSX.Element {
+  return (
+    <Pill tone={props.state ? tones[props.state] : "idle"}>
+      {props.state ? t().common.states[props.state] : t().common.notRecorded}
+    </Pill>
+  );
+}

@@ -1,0 +1,111 @@
+import { createSignal, For, type JSX, onCleanup, Show } from "solid-js";
+import { age, fullMoment, moment, relative, t } from "../text/text.ts";
+import { Icon } from "./icon.tsx";
+
+/** A time in short form. The tooltip has the full time. */
+export function Moment(props: {
+  at: string | undefined;
+  as?: "relative" | "nearly" | "age";
+}): JSX.Element {
+  const format = (at: string) => {
+    if (props.as === "age") return age(at);
+    return props.as ? relative(at, props.as === "nearly" ? 1 : 2) : moment(at);
+  };
+  return (
+    <Show when={props.at} fallback={<span class="quiet">{t().common.none}</span>}>
+      {(at) => (
+        <time datetime={at()} title={fullMoment(at())}>
+          {format(at())}
+        </time>
+      )}
+    </Show>
+  );
+}
+
+/**
+ * Invisible characters and those that change the text direction: control and zero-width characters,
+ * unusual spaces, and a space at either end.
+ */
+const HIDDEN = /([\p{C}\p{Zl}\p{Zp}\p{Default_Ignorable_Code_Point}]|(?! )\p{Zs}|^ | $)/u;
+
+const codeOf = (character: string): string =>
+  `U+${(character.codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, "0")}`;
+
+/**
+ * Shows an id with its invisible characters, so that different ids look different. A long id is cut
+ * at its beginning, because most ids differ at the end.
+ */
+export function Id(props: { text: string; whole?: boolean; copy?: boolean }): JSX.Element {
+  return (
+    <>
+      <span class="id" classList={{ "id-whole": props.whole === true }} title={props.text}>
+        <bdi dir="ltr">
+          <For each={props.text.split(HIDDEN)}>
+            {(part, index) => (
+              <Show when={index() % 2 === 1} fallback={part}>
+                <span class="hidden-character">{codeOf(part)}</span>
+              </Show>
+            )}
+          </For>
+        </bdi>
+      </span>
+      <Show when={props.copy}>
+        <Copy text={props.text} />
+      </Show>
+    </>
+  );
+}
+
+export function EventLink(props: { id: string; whole?: boolean }): JSX.Element {
+  return (
+    <a href={`/events/${encodeURIComponent(props.id)}`}>
+      <Id text={props.id} whole={props.whole === true} />
+    </a>
+  );
+}
+
+export function Copy(props: { text: string }): JSX.Element {
+  const [copied, setCopied] = createSignal(false);
+  let timer: ReturnType<typeof setTimeout> | undefined;
+  onCleanup(() => clearTimeout(timer));
+  async function copy(): Promise<void> {
+    try {
+      await navigator.clipboard.writeText(props.text);
+    } catch {
+      return; // The clipboard needs HTTPS. The user can still select the text.
+    }
+    setCopied(true);
+    clearTimeout(timer);
+    timer = setTimeout(() => setCopied(false), 2_000);
+  }
+  return (
+    <>
+      <button
+        type="button"
+        class="copy"
+        aria-label={`${t().common.copy}: ${props.text.slice(0, 100)}`}
+        title={copied() ? t().common.copied : t().common.copy}
+        onClick={() => void copy()}
+      >
+        <Icon name={copied() ? "check" : "copy"} size={13} />
+      </button>
+      <span class="unseen" role="status">
+        {copied() ? t().common.copied : ""}
+      </span>
+    </>
+  );
+}
+
+/** Preformatted text with a copy button. */
+export function CodeBlock(props: { label: JSX.Element; text: string }): JSX.Element {
+  return (
+    <figure class="code">
+      <figcaption>
+        <span>{props.label}</span>
+        <Copy text={props.text} />
+      </figcaption>
+      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: it scrolls, also by keyboard */}
+      <pre tabindex="0">{props.text}</pre>
+    </figure>
+  );
+}

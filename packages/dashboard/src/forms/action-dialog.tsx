@@ -1,0 +1,106 @@
+import type { Role } from "@todoke/api/contract";
+import { createSignal, type JSX, Show } from "solid-js";
+import { Refused } from "../api/client.ts";
+import { boost } from "../api/live.ts";
+import { Button } from "../elements/button.tsx";
+import type { IconName } from "../elements/icon.tsx";
+import { ProblemNote } from "../elements/loaded.tsx";
+import { showToast, type Toast } from "../state/toasts.ts";
+import { number, t } from "../text/text.ts";
+import { Dialog } from "./dialog.tsx";
+import { TextArea } from "./fields.tsx";
+
+const REASON_MIN = 3;
+const REASON_MAX = 500;
+
+/** The header that makes a request safe to retry. */
+export interface Once {
+  readonly header: { readonly "idempotency-key": string };
+}
+
+/**
+ * Confirms a manual action and asks for its reason. The input is kept if the request fails. A retry
+ * uses the same idempotency key, so the action is never applied twice.
+ */
+export function ActionDialog(props: {
+  title: string;
+  submit: string;
+  icon?: IconName;
+  look?: "main" | "danger";
+  needs: Role;
+  /** An example of a reason. */
+  placeholder?: string;
+  /** Why the action cannot be submitted yet, apart from a missing reason. */
+  refusal?: string | undefined;
+  /** @returns the toast to show afterwards */
+  act: (reason: string, once: Once) => Promise<Toast | undefined>;
+  onRefused?: (error: Refused) => void;
+  onClose: () => void;
+  children?: JSX.Element;
+}): JSX.Element {
+  const [reason, setReason] = createSignal("");
+  const [busy, setBusy] = createSignal(false);
+  const [error, setError] = createSignal<unknown>();
+  const key = crypto.randomUUID();
+  const left = () => REASON_MAX - reason().length;
+  const why = () => (reason().trim().length < REASON_MIN ? t().common.reasonHint : props.refusal);
+
+  async function act(): Promise<void> {
+    setBusy(true);
+    setError(undefined);
+    try {
+      const toast = await props.act(reason().trim(), { header: { "idempotency-key": key } });
+      done(toast);
+    } catch (failure) {
+      if (!(failure instanceof Refused)) return void setError(failure);
+      // An earlier attempt succeeded, and only its answer was lost.
+      if (failure.problem.code === "repeated") {
+        return done({ tone: "good", text: t().problems.repeated });
+      }
+
+      props.onRefused?.(failure);
+      setError(failure);
+    } finally {
+      setBusy(false);
+    }
+  }
+  function done(toast: Toast | undefined): void {
+    if (toast) showToast(toast);
+    boost();
+    props.onClose();
+  }
+
+  return (
+    <Dialog
+      title={props.title}
+      typed={reason().trim() !== ""}
+      locked={busy()}
+      onClose={props.onClose}
+    >
+      {props.children}
+      <TextArea
+        label={t().common.reason}
+        hint={left() < 100 ? t().common.left(number(left())) : t().common.reasonHint}
+        most={REASON_MAX}
+        autofocus
+        placeholder={props.placeholder}
+        value={reason()}
+        onInput={setReason}
+      />
+      <Show when={error()}>{(failure) => <ProblemNote error={failure()} />}</Show>
+      <div class="line dialog-actions">
+        <Button onPress={props.onClose}>{t().common.cancel}</Button>
+        <Button
+          icon={props.icon}
+          look={props.look ?? "main"}
+          needs={props.needs}
+          busy={busy()}
+          refusal={why()}
+          onPress={() => void act()}
+        >
+          {props.submit}
+        </Button>
+      </div>
+    </Dialog>
+  );
+}

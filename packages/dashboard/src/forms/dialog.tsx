@@ -1,0 +1,69 @@
+import { createSignal, createUniqueId, type JSX, onCleanup, onMount, Show } from "solid-js";
+import { createHold } from "../api/live.ts";
+import { Button } from "../elements/button.tsx";
+import { t } from "../text/text.ts";
+
+/**
+ * A native modal dialog, open while it is mounted. Polling pauses meanwhile. When it closes, the
+ * focus returns to where it was.
+ */
+export function Dialog(props: {
+  title: string;
+  onClose: () => void;
+  /** The dialog has unsent input: Escape and the close button ask for confirmation. */
+  typed?: boolean;
+  /** The dialog cannot be closed while this is set. */
+  locked?: boolean;
+  children: JSX.Element;
+}): JSX.Element {
+  createHold("dialog");
+  const titleId = createUniqueId();
+  const before = document.activeElement;
+  let dialog!: HTMLDialogElement;
+  const [confirming, setConfirming] = createSignal(false);
+  onMount(() => dialog.showModal());
+  onCleanup(() => {
+    dialog.close();
+    // If the element that had the focus was removed, focus the main area.
+    const home = before?.isConnected ? before : document.querySelector("main");
+    if (home instanceof HTMLElement) home.focus({ preventScroll: true });
+  });
+  function close(): void {
+    if (props.locked) return;
+    if (props.typed) setConfirming(!confirming());
+    else props.onClose();
+  }
+  return (
+    <dialog
+      ref={dialog}
+      class="dialog"
+      aria-labelledby={titleId}
+      onKeyDown={(event) => {
+        // Handle the key itself: on a second Escape, browsers ignore a prevented `cancel` event.
+        if (event.key !== "Escape" || event.isComposing) return;
+        event.preventDefault();
+        close();
+      }}
+      onCancel={(event) => event.preventDefault()}
+    >
+      <div class="dialog-head">
+        <h2 id={titleId}>{props.title}</h2>
+        <Show when={!props.locked}>
+          <Button icon="close" label={t().common.close} look="quiet" onPress={close} />
+        </Show>
+      </div>
+      <Show when={confirming()}>
+        <div class="line dialog-asking" role="alert">
+          <p>
+            <strong>{t().common.typedTitle}</strong> {t().common.typedBody}
+          </p>
+          <Button look="main" onPress={() => setConfirming(false)}>
+            {t().common.keepWriting}
+          </Button>
+          <Button onPress={() => props.onClose()}>{t().common.closeAnyway}</Button>
+        </div>
+      </Show>
+      <div class="stack dialog-body">{props.children}</div>
+    </dialog>
+  );
+}

@@ -1,0 +1,97 @@
+import { For, type JSX, Show } from "solid-js";
+import { keepToken, readToken } from "../api/client.ts";
+import { Button } from "../elements/button.tsx";
+import { Dialog } from "../forms/dialog.tsx";
+import { Checkbox, Segments } from "../forms/fields.tsx";
+import { choices, choose, settings } from "../settings/settings.ts";
+import { shortcuts } from "../state/keyboard.ts";
+import { t } from "../text/text.ts";
+
+export function SettingsDialog(props: { onClose: () => void }): JSX.Element {
+  const words = () => t().frame.settings;
+  return (
+    <Dialog title={words().title} onClose={props.onClose}>
+      <Segments
+        label={words().theme}
+        value={settings.theme}
+        options={choices.theme.map((value) => ({ value, label: words().themes[value] }))}
+        onChange={(theme) => choose({ theme })}
+      />
+      <Segments
+        label={words().language}
+        value={settings.language}
+        // Not translated, so that users find their own language.
+        options={[
+          { value: "en", label: "English" },
+          { value: "ja", label: "日本語" },
+        ]}
+        onChange={(language) => choose({ language })}
+      />
+      <Segments
+        label={words().zone}
+        value={settings.zone}
+        options={choices.zone.map((value) => ({ value, label: words().zones[value] }))}
+        onChange={(zone) => choose({ zone })}
+      />
+      <Checkbox
+        checked={settings.live}
+        hint={words().liveHint}
+        onChange={(live) => choose({ live })}
+      >
+        {words().live}
+      </Checkbox>
+      <Checkbox
+        checked={settings.shortcuts}
+        hint={words().shortcutsHint}
+        onChange={(on) => choose({ shortcuts: on })}
+      >
+        {t().frame.shortcuts.title}
+      </Checkbox>
+      <Show when={readToken()}>
+        <div class="line dialog-actions">
+          <Button
+            onPress={() => {
+              keepToken(null);
+              // Reloading drops all data that was loaded with the token.
+              location.reload();
+            }}
+          >
+            {t().frame.signOut}
+          </Button>
+        </div>
+      </Show>
+    </Dialog>
+  );
+}
+
+/** Lists the shortcuts of the current page. */
+export function ShortcutHelp(props: { onClose: () => void }): JSX.Element {
+  const of = (group: string) => shortcuts().filter((shortcut) => shortcut.group === group);
+  return (
+    <Dialog title={t().frame.shortcuts.title} onClose={props.onClose}>
+      <div class="keys">
+        <For each={["everywhere", "list", "go"] as const}>
+          {(group) => (
+            <Show when={of(group).length > 0}>
+              <section>
+                <h3>{t().frame.shortcuts[group]}</h3>
+                <dl>
+                  <For each={of(group)}>
+                    {({ keys, label }) => (
+                      <div>
+                        <dt>{label()}</dt>
+                        <dd>
+                          <For each={keys.split(" ")}>{(key) => <kbd>{key}</kbd>}</For>
+                        </dd>
+                      </div>
+                    )}
+                  </For>
+                </dl>
+              </section>
+            </Show>
+          )}
+        </For>
+      </div>
+    </Dialog>
+  );
+}

@@ -1,0 +1,78 @@
+import { useLocation } from "@solidjs/router";
+import { For, type JSX, Show } from "solid-js";
+import { reach } from "../api/client.ts";
+import { refresh } from "../api/live.ts";
+import { Button } from "../elements/button.tsx";
+import { Icon } from "../elements/icon.tsx";
+import { overview } from "../state/session.ts";
+import { dismiss, toasts } from "../state/toasts.ts";
+import { clock, t } from "../text/text.ts";
+
+const toastIcons = { good: "check", warn: "warning", bad: "stop" } as const;
+
+/** Rendered even when empty: screen readers ignore a live region that appears with its text. */
+export function Toasts(): JSX.Element {
+  return (
+    <section class="toasts" aria-label={t().frame.toasts} aria-live="polite">
+      <For each={toasts()}>
+        {(toast) => (
+          <div class={`toast tone-${toast.tone}`}>
+            <Icon name={toastIcons[toast.tone]} />
+            <p>{toast.text}</p>
+            <Button
+              icon="close"
+              look="quiet"
+              small
+              label={t().common.close}
+              onPress={() => dismiss(toast)}
+            />
+          </div>
+        )}
+      </For>
+    </section>
+  );
+}
+
+/** Warnings that appear on every page. */
+export function Banners(): JSX.Element {
+  const route = useLocation();
+  const since = () => clock(reach.answeredAt() ?? reach.silent()?.since ?? Date.now());
+  // These two pages show the pause in their content.
+  const pause = () => !["/", "/sweeper"].includes(route.pathname) && overview.data?.sweeper.pause;
+  const consumer = () => route.pathname !== "/" && overview.data?.consumer?.state;
+  return (
+    <div class="banners">
+      <Show when={reach.offline() || reach.silent()}>
+        <div class="banner tone-bad" role="status">
+          <Icon name="stop" />
+          <p>{reach.offline() ? t().frame.offline(since()) : t().frame.silent(since())}</p>
+          <Button icon="refresh" small onPress={refresh}>
+            {t().common.retry}
+          </Button>
+        </div>
+      </Show>
+      <Show when={consumer() !== "running" && consumer()}>
+        {(state) => (
+          <div class="banner tone-warn" role="status">
+            <Icon name="pause" />
+            <p>{t().consumer.states[state()]}</p>
+            <a class="button button-plain button-small" href="/">
+              {t().frame.places.overview}
+            </a>
+          </div>
+        )}
+      </Show>
+      <Show when={pause()}>
+        {(known) => (
+          <div class="banner tone-warn" role="status">
+            <Icon name="pause" />
+            <p>{t().frame.paused(known().by, known().reason)}</p>
+            <a class="button button-plain button-small" href="/sweeper">
+              {t().frame.toSweeper}
+            </a>
+          </div>
+        )}
+      </Show>
+    </div>
+  );
+}

@@ -1,0 +1,81 @@
+import { createEffect, type JSX, onMount, Show } from "solid-js";
+import { reach } from "../api/client.ts";
+import { paused, refresh } from "../api/live.ts";
+import { Button } from "../elements/button.tsx";
+import { choose, settings } from "../settings/settings.ts";
+import { overview } from "../state/session.ts";
+import { clock, t } from "../text/text.ts";
+
+/** A page's heading, actions and live status. The heading gets the focus after navigation. */
+export function PageHead(props: {
+  title: string;
+  /** Shown instead of `title`, for a heading with markup. */
+  heading?: JSX.Element;
+  above?: JSX.Element;
+  beside?: JSX.Element;
+  /** The page updates only on request, so it must not say "Live". */
+  manual?: boolean;
+  actions?: JSX.Element;
+}): JSX.Element {
+  let heading!: HTMLHeadingElement;
+  createEffect(() => {
+    document.title = `${props.title} – Todoke`;
+  });
+  // Screen readers do not notice navigation in a single-page app unless the focus moves.
+  onMount(() => {
+    const { activeElement } = document;
+    if (activeElement === document.body || activeElement?.closest("nav, .search")) {
+      heading.focus({ preventScroll: true });
+    }
+  });
+  return (
+    <div class="page-head">
+      <div>
+        {props.above}
+        <div class="line page-head-title">
+          <h1 ref={heading} tabindex="-1">
+            {props.heading ?? props.title}
+          </h1>
+          {props.beside}
+        </div>
+      </div>
+      <div class="line page-head-actions">
+        {props.actions}
+        <div class="line">
+          <Show when={!props.manual}>
+            <LiveSwitch />
+          </Show>
+          <Button icon="refresh" label={t().frame.refresh} look="quiet" onPress={refresh} />
+        </div>
+      </div>
+    </div>
+  );
+}
+
+/** Shows whether the page updates automatically, and turns that on or off. */
+function LiveSwitch(): JSX.Element {
+  const status = () => {
+    if (reach.offline()) return "offline";
+    if (reach.silent() || overview.error) return "silent";
+    if (reach.slow()) return "slow";
+    const why = paused();
+    return why === undefined ? "on" : why === "off" ? "off" : "waiting";
+  };
+  const hint = () => {
+    const { live } = t().frame;
+    const at = reach.answeredAt();
+    const answered = at === undefined ? "" : live.answered(clock(at));
+    return [settings.live ? live.turnOff : live.turnOn, answered].filter(Boolean).join(" · ");
+  };
+  return (
+    <button
+      type="button"
+      class={`live live-${status()}`}
+      title={hint()}
+      onClick={() => choose({ live: !settings.live })}
+    >
+      {t().frame.live[status()]}
+      <span class="unseen">. {hint()}</span>
+    </button>
+  );
+}
