@@ -288,7 +288,7 @@ export function createList<Item extends object>(
   return {
     /** In the order of loading, each with its current values. */
     list,
-    ask: run,
+    reload: run,
     /** Loads the next page. */
     async more(): Promise<void> {
       const { next } = list;
@@ -317,5 +317,3 @@ export function createList<Item extends object>(
     },
   };
 }
-
-export type Listed<Item extends object> = ReturnType<typeof createList<Item>>;

@@ -12,11 +12,7 @@ import { JobLink, JobProgress } from "./jobs.tsx";
 
 /** The log of manual actions, with the progress of their jobs. */
 export function ActivityPage(): JSX.Element {
-  const {
-    list,
-    more,
-    ask: again,
-  } = createList<AuditEntry>(
+  const { list, more, reload } = createList<AuditEntry>(
     "activity",
     (cursor, signal) => ask(api.activity.$get({ query: { cursor } }, until(signal))),
     ({ id }) => id,
@@ -47,7 +43,7 @@ export function ActivityPage(): JSX.Element {
           />
         }
       />
-      <ListError list={list} onRetry={() => void again()} />
+      <ListError list={list} onRetry={reload} />
       <Show when={list.loaded} fallback={<Skeleton lines={6} />}>
         <Show
           when={list.items.length > 0}

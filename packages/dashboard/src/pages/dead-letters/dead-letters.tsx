@@ -201,7 +201,7 @@ function Matches(props: { filter: Filter }): JSX.Element {
     <>
       <JobsUnderWay
         about="dead_letters."
-        onProgress={() => void Promise.all([groups.ask(), rows.ask(), overview.ask()])}
+        onProgress={() => void Promise.all([groups.ask(), rows.reload(), overview.ask()])}
       />
       <Loaded of={groups}>
         {(known) => (
@@ -240,7 +240,7 @@ function Matches(props: { filter: Filter }): JSX.Element {
         )}
       </Loaded>
       <Show when={list.error && !groups.error}>
-        <ProblemNote error={list.error} onRetry={() => void rows.ask()} />
+        <ProblemNote error={list.error} onRetry={() => void rows.reload()} />
       </Show>
       <Show when={total() === 0}>
         <Empty

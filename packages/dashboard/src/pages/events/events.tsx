@@ -176,12 +176,7 @@ function EventList(props: {
   onClear: () => void;
 }): JSX.Element {
   let table!: HTMLTableElement;
-  const {
-    list,
-    more,
-    show,
-    ask: again,
-  } = createList<Event>(
+  const { list, more, show, reload } = createList<Event>(
     `events ${props.name}`,
     async (cursor, signal) => {
       const page = await ask(
@@ -275,7 +270,7 @@ function EventList(props: {
               </For>
             </tbody>
           </table>
-          <ListError list={list} onRetry={() => void again()} />
+          <ListError list={list} onRetry={reload} />
           <Show when={list.loaded} fallback={<Skeleton lines={8} />}>
             <Foot more={list.next !== undefined} ready={isReady()} onNear={() => void more()} />
           </Show>

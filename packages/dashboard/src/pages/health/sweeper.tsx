@@ -170,11 +170,7 @@ function mergeIdleRuns(runs: readonly SweepRun[]): readonly Row[] {
 
 function Runs(): JSX.Element {
   const words = () => t().sweeper.runs;
-  const {
-    list,
-    more,
-    ask: again,
-  } = createList<SweepRun>(
+  const { list, more, reload } = createList<SweepRun>(
     "runs",
     (cursor, signal) => ask(api.sweeper.runs.$get({ query: { cursor } }, until(signal))),
     ({ id }) => id,
@@ -204,7 +200,7 @@ function Runs(): JSX.Element {
         />
       }
     >
-      <ListError list={list} onRetry={() => void again()} />
+      <ListError list={list} onRetry={reload} />
       <Show
         when={list.items.length > 0}
         fallback={
