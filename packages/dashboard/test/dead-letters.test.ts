@@ -1,25 +1,29 @@
-import { readFile } from "node:fs/promises";
 import type { Page } from "playwright-core";
 import { beforeEach, expect, test } from "vitest";
-import { act, open, order, recorded, says, send, startSystemAndBrowser, system } from "./visit.ts";
+import { failure, putFailures, putRows, sentRow } from "../../api/test/fill.ts";
+import {
+  act,
+  confirm,
+  exportCsv,
+  open,
+  order,
+  recorded,
+  says,
+  send,
+  startSystemAndBrowser,
+  system,
+  updatesTo,
+} from "./visit.ts";
 
-startSystemAndBrowser();
+// On a busy machine a large job outlasts its request, and the sweeper continues it.
+startSystemAndBrowser({ sweepIntervalSeconds: 10 });
 beforeEach(() => system.reset());
 
 const LONG = { timeout: 150_000, interval: 500 };
 const untilOpen = (count: number) =>
-  expect.poll(async () => (await act("GET", "/dead-letters")).count, LONG).toBe(count);
-const untilJobDone = () =>
-  expect.poll(async () => (await act("GET", "/jobs")).items[0]?.state, LONG).toBe("done");
+  expect.poll(async () => (await act("GET", "/dead-letters")).count).toBe(count);
 const region = (page: Page, name: string) => page.getByRole("region", { name, exact: true });
 const jobsOf = (page: Page) => page.getByRole("list", { name: "Jobs" });
-
-const confirm = async (page: Page, reason: string, submit: string | RegExp) => {
-  const dialog = page.getByRole("dialog");
-  await dialog.getByLabel("Reason").fill(reason);
-  await dialog.getByRole("button", { name: submit }).click();
-  await dialog.waitFor({ state: "detached" });
-};
 
 test("order 10100 sent again with other data: another version was sent, this one was not", async () => {
   await send([order("10100")]);
@@ -78,10 +82,12 @@ test("an operator checks and corrects a body, and the original stays", async () 
 });
 
 test("redrive 500, half fail again: the page shows one number at every moment", async () => {
-  const orders = Array.from({ length: 500 }, (_, index) =>
-    order(`half-${index}`, index % 2 ? { currency: "yen" } : {}),
-  );
-  await send(orders, "deadLetters");
+  const failures = Array.from({ length: 500 }, (_, index) => {
+    const body = order(`half-${index}`, index % 2 ? { currency: "yen" } : {});
+    const message = { body, messageAttributes: {} };
+    return { ...failure(`half-${index}`), reason: "too_many_receives" as const, message };
+  });
+  await putFailures(system.clients.dynamodb, failures);
   await untilOpen(500);
   const page = await open("/dead-letters");
   await region(page, "List").getByRole("button", { name: "Redrive 500" }).click();
@@ -112,32 +118,29 @@ test("the badge has the list's number, even if the overview is behind", async ()
   const json = await act("GET", "/overview");
   await page.route("**/api/v1/overview", (route) => route.fulfill({ json }));
   await send([order("badge-d", { currency: "yen" })]);
-  await says(region(page, "List"), "4 in total");
+  await updatesTo(region(page, "List"), "4 in total");
   await says(link, "4");
 });
 
 test("a job on 2,000 lists and exports all of them", async () => {
-  const batch = (start: number) =>
-    Array.from({ length: 50 }, (_, index) => ({ orderId: `big-${start + index}` }));
-  await send(Array.from({ length: 40 }, (_, index) => JSON.stringify(batch(index * 50))));
+  const failures = Array.from({ length: 2_000 }, (_, index) => failure(`big-${index}`));
+  await putFailures(system.clients.dynamodb, failures);
   await untilOpen(2_000);
   const { id } = await act("POST", "/jobs", {
     ...{ action: "dead_letters.discard", letters: { reason: "schema_failed" } },
     ...{ reason: "Load test", rate_per_second: 200 },
   });
-  await untilJobDone();
+  await expect.poll(async () => (await act("GET", "/jobs")).items[0]?.state, LONG).toBe("done");
   const page = await open(`/jobs/${encodeURIComponent(id)}`);
   await expect.poll(() => page.locator("tbody tr").count()).toBe(2_000);
-  const download = page.waitForEvent("download");
-  await page.getByText("Export CSV").click();
-  const csv = await readFile(await (await download).path(), "utf8");
+  const csv = (await exportCsv(page)).join();
   expect(new Set(csv.match(/big-\d+/g)).size).toBe(2_000);
 });
 
 test("a job continues after its tab is closed, and another operator can stop it", async () => {
   const all = 130;
-  await send(Array.from({ length: all }, (_, index) => order(`many-${index}`)));
-  await recorded(all, "sent");
+  const rows = Array.from({ length: all }, (_, index) => sentRow(`many-${index}`));
+  await putRows(system.clients.dynamodb, "ProcessedEvents", rows);
   const page = await open("/events");
   await expect.poll(() => page.locator("tbody tr").count()).toBe(100);
   await page.getByLabel("Select all loaded events").check();

@@ -7,14 +7,15 @@ import { afterAll, afterEach, expect, test } from "vitest";
 import { app } from "../../local/test/app/app.ts";
 import {
   act,
+  confirm,
   heading,
   open,
   recorded,
-  says,
   send,
   startSystemAndBrowser,
   system,
   textOf,
+  updatesTo,
 } from "./visit.ts";
 
 // Every fault here is real. The sweeper runs only when a test says so, so no sentence depends on it.
@@ -43,7 +44,6 @@ startSystemAndBrowser({
     consumer: writeHandler("consumer"),
     subscribers: { Mailer: writeHandler("mailer") },
   },
-  sweepIntervalSeconds: 600,
 });
 afterEach(() => system.faults.clear());
 
@@ -63,24 +63,19 @@ const healthy = /^No problems\.$/;
 /** Skips 11 of the 30 seconds that the page may take, and waits for its own polling. */
 async function headingBecomes(page: Page, sentence: RegExp): Promise<void> {
   system.clock.advance(11_000);
-  await says(heading(page), sentence);
-}
-
-async function confirm(page: Page, button: string | RegExp, submit: string | RegExp) {
-  await page.getByRole("button", { name: button }).click();
-  const dialog = page.getByRole("dialog");
-  await dialog.getByRole("textbox").first().fill("Wrong totals");
-  await dialog.getByRole("button", { name: submit }).click();
-  await dialog.waitFor({ state: "hidden" });
+  await updatesTo(heading(page), sentence);
 }
 
 test("an outage of SNS is named, then the catching up, then the latency that it caused", async () => {
   const page = await open("/");
-  await says(heading(page), "No events yet.");
+  await updatesTo(heading(page), "No events yet.");
   const outage = breakSns();
   await sendOrders(10);
-  await says(heading(page), /^SNS has refused notifications since \d\d:\d\d.*No action needed yet/);
-  await says(problems(page), "10 notifications wait.");
+  await updatesTo(
+    heading(page),
+    /^SNS has refused notifications since \d\d:\d\d.*No action needed yet/,
+  );
+  await updatesTo(problems(page), "10 notifications wait.");
   for (const pending of [20, 30]) {
     system.clock.advance(7 * 60_000);
     await sendOrders(10);
@@ -102,7 +97,7 @@ test("an outage of SNS is named, then the catching up, then the latency that it 
     .map(({ recorded_at, sent_at }) => (Date.parse(sent_at) - Date.parse(recorded_at)) / 1_000)
     .toSorted((a, b) => a - b);
   await page.reload();
-  await says(heading(page), healthy);
+  await updatesTo(heading(page), healthy);
   const row = page.getByRole("row", { name: /order\.placed/ });
   await row.waitFor();
   const [median, p95] = Array.from(
@@ -119,11 +114,11 @@ test("a paused sweeper does not hide an outage of SNS", async () => {
   await sendOrders(2);
   await recorded(2, "pending");
   const page = await open("/");
-  await says(
+  await updatesTo(
     heading(page),
     /paused the sweeper at \d\d:.*SNS has refused notifications since \d\d:/,
   );
-  await says(
+  await updatesTo(
     heading(await open("/", { language: "ja" })),
     /一時停止しました。.*SNS に送信できません/,
   );
@@ -132,7 +127,7 @@ test("a paused sweeper does not hide an outage of SNS", async () => {
   outage.remove();
   system.clock.advance(61_000);
   await page.reload();
-  await says(heading(page), /SNS failed at the last attempt.*Recovery is not confirmed yet/);
+  await updatesTo(heading(page), /SNS failed at the last attempt.*Recovery is not confirmed yet/);
   await act("POST", "/sweeper/resume", { reason: "Done" });
   await system.sweeper.run();
   await headingBecomes(page, healthy);
@@ -147,41 +142,39 @@ test("DynamoDB is named when it refuses every write, including the signals", asy
   });
   await sendOrders(3);
   await headingBecomes(page, /^DynamoDB has refused writes since \d\d:\d\d.*Action needed/);
-  await says(problems(page), "3 messages wait in the queue.");
+  await updatesTo(problems(page), "3 messages wait in the queue.");
   outage.remove();
   await headingBecomes(page, healthy);
 });
 
 test("when DynamoDB stops answering, the figures are marked as old", async () => {
   const page = await open("/");
-  await says(heading(page), healthy);
+  await updatesTo(heading(page), healthy);
   const outage = system.faults.add({
     service: "dynamodb",
     fault: { kind: "delay", milliseconds: 9_000 },
   });
-  await expect
-    .poll(() => textOf(heading(page)), { timeout: 30_000 })
-    .toMatch(/^DynamoDB has not answered since \d\d:/);
+  await updatesTo(heading(page), /^DynamoDB has not answered since \d\d:/);
   outage.remove();
-  await says(page.getByRole("main"), /The figures below are from \d\d:\d\d/);
+  expect(await textOf(page.getByRole("main"))).toMatch(/The figures below are from \d\d:\d\d/);
   expect(await page.locator(".live-on").count()).toBe(0);
-  await says(heading(page), healthy);
+  await updatesTo(heading(page), healthy);
 });
 
 test("a consumer that cannot start is named before any event arrives", async () => {
   await deploy("consumer", { atStart: 'throw new ReferenceError("Stripe is not defined")' });
   const page = await open("/");
-  await says(heading(page), "The consumer cannot start. Action needed.");
-  await says(problems(page), "ReferenceError: Stripe is not defined");
+  await updatesTo(heading(page), "The consumer cannot start. Action needed.");
+  await updatesTo(problems(page), "ReferenceError: Stripe is not defined");
   await deploy("consumer");
-  await says(heading(page), healthy);
+  await updatesTo(heading(page), healthy);
 });
 
 test("undelivered notifications show their subscriber and reason, and are sent again", async () => {
   await deploy("mailer", { hasBug: true });
   await sendOrders(7);
   const page = await open("/");
-  await says(heading(page), /^Mailer has been failing since/);
+  await updatesTo(heading(page), /^Mailer has been failing since/);
 
   // SQS gives up after three receives instead of half a day.
   const { subscriberQueues, undelivered, inspect } = system.messaging;
@@ -196,20 +189,24 @@ test("undelivered notifications show their subscriber and reason, and are sent a
     }),
   );
   await expect.poll(() => inspect(undelivered).ready).toBe(7);
-  await says(heading(page), "7 undelivered notifications. Action needed.");
+  await updatesTo(heading(page), "7 undelivered notifications. Action needed.");
   await system.sweeper.run();
   await page.reload();
-  await says(heading(page), "7 notifications did not reach Mailer.");
+  await updatesTo(heading(page), "7 notifications did not reach Mailer.");
 
   await page.goto("/subscribers");
-  await says(page.getByRole("main"), /Mailer.*7 undelivered notifications.*The mailbox is full/);
+  await updatesTo(
+    page.getByRole("main"),
+    /Mailer.*7 undelivered notifications.*The mailbox is full/,
+  );
   await deploy("mailer");
   const handled = new Set<string | undefined>();
   system.onOutcome(({ outcome, event_id }) => outcome === "done" && handled.add(event_id));
-  await confirm(page, /again/, /again/);
+  await page.getByRole("button", { name: /again/ }).click();
+  await confirm(page, "Wrong totals", /again/);
   await expect.poll(() => handled.size).toBe(7);
   await page.goto("/");
-  await says(heading(page), healthy);
+  await updatesTo(heading(page), healthy);
 });
 
 test("a notify() that throws for a third of the orders is one problem, with its deploy", async () => {
@@ -217,27 +214,32 @@ test("a notify() that throws for a third of the orders is one problem, with its 
   await send([JSON.stringify({ type: "ping", data: {} })]);
   await sendOrders(30);
   const page = await open("/");
-  await says(
+  await updatesTo(
     heading(page),
     /^order\.placed has been failing since .*notify\(\).*TypeError.*Action needed/,
   );
-  await says(problems(page), /notify\(\).*TypeError.*10 dead letters.*Began after the deploy of/);
+  await updatesTo(
+    problems(page),
+    /notify\(\).*TypeError.*10 dead letters.*Began after the deploy of/,
+  );
   expect(await problems(page).getByRole("listitem").count()).toBe(1);
-  await says(page.getByRole("region", { name: "Failures" }), /Dead letters.*Deploy \(last: /);
-  await says(page.getByRole("main"), "1 ignored");
+  await updatesTo(page.getByRole("region", { name: "Failures" }), /Dead letters.*Deploy \(last: /);
+  await updatesTo(page.getByRole("main"), "1 ignored");
 });
 
 test("an operator pauses the consumer, a deploy keeps the pause, and resuming loses nothing", async () => {
   const page = await open("/");
   const { count } = await act("GET", "/event-count");
-  await confirm(page, "Pause the consumer", "Pause");
-  await says(heading(page), /paused the consumer at \d\d:\d\d/);
+  await page.getByRole("button", { name: "Pause the consumer" }).click();
+  await confirm(page, "Wrong totals", "Pause");
+  await updatesTo(heading(page), /paused the consumer at \d\d:\d\d/);
   await sendOrders(4);
   await deploy("consumer");
-  await says(problems(page), /4 messages wait in the queue.*Reason: Wrong totals/);
+  await updatesTo(problems(page), /4 messages wait in the queue.*Reason: Wrong totals/);
   await recorded(count);
-  await confirm(page, "Resume the consumer", "Resume");
+  await page.getByRole("button", { name: "Resume the consumer" }).click();
+  await confirm(page, "Wrong totals", "Resume");
   await recorded(count + 4);
   await page.goto("/activity");
-  await says(page.getByRole("main"), /Resumed the consumer.*Paused the consumer/);
+  await updatesTo(page.getByRole("main"), /Resumed the consumer.*Paused the consumer/);
 });

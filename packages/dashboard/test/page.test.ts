@@ -2,13 +2,14 @@ import { createHash } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
-import axe, { type AxeResults, type ElementContext, type RunOptions } from "axe-core";
-import type { Page } from "playwright-core";
+import axe, { type ElementContext, type Result, type RunOptions } from "axe-core";
+import type { Page, Route } from "playwright-core";
 import { beforeAll, expect, inject, test, vi } from "vitest";
 import { putFailures, undelivered } from "../../api/test/fill.ts";
 import {
   act,
   appWithMailer,
+  confirm,
   heading,
   open,
   order,
@@ -19,6 +20,7 @@ import {
   startSystemAndBrowser,
   system,
   textOf,
+  updatesTo,
 } from "./visit.ts";
 
 startSystemAndBrowser({ app: appWithMailer });
@@ -44,6 +46,9 @@ beforeAll(async () => {
   await sandbox({ sns_refuses: true });
   await send([order("waits-1"), order("waits-2")]);
   await recorded(2, "pending");
+  // An idle run, and one that fails on overdue events.
+  await system.sweeper.run();
+  await act("POST", "/sandbox/clock", { seconds: 61 });
 });
 
 /** Navigates as a link does, without reloading. */
@@ -52,18 +57,13 @@ const go = async (page: Page, path: string) => {
   await page.evaluate(`history.pushState(null, "", ${to}); dispatchEvent(new Event("popstate"))`);
 };
 
-async function load(page: Page, path: string): Promise<void> {
-  await go(page, path);
-  await expect.poll(() => page.locator(".skeleton, [aria-busy=true]").count()).toBe(0);
+function refuse(route: Route, status: number, code: string): Promise<void> {
+  const json = { title: "", status, code, request_id: "request-1" };
+  return route.fulfill({ status, contentType: "application/problem+json", json });
 }
 
-async function failRequests(page: Page): Promise<void> {
-  const problem = { title: "", status: 503, code: "unavailable", request_id: "request-1" };
-  const contentType = "application/problem+json";
-  await page.route("**/api/v1/**", (route) =>
-    route.fulfill({ status: 503, contentType, body: JSON.stringify(problem) }),
-  );
-}
+const failRequests = (page: Page) =>
+  page.route("**/api/v1/**", (route) => refuse(route, 503, "unavailable"));
 
 test("offline, slow and failed requests each have their own message, and the page recovers", async () => {
   const page = await open("/system");
@@ -81,14 +81,15 @@ test("offline, slow and failed requests each have their own message, and the pag
   await go(page, "/activity");
   await says(page.getByRole("alert"), /is unavailable.*request-1/);
   await page.unroute("**/api/v1/**");
-  await says(page.getByRole("main"), "Lost somewhere");
+  await updatesTo(page.getByRole("main"), "Lost somewhere");
 
-  await page.route("**/api/v1/search?*", async (route) => {
-    await new Promise((answer) => setTimeout(answer, 6_000));
-    await route.continue();
-  });
+  const held = Promise.withResolvers<Route>();
+  await page.route("**/api/v1/search?*", held.resolve, { times: 1 });
   await go(page, "/search?text=wai");
+  const search = await held.promise;
+  await page.clock.fastForward(6_000);
   await says(page.getByRole("main"), "The API is slow");
+  await search.continue();
   await says(page.getByRole("main"), "waits-1");
 });
 
@@ -99,11 +100,7 @@ test("a user signs in with a token, and typed text survives a second sign-in", a
   await page.route("**/api/v1/**", async (route) => {
     const headers = route.request().headers();
     const body = route.request().postData();
-    if (headers["x-ops-token"] !== known) {
-      const problem = { title: "", status: 401, code: "not_authenticated", request_id: "1" };
-      const contentType = "application/problem+json";
-      return route.fulfill({ status: 401, contentType, body: JSON.stringify(problem) });
-    }
+    if (headers["x-ops-token"] !== known) return refuse(route, 401, "not_authenticated");
     // CloudFront would refuse a body whose hash is not that of its header.
     const hash = createHash("sha256").update(body ?? "");
     if (body !== null) hashes.push(headers["x-amz-content-sha256"], hash.digest("hex"));
@@ -135,7 +132,7 @@ test("the overview says since when the API has not answered", async () => {
   const page = await open("/");
   await says(heading(page), /need/);
   await page.route("**/api/v1/**", (route) => route.abort());
-  await says(heading(page), /The API has not answered since \d\d:\d\d:\d\d\./);
+  await updatesTo(heading(page), /The API has not answered since \d\d:\d\d:\d\d\./);
 });
 
 test("a page sends its requests in parallel", async () => {
@@ -241,8 +238,7 @@ test("at 1,024 pixels the navigation is a column, and a toast covers no button",
 
   await page.getByRole("link", { name: /^Sweeper/ }).click();
   await page.getByRole("button", { name: "Resume" }).click();
-  await page.getByLabel("Reason").fill("It has moved");
-  await page.getByRole("dialog").getByRole("button", { name: "Resume" }).click();
+  await confirm(page, "It has moved", "Resume");
   await says(page.getByRole("region", { name: "Results of actions" }), "The sweeper has resumed.");
   // A trial click fails if another element covers the button.
   await page.getByRole("main").getByRole("button", { name: "Pause" }).waitFor();
@@ -250,6 +246,12 @@ test("at 1,024 pixels the navigation is a column, and a toast covers no button",
   const buttons = page.locator("button:visible:not(.toasts *)");
   expect(await page.locator(".toasts button").count()).toBeGreaterThan(0);
   for (const button of await buttons.all()) await button.click({ trial: true });
+});
+
+test("on a phone, the select-all box is in line with the boxes of the rows", async () => {
+  const boxes = (await open("/events", { width: 390 })).getByRole("checkbox");
+  const row = await boxes.nth(1).boundingBox();
+  expect((await boxes.first().boundingBox())?.x).toBeCloseTo(row?.x ?? 0, 0);
 });
 
 /** Runs in the page. Lists labels that are cut off, and tables that scroll sideways. */
@@ -261,74 +263,52 @@ const CUT_OFF = `[...document.querySelectorAll(".pill, .badge, .place, thead th,
   })
   .map((one) => one.textContent.slice(0, 60))`;
 
-test.each(["en", "ja"] as const)(
-  "no page is cut off at any width: %s",
-  async (language) => {
-    const page = await open("/", { language });
-    for (const path of paths) {
-      await load(page, path);
-      for (const width of [1_440, 1_024, 390]) {
-        await page.setViewportSize({ width, height: 844 });
-        const where = `${path} at ${width}`;
-        expect.soft(await page.evaluate(CUT_OFF), where).toEqual([]);
-        expect.soft(await page.evaluate("document.documentElement.scrollWidth"), where).toBe(width);
-      }
-    }
-  },
-  120_000,
-);
+/** Runs in the page. Leaves out errors and payloads, which are shown unchanged. */
+const OWN_TEXT = `{
+  const main = document.querySelector("main").cloneNode(true);
+  for (const one of main.querySelectorAll(".error, .cell-last_error, .dead-letter p.small, .mono, code, pre")) one.remove();
+  main.textContent;
+}`;
 
-test("on a phone, the select-all box is in line with the boxes of the rows", async () => {
-  const boxes = (await open("/events", { width: 390 })).getByRole("checkbox");
-  const row = await boxes.nth(1).boundingBox();
-  expect((await boxes.first().boundingBox())?.x).toBeCloseTo(row?.x ?? 0, 0);
-});
+/** What axe finds, in both themes. */
+async function violationsIn(page: Page, where: ElementContext) {
+  const check = async (colorScheme: "light" | "dark", options: RunOptions) => {
+    await page.emulateMedia({ colorScheme });
+    const args = JSON.stringify([where, { resultTypes: ["violations"], ...options }]);
+    const found = await page.evaluate<Result[]>(
+      `axe.run(...${args}).then((all) => all.violations)`,
+    );
+    return found.map(({ id, nodes }) => [colorScheme, id, nodes[0]?.html]);
+  };
+  return [
+    ...(await check("dark", { runOnly: ["color-contrast"] })),
+    // This rule of WCAG 2.2 is off by default.
+    ...(await check("light", { rules: { "target-size": { enabled: true } } })),
+  ];
+}
 
-test("no Japanese page has an English sentence of ours", async () => {
-  const page = await open("/", { language: "ja" });
-  for (const path of paths) {
-    await load(page, path);
-    // Errors and payloads are shown unchanged.
-    const text = await page.evaluate<string>(`{
-      const main = document.querySelector("main").cloneNode(true);
-      for (const one of main.querySelectorAll(".error, .cell-last_error, .dead-letter p.small, .mono, code, pre")) one.remove();
-      main.textContent;
-    }`);
-    // Product names are Latin in both languages. Three lower-case words are a sentence.
-    expect.soft(text.match(/\b[a-z]+ [a-z]+ [a-z]+\b/g) ?? [], path).toEqual([]);
-  }
-});
-
-test.each([
+test.for([
   { language: "en", width: 1_440 },
   { language: "ja", width: 390 },
-] as const)(
-  "axe finds no violation on any page in either theme: $language",
-  async (looks) => {
-    const page = await open("/", looks);
-    await page.evaluate(axe.source);
-    const check = async (where: ElementContext, options: RunOptions) => {
-      const run = [where, { resultTypes: ["violations"], ...options }].map((x) =>
-        JSON.stringify(x),
-      );
-      const { violations } = await page.evaluate<AxeResults>(`axe.run(${run})`);
-      return violations.map(({ id, nodes }) => [id, nodes[0]?.html]);
-    };
-    const checkBothThemes = async (where: ElementContext) => {
-      // This rule of WCAG 2.2 is off by default.
-      const found = await check(where, { rules: { "target-size": { enabled: true } } });
-      await page.emulateMedia({ colorScheme: "dark" });
-      found.push(...(await check(where, { runOnly: ["color-contrast"] })));
-      await page.emulateMedia({ colorScheme: "light" });
-      return found;
-    };
-    expect.soft(await checkBothThemes({ exclude: ["main"] })).toEqual([]);
-    // Five rows of each table are enough.
-    const main = { include: ["main"], exclude: ["tbody > tr:nth-child(n + 6)"] };
-    for (const path of paths) {
-      await load(page, path);
-      expect.soft(await checkBothThemes(main), path).toEqual([]);
+] as const)("every page is accessible, translated and not cut off: $language", async (looks) => {
+  const page = await open("/", looks);
+  await page.evaluate(axe.source);
+  expect.soft(await violationsIn(page, { exclude: ["main"] })).toEqual([]);
+  // Five rows of each table are enough.
+  const main = { include: ["main"], exclude: ["tbody > tr:nth-child(n + 6)"] };
+  const otherWidths = [1_440, 1_024, 390].filter((width) => width !== looks.width);
+  for (const path of paths) {
+    await go(page, path);
+    await expect.poll(() => page.locator(".skeleton, [aria-busy=true]").count()).toBe(0);
+    for (const width of [...otherWidths, looks.width]) {
+      await page.setViewportSize({ width, height: 844 });
+      const where = `${path} at ${width}`;
+      expect.soft(await page.evaluate(CUT_OFF), where).toEqual([]);
+      expect.soft(await page.evaluate("document.documentElement.scrollWidth"), where).toBe(width);
     }
-  },
-  180_000,
-);
+    expect.soft(await violationsIn(page, main), path).toEqual([]);
+    if (looks.language === "en") continue;
+    // Product names are Latin in both languages. Three lower-case words are a sentence.
+    expect.soft(await page.evaluate(OWN_TEXT), path).not.toMatch(/\b[a-z]+ [a-z]+ [a-z]+\b/);
+  }
+});

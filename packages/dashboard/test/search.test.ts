@@ -1,10 +1,10 @@
-import { readFile } from "node:fs/promises";
 import type { Page } from "playwright-core";
 import { expect, test } from "vitest";
 import { putFailures, putRows, sentRow, undelivered } from "../../api/test/fill.ts";
 import {
   act,
   appWithMailer,
+  exportCsv,
   heading,
   open,
   order,
@@ -22,12 +22,6 @@ async function search(page: Page, text: string) {
   await page.getByRole("searchbox").fill(text);
   await page.keyboard.press("Enter");
   return page.getByRole("main");
-}
-
-async function exportCsv(page: Page): Promise<string[]> {
-  const download = page.waitForEvent("download");
-  await page.getByRole("button", { name: "Export CSV" }).first().click();
-  return (await readFile(await (await download).path(), "utf8")).trimEnd().split("\r\n");
 }
 
 test("an order that still waits in the queue is not recorded yet, and 214 messages wait", async () => {

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import {
   act,
+  confirm,
   heading,
   open,
   order,
@@ -9,7 +10,9 @@ import {
   says,
   send,
   startSystemAndBrowser,
+  system,
   textOf,
+  updatesTo,
 } from "./visit.ts";
 
 startSystemAndBrowser();
@@ -46,10 +49,10 @@ test("the list works by keyboard, and going back returns to the same row", async
   const page = await open("/events?state=pending");
   const rows = page.locator("tbody tr");
   await expect.poll(() => rows.count()).toBe(100);
-  for (let row = 0; row < 95; row++) await page.keyboard.press("j");
+  await page.keyboard.type("j".repeat(95));
   // The next page loads automatically.
   await expect.poll(() => rows.count()).toBe(150);
-  for (let row = 0; row < 25; row++) await page.keyboard.press("j");
+  await page.keyboard.type("j".repeat(25));
   const focused = page.locator(":focus");
   const id = await textOf(focused);
   const { y: place } = (await focused.boundingBox()) ?? {};
@@ -75,6 +78,9 @@ test("rows do not move while they are read", async () => {
   await says(first, "waits");
   const id = await textOf(first.locator("a"));
   await send([order("newcomer-1"), order("newcomer-2")]);
+  await recorded(153);
+  // One poll is enough.
+  await page.clock.fastForward(5_000);
   await says(page.getByRole("status"), "2 new – show");
   expect(await textOf(first.locator("a"))).toBe(id);
   await page.getByRole("button", { name: "2 new – show" }).click();
@@ -92,6 +98,7 @@ test("an id shows its invisible characters, and an event without business rows e
       ],
     });
   await send([upload("in\u200bvoice.pdf"), upload("invoice.pdf")]);
+  await recorded(155);
   const page = await open(`/events/${encodeURIComponent("in\u200bvoice.pdf#1")}`);
   await says(heading(page), "inU+200Bvoice.pdf#1");
   await says(page.getByRole("region", { name: "TTL" }), /left.*The receipt stays/);
@@ -109,7 +116,7 @@ test("the sandbox sends pasted messages, and an invalid one becomes a dead lette
   await page.getByRole("button", { name: "Send 2 messages" }).click();
   await says(events, /of-two Sent/);
   await page.getByRole("link", { name: "Dead letters" }).click();
-  await says(page.getByRole("main"), "Not JSON");
+  await updatesTo(page.getByRole("main"), "Not JSON");
 });
 
 test("an expired event shows when it was recorded, and its manual actions", async () => {
@@ -128,8 +135,8 @@ test("an operator restarts retries for a stopped event", async () => {
   await page.getByRole("link", { name: "Stopped" }).click();
   await page.getByRole("link", { name: "DEMO-" }).click();
   await page.getByRole("button", { name: "Restart retries …" }).click();
-  await page.getByLabel("Reason").fill("The topic was fixed");
-  await page.getByRole("dialog").getByRole("button", { name: "Restart retries" }).click();
+  await confirm(page, "The topic was fixed", "Restart retries");
+  await system.sweeper.run();
   const timeline = page.getByRole("region", { name: "Timeline" });
   await says(
     timeline,
@@ -145,7 +152,6 @@ test("a republished row stays in the list and no longer says Stopped", async () 
   await says(row, "Stopped");
   await row.getByRole("checkbox").check();
   await page.getByRole("button", { name: "Republish …" }).click();
-  await page.getByLabel("Reason").fill("The topic was fixed");
-  await page.getByRole("button", { name: "Republish 1" }).click();
+  await confirm(page, "The topic was fixed", "Republish 1");
   await says(row.locator(".cell-state"), /^Changed$/);
 });

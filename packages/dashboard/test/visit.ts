@@ -1,8 +1,9 @@
+import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { SendMessageBatchCommand } from "@aws-sdk/client-sqs";
+import { sendMessages, toMessage } from "@todoke/local/system/producer";
 import type { System } from "@todoke/local/system/system";
 import type { Web } from "@todoke/local/web/web";
-import { type Browser, chromium, type Locator, type Page } from "playwright-core";
+import { type Browser, chromium, type Locator, type Page, type Request } from "playwright-core";
 import { beforeAll, expect, inject, onTestFinished, vi } from "vitest";
 import { order as orderOf } from "../../core/test/domain.ts";
 import { app } from "../../local/test/app/app.ts";
@@ -20,14 +21,15 @@ export let system: System;
 let web: Web;
 let browser: Browser;
 const faults: string[] = [];
+const unanswered = new WeakMap<Page, Set<Request>>();
 
-/** Starts a browser and a local system for this test file. The sweeper runs every two seconds. */
+/** Starts a browser and a local system for this test file. Tests run the sweeper themselves. */
 export function startSystemAndBrowser(
   options: Partial<Parameters<typeof startWhole>[0]> = {},
 ): void {
   beforeAll(async () => {
     const page = Promise.resolve(inject("page"));
-    const whole = await startWhole({ page, sweepIntervalSeconds: 2, ...options });
+    const whole = await startWhole({ page, sweepIntervalSeconds: 600, ...options });
     ({ system, web } = whole);
     browser = await chromium.launch({ executablePath: inject("chromium"), args: ["--no-sandbox"] });
     return async () => {
@@ -71,6 +73,15 @@ export async function open(
     const text = message.text();
     if (message.type() === "error" && !text.startsWith("Failed to load")) faults.push(text);
   });
+  const requests = new Set<Request>();
+  unanswered.set(page, requests);
+  page.on("request", (request) => {
+    if (request.isNavigationRequest()) requests.clear();
+    if (request.method() === "GET") requests.add(request);
+  });
+  page.on("requestfinished", (request) => requests.delete(request));
+  page.on("requestfailed", (request) => requests.delete(request));
+  await page.clock.install();
   await page.goto(path);
   await heading(page).waitFor();
   return page;
@@ -94,30 +105,18 @@ export const sandbox = (change: object): Promise<unknown> => act("PUT", "/sandbo
 export const order = (orderId: string, change: object = {}): string =>
   JSON.stringify(orderOf(orderId, change));
 
-/** Sends messages to one of the system's queues. */
-export async function send(
-  bodies: readonly string[],
-  queue: "events" | "deadLetters" = "events",
-): Promise<void> {
-  for (let at = 0; at < bodies.length; at += 10) {
-    const Entries = bodies.slice(at, at + 10).map((MessageBody, index) => ({
-      Id: String(index),
-      MessageBody,
-    }));
-    const QueueUrl = system.messaging[queue].url;
-    await system.clients.sqs.send(new SendMessageBatchCommand({ QueueUrl, Entries }));
-  }
+/** Sends messages to the event queue. */
+export async function send(bodies: readonly string[]): Promise<void> {
+  await sendMessages(system.clients.sqs, system.messaging.events.url, bodies.map(toMessage));
 }
 
 /** Waits until exactly this many events are recorded, optionally in one state. */
-export const recorded = (count: number, state = ""): Promise<void> =>
-  vi.waitFor(
-    async () => {
-      const answer = await act("GET", `/event-count${state && `?state=${state}`}`);
-      expect(answer.count).toBe(count);
-    },
-    { timeout: 20_000, interval: 100 },
-  );
+export async function recorded(count: number, state = ""): Promise<void> {
+  const path = `/event-count${state && `?state=${state}`}`;
+  const check = async () => expect((await act("GET", path)).count).toBe(count);
+  // A count queries every shard. Polling it often would slow the consumer down.
+  await vi.waitFor(check, { timeout: 20_000, interval: 400 });
+}
 
 /** The visible text of an element, on one line. */
 export const textOf = async (element: Locator): Promise<string> =>
@@ -125,8 +124,38 @@ export const textOf = async (element: Locator): Promise<string> =>
 
 /** Waits until an element shows this text. */
 export const says = (element: Locator, text: string | RegExp): Promise<void> =>
-  expect
-    .poll(() => textOf(element))
-    .toMatch(typeof text === "string" ? new RegExp(RegExp.escape(text)) : text);
+  expect.poll(() => textOf(element)).toMatch(text);
+
+/** Like `says`, for a text that the page's own polling brings. Skips the pauses between polls. */
+export async function updatesTo(element: Locator, text: string | RegExp): Promise<void> {
+  const page = element.page();
+  await vi.waitFor(
+    async () => {
+      try {
+        expect(await textOf(element)).toMatch(text);
+      } catch (error) {
+        // A request in progress would time out.
+        if (unanswered.get(page)?.size === 0) await page.clock.fastForward(5_000);
+        throw error;
+      }
+    },
+    { timeout: 30_000, interval: 300 },
+  );
+}
 
 export const heading = (page: Page): Locator => page.locator("h1");
+
+/** Gives a reason in the open dialog, and submits it. */
+export async function confirm(page: Page, reason: string, submit: string | RegExp): Promise<void> {
+  const dialog = page.getByRole("dialog");
+  await dialog.getByLabel("Reason").fill(reason);
+  await dialog.getByRole("button", { name: submit }).click();
+  await dialog.waitFor({ state: "detached" });
+}
+
+/** Exports the first list of the page. @returns the lines of the file */
+export async function exportCsv(page: Page): Promise<string[]> {
+  const download = page.waitForEvent("download");
+  await page.locator("button", { hasText: "Export CSV" }).first().click();
+  return (await readFile(await (await download).path(), "utf8")).trimEnd().split("\r\n");
+}
