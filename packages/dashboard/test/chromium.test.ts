@@ -3,7 +3,7 @@ import { writeFileSync } from "node:fs";
 import { createServer, type RequestListener } from "node:http";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { scratchDirectory } from "../../local/test/engines/dynamodb-engines.ts";
 import { findChromium, usualPlaces } from "./chromium.ts";
 
@@ -12,7 +12,9 @@ async function machine(listener: RequestListener) {
   const { path, remove } = await scratchDirectory();
   const server = createServer(listener).listen(0, "127.0.0.1");
   await once(server, "listening");
+  const notice = vi.spyOn(process.stderr, "write").mockReturnValue(true);
   onTestFinished(async () => {
+    notice.mockRestore();
     server.close().closeAllConnections();
     await remove();
   });

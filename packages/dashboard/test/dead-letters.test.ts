@@ -1,22 +1,12 @@
 import type { Page } from "playwright-core";
 import { beforeEach, expect, test } from "vitest";
 import { failure, putFailures, putRows, sentRow } from "../../api/test/fill.ts";
-import {
-  act,
-  confirm,
-  exportCsv,
-  open,
-  order,
-  recorded,
-  says,
-  send,
-  startSystemAndBrowser,
-  system,
-  updatesTo,
-} from "./visit.ts";
+import { act, order, recorded, send, system, useSystem } from "./system.ts";
+import { confirm, exportCsv, open, says, updatesTo, useBrowser } from "./visit.ts";
 
 // On a busy machine a large job outlasts its request, and the sweeper continues it.
-startSystemAndBrowser({ sweepIntervalSeconds: 10 });
+useSystem({ sweepIntervalSeconds: 10 });
+useBrowser();
 beforeEach(() => system.reset());
 
 const LONG = { timeout: 150_000, interval: 500 };
@@ -91,6 +81,7 @@ test("redrive 500, half fail again: the page shows one number at every moment", 
   await untilOpen(500);
   const page = await open("/dead-letters");
   await region(page, "List").getByRole("button", { name: "Redrive 500" }).click();
+  await page.getByLabel("At most").selectOption("200 a second");
   await confirm(page, "The outage is over", "Redrive 500");
   const disagreements: number[][] = [];
   const readPage = async () => {
@@ -102,7 +93,7 @@ test("redrive 500, half fail again: the page shows one number at every moment", 
     if (new Set(figures).size > 1) disagreements.push(figures);
     return text.includes("250 of 500 succeeded") ? figures : [];
   };
-  await expect.poll(readPage, LONG).toEqual([250, 250, 250]);
+  await expect.poll(readPage, { ...LONG, interval: 200 }).toEqual([250, 250, 250]);
   expect(disagreements).toEqual([]);
   await says(jobsOf(page), "250 failed again (Does not fit the schema)");
   await says(page.getByRole("navigation").getByRole("link", { name: /Dead letters/ }), "250");

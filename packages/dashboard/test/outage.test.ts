@@ -1,35 +1,28 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { pathToFileURL } from "node:url";
 import { SetQueueAttributesCommand } from "@aws-sdk/client-sqs";
+import { bundleHandler } from "@todoke/local/lambda/bundle";
 import type { Page } from "playwright-core";
 import { afterAll, afterEach, expect, test } from "vitest";
 import { app } from "../../local/test/app/app.ts";
-import {
-  act,
-  confirm,
-  heading,
-  open,
-  recorded,
-  send,
-  startSystemAndBrowser,
-  system,
-  textOf,
-  updatesTo,
-} from "./visit.ts";
+import { act, recorded, send, system, useSystem } from "./system.ts";
+import { confirm, heading, open, textOf, updatesTo, useBrowser } from "./visit.ts";
 
 // Every fault here is real. The sweeper runs only when a test says so, so no sentence depends on it.
 
 const directory = mkdtempSync(join(tmpdir(), "todoke-outage-"));
 afterAll(() => rmSync(directory, { recursive: true }));
 
+// Bundled once. The handlers load it when they start, so a deploy has only two lines to bundle.
+const entry = join(import.meta.dirname, "../../local/test/app/deployable.ts");
+const { file } = await bundleHandler({ entry, outDirectory: directory });
+
 function writeHandler(name: "consumer" | "mailer", { hasBug = false, atStart = "" } = {}) {
   const module = join(directory, `${name}.ts`);
-  const source = JSON.stringify(join(import.meta.dirname, "../../local/test/app/deployable.ts"));
-  writeFileSync(
-    module,
-    `import { ${name} } from ${source}; ${atStart}; export const handler = ${name}(${hasBug});`,
-  );
+  const load = `const { ${name} } = await import(new URL("${pathToFileURL(file)}"));`;
+  writeFileSync(module, `${load} ${atStart};\nexport const handler = ${name}(${hasBug});`);
   return { module };
 }
 
@@ -38,13 +31,15 @@ function deploy(...handler: Parameters<typeof writeHandler>): Promise<void> {
   return system.deploy();
 }
 
-startSystemAndBrowser({
+useSystem({
   app: {
     ...app,
     consumer: writeHandler("consumer"),
     subscribers: { Mailer: writeHandler("mailer") },
   },
+  onProblem: (problem) => problem.includes("Stripe") || process.stderr.write(`${problem}\n`),
 });
+useBrowser();
 afterEach(() => system.faults.clear());
 
 let lastNumber = 0;

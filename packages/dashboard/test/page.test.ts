@@ -6,24 +6,11 @@ import axe, { type ElementContext, type Result, type RunOptions } from "axe-core
 import type { Page, Route } from "playwright-core";
 import { beforeAll, expect, inject, test, vi } from "vitest";
 import { putFailures, undelivered } from "../../api/test/fill.ts";
-import {
-  act,
-  appWithMailer,
-  confirm,
-  heading,
-  open,
-  order,
-  recorded,
-  sandbox,
-  says,
-  send,
-  startSystemAndBrowser,
-  system,
-  textOf,
-  updatesTo,
-} from "./visit.ts";
+import { act, appWithMailer, order, recorded, send, system, useSystem } from "./system.ts";
+import { confirm, heading, open, says, textOf, updatesTo, useBrowser } from "./visit.ts";
 
-startSystemAndBrowser({ app: appWithMailer });
+useSystem({ app: appWithMailer });
+useBrowser();
 
 const paths = [
   ...["/", "/events", "/events/sent-1", "/dead-letters", "/sweeper", "/activity", "/system"],
@@ -43,7 +30,7 @@ beforeAll(async () => {
   const job = await act("POST", "/jobs", { action: "event.republish", events, reason: "Ticket 7" });
   paths.splice(1, 0, `/dead-letters/${items[0].message_id}`, `/jobs/${job.id}`);
   await act("POST", "/sandbox/park", {});
-  await sandbox({ sns_refuses: true });
+  await act("PUT", "/sandbox", { sns_refuses: true });
   await send([order("waits-1"), order("waits-2")]);
   await recorded(2, "pending");
   // An idle run, and one that fails on overdue events.

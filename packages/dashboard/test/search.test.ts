@@ -1,22 +1,11 @@
 import type { Page } from "playwright-core";
 import { expect, test } from "vitest";
 import { putFailures, putRows, sentRow, undelivered } from "../../api/test/fill.ts";
-import {
-  act,
-  appWithMailer,
-  exportCsv,
-  heading,
-  open,
-  order,
-  recorded,
-  says,
-  send,
-  startSystemAndBrowser,
-  system,
-  textOf,
-} from "./visit.ts";
+import { act, appWithMailer, order, recorded, send, system, useSystem } from "./system.ts";
+import { exportCsv, heading, open, says, textOf, useBrowser } from "./visit.ts";
 
-startSystemAndBrowser({ app: appWithMailer });
+useSystem({ app: appWithMailer });
+useBrowser();
 
 async function search(page: Page, text: string) {
   await page.getByRole("searchbox").fill(text);
@@ -73,10 +62,20 @@ test("the timeline follows an event to its subscriber", async () => {
   await page.waitForURL(/dead-letters\/.+/);
 });
 
+// Before the tests with many events, which would all have to be deleted.
+test("a search for an expired event says when it was recorded", async () => {
+  const { recorded_at } = (await act("GET", "/events/10532")).event;
+  const time = new Date(recorded_at).toLocaleTimeString("en-GB", { timeZone: "Asia/Tokyo" });
+  await act("POST", "/sandbox/clock", { seconds: 35 * 86_400 });
+  const main = await search(await open("/system"), "#10532");
+  await says(main, new RegExp(`10532 was recorded on .*${time}.* Its details have expired`));
+});
+
 test("first hits appear before the search ends, and it continues after an error", async () => {
+  const now = system.clock.now();
   // One shard, so that 450 rows need several steps.
   const rows = Array.from({ length: 450 }, (_, index) => ({
-    ...sentRow(`00${index}`, index % 100 === 0 ? "K-4711" : "C-1", Date.now() - index * 1_000),
+    ...sentRow(`00${index}`, index % 100 === 0 ? "K-4711" : "C-1", now - index * 1_000),
     shard: "03",
   }));
   await putRows(system.clients.dynamodb, "ProcessedEvents", rows);
@@ -88,18 +87,18 @@ test("first hits appear before the search ends, and it continues after an error"
   await page.getByRole("progressbar").waitFor();
   await page.unroute(laterSteps);
   await page.getByRole("alert").getByRole("button", { name: "Try again" }).click();
-  await says(main, /Search complete: 452 events.* 5 in total/);
+  await says(main, /Search complete: 450 events.* 5 in total/);
   expect(await exportCsv(page)).toHaveLength(6);
 });
 
 test("a list has an exact total, and its export has every row as text", async () => {
   await send([order("=1+1"), order("注文-1")]);
-  await recorded(454, "sent");
+  await recorded(452, "sent");
   const page = await open("/events?event_type=order.placed");
-  await says(page.getByRole("main"), "454 events");
+  await says(page.getByRole("main"), "452 events");
   const [header, ...ids] = (await exportCsv(page)).map((line) => line.split(",")[0]);
   expect(header).toBe('\uFEFF"event_id"');
-  expect([ids.length, new Set(ids).size]).toEqual([454, 454]);
+  expect([ids.length, new Set(ids).size]).toEqual([452, 452]);
   expect(ids).toEqual(expect.arrayContaining([`"'=1+1"`, `"'00449"`, '"注文-1"']));
 
   await act("POST", "/sweeper/run", { reason: "@channel 確認" });
@@ -109,12 +108,4 @@ test("a list has an exact total, and its export has every row as text", async ()
   await page.goto("/sweeper");
   await says(page.getByRole("main"), /\d+ in total/);
   expect((await exportCsv(page)).join()).toContain('"operator"');
-});
-
-test("a search for an expired event says when it was recorded", async () => {
-  const { recorded_at } = (await act("GET", "/events/10532")).event;
-  const time = new Date(recorded_at).toLocaleTimeString("en-GB", { timeZone: "Asia/Tokyo" });
-  await act("POST", "/sandbox/clock", { seconds: 35 * 86_400 });
-  const main = await search(await open("/system"), "#10532");
-  await says(main, new RegExp(`10532 was recorded on .*${time}.* Its details have expired`));
 });

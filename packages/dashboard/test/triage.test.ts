@@ -1,21 +1,9 @@
 import { expect, test } from "vitest";
-import {
-  act,
-  confirm,
-  heading,
-  open,
-  order,
-  recorded,
-  sandbox,
-  says,
-  send,
-  startSystemAndBrowser,
-  system,
-  textOf,
-  updatesTo,
-} from "./visit.ts";
+import { act, order, recorded, send, system, useSystem } from "./system.ts";
+import { confirm, heading, open, says, textOf, updatesTo, useBrowser } from "./visit.ts";
 
-startSystemAndBrowser();
+useSystem();
+useBrowser();
 
 test("an order is found by the beginning of its id and republished, and keeps its history", async () => {
   await send([order("order-77")]);
@@ -42,8 +30,17 @@ test("an order is found by the beginning of its id and republished, and keeps it
   );
 });
 
+// Before the tests with many events, which would all have to be deleted.
+test("an expired event shows when it was recorded, and its manual actions", async () => {
+  await act("POST", "/sandbox/clock", { seconds: 31 * 86_400 });
+  const page = await open("/events/order-77");
+  const main = page.getByRole("main");
+  await says(main, /Expired.*The details of this event have expired.*Recorded.*Republished/);
+  expect(await textOf(main)).not.toContain("wrote no business rows");
+});
+
 test("the list works by keyboard, and going back returns to the same row", async () => {
-  await sandbox({ sns_refuses: true });
+  await act("PUT", "/sandbox", { sns_refuses: true });
   await send(Array.from({ length: 150 }, (_, index) => order(`waits-${index}`)));
   await recorded(150, "pending");
   const page = await open("/events?state=pending");
@@ -69,7 +66,7 @@ test("the list works by keyboard, and going back returns to the same row", async
   await page.keyboard.type("SNS is back");
   await page.keyboard.press("Escape");
   await says(page.getByRole("alert"), "You have unsent text.");
-  await sandbox({ sns_refuses: false });
+  await act("PUT", "/sandbox", { sns_refuses: false });
 });
 
 test("rows do not move while they are read", async () => {
@@ -78,7 +75,7 @@ test("rows do not move while they are read", async () => {
   await says(first, "waits");
   const id = await textOf(first.locator("a"));
   await send([order("newcomer-1"), order("newcomer-2")]);
-  await recorded(153);
+  await recorded(152);
   // One poll is enough.
   await page.clock.fastForward(5_000);
   await says(page.getByRole("status"), "2 new – show");
@@ -98,7 +95,7 @@ test("an id shows its invisible characters, and an event without business rows e
       ],
     });
   await send([upload("in\u200bvoice.pdf"), upload("invoice.pdf")]);
-  await recorded(155);
+  await recorded(154);
   const page = await open(`/events/${encodeURIComponent("in\u200bvoice.pdf#1")}`);
   await says(heading(page), "inU+200Bvoice.pdf#1");
   await says(page.getByRole("region", { name: "TTL" }), /left.*The receipt stays/);
@@ -117,14 +114,6 @@ test("the sandbox sends pasted messages, and an invalid one becomes a dead lette
   await says(events, /of-two Sent/);
   await page.getByRole("link", { name: "Dead letters" }).click();
   await updatesTo(page.getByRole("main"), "Not JSON");
-});
-
-test("an expired event shows when it was recorded, and its manual actions", async () => {
-  await act("POST", "/sandbox/clock", { seconds: 31 * 86_400 });
-  const page = await open("/events/order-77");
-  const main = page.getByRole("main");
-  await says(main, /Expired.*The details of this event have expired.*Recorded.*Republished/);
-  expect(await textOf(main)).not.toContain("wrote no business rows");
 });
 
 test("an operator restarts retries for a stopped event", async () => {

@@ -1,41 +1,19 @@
 import { readFile } from "node:fs/promises";
-import { join } from "node:path";
-import { sendMessages, toMessage } from "@todoke/local/system/producer";
-import type { System } from "@todoke/local/system/system";
-import type { Web } from "@todoke/local/web/web";
 import { type Browser, chromium, type Locator, type Page, type Request } from "playwright-core";
 import { beforeAll, expect, inject, onTestFinished, vi } from "vitest";
-import { order as orderOf } from "../../core/test/domain.ts";
-import { app } from "../../local/test/app/app.ts";
-import { startWhole } from "../../local/test/app/whole.ts";
+import { web } from "./system.ts";
 
-export const appWithMailer = {
-  ...app,
-  subscribers: {
-    Mailer: { module: join(import.meta.dirname, "../../local/test/app/order-mailer.ts") },
-  },
-};
-
-/** The running system of this test file. */
-export let system: System;
-let web: Web;
 let browser: Browser;
 const faults: string[] = [];
 const unanswered = new WeakMap<Page, Set<Request>>();
 
-/** Starts a browser and a local system for this test file. Tests run the sweeper themselves. */
-export function startSystemAndBrowser(
-  options: Partial<Parameters<typeof startWhole>[0]> = {},
-): void {
+/** Starts a browser for this test file. */
+export function useBrowser(): void {
   beforeAll(async () => {
-    const page = Promise.resolve(inject("page"));
-    const whole = await startWhole({ page, sweepIntervalSeconds: 600, ...options });
-    ({ system, web } = whole);
     browser = await chromium.launch({ executablePath: inject("chromium"), args: ["--no-sandbox"] });
     return async () => {
       await browser.close();
-      await whole.stop();
-      expect(faults).toEqual([]);
+      expect(faults.splice(0)).toEqual([]);
     };
   });
 }
@@ -85,37 +63,6 @@ export async function open(
   await page.goto(path);
   await heading(page).waitFor();
   return page;
-}
-
-/** Calls the API directly. */
-// biome-ignore lint/suspicious/noExplicitAny: tests assert the shape of each answer.
-export async function act(method: string, path: string, body?: object): Promise<any> {
-  const response = await fetch(`${web.url}/api/v1${path}`, {
-    method,
-    ...(body && { body: JSON.stringify(body), headers: { "content-type": "application/json" } }),
-  });
-  const answer = await response.json();
-  if (!response.ok) throw new Error(JSON.stringify(answer));
-  return answer;
-}
-
-/** Injects or clears faults. */
-export const sandbox = (change: object): Promise<unknown> => act("PUT", "/sandbox", change);
-
-export const order = (orderId: string, change: object = {}): string =>
-  JSON.stringify(orderOf(orderId, change));
-
-/** Sends messages to the event queue. */
-export async function send(bodies: readonly string[]): Promise<void> {
-  await sendMessages(system.clients.sqs, system.messaging.events.url, bodies.map(toMessage));
-}
-
-/** Waits until exactly this many events are recorded, optionally in one state. */
-export async function recorded(count: number, state = ""): Promise<void> {
-  const path = `/event-count${state && `?state=${state}`}`;
-  const check = async () => expect((await act("GET", path)).count).toBe(count);
-  // A count queries every shard. Polling it often would slow the consumer down.
-  await vi.waitFor(check, { timeout: 20_000, interval: 400 });
 }
 
 /** The visible text of an element, on one line. */

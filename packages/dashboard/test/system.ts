@@ -1,0 +1,57 @@
+import { join } from "node:path";
+import { sendMessages, toMessage } from "@todoke/local/system/producer";
+import type { System } from "@todoke/local/system/system";
+import type { Web } from "@todoke/local/web/web";
+import { beforeAll, expect, inject, vi } from "vitest";
+import { order as orderOf } from "../../core/test/domain.ts";
+import { app } from "../../local/test/app/app.ts";
+import { startWhole } from "../../local/test/app/whole.ts";
+
+export const appWithMailer = {
+  ...app,
+  subscribers: {
+    Mailer: { module: join(import.meta.dirname, "../../local/test/app/order-mailer.ts") },
+  },
+};
+
+/** The running system of this test file. */
+export let system: System;
+export let web: Web;
+
+/** Starts a local system for this test file. By default, tests run the sweeper themselves. */
+export function useSystem(options: Parameters<typeof startWhole>[0] = {}): void {
+  beforeAll(async () => {
+    const page = Promise.resolve(inject("page"));
+    const whole = await startWhole({ page, sweepIntervalSeconds: 600, ...options });
+    ({ system, web } = whole);
+    return whole.stop;
+  });
+}
+
+/** Calls the API directly. */
+// biome-ignore lint/suspicious/noExplicitAny: tests assert the shape of each answer.
+export async function act(method: string, path: string, body?: object): Promise<any> {
+  const response = await fetch(`${web.url}/api/v1${path}`, {
+    method,
+    ...(body && { body: JSON.stringify(body), headers: { "content-type": "application/json" } }),
+  });
+  const answer = await response.json();
+  if (!response.ok) throw new Error(JSON.stringify(answer));
+  return answer;
+}
+
+export const order = (orderId: string, change: object = {}): string =>
+  JSON.stringify(orderOf(orderId, change));
+
+/** Sends messages to the event queue. */
+export async function send(bodies: readonly string[]): Promise<void> {
+  await sendMessages(system.clients.sqs, system.messaging.events.url, bodies.map(toMessage));
+}
+
+/** Waits until exactly this many events are recorded, optionally in one state. */
+export async function recorded(count: number, state = ""): Promise<void> {
+  const path = `/event-count${state && `?state=${state}`}`;
+  const check = async () => expect((await act("GET", path)).count).toBe(count);
+  // A count queries every shard. Polling it often would slow the consumer down.
+  await vi.waitFor(check, { timeout: 20_000, interval: 400 });
+}
