@@ -21,9 +21,7 @@ export function ConsumerSwitch(props: { action: "pause" | "resume" }): JSX.Eleme
       <Show when={chosen()} keyed>
         {(action) => (
           <ActionDialog
-            title={words().title}
-            submit={words().submit}
-            placeholder={words().placeholder}
+            {...words()}
             needs="operator"
             onClose={() => setChosen(undefined)}
             act={async (reason, once) => {

@@ -70,9 +70,7 @@ export function SweeperPage(): JSX.Element {
         </Match>
         <Match when={open() === "resume"}>
           <ActionDialog
-            title={words().resume.title}
-            submit={words().resume.submit}
-            placeholder={words().resume.placeholder}
+            {...words().resume}
             needs="operator"
             onClose={close}
             act={async (reason, once) => {
@@ -85,9 +83,7 @@ export function SweeperPage(): JSX.Element {
         </Match>
         <Match when={open() === "run"}>
           <ActionDialog
-            title={words().run.title}
-            submit={words().run.submit}
-            placeholder={words().run.placeholder}
+            {...words().run}
             needs="operator"
             onClose={close}
             act={async (reason, once) => {
@@ -319,9 +315,7 @@ function PauseDialog(props: { onClose: () => void }): JSX.Element {
   const [end, setEnd] = createSignal<string>();
   return (
     <ActionDialog
-      title={words().title}
-      submit={words().submit}
-      placeholder={words().placeholder}
+      {...words()}
       needs="operator"
       onClose={props.onClose}
       act={async (reason, once) => {
