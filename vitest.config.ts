@@ -41,9 +41,13 @@ export const links = {
 class LongFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const order = [
-      /\/(browser|system)\/|packages\/(?!local|todoke)[^/]+\/test\//,
-      // SST's components are being installed meanwhile.
-      /packages\/todoke\/test\//,
+      /todoke\/test\/(install-|start)|postgres\/test\/clients/,
+      /dashboard\/test\//,
+      // These wait for SST's components, which are installed meanwhile.
+      /todoke\/test\//,
+      /lab\/test\//,
+      /(postgres|orders)\/test\/|test\/system\/|(kills|large)\.test/,
+      /\/test\//,
       /./,
     ];
     const placeOf = ({ moduleId }: TestSpecification) =>
@@ -98,6 +102,7 @@ export default defineConfig({
           include: ["packages/dashboard/test/*.test.ts"],
           globalSetup: ["packages/dashboard/test/setup.ts"],
           runner: "packages/dashboard/test/runner.ts",
+          ...shared,
         },
       },
       {

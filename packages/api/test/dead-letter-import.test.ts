@@ -159,3 +159,8 @@ test("an undelivered notification names its subscriber, and is sent again only t
   world.time.ahead += 60 * MINUTE;
   expect(await world.runImport()).toEqual({ open: 0, undelivered: 0 });
 });
+
+test("one run imports a long queue", async () => {
+  for (let index = 0; index < 130; index++) await put(`message ${index}`);
+  expect(await world.runImport()).toEqual({ open: 130, undelivered: 0 });
+});

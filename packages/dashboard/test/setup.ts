@@ -17,5 +17,5 @@ export default async function setup(project: TestProject): Promise<void> {
   const chromium = (await findChromium()) ?? "";
   if (!chromium) process.stderr.write(`The browser tests are skipped. ${noBrowser(process.env)}\n`);
   project.provide("chromium", chromium);
-  project.provide("page", chromium && (await buildPage(resolve(".todoke/dashboard-tested"))));
+  project.provide("page", chromium && (await buildPage(resolve(".todoke/dashboard"))));
 }

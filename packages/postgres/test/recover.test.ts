@@ -1,11 +1,11 @@
 // Follows the steps of docs/upgrading.md, with the commands on that page.
+
 import { type ChildProcess, execFile } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { appendFileSync, existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { sleep } from "@todoke/core/base/time";
-import { processBatch } from "@todoke/core/consumer/process";
 import { createRegistry, defineEvent } from "@todoke/core/definition/event";
 import { subscriberInbox } from "@todoke/core/dynamodb/tables";
 import { receiptKey } from "@todoke/core/inbox/receipt";
@@ -13,6 +13,7 @@ import { createRecorder } from "@todoke/core/recording/record";
 import { withSql } from "@todoke/core/recording/sql";
 import { handleNotification } from "@todoke/core/subscriber/subscriber";
 import { migrateReceipts } from "@todoke/core/upgrades/receipt-migration";
+import { wireConsumer } from "@todoke/core/wiring/consumer";
 import { localCredentials, localRegion } from "@todoke/local/base/clients";
 import { pass } from "@todoke/local/faults/gateway";
 import { Pool } from "pg";
@@ -112,16 +113,10 @@ async function send(
     write: ({ id }) => (dynamoDb ? toDynamoDb(id) : toPostgres(id)),
     notify: () => ({ body: { note } }),
   });
-  const inbox = table("ProcessedEvents");
-  const recorder = withSql(createRecorder(inbox), { ...inbox, component: "shop/Invoices" });
   const records = ids.map((id) => queueRecord({ type, data: { id } }, { messageId: randomUUID() }));
   const registry = createRegistry([event]);
-  await processBatch(records, () => 60_000, {
-    ...aws.processor,
-    clock: inbox.clock,
-    registry,
-    recorder,
-  });
+  const consumer = wireConsumer({ ...aws.host, ...table("ProcessedEvents"), registry });
+  await consumer.process(records, () => 60_000);
 }
 
 /** Leaves what a COMMIT that rolled back leaves. */

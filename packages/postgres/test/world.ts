@@ -1,14 +1,13 @@
 import { randomUUID } from "node:crypto";
 import { sleep } from "@todoke/core/base/time";
-import { type Outcome, processBatch } from "@todoke/core/consumer/process";
+import type { Outcome } from "@todoke/core/consumer/process";
 import {
   type BusinessWrite,
   createRegistry,
   defineEvent,
   type EventContext,
 } from "@todoke/core/definition/event";
-import { createRecorder } from "@todoke/core/recording/record";
-import { withSql } from "@todoke/core/recording/sql";
+import { wireConsumer } from "@todoke/core/wiring/consumer";
 import { z } from "zod";
 import { queueRecord, type RecordOptions } from "../../core/test/queue-record.ts";
 import { startWorld } from "../../core/test/world.ts";
@@ -63,10 +62,14 @@ export async function startSqlWorld() {
       write,
       notify: ({ id }) => ({ body: { id } }),
     });
-    const recorder = withSql(createRecorder(inbox), { ...inbox, component: "shop/Invoices" });
     const warnings = new Set<string>();
     const warn = (text: string) => warnings.add(text);
-    const processor = { ...aws.processor, registry: createRegistry([invoicePaid]), recorder, warn };
+    const processor = wireConsumer({
+      ...aws.host,
+      ...inbox,
+      registry: createRegistry([invoicePaid]),
+      warn,
+    });
     async function deliver(
       invoices: readonly Invoice[],
       {
@@ -81,11 +84,9 @@ export async function startSqlWorld() {
           { messageId: randomUUID(), ...options },
         ),
       );
-      return (await processBatch(records, timeLeft, processor)).events.map(
-        ({ outcome }) => outcome,
-      );
+      return (await processor.process(records, timeLeft)).events.map(({ outcome }) => outcome);
     }
-    return Object.assign(deliver, { recorder, processor, warnings });
+    return Object.assign(deliver, { processor, warnings });
   }
 
   return {

@@ -1,12 +1,6 @@
-import type { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import type { LambdaClient } from "@aws-sdk/client-lambda";
-import type { SNSClient } from "@aws-sdk/client-sns";
 import type { SQSClient } from "@aws-sdk/client-sqs";
-import type { Clock, Random, Sleep } from "@todoke/core/base/time";
-import type { TableNames } from "@todoke/core/dynamodb/tables";
-import type { Backlog } from "@todoke/core/publishing/backlog";
-import type { Publisher } from "@todoke/core/publishing/publisher";
-import type { Counters } from "@todoke/core/telemetry/counters";
+import type { Publishing } from "@todoke/core/wiring/publishing";
 import type { Caller } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
 
@@ -19,15 +13,10 @@ export interface ConsumerFunction {
 }
 
 /** The dependencies of manual actions and jobs, in the API and in the sweeper function. */
-export interface OperationsContext {
-  readonly dynamodb: DynamoDBClient;
+export interface OperationsContext extends Publishing {
   readonly sqs: SQSClient;
-  readonly sns: SNSClient;
-  readonly topicArn: string;
   /** Undefined where the consumer is not a Lambda function, as in the lab. */
   readonly consumer?: ConsumerFunction | undefined;
-  /** The deployed names. */
-  readonly tables: TableNames;
   /** URLs. */
   readonly queues: {
     readonly events: string;
@@ -37,12 +26,6 @@ export interface OperationsContext {
     /** Where SNS and SQS put undelivered notifications. */
     readonly undelivered?: string | undefined;
   };
-  readonly backlog: Backlog;
-  readonly publisher: Publisher;
-  readonly counters: Counters;
-  readonly clock: Clock;
-  readonly sleep: Sleep;
-  readonly random: Random;
 }
 
 /** The dependencies of the API. Lambda and the local system each pass their own. */

@@ -1,7 +1,7 @@
 import type { TransactWriteItem } from "@aws-sdk/client-dynamodb";
 import type { TimeLeft } from "@todoke/core/base/time";
 import { toItem } from "@todoke/core/dynamodb/attribute-value";
-import { createSweepRuns, FLAGS_KEY, type SweepRun } from "@todoke/core/sweeper/runs";
+import { FLAGS_KEY, type SweepRun } from "@todoke/core/sweeper/runs";
 import { sweep } from "@todoke/core/sweeper/sweep";
 import { type Actor, entryOf } from "../activity/activity.ts";
 import { commit } from "../activity/commit.ts";
@@ -52,9 +52,7 @@ export async function sweepNow(
 ): Promise<SweepRun> {
   if (by)
     await commit({ entry: entryOf("sweeper.run", by, context), key: by.key }, timeLeft, context);
-  const runs = createSweepRuns(context.dynamodb, context.tables.Ops);
-  const sweeper = { ...context, runs, fifo: context.topicArn.endsWith(".fifo") };
-  const { run } = await sweep(sweeper, timeLeft, { trigger: "operator", dryRun: by === undefined });
+  const { run } = await sweep(context, timeLeft, { trigger: "operator", dryRun: by === undefined });
   context.counters.add({ sent_sweeper: run.sent });
   await context.counters.flushIfDue(timeLeft);
   return run;
