@@ -26,7 +26,7 @@ import {
 import type { QueueRecord } from "@todoke/core/messages/message";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
 import { wirePublishing } from "@todoke/core/wiring/publishing";
-import { createClients } from "@todoke/local/base/clients";
+import { type Clients, createClients } from "@todoke/local/base/clients";
 import { type DynamoDbPlan, resolveDynamoDb, startDynamoDb } from "@todoke/local/engines/dynamodb";
 import { startMessaging } from "@todoke/local/engines/messaging";
 import { createTables } from "@todoke/local/engines/tables";
@@ -70,7 +70,7 @@ export async function startWorld(options: WorldOptions = {}) {
   await createTables(direct, { ...ownTables, ...tables });
   const time = { slept: 0 };
   const host = wirePublishing({
-    ...createClients(gateway.endpointFor("consumer")),
+    ...withTimeouts(createClients(gateway.endpointFor("consumer"))),
     topicArn: messaging.topicArn,
     queues: {
       events: messaging.events.url,
@@ -131,6 +131,18 @@ export async function startWorld(options: WorldOptions = {}) {
       await engine.stop();
     },
   };
+}
+
+/** Refuses each call that has no timeout: if it hangs, the whole batch is delivered again. */
+export function withTimeouts(clients: Clients): Clients {
+  for (const client of [clients.dynamodb, clients.sns, clients.sqs].map(Object)) {
+    const send = client.send.bind(client);
+    client.send = async (command: object, options?: { abortSignal?: AbortSignal }) => {
+      if (!options?.abortSignal) throw new Error(`${command.constructor.name} has no timeout`);
+      return send(command, options);
+    };
+  }
+  return clients;
 }
 
 export type Row = Readonly<Record<string, unknown>>;

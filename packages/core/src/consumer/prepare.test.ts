@@ -78,6 +78,8 @@ describe("a second event with the same id", () => {
 
   test.each<[(message: Message) => unknown, object, object, boolean]>([
     [({ body }) => body.action, { action: 1 }, { action: 2 }, true],
+    [({ body }) => [body.a, body.b], { a: 1, b: 1 }, { a: 1, b: 2 }, true],
+    [() => 0, { a: 1 }, { a: 2 }, false],
     [({ body }) => body.action, { action: false }, {}, true],
     [({ body }) => "action" in body, {}, { action: 2 }, true],
     [({ body, source }) => [`${body.a}`, body.none, source], { a: [1], at: 1 }, { a: [1] }, false],
@@ -100,6 +102,12 @@ describe("a second event with the same id", () => {
       expect(eventOf(app, around(other)).mismatch(first) !== undefined).toBe(isMismatch);
     },
   );
+
+  test("the digest keeps its format, because receipts hold it", () => {
+    expect(eventOf(action, around({ action: 1 })).digest).toBe(
+      "_E0ZPjh9cEq RBNvo1WzZ4o ucUO9Q:a4ayc_80_OG",
+    );
+  });
 
   test("the digest stays small however many fields are read", () => {
     expect(eventOf(whole, around({ list: Array(1_000).fill(1) })).digest?.length).toBeLessThan(40);

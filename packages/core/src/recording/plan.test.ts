@@ -87,7 +87,10 @@ test("an event that fills its transaction keeps its inbox row instead of a recei
     Array.from({ length: count }, (_, seat) => putSeat("A", seat, note));
   expect(plan(...seats(98))).toMatchObject(accepted);
   expect(plan(...seats(99))).toMatchObject({ receipt: "no-room", keep: true });
+  // The sweeper reads it from the row. Without it, the only proof of the event would expire.
+  expect(plan(...seats(99))).toHaveProperty("writes.0.item.Put.Item.keep", { BOOL: true });
   expect(plan(...seats(100))).toMatchObject({
+    reason: "definition_failed",
     detail: "The event has 100 writes; the limit is 99",
   });
 

@@ -1,6 +1,13 @@
 // The sweeper's decisions, with given answers. test/sweeper has the tests on real engines.
 import { expect, test, vi } from "vitest";
-import { pendingRow, pendingRows, type Row, sweepTime, sweptAt } from "../../test/sweeper/rows.ts";
+import {
+  dueAt,
+  pendingRow,
+  pendingRows,
+  type Row,
+  sweepTime,
+  sweptAt,
+} from "../../test/sweeper/rows.ts";
 import { isoTime } from "../base/time.ts";
 import { toItem } from "../dynamodb/attribute-value.ts";
 import { type InboxRow, readRow } from "../inbox/row.ts";
@@ -45,7 +52,7 @@ async function run(stored: readonly Row[], given: Given = {}) {
         const rest = shard === "00" ? rows.slice(start) : [];
         const keys = rest
           .slice(0, pageRows)
-          .map((row) => ({ eventId: row.event_id, dueAt: row.due_at ?? "", shard }));
+          .map((row) => ({ eventId: row.event_id, dueAt, shard }));
         return {
           keys,
           next: rest.length > pageRows ? { at: { N: `${start + pageRows}` } } : undefined,
@@ -180,6 +187,18 @@ test.each<[PublishOutcome, number, string, string]>([
   const sns = { ...Object.fromEntries(rows.map((row) => [row.event_id, lost])), r1 };
   expect(await run(rows, { sns })).toMatchObject({ status, changes: { r11 } });
 });
+
+test.each([false, true])(
+  "a row that another run has claimed waits, although the index is old (FIFO: %s)",
+  async (fifo) => {
+    const rows = [
+      pendingRow("a", { due_at: isoTime(sweepTime + 1) }),
+      pendingRow("b"),
+      pendingRow("c"),
+    ];
+    expect(await run(rows, { fifo })).toMatchObject({ rounds: ["b c"], claimed: 2 });
+  },
+);
 
 test("rows that may have crashed earlier runs go last and alone, fewest attempts first", async () => {
   const rows = Object.entries({ a: 9, b: 3, c: 5, d: 2 }).map(([id, attempts]) =>

@@ -116,6 +116,14 @@ test("a group knows its first and its latest failure, in any order of arrival", 
   await store(after(1), after(7));
   await store({ ...after(8), id: "m3" });
   await expectRange(6, "v1", "m3");
+  await store(failure("other", { reason: "row_missing" }));
+  await updateDeadLetters(
+    ["other", "m1"],
+    (row) => row && { after: discard(row) },
+    timeLeft,
+    world.host,
+  );
+  await expectRange(5, "v1", "m3");
 });
 
 test.each([
@@ -227,9 +235,12 @@ test("a full history keeps its first entry, and loses routine entries before oth
   expect(last("failed", "discarded", "restored")).toEqual(["failed", "restored"]);
 });
 
-test("storing fails if the time is over, or after twelve conflicts", async () => {
+test("storing fails without time, after twelve conflicts, and in an outage", async () => {
   await expect(storeFailures([failure("m")], () => 2_999, world.host)).rejects.toThrow("No time");
   world.faults.add({ fault: { kind: "transaction-conflict" } });
   await expect(store(failure("m"))).rejects.toThrow("cancelled");
   expect(world.gateway.counts().TransactWriteItems).toBe(12);
+  world.faults.clear();
+  world.faults.add({ operation: "TransactWriteItems", fault: { kind: "unavailable" } });
+  await expect(store(failure("m"))).rejects.toThrow("Unavailable");
 });

@@ -61,6 +61,11 @@ test.each([
   expect(await mark(["r1", "r2"], () => left)).toEqual([done, { kind, error }]);
 });
 
+test("a request has at most 25 statements", async () => {
+  await mark(Array.from({ length: 26 }, (_, index) => `r${index}`));
+  expect(world.gateway.counts()).toEqual({ BatchExecuteStatement: 2 });
+});
+
 test("due rows are listed page by page, and the rest is counted", async () => {
   const { backlog } = world.host;
   const shard = { pending_shard: "00" };

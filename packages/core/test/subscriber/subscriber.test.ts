@@ -2,6 +2,7 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { unlessSuperseded } from "@todoke/core";
 import { createRecorder } from "@todoke/core/recording/record";
+import { type SqlEvent, withSql } from "@todoke/core/recording/sql";
 import {
   CLAIMED_ELSEWHERE,
   handleNotification,
@@ -50,7 +51,7 @@ function deliver(eventId: string, handler: NotificationHandler) {
     ...inbox,
     name: "stock",
     warn,
-    recorder: createRecorder(inbox),
+    recorder: withSql(createRecorder(inbox), inbox),
     clock: () => time.now,
   };
   return handleNotification(notification, handler, () => 10_000, options);
@@ -89,6 +90,7 @@ const absent = () => Stock.patch({ sku: "absent" }).set({ pieces: 1 });
 
 test.each<[string, NotificationHandler]>([
   ["is refused after the handler", async (_, { once }) => void once([absent()])],
+  ["its error is caught too late", async (_, { once }) => void once([absent()]).catch(() => {})],
   ["is refused at once", async (_, { once }) => void once([absent(), absent()])],
   [
     "is refused while the handler runs",
@@ -158,7 +160,9 @@ test("once() after the end of the handler is refused with warnings", async () =>
     async (...given) => void ended.promise.then(() => reserve("urn")(...given)),
   );
   ended.resolve();
-  await expect.poll(() => warn.mock.calls.join()).toMatch(/had returned.*did not await/);
+  await expect
+    .poll(() => warn.mock.calls.join())
+    .toMatch(/had returned.*did not await.*had returned/);
   expect(await pieces("urn")).toBeUndefined();
 });
 
@@ -168,6 +172,22 @@ test("a notification whose write is superseded gets its receipt", async () => {
     once([unlessSuperseded(Stock.create({ sku: "box" }))]);
   expect(await deliver("second", late)).toEqual({ kind: "done" });
   expect(await deliver("second", late)).toEqual({ kind: "skipped" });
+});
+
+test("once() passes a transaction to Postgres, and says whether it has changed the body", async () => {
+  const changed: unknown[] = [];
+  const outcome = await deliver("sql", ({ body }, { once }) => {
+    const record = async ([[event]]: [[SqlEvent]]) => {
+      changed.push(event.sql?.hasChangedInput?.());
+      Object(body).used = true;
+      changed.push(event.sql?.hasChangedInput?.());
+      return new Map([[event, { kind: "given-back", why: "unavailable", error: "no server" }]]);
+    };
+    const transaction = { params: () => ({}), createSqlRecorder: () => ({ record }) };
+    return once([transaction]);
+  });
+  expect(outcome).toEqual({ kind: "given-back", error: expect.stringContaining("no server") });
+  expect(changed).toEqual([false, true]);
 });
 
 test("a handler is not called without a claim", async () => {

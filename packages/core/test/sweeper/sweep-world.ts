@@ -2,7 +2,7 @@ import type { Clock, TimeLeft } from "@todoke/core/base/time";
 import { type Sweeper, type SweepReport, sweep } from "@todoke/core/sweeper/sweep";
 import { type Publishing, wirePublishing } from "@todoke/core/wiring/publishing";
 import { createClients } from "@todoke/local/base/clients";
-import { startWorld } from "../world.ts";
+import { startWorld, withTimeouts } from "../world.ts";
 import { sweepTime } from "./rows.ts";
 import { tablesBehind } from "./table.ts";
 
@@ -24,7 +24,7 @@ export async function startSweepWorld({ fifo = false } = {}) {
     sweeper: (caller = "sweeper", clock?: Clock): Publishing =>
       wirePublishing({
         ...base.host,
-        ...createClients(base.gateway.endpointFor(caller), 1),
+        ...withTimeouts(createClients(base.gateway.endpointFor(caller), 1)),
         clock: clock ?? (() => world.now),
         random: () => 0,
       }),

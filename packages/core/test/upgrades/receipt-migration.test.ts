@@ -1,4 +1,4 @@
-import { PutCommand, ScanCommand } from "@aws-sdk/lib-dynamodb";
+import { PutCommand } from "@aws-sdk/lib-dynamodb";
 import { subscriberInbox } from "@todoke/core/dynamodb/tables";
 import { isReceiptKey } from "@todoke/core/inbox/receipt";
 import { migrateReceipts } from "@todoke/core/upgrades/receipt-migration";
@@ -44,7 +44,8 @@ test("the rows that expire next go first, and the next run continues", async () 
   const expiring = { ...sentRow("expiring"), shard: "03", recorded_at: "2026-04-20T01:00:00.000Z" };
   await world.tables.put([keptRow, ...manyRows(150), expiring]);
   const timeForOneStep = () => (world.gateway.counts().PutItem ? 4_000 : 45_000);
-  expect(await migrate(timeForOneStep)).toEqual({ written: 100 });
+  expect(await migrate(timeForOneStep)).toStrictEqual({ written: 100 });
+  expect(world.gateway.counts().BatchWriteItem).toBe(4);
   expect(await world.tables.row("receipt\texpiring")).toBeDefined();
   expect(await migrate()).toEqual({ written: 52 });
 });
@@ -65,9 +66,14 @@ test("no row is skipped if DynamoDB fails or leaves items unprocessed", async ()
   expect(await migrate()).toEqual({ written: 0, error: expect.stringContaining("Throughput") });
   const stop = world.gateway.onCall(({ operation, parsed }) => {
     if (operation !== "BatchWriteItem") return pass;
-    stop();
     return { kind: "answer", answer: jsonAnswer(200, { UnprocessedItems: parsed.RequestItems }) };
   });
+  const timeForTwoTries = () => (world.gateway.counts().BatchWriteItem === 3 ? 6_000 : 45_000);
+  expect(await migrate(timeForTwoTries)).toEqual({
+    written: 0,
+    error: expect.stringContaining("unwritten"),
+  });
+  stop();
   await migrate();
   expect(await receipts()).toHaveLength(1);
 });
@@ -95,9 +101,22 @@ test("a subscriber's receipts of version 0.1 lose their TTL", async () => {
   const TableName = "MailInbox";
   await createTables(world.direct, { [TableName]: subscriberInbox });
   await world.tables.putOps({ kind: "subscriber_inbox", id: TableName });
-  const documents = world.rows.documents;
-  const receipt = { event_id: "mail/I-1", done_at: 1_779_235_200_000 };
-  await documents.send(new PutCommand({ TableName, Item: { ...receipt, ttl: 1_813_795_200 } }));
-  expect(await migrate()).toEqual({ written: 1 });
-  expect((await documents.send(new ScanCommand({ TableName }))).Items).toEqual([receipt]);
+  const receipts = ["a", "b"].map((id) => ({ event_id: `mail/${id}`, done_at: 1_779_235_200_000 }));
+  for (const receipt of receipts) {
+    await world.rows.documents.send(
+      new PutCommand({ TableName, Item: { ...receipt, ttl: 1_813_795_200 } }),
+    );
+  }
+  // Each page has one item.
+  onTestFinished(
+    world.gateway.onCall(({ operation, phase, parsed }) => {
+      if (operation !== "Scan" || phase !== "request") return pass;
+      const body = Buffer.from(JSON.stringify({ ...parsed, Limit: 1 }));
+      return { kind: "change", body, mapAnswer: (answer) => answer };
+    }),
+  );
+  world.faults.add({ operation: "UpdateItem", times: 1, fault: { kind: "throttle" } });
+  expect(await migrate()).toEqual({ written: 0, error: expect.stringContaining("Throughput") });
+  expect(await migrate()).toEqual({ written: 2 });
+  expect(await world.rows.all(TableName)).toEqual(expect.arrayContaining(receipts));
 });
