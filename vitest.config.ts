@@ -62,6 +62,8 @@ const shared = { isolate: false };
 export const real = {
   expect: { poll: { timeout: 20_000, interval: 100 } },
   tags: [{ name: "slow", description: "npm run test:quick skips it." }],
+  // SST, esbuild and tsc are Go programs. With more memory they collect garbage less often.
+  env: { GOGC: "400" },
   testTimeout: 180_000,
   hookTimeout: 300_000,
 };
@@ -111,8 +113,6 @@ export default defineConfig({
           name: "deploy",
           include: ["packages/todoke/test/*.test.ts"],
           globalSetup: ["packages/todoke/test/setup.ts"],
-          // SST, esbuild and tsc are Go programs. With more memory they collect garbage less often.
-          env: { GOGC: "400" },
         },
       },
     ],

@@ -44,9 +44,8 @@ export default defineConfig({
     ...real,
     root,
     include: [
-      "packages/{core,api,functions,local,postgres,orders}/src/**/*.test.ts",
-      "packages/core/test/**/*.test.ts",
-      "packages/api/test/{dead-letters,jobs}.test.ts",
+      "packages/{core,api,functions,local,postgres,orders,tools}/src/**/*.test.ts",
+      "packages/{core,api,functions,tools}/test/**/*.test.ts",
     ],
     tags: [{ name: "slow", skip: true }],
     env: { ...links, TODOKE_TEST_QUICK: "1" },

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { LambdaClient } from "@aws-sdk/client-lambda";
 import { readConsumer, setConsumerPaused } from "@todoke/api/health/consumer";
 import { clientConfig } from "@todoke/local/base/clients";

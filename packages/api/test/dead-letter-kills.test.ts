@@ -1,3 +1,4 @@
+// @module-tag slow
 import { GetItemCommand, ScanCommand } from "@aws-sdk/client-dynamodb";
 import {
   ChangeMessageVisibilityCommand,

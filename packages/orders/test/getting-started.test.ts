@@ -44,11 +44,13 @@ test("a clone gets an event type with its own table by following the manual", as
     else file = text.match(/`(packages\/[^`]+\.ts)`/)?.[1] ?? file;
   }
   const tsc = join(root, "node_modules/typescript/bin/tsc");
-  expect(spawnSync(process.execPath, [tsc, "-p", home]).stdout.toString()).toBe("");
+  expect(spawnSync(process.execPath, [tsc, "-p", home, "--singleThreaded"]).stdout.toString()).toBe(
+    "",
+  );
 
   const [commands = ""] = /^cat > invoices\.jsonl.*?(?=^```)/ms.exec(before) ?? [];
   const args = ["-e", "-c", commands.replace("npx todoke start", "npm start --")];
-  const output = execFileSync("sh", args, { cwd: home, encoding: "utf8" });
+  const output = execFileSync("sh", args, { cwd: home, encoding: "utf8", stdio: "pipe" });
   expect(output).toMatch(/recorded +2 events, 0 of them written twice/);
 
   const directory = join(home, ".todoke/state");
