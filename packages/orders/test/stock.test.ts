@@ -47,6 +47,7 @@ test("stock is exact although notifications are repeated and the subscriber is k
         timeoutMilliseconds: 8_000,
         environment: {
           AWS_ENDPOINT_URL: gateway.endpointFor(name),
+          NODE_COMPILE_CACHE: `${bundle}.compiled`,
           AWS_REGION: localRegion,
           AWS_ACCESS_KEY_ID: localCredentials.accessKeyId,
           AWS_SECRET_ACCESS_KEY: localCredentials.secretAccessKey,

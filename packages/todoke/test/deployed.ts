@@ -131,6 +131,7 @@ export async function runDeployed(
         bundle: join(folder, "bundle.mjs"),
         environment: {
           ...inputs.environment.variables,
+          NODE_COMPILE_CACHE: join(app, ".sst/compiled"),
           AWS_REGION: region,
           AWS_ENDPOINT_URL: gateway.endpointFor(caller),
           AWS_ENDPOINT_URL_LAMBDA: `${lambda.url}/${caller}`,

@@ -81,6 +81,7 @@ async function runStryker(patterns: readonly string[]): Promise<Result[]> {
     dryRunTimeoutMinutes: 20,
     // It changes a copy, so an interrupted run leaves the working tree as it was.
     tempDirName: ".todoke/mutations",
+    cleanTempDir: "always",
     ignorePatterns: [".todoke", ".sst", "dist"],
     // Both would need the API of TypeScript 5.
     tsconfigFile: "none",
