@@ -12,7 +12,7 @@ import type { Backlog } from "@todoke/core/publishing/backlog";
 import type { Topic } from "@todoke/core/publishing/topic";
 import type { Recorder } from "@todoke/core/recording/record";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
-import { type Publishing, wirePublishing } from "@todoke/core/wiring/publishing";
+import { wirePublishing } from "@todoke/core/wiring/publishing";
 
 /** What one invocation gets from outside: simulated in the explorer, real in the crash matrix. */
 export interface Ports {
@@ -40,7 +40,7 @@ export interface Components extends Pick<Ports, "dynamodb" | "sqs"> {
   readonly handler: { process(records: readonly QueueRecord[]): Promise<BatchResult> };
 }
 
-export type System = Ports & Components & OperationsContext & Publishing;
+export type System = Ports & Components & OperationsContext;
 
 /**
  * Changes Todoke's behaviour from outside. A decorator gets the real component and returns the

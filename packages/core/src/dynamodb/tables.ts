@@ -61,7 +61,7 @@ export const ownTables = {
     },
     ttl: "ttl",
   },
-  /** Dead letters and undelivered notifications: see dead-letter-table.ts. */
+  /** Dead letters and undelivered notifications: see dead-letters/items.ts. */
   TodokeDeadLetters: {
     fields: {
       pk: "string",

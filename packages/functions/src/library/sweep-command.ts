@@ -1,5 +1,5 @@
 import { sweep } from "@todoke/core/sweeper/sweep";
-import { publishing } from "./wiring.ts";
+import { operations } from "./operations.ts";
 
 // Runs the sweeper once, on the resources that SST's variables name. `npm run sweep` sets them for
 // the local system, and `sst shell` for a stage.
@@ -8,7 +8,7 @@ const MINUTES = 10;
 
 const dryRun = process.argv.includes("--dry-run");
 const end = Date.now() + MINUTES * 60_000;
-const { run, stoppedNow } = await sweep(publishing, () => end - Date.now(), {
+const { run, stoppedNow } = await sweep(operations, () => end - Date.now(), {
   trigger: "operator",
   dryRun,
 });

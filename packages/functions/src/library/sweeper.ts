@@ -7,7 +7,6 @@ import type { ScheduledHandler } from "aws-lambda";
 import { log } from "./log.ts";
 import { operations } from "./operations.ts";
 import { reportDeadLetters, reportJobs, reportSweep } from "./report.ts";
-import { publishing } from "./wiring.ts";
 
 /**
  * Runs every minute and publishes pending notifications. The other periodic tasks run in parallel,
@@ -17,8 +16,8 @@ import { publishing } from "./wiring.ts";
  */
 export const handler: ScheduledHandler = async (_, context) => {
   const timeLeft = () => context.getRemainingTimeInMillis();
-  const { tables, counters } = publishing;
-  const migration = { ...publishing, inbox: tables.ProcessedEvents, ops: tables.Ops };
+  const { tables, counters } = operations;
+  const migration = { ...operations, inbox: tables.ProcessedEvents, ops: tables.Ops };
   // None of these throws.
   const tasks = Promise.all([
     runJobs(operations, timeLeft).then(reportJobs),
@@ -30,7 +29,7 @@ export const handler: ScheduledHandler = async (_, context) => {
     }),
   ]);
   try {
-    const report = await sweep(publishing, timeLeft, { trigger: "schedule" });
+    const report = await sweep(operations, timeLeft, { trigger: "schedule" });
     counters.add({ sent_sweeper: report.run.sent });
     await counters.flushIfDue(timeLeft);
     reportSweep(report);
