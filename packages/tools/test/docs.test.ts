@@ -88,7 +88,7 @@ describe("docs/configuration.md", () => {
       membersOf("functions/src/library/create-subscriber.ts", "SubscriberOptions"),
     ],
     ["todoke start", flagsOf("local/src/commands/flags.ts")],
-    ["todoke token", flagsOf("todoke/src/cli.ts")],
+    ["todoke token", flagsOf("todoke/src/token.ts")],
   ])("lists exactly the arguments of %s", (heading, names) => {
     expect(names.length).toBeGreaterThan(0);
     expect(documented(heading)).toEqual(names.toSorted());
