@@ -23,6 +23,7 @@ const limit = (bytes: number) => ({ Attributes: { MaximumMessageSize: String(byt
 
 test.each([
   ["Throttled", false],
+  ["RequestThrottled", false],
   ["KMSDisabled", false],
   ["KMS.AccessDeniedException", false],
   ["AuthorizationError", false],
@@ -45,6 +46,12 @@ test("reads the size limit once a minute, and keeps it while SNS is down", async
   });
   time.now += 60_000;
   expect(await topic.sizeLimit(timeLeft)).toMatchObject({ maxBytes: 262_144 });
+});
+
+test("recording waits at most two seconds for the size limit", async () => {
+  using timeout = vi.spyOn(AbortSignal, "timeout");
+  await topicWith().topic.sizeLimit(timeLeft);
+  expect(timeout.mock.calls).toEqual([[2_000]]);
 });
 
 test("uses SNS's default if the topic does not allow reading its limit", async () => {

@@ -120,3 +120,12 @@ test("a list is sent as a set to ADD and DELETE, and as a list to SET", () => {
     },
   );
 });
+
+test("an inbox row keeps room for its mark, or it would be published again and again", () => {
+  const planWith = (bytes: number) =>
+    planWrites({ ...row, notification: { body: "x".repeat(bytes) } }, [], false, {
+      tableName: "I",
+    });
+  expect(planWith(409_600 - 3_000)).toMatchObject(accepted);
+  expect(planWith(409_600 - 1_000)).toMatchObject({ reason: "row_too_large" });
+});

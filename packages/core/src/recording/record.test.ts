@@ -136,6 +136,13 @@ test.each([
   ]);
 });
 
+test("an outage costs one call, and not one for each event", async () => {
+  expect(await record([[event("a")], [event("b")]], [error("Timeout")])).toEqual({
+    log: ["ab"],
+    outcomes: ["unavailable", "unavailable"],
+  });
+});
+
 test("the copy of a duplicate needs no call", async () => {
   expect(await record([[event("a")], [event("a")]], [cancel(EXISTS)])).toEqual({
     log: ["a"],
@@ -175,4 +182,10 @@ test("a recorded event is not refused, although its request is now invalid", asy
   expect((await record([[event("a")]], [error("ValidationException"), receipt])).outcomes).toEqual([
     "already-applied",
   ]);
+});
+
+test("a subscriber's invalid write is refused, and its claim is not taken for a receipt", async () => {
+  const { receipt: _, ...claimed } = event("a");
+  const { outcomes } = await record([[claimed]], [error("ValidationException"), receipt]);
+  expect(outcomes).toEqual(["write_refused"]);
 });

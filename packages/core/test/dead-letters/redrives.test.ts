@@ -58,6 +58,12 @@ test("each invalid event of a message has its own dead letter, also after a redr
   expect(await rows()).toHaveLength(4);
 });
 
+test("two events that equal the body of their redriven dead letter have a row each", async () => {
+  await waitFor([{ type: "a" }]);
+  await world.process([redrive([{ type: "a" }, { type: "a" }])]);
+  expect(await rows()).toMatchObject(Array(2).fill({ status: "open" }));
+});
+
 test.each([
   ["a job sent it after a correction", "corrected", "j", 1],
   ["it was sent by hand", "corrected", undefined, 2],

@@ -44,6 +44,12 @@ describe("an id that is taken", () => {
     expect(await world.deadLetters()).toMatchObject([{ reason: "payload_mismatch" }]);
   });
 
+  test("by other content, for an invalid event: its own reason", async () => {
+    await world.process([message(probing({ id: "taken-3" }))]);
+    await world.process([message(probing({ id: "taken-3", breaks: "write" }))]);
+    expect(await world.deadLetters()).toMatchObject([{ reason: "definition_failed" }]);
+  });
+
   test("by another event's order: business_conflict, and nothing of it is written", async () => {
     const result = await world.process([
       message(probing({ id: "owner", orderId: "shared" })),
