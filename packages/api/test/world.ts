@@ -7,7 +7,7 @@ import type { BatchResult } from "@todoke/core/consumer/process";
 import type { QueueRecord } from "@todoke/core/messages/message";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
 import { wirePublishing } from "@todoke/core/wiring/publishing";
-import { createClients } from "@todoke/local/base/clients";
+import { createFunctionClients } from "@todoke/local/base/clients";
 import { toRecord } from "@todoke/local/lambda/event-source";
 import { sendMessages, toMessage } from "@todoke/local/system/producer";
 import { expect } from "vitest";
@@ -25,7 +25,7 @@ export async function startApiWorld({ fifo = false } = {}) {
     await time.meanwhile();
   };
   const contextOf = (caller: string) => {
-    const { dynamodb, sns, sqs } = createClients(gateway.endpointFor(caller), 1);
+    const { dynamodb, sns, sqs } = createFunctionClients(gateway.endpointFor(caller), 1);
     sqs.middlewareStack.add(
       (next) => async (args) => {
         // No long polling: tests must not wait on an empty queue.

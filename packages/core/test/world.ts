@@ -26,7 +26,7 @@ import {
 import type { QueueRecord } from "@todoke/core/messages/message";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
 import { wirePublishing } from "@todoke/core/wiring/publishing";
-import { type Clients, createClients } from "@todoke/local/base/clients";
+import { createClients, createFunctionClients } from "@todoke/local/base/clients";
 import { type DynamoDbPlan, resolveDynamoDb, startDynamoDb } from "@todoke/local/engines/dynamodb";
 import { startMessaging } from "@todoke/local/engines/messaging";
 import { createTables } from "@todoke/local/engines/tables";
@@ -70,7 +70,7 @@ export async function startWorld(options: WorldOptions = {}) {
   await createTables(direct, { ...ownTables, ...tables });
   const time = { slept: 0 };
   const host = wirePublishing({
-    ...withTimeouts(createClients(gateway.endpointFor("consumer"))),
+    ...strictClients(gateway.endpointFor("consumer")),
     topicArn: messaging.topicArn,
     queues: {
       events: messaging.events.url,
@@ -100,7 +100,7 @@ export async function startWorld(options: WorldOptions = {}) {
     host,
     /** A client that does not pass the gateway. */
     direct,
-    client: (caller: string) => createClients(gateway.endpointFor(caller)).dynamodb,
+    client: (caller: string) => createFunctionClients(gateway.endpointFor(caller)).dynamodb,
     /** By default the batch has one minute, less the time that it sleeps. */
     process: (records: readonly QueueRecord[], timeLeft: TimeLeft = () => 60_000 - time.slept) => {
       time.slept = 0;
@@ -133,14 +133,15 @@ export async function startWorld(options: WorldOptions = {}) {
   };
 }
 
-/** Refuses each call that has no timeout: if it hangs, the whole batch is delivered again. */
-export function withTimeouts(clients: Clients): Clients {
-  for (const client of [clients.dynamodb, clients.sns, clients.sqs].map(Object)) {
-    const send = client.send.bind(client);
-    client.send = async (command: object, options?: { abortSignal?: AbortSignal }) => {
+/** Clients that refuse a call without a timeout: if it hangs, the whole batch is delivered again. */
+export function strictClients(endpoint: string, maxAttempts?: number) {
+  const clients = createFunctionClients(endpoint, maxAttempts);
+  for (const [name, client] of Object.entries(clients)) {
+    const send = async (command: object, options?: { abortSignal?: AbortSignal }) => {
       if (!options?.abortSignal) throw new Error(`${command.constructor.name} has no timeout`);
-      return send(command, options);
+      return Object(client).send(command, options);
     };
+    Object.assign(clients, { [name]: Object.create(client, { send: { value: send } }) });
   }
   return clients;
 }

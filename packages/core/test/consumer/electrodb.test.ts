@@ -104,7 +104,7 @@ test("random writes give the same rows and refusals as plain ElectroDB", {
 }, async () => {
   const world = await startWorld({ tables: { WithTodoke: table, Plain: table } });
   onTestFinished(world.stop);
-  const client = DynamoDBDocumentClient.from(world.client("electrodb"));
+  const client = DynamoDBDocumentClient.from(world.direct);
   const plain = seatEntity({ table: "Plain", client });
   const service = new Service({ plain });
   // ElectroDB represents sets differently if an entity has no client.

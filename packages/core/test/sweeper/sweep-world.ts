@@ -1,8 +1,7 @@
 import type { Clock, TimeLeft } from "@todoke/core/base/time";
 import { type Sweeper, type SweepReport, sweep } from "@todoke/core/sweeper/sweep";
 import { type Publishing, wirePublishing } from "@todoke/core/wiring/publishing";
-import { createClients } from "@todoke/local/base/clients";
-import { startWorld, withTimeouts } from "../world.ts";
+import { startWorld, strictClients } from "../world.ts";
 import { sweepTime } from "./rows.ts";
 import { tablesBehind } from "./table.ts";
 
@@ -24,7 +23,7 @@ export async function startSweepWorld({ fifo = false } = {}) {
     sweeper: (caller = "sweeper", clock?: Clock): Publishing =>
       wirePublishing({
         ...base.host,
-        ...withTimeouts(createClients(base.gateway.endpointFor(caller), 1)),
+        ...strictClients(base.gateway.endpointFor(caller), 1),
         clock: clock ?? (() => world.now),
         random: () => 0,
       }),

@@ -1,6 +1,7 @@
 import { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import { SNSClient } from "@aws-sdk/client-sns";
 import { SQSClient } from "@aws-sdk/client-sqs";
+import { withCachedMiddleware } from "@todoke/functions/cached-client";
 
 /** The region of the engines, and of an app whose configuration names none. */
 export const localRegion = "ap-northeast-1";
@@ -28,5 +29,15 @@ export function createClients(endpoint: string, maxAttempts?: number) {
     destroy: () => {
       for (const client of [dynamodb, sqs, sns]) client.destroy();
     },
+  };
+}
+
+/** Clients for Todoke's own code, set up like the deployed ones. A document client refuses them. */
+export function createFunctionClients(endpoint: string, maxAttempts?: number) {
+  const account = { ...clientConfig(endpoint, maxAttempts), cacheMiddleware: true };
+  return {
+    dynamodb: withCachedMiddleware(new DynamoDBClient(account)),
+    sns: withCachedMiddleware(new SNSClient(account)),
+    sqs: new SQSClient({ ...account, useQueueUrlAsEndpoint: false }),
   };
 }

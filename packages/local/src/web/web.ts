@@ -12,7 +12,7 @@ import { wirePublishing } from "@todoke/core/wiring/publishing";
 import { Hono } from "hono";
 import { compress } from "hono/compress";
 import { defaultIdentity } from "../base/app.ts";
-import { clientConfig, createClients } from "../base/clients.ts";
+import { clientConfig, createFunctionClients } from "../base/clients.ts";
 import { close, listen } from "../base/server.ts";
 import { consumerLink } from "../lambda/lambda-api.ts";
 import type { Demo } from "../system/producer.ts";
@@ -80,9 +80,8 @@ export async function startWeb({ system, demo, auth, ports, page }: WebOptions) 
 /** The API's dependencies, on the local engines and clock. */
 export function createOperationsContext(system: System): OperationsContext {
   const { gateway, messaging, lambdaApi, clock, settings } = system;
-  const { dynamodb, sqs, sns } = createClients(gateway.endpointFor("api"));
   return wirePublishing({
-    ...{ dynamodb, sqs, sns },
+    ...createFunctionClients(gateway.endpointFor("api")),
     clock: clock.now,
     sleep,
     random: Math.random,
