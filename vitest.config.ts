@@ -56,15 +56,17 @@ class LongFirst extends BaseSequencer {
   }
 }
 
+/** Node loads the sources itself, as it does for `npm start`. That is faster than Vite's runner. */
+const native = { experimental: { viteModuleRunner: false, nodeLoader: false } };
 /** Files share modules, which keep no state, because the AWS SDK takes a second to load. */
-const shared = { isolate: false };
+const shared = { ...native, isolate: false };
 
 export const real = {
   expect: { poll: { timeout: 20_000, interval: 100 } },
   tags: [{ name: "slow", description: "npm run test:quick skips it." }],
   // SST, esbuild and tsc are Go programs. With more memory they collect garbage less often.
   env: { GOGC: "400" },
-  // The same for Node. All cores are busy, so more threads would only add work.
+  // The same for Node. All cores are busy, so more threads or optimising would only add work.
   execArgv: ["--min-semi-space-size=32", "--single-threaded-gc"],
   testTimeout: 180_000,
   hookTimeout: 300_000,
@@ -98,7 +100,7 @@ export default defineConfig({
         },
       },
       // The lab replaces clocks and random numbers for its whole process.
-      { test: { ...real, name: "lab", include: ["packages/lab/test/*.test.ts"] } },
+      { test: { ...real, ...native, name: "lab", include: ["packages/lab/test/*.test.ts"] } },
       {
         test: {
           ...real,
@@ -115,6 +117,7 @@ export default defineConfig({
           name: "deploy",
           include: ["packages/todoke/test/*.test.ts"],
           globalSetup: ["packages/todoke/test/setup.ts"],
+          ...shared,
         },
       },
     ],
