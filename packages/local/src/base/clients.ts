@@ -34,10 +34,10 @@ export function createClients(endpoint: string, maxAttempts?: number) {
 
 /** Clients for Todoke's own code, set up like the deployed ones. A document client refuses them. */
 export function createFunctionClients(endpoint: string, maxAttempts?: number) {
-  const account = { ...clientConfig(endpoint, maxAttempts), cacheMiddleware: true };
+  const account = clientConfig(endpoint, maxAttempts);
   return {
-    dynamodb: withCachedMiddleware(new DynamoDBClient(account)),
-    sns: withCachedMiddleware(new SNSClient(account)),
+    dynamodb: withCachedMiddleware(new DynamoDBClient({ ...account, cacheMiddleware: true })),
+    sns: withCachedMiddleware(new SNSClient({ ...account, cacheMiddleware: true })),
     sqs: new SQSClient({ ...account, useQueueUrlAsEndpoint: false }),
   };
 }
