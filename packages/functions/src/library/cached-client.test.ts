@@ -54,3 +54,16 @@ test("an abort ends a call that is waiting inside the SDK", async () => {
   client.middlewareStack.add(() => () => new Promise<never>(() => {}), { step: "build" });
   await expect(send(AbortSignal.timeout(1))).rejects.toMatchObject({ name: "AbortError" });
 });
+
+test("a command's own middleware runs for that command, and for no other", async () => {
+  const { server, client } = await start();
+  server.on("request", (_, response) => response.end("{}"));
+  const seen: string[] = [];
+  for (const name of ["first", "second", undefined]) {
+    const command = new ListTablesCommand({});
+    if (name)
+      command.middlewareStack.add((next) => (args) => next(args).finally(() => seen.push(name)));
+    await client.send(command);
+  }
+  expect(seen).toEqual(["first", "second"]);
+});

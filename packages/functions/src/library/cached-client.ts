@@ -28,7 +28,10 @@ export function withCachedMiddleware<Client extends DynamoDBClient | SNSClient>(
     { step: "deserialize", priority: "low" },
   );
 
-  function send(command: Command, { abortSignal }: { readonly abortSignal?: AbortSignal } = {}) {
+  function send(command: Command, options: { readonly abortSignal?: AbortSignal } = {}) {
+    // The cache has one chain for each kind of command, and would skip this one's own middleware.
+    if (command.middlewareStack.identify().length > 0) return base.send(command, options);
+    const { abortSignal } = options;
     if (abortSignal === undefined) return base.send(command);
     signals.set(command.input, abortSignal);
     return new Promise((resolve, reject) => {
