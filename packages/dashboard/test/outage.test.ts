@@ -217,6 +217,8 @@ test("a notify() that throws for a third of the orders is one problem, with its 
     problems(page),
     /notify\(\).*TypeError.*10 dead letters.*Began after the deploy of/,
   );
+  // Mailer failed in the previous test. It counts as failing while notifications wait for it.
+  await updatesTo(problems(page), /^(?!.*Mailer)/);
   expect(await problems(page).getByRole("listitem").count()).toBe(1);
   await updatesTo(page.getByRole("region", { name: "Failures" }), /Dead letters.*Deploy \(last: /);
   await updatesTo(page.getByRole("main"), "1 ignored");
