@@ -136,6 +136,21 @@ test("a page sends its requests in parallel", async () => {
   expect([...requested]).not.toContain("/event-count");
 });
 
+test("an error stays while its request is retried, and a refresh meanwhile is not lost", async () => {
+  const page = await open("/");
+  await page.route("**/api/v1/system/checks", (route) => refuse(route, 503, "unavailable"));
+  await go(page, "/system");
+  await says(page.getByRole("alert"), "is unavailable");
+  const retry = Promise.withResolvers<Route>();
+  await page.route("**/api/v1/system/checks", retry.resolve, { times: 1 });
+  const route = await retry.promise;
+  expect.soft(await textOf(page.getByRole("alert"))).toContain("is unavailable");
+  await page.keyboard.press(".");
+  const again = page.waitForRequest("**/api/v1/system/checks");
+  await route.continue();
+  await again;
+});
+
 test("the script and either language are below 80 KB with gzip", async () => {
   const folder = join(inject("page"), "assets");
   const scripts = readdirSync(folder).filter((name) => name.endsWith(".js"));
