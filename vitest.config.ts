@@ -11,6 +11,8 @@ export const closingLine: Reporter = {
     // A file that fails to load has no failed tests.
     const broken = modules.filter((module) => module.errors().length > 0).length + errors.length;
     const skipped = having("skipped") > 0 ? `, ${having("skipped")} skipped` : "";
+    if (having("passed") + having("failed") + broken === 0)
+      process.stdout.write("\nNo test ran. Check the path, and the title after -t.\n");
     process.stdout.write(
       `\n${having("passed")} passed, ${having("failed") + broken} failed${skipped}\n`,
     );
