@@ -11,8 +11,6 @@ type Fault =
   /** Like "hang", but the server gets the statement shortly after the client has given up. */
   | "late";
 
-export type Relay = Awaited<ReturnType<typeof startRelay>>;
-
 /** A network with faults between a client and the test's database. */
 export async function startRelay(target: string) {
   const sockets = new Set<Socket>();

@@ -51,8 +51,6 @@ export interface Messaging {
   readonly topicArn: string;
 }
 
-export type RunningMessaging = Awaited<ReturnType<typeof startMessaging>>;
-
 /**
  * Starts SQS and SNS in this process.
  *

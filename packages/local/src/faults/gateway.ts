@@ -62,12 +62,9 @@ export interface GatewayOptions {
   readonly partiql?: PartiqlDialect;
 }
 
-/** The local AWS endpoint, between the clients and the engines. */
-export type Gateway = Awaited<ReturnType<typeof startGateway>>;
-
 /**
- * Starts the gateway on the loopback interface. Bodies are not streamed, because listeners need the
- * whole request. The largest is 4 MB.
+ * Starts the local AWS endpoint on the loopback interface, between the clients and the engines. Bodies
+ * are not streamed, because listeners need the whole request. The largest is 4 MB.
  */
 export async function startGateway(options: GatewayOptions) {
   const listeners = new Set<CallListener>();
