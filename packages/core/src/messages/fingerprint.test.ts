@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { isJsonObject, type Json, type JsonObject, parseJson } from "../base/json.ts";
-import { fingerprint, sha256Hex } from "./fingerprint.ts";
+import { fingerprint, payloadFingerprints, sha256Hex, withoutTracing } from "./fingerprint.ts";
 
 /** Takes a JSON text, because an object literal cannot express `1.0` or an escape. */
 const of = (text: string) => fingerprint(parseJson(text) ?? "not JSON");
@@ -114,4 +114,16 @@ test("one more key always changes it", () => {
     }),
     { seed: 1 },
   );
+});
+
+test("a payload's type may differ only in a flat body, between the names of its event type", () => {
+  const variants = (type: string, around = {}) =>
+    payloadFingerprints([{ payload: { type }, message: {} as never, ...around }], ["new", "old"]);
+  expect(variants("new")).toEqual([sha256Hex('{"type":"new"}'), sha256Hex('{"type":"old"}')]);
+  expect(variants("gold")).toEqual([sha256Hex('{"type":"gold"}')]);
+  expect(variants("new", { payloadField: "data" })).toEqual([sha256Hex('{"type":"new"}')]);
+});
+
+test("a payload that is not an object is compared as it is", () => {
+  expect([["a"], 1, 2].map(withoutTracing)).toEqual([["a"], 1, 2]);
 });

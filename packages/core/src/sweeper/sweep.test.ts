@@ -240,3 +240,11 @@ test.each([
     ).toMatchObject({ parked_now: 16 * stopped, isCleared });
   },
 );
+
+test("a lease doubles with each attempt, so that it always outlasts a run", async () => {
+  const rows = [2, 3].map((attempts) =>
+    pendingRow(`try ${attempts}`, { attempts, last_error: error }),
+  );
+  // 180 and 360 seconds from 02:00, plus an eighth for jitter.
+  expect((await run(rows)).changes).toEqual({ "try 2": "05:22.50", "try 3": "08:45.00" });
+});
