@@ -68,7 +68,7 @@ export const real = {
   tags: [{ name: "slow", description: "npm run test:quick skips it." }],
   // SST, esbuild and tsc are Go programs. With more memory they collect garbage less often.
   env: { GOGC: "400" },
-  // The same for Node. All cores are busy, so more threads or optimising would only add work.
+  // The same for Node. All cores are busy, so more threads would only add work.
   execArgv: ["--min-semi-space-size=32", "--single-threaded-gc"],
   testTimeout: 180_000,
   hookTimeout: 300_000,
