@@ -44,13 +44,9 @@ test("a clone gets an event type with its own table by following the manual", as
     else file = text.match(/`(packages\/[^`]+\.ts)`/)?.[1] ?? file;
   }
   const tsc = join(root, "node_modules/typescript/bin/tsc");
-  // Only the domain has changed, so this checks it and the files that import it.
-  const importers = ["packages/functions/src/*.ts", "packages/tools/src/domain.ts"];
-  const include = ["sst-env.d.ts", "packages/orders/src", ...importers];
-  const config = join(home, "domain.json");
-  writeFileSync(config, JSON.stringify({ extends: "./tsconfig.json", include }));
-  const { stdout } = spawnSync(process.execPath, [tsc, "-p", config, "--singleThreaded"]);
-  expect(stdout.toString()).toBe("");
+  expect(spawnSync(process.execPath, [tsc, "-p", home, "--singleThreaded"]).stdout.toString()).toBe(
+    "",
+  );
 
   const [commands = ""] = /^cat > invoices\.jsonl.*?(?=^```)/ms.exec(before) ?? [];
   const args = ["-e", "-c", commands.replace("npx todoke start", "npm start --")];
