@@ -17,27 +17,35 @@ export function clientConfig(endpoint: string, maxAttempts = 3) {
   return { endpoint, region: localRegion, credentials: localCredentials, maxAttempts };
 }
 
-export function createClients(endpoint: string, maxAttempts?: number) {
-  const account = clientConfig(endpoint, maxAttempts);
-  const dynamodb = new DynamoDBClient(account);
-  const sqs = new SQSClient({ ...account, useQueueUrlAsEndpoint: false });
-  const sns = new SNSClient(account);
-  return {
-    dynamodb,
-    sqs,
-    sns,
-    destroy: () => {
-      for (const client of [dynamodb, sqs, sns]) client.destroy();
-    },
+/** The engines read the scope of a signature. None verifies it, so it is not computed. */
+function unsigned(service: string, endpoint: string, maxAttempts?: number) {
+  const scope = `local/20260101/${localRegion}/${service}/aws4_request`;
+  const authorization = `AWS4-HMAC-SHA256 Credential=${scope}, SignedHeaders=host, Signature=0`;
+  const sign = async <Request extends { headers: object }>(request: Request) => {
+    Object.assign(request.headers, { authorization, "x-amz-date": "20260101T000000Z" });
+    return request;
   };
+  return { ...clientConfig(endpoint, maxAttempts), signer: { sign } };
+}
+
+export function createClients(endpoint: string, maxAttempts?: number) {
+  const account = (service: string) => unsigned(service, endpoint, maxAttempts);
+  const dynamodb = new DynamoDBClient(account("dynamodb"));
+  const sqs = new SQSClient({ ...account("sqs"), useQueueUrlAsEndpoint: false });
+  const sns = new SNSClient(account("sns"));
+  const destroy = () => {
+    for (const client of [dynamodb, sqs, sns]) client.destroy();
+  };
+  return { dynamodb, sqs, sns, destroy };
 }
 
 /** Clients for Todoke's own code, set up like the deployed ones. A document client refuses them. */
 export function createFunctionClients(endpoint: string, maxAttempts?: number) {
-  const account = clientConfig(endpoint, maxAttempts);
+  const account = (service: string) => unsigned(service, endpoint, maxAttempts);
+  const cacheMiddleware = true;
   return {
-    dynamodb: withCachedMiddleware(new DynamoDBClient({ ...account, cacheMiddleware: true })),
-    sns: withCachedMiddleware(new SNSClient({ ...account, cacheMiddleware: true })),
-    sqs: new SQSClient({ ...account, useQueueUrlAsEndpoint: false }),
+    dynamodb: withCachedMiddleware(new DynamoDBClient({ ...account("dynamodb"), cacheMiddleware })),
+    sns: withCachedMiddleware(new SNSClient({ ...account("sns"), cacheMiddleware })),
+    sqs: new SQSClient({ ...account("sqs"), useQueueUrlAsEndpoint: false }),
   };
 }
