@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { buildVersion } from "@todoke/local/build-version";
 import { INSTALL_MILLISECONDS, PNPM } from "@todoke/postgres/test/shell";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { block, writeInto } from "../../tools/test/manual.ts";
 import { run, testInstall } from "./install-ways.ts";
-import { block, writeInto } from "./manual.ts";
 
 const scratch = mkdtempSync(join(tmpdir(), "todoke-ways-"));
 afterAll(() => rmSync(scratch, { recursive: true, force: true }));

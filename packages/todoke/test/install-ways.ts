@@ -7,8 +7,8 @@ import { buildVersion } from "@todoke/local/build-version";
 import { resolveDynamoDb, startDynamoDb } from "@todoke/local/engines/dynamodb";
 import { INSTALL_MILLISECONDS, PNPM, shell } from "@todoke/postgres/test/shell";
 import { beforeAll, expect, test } from "vitest";
+import { block, page, writeExample, writeInto } from "../../tools/test/manual.ts";
 import { checkTypes, packedFile } from "./install.ts";
-import { block, page, writeExample, writeInto } from "./manual.ts";
 import { repository } from "./sst/deploy.ts";
 
 // Each way of docs/getting-started.md, with the real package managers, outside the repository.

@@ -5,9 +5,9 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { GetQueueAttributesCommand } from "@aws-sdk/client-sqs";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { block, writeExample, writeInto } from "../../tools/test/manual.ts";
 import { type Deployed, find, ofType, runDeployed } from "./deployed.ts";
 import { installInto } from "./install.ts";
-import { block, writeExample, writeInto } from "./manual.ts";
 import { type Account, type Deployment, openAccount } from "./sst/deploy.ts";
 
 // An SST app with the packed file and the example of the manual.

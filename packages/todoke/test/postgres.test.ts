@@ -6,9 +6,9 @@ import { join } from "node:path";
 import { startPostgres, type TestPostgres } from "@todoke/postgres/test/server";
 import { installPackages, shell } from "@todoke/postgres/test/shell";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+import { block, page, writeInto } from "../../tools/test/manual.ts";
 import { ofType, runDeployed } from "./deployed.ts";
 import { checkTypes, installInto } from "./install.ts";
-import { block, page, writeInto } from "./manual.ts";
 import { openAccount } from "./sst/deploy.ts";
 
 // The app's own packages are one folder above, where they do not meet the linked ones.

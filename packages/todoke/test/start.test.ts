@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { spawnOwn } from "@todoke/local/base/own-process";
 import { beforeAll, describe, expect, test } from "vitest";
+import { writeInto } from "../../tools/test/manual.ts";
 import { checkTypes, installInto } from "./install.ts";
-import { writeInto } from "./manual.ts";
 
 // `todoke start` of the packed file, in an app on which SST has never run.
 const app = mkdtempSync(join(tmpdir(), "todoke-start-"));

@@ -1,9 +1,9 @@
 // The tests take their code and commands from the manual, so that it stays correct.
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { repository } from "./sst/deploy.ts";
+import { root } from "./root.ts";
 
-export const page = (name: string): string => readFileSync(join(repository, "docs", name), "utf8");
+export const page = (name: string): string => readFileSync(join(root, "docs", name), "utf8");
 
 /** The first code block of a page that starts with this text. */
 export function block(name: string, start: string): string {
