@@ -19,10 +19,11 @@ export function clientConfig(endpoint: string, maxAttempts = 3) {
 
 /** The engines read the scope of a signature. None verifies it, so it is not computed. */
 function unsigned(service: string, endpoint: string, maxAttempts?: number) {
-  const scope = `local/20260101/${localRegion}/${service}/aws4_request`;
-  const authorization = `AWS4-HMAC-SHA256 Credential=${scope}, SignedHeaders=host, Signature=0`;
   const sign = async <Request extends { headers: object }>(request: Request) => {
-    Object.assign(request.headers, { authorization, "x-amz-date": "20260101T000000Z" });
+    const time = new Date().toISOString().replace(/[-:]|\.\d+/g, "");
+    const scope = `local/${time.slice(0, 8)}/${localRegion}/${service}/aws4_request`;
+    const authorization = `AWS4-HMAC-SHA256 Credential=${scope}, SignedHeaders=host, Signature=0`;
+    Object.assign(request.headers, { authorization, "x-amz-date": time });
     return request;
   };
   return { ...clientConfig(endpoint, maxAttempts), signer: { sign } };
