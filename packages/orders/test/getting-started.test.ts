@@ -6,11 +6,11 @@ import { ScanCommand } from "@aws-sdk/client-dynamodb";
 import { createClients } from "@todoke/local/clients";
 import { resolveDynamoDb, startDynamoDb } from "@todoke/local/dynamodb";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { block, page } from "../../tools/test/manual.ts";
+import { root } from "../../tools/test/root.ts";
 
 // Follows "Work in a clone" word for word, in a copy of the repository.
-const root = join(import.meta.dirname, "../../..");
 const home = mkdtempSync(join(tmpdir(), "todoke-clone-"));
-const page = (name: string) => readFileSync(join(root, "docs", name), "utf8");
 
 beforeAll(() => {
   const excluded = new Set([".cache", ".git", ".pnpm", ".sst", ".todoke", "dist"]);
@@ -34,9 +34,9 @@ function edit(file: string, diff: string): void {
 }
 
 test("a clone gets an event type with its own table by following the manual", async () => {
-  const [definition = ""] = /^\/\/ src\/events\.ts\n.*?(?=^```)/ms.exec(page("events.md")) ?? [];
+  const definition = block("events.md", "// src/events.ts");
   writeFileSync(join(home, "packages/orders/src/invoice-paid.ts"), definition);
-  const [before = "", section = ""] = page("getting-started.md").split("\n## Work in a clone\n");
+  const [, section = ""] = page("getting-started.md").split("\n## Work in a clone\n");
   let file = "";
   // Text and code blocks alternate.
   for (const text of section.split(/^```/m)) {
@@ -48,7 +48,7 @@ test("a clone gets an event type with its own table by following the manual", as
     "",
   );
 
-  const [commands = ""] = /^cat > invoices\.jsonl.*?(?=^```)/ms.exec(before) ?? [];
+  const commands = block("getting-started.md", "cat > invoices.jsonl");
   const args = ["-e", "-c", commands.replace("npx todoke start", "npm start --")];
   const output = execFileSync("sh", args, { cwd: home, encoding: "utf8", stdio: "pipe" });
   expect(output).toMatch(/recorded +2 events, 0 of them written twice/);

@@ -4,7 +4,7 @@ import { type ChildProcess, execFile } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { appendFileSync, existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join, resolve } from "node:path";
+import { join } from "node:path";
 import { sleep } from "@todoke/core/base/time";
 import { createRegistry, defineEvent } from "@todoke/core/definition/event";
 import { subscriberInbox } from "@todoke/core/dynamodb/tables";
@@ -21,20 +21,15 @@ import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from "vitest
 import { z } from "zod";
 import { queueRecord } from "../../core/test/queue-record.ts";
 import { startWorld, type World } from "../../core/test/world.ts";
+import { block } from "../../tools/test/manual.ts";
+import { root } from "../../tools/test/root.ts";
 import { transaction } from "../src/pg.ts";
 import { hasRealPostgres, startPostgres, type TestPostgres } from "./server.ts";
 
-const root = resolve(import.meta.dirname, "../../..");
-
-function block(start: string): string {
-  const page = readFileSync(join(root, "docs/upgrading.md"), "utf8");
-  const found = page.split(/^```\w*\n/m).find((code) => code.startsWith(start));
-  if (found === undefined) throw new Error(`No block starts with ${start}`);
-  return found.trim();
-}
-const FIND = block("npx todoke recover find lost");
-const FORGET = block("npx todoke recover forget");
-const CHECK = block("npx todoke recover check");
+const step = (start: string) => block("upgrading.md", `npx todoke recover ${start}`).trim();
+const FIND = step("find lost");
+const FORGET = step("forget");
+const CHECK = step("check");
 
 let postgres: TestPostgres;
 let pool: Pool;
@@ -282,7 +277,7 @@ test("an old or damaged list deletes nothing", async () => {
 test("receipts without rows are recovered after the page's query deletes them", async () => {
   await send(["a", "b"]);
   await postgres.query("delete from invoices where id = 'b'");
-  const query = block("select * from todoke_receipts");
+  const query = block("upgrading.md", "select * from todoke_receipts");
   expect(await postgres.query(query)).toMatchObject([{ event_id: "b" }]);
   await postgres.query(query.replace("select *", "delete"));
   await run(FIND);
@@ -313,7 +308,7 @@ test("a subscriber's lost write is applied once, and other receipts stay", async
   await lose(["fees/甲/1", "tax/a"]);
 
   const names = { SUBSCRIBER: "fees", SUBSCRIBER_INBOX: "FeesInbox" };
-  await run(block("npx todoke recover find subscriber"), names);
+  await run(step("find subscriber"), names);
   expect(reasons("subscriber.jsonl")).toEqual([["甲/1", "subscriber"]]);
   const forget = `${FORGET.replace("lost", "subscriber")} --unsure`;
   expect(await run(forget)).toBe("0: 1 forgotten, 0 applied");

@@ -1,14 +1,13 @@
-import { readFileSync } from "node:fs";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { BusinessWrite, EventType, RegistryOptions } from "@todoke/core/definition/event";
 import type { ZodType } from "zod";
-import { root } from "./root.ts";
+import { page } from "./manual.ts";
 
 /** The TypeScript blocks of these pages of the docs, as one module. */
 export const codeOf = (...pages: readonly string[]): string =>
   pages
-    .map((page) => readFileSync(join(root, `docs/${page}.md`), "utf8"))
+    .map((name) => page(`${name}.md`))
     .flatMap((text) => [...text.matchAll(/^```ts\n(.*?)^```/gms)].map(([, block]) => block))
     .join("\n");
 
@@ -33,8 +32,8 @@ export async function loadRecipes(): Promise<Recipes> {
   const folder = await mkdtemp(join(import.meta.dirname, ".page-"));
   try {
     await writeFile(join(folder, "page.ts"), code);
-    const page = await import(join(folder, "page.ts"));
-    return { ...page, events: Object.values<EventType>(page).filter((one) => "read" in one) };
+    const recipes = await import(join(folder, "page.ts"));
+    return { ...recipes, events: Object.values<EventType>(recipes).filter((one) => "read" in one) };
   } finally {
     await rm(folder, { recursive: true });
   }
