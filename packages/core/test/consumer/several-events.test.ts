@@ -1,4 +1,5 @@
 import { sweep } from "@todoke/core/sweeper/sweep";
+import { wireConsumer } from "@todoke/core/wiring/consumer";
 import { expect, test } from "vitest";
 import { counting, message, now, order, probing } from "../domain.ts";
 import { useWorld } from "../use-world.ts";
@@ -71,12 +72,12 @@ test("a message finishes even if one invocation is too short for the events that
   );
   // Each transaction takes one second.
   const timeLeft = () => 30_000 - 1_000 * (world.gateway.counts().TransactWriteItems ?? 0);
-  expect((await world.process([inGroup("rivals", body)], timeLeft)).failedMessageIds).toEqual([
-    "rivals",
-  ]);
+  // Parallel writes of dead letters get different shards. In one shard they would conflict by chance.
+  let draws = 0;
+  const consumer = wireConsumer({ ...world.host, random: () => (draws++ % 8) / 8 });
+  const deliver = (count: number) => consumer.process([inGroup("rivals", body, count)], timeLeft);
+  expect((await deliver(1)).failedMessageIds).toEqual(["rivals"]);
   world.gateway.resetCounts();
-  expect((await world.process([inGroup("rivals", body, 2)], timeLeft)).failedMessageIds).toEqual(
-    [],
-  );
+  expect((await deliver(2)).failedMessageIds).toEqual([]);
   expect(await world.deadLetters()).toHaveLength(40);
 });
