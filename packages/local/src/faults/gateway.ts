@@ -6,7 +6,7 @@ import {
   type IncomingMessage,
   type ServerResponse,
 } from "node:http";
-import { finished } from "node:stream/promises";
+import { buffer } from "node:stream/consumers";
 import { setTimeout as wait } from "node:timers/promises";
 import { isCrossSite } from "@todoke/api/http/local-origin";
 import { close, listen } from "../base/server.ts";
@@ -124,7 +124,7 @@ export async function startGateway(options: GatewayOptions) {
     if (isCrossSite(request.headers))
       return refuse(response, 403, "Requests from web pages are refused.");
     const headers = plainHeaders(request);
-    const body = await readBody(request);
+    const body = await buffer(request);
     const subject = recognise(headers["x-amz-target"], headers["content-type"], body);
     if (subject === undefined) {
       return refuse(
@@ -214,16 +214,9 @@ const askEngines =
     return {
       status: incoming.statusCode ?? 502,
       headers: plainHeaders(incoming),
-      body: await readBody(incoming),
+      body: await buffer(incoming),
     };
   };
-
-/** Node's own `buffer()` copies through a Blob, which is slow for small bodies. */
-async function readBody(message: IncomingMessage): Promise<Buffer> {
-  const chunks: Buffer[] = [];
-  await finished(message.on("data", (chunk) => chunks.push(chunk)));
-  return Buffer.concat(chunks);
-}
 
 /** Headers that belong to one connection and are not forwarded. */
 const HOP_HEADERS = new Set([
