@@ -87,10 +87,12 @@ type Sent<Value> = Value extends { toJSON(): infer Text }
     : Value;
 
 /** An event type with its payload's type hidden behind {@link read}. */
-export interface EventType<Type extends string = string, Body = unknown> {
+export interface EventType<Type extends string = string, Body = unknown, Payload = unknown> {
   readonly type: Type;
   /** Never set at run time. It gives subscribers the type of the notification's body. */
   readonly body?: Body;
+  /** Never set at run time. It gives `send` the type of the payload. */
+  readonly payload?: Payload;
   readonly keepForever: boolean;
   readonly aliases?: readonly string[];
   /** True if the definition has its own `identity`. */
@@ -140,7 +142,7 @@ export function defineEvent<
   Content extends NotificationContent,
 >(
   definition: EventDefinition<Schema, Type, Content, WriteInput>,
-): EventType<Type, BodyOf<Content>> {
+): EventType<Type, BodyOf<Content>, StandardSchemaV1.InferInput<Schema>> {
   const {
     type,
     schema,
