@@ -133,6 +133,7 @@ export type MetricsQuery = z.infer<typeof MetricsQuery>;
 
 const Figures = z.object({
   recorded: Whole,
+  no_notification: Whole.describe("Those of `recorded` that have no notification to send."),
   duplicates: Whole,
   superseded: Whole,
   dead_lettered: Whole,

@@ -8,6 +8,7 @@ import { bucketOf } from "./latency.ts";
 /** The columns of a counter row, and the series of the charts. */
 export const counterNames = [
   "recorded",
+  "no_notification",
   "duplicates",
   "superseded",
   "ignored",
