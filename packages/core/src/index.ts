@@ -1,4 +1,6 @@
 // What event definitions import. The functions import the other modules of core directly.
+
+export { NotYet } from "./base/errors.ts";
 export {
   type BusinessWrite,
   check,
@@ -6,17 +8,19 @@ export {
   unlessSuperseded,
   type WriteInput,
 } from "./definition/business-write.ts";
-export {
-  defineEvent,
-  type EventContext,
-  type EventDefinition,
-  type EventType,
-  type RegistryOptions,
-} from "./definition/event.ts";
+export { defineEvent, type EventType, type RegistryOptions } from "./definition/event.ts";
+export type { Get } from "./definition/get.ts";
 export type {
   NotificationContent,
   NotificationContent as NotificationParts,
 } from "./definition/notification.ts";
+export type {
+  EventContext,
+  EventDefinition,
+  EventOptions,
+  LoadContext,
+  LoadedContext,
+} from "./definition/options.ts";
 export type { Table, Tables } from "./dynamodb/tables.ts";
 export type { DecodeContext } from "./messages/decode.ts";
 export type { Message } from "./messages/message.ts";

@@ -42,6 +42,6 @@ export function eventOf(...message: Parameters<typeof receive>) {
 /** For each event its notification's body, `reason: detail`, or `ignored`. */
 export const resultsOf = (...message: Parameters<typeof receive>) =>
   receive(...message).map(({ content }) => {
-    if (content.kind === "prepared") return content.event.notification.body;
+    if (content.kind === "prepared") return content.event.notification?.body;
     return content.kind === "refused" ? `${content.reason}: ${content.detail}` : content.kind;
   });

@@ -164,6 +164,7 @@ export function rowsBehind(client: DynamoDBClient) {
     documents,
     get,
     delete: remove,
+    put: (TableName: string, Item: Row) => documents.send(new PutCommand({ TableName, Item })),
     all: (TableName: string) => itemsOf(paginateScan({ client: documents }, { TableName })),
     /** Creates the tables again, which is faster than deleting thousands of rows. */
     async clear(...names: (keyof typeof ownTables)[]) {

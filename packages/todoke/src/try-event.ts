@@ -1,10 +1,12 @@
 import { randomUUID } from "node:crypto";
-import type { DeadLetterReason, Refusal } from "@todoke/core/base/errors";
+import { type DeadLetterReason, errorName, type Refusal } from "@todoke/core/base/errors";
 import { isJsonObject, stringifyJson } from "@todoke/core/base/json";
 import { limits } from "@todoke/core/base/limits";
 import { utf8Bytes } from "@todoke/core/base/text";
 import { sleep } from "@todoke/core/base/time";
 import { checkTopicLimit, type EventContent, prepare } from "@todoke/core/consumer/prepare";
+import { type Recording, recordInRounds } from "@todoke/core/consumer/rounds";
+import type { Unloaded } from "@todoke/core/consumer/run";
 import type { WriteInput } from "@todoke/core/definition/business-write";
 import {
   createRegistry,
@@ -12,6 +14,7 @@ import {
   type RegistryOptions,
 } from "@todoke/core/definition/event";
 import { messageAttributes } from "@todoke/core/definition/notification";
+import { toWrite } from "@todoke/core/definition/write";
 import { createWarnings, type Warnings } from "@todoke/core/diagnostics/warnings";
 import type { Tables } from "@todoke/core/dynamodb/tables";
 import type { QueueRecord } from "@todoke/core/messages/message";
@@ -51,30 +54,46 @@ export interface TestMessage {
   readonly attributes?: Readonly<Record<string, string>>;
 }
 
-interface Accepted {
+interface TriedNotification {
+  readonly subject?: string;
+  readonly body: string;
+  readonly attributes: Readonly<Record<string, string>>;
+}
+
+/** It includes null only if one of the definitions may have no notification. */
+type NotificationOf<Event extends EventType> =
+  | TriedNotification
+  | (Event extends EventType<string, infer Body>
+      ? unknown extends Body
+        ? never
+        : Body & null
+      : never);
+
+interface Accepted<Notification = TriedNotification> {
   readonly outcome: "recorded" | "duplicate" | "superseded";
   readonly eventId: string;
   readonly eventType: string;
-  /** As SNS would get it. Only the outcome `recorded` publishes it. */
-  readonly notification: {
-    readonly subject?: string;
-    readonly body: string;
-    readonly attributes: Readonly<Record<string, string>>;
-  };
+  /** As SNS would get it, or null if the event has none. Only the outcome `recorded` publishes it. */
+  readonly notification: Notification;
 }
 
-export type TriedEvent =
-  Accepted | ({ readonly outcome: "refused" } & Refusal) | { readonly outcome: "ignored" };
+export type TriedEvent<Notification = TriedNotification> =
+  | Accepted<Notification>
+  | ({ readonly outcome: "refused" } & Refusal)
+  | { readonly outcome: "ignored" };
 
-export interface ConsumerTrial {
-  readonly events: readonly TriedEvent[];
+type AnyTried = TriedEvent<TriedNotification | null>;
+
+export interface ConsumerTrial<Notification = TriedNotification> {
+  readonly events: readonly TriedEvent<Notification>[];
   /** All DynamoDB rows afterwards, in the order of `write()`. Untouched given rows come last. */
   readonly rows: readonly Row[];
   /** About code that is suspicious but may be intended. They are also printed. */
   readonly warnings: readonly string[];
 }
 
-export type EventTrial = Accepted & Pick<ConsumerTrial, "rows" | "warnings">;
+export type EventTrial<Notification = TriedNotification> = Accepted<Notification> &
+  Pick<ConsumerTrial, "rows" | "warnings">;
 
 /** The event would become a dead letter. */
 export class EventRefused extends Error {
@@ -95,15 +114,15 @@ export class EventRefused extends Error {
  * Delivers a payload to one definition, with the consumer's own checks and transaction. Each call
  * has its own in-memory DynamoDB, which is stopped before the call returns.
  *
- * @throws EventRefused if a delivery would become a dead letter
+ * @throws EventRefused if a delivery would become a dead letter, also after waiting with `NotYet`
  * @example
  * const { rows, notification } = await tryEvent(invoicePaid, { invoiceId: "i-1", customerId: "c-1", yen: 500 });
  */
-export async function tryEvent(
-  event: EventType,
+export async function tryEvent<Event extends EventType>(
+  event: Event,
   payload: unknown,
   options: TryEventOptions = {},
-): Promise<EventTrial> {
+): Promise<EventTrial<NotificationOf<Event>>> {
   const { before = [], deliveries = 1, envelope, attributes = {} } = options;
   if (!Number.isInteger(deliveries) || deliveries < 1) {
     throw new RangeError(`deliveries is ${deliveries}. Pass an integer of 1 or more.`);
@@ -134,11 +153,11 @@ export async function tryEvent(
  *
  * @param consumer the options of `createConsumer`
  */
-export async function tryConsumer(
-  consumer: RegistryOptions & { readonly events: readonly EventType[] },
+export async function tryConsumer<Event extends EventType>(
+  consumer: RegistryOptions & { readonly events: readonly Event[] },
   messages: readonly TestMessage[],
   options: TryOptions = {},
-): Promise<ConsumerTrial> {
+): Promise<ConsumerTrial<NotificationOf<Event>>> {
   const { now = new Date(), maximumMessageSize: maxBytes = limits.notificationBytes } = options;
   const registry = createRegistry(consumer.events, consumer);
   const records = messages.map(toRecord);
@@ -156,12 +175,18 @@ export async function tryConsumer(
       warnings.push(warning);
       process.stderr.write(`Todoke warning: ${warning}\n`);
     });
-    const received = records.flatMap((one) => prepare(one, clock(), { registry, recorder, warn }));
-    const topic = { sizeLimit: async () => ({ maxBytes }) };
-    const events: TriedEvent[] = [];
-    for (const { content } of await checkTopicLimit(received, topic, startTimer())) {
-      events.push(await record(content, recorder, tables, warn, events));
+    const sizeLimit = async () => ({ maxBytes });
+    const received = records.flatMap((one) =>
+      prepare(one, clock(), { registry, recorder, warn, sizeLimit }),
+    );
+    const recording = { ...inbox, recorder: creatingTables(recorder, tables) };
+    await tables.prepareFor([toWrite({ TableName: INBOX, Item: { event_id: "" } }, ["event_id"])]);
+    const tried: AnyTried[] = [];
+    for (const { content } of await checkTopicLimit(received, sizeLimit)) {
+      tried.push(await record(content, { ...recording, timeLeft: startTimer() }, warn, tried));
     }
+    // A notification is null only for a definition whose type says so.
+    const events = tried as TriedEvent<NotificationOf<Event>>[];
     return withWarnings({ events, rows: await tables.rows() }, warnings);
   } finally {
     await tables.stop();
@@ -172,44 +197,74 @@ export async function tryConsumer(
 const withWarnings = <Result extends object>(result: Result, warnings: readonly string[]) =>
   Object.defineProperty({ ...result, warnings }, "warnings", { enumerable: false });
 
+const creatingTables = (recorder: Recorder, tables: TestTables): Recorder => ({
+  ...recorder,
+  async record(groups, timeLeft) {
+    await tables.prepareFor(groups.flat().flatMap(({ writes }) => writes));
+    return recorder.record(groups, timeLeft);
+  },
+});
+
+/** A table that nothing has written yet does not exist here. It has no rows. */
+const readingMissingTables = (content: Unloaded): Unloaded => ({
+  ...content,
+  load: (readRow, milliseconds) =>
+    content.load(
+      (table, key) =>
+        readRow(table, key).catch((error: unknown) => {
+          if (errorName(error) === "ResourceNotFoundException") return undefined;
+          throw error;
+        }),
+      milliseconds,
+    ),
+});
+
 async function record(
   content: EventContent,
-  recorder: Recorder,
-  tables: TestTables,
+  recording: Recording,
   warn: Warnings,
-  earlier: readonly TriedEvent[],
-): Promise<TriedEvent> {
-  const refused = ({ reason, detail }: Refusal): TriedEvent => ({
+  earlier: readonly AnyTried[],
+): Promise<AnyTried> {
+  const refused = ({ reason, detail }: Refusal): AnyTried => ({
     outcome: "refused",
     reason,
     detail,
   });
+  const earlierWith = (id: string | undefined) =>
+    earlier.filter((one) => "eventId" in one).find(({ eventId }) => eventId === id);
   if (content.kind === "ignored") return { outcome: "ignored" };
   if (content.kind === "refused") {
     const { identified } = content;
-    const first = earlier
-      .filter((one) => "eventId" in one)
-      .find(({ eventId }) => eventId === identified?.eventId);
+    const first = earlierWith(identified?.eventId);
     const found =
       first &&
       identified &&
-      (await recorder.findDuplicates([identified], startTimer())).get(identified);
-    if (!found || found.kind === "given-back") return refused(content);
+      (await recording.recorder.findDuplicates([identified], recording.timeLeft)).get(identified);
+    if (!found || found.kind === "given-back" || found.kind === "refused") return refused(content);
     return { ...first, outcome: found.kind === "superseded" ? "superseded" : "duplicate" };
   }
   if (content.kind === "retry") throw new Error(content.error);
-  const { event } = content;
-  const { eventId, eventType } = event;
-  await tables.prepareFor(event.writes);
-  const result = (await recorder.record([[event]], startTimer())).get(event);
-  if (result === undefined || result.kind === "given-back") {
-    throw new Error(`The consumer would retry event ${eventId}: ${result?.error ?? result?.why}`);
+
+  const { eventId, eventType } = content.event;
+  const valid = content.kind === "unloaded" ? readingMissingTables(content) : content;
+  const result = (await recordInRounds([[valid]], recording)).get(valid);
+  const outcome = result?.kind === "not-recorded" ? result.outcome : result;
+  if (outcome?.kind === "given-back" && outcome.why === "not_yet")
+    return refused({ reason: "not_yet", detail: outcome.error ?? "" });
+  if (outcome === undefined || outcome.kind === "given-back") {
+    throw new Error(`The consumer would retry event ${eventId}: ${outcome?.error ?? outcome?.why}`);
   }
-  if (result.kind === "refused") return refused(result);
-  if ("warning" in result && result.warning) warn(result.warning, { type: eventType });
-  const outcome = result.kind === "already-applied" ? "duplicate" : result.kind;
-  const attributes = messageAttributes(event, event.notification);
-  return { outcome, eventId, eventType, notification: { ...event.notification, attributes } };
+  if (outcome.kind === "refused") return refused(outcome);
+  if ("warning" in outcome && outcome.warning) warn(outcome.warning, { type: eventType });
+  // A duplicate is not loaded, and its SQL function does not run. So it builds no notification.
+  const built = result?.event?.notification;
+  const notification = built
+    ? { ...built, attributes: messageAttributes(content.event, built) }
+    : (earlierWith(eventId)?.notification ?? null);
+  return {
+    outcome: outcome.kind === "already-applied" ? "duplicate" : outcome.kind,
+    ...{ eventId, eventType, notification },
+  };
 }
 
 /** @returns the milliseconds that a consumer which starts now has left */

@@ -75,7 +75,7 @@ describe("docs/configuration.md", () => {
     ["new Todoke", membersOf("todoke/src/sst/args.ts", "TodokeArgs")],
     ["dashboard", membersOf("todoke/src/sst/args.ts", "TodokeDashboardArgs")],
     ["subscribe", membersOf("todoke/src/sst/args.ts", "TodokeSubscriberArgs")],
-    ["defineEvent", membersOf("core/src/definition/event.ts", "EventDefinition")],
+    ["defineEvent", membersOf("core/src/definition/options.ts", "EventOptions")],
     [
       "createConsumer",
       [

@@ -1,3 +1,5 @@
+import { limits } from "./limits.ts";
+
 /**
  * Why an event cannot succeed as it is: a dead letter's `reason`. Operators filter and count by
  * these values, so they are never renamed.
@@ -19,6 +21,8 @@ export const deadLetterReasons = [
   "row_missing",
   "write_refused",
   "ended_process",
+  "not_yet",
+  "notification_missing",
 ] as const;
 
 export type DeadLetterReason = (typeof deadLetterReasons)[number];
@@ -39,6 +43,9 @@ export type RetryReason =
   | "not_marked"
   | "not_dead_lettered"
   | "row_missing"
+  | "row_changed"
+  | "not_yet"
+  | "load_failed"
   | "behind_a_failure";
 
 /** An event definition that cannot work as it is written. Its message holds no payload. */
@@ -49,6 +56,25 @@ export class DefinitionFault extends TypeError {
 /** A row is invalid, or its condition failed. A retry fails too unless the rows or the code change. */
 export class WriteRefused extends Error {
   override readonly name = "WriteRefused";
+}
+
+/**
+ * Throw it in `load` or in a SQL function if the event needs something that has not arrived. SQS
+ * redelivers the event. After `waitSeconds` it becomes a dead letter with this text. On a FIFO
+ * queue, the rest of its message group waits too.
+ *
+ * @example
+ * if (!season) throw new NotYet("The season does not exist");
+ */
+export class NotYet extends Error {
+  override readonly name = "NotYet";
+  readonly waitSeconds: number;
+
+  /** @param options.waitSeconds from the first `NotYet` of the message. The default is one hour. */
+  constructor(text: string, options: { readonly waitSeconds?: number } = {}) {
+    super(text);
+    this.waitSeconds = options.waitSeconds ?? limits.defaultWaitSeconds;
+  }
 }
 
 /** The name of an error, as AWS's SDK sets it, for logs and decisions. Unknown means transient. */

@@ -32,6 +32,12 @@ export const limits = {
    */
   missingRowMaxReceives: 3,
 
+  /** How long an event waits with `NotYet`, unless it states another time. */
+  defaultWaitSeconds: 3_600,
+
+  /** After this, `load()` is aborted and its event is retried. */
+  loadTimeoutMilliseconds: 10_000,
+
   /** The consumer counts the crashes of a message from this receive on. */
   trackCrashesFromReceive: 3,
 
@@ -93,6 +99,7 @@ export const limits = {
   /** https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/Constraints.html */
   itemBytes: 400 * 1_024,
   itemLevelCount: 32,
+  expressionBytes: 4_096,
   transactionItems: 100,
   transactionBytes: 4 * 1_024 * 1_024,
   partiqlStatements: 25,

@@ -1,4 +1,6 @@
 import { printable } from "../base/text.ts";
+import type { Clock, TimeLeft } from "../base/time.ts";
+import { type RowReading, shareReads } from "../dynamodb/read-row.ts";
 import type { QueueMessage } from "../messages/attributes.ts";
 import { type Preparing, prepare } from "./prepare.ts";
 
@@ -10,22 +12,33 @@ export interface DryRunRequest {
 export const isDryRun = (event: unknown): event is DryRunRequest =>
   typeof event === "object" && event !== null && "todokeDryRun" in event;
 
+/** The operator waits for the answer. */
+const LOAD_MILLISECONDS = 3_000;
+
 /**
- * Runs the schema and the definition on a message. It writes and publishes nothing, so it cannot
- * see what depends on stored rows, such as `row_missing`.
- *
- * @param now epoch milliseconds
+ * Runs the schema and the definition on a message, including `load()`. It writes and publishes
+ * nothing, so it cannot see what depends on a transaction, such as `row_missing`. An event that would
+ * be retried counts as valid.
  */
-export function dryRun({ todokeDryRun }: DryRunRequest, now: number, preparing: Preparing) {
+export async function dryRun(
+  { todokeDryRun }: DryRunRequest,
+  timeLeft: TimeLeft,
+  consumer: Preparing & RowReading & { readonly clock: Clock },
+) {
   const attributes = { ApproximateReceiveCount: "1" };
   const record = { ...todokeDryRun, messageId: "dry-run", eventSourceARN: "", attributes };
-  const events = prepare(record, now, preparing).map(({ content }) => {
+  const readRow = shareReads(consumer, timeLeft);
+  const events = prepare(record, consumer.clock(), consumer).map(async ({ content }) => {
     if (content.kind === "ignored") return { result: "ignored" };
-    const { eventId, eventType } = content.kind === "prepared" ? content.event : content;
+    const { eventId, eventType } = "event" in content ? content.event : content;
     const names = { event_id: eventId, event_type: eventType };
-    if (content.kind !== "refused") return { result: "valid", ...names };
-    const detail = printable(content.detail, 1_000);
-    return { result: "refused", ...names, reason: content.reason, detail };
+    const final =
+      content.kind === "unloaded"
+        ? (await content.load(readRow, LOAD_MILLISECONDS)).result
+        : content;
+    if (final.kind !== "refused") return { result: "valid", ...names };
+    const detail = printable(final.detail, 1_000);
+    return { result: "refused", ...names, reason: final.reason, detail };
   });
-  return { events };
+  return { events: await Promise.all(events) };
 }

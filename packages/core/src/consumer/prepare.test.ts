@@ -70,7 +70,8 @@ describe("a second event with the same id", () => {
     const value = fc.constantFrom<unknown>(0, 1, null, [], [1], { x: 1 }, { x: [2] });
     const fields = fc.dictionary(fc.constantFrom("a", "b", "c"), value);
     const property = fc.property(fields, fields, (first, second) => {
-      const published = (one: object) => JSON.parse(eventOf(app, around(one)).notification.body);
+      const published = (one: object) =>
+        JSON.parse(eventOf(app, around(one)).notification?.body ?? "");
       if (!differs(app, first, second)) expect(published(second)).toEqual(published(first));
     });
     fc.assert(property, { seed: 1, numRuns: 400 });
@@ -164,7 +165,7 @@ describe("payloads that arrive as text", () => {
   test("Scheduler's detail is parsed, and message.body stays as it was sent", () => {
     expect(resultsOf({ typeOf: () => "other" }, tick)).toEqual(['{"n":1}']);
     const app = reading(({ envelope, body }) => [envelope, body.detail]);
-    expect(JSON.parse(eventOf(app, tick).notification.body).read).toEqual([
+    expect(JSON.parse(eventOf(app, tick).notification?.body ?? "").read).toEqual([
       "eventbridge",
       '{"n":1}',
     ]);
@@ -250,6 +251,6 @@ test.each([
 ])("a notification of %i bytes, with the topic's limit %j: %s", async (bytes, limit, kind) => {
   // The attributes event_id and event_type take 34 bytes.
   const received = receive({ notify: () => ({ body: "x".repeat(bytes - 34) }) }, around({}));
-  const topic = { sizeLimit: async () => limit ?? expect.unreachable("SNS was called") };
-  expect((await checkTopicLimit(received, topic, () => 30_000))[0]?.content.kind).toBe(kind);
+  const sizeLimit = async () => limit ?? expect.unreachable("SNS was called");
+  expect((await checkTopicLimit(received, sizeLimit))[0]?.content.kind).toBe(kind);
 });

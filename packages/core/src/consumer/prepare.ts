@@ -1,12 +1,11 @@
 import { parseJson } from "../base/json.ts";
-import type { TimeLeft } from "../base/time.ts";
 import type { EventInMessage } from "../dead-letters/send.ts";
-import { notificationBytes, sizeRefusal } from "../definition/notification.ts";
 import { catchBackgroundErrors } from "../diagnostics/background.ts";
 import { definitionErrorText } from "../diagnostics/redact.ts";
 import { type QueueRecord, type Split, setupMessage, unwrap } from "../messages/message.ts";
-import type { Topic } from "../publishing/topic.ts";
-import { type EventContent, type Preparing, prepareEvent } from "./prepare-event.ts";
+import { prepareEvent } from "./prepare-event.ts";
+import type { EventContent, Preparing } from "./run.ts";
+import { type SizeLimit, topicOutcome } from "./topic-limit.ts";
 
 export type { EventContent, Preparing };
 
@@ -17,7 +16,7 @@ export interface ReceivedEvent extends EventInMessage {
 
 /**
  * Runs the definition on each event of a message, and refuses the events that can never succeed.
- * It makes no call to AWS.
+ * It makes no call to AWS, and does not run `load()`.
  *
  * @param now epoch milliseconds
  */
@@ -74,26 +73,20 @@ const checkedSplit =
     return elements;
   };
 
-/** The lowest `MaximumMessageSize` that a topic can have. */
-const FITS_ANY_TOPIC_BYTES = 1_024;
-
-/** Refuses notifications that are too large for the topic. Small ones need no call to SNS. */
-export async function checkTopicLimit(
+/** Refuses the prepared events whose notifications are too large for the topic. */
+export const checkTopicLimit = (
   received: readonly ReceivedEvent[],
-  topic: Pick<Topic, "sizeLimit">,
-  timeLeft: TimeLeft,
-): Promise<readonly ReceivedEvent[]> {
-  const bytesOf = ({ content }: ReceivedEvent) =>
-    content.kind === "prepared" ? notificationBytes(content.event, content.event.notification) : 0;
-  if (received.every((one) => bytesOf(one) <= FITS_ANY_TOPIC_BYTES)) return received;
-  const { maxBytes, error } = await topic.sizeLimit(timeLeft);
-  return received.map((one): ReceivedEvent => {
-    const refusal = sizeRefusal(bytesOf(one), maxBytes);
-    if (refusal === undefined || one.content.kind !== "prepared") return one;
-    const { event } = one.content;
-    const { eventId, eventType } = event;
-    return error === undefined
-      ? { ...one, content: { kind: "refused", eventId, eventType, ...refusal, identified: event } }
-      : { ...one, content: { kind: "retry", eventId, eventType, error } };
-  });
-}
+  sizeLimit: SizeLimit,
+): Promise<readonly ReceivedEvent[]> =>
+  Promise.all(
+    received.map(async (one): Promise<ReceivedEvent> => {
+      if (one.content.kind !== "prepared") return one;
+      const { event } = one.content;
+      const { eventId, eventType } = event;
+      const outcome = await topicOutcome(event, sizeLimit);
+      if (outcome === undefined) return one;
+      return outcome.kind === "refused"
+        ? { ...one, content: { ...outcome, eventId, eventType, identified: event } }
+        : { ...one, content: { kind: "retry", eventId, eventType, error: outcome.error } };
+    }),
+  );

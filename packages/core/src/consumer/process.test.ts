@@ -43,7 +43,7 @@ async function process(bodies: object[], given: Given = {}) {
       store: step("store"),
       find: async () => given.stored ?? [],
     },
-    missingRows: { count: async () => 2 },
+    missingRows: { count: async () => 2, countNotYet: expect.unreachable },
     crashes: {
       countCrashes: async () => new Map([["m0", 1]]),
       markInProgress: vi.fn(),

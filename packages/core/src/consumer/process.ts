@@ -7,13 +7,16 @@ import { type InboxRow, receivedAtOf } from "../inbox/row.ts";
 import { type QueueRecord, receiveCount } from "../messages/message.ts";
 import { before, isFifo, messageGroupOf } from "../messages/message-group.ts";
 import type { PendingNotification, Publisher, PublishOutcome } from "../publishing/publisher.ts";
-import type { NotRecorded, PreparedEvent, Recorder, RecordOutcome } from "../recording/record.ts";
+import type { NotRecorded, PreparedEvent, Recorder } from "../recording/record.ts";
 import type { IdentifiedEvent } from "../recording/verdict.ts";
 import { type Crashes, withQuarantine } from "./crashes.ts";
 import type { MissingRows } from "./missing-rows.ts";
 import { checkTopicLimit, type Preparing, prepare, type ReceivedEvent } from "./prepare.ts";
+import { type Recording, recordInRounds } from "./rounds.ts";
+import type { Prepared, Unloaded } from "./run.ts";
+import { askOnce, type SizeLimit } from "./topic-limit.ts";
 
-export interface Processor extends Preparing {
+export interface Processor extends Preparing, Omit<Recording, "timeLeft"> {
   readonly recorder: Recorder;
   readonly publisher: Publisher;
   readonly deadLetters: DeadLetters;
@@ -26,6 +29,8 @@ export interface Processor extends Preparing {
 export type Outcome =
   /** This delivery recorded it, published it and marked it as sent. */
   | { readonly kind: "sent" }
+  /** This delivery recorded it. It has no notification. */
+  | { readonly kind: "recorded" }
   /** An earlier delivery recorded it. This one published it and marked it as sent. */
   | { readonly kind: "published-only" }
   /** A duplicate. Nothing was written or published. */
@@ -44,6 +49,8 @@ interface Unfinished {
   /** This delivery recorded it. */
   readonly recorded: boolean;
   readonly error?: string;
+  /** Of `not_yet`, until the wait is counted. */
+  readonly waitSeconds?: number;
 }
 
 /** What happened to one event, for logs and metrics. It holds no payload. */
@@ -64,7 +71,9 @@ export interface BatchResult {
 
 /** Whether this delivery recorded the event. */
 export const wasRecorded = (outcome: Outcome): boolean =>
-  outcome.kind === "sent" || ("recorded" in outcome && outcome.recorded);
+  outcome.kind === "sent" ||
+  outcome.kind === "recorded" ||
+  ("recorded" in outcome && outcome.recorded);
 
 /**
  * Processes one batch of SQS messages.
@@ -85,6 +94,7 @@ export async function processBatch(
         ...processor,
         timeLeft,
         now: processor.clock(),
+        sizeLimit: askOnce(processor.publisher, timeLeft),
       }),
   );
   // The quarantine may have split and reordered the batch.
@@ -112,17 +122,19 @@ async function processTogether(
 ): Promise<BatchResult> {
   // 1. Unwrap the envelopes, parse each event, and build its writes and its notification.
   const received = records.flatMap((record) => read(record, batch.now, batch));
-  const entries = (await checkTopicLimit(received, batch.publisher, batch.timeLeft)).map(toEntry);
+  const entries = (await checkTopicLimit(received, batch.sizeLimit)).map(toEntry);
   const groups = [...Map.groupBy(entries, (one) => messageGroupOf(one.record) ?? one).values()];
   await keepEarlierRefusals(entries, batch);
   await findDuplicates(entries, batch);
   await deadLetter(blockingRefusals(groups), batch);
 
-  // 2. Record inbox rows, receipts and business rows: one TransactWriteItems.
+  // 2. Record inbox rows, receipts and business rows: one TransactWriteItems. Before that, events
+  // with load() are looked up and loaded: one BatchGetItem each.
   await recordEvents(groups, batch);
   await findDuplicates(entries, batch);
   skipPendingCopies(entries);
   await waitForMissingRows(entries, batch);
+  await endLongWaits(entries, batch);
   await deadLetter(blockingRefusals(groups), batch);
 
   // 3. Publish, then mark what SNS acknowledged: one PublishBatch, one BatchExecuteStatement.
@@ -140,6 +152,7 @@ interface Batch extends Processor {
   readonly timeLeft: TimeLeft;
   /** Epoch milliseconds: the `recorded_at` of all its events. */
   readonly now: number;
+  readonly sizeLimit: SizeLimit;
 }
 
 /** One event of the batch. The steps change its `state`. */
@@ -149,12 +162,10 @@ interface Entry extends EventInMessage, Pick<EventResult, "eventType"> {
 }
 
 /** The step that an event waits for, or its outcome. */
-type State = Prepared | Invalid | Pending | Refused | Outcome;
+type State = Prepared | Unloaded | Invalid | Pending | Refused | Outcome;
 
-interface Prepared {
-  readonly kind: "prepared";
-  readonly event: PreparedEvent;
-}
+const isValid = (state: State): state is Prepared | Unloaded =>
+  state.kind === "prepared" || state.kind === "unloaded";
 
 /** Today's definition refuses it. If an earlier one has recorded it, it is a duplicate. */
 interface Invalid extends Refusal {
@@ -198,9 +209,9 @@ function refuseUnparsed(record: QueueRecord): ReceivedEvent[] {
 
 function toEntry({ content, ...place }: ReceivedEvent): Entry {
   if (content.kind === "ignored") return { ...place, ...UNNAMED, state: content };
-  const { eventId, eventType } = content.kind === "prepared" ? content.event : content;
+  const { eventId, eventType } = "event" in content ? content.event : content;
   const entry = (state: State): Entry => ({ ...place, eventId, eventType, state });
-  if (content.kind === "prepared") return entry(content);
+  if ("event" in content) return entry(content);
   if (content.kind === "retry") return entry(outage(content));
   const { reason, detail, identified: event } = content;
   return entry(
@@ -238,7 +249,7 @@ async function findDuplicates(entries: readonly Entry[], batch: Batch): Promise<
   const unrecorded = new Set<string>();
   const invalid = entries.flatMap((entry) => {
     const { state } = entry;
-    if (state.kind === "prepared") unrecorded.add(state.event.eventId);
+    if (isValid(state)) unrecorded.add(state.event.eventId);
     return state.kind === "invalid" && !unrecorded.has(state.event.eventId)
       ? { ...state, entry }
       : [];
@@ -250,7 +261,9 @@ async function findDuplicates(entries: readonly Entry[], batch: Batch): Promise<
   );
   for (const { entry, event, reason, detail } of invalid) {
     const outcome = outcomes.get(event);
-    const state = outcome && afterLookup(outcome, entry.record);
+    // With other content it is no duplicate, and keeps its own reason.
+    const state =
+      outcome && outcome.kind !== "refused" ? afterLookup(outcome, entry.record) : undefined;
     if (state) entry.eventId = event.eventId;
     entry.state = state ?? { kind: "refused", reason, detail };
   }
@@ -258,28 +271,29 @@ async function findDuplicates(entries: readonly Entry[], batch: Batch): Promise<
 
 // Step 2: record
 
-async function recordEvents(groups: Groups, { recorder, timeLeft, now }: Batch): Promise<void> {
-  const events = groups.map((group) =>
-    unblocked(group).flatMap(({ state }) => (state.kind === "prepared" ? state.event : [])),
+async function recordEvents(groups: Groups, batch: Batch): Promise<void> {
+  const valid = groups.map((group) =>
+    unblocked(group)
+      .map(({ state }) => state)
+      .filter(isValid),
   );
-  const outcomes = await recorder.record(events, timeLeft);
+  const results = await recordInRounds(valid, batch);
   for (const entry of groups.flat()) {
-    if (entry.state.kind !== "prepared") continue;
-    const { event } = entry.state;
-    const outcome = outcomes.get(event);
-    entry.state = outcome ? afterRecording(event, outcome, entry.record, now) : BLOCKED;
+    if (!isValid(entry.state)) continue;
+    const result = results.get(entry.state);
+    if (result === undefined) entry.state = BLOCKED;
+    else if (result.kind === "recorded")
+      entry.state = afterRecording(result.event, entry.record, batch.now);
+    else
+      entry.state = afterLookup(result.outcome, entry.record, result.event) ?? { kind: "skipped" };
   }
 }
 
-function afterRecording(
-  event: PreparedEvent,
-  outcome: RecordOutcome,
-  message: QueueRecord,
-  now: number,
-): State {
-  if (outcome.kind !== "recorded") return afterLookup(outcome, message, event) ?? BLOCKED;
+function afterRecording(event: PreparedEvent, message: QueueRecord, now: number): State {
+  if (event.notification === undefined) return { kind: "recorded" };
   const notification: PendingNotification = {
     ...event,
+    notification: event.notification,
     groupId: message.attributes.MessageGroupId,
     receivedAt: receivedAtOf(message),
     recordedAt: isoTime(now),
@@ -328,6 +342,32 @@ async function waitForMissingRows(entries: readonly Entry[], batch: Batch): Prom
       if (receives >= limits.missingRowMaxReceives) return;
       for (const { entry, error } of events)
         entry.state = { kind: "given-back", why: "row_missing", recorded: false, error };
+    },
+    { concurrency: limits.concurrency },
+  );
+}
+
+/**
+ * An event that has waited its time with `NotYet` becomes a dead letter. It gets as many tries as
+ * one with a missing row, because an outage may have taken most of that time.
+ */
+async function endLongWaits(entries: readonly Entry[], batch: Batch): Promise<void> {
+  const waiting = entries.flatMap((entry) => {
+    const { state } = entry;
+    return state.kind === "given-back" && state.why === "not_yet" ? { entry, state } : [];
+  });
+  if (waiting.length === 0) return;
+  await pMap(
+    Map.groupBy(waiting, ({ entry }) => entry.record.messageId),
+    async ([messageId, events]) => {
+      const { receives, seconds } = await batch.missingRows.countNotYet(messageId, batch.timeLeft);
+      for (const { entry, state } of events) {
+        const { waitSeconds = 0, ...retry } = state;
+        const isOver = seconds >= waitSeconds && receives >= limits.missingRowMaxReceives;
+        entry.state = isOver
+          ? { kind: "refused", reason: "not_yet", detail: retry.error ?? "" }
+          : retry;
+      }
     },
     { concurrency: limits.concurrency },
   );
@@ -423,9 +463,7 @@ const deadLetterOf = ({ state, ...event }: Entry): DeadLetter[] =>
  */
 const blockingRefusals = (groups: Groups): Entry[] =>
   groups.map(unblocked).flatMap((group) => {
-    const last = group.findLastIndex(
-      ({ state }) => state.kind === "prepared" || state.kind === "pending",
-    );
+    const last = group.findLastIndex(({ state }) => isValid(state) || state.kind === "pending");
     return group.slice(0, last + 1).filter(isUnstored);
   });
 
@@ -478,7 +516,7 @@ function messageIdsToRetry(groups: Groups): ReadonlySet<string> {
 
 /** An event that still waits for a step was blocked by a failure in its group or its message. */
 const isOutcome = (state: State): state is Outcome =>
-  !["prepared", "invalid", "pending", "refused"].includes(state.kind);
+  !["prepared", "unloaded", "invalid", "pending", "refused"].includes(state.kind);
 
 const toResult = (entry: Omit<Entry, "body">): EventResult => ({
   messageId: entry.record.messageId,

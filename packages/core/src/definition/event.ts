@@ -7,77 +7,20 @@ import type { Decode } from "../messages/decode.ts";
 import type { Message, Split } from "../messages/message.ts";
 import { type BusinessWrite, toBusinessWrites, type WriteInput } from "./business-write.ts";
 import type { NotificationContent } from "./notification.ts";
+import type { EventContext, EventOptions, LoadContext } from "./options.ts";
 
 export { type BusinessWrite, unlessSuperseded } from "./business-write.ts";
-
-/** The second argument of `write()` and `notify()`. */
-export interface EventContext {
-  readonly eventId: string;
-  /** ISO 8601, UTC: when the row is written, the same for the inbox row and the business rows. */
-  readonly recordedAt: string;
-  readonly message: Message;
-}
-
-export interface EventDefinition<
-  Schema extends StandardSchemaV1,
-  Type extends string = string,
-  Content extends NotificationContent = NotificationContent,
-  Write extends WriteInput = BusinessWrite,
-> {
-  /** As producers state it, e.g. `order.placed`, or an EventBridge detail-type. */
-  readonly type: Type;
-  /**
-   * Former names of this type. Messages that state one are handled by this definition, and events
-   * recorded under one are recognised as duplicates.
-   *
-   * @default []
-   */
-  readonly aliases?: readonly string[];
-  /** Any Standard Schema: zod, Valibot, ArkType. It must not be asynchronous. */
-  readonly schema: Schema;
-  /**
-   * Returns the producer's id, which must be the same for every delivery and resend of one event.
-   * Take it from the payload or the envelope (`(_, message) => message.id`). A text or an integer.
-   */
-  readonly eventId: (
-    payload: StandardSchemaV1.InferOutput<Schema>,
-    message: Message,
-  ) => Json | undefined;
-  /**
-   * Returns the business writes. They are committed together with the event's receipt, at most
-   * once per event id.
-   *
-   * @default no writes: the event is only published
-   */
-  readonly write?: (
-    payload: StandardSchemaV1.InferOutput<Schema>,
-    context: EventContext,
-  ) => readonly Write[];
-  /** Returns the notification that is published for the event. */
-  readonly notify: (
-    payload: StandardSchemaV1.InferOutput<Schema>,
-    context: EventContext,
-  ) => Content;
-  /**
-   * Returns what must be equal for two events with one id to be duplicates. Use it to leave out
-   * what a producer changes on each retry. It gets the payload as sent, not the schema's output.
-   *
-   * @default the payload, and the fields of `message.body` that `write` and `notify` read
-   */
-  readonly identity?: (payload: Json, message: Message) => Json;
-  /**
-   * Keeps the inbox row, so that the event can always be viewed and republished. Duplicates are
-   * recognised without it, by the receipt.
-   *
-   * @default false
-   */
-  readonly keepForever?: boolean;
-}
+export type { EventContext, EventDefinition } from "./options.ts";
 
 /** What a subscriber gets: the text from `notify()`, or its object with the event's id and type. */
 type BodyOf<Content extends NotificationContent> = Content["body"] extends string
   ? string
   : Sent<Content["body"]> & { readonly event_id: string; readonly event_type: string };
+
+/** It includes null if the event may have no notification. */
+type OptionalBodyOf<Content extends NotificationContent | null> = [Content] extends [null]
+  ? null
+  : BodyOf<NonNullable<Content>> | (Content & null);
 
 /** A value after a round trip through JSON: a date becomes a string. */
 type Sent<Value> = Value extends { toJSON(): infer Text }
@@ -114,13 +57,21 @@ export interface EventType<Type extends string = string, Body = unknown, Payload
   uncheckedId?(payload: Json, message: Message): Json | undefined;
 }
 
+interface Context extends EventContext {
+  readonly loaded?: unknown;
+}
+
 export type ReadPayload =
   | {
       readonly kind: "read";
       readonly eventId: Json | undefined;
       readonly identity: () => Json;
-      readonly notify: (context: EventContext) => NotificationContent;
-      readonly write: (context: EventContext, warn?: Warn) => readonly BusinessWrite[];
+      readonly load: ((context: LoadContext) => unknown) | undefined;
+      readonly notify: (context: Context) => NotificationContent | null;
+      readonly notifyAfter:
+        | ((result: unknown, context: Context) => NotificationContent | null)
+        | undefined;
+      readonly write: (context: Context, warn?: Warn) => readonly BusinessWrite[];
     }
   | { readonly kind: "invalid"; readonly detail: string };
 
@@ -139,17 +90,21 @@ export type ReadPayload =
 export function defineEvent<
   Schema extends StandardSchemaV1,
   const Type extends string,
-  Content extends NotificationContent,
+  Content extends NotificationContent | null = null,
+  Loaded = undefined,
+  Writes extends readonly WriteInput[] = readonly WriteInput[],
 >(
-  definition: EventDefinition<Schema, Type, Content, WriteInput>,
-): EventType<Type, BodyOf<Content>, StandardSchemaV1.InferInput<Schema>> {
+  definition: EventOptions<Schema, Type, Content, Loaded, Writes>,
+): EventType<Type, OptionalBodyOf<Content>, StandardSchemaV1.InferInput<Schema>> {
   const {
     type,
     schema,
     eventId,
     identity,
+    load,
     write,
     notify,
+    notifyAfter,
     keepForever = false,
     aliases,
     ...unknown
@@ -173,20 +128,42 @@ export function defineEvent<
       }
       if (result.issues) return { kind: "invalid", detail: describeIssues(result.issues, payload) };
       const { value } = result;
+      // The casts below are safe: `loaded` comes from load(), and `returned` from write()'s transaction.
       return {
         kind: "read",
         eventId: eventId(value, message),
         identity: () => (identity ? identity(payload, message) : payload),
-        // A copy, so that write() does not see changes that notify() makes.
-        notify: (context) => notify(copyOf(value), context),
+        // Copies, so that no function sees changes that another one, or an earlier run, has made.
+        load: load && ((context) => load(copyOf(value), context)),
+        notify(context) {
+          assertNotifyIsIntended(definition, Object.keys(unknown));
+          return notify ? notify(copyOf(value), context as never) : null;
+        },
+        notifyAfter:
+          notifyAfter &&
+          ((returned, context) => notifyAfter(returned as never, copyOf(value), context as never)),
         write(context, warn) {
-          const writes = write ? write(value, context) : [];
+          const own = load || notifyAfter ? copyOf(value) : value;
+          const writes = write ? write(own, context as never) : [];
           if (writes === undefined) warn?.(NO_RETURN);
           return toBusinessWrites(writes ?? []);
         },
       };
     },
   };
+}
+
+/** A misspelled `notify` must not look like an event without a notification. */
+function assertNotifyIsIntended(
+  { notify, notifyAfter }: { readonly notify?: unknown; readonly notifyAfter?: unknown },
+  unknownKeys: readonly string[],
+): void {
+  if (notify && notifyAfter)
+    throw new DefinitionFault("The definition has notify and notifyAfter. Keep one of them");
+  if (notify || notifyAfter || unknownKeys.length === 0) return;
+  throw new DefinitionFault(
+    `The definition has no notify, and keys that Todoke does not use: ${unknownKeys.join(", ")}. Correct or remove them`,
+  );
 }
 
 const NO_RETURN =
@@ -270,7 +247,7 @@ export function createRegistry(
 }
 
 /** Copies plain objects, arrays, dates, maps and sets. Instances of other classes are shared. */
-function copyOf<Value>(value: Value): Value {
+export function copyOf<Value>(value: Value): Value {
   // Each branch returns what it was given, of the same type.
   const as = (copy: unknown) => copy as Value;
   if (typeof value !== "object" || value === null) return value;

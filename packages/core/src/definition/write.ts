@@ -3,6 +3,7 @@ import { DefinitionFault } from "../base/errors.ts";
 import { isJsonObject } from "../base/json.ts";
 import type { Warn } from "../diagnostics/warnings.ts";
 import { type Item, itemBytes, toItem, toSet, toValue } from "../dynamodb/attribute-value.ts";
+import { rowIdOf } from "../dynamodb/row-id.ts";
 import type { TableKeys } from "../dynamodb/tables.ts";
 import {
   ACTION,
@@ -193,19 +194,6 @@ function assertParams(value: unknown): asserts value is Params {
     throw new DefinitionFault(ACTION in value ? "A write has no Item and no Key" : NOT_A_WRITE);
   }
   if (typeof value.TableName !== "string") throw new DefinitionFault("A write has no TableName");
-}
-
-/**
- * Without key names the whole row is compared. Different rows then still never look equal, and
- * DynamoDB itself refuses two different writes of one row.
- */
-function rowIdOf(table: string, row: Item, names: readonly string[] = Object.keys(row)): string {
-  const values = names.toSorted().map((name) => {
-    const value = row[name];
-    // A Buffer and a Uint8Array with the same bytes have different JSON forms.
-    return [name, value?.B ? Buffer.from(value.B).toString("base64") : value];
-  });
-  return JSON.stringify([table, values]);
 }
 
 function expressionValuesOf(params: Params): Item | undefined {

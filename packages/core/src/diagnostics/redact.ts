@@ -1,6 +1,6 @@
 // Error texts go to logs and to viewers, who must not see payloads.
 import type { StandardSchemaV1 } from "@standard-schema/spec";
-import { DefinitionFault, errorText, WriteRefused } from "../base/errors.ts";
+import { DefinitionFault, errorText, NotYet, WriteRefused } from "../base/errors.ts";
 import { isJsonObject, type Json } from "../base/json.ts";
 import { printable } from "../base/text.ts";
 import { sourceLocation } from "./source-location.ts";
@@ -14,7 +14,8 @@ import { sourceLocation } from "./source-location.ts";
 export function definitionErrorText(error: unknown, payload: Json, definedAt?: Error): string {
   const isOurs = error instanceof DefinitionFault || error instanceof WriteRefused;
   // Shortened here, so that a dead letter's own limit never cuts off the location.
-  const text = isOurs ? error.message : printable(withoutPayload(errorText(error), payload), 350);
+  const given = error instanceof NotYet ? error.message : errorText(error);
+  const text = isOurs ? error.message : printable(withoutPayload(given, payload), 350);
   const location = (isOurs ? undefined : sourceLocation(error)) ?? sourceLocation(definedAt);
   return location === undefined ? text : `${text} (at ${location})`;
 }

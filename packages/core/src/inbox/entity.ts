@@ -20,13 +20,14 @@ export const Inbox = new Entity({
     digest: { type: "string" },
     notification: {
       type: "map",
-      required: true,
       properties: {
         subject: { type: "string" },
         body: { type: "string", required: true },
         attributes: { type: "any" },
       },
     },
+    /** The event has none. Its status is `sent` from the start, so that no version publishes it. */
+    no_notification: { type: "boolean" },
     recorded_at: { type: "string", required: true },
     due_at: { type: "string" },
     sent_at: { type: "string" },

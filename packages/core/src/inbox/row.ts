@@ -35,6 +35,8 @@ export interface InboxRow {
   readonly fingerprint: string | undefined;
   readonly digest: string | undefined;
   readonly notification: Notification | undefined;
+  /** The event has no notification. Its `status` is `sent`, although nothing was published. */
+  readonly no_notification: boolean;
   readonly recorded_at: string | undefined;
   readonly due_at: string | undefined;
   readonly sent_at: string | undefined;
@@ -79,6 +81,7 @@ export function readRow(item: Item): InboxRow {
     fingerprint: text(row.fingerprint),
     digest: text(row.digest),
     notification: isNotification(row.notification) ? row.notification : undefined,
+    no_notification: row.no_notification === true,
     recorded_at: text(row.recorded_at),
     due_at: text(row.due_at),
     sent_at: text(row.sent_at),

@@ -1,7 +1,8 @@
 import type { Refusal } from "../base/errors.ts";
-import { limits } from "../base/limits.ts";
+import { daysToSeconds, limits } from "../base/limits.ts";
 import { printable } from "../base/text.ts";
 import type { BusinessWrite } from "../definition/business-write.ts";
+import { type Guard, type GuardedWrite, withGuards } from "../definition/guard.ts";
 import { fromBusinessWrite, toWrite, type Write } from "../definition/write.ts";
 import type { TableKeys } from "../dynamodb/tables.ts";
 import type { NewRow } from "../inbox/entity.ts";
@@ -10,8 +11,8 @@ import { ENTITY_COLUMNS } from "../inbox/row.ts";
 
 /** The transaction of one event. */
 export interface Plan {
-  /** The inbox row, then the receipt if it is included, then the business writes. */
-  readonly writes: readonly Write[];
+  /** The inbox row, then the receipt if it is included, then the business writes and the guards. */
+  readonly writes: readonly GuardedWrite[];
   /** `no-room`: the business writes fill the transaction, so the inbox row is kept instead. */
   readonly receipt: "included" | "no-room";
   /** The inbox row never expires. */
@@ -25,11 +26,14 @@ export interface PlanOptions {
   readonly tableName: string;
   /** For a table that is not listed, the key comes from the write's ElectroDB entity. */
   readonly tableKeys?: TableKeys | undefined;
+  /** Days until the inbox row of an event without a notification expires. */
+  readonly retentionDays?: number | undefined;
 }
 
 /**
  * Builds the transaction of one event, without a call to AWS.
  *
+ * @param guards the rows that `load()` has read
  * @returns the plan, or why DynamoDB would never accept it
  * @throws DefinitionFault for a value that DynamoDB cannot store
  */
@@ -37,12 +41,15 @@ export function planWrites(
   row: NewRow,
   businessWrites: readonly BusinessWrite[],
   keepForever: boolean,
-  { tableName, tableKeys }: PlanOptions,
+  { tableName, tableKeys, retentionDays = limits.defaultRetentionDays }: PlanOptions,
+  guards: readonly Guard[] = [],
 ): Plan | Refusal {
   const warnings: string[] = [];
   const warn = (text: string) => warnings.push(text);
-  const business = businessWrites.map((write) => fromBusinessWrite(write, tableKeys, warn));
-  if (business.some((write) => isKeyedByTime(write, row))) warn(KEYED_BY_TIME);
+  const own = businessWrites.map((write) => fromBusinessWrite(write, tableKeys, warn));
+  if (own.some((write) => isKeyedByTime(write, row))) warn(KEYED_BY_TIME);
+  const business = withGuards(own, guards);
+  const ttl = Math.floor(Date.parse(row.recorded_at) / 1_000) + daysToSeconds(retentionDays);
   const wrote = business.flatMap(({ table, key, item }) =>
     key && !item.ConditionCheck ? [{ table, key }] : [],
   );
@@ -53,7 +60,7 @@ export function planWrites(
       ...row,
       ...ENTITY_COLUMNS,
       ...(wrote.length > 0 && { wrote }),
-      ...(keep && { keep }),
+      ...(keep ? { keep } : row.no_notification && { ttl }),
     });
 
   const writes = [inboxRow(keepForever), create(receiptOf(row)), ...business];
@@ -82,13 +89,14 @@ const IS_NEW = "attribute_not_exists(event_id)";
 /** Room for the columns that an inbox row gets later. Without it, the row could not be marked. */
 const INBOX_GROWTH_BYTES = 2_048;
 
-export const bytesOf = (writes: readonly Write[]): number =>
-  writes.reduce((sum, { bytes }) => sum + bytes, 0);
+export const bytesOf = (writes: readonly GuardedWrite[]): number =>
+  writes.reduce((sum, { bytes, guard }) => sum + bytes + (guard?.bytes ?? 0), 0);
 
 /** Why DynamoDB would refuse the transaction of one event, if so. The first write is the inbox row. */
-function transactionFault(writes: readonly Write[]): Refusal | undefined {
+function transactionFault(writes: readonly GuardedWrite[]): Refusal | undefined {
   if (writes.length > limits.transactionItems) {
-    const detail = `The event has ${writes.length - 1} writes; the limit is ${limits.transactionItems - 1}`;
+    const what = writes.some(({ guard }) => guard) ? "rows that it reads or writes" : "writes";
+    const detail = `The event has ${writes.length - 1} ${what}; the limit is ${limits.transactionItems - 1}`;
     return { reason: "definition_failed", detail };
   }
   const repeated = repeatedRowFault(writes);

@@ -3,11 +3,12 @@ import { errorText, type Refusal, type RetryReason } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
 import { type Backoff, backoffMilliseconds, type TimeLeft } from "../base/time.ts";
 import type { BusinessWrite } from "../definition/business-write.ts";
+import type { Guard } from "../definition/guard.ts";
 import type { Notification } from "../definition/notification.ts";
 import { getItems, type TableClient } from "../dynamodb/get-items.ts";
 import { type Contention, type Reason, transact } from "../dynamodb/transaction.ts";
 import type { NewRow } from "../inbox/entity.ts";
-import { getReceipts, putSupersededReceipt } from "../inbox/receipt.ts";
+import { putSupersededReceipt, readReceipt, receiptKey } from "../inbox/receipt.ts";
 import { readRow } from "../inbox/row.ts";
 import { before } from "../messages/message-group.ts";
 import { bytesOf, type Plan, type PlanOptions, planWrites } from "./plan.ts";
@@ -32,7 +33,8 @@ export interface Recordable extends PlannedEvent {
 
 /** An event that the consumer can record and then publish. */
 export interface PreparedEvent extends Recordable, Pick<Plan, "keep"> {
-  readonly notification: Notification;
+  /** Undefined if it has none. With `notifyAfter`, it is set when the SQL function has run. */
+  readonly notification: Notification | undefined;
 }
 
 /** Events that keep their order. On a standard queue, each event is a group of its own. */
@@ -45,13 +47,24 @@ export type RecordOutcome =
 export type NotRecorded =
   | FinalVerdict
   /** It is not known to be recorded. SQS must redeliver it. */
-  | { readonly kind: "given-back"; readonly why: RetryReason; readonly error?: string };
+  | {
+      readonly kind: "given-back";
+      readonly why: RetryReason;
+      readonly error?: string;
+      /** Set for `not_yet`: how long it may wait in all. */
+      readonly waitSeconds?: number;
+    };
 
 export type RecordOutcomes = ReadonlyMap<Recordable, RecordOutcome>;
 
 export interface Recorder {
   /** @see planWrites */
-  plan(row: NewRow, business: readonly BusinessWrite[], keepForever: boolean): Plan | Refusal;
+  plan(
+    row: NewRow,
+    business: readonly BusinessWrite[],
+    keepForever: boolean,
+    guards?: readonly Guard[],
+  ): Plan | Refusal;
   /**
    * Records events, as many in one transaction as fit: ten events cost one round trip.
    *
@@ -64,7 +77,8 @@ export interface Recorder {
    */
   record(groups: readonly MessageGroup[], timeLeft: TimeLeft): Promise<RecordOutcomes>;
   /**
-   * Finds the events that are already recorded or superseded with the same content. It writes nothing.
+   * Finds the events whose id is already recorded or superseded. It writes nothing. An event with other
+   * content is `refused`.
    *
    * @returns an outcome for each of them, or `given-back` for all if DynamoDB fails; it never throws
    */
@@ -79,9 +93,9 @@ type Found<Event> = ReadonlyMap<Event, NotRecorded>;
 export interface RecorderOptions extends TableClient, PlanOptions {}
 
 export const createRecorder = (options: RecorderOptions): Recorder => ({
-  plan: (row, business, keepForever) => planWrites(row, business, keepForever, options),
+  plan: (row, business, keep, guards) => planWrites(row, business, keep, options, guards),
   record: (groups, timeLeft) => record(groups, { inbox: options, timeLeft, outcomes: new Map() }),
-  findDuplicates: (events, timeLeft) => findDuplicates(events, { inbox: options, timeLeft }),
+  findDuplicates: (events, timeLeft) => lookUp(events, { inbox: options, timeLeft }),
 });
 
 interface Reading {
@@ -177,24 +191,21 @@ async function lookUp<Event extends IdentifiedEvent>(
   if (events.length === 0) return found;
   const ids = events.map(({ eventId }) => eventId);
   try {
-    // Receipts first. In the other order, an event recorded between the two reads would look expired.
-    const receipts = await getReceipts(inbox, ids, timeLeft);
-    const rows = await getItems(inbox, ids, timeLeft);
+    const items = await getItems(inbox, [...ids, ...ids.map(receiptKey)], timeLeft);
+    // One call is not one moment. An event that was recorded during it can look expired.
+    const withoutRow = ids.filter((id) => items.has(receiptKey(id)) && !items.has(id));
+    const lateRows = await getItems(inbox, withoutRow, timeLeft);
     for (const event of events) {
-      const row = rows.get(event.eventId);
-      const receipt = receipts.get(event.eventId);
+      const row = items.get(event.eventId) ?? lateRows.get(event.eventId);
+      const receipt = items.get(receiptKey(event.eventId));
       if (row) found.set(event, duplicateVerdict(event, readRow(row)));
-      else if (receipt) found.set(event, expiredVerdict(event, receipt));
+      else if (receipt) found.set(event, expiredVerdict(event, readReceipt(receipt)));
     }
   } catch (error) {
     for (const event of events) found.set(event, unavailable(errorText(error)));
   }
   return found;
 }
-
-/** Other content is left out, so that an invalid event keeps its own reason. */
-const findDuplicates = async (events: readonly IdentifiedEvent[], reading: Reading) =>
-  new Map([...(await lookUp(events, reading))].filter(([, { kind }]) => kind !== "refused"));
 
 const unavailable = (error: string): NotRecorded => ({
   kind: "given-back",

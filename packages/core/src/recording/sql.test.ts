@@ -1,7 +1,11 @@
 import { expect, test, vi } from "vitest";
 import { type SqlWrite, splitWrites, unusedTransactions, withSql } from "./sql.ts";
 
-const postgres = { record: vi.fn(), recheckDatabases: async () => ({ error: "down" }) };
+const postgres = {
+  record: vi.fn(),
+  recheckDatabases: async () => ({ error: "down" }),
+  deleteOldNotifications: vi.fn(),
+};
 const write: SqlWrite = { params: () => ({}), createSqlRecorder: vi.fn(() => postgres) };
 const timeLeft = () => 30_000;
 

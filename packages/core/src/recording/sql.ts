@@ -5,12 +5,12 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import { DefinitionFault } from "../base/errors.ts";
 import type { TimeLeft } from "../base/time.ts";
 import type { BusinessWrite } from "../definition/business-write.ts";
-import type { Recordable, Recorder, RecorderOptions } from "./record.ts";
+import type { NotRecorded, Recordable, Recorder, RecorderOptions } from "./record.ts";
 
 /** The single write that `transaction()` returns. */
 export interface SqlWrite extends BusinessWrite {
   /** Wraps the recorder, so that it commits SQL transactions before it records their events. */
-  readonly createSqlRecorder: (inbox: Pick<Recorder, "record">, options: SqlOptions) => SqlRecorder;
+  readonly createSqlRecorder: (inbox: Omit<Recorder, "plan">, options: SqlOptions) => SqlRecorder;
 }
 
 export interface SqlEvent extends Recordable {
@@ -33,7 +33,23 @@ export interface SqlEvent extends Recordable {
     readonly rebuild?: () => void;
     /** A subscriber cannot rebuild. If this is true, only a redelivery may run the function again. */
     readonly hasChangedInput?: () => boolean;
+    readonly notification?: SqlNotification | undefined;
   };
+}
+
+/**
+ * A notification that the payload alone does not determine. It is stored in the SQL transaction,
+ * because a delivery after a crash could not build the same one. Both methods make it the event's
+ * notification.
+ */
+export interface SqlNotification {
+  /**
+   * @param result what the transaction's function returned
+   * @returns the text to store, or why the transaction must be rolled back
+   */
+  build(result: unknown): Promise<string | NotRecorded>;
+  /** @returns why the event cannot be recorded, if so */
+  restore(stored: string): NotRecorded | undefined;
 }
 
 export interface SqlOptions extends RecorderOptions {
@@ -50,6 +66,13 @@ export interface SqlRecorder extends Pick<Recorder, "record"> {
    * @returns undefined if there is no such database, so an idle database is never woken
    */
   recheckDatabases(timeLeft: TimeLeft): Promise<{ readonly error?: string } | undefined>;
+  /**
+   * Deletes old {@link SqlNotification}s whose events DynamoDB has. It only calls databases in which
+   * this process has just stored one.
+   *
+   * @returns why that failed, if it did. A later call tries again.
+   */
+  deleteOldNotifications(timeLeft: TimeLeft): Promise<string | undefined>;
 }
 
 /** The transactions that the running `write()` or handler has built and not yet handed to Todoke. */
@@ -87,5 +110,6 @@ export function withSql(inbox: Recorder, options: SqlOptions): Recorder & SqlRec
       return (recorder ?? inbox).record(groups, timeLeft);
     },
     recheckDatabases: async (timeLeft) => recorder?.recheckDatabases(timeLeft),
+    deleteOldNotifications: async (timeLeft) => recorder?.deleteOldNotifications(timeLeft),
   };
 }

@@ -1,4 +1,5 @@
 import type { Refusal } from "../base/errors.ts";
+import { hasChanged } from "../definition/guard.ts";
 import type { Write } from "../definition/write.ts";
 import type { Item } from "../dynamodb/attribute-value.ts";
 import type { Contention, Reason } from "../dynamodb/transaction.ts";
@@ -33,6 +34,7 @@ export type Verdict =
   | FinalVerdict
   /** It is superseded, and has no receipt that says so. */
   | { readonly kind: "newly-superseded" }
+  | typeof ROW_CHANGED
   /** It can succeed after a pause. */
   | Contention
   /** Another event cancelled the transaction. */
@@ -57,6 +59,10 @@ export function verdictOf(event: PlannedEvent, reasons: readonly Reason[]): Verd
   }
   if (receipt?.kind === "contended") return receipt;
 
+  // Its writes were decided from the rows that it read. If those are old, no other reason counts.
+  const stale = guardVerdict(event, reasons);
+  if (stale) return stale;
+
   const invalid = reasons.find((reason) => reason.kind === "invalid");
   if (invalid) return { kind: "refused", reason: "write_refused", detail: invalid.error };
   const failed = reasons.flatMap((reason, index) => {
@@ -65,6 +71,26 @@ export function verdictOf(event: PlannedEvent, reasons: readonly Reason[]): Verd
   });
   if (failed.length > 0) return businessVerdict(event, failed);
   return reasons.find((reason) => reason.kind === "contended") ?? { kind: "unaffected" };
+}
+
+/** A row that the event has read with `get` is no longer the same. It must be loaded again. */
+export const ROW_CHANGED = {
+  kind: "given-back",
+  why: "row_changed",
+  error: "A row that load() has read was changed by another event or program",
+} as const;
+
+/** @returns undefined if all guards hold */
+function guardVerdict({ writes }: PlannedEvent, reasons: readonly Reason[]): Verdict | undefined {
+  let unchecked: Contention | undefined;
+  for (const [index, { guard }] of writes.entries()) {
+    const reason = guard && reasons[index];
+    if (reason?.kind === "contended") unchecked = reason;
+    if (guard === undefined || reason?.kind !== "condition-failed") continue;
+    // The guard and the app's own condition fail alike. The stored row tells which one it was.
+    if (!guard.isJoined || hasChanged(guard, reason.item)) return ROW_CHANGED;
+  }
+  return unchecked;
 }
 
 /** Without the stored item nothing can be compared. A retry of this event alone may return it. */

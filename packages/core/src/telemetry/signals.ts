@@ -16,8 +16,11 @@ export const SUBSCRIBER_SIGNAL = "subscriber signal";
 export const subscriberFailureKey = (messageId: string) =>
   ({ kind: "subscriber failure", id: messageId }) as const;
 
-/** What the consumer needs. `dead_letters` is their table and their queue. */
-export type Dependency = "dynamodb" | "postgres" | "dead_letters" | "sns";
+/**
+ * What the consumer needs. `dead_letters` is their table and their queue. `load` is what an app's
+ * `load()` calls, and `not_yet` is what an event waits for.
+ */
+export type Dependency = "dynamodb" | "postgres" | "dead_letters" | "sns" | "load" | "not_yet";
 
 export interface Signal {
   /** Of a subscriber: its queue's ARN. */

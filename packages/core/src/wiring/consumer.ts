@@ -18,7 +18,7 @@ export interface ConsumerHost
   readonly queues: { readonly deadLetters: string };
 }
 
-export interface Consumer extends Processor, Pick<SqlRecorder, "recheckDatabases"> {
+export interface Consumer extends Processor, Omit<SqlRecorder, "record"> {
   process(records: readonly QueueRecord[], timeLeft: TimeLeft): Promise<BatchResult>;
 }
 
@@ -38,6 +38,7 @@ export function wireConsumer(
     ...host,
     recorder: decorate("sqlRecorder", recorder),
     recheckDatabases: recorder.recheckDatabases,
+    deleteOldNotifications: recorder.deleteOldNotifications,
     deadLetters: createDeadLetters(sqs, queues.deadLetters, host),
     crashes: decorate("crashes", createCrashes(ops, clock)),
     missingRows: createMissingRows(ops, clock),

@@ -38,14 +38,15 @@ export function createConsumer({ events, ...options }: ConsumerOptions): SQSHand
   });
   const saveSignals = createConsumerSignals({ ...publishing, tableName: tables.Ops });
   return async (event, context) => {
-    if (isDryRun(event)) return { batchItemFailures: [], ...dryRun(event, Date.now(), consumer) };
+    const timeLeft = () => context.getRemainingTimeInMillis();
+    if (isDryRun(event))
+      return { batchItemFailures: [], ...(await dryRun(event, timeLeft, consumer)) };
     // The default test event of Lambda's console has no records.
     if (!Array.isArray(event?.Records)) throw new NotFromQueue();
     assertTextBodies(event.Records.map(({ body }) => body));
     // `Resource` throws for a missing link, and its message says what to do.
     if (links !== Resource) throw new Error(`Not linked: ${Resource.ProcessedEvents.name}`);
     const begun = performance.now();
-    const timeLeft = () => context.getRemainingTimeInMillis();
     if (isProbe(event)) {
       const [table, postgres] = await Promise.all([
         probeDynamoDb(dynamodb, tables.ProcessedEvents),
@@ -57,7 +58,12 @@ export function createConsumer({ events, ...options }: ConsumerOptions): SQSHand
     }
     const result = await consumer.process(event.Records, timeLeft);
     counters.add(countBatch(result));
-    await Promise.all([counters.flushIfDue(timeLeft), saveSignals(failuresOf(result), timeLeft)]);
+    const [error] = await Promise.all([
+      consumer.deleteOldNotifications(timeLeft),
+      counters.flushIfDue(timeLeft),
+      saveSignals(failuresOf(result), timeLeft),
+    ]);
+    if (error) consumer.warn?.(`Old rows of todoke_notifications were not deleted. ${error}`);
     reportBatch(result, context.awsRequestId, performance.now() - begun);
     return {
       batchItemFailures: result.failedMessageIds.map((itemIdentifier) => ({ itemIdentifier })),

@@ -29,13 +29,13 @@ function metricLine(
 }
 
 function countOutcomes({ events }: BatchResult) {
-  const counts: Partial<Record<Outcome["kind"] | "recorded" | "unrecorded", number>> = {};
+  const counts: Partial<Record<Outcome["kind"] | "written" | "unrecorded", number>> = {};
   const count = (name: keyof typeof counts) => {
     counts[name] = (counts[name] ?? 0) + 1;
   };
   for (const { outcome } of events) {
     count(outcome.kind);
-    if (wasRecorded(outcome)) count("recorded");
+    if (wasRecorded(outcome)) count("written");
     else if (outcome.kind === "given-back") count("unrecorded");
   }
   return counts;
@@ -45,7 +45,8 @@ function countOutcomes({ events }: BatchResult) {
 export function countBatch(result: BatchResult): Counts {
   const counts = countOutcomes(result);
   return {
-    recorded: counts.recorded ?? 0,
+    recorded: counts.written ?? 0,
+    no_notification: counts.recorded ?? 0,
     duplicates: counts.skipped ?? 0,
     superseded: counts.superseded ?? 0,
     ignored: counts.ignored ?? 0,
@@ -57,7 +58,7 @@ export function countBatch(result: BatchResult): Counts {
   };
 }
 
-/** The failures that point to an outage. Conflicts and missing rows are part of normal work. */
+/** What the overview shows: outages, and events that wait. Conflicts and missing rows are part of normal work. */
 export const failuresOf = ({ events }: BatchResult): ConsumerFailure[] =>
   events.flatMap(({ outcome, eventType }): ConsumerFailure | [] => {
     if (outcome.kind !== "given-back" && outcome.kind !== "left-pending") return [];
@@ -65,10 +66,22 @@ export const failuresOf = ({ events }: BatchResult): ConsumerFailure[] =>
     if (why === "not_published") return { dependency: "sns", error };
     // The event's type is left out here: an unknown type is any text that a producer sent.
     if (why === "not_dead_lettered") return { dependency: "dead_letters", error };
+    if (why === "load_failed") return { dependency: "load", event_type: eventType, error };
+    if (why === "not_yet") return { dependency: "not_yet", event_type: eventType, error };
     if (why !== "throttled" && why !== "unavailable") return [];
     const dependency = error.startsWith("Postgres") ? "postgres" : "dynamodb";
     return { dependency, event_type: eventType, error };
   });
+
+/** The messages that wait with `NotYet`, and those that wait behind another one. */
+const waitingMessages = ({ events }: BatchResult): ReadonlySet<string> =>
+  new Set(
+    events
+      .filter(
+        ({ outcome }) => "why" in outcome && ["not_yet", "behind_a_failure"].includes(outcome.why),
+      )
+      .map(({ messageId }) => messageId),
+  );
 
 const WARNINGS: ReadonlySet<string> = new Set(["given-back", "left-pending", "dead-lettered"]);
 
@@ -80,6 +93,7 @@ const WARNINGS: ReadonlySet<string> = new Set(["given-back", "left-pending", "de
 export function reportBatch(result: BatchResult, requestId: string, milliseconds: number): void {
   let text = "";
   let mostReceives = 0;
+  const waiting = waitingMessages(result);
   const reasons = new Map<string, number>();
   for (const { outcome, eventId, eventType, messageId, receiveCount } of result.events) {
     const { kind, ...details } = outcome;
@@ -98,7 +112,8 @@ export function reportBatch(result: BatchResult, requestId: string, milliseconds
         request_id: requestId,
       },
     );
-    mostReceives = Math.max(mostReceives, receiveCount);
+    // An event that waits with NotYet is received often, and needs no alarm until its time is over.
+    if (!waiting.has(messageId)) mostReceives = Math.max(mostReceives, receiveCount);
     if (outcome.kind === "dead-lettered") {
       reasons.set(outcome.reason, (reasons.get(outcome.reason) ?? 0) + 1);
     }
@@ -106,7 +121,7 @@ export function reportBatch(result: BatchResult, requestId: string, milliseconds
   const counts = countOutcomes(result);
   const names = metrics.consumer;
   text += metricLine("consumer", {
-    [names.recorded]: counts.recorded,
+    [names.recorded]: counts.written,
     [names.duplicatesSkipped]: counts.skipped,
     [names.superseded]: counts.superseded,
     [names.ignored]: counts.ignored,

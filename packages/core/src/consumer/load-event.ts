@@ -1,0 +1,127 @@
+import { AsyncLocalStorage } from "node:async_hooks";
+import { DefinitionFault, NotYet } from "../base/errors.ts";
+import { limits } from "../base/limits.ts";
+import type { EventType } from "../definition/event.ts";
+import { createGetter, type Getter, RowUnread } from "../definition/get.ts";
+import type { ReadRow } from "../dynamodb/read-row.ts";
+import { failedOnProxy } from "../messages/field-reads.ts";
+import type { NotRecorded } from "../recording/record.ts";
+import { buildEvent, contextOf, type Loaded } from "./build-event.ts";
+import {
+  type Decision,
+  describe,
+  type Identified,
+  type Prepared,
+  type RefusedEvent,
+  type Run,
+  refuseAfter,
+  toOutcome,
+  type Unloaded,
+} from "./run.ts";
+import { topicOutcome } from "./topic-limit.ts";
+
+/** An event that is loaded later, and again each time that its rows have changed. */
+export function toUnloaded(type: EventType, identified: Identified, run: Run): Unloaded {
+  const { eventId, compare } = identified;
+  return {
+    kind: "unloaded",
+    event: { eventId, eventType: type.type, mismatch: compare(new Map(), true).mismatch },
+    // Bound, so that background errors of the definition are caught as in prepare().
+    load: AsyncLocalStorage.bind((readRow: ReadRow, timeoutMilliseconds: number) =>
+      decide({ type, identified, readRow, timeoutMilliseconds }, { ...run, step: "load()" }),
+    ),
+  };
+}
+
+interface Loading {
+  readonly type: EventType;
+  readonly identified: Identified;
+  readonly readRow: ReadRow;
+  readonly timeoutMilliseconds: number;
+}
+
+/** An error of `load()` itself. Unlike an error of `write()`, it may be gone at the next try. */
+class LoadFailed extends Error {}
+class OutOfTime extends Error {}
+
+async function decide(loading: Loading, run: Run): Promise<Decision> {
+  const getter = createGetter(loading.readRow);
+  const decision = (result: Decision["result"]) => ({ guards: getter.guards(), result });
+  try {
+    const built = build(loading, await loadInTime(loading, getter, run), run);
+    if (built.kind === "refused") return decision(toOutcome(built));
+    return decision((await topicOutcome(built.event, run.sizeLimit)) ?? built);
+  } catch (error) {
+    const cause = error instanceof LoadFailed ? error.cause : error;
+    if (run.watch && failedOnProxy(cause))
+      return decide(loading, { ...run, step: "load()", watch: false });
+    return decision(outcomeOf(error, cause, run));
+  }
+}
+
+async function loadInTime(
+  { identified: { eventId, load }, timeoutMilliseconds }: Loading,
+  getter: Getter,
+  run: Run,
+): Promise<Loaded> {
+  const { context, reads } = contextOf(eventId, run);
+  const controller = new AbortController();
+  const timeout = Promise.withResolvers<never>();
+  const timer = setTimeout(() => {
+    const error = timeoutError(timeoutMilliseconds, getter);
+    timeout.reject(error);
+    controller.abort(error);
+  }, timeoutMilliseconds);
+  const callLoad = async () => {
+    try {
+      return await load?.({ ...context, get: getter.get, signal: controller.signal });
+    } catch (cause) {
+      throw new LoadFailed("", { cause });
+    } finally {
+      // A failed get() replaces the result, and the error that it has caused.
+      await getter.close();
+    }
+  };
+  try {
+    const value = await Promise.race([timeout.promise, callLoad()]);
+    return { value, guards: getter.guards(), reads };
+  } finally {
+    clearTimeout(timer);
+  }
+}
+
+function timeoutError(milliseconds: number, getter: Getter): Error {
+  if (milliseconds < limits.loadTimeoutMilliseconds) return new OutOfTime();
+  const text = `did not finish within ${milliseconds / 1_000} s`;
+  return getter.isReading()
+    ? new RowUnread(`DynamoDB did not answer a get(), so load() ${text}`)
+    : new LoadFailed("", { cause: `It ${text}` });
+}
+
+/** @throws what `notify()` or `write()` throw */
+function build(loading: Loading, loaded: Loaded, run: Run): Prepared | RefusedEvent {
+  return buildEvent(loading.type, loading.identified, run, {
+    loaded,
+    again(target, watch) {
+      const next = { ...run, watch, delivery: { ...run.delivery, target } };
+      try {
+        return build(loading, loaded, next);
+      } catch (error) {
+        return refuseAfter(error, next);
+      }
+    },
+  });
+}
+
+function outcomeOf(error: unknown, cause: unknown, run: Run): NotRecorded {
+  const kind = "given-back";
+  if (cause instanceof NotYet) {
+    return { kind, why: "not_yet", error: describe(cause, run), waitSeconds: cause.waitSeconds };
+  }
+  if (error instanceof OutOfTime) return { kind, why: "out_of_time" };
+  if (error instanceof RowUnread) return { kind, why: "unavailable", error: error.message };
+  if (error instanceof LoadFailed && !(cause instanceof DefinitionFault)) {
+    return { kind, why: "load_failed", error: `load() failed: ${describe(cause, run)}` };
+  }
+  return toOutcome(refuseAfter(cause, run));
+}

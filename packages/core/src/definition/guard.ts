@@ -1,0 +1,137 @@
+// A guard is the condition that a row is still as `load()` has read it.
+import { isDeepStrictEqual } from "node:util";
+import type { TransactWriteItem } from "@aws-sdk/client-dynamodb";
+import { unmarshall } from "@aws-sdk/util-dynamodb";
+import { DefinitionFault } from "../base/errors.ts";
+import { limits } from "../base/limits.ts";
+import { utf8Bytes } from "../base/text.ts";
+import { type Item, itemBytes, toPlain } from "../dynamodb/attribute-value.ts";
+import { rowIdOf } from "../dynamodb/row-id.ts";
+import type { Write } from "./write.ts";
+
+/** A row that was read with `get`. */
+export interface Guard {
+  /** The deployed name. */
+  readonly table: string;
+  readonly key: Item;
+  readonly rowId: string;
+  /** Undefined if there was no row. */
+  readonly stored: Item | undefined;
+  /**
+   * The attributes of the row's entity or schema. A condition cannot say "no other attribute", so
+   * these are the ones that must still be missing if they were missing.
+   */
+  readonly declared: ReadonlySet<string>;
+}
+
+export interface GuardedWrite extends Write {
+  readonly guard?: Guard & {
+    /** The write has a condition of the app too. */
+    readonly isJoined: boolean;
+    /** What the guard adds to the transaction. */
+    readonly bytes: number;
+  };
+}
+
+/**
+ * Adds each guard to the write of its row. A row without a write gets a ConditionCheck.
+ *
+ * @throws DefinitionFault if a condition becomes too long
+ */
+export function withGuards(writes: readonly Write[], guards: readonly Guard[]): GuardedWrite[] {
+  const unused = new Set(guards);
+  const guarded = writes.map((write) => {
+    const guard = guards.find((one) => isSameRow(write, one));
+    if (guard === undefined) return write;
+    unused.delete(guard);
+    return addGuard(write, guard);
+  });
+  return [...guarded, ...[...unused].map((guard) => addGuard(checkOf(guard), guard))];
+}
+
+/** A put may not know its key attributes. The guard does. */
+function isSameRow({ table, item, rowId }: Write, guard: Guard): boolean {
+  const put = item.Put?.Item;
+  return (put ? rowIdOf(table, put, Object.keys(guard.key)) : rowId) === guard.rowId;
+}
+
+function checkOf({ table, key, rowId }: Guard): Write {
+  const item = { ConditionCheck: { TableName: table, Key: key, ConditionExpression: undefined } };
+  return { item, table, key: toPlain(key), rowId, bytes: itemBytes(key), supersedable: false };
+}
+
+function addGuard(write: Write, guard: Guard): GuardedWrite {
+  const { tests, names, values } = conditionOf(guard);
+  const [[action = "", params] = []] = Object.entries(write.item);
+  const own: string | undefined = params.ConditionExpression;
+  const ConditionExpression = [...(own ? [inParentheses(own)] : []), ...tests].join(" AND ");
+  if (utf8Bytes(ConditionExpression) > limits.expressionBytes) {
+    throw new DefinitionFault(
+      `A row of ${guard.table} has too many attributes for get(): ${tests.length}. Its guard exceeds DynamoDB's ${limits.expressionBytes} bytes for a condition. Move attributes into a map, or into another row`,
+    );
+  }
+  const allValues = { ...params.ExpressionAttributeValues, ...values };
+  const item: TransactWriteItem = {
+    [action]: {
+      ...params,
+      ConditionExpression,
+      ExpressionAttributeNames: { ...params.ExpressionAttributeNames, ...names },
+      // DynamoDB refuses an empty map.
+      ExpressionAttributeValues: Object.keys(allValues).length > 0 ? allValues : undefined,
+      ReturnValuesOnConditionCheckFailure: "ALL_OLD",
+    },
+  };
+  const added = { isJoined: own !== undefined, bytes: itemBytes(values) };
+  return {
+    ...write,
+    item,
+    key: write.key ?? toPlain(guard.key),
+    rowId: guard.rowId,
+    guard: { ...guard, ...added },
+  };
+}
+
+const guardedNames = ({ key, stored, declared }: Guard): string[] =>
+  stored ? [...new Set([...Object.keys(stored), ...declared])] : Object.keys(key).slice(0, 1);
+
+function conditionOf(guard: Guard) {
+  const names: Record<string, string> = {};
+  const values: Item = {};
+  const tests = guardedNames(guard).map((name, index) => {
+    // Short, because the condition's length is limited. Apps do not start placeholders with "__".
+    const placeholder = `__${index.toString(36)}`;
+    const value = attributeOf(guard.stored, name);
+    names[`#${placeholder}`] = name;
+    if (value === undefined) return `attribute_not_exists(#${placeholder})`;
+    values[`:${placeholder}`] = value;
+    return `#${placeholder} = :${placeholder}`;
+  });
+  return { tests, names, values };
+}
+
+const attributeOf = (item: Item | undefined, name: string): Item[string] | undefined =>
+  item && Object.hasOwn(item, name) ? item[name] : undefined;
+
+/** DynamoDB refuses two pairs of parentheses around one expression. */
+function inParentheses(condition: string): string {
+  const text = condition.trim();
+  let depth = 0;
+  for (const character of text.slice(0, -1)) {
+    if (character === "(") depth += 1;
+    if (character === ")") depth -= 1;
+    if (depth === 0) return `(${text})`;
+  }
+  return text;
+}
+
+/** Whether the guard fails for this row. Undefined means that there is no row. */
+export function hasChanged(guard: Guard, current: Item | undefined): boolean {
+  // Sets become Sets, whose order does not count. Numbers keep all their digits.
+  const plain = (item: Item | undefined, name: string) => {
+    const value = attributeOf(item, name);
+    return value && unmarshall({ value }, { wrapNumbers: true });
+  };
+  return guardedNames(guard).some(
+    (name) => !isDeepStrictEqual(plain(guard.stored, name), plain(current, name)),
+  );
+}

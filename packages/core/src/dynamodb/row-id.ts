@@ -1,0 +1,20 @@
+import type { Item } from "./attribute-value.ts";
+
+/**
+ * A text that is equal for two reads or writes of the same row.
+ *
+ * Without key names the whole row is compared. Different rows then still never look equal, and
+ * DynamoDB itself refuses two different writes of one row.
+ */
+export function rowIdOf(
+  table: string,
+  row: Item,
+  names: readonly string[] = Object.keys(row),
+): string {
+  const values = names.toSorted().map((name) => {
+    const value = row[name];
+    // A Buffer and a Uint8Array with the same bytes have different JSON forms.
+    return [name, value?.B ? Buffer.from(value.B).toString("base64") : value];
+  });
+  return JSON.stringify([table, values]);
+}

@@ -1,0 +1,64 @@
+import { randomUUID } from "node:crypto";
+import type { Outcome } from "@todoke/core/consumer/process";
+import { createRegistry, type EventType } from "@todoke/core/definition/event";
+import { wireConsumer } from "@todoke/core/wiring/consumer";
+import { now } from "../domain.ts";
+import { queueRecord, type RecordOptions } from "../queue-record.ts";
+import { startWorld, type WorldOptions } from "../world.ts";
+
+const tables = {
+  Rows: { fields: { pk: "string" }, primaryIndex: { hashKey: "pk" } },
+} as const;
+
+/** A world whose tests bring their own definitions. */
+export async function startLoadWorld(options: WorldOptions = {}) {
+  const world = await startWorld({ ...options, tables });
+  const time = { now };
+  const warnings: string[] = [];
+  /** One function instance. It has half a minute for each batch, less the time that it sleeps. */
+  function consumer(
+    events: readonly EventType[],
+    { retentionDays = 30, milliseconds = 30_000 } = {},
+  ) {
+    let slept = 0;
+    const processor = wireConsumer({
+      ...world.host,
+      registry: createRegistry(events),
+      retentionDays,
+      clock: () => time.now,
+      random: Math.random,
+      sleep: async (pause) => {
+        slept += pause;
+      },
+      warn: (text) => warnings.push(text),
+    });
+    /** A payload without `type` is for the first definition. */
+    async function deliver(payloads: readonly object[], options: RecordOptions = {}) {
+      slept = 0;
+      const records = payloads.map((payload) =>
+        queueRecord({ type: events[0]?.type, ...payload }, { messageId: randomUUID(), ...options }),
+      );
+      const result = await processor.process(records, () => milliseconds - slept);
+      return result.events.map(({ outcome }) => outcome);
+    }
+    return Object.assign(deliver, { processor });
+  }
+  return {
+    ...world,
+    time,
+    warnings,
+    consumer,
+    row: (pk: string) => world.rows.get("Rows", { pk }),
+    put: (Item: Record<string, unknown>) => world.rows.put("Rows", Item),
+    bodies: async () => (await world.published()).map(({ body }) => JSON.parse(body)),
+    async reset() {
+      time.now = now;
+      warnings.length = 0;
+      await world.reset();
+    },
+  };
+}
+
+/** The reason of each dead letter or retry, and otherwise the outcome. */
+export const summary = (outcomes: readonly Outcome[]): string[] =>
+  outcomes.map((one) => ("reason" in one ? one.reason : "why" in one ? one.why : one.kind));

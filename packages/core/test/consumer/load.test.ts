@@ -1,0 +1,245 @@
+import { randomUUID } from "node:crypto";
+import { defineEvent, type LoadContext, NotYet } from "@todoke/core";
+import { dryRun } from "@todoke/core/consumer/dry-run";
+import { describe, expect, test, vi } from "vitest";
+import * as z from "zod";
+import { queueRecord } from "../queue-record.ts";
+import { useWorld } from "../use-world.ts";
+import { startLoadWorld, summary } from "./load-world.ts";
+
+const world = useWorld(startLoadWorld);
+
+const Payload = z.object({ id: z.string(), mode: z.string().optional() });
+type Load = (payload: z.infer<typeof Payload>, context: LoadContext) => unknown;
+
+/** Stores and publishes what `load` returns. */
+const storing = (load: Load) =>
+  defineEvent({
+    type: "t",
+    schema: Payload,
+    eventId: ({ id }) => id,
+    load,
+    write: ({ id }, { loaded }) => [{ Put: { TableName: "Rows", Item: { pk: id, loaded } } }],
+    notify: (_, { loaded }) => ({ body: { loaded } }),
+  });
+const event = (mode?: string) => ({ id: randomUUID(), mode });
+
+describe("a duplicate", () => {
+  test("is not loaded: in its batch, later, or after its inbox row has expired", async () => {
+    const load = vi.fn(() => "first");
+    const deliver = world.consumer([storing(load)]);
+    const one = event();
+    expect(summary(await deliver([one, one, one]))).toEqual(["sent", "skipped", "skipped"]);
+    expect(summary(await deliver([one, { ...one, mode: "other" }]))).toEqual([
+      "skipped",
+      "payload_mismatch",
+    ]);
+    await world.rows.expire(one.id);
+    expect(summary(await deliver([one]))).toEqual(["skipped"]);
+    expect(load).toHaveBeenCalledOnce();
+  });
+
+  test("publishes the stored notification", async () => {
+    const deliver = world.consumer([storing(() => randomUUID())]);
+    const one = event();
+    world.faults.add({ service: "sns", fault: { kind: "refuse" } });
+    await deliver([one]);
+    world.faults.clear();
+    expect(summary(await deliver([one]))).toEqual(["published-only"]);
+    expect(await world.bodies()).toMatchObject([{ loaded: (await world.row(one.id))?.loaded }]);
+  });
+
+  test.each<[string, () => unknown]>([
+    ["another result", () => "second"],
+    ["a result that cannot be written", () => new Date()],
+    ["NotYet", () => Promise.reject(new NotYet("gone"))],
+  ])("that is recorded while it loads is skipped, although it gets %s", async (_, result) => {
+    const one = event();
+    const late = storing(async () => {
+      await world.consumer([storing(() => "first")])([one]);
+      return result();
+    });
+    expect(summary(await world.consumer([late])([one]))).toEqual(["skipped"]);
+    expect(await world.row(one.id)).toMatchObject({ loaded: "first" });
+  });
+
+  test("differs if load() reads a field beside the payload that differs", async () => {
+    const deliver = world.consumer([storing((_, { message }) => message.body.shop)]);
+    const [a, b] = [{ data: event() }, { data: event() }];
+    const sent = [
+      { ...a, shop: "A" },
+      { ...a, shop: "A", retry: 1 },
+      { ...a, shop: "B" },
+    ];
+    expect(summary(await deliver(sent))).toEqual(["sent", "skipped", "payload_mismatch"]);
+    const cloning = world.consumer([
+      storing((_, { message }) => structuredClone(message.body).shop),
+    ]);
+    expect(
+      summary(
+        await cloning([
+          { ...b, shop: "A" },
+          { ...b, shop: "B" },
+        ]),
+      ),
+    ).toEqual(["sent", "payload_mismatch"]);
+  });
+});
+
+test("no function sees what another one has changed in the payload or in loaded", async () => {
+  const seen: unknown[] = [];
+  const change = (payload: { tags: string[] }, loaded = ["loaded"]) => {
+    seen.push([...payload.tags, ...loaded]);
+    payload.tags.push("changed");
+    loaded.push("changed");
+    return null;
+  };
+  const changing = defineEvent({
+    type: "t",
+    schema: z.object({ id: z.string(), tags: z.array(z.string()) }),
+    eventId: ({ id }) => id,
+    load: (payload) => change(payload) ?? ["loaded"],
+    write: (payload, { loaded }) => change(payload, loaded) ?? [],
+    notify: (payload, { loaded }) => change(payload, loaded),
+  });
+  await world.consumer([changing])([{ ...event(), tags: ["sent"] }]);
+  expect(seen).toEqual([1, 2, 3].map(() => ["sent", "loaded"]));
+});
+
+describe("a load() that fails", () => {
+  const failing = storing(({ mode }) => (mode ? Promise.reject(new Error(`503 for ${mode}`)) : 1));
+
+  test("is retried for days without a dead letter, and the other events continue", async () => {
+    const outcomes = await world.consumer([failing])([event("secret"), event()], {
+      receiveCount: 900,
+    });
+    expect(outcomes).toMatchObject([
+      {
+        kind: "given-back",
+        why: "load_failed",
+        error: expect.stringMatching(
+          /^load\(\) failed: Error: 503 for … \(at .*load.test.ts:\d+\)$/,
+        ),
+      },
+      { kind: "sent" },
+    ]);
+  });
+
+  test("holds back the rest of its FIFO group", async () => {
+    const outcomes = await world.consumer([failing])([event(), event("fail"), event()], {
+      groupId: "g",
+    });
+    expect(summary(outcomes)).toEqual(["sent", "load_failed", "behind_a_failure"]);
+  });
+
+  test("by hanging is aborted after ten seconds", async () => {
+    const signals: AbortSignal[] = [];
+    const hanging = storing(({ mode }, { signal }) => {
+      if (!mode) return 1;
+      signals.push(signal);
+      return new Promise(() => {});
+    });
+    const timers = vi.spyOn(globalThis, "setTimeout");
+    const outcomes = world.consumer([hanging])([event(), event("hang")]);
+    await expect.poll(() => signals).toHaveLength(1);
+    timers.mock.calls.findLast(([, milliseconds]) => milliseconds === 10_000)?.[0]();
+    timers.mockRestore();
+    expect(await outcomes).toMatchObject([
+      { kind: "sent" },
+      { why: "load_failed", error: expect.stringContaining("did not finish within 10 s") },
+    ]);
+    expect(signals[0]?.aborted).toBe(true);
+  });
+
+  test("near the end of the invocation leaves time to publish the others", async () => {
+    const hanging = storing(({ mode }) => (mode ? new Promise(() => {}) : 1));
+    const outcomes = await world.consumer([hanging], { milliseconds: 7_020 })([
+      event(),
+      event("hang"),
+    ]);
+    expect(summary(outcomes)).toEqual(["sent", "out_of_time"]);
+  });
+});
+
+test("a loaded notification that is too large for the topic is refused before the write", async () => {
+  const one = event();
+  expect(summary(await world.consumer([storing(() => "x".repeat(300_000))])([one]))).toEqual([
+    "notification_too_large",
+  ]);
+  expect(await world.row(one.id)).toBeUndefined();
+});
+
+describe("NotYet", () => {
+  const waiting = (options?: { waitSeconds: number }) =>
+    storing(({ mode }) =>
+      mode ? Promise.reject(new NotYet("The user does not exist", options)) : 1,
+    );
+
+  /** @returns the outcome of one delivery at each of these times */
+  async function deliverAt(seconds: readonly number[], options?: { waitSeconds: number }) {
+    const [start, one, messageId] = [world.time.now, event("wait"), randomUUID()];
+    const outcomes = [];
+    for (const second of seconds) {
+      world.time.now = start + second * 1_000;
+      outcomes.push(...(await world.consumer([waiting(options)])([one], { messageId })));
+    }
+    return outcomes.map(({ kind }) => kind === "dead-lettered");
+  }
+
+  test("waits for an hour, then becomes a dead letter with the user's text", async () => {
+    expect(await deliverAt([0, 200, 400, 3_599, 3_600])).toEqual([
+      false,
+      false,
+      false,
+      false,
+      true,
+    ]);
+    expect(await world.deadLetters()).toMatchObject([
+      { reason: "not_yet", detail: expect.stringMatching(/^The user does not exist \(at /) },
+    ]);
+  });
+
+  test("waits for the time that it states", async () => {
+    expect(await deliverAt([0, 200, 400, 600], { waitSeconds: 500 })).toEqual([
+      false,
+      false,
+      false,
+      true,
+    ]);
+  });
+
+  test("gets three tries, even if an outage has taken its time", async () => {
+    expect(await deliverAt([0, 90_000, 90_200])).toEqual([false, false, true]);
+  });
+
+  test("holds back its FIFO group, which continues after the dead letter", async () => {
+    const { processor } = world.consumer([waiting({ waitSeconds: 0 })]);
+    // Two events in one message: it is redelivered after the first has become a dead letter.
+    const body = [event("wait"), event()].map((data) => ({ type: "t", data }));
+    const results = [];
+    for (const receiveCount of [1, 2, 3, 4]) {
+      const record = queueRecord(body, { groupId: "g", messageId: "fifo-wait", receiveCount });
+      const { events } = await processor.process([record], () => 30_000);
+      results.push(summary(events.map(({ outcome }) => outcome)));
+    }
+    expect(results[1]).toEqual(["not_yet", "behind_a_failure"]);
+    expect(results[3]).toEqual(["not_yet", "sent"]);
+    expect(await world.deadLetters()).toMatchObject([{ reason: "not_yet" }]);
+  });
+});
+
+test("the check of a correction loads the event, and commits nothing", async () => {
+  const { processor } = world.consumer([storing(({ mode }) => (mode ? new Date() : 1))]);
+  const [valid, invalid] = [event(), event("date")];
+  const body = JSON.stringify([valid, invalid].map((data) => ({ type: "t", data })));
+  const { events } = await dryRun(
+    { todokeDryRun: { body, messageAttributes: {} } },
+    () => 30_000,
+    processor,
+  );
+  expect(events).toMatchObject([
+    { result: "valid" },
+    { result: "refused", reason: "definition_failed" },
+  ]);
+  expect(world.gateway.counts()).toEqual({});
+});
