@@ -1,4 +1,5 @@
 import type { Failure } from "./failure.ts";
+import type { Notifications } from "./notifications.ts";
 import type { Receipt } from "./receipts.ts";
 
 /** The app's function. Only its own {@link Database} knows the type of `tx`. */
@@ -19,12 +20,13 @@ export interface TransactionRequest {
 
 /**
  * @param existing the event's receipt, if it was already there
- * @param run calls the app's function with `tx`
+ * @param run calls the app's function with `tx`, and returns its result
  * @returns a new digest for the receipt, if the function has read more of its message
  */
 export type Work = (
   existing: Receipt | undefined,
-  run: (writeRows: WriteRows) => Promise<void>,
+  run: (writeRows: WriteRows) => Promise<unknown>,
+  notifications: Notifications,
 ) => Promise<string | undefined>;
 
 /** Postgres as the recorder sees it. connect.ts implements it, and the lab simulates it. */

@@ -21,3 +21,20 @@ export const todokeReceipts = pgTable(
     primaryKey({ name: "todoke_receipts_pkey", columns: [component, eventId] }),
   ],
 );
+
+/**
+ * The table for `notifyAfter`, and for notifications that use `loaded`, as `npx todoke sql notifications`
+ * prints it. Export it from your Drizzle schema.
+ */
+export const todokeNotifications = pgTable(
+  "todoke_notifications",
+  {
+    component: text("component").notNull(),
+    eventId: text("event_id").notNull(),
+    notification: text("notification").notNull(),
+    checkedAt: timestamp("checked_at", { withTimezone: true }).notNull().defaultNow(),
+  },
+  ({ component, eventId }) => [
+    primaryKey({ name: "todoke_notifications_pkey", columns: [component, eventId] }),
+  ],
+);

@@ -23,11 +23,11 @@ interface DrizzleTransaction {
  *     await tx.insert(invoices).values({ id: invoiceId, yen });
  *   }),
  */
-export function transaction<Tx extends DrizzleTransaction>(
+export function transaction<Tx extends DrizzleTransaction, Result = unknown>(
   db: { transaction(body: (tx: Tx) => Promise<void>): Promise<unknown> },
-  writeRows: (tx: Tx) => unknown,
+  writeRows: (tx: Tx) => Result,
   options?: TransactionOptions,
-): SqlTransaction {
+): SqlTransaction<Awaited<Result>> {
   // withReplicas() wraps the database that takes the writes.
   const primary = Object(db).$primary ?? db;
   const client = Object(primary.$client);

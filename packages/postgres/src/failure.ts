@@ -64,6 +64,8 @@ export function sqlFailure({ code, message }: SqlError): Failure {
   if (code === "25001" && /isolation/i.test(message)) return mistake(mistakes.isolation);
   if (code === "26000" || code === "42P05")
     return { kind: "waiting", error: `${error}. ${PREPARED}` };
+  if (code === "42P01" && message.includes("todoke_notifications"))
+    return { kind: "waiting", error: NOTIFICATIONS_MISSING };
   if (code === "23505") return { kind: "refused", reason: "business_conflict", error };
   if (code === "23503") return { kind: "refused", reason: "row_missing", error };
   // Also: several rows where one is allowed, a view's check, a size limit, a trigger's RAISE.
@@ -106,6 +108,10 @@ export function beginFailure(error: unknown): Failure {
 const TABLE_MISSING =
   "Postgres 42P01: the table todoke_receipts does not exist, so events wait in the queue. " +
   "Add the output of `npx todoke sql` to your migrations and run them.";
+
+const NOTIFICATIONS_MISSING =
+  "Postgres 42P01: the table todoke_notifications does not exist, so events of this type wait in the queue. " +
+  "Add the output of `npx todoke sql notifications` to your migrations and run them.";
 
 export const connectionFailure = (error: unknown): Failure => ({
   kind: "unavailable",

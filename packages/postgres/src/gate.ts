@@ -84,12 +84,15 @@ export class Gate {
   /**
    * Runs the function, waits for the queries that it did not await, and closes the gate. After that,
    * no query can fail between Todoke's last check and COMMIT, or run after ROLLBACK.
+   *
+   * @returns what the function returned
    */
-  async run(writeRows: () => unknown): Promise<void> {
+  async run(writeRows: () => unknown): Promise<unknown> {
+    let returned: unknown;
     try {
       const result = writeRows();
       // postgres.js lets the function return a list of queries that have not started yet.
-      await (Array.isArray(result) ? Promise.all(result) : result);
+      returned = await (Array.isArray(result) ? Promise.all(result) : result);
     } catch (error) {
       this.close();
       await Promise.all(this.#running);
@@ -108,6 +111,7 @@ export class Gate {
       throw this.#faults[0];
     }
     if (!this.isClosed) this.#state = "finished";
+    return returned;
   }
 
   close(): void {

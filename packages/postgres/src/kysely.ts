@@ -15,11 +15,11 @@ import { type SqlTransaction, sqlWrite, type TransactionOptions } from "./write.
  *     await tx.insertInto("invoices").values({ id: invoiceId, yen }).execute();
  *   }),
  */
-export function transaction<Tables>(
+export function transaction<Tables, Result = unknown>(
   db: Kysely<Tables>,
-  writeRows: (tx: Transaction<Tables>) => unknown,
+  writeRows: (tx: Transaction<Tables>) => Result,
   options?: TransactionOptions,
-): SqlTransaction {
+): SqlTransaction<Awaited<Result>> {
   const database = connect<Transaction<Tables>>(db, {
     transaction: (body, level) =>
       (level ? db.transaction().setIsolationLevel(level) : db.transaction()).execute(body),

@@ -23,11 +23,11 @@ interface Session {
  *     await tx.query("insert into invoices (id, yen) values ($1, $2)", [invoiceId, yen]);
  *   }),
  */
-export function transaction(
+export function transaction<Result = unknown>(
   pool: Pool,
-  writeRows: (tx: PoolClient) => unknown,
+  writeRows: (tx: PoolClient) => Result,
   options?: TransactionOptions,
-): SqlTransaction {
+): SqlTransaction<Awaited<Result>> {
   if (!("connect" in pool)) throw new DefinitionFault(mistakes.noTransactions);
   if (!("idleCount" in pool)) {
     throw new DefinitionFault(

@@ -16,11 +16,11 @@ import { type SqlTransaction, sqlWrite, type TransactionOptions } from "./write.
  *     await tx`insert into invoices (id, yen) values (${invoiceId}, ${yen})`;
  *   }),
  */
-export function transaction<Types extends Record<string, unknown>>(
+export function transaction<Types extends Record<string, unknown>, Result = unknown>(
   sql: Sql<Types>,
-  writeRows: (tx: TransactionSql<Types>) => unknown,
+  writeRows: (tx: TransactionSql<Types>) => Result,
   options?: TransactionOptions,
-): SqlTransaction {
+): SqlTransaction<Awaited<Result>> {
   if (!("begin" in sql)) throw new DefinitionFault(mistakes.noTransactions);
   const database = connect<TransactionSql<Types>>(sql, {
     transaction: (body, level) =>

@@ -23,13 +23,13 @@ const TIMEOUTS = { maxWait: 15_000, timeout: 15_000 };
  *     await tx.invoice.create({ data: { id: invoiceId, yen } });
  *   }),
  */
-export function transaction<Tx extends PrismaTransaction>(
+export function transaction<Tx extends PrismaTransaction, Result = unknown>(
   prisma: {
     $transaction(body: (tx: Tx) => Promise<void>, options?: typeof TIMEOUTS): Promise<unknown>;
   },
-  writeRows: (tx: Tx) => unknown,
+  writeRows: (tx: Tx) => Result,
   options?: TransactionOptions,
-): SqlTransaction {
+): SqlTransaction<Awaited<Result>> {
   const database = connect<Tx>(prisma, {
     transaction: (body, level) =>
       prisma.$transaction(async (tx) => {

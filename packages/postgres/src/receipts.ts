@@ -1,4 +1,4 @@
-/** The one table that Todoke needs in Postgres. `npx todoke sql` prints this text. */
+/** The table that every app with Postgres needs. `npx todoke sql` prints this text. */
 export const receiptsTable = `-- One row for each event that Todoke has applied to this database. Do not delete rows.
 create table if not exists todoke_receipts (
   component text not null,
@@ -75,7 +75,7 @@ select json_build_object('transactionId', txid_current()::text, 'settings', befo
 export const updateDigest = (component: string, eventId: string, digest: string): string =>
   `update todoke_receipts set digest = ${literal(digest)} where ${hasKey(component, eventId)}`;
 
-const hasKey = (component: string, eventId: string | undefined): string =>
+export const hasKey = (component: string, eventId: string | undefined): string =>
   `component = ${literal(component)} and event_id = ${literal(eventId)}`;
 
 /** Returns a row only inside that transaction, and fails if the transaction is aborted. */

@@ -1,17 +1,25 @@
 // Records events whose rows are in Postgres: first one SQL transaction for each event, then the
 // inbox rows in DynamoDB. After a crash in between, SQS redelivers the event. Its receipt exists,
 // so its rows are not written again, but it must still go on to DynamoDB and be published.
-import { errorText, type RetryReason } from "@todoke/core/base/errors";
+import { errorText, NotYet, type RetryReason } from "@todoke/core/base/errors";
 import { limits } from "@todoke/core/base/limits";
 import { backoffMilliseconds, type TimeLeft } from "@todoke/core/base/time";
 import { getItems } from "@todoke/core/dynamodb/get-items";
 import { receiptKey } from "@todoke/core/inbox/receipt";
 import { readRow } from "@todoke/core/inbox/row";
 import { before } from "@todoke/core/messages/message-group";
-import type { Recorder, RecordOutcome, RecordOutcomes } from "@todoke/core/recording/record";
+import type {
+  NotRecorded,
+  Recorder,
+  RecordOutcome,
+  RecordOutcomes,
+} from "@todoke/core/recording/record";
 import type { SqlEvent, SqlOptions, SqlRecorder, SqlWrite } from "@todoke/core/recording/sql";
 import type { Database, IsolationLevel, Work, WriteRows } from "./database.ts";
 import type { Failure } from "./failure.ts";
+import type { Notifications } from "./notifications.ts";
+import { type Cleaner, createCleaner } from "./old-notifications.ts";
+import type { Receipt } from "./receipts.ts";
 
 export interface PostgresWrite extends SqlWrite {
   readonly database: Database;
@@ -38,9 +46,10 @@ const CONFLICT_BACKOFF = { baseMilliseconds: 20, capMilliseconds: 400 };
 
 /** What a function instance remembers between batches. */
 interface Instance {
-  readonly inbox: Pick<Recorder, "record">;
+  readonly inbox: Omit<Recorder, "plan">;
   readonly options: SqlOptions;
   readonly unavailable: Set<Database>;
+  readonly cleaner: Cleaner;
 }
 
 /** The state of one call of `record`. */
@@ -60,7 +69,12 @@ interface Recording {
 }
 
 export function createSqlRecorder(inbox: Instance["inbox"], options: SqlOptions): SqlRecorder {
-  const instance: Instance = { inbox, options, unavailable: new Set() };
+  const instance: Instance = {
+    inbox,
+    options,
+    unavailable: new Set(),
+    cleaner: createCleaner(options),
+  };
   return {
     record: (groups, timeLeft) =>
       record(groups, {
@@ -73,6 +87,7 @@ export function createSqlRecorder(inbox: Instance["inbox"], options: SqlOptions)
         conflicts: new Map(),
         outages: new Map(),
       }),
+    deleteOldNotifications: instance.cleaner.run,
     async recheckDatabases(timeLeft) {
       if (instance.unavailable.size === 0) return undefined;
       for (const database of instance.unavailable) {
@@ -241,6 +256,15 @@ async function apply(event: SqlEvent, recording: Recording): Promise<void> {
         return settle(retryLater("unavailable", failure.error));
       case "refused": {
         const { reason, error } = failure;
+        if (error instanceof NotYet) {
+          const { waitSeconds } = error;
+          return settle({
+            kind: "given-back",
+            why: "not_yet",
+            error: sql.describeError(error),
+            waitSeconds,
+          });
+        }
         if (reason === "definition_failed" && sql.rebuildAfter?.(error)) continue;
         if (reason !== "business_conflict" || !mayBeRace || sql.hasChangedInput?.())
           return settle({ kind: "refused", reason, detail: sql.describeError(error) });
@@ -254,26 +278,42 @@ async function apply(event: SqlEvent, recording: Recording): Promise<void> {
 const CHANGED_INPUT =
   "Postgres needs another run of the function, but the function has changed the notification's body. It runs after the redelivery";
 
-/** Runs one SQL transaction. Unless it fails, the event is then applied or a `payload_mismatch`. */
+/** Rolls back a transaction whose notification cannot be used. */
+const ROLL_BACK = new Error("Roll back");
+
+const NOTIFICATION_MISSING: NotRecorded = {
+  kind: "refused",
+  reason: "notification_missing",
+  detail:
+    "Postgres has this event's rows, but todoke_notifications has no notification for it, and it cannot be built again. Discard this dead letter, or deploy a notify that uses only the payload and redrive it",
+};
+
+/** Runs one SQL transaction. Unless it fails, the event is then applied or has an outcome. */
 async function commit(
   event: SqlEvent,
   { database, writeRows, isolationLevel }: PostgresWrite,
   milliseconds: number,
-  { instance, outcomes, applied, started }: Recording,
+  { instance, outcomes, applied, started, timeLeft }: Recording,
 ): Promise<{ readonly failure: Failure | undefined; readonly hasBegun: boolean }> {
   const { eventId, eventType, fingerprint, digest, sql } = event;
   let hasBegun = false;
-  let detail: string | undefined;
-  const work: Work = async (existing, run) => {
+  // The cast keeps TypeScript from assuming that `work` never sets it.
+  let outcome = undefined as NotRecorded | undefined;
+  const work: Work = async (existing, run, notifications) => {
     hasBegun = true;
     if (existing) {
-      detail = event.mismatch(existing);
-      if (detail === undefined) sql?.updateDigest?.(existing.digest);
+      outcome = await takeOver(event, existing, notifications);
       return undefined;
     }
     if (started.has(event)) sql?.rebuild?.();
     started.add(event);
-    await run(writeOf(event)?.writeRows ?? writeRows);
+    const result = await run(writeOf(event)?.writeRows ?? writeRows);
+    const notification = await event.sql?.notification?.build(result);
+    if (typeof notification === "object") {
+      outcome = notification;
+      throw ROLL_BACK;
+    }
+    if (notification !== undefined) await notifications.save(eventId, notification);
     event.sql?.updateDigest?.();
     return event.digest === digest ? undefined : event.digest;
   };
@@ -284,8 +324,32 @@ async function commit(
 
   if (failure?.kind === "unavailable") instance.unavailable.add(database);
   else instance.unavailable.delete(database);
-  if (failure) return { failure, hasBegun };
-  if (detail) outcomes.set(event, { kind: "refused", reason: "payload_mismatch", detail });
+  if (failure && failure.error !== ROLL_BACK) return { failure, hasBegun };
+  // A copy may have been recorded since the lookup, and its row deleted.
+  if (outcome === NOTIFICATION_MISSING)
+    outcome = (await instance.inbox.findDuplicates([event], timeLeft)).get(event) ?? outcome;
+  if (failure && outcome?.kind === "refused" && event.sql?.rebuildAfter?.(outcome.detail))
+    return { failure: { kind: "repeat", error: outcome.detail }, hasBegun };
+  if (outcome) outcomes.set(event, outcome);
   else applied.add(event);
-  return { failure, hasBegun };
+  if (!outcome && sql?.notification) instance.cleaner.add(database);
+  return { failure: undefined, hasBegun };
+}
+
+/**
+ * Continues with what an earlier delivery has committed.
+ *
+ * @returns why the event cannot go on to DynamoDB, if so
+ */
+async function takeOver(
+  event: SqlEvent,
+  existing: Receipt,
+  notifications: Notifications,
+): Promise<NotRecorded | undefined> {
+  const detail = event.mismatch(existing);
+  if (detail !== undefined) return { kind: "refused", reason: "payload_mismatch", detail };
+  event.sql?.updateDigest?.(existing.digest);
+  if (!event.sql?.notification) return undefined;
+  const stored = await notifications.read(event.eventId);
+  return stored === undefined ? NOTIFICATION_MISSING : event.sql.notification.restore(stored);
 }

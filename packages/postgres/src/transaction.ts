@@ -1,6 +1,6 @@
 import type { Socket } from "node:net";
 import { setTimeout as delay } from "node:timers/promises";
-import { DefinitionFault } from "@todoke/core/base/errors";
+import { DefinitionFault, NotYet } from "@todoke/core/base/errors";
 import { catchBackgroundErrors } from "@todoke/core/diagnostics/background";
 import { type Attempt, scope } from "./attempt.ts";
 import type { IsolationLevel, TransactionRequest, Work, WriteRows } from "./database.ts";
@@ -17,6 +17,7 @@ import {
 } from "./failure.ts";
 import type { Gate } from "./gate.ts";
 import { mistakes, warnings } from "./messages.ts";
+import { notificationsIn } from "./notifications.ts";
 import { firstValue, insertReceipt, isStillOpen, type Start, updateDigest } from "./receipts.ts";
 import { restoreSession, withOriginalAccess } from "./session.ts";
 import { closeSockets, countUsedSockets } from "./sockets.ts";
@@ -114,8 +115,13 @@ async function runSteps<Tx>(
     await query(insertReceipt(component, receipt, milliseconds, settingNames)),
   );
   if (receipt && !start.isNew && !start.existing) throw new Rollback(OVERLAP);
+  const afterFunction = (text: string) => withOriginalAccess(query, start.settings, text);
   const digest = await Promise.race([
-    work(start.existing ?? undefined, (writeRows) => write(writeRows, tx, transaction)),
+    work(
+      start.existing ?? undefined,
+      (writeRows) => write(writeRows, tx, transaction),
+      notificationsIn(component, query, afterFunction),
+    ),
     abandoned,
   ]);
 
@@ -127,12 +133,7 @@ async function runSteps<Tx>(
     for (const name of newNames) settingNames.add(name);
     throw new Rollback(NEW_SETTINGS);
   }
-  if (receipt && digest)
-    await withOriginalAccess(
-      query,
-      start.settings,
-      updateDigest(component, receipt.eventId, digest),
-    );
+  if (receipt && digest) await afterFunction(updateDigest(component, receipt.eventId, digest));
   await restoreSession(query, start.settings, gate);
 
   // COMMIT of an aborted transaction rolls back without an error, and clients hide that. A guarded
@@ -163,7 +164,7 @@ async function write<Tx>(
   writeRows: WriteRows,
   tx: Tx,
   transaction: Transaction<Tx>,
-): Promise<void> {
+): Promise<unknown> {
   const { driver, attempt, listSockets } = transaction;
   const { gate, connection, sockets } = attempt;
   enter("write", attempt);
@@ -183,8 +184,9 @@ async function write<Tx>(
     await closeSockets(listSockets(), mistakes.blocked);
     throw new Rollback(mistake(mistakes.blocked));
   }
-  await writing;
+  const result = await writing;
   if (countUsed() > 1) attempt.warn(warnings.secondConnection);
+  return result;
 }
 
 /** For an error of Todoke's statements, or of the client's BEGIN and COMMIT. */
@@ -203,6 +205,8 @@ async function writeFailure<Tx>(
   transaction: Transaction<Tx>,
 ): Promise<Failure> {
   const { attempt } = transaction;
+  // The function may have caught an SQL error first, such as a missing foreign key.
+  if (error instanceof NotYet) return definitionFailure(error);
   const sqlError = findSqlError(error);
   if (sqlError && sqlError.code !== ABORTED) return sqlFailure(sqlError);
   // A statement in `finally` or `catch` has replaced the first error.
@@ -238,7 +242,7 @@ const ANSWER_MILLISECONDS = 300;
  * slow statement or during an outage, the test query gets no quick answer.
  */
 async function isBlocked<Tx>(
-  writing: Promise<void>,
+  writing: Promise<unknown>,
   tx: Tx,
   { driver, attempt, listSockets }: Transaction<Tx>,
 ): Promise<boolean> {

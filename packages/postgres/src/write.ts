@@ -2,17 +2,17 @@ import { DefinitionFault } from "@todoke/core/base/errors";
 import type { BusinessWrite } from "@todoke/core/definition/event";
 import { unusedTransactions } from "@todoke/core/recording/sql";
 import { scope } from "./attempt.ts";
-import {
-  type Database,
-  ISOLATION_LEVELS,
-  type IsolationLevel,
-  type WriteRows,
-} from "./database.ts";
+import { type Database, ISOLATION_LEVELS, type IsolationLevel } from "./database.ts";
 import { warnings } from "./messages.ts";
 import { createSqlRecorder, type PostgresWrite } from "./recorder.ts";
 
 /** What `transaction()` returns. Nothing runs until `write` returns it or `once` receives it. */
-export type SqlTransaction = readonly [BusinessWrite];
+export type SqlTransaction<Result = unknown> = readonly [
+  BusinessWrite & {
+    /** Never set at run time. It gives `notifyAfter` the type of the function's result. */
+    readonly result?: Result;
+  },
+];
 
 export interface TransactionOptions {
   /**
@@ -23,11 +23,11 @@ export interface TransactionOptions {
   readonly isolationLevel?: IsolationLevel | undefined;
 }
 
-export function sqlWrite(
+export function sqlWrite<Result>(
   database: Database,
-  writeRows: WriteRows,
+  writeRows: (tx: never) => Result,
   { isolationLevel }: TransactionOptions = {},
-): SqlTransaction {
+): SqlTransaction<Awaited<Result>> {
   if (isolationLevel !== undefined && !ISOLATION_LEVELS.includes(isolationLevel))
     throw new DefinitionFault(`isolationLevel must be one of: ${ISOLATION_LEVELS.join(", ")}`);
   const caller = scope.getStore();

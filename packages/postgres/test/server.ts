@@ -8,6 +8,7 @@ import { promisify } from "node:util";
 import { spawnOwn } from "@todoke/local/base/own-process";
 import { type EmbeddedPostgres, startPglite } from "@todoke/local/engines/pglite";
 import { Pool } from "pg";
+import { notificationsTable } from "../src/notifications.ts";
 import { receiptsTable } from "../src/receipts.ts";
 
 export interface TestPostgres extends EmbeddedPostgres {
@@ -41,7 +42,7 @@ export async function startPostgres(): Promise<TestPostgres> {
   const server = binaries === undefined ? await startPglite() : await startReal(binaries);
   const pool = new Pool({ connectionString: server.url, max: 1, application_name: "test" });
   pool.on("error", () => undefined);
-  await pool.query(receiptsTable);
+  await pool.query(receiptsTable + notificationsTable);
   return {
     url: server.url,
     isReal: hasRealPostgres,

@@ -102,6 +102,7 @@ export async function startSqlWorld() {
       relay.isDown = false;
       await aws.reset();
       await postgres.query(`delete from invoices; delete from balances; delete from todoke_receipts;
+        delete from todoke_notifications;
         insert into balances values ('hanako', 0), ('taro', 0)`);
     },
     async stop() {
@@ -111,9 +112,7 @@ export async function startSqlWorld() {
   };
 }
 
-/** The reason of each dead letter or retry, and otherwise the outcome. */
-export const summary = (outcomes: readonly Outcome[]): string[] =>
-  outcomes.map((one) => ("reason" in one ? one.reason : "why" in one ? one.why : one.kind));
+export { summary } from "../../core/test/consumer/load-world.ts";
 
 /** Gives the first transaction one second, and later ones the usual time. */
 export function shortFirstTry(relay: SqlWorld["relay"]) {

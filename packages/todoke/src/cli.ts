@@ -2,6 +2,7 @@
 import { roles } from "@todoke/api/contract/caller";
 import { version } from "@todoke/core/base/version";
 import { UsageError } from "@todoke/local/base/usage-error";
+import { notificationsTable } from "@todoke/postgres/notifications";
 import { receiptsTable } from "@todoke/postgres/receipts";
 
 const usage = `Run your app on this machine, with its tables and the dashboard. No AWS account is needed.
@@ -22,6 +23,7 @@ Manage the tokens for a stage's dashboard and API. The stage stores only their h
 Print the SQL of the table that Todoke needs in Postgres, for your migrations.
 
   todoke sql
+  todoke sql notifications   a second table, only for notifyAfter and for notifications that use loaded
 
 Find events whose rows Postgres has lost, so that you can send them again.
 
@@ -51,8 +53,10 @@ try {
     const { recover } = await import("./recover/command.ts");
     process.exitCode = await recover(args);
   } else if (command === "sql" && args.length === 0) process.stdout.write(receiptsTable);
+  else if (command === "sql" && args.join() === "notifications")
+    process.stdout.write(notificationsTable);
   else if (command === "sql" && args[0] !== "--help")
-    throw new UsageError("todoke sql takes no arguments");
+    throw new UsageError("todoke sql takes no arguments, or the one argument notifications");
   else if (command === "--version" || command === "-v") process.stdout.write(`${version}\n`);
   else {
     const { manageTokens } = await import("./token.ts");

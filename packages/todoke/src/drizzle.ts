@@ -1,3 +1,3 @@
 export { transaction } from "@todoke/postgres/drizzle";
-export { todokeReceipts } from "@todoke/postgres/drizzle-table";
+export { todokeNotifications, todokeReceipts } from "@todoke/postgres/drizzle-table";
 export type { SqlTransaction, TransactionOptions } from "@todoke/postgres/write";

@@ -32,7 +32,7 @@ type Found = Receipt | undefined;
 const mapExisting = (change: (existing: Found, system: System) => Found) =>
   onDatabase(
     (real, system) => (request, work) =>
-      real.transact(request, (existing, run) => work(change(existing, system), run)),
+      real.transact(request, (existing, ...rest) => work(change(existing, system), ...rest)),
   );
 
 /** The ids of the receipts that each invocation found in Postgres. */

@@ -1,0 +1,64 @@
+// The table of notifications that the payload alone does not determine. Receipts are permanent and
+// hold no payload, so these have their own table.
+import { firstValue, hasKey, literal } from "./receipts.ts";
+
+/** `npx todoke sql notifications` prints this text. */
+export const notificationsTable = `-- Notifications that were committed with their event's rows. Todoke deletes each row when it is no longer needed.
+create table if not exists todoke_notifications (
+  component text not null,
+  event_id text not null,
+  notification text not null,
+  checked_at timestamptz not null default now(),
+  primary key (component, event_id)
+);
+`;
+
+/** The rows of one component in that table, inside one transaction. */
+export interface Notifications {
+  /** @returns undefined if the event has no row */
+  read(eventId: string): Promise<string | undefined>;
+  save(eventId: string, notification: string): Promise<void>;
+  /**
+   * Finds rows that were stored or last returned more than an hour ago. A row that must stay is
+   * then left out for another hour, so such rows cannot hide the others.
+   *
+   * @returns their event ids
+   */
+  takeOld(limit: number): Promise<readonly string[]>;
+  delete(eventIds: readonly string[]): Promise<void>;
+}
+
+type Query = (text: string) => PromiseLike<readonly unknown[]>;
+
+/** @param afterFunction sends a statement after the app's function, which may have changed the role */
+export const notificationsIn = (
+  component: string,
+  query: Query,
+  afterFunction: (text: string) => Promise<void>,
+): Notifications => ({
+  async read(eventId) {
+    const text = `select coalesce(json_agg(notification), '[]')::text as found
+from todoke_notifications where ${hasKey(component, eventId)}`;
+    return firstValue<string[]>(await query(text))[0];
+  },
+  // A row can outlive its receipt, if `todoke_receipts` was emptied.
+  save: (eventId, notification) =>
+    afterFunction(`insert into todoke_notifications (component, event_id, notification)
+values (${[component, eventId, notification].map(literal)})
+on conflict (component, event_id) do update set notification = excluded.notification`),
+  async takeOld(limit) {
+    const text = `with old as (
+  update todoke_notifications set checked_at = now() where (component, event_id) in (
+    select component, event_id from todoke_notifications
+    where component = ${literal(component)} and checked_at < now() - interval '1 hour'
+    limit ${limit} for update skip locked
+  ) returning event_id
+) select coalesce(json_agg(event_id), '[]')::text as found from old`;
+    return firstValue<string[]>(await query(text));
+  },
+  async delete(eventIds) {
+    if (eventIds.length === 0) return;
+    await query(`delete from todoke_notifications
+where component = ${literal(component)} and event_id in (${eventIds.map(literal)})`);
+  },
+});

@@ -1,0 +1,56 @@
+import { errorText } from "@todoke/core/base/errors";
+import { limits } from "@todoke/core/base/limits";
+import type { TimeLeft } from "@todoke/core/base/time";
+import { getReceipts } from "@todoke/core/inbox/receipt";
+import type { SqlOptions } from "@todoke/core/recording/sql";
+import type { Database } from "./database.ts";
+
+const ROWS_PER_RUN = 500;
+const INTERVAL_MILLISECONDS = 60_000;
+const RUN_MILLISECONDS = 3_000;
+
+/** Deletes the rows of `todoke_notifications` whose events DynamoDB has. Only a consumer can reach them. */
+export interface Cleaner {
+  /** Notes that a notification was stored in this database. */
+  add(database: Database): void;
+  /** Does nothing for a database without new rows, so an idle one is never woken. */
+  run(timeLeft: TimeLeft): Promise<string | undefined>;
+}
+
+export function createCleaner(options: SqlOptions): Cleaner {
+  const used = new Set<Database>();
+  const dueAt = new Map<Database, number>();
+
+  async function clean(database: Database, timeLeft: TimeLeft): Promise<string | undefined> {
+    dueAt.set(database, performance.now() + INTERVAL_MILLISECONDS);
+    const request = {
+      component: options.component,
+      receipt: undefined,
+      milliseconds: RUN_MILLISECONDS,
+    };
+    let old: readonly string[] = [];
+    let failure = await database.transact(request, async (_existing, _run, notifications) => {
+      old = await notifications.takeOld(ROWS_PER_RUN);
+      return undefined;
+    });
+    if (failure || old.length === 0) return failure && errorText(failure.error);
+    // Without a receipt in DynamoDB, this row is the only copy of the notification.
+    const recorded = await getReceipts(options, old, () => timeLeft() - RUN_MILLISECONDS);
+    failure = await database.transact(request, async (_existing, _run, notifications) => {
+      await notifications.delete([...recorded.keys()]);
+      return undefined;
+    });
+    if (!failure && old.length === ROWS_PER_RUN) dueAt.delete(database);
+    return failure && errorText(failure.error);
+  }
+
+  return {
+    add: (database) => void used.add(database),
+    async run(timeLeft) {
+      const database = [...used].find((one) => (dueAt.get(one) ?? 0) <= performance.now());
+      used.clear();
+      const hasTime = timeLeft() > 2 * RUN_MILLISECONDS + limits.stopStartingMilliseconds;
+      return database && hasTime ? clean(database, timeLeft).catch(errorText) : undefined;
+    },
+  };
+}

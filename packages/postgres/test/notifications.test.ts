@@ -1,0 +1,228 @@
+import { randomUUID } from "node:crypto";
+import { defineEvent, type EventType, NotYet } from "@todoke/core";
+import { createRegistry } from "@todoke/core/definition/event";
+import { wireConsumer } from "@todoke/core/wiring/consumer";
+import { Pool } from "pg";
+import {
+  afterAll,
+  beforeAll,
+  beforeEach,
+  describe,
+  expect,
+  expectTypeOf,
+  onTestFinished,
+  test,
+} from "vitest";
+import { z } from "zod";
+import { queueRecord } from "../../core/test/queue-record.ts";
+import { notificationsTable } from "../src/notifications.ts";
+import { transaction } from "../src/pg.ts";
+import { type Client, clients } from "./clients.ts";
+import { type SqlWorld, startSqlWorld, summary } from "./world.ts";
+
+let world: SqlWorld;
+let pool: Pool;
+beforeAll(async () => {
+  world = await startSqlWorld();
+  pool = new Pool({ connectionString: world.relay.url, max: 1 });
+  await world.postgres.query(
+    "create role clerk; create table changes (id serial, event text); grant all on changes, changes_id_seq to clerk",
+  );
+});
+beforeEach(() =>
+  Promise.all([world.reset(), world.postgres.query("truncate changes restart identity")]),
+);
+afterAll(async () => {
+  await pool?.end();
+  await world?.stop();
+});
+
+const base = {
+  type: "t",
+  schema: z.object({ id: z.string() }),
+  eventId: ({ id }: { id: string }) => id,
+};
+
+const insert = ({ id }: { id: string }) =>
+  transaction(
+    pool,
+    async (tx) =>
+      (await tx.query<{ id: number }>("insert into changes (event) values ($1) returning id", [id]))
+        .rows[0]?.id,
+  );
+
+/** Its notification is different each time that it is built. */
+const changed = defineEvent({
+  ...base,
+  write: insert,
+  notifyAfter: (changeId) => {
+    expectTypeOf(changeId).toEqualTypeOf<number | undefined>();
+    return { subject: "変更 '; --", body: { changeId, built: randomUUID() } };
+  },
+});
+
+function consumer(event: EventType) {
+  const warnings: string[] = [];
+  const processor = wireConsumer({
+    ...world.aws.host,
+    ...world.inbox,
+    registry: createRegistry([event]),
+    warn: (text) => warnings.push(text),
+  });
+  const deliver = async (...ids: string[]) => {
+    const records = ids.map((id) => queueRecord({ type: "t", id }, { messageId: randomUUID() }));
+    return (await processor.process(records, () => 30_000)).events.map(({ outcome }) => outcome);
+  };
+  return Object.assign(deliver, { processor, warnings });
+}
+
+/** Commits in Postgres, and fails before DynamoDB. */
+async function interrupt(event: EventType, id: string) {
+  const fault = world.aws.faults.add({
+    operation: "TransactWriteItems",
+    fault: { kind: "refuse" },
+  });
+  expect(summary(await consumer(event)(id))).toEqual(["unavailable"]);
+  fault.remove();
+}
+const changes = async () => (await world.postgres.query("select from changes")).length;
+const stored = async () =>
+  (await world.postgres.query("select notification from todoke_notifications")).map(
+    ({ notification }) => JSON.parse(String(notification)),
+  );
+const bodies = async () => (await world.aws.published()).map(({ body }) => body);
+
+describe.each(clients)("$name", ({ open }) => {
+  let client: Client;
+  beforeAll(async () => {
+    client = await open(world.relay.url);
+  });
+  afterAll(() => client?.end());
+
+  test("notifyAfter gets the function's result, and a redelivery publishes what was committed", async () => {
+    const event = defineEvent({
+      ...base,
+      write: () =>
+        client.run(async (query) => {
+          await query("set local role clerk");
+          await query("insert into changes default values");
+          return randomUUID();
+        }),
+      notifyAfter: (result) => ({ body: `「${result}」'\\` }),
+    });
+    const id = randomUUID();
+    await interrupt(event, id);
+    const [{ body }] = await stored();
+    expect(body).toMatch(/^「[\da-f-]{36}」'\\$/);
+    expect(summary(await consumer(event)(id, id))).toEqual(["sent", "skipped"]);
+    expect([await bodies(), await changes()]).toEqual([[body], 1]);
+  });
+
+  test("NotYet rolls back and waits, also after a caught SQL error", async () => {
+    const event = defineEvent({
+      ...base,
+      write: () =>
+        client.run(async (query) => {
+          await query("insert into changes default values");
+          await query("select 1 / 0").catch(() => Promise.reject(new NotYet("No user")));
+        }),
+    });
+    expect(await consumer(event)(randomUUID())).toMatchObject([
+      { kind: "given-back", why: "not_yet", error: expect.stringContaining("No user") },
+    ]);
+    expect([await changes(), await world.receipts()]).toEqual([0, 0]);
+  });
+});
+
+test("a decision against a notification is stored too", async () => {
+  const id = randomUUID();
+  await interrupt(defineEvent({ ...base, write: insert, notifyAfter: () => null }), id);
+  expect(summary(await consumer(changed)(id))).toEqual(["recorded"]);
+  expect(await bodies()).toEqual([]);
+});
+
+test("a notification that uses loaded is stored, and one that does not needs no table", async () => {
+  let version = 0;
+  const loading = { ...base, load: () => ++version, write: insert };
+  const event = defineEvent({ ...loading, notify: (_, { loaded }) => ({ body: `${loaded}` }) });
+  const id = randomUUID();
+  await interrupt(event, id);
+  await consumer(event)(id);
+  expect([await bodies(), version]).toEqual([["1"], 2]);
+
+  await world.postgres.query("drop table todoke_notifications");
+  onTestFinished(async () => void (await world.postgres.query(notificationsTable)));
+  expect(
+    summary(await consumer(defineEvent({ ...loading, notify: () => ({}) }))(randomUUID())),
+  ).toEqual(["sent"]);
+  expect(await consumer(event)(randomUUID())).toMatchObject([
+    { kind: "given-back", error: expect.stringContaining("npx todoke sql notifications") },
+  ]);
+  expect(await changes()).toBe(2);
+});
+
+test.each([
+  ["throws", () => expect.unreachable(), "definition_failed"],
+  ["returns undefined", () => undefined, "definition_failed"],
+  ["is async", async () => ({}), "definition_failed"],
+  ["returns an empty subject", () => ({ subject: "" }), "notification_refused"],
+  [
+    "returns more than the topic takes",
+    () => ({ body: "x".repeat(300_000) }),
+    "notification_too_large",
+  ],
+])("if notifyAfter %s, nothing is committed", async (_, notifyAfter, reason) => {
+  const event = defineEvent({ ...base, write: insert, notifyAfter: Object(notifyAfter) });
+  expect(summary(await consumer(event)(randomUUID()))).toEqual([reason]);
+  expect([await changes(), await world.receipts()]).toEqual([0, 0]);
+});
+
+test("a receipt without a stored notification is a dead letter, and nothing is invented", async () => {
+  const plain = defineEvent({ ...base, write: insert, notify: () => ({}) });
+  const id = randomUUID();
+  await interrupt(plain, id);
+  expect(summary(await consumer(changed)(id))).toEqual(["notification_missing"]);
+  expect(await bodies()).toEqual([]);
+  // What the dead letter advises.
+  expect([summary(await consumer(plain)(id)), await changes()]).toEqual([["sent"], 1]);
+});
+
+test("get() with a transaction is refused, and a write() that only sometimes has one is reported", async () => {
+  const guarded = defineEvent({
+    ...base,
+    load: (_, { get }) => get("Orders", { order_id: "a" }, z.object({})),
+    write: insert,
+  });
+  expect(await consumer(guarded)(randomUUID())).toMatchObject([
+    { reason: "definition_failed", detail: expect.stringContaining("cannot guard") },
+  ]);
+  let loads = 0;
+  const deliver = consumer(
+    defineEvent({
+      ...base,
+      load: () => loads++,
+      write: (one, { loaded }) => (loaded ? insert(one) : []),
+    }),
+  );
+  await deliver(randomUUID(), randomUUID());
+  expect(deliver.warnings).toEqual([expect.stringContaining("for some events and not for others")]);
+});
+
+test("a stored notification is deleted after an hour, but only if DynamoDB has its event", async () => {
+  const [recorded, interrupted, recent] = [randomUUID(), randomUUID(), randomUUID()];
+  const deliver = consumer(changed);
+  await deliver(recorded);
+  await interrupt(changed, interrupted);
+  await world.postgres.query(
+    "update todoke_notifications set checked_at = now() - interval '61 minutes'",
+  );
+  await deliver(recent);
+  expect(await deliver.processor.deleteOldNotifications(() => 30_000)).toBeUndefined();
+  const left = await world.postgres.query("select event_id from todoke_notifications");
+  expect(left.map(({ event_id }) => event_id).sort()).toEqual([interrupted, recent].sort());
+  expect(summary(await deliver(recorded, interrupted))).toEqual(["skipped", "sent"]);
+
+  world.relay.sent.length = 0;
+  await deliver.processor.deleteOldNotifications(() => 30_000);
+  expect(world.relay.sent).toEqual([]);
+});
