@@ -20,7 +20,17 @@ const packages = join(repository, "packages");
 const DIST = "./packages/todoke/dist/";
 
 /** What apps import. One build, so that they share the engine's classes and symbols. */
-const LIBRARY = ["index", "subscriber", "test", "drizzle", "kysely", "postgres", "pg", "prisma"];
+const LIBRARY = [
+  "index",
+  "subscriber",
+  "send",
+  "test",
+  "drizzle",
+  "kysely",
+  "postgres",
+  "pg",
+  "prisma",
+];
 
 /** Builds the package into a folder: code with declarations, sweeper, API, page and manual. */
 export async function build(folder: string): Promise<void> {

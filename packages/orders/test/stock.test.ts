@@ -26,7 +26,7 @@ test("stock is exact although notifications are repeated and the subscriber is k
     [`cup-${index % 11}`]: 2,
   }));
 
-  const subscribers = ["Stock"];
+  const subscribers = { Stock: {} };
   const settings = { fifo: false, visibilitySeconds: 60, maxReceives: 1_000, subscribers };
   const aws = await startAws(settings);
   onTestFinished(() => aws.stop());
@@ -60,7 +60,7 @@ test("stock is exact although notifications are repeated and the subscriber is k
       started += 1;
       const [operation, kind] =
         started % 2 === 0
-          ? (["PutItem", "refuse"] as const)
+          ? (["UpdateItem", "refuse"] as const)
           : (["TransactWriteItems", "drop-response"] as const);
       const onHit = () => {
         killed.add(name);

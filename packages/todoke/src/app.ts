@@ -2,6 +2,8 @@ import { existsSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import type { Table } from "@todoke/core/dynamodb/tables";
+import { readDeliveryOptions } from "@todoke/core/subscriber/delivery";
+import { COMPONENT_TYPE } from "@todoke/functions/linked-queue";
 import { type App, type AppFunction, identityOf } from "@todoke/local/base/app";
 import { messageOf, UsageError } from "@todoke/local/base/usage-error";
 import { ownLinks } from "@todoke/local/lambda/environment";
@@ -73,8 +75,9 @@ function toApp(
     // JSON leaves out the stand-ins for values that only AWS knows.
     const variables: Record<string, string> = JSON.parse(JSON.stringify(environment));
     const linked: string[] = [];
+    let linksComponent = false;
     for (const one of [...business, ...(Array.isArray(link) ? link : [])]) {
-      const { name = "", value, table } = links.get(one) ?? {};
+      const { name = "", type, value, table } = links.get(one) ?? {};
       if (ownLinks.has(name)) {
         throw new UsageError(
           `A linked resource cannot be called ${name}, because Todoke uses that name. Rename it.`,
@@ -87,11 +90,17 @@ function toApp(
         throw new UsageError(
           `${name || "One of the tables"} exists in AWS, so its keys are unknown locally. Declare it for this stage: $app.stage === "${stage}" ? new sst.aws.Dynamo("${name}", { … }) : sst.aws.Dynamo.get(…)`,
         );
-      } else if (value) variables[`SST_RESOURCE_${name}`] = JSON.stringify(value);
+      } else if (type === COMPONENT_TYPE && name === component.name) linksComponent = true;
+      else if (value) variables[`SST_RESOURCE_${name}`] = JSON.stringify(value);
     }
     const found = findHandler(root, handler);
     if (typeof found === "string") throw new UsageError(`In sst.config.ts ${found}`);
-    return { ...found, tables: linked, environment: variables };
+    return { ...found, tables: linked, environment: variables, linksComponent };
+  };
+  const toSubscriber = (name: string, given: FunctionArgs): AppFunction => {
+    const delivery = readDeliveryOptions(given);
+    if (typeof delivery === "string") throw new UsageError(`${name}: ${delivery}`);
+    return { ...toFunction(given), ...delivery };
   };
   return {
     identity: identityOf(app, stage, component.name),
@@ -101,7 +110,7 @@ function toApp(
     }),
     sweeper: { module: createRequire(import.meta.url).resolve("#functions/sweeper") },
     subscribers: Object.fromEntries(
-      Object.entries(subscribers).map(([name, one]) => [name, toFunction(one)]),
+      Object.entries(subscribers).map(([name, one]) => [name, toSubscriber(name, one)]),
     ),
     tables,
     fifo: args.fifo === true,

@@ -3,6 +3,7 @@ import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { Table } from "@todoke/core/dynamodb/tables";
+import { COMPONENT_TYPE } from "@todoke/functions/linked-queue";
 import { type AppSettings, defaultIdentity } from "@todoke/local/base/app";
 import { type DatabaseArgs, databaseLink } from "@todoke/local/engines/postgres";
 import { commonJsBindings } from "@todoke/local/lambda/bundle";
@@ -44,6 +45,8 @@ export interface FunctionArgs {
   readonly link?: unknown;
   readonly environment?: object;
   readonly tables?: readonly unknown[];
+  readonly timeout?: unknown;
+  readonly maxAttempts?: unknown;
 }
 
 /**
@@ -143,7 +146,9 @@ function globalsFor({ components, links }: Declared, root: string): object {
     constructor(name: string, args: Component["args"]) {
       super();
       components.push({ name, args, subscribers: this.subscribers });
-      links.set(this, { name, type: "todoke.index.Todoke" });
+      // The component that runs gets its real link later. No queue exists for the others.
+      const value = { type: COMPONENT_TYPE, queue: `http://127.0.0.1:1/${name}-does-not-run` };
+      links.set(this, { name, type: COMPONENT_TYPE, value });
     }
     subscribe(name: string, args: FunctionArgs) {
       this.subscribers[name] = args;

@@ -1,4 +1,7 @@
 // For functions that receive notifications. They may be in another app than the component.
+export { SendRefused } from "@todoke/core/sending/outgoing-event";
+export { SendFailed } from "@todoke/core/sending/send";
+export { type JsonCopy, ResultRefused } from "@todoke/core/subscriber/remember";
 export {
   type Notice,
   type NoticeContext,
@@ -7,6 +10,7 @@ export {
   type NotificationHandler,
   type NotificationHandlers,
   type ReceivedNotification,
+  type SubscriberContext,
   WriteRefused,
 } from "@todoke/core/subscriber/subscriber";
 export {

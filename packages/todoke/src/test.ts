@@ -12,6 +12,13 @@ export {
   tryConsumer,
   tryEvent,
 } from "./try-event.ts";
+export {
+  type SentEvent,
+  type SubscriberTrial,
+  type TestNotification,
+  type TrySubscriberOptions,
+  trySubscriber,
+} from "./try-subscriber.ts";
 
 const isLinkName = (name: string | symbol): name is string =>
   typeof name === "string" && !(name in {}) && name !== "then" && name !== "toJSON";

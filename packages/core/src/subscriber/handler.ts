@@ -1,54 +1,134 @@
+import { AsyncLocalStorage } from "node:async_hooks";
 import { setImmediate } from "node:timers/promises";
 import { errorText } from "../base/errors.ts";
 import type { WriteInput } from "../definition/business-write.ts";
 import { catchBackgroundErrors } from "../diagnostics/background.ts";
 import { sourceLocation } from "../diagnostics/source-location.ts";
 import type { Warn } from "../diagnostics/warnings.ts";
+import type { Send } from "../sending/send.ts";
+import { type Remember, ResultNotStored } from "./remember.ts";
 
 export type Once = (writes: readonly WriteInput[]) => Promise<void>;
 
+/** What a handler can ask Todoke to do. */
+export interface Steps {
+  readonly once: Once;
+  readonly remember: Remember;
+  readonly send: Send;
+}
+
+const insideRemember = new AsyncLocalStorage<Steps>();
+
 /**
- * Runs a handler, and waits for each call of `once` that the handler did not wait for.
+ * Runs a handler, and keeps its steps in order: `remember` and `send` end before `once` starts, and
+ * all of them before this returns, also those that the handler did not wait for.
  *
- * @throws the first error of the handler, of such a call, or of other work that it did not wait for
+ * @throws the first error of the handler, of such a step, or of other work that it did not wait for
  */
 export async function runHandler(
-  handler: (once: Once) => unknown,
-  once: Once,
+  handler: (steps: Steps) => unknown,
+  steps: Steps,
   warn: Warn,
 ): Promise<void> {
-  const calls: Promise<unknown>[] = [];
+  /** Each of them prevents the receipt, because a receipt would prevent the retry. */
   const errors: unknown[] = [];
+  const beforeReceipt = new Set<Promise<unknown>>();
+  const all = new Set<Promise<unknown>>();
   let phase: "running" | "returned" | "over" = "running";
-  let hasFailedCall = false;
-  const trackedOnce: Once = async (writes) => {
+  /** Calls of `once` that are writing or have committed. */
+  let commits = 0;
+  let hasFailedStep = false;
+  let hasStepBeforeReceipt = false;
+
+  const refuse = (text: string): never => {
+    warn(text);
+    throw new Error(text);
+  };
+
+  /** @param isFinal whether an error prevents the receipt even if the handler catches it */
+  async function track<Result>(
+    name: keyof Steps,
+    step: () => Promise<Result>,
+    isFinal: (error: unknown) => boolean = () => false,
+  ): Promise<Result> {
     if (phase === "over") {
-      const text = "once() was called after the handler had returned, and wrote nothing. Await it";
-      warn(text);
-      throw new Error(text);
+      const nothing = name === "once" ? "wrote nothing" : "did nothing";
+      refuse(`${name}() was called after the handler had returned, and ${nothing}. Await it`);
     }
-    // Work that was not awaited has failed. A receipt would prevent its retry.
     if (errors.length > 0) throw errors[0];
-    const call = once(writes);
-    calls.push(
-      call.catch((error) => {
-        hasFailedCall = true;
-        if (phase === "returned") errors.push(error);
+    if (name !== "once" && commits > 0) {
+      refuse(`${name}() was called after once(), and did nothing. Call once() last`);
+    }
+    const call = step();
+    const ended = call
+      .catch((error) => {
+        hasFailedStep = true;
+        if (phase === "returned" || isFinal(error)) errors.push(error);
+      })
+      .finally(() => {
+        all.delete(ended);
+        beforeReceipt.delete(ended);
+      });
+    all.add(ended);
+    if (name !== "once") {
+      beforeReceipt.add(ended);
+      hasStepBeforeReceipt = true;
+    }
+    try {
+      return await call;
+    } finally {
+      await ended;
+    }
+  }
+
+  const tracked: Steps = {
+    remember: (call) =>
+      track(
+        "remember",
+        () => insideRemember.run(steps, () => steps.remember(call)),
+        (error) => error instanceof ResultNotStored,
+      ),
+    send: (...args) =>
+      track(
+        "send",
+        () => steps.send(...args),
+        () => true,
+      ),
+    once: (writes) =>
+      track("once", async () => {
+        // It would wait for itself until the timeout.
+        if (insideRemember.getStore() === steps) {
+          refuse("once() was called inside remember(), and wrote nothing. Call it afterwards");
+        }
+        // Lets steps start that stand behind it in one `Promise.all`.
+        await undefined;
+        if (hasStepBeforeReceipt) await waitFor(beforeReceipt);
+        if (errors.length > 0) throw errors[0];
+        commits += 1;
+        await steps.once(writes).catch((error) => {
+          commits -= 1;
+          throw error;
+        });
       }),
-    );
-    await call;
   };
   const onError = (error: unknown) => {
     if (phase !== "over") errors.push(error);
     else warn(`Work that the handler did not await has failed: ${describeError(error)}`);
   };
-  await catchBackgroundErrors(async () => handler(trackedOnce), onError).catch(onError);
+  await catchBackgroundErrors(async () => handler(tracked), onError).catch(onError);
   phase = "returned";
-  for (const call of calls) await call;
-  // Node reports a rejection as unhandled only after all waiting promises have run.
-  if (hasFailedCall) await setImmediate();
+  if (all.size > 0 || hasStepBeforeReceipt || hasFailedStep) await waitFor(all);
   phase = "over";
   if (errors.length > 0) throw errors[0];
+}
+
+/** Waits until the set is empty. The end of one step can start another. */
+async function waitFor(steps: ReadonlySet<Promise<unknown>>): Promise<void> {
+  do {
+    await Promise.all(steps);
+    // Node also reports a rejection as unhandled only after all waiting promises have run.
+    await setImmediate();
+  } while (steps.size > 0);
 }
 
 export function describeError(error: unknown): string {

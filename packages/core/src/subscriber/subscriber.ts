@@ -1,16 +1,10 @@
 import { inspect } from "node:util";
-import {
-  ConditionalCheckFailedException,
-  type DynamoDBClient,
-  PutItemCommand,
-  UpdateItemCommand,
-} from "@aws-sdk/client-dynamodb";
 import { errorText, WriteRefused } from "../base/errors.ts";
 import { isJsonObject, type Json, parseStructure } from "../base/json.ts";
-import { abortBefore, type Clock, type Random, type TimeLeft } from "../base/time.ts";
+import type { Sleep, TimeLeft } from "../base/time.ts";
 import { toBusinessWrites, type WriteInput } from "../definition/business-write.ts";
 import type { EventType } from "../definition/event.ts";
-import { fromBusinessWrite, toWrite, type Write } from "../definition/write.ts";
+import { fromBusinessWrite } from "../definition/write.ts";
 import type { Warn, Warnings } from "../diagnostics/warnings.ts";
 import { type PlanOptions, repeatedRowFault } from "../recording/plan.ts";
 import type { Recorder } from "../recording/record.ts";
@@ -21,7 +15,11 @@ import {
   UNUSED_TRANSACTION,
   unusedTransactions,
 } from "../recording/sql.ts";
+import { type OutgoingEvent, SendRefused, toOutgoingEvents } from "../sending/outgoing-event.ts";
+import type { Send } from "../sending/send.ts";
+import { claimNotification, type Inbox } from "./claim.ts";
 import { describeError, type Once, runHandler } from "./handler.ts";
+import { createMemory, type Remember } from "./remember.ts";
 
 /** The notification of one event, as a subscriber receives it. */
 export interface ReceivedNotification<Body = unknown> {
@@ -46,15 +44,40 @@ export interface NotificationContext {
   once(writes: readonly WriteInput[]): Promise<void>;
 }
 
-export type NotificationHandler<Body = unknown> = (
+/** The second argument of a handler. Apps' tests build the smaller type by hand, so it stays. */
+export interface SubscriberContext extends NotificationContext {
+  /**
+   * Makes a slow or paid call and stores its result, so that a retry gets the result without the
+   * call. A call that throws stores nothing. A crash during the call, or before its result is
+   * stored, repeats it. Call `remember` at most once in a handler, before `once`.
+   *
+   * @returns the JSON copy of the result, also in the first run
+   * @throws ResultRefused if the result is not JSON or is over 390 KiB. The call is not repeated.
+   */
+  readonly remember: Remember;
+  /**
+   * Sends events to the component, before the receipt is written. A retry sends them again, and the
+   * consumer skips the copies. Call it before `once`.
+   *
+   * @throws SendRefused or SendFailed. The notification is delivered again even if you catch it.
+   */
+  readonly send: Send;
+}
+
+/** For a handler that uses `remember` or `send`, pass `SubscriberContext` as `Context`. */
+export type NotificationHandler<Body = unknown, Context = NotificationContext> = (
   notification: ReceivedNotification<Body>,
-  context: NotificationContext,
+  context: Context,
 ) => Promise<unknown>;
 
 /** Handlers by event type. Each `body` has the type that the event's `notify()` returns. */
-export type NotificationHandlers<Events extends readonly EventType[]> = {
+export type NotificationHandlers<
+  Events extends readonly EventType[],
+  Context = NotificationContext,
+> = {
   readonly [Event in Events[number] as Event["type"]]?: NotificationHandler<
-    NonNullable<Event["body"]>
+    NonNullable<Event["body"]>,
+    Context
   >;
 };
 
@@ -80,13 +103,17 @@ export type SubscriberOutcome =
 export const CLAIMED_ELSEWHERE = "Another copy of this notification is being handled";
 
 /** `tableName` is the subscriber's own inbox, with the partition key `event_id`. */
-export interface Subscriber extends PlanOptions {
+export interface Subscriber extends PlanOptions, Inbox {
   /** Part of each key, so that two subscribers can share a table. */
   readonly name: string;
-  readonly dynamodb: DynamoDBClient;
   readonly recorder: Pick<Recorder, "record">;
-  readonly clock: Clock;
-  readonly random: Random;
+  readonly sleep: Sleep;
+  /** Delivers the events of `send`. @param to the option of that name */
+  readonly sendEvents?: (
+    events: readonly OutgoingEvent[],
+    timeLeft: TimeLeft,
+    to: string | undefined,
+  ) => Promise<void>;
   readonly warn?: Warnings;
 }
 
@@ -95,31 +122,21 @@ export interface Subscriber extends PlanOptions {
  *
  * A copy that arrives during the claim is retried, and a later one is skipped. Writes made with `once`
  * happen exactly once. Other side effects (email, HTTP) are repeated if the handler or the process
- * fails between the side effect and the receipt.
+ * fails between the side effect and the receipt. With `remember`, only until its result is stored.
  *
  * @returns the outcome; it never throws
  */
 export async function handleNotification(
   notification: ReceivedNotification,
-  handler: NotificationHandler,
+  handler: NotificationHandler<unknown, SubscriberContext>,
   timeLeft: TimeLeft,
   subscriber: Subscriber,
 ): Promise<SubscriberOutcome> {
   const key = `${subscriber.name}/${notification.eventId}`;
-  const { claim, receipt, release } = inboxWrites(key, timeLeft, subscriber);
-  const send = async ({ item }: Write) => {
-    const options = { abortSignal: abortBefore(timeLeft, 500) };
-    if (item.Put) await subscriber.dynamodb.send(new PutItemCommand(item.Put), options);
-    if (item.Update) await subscriber.dynamodb.send(new UpdateItemCommand(item.Update), options);
-  };
-
-  try {
-    await send(claim);
-  } catch (error) {
-    const exists = error instanceof ConditionalCheckFailedException;
-    if (exists && error.Item?.done_at) return { kind: "skipped" };
-    return { kind: "given-back", error: exists ? CLAIMED_ELSEWHERE : errorText(error) };
-  }
+  const claim = await claimNotification(key, timeLeft, subscriber).catch(errorText);
+  if (typeof claim === "string") return { kind: "given-back", error: claim };
+  if (claim.kind === "done") return { kind: "skipped" };
+  if (claim.kind === "claimed-elsewhere") return { kind: "given-back", error: CLAIMED_ELSEWHERE };
 
   const warn: Warn = (text) => subscriber.warn?.(text, { type: notification.eventType });
   let hasReceipt = false;
@@ -134,7 +151,7 @@ export async function handleNotification(
       fingerprint: "",
       mismatch: () => undefined,
       writes: [
-        receipt,
+        claim.receipt,
         ...business.map((write) => fromBusinessWrite(write, subscriber.tableKeys, warn)),
       ],
       redelivered: false,
@@ -155,15 +172,25 @@ export async function handleNotification(
     }
     hasReceipt ||= outcome?.kind === "recorded";
   };
+  const { remember, unstored } = createMemory(claim, timeLeft, subscriber);
+  const send: Send = async (definition, payloads, options) => {
+    const events = toOutgoingEvents(definition, payloads, options);
+    if (!subscriber.sendEvents) throw new SendRefused("This subscriber has no queue to send to");
+    await subscriber.sendEvents(events, timeLeft, options?.to);
+  };
   try {
     const unused = new Set<SqlWrite>();
     await unusedTransactions.run(unused, () =>
-      runHandler((once) => handler(notification, { idempotencyKey: key, once }), once, warn),
+      runHandler(
+        (steps) => handler(notification, { idempotencyKey: key, ...steps }),
+        { once, remember, send },
+        warn,
+      ),
     );
     if (unused.size > 0) warn(UNUSED_TRANSACTION);
     // The handler has caught the error. A receipt would now lose the rows.
     if (!hasReceipt && outage) throw outage;
-    if (!hasReceipt) await send(receipt);
+    if (!hasReceipt) await claim.writeReceipt();
     return { kind: "done" };
   } catch (error) {
     if (hasReceipt) {
@@ -171,7 +198,7 @@ export async function handleNotification(
       return { kind: "done", warning };
     }
     // If this fails too, the claim expires by itself.
-    await send(release).catch(() => undefined);
+    await claim.release(unstored()).catch(() => undefined);
     return { kind: "given-back", error: describeError(error) };
   }
 }
@@ -181,32 +208,6 @@ function watchChanges(value: unknown): () => boolean {
   const asText = () => inspect(value, { depth: null, maxArrayLength: null, maxStringLength: null });
   const before = asText();
   return () => asText() !== before;
-}
-
-/** The item has no TTL, because a kept event can be republished at any time. */
-function inboxWrites(key: string, timeLeft: TimeLeft, { tableName, clock, random }: Subscriber) {
-  const claim = random().toString(36).slice(2);
-  const now = clock();
-  const whileClaimed = (UpdateExpression: string, values: object) =>
-    toWrite({
-      TableName: tableName,
-      Key: { event_id: key },
-      UpdateExpression,
-      ConditionExpression: "claim = :claim",
-      ExpressionAttributeValues: { ":claim": claim, ...values },
-    });
-  return {
-    // The claim lasts until Lambda would end this invocation.
-    claim: toWrite({
-      TableName: tableName,
-      Item: { event_id: key, claim, claimed_until: now + timeLeft() },
-      ConditionExpression: "attribute_not_exists(event_id) OR claimed_until < :now",
-      ExpressionAttributeValues: { ":now": now },
-    }),
-    // Without `claimed_until`, the condition of every later claim fails.
-    receipt: whileClaimed("SET done_at = :now REMOVE claim, claimed_until", { ":now": now }),
-    release: whileClaimed("SET claimed_until = :none", { ":none": 0 }),
-  };
 }
 
 /** The text values of SNS's message attributes. */

@@ -16,7 +16,7 @@ import { handlerEnvironment } from "@todoke/local/lambda/environment";
 import { createWorker } from "@todoke/local/lambda/lambda";
 import { Entity } from "electrodb";
 import { afterEach, expect, onTestFinished, test, vi } from "vitest";
-import { codeOf } from "../../../tools/test/page-code.ts";
+import { block } from "../../../tools/test/manual.ts";
 import { useWorld } from "../use-world.ts";
 import { startWorld } from "../world.ts";
 
@@ -191,7 +191,7 @@ test("once() passes a transaction to Postgres, and says whether it has changed t
 });
 
 test("a handler is not called without a claim", async () => {
-  world.faults.add({ operation: "PutItem", fault: { kind: "unavailable" } });
+  world.faults.add({ operation: "UpdateItem", fault: { kind: "unavailable" } });
   expect(await deliver("unclaimed", reserve("tin"))).toEqual({
     kind: "given-back",
     error: expect.stringContaining("Unavailable"),
@@ -253,7 +253,11 @@ test("a notification is handled again after the handler threw or the process die
 test("every attempt gets the same idempotency key", async () => {
   const keys: string[] = [];
   const mail: NotificationHandler = async (_, { idempotencyKey }) => keys.push(idempotencyKey);
-  world.faults.add({ operation: "UpdateItem", fault: { kind: "refuse" } });
+  world.faults.add({
+    operation: "UpdateItem",
+    match: () => keys.length > 0,
+    fault: { kind: "refuse" },
+  });
   // The mail is sent but the receipt is not written, so the handler runs again.
   expect(await deliver("A-3", mail)).toMatchObject({ kind: "given-back" });
   world.faults.clear();
@@ -302,7 +306,10 @@ test("the subscriber of the docs counts an invoice once, and keeps the order of 
   const entry = join(folder, "statistics.ts");
   await writeFile(
     entry,
-    codeOf("subscribers").replace("todoke/subscriber", "@todoke/functions/create-subscriber"),
+    block("subscribers.md", "// src/statistics.ts").replace(
+      "todoke/subscriber",
+      "@todoke/functions/create-subscriber",
+    ),
   );
   const worker = createWorker({
     name: "statistics",

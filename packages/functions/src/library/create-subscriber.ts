@@ -13,6 +13,8 @@ import {
   type NotificationHandlers,
   type ReceivedNotification,
   readNotification,
+  type Subscriber,
+  type SubscriberContext,
   type SubscriberOutcome,
 } from "@todoke/core/subscriber/subscriber";
 import { type SubscriberFailure, saveSubscriberFailures } from "@todoke/core/telemetry/signals";
@@ -26,7 +28,8 @@ import type {
 } from "aws-lambda";
 import pMap from "p-map";
 import { log, logWarnings } from "./log.ts";
-import { component, subscriberOpsTable, tableKeys } from "./settings.ts";
+import { sendToComponent } from "./send.ts";
+import { component, ownQueueUrl, subscriberOpsTable, tableKeys } from "./settings.ts";
 
 export interface SubscriberOptions<Events extends readonly EventType[]> {
   /** Part of the key of each receipt. If you change it, earlier events are no longer recognised. */
@@ -34,8 +37,13 @@ export interface SubscriberOptions<Events extends readonly EventType[]> {
   /** The deployed name of the table for its receipts. The partition key is `event_id`. */
   readonly inbox: string;
   /** One handler for all events, or one per event type. Types without a handler are skipped. */
-  readonly on: NotificationHandler | NotificationHandlers<Events>;
+  readonly on: Handler | NotificationHandlers<Events, SubscriberContext>;
 }
+
+type Handler = NotificationHandler<unknown, SubscriberContext>;
+
+/** The options of each handler that `createSubscriber` has made, for `trySubscriber`. */
+export const optionsOfHandlers = new WeakMap<object, Pick<SubscriberOptions<[]>, "name" | "on">>();
 
 /**
  * Creates the Lambda handler of a subscriber that skips duplicates. It works behind an SQS queue (with
@@ -59,25 +67,19 @@ export function createSubscriber<Events extends readonly EventType[]>({
   const dynamodb = new DynamoDBClient();
   const inbox = { dynamodb, tableName, tableKeys, sleep, random: Math.random, clock: Date.now };
   const sql = { ...inbox, component: `${component}/subscribers`, claimed: true };
-  const subscriber = {
+  const subscriber: Subscriber = {
     ...inbox,
     name,
     recorder: withSql(createRecorder(inbox), sql),
     warn: logWarnings(name),
-  };
-
-  const handlerOf = (eventType: string): NotificationHandler | undefined => {
-    if (typeof on === "function") return on;
-    // The cast is safe: a notification of this type has the body that its notify() returned.
-    const handlers = on as Readonly<Record<string, NotificationHandler | undefined>>;
-    return Object.hasOwn(handlers, eventType) ? handlers[eventType] : undefined;
+    sendEvents: (events, timeLeft, to) => sendToComponent(events, timeLeft, to, ownQueueUrl),
   };
 
   const handle = async (record: Delivery, timeLeft: TimeLeft): Promise<SubscriberOutcome> => {
     const notification = notificationOf(record);
     let outcome = NOT_FROM_TODOKE;
     if (notification) {
-      const handler = handlerOf(notification.eventType);
+      const handler = handlerOf(on, notification.eventType);
       if (handler === undefined) return { kind: "skipped" };
       outcome = await handleNotification(notification, handler, timeLeft, subscriber);
     }
@@ -91,7 +93,7 @@ export function createSubscriber<Events extends readonly EventType[]>({
     return outcome;
   };
 
-  return async (event, context) => {
+  const lambdaHandler = async (event: SQSEvent | SNSEvent, context: Context) => {
     const timeLeft = () => context.getRemainingTimeInMillis();
     const records: readonly Delivery[] = event.Records;
     assertTextBodies(records.map((one) => ("Sns" in one ? one.Sns.Message : one.body)));
@@ -123,6 +125,16 @@ export function createSubscriber<Events extends readonly EventType[]>({
     }
     return { batchItemFailures: retried.map(({ messageId }) => ({ itemIdentifier: messageId })) };
   };
+  optionsOfHandlers.set(lambdaHandler, { name, on });
+  return lambdaHandler;
+}
+
+/** @param on the option of `createSubscriber` */
+export function handlerOf(on: Handler | object, eventType: string): Handler | undefined {
+  // The casts are safe: a notification of this type has the body that its notify() returned.
+  if (typeof on === "function") return on as Handler;
+  const handlers = on as Readonly<Record<string, Handler | undefined>>;
+  return Object.hasOwn(handlers, eventType) ? handlers[eventType] : undefined;
 }
 
 type Delivery = SQSRecord | SNSEventRecord;

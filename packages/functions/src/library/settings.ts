@@ -2,7 +2,8 @@ import type { TableKeys } from "@todoke/core/dynamodb/tables";
 
 // Settings that the SST component, or the local system, passes to the functions as variables.
 
-const { TODOKE_RETENTION_DAYS, TODOKE_TABLE_KEYS, TODOKE_COMPONENT } = process.env;
+const { TODOKE_RETENTION_DAYS, TODOKE_TABLE_KEYS, TODOKE_COMPONENT, TODOKE_QUEUE_URL } =
+  process.env;
 
 /** The component's `retentionDays`, which it has validated. */
 export const retentionDays = TODOKE_RETENTION_DAYS ? Number(TODOKE_RETENTION_DAYS) : undefined;
@@ -12,6 +13,9 @@ export const tableKeys: TableKeys = JSON.parse(TODOKE_TABLE_KEYS || "{}");
 
 /** Part of the key of each receipt in Postgres. */
 export const component = TODOKE_COMPONENT ?? "Todoke";
+
+/** The event queue of a subscriber made by `subscribe()`. Other functions have none. */
+export const ownQueueUrl = TODOKE_QUEUE_URL || undefined;
 
 /** Where a subscriber made by `subscribe()` reports its failures. Other subscribers have no such link. */
 export const subscriberOpsTable: string | undefined = JSON.parse(

@@ -58,6 +58,12 @@ export interface AppFunction {
   readonly tables?: readonly string[] | undefined;
   /** Its own variables, in addition to those that every function has. */
   readonly environment?: Readonly<Record<string, string>> | undefined;
+  /** Whether its `link` has the component. @default false */
+  readonly linksComponent?: boolean | undefined;
+  /** A subscriber's `timeout`. If it is set, each notification has its own invocation. @default 30 */
+  readonly timeoutSeconds?: number | undefined;
+  /** A subscriber's `maxAttempts`. @default 200 */
+  readonly maxAttempts?: number | undefined;
 }
 
 export interface Message {

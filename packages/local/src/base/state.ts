@@ -19,6 +19,8 @@ export type Variables = Readonly<Record<string, string>>;
 
 const LOCK = "lock";
 const ENVIRONMENT = "environment.json";
+/** The same variables, for `node --env-file`. */
+const ENV_FILE = "local.env";
 
 /**
  * Locks a state folder for this process, replacing a stale lock. Only the current user can read the
@@ -58,9 +60,12 @@ export async function openState(directory: string, fresh: boolean) {
     path,
     /** Stores the DynamoDB engine's process id, so that the next run can make sure it has ended. */
     rememberEngine: (pid: number | undefined) => writeFileSync(path("engine"), String(pid)),
-    /** Stores the handlers' variables, for commands that connect to a running system. */
-    rememberEnvironment: (variables: Variables) =>
-      writeFileSync(path(ENVIRONMENT), JSON.stringify(variables, undefined, 2)),
+    /** Stores the handlers' variables, for commands and scripts that connect to a running system. */
+    rememberEnvironment(variables: Variables) {
+      writeFileSync(path(ENVIRONMENT), JSON.stringify(variables, undefined, 2));
+      const lines = Object.entries(variables).map(([name, value]) => `${name}='${value}'\n`);
+      writeFileSync(path(ENV_FILE), lines.join(""));
+    },
     /** Lets another run use the folder. */
     release: () => rmSync(path(LOCK), { force: true }),
   };

@@ -49,7 +49,17 @@ export async function startAws(options: AwsOptions) {
   const clients = createClients(gateway.endpointFor("local"), 8);
   cleanup.defer(() => clients.destroy());
   const running = cleanup.move();
-  return { dynamodb, messaging, gateway, faults, clients, stop: () => running.disposeAsync() };
+  // An SQS client sends to the host in a queue's URL. The engine's host name may not resolve, and
+  // calls to it would bypass the gateway. The engine finds a queue by its name alone.
+  const url = `http://127.0.0.1:${gateway.port}${new URL(messaging.events.url).pathname}`;
+  return {
+    dynamodb,
+    messaging: { ...messaging, events: { ...messaging.events, url } },
+    gateway,
+    faults,
+    clients,
+    stop: () => running.disposeAsync(),
+  };
 }
 
 async function dialectOf(plan: DynamoDbPlan): Promise<PartiqlDialect> {

@@ -16,6 +16,7 @@ import {
 import { INBOX_TAG, SUBSCRIBER_TAG } from "@todoke/api/base/subscriptions";
 import { isCrossSite } from "@todoke/api/http/local-origin";
 import { daysToSeconds, limits } from "@todoke/core/base/limits";
+import { type DeliveryOptions, deliveryOf } from "@todoke/core/subscriber/delivery";
 import { buildApp } from "fauxqs";
 import { type Clients, createClients, localRegion } from "../base/clients.ts";
 import { openStores } from "./fauxqs.ts";
@@ -26,8 +27,8 @@ export interface MessagingOptions {
   readonly visibilitySeconds: number;
   /** Receives before SQS moves a message to the dead-letter queue. */
   readonly maxReceives: number;
-  /** Their names: each gets a queue of its own. @default none */
-  readonly subscribers?: readonly string[] | undefined;
+  /** By name. Each gets a queue of its own. @default none */
+  readonly subscribers?: Readonly<Record<string, DeliveryOptions>> | undefined;
   /** Where messages are kept over restarts; without it, in memory. */
   readonly directory?: string | undefined;
 }
@@ -122,17 +123,17 @@ const NOTIFICATION_VISIBILITY_SECONDS = 15 * 60;
  */
 async function createResources(clients: Clients, options: MessagingOptions): Promise<Messaging> {
   const { sqs, sns } = clients;
-  const { fifo, visibilitySeconds, maxReceives, subscribers = [] } = options;
+  const { fifo, visibilitySeconds, maxReceives, subscribers = {} } = options;
   const named = (name: string) => (fifo ? `${name}.fifo` : name);
-  const retriesThen = ({ arn }: Queue) => ({
-    VisibilityTimeout: String(visibilitySeconds),
-    RedrivePolicy: JSON.stringify({ deadLetterTargetArn: arn, maxReceiveCount: maxReceives }),
+  const retriesThen = ({ arn }: Queue, seconds: number, maxReceiveCount: number) => ({
+    VisibilityTimeout: String(seconds),
+    RedrivePolicy: JSON.stringify({ deadLetterTargetArn: arn, maxReceiveCount }),
   });
   const deadLetters = await ensureQueue(sqs, named("todoke-dead-letters"), {
     MessageRetentionPeriod: String(daysToSeconds(limits.deadLetterRetentionDays)),
   });
   const events = await ensureQueue(sqs, named("todoke-events"), {
-    ...retriesThen(deadLetters),
+    ...retriesThen(deadLetters, visibilitySeconds, maxReceives),
     MessageRetentionPeriod: String(daysToSeconds(limits.queueRetentionDays)),
   });
   const notifications = await ensureQueue(sqs, named("todoke-announcements"), {
@@ -140,9 +141,11 @@ async function createResources(clients: Clients, options: MessagingOptions): Pro
   });
   const undelivered = await ensureQueue(sqs, named("todoke-undelivered"), {});
   const subscriberQueues: Record<string, Queue> = {};
-  for (const name of subscribers) {
+  for (const [name, subscriber] of Object.entries(subscribers)) {
+    const delivery = deliveryOf(subscriber);
+    const retries = retriesThen(undelivered, delivery.visibilitySeconds, delivery.maxAttempts);
     const queueName = named(`todoke-notices-${name}`);
-    subscriberQueues[name] = await ensureQueue(sqs, queueName, retriesThen(undelivered));
+    subscriberQueues[name] = await ensureQueue(sqs, queueName, retries);
     const Tags = { [SUBSCRIBER_TAG]: name, [INBOX_TAG]: `${name}Inbox` };
     await sqs.send(new TagQueueCommand({ QueueUrl: subscriberQueues[name].url, Tags }));
   }

@@ -1,4 +1,5 @@
 import { ownTables, type Tables } from "@todoke/core/dynamodb/tables";
+import { COMPONENT_TYPE } from "@todoke/functions/linked-queue";
 import { type App, defaultIdentity } from "../base/app.ts";
 import { localCredentials } from "../base/clients.ts";
 import type { Variables } from "../base/state.ts";
@@ -57,4 +58,23 @@ export function handlerEnvironment(
     // retry every refused call three times.
     AWS_DISABLE_CLOCK_SKEW_CORRECTION: "true",
   };
+}
+
+/** What `link: [component]` gives a function. There is no dashboard URL and no API function. */
+export function componentLink(
+  messaging: Messaging,
+  { identity = defaultIdentity }: Pick<App, "identity">,
+): Variables {
+  const link = {
+    type: COMPONENT_TYPE,
+    queue: messaging.events.url,
+    deadLetterQueue: messaging.deadLetters.url,
+    undelivered: messaging.undelivered.url,
+    topic: messaging.topicArn,
+    inbox: "ProcessedEvents",
+    ops: "Ops",
+    consumer: "consumer",
+    sweeper: "sweeper",
+  };
+  return { [`SST_RESOURCE_${identity.component}`]: JSON.stringify(link) };
 }

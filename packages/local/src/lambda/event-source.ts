@@ -43,6 +43,14 @@ export interface EventSourceOptions extends BatchHooks {
    * @default as on AWS
    */
   readonly redeliverySeconds?: number;
+  /**
+   * Failed messages are redelivered only after this has resolved. Other batches continue meanwhile.
+   *
+   * @param runningHaveEnded waits for the batches that run when it is called
+   */
+  readonly beforeRedelivery?:
+    | ((outcome: InvocationOutcome, runningHaveEnded: () => Promise<unknown>) => Promise<unknown>)
+    | undefined;
   /** How far the functions' clock is ahead of SQS's. It is added to `SentTimestamp`. */
   readonly aheadMilliseconds?: () => number;
   /** Receives nothing until `resume`. @default false */
@@ -132,7 +140,17 @@ export function startEventSource(options: EventSourceOptions) {
 
   const run = async (records: readonly LambdaRecord[]): Promise<void> => {
     const worker = await pool.acquire(stopping.signal);
-    await runBatch({ records, worker }, options).finally(() => pool.release(worker));
+    const { outcome, left } = await invokeAndDelete({ records, worker }, options).finally(() =>
+      pool.release(worker),
+    );
+    if (left.length === 0) return;
+    if (options.beforeRedelivery === undefined) return redeliver(left, options);
+    // Not awaited: two failed batches would wait for each other.
+    void options
+      .beforeRedelivery(outcome, () => Promise.all(batches))
+      // The messages must return in any case.
+      .catch(() => undefined)
+      .then(() => (stopping.signal.aborted ? undefined : redeliver(left, options)));
   };
 
   const deliver = async (): Promise<void> => {
@@ -199,6 +217,11 @@ export async function runBatch(
   batch: BatchUnderWay,
   options: BatchHooks & Settings,
 ): Promise<void> {
+  await redeliver((await invokeAndDelete(batch, options)).left, options);
+}
+
+/** @returns `left`: the messages that did not succeed */
+async function invokeAndDelete(batch: BatchUnderWay, options: BatchHooks & Settings) {
   const { records, worker } = batch;
   const outcome = await worker.invoke({ Records: records });
   const isDiscarded = (await options.onAnswer?.({ ...batch, outcome })) === "discard";
@@ -206,9 +229,12 @@ export async function runBatch(
   const done = new Set(isDiscarded ? [] : readOutcome(outcome, ids));
   const isDone = ({ messageId }: LambdaRecord) => done.has(messageId);
   await deleteMessages(records.filter(isDone), options);
+  return { outcome, left: records.filter((record) => !isDone(record)) };
+}
+
+async function redeliver(left: readonly LambdaRecord[], options: Settings): Promise<void> {
   const { sqs, queueUrl: QueueUrl, redeliverySeconds: VisibilityTimeout } = options;
   if (VisibilityTimeout === undefined) return;
-  const left = records.filter((record) => !isDone(record));
   for (const slice of inBatches(left, { maxEntries: 10 })) {
     const Entries = toEntries(slice).map((entry) => ({ ...entry, VisibilityTimeout }));
     // If this fails, they are only redelivered later.

@@ -6,7 +6,7 @@ import type { App, AppFunction } from "../base/app.ts";
 import type { MovedClock } from "../base/clock.ts";
 import type { LocalAws } from "../engines/aws.ts";
 import { type Bundle, bundleHandlers } from "./bundle.ts";
-import { handlerEnvironment, inboxOf } from "./environment.ts";
+import { componentLink, handlerEnvironment, inboxOf } from "./environment.ts";
 import { createWorker, type Worker } from "./lambda.ts";
 import { consumerLink, type LambdaApi } from "./lambda-api.ts";
 import { watchFiles } from "./watch.ts";
@@ -63,7 +63,11 @@ export function createFunctions(options: FunctionsOptions) {
             AWS_ENDPOINT_URL_LAMBDA: lambdaApi.url,
             SST_RESOURCE_TodokeConsumer: JSON.stringify(consumerLink),
           }),
-          ...(isSubscriber(name) && { SST_RESOURCE_TodokeOps: JSON.stringify({ name: "Ops" }) }),
+          ...(isSubscriber(name) && {
+            SST_RESOURCE_TodokeOps: JSON.stringify({ name: "Ops" }),
+            TODOKE_QUEUE_URL: aws.messaging.events.url,
+          }),
+          ...(definition.linksComponent && componentLink(aws.messaging, app)),
           // Saves a third of the time of each later start.
           NODE_COMPILE_CACHE: resolve(options.bundleDirectory, "compiled"),
           ...definition.environment,

@@ -3,6 +3,7 @@ import { PurgeQueueCommand } from "@aws-sdk/client-sqs";
 import { limits } from "@todoke/core/base/limits";
 import { sleep } from "@todoke/core/base/time";
 import { ownTables, subscriberInbox, type Tables } from "@todoke/core/dynamodb/tables";
+import { deliveryOf } from "@todoke/core/subscriber/delivery";
 import { migrateReceipts } from "@todoke/core/upgrades/receipt-migration";
 import type { App } from "../base/app.ts";
 import { createMovedClock, type MovedClock } from "../base/clock.ts";
@@ -11,8 +12,13 @@ import { type LocalAws, startAws } from "../engines/aws.ts";
 import type { Queue } from "../engines/messaging.ts";
 import { providePostgres } from "../engines/postgres.ts";
 import { createTables, deleteExpired } from "../engines/tables.ts";
-import { handlerEnvironment, inboxOf } from "../lambda/environment.ts";
-import { type EventSource, startEventSource } from "../lambda/event-source.ts";
+import { releaseOrphanedClaims } from "../lambda/claims.ts";
+import { componentLink, handlerEnvironment, inboxOf } from "../lambda/environment.ts";
+import {
+  type EventSource,
+  type EventSourceOptions,
+  startEventSource,
+} from "../lambda/event-source.ts";
 import { type FunctionLog, openFunctionLog } from "../lambda/function-log.ts";
 import {
   bundleFunctions,
@@ -78,9 +84,6 @@ export interface System extends LocalAws, Pick<FunctionLog, "onOutcome" | "onWar
   stop(): Promise<void>;
 }
 
-/** Short, because a killed subscriber's notification stays claimed for this long. */
-const SUBSCRIBER_TIMEOUT_SECONDS = 10;
-
 /**
  * Starts the whole system. If a step fails, everything started before it is stopped.
  *
@@ -112,7 +115,7 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
       ...settings,
       visibilitySeconds: limits.visibilitySeconds,
       maxReceives: limits.maxReceives,
-      subscribers: subscriberNames,
+      subscribers: app.subscribers,
       directory: state.directory,
       onEngine: state.rememberEngine,
     }),
@@ -123,9 +126,10 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
   if (settings.fresh && aws.dynamodb.kind === "external") {
     onProblem(`--fresh does not delete tables in your own DynamoDB at ${aws.dynamodb.url}.`);
   }
-  state.rememberEnvironment(
-    handlerEnvironment(messaging, gateway.endpointFor("operator"), tables, app),
-  );
+  state.rememberEnvironment({
+    ...handlerEnvironment(messaging, gateway.endpointFor("operator"), tables, app),
+    ...componentLink(messaging, app),
+  });
 
   const clock = createMovedClock(state.path("clock"));
   const notifications = own(
@@ -156,7 +160,12 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
     onLog: log.write,
   });
 
-  const subscribeToQueue = async (name: string, queue: Queue, timeoutSeconds: number) => {
+  const subscribeToQueue = async (
+    name: string,
+    queue: Queue,
+    { timeoutSeconds, batchSize }: { timeoutSeconds: number; batchSize: number },
+    beforeRedelivery?: EventSourceOptions["beforeRedelivery"],
+  ) => {
     let processes = 0;
     const create = () => {
       processes += 1;
@@ -169,9 +178,10 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
         sqs: clients.sqs,
         queueUrl: queue.url,
         queueArn: queue.arn,
-        batchSize: limits.batchSize,
+        batchSize,
         batchWindowSeconds: limits.batchWindowSeconds,
         redeliverySeconds: settings.redeliverySeconds,
+        beforeRedelivery,
         aheadMilliseconds: () => clock.aheadMilliseconds,
         startPaused: name === "consumer" && lambdaApi.isPaused,
         pool,
@@ -181,14 +191,23 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
   };
   const subscribers: Record<string, EventSource> = {};
   for (const [name, queue] of Object.entries(messaging.subscriberQueues)) {
-    const functionName = subscriberFunction(name);
-    subscribers[name] = await subscribeToQueue(functionName, queue, SUBSCRIBER_TIMEOUT_SECONDS);
+    // The previous run may have ended in the middle of a handler.
+    await releaseOrphanedClaims(clients.dynamodb, inboxOf(name));
+    subscribers[name] = await subscribeToQueue(
+      subscriberFunction(name),
+      queue,
+      deliveryOf(app.subscribers[name] ?? {}),
+      // A copy must not return, and use up an attempt, while the same claim still stops it.
+      ({ kind }, runningHaveEnded) =>
+        kind === "returned"
+          ? runningHaveEnded()
+          : releaseOrphanedClaims(clients.dynamodb, inboxOf(name), runningHaveEnded),
+    );
   }
-  const consumer = await subscribeToQueue(
-    "consumer",
-    messaging.events,
-    limits.consumerTimeoutSeconds,
-  );
+  const consumer = await subscribeToQueue("consumer", messaging.events, {
+    timeoutSeconds: limits.consumerTimeoutSeconds,
+    batchSize: limits.batchSize,
+  });
   const sweeper = own(
     startSweeper(settings.sweepIntervalSeconds, {
       create: () => functions.createProcess("sweeper", "sweeper", limits.sweeperTimeoutSeconds),

@@ -55,10 +55,10 @@ test("a message holds all of Unicode, and a subscriber gets SNS's envelope", asy
 
 test("a removed subscriber gets no more notifications", async () => {
   const directory = await testDirectory();
-  const first = await start({ directory, subscribers: ["Left", "Stays"] });
+  const first = await start({ directory, subscribers: { Left: {}, Stays: {} } });
   const { Left, Stays } = first.messaging.subscriberQueues;
   await first.messaging.stop();
-  const { messaging, clients, receive } = await start({ directory, subscribers: ["Stays"] });
+  const { messaging, clients, receive } = await start({ directory, subscribers: { Stays: {} } });
   await clients.sns.send(new PublishCommand({ TopicArn: messaging.topicArn, Message: "news" }));
   expect(await receive(Stays as Queue)).toHaveLength(1);
   expect(messaging.inspect(Left as Queue)).toEqual({ ready: 0, delayed: 0, inflight: 0 });

@@ -30,22 +30,27 @@ interface Alarm {
   readonly missingData: "notBreaching" | "breaching" | "ignore";
 }
 
+export interface Alarms {
+  /** Adds the alarms of a subscriber. */
+  watchSubscriber(name: string, subscriber: sst.aws.Function): void;
+}
+
 /** Makes the alarms of a component, and a CloudWatch dashboard with what each of them watches. */
 export function createAlarms(
   name: string,
   todoke: Watched,
   onCall: readonly string[] | sst.aws.SnsTopic,
-): void {
+): Alarms {
   const within = { parent: todoke };
   const topic = "length" in onCall ? createTopic(onCall) : onCall;
   const prefix = `${$app.name}-${$app.stage}-${name}`;
 
-  const arns = Object.entries(alarmsOf(todoke)).map(([alarm, { metric, rings, ...options }]) => {
+  const createAlarm = (alarm: string, { metric, rings, ...options }: Alarm, suffix = "") => {
     const { arn } = new aws.cloudwatch.MetricAlarm(
-      `${name}${alarm}Alarm`,
+      `${name}${alarm}${suffix}Alarm`,
       {
         ...metric,
-        name: `${prefix}-${alarm}`,
+        name: `${prefix}-${alarm}${suffix}`,
         alarmDescription: `${options.description} More: docs/operations.md#${alarm.toLowerCase()} of Todoke.`,
         statistic: options.statistic,
         period: options.periodSeconds,
@@ -60,7 +65,8 @@ export function createAlarms(
       within,
     );
     return { title: alarm, arn };
-  });
+  };
+  const arns = Object.entries(alarmsOf(todoke)).map(([title, alarm]) => createAlarm(title, alarm));
 
   // https://docs.aws.amazon.com/AmazonCloudWatch/latest/APIReference/CloudWatch-Dashboard-Body-Structure.html
   const widgets = arns.map(({ title, arn }) => ({
@@ -71,6 +77,11 @@ export function createAlarms(
   }));
   const dashboardBody = $jsonStringify({ widgets });
   new aws.cloudwatch.Dashboard(`${name}Charts`, { dashboardName: prefix, dashboardBody }, within);
+  return {
+    watchSubscriber(subscriberName, subscriber) {
+      createAlarm("ChainStopped", chainStopped(subscriber), `-${subscriberName}`);
+    },
+  };
 
   // Not encrypted: alarms hold no payload, and a wrong key policy would silence them.
   function createTopic(addresses: readonly string[]) {
@@ -82,6 +93,21 @@ export function createAlarms(
     return alarms;
   }
 }
+
+/** https://docs.aws.amazon.com/lambda/latest/dg/invocation-recursion.html */
+const chainStopped = ({ name }: sst.aws.Function): Alarm => ({
+  description:
+    "Lambda stopped a chain of events after about 16 invocations, because it looks like a loop. The function does not get these messages. Find the subscriber that sends an event which leads back to itself.",
+  metric: {
+    namespace: "AWS/Lambda",
+    metricName: "RecursiveInvocationsDropped",
+    dimensions: { FunctionName: name },
+  },
+  statistic: "Sum",
+  periodSeconds: 300,
+  rings: { above: 0 },
+  missingData: "notBreaching",
+});
 
 /** The keys are the headings in docs/operations.md. */
 function alarmsOf({ queue, deadLetterQueue, nodes }: Watched): Record<string, Alarm> {
@@ -152,6 +178,7 @@ function alarmsOf({ queue, deadLetterQueue, nodes }: Watched): Record<string, Al
       rings: { above: 0 },
       missingData: "notBreaching",
     },
+    ChainStopped: chainStopped(consumer),
     OldestPending: {
       ...swept,
       // After a failed attempt, the sweeper does not read the row for up to 12.5 minutes.

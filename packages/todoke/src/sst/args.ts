@@ -5,7 +5,7 @@ export interface TodokeArgs {
   /**
    * The function that records your events: a handler made with `createConsumer`.
    *
-   * It may write to `tables`. For anything else, such as a Postgres database, add a `link` as for
+   * It may read and write `tables`. For anything else, such as a Postgres database, add a `link` as for
    * any other function.
    *
    * @example
@@ -31,7 +31,7 @@ export interface TodokeArgs {
    */
   consumer: string | ReaderArgs;
   /**
-   * The DynamoDB tables that your events write to. The consumer finds their names in `Resource`,
+   * The DynamoDB tables that your events read and write. The consumer finds their names in `Resource`,
    * and the dashboard shows the rows that an event wrote.
    *
    * @default `[]`
@@ -190,11 +190,31 @@ export interface TodokeDashboardArgs {
 
 export interface TodokeSubscriberArgs extends ReaderArgs {
   /**
-   * The DynamoDB tables that the subscriber writes to with `once`.
+   * The DynamoDB tables that the subscriber reads, or writes to with `once`.
    *
    * @default `[]`
    */
   tables?: readonly sst.aws.Dynamo[];
+  /**
+   * The time for one notification, from 10 seconds to 15 minutes. Include ten seconds for Todoke's
+   * own writes. Each notification then has its own invocation, and a failed one is retried after
+   * six times this time, plus 20 seconds.
+   *
+   * @default 30 seconds for a batch of up to ten notifications.
+   * @example
+   *
+   * ```ts
+   * invoices.subscribe("Review", { handler: "src/review.handler", timeout: "3 minutes" });
+   * ```
+   */
+  timeout?: `${number} ${"second" | "seconds" | "minute" | "minutes"}`;
+  /**
+   * How often SQS delivers a message before it is stored as undelivered, from 1 to 1,000. All
+   * attempts must fit into 13 days. A copy that has to wait for another copy also uses an attempt.
+   *
+   * @default `200`
+   */
+  maxAttempts?: number;
   /**
    * The maximum number of functions that run at once, at least 2.
    *

@@ -2,8 +2,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { limits } from "@todoke/core/base/limits";
+import { type Delivery, deliveryOf, readDeliveryOptions } from "@todoke/core/subscriber/delivery";
 import { findHandler } from "../handler.ts";
-import type { ReaderArgs, TodokeArgs } from "./args.ts";
+import type { ReaderArgs, TodokeArgs, TodokeSubscriberArgs } from "./args.ts";
 
 /** SST's CLI prints an error of this name without a stack trace. A bundler could rename the class. */
 export class VisibleError extends Error {
@@ -33,6 +34,12 @@ export function checkHandler(name: string, { handler, bundle }: ReaderArgs): voi
   if (typeof handler !== "string" || bundle) return;
   const found = findHandler($cli.paths.root, handler);
   if (typeof found === "string") throw new VisibleError(`${name}: ${found}`);
+}
+
+export function checkDelivery(name: string, args: TodokeSubscriberArgs): Delivery {
+  const options = readDeliveryOptions(args);
+  if (typeof options === "string") throw new VisibleError(`${name}: ${options}`);
+  return deliveryOf(options);
 }
 
 /** About six hours of retries. */

@@ -70,6 +70,8 @@ interface ReaderOptions {
   readonly variables: Variables;
   readonly permissions: sst.aws.FunctionPermissionArgs[];
   readonly maximumConcurrency: number | undefined;
+  readonly timeoutSeconds: number;
+  readonly batchSize: number;
 }
 
 /** A function that processes batches from a queue: the consumer or a subscriber. */
@@ -83,7 +85,8 @@ export function createReader(
   options: ReaderOptions,
   opts: $util.ComponentResourceOptions,
 ): Reader {
-  const { queue, reader, tables, permissions, maximumConcurrency } = options;
+  const { queue, reader, tables, permissions, maximumConcurrency, timeoutSeconds, batchSize } =
+    options;
   const given = typeof reader === "string" ? { handler: reader } : reader;
   checkHandler(name, given);
   const own = [...permissions, ...readerPermissions(queue, tables)];
@@ -100,7 +103,7 @@ export function createReader(
         esbuild: { ...others.esbuild, define: { ...define, ...others.esbuild?.define } },
       })),
       transform: { ...lambda.transform, ...given.transform },
-      timeout: `${limits.consumerTimeoutSeconds} seconds`,
+      timeout: `${timeoutSeconds} seconds`,
       environment: environmentOf(name, given, options),
       permissions: $output(given.permissions ?? []).apply((others) => [...own, ...others]),
     },
@@ -112,7 +115,7 @@ export function createReader(
       // Without partial responses, which is SST's default, Lambda deletes the whole batch although
       // the handler reported failed messages. Those events would be lost.
       batch: {
-        size: limits.batchSize,
+        size: batchSize,
         window: `${limits.batchWindowSeconds} seconds`,
         partialResponses: true,
       },

@@ -38,9 +38,24 @@ export const producerPermission = (queue: Target): Permission => sqs(["SendMessa
 
 /** For the consumer and for subscribers. */
 export const readerPermissions = (queue: Target, tables: readonly Target[]): Permission[] => [
-  ...tables.map((table) =>
-    dynamodb(["PutItem", "UpdateItem", "DeleteItem", "ConditionCheckItem"], table),
-  ),
+  // Not one statement per table: a role's inline policies may have only 10,240 characters.
+  ...(tables.length === 0
+    ? []
+    : [
+        dynamodb(
+          [
+            "GetItem",
+            "BatchGetItem",
+            "Query",
+            "PutItem",
+            "UpdateItem",
+            "DeleteItem",
+            "ConditionCheckItem",
+          ],
+          ...tables,
+        ),
+        dynamodb(["Query"], ...tables.map(indexesOf)),
+      ]),
   sqs(["ReceiveMessage", "DeleteMessage", "GetQueueAttributes"], queue),
 ];
 
@@ -51,7 +66,8 @@ export const consumerPermissions = (own: Resources): Permission[] => [
   sns(["Publish", "GetTopicAttributes"], own.topic),
 ];
 
-export const subscriberPermissions = (inbox: Target, ops: Target): Permission[] => [
+export const subscriberPermissions = (inbox: Target, ops: Target, events: Target): Permission[] => [
+  producerPermission(events),
   dynamodb(["PutItem", "UpdateItem"], inbox),
   // A subscriber reports its failures there. It cannot change audit rows or flags.
   {

@@ -1,8 +1,8 @@
 import { daysToSeconds, limits } from "@todoke/core/base/limits";
 import { ownTables, subscriberInbox, type Table } from "@todoke/core/dynamodb/tables";
-import { createAlarms } from "./alarms.ts";
+import { type Alarms, createAlarms } from "./alarms.ts";
 import type { TodokeArgs, TodokeDashboardArgs, TodokeSubscriberArgs } from "./args.ts";
-import { checkArgs, checkQueue } from "./checks.ts";
+import { checkArgs, checkDelivery, checkQueue } from "./checks.ts";
 import { createReader, lambda, linksOf, ownHandler, ownPage, type Reader } from "./functions.ts";
 import {
   apiPermissions,
@@ -43,7 +43,8 @@ export type { TodokeArgs, TodokeDashboardArgs, TodokeSubscriberArgs };
  *
  * #### Send events
  *
- * Link the component, and send messages to `Resource.Invoices.queue`.
+ * Link the component, and call `send` from `todoke/send`. Any SQS client can also send messages to
+ * `Resource.Invoices.queue`.
  *
  * ```ts title="sst.config.ts"
  * new sst.aws.Function("Shop", { handler: "src/shop.handler", link: [invoices] });
@@ -86,6 +87,8 @@ export class Todoke extends $util.ComponentResource {
 
   /** Part of a receipt's key in Postgres. It has no stage, so it also fits a copied database. */
   private readonly component: string;
+  /** Undefined without `onCall`. */
+  private readonly alarms: Alarms | undefined;
 
   constructor(name: string, args: TodokeArgs, opts?: $util.ComponentResourceOptions) {
     checkArgs(name, args);
@@ -140,7 +143,8 @@ export class Todoke extends $util.ComponentResource {
       sweeper,
       api,
     };
-    if (!Array.isArray(onCall) || onCall.length > 0) createAlarms(name, this, onCall);
+    const hasOnCall = !Array.isArray(onCall) || onCall.length > 0;
+    this.alarms = hasOnCall ? createAlarms(name, this, onCall) : undefined;
     this.registerOutputs({ _hint: this.url });
 
     function createQueue(): sst.aws.Queue {
@@ -192,6 +196,8 @@ export class Todoke extends $util.ComponentResource {
           variables: { ...variables, TODOKE_COMPONENT: component },
           permissions: consumerPermissions(resources),
           maximumConcurrency: args.maximumConcurrency,
+          timeoutSeconds: limits.consumerTimeoutSeconds,
+          batchSize: limits.batchSize,
         },
         child,
       );
@@ -276,7 +282,7 @@ export class Todoke extends $util.ComponentResource {
    * Other kinds of subscribers use `topic`.
    *
    * @param name The name of the subscriber.
-   * @param args The function, its tables and its concurrency.
+   * @param args The function, its tables, its timeout and its retries.
    *
    * @example
    *
@@ -284,10 +290,9 @@ export class Todoke extends $util.ComponentResource {
    * invoices.subscribe("Mail", { handler: "src/mail.handler" });
    * ```
    */
-  subscribe(
-    name: string,
-    { tables = [], maximumConcurrency, ...subscriber }: TodokeSubscriberArgs,
-  ): sst.aws.Function {
+  subscribe(name: string, args: TodokeSubscriberArgs): sst.aws.Function {
+    const { tables = [], maximumConcurrency, timeout, maxAttempts, ...subscriber } = args;
+    const delivery = checkDelivery(name, args);
     const child = { parent: this };
     const { ops, undelivered, sweeper, api } = this.nodes;
     // Not a child of this component, so that SST declares it in `Resource`.
@@ -299,9 +304,8 @@ export class Todoke extends $util.ComponentResource {
       `${name}Queue`,
       {
         fifo: this.topic.nodes.topic.fifoTopic.apply((fifo = false) => fifo),
-        visibilityTimeout: `${limits.visibilitySeconds} seconds`,
-        // About half a day of retries.
-        dlq: { queue: undelivered.arn, retry: 200 },
+        visibilityTimeout: `${delivery.visibilitySeconds} seconds`,
+        dlq: { queue: undelivered.arn, retry: delivery.maxAttempts },
         // The dashboard reads the subscriber's name and inbox from the tags.
         transform: {
           queue: {
@@ -349,18 +353,22 @@ export class Todoke extends $util.ComponentResource {
       [`${name}Inbox`]: { name: inbox.name },
       TodokeOps: { name: ops.name },
     });
-    return createReader(
+    const reader = createReader(
       name,
       {
         queue,
         reader: subscriber,
         tables,
-        variables: { ...links, TODOKE_COMPONENT: this.component },
-        permissions: subscriberPermissions(inbox, ops),
+        variables: { ...links, TODOKE_COMPONENT: this.component, TODOKE_QUEUE_URL: this.queue.url },
+        permissions: subscriberPermissions(inbox, ops, this.queue),
         maximumConcurrency,
+        timeoutSeconds: delivery.timeoutSeconds,
+        batchSize: delivery.batchSize,
       },
       child,
-    ).function;
+    );
+    this.alarms?.watchSubscriber(name, reader.function);
+    return reader.function;
   }
 }
 

@@ -11,6 +11,7 @@ export const app = {
     import type { ConsumerOptions, EventDefinition, NotificationContent, WriteInput } from "todoke";
     import { transaction } from "todoke/drizzle";
     import { guardPool } from "todoke/kysely";
+    import { send } from "todoke/send";
     import { Todoke, type TodokeArgs, type TodokeDashboardArgs } from "todoke/sst";
     import { createSubscriber, notificationEvent } from "todoke/subscriber";
     import { tryConsumer, tryEvent } from "todoke/test";
@@ -62,6 +63,14 @@ export const app = {
     import "sst";
     declare module "sst" {
       interface Resource extends Record<"Billing" | "FeesInbox" | "PointsInbox" | "StatisticsInbox", { name: string }> {
+        Shop: { name: string };
+        Bus: { name: string };
+        ShippingInbox: { name: string };
+        ModerationInbox: { name: string };
+        CarrierUrl: { value: string };
+        MailerUrl: { value: string };
+        ModelUrl: { value: string };
+        EventBridgeUrl: { value: string };
         Database: Record<"host" | "username" | "password" | "database", string> & { port: number };
       }
     }

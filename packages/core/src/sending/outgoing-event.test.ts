@@ -1,0 +1,82 @@
+import { expect, test } from "vitest";
+import * as z from "zod";
+import { defineEvent } from "../definition/event.ts";
+import { type SendOptions, toOutgoingEvents } from "./outgoing-event.ts";
+import type { Send } from "./send.ts";
+
+const notify = () => ({});
+const paid = defineEvent({
+  type: "paid",
+  schema: z.object({ id: z.union([z.string(), z.bigint()]), at: z.date().optional() }),
+  eventId: ({ id }) => id,
+  notify,
+});
+const listed = defineEvent({
+  type: "listed",
+  schema: z.array(z.number()),
+  eventId: (_, { id, attributes }) => id ?? attributes.delivery,
+  notify,
+});
+
+test("a bigint keeps its digits, and characters that SQS refuses are escaped", () => {
+  expect(toOutgoingEvents(paid, { id: 9_007_199_254_740_993n, note: "\uffff" })).toMatchObject([
+    {
+      eventId: "9007199254740993",
+      body: '{"type":"paid","data":{"id":9007199254740993,"note":"\\uffff"}}',
+    },
+  ]);
+});
+
+test("the id can come from the envelope or an attribute, also for a payload that is an array", () => {
+  const envelope = ([first]: number[]) => ({ id: `L-${first}` });
+  expect(toOutgoingEvents(listed, [[1], [2, 3]], { envelope })).toMatchObject([
+    { eventId: "L-1", payload: [1] },
+    { eventId: "L-2", payload: [2, 3] },
+  ]);
+  expect(toOutgoingEvents(listed, [[1]], { attributes: { delivery: "D-1" } })).toMatchObject([
+    { eventId: "D-1" },
+  ]);
+  expect(() => toOutgoingEvents(listed, [[1]])).toThrow(/pass the option envelope/);
+});
+
+test("a group that SQS would refuse becomes its hash", () => {
+  const groups = toOutgoingEvents(paid, [{ id: "A-1" }, { id: "注文 1" }]).map(
+    ({ group }) => group,
+  );
+  expect(groups).toEqual(["A-1", expect.stringMatching(/^[\da-f]{64}$/)]);
+});
+
+const valid = { id: "A" };
+const eleven = Object.fromEntries([..."abcdefghijk"].map((name) => [name, "1"]));
+
+test.each<[RegExp, unknown, SendOptions?]>([
+  [/index 1 of paid is refused.*fails the schema: id/, [valid, { id: 1 }]],
+  [/As JSON, it fails the schema: at/, { id: "A", at: new Date() }],
+  [/is a Set/, { id: "A", tags: new Set([1]) }],
+  [/is undefined/, undefined],
+  [/control character/, { id: "A\n" }],
+  [/surrogate/i, { id: "A", note: "\ud800" }],
+  [/at most 1 MiB/, { id: "A", note: "あ".repeat(350_000) }],
+  [/same event id and other content/, [valid, valid, { id: "A", note: "other" }]],
+  [/another event/, valid, { attributes: { event_type: "refunded" } }],
+  [/another event/, valid, { envelope: { Records: [{}] } }],
+  [/without type and data/, valid, { envelope: { data: {} } }],
+  [/attribute "a b"/, valid, { attributes: { "a b": "1" } }],
+  [/attribute "empty"/, valid, { attributes: { empty: "" } }],
+  [/11 attributes/, valid, { attributes: eleven }],
+  [/group must be/, valid, { group: "" }],
+])("refuses with %s", (why, payloads, options) => {
+  expect(() => toOutgoingEvents(paid, payloads, options)).toThrow(why);
+});
+
+test("the compiler checks the payload", () => {
+  const send: Send = async () => {};
+  void send(paid, [valid], { group: ({ id }) => String(id) });
+  void send(listed, [[1]]);
+  // @ts-expect-error: a wrong field
+  void send(paid, { id: 1 });
+  // @ts-expect-error: a missing field
+  void send(paid, {});
+  // @ts-expect-error: this would be two payloads
+  void send(listed, [1, 2]);
+});

@@ -1,0 +1,176 @@
+import { errorText } from "../base/errors.ts";
+import { isJsonObject } from "../base/json.ts";
+import { limits } from "../base/limits.ts";
+import { printable, textFault } from "../base/text.ts";
+import type { EventType } from "../definition/event.ts";
+import { eventIdFault, toEventId } from "../definition/event-id.ts";
+import { toJsonText } from "../diagnostics/opaque.ts";
+import { messageBytes, type QueueMessage } from "../messages/attributes.ts";
+import { fingerprint, sha256Hex, withoutTracing } from "../messages/fingerprint.ts";
+import { unwrap } from "../messages/message.ts";
+
+/** One value for all payloads of a call, or a function that returns it for each. */
+type PerPayload<Payload, Value> = Value | ((payload: Payload) => Value);
+
+export interface SendOptions<Payload = unknown> {
+  /** Fields of the message body beside `type` and `data`. Its `id` becomes `message.id`. */
+  readonly envelope?: PerPayload<Payload, Readonly<Record<string, unknown>>>;
+  /** The message attributes, at most ten. */
+  readonly attributes?: PerPayload<Payload, Readonly<Record<string, string>>>;
+  /**
+   * The message group on a FIFO queue. Events of one group keep their order. A standard queue
+   * ignores it.
+   *
+   * @default the event id, so that no event waits for another
+   */
+  readonly group?: PerPayload<Payload, string>;
+  /** The name of a linked component. Needed only to choose between several. */
+  readonly to?: string;
+}
+
+/** An event that the consumer's schema accepts, as an SQS message. */
+export interface OutgoingEvent extends QueueMessage {
+  readonly eventId: string;
+  readonly eventType: string;
+  /** After JSON, as the schema gets it. */
+  readonly payload: unknown;
+  readonly group: string;
+}
+
+/** A payload would become a dead letter, or SQS would refuse it. No event of the call was sent. */
+export class SendRefused extends Error {
+  override readonly name = "SendRefused";
+}
+
+/**
+ * Builds the message of each payload, and reads it as the consumer will.
+ *
+ * @param payloads an array is always several payloads
+ * @throws SendRefused
+ */
+export function toOutgoingEvents<Payload>(
+  definition: EventType<string, unknown, Payload>,
+  payloads: unknown,
+  options: SendOptions<Payload> = {},
+): OutgoingEvent[] {
+  if (typeof definition?.read !== "function") {
+    throw new SendRefused("The first argument of send() must be a result of defineEvent()");
+  }
+  const all: readonly Payload[] = Array.isArray(payloads) ? payloads : [payloads];
+  const contentById = new Map<string, string>();
+  return Array.from(all, (payload, index) => {
+    try {
+      const { content, ...event } = toOutgoingEvent(definition, payload, options);
+      if ((contentById.get(event.eventId) ?? content) !== content) {
+        throw new SendRefused("An earlier payload has the same event id and other content");
+      }
+      contentById.set(event.eventId, content);
+      return event;
+    } catch (error) {
+      const which = Array.isArray(payloads) ? `The payload at index ${index}` : "The payload";
+      const why = error instanceof SendRefused ? error.message : errorText(error);
+      throw new SendRefused(
+        `${which} of ${definition.type} is refused, so nothing was sent. ${why}`,
+        {
+          cause: error,
+        },
+      );
+    }
+  });
+}
+
+function toOutgoingEvent<Payload>(
+  definition: EventType,
+  data: Payload,
+  options: SendOptions<Payload>,
+): OutgoingEvent & { readonly content: string } {
+  const { envelope = {}, attributes = {}, group } = options;
+  const message = toMessage(
+    definition.type,
+    data,
+    typeof envelope === "function" ? envelope(data) : envelope,
+    typeof attributes === "function" ? attributes(data) : attributes,
+  );
+  const received = {
+    messageId: "",
+    eventSourceARN: "",
+    attributes: { ApproximateReceiveCount: "1" },
+  };
+  const unwrapped = unwrap({ ...message, ...received });
+  const [event, other] = unwrapped.kind === "events" ? unwrapped.events : [];
+  if (event?.message.type !== definition.type || event.payloadField !== "data" || other) {
+    throw new SendRefused(
+      "With this envelope or these attributes, it would arrive as another event",
+    );
+  }
+  const read = definition.read(event.payload, event.message);
+  if (read.kind === "invalid")
+    throw new SendRefused(`As JSON, it fails the schema: ${read.detail}`);
+  const eventId = toEventId(read.eventId);
+  const idFault = eventIdFault(eventId);
+  if (idFault !== undefined) {
+    throw new SendRefused(
+      `${idFault}. If eventId() reads the message, pass the option envelope or attributes`,
+    );
+  }
+  const content = fingerprint(
+    definition.hasIdentity ? read.identity() : withoutTracing(read.identity()),
+  );
+  if (content.kind === "fault") throw new SendRefused(content.detail);
+  return {
+    ...message,
+    eventId,
+    eventType: definition.type,
+    payload: event.payload,
+    group: toGroup(typeof group === "function" ? group(data) : (group ?? eventId)),
+    content: content.sha256,
+  };
+}
+
+function toMessage(
+  type: string,
+  data: unknown,
+  envelope: object,
+  attributes: Readonly<Record<string, string>>,
+): QueueMessage {
+  const json = toJsonText(data, "the payload");
+  if (json === undefined) throw new SendRefused("It is undefined or a function");
+  // Only CloudEvents can have a payload that is not an object.
+  const cloudEvents = !json.startsWith("{") && { specversion: "1.0" };
+  if (!isJsonObject(envelope) || "type" in envelope || "data" in envelope) {
+    throw new SendRefused("The envelope must be an object without type and data");
+  }
+  const body = toJsonText({ ...cloudEvents, ...envelope, type, data }, "the envelope")
+    // `JSON.stringify` does not escape these two characters, and SQS refuses them.
+    .replaceAll("\ufffe", "\\ufffe")
+    .replaceAll("\uffff", "\\uffff");
+  const message = { body, messageAttributes: toAttributes(attributes) };
+  const bytes = messageBytes(message);
+  if (bytes <= limits.queueMessageBytes) return message;
+  throw new SendRefused(`Its message is ${bytes} bytes. SQS accepts at most 1 MiB`);
+}
+
+/** https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/sqs-message-metadata.html */
+const ATTRIBUTE_NAME = /^(?!aws\.|amazon\.)(?=.{1,256}$)[\w-]+(\.[\w-]+)*$/i;
+const MAX_ATTRIBUTES = 10;
+
+function toAttributes(attributes: Readonly<Record<string, string>>) {
+  const entries = Object.entries(attributes).map(([name, stringValue]) => {
+    const isValue = typeof stringValue === "string" && stringValue && !textFault(stringValue);
+    if (isValue && ATTRIBUTE_NAME.test(name))
+      return [name, { dataType: "String", stringValue }] as const;
+    throw new SendRefused(
+      `SQS refuses the attribute "${printable(name, 50)}". Use a name of letters, digits, - and _, and a text that is not empty`,
+    );
+  });
+  if (entries.length <= MAX_ATTRIBUTES) return Object.fromEntries(entries);
+  throw new SendRefused(`It has ${entries.length} attributes. SQS accepts ${MAX_ATTRIBUTES}`);
+}
+
+/** SQS accepts up to 128 ASCII characters without spaces. The hash of any other text groups alike. */
+function toGroup(group: unknown): string {
+  if (typeof group !== "string" || group === "") {
+    throw new SendRefused("Its group must be a text that is not empty");
+  }
+  return /^[!-~]{1,128}$/.test(group) ? group : sha256Hex(group);
+}

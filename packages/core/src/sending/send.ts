@@ -1,0 +1,106 @@
+import { randomUUID } from "node:crypto";
+import type { SQSClient } from "@aws-sdk/client-sqs";
+import { backoffMilliseconds, type Random, type Sleep, type TimeLeft } from "../base/time.ts";
+import type { EventType } from "../definition/event.ts";
+import { sendToQueue } from "../messages/queue.ts";
+import type { OutgoingEvent, SendOptions } from "./outgoing-event.ts";
+
+/** An array is always several payloads, so a payload that is an array must be in another. */
+type Payloads<Payload> = Exclude<Payload, readonly unknown[]> | readonly Payload[];
+
+/**
+ * Sends one event, or several of one type, to the component's queue. It first checks every payload
+ * as the consumer will: as JSON, with the definition's schema and `eventId`.
+ *
+ * @throws SendRefused if a payload is invalid. Nothing was sent.
+ * @throws SendFailed if SQS did not accept some events. Sending all of them again is safe.
+ */
+export type Send = <Payload>(
+  definition: EventType<string, unknown, Payload>,
+  payloads: NoInfer<Payloads<Payload>>,
+  options?: NoInfer<SendOptions<Payload>>,
+) => Promise<void>;
+
+export interface UnsentEvent {
+  /** Of its payload in the call, from 0. */
+  readonly index: number;
+  readonly eventId: string;
+  readonly error: string;
+}
+
+/** SQS did not acknowledge some events, also after retries. It has accepted the others. */
+export class SendFailed extends Error {
+  override readonly name = "SendFailed";
+  readonly unsent: readonly UnsentEvent[];
+
+  constructor(unsent: readonly UnsentEvent[], total: number) {
+    const ids = unsent.slice(0, 5).map(({ eventId }) => eventId);
+    const more = unsent.length > ids.length ? ` and ${unsent.length - ids.length} more` : "";
+    super(
+      `${unsent.length} of ${total} events were not sent: ${ids.join(", ")}${more}. ${unsent[0]?.error}`,
+    );
+    this.unsent = unsent;
+  }
+}
+
+export interface Sender {
+  readonly sqs: SQSClient;
+  readonly queueUrl: string;
+  readonly sleep: Sleep;
+  readonly random: Random;
+}
+
+/** The SDK also retries a failed request, but never a failed entry. */
+const ATTEMPTS = 3;
+const RETRY = { baseMilliseconds: 200, capMilliseconds: 1_000 };
+
+/**
+ * Sends the events in batches, and retries those that SQS did not acknowledge. On a FIFO queue, no
+ * event is sent before the earlier ones of its group were accepted.
+ *
+ * @throws SendFailed
+ */
+export async function sendEvents(
+  events: readonly OutgoingEvent[],
+  timeLeft: TimeLeft,
+  { sqs, queueUrl, sleep, random }: Sender,
+): Promise<void> {
+  const fifo = queueUrl.endsWith(".fifo");
+  const messages = events.map((event, index) => ({
+    ...event,
+    index,
+    groupId: fifo ? event.group : undefined,
+    // Not the event id: SQS would drop other content under that id, which must become a dead
+    // letter. This id drops only the retries below. The consumer skips all other copies.
+    deduplicationId: randomUUID(),
+    failures: 0,
+    error: "An earlier event of its group was not sent",
+  }));
+  const groups = [...Map.groupBy(messages, ({ groupId, index }) => groupId ?? index).values()];
+  // One event per group: in one request, SQS can refuse an entry and accept the next.
+  const nextOfEachGroup = () =>
+    groups.flatMap((group) =>
+      group[0] && group[0].failures < ATTEMPTS ? { group, message: group[0] } : [],
+    );
+  for (let round = nextOfEachGroup(); round.length > 0; round = nextOfEachGroup()) {
+    const failures = round.reduce((most, { message }) => Math.max(most, message.failures), 0);
+    if (failures > 0) await sleep(backoffMilliseconds(RETRY, failures, random));
+    const outcomes = await sendToQueue(
+      sqs,
+      queueUrl,
+      round.map(({ message }) => message),
+      timeLeft,
+    );
+    for (const [index, { group, message }] of round.entries()) {
+      const outcome = outcomes[index];
+      if (outcome?.kind === "sent") group.shift();
+      else Object.assign(message, { failures: message.failures + 1, error: outcome?.error });
+    }
+  }
+  const unsent = groups.flat().map(({ index, eventId, error }) => ({ index, eventId, error }));
+  if (unsent.length === 0) return;
+  throw new SendFailed(
+    unsent.toSorted((a, b) => a.index - b.index),
+    events.length,
+  );
+}

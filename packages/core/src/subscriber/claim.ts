@@ -1,0 +1,98 @@
+// The item of one notification in a subscriber's inbox: first a claim, then the receipt.
+import {
+  ConditionalCheckFailedException,
+  type DynamoDBClient,
+  UpdateItemCommand,
+} from "@aws-sdk/client-dynamodb";
+import { abortBefore, type Clock, type Random, type TimeLeft } from "../base/time.ts";
+import { toWrite, type Write } from "../definition/write.ts";
+
+export interface Inbox {
+  readonly dynamodb: DynamoDBClient;
+  /** The partition key is `event_id`. */
+  readonly tableName: string;
+  readonly clock: Clock;
+  readonly random: Random;
+}
+
+/** The right to handle one notification. Each of its writes fails if another delivery took over. */
+export interface Claim {
+  readonly kind: "claimed";
+  /** The item, for messages to an operator. */
+  readonly place: string;
+  /** What an earlier delivery has stored. */
+  readonly remembered: string | undefined;
+  /** For the transaction of `once`. */
+  readonly receipt: Write;
+  writeReceipt(): Promise<unknown>;
+  store(remembered: string): Promise<unknown>;
+  /** Lets the next delivery start at once. */
+  release(remembered?: string): Promise<unknown>;
+}
+
+/**
+ * Claims a notification until Lambda would end this invocation.
+ *
+ * @throws DynamoDB's error
+ */
+export async function claimNotification(
+  key: string,
+  timeLeft: TimeLeft,
+  { dynamodb, tableName, clock, random }: Inbox,
+): Promise<Claim | { readonly kind: "done" } | { readonly kind: "claimed-elsewhere" }> {
+  const claim = random().toString(36).slice(2);
+  const now = clock();
+  const change = (UpdateExpression: string, values: object, more: object = {}) =>
+    toWrite({
+      TableName: tableName,
+      Key: { event_id: key },
+      UpdateExpression,
+      ConditionExpression: "claim = :claim",
+      ExpressionAttributeValues: { ":claim": claim, ...values },
+      ...more,
+    });
+  const update = ({ item: { Update } }: Write, ReturnValues?: "ALL_NEW") =>
+    dynamodb.send(
+      new UpdateItemCommand({ TableName: tableName, Key: {}, ...Update, ReturnValues }),
+      {
+        abortSignal: abortBefore(timeLeft, 500),
+      },
+    );
+
+  // A put would erase what is remembered. The item must have no TTL, because a kept event can be
+  // republished at any time, and claims of version 0.1 have one.
+  const take = change(
+    "SET claim = :claim, claimed_until = :until REMOVE #ttl",
+    { ":until": now + timeLeft(), ":now": now },
+    {
+      ConditionExpression: "attribute_not_exists(event_id) OR claimed_until < :now",
+      ExpressionAttributeNames: { "#ttl": "ttl" },
+    },
+  );
+  let remembered: string | undefined;
+  try {
+    remembered = (await update(take, "ALL_NEW")).Attributes?.remembered?.S;
+  } catch (error) {
+    if (!(error instanceof ConditionalCheckFailedException)) throw error;
+    return error.Item?.done_at ? { kind: "done" } : { kind: "claimed-elsewhere" };
+  }
+
+  // Without `claimed_until`, the condition of every later claim fails.
+  const receipt = change("SET done_at = :now REMOVE claim, claimed_until, remembered", {
+    ":now": now,
+  });
+  return {
+    kind: "claimed",
+    place: `the item "${key}" in the table ${tableName}`,
+    remembered,
+    receipt,
+    writeReceipt: () => update(receipt),
+    store: (text) => update(change("SET remembered = :text", { ":text": text })),
+    release: (text) =>
+      update(
+        text === undefined
+          ? change("SET claimed_until = :none", { ":none": 0 })
+          : change("SET claimed_until = :none, remembered = :text", { ":none": 0, ":text": text }),
+      ),
+  };
+}

@@ -1,0 +1,82 @@
+// How SQS and Lambda deliver to one subscriber. The component and the local system both use this.
+import { daysToSeconds, limits } from "../base/limits.ts";
+
+/** What an app has chosen. */
+export interface DeliveryOptions {
+  readonly timeoutSeconds?: number | undefined;
+  readonly maxAttempts?: number | undefined;
+}
+
+export interface Delivery {
+  readonly timeoutSeconds: number;
+  readonly visibilitySeconds: number;
+  readonly batchSize: number;
+  /** Receives before SQS moves a message to the undelivered queue. */
+  readonly maxAttempts: number;
+}
+
+/** About half a day of retries with the default timeout. */
+const DEFAULT_ATTEMPTS = 200;
+
+/** `once` starts no transaction in the last three seconds, or the last seven with Postgres. */
+const MIN_TIMEOUT_SECONDS = 10;
+/** Lambda's maximum. */
+const MAX_TIMEOUT_SECONDS = 15 * 60;
+
+/** A moved message keeps its age. The last day is for the sweeper, which stores it as a row. */
+const MAX_RETRY_SECONDS = daysToSeconds(limits.queueRetentionDays - 1);
+
+export function deliveryOf({ timeoutSeconds, maxAttempts }: DeliveryOptions): Delivery {
+  const seconds = timeoutSeconds ?? limits.consumerTimeoutSeconds;
+  return {
+    timeoutSeconds: seconds,
+    // The same rule as for `limits.visibilitySeconds`.
+    visibilitySeconds: 6 * seconds + 20,
+    // A batch shares one timeout, and the notifications of a FIFO group run one after another.
+    batchSize: timeoutSeconds === undefined ? limits.batchSize : 1,
+    maxAttempts: maxAttempts ?? DEFAULT_ATTEMPTS,
+  };
+}
+
+/**
+ * Checks the arguments of `subscribe`. They are unknown, because SST runs a configuration without
+ * checking its types.
+ *
+ * @returns the options, or an error message
+ */
+export function readDeliveryOptions(args: {
+  readonly timeout?: unknown;
+  readonly maxAttempts?: unknown;
+}): DeliveryOptions | string {
+  const { timeout, maxAttempts } = args;
+  const timeoutSeconds = timeout === undefined ? undefined : toSeconds(timeout);
+  if (
+    timeoutSeconds !== undefined &&
+    !isWholeBetween(timeoutSeconds, MIN_TIMEOUT_SECONDS, MAX_TIMEOUT_SECONDS)
+  ) {
+    return `timeout is ${show(timeout)}. Use a text from "10 seconds" to "15 minutes", in whole seconds.`;
+  }
+  if (maxAttempts !== undefined && !isWholeBetween(maxAttempts, 1, limits.maxReceives)) {
+    return `maxAttempts is ${show(maxAttempts)}. Use a whole number from 1 to ${limits.maxReceives}.`;
+  }
+  const options = { timeoutSeconds, maxAttempts };
+  const delivery = deliveryOf(options);
+  const most = Math.floor(MAX_RETRY_SECONDS / delivery.visibilitySeconds);
+  if (delivery.maxAttempts <= most) return options;
+  return `with this timeout, attempts are ${delivery.visibilitySeconds} seconds apart. SQS deletes a message after ${limits.queueRetentionDays} days, so it could be lost before it is stored as undelivered. Set maxAttempts to ${most} or less.`;
+}
+
+/** @returns NaN if it is not a duration */
+function toSeconds(timeout: unknown): number {
+  const [, count, unit] =
+    (typeof timeout === "string" && /^([\d.]+) (second|minute)s?$/.exec(timeout)) || [];
+  return Number(count) * (unit === "minute" ? 60 : 1);
+}
+
+const isWholeBetween = (value: unknown, min: number, max: number): value is number =>
+  typeof value === "number" && Number.isInteger(value) && value >= min && value <= max;
+
+function show(value: unknown): string {
+  if (typeof value === "string") return `"${value}"`;
+  return typeof value === "number" ? String(value) : "not a plain value";
+}

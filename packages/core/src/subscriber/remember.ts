@@ -1,0 +1,122 @@
+import { ConditionalCheckFailedException } from "@aws-sdk/client-dynamodb";
+import { errorText } from "../base/errors.ts";
+import { limits } from "../base/limits.ts";
+import { printable, utf8Bytes } from "../base/text.ts";
+import { backoffMilliseconds, type Random, type Sleep, type TimeLeft } from "../base/time.ts";
+import { opaqueKind } from "../diagnostics/opaque.ts";
+import type { Claim } from "./claim.ts";
+
+/** A value after a round trip through JSON: a date becomes a string, and methods are left out. */
+export type JsonCopy<Value> = unknown extends Value
+  ? Value
+  : Value extends { toJSON(): infer Json }
+    ? Json
+    : Value extends bigint | symbol | Method | ReadonlyMap<unknown, unknown> | ReadonlySet<unknown>
+      ? never
+      : Value extends readonly unknown[]
+        ? { [Index in keyof Value]: NullIfUndefined<JsonCopy<Value[Index]>> }
+        : Value extends object
+          ? { [Name in keyof Value as DataName<Name, Value[Name]>]: JsonCopy<Value[Name]> }
+          : Value;
+
+type Method = (...args: never[]) => unknown;
+type NullIfUndefined<Value> = unknown extends Value
+  ? Value
+  : Value extends undefined
+    ? null
+    : Value;
+type DataName<Name, Value> = unknown extends Value ? Name : [Value] extends [Method] ? never : Name;
+
+export type Remember = <Result>(call: () => Result) => Promise<JsonCopy<Awaited<Result>>>;
+
+/** The call has succeeded, but DynamoDB has not stored its result. The handler must not go on. */
+export class ResultNotStored extends Error {
+  override readonly name = "ResultNotStored";
+}
+
+/** The call has succeeded, but its result can never be stored. It is not made again. */
+export class ResultRefused extends Error {
+  override readonly name = "ResultRefused";
+}
+
+/** An item can have 400 KB. The rest is for its key and the claim. */
+const MAX_RESULT_BYTES = 390 * 1_024;
+
+/** More than usual, because a lost result is paid for again. */
+const STORE_ATTEMPTS = 5;
+const RETRY = { baseMilliseconds: 100, capMilliseconds: 1_000 };
+
+/** The `remember` of one delivery. */
+export function createMemory(
+  claim: Claim,
+  timeLeft: TimeLeft,
+  { sleep, random }: { readonly sleep: Sleep; readonly random: Random },
+) {
+  let wasCalled = false;
+  let unstored: string | undefined;
+
+  async function store(text: string): Promise<void> {
+    unstored = text;
+    for (let attempt = 1; ; attempt += 1) {
+      try {
+        await claim.store(text);
+        unstored = undefined;
+        return;
+      } catch (error) {
+        if (error instanceof ConditionalCheckFailedException) {
+          throw new ResultNotStored("remember() stored nothing: another delivery took over");
+        }
+        if (attempt === STORE_ATTEMPTS || timeLeft() < limits.stopStartingMilliseconds) {
+          throw new ResultNotStored(`remember() could not store its result. ${errorText(error)}`);
+        }
+        await sleep(backoffMilliseconds(RETRY, attempt, random));
+      }
+    }
+  }
+
+  const remember: Remember = async (call) => {
+    if (typeof call !== "function") {
+      throw new TypeError(
+        "remember() got no function. Pass a function that makes the call, or each delivery makes it",
+      );
+    }
+    // It would get the result of the first call.
+    if (wasCalled) {
+      throw new TypeError(
+        "remember() was called twice. It stores one result: give the second call a subscriber of its own",
+      );
+    }
+    wasCalled = true;
+    const text = claim.remembered ?? encode(await call());
+    if (claim.remembered === undefined) await store(text);
+    // The first run also gets the copy, so that it behaves like a retry.
+    const { value, fault } = JSON.parse(text);
+    if (fault === undefined) return value;
+    throw new ResultRefused(
+      `The call of remember() was made, but its result ${fault}. It is not made again. Finish the work by hand and discard the notification. Or fix the code, then remove the attribute remembered from ${claim.place}: that repeats the call`,
+    );
+  };
+
+  return {
+    remember,
+    /** A result that DynamoDB has not acknowledged. Releasing the claim is its last chance. */
+    unstored: () => unstored,
+  };
+}
+
+/** @returns the JSON of `{ value }`, which can also hold undefined, or of `{ fault }` */
+function encode(value: unknown): string {
+  let fault: string;
+  try {
+    const text = JSON.stringify({ value }, (_, one: unknown) => {
+      const kind = opaqueKind(one);
+      if (kind !== undefined) throw new TypeError(`It holds ${kind}`);
+      return one;
+    });
+    if (utf8Bytes(text) <= MAX_RESULT_BYTES) return text;
+    fault = `is ${utf8Bytes(text)} bytes, over ${MAX_RESULT_BYTES}`;
+  } catch (error) {
+    fault = `is not JSON (${printable(errorText(error), 80)})`;
+  }
+  return JSON.stringify({ fault });
+}

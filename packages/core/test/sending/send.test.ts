@@ -1,0 +1,92 @@
+import { ReceiveMessageCommand } from "@aws-sdk/client-sqs";
+import { defineEvent } from "@todoke/core";
+import { toOutgoingEvents } from "@todoke/core/sending/outgoing-event";
+import { sendEvents } from "@todoke/core/sending/send";
+import { createClients } from "@todoke/local/base/clients";
+import { startMessaging } from "@todoke/local/engines/messaging";
+import { createFaults } from "@todoke/local/faults/faults";
+import { startGateway } from "@todoke/local/faults/gateway";
+import { expect, onTestFinished, test } from "vitest";
+import * as z from "zod";
+
+const named = defineEvent({
+  type: "named",
+  schema: z.object({ id: z.string() }),
+  eventId: ({ id }) => id,
+  notify: () => ({}),
+});
+
+async function startQueue(fifo: boolean) {
+  const messaging = await startMessaging({ fifo, visibilitySeconds: 60, maxReceives: 5 });
+  const { address, events } = messaging;
+  const gateway = await startGateway({
+    engines: { dynamodb: address, sqs: address, sns: address },
+  });
+  const faults = createFaults({ random: Math.random });
+  gateway.onCall(faults.listener);
+  const { sqs, destroy } = createClients(gateway.endpointFor("test"), 1);
+  onTestFinished(async () => {
+    destroy();
+    await gateway.stop();
+    await messaging.stop();
+  });
+  const sender = { sqs, queueUrl: events.url, sleep: async () => {}, random: Math.random };
+  return {
+    faults,
+    requests: () => gateway.counts().SendMessageBatch,
+    count: () => messaging.inspect(events).ready,
+    /** The first letter of an id is its group. */
+    send(ids: readonly string[], note = "") {
+      const payloads = ids.map((id) => ({ id, note }));
+      const outgoing = toOutgoingEvents(named, payloads, { group: ({ id }) => id.charAt(0) });
+      return sendEvents(outgoing, () => 30_000, sender);
+    },
+    refuse(id: string, times = Infinity) {
+      const entries = ({ message }: { message: string }) => message.includes(`"${id}"`);
+      faults.add({ times, fault: { kind: "fail-entries", entries } });
+    },
+    async received(): Promise<string[]> {
+      const receive = new ReceiveMessageCommand({ QueueUrl: events.url, MaxNumberOfMessages: 10 });
+      const { Messages = [] } = await sqs.send(receive);
+      return Messages.map(({ Body = "" }) => JSON.parse(Body).data.id);
+    },
+  };
+}
+
+test("events go in batches of ten, and only a failed entry is sent again", async () => {
+  const queue = await startQueue(false);
+  queue.refuse("a7", 2);
+  await queue.send(Array.from({ length: 25 }, (_, index) => `a${index}`));
+  expect([queue.count(), queue.requests()]).toEqual([25, 5]);
+});
+
+test("the error names the events that were not sent", async () => {
+  const queue = await startQueue(false);
+  queue.refuse("a2");
+  await expect(queue.send(["a1", "a2", "a3"])).rejects.toMatchObject({
+    name: "SendFailed",
+    message: expect.stringMatching(/^1 of 3 events were not sent: a2\. \w+/),
+    unsent: [{ index: 1, eventId: "a2" }],
+  });
+  expect((await queue.received()).sort()).toEqual(["a1", "a3"]);
+});
+
+test("on FIFO no event overtakes a failed one of its group, and other groups go on", async () => {
+  const queue = await startQueue(true);
+  queue.refuse("a4", 1);
+  queue.refuse("b1");
+  const last = ["a3", "a4", "a5", "a6"];
+  await expect(queue.send(["a1", "b1", "a2", "b2", ...last])).rejects.toMatchObject({
+    unsent: [{ eventId: "b1" }, { eventId: "b2", error: expect.stringContaining("earlier event") }],
+  });
+  expect(await queue.received()).toEqual(["a1", "a2", ...last]);
+});
+
+test("on FIFO a retry after a lost answer is dropped, and other content with the same id is not", async () => {
+  const queue = await startQueue(true);
+  queue.faults.add({ times: 1, fault: { kind: "drop-response" } });
+  await queue.send(["a1"]);
+  expect(queue.count()).toBe(1);
+  await queue.send(["a1"], "other");
+  expect(queue.count()).toBe(2);
+});

@@ -1,0 +1,28 @@
+import { SendRefused } from "@todoke/core/sending/outgoing-event";
+
+/** The `type` of the component's link. Inside another component, SST puts the parent's before it. */
+export const COMPONENT_TYPE = "todoke.index.Todoke";
+
+/**
+ * Finds the event queue of a linked component.
+ *
+ * @param links SST's `Resource`
+ * @param to the component's name. Without it, exactly one must be linked.
+ * @throws SendRefused
+ */
+export function linkedQueueUrl(links: object, to: string | undefined): string {
+  const components = Object.entries(links).filter(([, link]) =>
+    String(link?.type).endsWith(COMPONENT_TYPE),
+  );
+  const [chosen, other] = components.filter(([name]) => to === undefined || name === to);
+  if (chosen && !other) return chosen[1].queue;
+  const names = components.map(([name]) => name).join(", ");
+  if (chosen) {
+    throw new SendRefused(`Several components are linked: ${names}. Name one in the option to`);
+  }
+  throw new SendRefused(
+    to === undefined
+      ? "No Todoke component is linked to this function. Add it to the function's link. In a subscriber, use the send of the handler's second argument"
+      : `The component ${to} is not linked to this function. Add it to the function's link. Linked components: ${names || "none"}`,
+  );
+}

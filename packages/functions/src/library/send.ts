@@ -1,0 +1,33 @@
+import { sleep, type TimeLeft } from "@todoke/core/base/time";
+import { type OutgoingEvent, toOutgoingEvents } from "@todoke/core/sending/outgoing-event";
+import { type Send, sendEvents } from "@todoke/core/sending/send";
+import { Resource } from "sst";
+import { linkedQueueUrl } from "./linked-queue.ts";
+
+/**
+ * Sends one event, or several of one type, to the component that this function links. It first
+ * checks every payload as the consumer will: as JSON, with the definition's schema and `eventId`.
+ *
+ * @throws SendRefused if a payload is invalid, or no component is linked. Nothing was sent.
+ * @throws SendFailed if SQS did not accept some events. Sending all of them again is safe.
+ * @example
+ * await send(invoicePaid, { invoiceId: "I-1", customerId: "C-7", yen: 500 });
+ */
+export const send: Send = async (definition, payloads, options) => {
+  const events = toOutgoingEvents(definition, payloads, options);
+  // The caller's deadline is unknown. Each request still has its own timeout.
+  await sendToComponent(events, () => Number.POSITIVE_INFINITY, options?.to);
+};
+
+/** @param defaultQueueUrl gets the events if `to` names no component */
+export async function sendToComponent(
+  events: readonly OutgoingEvent[],
+  timeLeft: TimeLeft,
+  to: string | undefined,
+  defaultQueueUrl?: string,
+): Promise<void> {
+  const queueUrl = (to === undefined && defaultQueueUrl) || linkedQueueUrl(Resource, to);
+  // Loaded here: a subscriber that sends nothing never needs the SQS client.
+  const { sqs } = await import("./sqs.ts");
+  await sendEvents(events, timeLeft, { sqs, queueUrl, sleep, random: Math.random });
+}

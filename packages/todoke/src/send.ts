@@ -1,0 +1,4 @@
+// For functions that link the component and send events to it.
+export { type SendOptions, SendRefused } from "@todoke/core/sending/outgoing-event";
+export { type Send, SendFailed, type UnsentEvent } from "@todoke/core/sending/send";
+export { send } from "@todoke/functions/send";

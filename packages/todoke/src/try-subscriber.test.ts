@@ -1,0 +1,69 @@
+import { expect, test, vi } from "vitest";
+import * as z from "zod";
+import { defineEvent, type NotificationHandlers } from "./index.ts";
+import { createSubscriber, type NotificationHandler } from "./subscriber.ts";
+import { trySubscriber } from "./try-subscriber.ts";
+
+const bought = defineEvent({
+  type: "label.bought",
+  schema: z.object({ label: z.string() }),
+  eventId: ({ label }) => label,
+  notify: (body) => ({ body }),
+});
+const notification = { eventId: "O-1", eventType: "label.bought", body: { label: "L-1" } };
+const tables = { Labels: { fields: { id: "string" }, primaryIndex: { hashKey: "id" } } } as const;
+const put = (Item: Record<string, unknown>) => ({ Put: { TableName: "Labels", Item } });
+
+test("returns rows, sent events and the error of each failed delivery", async () => {
+  const buy = vi.fn(async () => "L-2");
+  const handler = createSubscriber<[typeof bought]>({
+    name: "shipping",
+    inbox: "ShippingInbox",
+    on: {
+      "label.bought": async ({ body }, { remember, send, once }) => {
+        await send(bought, { label: await remember(buy) });
+        await once([put({ id: body.event_id, label: body.label })]);
+      },
+    },
+  });
+  const options = { tables, rows: [put({ id: "old" })], deliveries: 4, sendFailures: 2 };
+  expect(await trySubscriber(handler, notification, options)).toEqual({
+    outcome: "skipped",
+    errors: Array(2).fill(expect.stringMatching(/^SendFailed: 1 of 1 events were not sent: L-2/)),
+    rows: [{ id: "O-1", label: "L-1" }, { id: "old" }],
+    sent: [{ eventId: "L-2", eventType: "label.bought", payload: { label: "L-2" } }],
+    warnings: [],
+  });
+  expect(buy).toHaveBeenCalledTimes(1);
+});
+
+test("takes the options of a subscriber", async () => {
+  const result = await trySubscriber(
+    { name: "mail", on: ({ body }) => Promise.reject(new Error(`no stamp for ${body}`)) },
+    { ...notification, body: "a text" },
+  );
+  expect(result).toMatchObject({
+    outcome: "failed",
+    errors: [expect.stringMatching(/for a text/)],
+  });
+});
+
+test("refuses a test that would run nothing", async () => {
+  const options = { name: "mail", on: {} };
+  await expect(trySubscriber(options, notification)).rejects.toThrow(
+    /no handler for "label.bought"/,
+  );
+  await expect(trySubscriber(options, notification, { deliveries: 0 })).rejects.toThrow(RangeError);
+  const wrapped = async () => ({ batchItemFailures: [] });
+  await expect(trySubscriber(wrapped, notification)).rejects.toThrow(/without a wrapper/);
+});
+
+test("handlers and contexts that know only once() still compile", async () => {
+  const one: NotificationHandler = (_, { once }) => once([]);
+  const on: NotificationHandlers<[typeof bought]> = {
+    "label.bought": async ({ body }) => body.label,
+  };
+  createSubscriber({ name: "one", inbox: "Inbox", on: one });
+  createSubscriber({ name: "byType", inbox: "Inbox", on });
+  await one({ ...notification, subject: undefined }, { idempotencyKey: "", once: async () => {} });
+});

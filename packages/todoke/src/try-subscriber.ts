@@ -1,0 +1,166 @@
+import { randomUUID } from "node:crypto";
+import { isJsonObject, parseStructure, stringifyJson } from "@todoke/core/base/json";
+import { limits } from "@todoke/core/base/limits";
+import { sleep } from "@todoke/core/base/time";
+import type { WriteInput } from "@todoke/core/definition/business-write";
+import type { EventType } from "@todoke/core/definition/event";
+import { toWrite } from "@todoke/core/definition/write";
+import { createWarnings } from "@todoke/core/diagnostics/warnings";
+import type { Tables } from "@todoke/core/dynamodb/tables";
+import { createRecorder } from "@todoke/core/recording/record";
+import { withSql } from "@todoke/core/recording/sql";
+import { SendFailed } from "@todoke/core/sending/send";
+import {
+  handleNotification,
+  type ReceivedNotification,
+  type Subscriber,
+} from "@todoke/core/subscriber/subscriber";
+import {
+  type createSubscriber,
+  handlerOf,
+  optionsOfHandlers,
+  type SubscriberOptions,
+} from "@todoke/functions/create-subscriber";
+import { INBOX, type Row, startTestTables, type TestTables } from "./test-tables.ts";
+
+export interface TestNotification {
+  readonly eventId: string;
+  readonly eventType: string;
+  readonly subject?: string | undefined;
+  /** What `notify()` returned. An object gets `event_id` and `event_type`, as on the topic. */
+  readonly body: unknown;
+}
+
+export interface TrySubscriberOptions {
+  /** Rows that exist beforehand, as writes: `[Balance.put({ … })]`. */
+  readonly rows?: readonly WriteInput[];
+  /** Table declarations by name. @default each table gets the key of the first write to it */
+  readonly tables?: Tables;
+  /** How often the notification is delivered, one after another. @default 1 */
+  readonly deliveries?: number;
+  /** SQS refuses every `send` during this many deliveries, from the first on. @default 0 */
+  readonly sendFailures?: number;
+}
+
+export interface SentEvent {
+  readonly eventId: string;
+  readonly eventType: string;
+  /** After JSON, as the consumer's schema gets it. */
+  readonly payload: unknown;
+}
+
+export interface SubscriberTrial {
+  /** Of the last delivery. After `failed`, SQS would deliver again. */
+  readonly outcome: "done" | "skipped" | "failed";
+  /** One for each delivery that failed. */
+  readonly errors: readonly string[];
+  /** All DynamoDB rows afterwards, in the order of `once()`. Untouched given rows come last. */
+  readonly rows: readonly Row[];
+  /** The events of `send`, in order. An event that a retry sent again is there twice. */
+  readonly sent: readonly SentEvent[];
+  /** About code that is suspicious but may be intended. They are also printed. */
+  readonly warnings: readonly string[];
+}
+
+/**
+ * Delivers a notification to a subscriber, with its real claim, `remember` and transaction. Each call
+ * has its own in-memory DynamoDB, and `send` only collects events. The handler's own calls, such as
+ * `fetch` or its own AWS clients, are not replaced.
+ *
+ * @param subscriber the result of `createSubscriber`, or its options
+ * @throws TypeError if the subscriber has no handler for the notification's type
+ */
+export async function trySubscriber<Events extends readonly EventType[]>(
+  subscriber:
+    | ReturnType<typeof createSubscriber>
+    | (Pick<SubscriberOptions<Events>, "name" | "on"> & { readonly inbox?: string }),
+  notification: TestNotification,
+  options: TrySubscriberOptions = {},
+): Promise<SubscriberTrial> {
+  const { deliveries = 1, sendFailures = 0 } = options;
+  checkCount("deliveries", deliveries, 1);
+  checkCount("sendFailures", sendFailures, 0);
+  const given = typeof subscriber === "function" ? optionsOfHandlers.get(subscriber) : subscriber;
+  if (given === undefined) {
+    throw new TypeError("Pass the result of createSubscriber without a wrapper, or its options.");
+  }
+  const handler = handlerOf(given.on, notification.eventType);
+  if (handler === undefined) {
+    throw new TypeError(`The subscriber has no handler for "${notification.eventType}" in on.`);
+  }
+  const errors: string[] = [];
+  const sent: SentEvent[] = [];
+  const warnings: string[] = [];
+  const warn = createWarnings((warning) => {
+    warnings.push(warning);
+    process.stderr.write(`Todoke warning: ${warning}\n`);
+  });
+  const tables = await startTestTables(options.tables ?? {});
+  try {
+    await tables.seed(options.rows ?? []);
+    const inbox = await createInbox(tables);
+    let outcome: SubscriberTrial["outcome"] = "failed";
+    for (let delivery = 1; delivery <= deliveries; delivery += 1) {
+      const sendEvents: Subscriber["sendEvents"] = async (events) => {
+        if (delivery <= sendFailures && events.length > 0) {
+          const error = "The option sendFailures made SQS refuse";
+          const unsent = events.map(({ eventId }, index) => ({ index, eventId, error }));
+          throw new SendFailed(unsent, events.length);
+        }
+        for (const { eventId, eventType, payload } of events)
+          sent.push({ eventId, eventType, payload });
+      };
+      // A test has its own timeout, so this time never runs out.
+      const timeLeft = () => limits.consumerTimeoutSeconds * 1_000;
+      const result = await handleNotification(asReceived(notification), handler, timeLeft, {
+        ...inbox,
+        name: given.name,
+        warn,
+        sendEvents,
+      });
+      outcome = result.kind === "given-back" ? "failed" : result.kind;
+      if (result.kind === "given-back") errors.push(result.error);
+      if (result.kind === "done" && result.warning) warn(result.warning);
+    }
+    return { outcome, errors, rows: await tables.rows(), sent, warnings };
+  } finally {
+    await tables.stop();
+  }
+}
+
+function checkCount(name: string, count: number, min: number): void {
+  if (Number.isInteger(count) && count >= min) return;
+  throw new RangeError(`${name} is ${count}. Pass an integer of ${min} or more.`);
+}
+
+async function createInbox({ dynamodb, tableKeys, prepareFor }: TestTables) {
+  await prepareFor([toWrite({ TableName: INBOX, Item: { event_id: "" } }, ["event_id"])]);
+  const inbox = {
+    dynamodb,
+    tableName: INBOX,
+    tableKeys,
+    clock: Date.now,
+    sleep,
+    random: Math.random,
+  };
+  // Receipts in Postgres outlive this call. A new name keeps calls independent.
+  const sql = { ...inbox, component: `trySubscriber/${randomUUID()}`, claimed: true };
+  const { record } = withSql(createRecorder(inbox), sql);
+  const recorder: Subscriber["recorder"] = {
+    async record(groups, timeLeft) {
+      await prepareFor(groups.flat().flatMap(({ writes }) => writes));
+      return record(groups, timeLeft);
+    },
+  };
+  return { ...inbox, recorder };
+}
+
+/** Each delivery gets its own copy, because a handler can change the body. */
+function asReceived({ eventId, eventType, subject, body }: TestNotification): ReceivedNotification {
+  const names = { event_id: eventId, event_type: eventType };
+  const text =
+    typeof body === "string"
+      ? body
+      : stringifyJson(isJsonObject(body) ? { ...body, ...names } : body);
+  return { eventId, eventType, subject, body: parseStructure(text) ?? text };
+}
