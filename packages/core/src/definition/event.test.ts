@@ -57,6 +57,16 @@ test("a notification's body is typed as it is after JSON", () => {
   expectTypeOf<Body["lines"]>().toEqualTypeOf<{ id: string; pieces: number }[]>();
 });
 
+test("a notification of type any does not count as no notification", () => {
+  const untyped = defineEvent({
+    type: "t",
+    schema: z.object({}),
+    eventId: () => "e",
+    notify: () => JSON.parse("{}"),
+  });
+  expectTypeOf<NonNullable<typeof untyped.body>>().not.toBeNever();
+});
+
 test("write() and notify() do not see each other's changes, and dates stay dates", () => {
   const seen: unknown[] = [];
   const change = (payload: { tags: string[]; at: Date }) => {

@@ -18,9 +18,14 @@ type BodyOf<Content extends NotificationContent> = Content["body"] extends strin
   : Sent<Content["body"]> & { readonly event_id: string; readonly event_type: string };
 
 /** It includes null if the event may have no notification. */
-type OptionalBodyOf<Content extends NotificationContent | null> = [Content] extends [null]
-  ? null
-  : BodyOf<NonNullable<Content>> | (Content & null);
+type OptionalBodyOf<Content extends NotificationContent | null> =
+  IsAny<Content> extends true
+    ? BodyOf<NonNullable<Content>>
+    : [Content] extends [null]
+      ? null
+      : BodyOf<NonNullable<Content>> | (Content & null);
+
+type IsAny<Value> = 0 extends 1 & Value ? true : false;
 
 /** A value after a round trip through JSON: a date becomes a string. */
 type Sent<Value> = Value extends { toJSON(): infer Text }
