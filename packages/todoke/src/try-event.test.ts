@@ -1,6 +1,6 @@
-import { check, defineEvent, unlessSuperseded } from "@todoke/core";
+import { check, defineEvent, type EventType, NotYet, unlessSuperseded } from "@todoke/core";
 import { Entity } from "electrodb";
-import { describe, expect, test, vi } from "vitest";
+import { describe, expect, expectTypeOf, test, vi } from "vitest";
 import * as z from "zod";
 import { type TryEventOptions, tryEvent } from "./try-event.ts";
 
@@ -167,5 +167,54 @@ describe("tryEvent", { timeout: 60_000 }, () => {
     ],
   ])("rejects for %s: %s", async (_, reason, payload, options) => {
     await expect(tryEvent(booked, payload, options)).rejects.toMatchObject({ reason });
+  });
+});
+
+describe("tryEvent with load", { timeout: 60_000 }, () => {
+  const moved = defineEvent({
+    type: "moved",
+    schema: z.object({ id: z.string(), guest: z.string() }),
+    eventId: ({ id }) => id,
+    async load({ guest }, { get }) {
+      if (guest === "nobody") throw new Error("down");
+      const row = await get(Seat, seat);
+      if (!row) throw new NotYet("No seat");
+      return row.guest;
+    },
+    write: ({ guest }) => [Seat.patch(seat).set({ guest })],
+    notify: ({ guest }, { loaded }) =>
+      loaded === guest ? null : { body: `${loaded} to ${guest}` },
+  });
+  const rows = [Seat.put({ ...seat, guest: "Ito" })];
+
+  test("it reads the given rows and those of earlier events, and a duplicate has the first notification", async () => {
+    const options = { rows, before: [{ id: "1", guest: "Sato" }], deliveries: 2 };
+    expect(await tryEvent(moved, { id: "2", guest: "Abe" }, options)).toMatchObject({
+      outcome: "duplicate",
+      rows: [{ guest: "Abe" }],
+      notification: { body: "Sato to Abe" },
+    });
+  });
+
+  test("no notification is null, and only then can the type be null", async () => {
+    const { outcome, notification } = await tryEvent(moved, { id: "1", guest: "Ito" }, { rows });
+    expect([outcome, notification]).toEqual(["recorded", null]);
+    expectTypeOf(notification).toBeNullable();
+    expectTypeOf<
+      Awaited<ReturnType<typeof tryEvent<typeof booked>>>["notification"]
+    >().not.toBeNullable();
+    expectTypeOf<
+      Awaited<ReturnType<typeof tryEvent<EventType>>>["notification"]
+    >().not.toBeNullable();
+  });
+
+  test("NotYet is refused at once, and a failing load() throws its error", async () => {
+    await expect(tryEvent(moved, { id: "1", guest: "Ito" })).rejects.toMatchObject({
+      reason: "not_yet",
+      detail: expect.stringContaining("No seat"),
+    });
+    await expect(tryEvent(moved, { id: "1", guest: "nobody" })).rejects.toThrow(
+      /would retry .* down/,
+    );
   });
 });
