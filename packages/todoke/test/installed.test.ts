@@ -62,7 +62,7 @@ describe("without AWS", () => {
       const orgId = atlas.getRolesOrgId({});
       const url = $interpolate\`https://\${bucket.domain}/\${accountId}\`.apply((it) => it.trim());
       ${example}
-      const link = [new sst.Secret("Greeting", process.env.NOT_SET), bucket];
+      const link = [new sst.Secret("Greeting", process.env.NOT_SET), bucket, invoices];
       const environment = { STOCK: stock.name, BUCKET: bucket.name.apply((it) => it.trim()) };
       invoices.subscribe("Stock", { handler: "src/stock.handle", tables: [stock, billing], link, environment });
       new stripe.Product("Tea", { name: (await aws.ssm.getParameter({})).value });
@@ -82,6 +82,7 @@ describe("without AWS", () => {
         on: ({ eventId }, { once }) => {
           if (Resource.Greeting.value !== "hello") throw new Error("not linked");
           if (Resource.Uploads.name !== "Uploads") throw new Error("not linked");
+          if (!Resource.Invoices.queue.startsWith("http://127.0.0.1:")) throw new Error("not linked");
           if ("ProcessedEvents" in Resource) throw new Error("linked here, but not on AWS");
           const Item = { id: eventId, kind: "reserved" };
           return once([{ params: () => ({ TableName: process.env.STOCK, Item }) }]);
@@ -105,6 +106,10 @@ describe("without AWS", () => {
       `${component} { consumer: "src/consumer.handler", tables: [new sst.aws.Dynamo("Ops", {})] });`,
       /cannot be called Ops, because/,
     ],
+    [
+      `${component} { consumer: "src/consumer.handler" }).subscribe("Slow", { timeout: "1 hour" });`,
+      /Slow: timeout is "1 hour"/,
+    ],
   ])("explains a configuration that cannot run: %s", async (config, sentence) => {
     write("sst.config.ts", configuration(config));
     const { stderr } = await shell("node_modules/.bin/todoke start");
@@ -123,9 +128,11 @@ describe("the example and two more components, deployed", () => {
     aws = await openAccount(app);
     const config = `
       ${example.replace("tables: [billing],", "tables: [billing], retentionDays: 7,")}
-      invoices.subscribe("Mail", { handler: "src/mail.handler" });
+      const mail = { handler: "src/mail.handler", tables: [billing] };
+      invoices.subscribe("Mail", { ...mail, timeout: "2 minutes", maxAttempts: 70 });
       const others = { consumer: "src/consumer.handler", tables: [billing], dashboard: false };
-      new Todoke("Shops", { ...others, onCall: ["night@example.com"] });
+      new Todoke("Shops", { ...others, onCall: ["night@example.com"] })
+        .subscribe("Audit", mail);
       const transform = { function: { description: "Pays back" } };
       new Todoke("Refunds", {
         ...{ ...others, consumer: { handler: "src/consumer.handler", transform }, fifo: true },
@@ -135,6 +142,7 @@ describe("the example and two more components, deployed", () => {
         () => new Todoke("NoTable", { ...others, tables: ["Invoices"] as never }),
         () => new Todoke("NoDays", { ...others, retentionDays: 0.5 }),
         () => new Todoke("Shops", others),
+        () => invoices.subscribe("TooLong", { ...mail, timeout: "15 minutes", maxAttempts: 300 }),
       ].map((make) => {
         try {
           make();
@@ -148,7 +156,16 @@ describe("the example and two more components, deployed", () => {
       "src/mail.ts",
       `import { createSubscriber } from "todoke/subscriber";
       import { Resource } from "sst";
-      export const handler = createSubscriber({ name: "mail", inbox: Resource.MailInbox.name, on: async () => {} });`,
+      import { Invoice, invoicePaid } from "./events";
+      export const handler = createSubscriber({
+        name: "mail",
+        inbox: Resource.MailInbox.name,
+        on: async ({ eventId: invoiceId }, { remember, send }) => {
+          if (invoiceId !== "I-1") return;
+          const { data } = await remember(() => Invoice.get({ invoiceId }).go());
+          await send(invoicePaid, { invoiceId, customerId: "C-7", yen: data.yen });
+        },
+      });`,
     );
     write(
       "src/consumer.ts",
@@ -277,6 +294,8 @@ describe("the example and two more components, deployed", () => {
     aheadMilliseconds = 2 * 3_600_000;
     await deployed.invoke("InvoicesSweeperHandler", {});
     for (const call of [
+      "Mail: dynamodb:GetItem",
+      "Mail: sqs:SendMessage",
       "Api: lambda:UpdateEventSourceMapping",
       "Api: lambda:InvokeFunction",
       "Api: dynamodb:Scan",
@@ -296,6 +315,24 @@ describe("the example and two more components, deployed", () => {
       "utf8",
     );
     expect(bundle.match(/\P{ASCII}.{0,20}/gu)).toBeNull();
+  });
+
+  test("a subscriber's timeout sets its visibility timeout and batch size", () => {
+    const { resources } = deployment;
+    const settingsOf = (name: string) => {
+      const queue = find(resources, "sqs/queue:Queue", `${name}QueueQueue`);
+      const mapping = ofType(resources, "lambda/eventSourceMapping:EventSourceMapping").find(
+        ({ inputs }) => inputs.eventSourceArn === queue.outputs.arn,
+      );
+      return [
+        find(resources, "lambda/function:Function", `${name}Function`).inputs.timeout,
+        queue.inputs.visibilityTimeoutSeconds,
+        mapping?.inputs.batchSize,
+        JSON.parse(queue.inputs.redrivePolicy).maxReceiveCount,
+      ];
+    };
+    expect(settingsOf("Mail")).toEqual([120, 740, 1, 70]);
+    expect(settingsOf("Audit")).toEqual([30, 200, 10, 200]);
   });
 
   test("two components each have their own tables", () => {
@@ -324,7 +361,7 @@ describe("the example and two more components, deployed", () => {
     const sections = [...runbook.matchAll(/^### (\w+)$/gm)].map(([, name = ""]) => name);
     expect(alarms.map(({ inputs }) => inputs.name).sort()).toEqual(
       // This component has no API.
-      sections
+      [...sections, "ChainStopped-Audit"]
         .filter((name) => name !== "ApiErrors")
         .map((name) => `shop-production-Shops-${name}`)
         .sort(),
@@ -338,6 +375,7 @@ describe("the example and two more components, deployed", () => {
       "NoTable: tables[0] is not a table.",
       "NoDays: retentionDays is 0.5.",
       "Component name Shops is not unique.",
+      "TooLong: with this timeout, attempts are 5420 seconds apart.",
     ]) {
       expect(deployment.said).toContain(sentence);
     }
