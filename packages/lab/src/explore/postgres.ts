@@ -6,6 +6,7 @@ import {
   findSqlError,
   sqlFailure,
 } from "@todoke/postgres/failure";
+import type { Notifications } from "@todoke/postgres/notifications";
 import type { Receipt } from "@todoke/postgres/receipts";
 import type { Payment } from "../domain.ts";
 
@@ -18,12 +19,17 @@ export interface Transaction {
   readonly until: number;
   readonly receipts: Receipt[];
   readonly payments: Payment[];
+  /** Its changes to `todoke_notifications`, by event id. Undefined deletes the row. */
+  readonly notifications: Map<string, string | undefined>;
 }
 
 type Sql =
   | { readonly verb: "insert receipt"; readonly receipt: Receipt }
   | { readonly verb: "insert payment"; readonly payment: Payment }
-  | { readonly verb: "commit" | "rollback" };
+  | { readonly verb: "insert notification"; readonly eventId: string; readonly text: string }
+  | { readonly verb: "select notification"; readonly eventId: string }
+  | { readonly verb: "delete notifications"; readonly eventIds: readonly string[] }
+  | { readonly verb: "select old notifications" | "commit" | "rollback" };
 
 export class Statement {
   readonly transaction: Transaction;
@@ -38,35 +44,60 @@ export class Statement {
 export const sqlError = (code: string, message: string): Error =>
   Object.assign(new Error(message), { code, severity: "ERROR" });
 
+const OLD_MILLISECONDS = 3_600_000;
+
 /** A Postgres server with transactions and row locks. Every wait for a lock times out. */
 export class Postgres {
   readonly #receipts = new Map<string, Receipt>();
+  readonly #notifications = new Map<string, { readonly text: string; readonly at: number }>();
   readonly #locks = new Map<string, Transaction>();
 
-  /** @returns the statement's receipt, if it already exists */
-  execute({ transaction, sql }: Statement, now: number): Receipt | undefined {
+  /** @returns what the statement selects. For a receipt, that is the one that already exists. */
+  execute({ transaction, sql }: Statement, now: number): unknown {
     const lock = (row: string) => {
       const holder = this.#locks.get(row) ?? transaction;
       if (holder !== transaction && holder.until > now) throw sqlError("55P03", "lock timeout");
       this.#locks.set(row, transaction);
     };
-    if (sql.verb === "insert receipt") {
-      const stored = this.#receipts.get(sql.receipt.eventId);
-      if (stored) return stored;
-      lock(`receipt ${sql.receipt.eventId}`);
-      transaction.receipts.push(sql.receipt);
-    } else if (sql.verb === "insert payment") {
-      if (sql.payment.account === CLOSED_ACCOUNT) throw sqlError("23514", "the account is closed");
-      lock(`account ${sql.payment.account}`);
-      transaction.payments.push(sql.payment);
-    } else this.#end(transaction, sql.verb === "commit");
-    return undefined;
+    switch (sql.verb) {
+      case "insert receipt":
+        if (this.#receipts.has(sql.receipt.eventId)) return this.#receipts.get(sql.receipt.eventId);
+        lock(`receipt ${sql.receipt.eventId}`);
+        return void transaction.receipts.push(sql.receipt);
+      case "insert payment":
+        if (sql.payment.account === CLOSED_ACCOUNT)
+          throw sqlError("23514", "the account is closed");
+        lock(`account ${sql.payment.account}`);
+        return void transaction.payments.push(sql.payment);
+      case "insert notification":
+        return void transaction.notifications.set(sql.eventId, sql.text);
+      case "select notification":
+        return this.#notifications.get(sql.eventId)?.text;
+      case "select old notifications":
+        return [...this.#notifications].flatMap(([id, { at }]) =>
+          at < now - OLD_MILLISECONDS ? id : [],
+        );
+      case "delete notifications":
+        for (const eventId of sql.eventIds) transaction.notifications.set(eventId, undefined);
+        return undefined;
+      case "commit":
+        this.#commit(transaction, now);
+        return this.#unlock(transaction);
+      case "rollback":
+        return this.#unlock(transaction);
+    }
   }
 
-  #end(transaction: Transaction, isCommit: boolean): void {
+  #commit({ receipts, notifications }: Transaction, now: number): void {
+    for (const receipt of receipts) this.#receipts.set(receipt.eventId, receipt);
+    for (const [eventId, text] of notifications) {
+      if (text === undefined) this.#notifications.delete(eventId);
+      else this.#notifications.set(eventId, { text, at: now });
+    }
+  }
+
+  #unlock(transaction: Transaction): void {
     for (const [row, holder] of this.#locks) if (holder === transaction) this.#locks.delete(row);
-    if (isCommit)
-      for (const receipt of transaction.receipts) this.#receipts.set(receipt.eventId, receipt);
   }
 }
 
@@ -80,17 +111,27 @@ export const simulatedDatabase = (
 ): Database => ({
   async transact({ receipt, milliseconds }, work) {
     const deadline = clock() + milliseconds;
-    const transaction = { until: deadline + 1_000, receipts: [], payments: [] };
-    const send = (sql: Sql) => call(new Statement(transaction, sql), deadline - clock());
+    const transaction = {
+      until: deadline + 1_000,
+      receipts: [],
+      payments: [],
+      notifications: new Map(),
+    };
+    // Each caller names what `Postgres.execute` answers to its statement.
+    const send = <Answer = void>(sql: Sql) =>
+      call(new Statement(transaction, sql), deadline - clock()) as Promise<Answer>;
     const tx: Tx = (payment) => send({ verb: "insert payment", payment });
+    const notifications: Notifications = {
+      read: (eventId) => send({ verb: "select notification", eventId }),
+      save: (eventId, text) => send({ verb: "insert notification", eventId, text }),
+      takeOld: () => send({ verb: "select old notifications" }),
+      delete: (eventIds) => send({ verb: "delete notifications", eventIds }),
+    };
     try {
-      // The answer comes from `Postgres.execute`.
       const existing =
-        receipt && ((await send({ verb: "insert receipt", receipt })) as Receipt | undefined);
-      await work(existing, async (writeRows) => {
-        // The lab pairs this database only with functions that take a `Tx`.
-        await writeRows(tx as never);
-      });
+        receipt && (await send<Receipt | undefined>({ verb: "insert receipt", receipt }));
+      // The lab pairs this database only with functions that take a `Tx`.
+      await work(existing, async (writeRows) => writeRows(tx as never), notifications);
       await send({ verb: "commit" });
       return undefined;
     } catch (error) {
