@@ -1,10 +1,13 @@
 import { setTimeout as wait } from "node:timers/promises";
 import { limits } from "@todoke/core/base/limits";
+import { printable } from "@todoke/core/base/text";
+import { deliveryOf } from "@todoke/core/subscriber/delivery";
 import type { App, Message } from "../base/app.ts";
 import { UsageError } from "../base/usage-error.ts";
 import type { Queue } from "../engines/messaging.ts";
 import { isConsumer } from "../lambda/functions.ts";
 import {
+  countUndelivered,
   keepLedger,
   type Ledger,
   readDeadLetters,
@@ -15,7 +18,7 @@ import { sendMessages, toMessage, withCopies } from "../system/producer.ts";
 import type { System } from "../system/system.ts";
 import type { Flags } from "./flags.ts";
 import { readInput } from "./input.ts";
-import type { Summary } from "./summary.ts";
+import { counted, type Summary } from "./summary.ts";
 import { type Progress, print } from "./terminal.ts";
 
 const DEMO_MESSAGES = 100;
@@ -58,6 +61,7 @@ export async function runOnce(
   progress: Progress,
 ): Promise<Summary> {
   const { messaging } = system;
+  const undeliveredBefore = await countUndelivered(system);
   const started = performance.now();
   const ledger = keepLedger(system);
 
@@ -79,71 +83,142 @@ export async function runOnce(
     await wait(50);
   }
   outage.remove();
-  await waitForConsumer(system, ledger, progress);
+  const watch = { system, ledger, progress, stalled: stallTimer() };
+  await waitForConsumer(watch);
   system.faults.clear();
-  if (await redriveEnded(system, progress)) await waitForConsumer(system, ledger, progress);
-
-  await waitForSweeper(system, progress);
-  await waitForSubscribers(system, ledger, progress);
+  await redriveEnded(system, progress);
+  await waitUntilQuiet(watch);
   const seconds = Math.round((performance.now() - started) / 10) / 100;
   return {
     sent: all.length,
     ...(await ledger.close()),
+    undelivered: (await countUndelivered(system)) - undeliveredBefore,
     crashes: system.killed,
     awsCalls: system.gateway.counts(isConsumer),
     seconds,
   };
 }
 
-async function waitForConsumer(system: System, ledger: Ledger, progress: Progress): Promise<void> {
-  const isStalled = stallDetector(20_000);
+interface Watch {
+  readonly system: System;
+  readonly ledger: Ledger;
+  readonly progress: Progress;
+  readonly stalled: ReturnType<typeof stallTimer>;
+}
+
+const CONSUMER_STALL_SECONDS = 20;
+const SUBSCRIBER_STALL_SECONDS = 30;
+/** Longer than a redelivery takes locally. */
+const CLAIM_RETRY_MILLISECONDS = 5_000;
+
+/** Counts the messages in every queue at one instant. `state` changes with any progress. */
+function readQueues({ system, ledger }: Watch) {
+  const { events, notifications, subscriberQueues } = system.messaging;
+  const queued = messagesIn(system, events);
+  const subscribers = Object.entries({ "of the local system": notifications, ...subscriberQueues })
+    .map(([name, queue]) => ({ name, left: messagesIn(system, queue) }))
+    .filter(({ left }) => left > 0);
+  // A message with many events makes progress long before it leaves the queue.
+  const state = JSON.stringify([queued, subscribers, system.killed, ledger.finished]);
+  return { queued, subscribers, state, isConsuming: queued + system.consumer.underWay > 0 };
+}
+
+/** Also ends without progress: what the events wait for may be a dead letter that needs a redrive. */
+async function waitForConsumer(watch: Watch): Promise<void> {
   for (;;) {
-    const left = messagesIn(system, system.messaging.events);
-    if (left === 0 && system.consumer.underWay === 0) return;
-    // A message with many events makes progress long before it leaves the queue.
-    if (isStalled(`${left} ${system.killed} ${ledger.recorded}`)) {
-      throw new Stuck(`The consumer keeps retrying ${left} messages. ${lastError(system, ledger)}`);
-    }
-    const killed = system.killed > 0 ? `, ${system.killed} processes killed` : "";
-    progress(`${left} messages in the queue${killed}`);
+    const { queued, state, isConsuming } = readQueues(watch);
+    if (!isConsuming || watch.stalled(state, true).seconds > CONSUMER_STALL_SECONDS) return;
+    watch.progress(describeQueue(queued, watch));
     await wait(50);
   }
 }
 
-/** Gives up after three leases without progress. The summary then reports the pending events. */
-async function waitForSweeper(system: System, progress: Progress): Promise<void> {
-  const isStalled = stallDetector(3 * limits.sweepLeaseSeconds * 1_000);
+/**
+ * Waits for the consumer, the sweeper and the subscribers together, because each makes work for the
+ * next: a subscriber sends events, and a queued event may wait for one of those.
+ *
+ * It gives up only when none of them can be expected to make progress. If only pending events are
+ * left then, the summary reports them.
+ */
+async function waitUntilQuiet(watch: Watch): Promise<void> {
+  const { system, ledger, progress } = watch;
   for (;;) {
-    const pending = [...(await waitingEvents(system)).values()].filter((one) => one === "pending");
-    if (pending.length === 0 || isStalled(String(pending.length))) return;
-    progress(
-      `${pending.length} events wait for the sweeper, due ${limits.sweepGraceSeconds} s after they were recorded`,
-    );
-    await wait(500);
+    const before = readQueues(watch);
+    const waiting = [...(await waitingEvents(system)).values()];
+    const pending = waiting.filter((one) => one === "pending").length;
+    const { queued, subscribers, state, isConsuming } = readQueues(watch);
+    const [first] = subscribers;
+    // An event that was recorded during the scan may be pending although the scan missed it.
+    if (!isConsuming && pending === 0 && !first && state === before.state) return;
+
+    const isBusy =
+      subscribers.some(({ name }) => system.subscribers[name]?.underWay) ||
+      performance.now() - ledger.claimSeenAt < CLAIM_RETRY_MILLISECONDS;
+    const { seconds, idleSeconds } = watch.stalled(state + (pending || ""), isBusy);
+    // The claim of a killed subscriber lasts for its timeout, and the next attempt as long again.
+    const isSlow = ({ name }: { name: string }) =>
+      idleSeconds < SUBSCRIBER_STALL_SECONDS &&
+      seconds < SUBSCRIBER_STALL_SECONDS + 2 * timeoutOf(name, system);
+    const sweeps = pending > 0 && seconds < 3 * limits.sweepLeaseSeconds;
+    if (seconds > CONSUMER_STALL_SECONDS && !sweeps && !subscribers.some(isSlow)) {
+      const problems = [
+        ...(isConsuming ? explainRetries(queued, watch) : []),
+        ...subscribers.map(
+          ({ name, left }) =>
+            `The subscriber ${name} keeps retrying ${counted(left, "notification")}. ${lastError("subscriber", watch)}`,
+        ),
+      ];
+      if (problems.length > 0) throw new Stuck(problems.join("\n"));
+      return;
+    }
+
+    if (first) progress(`${first.left} notifications wait for the subscriber ${first.name}`);
+    else if (pending > 0) {
+      progress(
+        `${pending} events wait for the sweeper, due ${limits.sweepGraceSeconds} s after they were recorded`,
+      );
+    } else progress(describeQueue(queued, watch));
+    await wait(pending > 0 ? 500 : 50);
   }
 }
 
-async function waitForSubscribers(
-  system: System,
-  ledger: Ledger,
-  progress: Progress,
-): Promise<void> {
-  const { notifications, subscriberQueues } = system.messaging;
-  for (const [name, queue] of Object.entries({
-    "of the local system": notifications,
-    ...subscriberQueues,
-  })) {
-    const isStalled = stallDetector(30_000);
-    for (let left = messagesIn(system, queue); left > 0; left = messagesIn(system, queue)) {
-      if (isStalled(String(left))) {
-        throw new Stuck(
-          `The subscriber ${name} keeps retrying ${left} notifications. ${lastError(system, ledger)}`,
-        );
-      }
-      progress(`${left} notifications wait for the subscriber ${name}`);
-      await wait(50);
-    }
+const timeoutOf = (subscriber: string, { settings }: System): number =>
+  deliveryOf(settings.app.subscribers[subscriber] ?? {}).timeoutSeconds;
+
+function describeQueue(queued: number, { system, ledger }: Watch): string {
+  const waiting = ledger.retries.filter(({ why }) => why === "not_yet").length;
+  const notYet = waiting > 0 ? `, ${waiting} waiting with NotYet` : "";
+  const killed = system.killed > 0 ? `, ${system.killed} processes killed` : "";
+  return `${queued} messages in the queue${notYet}${killed}`;
+}
+
+const MAX_EXAMPLES = 5;
+
+/** Says why messages are left in the event queue, with the texts of the app's own code. */
+function explainRetries(queued: number, watch: Watch): readonly string[] {
+  const { retries } = watch.ledger;
+  const explain = (why: string, heading: string, advice: string) => {
+    const lines = new Set(
+      retries
+        .filter((one) => one.why === why)
+        .map((one) => `  ${printable(`${one.event_type} ${one.event_id}: ${one.error}`, 500)}`),
+    );
+    if (lines.size === 0) return [];
+    const more = lines.size > MAX_EXAMPLES ? [`  and ${lines.size - MAX_EXAMPLES} more`] : [];
+    const examples = [...lines].slice(0, MAX_EXAMPLES);
+    return [`${heading} ${counted(lines.size, "event")}:`, ...examples, ...more, advice];
+  };
+  const explained = [
+    ...explain("not_yet", "NotYet still holds back", "Send what they wait for."),
+    ...explain("load_failed", "load() keeps failing for", "Fix load(), or what it calls."),
+  ];
+  if (explained.length === 0) {
+    return [
+      `The consumer keeps retrying ${counted(queued, "message")}. ${lastError("consumer", watch)}`,
+    ];
   }
+  const kept = `The queue keeps ${counted(queued, "message")} for the next run; --fresh starts empty.`;
+  return [...explained, kept];
 }
 
 export function messagesIn({ messaging }: System, queue: Queue): number {
@@ -151,15 +226,30 @@ export function messagesIn({ messaging }: System, queue: Queue): number {
   return ready + delayed + inflight;
 }
 
-const lastError = ({ state }: System, { lastFailure }: Ledger): string =>
-  lastFailure ? `Last error: ${lastFailure}` : `See ${state.path("functions.log")}`;
+const lastError = (who: "consumer" | "subscriber", { system, ledger }: Watch): string =>
+  ledger.lastFailure[who]
+    ? `Last error: ${ledger.lastFailure[who]}`
+    : `See ${system.state.path("functions.log")}`;
 
-/** @returns a function that says whether its argument has been the same for that long */
-function stallDetector(milliseconds: number): (state: string) => boolean {
-  let last = { state: "", since: 0 };
-  return (state) => {
-    if (state !== last.state) last = { state, since: performance.now() };
-    return performance.now() - last.since > milliseconds;
+/**
+ * @returns a function that says for how long `state` has been the same, and for how much of that
+ *   time no subscriber was busy. A subscriber that fails at once is idle between its retries.
+ */
+function stallTimer() {
+  let last = { state: "", at: 0, seconds: 0, idleSeconds: 0 };
+  return (state: string, isBusy: boolean) => {
+    const at = performance.now();
+    const passed = (at - last.at) / 1_000;
+    last =
+      state === last.state
+        ? {
+            state,
+            at,
+            seconds: last.seconds + passed,
+            idleSeconds: last.idleSeconds + (isBusy ? 0 : passed),
+          }
+        : { state, at, seconds: 0, idleSeconds: 0 };
+    return last;
   };
 }
 
@@ -181,11 +271,11 @@ function addCrashes({ faults, kill }: System, share: number): void {
   }
 }
 
-/** Uses the same job as the dashboard. @returns whether there was anything to redrive */
-async function redriveEnded(system: System, progress: Progress): Promise<boolean> {
+/** Uses the same job as the dashboard. */
+async function redriveEnded(system: System, progress: Progress): Promise<void> {
   const reason = "ended_process";
   const deadLetters = await readDeadLetters(system);
-  if (!deadLetters.some((one) => one.isOpen && one.reason === reason)) return false;
+  if (!deadLetters.some((one) => one.isOpen && one.reason === reason)) return;
   const { createJob } = await import("@todoke/api/jobs/jobs");
   const { getJob } = await import("@todoke/api/jobs/view");
   const { createOperationsContext } = await import("../web/web.ts");
@@ -207,5 +297,4 @@ async function redriveEnded(system: System, progress: Progress): Promise<boolean
     await wait(100);
     job = await getJob(job.id, caller, context);
   }
-  return true;
 }

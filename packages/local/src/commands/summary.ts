@@ -5,6 +5,8 @@ import { formatRows } from "./terminal.ts";
 export interface Summary extends Account {
   /** Messages of the input, times `--deliveries`. */
   readonly sent: number;
+  /** Notifications on which a subscriber used up its attempts. */
+  readonly undelivered: number;
   /** Consumer processes killed. */
   readonly crashes: number;
   /** The consumer's calls by operation, without receiving and deleting, which Lambda does. */
@@ -25,18 +27,27 @@ export function brokenGuarantees(summary: Summary): readonly string[] {
 export function formatSummary(summary: Summary, logFile: string, command: string): string {
   const { sent, recorded, writtenTwice, announced, announcements, handled, handledTwice } = summary;
   const { pending, parked, skipped, superseded, ignored, letters, redriven, crashes } = summary;
+  const { withoutNotification, sentBySubscribers, undelivered } = summary;
+  const more = (count: number, what: string) => (count > 0 ? `; ${count} ${what}` : "");
   const list = (counts: Readonly<Record<string, number>>) =>
     Object.entries(counts)
       .map(([name, count]) => `${name} ${count}`)
       .join(", ");
   const calls = Object.values(summary.awsCalls).reduce((sum, count) => sum + count, 0);
   const table = formatRows([
-    ["sent", counted(sent, "message")],
+    ["sent", counted(sent, "message") + more(sentBySubscribers, "more by subscribers")],
     ["recorded", `${counted(recorded, "event")}, ${writtenTwice} of them written twice`],
-    ["published", `${counted(announced, "event")}, in ${counted(announcements, "notification")}`],
+    [
+      "published",
+      `${counted(announced, "event")}, in ${counted(announcements, "notification")}${more(withoutNotification, "recorded without a notification")}`,
+    ],
     handled > 0 && [
       "subscribers",
       `handled ${counted(handled, "notification")}, ${handledTwice} of them twice`,
+    ],
+    undelivered > 0 && [
+      "undelivered",
+      `${counted(undelivered, "notification")}, after a subscriber's last attempt`,
     ],
     pending + parked > 0 && ["not published", `${pending} pending, ${parked} stopped`],
     skipped > 0 && ["duplicates", `${skipped} skipped`],
@@ -48,27 +59,35 @@ export function formatSummary(summary: Summary, logFile: string, command: string
     crashes > 0 && ["crashes", `${counted(crashes, "process", "processes")} killed`],
     calls > 0 && [
       "AWS calls",
-      `${list(summary.awsCalls)}; ${(calls / sent).toFixed(2)} per message`,
+      `${list(summary.awsCalls)}; ${(calls / (sent + sentBySubscribers)).toFixed(2)} per message`,
     ],
     ["time", `${summary.seconds} s`],
   ]);
   return `\n${table}\n\n${conclusion(summary, logFile, command)}\n`;
 }
 
-const counted = (count: number, one: string, several = `${one}s`): string =>
+export const counted = (count: number, one: string, several = `${one}s`): string =>
   `${count} ${count === 1 ? one : several}`;
+
+function resultOf({ recorded, announced, withoutNotification }: Summary): string {
+  if (recorded === 0) return "No event was recorded.";
+  if (withoutNotification === 0) return "Every recorded event was written once and published.";
+  if (announced === 0) return "Every recorded event was written once. None has a notification.";
+  return "Every recorded event was written once, and published if it has a notification.";
+}
 
 function conclusion(summary: Summary, logFile: string, command: string): string {
   const broken = brokenGuarantees(summary);
   if (broken.length > 0) return `Guarantees not kept: ${broken.join(", ")}. See ${logFile}.`;
-  const { recorded, skipped, letters } = summary;
+  const { recorded, skipped, letters, undelivered } = summary;
   return [
-    recorded > 0
-      ? "Every recorded event was written once and published."
-      : "No event was recorded.",
+    resultOf(summary),
     ...(recorded === 0 && skipped > 0
       ? ["An earlier run recorded the duplicates; --fresh starts empty."]
       : []),
-    ...(letters > 0 ? [`To see the dead letters on the dashboard, run ${command}.`] : []),
+    ...(undelivered > 0 ? ["A subscriber did not handle every notification."] : []),
+    ...(letters + undelivered > 0
+      ? [`To see ${letters > 0 ? "the dead letters" : "which"} on the dashboard, run ${command}.`]
+      : []),
   ].join(" ");
 }

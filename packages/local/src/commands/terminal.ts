@@ -40,11 +40,14 @@ const WINDOW_MILLISECONDS = 30_000;
 export function printFailures(logFile: string): (outcome: EventOutcome) => void {
   const printed = new Set<string>();
   let windowStart = 0;
-  return ({ service, outcome, event_id, event_type, reason, detail, error }) => {
+  return ({ service, outcome, event_id, event_type, reason, detail, why, error }) => {
     const isDeadLetter = outcome === "dead-lettered";
     // Waiting for another process is routine.
     const isFailure =
-      error && error !== CLAIMED_ELSEWHERE && !error.includes("TransactionConflict");
+      why !== "row_changed" &&
+      error &&
+      error !== CLAIMED_ELSEWHERE &&
+      !error.includes("TransactionConflict");
     if (!isDeadLetter && !(outcome === "given-back" && isFailure)) return;
     if (Date.now() - windowStart > WINDOW_MILLISECONDS) {
       printed.clear();
@@ -56,7 +59,8 @@ export function printFailures(logFile: string): (outcome: EventOutcome) => void 
     printed.add(key);
     if (printed.size > MAX_FAILURES) return print(`More failures are in ${logFile}`);
     const who = service === "consumer" ? "The consumer" : `Subscriber ${service}`;
-    const what = isDeadLetter ? "Dead letter" : `${who} will retry`;
+    const retry = why === "not_yet" ? "Waiting" : `${who} will retry`;
+    const what = isDeadLetter ? "Dead letter" : retry;
     const subject = [what, event_type, event_id].filter(Boolean).join(" ");
     printLogged(`${subject}: ${cause}`);
   };

@@ -1,6 +1,10 @@
 import { paginateScan, type ScanCommandInput } from "@aws-sdk/client-dynamodb";
 import { isJsonObject } from "@todoke/core/base/json";
-import { isReceiptKey } from "@todoke/core/inbox/receipt";
+import { sleep } from "@todoke/core/base/time";
+import type { DeadLetterKind } from "@todoke/core/dead-letters/row";
+import { batchGet } from "@todoke/core/dynamodb/get-items";
+import { isReceiptKey, receiptKey } from "@todoke/core/inbox/receipt";
+import { CLAIMED_ELSEWHERE } from "@todoke/core/subscriber/subscriber";
 import { pass } from "../faults/gateway.ts";
 import {
   type Call,
@@ -23,6 +27,10 @@ export interface Account {
   /** Recorded events that were published, and the number of their notifications. */
   readonly announced: number;
   readonly announcements: number;
+  /** Recorded events that have no notification. They are final. */
+  readonly withoutNotification: number;
+  /** Messages that subscribers sent to the event queue. */
+  readonly sentBySubscribers: number;
   /** Notifications that subscribers handled, and those whose `once()` was written twice. */
   readonly handled: number;
   readonly handledTwice: number;
@@ -57,14 +65,20 @@ export function keepLedger(system: System) {
   const writes = watchWrites(system);
   const deliveries = watchDeliveries(system);
   return {
-    /** Events recorded so far. */
-    get recorded() {
-      return writes.recorded.size;
+    /** Grows with each event that is recorded, and each notification that is handled. */
+    get finished() {
+      return writes.recorded.size + deliveries.handled.size;
     },
-    /** The cause of the latest retry. */
-    get lastFailure() {
-      return deliveries.lastFailure;
+    /** The latest outcome of each event that the consumer will retry. */
+    get retries(): readonly EventOutcome[] {
+      return [...deliveries.retries.values()].flat().filter(isRetry);
     },
+    /** When a subscriber last found a notification claimed, as `performance.now()`. */
+    get claimSeenAt() {
+      return deliveries.claimSeenAt;
+    },
+    /** The causes of the latest retries. */
+    lastFailure: deliveries.lastFailure,
     /** Call it when the queues are empty. */
     async close(): Promise<Account> {
       const { messages } = deliveries;
@@ -77,12 +91,20 @@ export function keepLedger(system: System) {
       const deadLetters = await readDeadLetters(system);
 
       const recorded = [...writes.recorded];
-      const known = writes.recorded.union(idsHaving("sent", "published-only", "left-pending"));
+      const known = writes.recorded.union(
+        idsHaving("sent", "published-only", "left-pending", "recorded"),
+      );
       // An external engine may know events from a run whose notifications this state folder lacks.
       const events = [
         ...(system.dynamodb.kind === "external" ? known : known.union(idsHaving("skipped"))),
       ];
-      const lostEvents = events.filter((id) => !published.has(id) && !waiting.has(id));
+      const unpublished = events.filter((id) => !published.has(id) && !waiting.has(id));
+      const stored = await readInbox(system, unpublished);
+      const hasNoNotification = (id: string) => stored.get(id)?.no_notification?.BOOL === true;
+      // Only a final row expires, and its receipt does not say whether it had a notification.
+      const hasExpired = (id: string) =>
+        !known.has(id) && !stored.has(id) && stored.has(receiptKey(id));
+      const lostEvents = unpublished.filter((id) => !hasNoNotification(id) && !hasExpired(id));
       const open = deadLetters.filter(
         (one) => one.isOpen && one.messageIds.some((id) => messages.has(id)),
       );
@@ -94,6 +116,8 @@ export function keepLedger(system: System) {
         writtenTwice: writes.writtenTwice.size,
         announced: recorded.filter((id) => published.has(id)).length,
         announcements: recorded.reduce((sum, id) => sum + (published.get(id) ?? 0), 0),
+        withoutNotification: recorded.filter(hasNoNotification).length,
+        sentBySubscribers: deliveries.sentBySubscribers,
         handled: deliveries.handled.size,
         handledTwice: writes.handledTwice.size,
         pending: events.filter((id) => waiting.get(id) === "pending").length,
@@ -138,7 +162,8 @@ function watchWrites(system: System) {
     tokens.add(token);
     // An event's receipt and business rows follow its inbox row.
     let eventId = "";
-    for (const { table, values } of transactItems(call)) {
+    for (const { action, table, values } of transactItems(call)) {
+      if (action === "ConditionCheck") continue;
       const { hashKey = "", rangeKey = "" } = system.tables[table]?.primaryIndex ?? {};
       const id = isJsonObject(values[hashKey]) ? String(values[hashKey].S) : "";
       if (isSubscriber(call.caller) && inboxes.has(table)) {
@@ -164,27 +189,42 @@ type Messages = Map<string, EventOutcome[]>;
 
 function watchDeliveries(system: System) {
   const messages: Messages = new Map();
-  const seen = { messages, handled: new Set<string>(), redriven: 0, lastFailure: "" };
+  /** Like `messages`, but also with those that an earlier run left in the queue. */
+  const retries: Messages = new Map();
+  const seen = {
+    ...{ messages, retries, handled: new Set<string>(), redriven: 0, sentBySubscribers: 0 },
+    ...{ lastFailure: { consumer: "", subscriber: "" }, claimSeenAt: Number.NEGATIVE_INFINITY },
+  };
   onAccepted(system, ({ operation, parsed, responseBody, caller }) => {
     if (!operation.startsWith("SendMessage") || parsed.QueueUrl !== system.messaging.events.url)
       return;
     const answer = parseBody("sqs", responseBody);
     const sent = operation === "SendMessage" ? [answer] : recordsIn(answer.Successful);
     for (const { MessageId } of sent) messages.set(String(MessageId), []);
-    if (caller !== "local") seen.redriven += sent.length;
+    if (isSubscriber(caller)) seen.sentBySubscribers += sent.length;
+    else if (caller !== "local") seen.redriven += sent.length;
   });
   system.onOutcome((line) => {
-    const { service, outcome, why, error, message_id, receive_count } = line;
-    if (outcome === "given-back") seen.lastFailure = [why, error].filter(Boolean).join(": ");
-    if (service !== "consumer" && (outcome === "done" || outcome === "skipped")) {
+    const { service, outcome, why, error, message_id } = line;
+    const who = service === "consumer" ? "consumer" : "subscriber";
+    if (isRetry(line)) seen.lastFailure[who] = [why, error].filter(Boolean).join(": ");
+    if (who === "subscriber" && (outcome === "done" || outcome === "skipped")) {
       seen.handled.add(`${service} ${line.event_id}`);
     }
-    const earlier = messages.get(message_id);
-    const latest = earlier?.[0]?.receive_count ?? 0;
-    if (earlier && receive_count > latest) messages.set(message_id, [line]);
-    else if (receive_count === latest) earlier?.push(line);
+    if (error === CLAIMED_ELSEWHERE) seen.claimSeenAt = performance.now();
+    if (messages.has(message_id)) addOutcome(messages, line);
+    if (who === "consumer" && (isRetry(line) || retries.has(message_id))) addOutcome(retries, line);
   });
   return seen;
+}
+
+const isRetry = ({ outcome }: EventOutcome): boolean => outcome === "given-back";
+
+function addOutcome(messages: Messages, line: EventOutcome): void {
+  const earlier = messages.get(line.message_id) ?? [];
+  const latest = earlier[0]?.receive_count ?? 0;
+  if (line.receive_count > latest) messages.set(line.message_id, [line]);
+  else if (line.receive_count === latest) earlier.push(line);
 }
 
 /** Counts the messages that left the queue although an event is neither processed nor a dead letter. */
@@ -195,8 +235,7 @@ function countLostMessages(messages: Messages, deadLetters: readonly StoredDeadL
     ),
   );
   return [...messages].filter(([id, outcomes]) => {
-    const isUnfinished =
-      outcomes.length === 0 || outcomes.some((one) => one.outcome === "given-back");
+    const isUnfinished = outcomes.length === 0 || outcomes.some(isRetry);
     if (isUnfinished) return !stored.has(id);
     return outcomes.some(
       ({ outcome, event_id }) =>
@@ -218,13 +257,24 @@ async function scan({ clients }: System, input: ScanCommandInput) {
   return pages.flatMap(({ Items = [] }) => Items);
 }
 
+/** The inbox rows and the receipts of these events, by their keys. */
+async function readInbox({ clients: { dynamodb } }: System, eventIds: readonly string[]) {
+  const inbox = { dynamodb, tableName: "ProcessedEvents", sleep, random: Math.random };
+  const keys = [...eventIds, ...eventIds.map(receiptKey)].map((S) => ({ event_id: { S } }));
+  const items = await batchGet(inbox, keys, { columns: ["event_id", "no_notification"] });
+  return new Map(items.map((item) => [item.event_id?.S, item]));
+}
+
 /** The dead letters of all runs of this state folder. */
-export async function readDeadLetters(system: System): Promise<readonly StoredDeadLetter[]> {
+export async function readDeadLetters(
+  system: System,
+  kind: DeadLetterKind = "dead_letter",
+): Promise<readonly StoredDeadLetter[]> {
   const items = await scan(system, {
     TableName: "TodokeDeadLetters",
     ConsistentRead: true,
     FilterExpression: "sk = :row AND kind = :kind",
-    ExpressionAttributeValues: { ":row": { S: "row" }, ":kind": { S: "dead_letter" } },
+    ExpressionAttributeValues: { ":row": { S: "row" }, ":kind": { S: kind } },
   });
   return items.map(({ source_message_id, last_message_id, event_id, reason, status }) => ({
     messageIds: [source_message_id?.S ?? "", last_message_id?.S ?? ""],
@@ -232,6 +282,13 @@ export async function readDeadLetters(system: System): Promise<readonly StoredDe
     reason: reason?.S ?? "",
     isOpen: status?.S === "open",
   }));
+}
+
+/** The open undelivered notifications of all runs of this state folder. */
+export async function countUndelivered(system: System): Promise<number> {
+  // SQS has only moved them to a queue. The sweeper stores them as rows.
+  if (system.messaging.oldestIn(system.messaging.undelivered)) await system.sweeper.run();
+  return (await readDeadLetters(system, "undelivered")).filter(({ isOpen }) => isOpen).length;
 }
 
 /** Events that are not published yet, from the index that the sweeper reads. */

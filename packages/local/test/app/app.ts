@@ -17,3 +17,12 @@ export const app = {
     malformed: ({ body, group }) => ({ body: body.slice(0, -20), group }),
   },
 } satisfies App;
+
+const gifts = join(import.meta.dirname, "gifts.ts");
+
+/** Its events use `load` and `NotYet`, and most have no notification. */
+export const giftsApp = {
+  ...app,
+  consumer: { module: gifts, export: "consumer" },
+  subscribers: { Opener: { module: gifts, export: "opener", timeoutSeconds: 900 } },
+} satisfies App;

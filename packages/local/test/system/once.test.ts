@@ -85,7 +85,14 @@ test("the ledger finds a second write, lost messages, a lost dead letter and a p
   await expect.poll(async () => (await system.notifications.byEvent()).size).toBe(1);
   await messaging.withShortPolls(consumer.pause());
   const broken = async () =>
-    brokenGuarantees({ ...(await ledger.close()), sent: 1, crashes: 0, awsCalls: {}, seconds: 1 });
+    brokenGuarantees({
+      ...(await ledger.close()),
+      sent: 1,
+      undelivered: 0,
+      crashes: 0,
+      awsCalls: {},
+      seconds: 1,
+    });
   expect(await ledger.close()).toMatchObject({ recorded: 1, writtenTwice: 1, lost: 0 });
   expect(await broken()).toEqual(["one effect"]);
 
