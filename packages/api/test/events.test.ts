@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { order } from "../../core/test/domain.ts";
 import { useWorld } from "../../core/test/use-world.ts";
+import { rowWithoutNotification } from "./fill.ts";
 import { startApiWorld } from "./world.ts";
 
 const world = useWorld(startApiWorld);
@@ -162,6 +163,51 @@ test("an expired event still shows when it was recorded, and its manual actions"
   expect((await world.ask("GET /events/never-1")).status).toBe(404);
 });
 
+test("an event without a notification is final, and is never shown or counted as sent", async () => {
+  const sent = await world.get("/event-count?state=sent");
+  const row = rowWithoutNotification("silent-1");
+  await world.rows.putInbox(row);
+  const event = { event_id: "silent-1", state: "no_notification", ttl: row.ttl };
+  expect(await world.get("/events/silent-1")).toMatchObject({
+    event,
+    timeline: ["received", "recorded", "no_notification", "expires"].map((kind) => ({ kind })),
+  });
+  expect((await world.get("/events?state=no_notification")).items).toMatchObject([event]);
+  expect((await world.get("/search?text=silent-1")).events).toMatchObject([event]);
+  expect(JSON.stringify(await world.get("/events?state=sent"))).not.toContain("silent-1");
+  expect(await world.get("/event-count?state=sent")).toEqual(sent);
+  expect(await world.get("/event-count?state=no_notification")).toEqual({
+    count: 1,
+    capped: false,
+  });
+  expect(await world.get("/events/silent-1/deliveries")).toEqual({ items: [] });
+
+  await world.process(order("silent-1", { currency: "yen" }));
+  const { dead_letters } = await world.get("/events/silent-1");
+  expect(dead_letters).toMatchObject([{ state: "no_notification" }]);
+});
+
+test("republishing an event without a notification changes nothing, alone or in a job", async () => {
+  await world.rows.putInbox(rowWithoutNotification("silent-2"));
+  const read = () =>
+    Promise.all([world.rows.inbox("silent-2"), world.get("/events/silent-2", "viewer")]);
+  const before = await read();
+  for (const force of [false, true]) {
+    expect(await republish("silent-2", { body: { ...because, force } })).toMatchObject({
+      status: 409,
+      body: {
+        code: "nothing_to_publish",
+        detail: expect.stringContaining("without a notification"),
+      },
+    });
+    const events = { event_ids: ["silent-2"] };
+    const body = { action: "event.republish", events, force, ...because };
+    const { outcomes } = (await world.ask("POST /jobs", { body })).body;
+    expect(outcomes).toEqual([{ outcome: "nothing_to_publish", count: 1 }]);
+  }
+  expect(await read()).toEqual(before);
+});
+
 test("pages of a list reach each event once, however many share a millisecond", async () => {
   const ids = Array.from({ length: 45 }, (_, index) => `page-${index}`);
   await world.process(
@@ -184,5 +230,9 @@ test("pages of a list reach each event once, however many share a millisecond", 
   const { recorded_at } = (await world.get("/events/page-7")).event;
   const second = `${recorded_at.slice(0, 19)}Z`;
   expect(await walk(`&from=${second}`)).toContain("page-7");
-  expect((await world.get("/event-types")).event_types).toEqual(["order.placed", "probe"]);
+  expect((await world.get("/event-types")).event_types).toEqual([
+    "order.placed",
+    "probe",
+    "stock.counted",
+  ]);
 });

@@ -31,6 +31,12 @@ export function sentRow(event_id: string, customer_id = "C-42", at = Date.now())
   };
 }
 
+/** The inbox row of an event that was recorded without a notification. */
+export function rowWithoutNotification(event_id: string) {
+  const { notification, sent_at, sent_by, message_id, ...row } = sentRow(event_id);
+  return { ...row, event_type: "stock.counted", attempts: 0, no_notification: true };
+}
+
 export async function putRows(
   dynamodb: DynamoDBClient,
   table: string,

@@ -72,6 +72,41 @@ test("a failure to record lasts until an event of the same type is recorded", as
   expect(await causes()).toEqual([]);
 });
 
+test("a failing load and waiting events are named by type, and are not an outage", async () => {
+  // The test above has left messages in the queue. Many retries and no success look like a stall.
+  minutes(5);
+  await sweep();
+  world.context.counters.add({ given_back: 30 });
+  await world.context.counters.flushIfDue(() => 10_000);
+  expect(await causes()).toEqual(["critical not_recording"]);
+
+  const signal = createConsumerSignals(ops());
+  const waits = { event_type: "gift.received", error: "Yamada has no season" };
+  await signal([{ dependency: "not_yet", ...waits }], () => 10_000);
+  expect(await causes()).toEqual(["info not_yet"]);
+
+  const fails = { event_type: "order.placed", error: "load() failed: TypeError: no Yamada" };
+  await signal([{ dependency: "load", ...fails }], () => 10_000);
+  // Another event of the type succeeds. The failed one still waits for its retry.
+  minutes(0.5);
+  await world.process(order("loads-well"));
+  expect((await world.get("/overview")).causes).toMatchObject([
+    {
+      code: "load_failing",
+      severity: "warning",
+      event_types: ["order.placed"],
+      error: fails.error,
+    },
+    { code: "not_yet", event_types: ["gift.received"], error: waits.error },
+  ]);
+  const errors = (await overview()).causes.map(({ error }: Record<string, string>) => error);
+  expect(errors).toEqual(["load() failed: TypeError", undefined]);
+
+  minutes(4);
+  await sweep();
+  expect(await causes()).toEqual([]);
+});
+
 test("a service that does not answer is named, and the rest is answered", async () => {
   world.faults.add({ operation: "GetQueueAttributes", fault: { kind: "refuse" } });
   const answer = await overview();

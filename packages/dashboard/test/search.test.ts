@@ -93,7 +93,7 @@ test("first hits appear before the search ends, and it continues after an error"
 
 test("a list has an exact total, and its export has every row as text", async () => {
   await send([order("=1+1"), order("注文-1")]);
-  await recorded(452, "sent");
+  await recorded(452);
   const page = await open("/events?event_type=order.placed");
   await says(page.getByRole("main"), "452 events");
   const [header, ...ids] = (await exportCsv(page)).map((line) => line.split(",")[0]);

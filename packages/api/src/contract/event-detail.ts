@@ -21,6 +21,7 @@ export const Step = z
     }),
     z.object({ kind: z.literal("recorded"), at: Instant.optional() }),
     z.object({ kind: z.literal("sent"), ...stepFacts, ...sending }),
+    z.object({ kind: z.literal("no_notification"), at: Instant.optional() }),
     z.object({ kind: z.literal("parked"), ...stepFacts }),
     z.object({ kind: z.literal("due"), ...stepFacts }),
     z.object({

@@ -1,10 +1,12 @@
 import { z } from "@hono/zod-openapi";
 import { Count, EventId, Instant, nextCursor, PageQuery, Reason, Time, Whole } from "./common.ts";
 
-export const EventState = z.enum(["pending", "stale", "parked", "sent"]).openapi("EventState", {
-  description:
-    "`pending`: not sent yet. `stale`: overdue. `parked`: stopped, needs an operator. `sent`: SNS acknowledged it.",
-});
+export const EventState = z
+  .enum(["pending", "stale", "parked", "sent", "no_notification"])
+  .openapi("EventState", {
+    description:
+      "`pending`: not sent yet. `stale`: overdue. `parked`: stopped, needs an operator. `sent`: SNS acknowledged it. `no_notification`: recorded and final, with nothing to publish.",
+  });
 export type EventState = z.infer<typeof EventState>;
 
 export const Event = z
@@ -36,7 +38,7 @@ export type EventFilter = z.infer<typeof EventFilter>;
 
 export const EventQuery = EventFilter.extend(PageQuery.shape);
 
-/** Lists of unsent events are sorted by due time. Other lists show the newest first. */
+/** Lists of pending or stopped events are sorted by due time. Other lists show the newest first. */
 export const EventPage = z
   .object({ items: z.array(Event), next_cursor: nextCursor })
   .openapi("EventPage");

@@ -71,6 +71,8 @@ export const Cause = z
       "catching_up",
       "subscriber_failing",
       "subscriber_behind",
+      "load_failing",
+      "not_yet",
     ]),
     severity: z
       .enum(["critical", "warning", "info"])
@@ -78,8 +80,16 @@ export const Cause = z
     source: Source.optional(),
     since: Instant.optional(),
     failed_at: Instant.optional().describe("The last failed attempt. No success is known since."),
-    error: z.string().optional().describe("Viewers get only the error's class."),
-    event_types: z.array(z.string()).optional().describe("Those that were seen to fail."),
+    error: z
+      .string()
+      .optional()
+      .describe(
+        "Viewers get only the error's class. For `not_yet`: the text of `NotYet`, for operators.",
+      ),
+    event_types: z
+      .array(z.string())
+      .optional()
+      .describe("Those that were seen to fail or to wait."),
     subscriber: z.string().optional(),
     seconds_left: Whole.optional().describe("An estimate, for `catching_up`."),
   })

@@ -9,7 +9,7 @@ import { queryRows, readCounters, sumOf } from "./query.ts";
 const ONGOING_MILLISECONDS = 5 * 60_000;
 
 /** An error can quote the payload. Viewers get only the function that threw and the error's class. */
-const SAFE_ERROR = /^[\w ]+\(\) (failed|threw):?( ([A-Z][a-z]+)*Error\b)?/;
+export const SAFE_ERROR = /^[\w ]+\(\) (failed|threw):?( ([A-Z][a-z]+)*Error\b)?/;
 
 const earliest = (counters: readonly GroupCounter[]): GroupCounter =>
   counters.reduce((a, b) => (a.first.at <= b.first.at ? a : b));

@@ -33,6 +33,10 @@ export async function republish(
   if (item === undefined) throw new ApiProblem("not_found");
   const row = readRow(item);
   const { event_type: eventType, notification, keep } = row;
+  if (row.no_notification) {
+    const detail = "The event was recorded without a notification. Nothing was changed.";
+    throw new ApiProblem("nothing_to_publish", { detail });
+  }
   if (row.status === "sent" && !by.force) throw new ApiProblem("already_sent");
   if (eventType === undefined || notification === undefined) {
     throw new ApiProblem("nothing_to_publish");

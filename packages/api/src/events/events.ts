@@ -15,6 +15,8 @@ import type * as c from "../contract.ts";
 
 /** @param now epoch milliseconds */
 export function stateOf(row: InboxRow, now: number): c.EventState {
+  // Its stored status is `sent`, so that older consumers and sweepers leave it alone.
+  if (row.no_notification) return "no_notification";
   if (row.status === "sent") return "sent";
   if (row.parked_at !== undefined) return "parked";
   return row.due_at === undefined || row.due_at <= isoTime(now) ? "stale" : "pending";
@@ -41,6 +43,7 @@ export const toEvent = (row: InboxRow, now: number, caller: Caller): c.Event => 
 const SUMMARY = [
   ...["event_id", "status", "event_type", "recorded_at", "due_at", "sent_at", "parked_at"],
   ...["attempts", "last_error", "sent_by", "message_id", "keep", "shard", "ttl", "wrote", "source"],
+  "no_notification",
 ];
 
 /** @returns rows by event id, by default without their notifications; missing rows are left out */
@@ -190,7 +193,10 @@ export async function listRows(
 /** How much of each shard one step counts: index entries, or rows where the index cannot decide. */
 const STEP_KEYS = 2_000;
 const STEP_ROWS = 400;
-const FILTER_COLUMNS = ["event_id", "status", "event_type", "recorded_at", "due_at", "parked_at"];
+const FILTER_COLUMNS = [
+  ...["event_id", "status", "no_notification"],
+  ...["event_type", "recorded_at", "due_at", "parked_at"],
+];
 
 /**
  * One step of an exact count: up to 32,000 index entries, or 6,400 rows. `count` includes the
@@ -203,10 +209,7 @@ export async function countStep(
   context: OperationsContext,
 ): Promise<c.EventCount> {
   const { count, shards } = readProgress(cursor);
-  const { state, ...conditions } = filter;
-  // Sent events have no index. Subtracting the unsent ones from all events avoids reading rows.
-  const isAllSent = state === "sent" && Object.values(conditions).every((one) => one === undefined);
-  const usesIndexOnly = isAllSent || indexFor(filter).isExact;
+  const usesIndexOnly = indexFor(filter).isExact;
   const countShard = async (position: ShardPosition) => {
     if (usesIndexOnly) {
       return readKeys(filter, position, { Select: "COUNT", Limit: STEP_KEYS }, now, context);
@@ -215,23 +218,12 @@ export async function countStep(
     const rows = await readRows(ids, context, FILTER_COLUMNS);
     return { count: [...rows.values()].filter((row) => matches(row, filter, now)).length, rest };
   };
-  const [steps, unsent] = await Promise.all([
-    // The rows of one shard are already four requests. More at once would delay the list itself.
-    pMap(shards, countShard, { concurrency: usesIndexOnly ? limits.shardCount : 2 }),
-    isAllSent && cursor === undefined ? countUnsent(now, context) : 0,
-  ]);
-  const total = steps.reduce((sum, step) => sum + step.count, count - unsent);
+  // The rows of one shard are already four requests. More at once would delay the list itself.
+  const concurrency = usesIndexOnly ? limits.shardCount : 2;
+  const steps = await pMap(shards, countShard, { concurrency });
+  const total = steps.reduce((sum, step) => sum + step.count, count);
   const next_cursor = writeProgress({ count: total, shards: steps.flatMap(({ rest }) => rest) });
-  return { count: Math.max(0, total), capped: next_cursor !== undefined, next_cursor };
-}
-
-async function countUnsent(now: number, context: OperationsContext): Promise<number> {
-  const countAll = async (state: c.EventState, cursor?: string): Promise<number> => {
-    const { count, next_cursor } = await countStep({ state }, cursor, now, context);
-    return next_cursor === undefined ? count : countAll(state, next_cursor);
-  };
-  const [pending, stopped] = await Promise.all([countAll("pending"), countAll("parked")]);
-  return pending + stopped;
+  return { count: total, capped: next_cursor !== undefined, next_cursor };
 }
 
 /** Counts as far as one step of {@link countStep} gets. */
@@ -249,7 +241,7 @@ const PENDING = { index: "pending", hashKey: "pending_shard", sortKey: "due_at" 
 
 /** The index that serves a filter. `isExact`: the query alone applies the whole filter. */
 function indexFor({ state, event_type, from, to }: c.EventFilter) {
-  if (state === undefined || state === "sent") {
+  if (state === undefined || state === "sent" || state === "no_notification") {
     const isExact = state === undefined && event_type === undefined;
     return { ...TIMELINE, isAscending: false, isExact };
   }

@@ -20,6 +20,7 @@ test.each([
         oldest_at: "1970-01-01T00:00:00Z",
       },
       outages: [],
+      definitionSignals: [],
       recovered: new Map(),
       backlog: { parked: { count: 0 } },
       sweeper: { state: "on_schedule" },

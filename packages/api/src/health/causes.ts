@@ -27,9 +27,13 @@ const SEVERITIES = ["critical", "warning", "info"];
 
 /** The current problems, the most urgent first. A problem that only follows from another is left out. */
 export const causesOf = (facts: Facts): c.Cause[] =>
-  [...recording(facts), ...publishing(facts), ...sweeping(facts), ...givenUp(facts)].toSorted(
-    (a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity),
-  );
+  [
+    ...recording(facts),
+    ...definitions(facts),
+    ...publishing(facts),
+    ...sweeping(facts),
+    ...givenUp(facts),
+  ].toSorted((a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity));
 
 /** NaN for an unknown time, which is then neither older nor younger than any limit. */
 const secondsSince = (time: string | undefined, { now }: Facts): number =>
@@ -60,6 +64,9 @@ function recording(facts: Facts): c.Cause[] {
   if (recoveries.some((at) => secondsSince(at, facts) < limits.visibilitySeconds)) {
     return [{ code: "awaiting_retry", severity: "info" }];
   }
+  // The consumer runs, and these signals explain the old messages and the retries. If it stops,
+  // they end within the time of one retry.
+  if (facts.definitionSignals.length > 0) return [];
   const isRecording = queue.recorded > 0 || secondsSince(facts.lastRecordedAt, facts) < 60;
   // An event that waits for its row is retried until it becomes a dead letter. That is no outage.
   const retries = facts.hasRetried ? limits.missingRowMaxReceives : 1;
@@ -69,6 +76,16 @@ function recording(facts: Facts): c.Cause[] {
   // On a FIFO queue, an outage of SNS holds messages back too.
   if (isRecording || !isStuck || outageOf("sns", facts)) return [];
   return [{ code: "not_recording", severity: "critical", since: queue.oldest_at }];
+}
+
+/** One cause per event type whose `load` fails, or whose events wait with `NotYet`. */
+function definitions({ definitionSignals }: Facts): c.Cause[] {
+  return definitionSignals.map(({ dependency, event_type, since, failed_at, error }): c.Cause => {
+    const details = { since, failed_at, error, event_types: event_type ? [event_type] : [] };
+    return dependency === "load"
+      ? { code: "load_failing", severity: "warning", ...details }
+      : { code: "not_yet", severity: "info", ...details };
+  });
 }
 
 function publishing(facts: Facts): c.Cause[] {

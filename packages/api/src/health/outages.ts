@@ -22,8 +22,17 @@ export interface Outage {
   readonly event_types?: string[] | undefined;
 }
 
+type ConsumerSignal = Signal & ConsumerFailure;
+
+/** Events of one type are retried because of their definition. Other events are not affected. */
+export type DefinitionSignal = ConsumerSignal & { readonly dependency: "load" | "not_yet" };
+
+const isOfDefinition = (signal: ConsumerSignal): signal is DefinitionSignal =>
+  signal.dependency === "load" || signal.dependency === "not_yet";
+
 export interface Outages {
   readonly outages: readonly Outage[];
+  readonly definitionSignals: readonly DefinitionSignal[];
   /** Both are read only while events wait. */
   readonly lastRecordedAt: string | undefined;
   readonly lastSentAt: string | undefined;
@@ -60,7 +69,7 @@ export async function readOutages(
   const now = context.clock();
   const hasPending = backlog.pending.count > 0;
   const [{ rows: signals }, { rows }] = await Promise.all([
-    listNewest<Signal & ConsumerFailure>(CONSUMER_SIGNAL, { limit: 200 }, context),
+    listNewest<ConsumerSignal>(CONSUMER_SIGNAL, { limit: 200 }, context),
     hasMessages || hasPending ? listRows({}, { limit: 50 }, now, context) : { rows: [] },
   ]);
   const lastSentAt = latest([
@@ -70,27 +79,28 @@ export async function readOutages(
   const isQuiet = (failedAt: string) => now - Date.parse(failedAt) > QUIET_MILLISECONDS;
   const worksAgain = (failedAt: string, workedAt = "") => workedAt > failedAt && isQuiet(failedAt);
 
-  function lasts({ dependency, event_type, failed_at }: Signal & ConsumerFailure): boolean {
+  function lasts({ dependency, event_type, failed_at }: ConsumerSignal): boolean {
     if (dependency === "sns") return hasPending && !worksAgain(failed_at, lastSentAt);
     if (!hasMessages || now - Date.parse(failed_at) > SIGNAL_LIFE_MILLISECONDS) return false;
+    // These can concern a single event, so the success of another one proves nothing.
+    if (dependency === "load" || dependency === "not_yet") return true;
     const recordedAt = rows.find((row) => row.event_type === event_type)?.recorded_at;
     return !worksAgain(failed_at, latest([recordedAt, probed.recovered.get(dependency)]));
   }
 
   // An empty queue proves nothing at first, because SQS's counts can be a minute late.
-  const isCertain = ({ dependency, failed_at }: Signal & ConsumerFailure) =>
+  const isCertain = ({ dependency, failed_at }: ConsumerSignal) =>
     dependency === "sns" || hasMessages ? isQuiet(failed_at) : now - Date.parse(failed_at) > 60_000;
   const ended = signals.filter((signal) => !lasts(signal) && isCertain(signal));
   await Promise.allSettled(ended.map((signal) => deleteSignal(signal, context)));
 
+  const lasting = signals.filter(lasts);
   const failures: Outage[] = [
-    ...signals.filter(lasts).map(({ dependency, since, failed_at, error, event_type }) => ({
-      source: dependency,
-      since,
-      failed_at,
-      error,
-      event_types: event_type ? [event_type] : [],
-    })),
+    ...lasting.flatMap(({ dependency: source, since, failed_at, error, event_type }) =>
+      source === "load" || source === "not_yet"
+        ? []
+        : { source, since, failed_at, error, event_types: event_type ? [event_type] : [] },
+    ),
     ...Array.from(probed.failing, ([source, failure]) => ({ source, ...failure })),
   ];
   const refused = runs.find(({ status }) => status === "topic_fault");
@@ -101,7 +111,8 @@ export async function readOutages(
   const outages = Array.from(Map.groupBy(failures, ({ source }) => source).values(), (same) =>
     same.reduce(merge),
   );
-  return { outages, lastSentAt, lastRecordedAt: rows[0]?.recorded_at };
+  const definitionSignals = lasting.filter(isOfDefinition);
+  return { outages, definitionSignals, lastSentAt, lastRecordedAt: rows[0]?.recorded_at };
 }
 
 const merge = (a: Outage, b: Outage): Outage => ({

@@ -8,9 +8,9 @@ import { listNewest } from "../activity/activity.ts";
 import { recordDeploy } from "../activity/deploys.ts";
 import type { ApiContext } from "../base/context.ts";
 import { within } from "../base/deadline.ts";
-import { type Caller, errorFor } from "../contract/caller.ts";
+import { type Caller, errorFor, may } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
-import { countDeadLetters, pageOfGroups } from "../dead-letters/groups.ts";
+import { countDeadLetters, pageOfGroups, SAFE_ERROR } from "../dead-letters/groups.ts";
 import { countEvents, readRows, shardQuery } from "../events/events.ts";
 import { logUrl } from "../lookup/event-detail.ts";
 import { causesOf } from "./causes.ts";
@@ -92,7 +92,11 @@ export async function readOverview(
   };
 }
 
-function errorOf({ source, error }: c.Cause, caller: Caller): string | undefined {
+function errorOf({ code, source, error }: c.Cause, caller: Caller): string | undefined {
+  // The app's own text can hold payload.
+  if (code === "not_yet") return may(caller, "operator") ? error : undefined;
+  if (code === "load_failing")
+    return may(caller, "operator") ? error : error?.match(SAFE_ERROR)?.[0];
   const isOfApp = source === "consumer" || source === "postgres";
   return isOfApp && error !== undefined ? appErrorFor(caller, error) : errorFor(caller, error);
 }

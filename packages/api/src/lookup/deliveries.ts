@@ -7,6 +7,7 @@ import { listSubscriptions } from "../base/subscriptions.ts";
 import type { Caller } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
 import { deadLettersOfEvent } from "../dead-letters/search.ts";
+import { readRows } from "../events/events.ts";
 
 /**
  * What happened to an event's notification at each subscriber. SNS does not report single
@@ -17,6 +18,9 @@ export async function readDeliveries(
   caller: Caller,
   context: ApiContext,
 ): Promise<c.Delivery[]> {
+  const rows = await readRows([eventId], context, ["event_id", "no_notification"]);
+  // No subscriber gets it, and `not_seen` would look like a loss.
+  if (rows.get(eventId)?.no_notification) return [];
   const [subscriptions, deadLetters] = await Promise.all([
     listSubscriptions(context),
     deadLettersOfEvent(eventId, caller, context),

@@ -174,10 +174,12 @@ function stepsOf(row: Partial<InboxRow>, caller: Caller): c.Step[] {
   const { attempts, due_at, parked_at, sent_at, sent_by, message_id, ttl } = row;
   const facts = { attempts, last_error: errorFor(caller, row.last_error) };
   if (row.status === "sent") {
-    const sent = { kind: "sent", at: sent_at, ...facts, sent_by, message_id } as const;
+    const final: c.Step = row.no_notification
+      ? { kind: "no_notification", at: row.recorded_at }
+      : { kind: "sent", at: sent_at, ...facts, sent_by, message_id };
     const expiry = new Date((ttl ?? Number.NaN) * 1_000);
     const isDate = !Number.isNaN(expiry.getTime());
-    return isDate ? [sent, { kind: "expires", at: expiry.toISOString() }] : [sent];
+    return isDate ? [final, { kind: "expires", at: expiry.toISOString() }] : [final];
   }
   if (parked_at !== undefined) return [{ kind: "parked", at: parked_at, ...facts }];
   return due_at === undefined ? [] : [{ kind: "due", at: due_at, ...facts }];

@@ -8,7 +8,7 @@ export interface Series {
   readonly label: string;
   readonly values: readonly number[];
   /** A colour of tokens.css. Each has its own dash pattern too. */
-  readonly tone: 1 | 2 | 3 | 4 | 5 | "warn" | "bad";
+  readonly tone: 1 | 2 | 3 | 4 | 5 | 6 | "warn" | "bad";
 }
 
 interface ChartProps {

@@ -25,7 +25,13 @@ export function Pill(props: { tone: Tone; title?: string; children: JSX.Element 
   );
 }
 
-const tones = { pending: "calm", stale: "warn", parked: "held", sent: "good" } as const;
+const tones = {
+  pending: "calm",
+  stale: "warn",
+  parked: "held",
+  sent: "good",
+  no_notification: "good",
+} as const;
 
 export function StatePill(props: { state: EventState | undefined }): JSX.Element {
   return (

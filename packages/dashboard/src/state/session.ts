@@ -45,4 +45,6 @@ export const causePlaces: Readonly<Record<Cause["code"], string>> = {
   undelivered: "/subscribers",
   subscriber_failing: "/subscribers",
   subscriber_behind: "/subscribers",
+  load_failing: "/events",
+  not_yet: "/events",
 };

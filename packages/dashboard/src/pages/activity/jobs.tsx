@@ -61,7 +61,6 @@ const UNSUCCESSFUL = [
   "not_found",
   "still_pending",
   "conflict",
-  "nothing_to_publish",
 ];
 
 const countOf = (outcomes: Job["outcomes"]): number =>

@@ -1,5 +1,11 @@
 import { useParams } from "@solidjs/router";
-import type { BusinessRow, Event, EventDetail, EventPayload } from "@todoke/api/contract";
+import type {
+  BusinessRow,
+  Event,
+  EventDetail,
+  EventPayload,
+  EventState,
+} from "@todoke/api/contract";
 import { createSignal, For, type JSX, Match, Show, Switch } from "solid-js";
 import { api, ask, now, Refused, until } from "../../api/client.ts";
 import { createPolled } from "../../api/live.ts";
@@ -34,13 +40,14 @@ function OneEvent(props: { id: string }): JSX.Element {
     ask(api.events[":event_id"].$get({ param, query: { include: "receipt" } }, until(signal))),
   );
   const event = () => detail.data?.event;
+  const publishable = () => (event()?.state === "no_notification" ? undefined : event());
   const [acting, setActing] = createSignal<"republish" | "restart">();
   const close = () => setActing(undefined);
   createShortcuts({
     keys: "r",
     group: "list",
     label: () => t().events.republish,
-    run: () => event() && has("operator") && setActing("republish"),
+    run: () => publishable() && has("operator") && setActing("republish"),
   });
   const isMissing = () =>
     detail.error instanceof Refused && detail.error.problem.code === "not_found";
@@ -63,7 +70,7 @@ function OneEvent(props: { id: string }): JSX.Element {
           </Show>
         }
         actions={
-          <Show when={event()}>
+          <Show when={publishable()}>
             {(known) => (
               <>
                 <Show when={known().state === "parked"}>
@@ -152,11 +159,7 @@ function Details(props: { detail: EventDetail }): JSX.Element {
         </Show>
         <Show when={props.detail.payload}>
           {(payload) => (
-            <Payload
-              eventId={props.detail.event_id}
-              payload={payload()}
-              sent={event()?.state === "sent"}
-            />
+            <Payload eventId={props.detail.event_id} payload={payload()} state={event()?.state} />
           )}
         </Show>
       </div>
@@ -170,34 +173,40 @@ function Details(props: { detail: EventDetail }): JSX.Element {
 
 // Notification and business rows
 
-function Payload(props: { eventId: string; payload: EventPayload; sent: boolean }): JSX.Element {
+function Payload(props: {
+  eventId: string;
+  payload: EventPayload;
+  state: EventState | undefined;
+}): JSX.Element {
   const words = () => t().event;
   return (
     <>
-      <Panel title={props.sent ? words().published : words().toBePublished}>
-        <Show
-          when={props.payload.notification}
-          fallback={<p class="quiet">{words().nothingToPublish}</p>}
-        >
-          {(notification) => (
-            <>
-              <Facts>
-                <Show when={notification().subject}>
-                  {(subject) => <Fact name={words().subject}>{subject()}</Fact>}
-                </Show>
-                <For each={Object.entries(notification().attributes)}>
-                  {([name, value]) => (
-                    <Fact name={name}>
-                      <Id whole text={value} />
-                    </Fact>
-                  )}
-                </For>
-              </Facts>
-              <CodeBlock label={words().body} text={notification().body} />
-            </>
-          )}
-        </Show>
-      </Panel>
+      <Show when={props.state !== "no_notification"}>
+        <Panel title={props.state === "sent" ? words().published : words().toBePublished}>
+          <Show
+            when={props.payload.notification}
+            fallback={<p class="quiet">{words().nothingToPublish}</p>}
+          >
+            {(notification) => (
+              <>
+                <Facts>
+                  <Show when={notification().subject}>
+                    {(subject) => <Fact name={words().subject}>{subject()}</Fact>}
+                  </Show>
+                  <For each={Object.entries(notification().attributes)}>
+                    {([name, value]) => (
+                      <Fact name={name}>
+                        <Id whole text={value} />
+                      </Fact>
+                    )}
+                  </For>
+                </Facts>
+                <CodeBlock label={words().body} text={notification().body} />
+              </>
+            )}
+          </Show>
+        </Panel>
+      </Show>
       <Panel title={words().rows}>
         <For each={props.payload.rows} fallback={<p class="quiet">{words().noRows}</p>}>
           {(row, index) => (

@@ -26,7 +26,7 @@ import { has } from "../../state/session.ts";
 import { countText, fromField, number, t, toField, zoneName } from "../../text/text.ts";
 import { JobsUnderWay, type Rate, RateField, startJob } from "../activity/jobs.tsx";
 import { RepublishDialog } from "./event.tsx";
-import { readFilter, states, writeFilter } from "./filter.ts";
+import { isFinal, readFilter, states, writeFilter } from "./filter.ts";
 import { createTotal } from "./total.ts";
 
 export function EventsPage(): JSX.Element {
@@ -187,7 +187,7 @@ function EventList(props: {
     },
     ({ event_id }) => event_id,
     {
-      drains: props.filter.state !== undefined && props.filter.state !== "sent",
+      drains: props.filter.state !== undefined && !isFinal(props.filter.state),
       seen: () => {
         const rows = [...table.querySelectorAll("tbody tr")];
         return rows.findIndex((row) => row.getBoundingClientRect().bottom > 0);
@@ -209,8 +209,9 @@ function EventList(props: {
     run: () => {
       if (!has("operator")) return;
       const row = document.activeElement?.closest<HTMLElement>("[data-row]");
+      const event = list.items.find(({ event_id }) => event_id === row?.dataset.row);
       if (ids().size > 0) setRepublishing("selection");
-      else if (row?.dataset.row) setRepublishing(row.dataset.row);
+      else if (event && event.state !== "no_notification") setRepublishing(event.event_id);
     },
   });
   onMount(() => {
@@ -361,7 +362,7 @@ function NoEvents(props: { filter: EventFilter; onClear: () => void }): JSX.Elem
   /** Set if the only condition is an unsent state. An empty list is then good news. */
   const unsentState = () => {
     const { state } = props.filter;
-    return names().length === 1 && state && state !== "sent" ? state : undefined;
+    return names().length === 1 && state && !isFinal(state) ? state : undefined;
   };
   return (
     <Switch

@@ -2,7 +2,17 @@ import type { EventFilter, EventState } from "@todoke/api/contract";
 
 // The event list keeps its filter only in the URL, so that links and the back button work.
 
-export const states = ["pending", "stale", "parked", "sent"] as const satisfies EventState[];
+export const states = [
+  "pending",
+  "stale",
+  "parked",
+  "sent",
+  "no_notification",
+] as const satisfies EventState[];
+
+/** Whether nothing is left to publish. */
+export const isFinal = (state: EventState): state is "sent" | "no_notification" =>
+  state === "sent" || state === "no_notification";
 
 const fields: { readonly [N in keyof EventFilter]-?: (text: string) => EventFilter[N] } = {
   state: (text) => states.find((state) => state === text),

@@ -107,6 +107,13 @@ function describeStep(step: Step, isAhead: boolean): StepView {
       const title = words.sent(step.sent_by && t().common.sentBy[step.sent_by]);
       return { icon: "send", tone: "good", title, note: words.attempts(step.attempts ?? 1) };
     }
+    case "no_notification":
+      return {
+        icon: "check",
+        tone: "good",
+        title: t().common.states.no_notification,
+        note: words.final,
+      };
     case "parked":
       return {
         icon: "pause",

@@ -3,7 +3,7 @@ import { createMemo } from "solid-js";
 import { api, ask, until } from "../../api/client.ts";
 import { createPolled } from "../../api/live.ts";
 import { createSteps } from "../../api/steps.ts";
-import { writeFilter } from "./filter.ts";
+import { isFinal, writeFilter } from "./filter.ts";
 
 /** A count of several steps is expensive, so it is repeated only this often. */
 const RECOUNT_MILLISECONDS = 300_000;
@@ -11,7 +11,7 @@ const RECOUNT_MILLISECONDS = 300_000;
 /** The exact number of events that match a filter. It is capped until the last step has answered. */
 export function createTotal(filter: EventFilter) {
   const { state, event_type, from, to } = filter;
-  const readsRows = event_type || (state && (from || to));
+  const readsRows = event_type || (state && (isFinal(state) || from || to));
   const step = (cursor: string | undefined, signal: AbortSignal) =>
     ask(api["event-count"].$get({ query: { ...filter, cursor } }, until(signal)));
   let latest: (Awaited<ReturnType<typeof step>> & { readonly at: number }) | undefined;

@@ -14,7 +14,7 @@ export interface Card {
   readonly error: string | undefined;
   /** Times and other facts, in small print. */
   readonly notes: readonly (string | false | undefined)[];
-  readonly button: string;
+  readonly button?: string;
   readonly href: string;
 }
 type Wording = Pick<Card, "title" | "body" | "button"> & Partial<Card>;
@@ -41,11 +41,26 @@ function describe(cause: Cause, overview: Overview): Wording | Wording[] {
   const pending = countText(backlog.pending);
   const queued = queue ? cards.queued(number(queue.waiting + queue.in_flight)) : "";
   const subscriber = cause.subscriber ?? "";
+  const types = cause.event_types?.join(", ") ?? "";
   const ofSweeper = { body: cards.sweeperBody(pending), button: buttons.sweeper };
   const ofSubscriber = { body: cards.subscriberBody, button: buttons.subscribers };
   switch (cause.code) {
     case "not_recording":
       return describeNotRecording(cause, queued, overview);
+    case "load_failing":
+      return {
+        title: outageTitle(cause, cards.failing(cards.loadOf(types), since), cards.loadOf(types)),
+        body: cards.loadBody,
+        notes: [lastDeploy(overview)],
+        ...toLog(overview),
+      };
+    case "not_yet":
+      return {
+        title: cards.notYet(types),
+        body: cards.notYetBody,
+        notes: [cards.since(since), cause.failed_at && cards.latest(relative(cause.failed_at, 1))],
+        ...toLog(overview),
+      };
     case "not_announcing":
       return {
         title: cause.source
@@ -104,12 +119,8 @@ function outageTitle({ failed_at }: Cause, current: string, name: string): strin
   return t().overview.cards.lastFailed(name, moment(failed_at));
 }
 
-function describeNotRecording(
-  cause: Cause,
-  queued: string,
-  { log_url, deployed_at }: Overview,
-): Wording {
-  const { cards, buttons } = t().overview;
+function describeNotRecording(cause: Cause, queued: string, overview: Overview): Wording {
+  const { cards } = t().overview;
   const source = cause.source ?? "unknown";
   return {
     title: outageTitle(
@@ -118,10 +129,18 @@ function describeNotRecording(
       cards.sources[source],
     ),
     body: queued + cards.advice[source],
-    notes: [cause.event_types?.join(", "), deployed_at && cards.lastDeploy(moment(deployed_at))],
-    ...(log_url ? { button: buttons.log, href: log_url } : { button: buttons.events }),
+    notes: [cause.event_types?.join(", "), lastDeploy(overview)],
+    button: t().overview.buttons.events,
+    ...toLog(overview),
   };
 }
+
+const lastDeploy = ({ deployed_at }: Overview): string | undefined =>
+  deployed_at && t().overview.cards.lastDeploy(moment(deployed_at));
+
+/** Events that are still queued are in no list. Only the log names them. */
+const toLog = ({ log_url }: Overview): Partial<Card> =>
+  log_url ? { button: t().overview.buttons.log, href: log_url } : {};
 
 function publishingAdvice({ severity }: Cause, { sweeper }: Overview): string {
   const { cards } = t().overview;

@@ -48,6 +48,13 @@ export function OverviewFigures(props: {
   const since = () => new URLSearchParams({ state: "sent", from: props.metrics.data?.from ?? "" });
   const of = (at: string | undefined) => at && t().overview.tiles.oldest(age(at));
   const latency = () => props.metrics.data?.latency;
+  const notSent = () =>
+    (["no_notification", "ignored"] as const)
+      .flatMap((name) => {
+        const count = total()?.[name];
+        return count ? t().overview.tiles[name](number(count)) : [];
+      })
+      .join(" · ") || undefined;
   return (
     <>
       <Figures label={t().overview.tiles.label}>
@@ -73,9 +80,7 @@ export function OverviewFigures(props: {
         </Figure>
         <Figure
           name={t().overview.tiles.sent[props.range]}
-          note={
-            total()?.ignored ? t().overview.tiles.ignored(number(total()?.ignored ?? 0)) : undefined
-          }
+          note={notSent()}
           href={`/events?${since()}`}
         >
           <Show when={total()} fallback={t().common.none}>
@@ -128,6 +133,7 @@ const flow = [
   ["sent_redelivery", 2],
   ["sent_sweeper", 3],
   ["sent_operator", 4],
+  ["no_notification", 6],
 ] as const satisfies readonly (readonly [keyof Total, Series["tone"]])[];
 
 const failures = [

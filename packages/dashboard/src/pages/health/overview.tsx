@@ -122,14 +122,18 @@ function CardItem(props: { card: Card }): JSX.Element {
   return (
     <Finding
       tone={tones[cause().severity]}
-      standing={t().overview.severity[cause().severity]}
+      standing={
+        cause().code === "not_yet" ? t().overview.waiting : t().overview.severity[cause().severity]
+      }
       title={props.card.title}
       action={
         <Show when={!canResume()} fallback={<ConsumerSwitch action="resume" />}>
-          <a class="button button-plain" href={props.card.href}>
-            {props.card.button}
-            <Icon name="next" size={14} />
-          </a>
+          <Show when={props.card.button}>
+            <a class="button button-plain" href={props.card.href}>
+              {props.card.button}
+              <Icon name="next" size={14} />
+            </a>
+          </Show>
         </Show>
       }
     >

@@ -6,7 +6,7 @@ import { Button } from "../../elements/button.tsx";
 import { Icon } from "../../elements/icon.tsx";
 import { Empty, Loaded, ProblemNote } from "../../elements/loaded.tsx";
 import { Panel } from "../../elements/panel.tsx";
-import { StatePill } from "../../elements/pill.tsx";
+import { Pill, StatePill } from "../../elements/pill.tsx";
 import { Table } from "../../elements/table.tsx";
 import { EventLink } from "../../elements/values.tsx";
 import { Dialog } from "../../forms/dialog.tsx";
@@ -120,9 +120,10 @@ function createStates() {
         count("parked"),
         ask(api.events.$get({ query: { limit: LATEST_EVENTS } }, until(signal))),
       ]);
-      // Sent events have no index: they are those that are neither pending nor stopped.
-      const sent = { ...all, count: Math.max(0, all.count - pending.count - parked.count) };
-      return { pending, stale, parked, sent, items };
+      // Only their rows tell sent events from those without a notification. Reading them all at
+      // each poll would be slow, so both count as done.
+      const done = { ...all, count: Math.max(0, all.count - pending.count - parked.count) };
+      return { pending, stale, parked, done, items };
     },
     2,
   );
@@ -239,7 +240,7 @@ function Guide(props: { controls: Controls; sandbox: Sandbox; states: States }):
 const columns = ["event_id", "state", "sent_by"] as const;
 const nameOf = (name: (typeof columns)[number]): string => t().events.columns[name];
 
-const flow = ["pending", "stale", "parked", "sent"] as const;
+const flow = ["pending", "stale", "parked", "done"] as const;
 
 function LiveView(props: { states: States; controls: Controls; hasDemo: boolean }): JSX.Element {
   const words = () => t().sandbox.live;
@@ -267,9 +268,17 @@ function LiveView(props: { states: States; controls: Controls; hasDemo: boolean 
                   {(state) => (
                     <div class="flow-state">
                       <dt>
-                        <a href={`/events?state=${state}`}>
-                          <StatePill state={state} />
-                        </a>
+                        {state === "done" ? (
+                          <a href="/events">
+                            <Pill tone="good" title={words().doneHint}>
+                              {words().done}
+                            </Pill>
+                          </a>
+                        ) : (
+                          <a href={`/events?state=${state}`}>
+                            <StatePill state={state} />
+                          </a>
+                        )}
                       </dt>
                       <dd>{countText(known()[state])}</dd>
                     </div>

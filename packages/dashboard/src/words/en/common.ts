@@ -1,6 +1,12 @@
 export const words = {
   common: {
-    states: { pending: "Pending", stale: "Overdue", parked: "Stopped", sent: "Sent" },
+    states: {
+      pending: "Pending",
+      stale: "Overdue",
+      parked: "Stopped",
+      sent: "Sent",
+      no_notification: "No notification",
+    },
     notRecorded: "Not recorded",
     sentBy: {
       consumer: "consumer",
@@ -51,7 +57,7 @@ export const words = {
     read_only: "The API is read-only. Nothing was changed.",
     already_sent: "The event has already been sent. Nothing was changed.",
     not_parked: "The event is no longer stopped. Nothing was changed.",
-    nothing_to_publish: "This inbox row has no notification to publish.",
+    nothing_to_publish: "This event has no notification to publish. Nothing was changed.",
     conflict: "Another person or process changed this first. Refresh, then try again.",
     repeated: "This request was already carried out. It was not repeated.",
     body_too_large: "The request is too large. Send less at once.",

@@ -83,6 +83,20 @@ const reasons: Reasons = {
       "The event needs a row that does not exist. It probably arrived before the event that creates the row.",
     action: "Redrive it after the row exists.",
   },
+  not_yet: {
+    title: "Waited too long",
+    means:
+      "The definition threw `NotYet` until its waiting time was over (one hour by default). The error says what it waited for.",
+    action:
+      "Find out why that has not arrived: it may be a dead letter too. Redrive this event after it has arrived, or discard it.",
+  },
+  notification_missing: {
+    title: "Stored notification missing",
+    means:
+      "Postgres has the event's rows and receipt, but DynamoDB does not know the event, and `todoke_notifications` has no row for it. Todoke does not invent a notification.",
+    action:
+      "Discard it if subscribers do not need it. Otherwise deploy the definition with a `notify` that uses only the payload, then redrive. The rows are not written again.",
+  },
   write_refused: {
     title: "Write refused",
     means: "The database refused the write as invalid. The error says why.",
@@ -258,7 +272,7 @@ export const words = {
       still_pending: "still pending",
       already_sent: "already sent, skipped",
       not_found: "not found",
-      nothing_to_publish: "nothing to publish",
+      nothing_to_publish: "skipped (no notification)",
       conflict: "changed by someone else",
       moved: "queued",
       recorded: "recorded",

@@ -53,7 +53,7 @@ export const words = {
     many: {
       title: (events: string) => `Republish ${of(events, "event")}`,
       submit: (events: string) => `Republish ${events}`,
-      body: "A job on the server republishes them. You can leave this page, and stop the job at any time.",
+      body: "A job on the server republishes them. You can leave this page, and stop the job at any time. Events without a notification are skipped.",
       force: "Also republish events that are already sent",
       forceHint:
         "Subscribers get them again, with the same event_id. Without this, sent events are skipped.",
@@ -95,6 +95,7 @@ export const words = {
       recorded: "Recorded, with its business rows",
       sent: (by?: string) => (by ? `Sent by ${by}` : "Sent"),
       attempts: (attempts: number) => (attempts === 1 ? "1 attempt" : `${attempts} attempts`),
+      final: "Its definition made none, so nothing is published and no subscriber gets it.",
       stopped: "Publishing stopped",
       due: "Next attempt by the sweeper",
       wasDue: "Retry overdue",

@@ -21,6 +21,8 @@ export const words = {
     live: {
       title: "Events by status",
       none: "No events yet. Send some.",
+      done: "Done",
+      doneHint: "Sent, or recorded without a notification",
       last: "Latest events",
       next: (when: string) => `The sweeper runs ${when}.`,
       soon: "The sweeper runs now.",

@@ -59,6 +59,7 @@ export const words = {
     toSandbox: "Open the sandbox",
     problems: "Problems",
     severity: { critical: "Critical", warning: "Warning", info: "Recovers by itself" },
+    waiting: "Waiting",
     buttons: {
       events: "Show the events",
       sweeper: "Open Sweeper",
@@ -108,6 +109,13 @@ export const words = {
       sentAfterResume: "They are published when SNS accepts them and the sweeper is resumed.",
       recovered: "Events can be recorded again",
       recoveredBody: "SQS retries the failed ones within 200 seconds.",
+      loadOf: (type: string) => `load() of ${type}`,
+      loadBody:
+        "SQS retries these events, and other events continue. Check what load() reads or calls. If the error is a bug, deploy a fix.",
+      notYet: (type: string) => `Events of type ${type} wait for something that has not arrived`,
+      notYetBody:
+        "Their definition threw NotYet. SQS retries them, and they become dead letters when their waiting time is over. On a FIFO queue, their message group waits too.",
+      since: (at: string) => `Since ${at}`,
       catchingUp: (count: string, time: string) =>
         `Catching up: ${of(count, "notification")} left, about ${time}`,
       catchingUpBody: (since: string) => `The sweeper publishes them. The oldest is from ${since}.`,
@@ -168,6 +176,7 @@ export const words = {
       oldest: (age: string) => `oldest: ${age}`,
       sent: { hour: "Sent in an hour", day: "Sent in 24 hours" },
       delay: "Time to send",
+      no_notification: (count: string) => `${count} more without notification`,
       ignored: (count: string) => `${count} ignored`,
       slowest: (time: string) => `median · p95 ${time}`,
     },
@@ -182,6 +191,7 @@ export const words = {
       sent_redelivery: "Sent by redelivery",
       sent_sweeper: "Sent by sweeper",
       sent_operator: "Sent by operator",
+      no_notification: "No notification",
       failures: "Failures",
       dead_lettered: "Dead letters",
       given_back: "Not recorded",

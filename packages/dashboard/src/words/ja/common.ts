@@ -2,7 +2,13 @@ import type { words as english } from "../en/common.ts";
 
 export const words: typeof english = {
   common: {
-    states: { pending: "未送信", stale: "送信遅れ", parked: "送信停止", sent: "送信済み" },
+    states: {
+      pending: "未送信",
+      stale: "送信遅れ",
+      parked: "送信停止",
+      sent: "送信済み",
+      no_notification: "通知なし",
+    },
     notRecorded: "記録なし",
     sentBy: {
       consumer: "コンシューマー",
@@ -54,7 +60,7 @@ export const words: typeof english = {
     read_only: "API は読み取り専用です。何も変更されていません。",
     already_sent: "すでに送信されていました。変更はありません。",
     not_parked: "すでに送信停止ではありません。変更はありません。",
-    nothing_to_publish: "このインボックスの行には、送信する通知がありません。",
+    nothing_to_publish: "このイベントには送信する通知がありません。変更はありません。",
     conflict: "同時に別の操作が行われました。最新の状態を確認してから、やり直してください。",
     repeated: "すでに実行済みのため、二重には行っていません。",
     body_too_large: "リクエストが大きすぎます。分割して送信してください。",

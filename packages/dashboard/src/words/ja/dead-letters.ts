@@ -78,6 +78,20 @@ const reasons: Reasons = {
     means: "必要な行がありません。行を作るイベントより先に届いた可能性があります。",
     action: "行が作られてから再処理してください。",
   },
+  not_yet: {
+    title: "待機時間の超過",
+    means:
+      "待機時間（既定は 1 時間）を過ぎても、イベント定義が `NotYet` を投げ続けました。何を待っていたかはエラーに表示されます。",
+    action:
+      "待っていたデータが届かない原因を調べてください（それもデッドレターになっている場合があります）。届いてから再処理するか、破棄してください。",
+  },
+  notification_missing: {
+    title: "保存した通知がない",
+    means:
+      "Postgres には業務データとレシートがありますが、DynamoDB に記録がなく、`todoke_notifications` にも行がありません。Todoke は通知を推測で作りません。",
+    action:
+      "通知が不要なら破棄してください。必要なら、ペイロードだけを使う `notify` に変えてデプロイし、再処理します。業務データが二重に書き込まれることはありません。",
+  },
   write_refused: {
     title: "書き込みの拒否",
     means: "データベースが書き込みを不正として拒否しました。",
@@ -250,7 +264,7 @@ export const words: typeof english = {
       still_pending: "未送信のまま",
       already_sent: "送信済みのため対象外",
       not_found: "見つからない",
-      nothing_to_publish: "送信する内容なし",
+      nothing_to_publish: "通知なしのため対象外",
       conflict: "別の操作と競合",
       moved: "処理待ち",
       recorded: "記録",

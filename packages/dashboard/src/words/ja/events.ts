@@ -52,7 +52,7 @@ export const words: typeof english = {
     many: {
       title: (events) => `${events} 件のイベントを再送`,
       submit: (events) => `${events} 件を再送`,
-      body: "サーバーが順に実行します。この画面を離れても続き、いつでも停止できます。",
+      body: "サーバーが順に実行します。この画面を離れても続き、いつでも停止できます。通知なしのイベントはスキップします。",
       force: "送信済みのイベントも再送する",
       forceHint:
         "サブスクライバーには同じ event_id でもう一度届きます。選ばない場合、送信済みのものはスキップします。",
@@ -95,6 +95,8 @@ export const words: typeof english = {
       recorded: "業務データとともに記録",
       sent: (by) => (by ? `${by}が送信` : "送信"),
       attempts: (attempts) => `試行 ${attempts} 回`,
+      final:
+        "イベント定義が通知を作らなかったため、これで完了です。サブスクライバーには届きません。",
       stopped: "送信停止",
       due: "スイーパーが再試行予定",
       wasDue: "送信遅れ（再試行の予定時刻を超過）",

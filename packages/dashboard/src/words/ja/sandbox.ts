@@ -21,6 +21,8 @@ export const words: typeof english = {
     live: {
       title: "イベントの状況",
       none: "まだイベントがありません。送ってみてください。",
+      done: "完了",
+      doneHint: "送信済み、または通知なし",
       last: "最近のイベント",
       next: (when) => `スイーパーの次回の実行は${when}です。`,
       soon: "まもなくスイーパーが実行されます。",

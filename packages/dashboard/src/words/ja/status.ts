@@ -58,6 +58,7 @@ export const words: typeof english = {
     toSandbox: "サンドボックスを開く",
     problems: "発生中の問題",
     severity: { critical: "重大", warning: "注意", info: "自動復旧" },
+    waiting: "待機中",
     buttons: {
       events: "イベントを表示",
       sweeper: "スイーパーを開く",
@@ -107,6 +108,13 @@ export const words: typeof english = {
       sentAfterResume: "SNS の復旧後、スイーパーを再開すると送信されます。",
       recovered: "イベントを記録できる状態に戻りました",
       recoveredBody: "失敗したメッセージは 200 秒以内に SQS が再試行します。",
+      loadOf: (type) => `${type} の load()`,
+      loadBody:
+        "該当するイベントは SQS が再試行し、ほかのイベントの処理は続きます。load() の読み取り先や呼び出し先を確認し、不具合であれば修正をデプロイしてください。",
+      notYet: (type) => `${type} のイベントが、必要なデータの到着を待っています`,
+      notYetBody:
+        "イベント定義が NotYet で待機を指示しました。SQS が再試行し、待機時間を過ぎるとデッドレターになります。FIFO キューでは、同じメッセージグループの後続も待機します。",
+      since: (at) => `${at} から`,
       catchingUp: (count, time) => `未送信分を送信中です（残り ${count} 件、約 ${time}）`,
       catchingUpBody: (since) => `スイーパーが順に送信します。最も古いものは ${since} の記録です。`,
       consumerPaused: (by, at) => `${by} が ${at} にコンシューマーを一時停止しました`,
@@ -162,6 +170,7 @@ export const words: typeof english = {
       oldest: (age) => `最も古いもの：${age}`,
       sent: { hour: "送信済み（1 時間）", day: "送信済み（24 時間）" },
       delay: "送信まで（中央値）",
+      no_notification: (count) => `ほかに通知なし ${count} 件`,
       ignored: (count) => `ほかに ${count} 件を無視`,
       slowest: (time) => `95% が ${time}以内`,
     },
@@ -176,6 +185,7 @@ export const words: typeof english = {
       sent_redelivery: "再配信で送信",
       sent_sweeper: "スイーパーが送信",
       sent_operator: "オペレーターが送信",
+      no_notification: "通知なし",
       failures: "失敗",
       dead_lettered: "デッドレター",
       given_back: "記録失敗",
