@@ -12,6 +12,7 @@ import {
   expectTypeOf,
   onTestFinished,
   test,
+  vi,
 } from "vitest";
 import { z } from "zod";
 import { queueRecord } from "../../core/test/queue-record.ts";
@@ -61,11 +62,12 @@ const changed = defineEvent({
   },
 });
 
-function consumer(event: EventType) {
+function consumer(event: EventType, host: object = {}) {
   const warnings: string[] = [];
   const processor = wireConsumer({
     ...world.aws.host,
     ...world.inbox,
+    ...host,
     registry: createRegistry([event]),
     warn: (text) => warnings.push(text),
   });
@@ -185,6 +187,34 @@ test("a receipt without a stored notification is a dead letter, and nothing is i
   expect(await bodies()).toEqual([]);
   // What the dead letter advises.
   expect([summary(await consumer(plain)(id)), await changes()]).toEqual([["sent"], 1]);
+});
+
+test("a copy that was recorded and cleaned up since the lookup is a duplicate", async () => {
+  const id = randomUUID();
+  const { dynamodb } = world.inbox;
+  const send = vi.fn(dynamodb.send.bind(dynamodb)).mockImplementationOnce(async (...call) => {
+    const answer = await dynamodb.send(...call);
+    await consumer(changed)(id);
+    await world.postgres.query("delete from todoke_notifications");
+    return answer;
+  });
+  expect(summary(await consumer(changed, { dynamodb: { send } })(id))).toEqual(["skipped"]);
+});
+
+test("after a commit in Postgres only, a copy in the batch writes to no other database", async () => {
+  let loads = 0;
+  const event = defineEvent({
+    ...base,
+    load: () => loads++,
+    write: (one, { loaded }) =>
+      loaded ? [{ Put: { TableName: "Orders", Item: { order_id: one.id } } }] : insert(one),
+  });
+  world.aws.faults.add({
+    match: ({ operation, body }) => operation === "TransactWriteItems" && !body.includes("Orders"),
+    fault: { kind: "refuse" },
+  });
+  const id = randomUUID();
+  expect(summary(await consumer(event)(id, id))).toEqual(["unavailable", "behind_a_failure"]);
 });
 
 test("get() with a transaction is refused, and a write() that only sometimes has one is reported", async () => {

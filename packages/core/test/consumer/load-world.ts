@@ -18,13 +18,14 @@ export async function startLoadWorld(options: WorldOptions = {}) {
   /** One function instance. It has half a minute for each batch, less the time that it sleeps. */
   function consumer(
     events: readonly EventType[],
-    { retentionDays = 30, milliseconds = 30_000 } = {},
+    { retentionDays = 30, milliseconds = 30_000, dynamodb = world.host.dynamodb } = {},
   ) {
     let slept = 0;
     const processor = wireConsumer({
       ...world.host,
       registry: createRegistry(events),
       retentionDays,
+      dynamodb,
       clock: () => time.now,
       random: Math.random,
       sleep: async (pause) => {

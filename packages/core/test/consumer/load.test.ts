@@ -63,6 +63,23 @@ describe("a duplicate", () => {
     expect(await world.row(one.id)).toMatchObject({ loaded: "first" });
   });
 
+  test("is published if its lookup has seen the receipt before the pending row", async () => {
+    const one = event();
+    world.faults.add({ service: "sns", fault: { kind: "refuse" } });
+    await world.consumer([storing(() => 1)])([one]);
+    world.faults.clear();
+    const { dynamodb } = world.host;
+    const send = vi.fn(dynamodb.send.bind(dynamodb)).mockImplementationOnce(async (...call) => {
+      const answer = Object(await dynamodb.send(...call));
+      answer.Responses.ProcessedEvents = answer.Responses.ProcessedEvents.filter(
+        (item: object) => !("status" in item),
+      );
+      return answer;
+    });
+    const deliver = world.consumer([storing(() => 1)], { dynamodb: Object({ send }) });
+    expect(summary(await deliver([one]))).toEqual(["published-only"]);
+  });
+
   test("differs if load() reads a field beside the payload that differs", async () => {
     const deliver = world.consumer([storing((_, { message }) => message.body.shop)]);
     const [a, b] = [{ data: event() }, { data: event() }];
@@ -84,6 +101,34 @@ describe("a duplicate", () => {
       ),
     ).toEqual(["sent", "payload_mismatch"]);
   });
+});
+
+test("in a FIFO group, an event is loaded after the previous one, and no later one overtakes it", async () => {
+  const plain = defineEvent({
+    type: "plain",
+    schema: Payload,
+    eventId: ({ id }) => id,
+    write: ({ id }) => [{ Put: { TableName: "Rows", Item: { pk: id } } }],
+  });
+  const [first, last] = [event(), event()];
+  // Not with get(), so that only the order of the group can help.
+  const reading = storing(async () =>
+    Promise.reject(new NotYet((await world.row(first.id)) ? "seen" : "too early")),
+  );
+  const batch = [{ ...first, type: "plain" }, event(), { ...last, type: "plain" }];
+  expect(await world.consumer([reading, plain])(batch, { groupId: "g" })).toMatchObject([
+    { kind: "recorded" },
+    { error: expect.stringMatching(/^seen/) },
+    { why: "behind_a_failure" },
+  ]);
+  expect(await world.row(last.id)).toBeUndefined();
+});
+
+test("a pending row of another program gets the notification of the loaded event", async () => {
+  const one = event();
+  await world.rows.putInbox({ event_id: one.id, status: "pending" });
+  expect(summary(await world.consumer([storing(() => 1)])([one]))).toEqual(["published-only"]);
+  expect(await world.row(one.id)).toBeUndefined();
 });
 
 test("no function sees what another one has changed in the payload or in loaded", async () => {

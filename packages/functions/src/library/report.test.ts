@@ -1,7 +1,7 @@
 import type { EventResult, Outcome } from "@todoke/core/consumer/process";
 import type { SweepRun } from "@todoke/core/sweeper/runs";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { reportBatch, reportSweep } from "./report.ts";
+import { countBatch, failuresOf, reportBatch, reportSweep } from "./report.ts";
 
 let written: string;
 beforeEach(() => {
@@ -36,6 +36,23 @@ const resultOf = (outcome: Outcome, index: number): EventResult => ({
 });
 
 const invalid = { kind: "dead-lettered", reason: "not_json", detail: "because" } as const;
+
+test("an event without a notification counts as recorded, and not as sent", () => {
+  expect(
+    countBatch({ events: [resultOf({ kind: "recorded" }, 0)], failedMessageIds: [] }),
+  ).toMatchObject({ recorded: 1, no_notification: 1, sent_consumer: 0 });
+});
+
+test("a failing load and NotYet reach the overview, but only the failure counts for the alarm", () => {
+  const events = (["load_failed", "not_yet", "behind_a_failure"] as const).map((why, index) => ({
+    ...resultOf({ kind: "given-back", why, recorded: false, error: "text" }, index),
+    receiveCount: 10 + index,
+  }));
+  const result = { events, failedMessageIds: [] };
+  expect(failuresOf(result).map(({ dependency }) => dependency)).toEqual(["load", "not_yet"]);
+  reportBatch(result, "r-1", 1);
+  expect(linesWritten().metrics).toMatchObject([{ MostReceives: 10 }]);
+});
 
 test("logs the outcome of every event, and counts the outcomes for the alarms", () => {
   const outcomes: Outcome[] = [
