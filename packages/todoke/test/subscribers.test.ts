@@ -108,7 +108,10 @@ beforeAll(async () => {
   const secrets = { Carrier: url, Mailer: url, Model: `${url}/model`, EventBridge: `${url}/bus` };
   const lines = Object.entries(secrets).map(([name, value]) => `SST_SECRET_${name}Url=${value}\n`);
   writeInto(app, ".env", lines.join(""));
+  await start();
+});
 
+async function start(): Promise<void> {
   const probes = [createServer(), createServer()];
   const [port, dashboardPort] = await Promise.all(probes.map((probe) => listen(probe, [0])));
   await Promise.all(probes.map(close));
@@ -124,10 +127,15 @@ beforeAll(async () => {
   }
   endpoint = JSON.parse(read("environment.json")).AWS_ENDPOINT_URL;
   clients = createClients(endpoint);
-});
-afterAll(async () => {
+}
+
+async function stop(signal: NodeJS.Signals): Promise<void> {
   clients?.destroy();
-  if (system?.kill("SIGINT")) await once(system, "exit");
+  if (system?.kill(signal)) await once(system, "exit");
+}
+
+afterAll(async () => {
+  await stop("SIGINT");
   await close(mocks);
   rmSync(app, { recursive: true, force: true });
 });
@@ -162,15 +170,19 @@ const notificationsOf = (eventId: string) =>
     .split("\n")
     .filter((line) => line && JSON.parse(line).MessageAttributes.event_id.Value === eventId).length;
 
+async function attributesOf(queue: string) {
+  const QueueUrl = `${new URL(endpoint).origin}/000000000000/todoke-${queue}`;
+  const ask = new GetQueueAttributesCommand({ QueueUrl, AttributeNames: ["All"] });
+  return (await clients.sqs.send(ask)).Attributes ?? {};
+}
+
 /** Waits until no queue holds a message, so none has become a dead letter or undelivered. */
 async function drained(): Promise<void> {
   const names = "events notices-Shipping notices-Moderation announcements dead-letters undelivered";
   const counts = async () => {
     const left: string[] = [];
     for (const name of names.split(" ")) {
-      const QueueUrl = `${new URL(endpoint).origin}/000000000000/todoke-${name}`;
-      const ask = new GetQueueAttributesCommand({ QueueUrl, AttributeNames: ["All"] });
-      const { Attributes: all = {} } = await clients.sqs.send(ask);
+      const all = await attributesOf(name);
       if (
         all.ApproximateNumberOfMessages !== "0" ||
         all.ApproximateNumberOfMessagesNotVisible !== "0"
@@ -255,6 +267,23 @@ test("a crash during the model's call repeats it, and one verdict is stored", as
   await drained();
   expect(callsTo("/model", "Cold tea")).toHaveLength(2);
   expect(await rowsAbout("R-2")).toMatchObject([{ verdict: "verdict 2" }]);
+});
+
+test("a restart does not wait for the claims of the previous run", async () => {
+  answer = () => new Promise(() => {});
+  await produce("review.posted", { reviewId: "R-3", text: "Old tea" });
+  await expect.poll(() => callsTo("/model", "Old tea")).toHaveLength(1);
+  await stop("SIGKILL");
+  answer = async ({ path }) => (path === "/bus" ? ACCEPTED : "late");
+  await start();
+  await expect.poll(() => forwarded("R-3")).toEqual(["late"]);
+});
+
+test("the local queue has the deployed visibility timeout and attempts", async () => {
+  expect(await attributesOf("notices-Moderation")).toMatchObject({
+    VisibilityTimeout: "1100",
+    RedrivePolicy: expect.stringContaining('"maxReceiveCount":2}'),
+  });
 });
 
 test("the examples compile, and their test with trySubscriber passes", async () => {
