@@ -189,6 +189,27 @@ test("a receipt without a stored notification is a dead letter, and nothing is i
   expect([summary(await consumer(plain)(id)), await changes()]).toEqual([["sent"], 1]);
 });
 
+test("an event that leaves out its transaction after a crash loses no notification", async () => {
+  const loading = {
+    ...base,
+    load: async () => (await changes()) === 0,
+    notify: (_: unknown, { loaded }: { loaded: boolean }) => (loaded ? { body: "first" } : null),
+  };
+  const sometimes = defineEvent({
+    ...loading,
+    write: (one, { loaded }) => (loaded ? insert(one) : []),
+  });
+  const id = randomUUID();
+  await interrupt(sometimes, id);
+  expect(summary(await consumer(sometimes)(id, randomUUID()))).toEqual([
+    "definition_failed",
+    "recorded",
+  ]);
+  // What the dead letter advises.
+  await consumer(defineEvent({ ...loading, write: insert }))(id);
+  expect([await bodies(), await changes()]).toEqual([["first"], 1]);
+});
+
 test("a copy that was recorded and cleaned up since the lookup is a duplicate", async () => {
   const id = randomUUID();
   const { dynamodb } = world.inbox;

@@ -16,7 +16,7 @@ import { receivedAtOf, shardOf } from "../inbox/row.ts";
 import { allFields, type FieldReads, failedOnProxy, watchReads } from "../messages/field-reads.ts";
 import type { Fingerprinted } from "../messages/fingerprint.ts";
 import { receiveCount } from "../messages/message.ts";
-import type { PreparedEvent } from "../recording/record.ts";
+import type { NotRecorded, PreparedEvent } from "../recording/record.ts";
 import {
   type SqlNotification,
   type SqlWrite,
@@ -35,6 +35,7 @@ import {
   refuse,
   refuseAfter,
   toOutcome,
+  unavailable,
   warnerOf,
 } from "./run.ts";
 import { topicOutcome } from "./topic-limit.ts";
@@ -157,7 +158,7 @@ const NOTIFY_AFTER_WITHOUT_SQL =
   "notifyAfter needs a Postgres transaction(), and write() returned none. Always return one, or use notify";
 
 const SOMETIMES_SQL =
-  "write() returns a transaction() for some events and not for others. If that depends on loaded, a delivery after a crash can miss the committed transaction and its notification. Always return it, and decide inside it";
+  "write() returns a transaction() for some events and not for others. If that depends on loaded, a delivery after a crash can become a dead letter. Always return it, and decide inside it";
 
 const firstUsedSql = new WeakMap<EventType, boolean>();
 
@@ -170,11 +171,12 @@ function isSometimesSql(type: EventType, usesSql: boolean): boolean {
 
 function planTransaction(
   type: EventType,
-  { eventId, compare, load }: Identified,
+  identified: Identified,
   built: Built,
   run: Run,
   again: Building["again"],
 ): Prepared | RefusedEvent {
+  const { eventId, compare, load } = identified;
   const { reading, delivery, recorder, watch } = run;
   const { reads, business, sql, guards, notifyAfter } = built;
   const warn = warnerOf(run);
@@ -223,6 +225,7 @@ function planTransaction(
       return (
         setNotification(notified.notification) ??
         (await topicOutcome(prepared, run.sizeLimit)) ??
+        (await noteCommit(identified, run)) ??
         JSON.stringify(notification ?? null)
       );
     }),
@@ -234,6 +237,15 @@ function planTransaction(
   const rebuildAfter = (error: unknown): boolean => watch && failedOnProxy(error) && rebuild(false);
   const hooks = { warn, updateDigest, rebuild, rebuildAfter, notification: sqlNotification };
   return { kind: "prepared", event: Object.assign(prepared, { sql: { ...sql, ...hooks } }) };
+}
+
+/** With `notifyAfter` no note is needed: each delivery without a transaction is refused. */
+async function noteCommit(
+  { eventId, notifyAfter }: Identified,
+  { sqlCommits }: Run,
+): Promise<NotRecorded | undefined> {
+  if (notifyAfter) return undefined;
+  return sqlCommits?.add(eventId).then(() => undefined, unavailable);
 }
 
 function tryNotifyAfter(notify: () => Notified | RefusedEvent, run: Run): Notified | RefusedEvent {

@@ -17,6 +17,7 @@ import {
   refuseAfter,
   toOutcome,
   type Unloaded,
+  unavailable,
 } from "./run.ts";
 import { topicOutcome } from "./topic-limit.ts";
 
@@ -50,7 +51,12 @@ async function decide(loading: Loading, run: Run): Promise<Decision> {
   try {
     const built = build(loading, await loadInTime(loading, getter, run), run);
     if (built.kind === "refused") return decision(toOutcome(built));
-    return decision((await topicOutcome(built.event, run.sizeLimit)) ?? built);
+    const mayHaveUsedSql = !("sql" in built.event) && getter.guards().length === 0;
+    return decision(
+      (mayHaveUsedSql ? await earlierSqlOutcome(built.event.eventId, run) : undefined) ??
+        (await topicOutcome(built.event, run.sizeLimit)) ??
+        built,
+    );
   } catch (error) {
     const cause = error instanceof LoadFailed ? error.cause : error;
     if (run.watch && failedOnProxy(cause))
@@ -89,6 +95,20 @@ async function loadInTime(
     clearTimeout(timer);
   }
 }
+
+/** See `SqlCommits`. An event that uses `get` needs no check, because it cannot have a transaction. */
+const earlierSqlOutcome = async (
+  eventId: string,
+  { sqlCommits }: Run,
+): Promise<NotRecorded | undefined> =>
+  sqlCommits?.has(eventId).then((has) => (has ? SQL_LEFT_OUT : undefined), unavailable);
+
+const SQL_LEFT_OUT: NotRecorded = {
+  kind: "refused",
+  reason: "definition_failed",
+  detail:
+    "write() returned no transaction(), but it did for an earlier delivery, whose rows may be committed. Always return it, and decide inside it. Then redrive: the committed notification is published",
+};
 
 function timeoutError(milliseconds: number, getter: Getter): Error {
   if (milliseconds < limits.loadTimeoutMilliseconds) return new OutOfTime();

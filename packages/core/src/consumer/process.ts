@@ -14,6 +14,7 @@ import type { MissingRows } from "./missing-rows.ts";
 import { checkTopicLimit, type Preparing, prepare, type ReceivedEvent } from "./prepare.ts";
 import { type Recording, recordInRounds } from "./rounds.ts";
 import type { Prepared, Unloaded } from "./run.ts";
+import type { SqlCommits } from "./sql-commits.ts";
 import { askOnce, type SizeLimit } from "./topic-limit.ts";
 
 export interface Processor extends Preparing, Omit<Recording, "timeLeft"> {
@@ -22,6 +23,7 @@ export interface Processor extends Preparing, Omit<Recording, "timeLeft"> {
   readonly deadLetters: DeadLetters;
   readonly crashes: Crashes;
   readonly missingRows: MissingRows;
+  readonly openSqlCommits?: (timeLeft: TimeLeft) => SqlCommits;
   readonly clock: Clock;
 }
 
@@ -95,6 +97,7 @@ export async function processBatch(
         timeLeft,
         now: processor.clock(),
         sizeLimit: askOnce(processor.publisher, timeLeft),
+        sqlCommits: processor.openSqlCommits?.(timeLeft),
       }),
   );
   // The quarantine may have split and reordered the batch.

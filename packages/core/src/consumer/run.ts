@@ -1,5 +1,5 @@
 // What the steps of one event share: prepare-event.ts, load-event.ts and build-event.ts.
-import { type DeadLetterReason, type Refusal, WriteRefused } from "../base/errors.ts";
+import { type DeadLetterReason, errorText, type Refusal, WriteRefused } from "../base/errors.ts";
 import type { Json } from "../base/json.ts";
 import type { EventType, ReadPayload, Registry } from "../definition/event.ts";
 import { eventIdFault, toEventId } from "../definition/event-id.ts";
@@ -13,6 +13,7 @@ import { type Fingerprinted, fingerprinted, payloadFingerprints } from "../messa
 import type { QueueRecord, Reading, UnwrappedEvent } from "../messages/message.ts";
 import type { NotRecorded, PreparedEvent, Recorder } from "../recording/record.ts";
 import type { IdentifiedEvent } from "../recording/verdict.ts";
+import type { SqlCommits } from "./sql-commits.ts";
 import type { SizeLimit } from "./topic-limit.ts";
 
 export type EventContent =
@@ -49,6 +50,7 @@ export interface Preparing {
   readonly warn?: Warnings;
   /** For notifications that are built after a `load()` or a SQL function. */
   readonly sizeLimit?: SizeLimit;
+  readonly sqlCommits?: SqlCommits | undefined;
 }
 
 export interface RefusedEvent extends Partial<EventName>, Refusal {
@@ -131,6 +133,13 @@ export const refuseAfter = (error: unknown, run: Run): RefusedEvent =>
     `${run.step} failed: ${describe(error, run)}`,
     run,
   );
+
+/** For an error of DynamoDB. */
+export const unavailable = (error: unknown): NotRecorded => ({
+  kind: "given-back",
+  why: "unavailable",
+  error: errorText(error),
+});
 
 /** Only the reason and the detail. The other fields must not reach the log. */
 export const toOutcome = ({ reason, detail }: Refusal): NotRecorded => ({

@@ -3,6 +3,7 @@ import { createCrashes } from "../consumer/crashes.ts";
 import { createMissingRows } from "../consumer/missing-rows.ts";
 import { type BatchResult, type Processor, processBatch } from "../consumer/process.ts";
 import { trackRedrives } from "../consumer/redrives.ts";
+import { createSqlCommits } from "../consumer/sql-commits.ts";
 import { createDeadLetters, type LazySqs } from "../dead-letters/send.ts";
 import type { QueueRecord } from "../messages/message.ts";
 import { createRecorder } from "../recording/record.ts";
@@ -42,6 +43,7 @@ export function wireConsumer(
     deadLetters: createDeadLetters(sqs, queues.deadLetters, host),
     crashes: decorate("crashes", createCrashes(ops, clock)),
     missingRows: createMissingRows(ops, clock),
+    openSqlCommits: (timeLeft) => createSqlCommits(ops, clock, timeLeft),
     process: (received, timeLeft) =>
       trackRedrives(received, timeLeft, host, (records) =>
         processBatch(records, timeLeft, consumer),
