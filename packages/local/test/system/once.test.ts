@@ -84,6 +84,15 @@ test("the ledger finds a second write, lost messages, a lost dead letter and a p
   await sendMessages(clients.sqs, QueueUrl, [own(1)]);
   await expect.poll(async () => (await system.notifications.byEvent()).size).toBe(1);
   await messaging.withShortPolls(consumer.pause());
+  // A check writes nothing, so it needs no inbox row.
+  const ConditionCheck = {
+    TableName: "Orders",
+    Key: { order_id: { S: "absent" } },
+    ConditionExpression: "attribute_not_exists(order_id)",
+  };
+  await second.dynamodb.send(
+    new TransactWriteItemsCommand({ TransactItems: [{ ConditionCheck }] }),
+  );
   const broken = async () =>
     brokenGuarantees({
       ...(await ledger.close()),
