@@ -64,7 +64,9 @@ export class WriteRefused extends Error {
  * queue, the rest of its message group waits too.
  *
  * @example
- * if (!season) throw new NotYet("The season does not exist");
+ * load: async ({ invoiceId }, { get }) => {
+ *   if (!(await get(Invoice, { invoiceId }))) throw new NotYet("The invoice does not exist");
+ * },
  */
 export class NotYet extends Error {
   override readonly name = "NotYet";

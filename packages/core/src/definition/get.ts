@@ -15,7 +15,10 @@ import type { Guard } from "./guard.ts";
  * @returns null if there is no row
  */
 export interface Get {
-  /** @example const season = await get(Season, { seasonId }); */
+  /**
+   * @example
+   * load: ({ customerId }, { get }) => get(Balance, { customerId }),
+   */
   <A extends string, F extends string, C extends string, S extends Schema<A, F, C>>(
     entity: Entity<A, F, C, S>,
     key: Parameters<TransactWriteEntity<A, F, C, S>["check"]>[0],
@@ -24,7 +27,9 @@ export interface Get {
    * Without ElectroDB. The schema gives the row its type, and names the attributes that are guarded
    * although the row does not have them.
    *
-   * @example const account = await get(Resource.Accounts.name, { pk }, z.object({ state: z.string() }));
+   * @example
+   * load: ({ customerId }, { get }) =>
+   *   get(Resource.Billing.name, { pk: customerId }, z.object({ yen: z.number() })),
    */
   <RowSchema extends StandardSchemaV1>(
     table: string,

@@ -7,8 +7,8 @@ export const app = {
     import { Pool } from "pg";
     import type { Sql } from "postgres";
     import { Resource } from "sst";
-    import { check, createConsumer, defineEvent, unlessSuperseded } from "todoke";
-    import type { ConsumerOptions, EventDefinition, NotificationContent, WriteInput } from "todoke";
+    import { check, createConsumer, defineEvent, NotYet, unlessSuperseded } from "todoke";
+    import type { ConsumerOptions, EventOptions, NotificationContent } from "todoke";
     import { transaction } from "todoke/drizzle";
     import { guardPool } from "todoke/kysely";
     import { send } from "todoke/send";
@@ -22,7 +22,7 @@ export const app = {
 
     type Payload = Record<"invoiceId" | "customerId" | "name" | "renamedAt", string> & { yen: number };
     type Options = Partial<
-      | EventDefinition<z.ZodType<Payload>, string, NotificationContent, WriteInput>
+      | EventOptions<z.ZodType<Payload>, string, NotificationContent | null, unknown>
       | ConsumerOptions
       | TodokeArgs
       | TodokeDashboardArgs
@@ -67,6 +67,7 @@ export const app = {
         Bus: { name: string };
         ShippingInbox: { name: string };
         ModerationInbox: { name: string };
+        StripeKey: { value: string };
         CarrierUrl: { value: string };
         MailerUrl: { value: string };
         ModelUrl: { value: string };
