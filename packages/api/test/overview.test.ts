@@ -190,6 +190,23 @@ test("every subscriber is listed, and viewers see neither its address nor its er
   }
 });
 
+test("a subscriber with a long timeout stays failing between its attempts", async () => {
+  await world.process(order("slow"));
+  const failure = { messageId: "m-2", queueArn: world.messaging.notifications.arn, error: "Error" };
+  const failing = async () =>
+    (await world.get("/subscribers")).items.find(
+      ({ protocol }: { protocol: string }) => protocol === "sqs",
+    ).failing;
+  minutes(30);
+  await saveSubscriberFailures([failure], () => 10_000, ops(), 1_100);
+  minutes(18);
+  expect(await failing()).toMatchObject({ failures: 1 });
+  await saveSubscriberFailures([failure], () => 10_000, ops(), 1_100);
+  expect(await failing()).toMatchObject({ failures: 2 });
+  minutes(20);
+  expect(await failing()).toBeUndefined();
+});
+
 test("counters add up over event types, a failed flush and rows of version 0.1", async () => {
   minutes(70);
   const from = isoTime(world.clock());

@@ -1,8 +1,8 @@
 import { isoTime } from "@todoke/core/base/time";
 import {
-  SIGNAL_LIFE_MILLISECONDS,
   type Signal,
   SUBSCRIBER_SIGNAL,
+  signalLifeMilliseconds,
 } from "@todoke/core/telemetry/signals";
 import { listNewest } from "../activity/activity.ts";
 import type { ApiContext } from "../base/context.ts";
@@ -41,8 +41,10 @@ export async function readSubscribers(
     const queue = await readQueue(subscription, context).catch(() => undefined);
     // A failed message stays in the queue until it succeeds or SQS gives up on it.
     const signal = signals.find(
-      ({ id, failed_at }) =>
-        id === endpoint && queue?.waiting !== 0 && ageOf(failed_at) < SIGNAL_LIFE_MILLISECONDS,
+      ({ id, failed_at, retry_seconds }) =>
+        id === endpoint &&
+        queue?.waiting !== 0 &&
+        ageOf(failed_at) < signalLifeMilliseconds(retry_seconds),
     );
     const its = groups.filter(({ subscriber }) => subscriber === name);
     const undelivered = sumOf(its);

@@ -30,6 +30,8 @@ export interface Signal {
   readonly error: string;
   /** Failed attempts since `since`. The consumer counts only those that it writes. */
   readonly failures: number;
+  /** Of a subscriber: the time between its attempts. */
+  readonly retry_seconds?: number | undefined;
 }
 
 export interface ConsumerFailure {
@@ -40,7 +42,10 @@ export interface ConsumerFailure {
 }
 
 /** SQS has retried a failed message within this time, so an older signal describes the past. */
-export const SIGNAL_LIFE_MILLISECONDS = (limits.visibilitySeconds + 60) * 1_000;
+export const signalLifeMilliseconds = (retrySeconds: number = limits.visibilitySeconds): number =>
+  (Math.max(retrySeconds, limits.visibilitySeconds) + 60) * 1_000;
+
+export const SIGNAL_LIFE_MILLISECONDS = signalLifeMilliseconds();
 
 /** Keeps many consumers below the write limit of one row. */
 const REPEAT_MILLISECONDS = 3_000;
@@ -81,19 +86,26 @@ export async function saveSubscriberFailures(
   failures: readonly SubscriberFailure[],
   timeLeft: TimeLeft,
   table: SignalTable,
+  retrySeconds?: number,
 ): Promise<void> {
   const last = failures.at(-1);
   if (last === undefined) return;
   const signal = { kind: SUBSCRIBER_SIGNAL, id: last.queueArn };
   await Promise.allSettled([
-    save(signal, { error: last.error }, failures.length, timeLeft, table),
+    save(
+      signal,
+      { error: last.error, retry_seconds: retrySeconds },
+      failures.length,
+      timeLeft,
+      table,
+    ),
     ...failures.map(({ messageId, queueArn, error }) =>
       save(subscriberFailureKey(messageId), { error, queue_arn: queueArn }, 1, timeLeft, table),
     ),
   ]);
 }
 
-async function save<Columns extends { readonly error: string }>(
+async function save<Columns extends Pick<Signal, "error" | "retry_seconds">>(
   key: { readonly kind: string; readonly id: string },
   columns: Columns,
   failures: number,
@@ -126,6 +138,7 @@ async function save<Columns extends { readonly error: string }>(
     "since = if_not_exists(since, :failed_at) ADD failures :failures",
   );
   const isOfEarlierOutage =
-    now - Date.parse(Attributes?.failed_at?.S ?? "") > SIGNAL_LIFE_MILLISECONDS;
+    now - Date.parse(Attributes?.failed_at?.S ?? "") >
+    signalLifeMilliseconds(columns.retry_seconds);
   if (isOfEarlierOutage) await update("since = :failed_at, failures = :failures");
 }

@@ -6,6 +6,7 @@ import { assertTextBodies } from "@todoke/core/messages/message";
 import { messageGroupOf } from "@todoke/core/messages/message-group";
 import { createRecorder } from "@todoke/core/recording/record";
 import { withSql } from "@todoke/core/recording/sql";
+import { deliveryOf } from "@todoke/core/subscriber/delivery";
 import {
   CLAIMED_ELSEWHERE,
   handleNotification,
@@ -95,6 +96,7 @@ export function createSubscriber<Events extends readonly EventType[]>({
 
   const lambdaHandler = async (event: SQSEvent | SNSEvent, context: Context) => {
     const timeLeft = () => context.getRemainingTimeInMillis();
+    const { visibilitySeconds } = deliveryOf({ timeoutSeconds: Math.ceil(timeLeft() / 1_000) });
     const records: readonly Delivery[] = event.Records;
     assertTextBodies(records.map((one) => ("Sns" in one ? one.Sns.Message : one.body)));
     for (const record of records.filter((one) => "Sns" in one)) {
@@ -121,7 +123,12 @@ export function createSubscriber<Events extends readonly EventType[]>({
     const groups = Map.groupBy(messages, (record) => messageGroupOf(record) ?? record);
     await pMap(groups.values(), handleInOrder, { concurrency: limits.concurrency });
     if (subscriberOpsTable !== undefined) {
-      await saveSubscriberFailures(failures, timeLeft, { ...inbox, tableName: subscriberOpsTable });
+      await saveSubscriberFailures(
+        failures,
+        timeLeft,
+        { ...inbox, tableName: subscriberOpsTable },
+        visibilitySeconds,
+      );
     }
     return { batchItemFailures: retried.map(({ messageId }) => ({ itemIdentifier: messageId })) };
   };
