@@ -1,3 +1,5 @@
+import { receiptOf } from "@todoke/core/inbox/receipt";
+import { createNoNotificationFlag } from "@todoke/core/telemetry/no-notification";
 import { expect, test } from "vitest";
 import { order } from "../../core/test/domain.ts";
 import { useWorld } from "../../core/test/use-world.ts";
@@ -164,9 +166,13 @@ test("an expired event still shows when it was recorded, and its manual actions"
 });
 
 test("an event without a notification is final, and is never shown or counted as sent", async () => {
+  world.gateway.resetCounts();
   const sent = await world.get("/event-count?state=sent");
+  // Until the app has such an event, the count reads only the flag and the index.
+  expect(world.gateway.counts().BatchGetItem).toBe(1);
   const row = rowWithoutNotification("silent-1");
-  await world.rows.putInbox(row);
+  await Promise.all([row, receiptOf(row)].map(world.rows.putInbox));
+  await createNoNotificationFlag(world.context.dynamodb, "Ops")(() => 10_000);
   const event = { event_id: "silent-1", state: "no_notification", ttl: row.ttl };
   expect(await world.get("/events/silent-1")).toMatchObject({
     event,
@@ -185,6 +191,13 @@ test("an event without a notification is final, and is never shown or counted as
   await world.process(order("silent-1", { currency: "yen" }));
   const { dead_letters } = await world.get("/events/silent-1");
   expect(dead_letters).toMatchObject([{ state: "no_notification" }]);
+
+  await world.rows.expire("silent-1");
+  expect((await world.get("/events/silent-1?include=receipt")).dead_letters).toMatchObject([
+    { state: "no_notification" },
+  ]);
+  expect(await world.get("/events/silent-1/deliveries")).toEqual({ items: [] });
+  await world.rows.putInbox(row);
 });
 
 test("republishing an event without a notification changes nothing, alone or in a job", async () => {

@@ -47,6 +47,7 @@ let stopDynamoDb: () => Promise<void>;
 let start: (flags: string) => Promise<Record<string, unknown>>;
 let summary: Record<string, unknown>;
 let rows: readonly Row[];
+let flag: Row | undefined;
 
 /** Is down for its first five calls. The user signs up when it has recovered. */
 let calls = 0;
@@ -121,9 +122,9 @@ beforeAll(async () => {
     JSON.parse(await todoke(`start --once --json --input events.jsonl ${flags}`));
   summary = await start("--deliveries 3 --crash 0.3");
   const client = createClients(dynamodb.url).dynamodb;
-  rows = await rowsBehind(client)
-    .all("Billing")
-    .finally(() => client.destroy());
+  rows = await rowsBehind(client).all("Billing");
+  flag = await rowsBehind(client).get("Ops", { kind: "flag", id: "no notification" });
+  client.destroy();
 });
 afterAll(async () => {
   stripe.close();
@@ -149,6 +150,8 @@ test("packs: no number twice, none too many, and only they are published", () =>
   expect(packs.sort(byNumber).map(({ number }) => number)).toEqual(upTo(8));
   expect(published("G-").sort(byNumber)).toMatchObject(packs);
   expect(published("season/")).toEqual([]);
+  // It makes the API count sent events by their rows.
+  expect(flag).toBeDefined();
 });
 
 test("account: the applied changes form one path from new to the stored state", () => {

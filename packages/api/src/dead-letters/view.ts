@@ -29,7 +29,8 @@ export async function findRecorded(eventIds: readonly string[], context: Operati
   return (eventId = ""): RecordedEvent | undefined => {
     const [row, receipt] = [rows.get(eventId), receipts.get(eventId)];
     if (row) return { ...row, state: stateOf(row, context.clock()) };
-    return receipt && !receipt.superseded ? { ...receipt, state: "sent" } : undefined;
+    if (receipt === undefined || receipt.superseded) return undefined;
+    return { ...receipt, state: receipt.no_notification ? "no_notification" : "sent" };
   };
 }
 

@@ -5,6 +5,7 @@ import { isoTime } from "@todoke/core/base/time";
 import { type Item, toItem } from "@todoke/core/dynamodb/attribute-value";
 import { isReceiptKey, readReceipt, receiptKey } from "@todoke/core/inbox/receipt";
 import { allShards, type InboxRow, readRow, stoppedPartition } from "@todoke/core/inbox/row";
+import { NO_NOTIFICATION_FLAG } from "@todoke/core/telemetry/no-notification";
 import pMap from "p-map";
 import * as z from "zod";
 import type { OperationsContext } from "../base/context.ts";
@@ -209,7 +210,13 @@ export async function countStep(
   context: OperationsContext,
 ): Promise<c.EventCount> {
   const { count, shards } = readProgress(cursor);
-  const usesIndexOnly = indexFor(filter).isExact;
+  const { state, ...conditions } = filter;
+  // Sent events have no index. Subtracting the unsent ones from all events avoids reading rows.
+  const isAllSent =
+    state === "sent" &&
+    Object.values(conditions).every((one) => one === undefined) &&
+    (await readItems(context, context.tables.Ops, [NO_NOTIFICATION_FLAG])).length === 0;
+  const usesIndexOnly = isAllSent || indexFor(filter).isExact;
   const countShard = async (position: ShardPosition) => {
     if (usesIndexOnly) {
       return readKeys(filter, position, { Select: "COUNT", Limit: STEP_KEYS }, now, context);
@@ -218,12 +225,23 @@ export async function countStep(
     const rows = await readRows(ids, context, FILTER_COLUMNS);
     return { count: [...rows.values()].filter((row) => matches(row, filter, now)).length, rest };
   };
-  // The rows of one shard are already four requests. More at once would delay the list itself.
-  const concurrency = usesIndexOnly ? limits.shardCount : 2;
-  const steps = await pMap(shards, countShard, { concurrency });
-  const total = steps.reduce((sum, step) => sum + step.count, count);
+  const [steps, unsent] = await Promise.all([
+    // The rows of one shard are already four requests. More at once would delay the list itself.
+    pMap(shards, countShard, { concurrency: usesIndexOnly ? limits.shardCount : 2 }),
+    isAllSent && cursor === undefined ? countUnsent(now, context) : 0,
+  ]);
+  const total = steps.reduce((sum, step) => sum + step.count, count - unsent);
   const next_cursor = writeProgress({ count: total, shards: steps.flatMap(({ rest }) => rest) });
-  return { count: total, capped: next_cursor !== undefined, next_cursor };
+  return { count: Math.max(0, total), capped: next_cursor !== undefined, next_cursor };
+}
+
+async function countUnsent(now: number, context: OperationsContext): Promise<number> {
+  const countAll = async (state: c.EventState, cursor?: string): Promise<number> => {
+    const { count, next_cursor } = await countStep({ state }, cursor, now, context);
+    return next_cursor === undefined ? count : countAll(state, next_cursor);
+  };
+  const [pending, stopped] = await Promise.all([countAll("pending"), countAll("parked")]);
+  return pending + stopped;
 }
 
 /** Counts as far as one step of {@link countStep} gets. */

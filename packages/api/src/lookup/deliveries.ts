@@ -1,13 +1,13 @@
 import { ScanCommand } from "@aws-sdk/client-dynamodb";
 import { isoTime } from "@todoke/core/base/time";
 import { toPlain } from "@todoke/core/dynamodb/attribute-value";
+import { receiptKey } from "@todoke/core/inbox/receipt";
 import type { ApiContext } from "../base/context.ts";
 import { readItems } from "../base/items.ts";
 import { listSubscriptions } from "../base/subscriptions.ts";
 import type { Caller } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
 import { deadLettersOfEvent } from "../dead-letters/search.ts";
-import { readRows } from "../events/events.ts";
 
 /**
  * What happened to an event's notification at each subscriber. SNS does not report single
@@ -18,9 +18,10 @@ export async function readDeliveries(
   caller: Caller,
   context: ApiContext,
 ): Promise<c.Delivery[]> {
-  const rows = await readRows([eventId], context, ["event_id", "no_notification"]);
+  const keys = [eventId, receiptKey(eventId)].map((S) => ({ event_id: { S } }));
+  const items = await readItems(context, context.tables.ProcessedEvents, keys, ["no_notification"]);
   // No subscriber gets it, and `not_seen` would look like a loss.
-  if (rows.get(eventId)?.no_notification) return [];
+  if (items.some(({ no_notification }) => no_notification?.BOOL)) return [];
   const [subscriptions, deadLetters] = await Promise.all([
     listSubscriptions(context),
     deadLettersOfEvent(eventId, caller, context),

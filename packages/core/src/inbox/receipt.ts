@@ -15,6 +15,8 @@ const RECEIPT_COLUMNS = ["event_type", "fingerprint", "digest", "recorded_at"] a
 export interface Receipt extends Pick<InboxRow, "event_id" | (typeof RECEIPT_COLUMNS)[number]> {
   /** The event wrote no row and has no notification. */
   readonly superseded?: true;
+  /** The event was recorded without a notification. */
+  readonly no_notification?: boolean | undefined;
 }
 
 /** An event id cannot contain a tab, so no inbox row has such a key. */
@@ -31,6 +33,7 @@ export const receiptOf = (
 ): Record<string, unknown> => ({
   event_id: receiptKey(row.event_id),
   ...Object.fromEntries(RECEIPT_COLUMNS.map((column) => [column, row[column]])),
+  ...(row.no_notification && { no_notification: true }),
 });
 
 export function readReceipt(item: Item): Receipt {
@@ -41,6 +44,7 @@ export function readReceipt(item: Item): Receipt {
     fingerprint,
     digest,
     recorded_at,
+    ...(item.no_notification?.BOOL && { no_notification: true }),
   };
   return item.superseded?.BOOL ? { ...receipt, superseded: true } : receipt;
 }

@@ -5,6 +5,7 @@ import {
   type RegistryOptions,
 } from "@todoke/core/definition/event";
 import { assertTextBodies } from "@todoke/core/messages/message";
+import { createNoNotificationFlag } from "@todoke/core/telemetry/no-notification";
 import { isProbe, type ProbeAnswer, probeDynamoDb } from "@todoke/core/telemetry/probe";
 import { createConsumerSignals } from "@todoke/core/telemetry/signals";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
@@ -37,6 +38,7 @@ export function createConsumer({ events, ...options }: ConsumerOptions): SQSHand
     warn: logWarnings("consumer"),
   });
   const saveSignals = createConsumerSignals({ ...publishing, tableName: tables.Ops });
+  const flagNoNotification = createNoNotificationFlag(dynamodb, tables.Ops);
   return async (event, context) => {
     const timeLeft = () => context.getRemainingTimeInMillis();
     if (isDryRun(event))
@@ -57,11 +59,13 @@ export function createConsumer({ events, ...options }: ConsumerOptions): SQSHand
       return { batchItemFailures: [], ...answer };
     }
     const result = await consumer.process(event.Records, timeLeft);
-    counters.add(countBatch(result));
+    const counts = countBatch(result);
+    counters.add(counts);
     const [error] = await Promise.all([
       consumer.deleteOldNotifications(timeLeft),
       counters.flushIfDue(timeLeft),
       saveSignals(failuresOf(result), timeLeft),
+      counts.no_notification && flagNoNotification(timeLeft),
     ]);
     if (error) consumer.warn?.(`Old rows of todoke_notifications were not deleted. ${error}`);
     reportBatch(result, context.awsRequestId, performance.now() - begun);

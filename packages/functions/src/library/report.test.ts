@@ -50,6 +50,7 @@ test("a failing load and NotYet reach the overview, but only the failure counts 
   }));
   const result = { events, failedMessageIds: [] };
   expect(failuresOf(result).map(({ dependency }) => dependency)).toEqual(["load", "not_yet"]);
+  expect(countBatch(result).given_back).toBe(2);
   reportBatch(result, "r-1", 1);
   expect(linesWritten().metrics).toMatchObject([{ MostReceives: 10 }]);
 });

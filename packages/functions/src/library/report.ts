@@ -36,7 +36,8 @@ function countOutcomes({ events }: BatchResult) {
   for (const { outcome } of events) {
     count(outcome.kind);
     if (wasRecorded(outcome)) count("written");
-    else if (outcome.kind === "given-back") count("unrecorded");
+    // Waiting with NotYet is no failure.
+    else if (outcome.kind === "given-back" && outcome.why !== "not_yet") count("unrecorded");
   }
   return counts;
 }

@@ -100,11 +100,9 @@ export function keepLedger(system: System) {
       ];
       const unpublished = events.filter((id) => !published.has(id) && !waiting.has(id));
       const stored = await readInbox(system, unpublished);
-      const hasNoNotification = (id: string) => stored.get(id)?.no_notification?.BOOL === true;
-      // Only a final row expires, and its receipt does not say whether it had a notification.
-      const hasExpired = (id: string) =>
-        !known.has(id) && !stored.has(id) && stored.has(receiptKey(id));
-      const lostEvents = unpublished.filter((id) => !hasNoNotification(id) && !hasExpired(id));
+      const hasNoNotification = (id: string) =>
+        [id, receiptKey(id)].some((key) => stored.get(key)?.no_notification?.BOOL);
+      const lostEvents = unpublished.filter((id) => !hasNoNotification(id));
       const open = deadLetters.filter(
         (one) => one.isOpen && one.messageIds.some((id) => messages.has(id)),
       );
