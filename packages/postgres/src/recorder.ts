@@ -1,7 +1,7 @@
 // Records events whose rows are in Postgres: first one SQL transaction for each event, then the
 // inbox rows in DynamoDB. After a crash in between, SQS redelivers the event. Its receipt exists,
 // so its rows are not written again, but it must still go on to DynamoDB and be published.
-import { errorText, NotYet, type RetryReason } from "@todoke/core/base/errors";
+import { assertNotReturned, errorText, NotYet, type RetryReason } from "@todoke/core/base/errors";
 import { limits } from "@todoke/core/base/limits";
 import { backoffMilliseconds, type TimeLeft } from "@todoke/core/base/time";
 import { getItems } from "@todoke/core/dynamodb/get-items";
@@ -308,6 +308,7 @@ async function commit(
     if (started.has(event)) sql?.rebuild?.();
     started.add(event);
     const result = await run(writeOf(event)?.writeRows ?? writeRows);
+    assertNotReturned(result);
     const notification = await event.sql?.notification?.build(result);
     if (typeof notification === "object") {
       outcome = notification;

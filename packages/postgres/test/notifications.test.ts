@@ -136,6 +136,17 @@ describe.each(clients)("$name", ({ open }) => {
   });
 });
 
+test("a function that returns NotYet commits nothing", async () => {
+  const event = defineEvent({
+    ...base,
+    write: () => transaction(pool, () => new NotYet("No user")),
+  });
+  expect([summary(await consumer(event)(randomUUID())), await world.receipts()]).toEqual([
+    ["definition_failed"],
+    0,
+  ]);
+});
+
 test("a decision against a notification is stored too", async () => {
   const id = randomUUID();
   await interrupt(defineEvent({ ...base, write: insert, notifyAfter: () => null }), id);

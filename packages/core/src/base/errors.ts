@@ -79,6 +79,11 @@ export class NotYet extends Error {
   }
 }
 
+/** @throws DefinitionFault if the app has returned a `NotYet`. Its event would be recorded at once. */
+export function assertNotReturned(result: unknown): void {
+  if (result instanceof NotYet) throw new DefinitionFault("It returned NotYet. Throw it instead");
+}
+
 /** The name of an error, as AWS's SDK sets it, for logs and decisions. Unknown means transient. */
 export const errorName = (error: unknown): string =>
   error instanceof Error ? error.name : "UnknownError";

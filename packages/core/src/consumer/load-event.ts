@@ -1,5 +1,5 @@
 import { AsyncLocalStorage } from "node:async_hooks";
-import { DefinitionFault, NotYet } from "../base/errors.ts";
+import { assertNotReturned, DefinitionFault, NotYet } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
 import type { EventType } from "../definition/event.ts";
 import { createGetter, type Getter, RowUnread } from "../definition/get.ts";
@@ -80,7 +80,13 @@ async function loadInTime(
   }, timeoutMilliseconds);
   const callLoad = async () => {
     try {
-      return await load?.({ ...context, get: getter.get, signal: controller.signal });
+      const value = await load?.({ ...context, get: getter.get, signal: controller.signal });
+      if (!getter.isAwaited())
+        throw new DefinitionFault(
+          "It did not await a get(). Await each one, and use for…of instead of forEach",
+        );
+      assertNotReturned(value);
+      return value;
     } catch (cause) {
       throw new LoadFailed("", { cause });
     } finally {

@@ -47,6 +47,8 @@ export interface Getter {
   /** The rows that were read so far. */
   readonly guards: () => readonly Guard[];
   readonly isReading: () => boolean;
+  /** False if a `get` still runs, or if nothing has waited for one. A promise is always truthy. */
+  readonly isAwaited: () => boolean;
   /**
    * Waits for the reads that have started, and refuses later ones.
    *
@@ -70,10 +72,25 @@ interface Request {
   readonly convert: (row: Record<string, unknown>, declared: Set<string>) => unknown;
 }
 
+/** `await` calls `then` only on a subclass. */
+class WatchedPromise<Value> extends Promise<Value> {
+  isAwaited = false;
+
+  // biome-ignore lint/suspicious/noThenProperty: it is a promise
+  override then<Result = Value, Recovered = never>(
+    onValue?: ((value: Value) => Result | PromiseLike<Result>) | null,
+    onError?: ((error: unknown) => Recovered | PromiseLike<Recovered>) | null,
+  ): Promise<Result | Recovered> {
+    this.isAwaited = true;
+    return super.then(onValue, onError);
+  }
+}
+
 export function createGetter(readRow: ReadRow): Getter {
   const reads = new Map<string, Promise<Guard & { declared: Set<string> }>>();
   const guards: Guard[] = [];
   const faults: unknown[] = [];
+  const calls: WatchedPromise<unknown>[] = [];
   let running = 0;
   let isClosed = false;
 
@@ -115,9 +132,16 @@ export function createGetter(readRow: ReadRow): Getter {
     return stored ? request.convert(toPlain(structuredClone(stored)), declared) : null;
   }
 
+  const watchedGet = (...args: Parameters<typeof get>): Promise<unknown> => {
+    const call = new WatchedPromise((resolve) => resolve(get(...args)));
+    calls.push(call);
+    return call;
+  };
+
   return {
     // The overloads only add the types of the entity and of the schema.
-    get: get as Get,
+    get: watchedGet as Get,
+    isAwaited: () => running === 0 && calls.every(({ isAwaited }) => isAwaited),
     guards: () => guards,
     isReading: () => running > 0,
     async close() {

@@ -288,15 +288,8 @@ for (const underTest of await enginesUnderTest()) {
         expect(result.outcome).toBe("unavailable");
       });
 
-      test("guards a row that load() does not await, and reads a row only once", async () => {
+      test("reads a row only once", async () => {
         const id = await addSeason(1);
-        const result = await interrupted(
-          async (get) =>
-            void get(Season, { id }).then(() => world.put({ pk: id, id, dealt: 1, size: 1 })),
-          () => [],
-          () => expect.poll(() => world.row(id)).toMatchObject({ dealt: 1 }),
-        );
-        expect(result.seen).toHaveLength(2);
         const twice = await outcomeOf(async (get) => [
           await get(Season, { id }),
           await get("Rows", { pk: id }, z.object({})),
@@ -323,6 +316,18 @@ for (const underTest of await enginesUnderTest()) {
           (get) => Object(get)("Rows", { pk: "a" }),
           "definition_failed",
           "a key and a schema",
+        ],
+        [
+          "without await",
+          async (get) => [get(Season, { id: "a" }), await get(Season, { id: "b" })],
+          "definition_failed",
+          "did not await a get()",
+        ],
+        [
+          "in forEach",
+          async (get) => ["a"].forEach(async (id) => void (await get(Season, { id }))),
+          "definition_failed",
+          "did not await a get()",
         ],
         ["without its key", (get) => get(Season, Object({})), "definition_failed", "load() failed"],
         [

@@ -244,6 +244,12 @@ describe("NotYet", () => {
     ]);
   });
 
+  test("is refused if it is returned", async () => {
+    expect(await world.consumer([storing(() => new NotYet("No user"))])([event()])).toMatchObject([
+      { detail: expect.stringContaining("Throw it instead") },
+    ]);
+  });
+
   test("waits for the time that it states", async () => {
     expect(await deliverAt([0, 200, 400, 600], { waitSeconds: 500 })).toEqual([
       false,
