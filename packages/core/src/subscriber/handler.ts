@@ -1,12 +1,12 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { setImmediate } from "node:timers/promises";
-import { errorText } from "../base/errors.ts";
+import { errorText, NotYet } from "../base/errors.ts";
 import type { WriteInput } from "../definition/business-write.ts";
 import { catchBackgroundErrors } from "../diagnostics/background.ts";
 import { sourceLocation } from "../diagnostics/source-location.ts";
 import type { Warn } from "../diagnostics/warnings.ts";
 import type { Send } from "../sending/send.ts";
-import { type Remember, ResultNotStored } from "./remember.ts";
+import { CalledTwice, type Remember, ResultNotStored } from "./remember.ts";
 
 export type Once = (writes: readonly WriteInput[]) => Promise<void>;
 
@@ -86,7 +86,7 @@ export async function runHandler(
       track(
         "remember",
         () => insideRemember.run(steps, () => steps.remember(call)),
-        (error) => error instanceof ResultNotStored,
+        (error) => error instanceof ResultNotStored || error instanceof CalledTwice,
       ),
     send: (...args) =>
       track(
@@ -115,12 +115,22 @@ export async function runHandler(
     if (phase !== "over") errors.push(error);
     else warn(`Work that the handler did not await has failed: ${describeError(error)}`);
   };
-  await catchBackgroundErrors(async () => handler(tracked), onError).catch(onError);
+  const result = await catchBackgroundErrors(async () => handler(tracked), onError).catch(onError);
+  if (result instanceof NotYet) onError(result);
+  if (commits === 0 && looksLikeWrites(result)) warn(WRITES_RETURNED);
   phase = "returned";
   if (all.size > 0 || hasStepBeforeReceipt || hasFailedStep) await waitFor(all);
   phase = "over";
   if (errors.length > 0) throw errors[0];
 }
+
+const WRITES_RETURNED = "The handler returned writes, which are not run. Pass them to once()";
+
+const looksLikeWrites = (result: unknown): boolean =>
+  [result].flat().some((one) => {
+    const { params, Put, Update, Delete } = Object(one);
+    return typeof params === "function" || (Put ?? Update ?? Delete)?.TableName !== undefined;
+  });
 
 /** Waits until the set is empty. The end of one step can start another. */
 async function waitFor(steps: ReadonlySet<Promise<unknown>>): Promise<void> {

@@ -39,6 +39,9 @@ export class ResultRefused extends Error {
   override readonly name = "ResultRefused";
 }
 
+/** The second call was not made. The handler must not go on without it. */
+export class CalledTwice extends TypeError {}
+
 /** An item can have 400 KB. The rest is for its key and the claim. */
 const MAX_RESULT_BYTES = 390 * 1_024;
 
@@ -82,7 +85,7 @@ export function createMemory(
     }
     // It would get the result of the first call.
     if (wasCalled) {
-      throw new TypeError(
+      throw new CalledTwice(
         "remember() was called twice. It stores one result: give the second call a subscriber of its own",
       );
     }

@@ -1,6 +1,6 @@
 import { setTimeout as wait } from "node:timers/promises";
 import { PutItemCommand } from "@aws-sdk/client-dynamodb";
-import { defineEvent } from "@todoke/core";
+import { defineEvent, NotYet } from "@todoke/core";
 import { subscriberInbox } from "@todoke/core/dynamodb/tables";
 import { createRecorder } from "@todoke/core/recording/record";
 import {
@@ -18,10 +18,12 @@ const world = useWorld(() => startWorld({ tables: { Inbox: subscriberInbox } }))
 const time = { now: 1_779_235_200_000 };
 const buy = vi.fn<() => Promise<string>>();
 const sendEvents = vi.fn<() => Promise<void>>();
+const warn = vi.fn();
 let eventId = "";
 beforeEach(({ task }) => {
   eventId = task.id;
   buy.mockReset().mockImplementation(async () => `label-${buy.mock.calls.length}`);
+  warn.mockReset();
   sendEvents.mockReset().mockResolvedValue();
 });
 
@@ -31,7 +33,7 @@ function deliver(handler: (context: SubscriberContext) => unknown) {
     { eventId, eventType: "order.paid", subject: undefined, body: {} },
     async (_, context) => handler(context),
     () => 10_000,
-    { ...inbox, name: "ship", recorder: createRecorder(inbox), sendEvents },
+    { ...inbox, name: "ship", recorder: createRecorder(inbox), sendEvents, warn },
   );
 }
 
@@ -139,10 +141,20 @@ test("only the owner of the claim stores a result", async () => {
 
 test("a second remember() makes no call, and the first is still stored", async () => {
   const slowly = () => wait(20).then(buy);
-  const outcome = await deliver(({ remember }) => Promise.all([remember(slowly), remember(buy)]));
+  const outcome = await deliver(({ remember }) =>
+    Promise.allSettled([remember(slowly), remember(buy)]),
+  );
   expect(outcome).toEqual(failed(/called twice/));
   expect(await recalled()).toBe("label-1");
   expect(buy).toHaveBeenCalledTimes(1);
+});
+
+test("a handler that returns NotYet is retried, and one that returns writes gets a warning", async () => {
+  expect(await deliver(() => new NotYet("No user"))).toEqual(failed(/No user/));
+  expect(await deliver(() => [{ Put: { TableName: "Orders", Item: {} } }])).toEqual(done);
+  expect(warn.mock.calls).toEqual([
+    [expect.stringContaining("Pass them to once()"), expect.anything()],
+  ]);
 });
 
 test("once() inside remember() is refused instead of waiting for itself", async () => {
