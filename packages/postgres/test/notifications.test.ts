@@ -221,6 +221,40 @@ test("an event that leaves out its transaction after a crash loses no notificati
   expect([await bodies(), await changes()]).toEqual([["first"], 1]);
 });
 
+test("an event that waits because of its own committed rows says so", async () => {
+  const event = defineEvent({
+    ...base,
+    load: async () => ((await changes()) > 0 ? Promise.reject(new NotYet("Busy")) : 1),
+    write: insert,
+    notifyAfter: () => ({}),
+  });
+  const id = randomUUID();
+  await interrupt(event, id);
+  expect(await consumer(event)(id, randomUUID())).toMatchObject([
+    { error: expect.stringMatching(/do not discard it.*Busy/) },
+    { error: expect.stringMatching(/^Busy/) },
+  ]);
+});
+
+test("a transaction in load() is refused, and one that changes loaded is reported", async () => {
+  expect(summary(await consumer(defineEvent({ ...base, load: insert }))(randomUUID()))).toEqual([
+    "definition_failed",
+  ]);
+  const deliver = consumer(
+    defineEvent({
+      ...base,
+      load: () => ({ id: 0 }),
+      write: (_, { loaded }) =>
+        transaction(pool, async (tx) =>
+          Object.assign(loaded, (await tx.query("select 1 as id")).rows[0]),
+        ),
+      notify: (_, { loaded }) => ({ body: loaded }),
+    }),
+  );
+  await deliver(randomUUID());
+  expect(deliver.warnings).toEqual([expect.stringContaining("use notifyAfter")]);
+});
+
 test("a copy that was recorded and cleaned up since the lookup is a duplicate", async () => {
   const id = randomUUID();
   const { dynamodb } = world.inbox;

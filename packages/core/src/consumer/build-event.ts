@@ -1,4 +1,5 @@
 import { AsyncLocalStorage } from "node:async_hooks";
+import { isDeepStrictEqual } from "node:util";
 import { DefinitionFault, type Refusal } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
 import { isoTime } from "../base/time.ts";
@@ -109,9 +110,8 @@ function build(
   const warn = warnerOf(run);
   const { context, reads } = contextOf(eventId, run, loaded?.reads);
   let usesLoaded = false;
-  const ownContext = (): EventContext => {
+  const ownContext = (value = copyOf(loaded?.value)): EventContext => {
     if (loaded === undefined) return context;
-    const value = copyOf(loaded.value);
     return Object.defineProperty({ ...context }, "loaded", {
       enumerable: true,
       get() {
@@ -132,24 +132,35 @@ function build(
   run.step = "notify()";
   const notified = toNotification(notify(ownContext()));
   if (notified.kind === "refused") return notified;
-  const later = notifyAfter
-    ? (result: unknown) => toNotification(notifyAfter(result, ownContext()))
-    : usesLoaded
-      ? () => notified
-      : undefined;
+  const loadedOfWrite = copyOf(loaded?.value);
+  const later = (result: unknown) => {
+    if (!isDeepStrictEqual(loadedOfWrite, loaded?.value)) warn(LOADED_CHANGED);
+    return notifyAfter ? toNotification(notifyAfter(result, ownContext())) : notified;
+  };
+  const isStored = notifyAfter !== undefined || usesLoaded;
 
   run.step = "write()";
   const unused = new Set<SqlWrite>();
   const writes = unusedTransactions.run(unused, () =>
-    splitWrites(write(ownContext(), warn), (error) => describe(error, run)),
+    splitWrites(write(ownContext(loadedOfWrite), warn), (error) => describe(error, run)),
   );
   if (unused.size > 0) warn(UNUSED_TRANSACTION);
   const guards = loaded?.guards ?? [];
   if (writes.sql && guards.length > 0) throw new DefinitionFault(GET_WITH_SQL);
   if (!writes.sql && notifyAfter) throw new DefinitionFault(NOTIFY_AFTER_WITHOUT_SQL);
   if (loaded && isSometimesSql(type, writes.sql !== undefined)) warn(SOMETIMES_SQL);
-  return { ...notified, kind: "built", notifyAfter: later, guards, reads, ...writes };
+  return {
+    ...notified,
+    kind: "built",
+    notifyAfter: isStored ? later : undefined,
+    guards,
+    reads,
+    ...writes,
+  };
 }
+
+const LOADED_CHANGED =
+  "The SQL function changes loaded, but the notification does not see that. Return the value from the function, and use notifyAfter";
 
 const GET_WITH_SQL =
   "A Postgres transaction cannot guard rows that get() has read from DynamoDB. Read inside transaction() instead, or write to DynamoDB";
@@ -239,13 +250,12 @@ function planTransaction(
   return { kind: "prepared", event: Object.assign(prepared, { sql: { ...sql, ...hooks } }) };
 }
 
-/** With `notifyAfter` no note is needed: each delivery without a transaction is refused. */
+/** Without `load()`, each delivery decides alike, and needs no note. */
 async function noteCommit(
-  { eventId, notifyAfter }: Identified,
+  { eventId, load }: Identified,
   { sqlCommits }: Run,
 ): Promise<NotRecorded | undefined> {
-  if (notifyAfter) return undefined;
-  return sqlCommits?.add(eventId).then(() => undefined, unavailable);
+  return load && sqlCommits?.add(eventId).then(() => undefined, unavailable);
 }
 
 function tryNotifyAfter(notify: () => Notified | RefusedEvent, run: Run): Notified | RefusedEvent {

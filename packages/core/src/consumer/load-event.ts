@@ -1,12 +1,13 @@
 import { AsyncLocalStorage } from "node:async_hooks";
-import { assertNotReturned, DefinitionFault, NotYet } from "../base/errors.ts";
+import { DefinitionFault, NotYet } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
 import type { EventType } from "../definition/event.ts";
-import { createGetter, type Getter, RowUnread } from "../definition/get.ts";
+import { createGetter, type Getter, RowInvalid, RowUnread } from "../definition/get.ts";
 import type { ReadRow } from "../dynamodb/read-row.ts";
 import { failedOnProxy } from "../messages/field-reads.ts";
 import type { NotRecorded } from "../recording/record.ts";
 import { buildEvent, contextOf, type Loaded } from "./build-event.ts";
+import { callLoad } from "./call-load.ts";
 import {
   type Decision,
   describe,
@@ -18,6 +19,7 @@ import {
   toOutcome,
   type Unloaded,
   unavailable,
+  warnerOf,
 } from "./run.ts";
 import { topicOutcome } from "./topic-limit.ts";
 
@@ -28,9 +30,15 @@ export function toUnloaded(type: EventType, identified: Identified, run: Run): U
     kind: "unloaded",
     event: { eventId, eventType: type.type, mismatch: compare(new Map(), true).mismatch },
     // Bound, so that background errors of the definition are caught as in prepare().
-    load: AsyncLocalStorage.bind((readRow: ReadRow, timeoutMilliseconds: number) =>
-      decide({ type, identified, readRow, timeoutMilliseconds }, { ...run, step: "load()" }),
-    ),
+    load: AsyncLocalStorage.bind(async (readRow: ReadRow, timeoutMilliseconds: number) => {
+      const loading = { type, identified, readRow, timeoutMilliseconds };
+      const { guards, result } = await decide(loading, { ...run, step: "load()" });
+      // An event that uses get() cannot have a transaction.
+      return {
+        guards,
+        result: guards.length > 0 ? result : await checkEarlierSql(eventId, result, run),
+      };
+    }),
   };
 }
 
@@ -51,12 +59,7 @@ async function decide(loading: Loading, run: Run): Promise<Decision> {
   try {
     const built = build(loading, await loadInTime(loading, getter, run), run);
     if (built.kind === "refused") return decision(toOutcome(built));
-    const mayHaveUsedSql = !("sql" in built.event) && getter.guards().length === 0;
-    return decision(
-      (mayHaveUsedSql ? await earlierSqlOutcome(built.event.eventId, run) : undefined) ??
-        (await topicOutcome(built.event, run.sizeLimit)) ??
-        built,
-    );
+    return decision((await topicOutcome(built.event, run.sizeLimit)) ?? built);
   } catch (error) {
     const cause = error instanceof LoadFailed ? error.cause : error;
     if (run.watch && failedOnProxy(cause))
@@ -78,15 +81,10 @@ async function loadInTime(
     timeout.reject(error);
     controller.abort(error);
   }, timeoutMilliseconds);
-  const callLoad = async () => {
+  const finish = async () => {
     try {
-      const value = await load?.({ ...context, get: getter.get, signal: controller.signal });
-      if (!getter.isAwaited())
-        throw new DefinitionFault(
-          "It did not await a get(). Await each one, and use for…of instead of forEach",
-        );
-      assertNotReturned(value);
-      return value;
+      const own = { ...context, get: getter.get, signal: controller.signal };
+      return await callLoad(() => load?.(own), getter, warnerOf(run));
     } catch (cause) {
       throw new LoadFailed("", { cause });
     } finally {
@@ -95,19 +93,34 @@ async function loadInTime(
     }
   };
   try {
-    const value = await Promise.race([timeout.promise, callLoad()]);
+    const value = await Promise.race([timeout.promise, finish()]);
     return { value, guards: getter.guards(), reads };
   } finally {
     clearTimeout(timer);
   }
 }
 
-/** See `SqlCommits`. An event that uses `get` needs no check, because it cannot have a transaction. */
-const earlierSqlOutcome = async (
+/** A decision without a transaction may come from rows that an earlier delivery has committed. */
+async function checkEarlierSql(
   eventId: string,
+  result: Decision["result"],
   { sqlCommits }: Run,
-): Promise<NotRecorded | undefined> =>
-  sqlCommits?.has(eventId).then((has) => (has ? SQL_LEFT_OUT : undefined), unavailable);
+): Promise<Decision["result"]> {
+  const isRetried = result.kind === "given-back" && result.why !== "not_yet";
+  if (isRetried || (result.kind === "prepared" && "sql" in result.event)) return result;
+  try {
+    if (!(await sqlCommits?.has(eventId))) return result;
+  } catch (error) {
+    return unavailable(error);
+  }
+  if (result.kind === "refused") return { ...result, detail: MAY_BE_COMMITTED + result.detail };
+  return result.kind === "given-back"
+    ? { ...result, error: MAY_BE_COMMITTED + result.error }
+    : SQL_LEFT_OUT;
+}
+
+const MAY_BE_COMMITTED =
+  "An earlier delivery has probably committed its rows in Postgres, so do not discard it. Decide inside transaction(), then redrive. ";
 
 const SQL_LEFT_OUT: NotRecorded = {
   kind: "refused",
@@ -146,7 +159,10 @@ function outcomeOf(error: unknown, cause: unknown, run: Run): NotRecorded {
   }
   if (error instanceof OutOfTime) return { kind, why: "out_of_time" };
   if (error instanceof RowUnread) return { kind, why: "unavailable", error: error.message };
-  if (error instanceof LoadFailed && !(cause instanceof DefinitionFault)) {
+  if (
+    cause instanceof RowInvalid ||
+    (error instanceof LoadFailed && !(cause instanceof DefinitionFault))
+  ) {
     return { kind, why: "load_failed", error: `load() failed: ${describe(cause, run)}` };
   }
   return toOutcome(refuseAfter(cause, run));

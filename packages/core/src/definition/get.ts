@@ -41,6 +41,11 @@ export interface Get {
 /** DynamoDB did not answer a `get`. That is not the event's fault. */
 export class RowUnread extends Error {}
 
+/** The schema of a `get` refuses the stored row. A retry can succeed after the row or the code is fixed. */
+export class RowInvalid extends Error {
+  override readonly name = "RowInvalid";
+}
+
 /** The `get` of one run of `load()`. */
 export interface Getter {
   readonly get: Get;
@@ -52,8 +57,7 @@ export interface Getter {
   /**
    * Waits for the reads that have started, and refuses later ones.
    *
-   * @throws RowUnread or DefinitionFault if a read has failed, even if `load()` has caught that. Its
-   *   decision would have no guard.
+   * @throws the first error of a `get`, even if `load()` has caught it. The row would look missing.
    */
   close(): Promise<void>;
 }
@@ -129,7 +133,12 @@ export function createGetter(readRow: ReadRow): Getter {
     const reading = reads.get(rowId) ?? read(request, rowId);
     reads.set(rowId, reading);
     const { stored, declared } = await reading;
-    return stored ? request.convert(toPlain(structuredClone(stored)), declared) : null;
+    try {
+      return stored ? await request.convert(toPlain(structuredClone(stored)), declared) : null;
+    } catch (error) {
+      faults.push(error);
+      throw error;
+    }
   }
 
   const watchedGet = (...args: Parameters<typeof get>): Promise<unknown> => {
@@ -177,7 +186,7 @@ function ofTable(table: string, key: unknown, schema: StandardSchemaV1 | undefin
       if (!result.issues) return result.value;
       // describeIssues only names the types of values.
       const issues = describeIssues(result.issues, Object(row));
-      throw new TypeError(`A row of ${table} does not match the schema of get(): ${issues}`);
+      throw new RowInvalid(`A row of ${table} does not match the schema of get(): ${issues}`);
     },
   };
 }

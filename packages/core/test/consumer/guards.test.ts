@@ -344,7 +344,7 @@ for (const underTest of await enginesUnderTest()) {
         ],
         [
           "of a row that the schema refuses",
-          async (get) => get("Rows", { pk: await addSeason(1) }, Account),
+          async (get) => get("Rows", { pk: await addSeason(1) }, Account).catch(() => null),
           "load_failed",
           "n: expected a number, got nothing",
         ],

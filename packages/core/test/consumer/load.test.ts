@@ -151,6 +151,20 @@ test("no function sees what another one has changed in the payload or in loaded"
   expect(seen).toEqual([1, 2, 3].map(() => ["sent", "loaded"]));
 });
 
+test.each<[string, Load, string[]]>([
+  [
+    "reads with its own client",
+    ({ id }) => world.row(id).then(Boolean),
+    ["reads a row with its own client"],
+  ],
+  ["writes", ({ id }) => world.put({ pk: id }).then(Boolean), ["writes to DynamoDB"]],
+  ["uses get()", ({ id }, { get }) => get("Rows", { pk: id }, z.object({})), []],
+  ["reads nothing", () => 1, []],
+])("warnings for a load() that %s", async (_, load, texts) => {
+  expect(summary(await world.consumer([storing(load)])([event()]))).toEqual(["sent"]);
+  expect(world.warnings).toEqual(texts.map((text) => expect.stringContaining(text)));
+});
+
 describe("a load() that fails", () => {
   const failing = storing(({ mode }) => (mode ? Promise.reject(new Error(`503 for ${mode}`)) : 1));
 
@@ -244,7 +258,10 @@ describe("NotYet", () => {
     ]);
   });
 
-  test("is refused if it is returned", async () => {
+  test("is refused if it is returned, or thrown as a class", async () => {
+    expect(
+      summary(await world.consumer([storing(() => Promise.reject(NotYet))])([event()])),
+    ).toEqual(["definition_failed"]);
     expect(await world.consumer([storing(() => new NotYet("No user"))])([event()])).toMatchObject([
       { detail: expect.stringContaining("Throw it instead") },
     ]);
