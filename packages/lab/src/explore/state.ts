@@ -69,7 +69,7 @@ export interface Process extends ProcessOptions {
   answered: number;
   /** The number of its last failed call: 0 if none failed, infinite if it was killed. */
   lastFaultAt: number;
-  /** It was killed, or a call to DynamoDB failed. */
+  /** It was killed, or a call to DynamoDB failed. A crash on a message is neither. */
   hadStorageFault: boolean;
   wasShortOfTime: boolean;
 }

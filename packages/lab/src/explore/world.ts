@@ -271,7 +271,7 @@ export class World extends State {
     process.state = "killed";
     process.endedAt = this.step;
     process.lastFaultAt = Number.POSITIVE_INFINITY;
-    process.hadStorageFault = true;
+    process.hadStorageFault ||= !process.isCrashing;
     process.calls.length = 0;
     this.log(process.name, describe);
   }

@@ -79,10 +79,10 @@ function possibleCrashes(judge: Judge, messageId: string, by: Process): number {
   const counted = judge.crashCounters.get(messageId) ?? [];
   const uncleared = counted.filter(
     (one) =>
-      !one.isCrashing &&
-      (one.hadStorageFault || [...counted, by].some((other) => overlap(one, other))),
+      one.hadStorageFault ||
+      (!one.isCrashing && [...counted, by].some((other) => overlap(one, other))),
   );
-  return uncleared.length + Number(counted.some(({ isCrashing }) => isCrashing));
+  return uncleared.length + Number(counted.some((one) => one.isCrashing && !one.hadStorageFault));
 }
 
 function checkClosing(judge: Judge, deadLetter: DeadLetter, { message_id, status }: Row): void {

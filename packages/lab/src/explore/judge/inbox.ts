@@ -55,7 +55,9 @@ function checkStopped(judge: Judge, { key, after, recording }: RowChange): void 
     judge.violate("always findable", `${key} is stopped without a reason`);
   if (recording.isRefusedPermanently) return;
   const published = judge.state.notifications.filter(({ eventId }) => eventId === key).length;
-  const interrupted = [...recording.claimedBy].filter((process) => process.hadStorageFault).length;
+  const interrupted = [...recording.claimedBy].filter(
+    (one) => one.hadStorageFault || one.isCrashing,
+  ).length;
   // The first attempt is the consumer's.
   const own = 1 + published + recording.refusals + interrupted + recording.operatorResends;
   const attempts = Number(after.attempts?.N);
