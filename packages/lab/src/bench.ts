@@ -1,11 +1,12 @@
 import { coldStarts } from "./bench/cold.ts";
 import type { Benchmark, ResultTable } from "./bench/measure.ts";
 import { postgresBatches } from "./bench/postgres.ts";
-import { warmBatches } from "./bench/warm.ts";
+import { loadBatches, warmBatches } from "./bench/warm.ts";
 import { columns, enter, intoFolder, oneOf, readFlags, whole } from "./cli.ts";
 
 const benchmarks: Readonly<Record<string, Benchmark>> = {
   warm: warmBatches,
+  load: loadBatches,
   cold: coldStarts,
   postgres: postgresBatches,
 };

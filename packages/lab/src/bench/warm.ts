@@ -1,8 +1,10 @@
 import { randomUUID } from "node:crypto";
+import { GetItemCommand } from "@aws-sdk/client-dynamodb";
 import { createWorker, type Worker } from "@todoke/local/lambda/lambda";
 import { bundleProcesses } from "../bundles.ts";
 import { type Services, startServices } from "../services.ts";
 import {
+  type Benchmark,
   type BenchSettings,
   contestants,
   counterMessage,
@@ -19,6 +21,15 @@ interface Workload {
   readonly hasDuplicate?: true;
   /** The one row that every event changes. By default each event has its own row. */
   readonly sharedRow?: string;
+  /** Each batch changes the same rows as the batch before it, so its reads find them. */
+  readonly isRowOld?: true;
+}
+
+/** Contestants that do the same work, and the batches that they get. */
+interface Contest {
+  /** Their names by their files in `contestants/`. */
+  readonly contestants: ReadonlyMap<string, string>;
+  readonly workloads: readonly Workload[];
 }
 
 const workloads: readonly Workload[] = [
@@ -37,8 +48,51 @@ interface Sample {
   readonly cpuMilliseconds: number;
 }
 
+const reading: Contest = {
+  contestants: new Map([
+    ["bench-load-todoke", "Todoke"],
+    ["bench-load-pattern", "The pattern by hand"],
+  ]),
+  workloads: [
+    { title: "load: 10 events, each with its own row", batchSize: 10, isRowOld: true },
+    { title: "load: 10 events on one row", batchSize: 10, sharedRow: "shared" },
+  ],
+};
+
+const silent: Contest = {
+  contestants: new Map([
+    ["bench-silent-todoke", "Todoke"],
+    ["bench-silent-powertools", "Powertools idempotency"],
+  ]),
+  workloads: [{ title: "no notification: 1 event", batchSize: 1 }],
+};
+
 /** Measures calls, time and CPU per event in processes that are already running. */
-export async function* warmBatches(settings: BenchSettings): AsyncIterable<ResultTable> {
+export const warmBatches: Benchmark = (settings) => measure({ contestants, workloads }, settings);
+
+/** The same for a handler that reads before it writes, and for one that publishes nothing. */
+export async function* loadBatches(settings: BenchSettings): AsyncIterable<ResultTable> {
+  for (const contest of [reading, silent])
+    for await (const table of measure(contest, settings)) yield withRatio(table);
+}
+
+/** Adds how many times as fast each contestant is as the last one. */
+function withRatio({ title, headings, figures }: ResultTable): ResultTable {
+  const reference = Number(figures.at(-1)?.millisecondsPerEvent);
+  return {
+    title,
+    headings: [...headings, "times as fast"],
+    figures: figures.map((row) => ({
+      ...row,
+      timesAsFast: Number((reference / Number(row.millisecondsPerEvent)).toFixed(2)),
+    })),
+  };
+}
+
+async function* measure(
+  { contestants, workloads }: Contest,
+  settings: BenchSettings,
+): AsyncIterable<ResultTable> {
   const { rounds, batches, latencyMilliseconds, folder } = settings;
   await using cleanup = new AsyncDisposableStack();
   const bundles = await bundleProcesses(contestants.keys(), folder);
@@ -60,15 +114,26 @@ export async function* warmBatches(settings: BenchSettings): AsyncIterable<Resul
     for (const [name, worker] of interleaved([...workers], rounds)) {
       samples.push(...(await runRound(services, name, worker, workload, count)));
     }
-    yield tableOf(workload, samples);
+    if (workload.sharedRow)
+      await assertTotal(services, workload.sharedRow, samples.length * workload.batchSize);
+    yield tableOf(workload, contestants, samples);
   }
+}
+
+/** A contestant that loses updates would be fast for the wrong reason. */
+async function assertTotal({ clients }: Services, id: string, events: number): Promise<void> {
+  const { Item } = await clients.dynamodb.send(
+    new GetItemCommand({ TableName: "Things", Key: { id: { S: id } }, ConsistentRead: true }),
+  );
+  if (Number(Item?.total?.N) !== events)
+    throw new Error(`${events} events were sent to one row, but its total is ${Item?.total?.N}`);
 }
 
 async function runRound(
   { gateway }: Services,
   contestant: string,
   worker: Worker,
-  { batchSize, hasDuplicate, sharedRow }: Workload,
+  { batchSize, hasDuplicate, sharedRow, isRowOld }: Workload,
   batches: number,
 ): Promise<readonly Sample[]> {
   const samples: Sample[] = [];
@@ -87,7 +152,7 @@ async function runRound(
     calls = 0;
     const times = await timeBatch(
       worker,
-      ids.map((id) => counterMessage(id, sharedRow)),
+      ids.map((id, index) => counterMessage(id, isRowOld ? `row-${index}` : sharedRow)),
     );
     samples.push({ contestant, calls, ...times });
   }
@@ -95,7 +160,11 @@ async function runRound(
   return samples;
 }
 
-const tableOf = ({ title, batchSize }: Workload, samples: readonly Sample[]): ResultTable => ({
+const tableOf = (
+  { title, batchSize }: Workload,
+  contestants: Contest["contestants"],
+  samples: readonly Sample[],
+): ResultTable => ({
   title,
   headings: ["calls per batch", "calls per event", "ms per event", "CPU ms per event"],
   figures: [...contestants].map(([key, name]) => {

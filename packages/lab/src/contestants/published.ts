@@ -17,6 +17,16 @@ const keyOf = (record: QueueRecord) => ({ event_id: { S: idOf(record) } });
 export const handler = oneByOne(async (record) => {
   if ((await recordOnce(record)) === "sent") return;
   await publish(record);
+  await markSent(record);
+});
+
+export const pendingRow = (record: QueueRecord) => ({
+  TableName,
+  Item: { ...keyOf(record), status: { S: "pending" } },
+  ConditionExpression: "attribute_not_exists(event_id)",
+});
+
+export async function markSent(record: QueueRecord): Promise<void> {
   await dynamodb.send(
     new UpdateItemCommand({
       TableName,
@@ -26,16 +36,11 @@ export const handler = oneByOne(async (record) => {
       ExpressionAttributeValues: { ":sent": { S: "sent" } },
     }),
   );
-});
+}
 
 /** @returns the event's status: `pending` if its notification still has to be published */
 async function recordOnce(record: QueueRecord): Promise<string | undefined> {
-  const inbox = {
-    TableName,
-    Item: { ...keyOf(record), status: { S: "pending" } },
-    ConditionExpression: "attribute_not_exists(event_id)",
-  };
-  const TransactItems = [{ Put: inbox }, { Update: effectOf(record) }];
+  const TransactItems = [{ Put: pendingRow(record) }, { Update: effectOf(record) }];
   try {
     await dynamodb.send(new TransactWriteItemsCommand({ TransactItems }));
     return "pending";

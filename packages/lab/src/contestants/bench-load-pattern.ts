@@ -1,0 +1,51 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import {
+  GetItemCommand,
+  TransactionCanceledException,
+  TransactWriteItemsCommand,
+} from "@aws-sdk/client-dynamodb";
+import type { QueueRecord } from "@todoke/core/messages/message";
+import { dynamodb, effectOf, oneByOne, publish } from "./contestant.ts";
+import { markSent, pendingRow } from "./published.ts";
+
+// The pattern by hand for a handler that reads first: read, conditional write, retry. Then the
+// publish and the mark. It makes no call that it could leave out: only its transaction finds duplicates.
+
+const ATTEMPTS = 10;
+
+export const handler = oneByOne(async (record) => {
+  if ((await recordOnce(record)) === "sent") return;
+  await publish(record);
+  await markSent(record);
+});
+
+/** @returns the event's status: `pending` if its notification still has to be published */
+async function recordOnce(record: QueueRecord, attempt = 1): Promise<string | undefined> {
+  const { TableName, Key } = effectOf(record);
+  const { Item } = await dynamodb.send(
+    new GetItemCommand({ TableName, Key, ConsistentRead: true }),
+  );
+  const read = Item?.total;
+  const Update = {
+    TableName,
+    Key,
+    UpdateExpression: "SET #total = :next",
+    ConditionExpression: read ? "#total = :read" : "attribute_not_exists(#total)",
+    ExpressionAttributeNames: { "#total": "total" },
+    ExpressionAttributeValues: {
+      ":next": { N: String(Number(read?.N ?? 0) + 1) },
+      ...(read && { ":read": read }),
+    },
+  };
+  const Put = { ...pendingRow(record), ReturnValuesOnConditionCheckFailure: "ALL_OLD" as const };
+  try {
+    await dynamodb.send(new TransactWriteItemsCommand({ TransactItems: [{ Put }, { Update }] }));
+    return "pending";
+  } catch (error) {
+    if (!(error instanceof TransactionCanceledException) || attempt === ATTEMPTS) throw error;
+    const recorded = error.CancellationReasons?.[0]?.Item;
+    if (recorded) return recorded.status?.S;
+    await sleep(Math.random() * 10 * attempt);
+    return recordOnce(record, attempt + 1);
+  }
+}

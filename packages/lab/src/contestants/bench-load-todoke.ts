@@ -1,0 +1,16 @@
+import { defineEvent } from "@todoke/core/definition/event";
+import { createConsumer } from "@todoke/functions/create-consumer";
+import { Thing } from "../things.ts";
+import { counterSchema } from "./counter-schema.ts";
+
+const counterRaised = defineEvent({
+  type: "counter.raised",
+  schema: counterSchema,
+  eventId: ({ id }) => id,
+  load: async ({ counter, by }, { get }) =>
+    Number((await get(Thing, { id: counter }))?.total ?? 0) + by,
+  write: ({ counter }, { loaded: total }) => [Thing.update({ id: counter }).set({ total })],
+  notify: (_, { loaded: total }) => ({ body: { total } }),
+});
+
+export const handler = createConsumer({ events: [counterRaised] });

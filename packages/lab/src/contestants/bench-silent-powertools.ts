@@ -1,0 +1,4 @@
+import { write } from "./contestant.ts";
+import { EVENT_ID, powertoolsHandler } from "./powertools-handler.ts";
+
+export const handler = powertoolsHandler(EVENT_ID, write);
