@@ -5,6 +5,7 @@ import {
 } from "@aws-sdk/client-dynamodb";
 import { daysToSeconds } from "@todoke/core/base/limits";
 import type { TimeLeft } from "@todoke/core/base/time";
+import type { NewRow } from "@todoke/core/inbox/entity";
 import { isReceiptKey } from "@todoke/core/inbox/receipt";
 import type { Recorder, RecordOutcome, RecordOutcomes } from "@todoke/core/recording/record";
 import type { SqlEvent } from "@todoke/core/recording/sql";
@@ -53,7 +54,7 @@ export const inDays = (days: number, { clock }: System) => ({
 });
 
 /** Records changed events, and returns their outcomes under the original events. */
-export async function recordChanged(
+async function recordChanged(
   recorder: Recorder,
   groups: readonly (readonly SqlEvent[])[],
   timeLeft: TimeLeft,
@@ -72,6 +73,11 @@ export const mapEvents = (change: (event: SqlEvent) => SqlEvent): Decorators => 
   sqlRecorder: (real) => ({
     record: (groups, timeLeft) => recordChanged(real, groups, timeLeft, change),
   }),
+});
+
+/** Changes each inbox row before its transaction is planned. */
+export const mapNewRows = (change: (row: NewRow) => Partial<NewRow>): Decorators => ({
+  recorder: (real) => ({ plan: (row, ...rest) => real.plan({ ...row, ...change(row) }, ...rest) }),
 });
 
 /** Changes the outcomes of recording. */

@@ -1,3 +1,4 @@
+import { NotYet } from "@todoke/core/base/errors";
 import {
   type BusinessWrite,
   createRegistry,
@@ -5,6 +6,7 @@ import {
   type Registry,
   unlessSuperseded,
 } from "@todoke/core/definition/event";
+import type { SqlTransaction } from "@todoke/postgres/write";
 import * as z from "zod";
 import { Thing } from "./things.ts";
 
@@ -35,6 +37,11 @@ const schemas = {
   "issue.changed": z.object(common),
   "chat.received": z.object(common),
   "payment.received": z.object({ ...common, account: text }),
+  "visit.counted": z.object({ ...common, counter: text }),
+  "ticket.drawn": z.object({ ...common, counter: text, last: z.int(), needs: text.optional() }),
+  "order.placed": z.object({ ...common, isSilent: z.boolean().optional(), needs: text.optional() }),
+  "price.quoted": z.object(common),
+  "parcel.packed": z.object(common),
 };
 
 type Type = keyof typeof schemas;
@@ -42,10 +49,14 @@ type Type = keyof typeof schemas;
 /** What a producer sends. */
 export type Payload = { [T in Type]: { readonly type: T } & z.input<(typeof schemas)[T]> }[Type];
 
-const basics = <T extends Type>(type: T) => ({
+const identified = <T extends Type>(type: T) => ({
   type,
   schema: schemas[type],
   eventId: ({ id }: Pick<Payload, "id">) => id,
+});
+
+const basics = <T extends Type>(type: T) => ({
+  ...identified(type),
   notify: ({ note }: { readonly note: string }) => ({ body: { note } }),
 });
 
@@ -57,15 +68,23 @@ const raise = (counter: string, by: number | bigint): BusinessWrite =>
     ? { params: () => ({ TableName: "Things", Key: { id: "" }, UpdateExpression: "REMOVE note" }) }
     : Thing.update({ id: counter }).add({ total: by });
 
+/** How long an event waits for what it `needs`. It is between one and two visibility timeouts. */
+export const WAIT_SECONDS = 300;
+
+const notYet = (needs: string) => new NotYet(`${needs} is missing`, { waitSeconds: WAIT_SECONDS });
+
+/** The explorer's subscriber also sends this type. */
+export const thingCreated = defineEvent({
+  ...basics("thing.created"),
+  write: ({ note, counter }, { eventId }) => [
+    Thing.create({ id: eventId, event_id: eventId, note }),
+    ...(counter === undefined ? [] : [raise(counter, 1)]),
+  ],
+});
+
 /** The event types that do not use Postgres. */
 export const events = [
-  defineEvent({
-    ...basics("thing.created"),
-    write: ({ note, counter }, { eventId }) => [
-      Thing.create({ id: eventId, event_id: eventId, note }),
-      ...(counter === undefined ? [] : [raise(counter, 1)]),
-    ],
-  }),
+  thingCreated,
   defineEvent({
     ...basics("thing.renamed"),
     write: ({ note, thing, at }) => [
@@ -108,6 +127,30 @@ export const events = [
     notify: (_, { message }) => ({ body: { note: message.body.action } }),
   }),
   defineEvent({ ...basics("chat.received"), identity: (_, { body }) => body.note ?? null }),
+  defineEvent(basics("parcel.packed")),
+  defineEvent({ ...identified("visit.counted"), write: ({ counter }) => [raise(counter, 1)] }),
+  // It takes the counter's next number, and copies the name of the row that it needs. After the
+  // last number it writes and publishes nothing. Only guards keep two events from one number.
+  defineEvent({
+    ...identified("ticket.drawn"),
+    async load({ counter, last, needs }, { get }) {
+      const [drawn, needed] = await Promise.all([
+        get(Thing, { id: counter }),
+        needs === undefined ? undefined : get(Thing, { id: needs }),
+      ]);
+      if (needs !== undefined && !needed) throw notYet(needs);
+      const number = Number(drawn?.total ?? 0) + 1;
+      return number > last ? null : { number, name: needed?.name ?? "" };
+    },
+    write: ({ counter, note }, { eventId, loaded }) =>
+      loaded
+        ? [
+            Thing.update({ id: counter }).set({ total: loaded.number }),
+            Thing.create({ id: eventId, event_id: eventId, note }),
+          ]
+        : [],
+    notify: ({ note }, { loaded }) => loaded && { body: { note, ...loaded } },
+  }),
 ];
 
 /** A row in Postgres. */
@@ -115,15 +158,43 @@ export interface Payment {
   readonly eventId: string;
   readonly note: string;
   readonly account: string;
+  /** @default the next number of a sequence */
+  readonly number?: number;
 }
 
-/** All event types. @param pay returns the SQL transaction of `payment.received` */
-export function createLabRegistry(pay: (payment: Payment) => readonly BusinessWrite[]): Registry {
+/** The `tx` of the simulated database. */
+export interface Tx {
+  /** @returns the row's number */
+  insert(payment: Payment): Promise<number>;
+  hasPayment(eventId: string): Promise<boolean>;
+}
+
+type Transact = (writeRows: (tx: Tx) => Promise<number>) => SqlTransaction<number>;
+
+/** All event types. @param fetchPrice gives each delivery another answer */
+export function createLabRegistry(transaction: Transact, fetchPrice: () => number): Registry {
   const payment = defineEvent({
     ...basics("payment.received"),
-    write: ({ note, account }, { eventId }) => pay({ eventId, note, account }),
+    write: ({ note, account }, { eventId }) =>
+      transaction((tx) => tx.insert({ eventId, note, account })),
   });
-  return createRegistry([...events, payment], {
+  const order = defineEvent({
+    ...identified("order.placed"),
+    write: ({ note, needs }, { eventId }) =>
+      transaction(async (tx) => {
+        if (needs !== undefined && !(await tx.hasPayment(needs))) throw notYet(needs);
+        return tx.insert({ eventId, note, account: "orders" });
+      }),
+    notifyAfter: (number, { note, isSilent }) => (isSilent ? null : { body: { note, number } }),
+  });
+  const quote = defineEvent({
+    ...identified("price.quoted"),
+    load: fetchPrice,
+    write: ({ note }, { eventId, loaded: number }) =>
+      transaction((tx) => tx.insert({ eventId, note, account: "quotes", number })),
+    notify: ({ note }, { loaded: number }) => ({ body: { note, number } }),
+  });
+  return createRegistry([...events, payment, order, quote], {
     typeOf: (_, { body }) => (typeof body.kind === "string" ? body.kind : "counter.raised"),
     overrideType: (_, { body }) => (typeof body.topic === "string" ? body.topic : undefined),
     split: (_, { body }) => body.events,

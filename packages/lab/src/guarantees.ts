@@ -17,6 +17,7 @@ export const guarantees = [
   "valid events are accepted",
   "payloads expire",
   "independent of the batch",
+  "no stale decision",
 ] as const;
 
 export type Guarantee = (typeof guarantees)[number];

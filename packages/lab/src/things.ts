@@ -17,6 +17,7 @@ export const Thing = new Entity(
       total: { type: "any" },
       name: { type: "string" },
       named_at: { type: "number" },
+      number: { type: "number" },
     },
     indexes: {
       byId: { pk: { field: "id", composite: ["id"], template: "${id}", casing: "none" } },

@@ -11,6 +11,9 @@ import type { QueueRecord } from "@todoke/core/messages/message";
 import type { Backlog } from "@todoke/core/publishing/backlog";
 import type { Topic } from "@todoke/core/publishing/topic";
 import type { Recorder } from "@todoke/core/recording/record";
+import type { SqlRecorder } from "@todoke/core/recording/sql";
+import { sendEvents } from "@todoke/core/sending/send";
+import type { Subscriber } from "@todoke/core/subscriber/subscriber";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
 import { wirePublishing } from "@todoke/core/wiring/publishing";
 
@@ -32,7 +35,7 @@ export interface Components extends Pick<Ports, "dynamodb" | "sqs"> {
   /** Records in DynamoDB. */
   readonly recorder: Recorder;
   /** Commits in Postgres, then calls `recorder`. */
-  readonly sqlRecorder: Recorder;
+  readonly sqlRecorder: Recorder & SqlRecorder;
   readonly topic: Topic;
   readonly backlog: Backlog;
   readonly crashes: Crashes;
@@ -85,3 +88,11 @@ export function wire(given: Ports, registry: Registry, decorators: Decorators): 
   };
   return system;
 }
+
+/** A subscriber on the system's decorated clients. @param queueUrl gets the events of `send` */
+export const subscriberOf = (system: System, queueUrl: string): Subscriber => ({
+  ...system,
+  name: "lab",
+  tableName: "SubscriberInbox",
+  sendEvents: (events, timeLeft) => sendEvents(events, timeLeft, { ...system, queueUrl }),
+});

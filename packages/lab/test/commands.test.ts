@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { warmBatches } from "../src/bench/warm.ts";
+import { loadBatches, warmBatches } from "../src/bench/warm.ts";
 import { run, SLOW } from "./run.ts";
 
 function temporaryFolder(): string {
@@ -44,7 +44,12 @@ test.each([
     "todoke-sql/standard/after-last-commit/killed",
     '"no loss" is broken: 4 of 4 events lost',
   ],
-])("the crash matrix fails for a consumer that %s", async (bug, cell, expected) => {
+  [
+    "erases the remembered result",
+    "todoke-remember/standard/after-remember/killed",
+    '"one effect" is broken: 1 of 4 events repeated their outside call',
+  ],
+])("the crash matrix fails for a function that %s", async (bug, cell, expected) => {
   const { status, output } = await run("lab", "matrix", "--cell", cell, "--bug", bug);
   expect(output).toContain(expected);
   expect(status).toBe(1);
@@ -81,6 +86,16 @@ test("the bench counts three calls for ten events", async () => {
     // The other tables run the same code with other batches.
     break;
   }
+});
+
+test("the bench counts five calls for ten events that read, and one without a notification", async () => {
+  const settings = { rounds: 1, batches: 1, latencyMilliseconds: 0, folder: temporaryFolder() };
+  const tables = await Array.fromAsync(loadBatches(settings));
+  expect(tables.map(({ figures }) => figures.map(({ callsPerBatch }) => callsPerBatch))).toEqual([
+    [5, 40],
+    [23, 40],
+    [1, 3],
+  ]);
 });
 
 test.each([

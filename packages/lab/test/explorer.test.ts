@@ -17,6 +17,8 @@ const SAMPLE: { [Kind in ScenarioKind]: [ScenarioName<Kind>, ...ScenarioName<Kin
   deadLetters: ["dead letters", "discarded", "continued job", "redriven on FIFO"],
   receipts: ["upgrade", "subscriber", "subscriber upgrade"],
   postgres: ["postgres", "postgres, sent again"],
+  decisions: ["tickets in two consumers"],
+  results: ["generated number", "label"],
   producers: ["several events"],
 };
 const interrupted = Object.values(SAMPLE).flat();

@@ -1,21 +1,30 @@
 import type { JobBody } from "@todoke/api/contract";
 import { importQueues } from "@todoke/api/scheduled/import";
 import { runJobs } from "@todoke/api/scheduled/jobs";
-import { createRegistry } from "@todoke/core/definition/event";
+import { createRegistry, type EventType } from "@todoke/core/definition/event";
+import { handleNotification } from "@todoke/core/subscriber/subscriber";
 import { sweep } from "@todoke/core/sweeper/sweep";
 import { migrateReceipts } from "@todoke/core/upgrades/receipt-migration";
 import { operations } from "@todoke/functions/operations";
 import { bugs } from "../mutants/bugs.ts";
-import { type System, wire } from "../wiring.ts";
-import type { Batch, BatchAnswer, Context } from "./contestant.ts";
+import { type System, subscriberOf, wire } from "../wiring.ts";
+import { type Batch, type BatchAnswer, type Context, idOf, oneByOne } from "./contestant.ts";
 import { startJob } from "./operator.ts";
 import { counterRaised as inDynamoDb } from "./todoke.ts";
+import { counterRaised as withLoad } from "./todoke-load.ts";
+import { buyLabel } from "./todoke-remember.ts";
 import { counterRaised as inPostgres } from "./todoke-sql.ts";
+import { counterRaised as withNotifyAfter } from "./todoke-sql-after.ts";
 
 // Todoke's functions with the bug that PLANTED_BUG names, for `matrix --bug`.
 
 const decorators = bugs.find(({ name }) => name === process.env.PLANTED_BUG)?.decorators ?? {};
-const registry = createRegistry([process.env.DATABASE_URL ? inPostgres : inDynamoDb]);
+const definitions = new Map<string | undefined, EventType>([
+  ["todoke-sql", inPostgres],
+  ["todoke-load", withLoad],
+  ["todoke-sql-after", withNotifyAfter],
+]);
+const registry = createRegistry([definitions.get(process.env.PLANTED_IN) ?? inDynamoDb]);
 
 const systemOf = (context: Context): System =>
   wire({ ...operations, timeLeft: () => context.getRemainingTimeInMillis() }, registry, decorators);
@@ -23,6 +32,16 @@ const systemOf = (context: Context): System =>
 export async function consumer({ Records }: Batch, context: Context): Promise<BatchAnswer> {
   const { failedMessageIds } = await systemOf(context).handler.process(Records);
   return { batchItemFailures: failedMessageIds.map((itemIdentifier) => ({ itemIdentifier })) };
+}
+
+export function subscriber(batch: Batch, context: Context): Promise<BatchAnswer> {
+  const system = systemOf(context);
+  const own = subscriberOf(system, process.env.TODOKE_QUEUE_URL ?? "");
+  return oneByOne(async (record) => {
+    const notification = { eventId: idOf(record), eventType: "any", subject: undefined, body: {} };
+    const outcome = await handleNotification(notification, buyLabel, system.timeLeft, own);
+    if (outcome.kind === "given-back") throw new Error(outcome.error);
+  })(batch);
 }
 
 export async function sweeper(_: unknown, context: Context): Promise<void> {

@@ -9,6 +9,7 @@ import { isJsonObject } from "@todoke/core/base/json";
 import { limits } from "@todoke/core/base/limits";
 import type { EventResult } from "@todoke/core/consumer/process";
 import type { EventType, Registry } from "@todoke/core/definition/event";
+import type { NotificationContent } from "@todoke/core/definition/notification";
 import { toQueueAttributes } from "@todoke/core/messages/attributes";
 import type { QueueRecord } from "@todoke/core/messages/message";
 import { handleNotification } from "@todoke/core/subscriber/subscriber";
@@ -16,12 +17,12 @@ import { type SweepReport, sweep } from "@todoke/core/sweeper/sweep";
 import { migrateReceipts } from "@todoke/core/upgrades/receipt-migration";
 import { sqlWrite } from "@todoke/postgres/write";
 import { withoutReceipts, withSubscriberTtl } from "../decorators.ts";
-import { createLabRegistry } from "../domain.ts";
+import { createLabRegistry, thingCreated } from "../domain.ts";
 import { Thing } from "../things.ts";
-import { type Decorators, type System, wire } from "../wiring.ts";
+import { type Decorators, type System, subscriberOf, wire } from "../wiring.ts";
 import { checkAnswer } from "./judge/audit.ts";
 import { checkBatch } from "./judge/messages.ts";
-import type { Tx } from "./postgres.ts";
+import { labelEventId } from "./judge/subscriber.ts";
 import type { Message } from "./queue.ts";
 import type { Action, Process, ProcessKind, ProcessOptions } from "./state.ts";
 import type { World } from "./world.ts";
@@ -41,13 +42,20 @@ const VERSION_0_1: Decorators = {
 /** These definitions can crash the process, and add its version to each notification. */
 function registryOf(process: Process, registry: Registry): Registry {
   const attributes = { version: process.version ?? "current" };
+  const withVersion = (content: NotificationContent | null) =>
+    content && { ...content, attributes };
   const adapt = (definition: EventType): EventType => ({
     ...definition,
     read(payload, message) {
       const parsed = definition.read(payload, message);
       if (parsed.kind !== "read") return parsed;
       if (isJsonObject(payload) && payload.note === CRASHING) process.isCrashing = true;
-      return { ...parsed, notify: (context) => ({ ...parsed.notify(context), attributes }) };
+      const { notify, notifyAfter } = parsed;
+      return {
+        ...parsed,
+        notify: (context) => withVersion(notify(context)),
+        notifyAfter: notifyAfter && ((...given) => withVersion(notifyAfter(...given))),
+      };
     },
   });
   return {
@@ -67,7 +75,10 @@ function start(
   body: (system: System, process: Process) => Promise<unknown>,
 ): Promise<void> {
   return world.start(kind, what, options, (ports, database, process) => {
-    const registry = createLabRegistry((payment) => sqlWrite(database, (tx: Tx) => tx(payment)));
+    const registry = createLabRegistry(
+      (writeRows) => sqlWrite(database, writeRows),
+      () => world.step,
+    );
     const decorators = options.version === "0.1" ? VERSION_0_1 : world.bug;
     return body(wire(ports, registryOf(process, registry), decorators), process);
   });
@@ -83,40 +94,56 @@ export async function startConsumer(
   world.queue.take(messages, world.now, limits.visibilitySeconds);
   const records = messages.map((message) => toRecord(message, world.queue.fifo));
   const what = `receives ${messages.map(({ id, receives }) => `${id} (receive ${receives})`).join(", ")}`;
-  await start(world, "consumer", what, options, async ({ handler }, process) => {
-    const result = await handler.process(records);
+  await start(world, "consumer", what, options, async (system, process) => {
+    const result = await system.handler.process(records);
     if (process.isCrashing) return;
     world.log(process.name, () => result.events.map(describeResult).join(", "));
     checkBatch(world.judge, process, messages, result);
+    await system.sqlRecorder.deleteOldNotifications(system.timeLeft);
     const done = messages.map(({ id }) => id).filter((id) => !result.failedMessageIds.includes(id));
     // If the deletion fails, SQS redelivers the messages.
     await world.call(process, "acknowledge", done).catch(() => undefined);
   });
 }
 
-/** Delivers a notification to a subscriber, which counts it in the table `Handled`. */
+/**
+ * Delivers a notification to a subscriber, which counts it in the table `Handled`. For a parcel, it
+ * first buys a label and sends an event with it.
+ */
 export const startSubscriber = (
   world: World,
   eventId: string,
   options: ProcessOptions = {},
 ): Promise<void> =>
-  start(world, "subscriber", `receives the notification of ${eventId}`, options, async (system) => {
-    const count = {
-      params: () => Thing.update({ id: eventId }).add({ total: 1 }).params({ table: "Handled" }),
-    };
-    const { kind } = await handleNotification(
-      { eventId, eventType: "any", subject: undefined, body: {} },
-      (_, { once }) => once([count]),
-      system.timeLeft,
-      { ...system, name: "lab", tableName: "SubscriberInbox" },
-    );
-    // SQS deletes the message after this answer. The redelivery in `drain` would hide the loss.
-    if (kind !== "given-back" && !world.store.rows("Handled").has(eventId))
-      world.judge.violate(
-        "no loss",
-        `the subscriber answers ${kind}, but has not handled ${eventId}`,
+  start(
+    world,
+    "subscriber",
+    `receives the notification of ${eventId}`,
+    options,
+    async (system, process) => {
+      const count = {
+        params: () => Thing.update({ id: eventId }).add({ total: 1 }).params({ table: "Handled" }),
+      };
+      const { kind } = await handleNotification(
+        { eventId, eventType: "any", subject: undefined, body: {} },
+        async (_, { remember, send, once }) => {
+          if (world.judge.isParcel(eventId)) {
+            const label = await remember(() => world.call(process, "shop", eventId));
+            await send(thingCreated, { id: labelEventId(eventId), note: String(label) });
+          }
+          await once([count]);
+        },
+        system.timeLeft,
+        subscriberOf(system, system.queues.events),
       );
-  });
+      // SQS deletes the message after this answer. The redelivery in `drain` would hide the loss.
+      if (kind !== "given-back" && !world.store.rows("Handled").has(eventId))
+        world.judge.violate(
+          "no loss",
+          `the subscriber answers ${kind}, but has not handled ${eventId}`,
+        );
+    },
+  );
 
 export const startSweeper = (
   world: World,

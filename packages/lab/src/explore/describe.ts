@@ -16,18 +16,20 @@ import type { Response } from "./state.ts";
 export function describeCall(service: string, command: unknown): string {
   if (service === "sleep") return `waits ${command} ms`;
   if (service === "acknowledge") return `acknowledges [${command}]`;
+  if (service === "shop") return `buys a label for ${command}`;
   if (command instanceof SqlStatement) {
     const { sql } = command;
-    const rows = "receipt" in sql ? [sql.receipt] : "payment" in sql ? [sql.payment] : [];
-    return ["runs SQL:", sql.verb, ...rows.map(({ eventId }) => eventId)].join(" ");
+    const row = "receipt" in sql ? sql.receipt : "payment" in sql ? sql.payment : sql;
+    const ids = "eventId" in row ? [row.eventId] : "eventIds" in row ? row.eventIds : [];
+    return ["runs SQL:", sql.verb, ...ids].join(" ");
   }
   if (command instanceof TransactWriteItemsCommand) {
-    const writes = (command.input.TransactItems ?? []).map(({ Put, Update, Delete }) => {
-      const verb = Put ? "put" : Update ? "update" : "delete";
-      const keys = Put
-        ? { key: Put.Item?.pk ?? Put.Item?.id ?? Put.Item?.event_id }
-        : (Update ?? Delete)?.Key;
-      return `${verb} ${(Put ?? Update ?? Delete)?.TableName} ${describeKey(keys)}`;
+    const writes = (command.input.TransactItems ?? []).map((item) => {
+      const { Put, Update, Delete, ConditionCheck } = item;
+      const verb = Put ? "put" : Update ? "update" : Delete ? "delete" : "check";
+      const other = Update ?? Delete ?? ConditionCheck;
+      const keys = Put ? { key: Put.Item?.pk ?? Put.Item?.id ?? Put.Item?.event_id } : other?.Key;
+      return `${verb} ${(Put ?? other)?.TableName} ${describeKey(keys)}`;
     });
     return `commits [${writes.join(", ")}]`;
   }
@@ -73,6 +75,7 @@ export function describeAnswer(answer: unknown, response: Response): string {
     return `${answer.name}: ${answer.message}${executed}`;
   }
   const stale = response.kind === "stale" ? `${response.lag} changes behind: ` : "";
+  if (typeof answer === "string" || typeof answer === "number") return String(answer);
   if (typeof answer !== "object" || answer === null) return `${stale}done`;
   // Any object can be read this way. Each field is checked before it is used.
   const { Responses, Items, Count, Successful, Failed } = answer as Record<string, unknown>;

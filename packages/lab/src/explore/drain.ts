@@ -48,7 +48,11 @@ async function resumeSweeper(world: World): Promise<void> {
 async function deliverAll(world: World): Promise<void> {
   const events = world.queue.messages.flatMap((message) => message.events);
   const crashing = events.filter(({ kind }) => kind === "crashing").length;
-  const roundsForValid = limits.trackCrashesFromReceive + crashing + Math.max(3, events.length);
+  // On FIFO, an event that waits holds back its group until it becomes a dead letter.
+  const waits =
+    events.filter(({ payload }) => "needs" in payload).length * limits.missingRowMaxReceives;
+  const roundsForValid =
+    limits.trackCrashesFromReceive + crashing + waits + Math.max(3, events.length);
   for (let round = 0; round < roundsForValid + crashing * limits.maxCrashes; round++) {
     if (world.queue.queued().length === 0 || world.judge.violation) break;
     if (round === roundsForValid) checkQuarantine(world.judge);
@@ -128,4 +132,7 @@ async function notifySubscriber(world: World): Promise<void> {
     if (!world.store.rows("Handled").has(eventId))
       world.judge.violate("no loss", `the subscriber never handles ${eventId}`);
   }
+  // The subscriber may have sent events.
+  await deliverAll(world);
+  await sweepAll(world);
 }

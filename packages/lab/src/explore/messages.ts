@@ -31,6 +31,25 @@ export const paid = (id: string, account = "shared", note = ""): Payload => ({
   account,
   note,
 });
+export const visited = (id: string): Payload => ({ type: "visit.counted", id, counter: "counter" });
+export const quoted = (id: string): Payload => ({ type: "price.quoted", id });
+export const packed = (id: string): Payload => ({ type: "parcel.packed", id });
+
+type Fields<Type> = Partial<Extract<Payload, { readonly type: Type }>>;
+
+/** The counter starts at 100, so by default two tickets are left. */
+export const drawn = (id: string, fields: Fields<"ticket.drawn"> = {}): Payload => ({
+  type: "ticket.drawn",
+  id,
+  counter: "counter",
+  last: 102,
+  ...fields,
+});
+export const ordered = (id: string, fields: Fields<"order.placed"> = {}): Payload => ({
+  type: "order.placed",
+  id,
+  ...fields,
+});
 
 type Expectation = Partial<Pick<SentEvent, "kind" | "explanation">>;
 

@@ -12,6 +12,8 @@ import { checkRedriveOrder } from "./judge/dead-letters.ts";
 import type { Judge } from "./judge/judge.ts";
 import { checkDeletion } from "./judge/messages.ts";
 import { checkNotification } from "./judge/notifications.ts";
+import { checkSentLabel } from "./judge/subscriber.ts";
+import { created, eventOf } from "./messages.ts";
 import { type Queue, toReceived } from "./queue.ts";
 import type { Process, Response, SnsRefusal } from "./state.ts";
 
@@ -63,10 +65,11 @@ export function callSns(judge: Judge, command: unknown, by: Process, response: R
   });
 }
 
-export function callSqs(judge: Judge, command: unknown, response: Response): unknown {
+export function callSqs(judge: Judge, command: unknown, by: Process, response: Response): unknown {
   const { queue, deadLetterQueue, now } = judge.state;
   if (command instanceof SendMessageBatchCommand) {
     const target = command.input.QueueUrl === queue.url ? queue : deadLetterQueue;
+    const send = by.kind === "subscriber" ? sendEvent : sendDeadLetter;
     return answerEach(command.input.Entries, response, (entry, Code) =>
       Code ? { Code } : { MessageId: send(judge, entry, target) },
     );
@@ -111,8 +114,21 @@ export function callSqs(judge: Judge, command: unknown, response: Response): unk
   throw new TypeError("This SQS call is not simulated");
 }
 
-/** Todoke sends only dead letters: as a copy to the dead-letter queue, or as a redrive. */
-function send(judge: Judge, entry: SendMessageBatchRequestEntry, target: Queue): string {
+/** The subscriber sends one type of event. Its note is the label. */
+function sendEvent(judge: Judge, entry: SendMessageBatchRequestEntry, target: Queue): string {
+  const {
+    MessageBody: body = "",
+    MessageGroupId: group,
+    MessageDeduplicationId: deduplicationId,
+  } = entry;
+  const { id, note } = JSON.parse(body).data;
+  const event = eventOf(created(id, note));
+  checkSentLabel(judge, event);
+  return target.send({ body, group, deduplicationId, events: [event] }, judge.state.now).id;
+}
+
+/** As a copy to the dead-letter queue, or as a redrive. */
+function sendDeadLetter(judge: Judge, entry: SendMessageBatchRequestEntry, target: Queue): string {
   const { MessageBody: body = "", MessageAttributes: attributes = {} } = entry;
   const { MessageGroupId: group, MessageDeduplicationId: deduplicationId } = entry;
   const id = readLabel(toQueueAttributes(attributes))?.message_id ?? "";

@@ -8,7 +8,7 @@ import {
 } from "@todoke/postgres/failure";
 import type { Notifications } from "@todoke/postgres/notifications";
 import type { Receipt } from "@todoke/postgres/receipts";
-import type { Payment } from "../domain.ts";
+import type { Payment, Tx } from "../domain.ts";
 
 /** A payment to this account violates a check constraint. */
 export const CLOSED_ACCOUNT = "closed";
@@ -18,7 +18,7 @@ export interface Transaction {
   /** When the server ends the transaction if its client has disappeared, in epoch milliseconds. */
   readonly until: number;
   readonly receipts: Receipt[];
-  readonly payments: Payment[];
+  readonly payments: (Payment & { readonly number: number })[];
   /** Its changes to `todoke_notifications`, by event id. Undefined deletes the row. */
   readonly notifications: Map<string, string | undefined>;
 }
@@ -27,7 +27,7 @@ type Sql =
   | { readonly verb: "insert receipt"; readonly receipt: Receipt }
   | { readonly verb: "insert payment"; readonly payment: Payment }
   | { readonly verb: "insert notification"; readonly eventId: string; readonly text: string }
-  | { readonly verb: "select notification"; readonly eventId: string }
+  | { readonly verb: "select notification" | "select payment"; readonly eventId: string }
   | { readonly verb: "delete notifications"; readonly eventIds: readonly string[] }
   | { readonly verb: "select old notifications" | "commit" | "rollback" };
 
@@ -50,7 +50,10 @@ const OLD_MILLISECONDS = 3_600_000;
 export class Postgres {
   readonly #receipts = new Map<string, Receipt>();
   readonly #notifications = new Map<string, { readonly text: string; readonly at: number }>();
+  readonly #paid = new Set<string>();
   readonly #locks = new Map<string, Transaction>();
+  /** As in Postgres, a rollback does not give its numbers back. */
+  #sequence = 0;
 
   /** @returns what the statement selects. For a receipt, that is the one that already exists. */
   execute({ transaction, sql }: Statement, now: number): unknown {
@@ -68,7 +71,11 @@ export class Postgres {
         if (sql.payment.account === CLOSED_ACCOUNT)
           throw sqlError("23514", "the account is closed");
         lock(`account ${sql.payment.account}`);
-        return void transaction.payments.push(sql.payment);
+        this.#sequence += 1;
+        transaction.payments.push({ number: this.#sequence, ...sql.payment });
+        return sql.payment.number ?? this.#sequence;
+      case "select payment":
+        return this.#paid.has(sql.eventId);
       case "insert notification":
         return void transaction.notifications.set(sql.eventId, sql.text);
       case "select notification":
@@ -88,7 +95,8 @@ export class Postgres {
     }
   }
 
-  #commit({ receipts, notifications }: Transaction, now: number): void {
+  #commit({ receipts, payments, notifications }: Transaction, now: number): void {
+    for (const { eventId } of payments) this.#paid.add(eventId);
     for (const receipt of receipts) this.#receipts.set(receipt.eventId, receipt);
     for (const [eventId, text] of notifications) {
       if (text === undefined) this.#notifications.delete(eventId);
@@ -100,9 +108,6 @@ export class Postgres {
     for (const [row, holder] of this.#locks) if (holder === transaction) this.#locks.delete(row);
   }
 }
-
-/** The `tx` of the simulated database: it inserts one payment. */
-export type Tx = (payment: Payment) => Promise<unknown>;
 
 /** The client's side. Each statement is one call, so the scheduler can act between any two. */
 export const simulatedDatabase = (
@@ -120,7 +125,10 @@ export const simulatedDatabase = (
     // Each caller names what `Postgres.execute` answers to its statement.
     const send = <Answer = void>(sql: Sql) =>
       call(new Statement(transaction, sql), deadline - clock()) as Promise<Answer>;
-    const tx: Tx = (payment) => send({ verb: "insert payment", payment });
+    const tx: Tx = {
+      insert: (payment) => send({ verb: "insert payment", payment }),
+      hasPayment: (eventId) => send({ verb: "select payment", eventId }),
+    };
     const notifications: Notifications = {
       read: (eventId) => send({ verb: "select notification", eventId }),
       save: (eventId, text) => send({ verb: "insert notification", eventId, text }),

@@ -4,16 +4,21 @@ import { CRASHING, startImport, startJobs, startMigration, startOperator } from 
 import {
   created,
   documented,
+  drawn,
   envelope,
   eventOf,
   INVALID,
   message,
   messages,
   notJson,
+  ordered,
+  packed,
   paid,
+  quoted,
   raised,
   renamed,
   replaced,
+  visited,
 } from "./messages.ts";
 import { CLOSED_ACCOUNT } from "./postgres.ts";
 import type { NewMessage } from "./queue.ts";
@@ -22,6 +27,7 @@ import type { Action, ProcessOptions } from "./state.ts";
 import {
   daysPass,
   deliver,
+  deliverOnly,
   leasesEnd,
   notify,
   outage,
@@ -34,36 +40,49 @@ import {
   visibilityEnds,
 } from "./turns.ts";
 
+type Theme = "upgrade" | "simple" | "mixed" | "tickets";
+
 /** Builds a scenario from a seed. The same seed gives the same scenario. */
 export function randomScenario(seed: number): Scenario {
   const random = seededRandom(digest(String(seed)));
   const fifo = random() < 0.35;
   const hasLargeIds = random() < 0.1;
+  // Version 0.1 has no `load`, `notifyAfter` or `remember`, so an upgrade has only simple events.
+  const theme = pick<Theme>(random, "upgrade", "simple", "simple", "mixed", "mixed", "tickets");
+  const sent = [1, 2, 3]
+    .slice(0, pick(random, 1, 2, 3))
+    .flatMap((index) => randomMessages(random, index, hasLargeIds, theme));
+  const hasParcel = sent.some(({ events }) => events[0]?.payload.type === "parcel.packed");
   return {
     fifo,
-    messages: [1, 2, 3]
-      .slice(0, pick(random, 1, 2, 3))
-      .flatMap((index) => randomMessages(random, index, hasLargeIds)),
+    messages: sent,
     movedBySqs: random() < 0.1 ? messages(created("e8"), raised("e9")) : [],
     refused:
       random() < 0.2 ? { e1: pick(random, "transient", "throttled", "permanent", "request") } : {},
-    turns: randomTurns(random, fifo),
+    turns: randomTurns(random, { fifo, theme, hasParcel }),
     crashes: pick(random, 0, 1, 2),
     faults: pick(random, 0, 1, 2, 3),
   };
 }
 
-function randomTurns(random: Random, fifo: boolean): readonly Turn[] {
+function randomTurns(
+  random: Random,
+  { fifo, theme, hasParcel }: { fifo: boolean; theme: Theme; hasParcel: boolean },
+): readonly Turn[] {
   const upTo = (most: number) => Math.floor(random() * (most + 1));
   const skew = random() < 0.7 ? 0 : 5_000;
   // Version 0.1 does not read receipts, so it runs only before the first inbox row expires.
-  let isUpgrading = random() < 0.2;
+  let isUpgrading = theme === "upgrade";
   const options = (): ProcessOptions => ({
     skewMilliseconds: pick(random, 0, skew, -skew),
     version: pick(random, "current", "next", isUpgrading ? "0.1" : "current"),
   });
   const next = (chance: number): readonly Turn[] => {
     const omitted = upTo(7);
+    // Tickets collide only if consumers have different messages.
+    if (chance < 0.2 && theme === "tickets" && !fifo)
+      return [deliverOnly(1, 3, 5), deliverOnly(2, 4, 6)];
+    if (chance > 0.3 && chance < 0.6 && hasParcel) return [notify(options())];
     if (chance < 0.36) return [deliver(options(), ({ sequence }) => fifo || sequence !== omitted)];
     if (chance < 0.48) return [sweep(options())];
     if (chance < 0.58) return [randomOperator(upTo(1_000_000))];
@@ -121,9 +140,10 @@ function randomMessages(
   random: Random,
   index: number,
   hasLargeIds: boolean,
+  theme: Theme,
 ): readonly NewMessage[] {
   const id = `e${index}`;
-  const base = pick<Payload>(
+  const simple = pick<Payload>(
     random,
     created(id),
     { type: "thing.created", id, counter: "counter" },
@@ -135,6 +155,25 @@ function randomMessages(
     paid(id),
     paid(id, id),
   );
+  const ticket = pick(
+    random,
+    drawn(id),
+    drawn(id),
+    drawn(id, { counter: "new", last: 2 }),
+    drawn(id, { needs: "named" }),
+  );
+  const mixed = pick(
+    random,
+    simple,
+    simple,
+    ticket,
+    visited(id),
+    packed(id),
+    quoted(id),
+    ordered(id),
+    ordered(id, { isSilent: true }),
+  );
+  const base = { upgrade: simple, simple, mixed, tickets: ticket }[theme];
   const payload = { ...base, id: hasLargeIds ? LARGE + BigInt(index) : id, note: "a" };
   const pair = [
     { ...payload, id: `${id}x` },
@@ -156,6 +195,14 @@ function randomMessages(
     envelope({ Records: pair.map((one) => ({ ...one, eventSource: one.type })) }, ...pairEvents),
     envelope([...pair, created("taken")], ...pairEvents, eventOf(created("taken"), INVALID)),
   );
+  // It waits for an event that comes after it.
+  const needs = `${id}-needed`;
+  const early = pick(
+    random,
+    messages(drawn(`${id}-`, { needs }), created(needs)),
+    messages(ordered(`${id}-`, { needs }), paid(needs)),
+  );
+  const others = theme === "mixed" && random() < 0.2 ? early : random() < 0.6 ? [second] : [];
   const group = pick(random, "g1", undefined, "g2");
-  return [message(payload), ...(random() < 0.6 ? [second] : [])].map((one) => ({ ...one, group }));
+  return [message(payload), ...others].map((one) => ({ ...one, group }));
 }

@@ -3,16 +3,21 @@ import { CRASHING, startImport, startJobs, startMigration } from "./actors.ts";
 import {
   created,
   documented,
+  drawn,
   envelope,
   eventOf,
   INVALID,
   message,
   messages,
   notJson,
+  ordered,
+  packed,
   paid,
+  quoted,
   raised,
   renamed,
   replaced,
+  visited,
 } from "./messages.ts";
 import { CLOSED_ACCOUNT } from "./postgres.ts";
 import type { NewMessage } from "./queue.ts";
@@ -20,6 +25,7 @@ import {
   daysPass,
   deliver,
   deliverFirst,
+  deliverOnly,
   expire,
   leasesEnd,
   notify,
@@ -251,6 +257,92 @@ const postgres = {
   },
 } satisfies Record<string, Scenario>;
 
+const NEVER = { ...INVALID, explanation: "is missing" };
+
+const decisions = {
+  // The third event finds no ticket, so it has no notification.
+  "tickets in one batch": {
+    messages: messages(drawn("e1"), drawn("e2"), drawn("e3")),
+    turns: [deliver(), visibilityEnds, deliver({ version: "next" })],
+  },
+  "tickets in two consumers": {
+    messages: messages(drawn("e1"), drawn("e2"), drawn("e3")),
+    turns: [deliverOnly(1), deliverOnly(2, 3)],
+  },
+  "one ticket twice": { messages: messages(drawn("e1"), drawn("e1")), turns: twoConsumers },
+  "tickets of a missing row": {
+    messages: ["e1", "e2"].map((id) => message(drawn(id, { counter: "new" }))),
+    turns: [deliverOnly(1), deliverOnly(2)],
+  },
+  "a row that is only read": {
+    messages: messages(drawn("e1", { needs: "named" }), renamed("e2", 7)),
+    turns: [deliverOnly(1), deliverOnly(2)],
+  },
+  "tickets on FIFO": {
+    fifo: true,
+    messages: [
+      ...messages(visited("e1"), created("e2"), drawn("e3", { needs: "e2" })),
+      { ...message(drawn("e4")), group: "g2" },
+    ],
+    turns: sweepThenRedeliver,
+  },
+  "not yet": {
+    messages: [
+      message(drawn("e1", { needs: "e2" })),
+      message(created("e2")),
+      message(drawn("e3", { needs: "never" }), NEVER),
+    ],
+    turns: [deliverOnly(1, 3), deliverOnly(2)],
+  },
+  // The first event waits for the second, which waits behind it. A redrive then succeeds.
+  "not yet on FIFO": {
+    fifo: true,
+    messages: messages(drawn("e1", { needs: "e2" }), created("e2")),
+    turns: repeat(3, deliver(), visibilityEnds),
+  },
+  "no notification": {
+    messages: messages(visited("e1"), created("e2")),
+    turns: [
+      deliver(),
+      operate({ kind: "republish", eventId: "e1", force: true }),
+      rowsBecomeDue,
+      sweep(),
+      ...monthsLater,
+    ],
+  },
+} satisfies Record<string, Scenario>;
+
+const results = {
+  "generated number": {
+    messages: messages(ordered("e1"), ordered("e2", { isSilent: true })),
+    turns: twoConsumers,
+  },
+  "generated number on FIFO": {
+    fifo: true,
+    messages: messages(ordered("e1", { isSilent: true }), ordered("e2"), drawn("e3")),
+    turns: sweepThenRedeliver,
+  },
+  "fetched number": { messages: messages(quoted("e1")), turns: twoConsumers },
+  "not yet in Postgres": {
+    messages: messages(ordered("e1", { needs: "e2" }), paid("e2")),
+    turns: [deliver()],
+  },
+  // If DynamoDB does not have the first event, its row in Postgres must survive the cleanup.
+  "old notifications": {
+    messages: messages(ordered("e1"), ordered("e2")),
+    turns: [deliverOnly(1), wait(7_200, "the notification becomes old"), deliverOnly(2)],
+  },
+  label: {
+    messages: messages(packed("e1")),
+    turns: [deliver(), twice(notify()), visibilityEnds, notify()],
+  },
+  "label on FIFO": { fifo: true, messages: messages(packed("e1")), turns: [deliver(), notify()] },
+  "label without SQS": {
+    messages: messages(packed("e1")),
+    turns: [deliver(), outage("sqs"), notify(), notify(), recovery, notify()],
+  },
+} satisfies Record<string, Scenario>;
+
 /** Delivers the first message, then all others. */
 const inTurn = (...all: readonly NewMessage[]): Scenario => ({
   messages: all,
@@ -343,7 +435,16 @@ const producers = {
   },
 } satisfies Record<string, Scenario>;
 
-const kinds = { recording, publishing, deadLetters, receipts, postgres, producers };
+const kinds = {
+  recording,
+  publishing,
+  deadLetters,
+  receipts,
+  postgres,
+  decisions,
+  results,
+  producers,
+};
 
 export type ScenarioKind = keyof typeof kinds;
 export type ScenarioName<Kind extends ScenarioKind = ScenarioKind> = {

@@ -5,14 +5,17 @@ import { Postgres } from "./postgres.ts";
 import { type NewMessage, Queue } from "./queue.ts";
 import { Store } from "./store.ts";
 
-/** `acknowledge` is Lambda's deletion of the messages that a consumer has finished. */
-export type Service = "dynamodb" | "sns" | "sqs" | "postgres" | "sleep" | "acknowledge";
+/**
+ * `acknowledge` is Lambda's deletion of the messages that a consumer has finished. `shop` is an
+ * outside service that sells a new shipping label for each call.
+ */
+export type Service = "dynamodb" | "sns" | "sqs" | "postgres" | "shop" | "sleep" | "acknowledge";
 
 /** A call that waits for its answer. */
 export interface Call {
   readonly process: Process;
   readonly service: Service;
-  /** An SDK command, an SQL statement, the message ids to acknowledge, or the time to sleep. */
+  /** An SDK command, an SQL statement, an event id for the shop, the message ids to acknowledge, or the time to sleep. */
   readonly command: unknown;
   /** When it times out, in epoch milliseconds. */
   readonly until: number;

@@ -37,6 +37,10 @@ export const deliver =
 export const deliverFirst = (options: ProcessOptions = {}): Turn =>
   deliver(options, ({ sequence }) => sequence === 1);
 
+/** Delivers the messages at these positions of the queue, from 1. */
+export const deliverOnly = (...positions: readonly number[]): Turn =>
+  deliver({}, ({ sequence }) => positions.includes(sequence));
+
 export const sweep =
   (options: ProcessOptions = {}): Turn =>
   (world) =>
@@ -55,11 +59,13 @@ export const operate =
   (world) =>
     startOperator(world, action);
 
-/** Delivers the latest notification to the subscriber. */
+/** Delivers the latest notification to the subscriber. A parcel's comes first. */
 export const notify =
   (options: ProcessOptions = {}): Turn =>
   async (world) => {
-    const latest = world.notifications.at(-1);
+    const { notifications, judge } = world;
+    const latest =
+      notifications.findLast(({ eventId }) => judge.isParcel(eventId)) ?? notifications.at(-1);
     if (latest) await startSubscriber(world, latest.eventId, options);
   };
 

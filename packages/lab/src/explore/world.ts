@@ -9,6 +9,7 @@ import { checkEffects, checkSqlCommit } from "./judge/effects.ts";
 import { checkInboxRows } from "./judge/inbox.ts";
 import { Judge } from "./judge/judge.ts";
 import { checkDeletion } from "./judge/messages.ts";
+import { checkSubscriberReceipts, sellLabel } from "./judge/subscriber.ts";
 import { callSns, callSqs } from "./messaging.ts";
 import { Statement, simulatedDatabase, sqlError } from "./postgres.ts";
 import { digest, seededRandom } from "./random.ts";
@@ -40,6 +41,13 @@ const TIMEOUT_SECONDS: Readonly<Record<ProcessKind, number>> = {
 const SHORTEST_CALL_MILLISECONDS = 5;
 /** A longer history is an endless loop. */
 const MAX_STEPS = 5_000;
+const CHECKS_OF_WRITES = [
+  checkAudit,
+  checkEffects,
+  checkInboxRows,
+  checkDeadLetters,
+  checkSubscriberReceipts,
+];
 
 /** Runs processes against the simulated services, one call at a time, in simulated time. */
 export class World extends State {
@@ -304,18 +312,19 @@ export class World extends State {
       case "sns":
         return callSns(this.judge, command, process, response);
       case "sqs":
-        return callSqs(this.judge, command, response);
+        return callSqs(this.judge, command, process, response);
+      case "shop":
+        return sellLabel(this.judge, String(command), process, response.kind !== "lost");
       case "postgres":
         if (!(command instanceof Statement)) throw new TypeError("Postgres needs a statement");
         if (response.kind === "partial") throw sqlError(response.code, "injected");
-        if (command.sql.verb === "commit") checkSqlCommit(this.judge, command.transaction);
+        if (command.sql.verb === "commit") checkSqlCommit(this.judge, command.transaction, process);
         return this.postgres.execute(command, this.now);
       case "dynamodb":
         return this.store.execute(command, {
           now: this.now,
           onChange: (changes) => {
-            for (const check of [checkAudit, checkEffects, checkInboxRows, checkDeadLetters])
-              check(this.judge, changes, process);
+            for (const check of CHECKS_OF_WRITES) check(this.judge, changes, process);
           },
           lag: response.kind === "stale" ? response.lag : 0,
           forced: this.#forcedCodes(command, response),

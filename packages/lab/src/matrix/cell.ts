@@ -5,6 +5,7 @@ import type { Deployment, ProcessName } from "./deployment.ts";
 import type { Exchange } from "./exchange.ts";
 import { type Cell, type Task, tasks } from "./points.ts";
 import { ANSWER, Run, type TimelineEntry } from "./run.ts";
+import { isSqlRow } from "./systems.ts";
 
 /** Numbers of events. An event with three notifications counts once in `publishedTwice`. */
 export interface Counts {
@@ -16,6 +17,14 @@ export interface Counts {
   /** Published before they were committed. */
   readonly ghosts: number;
   readonly publishedTwice: number;
+  /** Its row has the same number as the row of another event. */
+  readonly sameNumber: number;
+  /** A notification or a sent event has another number than its row. */
+  readonly wrongNumber: number;
+  /** Its outside call was made more than once. */
+  readonly calledTwice: number;
+  /** Its outside call was made again after DynamoDB had stored the result. */
+  readonly calledAfterStore: number;
 }
 
 export interface CellResult {
@@ -84,7 +93,7 @@ function matcherOf({ system, point: { step, phase, nth } }: Cell): (exchange: Ex
   let lastWrite = "";
   return (exchange) => {
     if (step === "answer") return exchange.operation === ANSWER;
-    if (system.steps["sql-row"]?.(exchange)) lastWrite = exchange.request;
+    if (isSqlRow(exchange)) lastWrite = exchange.request;
     if (!system.steps[step]?.(exchange)) return false;
     // Every COMMIT has the same text. The write before it tells whose it is.
     const request = step === "sql-commit" ? lastWrite : exchange.request;
@@ -193,11 +202,16 @@ async function sendAgain(run: Run): Promise<void> {
 
 async function count(run: Run): Promise<Counts> {
   const { cell, deployment, ids } = run;
-  const totals = await deployment.totals(ids);
+  const counters = await deployment.counters(ids);
   const deadLetters = Map.groupBy(await run.deadLetters(), ({ event_id }) => event_id?.S);
   const notifications = (id: string) => deployment.published.filter((one) => one === id).length;
   const isUnfinished = (id: string) =>
-    !totals.has(id) || (!cell.system.isSubscriber && notifications(id) === 0);
+    !counters.has(id) ||
+    (!cell.system.isSubscriber && notifications(id) === 0) ||
+    (cell.system.steps["send-event"] !== undefined && !deployment.passedOn.has(id));
+  // Without a row or a number it is NaN, which equals no other number.
+  const numberOf = (id: string) => counters.get(id)?.number ?? Number.NaN;
+  const salesOf = (id: string) => deployment.sales.filter(({ eventId }) => eventId === id);
   const hasWrongStatus = (id: string) =>
     deadLetters.get(id)?.[0]?.status?.S !== FINAL_STATUS[cell.point.task];
   const having = (matches: (id: string) => boolean) => ids.filter(matches).length;
@@ -205,10 +219,16 @@ async function count(run: Run): Promise<Counts> {
     accepted: ids.length,
     lost: having((id) => hasWrongStatus(id) || (hasValidEvents(cell) && isUnfinished(id))),
     effectsTwice: having(
-      (id) => (totals.get(id) ?? 0) > 1 || (deadLetters.get(id)?.length ?? 0) > 1,
+      (id) => (counters.get(id)?.total ?? 0) > 1 || (deadLetters.get(id)?.length ?? 0) > 1,
     ),
     ghosts: having((id) => deployment.ghosts.has(id)),
     publishedTwice: having((id) => notifications(id) > 1),
+    sameNumber: having((id) => having((other) => numberOf(other) === numberOf(id)) > 1),
+    wrongNumber: having((id) =>
+      (deployment.passedOn.get(id) ?? []).some((one) => one !== numberOf(id)),
+    ),
+    calledTwice: having((id) => salesOf(id).length > 1),
+    calledAfterStore: having((id) => salesOf(id).some(({ isAfterStore }) => isAfterStore)),
   };
 }
 
@@ -220,11 +240,20 @@ function brokenGuarantees({ system, point, fault }: Cell, counts: Counts): reado
   const guaranteesOneEffect = system.isTodoke || system.key === "published";
   const mayRepeat =
     !system.isTodoke || fault === "overtaken" || BETWEEN_PUBLISH_AND_MARK.test(point.key);
+  // A copy that arrives during the call must start no second one.
+  const calledAgain = fault === "overtaken" ? counts.calledTwice : counts.calledAfterStore;
   const events = `of ${counts.accepted} events`;
   return violationsOf([
     ["no loss", counts.lost, `${events} lost`],
     ["no ghosts", counts.ghosts, `${events} published before their commit`],
     ["one effect", guaranteesOneEffect ? counts.effectsTwice : 0, `${events} written twice`],
     ["few duplicates", mayRepeat ? 0 : counts.publishedTwice, `${events} published twice`],
+    ["no stale decision", counts.sameNumber, `${events} share a number`],
+    [
+      "identical notifications",
+      counts.wrongNumber,
+      `${events} passed on another number than their row has`,
+    ],
+    ["one effect", calledAgain, `${events} repeated their outside call without need`],
   ]).map(describeViolation);
 }

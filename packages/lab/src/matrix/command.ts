@@ -7,10 +7,10 @@ import { bundleProcesses } from "../bundles.ts";
 import { columns, intoFolder, print, readFlags } from "../cli.ts";
 import { chooseBugs } from "../mutants/choose.ts";
 import { resultJson } from "../result-json.ts";
-import { type CellResult, NOT_REACHED, runCell } from "./cell.ts";
+import { type CellResult, type Counts, NOT_REACHED, runCell } from "./cell.ts";
 import { startDeployment } from "./deployment.ts";
 import { type Cell, cells, points } from "./points.ts";
-import { systems } from "./systems.ts";
+import { canBePlanted, systems } from "./systems.ts";
 
 const usage = `Interrupts real processes before and after each call and SQL statement, and counts lost and
 duplicated events. It runs Todoke and its alternatives, as consumers and as subscribers.
@@ -39,7 +39,9 @@ const QUICK = [
   "todoke/fifo/after-write/overtaken",
   "todoke-sql/standard/after-{sql-begin,sql-row-2,write}/killed",
   "todoke-sql/standard/*-sql-commit",
-  "todoke-sql-subscriber/standard/after-sql-commit/killed",
+  "{todoke-sql-after,todoke-sql-subscriber}/standard/after-sql-commit/killed",
+  "todoke-load/standard/after-write-2/killed",
+  "todoke-remember/standard/after-{call,remember}/killed",
 ];
 
 export interface MatrixResults {
@@ -88,9 +90,11 @@ export async function runMatrix(
   const startedAt = new Date().toISOString();
   const begun = performance.now();
   const bundleFolder = join(folder, "bundles");
-  const names = chosen.flatMap(({ system: { key, isTodoke, isSubscriber } }) => {
-    if (!isTodoke || isSubscriber) return [key];
-    return bug === undefined ? [key, "sweeper", "operator"] : ["planted"];
+  const names = chosen.flatMap(({ system }) => {
+    if (bug !== undefined && canBePlanted(system)) return ["planted"];
+    return system.isTodoke && !system.isSubscriber
+      ? [system.key, "sweeper", "operator"]
+      : [system.key];
   });
   const bundles = await bundleProcesses(new Set(names), bundleFolder);
   const results = new Map<Cell, CellResult>();
@@ -138,6 +142,13 @@ export function printMatrix(
       .map((point) => row(point.title.en, (cell) => cell.point === point));
     print(columns([["", ...group.map(({ title }) => title.en)], ...rows, row("all", () => true)]));
   }
+  const calling = resultsOf(({ system }) => system.steps.call !== undefined);
+  if (calling.length > 0) {
+    const [all, twice] = [sumOf(calling, "accepted"), sumOf(calling, "calledTwice")];
+    print(
+      `${twice} of ${all} events repeated their outside call, ${sumOf(calling, "calledAfterStore")} after its result was stored`,
+    );
+  }
   print(`${results.length} ${results.length === 1 ? "cell" : "cells"} in ${seconds} s`);
   for (const { name, broken } of results)
     if (broken.length > 0) print(`${name}: ${broken.join("; ")}`);
@@ -148,10 +159,12 @@ export function printMatrix(
   return hasFailed ? 1 : 0;
 }
 
+const sumOf = (results: readonly CellResult[], count: keyof Counts): number =>
+  results.reduce((total, { counts }) => total + counts[count], 0);
+
 function totalsOf(results: readonly CellResult[]): string {
   if (results.length === 0) return "—";
-  const sum = (count: keyof CellResult["counts"]) =>
-    results.reduce((total, { counts }) => total + counts[count], 0);
+  const sum = (count: keyof Counts) => sumOf(results, count);
   return `${sum("lost")} · ${sum("effectsTwice")} · ${sum("ghosts")} · ${sum("publishedTwice")}  of ${sum("accepted")}`;
 }
 

@@ -2,13 +2,16 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import { batchGet } from "@todoke/core/dynamodb/get-items";
+import { type Call, publishEntries, recordsIn } from "@todoke/local/faults/wire";
 import { createWorker, type Worker } from "@todoke/local/lambda/lambda";
 import { startPostgres } from "@todoke/postgres/test/server";
 import type { Bundles } from "../bundles.ts";
 import { publishedBy, type Services, startServices } from "../services.ts";
 import type { OnExchange } from "./exchange.ts";
 import type { Cell } from "./points.ts";
+import { type Sale, startShop } from "./shop.ts";
 import { startSqlProxy } from "./sql-proxy.ts";
+import { canBePlanted } from "./systems.ts";
 
 export type ProcessName = `${"consumer" | "sweeper" | "operator"}-${1 | 2}`;
 
@@ -16,6 +19,10 @@ export type ProcessName = `${"consumer" | "sweeper" | "operator"}-${1 | 2}`;
 export interface Deployment extends Services {
   /** Events that were published before their row was committed. */
   readonly ghosts: ReadonlySet<string>;
+  /** The `number` of each notification or sent event that AWS accepted, by event id. */
+  readonly passedOn: ReadonlyMap<string, readonly number[]>;
+  /** The outside calls of a subscriber. */
+  readonly sales: readonly Sale[];
   /** Set by the running cell. */
   onExchange: OnExchange;
   /** How far the processes' clocks are ahead. Raising it ends leases without waiting. */
@@ -23,11 +30,18 @@ export interface Deployment extends Services {
   /** Returns the running process of this name, or starts a new one. */
   process(name: ProcessName): Promise<Worker>;
   inboxRows(ids: readonly string[]): Promise<readonly Item[]>;
-  /** The values of the counters that exist. */
-  totals(ids: readonly string[]): Promise<ReadonlyMap<string, number>>;
+  /** The counters that exist. */
+  counters(ids: readonly string[]): Promise<ReadonlyMap<string, Counter>>;
 }
 
-/** @param bug the name of a bug to plant in Todoke's consumer, sweeper and jobs */
+/** The business row of one event. */
+interface Counter {
+  readonly total: number;
+  /** From `load`, Postgres or the shop. NaN if the system has none. */
+  readonly number: number;
+}
+
+/** @param bug the name of a bug to plant in Todoke's functions */
 export async function startDeployment(
   { system, fifo }: Cell,
   bundles: Bundles,
@@ -35,12 +49,16 @@ export async function startDeployment(
 ): Promise<Deployment> {
   const services = await startServices(fifo);
   const postgres = system.usesPostgres && (await startPostgres());
-  await postgres?.query("create table counters (id text primary key, total int not null)");
+  await postgres?.query(
+    "create table counters (id text primary key, total int not null, number serial)",
+  );
   const proxy =
     postgres && (await startSqlProxy(postgres.url, (sql) => deployment.onExchange(sql)));
+  const shop = system.steps.call && (await startShop((call) => deployment.onExchange(call)));
+  const passedOn = new Map<string, readonly number[]>();
   const processes = new Map<ProcessName, Worker>();
   const ghosts = new Set<string>();
-  const isPlanted = bug !== undefined && system.isTodoke && !system.isSubscriber;
+  const isPlanted = bug !== undefined && canBePlanted(system);
 
   const read = (tableName: string, key: string, ids: readonly string[]) =>
     batchGet(
@@ -50,17 +68,25 @@ export async function startDeployment(
   const deployment: Deployment = {
     ...services,
     ghosts,
+    passedOn,
+    sales: shop?.sales ?? [],
     onExchange: async () => "pass",
     aheadMilliseconds: 0,
     inboxRows: (ids) => read("ProcessedEvents", "event_id", ids),
-    async totals(ids) {
+    async counters(ids) {
       const rows = postgres
         ? await postgres.query("select * from counters where id = any($1)", [ids])
-        : (await read("Things", "id", ids)).map(({ id, total }) => ({
+        : (await read("Things", "id", ids)).map(({ id, total, number }) => ({
+            number: number?.N,
             id: id?.S,
             total: total?.N,
           }));
-      return new Map(rows.map(({ id, total }) => [String(id), Number(total)]));
+      return new Map(
+        rows.map(({ id, total, number }) => [
+          String(id),
+          { total: Number(total), number: Number(number) },
+        ]),
+      );
     },
     async process(name) {
       const running = processes.get(name);
@@ -68,10 +94,11 @@ export async function startDeployment(
       const [actor = ""] = name.split("-");
       const own = actor === "consumer" ? system.key : actor;
       const bundle = bundles.get(isPlanted ? "planted" : own) ?? "";
+      const plantedHandler = system.isSubscriber ? "subscriber" : actor;
       const worker = createWorker({
         name,
         bundle,
-        handler: isPlanted ? actor : "handler",
+        handler: isPlanted ? plantedHandler : "handler",
         environment: {
           ...services.environmentFor(name),
           // Each kill is followed by a new process of the same bundle.
@@ -79,7 +106,12 @@ export async function startDeployment(
           // Powertools prefixes its keys with this name, so both processes need the same one.
           AWS_LAMBDA_FUNCTION_NAME: actor,
           ...(proxy && actor === "consumer" && { DATABASE_URL: proxy.urlFor(name) }),
-          ...(isPlanted && { PLANTED_BUG: bug }),
+          // The subscriber itself reads the event queue, so it sends to a queue that nothing reads.
+          ...(shop && {
+            SHOP_URL: shop.urlFor(name),
+            TODOKE_QUEUE_URL: services.messaging.undelivered.url,
+          }),
+          ...(isPlanted && { PLANTED_BUG: bug, PLANTED_IN: system.key }),
         },
         timeoutMilliseconds: actor === "sweeper" ? 50_000 : 30_000,
         aheadMilliseconds: () => deployment.aheadMilliseconds,
@@ -90,6 +122,7 @@ export async function startDeployment(
     },
     async [Symbol.asyncDispose]() {
       await Promise.all([...processes.values()].map((worker) => worker.stop()));
+      await shop?.stop();
       await proxy?.stop();
       await postgres?.stop();
       await services[Symbol.asyncDispose]();
@@ -97,9 +130,14 @@ export async function startDeployment(
   };
   services.gateway.onCall(async (call) => {
     const published = call.phase === "request" ? publishedBy(call) : [];
-    const written = published.length > 0 ? await deployment.totals(published) : undefined;
+    const written = published.length > 0 ? await deployment.counters(published) : undefined;
     for (const id of published) if (!written?.has(id)) ghosts.add(id);
     const isRefused = call.phase === "response" && call.status >= 400;
+    if (call.phase === "response" && !isRefused) {
+      if (call.service === "dynamodb") shop?.noteStored(call.body.toString());
+      for (const { id, number } of system.hasNumbers ? numbersIn(call) : [])
+        passedOn.set(id, [...(passedOn.get(id) ?? []), number]);
+    }
     const verdict = await deployment.onExchange({
       ...call,
       request: call.body.toString(),
@@ -108,4 +146,16 @@ export async function startDeployment(
     return { kind: verdict === "drop" ? "dropConnection" : "pass" };
   });
   return deployment;
+}
+
+/** The events that a call publishes or sends, with their numbers. */
+function numbersIn(call: Call): readonly { readonly id: string; readonly number: number }[] {
+  const sent = call.operation === "SendMessageBatch" ? recordsIn(call.parsed.Entries) : [];
+  return [
+    ...sent.map(({ MessageBody }) => JSON.parse(String(MessageBody)).data),
+    ...publishEntries(call).map(({ attributes, message }) => ({
+      id: attributes.event_id,
+      number: JSON.parse(message).number,
+    })),
+  ];
 }

@@ -49,7 +49,11 @@ export const EVENTS_PER_CELL = 4;
 /** In the order in which the work reaches them. */
 export const points: readonly Point[] = [
   ...around("batch", "claim", "the subscriber's claim", "サブスクライバーの確保"),
+  ...around("batch", "call", "the outside call", "外部呼び出し"),
+  ...around("batch", "remember", "storing its result", "結果の保存"),
+  ...around("batch", "send-event", "sending an event", "イベントの送信"),
   ...around("batch", "lookup", "reading the inbox", "インボックスの読み取り"),
+  ...around("batch", "read", "reading a row with get", "get による行の読み取り"),
   ...around("batch", "sql-begin", "SQL BEGIN and receipt", "SQL の BEGIN とレシート"),
   ...Array.from({ length: EVENTS_PER_CELL }, (_, index) => index + 1).flatMap((nth) =>
     around(
@@ -61,6 +65,7 @@ export const points: readonly Point[] = [
       nth,
     ),
   ),
+  ...around("batch", "sql-notification", "storing the notification in SQL", "SQL への通知の保存"),
   ...around("batch", "sql-commit", "SQL COMMIT", "SQL のコミット"),
   ...around(
     "batch",
@@ -71,6 +76,14 @@ export const points: readonly Point[] = [
     EVENTS_PER_CELL,
   ),
   ...around("batch", "write", "the DynamoDB write", "DynamoDB への書き込み"),
+  ...around(
+    "batch",
+    "write",
+    "the second DynamoDB write",
+    "2回目の DynamoDB 書き込み",
+    "write-2",
+    2,
+  ),
   ...around("batch", "publish", "the publish", "送信"),
   ...around("batch", "publish", "the second publish", "2回目の送信", "next", 2),
   ...around("batch", "mark", "the mark", "送信済み記録"),
@@ -149,6 +162,8 @@ function reaches(system: System, fifo: boolean, { task, step, nth }: Point): boo
   // The sweeper and the operators' jobs never use Postgres, so one system covers them.
   if (task !== "batch") return system.key === "todoke";
   if (step === "claim" && !system.isSubscriber) return false;
+  // Events that read one row are committed one after another.
+  if (step === "write" && nth > 1 && !system.steps.read) return false;
   // On a standard queue, Todoke publishes the whole batch with one call.
   if (step === "publish" && nth > 1 && system.isTodoke && !fifo) return false;
   return step === "answer" || system.steps[step] !== undefined;

@@ -1,8 +1,14 @@
 import type { Translated } from "../cli.ts";
 import type { Exchange } from "./exchange.ts";
+import { BUY_LABEL } from "./shop.ts";
 
 export type Step =
   | "lookup"
+  | "read"
+  | "call"
+  | "remember"
+  | "send-event"
+  | "sql-notification"
   | "sql-begin"
   | "sql-row"
   | "sql-commit"
@@ -26,6 +32,8 @@ export interface System {
   /** It receives each notification twice, and publishes nothing. */
   readonly isSubscriber?: true;
   readonly usesPostgres?: true;
+  /** Each event gets a number of its own. Its row and all that it passes on must have that number. */
+  readonly hasNumbers?: true;
   readonly title: Translated;
   /** What it is, and how it is configured. */
   readonly meaning: Translated;
@@ -40,6 +48,8 @@ const call =
   ({ operation, request }: Exchange) =>
     operation === name && pattern.test(request);
 
+export const isSqlRow = call("SQL INSERT", /into counters/);
+const lookup = call("BatchGetItem", /ProcessedEvents/);
 const write = call("TransactWriteItems");
 const consumerSteps = {
   write,
@@ -48,10 +58,10 @@ const consumerSteps = {
 };
 const sqlSteps = {
   "sql-begin": call("SQL BEGIN"),
-  "sql-row": call("SQL INSERT"),
+  "sql-row": isSqlRow,
   "sql-commit": call("SQL COMMIT"),
 };
-const subscriberSteps = { claim: call("PutItem", /SubscriberInbox/), write };
+const subscriberSteps = { claim: call("UpdateItem", /SET claim =/), write };
 const updatesThings = call("UpdateItem", /"Things"/);
 const updatesIdempotency = call("UpdateItem", /"Idempotency"/);
 
@@ -101,7 +111,43 @@ export const systems: readonly System[] = [
       ja: "同じコンシューマーで、業務データを todoke/pg で Postgres に書き込みます。",
     },
     guarantees: ofConsumer,
-    steps: { lookup: call("BatchGetItem", /ProcessedEvents/), ...sqlSteps, ...consumerSteps },
+    steps: { lookup, ...sqlSteps, ...consumerSteps },
+  },
+  {
+    key: "todoke-load",
+    isTodoke: true,
+    hasNumbers: true,
+    title: { en: "Todoke with load", ja: "Todoke（load）" },
+    meaning: {
+      en: "The same consumer. All events read one row with get, and take its next number.",
+      ja: "同じコンシューマーです。すべてのイベントが get で同じ行を読み、次の番号を取ります。",
+    },
+    guarantees: {
+      en: `${ofConsumer.en} No two events get the same number.`,
+      ja: `${ofConsumer.ja}2つのイベントが同じ番号を取ることはありません。`,
+    },
+    steps: { lookup, read: call("BatchGetItem", /"Things"/), ...consumerSteps },
+  },
+  {
+    key: "todoke-sql-after",
+    isTodoke: true,
+    usesPostgres: true,
+    hasNumbers: true,
+    title: { en: "Todoke with notifyAfter", ja: "Todoke（notifyAfter）" },
+    meaning: {
+      en: "The consumer with Postgres. Each notification has the number that Postgres generated.",
+      ja: "Postgres を使うコンシューマーです。通知には Postgres が生成した番号が入ります。",
+    },
+    guarantees: {
+      en: `${ofConsumer.en} Every copy has the number of the committed row.`,
+      ja: `${ofConsumer.ja}どの通知にも、コミットされた行の番号が入ります。`,
+    },
+    // The steps before these are the same as without notifyAfter.
+    steps: {
+      "sql-notification": call("SQL INSERT", /into todoke_notifications/),
+      "sql-commit": sqlSteps["sql-commit"],
+      ...consumerSteps,
+    },
   },
   {
     key: "published",
@@ -162,6 +208,27 @@ export const systems: readonly System[] = [
     steps: { ...subscriberSteps, ...sqlSteps },
   },
   {
+    key: "todoke-remember",
+    isTodoke: true,
+    isSubscriber: true,
+    hasNumbers: true,
+    title: { en: "createSubscriber with remember", ja: "createSubscriber（remember）" },
+    meaning: {
+      en: "Buys a label from an outside service with remember, sends an event with it, then writes its row.",
+      ja: "remember で外部サービスからラベルを購入し、そのラベルでイベントを送信してから行を書き込みます。",
+    },
+    guarantees: {
+      en: `${ofSubscriber.en} The outside call is repeated only if its result was not stored.`,
+      ja: `${ofSubscriber.ja}外部呼び出しを繰り返すのは、結果が保存されなかった場合だけです。`,
+    },
+    steps: {
+      ...subscriberSteps,
+      call: call(BUY_LABEL),
+      remember: call("UpdateItem", /SET remembered/),
+      "send-event": call("SendMessageBatch"),
+    },
+  },
+  {
     key: "powertools-subscriber",
     isSubscriber: true,
     title: { en: "Powertools, as documented", ja: "Powertools（ドキュメントの例）" },
@@ -184,3 +251,7 @@ export const systems: readonly System[] = [
     steps: { write: updatesThings },
   },
 ];
+
+/** Whether `contestants/planted.ts` has this system. */
+export const canBePlanted = ({ isTodoke, isSubscriber, steps }: System): boolean =>
+  isTodoke === true && (!isSubscriber || steps.remember !== undefined);

@@ -1,8 +1,10 @@
 import type { Bug } from "./bug.ts";
 import { deadLetterBugs } from "./dead-letters.ts";
+import { decisionBugs } from "./decisions.ts";
 import { postgresBugs } from "./postgres.ts";
 import { publishingBugs } from "./publishing.ts";
 import { recordingBugs } from "./recording.ts";
+import { subscriberBugs } from "./subscriber.ts";
 
 /** Each bug shows that one check of the judge can fail. The explorer must find them all. */
 export const bugs: readonly Bug[] = [
@@ -10,4 +12,6 @@ export const bugs: readonly Bug[] = [
   ...publishingBugs,
   ...deadLetterBugs,
   ...postgresBugs,
+  ...decisionBugs,
+  ...subscriberBugs,
 ];

@@ -1,8 +1,9 @@
 import type { RecordOutcome } from "@todoke/core/recording/record";
+import type { SqlEvent } from "@todoke/core/recording/sql";
 import type { Database } from "@todoke/postgres/database";
+import type { Notifications } from "@todoke/postgres/notifications";
 import type { Receipt } from "@todoke/postgres/receipts";
 import type { PostgresWrite } from "@todoke/postgres/recorder";
-import { recordChanged } from "../decorators.ts";
 import type { Decorators, System } from "../wiring.ts";
 import { type Bug, bug } from "./bug.ts";
 
@@ -13,15 +14,16 @@ const onDatabase = (
   sqlRecorder: (real, system) => {
     let database: Database | undefined;
     return {
-      record: (groups, timeLeft) =>
-        recordChanged(real, groups, timeLeft, (event) => {
-          if (event.sql === undefined) return event;
+      record(groups: readonly (readonly SqlEvent[])[], timeLeft) {
+        // In place: `notifyAfter` changes the event later, and a copy would miss that.
+        for (const { sql } of groups.flat()) {
+          if (sql === undefined) continue;
           // `transaction()` creates every SQL write.
-          const original = event.sql.write as PostgresWrite;
-          database ??= { transact: wrap(original.database, system()) };
-          const write: PostgresWrite = { ...original, database };
-          return { ...event, sql: { ...event.sql, write } };
-        }),
+          database ??= { transact: wrap((sql.write as PostgresWrite).database, system()) };
+          Object.assign(sql.write, { database });
+        }
+        return real.record(groups, timeLeft);
+      },
     };
   },
 });
@@ -33,6 +35,15 @@ const mapExisting = (change: (existing: Found, system: System) => Found) =>
   onDatabase(
     (real, system) => (request, work) =>
       real.transact(request, (existing, ...rest) => work(change(existing, system), ...rest)),
+  );
+
+/** Replaces members of the table `todoke_notifications`. */
+const onNotifications = (change: (real: Notifications) => Partial<Notifications>) =>
+  onDatabase(
+    (real) => (request, work) =>
+      real.transact(request, (existing, run, table) =>
+        work(existing, run, { ...table, ...change(table) }),
+      ),
   );
 
 /** The ids of the receipts that each invocation found in Postgres. */
@@ -78,4 +89,41 @@ export const postgresBugs: readonly Bug[] = [
       },
     }),
   }),
+  bug(
+    "builds the notification again instead of restoring it",
+    "identical notifications",
+    "generated number",
+    {
+      sqlRecorder: (real) => ({
+        record(groups: readonly (readonly SqlEvent[])[], timeLeft) {
+          for (const { sql } of groups.flat()) {
+            const notification = sql?.notification;
+            // The function does not run again, so there is no result.
+            if (notification) notification.restore = () => void notification.build(0);
+          }
+          return real.record(groups, timeLeft);
+        },
+      }),
+    },
+  ),
+  bug(
+    "takes a missing row of todoke_notifications for no notification",
+    "no loss",
+    "generated number",
+    onNotifications((real) => ({
+      save: async () => undefined,
+      read: async (eventId) => (await real.read(eventId)) ?? "null",
+    })),
+  ),
+  bug(
+    "deletes old notifications that DynamoDB does not have",
+    "valid events are accepted",
+    "old notifications",
+    onNotifications((real) => ({
+      async takeOld(limit) {
+        await real.delete(await real.takeOld(limit));
+        return [];
+      },
+    })),
+  ),
 ];

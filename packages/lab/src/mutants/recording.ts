@@ -1,21 +1,16 @@
 import { TransactionCanceledException } from "@aws-sdk/client-dynamodb";
-import type { NewRow } from "@todoke/core/inbox/entity";
 import {
   mapEvents,
+  mapNewRows,
   mapOutcomes,
   onTransaction,
   withoutReceipts,
   withSubscriberTtl,
 } from "../decorators.ts";
-import type { Decorators } from "../wiring.ts";
 import { type Bug, bug } from "./bug.ts";
 
 const SKIPPED = { kind: "already-applied" } as const;
 const SENT_ROW = { Code: "ConditionalCheckFailed", Item: { status: { S: "sent" } } };
-
-const mapNewRows = (change: (row: NewRow) => Partial<NewRow>): Decorators => ({
-  recorder: (real) => ({ plan: (row, ...rest) => real.plan({ ...row, ...change(row) }, ...rest) }),
-});
 
 const isConflict = (error: unknown): error is TransactionCanceledException =>
   error instanceof TransactionCanceledException &&

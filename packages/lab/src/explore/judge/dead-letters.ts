@@ -1,10 +1,12 @@
 import { limits } from "@todoke/core/base/limits";
 import { unpackMessage } from "@todoke/core/dead-letters/items";
+import { WAIT_SECONDS } from "../../domain.ts";
 import type { Row } from "../expression.ts";
-import type { Message } from "../queue.ts";
+import type { Message, SentEvent } from "../queue.ts";
 import { isDeadLetterRow, type Process } from "../state.ts";
 import type { Change } from "../store.ts";
-import { type DeadLetter, type Judge, overlap } from "./judge.ts";
+import { mayLackNeeded } from "./decisions.ts";
+import { type DeadLetter, type Judge, overlap, SKEW_MILLISECONDS } from "./judge.ts";
 
 /** Checks the dead letters that one write has stored, updated or closed. */
 export function checkDeadLetters(judge: Judge, changes: readonly Change[], by: Process): void {
@@ -53,7 +55,9 @@ function checkReason(judge: Judge, { originId, events }: DeadLetter, row: Row, b
   if (isCrash && possibleCrashes(judge, row.last_message_id?.S ?? "", by) >= limits.maxCrashes)
     return;
   // A message that crashes the consumer is refused as a whole. Otherwise each event stands alone.
-  const valid = events.filter((event) => !judge.mayBeRefused(event));
+  const valid = events.filter(
+    (event) => !judge.mayBeRefused(event) && !hasWaited(judge, event, row, by),
+  );
   if (valid.length > 0 && !events.some(({ kind }) => kind === "crashing")) {
     const guarantee =
       isCrash || by.lastFaultAt > 0
@@ -69,6 +73,18 @@ function checkReason(judge: Judge, { originId, events }: DeadLetter, row: Row, b
       );
     }
   }
+}
+
+/** The event has waited its time with `NotYet`, and still lacks what it needs. */
+function hasWaited(judge: Judge, event: SentEvent, row: Row, by: Process): boolean {
+  const message = judge.messages().find(({ id }) => id === row.last_message_id?.S);
+  return (
+    row.reason?.S === "not_yet" &&
+    message !== undefined &&
+    message.receives >= limits.missingRowMaxReceives &&
+    judge.state.now - message.sentAt >= WAIT_SECONDS * 1_000 - SKEW_MILLISECONDS &&
+    mayLackNeeded(judge, event, by)
+  );
 }
 
 /**

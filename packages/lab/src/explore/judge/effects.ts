@@ -6,12 +6,15 @@ import type { Transaction } from "../postgres.ts";
 import type { SentEvent } from "../queue.ts";
 import type { Process } from "../state.ts";
 import type { Change } from "../store.ts";
+import { checkCommitOrder, checkDecision } from "./decisions.ts";
 import { type Judge, notificationText } from "./judge.ts";
 
 /** Checks the events, receipts and business rows that one DynamoDB write has committed. */
 export function checkEffects(judge: Judge, changes: readonly Change[], by: Process): void {
   const inbox = changes.filter(({ table }) => table === "ProcessedEvents");
-  const recorded = inbox.filter(isRecording).flatMap((change) => checkRecording(judge, change, by));
+  const recorded = inbox
+    .filter(isRecording)
+    .flatMap((change) => checkRecording(judge, change, changes, by));
   for (const change of inbox) if (isReceiptKey(change.key)) checkReceipt(judge, change);
   checkThings(judge, changes, recorded);
   for (const { table, key, before } of changes) {
@@ -20,12 +23,16 @@ export function checkEffects(judge: Judge, changes: readonly Change[], by: Proce
   }
 }
 
-export function checkSqlCommit(judge: Judge, { receipts, payments }: Transaction): void {
-  for (const { eventId, note } of payments) {
+export function checkSqlCommit(
+  judge: Judge,
+  { receipts, payments }: Transaction,
+  by: Process,
+): void {
+  for (const { eventId, note, number } of payments) {
     if (judge.paid.has(eventId) || judge.recordings.has(eventId)) {
       judge.violate("one effect", `Postgres applied ${eventId}, which was already applied`);
     }
-    judge.paid.set(eventId, note);
+    judge.paid.set(eventId, { note, number, by });
   }
   const receiptIds = receipts.map(({ eventId }) => eventId).toSorted();
   const paymentIds = payments.map(({ eventId }) => eventId).toSorted();
@@ -44,9 +51,18 @@ const isRecording = ({ key, before, after }: Change): boolean =>
   (before === undefined || !isDeepStrictEqual(before.source, after.source));
 
 /** @returns the event that the row records, if a producer sent it */
-function checkRecording(judge: Judge, { key, after }: Change, by: Process): readonly SentEvent[] {
-  const { body, subject, attributes } = after?.notification?.M ?? {};
-  const event = judge.versionsOf(key).find(({ payload }) => describes(body?.S ?? "", payload));
+function checkRecording(
+  judge: Judge,
+  { key, after = {} }: Change,
+  changes: readonly Change[],
+  by: Process,
+): readonly SentEvent[] {
+  const { body, subject, attributes } = after.notification?.M ?? {};
+  const message = judge.messages().find(({ id }) => id === after.source?.M?.message_id?.S);
+  // Without a notification, only its message tells which version of the event it is.
+  const event = body
+    ? judge.versionsOf(key).find(({ payload }) => describes(body.S ?? "", payload))
+    : message?.events.find(({ eventId }) => eventId === key);
   if (event?.kind !== "valid") {
     judge.violate(
       "nothing changes silently",
@@ -56,14 +72,17 @@ function checkRecording(judge: Judge, { key, after }: Change, by: Process): read
   }
   const { type, note = "" } = event.payload;
   if (judge.recordings.has(key)) judge.violate("one effect", `${key} was recorded a second time`);
-  if (type === "payment.received" && judge.paid.get(key) !== note) {
+  const usesPostgres = ["payment.received", "order.placed", "price.quoted"].includes(type);
+  if (usesPostgres && judge.paid.get(key)?.note !== note) {
     judge.violate("atomic", `${key} was recorded, but Postgres has not committed its rows`);
   }
+  if (message && type === "ticket.drawn") checkCommitOrder(judge, message, event);
+  checkDecision(judge, event, changes, after);
   const own = Object.entries(attributes?.M ?? {}).map(([name, value]) => [name, value.S]);
   judge.recordings.set(key, {
     event,
     by,
-    notification: notificationText(body?.S, subject?.S, own),
+    notification: body && notificationText(body?.S, subject?.S, own),
     claimedBy: new Set(),
     refusals: 0,
     isRefusedPermanently: false,
@@ -97,11 +116,13 @@ function checkThings(
   changes: readonly Change[],
   recorded: readonly SentEvent[],
 ): void {
-  const changed = new Map(
-    changes.filter(({ table }) => table === "Things").map((one) => [one.key, one]),
+  // A condition check leaves the same object.
+  const written = changes.filter(
+    ({ table, before, after }) => table === "Things" && before !== after,
   );
+  const changed = new Map(written.map((one) => [one.key, one]));
   const expected = new Map<string, Thing>();
-  for (const [id, apply] of recorded.flatMap(writesOf)) {
+  for (const [id, apply] of recorded.flatMap((event) => writesOf(judge, event))) {
     expected.set(id, apply(expected.get(id) ?? toThing(changed.get(id)?.before)));
   }
   for (const id of new Set([...changed.keys(), ...expected.keys()])) {
@@ -127,7 +148,7 @@ const toThing = (row: Row = {}): Thing => ({
 type ExpectedWrite = readonly [id: string, apply: (row: Thing) => Thing];
 
 /** The expected effect of an event on `Things`, written independently of its definition. */
-function writesOf({ eventId, payload }: SentEvent): readonly ExpectedWrite[] {
+function writesOf(judge: Judge, { eventId, payload }: SentEvent): readonly ExpectedWrite[] {
   const { note = "" } = payload;
   const put = (id: string): ExpectedWrite => [id, (row) => ({ ...row, event_id: eventId, note })];
   const raise = (id: string, by: number | bigint): ExpectedWrite => [
@@ -143,6 +164,10 @@ function writesOf({ eventId, payload }: SentEvent): readonly ExpectedWrite[] {
       return [[payload.thing, (row) => ({ ...row, name: note, named_at: String(payload.at) })]];
     case "counter.raised":
       return [raise(payload.counter, payload.by)];
+    case "visit.counted":
+      return [raise(payload.counter, 1)];
+    case "ticket.drawn":
+      return judge.isSilent(eventId) ? [] : [raise(payload.counter, 1), put(eventId)];
     default:
       return [];
   }

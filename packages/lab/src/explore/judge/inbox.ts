@@ -4,10 +4,8 @@ import { shardOf, stoppedPartition } from "@todoke/core/inbox/row";
 import type { Row } from "../expression.ts";
 import type { Process } from "../state.ts";
 import type { Change } from "../store.ts";
-import type { Judge, Recording } from "./judge.ts";
+import { type Judge, type Recording, SKEW_MILLISECONDS } from "./judge.ts";
 
-/** The largest difference between two clocks. */
-const SKEW_MILLISECONDS = 10_000;
 const RETENTION_DAYS = 30;
 
 interface RowChange extends Change {
@@ -22,11 +20,20 @@ export function checkInboxRows(judge: Judge, changes: readonly Change[], by: Pro
     const recording = judge.recordings.get(key);
     if (table !== "ProcessedEvents" || !after || !recording) continue;
     const change = { table, key, before, after, by, recording };
-    if (after.status?.S === "sent") checkSent(judge, change);
+    if (judge.isSilent(key)) checkSilent(judge, change);
+    else if (after.status?.S === "sent") checkSent(judge, change);
     else if (after.status?.S === "pending") checkPending(judge, change);
     else judge.violate("one direction", `${key} has the status ${after.status?.S}`);
     if (Number(after.attempts?.N) > Number(before?.attempts?.N)) recording.claimedBy.add(by);
   }
+}
+
+/** A row without a notification is final when it is written. No sweeper or operator may take it. */
+function checkSilent(judge: Judge, change: RowChange): void {
+  const { key, before, after } = change;
+  if (before || after.status?.S !== "sent" || after.pending_shard || after.due_at)
+    judge.violate("one direction", `${key} has no notification, but its row is not final`);
+  checkTtl(judge, change);
 }
 
 function checkPending(judge: Judge, change: RowChange): void {

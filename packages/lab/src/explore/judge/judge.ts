@@ -3,12 +3,15 @@ import type { Row } from "../expression.ts";
 import type { Message, SentEvent } from "../queue.ts";
 import type { Action, Process, State } from "../state.ts";
 
+/** The largest difference between two clocks. */
+export const SKEW_MILLISECONDS = 10_000;
+
 /** What the judge has seen of one recorded event. */
 export interface Recording {
   readonly event: SentEvent;
   readonly by: Process;
-  /** Body, subject and attributes as they were stored. */
-  readonly notification: string;
+  /** Body, subject and attributes as they were stored. Undefined if the event has no notification. */
+  readonly notification: string | undefined;
   /** The processes that claimed it for a publish attempt. */
   readonly claimedBy: Set<Process>;
   /** How often SNS refused its entry, not counting throttling. */
@@ -16,6 +19,24 @@ export interface Recording {
   isRefusedPermanently: boolean;
   /** How often operators republished it or restarted its retries. */
   operatorResends: number;
+}
+
+/** A row that Postgres has committed. */
+export interface Paid {
+  readonly note: string;
+  readonly number: number;
+  readonly by: Process;
+}
+
+/** A label that the shop has sold. */
+export interface Label {
+  readonly eventId: string;
+  readonly text: string;
+  readonly by: Process;
+  /** The shop has sent its answer. */
+  readonly isAnswered: boolean;
+  /** The subscriber's inbox has held it. */
+  isStored: boolean;
 }
 
 export interface DeadLetter {
@@ -35,8 +56,9 @@ export class Judge {
   violation: Violation | undefined;
   /** By event id. */
   readonly recordings = new Map<string, Recording>();
-  /** The note of each event that Postgres has committed, by event id. */
-  readonly paid = new Map<string, string>();
+  /** By event id. */
+  readonly paid = new Map<string, Paid>();
+  readonly labels: Label[] = [];
   /** By the id of the row. */
   readonly deadLetters = new Map<string, DeadLetter>();
   /** The processes that counted a crash in advance, by message id. */
@@ -71,6 +93,16 @@ export class Judge {
 
   isPublished(eventId: string): boolean {
     return this.state.notifications.some((notification) => notification.eventId === eventId);
+  }
+
+  /** It is recorded without a notification. That is final. */
+  isSilent(eventId: string): boolean {
+    const recording = this.recordings.get(eventId);
+    return recording !== undefined && recording.notification === undefined;
+  }
+
+  isParcel(eventId: string): boolean {
+    return this.recordings.get(eventId)?.event.payload.type === "parcel.packed";
   }
 
   isResent(eventId: string): boolean {

@@ -1,6 +1,7 @@
 import type { BatchResult } from "@todoke/core/consumer/process";
 import type { Message, SentEvent } from "../queue.ts";
 import type { Process } from "../state.ts";
+import { mayLackNeeded } from "./decisions.ts";
 import type { Judge } from "./judge.ts";
 
 /** A message may leave its queue only when each of its events is processed or is a dead letter. */
@@ -33,7 +34,8 @@ export function checkBatch(
     (!queue.fifo && payload.type === "thing.renamed" && !store.rows("Things").has(payload.thing));
   for (const message of batch) {
     const group = queue.fifo ? batch.filter(({ group }) => group === message.group) : [message];
-    if (group.some(({ events }) => events.some(mayWait))) continue;
+    const events = group.flatMap((one) => one.events);
+    if (events.some((event) => mayWait(event) || mayLackNeeded(judge, event, consumer))) continue;
     if (result.failedMessageIds.includes(message.id)) {
       judge.violate("isolation", `${message.id} needs a redelivery, although no call failed`);
     }
@@ -67,6 +69,7 @@ export function checkDrained(judge: Judge): void {
   for (const { id } of state.queue.queued())
     judge.violate("isolation", `${id} never leaves the queue`);
   for (const eventId of [...judge.recordings.keys(), ...judge.paid.keys()]) {
+    if (judge.isSilent(eventId)) continue;
     if (judge.isPublished(eventId) || judge.recordings.get(eventId)?.isRefusedPermanently) continue;
     judge.violate("no loss", `${eventId} is committed, but was never published`);
   }

@@ -14,6 +14,10 @@ export function checkNotification(
     judge.violate("no ghosts", `${eventId} was published, but is not recorded`);
     return;
   }
+  if (recording.notification === undefined) {
+    judge.violate("no ghosts", `${eventId} was published, but has no notification`);
+    return;
+  }
   const { event_id: _id, event_type: _type, ...attributes } = entry.MessageAttributes ?? {};
   const own = Object.entries(attributes).map(([name, value]) => [name, value.StringValue]);
   const text = notificationText(entry.Message, entry.Subject, own);
@@ -76,6 +80,7 @@ function checkOrder(judge: Judge, own: Message, eventId: string): void {
 const isWaiting = (judge: Judge, message: Message, event: SentEvent): boolean =>
   event.kind === "valid" &&
   !judge.isPublished(event.eventId) &&
+  !judge.isSilent(event.eventId) &&
   !judge.isResent(event.eventId) &&
   !judge.isSuperseded(event) &&
   !judge.hasDeadLetter(message, event) &&

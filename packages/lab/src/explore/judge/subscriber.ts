@@ -1,0 +1,53 @@
+import type { SentEvent } from "../queue.ts";
+import type { Process } from "../state.ts";
+import type { Change } from "../store.ts";
+import type { Judge } from "./judge.ts";
+
+// For each parcel, the subscriber buys a label with `remember` and passes it on with `send`.
+
+/** The id of the event that the subscriber sends for a parcel. */
+export const labelEventId = (eventId: string): string => `${eventId}-label`;
+
+/**
+ * Answers a call to the shop. A call may be repeated only if its result never reached the store,
+ * and a crash or a failed call explains that.
+ *
+ * @returns a new label
+ */
+export function sellLabel(judge: Judge, eventId: string, by: Process, isAnswered: boolean): string {
+  const earlier = judge.labels.find(
+    (one) =>
+      one.eventId === eventId && (one.isStored || (one.isAnswered && !one.by.hadStorageFault)),
+  );
+  if (earlier) {
+    const state = earlier.isStored ? "was stored" : "could be stored";
+    judge.violate(
+      "one effect",
+      `a second label was bought for ${eventId}, although the first ${state}`,
+    );
+  }
+  const text = `<label ${judge.labels.length + 1}>`;
+  judge.labels.push({ eventId, text, by, isAnswered, isStored: false });
+  return text;
+}
+
+/** The consumer skips only equal copies. With another label, the event becomes a dead letter. */
+export function checkSentLabel(judge: Judge, { eventId, payload }: SentEvent): void {
+  if (judge.versionsOf(eventId).some((other) => other.payload.note !== payload.note))
+    judge.violate("one effect", `${eventId} was sent with two different labels`);
+}
+
+/** Notes which labels are stored, and checks the receipts of parcels. */
+export function checkSubscriberReceipts(judge: Judge, changes: readonly Change[]): void {
+  for (const { table, key, after } of changes) {
+    if (table !== "SubscriberInbox") continue;
+    const held = judge.labels.filter(({ text }) => JSON.stringify(after ?? {}).includes(text));
+    for (const label of held) label.isStored = true;
+    const eventId = key.replace(/^.*?\//, "");
+    if (!after?.done_at || !judge.isParcel(eventId)) continue;
+    // After the receipt, no delivery would send it.
+    if (judge.versionsOf(labelEventId(eventId)).length === 0)
+      judge.violate("no loss", `${key} has its receipt, but SQS has not accepted its event`);
+    if (held.length > 0) judge.violate("payloads expire", `the receipt ${key} holds the label`);
+  }
+}
