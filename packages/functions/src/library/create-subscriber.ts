@@ -96,7 +96,6 @@ export function createSubscriber<Events extends readonly EventType[]>({
 
   const lambdaHandler = async (event: SQSEvent | SNSEvent, context: Context) => {
     const timeLeft = () => context.getRemainingTimeInMillis();
-    const { visibilitySeconds } = deliveryOf({ timeoutSeconds: Math.ceil(timeLeft() / 1_000) });
     const records: readonly Delivery[] = event.Records;
     assertTextBodies(records.map((one) => ("Sns" in one ? one.Sns.Message : one.body)));
     for (const record of records.filter((one) => "Sns" in one)) {
@@ -105,6 +104,8 @@ export function createSubscriber<Events extends readonly EventType[]>({
       if (outcome.kind === "given-back") throw new Error(outcome.error);
     }
 
+    // The function is not told its timeout, but nearly all of it is left here.
+    const { visibilitySeconds } = deliveryOf({ timeoutSeconds: Math.ceil(timeLeft() / 1_000) });
     const retried: SQSRecord[] = [];
     const failures: SubscriberFailure[] = [];
     const handleInOrder = async (group: readonly SQSRecord[]) => {
