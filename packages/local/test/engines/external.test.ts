@@ -1,5 +1,10 @@
 import { ListTablesCommand } from "@aws-sdk/client-dynamodb";
-import { GetQueueUrlCommand, SQSClient } from "@aws-sdk/client-sqs";
+import {
+  GetQueueUrlCommand,
+  ReceiveMessageCommand,
+  SendMessageCommand,
+  SQSClient,
+} from "@aws-sdk/client-sqs";
 import { expect, onTestFinished, test } from "vitest";
 import { useWorld } from "../../../core/test/use-world.ts";
 import { clientConfig } from "../../src/base/clients.ts";
@@ -60,5 +65,7 @@ test("the start refuses an engine without PartiQL in one line, and runs on a com
 test.each(["ap-northeast-1", "eu-central-1"])("a client in %s finds the queue", async (region) => {
   const sqs = new SQSClient({ ...clientConfig(aws.gateway.endpointFor("user")), region });
   const { QueueUrl } = await sqs.send(new GetQueueUrlCommand({ QueueName: "todoke-events" }));
-  expect(QueueUrl).toBe(aws.messaging.events.url);
+  await sqs.send(new SendMessageCommand({ QueueUrl, MessageBody: region }));
+  const receive = new ReceiveMessageCommand({ QueueUrl: aws.messaging.events.url });
+  expect((await aws.clients.sqs.send(receive)).Messages).toMatchObject([{ Body: region }]);
 });
