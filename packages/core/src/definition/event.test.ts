@@ -4,7 +4,7 @@ import * as mini from "zod/mini";
 import { queueRecord } from "../../test/queue-record.ts";
 import { withoutPayload } from "../diagnostics/redact.ts";
 import { type Message, unwrap } from "../messages/message.ts";
-import { createRegistry, defineEvent } from "./event.ts";
+import { createRegistry, defineEvent, type EventType } from "./event.ts";
 
 function messageOf(body: object): Message {
   const unwrapped = unwrap(queueRecord(JSON.stringify(body)));
@@ -55,6 +55,12 @@ test("a notification's body is typed as it is after JSON", () => {
   type Body = NonNullable<typeof dated.body>;
   expectTypeOf<Body["at"]>().toEqualTypeOf<string>();
   expectTypeOf<Body["lines"]>().toEqualTypeOf<{ id: string; pieces: number }[]>();
+});
+
+test("an app can still read an event type by hand, and write one", () => {
+  type Read = Extract<ReturnType<EventType["read"]>, { kind: "read" }>;
+  expectTypeOf<ReturnType<Read["notify"]>>().not.toBeNullable();
+  expectTypeOf<Pick<Read, "kind" | "eventId" | "identity" | "notify" | "write">>().toExtend<Read>();
 });
 
 test("a notification of type any does not count as no notification", () => {

@@ -71,9 +71,10 @@ export type ReadPayload =
       readonly kind: "read";
       readonly eventId: Json | undefined;
       readonly identity: () => Json;
-      readonly load: ((context: LoadContext) => unknown) | undefined;
-      readonly notify: (context: Context) => NotificationContent | null;
-      readonly notifyAfter:
+      readonly load?: ((context: LoadContext) => unknown) | undefined;
+      /** Returns null if the event has no notification. The type omits it, because apps' helpers use this type. */
+      readonly notify: (context: Context) => NotificationContent;
+      readonly notifyAfter?:
         | ((result: unknown, context: Context) => NotificationContent | null)
         | undefined;
       readonly write: (context: Context, warn?: Warn) => readonly BusinessWrite[];
@@ -142,7 +143,8 @@ export function defineEvent<
         load: load && ((context) => load(copyOf(value), context)),
         notify(context) {
           assertNotifyIsIntended(definition, Object.keys(unknown));
-          return notify ? notify(copyOf(value), context as never) : null;
+          // See `ReadPayload.notify` for the missing null.
+          return (notify ? notify(copyOf(value), context as never) : null) as NotificationContent;
         },
         notifyAfter:
           notifyAfter &&

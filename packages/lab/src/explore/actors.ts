@@ -42,7 +42,7 @@ const VERSION_0_1: Decorators = {
 /** These definitions can crash the process, and add its version to each notification. */
 function registryOf(process: Process, registry: Registry): Registry {
   const attributes = { version: process.version ?? "current" };
-  const withVersion = (content: NotificationContent | null) =>
+  const withVersion = <Content extends NotificationContent | null>(content: Content) =>
     content && { ...content, attributes };
   const adapt = (definition: EventType): EventType => ({
     ...definition,
