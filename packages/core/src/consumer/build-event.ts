@@ -74,7 +74,7 @@ export function buildEvent(
 }
 
 const STARTED_WORK =
-  "write() or notify() starts asynchronous work, such as go() or fetch(). It is outside the transaction, and runs again for each duplicate. Return writes, and make calls in a subscriber";
+  "write() or notify() starts asynchronous work, such as go() or fetch(). It is outside the transaction, and runs again for each duplicate. Return writes, read in load(), and make other calls in a subscriber";
 
 /** The context for the app's functions. `reads` grows whenever they read another field of the message. */
 export function contextOf(
