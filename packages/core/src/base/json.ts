@@ -56,6 +56,10 @@ export const stringifyJson = (
     return typeof one === "bigint" ? rawJSON(String(one)) : one;
   });
 
+/** `JSON.stringify` does not escape these two characters, and SQS refuses them. */
+export const escapeForQueue = (json: string): string =>
+  json.replaceAll("\ufffe", "\\ufffe").replaceAll("\uffff", "\\uffff");
+
 const WHOLE = /^-?\d+$/;
 
 /** Only a text that matches can hold a number that a double would round. Others skip the check. */

@@ -1,4 +1,4 @@
-import { parseJson } from "../base/json.ts";
+import { escapeForQueue, parseJson } from "../base/json.ts";
 import type { EventInMessage } from "../dead-letters/send.ts";
 import { catchBackgroundErrors } from "../diagnostics/background.ts";
 import { definitionErrorText } from "../diagnostics/redact.ts";
@@ -54,10 +54,6 @@ function prepareEvents(record: QueueRecord, now: number, preparing: Preparing): 
     return { ...event, body: escapeForQueue(event.body), occurrence };
   });
 }
-
-/** `JSON.stringify` does not escape these two characters, and SQS refuses them. */
-const escapeForQueue = (json: string): string =>
-  json.replaceAll("\ufffe", "\\ufffe").replaceAll("\uffff", "\\uffff");
 
 const checkedSplit =
   ({ registry, warn }: Preparing): Split =>

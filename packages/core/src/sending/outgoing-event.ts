@@ -1,5 +1,5 @@
 import { errorText } from "../base/errors.ts";
-import { isJsonObject } from "../base/json.ts";
+import { escapeForQueue, isJsonObject } from "../base/json.ts";
 import { limits } from "../base/limits.ts";
 import { printable, textFault } from "../base/text.ts";
 import type { EventType } from "../definition/event.ts";
@@ -140,10 +140,9 @@ function toMessage(
   if (!isJsonObject(envelope) || "type" in envelope || "data" in envelope) {
     throw new SendRefused("The envelope must be an object without type and data");
   }
-  const body = toJsonText({ ...cloudEvents, ...envelope, type, data }, "the envelope")
-    // `JSON.stringify` does not escape these two characters, and SQS refuses them.
-    .replaceAll("\ufffe", "\\ufffe")
-    .replaceAll("\uffff", "\\uffff");
+  const body = escapeForQueue(
+    toJsonText({ ...cloudEvents, ...envelope, type, data }, "the envelope"),
+  );
   const message = { body, messageAttributes: toAttributes(attributes) };
   const bytes = messageBytes(message);
   if (bytes <= limits.queueMessageBytes) return message;
