@@ -7,6 +7,7 @@ import { toBusinessWrites, type WriteInput } from "@todoke/core/definition/busin
 import { fromBusinessWrite, toWrite, type Write } from "@todoke/core/definition/write";
 import { toItem, toPlain } from "@todoke/core/dynamodb/attribute-value";
 import type { Table, TableKeys, Tables } from "@todoke/core/dynamodb/tables";
+import type { Recorder } from "@todoke/core/recording/record";
 import { clientConfig } from "@todoke/local/base/clients";
 import { resolveDynamoDb, startDynamoDb } from "@todoke/local/engines/dynamodb";
 import { createTables } from "@todoke/local/engines/tables";
@@ -21,8 +22,8 @@ export interface TestTables {
   readonly dynamodb: DynamoDBClient;
   readonly tableKeys: TableKeys;
   seed(rows: readonly WriteInput[]): Promise<void>;
-  /** Creates the tables of these writes, and adds their rows to {@link rows}. */
-  prepareFor(writes: readonly Write[]): Promise<void>;
+  /** Creates the inbox. The returned recorder creates each table that it writes, and adds to {@link rows}. */
+  prepareRecorder(recorder: Recorder): Promise<Recorder>;
   rows(): Promise<readonly Row[]>;
   stop(): Promise<void>;
 }
@@ -77,9 +78,17 @@ export async function startTestTables(declared: Tables): Promise<TestTables> {
         seeded.push(write);
       }
     },
-    async prepareFor(writes) {
-      await createTablesFor(writes);
-      written.push(...writes.filter(({ table }) => table !== INBOX));
+    async prepareRecorder(recorder) {
+      await createTablesFor([toWrite({ TableName: INBOX, Item: { event_id: "" } }, ["event_id"])]);
+      return {
+        ...recorder,
+        async record(groups, timeLeft) {
+          const writes = groups.flat().flatMap((event) => event.writes);
+          await createTablesFor(writes);
+          written.push(...writes.filter(({ table }) => table !== INBOX));
+          return recorder.record(groups, timeLeft);
+        },
+      };
     },
     async rows() {
       const distinct = new Map(

@@ -176,7 +176,7 @@ describe("tryEvent with load", { timeout: 60_000 }, () => {
     schema: z.object({ id: z.string(), guest: z.string() }),
     eventId: ({ id }) => id,
     async load({ guest }, { get }) {
-      if (guest === "nobody") throw new Error("down");
+      if (guest === "failing") throw new Error("down");
       const row = await get(Seat, seat);
       if (!row) throw new NotYet("No seat");
       return row.guest;
@@ -213,7 +213,7 @@ describe("tryEvent with load", { timeout: 60_000 }, () => {
       reason: "not_yet",
       detail: expect.stringContaining("No seat"),
     });
-    await expect(tryEvent(moved, { id: "1", guest: "nobody" })).rejects.toThrow(
+    await expect(tryEvent(moved, { id: "1", guest: "failing" })).rejects.toThrow(
       /would retry .* down/,
     );
   });

@@ -14,13 +14,12 @@ import {
   type RegistryOptions,
 } from "@todoke/core/definition/event";
 import { messageAttributes } from "@todoke/core/definition/notification";
-import { toWrite } from "@todoke/core/definition/write";
 import { createWarnings, type Warnings } from "@todoke/core/diagnostics/warnings";
 import type { Tables } from "@todoke/core/dynamodb/tables";
 import type { QueueRecord } from "@todoke/core/messages/message";
-import { createRecorder, type Recorder } from "@todoke/core/recording/record";
+import { createRecorder } from "@todoke/core/recording/record";
 import { withSql } from "@todoke/core/recording/sql";
-import { INBOX, type Row, startTestTables, type TestTables } from "./test-tables.ts";
+import { INBOX, type Row, startTestTables } from "./test-tables.ts";
 
 export interface TryOptions {
   /** Rows that exist beforehand, as writes: `[Balance.put({ … })]`. */
@@ -179,8 +178,7 @@ export async function tryConsumer<Event extends EventType>(
     const received = records.flatMap((one) =>
       prepare(one, clock(), { registry, recorder, warn, sizeLimit }),
     );
-    const recording = { ...inbox, recorder: creatingTables(recorder, tables) };
-    await tables.prepareFor([toWrite({ TableName: INBOX, Item: { event_id: "" } }, ["event_id"])]);
+    const recording = { ...inbox, recorder: await tables.prepareRecorder(recorder) };
     const tried: AnyTried[] = [];
     for (const { content } of await checkTopicLimit(received, sizeLimit)) {
       tried.push(await record(content, { ...recording, timeLeft: startTimer() }, warn, tried));
@@ -196,14 +194,6 @@ export async function tryConsumer<Event extends EventType>(
 /** Not enumerable, because apps' tests compare the whole result with `toEqual` or a snapshot. */
 const withWarnings = <Result extends object>(result: Result, warnings: readonly string[]) =>
   Object.defineProperty({ ...result, warnings }, "warnings", { enumerable: false });
-
-const creatingTables = (recorder: Recorder, tables: TestTables): Recorder => ({
-  ...recorder,
-  async record(groups, timeLeft) {
-    await tables.prepareFor(groups.flat().flatMap(({ writes }) => writes));
-    return recorder.record(groups, timeLeft);
-  },
-});
 
 /** A table that nothing has written yet does not exist here. It has no rows. */
 const readingMissingTables = (content: Unloaded): Unloaded => ({

@@ -4,7 +4,6 @@ import { limits } from "@todoke/core/base/limits";
 import { sleep } from "@todoke/core/base/time";
 import type { WriteInput } from "@todoke/core/definition/business-write";
 import type { EventType } from "@todoke/core/definition/event";
-import { toWrite } from "@todoke/core/definition/write";
 import { createWarnings } from "@todoke/core/diagnostics/warnings";
 import type { Tables } from "@todoke/core/dynamodb/tables";
 import { createRecorder } from "@todoke/core/recording/record";
@@ -133,8 +132,7 @@ function checkCount(name: string, count: number, min: number): void {
   throw new RangeError(`${name} is ${count}. Pass an integer of ${min} or more.`);
 }
 
-async function createInbox({ dynamodb, tableKeys, prepareFor }: TestTables) {
-  await prepareFor([toWrite({ TableName: INBOX, Item: { event_id: "" } }, ["event_id"])]);
+async function createInbox({ dynamodb, tableKeys, prepareRecorder }: TestTables) {
   const inbox = {
     dynamodb,
     tableName: INBOX,
@@ -145,14 +143,7 @@ async function createInbox({ dynamodb, tableKeys, prepareFor }: TestTables) {
   };
   // Receipts in Postgres outlive this call. A new name keeps calls independent.
   const sql = { ...inbox, component: `trySubscriber/${randomUUID()}`, claimed: true };
-  const { record } = withSql(createRecorder(inbox), sql);
-  const recorder: Subscriber["recorder"] = {
-    async record(groups, timeLeft) {
-      await prepareFor(groups.flat().flatMap(({ writes }) => writes));
-      return record(groups, timeLeft);
-    },
-  };
-  return { ...inbox, recorder };
+  return { ...inbox, recorder: await prepareRecorder(withSql(createRecorder(inbox), sql)) };
 }
 
 /** Each delivery gets its own copy, because a handler can change the body. */
