@@ -21,7 +21,7 @@ export const words = {
     live: {
       title: "Events by status",
       none: "No events yet. Send some.",
-      done: "Done",
+      done: "Final",
       doneHint: "Sent, or recorded without a notification",
       last: "Latest events",
       next: (when: string) => `The sweeper runs ${when}.`,
