@@ -68,7 +68,7 @@ export async function recordInRounds(
       await pauseAfterConflict(open, recording);
     }
     for (const slot of open.flatMap((group) => group.slice(0, 1)))
-      settle(slot, slot.reloads > 0 ? ROW_CHANGED : { kind: "given-back", why: "out_of_time" });
+      settle(slot, { kind: "given-back", why: "out_of_time" });
   }
   return new Map(all.flatMap(({ given, result }) => (result ? [[given, result]] : [])));
 }
@@ -128,7 +128,10 @@ const eventOf = ({ decision }: Slot): PreparedEvent | undefined =>
 const outcomeOf = ({ result }: Slot): NotRecorded | undefined =>
   result?.kind === "not-recorded" ? result.outcome : undefined;
 
-function settle(slot: Slot, outcome: RecordOutcome): void {
+function settle(slot: Slot, given: RecordOutcome): void {
+  // If reloads have used up the time, the operator needs to know that cause.
+  const isLate = given.kind === "given-back" && given.why === "out_of_time";
+  const outcome = isLate && slot.reloads > 0 ? ROW_CHANGED : given;
   const event = eventOf(slot);
   if (outcome.kind !== "recorded") slot.result = { kind: "not-recorded", outcome, event };
   else if (event) slot.result = { kind: "recorded", event };

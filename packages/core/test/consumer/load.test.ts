@@ -165,6 +165,27 @@ test.each<[string, Load, string[]]>([
   expect(world.warnings).toEqual(texts.map((text) => expect.stringContaining(text)));
 });
 
+test("an event that runs out of time in a reload names the changed row as the cause", async () => {
+  let timeLeft = 30_000;
+  const { processor } = world.consumer([
+    storing(async ({ id }, { get }) => {
+      if (timeLeft < 30_000) {
+        timeLeft = 5_000;
+        return new Promise(() => {});
+      }
+      await get("Rows", { pk: id }, z.object({}));
+      await world.put({ pk: id });
+      timeLeft = 7_001;
+      return 1;
+    }),
+  ]);
+  const { events } = await processor.process(
+    [queueRecord({ type: "t", ...event() })],
+    () => timeLeft,
+  );
+  expect(events).toMatchObject([{ outcome: { why: "row_changed" } }]);
+});
+
 describe("a load() that fails", () => {
   const failing = storing(({ mode }) => (mode ? Promise.reject(new Error(`503 for ${mode}`)) : 1));
 
