@@ -12,16 +12,11 @@ import { type Clients, createClients } from "@todoke/local/base/clients";
 import { resolveDynamoDb, startDynamoDb } from "@todoke/local/engines/dynamodb";
 import { startMessaging } from "@todoke/local/engines/messaging";
 import { startGateway } from "@todoke/local/faults/gateway";
-import {
-  type Call,
-  entryFields,
-  recordsIn,
-  transactItems,
-  unavailable,
-} from "@todoke/local/faults/wire";
+import { unavailable } from "@todoke/local/faults/wire";
 import { startEventSource } from "@todoke/local/lambda/event-source";
 import { createPool, createWorker } from "@todoke/local/lambda/lambda";
-import { account, type Deployment, type Resource, region } from "./sst/deploy.ts";
+import { type Deployment, type Resource, region } from "./sst/deploy.ts";
+import { createIam, type Iam } from "./sst/iam.ts";
 import { startLambda } from "./sst/lambda.ts";
 
 /** A deployment, running on this machine. */
@@ -41,10 +36,12 @@ export interface Deployed {
   ): Promise<{ statusCode: number; body: string }>;
   /** @param table its name in the configuration */
   row(table: string, key: string, id: string): Promise<Record<string, AttributeValue> | undefined>;
+  readonly iam: Iam;
   /** The calls that the functions' permissions do not allow. */
   readonly refused: ReadonlySet<string>;
   /** All calls of the functions. */
   readonly asked: ReadonlySet<string>;
+  /** @throws if a call was denied */
   stop(): Promise<void>;
 }
 
@@ -95,19 +92,8 @@ export async function runDeployed(
     );
   }
 
-  const asked = new Set<string>();
-  const refused = new Set<string>();
-  const check = (caller: string, action: string, resource: string) => {
-    const words = `${caller}: ${action} on ${resource}`;
-    asked.add(words);
-    if (!mayDo(resources, caller, action, resource)) refused.add(words);
-  };
-  gateway.onCall((call) => {
-    if (call.phase === "request" && call.caller !== "test") {
-      for (const { action, resource } of neededBy(call)) check(call.caller, action, resource);
-    }
-    return { kind: "pass" };
-  });
+  const iam = await createIam(resources);
+  gateway.onCall(iam.onCall);
   const ofId = (id: string) => resources.find((resource) => resource.id === id) ?? missing(id);
   const invoke = async (name: string, event: unknown): Promise<unknown> => {
     const outcome = await poolOf(name).invoke(event);
@@ -115,7 +101,8 @@ export async function runDeployed(
     throw new Error(JSON.stringify([outcome, problems]));
   };
   const lambda = await startLambda(
-    (caller, action, id) => check(caller, action, String(ofId(id).outputs.arn)),
+    (caller, action, id) =>
+      iam.allows(caller, action, id === undefined ? "*" : String(ofId(id).outputs.arn)),
     (id, event) => invoke(ofId(id).name.replace(/Function$/, ""), event),
   );
 
@@ -134,7 +121,7 @@ export async function runDeployed(
           NODE_COMPILE_CACHE: join(app, ".sst/compiled"),
           AWS_REGION: region,
           AWS_ENDPOINT_URL: gateway.endpointFor(caller),
-          AWS_ENDPOINT_URL_LAMBDA: `${lambda.url}/${caller}`,
+          ...lambda.endpointsFor(caller),
         },
         timeoutMilliseconds: inputs.timeout * 1_000,
         aheadMilliseconds,
@@ -168,8 +155,9 @@ export async function runDeployed(
           ? { kind: "answer", answer: unavailable(call.service) }
           : { kind: "pass" },
       ),
-    asked,
-    refused,
+    iam,
+    asked: iam.asked,
+    refused: iam.refused,
     invoke,
     send(body) {
       const QueueUrl = String(find(resources, "sqs/queue:Queue", "InvoicesQueueQueue").outputs.url);
@@ -201,6 +189,7 @@ export async function runDeployed(
       await gateway.stop();
       await messaging.stop();
       await dynamodb.stop();
+      iam.assertNoDenials();
     },
   };
 }
@@ -237,67 +226,4 @@ function creationOf(inputs: Resource["inputs"]): CreateTableCommand {
     KeySchema: keySchema({ hashKey: inputs.hashKey, rangeKey: inputs.rangeKey }),
     ...(indexes.length > 0 && { GlobalSecondaryIndexes: indexes }),
   });
-}
-
-interface Need {
-  readonly action: string;
-  readonly resource: string;
-}
-
-/**
- * The permissions that a call needs. A transaction needs one for each item, PartiQL has its own
- * actions, and a batch on SQS or SNS needs the action of the single call.
- *
- * @see https://docs.aws.amazon.com/service-authorization/latest/reference/list_amazondynamodb.html
- */
-function neededBy(call: Call): readonly Need[] {
-  const { service, operation, parsed } = call;
-  const arn = (resource: string) => `arn:aws:${service}:${region}:${account}:${resource}`;
-  const onTable = (action: string, table: unknown): Need => ({
-    action: `dynamodb:${action}`,
-    resource: arn(`table/${table}`),
-  });
-  if (service === "sns") {
-    const entries = entryFields(call).length > 0 ? "Publish" : operation;
-    return [{ action: `sns:${entries}`, resource: String(parsed.TopicArn) }];
-  }
-  if (service === "sqs") {
-    const queue = new URL(String(parsed.QueueUrl)).pathname.split("/").at(-1) ?? "";
-    return [{ action: `sqs:${operation.replace(/Batch$/, "")}`, resource: arn(queue) }];
-  }
-  if (operation === "TransactWriteItems") {
-    return transactItems(call).map(({ action, table }) =>
-      onTable(action === "ConditionCheck" ? "ConditionCheckItem" : `${action}Item`, table),
-    );
-  }
-  if (operation === "BatchExecuteStatement") {
-    return recordsIn(parsed.Statements).map(({ Statement }) => {
-      const [, verb = "", table] = /^(\w+) "([^"]+)"/.exec(String(Statement)) ?? [];
-      return onTable(`PartiQL${verb[0]}${verb.slice(1).toLowerCase()}`, table);
-    });
-  }
-  if (operation === "BatchGetItem" || operation === "BatchWriteItem") {
-    return Object.keys(Object(parsed.RequestItems)).map((table) => onTable(operation, table));
-  }
-  const index = parsed.IndexName ? `/index/${parsed.IndexName}` : "";
-  return [onTable(operation, `${parsed.TableName}${index}`)];
-}
-
-function mayDo(resources: readonly Resource[], name: string, action: string, on: string): boolean {
-  const role = find(resources, "iam/role:Role", `${name}Role`);
-  const policies = ["sqs/queuePolicy:QueuePolicy", "dynamodb/resourcePolicy:ResourcePolicy"];
-  const statements: readonly { actions: string[]; resources: string[] }[] = [
-    ...role.inputs.inlinePolicies.flatMap(({ policy }: { policy: string }) => JSON.parse(policy)),
-    ...policies
-      .flatMap((type) => ofType(resources, type))
-      .flatMap(({ inputs }) => JSON.parse(inputs.policy))
-      .filter(({ principals }) => principals[0].identifiers.includes(role.outputs.arn)),
-  ];
-  return statements.some(
-    (statement) =>
-      statement.actions.includes(action) &&
-      statement.resources.some((arn) =>
-        arn.endsWith("*") ? on.startsWith(arn.slice(0, -1)) : on === arn,
-      ),
-  );
 }

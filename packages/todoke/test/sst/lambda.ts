@@ -4,34 +4,41 @@ import type { AddressInfo } from "node:net";
 import { json } from "node:stream/consumers";
 
 /**
- * Lambda's API for deployed functions. A caller's endpoint is `${url}/${caller}`.
+ * Lambda's API for deployed functions.
  *
- * @param onCall gets the IAM action, and the name of the function or the id of the mapping
+ * @param allows gets the IAM action, and the name of the function or the id of the mapping
  */
 export async function startLambda(
-  onCall: (caller: string, action: string, id: string) => void,
+  allows: (caller: string, action: string, id?: string) => Promise<boolean>,
   invoke: (id: string, event: unknown) => Promise<unknown>,
 ) {
   let State = "Enabled";
   const server = createServer(async (request, response) => {
     const [, caller = "", , kind, id = ""] = (request.url ?? "").split("/");
-    const answer = (action: string, body: unknown) => {
-      onCall(caller, `lambda:${action}`, id);
+    const answer = async (action: string, body: unknown) => {
+      await allows(caller, `lambda:${action}`, id);
       response.writeHead(200, { "content-type": "application/json" }).end(JSON.stringify(body));
     };
-    if (request.method === "POST") answer("InvokeFunction", await invoke(id, await json(request)));
+    if (request.method === "POST")
+      await answer("InvokeFunction", await invoke(id, await json(request)));
     else if (request.method === "PUT") {
       State = Object(await json(request)).Enabled ? "Enabled" : "Disabled";
-      answer("UpdateEventSourceMapping", { State });
+      await answer("UpdateEventSourceMapping", { State });
     } else if (kind === "functions") {
-      answer("GetFunctionConfiguration", {
+      await answer("GetFunctionConfiguration", {
         CodeSha256: "a",
         LastModified: "2026-01-01T00:00:00.000+0000",
       });
-    } else answer("GetEventSourceMapping", { State });
+    } else await answer("GetEventSourceMapping", { State });
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
   // It listens on TCP.
   const { port } = server.address() as AddressInfo;
-  return { url: `http://127.0.0.1:${port}`, stop: () => server.close() };
+  return {
+    /** The variables that send a function's calls here. */
+    endpointsFor: (caller: string) => ({
+      AWS_ENDPOINT_URL_LAMBDA: `http://127.0.0.1:${port}/${caller}`,
+    }),
+    stop: () => server.close(),
+  };
 }
