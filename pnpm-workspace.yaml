@@ -13,6 +13,7 @@ catalog:
   "@aws-sdk/lib-dynamodb": 3.1186.0
   "@aws-sdk/util-dynamodb": 3.996.10
   "@biomejs/biome": 2.6.11
+  "@cloud-copilot/iam-simulate": 0.1.173
   "@dynoxide/linux-x64": 1.2.1
   "@electric-sql/pglite": 0.6.4
   "@hono/node-server": 2.1.13
