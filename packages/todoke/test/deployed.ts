@@ -1,13 +1,7 @@
-import { symlinkSync } from "node:fs";
+import { existsSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
-import {
-  type AttributeValue,
-  CreateTableCommand,
-  GetItemCommand,
-  PutItemCommand,
-} from "@aws-sdk/client-dynamodb";
-import { CreateTopicCommand, SubscribeCommand } from "@aws-sdk/client-sns";
-import { CreateQueueCommand, SendMessageCommand } from "@aws-sdk/client-sqs";
+import { type AttributeValue, GetItemCommand } from "@aws-sdk/client-dynamodb";
+import { SendMessageCommand } from "@aws-sdk/client-sqs";
 import { type Clients, createClients } from "@todoke/local/base/clients";
 import { resolveDynamoDb, startDynamoDb } from "@todoke/local/engines/dynamodb";
 import { startMessaging } from "@todoke/local/engines/messaging";
@@ -18,16 +12,25 @@ import { createPool, createWorker } from "@todoke/local/lambda/lambda";
 import { type Deployment, type Resource, region } from "./sst/deploy.ts";
 import { createIam, type Iam } from "./sst/iam.ts";
 import { startLambda } from "./sst/lambda.ts";
+import { ofType, provision } from "./sst/provision.ts";
 
 /** A deployment, running on this machine. */
 export interface Deployed {
   readonly clients: Clients;
+  /** For `AWS_ENDPOINT_URL` of a command. Its calls are not checked against a policy. */
+  readonly endpoint: string;
+  /**
+   * Continues with a later deployment of the same stage. Data and paused mappings stay.
+   *
+   * @throws if a call of the previous functions was denied
+   */
+  redeploy(deployment: Deployment): Promise<void>;
   /** Makes an operation fail as in an outage. @returns a function that ends the outage */
   breakDown(operation: string): () => void;
   /** Runs a function as SST has bundled it, with its variables. @returns the handler's result */
   invoke(name: string, event: unknown): Promise<unknown>;
-  /** Sends a message to the component `Invoices`. */
-  send(body: object | string): Promise<unknown>;
+  /** Sends a message to the component `Invoices`. @param group for a FIFO queue */
+  send(body: object | string, group?: string): Promise<unknown>;
   /** Calls that component's API as a function URL does: a POST if there is a body. */
   request(
     token: string,
@@ -53,7 +56,7 @@ export interface Deployed {
  * @param aheadMilliseconds how far the functions' clocks are ahead of this machine's
  */
 export async function runDeployed(
-  { resources }: Deployment,
+  deployment: Deployment,
   app: string,
   aheadMilliseconds: () => number = () => 0,
 ): Promise<Deployed> {
@@ -64,105 +67,128 @@ export async function runDeployed(
     engines: { dynamodb: dynamodb.url, sqs: address, sns: address },
     partiql: dynamodb.kind === "dynoxide" ? "commas" : "documented",
   });
-  const clients = createClients(gateway.endpointFor("test"));
-  for (const { type, inputs } of resources) {
-    if (type === "aws:dynamodb/table:Table") await clients.dynamodb.send(creationOf(inputs));
-    const { name } = inputs;
-    if (type === "aws:sqs/queue:Queue") {
-      const Attributes = inputs.fifoQueue ? { FifoQueue: "true" } : {};
-      await clients.sqs.send(
-        new CreateQueueCommand({ QueueName: name, Attributes, tags: inputs.tags }),
-      );
-    }
-    if (type === "aws:sns/topic:Topic") {
-      const Attributes = inputs.fifoTopic ? { FifoTopic: "true" } : {};
-      await clients.sns.send(new CreateTopicCommand({ Name: name, Attributes }));
-    }
-  }
+  const endpoint = gateway.endpointFor("test");
+  const clients = createClients(endpoint);
+  let { resources } = deployment;
+  await provision(clients, deployment, []);
 
-  for (const { inputs } of ofType(resources, "dynamodb/tableItem:TableItem")) {
-    await clients.dynamodb.send(
-      new PutItemCommand({ TableName: inputs.tableName, Item: JSON.parse(inputs.item) }),
-    );
-  }
-  for (const { inputs } of ofType(resources, "sns/topicSubscription:TopicSubscription")) {
-    if (inputs.protocol !== "sqs") continue;
-    await clients.sns.send(
-      new SubscribeCommand({ TopicArn: inputs.topic, Protocol: "sqs", Endpoint: inputs.endpoint }),
-    );
-  }
-
-  const iam = await createIam(resources);
-  gateway.onCall(iam.onCall);
+  let iam = await createIam(resources);
+  gateway.onCall((call) => iam.onCall(call));
   const ofId = (id: string) => resources.find((resource) => resource.id === id) ?? missing(id);
+  const ofArn = (arn: string) =>
+    resources.find(({ outputs }) => outputs.arn === arn) ?? missing(arn);
+  const problems: string[] = [];
+  const onProblem = (problem: string) => problems.push(problem);
+  const poolOf = (caller: string) => pools.get(caller) ?? missing(caller);
   const invoke = async (name: string, event: unknown): Promise<unknown> => {
     const outcome = await poolOf(name).invoke(event);
     if (outcome.kind === "returned") return outcome.value;
     throw new Error(JSON.stringify([outcome, problems]));
   };
+  /** By the mapping's id. Only a mapping that was paused or resumed is here. */
+  const enabled = new Map<string | undefined, boolean>();
+  const isEnabled = ({ id, inputs }: Resource): boolean =>
+    enabled.get(id) ?? inputs.enabled ?? true;
   const lambda = await startLambda(
     (caller, action, id) =>
       iam.allows(caller, action, id === undefined ? "*" : String(ofId(id).outputs.arn)),
-    (id, event) => invoke(ofId(id).name.replace(/Function$/, ""), event),
+    (id, event) => invoke(callerOf(ofId(id)), event),
+    {
+      isEnabled: (id) => isEnabled(ofId(id)),
+      async setEnabled(id, value) {
+        enabled.set(id, value);
+        const source = sources.get(id) ?? missing(id);
+        await (value ? source.resume() : source.pause());
+      },
+    },
   );
 
-  const onProblem = (problem: string) => problems.push(problem);
-  const problems: string[] = [];
-  const page = join(app, "node_modules/todoke/page");
-  const functions = ofType(resources, "lambda/function:Function").map(({ name, inputs }) => {
-    const caller = name.replace(/Function$/, "");
+  function startFunction(resource: Resource) {
+    const caller = callerOf(resource);
     const folder = join(app, ".sst/artifacts", `${caller}-src`);
     const create = () =>
       createWorker({
         name: caller,
         bundle: join(folder, "bundle.mjs"),
         environment: {
-          ...inputs.environment.variables,
+          ...resource.inputs.environment.variables,
           NODE_COMPILE_CACHE: join(app, ".sst/compiled"),
           AWS_REGION: region,
           AWS_ENDPOINT_URL: gateway.endpointFor(caller),
           ...lambda.endpointsFor(caller),
         },
-        timeoutMilliseconds: inputs.timeout * 1_000,
+        timeoutMilliseconds: resource.inputs.timeout * 1_000,
         aheadMilliseconds,
       });
-    if (caller.endsWith("Api")) symlinkSync(page, join(folder, "page"));
+    const page = join(folder, "page");
+    if (caller.endsWith("Api") && !existsSync(page)) {
+      symlinkSync(join(app, "node_modules/todoke/page"), page);
+    }
     return [caller, createPool({ size: 2, create, onProblem })] as const;
-  });
-  const pools = new Map(functions);
-  const poolOf = (caller: string) => pools.get(caller) ?? missing(caller);
-  const ofArn = (arn: string) =>
-    resources.find(({ outputs }) => outputs.arn === arn) ?? missing(arn);
-  const sources = ofType(resources, "lambda/eventSourceMapping:EventSourceMapping").map(
-    ({ inputs }) => {
-      return startEventSource({
-        sqs: clients.sqs,
-        queueUrl: String(ofArn(inputs.eventSourceArn).outputs.url),
-        queueArn: inputs.eventSourceArn,
-        batchSize: inputs.batchSize,
-        batchWindowSeconds: inputs.maximumBatchingWindowInSeconds,
-        redeliverySeconds: 0,
-        pool: poolOf(ofArn(inputs.functionName).name.replace(/Function$/, "")),
-        onProblem,
-      });
-    },
-  );
+  }
+
+  function startMapping(mapping: Resource) {
+    const { id, inputs } = mapping;
+    const source = startEventSource({
+      sqs: clients.sqs,
+      queueUrl: String(ofArn(inputs.eventSourceArn).outputs.url),
+      queueArn: inputs.eventSourceArn,
+      batchSize: inputs.batchSize,
+      batchWindowSeconds: inputs.maximumBatchingWindowInSeconds,
+      redeliverySeconds: 0,
+      startPaused: !isEnabled(mapping),
+      pool: poolOf(callerOf(ofArn(inputs.functionName))),
+      onProblem,
+    });
+    return [id, source] as const;
+  }
+
+  const startFunctions = () =>
+    new Map(ofType(resources, "lambda/function:Function").map(startFunction));
+  const startMappings = () =>
+    new Map(ofType(resources, "lambda/eventSourceMapping:EventSourceMapping").map(startMapping));
+  let pools = startFunctions();
+  let sources = startMappings();
+  const stopFunctions = async () => {
+    await Promise.all([...sources.values()].map((source) => source.stop()));
+    await Promise.all([...pools.values()].map((pool) => pool.stop()));
+  };
+
   return {
     clients,
+    endpoint,
+    async redeploy(next) {
+      if (!next.succeeded) throw new Error(next.said);
+      await stopFunctions();
+      iam.assertNoDenials();
+      await provision(clients, next, resources);
+      for (const { id } of next.removed) enabled.delete(id);
+      resources = next.resources;
+      iam = await createIam(resources);
+      pools = startFunctions();
+      sources = startMappings();
+    },
     breakDown: (operation) =>
       gateway.onCall((call) =>
         call.operation === operation && call.phase === "request"
           ? { kind: "answer", answer: unavailable(call.service) }
           : { kind: "pass" },
       ),
-    iam,
-    asked: iam.asked,
-    refused: iam.refused,
+    get iam() {
+      return iam;
+    },
+    get asked() {
+      return iam.asked;
+    },
+    get refused() {
+      return iam.refused;
+    },
     invoke,
-    send(body) {
+    send(body, group) {
       const QueueUrl = String(find(resources, "sqs/queue:Queue", "InvoicesQueueQueue").outputs.url);
       const MessageBody = typeof body === "string" ? body : JSON.stringify(body);
-      return clients.sqs.send(new SendMessageCommand({ QueueUrl, MessageBody }));
+      const fifo = group && { MessageGroupId: group, MessageDeduplicationId: crypto.randomUUID() };
+      return clients.sqs.send(new SendMessageCommand({ QueueUrl, MessageBody, ...fifo }));
     },
     request(token, path, body) {
       const [rawPath, rawQueryString = ""] = path.split("?");
@@ -182,8 +208,7 @@ export async function runDeployed(
       return (await clients.dynamodb.send(new GetItemCommand(get))).Item;
     },
     async stop() {
-      await Promise.all(sources.map((source) => source.stop()));
-      await Promise.all([...pools.values()].map((pool) => pool.stop()));
+      await stopFunctions();
       lambda.stop();
       clients.destroy();
       await gateway.stop();
@@ -194,36 +219,13 @@ export async function runDeployed(
   };
 }
 
+const callerOf = ({ name }: Resource): string => name.replace(/Function$/, "");
+
 const missing = (what: string): never => {
   throw new Error(`The deploy has made no ${what}`);
 };
 
-/** @param type of AWS's provider, e.g. `sqs/queue:Queue` */
-export const ofType = (resources: readonly Resource[], type: string): readonly Resource[] =>
-  resources.filter((resource) => resource.type === `aws:${type}`);
+export { ofType };
 
 export const find = (resources: readonly Resource[], type: string, name: string): Resource =>
   ofType(resources, type).find((resource) => resource.name === name) ?? missing(name);
-
-/** The table that AWS's provider would create from these inputs. */
-function creationOf(inputs: Resource["inputs"]): CreateTableCommand {
-  const keySchema = ({ hashKey, rangeKey }: { hashKey: string; rangeKey?: string }) => [
-    { AttributeName: hashKey, KeyType: "HASH" as const },
-    ...(rangeKey ? [{ AttributeName: rangeKey, KeyType: "RANGE" as const }] : []),
-  ];
-  const indexes = inputs.globalSecondaryIndexes.map((index: Resource["inputs"]) => ({
-    IndexName: index.name,
-    KeySchema: keySchema({ hashKey: index.hashKey, rangeKey: index.rangeKey }),
-    Projection: { ProjectionType: index.projectionType, NonKeyAttributes: index.nonKeyAttributes },
-  }));
-  return new CreateTableCommand({
-    TableName: inputs.name,
-    BillingMode: inputs.billingMode,
-    AttributeDefinitions: inputs.attributes.map(({ name, type }: Resource["inputs"]) => ({
-      AttributeName: name,
-      AttributeType: type,
-    })),
-    KeySchema: keySchema({ hashKey: inputs.hashKey, rangeKey: inputs.rangeKey }),
-    ...(indexes.length > 0 && { GlobalSecondaryIndexes: indexes }),
-  });
-}

@@ -36,6 +36,10 @@ export interface Resource {
   readonly retain: boolean;
   /** Inputs that a later deploy does not change. */
   readonly ignoreChanges: readonly string[];
+  /** The time of the deploy that created it. A replacement has a later one. */
+  readonly created: string;
+  /** The app only refers to it, with `get`. */
+  readonly external?: true;
 }
 
 export interface Deployment {
@@ -43,6 +47,8 @@ export interface Deployment {
   /** What SST's CLI has printed. */
   readonly said: string;
   readonly resources: readonly Resource[];
+  /** Of the stage's previous deploy: those that were replaced, deleted, or dropped and retained. */
+  readonly removed: readonly Resource[];
   /** The regions that it called. */
   readonly regions: readonly (string | undefined)[];
 }
@@ -50,11 +56,13 @@ export interface Deployment {
 /** A simulated new AWS account, with an empty home folder. */
 export interface Account {
   /**
-   * Runs SST's own `deploy` command to its end.
+   * Runs SST's own `deploy` command to its end. A deploy that fails changes nothing.
    *
    * @param options as for the command, e.g. `--stage production`
    */
   deploy(...options: readonly string[]): Promise<Deployment>;
+  /** Adds a resource that no deploy has made, so that `get` finds it. */
+  addExisting(inputs: Resource["inputs"] & { readonly name: string }): void;
   /** For other commands, such as `sst secret set`. */
   readonly environment: Readonly<Record<string, string>>;
   close(): void;
@@ -74,6 +82,8 @@ export async function openAccount(app: string): Promise<Account> {
   copyFileSync(join(repository, ".sst/provider-lock.json"), join(app, ".sst/provider-lock.json"));
   const home = mkdtempSync(join(tmpdir(), "todoke-account-"));
   const resources = join(home, "resources.json");
+  const existing = join(home, "existing");
+  mkdirSync(existing);
   const aws = await startAws(account);
   installEngine(home);
   const environment = {
@@ -94,6 +104,7 @@ export async function openAccount(app: string): Promise<Account> {
     SST_SKIP_DEPENDENCY_CHECK: "1",
     SST_TEST_PLATFORM: join(repository, ".sst/platform"),
     SST_TEST_RESOURCES: resources,
+    SST_TEST_EXISTING: existing,
   };
   return {
     environment,
@@ -109,10 +120,12 @@ export async function openAccount(app: string): Promise<Account> {
         text(child.stdout),
         text(child.stderr),
       ]);
-      const made = status === 0 ? JSON.parse(readFileSync(resources, "utf8")) : [];
+      const made: Pick<Deployment, "resources" | "removed"> =
+        status === 0 ? JSON.parse(readFileSync(resources, "utf8")) : { resources: [], removed: [] };
       const said = streams.join("");
-      return { succeeded: status === 0, said, resources: made, regions: [...aws.regions] };
+      return { succeeded: status === 0, said, ...made, regions: [...aws.regions] };
     },
+    addExisting: (inputs) => writeFileSync(join(existing, inputs.name), JSON.stringify(inputs)),
     close() {
       aws.stop();
       rmSync(home, { recursive: true, force: true });

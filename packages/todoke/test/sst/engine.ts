@@ -1,26 +1,37 @@
 // Replaces Pulumi's CLI and engine. It runs the app's bundled configuration with Pulumi's own Node
-// runner, accepts every resource, and writes the resources to a file.
+// runner, compares each resource with the stage's state, and writes the resources to a file.
 import { spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
-import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { appendFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import { text } from "node:stream/consumers";
 import { account, type Resource, region } from "./deploy.ts";
+import { refusalToRemove, removedFrom, updatedInputs } from "./replacement.ts";
 
 const PULUMI = "@pulumi/pulumi";
 const {
   SST_TEST_PLATFORM = "",
   SST_TEST_RESOURCES = "",
+  SST_TEST_EXISTING = "",
   SST_TEST_DATABASE_PORT = "0",
 } = process.env;
 const platform = createRequire(join(SST_TEST_PLATFORM, "package.json"));
 const pulumi = createRequire(platform.resolve(PULUMI));
 
 /** Where Pulumi's file backend keeps the state, and SST looks for links, hints and outputs. */
-function saveState(stack: string, resources: readonly object[]): void {
+function stateFile(stack: string): string {
   const [, project = "", stage = ""] = stack.split("/");
-  const file = join(".pulumi/stacks", project, `${stage}.json`);
+  return join(".pulumi/stacks", project, `${stage}.json`);
+}
+
+function readState(stack: string): readonly Resource[] {
+  if (!existsSync(stateFile(stack))) return [];
+  return JSON.parse(readFileSync(stateFile(stack), "utf8")).checkpoint?.latest?.resources ?? [];
+}
+
+function saveState(stack: string, resources: readonly object[]): void {
+  const file = stateFile(stack);
   const manifest = { time: new Date().toISOString(), magic: "", version: "" };
   mkdirSync(dirname(file), { recursive: true });
   const checkpoint = { stack, latest: { manifest, resources } };
@@ -42,7 +53,18 @@ async function deploy(): Promise<number> {
     );
   };
 
+  const before = readState(stack);
+  const now = new Date().toISOString();
   const resources = new Map<string, Resource>();
+  const identify = (request: Message) => {
+    const [type, name]: [string, string] = [request.getType(), request.getName()];
+    // The types of its parents are part of a resource's name, except for the stack.
+    const [, , within = ""] = request.getParent().split("::");
+    const path = /^(pulumi:pulumi:Stack)?$/.test(within) ? type : `${within}$${type}`;
+    const urn = `urn:pulumi:${stage}::${project}::${path}::${name}`;
+    if (resources.has(urn)) throw new Error(`Duplicate resource URN '${urn}'`);
+    return { urn, type, name };
+  };
   const monitor = await serve("resource", "ResourceMonitorService", {
     supportsFeature: ({ request }) => {
       // Without these, inputs arrive as plain values.
@@ -56,13 +78,12 @@ async function deploy(): Promise<number> {
       return reply("provider", "InvokeResponse", { Return: struct(answer) });
     },
     registerResource: ({ request }) => {
-      const [type, name] = [request.getType(), request.getName()];
-      const inputs = plain(request.getObject());
-      // The types of its parents are part of a resource's name, except for the stack.
-      const [, , within = ""] = request.getParent().split("::");
-      const path = /^(pulumi:pulumi:Stack)?$/.test(within) ? type : `${within}$${type}`;
-      const urn = `urn:pulumi:${stage}::${project}::${path}::${name}`;
-      if (resources.has(urn)) throw new Error(`Duplicate resource URN '${urn}'`);
+      const { urn, type, name } = identify(request);
+      const old = before.find((one) => one.urn === urn);
+      const wanted = plain(request.getObject());
+      const updated = old && updatedInputs(old, wanted, request.getIgnorechangesList());
+      const inputs = updated ?? wanted;
+      const created = old && updated ? old.created : now;
       const outputs = request.getCustom() ? { ...outputsOf(type, name, inputs), ...inputs } : {};
       const id = type.startsWith("pulumi:providers") ? randomUUID() : outputs.id;
       const safety = {
@@ -70,9 +91,21 @@ async function deploy(): Promise<number> {
         retain: request.getRetainondelete(),
         ignoreChanges: request.getIgnorechangesList(),
       };
-      resources.set(urn, { urn, type, name, id, inputs, outputs, ...safety });
+      resources.set(urn, { urn, type, name, id, inputs, outputs, created, ...safety });
       const fields = { Urn: urn, Id: id ?? "", Object: struct(outputs) };
       return reply("resource", "RegisterResourceResponse", fields);
+    },
+    readResource: ({ request }) => {
+      const { urn, type, name } = identify(request);
+      // The id is a name, or an ARN or URL that ends with it.
+      const file = join(SST_TEST_EXISTING, request.getId().replace(/.*[:/]/, ""));
+      if (!existsSync(file)) throw new Error(`resource '${request.getId()}' does not exist`);
+      const inputs = JSON.parse(readFileSync(file, "utf8"));
+      const outputs = { ...outputsOf(type, name, inputs), ...inputs };
+      const options = { protect: false, retain: false, ignoreChanges: [], external: true } as const;
+      const { id } = outputs;
+      resources.set(urn, { urn, type, name, id, inputs, outputs, created: now, ...options });
+      return reply("resource", "ReadResourceResponse", { Urn: urn, Properties: struct(outputs) });
     },
     registerResourceOutputs: ({ request }) => {
       Object.assign(resources.get(request.getUrn()) ?? {}, {
@@ -118,15 +151,21 @@ async function deploy(): Promise<number> {
   const status = await new Promise<number | null>((ended) => program.once("close", ended));
   process.stdout.write(await printed);
   const all = [...resources.values()];
-  writeFileSync(SST_TEST_RESOURCES, JSON.stringify(all));
+  const removed = status === 0 ? removedFrom(before, all) : [];
+  const refusals = removed.flatMap((one) => refusalToRemove(one) ?? []);
+  for (const message of refusals) {
+    emit({ diagnosticEvent: { message, color: "never", severity: "error" } });
+  }
+  const succeeded = status === 0 && refusals.length === 0;
+  writeFileSync(SST_TEST_RESOURCES, JSON.stringify({ resources: all, removed }));
   saveState(
     stack,
-    all.map((one) => ({ ...one, custom: one.id !== undefined })),
+    (succeeded ? all : before).map((one) => ({ ...one, custom: one.id !== undefined })),
   );
   emit({ summaryEvent: { resourceChanges: { create: all.length } } });
   // gRPC's servers would keep this process running.
   setImmediate(() => process.exit());
-  return status === 0 ? 0 : 255;
+  return succeeded ? 0 : 255;
 }
 
 /** The outputs that a provider would return for a new resource. */

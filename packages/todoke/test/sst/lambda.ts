@@ -11,8 +11,12 @@ import { json } from "node:stream/consumers";
 export async function startLambda(
   allows: (caller: string, action: string, id?: string) => Promise<boolean>,
   invoke: (id: string, event: unknown) => Promise<unknown>,
+  mappings: {
+    isEnabled(id: string): boolean;
+    setEnabled(id: string, enabled: boolean): Promise<void>;
+  },
 ) {
-  let State = "Enabled";
+  const stateOf = (id: string) => ({ State: mappings.isEnabled(id) ? "Enabled" : "Disabled" });
   const server = createServer(async (request, response) => {
     const [, caller = "", , kind, id = ""] = (request.url ?? "").split("/");
     const answer = async (action: string, body: unknown) => {
@@ -22,14 +26,14 @@ export async function startLambda(
     if (request.method === "POST")
       await answer("InvokeFunction", await invoke(id, await json(request)));
     else if (request.method === "PUT") {
-      State = Object(await json(request)).Enabled ? "Enabled" : "Disabled";
-      await answer("UpdateEventSourceMapping", { State });
+      await mappings.setEnabled(id, Object(await json(request)).Enabled);
+      await answer("UpdateEventSourceMapping", stateOf(id));
     } else if (kind === "functions") {
       await answer("GetFunctionConfiguration", {
         CodeSha256: "a",
         LastModified: "2026-01-01T00:00:00.000+0000",
       });
-    } else await answer("GetEventSourceMapping", { State });
+    } else await answer("GetEventSourceMapping", stateOf(id));
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
   // It listens on TCP.

@@ -1,0 +1,64 @@
+// What Pulumi does with a resource that the previous deploy has made.
+import { isDeepStrictEqual } from "node:util";
+import type { Resource } from "./deploy.ts";
+
+/**
+ * The inputs that have `ForceNew` in the Terraform provider, on which Pulumi's is built. Those for
+ * Kafka and MQ are left out. Other types count as updated in place.
+ *
+ * @see https://github.com/hashicorp/terraform-provider-aws/tree/main/internal/service
+ */
+const REPLACING_INPUTS: Readonly<Record<string, readonly string[]>> = {
+  "aws:dynamodb/table:Table": [
+    ...["name", "hashKey", "rangeKey", "localSecondaryIndexes"],
+    ...["restoreDateTime", "restoreSourceName", "restoreToLatestTime"],
+  ],
+  "aws:sqs/queue:Queue": ["name", "namePrefix", "fifoQueue"],
+  "aws:sns/topic:Topic": ["name", "namePrefix", "fifoTopic"],
+  "aws:sns/topicSubscription:TopicSubscription": ["topic", "protocol", "endpoint"],
+  "aws:lambda/eventSourceMapping:EventSourceMapping": [
+    ...["eventSourceArn", "startingPosition", "startingPositionTimestamp"],
+  ],
+};
+
+/** Whether this file knows what replaces the resource. */
+export const isCompared = ({ type }: Resource): boolean => type in REPLACING_INPUTS;
+
+/**
+ * SST gives each name a new random suffix in every deploy, and has Pulumi ignore that change. A
+ * replacement gets the new name.
+ *
+ * @returns the inputs after an update in place, or undefined if the resource must be replaced
+ * @see https://github.com/pulumi/pulumi/blob/master/pkg/resource/deploy/step_generator.go
+ */
+export function updatedInputs(
+  old: Resource,
+  wanted: Resource["inputs"],
+  ignoreChanges: readonly string[],
+): Resource["inputs"] | undefined {
+  const kept = ignoreChanges.map((name) => [name, old.inputs[name]]);
+  const inputs = { ...wanted, ...Object.fromEntries(kept) };
+  const isSame = (name: string) => isDeepStrictEqual(inputs[name], old.inputs[name]);
+  return [...(REPLACING_INPUTS[old.type] ?? []), "region"].every(isSame) ? inputs : undefined;
+}
+
+/** The resources of the previous deploy that this one has removed or replaced. */
+export const removedFrom = (before: readonly Resource[], now: readonly Resource[]): Resource[] =>
+  before.filter(
+    (old) =>
+      old.id !== undefined &&
+      !old.external &&
+      !now.some(({ urn, created }) => urn === old.urn && created === old.created),
+  );
+
+/**
+ * The options of the previous deploy count. Pulumi can unprotect and replace in one deploy, but not
+ * a resource that depends on another replaced one.
+ *
+ * @returns why the removal fails, or undefined
+ */
+export function refusalToRemove({ name, protect, retain, inputs }: Resource): string | undefined {
+  if (protect) return `${name} cannot be deleted or replaced, because it is protected`;
+  if (retain || !inputs.deletionProtectionEnabled) return undefined;
+  return `${name} cannot be deleted, because it has deletion protection`;
+}
