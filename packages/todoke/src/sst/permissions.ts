@@ -14,7 +14,7 @@ export type Resources = Readonly<
     "inbox" | "ops" | "deadLetters" | "queue" | "deadLetterQueue" | "undelivered" | "topic",
     Target
   >
->;
+> & { readonly ops: { readonly name: $util.Input<string> } };
 
 interface Consumer {
   readonly function: Target;
@@ -97,6 +97,14 @@ function actionPermissions(own: Resources, consumer: Consumer): Permission[] {
     dynamodb(["Query"], ...[inbox, ops, deadLetters].map(indexesOf)),
     sqs(["SendMessage"], queue),
     sqs(["GetQueueAttributes", "ListQueueTags"], anyQueue),
+    // Undelivered notifications are sent again to the queues of this component's subscribers,
+    // which have this tag.
+    {
+      ...sqs(["SendMessage"], anyQueue),
+      conditions: [
+        { test: "StringEquals", variable: "aws:ResourceTag/todoke:ops", values: [ops.name] },
+      ],
+    },
     sns(["Publish", "GetTopicAttributes", "ListSubscriptionsByTopic"], topic),
     lambda(["GetFunctionConfiguration"], consumer.function),
     lambda(["GetEventSourceMapping", "UpdateEventSourceMapping"], consumer.mapping),

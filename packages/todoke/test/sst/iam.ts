@@ -1,12 +1,8 @@
+import { runSimulation } from "@cloud-copilot/iam-simulate";
 import { type CallListener, pass } from "@todoke/local/faults/gateway";
-import {
-  type Call,
-  entryFields,
-  errorAnswer,
-  recordsIn,
-  transactItems,
-} from "@todoke/local/faults/wire";
+import { errorAnswer, type Service } from "@todoke/local/faults/wire";
 import { account, type Resource, region } from "./deploy.ts";
+import { keyActionsOf, type Need, neededBy } from "./needs.ts";
 
 /** Decides the calls of a deployment's functions by its policies. A caller is a function's name. */
 export interface Iam {
@@ -18,31 +14,124 @@ export interface Iam {
   readonly asked: ReadonlySet<string>;
   /** The denied ones. */
   readonly refused: ReadonlySet<string>;
+  /** For a test that expects denials. @returns them, and forgets them */
+  takeRefused(): string[];
   assertNoDenials(): void;
 }
 
-export async function createIam(resources: readonly Resource[]): Promise<Iam> {
+export type Described = Pick<Resource, "type" | "name" | "inputs" | "outputs">;
+
+/** As a caller, it delivers notifications. */
+const SNS = "sns.amazonaws.com";
+
+/**
+ * Also decides at once what AWS does without a call from a function: the event source mappings read
+ * their queues, and SNS delivers to the subscribers' queues and their dead-letter queues.
+ */
+export async function createIam(resources: readonly Described[]): Promise<Iam> {
   const asked = new Set<string>();
   const refused = new Set<string>();
-  const allows: Iam["allows"] = async (caller, action, resource) => {
-    const words = `${caller}: ${action} on ${resource}`;
-    const allowed = mayDo(resources, caller, action, resource);
-    asked.add(words);
-    if (!allowed) refused.add(words);
-    return allowed;
-  };
+  const ofType = (type: string) => resources.filter((one) => one.type === `aws:${type}`);
+  const ofArn = (arn: string) =>
+    resources.find(({ outputs }) => outputs.arn === arn.replace(/\/index\/.*/, ""));
+
+  function principalOf(caller: string): Pick<Question, "principal" | "policies"> {
+    if (caller === SNS) return { principal: SNS, policies: [] };
+    const given = ofType("lambda/function:Function").find(
+      ({ name }) => name === `${caller}Function`,
+    );
+    const role = ofType("iam/role:Role").find(({ name, outputs }) =>
+      given ? outputs.arn === given.inputs.role : name === `${caller}Role`,
+    );
+    if (role === undefined) throw new Error(`The deploy has made no role for ${caller}`);
+    const policies: readonly Resource["inputs"][] = [
+      ...(role.inputs.inlinePolicies ?? []),
+      ...ofType("iam/rolePolicy:RolePolicy")
+        .map(({ inputs }) => inputs)
+        .filter((inputs) => inputs.role === role.outputs.id),
+    ];
+    return { principal: String(role.outputs.arn), policies: policies.map(({ policy }) => policy) };
+  }
+
+  function policyOf({ outputs }: Described): string | undefined {
+    return [
+      ...ofType("sqs/queuePolicy:QueuePolicy").filter(
+        ({ inputs }) => inputs.queueUrl === outputs.url,
+      ),
+      ...ofType("dynamodb/resourcePolicy:ResourcePolicy").filter(
+        ({ inputs }) => inputs.resourceArn === outputs.arn,
+      ),
+    ].at(-1)?.inputs.policy;
+  }
+
+  /** A message that SQS has moved to a dead-letter queue keeps the key of its first queue. */
+  function keysOf(target: Described, action: string): readonly string[] {
+    const sources = ofType("sqs/queue:Queue").filter(
+      ({ inputs }) =>
+        action === "sqs:ReceiveMessage" &&
+        JSON.parse(inputs.redrivePolicy ?? "{}").deadLetterTargetArn === target.outputs.arn,
+    );
+    return [target, ...sources].flatMap(
+      ({ inputs }) => inputs.kmsMasterKeyId ?? inputs.serverSideEncryption?.kmsKeyArn ?? [],
+    );
+  }
+
+  /** @returns what is denied, if anything */
+  async function denial(caller: string, need: Need, source: Context = {}) {
+    const { action, resource, items = [] } = need;
+    const target = ofArn(resource);
+    const who = principalOf(caller);
+    const context = { ...source, ...(target && contextOf(target, items)) };
+    const questions: Question[] = [
+      { ...who, action, resource, context, resourcePolicy: target && policyOf(target) },
+    ];
+    const via = { "kms:ViaService": `${action.replace(/:.*/, "")}.${region}.amazonaws.com` };
+    for (const key of target ? keysOf(target, action) : []) {
+      for (const action of keyActionsOf(need.action)) {
+        questions.push({ ...who, action, context: via, ...keyOf(key) });
+      }
+    }
+    for (const question of questions) {
+      const words = `${caller}: ${question.action} on ${question.resource}`;
+      asked.add(words);
+      if (await decide(question)) continue;
+      refused.add(words);
+      return question;
+    }
+    return undefined;
+  }
+
+  for (const { inputs } of ofType("lambda/eventSourceMapping:EventSourceMapping")) {
+    const caller = ofArn(inputs.functionName)?.name.replace(/Function$/, "") ?? inputs.functionName;
+    // https://docs.aws.amazon.com/lambda/latest/dg/services-sqs-configure.html
+    for (const action of ["sqs:ReceiveMessage", "sqs:DeleteMessage", "sqs:GetQueueAttributes"]) {
+      await denial(caller, { action, resource: inputs.eventSourceArn });
+    }
+  }
+  for (const { inputs } of ofType("sns/topicSubscription:TopicSubscription")) {
+    const { deadLetterTargetArn = [] } = JSON.parse(inputs.redrivePolicy ?? "{}");
+    const source = { "aws:SourceArn": inputs.topic, "aws:SourceAccount": account };
+    const queues = [inputs.protocol === "sqs" ? inputs.endpoint : [], deadLetterTargetArn].flat();
+    for (const resource of queues)
+      await denial(SNS, { action: "sqs:SendMessage", resource }, source);
+  }
+
   return {
     asked,
     refused,
-    allows,
+    allows: async (caller, action, resource) => !(await denial(caller, { action, resource })),
     async onCall(call) {
       if (call.phase !== "request" || call.caller === "test") return pass;
-      for (const { action, resource } of neededBy(call)) {
-        if (await allows(call.caller, action, resource)) continue;
-        const denial = { status: 400, code: "AccessDeniedException", message: action };
-        return { kind: "answer", answer: errorAnswer(call.service, denial) };
+      for (const need of neededBy(call)) {
+        const denied = await denial(call.caller, need);
+        if (denied) return { kind: "answer", answer: accessDenied(call.service, denied) };
       }
       return pass;
+    },
+    takeRefused() {
+      const all = [...refused];
+      refused.clear();
+      return all;
     },
     assertNoDenials() {
       if (refused.size > 0) throw new Error(`IAM denied these calls:\n${[...refused].join("\n")}`);
@@ -50,67 +139,132 @@ export async function createIam(resources: readonly Resource[]): Promise<Iam> {
   };
 }
 
-interface Need {
+type Context = Readonly<Record<string, string | string[]>>;
+
+interface Question {
+  readonly principal: string;
+  readonly policies: readonly string[];
   readonly action: string;
   readonly resource: string;
+  readonly resourcePolicy: string | undefined;
+  readonly context: Context;
+}
+
+function contextOf({ inputs }: Described, items: readonly unknown[]): Context {
+  const tags = Object.entries(inputs.tags ?? {}).map(([key, value]) => [
+    `aws:ResourceTag/${key}`,
+    value,
+  ]);
+  const keys = items.flatMap((item) => Object.values(Object(item)[inputs.hashKey] ?? {}));
+  return { ...Object.fromEntries(tags), ...(keys.length > 0 && { "dynamodb:LeadingKeys": keys }) };
 }
 
 /**
- * The permissions that a call needs. A transaction needs one for each item, PartiQL has its own
- * actions, and a batch on SQS or SNS needs the action of the single call.
- *
- * @see https://docs.aws.amazon.com/service-authorization/latest/reference/list_amazondynamodb.html
+ * A customer's key has the default policy, which leaves the decision to the roles, and allows SNS as
+ * the manual asks. An AWS-managed key allows the account's roles, and no service.
  */
-function neededBy(call: Call): readonly Need[] {
-  const { service, operation, parsed } = call;
-  const arn = (resource: string) => `arn:aws:${service}:${region}:${account}:${resource}`;
-  const onTable = (action: string, table: unknown): Need => ({
-    action: `dynamodb:${action}`,
-    resource: arn(`table/${table}`),
-  });
-  if (service === "sns") {
-    const entries = entryFields(call).length > 0 ? "Publish" : operation;
-    return [{ action: `sns:${entries}`, resource: String(parsed.TopicArn) }];
-  }
-  if (service === "sqs") {
-    const queue = new URL(String(parsed.QueueUrl)).pathname.split("/").at(-1) ?? "";
-    return [{ action: `sqs:${operation.replace(/Batch$/, "")}`, resource: arn(queue) }];
-  }
-  if (operation === "TransactWriteItems") {
-    return transactItems(call).map(({ action, table }) =>
-      onTable(action === "ConditionCheck" ? "ConditionCheckItem" : `${action}Item`, table),
-    );
-  }
-  if (operation === "BatchExecuteStatement") {
-    return recordsIn(parsed.Statements).map(({ Statement }) => {
-      const [, verb = "", table] = /^(\w+) "([^"]+)"/.exec(String(Statement)) ?? [];
-      return onTable(`PartiQL${verb[0]}${verb.slice(1).toLowerCase()}`, table);
-    });
-  }
-  if (operation === "BatchGetItem" || operation === "BatchWriteItem") {
-    return Object.keys(Object(parsed.RequestItems)).map((table) => onTable(operation, table));
-  }
-  const index = parsed.IndexName ? `/index/${parsed.IndexName}` : "";
-  return [onTable(operation, `${parsed.TableName}${index}`)];
+function keyOf(key: string): Pick<Question, "resource" | "resourcePolicy"> {
+  const arn = key.startsWith("arn:") ? key : `arn:aws:kms:${region}:${account}:key/${key}`;
+  const Principal = key.includes("alias/aws/")
+    ? { AWS: "*" }
+    : { AWS: `arn:aws:iam::${account}:root`, Service: SNS };
+  const Condition = { StringNotEquals: { "aws:PrincipalServiceName": SNS } };
+  const Statement = { Effect: "Allow", Principal, Action: "kms:*", Resource: "*" };
+  return {
+    // IAM sees the key behind an alias.
+    resource: arn.replace(/(key\/)?alias\/(aws\/)?/, "key/behind-"),
+    resourcePolicy: JSON.stringify({
+      Version: "2012-10-17",
+      Statement: [Principal.Service ? Statement : { ...Statement, Condition }],
+    }),
+  };
 }
 
-function mayDo(resources: readonly Resource[], name: string, action: string, on: string): boolean {
-  const ofType = (type: string) => resources.filter((one) => one.type === `aws:${type}`);
-  const role = ofType("iam/role:Role").find((one) => one.name === `${name}Role`);
-  if (role === undefined) throw new Error(`The deploy has made no role for ${name}`);
-  const policies = ["sqs/queuePolicy:QueuePolicy", "dynamodb/resourcePolicy:ResourcePolicy"];
-  const statements: readonly { actions: string[]; resources: string[] }[] = [
-    ...role.inputs.inlinePolicies.flatMap(({ policy }: { policy: string }) => JSON.parse(policy)),
-    ...policies
-      .flatMap(ofType)
-      .flatMap(({ inputs }) => JSON.parse(inputs.policy))
-      .filter(({ principals }) => principals[0].identifiers.includes(role.outputs.arn)),
-  ];
-  return statements.some(
-    (statement) =>
-      statement.actions.includes(action) &&
-      statement.resources.some((arn) =>
-        arn.endsWith("*") ? on.startsWith(arn.slice(0, -1)) : on === arn,
-      ),
+const decisions = new Map<string, Promise<boolean>>();
+
+function decide(question: Question): Promise<boolean> {
+  const { policies, resourcePolicy = "", context } = question;
+  // Without this, each event id would be a new question.
+  const texts = [...policies, resourcePolicy];
+  const read = Object.entries(context).filter(([key]) =>
+    texts.some((text) => text.toLowerCase().includes(key.toLowerCase())),
   );
+  const key = JSON.stringify({ ...question, context: read });
+  const decision = decisions.get(key) ?? simulate(question);
+  decisions.set(key, decision);
+  return decision;
+}
+
+/** @throws Error if a policy is not valid, or the action does not exist for such a resource */
+async function simulate(given: Question): Promise<boolean> {
+  const question: Question = JSON.parse(
+    JSON.stringify(given)
+      .replaceAll(`iam:${region}:`, "iam::")
+      .replace(/:function:(?=\w*EventSourceMapping)/g, ":event-source-mapping:"),
+  );
+  const { principal, policies, action, resource, resourcePolicy, context } = question;
+  const service = principal === SNS && { "aws:PrincipalServiceName": SNS };
+  const result = await runSimulation(
+    {
+      request: {
+        ...{ principal, action, resource: { resource, accountId: account } },
+        contextVariables: { ...context, ...service },
+      },
+      identityPolicies: policies.map((text, name) => ({
+        name: `${name}`,
+        policy: toDocument(text),
+      })),
+      resourcePolicy: resourcePolicy && toDocument(resourcePolicy),
+      serviceControlPolicies: [],
+      resourceControlPolicies: [],
+    },
+    {},
+  );
+  if (result.resultType === "error") {
+    throw new Error(`${action} on ${resource}: ${JSON.stringify(result.errors)}`);
+  }
+  return result.overallResult === "Allowed";
+}
+
+/** A statement, as `aws.iam.getPolicyDocument` takes it. */
+interface StatementArgs {
+  readonly effect?: string;
+  readonly actions: readonly string[];
+  readonly resources: readonly string[];
+  readonly principals?: readonly { type: string; identifiers: readonly string[] }[];
+  readonly conditions?: readonly { test: string; variable: string; values: readonly string[] }[];
+}
+
+/** The engine answers `getPolicyDocument` with its statements. This does the provider's work. */
+function toDocument(text: string): object {
+  const parsed: readonly StatementArgs[] | object = JSON.parse(text);
+  if (!Array.isArray(parsed)) return parsed;
+  const Statement = parsed.map((statement: StatementArgs) => {
+    const { effect = "Allow", actions, resources, principals, conditions, ...rest } = statement;
+    if (Object.keys(rest).length > 0) throw new Error(`Unknown fields in ${JSON.stringify(rest)}`);
+    const Condition: Record<string, object> = {};
+    for (const { test, variable, values } of conditions ?? []) {
+      Condition[test] = { ...Condition[test], [variable]: values };
+    }
+    const byType = principals?.map(({ type, identifiers }) => [type, identifiers]);
+    return {
+      ...{ Effect: effect, Action: actions, Resource: resources },
+      ...(byType && { Principal: Object.fromEntries(byType) }),
+      ...(conditions?.length && { Condition }),
+    };
+  });
+  return { Version: "2012-10-17", Statement };
+}
+
+/** The status and code of each service, for its own action and for one of KMS. */
+const DENIALS = {
+  dynamodb: { own: [400, "AccessDeniedException"], kms: [400, "AccessDeniedException"] },
+  sqs: { own: [403, "AccessDenied"], kms: [400, "KMS.AccessDeniedException"] },
+  sns: { own: [403, "AuthorizationError"], kms: [400, "KMSAccessDenied"] },
+} as const;
+
+function accessDenied(service: Service, { principal, action, resource }: Question) {
+  const [status, code] = DENIALS[service][action.startsWith("kms:") ? "kms" : "own"];
+  const message = `User: ${principal} is not authorized to perform: ${action} on resource: ${resource}`;
+  return errorAnswer(service, { status, code, message });
 }

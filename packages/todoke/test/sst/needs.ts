@@ -1,0 +1,78 @@
+// Which permissions AWS asks for when it gets a call.
+// https://docs.aws.amazon.com/service-authorization/latest/reference/reference_policies_actions-resources-contextkeys.html
+import { type Call, entryFields, recordsIn, transactItems } from "@todoke/local/faults/wire";
+import { account, region } from "./deploy.ts";
+
+export interface Need {
+  readonly action: string;
+  readonly resource: string;
+  /** The items or keys of a call to DynamoDB, for `dynamodb:LeadingKeys`. */
+  readonly items?: readonly unknown[];
+}
+
+/**
+ * A transaction needs one permission for each item, PartiQL has its own actions, and a batch on SQS
+ * or SNS needs the action of the single call.
+ */
+export function neededBy(call: Call): readonly Need[] {
+  const { service, operation, parsed } = call;
+  const arn = (resource: string) => `arn:aws:${service}:${region}:${account}:${resource}`;
+  const onTable = (action: string, table: unknown, items: readonly unknown[] = []): Need => ({
+    action: `dynamodb:${action}`,
+    resource: arn(`table/${table}`),
+    items,
+  });
+  if (service === "sns") {
+    const action = entryFields(call).length > 0 ? "Publish" : operation;
+    // A subscription's ARN is that of its topic with one more part.
+    const topic = String(parsed.TopicArn ?? parsed.SubscriptionArn).split(":", 6);
+    return [{ action: `sns:${action}`, resource: topic.join(":") }];
+  }
+  if (service === "sqs") {
+    const queue = String(parsed.QueueUrl ?? parsed.QueueName).replace(/.*\//, "");
+    return [{ action: `sqs:${operation.replace(/Batch$/, "")}`, resource: arn(queue) }];
+  }
+  if (operation === "TransactWriteItems") {
+    return transactItems(call).map(({ action, table, values }) =>
+      onTable(action === "ConditionCheck" ? "ConditionCheckItem" : `${action}Item`, table, [
+        values,
+      ]),
+    );
+  }
+  if (operation === "TransactGetItems") {
+    return recordsIn(parsed.TransactItems).map(({ Get }) =>
+      onTable("GetItem", Object(Get).TableName, [Object(Get).Key]),
+    );
+  }
+  if (operation === "BatchExecuteStatement") {
+    return recordsIn(parsed.Statements).map(({ Statement }) => {
+      const [, verb = "", table] = /^(\w+) "([^"]+)"/.exec(String(Statement)) ?? [];
+      return onTable(`PartiQL${verb[0]}${verb.slice(1).toLowerCase()}`, table);
+    });
+  }
+  if (operation === "BatchGetItem" || operation === "BatchWriteItem") {
+    return Object.entries(Object(parsed.RequestItems)).map(([table, request]) => {
+      const written = recordsIn(request).map(
+        ({ PutRequest, DeleteRequest }) => Object(PutRequest).Item ?? Object(DeleteRequest).Key,
+      );
+      return onTable(operation, table, Object(request).Keys ?? written);
+    });
+  }
+  if (parsed.TableName === undefined) return [{ action: `dynamodb:${operation}`, resource: "*" }];
+  const index = parsed.IndexName ? `/index/${parsed.IndexName}` : "";
+  return [onTable(operation, `${parsed.TableName}${index}`, [parsed.Key ?? parsed.Item])];
+}
+
+/**
+ * What a service asks of KMS in the caller's name, if its resource has a key.
+ *
+ * @see https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/sqs-key-management.html
+ * @see https://docs.aws.amazon.com/sns/latest/dg/sns-key-management.html
+ * @see https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/encryption.usagenotes.html
+ */
+export function keyActionsOf(action: string): readonly string[] {
+  if (action === "sqs:SendMessage" || action === "sns:Publish") {
+    return ["kms:GenerateDataKey", "kms:Decrypt"];
+  }
+  return /^sqs:ReceiveMessage|^dynamodb:(?!Describe|List)/.test(action) ? ["kms:Decrypt"] : [];
+}
