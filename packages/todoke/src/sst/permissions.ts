@@ -96,6 +96,11 @@ function actionPermissions(own: Resources, consumer: Consumer): Permission[] {
     ),
     dynamodb(["Query"], ...[inbox, ops, deadLetters].map(indexesOf)),
     sqs(["SendMessage"], queue),
+    sqs(
+      ["ReceiveMessage", "ChangeMessageVisibility", "DeleteMessage", "SendMessage"],
+      own.deadLetterQueue,
+      own.undelivered,
+    ),
     sqs(["GetQueueAttributes", "ListQueueTags"], anyQueue),
     // Undelivered notifications are sent again to the queues of this component's subscribers,
     // which have this tag.
@@ -106,7 +111,7 @@ function actionPermissions(own: Resources, consumer: Consumer): Permission[] {
       ],
     },
     sns(["Publish", "GetTopicAttributes", "ListSubscriptionsByTopic"], topic),
-    lambda(["GetFunctionConfiguration"], consumer.function),
+    lambda(["GetFunctionConfiguration", "InvokeFunction"], consumer.function),
     lambda(["GetEventSourceMapping", "UpdateEventSourceMapping"], consumer.mapping),
   ];
 }
@@ -115,11 +120,6 @@ export const sweeperPermissions = (own: Resources, consumer: Consumer): Permissi
   ...actionPermissions(own, consumer),
   // It writes the receipts of inbox rows that have none.
   dynamodb(["BatchWriteItem"], own.inbox),
-  sqs(
-    ["ReceiveMessage", "ChangeMessageVisibility", "DeleteMessage"],
-    own.deadLetterQueue,
-    own.undelivered,
-  ),
 ];
 
 export const apiPermissions = (
@@ -129,7 +129,6 @@ export const apiPermissions = (
 ): Permission[] => [
   ...actionPermissions(own, consumer),
   ...tables.map((table) => dynamodb(["GetItem"], table)),
-  lambda(["InvokeFunction"], consumer.function),
   // CloudWatch has no permission for single metrics.
   // https://docs.aws.amazon.com/service-authorization/latest/reference/list_amazoncloudwatch.html
   { actions: ["cloudwatch:GetMetricStatistics"], resources: ["*"] },
