@@ -70,6 +70,7 @@ export async function build(folder: string): Promise<void> {
     {
       entry: {
         "functions/api": "../functions/src/library/api.ts",
+        "functions/relay": "../functions/src/library/relay.ts",
         "functions/sweeper": "../functions/src/library/sweeper.ts",
       },
       dts: false,

@@ -83,7 +83,7 @@ const examples: Readonly<Record<string, object>> = {
   StepFunctions: strings("arn"),
   Todoke: strings(
     ...["queue", "deadLetterQueue", "undelivered", "topic", "inbox", "ops"],
-    ...["consumer", "sweeper", "api", "url"],
+    ...["deadLetters", "consumer", "sweeper", "api", "url"],
   ),
   Workflow: strings("name", "qualifier"),
 };

@@ -55,6 +55,7 @@ const sources = (webhook: string) => ({
 const { token, hashed } = createToken({ name: "hanako", role: "operator" });
 const slackPosts: string[] = [];
 const cleanup = new AsyncDisposableStack();
+const aheadMilliseconds = 0;
 let deployment: Deployment;
 let deployed: Deployed;
 
@@ -74,9 +75,9 @@ beforeAll(async () => {
   await promisify(execFile)(process.execPath, secret, { cwd: app, env: aws.environment });
 
   deployment = await aws.deploy("--stage", "hanako", "--dev");
-  // A new function must get a test in this file.
-  expect(await buildLive(deployment, app), deployment.said).toHaveLength(5);
-  deployed = await runDeployed(deployment, app);
+  const live = await buildLive(deployment, app);
+  expect(live.sort(), deployment.said).toEqual(["InvoicesConsumer", "Points", "Slack"]);
+  deployed = await runDeployed(deployment, app, () => aheadMilliseconds);
   cleanup.defer(() => deployed.stop());
 });
 afterAll(() => cleanup.disposeAsync());

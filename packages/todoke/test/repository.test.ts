@@ -73,6 +73,11 @@ describe("production", () => {
     });
   });
 
+  test("has queues that take messages of 1 MiB", () => {
+    const queues = ofType(production.resources, "sqs/queue:Queue");
+    expect(queues.map(({ inputs }) => inputs.maxMessageSize)).toEqual(Array(4).fill(1_048_576));
+  });
+
   test("keeps the failed messages of a batch in the queue", () => {
     const type = "lambda/eventSourceMapping:EventSourceMapping";
     for (const { inputs } of ofType(production.resources, type)) {
@@ -139,9 +144,9 @@ describe("a personal stage, as `sst dev` makes it", () => {
     expect(personal.said).toContain("dashboard: https://eventsapi");
   });
 
-  test("runs the functions locally, with every credential provider", () => {
-    const functions = personal.resources.filter(({ type }) => type === "sst:aws:Function");
-    expect(functions).toHaveLength(4);
+  test("runs consumer and subscriber locally, with every credential provider", () => {
+    const functions = personal.resources.filter(({ outputs }) => outputs._live);
+    expect(functions.map(({ name }) => name).sort()).toEqual(["EventsConsumer", "Subscriber"]);
     for (const { outputs } of functions) {
       expect(outputs._live).toMatchObject({ properties: { esbuild: { external: [] } } });
     }

@@ -1,3 +1,5 @@
+import type { Transform } from "./transform.ts";
+
 /** A function's arguments, without those that Todoke sets itself. */
 export type ReaderArgs = Omit<sst.aws.FunctionArgs, "timeout" | "url">;
 
@@ -86,7 +88,7 @@ export interface TodokeArgs {
    * }
    * ```
    */
-  inbox?: sst.aws.Dynamo;
+  inbox?: sst.aws.Dynamo | undefined;
   /**
    * Keep the order of events within a message group: the queues and the topic are created as FIFO.
    * Also set it if you pass a FIFO `queue`. A FIFO topic delivers only to queues.
@@ -101,7 +103,7 @@ export interface TodokeArgs {
    * The maximum number of consumers that run at once, at least 2. Use this instead of reserved
    * concurrency, with which Lambda keeps receiving messages that it cannot process.
    *
-   * @default No limit.
+   * @default No limit. Under `sst dev`: 2.
    */
   maximumConcurrency?: number;
   /**
@@ -126,6 +128,42 @@ export interface TodokeArgs {
    * ```
    */
   onCall?: readonly string[] | sst.aws.SnsTopic;
+  /**
+   * Change how this component creates its resources, with an object or a function, as in
+   * [SST's components](https://sst.dev/docs/components#transform).
+   *
+   * @example
+   *
+   * ```ts
+   * {
+   *   transform: {
+   *     inbox: { tags: { team: "billing" } },
+   *     sweeper: { memory: "512 MB" },
+   *     queue: (args) => {
+   *       args.kmsMasterKeyId = "alias/billing";
+   *     }
+   *   }
+   * }
+   * ```
+   */
+  transform?: TodokeTransform;
+}
+
+/** For a function, an object adds to Todoke's `environment`, `permissions`, `link` and `copyFiles`. */
+export interface TodokeTransform {
+  /** The event queue. */
+  queue?: Transform<aws.sqs.QueueArgs>;
+  deadLetterQueue?: Transform<aws.sqs.QueueArgs>;
+  /** The dead-letter queue of the subscribers. */
+  undelivered?: Transform<aws.sqs.QueueArgs>;
+  topic?: Transform<aws.sns.TopicArgs>;
+  inbox?: Transform<aws.dynamodb.TableArgs>;
+  ops?: Transform<aws.dynamodb.TableArgs>;
+  /** The table of dead letters. */
+  deadLetters?: Transform<aws.dynamodb.TableArgs>;
+  consumer?: Transform<sst.aws.FunctionArgs>;
+  sweeper?: Transform<sst.aws.FunctionArgs>;
+  api?: Transform<sst.aws.FunctionArgs>;
 }
 
 export interface TodokeDashboardArgs {
@@ -133,7 +171,8 @@ export interface TodokeDashboardArgs {
    * The CloudFront router in front of the dashboard. With `false`, the dashboard uses its Lambda
    * function's public URL, which deploys in seconds. A token is still required.
    *
-   * On your own router, set `errorCachingMinTtl: 0` for the codes 500, 502, 503 and 504. Otherwise
+   * On your own router, the dashboard takes every path of `domain`. Without `domain` it takes every
+   * host, which is right only for a router that serves nothing else. Set `errorCachingMinTtl: 0` for the codes 500, 502, 503 and 504. Otherwise
    * CloudFront repeats an error for ten seconds.
    *
    * @default A `Router` is created, and the function accepts requests only from it.
@@ -218,7 +257,28 @@ export interface TodokeSubscriberArgs extends ReaderArgs {
   /**
    * The maximum number of functions that run at once, at least 2.
    *
-   * @default No limit.
+   * @default No limit. Under `sst dev`: 2.
    */
   maximumConcurrency?: number;
+  /**
+   * An existing inbox of this subscriber, for example one restored from a backup. Name it as the
+   * table that it replaces, so that `Resource` keeps its type. Each subscriber needs its own.
+   *
+   * @default A table is created.
+   * @example
+   *
+   * ```ts
+   * {
+   *   inbox: sst.aws.Dynamo.get("MailInbox", "shop-production-MailInboxTable-restored")
+   * }
+   * ```
+   */
+  inbox?: sst.aws.Dynamo | undefined;
+  /** The transforms of any function, and those of the subscriber's `queue` and `inbox`. */
+  transform?: NonNullable<ReaderArgs["transform"]> & SubscriberTransform;
+}
+
+interface SubscriberTransform {
+  queue?: Transform<aws.sqs.QueueArgs>;
+  inbox?: Transform<aws.dynamodb.TableArgs>;
 }

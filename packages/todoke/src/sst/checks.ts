@@ -12,7 +12,8 @@ export class VisibleError extends Error {
   override readonly name = VisibleError.name;
 }
 
-export function checkArgs(name: string, { tables = [], retentionDays }: TodokeArgs): void {
+export function checkArgs(name: string, args: TodokeArgs): void {
+  const { tables = [], retentionDays } = args;
   const version = readFileSync(join($cli.paths.platform, "version"), "utf8");
   if (/^\d/.test(version) && !version.startsWith("4.")) {
     throw new VisibleError(`Todoke needs SST 4, and this is SST ${version}.`);
@@ -22,6 +23,9 @@ export function checkArgs(name: string, { tables = [], retentionDays }: TodokeAr
       `${name}: retentionDays is ${retentionDays}. Use a whole number of days, at least 1.`,
     );
   }
+  for (const key of ["queue", "deadLetterQueue", "topic", "inbox"] as const) {
+    checkNotBoth(name, key, args);
+  }
   for (const [index, table] of tables.entries()) {
     if (table instanceof sst.aws.Dynamo) continue;
     throw new VisibleError(
@@ -30,22 +34,63 @@ export function checkArgs(name: string, { tables = [], retentionDays }: TodokeAr
   }
 }
 
+/** A transform would have no effect on a resource that the app created itself. */
+function checkNotBoth<Key extends string>(
+  name: string,
+  key: Key,
+  args: Partial<Record<Key, unknown>> & { transform?: Partial<Record<Key, unknown>> },
+): void {
+  if (!args[key] || !args.transform?.[key]) return;
+  throw new VisibleError(
+    `${name}: transform.${key} has no effect, because ${key} is your own resource. Change that resource instead, and remove transform.${key}.`,
+  );
+}
+
 export function checkHandler(name: string, { handler, bundle }: ReaderArgs): void {
   if (typeof handler !== "string" || bundle) return;
   const found = findHandler($cli.paths.root, handler);
   if (typeof found === "string") throw new VisibleError(`${name}: ${found}`);
 }
 
-export function checkDelivery(name: string, args: TodokeSubscriberArgs): Delivery {
+export function checkSubscriber(name: string, args: TodokeSubscriberArgs): Delivery {
+  checkNotBoth(name, "inbox", args);
   const options = readDeliveryOptions(args);
   if (typeof options === "string") throw new VisibleError(`${name}: ${options}`);
   return deliveryOf(options);
 }
 
+/**
+ * SNS cannot use SQS's AWS-managed key, and drops the messages.
+ *
+ * @see https://docs.aws.amazon.com/sns/latest/dg/sns-enable-encryption-for-topic-sqs-queue-subscriptions.html
+ */
+export function checkKeyForSns(name: string, queue: sst.aws.Queue): void {
+  queue.nodes.queue.kmsMasterKeyId.apply((key) => {
+    if (!key?.endsWith("alias/aws/sqs")) return;
+    throw new VisibleError(
+      `${name}: SNS cannot send to a queue with the key alias/aws/sqs, so notifications would be lost. Remove kmsMasterKeyId, or use your own key with a policy that allows SNS.`,
+    );
+  });
+}
+
+/** The first component of each topic, by the topic's ARN. */
+const publishers = new Map<string, string>();
+
+/** A notification does not name its component, so a subscriber cannot tell two apart. */
+export function warnOfSharedTopic(name: string, topic: sst.aws.SnsTopic): void {
+  topic.arn.apply((arn) => {
+    const first = publishers.get(arn);
+    if (first === undefined) return void publishers.set(arn, name);
+    process.stdout.write(
+      `${first} and ${name} publish to one topic. If both record an event with the same type and id, subscribers handle only one. Give each component its own types or ids: see "Two components on one topic" in docs/subscribers.md of Todoke.\n`,
+    );
+  });
+}
+
 /** About six hours of retries. */
 const MIN_RECEIVES = 100;
 
-/** The attributes of a queue or topic that the app supplied are known only during the deploy. */
+/** The attributes of a supplied or transformed queue or topic are known only during the deploy. */
 export function checkQueue(
   name: string,
   args: TodokeArgs,
@@ -63,7 +108,7 @@ export function checkQueue(
   });
   redrivePolicy.apply((policy) => {
     const { maxReceiveCount = limits.maxReceives } = JSON.parse(policy || "{}");
-    if (!args.queue || Number(maxReceiveCount) >= MIN_RECEIVES) return;
+    if (Number(maxReceiveCount) >= MIN_RECEIVES) return;
     throw new VisibleError(
       `${name}: the queue allows only ${maxReceiveCount} receives, so an outage would turn valid events into dead letters. Set its dlq to { queue: deadLetterQueue.arn, retry: ${limits.maxReceives} }, and pass the same deadLetterQueue to Todoke.`,
     );

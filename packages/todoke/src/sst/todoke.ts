@@ -1,9 +1,20 @@
-import { daysToSeconds, limits } from "@todoke/core/base/limits";
-import { ownTables, subscriberInbox, type Table } from "@todoke/core/dynamodb/tables";
+import { limits } from "@todoke/core/base/limits";
+import { ownTables, subscriberInbox } from "@todoke/core/dynamodb/tables";
 import { type Alarms, createAlarms } from "./alarms.ts";
-import type { TodokeArgs, TodokeDashboardArgs, TodokeSubscriberArgs } from "./args.ts";
-import { checkArgs, checkDelivery, checkQueue } from "./checks.ts";
-import { createReader, lambda, linksOf, ownHandler, ownPage, type Reader } from "./functions.ts";
+import type {
+  TodokeArgs,
+  TodokeDashboardArgs,
+  TodokeSubscriberArgs,
+  TodokeTransform,
+} from "./args.ts";
+import {
+  checkArgs,
+  checkKeyForSns,
+  checkQueue,
+  checkSubscriber,
+  warnOfSharedTopic,
+} from "./checks.ts";
+import { linksOf, onLambda, ownHandler, ownPage } from "./functions.ts";
 import {
   apiPermissions,
   consumerPermissions,
@@ -13,8 +24,12 @@ import {
   subscriberPermissions,
   sweeperPermissions,
 } from "./permissions.ts";
+import { createReader, type Reader } from "./reader.ts";
+import { checkRoute } from "./routes.ts";
+import { createQueue, createTable, createTopic } from "./storage.ts";
+import { transformFunction } from "./transform.ts";
 
-export type { TodokeArgs, TodokeDashboardArgs, TodokeSubscriberArgs };
+export type { TodokeArgs, TodokeDashboardArgs, TodokeSubscriberArgs, TodokeTransform };
 
 /**
  * The `Todoke` component takes events from a queue, writes each event's rows **exactly once**, and
@@ -89,6 +104,9 @@ export class Todoke extends $util.ComponentResource {
   private readonly component: string;
   /** Undefined without `onCall`. */
   private readonly alarms: Alarms | undefined;
+  private readonly undeliveredPolicy: aws.sqs.QueuePolicy;
+  /** Those that `subscribe` has made. */
+  private readonly subscriptions: aws.sns.TopicSubscription[] = [];
 
   constructor(name: string, args: TodokeArgs, opts?: $util.ComponentResourceOptions) {
     checkArgs(name, args);
@@ -96,18 +114,49 @@ export class Todoke extends $util.ComponentResource {
     const { fifo = false, tables = [], dashboard = {}, onCall = [], retentionDays } = args;
     const component = `${$app.name}/${name}`;
     const child = { parent: this };
-    // Changing `fifo` replaces the queues and the topic, with their messages and subscriptions.
-    // SST's `retain` does not cover them, but Pulumi refuses to replace a protected resource.
-    const protectedChild = { parent: this, protect: $app.protect };
+    const { transform = {} } = args;
+    const subscriptions = this.subscriptions;
 
-    const deadLetterQueue = args.deadLetterQueue ?? createDeadLetterQueue("DeadLetterQueue");
-    const queue = args.queue ?? createQueue();
-    const topic = args.topic ?? createTopic();
-    const undelivered = createUndelivered();
+    const deadLetterQueue =
+      args.deadLetterQueue ??
+      createQueue(`${name}DeadLetterQueue`, { fifo, transform: transform.deadLetterQueue }, this);
+    const queue =
+      args.queue ??
+      createQueue(
+        `${name}Queue`,
+        {
+          // No content-based deduplication: two events may have equal bodies.
+          fifo,
+          visibilityTimeout: `${limits.visibilitySeconds} seconds`,
+          dlq: { queue: deadLetterQueue.arn, retry: limits.maxReceives },
+          transform: transform.queue,
+        },
+        this,
+      );
+    const topic =
+      args.topic ?? createTopic(`${name}Topic`, { fifo, transform: transform.topic }, this);
+    const undelivered = createQueue(
+      `${name}Undelivered`,
+      { fifo, transform: transform.undelivered },
+      this,
+    );
+    const undeliveredPolicy = new aws.sqs.QueuePolicy(
+      `${name}UndeliveredPolicy`,
+      { queueUrl: undelivered.url, policy: queuePolicy(undelivered, topic) },
+      child,
+    );
     checkQueue(name, args, queue, topic);
-    const inbox = args.inbox ?? createTable("Inbox", ownTables.ProcessedEvents);
-    const ops = createTable("Ops", ownTables.Ops);
-    const deadLetters = createTable("DeadLetterRows", ownTables.TodokeDeadLetters);
+    checkKeyForSns(name, undelivered);
+    warnOfSharedTopic(name, topic);
+    const inbox =
+      args.inbox ?? createTable(`${name}Inbox`, ownTables.ProcessedEvents, transform.inbox, child);
+    const ops = createTable(`${name}Ops`, ownTables.Ops, transform.ops, child);
+    const deadLetters = createTable(
+      `${name}DeadLetterRows`,
+      ownTables.TodokeDeadLetters,
+      transform.deadLetters,
+      child,
+    );
     const resources = { inbox, ops, deadLetters, queue, deadLetterQueue, undelivered, topic };
 
     const variables = {
@@ -124,12 +173,17 @@ export class Todoke extends $util.ComponentResource {
     };
     const consumer = createConsumer();
     const consumerLink = linksOf({
-      TodokeConsumer: { name: consumer.function.name, mapping: consumer.mapping.id },
+      TodokeConsumer: {
+        name: consumer.function.name,
+        mapping: consumer.mapping.id,
+        ...(consumer.isLive && { live: true }),
+      },
     });
     const sweeper = createSweeper();
     const api = dashboard ? createApi(dashboard) : undefined;
 
     this.component = component;
+    this.undeliveredPolicy = undeliveredPolicy;
     this.queue = queue;
     this.deadLetterQueue = deadLetterQueue;
     this.topic = topic;
@@ -147,45 +201,6 @@ export class Todoke extends $util.ComponentResource {
     this.alarms = hasOnCall ? createAlarms(name, this, onCall) : undefined;
     this.registerOutputs({ _hint: this.url });
 
-    function createQueue(): sst.aws.Queue {
-      return new sst.aws.Queue(
-        `${name}Queue`,
-        {
-          // No content-based deduplication: two events may have equal bodies.
-          fifo,
-          visibilityTimeout: `${limits.visibilitySeconds} seconds`,
-          dlq: { queue: deadLetterQueue.arn, retry: limits.maxReceives },
-          transform: { queue: queueSettings },
-        },
-        protectedChild,
-      );
-    }
-
-    function createDeadLetterQueue(suffix: string): sst.aws.Queue {
-      const transform = { queue: queueSettings };
-      return new sst.aws.Queue(`${name}${suffix}`, { fifo, transform }, protectedChild);
-    }
-
-    function createTopic(): sst.aws.SnsTopic {
-      // The AWS-managed key has no monthly fee, and every role that may publish can use it.
-      // https://docs.aws.amazon.com/sns/latest/dg/sns-key-management.html
-      const transform = { topic: { kmsMasterKeyId: "alias/aws/sns" } };
-      return new sst.aws.SnsTopic(`${name}Topic`, { fifo, transform }, protectedChild);
-    }
-
-    function createUndelivered(): sst.aws.Queue {
-      const queue = createDeadLetterQueue("Undelivered");
-      const policy = queuePolicy(queue, topic);
-      new aws.sqs.QueuePolicy(`${name}UndeliveredPolicy`, { queueUrl: queue.url, policy }, child);
-      return queue;
-    }
-
-    function createTable(suffix: string, definition: Table): sst.aws.Dynamo {
-      // SST's type asks for mutable arrays, but SST does not change them.
-      const table = { ...(definition as sst.aws.DynamoArgs), deletionProtection: $app.protect };
-      return new sst.aws.Dynamo(`${name}${suffix}`, table, child);
-    }
-
     function createConsumer(): Reader {
       return createReader(
         `${name}Consumer`,
@@ -198,31 +213,35 @@ export class Todoke extends $util.ComponentResource {
           maximumConcurrency: args.maximumConcurrency,
           timeoutSeconds: limits.consumerTimeoutSeconds,
           batchSize: limits.batchSize,
+          transform: transform.consumer,
+          // The queue may already hold events, and SNS drops what it cannot deliver or dead-letter.
+          startAfter: () => [undeliveredPolicy, ...subscriptions],
         },
         child,
       );
     }
 
+    // Sweeper and API are never live. When `sst dev` has stopped, they still publish what is pending,
+    // store dead letters before SQS deletes them, and show the state.
     function createSweeper(): $util.Output<sst.aws.Function> {
-      const cron = new sst.aws.CronV2(
-        `${name}Sweeper`,
+      const [sweeperArgs, sweeperOpts] = transformFunction(
+        `${name}SweeperHandler`,
         {
-          schedule: "rate(1 minute)",
-          function: {
-            ...lambda,
-            handler: ownHandler("sweeper"),
-            timeout: `${limits.sweeperTimeoutSeconds} seconds`,
-            // The next run does the work of a failed one. By default Lambda would keep throttled
-            // runs for six hours and then start them all together.
-            retries: 0,
-            transform: { ...lambda.transform, eventInvokeConfig: { maximumEventAgeInSeconds: 60 } },
-            environment: { ...variables, ...consumerLink },
-            permissions: sweeperPermissions(resources, consumer),
-          },
+          ...onLambda,
+          handler: ownHandler("sweeper"),
+          timeout: `${limits.sweeperTimeoutSeconds} seconds`,
+          // The next run does the work of a failed one. By default Lambda would keep throttled
+          // runs for six hours and then start them all together.
+          retries: 0,
+          transform: { ...onLambda.transform, eventInvokeConfig: { maximumEventAgeInSeconds: 60 } },
+          environment: { ...variables, ...consumerLink },
+          permissions: sweeperPermissions(resources, consumer),
         },
         child,
+        transform.sweeper,
       );
-      return cron.nodes.function;
+      const cron = { schedule: "rate(1 minute)", function: sweeperArgs } as const;
+      return new sst.aws.CronV2(`${name}Sweeper`, cron, sweeperOpts).nodes.function;
     }
 
     /** One function serves the page and the API, so no CORS is needed. */
@@ -239,22 +258,27 @@ export class Todoke extends $util.ComponentResource {
         logGroup: consumer.function.nodes.logGroup.apply((group) => group?.name),
       });
       const route = router ?? { instance: createRouter() };
-      return new sst.aws.Function(
+      const checked = $output(router ? checkRoute(name, router, consumer.function.arn) : undefined);
+      // SST adds the route only when this value is known.
+      const readTimeout = checked.apply(() => "30 seconds" as const);
+      const [apiArgs, apiOpts] = transformFunction(
         `${name}Api`,
         {
-          ...lambda,
+          ...onLambda,
           handler: ownHandler("api"),
           _skipHint: true,
           timeout: "28 seconds",
           // SST's default allows every origin.
-          url: { cors: false, ...(route && { router: { ...route, readTimeout: "30 seconds" } }) },
+          url: { cors: false, ...(route && { router: { ...route, readTimeout } }) },
           copyFiles: [{ from: page ?? ownPage(), to: "page" }],
           link: [opsTokens()],
           environment: { ...variables, ...consumerLink, ...linksOf({ ApiSettings: { settings } }) },
           permissions: apiPermissions(resources, consumer, tables),
         },
         child,
+        transform.api,
       );
+      return new sst.aws.Function(`${name}Api`, apiArgs, apiOpts);
     }
 
     function createRouter(): sst.aws.Router {
@@ -291,42 +315,51 @@ export class Todoke extends $util.ComponentResource {
    * ```
    */
   subscribe(name: string, args: TodokeSubscriberArgs): sst.aws.Function {
-    const { tables = [], maximumConcurrency, timeout, maxAttempts, ...subscriber } = args;
-    const delivery = checkDelivery(name, args);
+    const { tables = [], maximumConcurrency, timeout, maxAttempts, inbox: given, ...rest } = args;
+    const { queue: queueTransform, inbox: inboxTransform, ...transform } = args.transform ?? {};
+    const delivery = checkSubscriber(name, args);
     const child = { parent: this };
     const { ops, undelivered, sweeper, api } = this.nodes;
     // Not a child of this component, so that SST declares it in `Resource`.
-    const inbox = new sst.aws.Dynamo(`${name}Inbox`, {
-      ...subscriberInbox,
-      deletionProtection: $app.protect,
-    });
-    const queue = new sst.aws.Queue(
+    const inbox = given ?? createTable(`${name}Inbox`, subscriberInbox, inboxTransform);
+    const queue = createQueue(
       `${name}Queue`,
       {
         fifo: this.topic.nodes.topic.fifoTopic.apply((fifo = false) => fifo),
         visibilityTimeout: `${delivery.visibilitySeconds} seconds`,
         dlq: { queue: undelivered.arn, retry: delivery.maxAttempts },
-        // The dashboard reads the subscriber's name and inbox from the tags.
-        transform: {
-          queue: {
-            ...queueSettings,
-            tags: { "todoke:subscriber": name, "todoke:inbox": inbox.name },
-          },
-        },
+        // The dashboard reads the subscriber's name and inbox from the tags. Sweeper and API may send
+        // to the queues that name their Ops table.
+        tags: { "todoke:subscriber": name, "todoke:inbox": inbox.name, "todoke:ops": ops.name },
+        transform: queueTransform,
       },
-      { parent: this, protect: $app.protect },
+      this,
     );
+    checkKeyForSns(name, queue);
 
-    // The sweeper and the API already exist, with their roles and variables. So policies on the
-    // queue and the inbox give them access, and an item in Ops names the inbox.
-    const sweeperRole = { arn: sweeper.nodes.function.role };
-    const apiRole = api && { arn: api.nodes.function.role };
-    const roles = apiRole ? [sweeperRole, apiRole] : [sweeperRole];
-    new aws.sqs.QueuePolicy(
+    // SNS may send to both queues before the subscription exists, and that exists before the consumer
+    // starts. So none of these may depend on the sweeper or the API, which depend on the consumer.
+    const policy = new aws.sqs.QueuePolicy(
       `${name}QueuePolicy`,
-      { queueUrl: queue.url, policy: queuePolicy(queue, this.topic, roles) },
+      { queueUrl: queue.url, policy: queuePolicy(queue, this.topic) },
       child,
     );
+    const subscription = new aws.sns.TopicSubscription(
+      `${name}Subscription`,
+      {
+        topic: this.topic.arn,
+        protocol: "sqs",
+        endpoint: queue.arn,
+        redrivePolicy: $jsonStringify({ deadLetterTargetArn: undelivered.arn }),
+      },
+      { ...child, dependsOn: [policy, this.undeliveredPolicy] },
+    );
+    this.subscriptions.push(subscription);
+
+    // The sweeper and the API already exist, with their roles and variables. So a policy on the
+    // inbox gives them access, and an item in Ops names it.
+    const sweeperRole = { arn: sweeper.nodes.function.role };
+    const apiRole = api && { arn: api.nodes.function.role };
     const inboxPolicy = new aws.dynamodb.ResourcePolicy(
       `${name}InboxPolicy`,
       { resourceArn: inbox.arn, policy: subscriberInboxPolicy(inbox, sweeperRole, apiRole) },
@@ -339,16 +372,6 @@ export class Todoke extends $util.ComponentResource {
       { ...child, dependsOn: inboxPolicy },
     );
 
-    new aws.sns.TopicSubscription(
-      `${name}Subscription`,
-      {
-        topic: this.topic.arn,
-        protocol: "sqs",
-        endpoint: queue.arn,
-        redrivePolicy: $jsonStringify({ deadLetterTargetArn: undelivered.arn }),
-      },
-      child,
-    );
     const links = linksOf({
       [`${name}Inbox`]: { name: inbox.name },
       TodokeOps: { name: ops.name },
@@ -357,7 +380,7 @@ export class Todoke extends $util.ComponentResource {
       name,
       {
         queue,
-        reader: subscriber,
+        reader: { ...rest, transform },
         tables,
         variables: { ...links, TODOKE_COMPONENT: this.component, TODOKE_QUEUE_URL: this.queue.url },
         permissions: subscriberPermissions(inbox, ops, this.queue),
@@ -381,18 +404,13 @@ sst.Linkable.wrap(Todoke, ({ queue, deadLetterQueue, topic, nodes, url }) => ({
     topic: topic.arn,
     inbox: nodes.inbox.name,
     ops: nodes.ops.name,
+    deadLetters: nodes.deadLetters.name,
     consumer: nodes.consumer.name,
     sweeper: nodes.sweeper.name,
     ...(nodes.api && { api: nodes.api.name, url }),
   },
   include: [sst.aws.permission(producerPermission(queue))],
 }));
-
-const queueSettings = {
-  messageRetentionSeconds: daysToSeconds(limits.queueRetentionDays),
-  // A customer's KMS key has a policy. If that does not allow SNS, messages are dropped silently.
-  sqsManagedSseEnabled: true,
-};
 
 let secret: sst.Secret | undefined;
 

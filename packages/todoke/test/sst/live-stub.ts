@@ -1,4 +1,5 @@
 import { on, once } from "node:events";
+import { existsSync, readFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { dirname } from "node:path";
 import { text } from "node:stream/consumers";
@@ -9,10 +10,11 @@ import type { Context } from "aws-lambda";
  * Plays the stub that `sst dev` deploys, without its connection through AppSync. It starts SST's own
  * Node runtime with the function's variables, and serves it Lambda's runtime API.
  *
+ * @param answerFile while it exists, the stub returns its content and forwards nothing
  * @returns a handler that forwards each invocation
  * @see https://github.com/sst/sst/blob/dev/pkg/runtime/node/node.go
  */
-export async function startStub(runtime: string, handler: string) {
+export async function startStub(runtime: string, handler: string, answerFile: string) {
   const server = createServer().listen(0, "127.0.0.1");
   const requests = on(server, "request");
   await once(server, "listening");
@@ -32,6 +34,7 @@ export async function startStub(runtime: string, handler: string) {
     return { body, response };
   };
   return async (event: unknown, context: Context): Promise<unknown> => {
+    if (existsSync(answerFile)) return JSON.parse(readFileSync(answerFile, "utf8"));
     const { response } = await nextRequest();
     response.writeHead(200, {
       "lambda-runtime-aws-request-id": context.awsRequestId,

@@ -1,5 +1,5 @@
 import { createCipheriv } from "node:crypto";
-import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { commonJsBindings } from "@todoke/local/lambda/bundle";
 import { build, stop } from "esbuild";
@@ -18,7 +18,7 @@ interface LiveFunction {
 }
 
 /**
- * Builds the functions of a `--dev` deployment as `sst dev` does: not minified, with symbolic links
+ * Builds the live functions of a `--dev` deployment as `sst dev` does: not minified, with symbolic links
  * to the copied files, and with the links in an encrypted file. In place of each deployed bundle it
  * writes a stub that forwards invocations to that build, so `runDeployed` can run the deployment.
  *
@@ -30,7 +30,7 @@ export async function buildLive({ resources }: Deployment, app: string): Promise
   const references = resources.filter(({ type }) => type === "sst:sst:LinkRef");
   const links = new Map(references.map(({ outputs }) => [outputs.target, outputs.properties]));
   const functions = resources
-    .filter(({ type }) => type === "sst:aws:Function")
+    .filter(({ type, outputs }) => type === "sst:aws:Function" && outputs._live)
     .map(({ outputs }): LiveFunction => Object(outputs._live));
   for (const live of functions) {
     const folder = join(app, ".sst/artifacts", `${live.functionID}-dev`);
@@ -46,11 +46,19 @@ export async function buildLive({ resources }: Deployment, app: string): Promise
     writeFileSync(
       join(deployed, "bundle.mjs"),
       `import { startStub } from ${JSON.stringify(new URL("live-stub.ts", import.meta.url))};
-      export const handler = await startStub(...${JSON.stringify([runtime, handler])});`,
+      export const handler = await startStub(...${JSON.stringify([runtime, handler, answerFile(app)])});`,
     );
   }
   await stop();
   return functions.map(({ functionID }) => functionID);
+}
+
+const answerFile = (app: string) => join(app, ".sst/answer-of-the-stub.json");
+
+/** Stops `sst dev`: each stub then returns this answer. @returns a function that starts it again */
+export function stopDev(app: string, answer: string): () => void {
+  writeFileSync(answerFile(app), answer);
+  return () => rmSync(answerFile(app), { force: true });
 }
 
 /** @returns the handler as SST's runtime takes it: `FOLDER/bundle.EXPORT` */

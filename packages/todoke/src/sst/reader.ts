@@ -1,0 +1,136 @@
+import { limits } from "@todoke/core/base/limits";
+import type { ReaderArgs } from "./args.ts";
+import { checkHandler, VisibleError } from "./checks.ts";
+import { define, type Variables, withAppCode } from "./functions.ts";
+import { readerPermissions } from "./permissions.ts";
+import { createRelay, isLive, LIVE_CONCURRENCY, withSmallStub } from "./relay.ts";
+import { type Transform, transformFunction } from "./transform.ts";
+
+interface ReaderOptions {
+  readonly queue: sst.aws.Queue;
+  /** The function as the app passed it. */
+  readonly reader: string | ReaderArgs;
+  /** Its business tables. */
+  readonly tables: readonly sst.aws.Dynamo[];
+  /** Todoke's own links and settings. */
+  readonly variables: Variables;
+  readonly permissions: $util.Input<sst.aws.FunctionPermissionArgs[]>;
+  readonly maximumConcurrency: number | undefined;
+  readonly timeoutSeconds: number;
+  readonly batchSize: number;
+  readonly transform?: Transform<sst.aws.FunctionArgs> | undefined;
+  /** What must exist before the first message is read. It is called when the function exists. */
+  readonly startAfter?: () => $util.Resource[];
+}
+
+/** A function that processes batches from a queue: the consumer or a subscriber. */
+export interface Reader {
+  readonly function: sst.aws.Function;
+  readonly mapping: $util.Output<aws.lambda.EventSourceMapping>;
+  /** It runs under `sst dev`, on the developer's machine. */
+  readonly isLive: boolean;
+}
+
+export function createReader(
+  name: string,
+  options: ReaderOptions,
+  opts: $util.ComponentResourceOptions,
+): Reader {
+  const { queue, reader, tables, permissions, timeoutSeconds, batchSize, startAfter } = options;
+  const given = typeof reader === "string" ? { handler: reader } : reader;
+  checkHandler(name, given);
+  const nodejs: ReaderArgs["nodejs"] = given.nodejs ?? withAppCode.nodejs ?? {};
+  const [args, functionOpts] = transformFunction(
+    name,
+    {
+      ...withAppCode,
+      ...given,
+      // With the source map, an error in a definition names the app's file and line.
+      nodejs: $output(nodejs).apply((others) => ({
+        sourcemap: true,
+        ...others,
+        esbuild: { ...others.esbuild, define: { ...define, ...others.esbuild?.define } },
+      })),
+      transform: { ...withAppCode.transform, ...given.transform },
+      timeout: `${timeoutSeconds} seconds`,
+      environment: environmentOf(name, given, options),
+      permissions: $output([
+        permissions,
+        readerPermissions(queue, tables),
+        given.permissions ?? [],
+      ]).apply((all) => all.flat()),
+    },
+    opts,
+    options.transform,
+  );
+  const live = isLive(args);
+  const lambdaFunction = new sst.aws.Function(
+    name,
+    live ? withSmallStub(args) : args,
+    functionOpts,
+  );
+  const invoked = live ? createRelay(name, lambdaFunction, queue, opts) : lambdaFunction;
+  const maximumConcurrency = options.maximumConcurrency ?? (live ? LIVE_CONCURRENCY : undefined);
+  const subscription = queue.subscribe(
+    invoked.arn,
+    {
+      // Without partial responses, which is SST's default, Lambda deletes the whole batch although
+      // the handler reported failed messages. Those events would be lost.
+      batch: {
+        size: batchSize,
+        window: `${limits.batchWindowSeconds} seconds`,
+        partialResponses: true,
+      },
+      transform: {
+        eventSourceMapping: (args, mappingOptions) => {
+          if (maximumConcurrency) args.scalingConfig = { maximumConcurrency };
+          // A deploy must not resume a function that an operator has paused.
+          mappingOptions.ignoreChanges = ["enabled"];
+          if (startAfter) mappingOptions.dependsOn = lambdaFunction.arn.apply(startAfter);
+        },
+      },
+    },
+    opts,
+  );
+  return {
+    function: lambdaFunction,
+    mapping: subscription.apply(({ nodes }) => nodes.eventSourceMapping),
+    isLive: live,
+  };
+}
+
+/** Lambda's 4 KB, less the variables that SST adds. */
+const ENVIRONMENT_BYTES = 3_500;
+
+function environmentOf(
+  name: string,
+  given: ReaderArgs,
+  { tables, variables }: ReaderOptions,
+): $util.Output<Record<string, string>> {
+  const all = $output({
+    own: variables,
+    business: sst.Linkable.env([...tables]),
+    linked: sst.Linkable.env(given.link ?? []),
+    others: given.environment ?? {},
+    keys: tables.map(({ nodes: { table } }) => ({
+      table: table.name,
+      key: [table.hashKey, table.rangeKey],
+    })),
+  });
+  return all.apply(({ own, business, linked, others, keys }): Record<string, string> => {
+    const taken = Object.keys({ ...business, ...linked }).find((link) => link in own);
+    if (taken !== undefined) {
+      throw new VisibleError(
+        `${name}: a linked resource is named ${taken.replace("SST_RESOURCE_", "")}, and Todoke uses that name itself. Rename the resource.`,
+      );
+    }
+    const required = { ...own, ...business, ...others };
+    const byTable = keys.map(({ table, key }) => [table, key.filter(Boolean)]);
+    const complete = {
+      TODOKE_TABLE_KEYS: JSON.stringify(Object.fromEntries(byTable)),
+      ...required,
+    };
+    // Without the tables' keys, the function uses the keys of the ElectroDB entities.
+    return Buffer.byteLength(JSON.stringify(complete)) <= ENVIRONMENT_BYTES ? complete : required;
+  });
+}

@@ -1,0 +1,57 @@
+// In a stage of `sst dev`, a live function is a stub that reports a success when `sst dev` is not
+// running. So it never reads a queue itself: a relay does, and turns that answer into a failure.
+import { onLambda, ownHandler } from "./functions.ts";
+import { readerPermissions } from "./permissions.ts";
+import { inOrder } from "./transform.ts";
+
+/** Lambda's minimum. Relay and stub only wait, and waiting is paid for by memory. */
+const MEMORY_MB = 128;
+const MAX_TIMEOUT_SECONDS = 900;
+
+/**
+ * The default of `maximumConcurrency`. Each batch takes two executions, and a new account has ten.
+ * It also limits what a stopped stage costs while messages wait.
+ */
+export const LIVE_CONCURRENCY = 2;
+
+/** It can be wrongly true, for `dev` as an output or from `$transform`. A relay does no harm then. */
+export const isLive = ({ dev, live }: sst.aws.FunctionArgs): boolean =>
+  $dev && dev !== false && live !== false;
+
+/** The stub's memory has no effect on the code, which runs on the developer's machine. */
+export function withSmallStub(args: sst.aws.FunctionArgs): sst.aws.FunctionArgs {
+  const shrink = (lambda: aws.lambda.FunctionArgs): void => {
+    const { handler, memorySize = MEMORY_MB } = lambda;
+    lambda.memorySize = $output({ handler, memorySize }).apply((deployed) =>
+      deployed.handler === "bootstrap" ? MEMORY_MB : deployed.memorySize,
+    );
+  };
+  const transform = { ...args.transform, function: inOrder(args.transform?.function, shrink) };
+  return { ...args, transform };
+}
+
+export function createRelay(
+  name: string,
+  live: sst.aws.Function,
+  queue: sst.aws.Queue,
+  opts: $util.ComponentResourceOptions,
+): sst.aws.Function {
+  return new sst.aws.Function(
+    `${name}Relay`,
+    {
+      ...onLambda,
+      handler: ownHandler("relay"),
+      memory: `${MEMORY_MB} MB`,
+      // Longer than the function's, so that it gets that function's answer or its timeout.
+      timeout: live.nodes.function.timeout.apply(
+        (seconds = 0) => `${Math.min(seconds + 5, MAX_TIMEOUT_SECONDS)} seconds` as const,
+      ),
+      environment: { TODOKE_RELAY_TO: live.name },
+      permissions: $output(readerPermissions(queue, [])).apply((reading) => [
+        ...reading,
+        { actions: ["lambda:InvokeFunction"], resources: [live.arn] },
+      ]),
+    },
+    opts,
+  );
+}
