@@ -7,7 +7,6 @@ import {
   addTo,
   type CounterName,
   counterNames,
-  FLUSH_MILLISECONDS,
   STEPS,
   type Step,
   type Sums,
@@ -20,6 +19,8 @@ import type * as c from "../contract.ts";
 
 const HOUR_MILLISECONDS = 3_600_000;
 const MOST_POINTS = 2_000;
+/** A busy process saves its counts on a later invocation, usually within this time. */
+const LATE_MILLISECONDS = 60_000;
 
 /**
  * The figures of a time range. Charts and tiles use the same answer, so they agree.
@@ -119,7 +120,7 @@ export async function readFigures(
     points.push({
       at: isoTime(start),
       ...figuresOf(byPeriod.get(periodOf(start)) ?? new Map()),
-      ...(start + milliseconds + FLUSH_MILLISECONDS > context.clock() ? { unfinished: true } : {}),
+      ...(start + milliseconds + LATE_MILLISECONDS > context.clock() ? { unfinished: true } : {}),
     });
   }
   const latency_by_type = [...byType]

@@ -39,11 +39,13 @@ export interface Publisher extends Pick<Topic, "sizeLimit"> {
    * event_id. The other order could lose the notification.
    *
    * @param groups message groups, each in its order
+   * @param whileMarking runs in parallel with the marking, and must not throw
    * @returns one outcome for each notification; it never throws
    */
   publish(
     groups: Groups,
     timeLeft: TimeLeft,
+    whileMarking?: (acknowledged: readonly PendingNotification[]) => Promise<unknown>,
   ): Promise<ReadonlyMap<PendingNotification, PublishOutcome>>;
 }
 
@@ -60,7 +62,7 @@ export const createPublisher = ({
 }: PublisherOptions): Publisher => ({
   sizeLimit: (timeLeft) => topic.sizeLimit(timeLeft),
 
-  async publish(groups, timeLeft) {
+  async publish(groups, timeLeft, whileMarking) {
     const outcomes = new Map<PendingNotification, PublishOutcome>(
       groups.flat().map((one) => [one, { kind: "behind" }]),
     );
@@ -84,7 +86,8 @@ export const createPublisher = ({
     }
 
     const marks = [...acknowledged].map(([one, messageId]) => ({ ...one, messageId }));
-    const changes = marks.length > 0 ? await backlog.markSent(marks, timeLeft) : [];
+    if (marks.length === 0) return outcomes;
+    const [changes] = await Promise.all([backlog.markSent(marks, timeLeft), whileMarking?.(marks)]);
     for (const [index, [one, messageId]] of [...acknowledged].entries()) {
       const change = changes[index];
       // A failed condition counts as sent: another process has marked the row.

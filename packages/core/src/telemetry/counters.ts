@@ -39,8 +39,9 @@ export interface Counters {
   /** Counts how long the event took until now, in memory. */
   readonly addLatency: (event: SentEvent) => void;
   /**
-   * Writes the counts to Ops once a minute, or up to once a second under load. Counts that could
-   * not be written are kept for the next flush.
+   * Writes the counts to Ops. Lambda freezes a process when its handler returns, and may never
+   * invoke it again, so every flush writes until the process is under load. From then on it writes
+   * about once a second. Counts that could not be written are kept for the next flush.
    *
    * It never throws and takes at most a second, because counting must not fail a batch.
    *
@@ -67,8 +68,10 @@ export const STEPS = {
 } as const;
 export type Step = keyof typeof STEPS;
 
-export const FLUSH_MILLISECONDS = 60_000;
-/** Both are per event type, so that many types do not cause more writes than one. */
+/** The flushes that a process may make without a pause. It regains one in each `REGAIN_MILLISECONDS`. */
+const BURST_FLUSHES = 50;
+const REGAIN_MILLISECONDS = 10_000;
+/** Under load. Both are per event type, so that many types do not cause more writes than one. */
 const FLUSH_EARLY_COUNTS = 20;
 const FLUSH_EARLY_MILLISECONDS = 1_000;
 const FLUSH_TIMEOUT_MILLISECONDS = 1_000;
@@ -97,11 +100,11 @@ interface Update {
 }
 
 /**
- * Counters that a process keeps between invocations and adds to rows of Ops from time to time.
+ * Counters that a process collects in memory and adds to rows of Ops.
  *
- * They are approximate: a process that ends loses what it has not flushed, and an update whose
- * answer was lost is made twice. Counting in each batch's transaction would be exact, but all
- * consumers would then conflict on one row.
+ * They are approximate: the last counts of a long burst wait for the process's next invocation,
+ * and an update whose answer was lost is made twice. Counting in each batch's transaction would be
+ * exact, but all consumers would then conflict on one row.
  */
 export function createCounters(options: CountersOptions): Counters {
   const { clock } = options;
@@ -110,6 +113,8 @@ export function createCounters(options: CountersOptions): Counters {
   let failed: Update[] = [];
   let counted = 0;
   let lastFlush = Number.NEGATIVE_INFINITY;
+  /** What was left of the burst after the last flush. */
+  let flushesLeft = BURST_FLUSHES;
 
   function minuteAt(now: number): Minute {
     const start = now - (now % STEPS.minute.milliseconds);
@@ -118,12 +123,15 @@ export function createCounters(options: CountersOptions): Counters {
     return minute;
   }
 
-  function flushInterval(): number {
-    if (failed.length > 0) return RETRY_MILLISECONDS;
+  function isDue(sinceLastFlush: number, allowed: number): boolean {
+    if (failed.length > 0) return sinceLastFlush >= RETRY_MILLISECONDS;
+    if (minutes.size === 0) return false;
+    if (allowed >= 1) return true;
     let types = 1;
     for (const { latencies } of minutes.values()) types = Math.max(types, latencies.size);
-    if (counted < FLUSH_EARLY_COUNTS * types) return FLUSH_MILLISECONDS;
-    return Math.min(FLUSH_MILLISECONDS, FLUSH_EARLY_MILLISECONDS * types);
+    return (
+      counted >= FLUSH_EARLY_COUNTS * types && sinceLastFlush >= FLUSH_EARLY_MILLISECONDS * types
+    );
   }
 
   return {
@@ -148,14 +156,17 @@ export function createCounters(options: CountersOptions): Counters {
 
     async flushIfDue(timeLeft) {
       const now = clock();
-      const isDue = minutes.size + failed.length > 0 && now - lastFlush >= flushInterval();
-      if (!isDue || timeLeft() < limits.stopStartingMilliseconds) return undefined;
+      // A reset of the sandbox moves the clock back.
+      const since = Math.abs(now - lastFlush);
+      const allowed = Math.min(BURST_FLUSHES, flushesLeft + since / REGAIN_MILLISECONDS);
+      if (!isDue(since, allowed) || timeLeft() < limits.stopStartingMilliseconds) return undefined;
       // Cleared before the calls: what is added meanwhile belongs to the next flush.
       const updates = merge([...failed, ...[...minutes].flatMap(updatesOf)]);
       minutes.clear();
       failed = [];
       counted = 0;
       lastFlush = now;
+      flushesLeft = Math.max(0, allowed - 1);
       let error: string | undefined;
       await Promise.all(
         updates.map((update) =>

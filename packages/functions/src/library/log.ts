@@ -24,6 +24,18 @@ export function logLine(
   return `${JSON.stringify(line)}\n`;
 }
 
+/**
+ * The fields that get a line past Lambda's application log level. Lambda treats a line without a
+ * valid `level` and `timestamp` as INFO, and drops it if the function's level is higher.
+ *
+ * @see https://docs.aws.amazon.com/lambda/latest/dg/monitoring-cloudwatchlogs-log-level.html
+ */
+export function passingFields(): { readonly level?: string; readonly timestamp?: string } {
+  const level = AWS_LAMBDA_LOG_LEVEL?.toUpperCase() ?? "INFO";
+  const dropsInfo = LEVELS.indexOf(level) > LEVELS.indexOf("INFO");
+  return dropsInfo ? { level, timestamp: new Date().toISOString() } : {};
+}
+
 /** Not through `console`, whose lines Lambda would wrap in a JSON object of its own. */
 export function log(...line: Parameters<typeof logLine>): void {
   process.stdout.write(logLine(...line));

@@ -1,7 +1,7 @@
 import type { EventResult, Outcome } from "@todoke/core/consumer/process";
 import type { SweepRun } from "@todoke/core/sweeper/runs";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { countBatch, failuresOf, reportBatch, reportSweep } from "./report.ts";
+import { countBatch, failuresOf, reportBatch, reportDeadLetters, reportSweep } from "./report.ts";
 
 let written: string;
 beforeEach(() => {
@@ -13,7 +13,10 @@ beforeEach(() => {
     });
   }
 });
-afterEach(() => vi.restoreAllMocks());
+afterEach(() => {
+  vi.restoreAllMocks();
+  vi.unstubAllEnvs();
+});
 
 /** Every line is JSON: CloudWatch cannot query any other. */
 function linesWritten() {
@@ -37,10 +40,10 @@ const resultOf = (outcome: Outcome, index: number): EventResult => ({
 
 const invalid = { kind: "dead-lettered", reason: "not_json", detail: "because" } as const;
 
-test("an event without a notification counts as recorded, and not as sent", () => {
+test("an event without a notification counts as recorded", () => {
   expect(
     countBatch({ events: [resultOf({ kind: "recorded" }, 0)], failedMessageIds: [] }),
-  ).toMatchObject({ recorded: 1, no_notification: 1, sent_consumer: 0 });
+  ).toMatchObject({ recorded: 1, no_notification: 1 });
 });
 
 test("a failing load and NotYet reach the overview, but only the failure counts for the alarm", () => {
@@ -116,4 +119,16 @@ test("counts each run of the sweeper, and reports no figures for a paused one", 
   expect(metrics[0]).toMatchObject({ SweepRuns: 1, SweepSent: 2, Parked: 4, PendingDue: 0 });
   expect(metrics[1]).toMatchObject({ SweepRuns: 1 });
   expect(metrics[1]).not.toHaveProperty("Parked");
+});
+
+test.each([
+  ...["true", "TRUE", " on ", "1", "y", "yes", "t"].map((value) => [value, 0] as const),
+  ...["false", "0", "off", "", "maybe"].map((value) => [value, 4] as const),
+])("POWERTOOLS_METRICS_DISABLED=%j leaves %i metric lines, and every log line", (value, lines) => {
+  vi.stubEnv("POWERTOOLS_METRICS_DISABLED", value);
+  reportBatch({ events: [resultOf(invalid, 0)], failedMessageIds: [] }, "r-1", 1);
+  reportSweep({ run, stoppedNow: 0 });
+  reportDeadLetters({ open: 1 });
+  const { log, metrics } = linesWritten();
+  expect([log.length, metrics.length]).toEqual([2, lines]);
 });

@@ -3,8 +3,12 @@ import type { SweepReport } from "@todoke/core/sweeper/sweep";
 import type { Counts } from "@todoke/core/telemetry/counters";
 import { metrics } from "@todoke/core/telemetry/metrics";
 import type { ConsumerFailure } from "@todoke/core/telemetry/signals";
-import { log, logLine } from "./log.ts";
+import { log, logLine, passingFields } from "./log.ts";
 import { links } from "./wiring.ts";
+
+/** Apps set the variable of Powertools' metrics, with the values that Powertools takes for true. */
+const isDisabled = (): boolean =>
+  /^(1|y|yes|t|true|on)$/i.test(process.env.POWERTOOLS_METRICS_DISABLED?.trim() ?? "");
 
 /**
  * A log line that CloudWatch turns into metrics. Values that are undefined are left out.
@@ -19,13 +23,13 @@ function metricLine(
   const Metrics = Object.keys(values)
     .filter((Name) => values[Name] !== undefined)
     .map((Name) => ({ Name, Unit: Name.endsWith("Seconds") ? "Seconds" : "Count" }));
-  if (Metrics.length === 0) return "";
+  if (Metrics.length === 0 || isDisabled()) return "";
   const dimensions = { service, inbox: links.ProcessedEvents.name, ...moreDimensions };
   const CloudWatchMetrics = [
     { Namespace: metrics.namespace, Dimensions: [Object.keys(dimensions)], Metrics },
   ];
   const line = { _aws: { Timestamp: Date.now(), CloudWatchMetrics }, ...dimensions, ...values };
-  return `${JSON.stringify(line)}\n`;
+  return `${JSON.stringify({ ...line, ...passingFields() })}\n`;
 }
 
 function countOutcomes({ events }: BatchResult) {
@@ -42,11 +46,16 @@ function countOutcomes({ events }: BatchResult) {
   return counts;
 }
 
-/** What one batch adds to the dashboard's counters. */
+const wasAcknowledged = (outcome: Outcome): boolean =>
+  outcome.kind === "sent" || ("why" in outcome && outcome.why === "not_marked");
+
+/** What one batch adds to the dashboard's counters, besides what `countingPublisher` has counted. */
 export function countBatch(result: BatchResult): Counts {
   const counts = countOutcomes(result);
   return {
-    recorded: counts.written ?? 0,
+    recorded: result.events.filter(
+      ({ outcome }) => wasRecorded(outcome) && !wasAcknowledged(outcome),
+    ).length,
     no_notification: counts.recorded ?? 0,
     duplicates: counts.skipped ?? 0,
     superseded: counts.superseded ?? 0,
@@ -54,8 +63,6 @@ export function countBatch(result: BatchResult): Counts {
     dead_lettered: counts["dead-lettered"] ?? 0,
     given_back: counts.unrecorded ?? 0,
     left_pending: counts["left-pending"] ?? 0,
-    sent_consumer: counts.sent ?? 0,
-    sent_redelivery: counts["published-only"] ?? 0,
   };
 }
 

@@ -4,6 +4,7 @@ import { sleep } from "@todoke/core/base/time";
 import { wirePublishing } from "@todoke/core/wiring/publishing";
 import { Resource } from "sst";
 import { withCachedMiddleware } from "./cached-client.ts";
+import { countingPublisher } from "./counting.ts";
 import { retentionDays } from "./settings.ts";
 
 // The SST component links its resources under these names.
@@ -38,7 +39,7 @@ export const links =
       };
 
 /** Region, credentials and endpoints come from variables, which Lambda or the local system sets. */
-export const publishing = wirePublishing({
+const wired = wirePublishing({
   dynamodb: withCachedMiddleware(new DynamoDBClient({ cacheMiddleware: true })),
   sns: withCachedMiddleware(new SNSClient({ cacheMiddleware: true })),
   topicArn: links.Notifications.arn,
@@ -52,3 +53,5 @@ export const publishing = wirePublishing({
   random: Math.random,
   retentionDays,
 });
+
+export const publishing = { ...wired, publisher: countingPublisher(wired) };

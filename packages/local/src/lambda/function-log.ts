@@ -27,6 +27,25 @@ export interface LoggedWarning extends Pick<EventOutcome, "service" | "event_id"
   readonly warning: string;
 }
 
+const LEVELS = ["TRACE", "DEBUG", "INFO", "WARN", "ERROR", "FATAL"];
+const RFC_3339 = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)$/i;
+
+/**
+ * Whether Lambda sends a line of a function's output to CloudWatch. A line counts as INFO unless it
+ * is JSON with a valid `level` and `timestamp`.
+ *
+ * @param lowest the function's application log level, if it has one
+ * @see https://docs.aws.amazon.com/lambda/latest/dg/monitoring-cloudwatchlogs-log-level.html
+ */
+export function passesLogLevel(line: string, lowest: string | undefined): boolean {
+  if (lowest === undefined) return true;
+  const parsed = parseJson(line);
+  const hasTime = isJsonObject(parsed) && RFC_3339.test(String(parsed.timestamp));
+  const stated = hasTime ? String(parsed.level).toUpperCase() : "";
+  const level = LEVELS.includes(stated) ? stated : "INFO";
+  return LEVELS.indexOf(level) >= LEVELS.indexOf(lowest.toUpperCase());
+}
+
 /** The output of all functions, as CloudWatch Logs would collect it. */
 export type FunctionLog = ReturnType<typeof openFunctionLog>;
 

@@ -7,6 +7,7 @@
  */
 import { flushCompileCache } from "node:module";
 import { pathToFileURL } from "node:url";
+import { format } from "node:util";
 
 /** @typedef {import("./lambda.ts").Report} Report */
 
@@ -33,6 +34,24 @@ globalThis.Date = new Proxy(Date, {
   apply: (date) => new date(now()).toString(),
   get: (date, name) => (name === "now" ? now : Reflect.get(date, name)),
 });
+
+// With a log level, Lambda's runtime writes each call of `console`, and an uncaught error, as JSON
+// with its level. Other output has no level, and counts as INFO.
+// https://github.com/aws/aws-lambda-nodejs-runtime-interface-client/blob/main/src/LogPatch.js
+if (process.env.AWS_LAMBDA_LOG_LEVEL) {
+  const methods = ["trace", "debug", "log", "info", "warn", "error", "fatal"];
+  for (const method of methods) {
+    const level = method === "log" ? "INFO" : method.toUpperCase();
+    console[method] = (...values) => {
+      const line = { timestamp: new Date().toISOString(), level, message: format(...values) };
+      process.stdout.write(`${JSON.stringify(line)}\n`);
+    };
+  }
+  process.on("uncaughtException", (error) => {
+    globalThis.console.error(error);
+    process.exit(1);
+  });
+}
 
 const handler = await load();
 // Node writes to NODE_COMPILE_CACHE at exit, which a killed process never reaches.

@@ -7,6 +7,7 @@ import { backoffMilliseconds } from "@todoke/core/base/time";
 import { sourceLocation } from "@todoke/core/diagnostics/source-location";
 import { spawnOwn } from "../base/own-process.ts";
 import { UsageError } from "../base/usage-error.ts";
+import { passesLogLevel } from "./function-log.ts";
 
 const RUNTIME_FILE = "lambda-runtime.mjs";
 
@@ -22,7 +23,7 @@ export interface WorkerOptions {
   readonly timeoutMilliseconds: number;
   /** How far its clock is ahead of this machine's, from the next invocation on. @default 0 */
   readonly aheadMilliseconds?: () => number;
-  /** Each line of standard output and error. */
+  /** Each line of standard output and error that `AWS_LAMBDA_LOG_LEVEL` lets pass. */
   readonly onLog?: (line: string) => void;
 }
 
@@ -210,7 +211,10 @@ function spawnRuntime(
     stdio: ["ignore", "pipe", "pipe", "ipc"],
   });
   for (const input of [child.stdout, child.stderr]) {
-    if (input) createInterface({ input, crlfDelay: Infinity }).on("line", onLog);
+    if (!input) continue;
+    createInterface({ input, crlfDelay: Infinity }).on("line", (line) => {
+      if (passesLogLevel(line, options.environment.AWS_LAMBDA_LOG_LEVEL)) onLog(line);
+    });
   }
   // Only the runtime can write to this channel, and it sends only `Report`s.
   child.on("message", (message) => onReport(message as Report));

@@ -68,6 +68,25 @@ describe("an execution environment", () => {
     expect(await worker.invoke({})).toMatchObject({ kind: "returned", value: null });
   });
 
+  test("drops the lines below its log level, and takes a line without level or time as INFO", async () => {
+    const source = `export const handler = async () => {
+      const timestamp = new Date().toISOString();
+      const write = (line) => process.stdout.write(JSON.stringify(line) + "\\n");
+      write({ message: "no level", timestamp });
+      write({ message: "no time", level: "ERROR" });
+      write({ message: "own line", level: "warn", timestamp });
+      process.stderr.write("text\\n");
+      console.log("console.log");
+      console.error("console.error");
+    }`;
+    const { worker, log } = workerOf(source, { environment: { AWS_LAMBDA_LOG_LEVEL: "WARN" } });
+    await worker.start();
+    await worker.invoke({});
+    await expect
+      .poll(() => log.map((line) => JSON.parse(line).message))
+      .toEqual(["own line", "console.error"]);
+  });
+
   test("is killed at its timeout, which is reported after the process has ended", async () => {
     // It blocks its event loop.
     const source = "export const handler = async () => { for (;;); }";

@@ -1,0 +1,104 @@
+// @module-tag slow
+import { join } from "node:path";
+import { readFigures } from "@todoke/api/health/metrics";
+import { pass } from "@todoke/local/faults/gateway";
+import { handlerEnvironment } from "@todoke/local/lambda/environment";
+import { createWorker } from "@todoke/local/lambda/lambda";
+import { afterAll, expect, onTestFinished, test } from "vitest";
+import { message, order } from "../../core/test/domain.ts";
+import { useWorld } from "../../core/test/use-world.ts";
+import { startWorld } from "../../core/test/world.ts";
+import { app } from "../../local/test/app/app.ts";
+import { cachedBundler } from "../../local/test/app/bundles.ts";
+import { scratchDirectory } from "../../local/test/engines/dynamodb-engines.ts";
+
+// The bundled consumer in a process of its own. Nothing invokes it after a test's last event, so
+// what it has not saved by then stays unsaved, as on Lambda.
+
+const world = useWorld(() => startWorld());
+const directory = await scratchDirectory();
+afterAll(directory.remove);
+const bundles = await cachedBundler({ consumer: app.consumer.module }, join(directory.path, "out"));
+
+let days = 0;
+
+async function startConsumer(variables: Record<string, string> = {}) {
+  // Each consumer counts on a day of its own.
+  days += 1;
+  const ahead = days * 86_400_000;
+  const log: string[] = [];
+  const worker = createWorker({
+    name: "consumer",
+    bundle: bundles.consumer?.file ?? "",
+    environment: {
+      ...handlerEnvironment(world.messaging, world.gateway.endpointFor("consumer")),
+      SST_RESOURCE_Orders: JSON.stringify({ name: "Orders" }),
+      ...variables,
+    },
+    timeoutMilliseconds: 30_000,
+    aheadMilliseconds: () => ahead,
+    onLog: (line) => log.push(line),
+  });
+  onTestFinished(() => worker.stop());
+  await worker.start();
+  return {
+    log,
+    async process(body: string | object) {
+      const outcome = await worker.invoke({ Records: [message(body)] });
+      expect(outcome).toMatchObject({ value: { batchItemFailures: [] } });
+    },
+    figures: () =>
+      readFigures("minute", Date.now() + ahead - 600_000, Date.now() + ahead, {
+        ...world.host,
+        dynamodb: world.direct,
+      }),
+  };
+}
+
+test("eight single events show as eight, and a duplicate as one", async () => {
+  const consumer = await startConsumer();
+  for (let index = 0; index < 8; index++) await consumer.process(order(`single-${index}`));
+  await consumer.process(order("single-0"));
+  expect(await consumer.figures()).toMatchObject({
+    total: { recorded: 8, sent_consumer: 8, duplicates: 1 },
+    latency: { count: 8 },
+  });
+});
+
+test("the counts are saved while the event is marked, not by a fourth sequential call", async () => {
+  const consumer = await startConsumer();
+  await consumer.process(order("warm"));
+  const calls: string[] = [];
+  const allArrived = Promise.withResolvers<void>();
+  const stop = world.gateway.onCall(async ({ phase, operation }) => {
+    if (phase !== "request") return pass;
+    if (calls.push(operation) === 5) allArrived.resolve();
+    // None of the last three calls is answered until all have arrived.
+    if (calls.length > 2) await allArrived.promise;
+    return pass;
+  });
+  onTestFinished(stop);
+  await consumer.process(order("parallel"));
+  expect([...calls.slice(0, 2), calls.slice(2).toSorted()]).toEqual([
+    "TransactWriteItems",
+    "PublishBatch",
+    ["BatchExecuteStatement", "UpdateItem", "UpdateItem"],
+  ]);
+  expect(consumer.log.join()).not.toContain("left-pending");
+});
+
+test("an event that was published but not marked is counted once", async () => {
+  const consumer = await startConsumer();
+  const fault = world.faults.add({ operation: "BatchExecuteStatement", fault: { kind: "refuse" } });
+  await consumer.process(order("unmarked"));
+  fault.remove();
+  expect((await consumer.figures()).total).toMatchObject({ recorded: 1, left_pending: 1 });
+});
+
+test.each(["WARN", "ERROR", "FATAL"])("metrics arrive at Lambda's log level %s", async (level) => {
+  const consumer = await startConsumer({ AWS_LAMBDA_LOG_LEVEL: level });
+  await consumer.process(order(`quiet-${level}`));
+  await expect
+    .poll(() => consumer.log.map((line) => JSON.parse(line)))
+    .toMatchObject([{ _aws: { CloudWatchMetrics: [{ Namespace: "Todoke" }] }, Recorded: 1 }]);
+});
