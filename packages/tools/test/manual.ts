@@ -7,7 +7,10 @@ export const page = (name: string): string => readFileSync(join(root, "docs", na
 
 /** The first code block of a page that starts with this text. */
 export function block(name: string, start: string): string {
-  const blocks = [...page(name).matchAll(/^```\w+\n(.*?)^```/gms)].map(([, code = ""]) => code);
+  const blocks = [...page(name).matchAll(/^( *)```\w+\n(.*?)^\1```/gms)].map(
+    // A block in a list is indented.
+    ([, indent, code = ""]) => code.replace(new RegExp(`^${indent}`, "gm"), ""),
+  );
   const found = blocks.find((code) => code.startsWith(start));
   if (found === undefined) throw new Error(`docs/${name} has no block that starts with ${start}`);
   return found;

@@ -36,6 +36,8 @@ export interface Resource {
   readonly retain: boolean;
   /** Inputs that a later deploy does not change. */
   readonly ignoreChanges: readonly string[];
+  /** The URNs of the resources that Pulumi completes first: explicit ones, and those of its inputs. */
+  readonly dependsOn: readonly string[];
   /** The time of the deploy that created it. A replacement has a later one. */
   readonly created: string;
   /** The app only refers to it, with `get`. */

@@ -90,6 +90,7 @@ async function deploy(): Promise<number> {
         protect: request.getProtect(),
         retain: request.getRetainondelete(),
         ignoreChanges: request.getIgnorechangesList(),
+        dependsOn: request.getDependenciesList(),
       };
       resources.set(urn, { urn, type, name, id, inputs, outputs, created, ...safety });
       const fields = { Urn: urn, Id: id ?? "", Object: struct(outputs) };
@@ -102,7 +103,13 @@ async function deploy(): Promise<number> {
       if (!existsSync(file)) throw new Error(`resource '${request.getId()}' does not exist`);
       const inputs = JSON.parse(readFileSync(file, "utf8"));
       const outputs = { ...outputsOf(type, name, inputs), ...inputs };
-      const options = { protect: false, retain: false, ignoreChanges: [], external: true } as const;
+      const options = {
+        protect: false,
+        retain: false,
+        ignoreChanges: [],
+        dependsOn: [],
+        external: true,
+      } as const;
       const { id } = outputs;
       resources.set(urn, { urn, type, name, id, inputs, outputs, created: now, ...options });
       return reply("resource", "ReadResourceResponse", { Urn: urn, Properties: struct(outputs) });
@@ -172,11 +179,13 @@ async function deploy(): Promise<number> {
 function outputsOf(type: string, name: string, inputs: Resource["inputs"]): Resource["outputs"] {
   const [, service = ""] = type.split(/[:/]/);
   const id = String(inputs.name ?? inputs.bucket ?? name);
-  const kind = { dynamodb: "table/", lambda: "function:", iam: "role/" }[service] ?? "";
+  const kind = type.endsWith(":EventSourceMapping")
+    ? "event-source-mapping:"
+    : ({ dynamodb: "table/", lambda: "function:", iam: "role/" }[service] ?? "");
   return {
     id,
     name: id,
-    arn: `arn:aws:${service}:${region}:${account}:${kind}${id}`,
+    arn: `arn:aws:${service}:${service === "iam" ? "" : region}:${account}:${kind}${id}`,
     url: `https://sqs.${region}.amazonaws.com/${account}/${id}`,
     functionUrl: `https://${name.toLowerCase()}.lambda-url.${region}.on.aws/`,
     domainName: `${name.toLowerCase()}.cloudfront.net`,

@@ -23,9 +23,14 @@ export async function startLambda(
       await allows(caller, `lambda:${action}`, id);
       response.writeHead(200, { "content-type": "application/json" }).end(JSON.stringify(body));
     };
-    if (request.method === "POST")
-      await answer("InvokeFunction", await invoke(id, await json(request)));
-    else if (request.method === "PUT") {
+    if (request.method === "POST") {
+      // Lambda answers 200 also if the function fails.
+      const result = await invoke(id, await json(request)).catch((error: unknown) => {
+        response.setHeader("x-amz-function-error", "Unhandled");
+        return { errorType: "Error", errorMessage: String(error) };
+      });
+      await answer("InvokeFunction", result);
+    } else if (request.method === "PUT") {
       await mappings.setEnabled(id, Object(await json(request)).Enabled);
       await answer("UpdateEventSourceMapping", stateOf(id));
     } else if (kind === "functions") {
