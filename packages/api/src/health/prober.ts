@@ -1,9 +1,9 @@
-import { InvokeCommand } from "@aws-sdk/client-lambda";
 import { errorName, errorText } from "@todoke/core/base/errors";
 import { printable } from "@todoke/core/base/text";
 import { isoTime } from "@todoke/core/base/time";
-import { type DatabaseProbe, PROBE_EVENT, type ProbeAnswer } from "@todoke/core/telemetry/probe";
+import { type DatabaseProbe, needsRecord, type ProbeAnswer } from "@todoke/core/telemetry/probe";
 import type { ConsumerFunction, OperationsContext } from "../base/context.ts";
+import { sendProbe } from "../base/invoke.ts";
 import type * as c from "../contract.ts";
 
 /** Together with the page's polling, these stay below 30 seconds. */
@@ -13,7 +13,9 @@ const FAILING_MILLISECONDS = 3_000;
 const TIMEOUT_MILLISECONDS = 12_000;
 
 const SOURCES = ["lambda", "consumer", "dynamodb", "postgres"] as const;
-type Results = { readonly [Source in (typeof SOURCES)[number]]?: DatabaseProbe | undefined };
+type Results = { readonly [Source in (typeof SOURCES)[number]]?: DatabaseProbe | undefined } & {
+  readonly isRejected?: boolean;
+};
 
 /** What the probes of this process have found. Times are ISO 8601. */
 export interface Probed {
@@ -33,17 +35,20 @@ export type Prober = (now: {
  * Invokes the consumer with a probe: once after each deploy, and regularly while messages wait or
  * the last probe failed. An idle consumer is left alone.
  */
-export function createProber({ consumer, clock }: OperationsContext): Prober {
+export function createProber({ consumer, clock, dynamodb, tables }: OperationsContext): Prober {
   let probed: Probed = { failing: new Map(), recovered: new Map(), isKnown: true };
-  let last: { at: number; deployedAt: string | undefined } | undefined;
+  let last: { at: number; deployedAt: string | undefined; isRejected: boolean } | undefined;
   let running: Promise<void> | undefined;
 
   async function probe(target: ConsumerFunction, deployedAt: string | undefined): Promise<void> {
-    let results = await invoke(target);
-    // A single failure can be an instance that was being replaced, or one throttled call.
-    const isNew = SOURCES.some((one) => results?.[one]?.error && !probed.failing.has(one));
-    if (isNew) results = await invoke(target);
-    last = { at: clock(), deployedAt };
+    const attempt = async () => invoke(target, await needsRecord(dynamodb, tables.Ops));
+    let results = await attempt();
+    // A single failure can be one throttled call. `sendProbe` has repeated the consumer's own.
+    const isNew = SOURCES.some(
+      (one) => one !== "consumer" && results?.[one]?.error && !probed.failing.has(one),
+    );
+    if (isNew) results = await attempt();
+    last = { at: clock(), deployedAt, isRejected: results?.isRejected === true };
     probed = advance(probed, results, isoTime(last.at));
   }
 
@@ -54,7 +59,8 @@ export function createProber({ consumer, clock }: OperationsContext): Prober {
     const isDue = isHealthy
       ? hasMessages && age > HEALTHY_MILLISECONDS
       : age > FAILING_MILLISECONDS;
-    if (consumer && (isDue || deployedAt !== last?.deployedAt)) {
+    // A wrapper that rejects probes does so until the next deploy, and each counts as an error.
+    if (consumer && ((isDue && !last?.isRejected) || deployedAt !== last?.deployedAt)) {
       running ??= probe(consumer, deployedAt).finally(() => {
         running = undefined;
       });
@@ -80,17 +86,14 @@ function advance(before: Probed, results: Results | undefined, now: string): Pro
 }
 
 /** @returns undefined if Lambda did not answer */
-async function invoke({ lambda, name }: ConsumerFunction): Promise<Results | undefined> {
+async function invoke(target: ConsumerFunction, withRecord: boolean): Promise<Results | undefined> {
   try {
-    const { FunctionError, Payload } = await lambda.send(
-      new InvokeCommand({ FunctionName: name, Payload: JSON.stringify(PROBE_EVENT) }),
-      { abortSignal: AbortSignal.timeout(TIMEOUT_MILLISECONDS) },
-    );
-    const answer: ProbeAnswer & { errorType?: string; errorMessage?: string } =
-      JSON.parse(Payload?.transformToString() || "null") ?? {};
-    const { errorType = "Error", errorMessage = "", dynamodb, postgres } = answer;
-    const error = FunctionError && `${errorType}: ${errorMessage}`;
-    return { lambda: {}, consumer: { error }, dynamodb, postgres };
+    const abortSignal = AbortSignal.timeout(TIMEOUT_MILLISECONDS);
+    const invoked = await sendProbe(target, { withRecord, abortSignal });
+    if (invoked.kind === "failed") return { lambda: {}, consumer: { error: invoked.error } };
+    if (invoked.kind === "rejected") return { lambda: {}, consumer: {}, isRejected: true };
+    const { dynamodb, postgres }: ProbeAnswer = Object(invoked.answer);
+    return { lambda: {}, consumer: {}, dynamodb, postgres };
   } catch (error) {
     // With these errors Lambda cannot run the function for SQS either.
     const cannotRun = /^(TooManyRequests|KMS|EC2|ENI|Subnet|Invalid(Subnet|Security|Runtime|Zip))/;

@@ -1,4 +1,3 @@
-import { InvokeCommand } from "@aws-sdk/client-lambda";
 import { type Json, parseJson } from "@todoke/core/base/json";
 import { limits } from "@todoke/core/base/limits";
 import { printable, textFault } from "@todoke/core/base/text";
@@ -8,9 +7,11 @@ import { packMessage, searchColumns } from "@todoke/core/dead-letters/items";
 import { type DeadLetterRow, withHistory } from "@todoke/core/dead-letters/row";
 import { readMessages, writesOf } from "@todoke/core/dead-letters/table";
 import { ENCODING_ATTRIBUTE, GZIP_BASE64, messageBytes } from "@todoke/core/messages/attributes";
+import { needsRecord } from "@todoke/core/telemetry/probe";
 import { type Actor, entryOf } from "../activity/activity.ts";
 import { commit } from "../activity/commit.ts";
 import type { OperationsContext } from "../base/context.ts";
+import { sendProbe } from "../base/invoke.ts";
 import { newId } from "../base/items.ts";
 import { ApiProblem } from "../base/problem.ts";
 import * as c from "../contract.ts";
@@ -44,12 +45,15 @@ export async function checkBody(
   context: OperationsContext,
 ): Promise<c.BodyCheck> {
   const { message } = await withBody(id, body, context);
-  const request: DryRunRequest = { todokeDryRun: message };
-  const answer = await context.consumer?.lambda.send(
-    new InvokeCommand({ FunctionName: context.consumer.name, Payload: JSON.stringify(request) }),
-    { abortSignal: abortBefore(timeLeft, 1_000) },
-  );
-  const { data } = c.BodyCheck.safeParse(parseJson(answer?.Payload?.transformToString() ?? ""));
+  const fields: DryRunRequest = { todokeDryRun: message };
+  const invoked =
+    context.consumer &&
+    (await sendProbe(context.consumer, {
+      fields,
+      withRecord: await needsRecord(context.dynamodb, context.tables.Ops),
+      abortSignal: abortBefore(timeLeft, 1_000),
+    }));
+  const { data } = c.BodyCheck.safeParse(invoked?.kind === "answered" && invoked.answer);
   if (data === undefined) {
     throw new ApiProblem("unavailable", { detail: "The consumer failed. Its log shows why." });
   }

@@ -1,17 +1,95 @@
 import {
   type DynamoDBClient,
+  GetItemCommand,
   TransactionCanceledException,
   TransactWriteItemsCommand,
+  UpdateItemCommand,
 } from "@aws-sdk/client-dynamodb";
 import { errorText } from "../base/errors.ts";
 
 // The API invokes the consumer with a probe to learn what no signal can say: that the consumer
 // cannot start, that DynamoDB refuses every write, or that an outage is over before SQS retries.
+// `todoke check` probes every function.
 
-/** An empty batch, so that a wrapper around the handler, or an older consumer, accepts it too. */
-export const PROBE_EVENT = { Records: [], todokeProbe: true } as const;
+/** What a probe asks of the function. */
+export interface Probe {
+  /** From `todoke check`: try every table, queue and topic. */
+  readonly check?: boolean | undefined;
+  /** The queue that Lambda reads for a subscriber. The function itself does not know it. */
+  readonly queueUrl?: string | undefined;
+  /** The consumer stores whether this probe had a record: see {@link needsRecord}. */
+  readonly remember?: boolean | undefined;
+}
 
-export const isProbe = (event: object): boolean => "todokeProbe" in event;
+/** SQS gives every message a UUID, so a producer cannot send a probe. */
+const PROBE_MESSAGE_ID = "todoke-probe";
+
+/**
+ * The Lambda event of a probe. It looks like a batch, because the app's wrapper around the handler
+ * gets it first.
+ *
+ * @param withRecord for a wrapper that fails on an empty batch, as one that reads `Records[0]` does
+ */
+export function probeEvent(todokeProbe: Probe, withRecord: boolean): object {
+  const record = {
+    // Here too, because a wrapper may pass on only the records.
+    todokeProbe,
+    messageId: PROBE_MESSAGE_ID,
+    receiptHandle: PROBE_MESSAGE_ID,
+    body: '{"type":"todoke.probe","data":{}}',
+    attributes: {
+      ApproximateReceiveCount: "1",
+      ApproximateFirstReceiveTimestamp: "0",
+      SentTimestamp: "0",
+      SenderId: PROBE_MESSAGE_ID,
+    },
+    messageAttributes: {},
+    md5OfBody: "",
+    eventSource: "aws:sqs",
+    eventSourceARN: `arn:aws:sqs:us-east-1:000000000000:${PROBE_MESSAGE_ID}`,
+    awsRegion: "us-east-1",
+  };
+  return { Records: withRecord ? [record] : [], todokeProbe };
+}
+
+/** @returns undefined for any other event */
+export function readProbe(event: unknown): Probe | undefined {
+  const { todokeProbe, Records } = Object(event);
+  // Version 0.2 sends `true`.
+  if (todokeProbe !== undefined) return Object(todokeProbe);
+  const [first] = Array.isArray(Records) ? Records : [];
+  return first?.messageId === PROBE_MESSAGE_ID ? Object(first.todokeProbe) : undefined;
+}
+
+const FLAG_KEY = { kind: { S: "flag" }, id: { S: "probe" } };
+
+/**
+ * Whether the consumer's wrapper needs a record. It is stored in Ops, because each probe that the
+ * wrapper rejects counts for the alarm ConsumerErrors. It never throws.
+ */
+export const needsRecord = (dynamodb: DynamoDBClient, opsTable: string): Promise<boolean> =>
+  dynamodb
+    .send(new GetItemCommand({ TableName: opsTable, Key: FLAG_KEY, ConsistentRead: true }), {
+      abortSignal: AbortSignal.timeout(PROBE_TIMEOUT_MILLISECONDS),
+    })
+    .then(({ Item }) => Item?.needs_record?.BOOL === true)
+    .catch(() => false);
+
+/** It never throws: the next probe finds it out again. */
+export async function saveNeedsRecord(
+  dynamodb: DynamoDBClient,
+  opsTable: string,
+  isNeeded: boolean,
+): Promise<void> {
+  const update = new UpdateItemCommand({
+    TableName: opsTable,
+    Key: FLAG_KEY,
+    UpdateExpression: "SET needs_record = :value",
+    ExpressionAttributeValues: { ":value": { BOOL: isNeeded } },
+  });
+  const abortSignal = AbortSignal.timeout(PROBE_TIMEOUT_MILLISECONDS);
+  await dynamodb.send(update, { abortSignal }).catch(() => {});
+}
 
 /** Without `error`, the database works. */
 export interface DatabaseProbe {

@@ -6,7 +6,12 @@ import {
 } from "@todoke/core/definition/event";
 import { assertTextBodies } from "@todoke/core/messages/message";
 import { createNoNotificationFlag } from "@todoke/core/telemetry/no-notification";
-import { isProbe, type ProbeAnswer, probeDynamoDb } from "@todoke/core/telemetry/probe";
+import {
+  type ProbeAnswer,
+  probeDynamoDb,
+  readProbe,
+  saveNeedsRecord,
+} from "@todoke/core/telemetry/probe";
 import { createConsumerSignals } from "@todoke/core/telemetry/signals";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
 import type { SQSHandler } from "aws-lambda";
@@ -49,11 +54,13 @@ export function createConsumer({ events, ...options }: ConsumerOptions): SQSHand
     // `Resource` throws for a missing link, and its message says what to do.
     if (links !== Resource) throw new Error(`Not linked: ${Resource.ProcessedEvents.name}`);
     const begun = performance.now();
-    if (isProbe(event)) {
+    const probe = readProbe(event);
+    if (probe) {
       const [table, postgres] = await Promise.all([
         probeDynamoDb(dynamodb, tables.ProcessedEvents),
         consumer.recheckDatabases(timeLeft),
         counters.flushIfDue(timeLeft),
+        probe.remember && saveNeedsRecord(dynamodb, tables.Ops, event.Records.length > 0),
       ]);
       const answer: ProbeAnswer = { dynamodb: table, postgres };
       return { batchItemFailures: [], ...answer };

@@ -1,0 +1,63 @@
+import { InvokeCommand, type LambdaClient } from "@aws-sdk/client-lambda";
+import { parseJson } from "@todoke/core/base/json";
+import { type Probe, probeEvent } from "@todoke/core/telemetry/probe";
+
+export interface ProbeRequest {
+  readonly probe?: Probe | undefined;
+  /** More fields of the event, such as a dry run. */
+  readonly fields?: object | undefined;
+  /** Whether the first attempt has a record. */
+  readonly withRecord: boolean;
+  readonly abortSignal: AbortSignal;
+}
+
+export type Invoked =
+  | { readonly kind: "answered"; readonly answer: unknown }
+  /** The function cannot start, crashed, or throws whatever it gets. */
+  | { readonly kind: "failed"; readonly error: string }
+  /** The function starts, but the app's wrapper around the handler accepts no probe. */
+  | { readonly kind: "rejected"; readonly error: string };
+
+/**
+ * Invokes a function with a probe. A batch is empty unless the app's wrapper fails on that, so that
+ * other wrappers never see an invented message.
+ *
+ * @throws the SDK's error if Lambda did not run the function
+ */
+export async function sendProbe(
+  target: { readonly lambda: LambdaClient; readonly name: string },
+  { probe = {}, fields, withRecord, abortSignal }: ProbeRequest,
+): Promise<Invoked> {
+  async function invoke(event: object): Promise<Invoked> {
+    const { FunctionError, Payload } = await target.lambda.send(
+      new InvokeCommand({
+        FunctionName: target.name,
+        Payload: JSON.stringify({ ...event, ...fields }),
+      }),
+      { abortSignal },
+    );
+    const answer = parseJson(Payload?.transformToString() ?? "");
+    if (!FunctionError) return { kind: "answered", answer };
+    const { errorType = "Error", errorMessage = "" } = Object(answer);
+    return { kind: "failed", error: `${errorType}: ${errorMessage}` };
+  }
+
+  const first = await invoke(probeEvent(probe, withRecord));
+  if (first.kind === "answered") return first;
+  // A single failure can be an instance that was being replaced.
+  const second = await invoke(probeEvent(probe, withRecord)).catch(() => first);
+  if (second.kind === "answered" || isOfLambda(second.error)) return second;
+  const other = await invoke(probeEvent({ ...probe, remember: true }, !withRecord)).catch(
+    () => second,
+  );
+  if (other.kind === "answered" || isOfLambda(other.error)) return other;
+  // Code that fails at its start has not seen the event, so its error is the same for both.
+  const isSame = withoutIds(other.error) === withoutIds(second.error);
+  return isSame ? second : { kind: "rejected", error: other.error };
+}
+
+/** Such as `Runtime.ImportModuleError` or `Sandbox.Timedout`. No wrapper has thrown it. */
+const isOfLambda = (error: string): boolean => /^(Runtime|Sandbox|Extension)\./.test(error);
+
+/** Times, ports and request ids differ between two attempts. */
+const withoutIds = (error: string): string => error.replace(/[\w-]*\d[\w-]*/g, "");

@@ -1,0 +1,71 @@
+// @module-tag slow
+import { join } from "node:path";
+import { createProber } from "@todoke/api/health/prober";
+import { sendMessages, toMessage } from "@todoke/local/system/producer";
+import { createOperationsContext } from "@todoke/local/web/web";
+import { expect, onTestFinished, test } from "vitest";
+import { order } from "../../core/test/domain.ts";
+import { app } from "../../local/test/app/app.ts";
+import { startWhole } from "../../local/test/app/whole.ts";
+
+const module = join(import.meta.dirname, "../../local/test/app/wrapped.ts");
+
+async function start(wrapper: string) {
+  const whole = await startWhole({
+    app: { ...app, consumer: { module, export: wrapper } },
+    concurrency: 1,
+    sweepIntervalSeconds: 600,
+  });
+  onTestFinished(whole.stop);
+  const batchSizes: number[] = [];
+  whole.system.onWarning(({ warning }) => batchSizes.push(Number(warning)));
+  const ask = async (path: string, body?: object) => {
+    const headers = { "content-type": "application/json" };
+    const init = body && { method: "POST", headers, body: JSON.stringify(body) };
+    return Object(await (await fetch(`${whole.web.url}/api/v1${path}`, init)).json());
+  };
+  return { ...whole, batchSizes, ask };
+}
+
+const waiting = { hasMessages: true, deployedAt: "2026-01-01T00:00:00.000Z" };
+
+test.each(["readsFirst", "passesRecords"])(
+  "a wrapper that reads Records[0] causes no problem, and fails only on the first probe: %s",
+  async (wrapper) => {
+    const { system, ask, batchSizes } = await start(wrapper);
+    expect(await ask("/overview")).toMatchObject({ causes: [], dead_letters: { count: 0 } });
+    await expect.poll(() => batchSizes).toEqual([0, 0, 1]);
+
+    // Another instance of the API. Its probe reaches the handler, which tries DynamoDB.
+    system.faults.add({ operation: "TransactWriteItems", fault: { kind: "unavailable" } });
+    const { failing } = await createProber(createOperationsContext(system))(waiting);
+    expect([...failing.keys()]).toEqual(["dynamodb"]);
+    expect(batchSizes.slice(3)).not.toContain(0);
+  },
+);
+
+test("a correction is checked through a wrapper that reads Records[0]", async () => {
+  const { system, ask } = await start("readsFirst");
+  await sendMessages(system.clients.sqs, system.messaging.events.url, [toMessage("{}")]);
+  await expect.poll(async () => (await ask("/dead-letters/list")).items).toHaveLength(1);
+  const [{ message_id }] = (await ask("/dead-letters/list")).items;
+  const body = JSON.stringify(order("O-1"));
+  expect(await ask(`/dead-letters/${message_id}/check`, { body })).toMatchObject({
+    events: [{ result: "valid" }],
+  });
+});
+
+test("a wrapper that accepts an empty batch never gets an invented message", async () => {
+  const { ask, batchSizes } = await start("readsAll");
+  expect(await ask("/overview")).toMatchObject({ causes: [] });
+  await expect.poll(() => batchSizes).toEqual([0]);
+});
+
+test("a wrapper that accepts no probe causes no problem, and is not probed again", async () => {
+  const { system, batchSizes } = await start("needsCity");
+  const probe = createProber(createOperationsContext(system));
+  expect((await probe(waiting)).failing.size).toBe(0);
+  system.clock.advance(60_000);
+  await probe(waiting);
+  await expect.poll(() => batchSizes).toEqual([0, 0, 1]);
+});

@@ -1,0 +1,26 @@
+import { handler } from "./consumer.ts";
+
+// Wrappers that apps put around the consumer's handler.
+
+type Handler = typeof handler;
+type Batch = Parameters<Handler>[0];
+
+/** Logs the size of each batch as a warning, which tests can listen to. */
+const wrap =
+  (look: (event: Batch) => unknown, pass = (event: Batch) => event): Handler =>
+  (event, ...rest) => {
+    const line = { service: "wrapper", warning: String(event.Records.length) };
+    process.stdout.write(`${JSON.stringify(line)}\n`);
+    look(event);
+    return handler(pass(event), ...rest);
+  };
+
+/** Throws for an empty batch. */
+const firstBody = ({ Records }: Batch) => JSON.parse(Object(Records)[0].body);
+
+export const readsFirst = wrap(firstBody);
+export const passesRecords = wrap(firstBody, ({ Records }) => ({ Records }));
+export const needsCity = wrap((event) => firstBody(event).shipTo.city);
+export const readsAll = wrap(({ Records }) =>
+  Records.map(({ body }) => JSON.parse(body).shipTo.city),
+);
