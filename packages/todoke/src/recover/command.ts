@@ -5,6 +5,7 @@ import { openReceiptReader } from "@todoke/postgres/receipt-reader";
 import { findLost, type Search } from "./find.ts";
 import { forget } from "./forget.ts";
 import { keyOf, type LostEvent, readList, writeList } from "./list.ts";
+import { findMissing } from "./missing.ts";
 
 const usage = `Recover events that DynamoDB has recorded and Postgres has lost. The steps are in docs/upgrading.md.
 It needs AWS credentials, AWS_REGION, DATABASE_URL and the package pg.
@@ -20,6 +21,11 @@ It needs AWS credentials, AWS_REGION, DATABASE_URL and the package pg.
     --unsure                  also those marked as unsure. Check them first
 
   todoke recover check FILE   print those that Postgres still lacks
+
+Find events that a restored inbox has lost. The steps are in docs/procedures.md.
+It needs AWS credentials and AWS_REGION, and changes nothing.
+
+  todoke recover missing OLD RESTORED  print the ids that only the table OLD has a receipt for
 `;
 
 const FIND_FLAGS = {
@@ -42,15 +48,31 @@ export async function recover(args: readonly string[]): Promise<0 | 1> {
     process.stdout.write(usage);
     return 0;
   }
+  if (name === "missing") return printMissing(args.slice(1));
   const step = steps.get(name);
   if (step === undefined || file === undefined || file.startsWith("-")) {
-    throw new UsageError("todoke recover takes find FILE, forget FILE or check FILE");
+    throw new UsageError(
+      "todoke recover takes find FILE, forget FILE, check FILE or missing OLD RESTORED",
+    );
   }
   const url = process.env.DATABASE_URL;
   if (!url) throw new UsageError("Set DATABASE_URL to the database that the events write to");
   const postgres = await openReceiptReader(url);
-  const dynamodb = new DynamoDBClient({ maxAttempts: 8 });
-  return step(file, flags, { dynamodb, postgres }).finally(() => postgres.close());
+  return step(file, flags, { dynamodb: createClient(), postgres }).finally(() => postgres.close());
+}
+
+const createClient = () => new DynamoDBClient({ maxAttempts: 8 });
+
+/** The total goes to stderr, so that the ids can go to a file. */
+async function printMissing(args: string[]): Promise<0 | 1> {
+  const [old, restored, ...others] = parseArgs({ args, allowPositionals: true }).positionals;
+  if (!old || !restored || others.length > 0) {
+    throw new UsageError("todoke recover missing takes two tables: the old and the restored inbox");
+  }
+  const ids = await findMissing(createClient(), old, restored);
+  for (const id of ids) print(id);
+  process.stderr.write(`${ids.length} missing\n`);
+  return ids.length > 0 ? 1 : 0;
 }
 
 const findAll: Step = async (file, args, databases) => {

@@ -1,0 +1,74 @@
+import {
+  DescribeTableCommand,
+  type DynamoDBClient,
+  paginateScan,
+  ResourceNotFoundException,
+} from "@aws-sdk/client-dynamodb";
+import { sleep } from "@todoke/core/base/time";
+import type { Item } from "@todoke/core/dynamodb/attribute-value";
+import { getItems } from "@todoke/core/dynamodb/get-items";
+import { isReceiptKey, readReceipt } from "@todoke/core/inbox/receipt";
+import { UsageError } from "@todoke/local/base/usage-error";
+
+interface Receipt {
+  readonly key: string;
+  readonly eventId: string;
+  /** In epoch milliseconds. */
+  readonly time: number;
+}
+
+/**
+ * Compares the receipts of an inbox with those of its restored copy. A range of time would not do:
+ * an old event can be redriven, or reach a subscriber, at any later time.
+ *
+ * @param old the inbox of a consumer or of a subscriber
+ * @returns the ids of the events that only `old` has a receipt for, oldest first
+ * @throws UsageError if the tables cannot be such a pair
+ */
+export async function findMissing(
+  dynamodb: DynamoDBClient,
+  old: string,
+  restored: string,
+): Promise<string[]> {
+  // In the wrong order nothing would be missing.
+  if (
+    old === restored ||
+    (await createdAt(dynamodb, old)) > (await createdAt(dynamodb, restored))
+  ) {
+    throw new UsageError(`${restored} is not newer than ${old}. Name the old table first`);
+  }
+  const copy = { dynamodb, tableName: restored, sleep, random: Math.random };
+  const missing: Receipt[] = [];
+  const scan = { TableName: old, ConsistentRead: true };
+  for await (const { Items = [] } of paginateScan({ client: dynamodb }, scan)) {
+    const receipts = Items.flatMap((item) => asReceipt(item) ?? []);
+    const keys = receipts.map(({ key }) => key);
+    const found = await getItems(copy, keys, () => 60_000);
+    missing.push(...receipts.filter(({ key }) => asReceipt(found.get(key) ?? {}) === undefined));
+  }
+  return [...new Set(missing.sort((a, b) => a.time - b.time).map(({ eventId }) => eventId))];
+}
+
+/** @returns undefined for an inbox row, and for a subscriber's claim */
+function asReceipt(item: Item): Receipt | undefined {
+  const key = item.event_id?.S ?? "";
+  if (isReceiptKey(key)) {
+    const { event_id: eventId, recorded_at = "" } = readReceipt(item);
+    return { key, eventId, time: Date.parse(recorded_at) || 0 };
+  }
+  // A subscriber's key is `NAME/EVENT_ID`.
+  const doneAt = item.done_at?.N;
+  if (doneAt === undefined) return undefined;
+  return { key, eventId: key.slice(key.indexOf("/") + 1), time: Number(doneAt) };
+}
+
+async function createdAt(dynamodb: DynamoDBClient, TableName: string): Promise<number> {
+  const { Table } = await dynamodb.send(new DescribeTableCommand({ TableName })).catch((error) => {
+    if (!(error instanceof ResourceNotFoundException)) throw error;
+    throw new UsageError(`There is no table ${TableName}. Check the name and AWS_REGION`);
+  });
+  if (Table?.KeySchema?.map(({ AttributeName }) => AttributeName).join() !== "event_id") {
+    throw new UsageError(`${TableName} is not an inbox: its key is not event_id`);
+  }
+  return Number(Table.CreationDateTime);
+}
