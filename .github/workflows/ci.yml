@@ -18,4 +18,7 @@ jobs:
       options: --init
     steps:
       - uses: actions/checkout@v5
+        with:
+          # A test builds an earlier release from the history.
+          fetch-depth: 0
       - run: .ci/run
