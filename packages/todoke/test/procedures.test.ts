@@ -1,0 +1,274 @@
+// Follows the steps of docs/procedures.md on one stage, with the commands on that page.
+import { readFileSync } from "node:fs";
+import { createServer } from "node:http";
+import { join } from "node:path";
+import { json } from "node:stream/consumers";
+import { DeleteItemCommand, PutItemCommand, ScanCommand } from "@aws-sdk/client-dynamodb";
+import { SetQueueAttributesCommand } from "@aws-sdk/client-sqs";
+import { close, listen } from "@todoke/local/base/server";
+import { shell } from "@todoke/postgres/test/shell";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+import { block, writeInto } from "../../tools/test/manual.ts";
+import { find } from "./deployed.ts";
+import type { Deployment } from "./sst/deploy.ts";
+import { creationOf } from "./sst/provision.ts";
+import { invoice, openStage, type Stage } from "./stage.ts";
+
+const step = (start: string) => block("procedures.md", start);
+const severalDeploys = { timeout: 600_000 };
+
+let stage: Stage;
+beforeAll(async () => {
+  stage = await openStage();
+  await stage.deploy();
+  await stage.listen();
+});
+afterAll(() => stage?.close());
+
+const read = (file: string) => readFileSync(join(stage.app, file), "utf8");
+
+function edit(file: string, old: string | RegExp, replacement: string): void {
+  expect(read(file)).toMatch(old);
+  writeInto(stage.app, file, read(file).replace(old, replacement));
+}
+
+/** Runs commands of the manual. `aws` only prints its arguments. */
+const run = (script: string, variables: object = {}) =>
+  shell(stage.app, `npx() { "node_modules/.bin/$@"; }; aws() { echo aws "$@"; }\n${script}`, {
+    ...stage.aws.environment,
+    AWS_ENDPOINT_URL_DYNAMODB: stage.deployed.endpoint,
+    ...variables,
+  });
+
+const tableOf = (name: string) => find(stage.resources, "dynamodb/table:Table", `${name}Table`);
+const removedTables = ({ removed }: Deployment) =>
+  removed.filter(({ type }) => type === "aws:dynamodb/table:Table");
+const redrive = () => stage.api("/jobs", { action: "dead_letters.redrive", letters: {} });
+const sendAgain = () => stage.api("/jobs", { action: "undelivered.resend", letters: {} });
+const openReasons = async () =>
+  (await stage.api("/dead-letters/list")).items.map(({ reason }: { reason: string }) => reason);
+
+/** Makes a valid invoice a dead letter: its row exists for a moment. */
+async function leaveDeadLetter(id: string, message: object): Promise<void> {
+  const { dynamodb } = stage.deployed.clients;
+  const TableName = tableOf("Billing").inputs.name;
+  const Key = { pk: { S: `$billing$invoice_1#invoiceId_${id}` } };
+  await dynamodb.send(new PutItemCommand({ TableName, Item: Key }));
+  await stage.deliver([message]);
+  await dynamodb.send(new DeleteItemCommand({ TableName, Key }));
+}
+
+/** Records an event while the subscriber fails, and has only one attempt. */
+async function leaveUndelivered(message: object): Promise<void> {
+  const { inputs, outputs } = find(stage.resources, "sqs/queue:Queue", "StatisticsQueueQueue");
+  const setPolicy = (change: object) => {
+    const RedrivePolicy = JSON.stringify({ ...JSON.parse(inputs.redrivePolicy), ...change });
+    const input = { QueueUrl: String(outputs.url), Attributes: { RedrivePolicy } };
+    return stage.deployed.clients.sqs.send(new SetQueueAttributesCommand(input));
+  };
+  await setPolicy({ maxReceiveCount: 1 });
+  await stage.deliver([message]).finally(stage.deployed.breakDown("UpdateItem"));
+  await setPolicy({});
+}
+
+const AUDIT = `
+  import { Resource } from "sst";
+  import { createSubscriber } from "todoke/subscriber";
+  export const handler = createSubscriber({ name: "audit", inbox: Resource.AuditInbox.name, on: async () => {} });`;
+
+test("rolling back a deploy removes nothing and keeps the pause", severalDeploys, async () => {
+  const counted = await stage.counted();
+  const git = "git -c user.name=Test -c user.email=test@example.com";
+  await run(`git init -q; git add src; ${git} commit -qm good; git tag good`);
+  // The bad deploy doubles amounts, refuses large ones, and adds a type and a subscriber.
+  edit("src/events.ts", ".add({ yen })", ".add({ yen: 2 * yen })");
+  edit("src/events.ts", "z.int()", "z.int().max(1)");
+  edit("src/events.ts", 'type: "invoice.paid",', '$& aliases: ["invoice.settled"],');
+  const configuration = read("sst.config.ts");
+  writeInto(stage.app, "src/audit.ts", AUDIT);
+  edit(
+    "sst.config.ts",
+    /^ {2}\},$/m,
+    'invoices.subscribe("Audit", { handler: "src/audit.handler" });\n$&',
+  );
+  await run(`git add src; ${git} commit -qm bad`);
+  await stage.deploy();
+  const doubled = invoice("R-1", "R", 1);
+  await stage.deliver([doubled, invoice("R-2", "R", 10)]);
+
+  await stage.api("/consumer/pause", {});
+  await stage.deployed.send(invoice("R-3", "R", 100));
+  await stage.deployed.send({ ...invoice("R-4", "R", 1_000), type: "invoice.settled" });
+  await run(step("git checkout"), { GOOD: "good" });
+  expect((await stage.deploy()).removed).toEqual([]);
+  expect(await stage.api("/overview")).toMatchObject({ consumer: { state: "paused" } });
+  expect(await stage.waitingMessages()).toBe(2);
+  await stage.api("/consumer/resume", {});
+  await redrive();
+  await stage.deliver([doubled]);
+
+  expect([await stage.balance("R"), await stage.counted()]).toEqual([112, counted + 3]);
+  expect(await stage.notifications("R-1", "R-2", "R-3", "R-4")).toEqual([1, 1, 1, 0]);
+  expect(await stage.deployed.row("AuditInbox", "event_id", "audit/R-3")).toHaveProperty("done_at");
+  expect(await openReasons()).toEqual(["unknown_type"]);
+  await stage.api("/jobs", { action: "dead_letters.discard", letters: { reason: "unknown_type" } });
+
+  // The earlier configuration would delete the new subscriber's queue. With --dev, SST builds nothing.
+  const today = read("sst.config.ts");
+  writeInto(stage.app, "sst.config.ts", configuration);
+  const { said } = await stage.aws.deploy("--stage", "production", "--dev");
+  writeInto(stage.app, "sst.config.ts", today);
+  expect(said).toContain("AuditQueueQueue cannot be deleted");
+});
+
+/** @returns what AWS's restore to this moment does, for one of these tables */
+async function backUp(names: readonly string[]) {
+  const { dynamodb } = stage.deployed.clients;
+  const copies = await Promise.all(
+    names.map(tableOf).map(async ({ inputs }) => {
+      const scan = new ScanCommand({ TableName: inputs.name, ConsistentRead: true });
+      return { inputs, items: (await dynamodb.send(scan)).Items ?? [] };
+    }),
+  );
+  return async (source: string, name: string) => {
+    const copy = copies.find(({ inputs }) => inputs.name === source) ?? expect.unreachable(source);
+    await dynamodb.send(creationOf({ ...copy.inputs, name }));
+    for (const Item of copy.items)
+      await dynamodb.send(new PutItemCommand({ TableName: name, Item }));
+    stage.aws.addExisting({ ...copy.inputs, name });
+  };
+}
+
+/** @returns the URL of the stage's API, for POST requests */
+async function serveApi(): Promise<string> {
+  const server = createServer(async (request, response) => {
+    const { url = "", headers } = request;
+    const body = Object(await json(request));
+    const answer = await stage.deployed.request(String(headers["x-ops-token"]), url, body);
+    response.writeHead(answer.statusCode).end(answer.body);
+  });
+  onTestFinished(() => close(server));
+  return `http://127.0.0.1:${await listen(server, [0])}`;
+}
+
+test(
+  "restoring tables brings back each row once, also the subscriber's",
+  severalDeploys,
+  async () => {
+    const counted = await stage.counted();
+    const early = invoice("early", "T", 1);
+    const undelivered = invoice("undelivered/請求", "T", 10);
+    const redriven = invoice("redriven", "T", 1_000);
+    const late = invoice("late", "T", 10_000);
+    await stage.deliver([early]);
+    await leaveUndelivered(undelivered);
+    await leaveDeadLetter("redriven", redriven);
+    await stage.leavePending(invoice("pending", "T", 100));
+    const restore = await backUp(["InvoicesInbox", "Billing", "StatisticsInbox"]);
+    await stage.sweep();
+    await sendAgain();
+    await redrive();
+    await stage.drained();
+    await stage.deliver([late]);
+    expect([await stage.balance("T"), await stage.counted()]).toEqual([11_111, counted + 5]);
+
+    // Steps 1 to 3.
+    await stage.api("/consumer/pause", {});
+    await stage.deployed.send(invoice("waiting", "T", 100_000));
+    const definitions = block("operations.md", "STAGE=production");
+    const calls = await run(definitions + step("TIME=") + step("for old in"));
+    const restores = [...calls.matchAll(/--source-table-name (\S+) --target-table-name (\S+)/g)];
+    for (const [, source = "", target = ""] of restores) await restore(source, target);
+    const [INBOX, BILLING, STATISTICS] = restores.map(([, source = ""]) => source);
+    const names = { INBOX, BILLING, STATISTICS };
+    expect(calls).toContain(`update-time-to-live --table-name ${INBOX}-restored`);
+
+    // Step 4. A subscriber that an earlier test has added must stay.
+    const [audit = ""] = /^invoices.subscribe\("Audit".*/m.exec(read("sst.config.ts")) ?? [];
+    writeInto(stage.app, "sst.config.ts", step("// sst.config.ts"));
+    edit("sst.config.ts", /^ {2}\},$/m, `${audit}\n$&`);
+    for (const [name, table] of Object.entries(names))
+      edit("sst.config.ts", `"${name}-`, `"${table}-`);
+    const dropped = removedTables(await stage.deploy());
+    expect(dropped.map(({ retain }) => retain)).toEqual([true, true, true]);
+    expect([await stage.balance("T"), await stage.counted()]).toEqual([111, counted + 1]);
+
+    // Step 5.
+    const list = (command: string) => run(`${command.trim()} 2>&1 || echo "exit $?"`, names);
+    const lostEvents = step('npx todoke recover missing "$INBOX"');
+    expect(await list(lostEvents)).toBe("redriven\nlate\n2 missing\nexit 1\n");
+    await stage.api("/consumer/resume", {});
+    await stage.sweep();
+    await stage.deliver([early, undelivered, redriven, late]);
+    expect(await list(lostEvents)).toBe("0 missing\n");
+    expect([await stage.balance("T"), await stage.counted()]).toEqual([111_111, counted + 5]);
+
+    // Step 6.
+    writeInto(stage.app, "republish.mjs", step("// republish.mjs"));
+    const variables = { ...names, TODOKE_URL: await serveApi(), TODOKE_TOKEN: stage.token };
+    const republish = () => run(step('npx todoke recover missing "$STATISTICS"'), variables);
+    expect(await republish()).toBe("1 missing\n");
+    await stage.drained();
+    expect(await republish()).toBe("0 missing\n");
+
+    expect([await stage.balance("T"), await stage.counted()]).toEqual([111_111, counted + 6]);
+    const ids = ["early", "undelivered/請求", "pending", "redriven", "late", "waiting"];
+    expect(await stage.notifications(...ids)).toEqual([1, 2, 2, 2, 2, 1]);
+    // The API and the sweeper now use the subscriber's new inbox.
+    expect((await stage.api("/events/waiting/deliveries")).items).toContainEqual(
+      expect.objectContaining({ subscriber: "Statistics", state: "handled" }),
+    );
+    expect([...stage.deployed.asked].join()).toMatch(
+      new RegExp(`SweeperHandler: dynamodb:Scan on \\S+/${STATISTICS}-restored`),
+    );
+
+    const missing = "npx todoke recover missing";
+    expect(await list(`${missing} $INBOX-restored $INBOX`)).toMatch(/old table first\nexit 2/);
+    expect(await list(`${missing} $BILLING $BILLING-restored`)).toMatch(/not an inbox.*\nexit 2/);
+    expect(await list(`${missing} $INBOX Typo`)).toMatch(/no table Typo.*\nexit 2/);
+    expect(await list(`${missing} $INBOX`)).toMatch(/takes two tables.*\nexit 2/);
+
+    writeInto(stage.app, "one.jsonl", JSON.stringify(early));
+    const local = "node_modules/.bin/todoke start --once --json --input one.jsonl";
+    expect(await shell(stage.app, local)).toMatch(/"recorded":1,.*"lost":0/);
+  },
+);
+
+test(
+  "switching to FIFO keeps receipts, pending events and dead letters",
+  severalDeploys,
+  async () => {
+    const counted = await stage.counted();
+    const retried = invoice("F-1", "F", 1);
+    await stage.deliver([retried]);
+    await leaveDeadLetter("F-2", invoice("F-2", "F", 10));
+    await stage.leavePending(invoice("F-3", "F", 100));
+
+    edit("sst.config.ts", /protect: [^,]+/, "protect: false");
+    await stage.deploy();
+    await stage.api("/sweeper/pause", {});
+    // It is in a queue that the deploy deletes. The paused sweeper still stores it.
+    await leaveUndelivered(invoice("F-4", "F", 1_000));
+    await stage.sweep();
+    const receiptsKey = () =>
+      find(stage.resources, "lambda/function:Function", "InvoicesConsumerFunction").inputs
+        .environment.variables.TODOKE_COMPONENT;
+    edit("sst.config.ts", 'new Todoke("Invoices", {', "$& fifo: true,");
+    expect(removedTables(await stage.deploy())).toEqual([]);
+    expect(receiptsKey()).toBe("shop/Invoices");
+    // A run before the other app has subscribed again must publish nothing.
+    await stage.sweep();
+    await stage.listen();
+    await stage.api("/sweeper/resume", {});
+
+    await stage.sweep();
+    await redrive();
+    await sendAgain();
+    await stage.api("/events/F-1/republish", { force: true });
+    await stage.deliver([retried, invoice("F-5", "F", 10_000)], "F");
+    expect([await stage.balance("F"), await stage.counted()]).toEqual([11_111, counted + 5]);
+    expect(await stage.notifications("F-1", "F-2", "F-3", "F-4", "F-5")).toEqual([2, 1, 1, 1, 1]);
+    expect(await openReasons()).toEqual([]);
+    expect(find(stage.resources, "sqs/queue:Queue", "StatisticsQueueQueue").id).toMatch(/\.fifo$/);
+  },
+);
