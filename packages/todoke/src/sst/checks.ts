@@ -81,8 +81,9 @@ export function warnOfSharedTopic(name: string, topic: sst.aws.SnsTopic): void {
   topic.arn.apply((arn) => {
     const first = publishers.get(arn);
     if (first === undefined) return void publishers.set(arn, name);
-    process.stdout.write(
-      `${first} and ${name} publish to one topic. If both record an event with the same type and id, subscribers handle only one. Give each component its own types or ids: see "Two components on one topic" in docs/subscribers.md of Todoke.\n`,
+    // SST prints Pulumi's `info`, and hides its `warn`.
+    $util.log.info(
+      `${first} and ${name} publish to one topic. If both record an event with the same type and id, subscribers handle only one. Give each component its own types or ids: see "Two components on one topic" in docs/subscribers.md of Todoke.`,
     );
   });
 }

@@ -1,0 +1,175 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { writeExample, writeInto } from "../../tools/test/manual.ts";
+import { find, ofType } from "./deployed.ts";
+import { installInto } from "./install.ts";
+import { type Account, type Deployment, openAccount, type Resource } from "./sst/deploy.ts";
+
+// The component's arguments and its order of creation, in an app with the packed file.
+
+const app = mkdtempSync(join(tmpdir(), "todoke-component-"));
+let aws: Account;
+beforeAll(async () => {
+  await installInto(app);
+  writeExample(app);
+  writeInto(app, "site/index.html", "<title>Shop</title>");
+  aws = await openAccount(app);
+});
+afterAll(() => {
+  aws.close();
+  rmSync(app, { recursive: true, force: true });
+});
+
+function deploy(stage: string, run: string): Promise<Deployment> {
+  const config = `export default $config({
+    app: () => ({ name: "shop", home: "aws", providers: { aws: { region: "ap-northeast-1" } } }),
+    async run() {
+      const { Todoke } = await import("todoke/sst");
+      const consumer = "src/consumer.handler";
+      const router = new sst.aws.Router("Doors");
+      ${run}
+    },
+  });`;
+  writeInto(app, "sst.config.ts", config);
+  return aws.deploy("--stage", stage);
+}
+
+describe("a component with transforms, on a router that also has a site", () => {
+  let resources: readonly Resource[];
+  beforeAll(async () => {
+    const deployment = await deploy(
+      "valid",
+      `new sst.aws.StaticSite("Site", { path: "site", router: { instance: router } });
+      const tag = (own) => ({ tags: { own } });
+      const invoices = new Todoke("Invoices", {
+        consumer,
+        dashboard: { router: { instance: router, domain: "events.example.com" } },
+        transform: {
+          queue: (args, opts) => {
+            Object.assign(args, tag("queue"), { kmsMasterKeyId: "alias/billing" });
+            opts.protect = true;
+          },
+          deadLetterQueue: tag("deadLetterQueue"),
+          undelivered: tag("undelivered"),
+          topic: tag("topic"),
+          inbox: tag("inbox"),
+          ops: tag("ops"),
+          deadLetters: tag("deadLetters"),
+          consumer: (args) => void Object.assign(args, tag("consumer")),
+          sweeper: {
+            ...tag("sweeper"),
+            environment: { LOG_LEVEL: "WARN" },
+            permissions: [{ actions: ["xray:PutTraceSegments"], resources: ["*"] }],
+            transform: { role: { description: "Sweeps" } },
+          },
+          api: { ...tag("api"), link: [new sst.Secret("Other", "a")] },
+        },
+      });
+      // As in an app that imports each part of its infrastructure.
+      await new Promise((resolve) => setImmediate(resolve));
+      invoices.subscribe("Mail", {
+        handler: consumer,
+        transform: { queue: tag("its queue"), inbox: tag("its inbox"), function: tag("its function") },
+      });`,
+    );
+    expect(deployment.succeeded, deployment.said).toBe(true);
+    resources = deployment.resources;
+  });
+  const queue = (name: string) => find(resources, "sqs/queue:Queue", `${name}Queue`);
+  const lambda = (name: string) => find(resources, "lambda/function:Function", `${name}Function`);
+
+  test("each transform reaches its own resource", () => {
+    const tagged = resources.filter(({ id, inputs }) => id && inputs.tags?.own);
+    expect(Object.fromEntries(tagged.map(({ name, inputs }) => [inputs.tags.own, name]))).toEqual({
+      queue: "InvoicesQueueQueue",
+      deadLetterQueue: "InvoicesDeadLetterQueueQueue",
+      undelivered: "InvoicesUndeliveredQueue",
+      topic: "InvoicesTopicTopic",
+      inbox: "InvoicesInboxTable",
+      ops: "InvoicesOpsTable",
+      deadLetters: "InvoicesDeadLetterRowsTable",
+      consumer: "InvoicesConsumerFunction",
+      sweeper: "InvoicesSweeperHandlerFunction",
+      api: "InvoicesApiFunction",
+      "its queue": "MailQueueQueue",
+      "its inbox": "MailInboxTable",
+      "its function": "MailFunction",
+    });
+    expect(queue("InvoicesQueue").protect).toBe(true);
+  });
+
+  test("a transform keeps the settings that Todoke needs", () => {
+    expect(queue("MailQueue").inputs).toMatchObject({
+      messageRetentionSeconds: 1_209_600,
+      sqsManagedSseEnabled: true,
+      tags: { "todoke:subscriber": "Mail" },
+    });
+    // The provider refuses it together with a key.
+    expect(queue("InvoicesQueue").inputs).not.toHaveProperty("sqsManagedSseEnabled");
+    expect(lambda("InvoicesSweeperHandler").inputs.environment.variables).toMatchObject({
+      LOG_LEVEL: "WARN",
+      SST_RESOURCE_Ops: expect.stringContaining("InvoicesOpsTable"),
+    });
+    const role = find(resources, "iam/role:Role", "InvoicesSweeperHandlerRole").inputs;
+    expect(role.description).toBe("Sweeps");
+    expect(JSON.stringify(role.assumeRolePolicy)).not.toContain("AWS");
+    expect(role.inlinePolicies[0].policy).toMatch(/sns:Publish.*xray:PutTraceSegments/);
+  });
+
+  test("nothing is published before SNS can deliver it to every subscriber", () => {
+    const mapping = ofType(resources, "lambda/eventSourceMapping:EventSourceMapping").find(
+      ({ inputs }) => inputs.eventSourceArn === queue("InvoicesQueue").outputs.arn,
+    );
+    const subscription = find(
+      resources,
+      "sns/topicSubscription:TopicSubscription",
+      "MailSubscription",
+    );
+    expect(subscription.dependsOn.map((urn) => urn.split("::").at(-1))).toEqual(
+      expect.arrayContaining(["MailQueuePolicy", "InvoicesUndeliveredPolicy"]),
+    );
+    expect(mapping?.dependsOn).toContain(subscription.urn);
+    // A restored inbox can hold pending events. The sweeper needs the mapping, so it starts later.
+    const { variables } = lambda("InvoicesSweeperHandler").inputs.environment;
+    expect(variables.SST_RESOURCE_TodokeConsumer).toContain(mapping?.id);
+  });
+
+  test("the dashboard takes only its own domain", () => {
+    const entries = resources.flatMap(({ inputs }) => inputs.entry ?? []);
+    expect(entries.map((entry) => entry.replace(/,\w+/, "")).sort()).toEqual([
+      "site,,",
+      "url,events\\.example\\.com,",
+    ]);
+  });
+});
+
+test("settings that would hide a site or lose messages are refused", async () => {
+  const { succeeded, said } = await deploy(
+    "invalid",
+    `try {
+      new Todoke("Both", { consumer, topic: new sst.aws.SnsTopic("Mine"), transform: { topic: {} } });
+    } catch (error) {
+      $util.log.info(error.message);
+    }
+    new Todoke("Invoices", { consumer, dashboard: { router: { instance: router } } });
+    new sst.aws.StaticSite("Site", { path: "site", router: { instance: router } });`,
+  );
+  expect(succeeded).toBe(false);
+  expect(said).toContain("Both: transform.topic has no effect");
+  expect(said).toContain(
+    "Invoices: the dashboard would have the same address on the router as Site",
+  );
+});
+
+test("a transform cannot make the event queue unsafe", async () => {
+  const { said } = await deploy(
+    "unsafe",
+    `const redrivePolicy = JSON.stringify({ deadLetterTargetArn: "a", maxReceiveCount: 3 });
+    const queue = { visibilityTimeoutSeconds: 60, redrivePolicy };
+    new Todoke("Invoices", { consumer, dashboard: false, transform: { queue } });`,
+  );
+  expect(said).toContain("Invoices: the queue allows only 3 receives");
+  expect(said).toContain("Invoices: the queue delivers a message again after 60 seconds");
+});
