@@ -54,11 +54,13 @@ export interface Deployed {
  *
  * @param app the folder that was deployed
  * @param aheadMilliseconds how far the functions' clocks are ahead of this machine's
+ * @param redeliverySeconds until a failed message is delivered again
  */
 export async function runDeployed(
   deployment: Deployment,
   app: string,
   aheadMilliseconds: () => number = () => 0,
+  redeliverySeconds = 0,
 ): Promise<Deployed> {
   const dynamodb = await startDynamoDb(await resolveDynamoDb());
   const messaging = await startMessaging({ fifo: false, visibilitySeconds: 30, maxReceives: 5 });
@@ -135,7 +137,7 @@ export async function runDeployed(
       queueArn: inputs.eventSourceArn,
       batchSize: inputs.batchSize,
       batchWindowSeconds: inputs.maximumBatchingWindowInSeconds,
-      redeliverySeconds: 0,
+      redeliverySeconds,
       startPaused: !isEnabled(mapping),
       pool: poolOf(callerOf(ofArn(inputs.functionName))),
       onProblem,

@@ -6,13 +6,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { promisify } from "node:util";
-import { UpdateItemCommand } from "@aws-sdk/client-dynamodb";
 import { createToken } from "@todoke/api/http/access";
-import { afterAll, beforeAll, expect, test } from "vitest";
-import { type Deployed, find, runDeployed } from "./deployed.ts";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { type Deployed, ofType, runDeployed } from "./deployed.ts";
 import { installInto } from "./install.ts";
 import { type Deployment, openAccount, repository, sst } from "./sst/deploy.ts";
-import { buildLive } from "./sst/live.ts";
+import { buildLive, stopDev, stubbed } from "./sst/live.ts";
+import { askRealStub, type StubResult } from "./sst/real-stub.ts";
 
 // Every handler of an installed app, built and started as `sst dev` does it, on the local engines.
 
@@ -55,12 +55,14 @@ const sources = (webhook: string) => ({
 const { token, hashed } = createToken({ name: "hanako", role: "operator" });
 const slackPosts: string[] = [];
 const cleanup = new AsyncDisposableStack();
-const aheadMilliseconds = 0;
+let aheadMilliseconds = 0;
 let deployment: Deployment;
 let deployed: Deployed;
+let app = "";
+let stub: StubResult;
 
 beforeAll(async () => {
-  const app = mkdtempSync(join(tmpdir(), "todoke-live-"));
+  app = mkdtempSync(join(tmpdir(), "todoke-live-"));
   cleanup.defer(() => rmSync(app, { recursive: true, force: true }));
   const slack = createServer(async (request, response) => {
     slackPosts.push(await text(request));
@@ -74,10 +76,10 @@ beforeAll(async () => {
   const secret = [sst, "secret", "set", "OpsTokens", JSON.stringify([hashed]), "--stage", "hanako"];
   await promisify(execFile)(process.execPath, secret, { cwd: app, env: aws.environment });
 
-  deployment = await aws.deploy("--stage", "hanako", "--dev");
+  [deployment, stub] = await Promise.all([aws.deploy("--stage", "hanako", "--dev"), askRealStub()]);
   const live = await buildLive(deployment, app);
   expect(live.sort(), deployment.said).toEqual(["InvoicesConsumer", "Points", "Slack"]);
-  deployed = await runDeployed(deployment, app, () => aheadMilliseconds);
+  deployed = await runDeployed(deployment, app, () => aheadMilliseconds, 1);
   cleanup.defer(() => deployed.stop());
 });
 afterAll(() => cleanup.disposeAsync());
@@ -107,11 +109,7 @@ test("the sweeper publishes an event that SNS refused", async () => {
   // The consumer has one process, so it has given up on I-2 when it answers this.
   await deployed.invoke("InvoicesConsumer", { Records: [] });
   recover();
-  // SST's runtime has no movable clock, so make the row due instead.
-  const { name } = find(deployment.resources, "dynamodb/table:Table", "InvoicesInboxTable").inputs;
-  const key = { TableName: name, Key: { event_id: { S: "I-2" } } };
-  const due = { ...key, UpdateExpression: "SET due_at = recorded_at" };
-  await deployed.clients.dynamodb.send(new UpdateItemCommand(due));
+  aheadMilliseconds += 120_000;
   await deployed.invoke("InvoicesSweeperHandler", {});
   expect(await row()).toMatchObject({ sent_by: { S: "sweeper" } });
 });
@@ -122,4 +120,60 @@ test("the API serves the page, and a dead letter with its file and line", async 
   await eventually(() => deployed.request(token, "/api/v1/dead-letters/look", {})).toMatchObject(
     answerWith("negative (at events.ts:9)"),
   );
+});
+
+describe("when `sst dev` has stopped", () => {
+  const causes = async () => {
+    // The API probes a live consumer again after this time.
+    aheadMilliseconds += 31_000;
+    const { body } = await deployed.request(token, "/api/v1/overview");
+    return JSON.parse(body).causes.map(({ code }: { code: string }) => code);
+  };
+
+  test("SST's stub reports a success", () => {
+    expect(stub).toEqual({ kind: "response", body: expect.stringContaining("not running") });
+  });
+
+  test("no event and no notification is lost, and the overview says why they wait", async () => {
+    const inboxRow = (id: string) => deployed.row("InvoicesInbox", "event_id", id);
+    const recover = deployed.breakDown("PublishBatch");
+    await send("I-4", 1);
+    await eventually(() => inboxRow("I-4")).toMatchObject({ status: { S: "pending" } });
+    await deployed.invoke("InvoicesConsumer", { Records: [] });
+    recover();
+
+    const start = stopDev(app, stub.body);
+    await send("I-5", 1);
+    aheadMilliseconds += 120_000;
+    await deployed.invoke("InvoicesSweeperHandler", {});
+    expect(await inboxRow("I-4")).toMatchObject({ sent_by: { S: "sweeper" } });
+    await eventually(() => stubbed(app)).toEqual(["InvoicesConsumer", "Points", "Slack"]);
+    await eventually(causes).toContain("dev_not_running");
+    expect(await inboxRow("I-5")).toBeUndefined();
+
+    start();
+    aheadMilliseconds += 200_000;
+    for (const id of ["I-4", "I-5"]) {
+      await eventually(() => deployed.row("Billing", "pk", `points ${id}`)).toBeDefined();
+      await eventually(() => slackPosts.filter((post) => post.includes(id))).toHaveLength(1);
+    }
+    await eventually(causes).not.toContain("dev_not_running");
+  });
+
+  test("no stub is invoked on a schedule, and those that wait have the least memory", () => {
+    const { resources } = deployment;
+    const functions = ofType(resources, "lambda/function:Function");
+    const stubs = functions.filter(({ inputs }) => inputs.handler === "bootstrap");
+    const mappings = ofType(resources, "lambda/eventSourceMapping:EventSourceMapping");
+    const relays = mappings.map(({ inputs }) =>
+      functions.find(({ outputs }) => outputs.arn === inputs.functionName),
+    );
+    expect([...stubs, ...relays].map((one) => one?.inputs.memorySize)).toEqual(Array(6).fill(128));
+    expect(mappings.map(({ inputs }) => inputs.scalingConfig.maximumConcurrency)).toEqual([
+      2, 2, 2,
+    ]);
+    const [schedule] = ofType(resources, "scheduler/schedule:Schedule");
+    const scheduled = functions.find(({ outputs }) => outputs.arn === schedule?.inputs.target.arn);
+    expect(scheduled?.inputs.handler).toBe("bundle.handler");
+  });
 });

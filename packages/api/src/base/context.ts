@@ -10,6 +10,8 @@ export interface ConsumerFunction {
   readonly name: string;
   /** The UUID of the event source mapping that reads the event queue. */
   readonly mapping: string;
+  /** It runs under `sst dev`, on a developer's machine. */
+  readonly live?: boolean | undefined;
 }
 
 /** The dependencies of manual actions and jobs, in the API and in the sweeper function. */

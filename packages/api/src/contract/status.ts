@@ -73,6 +73,7 @@ export const Cause = z
       "subscriber_behind",
       "load_failing",
       "not_yet",
+      "dev_not_running",
     ]),
     severity: z
       .enum(["critical", "warning", "info"])

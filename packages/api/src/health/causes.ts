@@ -9,6 +9,7 @@ export interface Facts extends Outages, Omit<c.Overview, "causes" | "unanswered"
   /** Epoch milliseconds. */
   readonly now: number;
   readonly recovered: Probed["recovered"];
+  readonly isDevStopped: boolean;
   /** The consumer handed a message back to SQS within the time of one retry. */
   readonly hasRetried: boolean;
   /** Newest first. */
@@ -58,6 +59,7 @@ function recording(facts: Facts): c.Cause[] {
       error: consumer.error,
     });
   }
+  if (facts.isDevStopped) causes.push({ code: "dev_not_running", severity: "warning" });
   if (causes.length > 0 || !queue || queue.waiting + queue.in_flight === 0) return causes;
 
   const recoveries = [...facts.recovered.values()];
@@ -147,6 +149,7 @@ function givenUp(facts: Facts): c.Cause[] {
   if (undelivered) causes.push({ code: "undelivered", severity: "warning" });
   for (const { name: subscriber, state, failing, oldest_at } of subscribers) {
     if (state !== "failing" && state !== "behind") continue;
+    if (state === "behind" && facts.isDevStopped) continue;
     const { since = oldest_at, failed_at, error } = failing ?? {};
     // One failure is normal. It needs an operator if it lasts longer than a retry takes.
     const lasted = secondsSince(since, facts) - secondsSince(failed_at, facts);

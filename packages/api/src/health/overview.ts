@@ -79,6 +79,7 @@ export async function readOverview(
     runs,
     hasRetried: hasMessages && (await required(hasRetried(context))),
     recovered: probed.recovered,
+    isDevStopped: probed.isDevStopped,
     now: context.clock(),
   });
   return {

@@ -1,8 +1,10 @@
+import { setTimeout as wait } from "node:timers/promises";
 import { errorName, errorText } from "@todoke/core/base/errors";
 import { printable } from "@todoke/core/base/text";
 import { isoTime } from "@todoke/core/base/time";
 import { type DatabaseProbe, needsRecord, type ProbeAnswer } from "@todoke/core/telemetry/probe";
 import type { ConsumerFunction, OperationsContext } from "../base/context.ts";
+import { isStubAnswer, STUB_WAIT_SECONDS } from "../base/dev-stub.ts";
 import { sendProbe } from "../base/invoke.ts";
 import type * as c from "../contract.ts";
 
@@ -12,9 +14,18 @@ const FAILING_MILLISECONDS = 3_000;
 /** Longer than the 10 seconds that Lambda allows for a start. */
 const TIMEOUT_MILLISECONDS = 12_000;
 
+/** For a consumer under `sst dev`, which can stop at any time. */
+const LIVE = {
+  idleMilliseconds: 30_000,
+  timeoutMilliseconds: (STUB_WAIT_SECONDS + 6) * 1_000,
+  /** When `sst dev` is known to be stopped, a request does not wait for the stub again. */
+  patienceMilliseconds: 2_000,
+} as const;
+
 const SOURCES = ["lambda", "consumer", "dynamodb", "postgres"] as const;
 type Results = { readonly [Source in (typeof SOURCES)[number]]?: DatabaseProbe | undefined } & {
   readonly isRejected?: boolean;
+  readonly isDevStopped?: boolean;
 };
 
 /** What the probes of this process have found. Times are ISO 8601. */
@@ -24,6 +35,8 @@ export interface Probed {
   readonly recovered: ReadonlyMap<c.Source, string>;
   /** False if the last probe got no answer. */
   readonly isKnown: boolean;
+  /** The consumer is a stub of `sst dev`, and no machine answers. */
+  readonly isDevStopped: boolean;
 }
 
 export type Prober = (now: {
@@ -33,10 +46,15 @@ export type Prober = (now: {
 
 /**
  * Invokes the consumer with a probe: once after each deploy, and regularly while messages wait or
- * the last probe failed. An idle consumer is left alone.
+ * the last probe failed. An idle consumer is left alone, unless it runs under `sst dev`.
  */
 export function createProber({ consumer, clock, dynamodb, tables }: OperationsContext): Prober {
-  let probed: Probed = { failing: new Map(), recovered: new Map(), isKnown: true };
+  let probed: Probed = {
+    failing: new Map(),
+    recovered: new Map(),
+    isKnown: true,
+    isDevStopped: false,
+  };
   let last: { at: number; deployedAt: string | undefined; isRejected: boolean } | undefined;
   let running: Promise<void> | undefined;
 
@@ -53,18 +71,22 @@ export function createProber({ consumer, clock, dynamodb, tables }: OperationsCo
   }
 
   return async ({ hasMessages, deployedAt }) => {
-    const isHealthy = probed.isKnown && probed.failing.size === 0;
+    const isHealthy = probed.isKnown && !probed.isDevStopped && probed.failing.size === 0;
     // A reset of the sandbox moves the clock back.
     const age = Math.abs(clock() - (last?.at ?? 0));
     const isDue = isHealthy
-      ? hasMessages && age > HEALTHY_MILLISECONDS
+      ? (hasMessages && age > HEALTHY_MILLISECONDS) ||
+        (consumer?.live && age > LIVE.idleMilliseconds)
       : age > FAILING_MILLISECONDS;
     // A wrapper that rejects probes does so until the next deploy, and each counts as an error.
-    if (consumer && ((isDue && !last?.isRejected) || deployedAt !== last?.deployedAt)) {
+    const isRejected = last?.isRejected && !consumer?.live;
+    if (consumer && ((isDue && !isRejected) || deployedAt !== last?.deployedAt)) {
+      const patience = running ? 0 : LIVE.patienceMilliseconds;
       running ??= probe(consumer, deployedAt).finally(() => {
         running = undefined;
       });
-      await running;
+      // A later request gets the result.
+      await (probed.isDevStopped ? Promise.race([running, wait(patience)]) : running);
     }
     if (!hasMessages) probed = { ...probed, recovered: new Map() };
     return probed;
@@ -82,16 +104,21 @@ function advance(before: Probed, results: Results | undefined, now: string): Pro
       recovered.delete(source);
     } else if (failing.delete(source) && result) recovered.set(source, now);
   }
-  return { failing, recovered, isKnown: results !== undefined };
+  // Lambda can freeze the API during a probe, which then ends without an answer.
+  const isDevStopped = results ? results.isDevStopped === true : before.isDevStopped;
+  return { failing, recovered, isKnown: results !== undefined || isDevStopped, isDevStopped };
 }
 
 /** @returns undefined if Lambda did not answer */
 async function invoke(target: ConsumerFunction, withRecord: boolean): Promise<Results | undefined> {
   try {
-    const abortSignal = AbortSignal.timeout(TIMEOUT_MILLISECONDS);
+    const abortSignal = AbortSignal.timeout(
+      target.live ? LIVE.timeoutMilliseconds : TIMEOUT_MILLISECONDS,
+    );
     const invoked = await sendProbe(target, { withRecord, abortSignal });
     if (invoked.kind === "failed") return { lambda: {}, consumer: { error: invoked.error } };
     if (invoked.kind === "rejected") return { lambda: {}, consumer: {}, isRejected: true };
+    if (isStubAnswer(invoked.answer)) return { lambda: {}, isDevStopped: true };
     const { dynamodb, postgres }: ProbeAnswer = Object(invoked.answer);
     return { lambda: {}, consumer: {}, dynamodb, postgres };
   } catch (error) {

@@ -11,6 +11,7 @@ import { needsRecord } from "@todoke/core/telemetry/probe";
 import { type Actor, entryOf } from "../activity/activity.ts";
 import { commit } from "../activity/commit.ts";
 import type { OperationsContext } from "../base/context.ts";
+import { isStubAnswer } from "../base/dev-stub.ts";
 import { sendProbe } from "../base/invoke.ts";
 import { newId } from "../base/items.ts";
 import { ApiProblem } from "../base/problem.ts";
@@ -53,7 +54,10 @@ export async function checkBody(
       withRecord: await needsRecord(context.dynamodb, context.tables.Ops),
       abortSignal: abortBefore(timeLeft, 1_000),
     }));
-  const { data } = c.BodyCheck.safeParse(invoked?.kind === "answered" && invoked.answer);
+  const answer = invoked?.kind === "answered" && invoked.answer;
+  if (isStubAnswer(answer))
+    throw new ApiProblem("unavailable", { detail: "sst dev is not running." });
+  const { data } = c.BodyCheck.safeParse(answer);
   if (data === undefined) {
     throw new ApiProblem("unavailable", { detail: "The consumer failed. Its log shows why." });
   }

@@ -47,4 +47,5 @@ export const causePlaces: Readonly<Record<Cause["code"], string>> = {
   subscriber_behind: "/subscribers",
   load_failing: "/events",
   not_yet: "/events",
+  dev_not_running: "/",
 };

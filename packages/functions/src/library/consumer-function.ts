@@ -4,7 +4,7 @@ import { Resource } from "sst";
 
 declare module "sst" {
   export interface Resource {
-    TodokeConsumer: { name: string; mapping: string };
+    TodokeConsumer: { name: string; mapping: string; live?: boolean };
   }
 }
 

@@ -1,7 +1,7 @@
 import { on, once } from "node:events";
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
-import { dirname } from "node:path";
+import { dirname, join } from "node:path";
 import { text } from "node:stream/consumers";
 import { spawnOwn } from "@todoke/local/base/own-process";
 import type { Context } from "aws-lambda";
@@ -34,7 +34,10 @@ export async function startStub(runtime: string, handler: string, answerFile: st
     return { body, response };
   };
   return async (event: unknown, context: Context): Promise<unknown> => {
-    if (existsSync(answerFile)) return JSON.parse(readFileSync(answerFile, "utf8"));
+    if (existsSync(answerFile)) {
+      writeFileSync(join(dirname(answerFile), `${process.env.SST_FUNCTION_ID}.answered`), "");
+      return JSON.parse(readFileSync(answerFile, "utf8"));
+    }
     const { response } = await nextRequest();
     response.writeHead(200, {
       "lambda-runtime-aws-request-id": context.awsRequestId,

@@ -1,5 +1,5 @@
 import { createCipheriv } from "node:crypto";
-import { mkdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { globSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { commonJsBindings } from "@todoke/local/lambda/bundle";
 import { build, stop } from "esbuild";
@@ -60,6 +60,12 @@ export function stopDev(app: string, answer: string): () => void {
   writeFileSync(answerFile(app), answer);
   return () => rmSync(answerFile(app), { force: true });
 }
+
+/** The functions whose stub has given that answer. */
+export const stubbed = (app: string): string[] =>
+  globSync("*.answered", { cwd: dirname(answerFile(app)) })
+    .map((file) => file.replace(".answered", ""))
+    .sort();
 
 /** @returns the handler as SST's runtime takes it: `FOLDER/bundle.EXPORT` */
 async function bundle(live: LiveFunction, app: string, folder: string): Promise<string> {

@@ -71,6 +71,8 @@ function describe(cause: Cause, overview: Overview): Wording | Wording[] {
       };
     case "consumer_paused":
       return describePause(queued, overview);
+    case "dev_not_running":
+      return { title: cards.devStopped, body: queued + cards.devStoppedBody };
     case "awaiting_retry":
       return { title: cards.recovered, body: queued + cards.recoveredBody, button: buttons.events };
     case "catching_up": {

@@ -109,6 +109,9 @@ export const words = {
       sentAfterResume: "They are published when SNS accepts them and the sweeper is resumed.",
       recovered: "Events can be recorded again",
       recoveredBody: "SQS retries the failed ones within 200 seconds.",
+      devStopped: "sst dev is not running",
+      devStoppedBody:
+        "Events and notifications wait in their queues. Start sst dev, or run sst deploy to process them on AWS.",
       loadOf: (type: string) => `load() of ${type}`,
       loadBody:
         "SQS retries these events, and other events continue. Check what load() reads or calls. If the error is a bug, deploy a fix.",

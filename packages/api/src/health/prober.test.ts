@@ -1,0 +1,36 @@
+import { expect, test } from "vitest";
+import { createProber } from "./prober.ts";
+
+const STUB = { statusCode: "500", body: "sst dev is not running (worker: 0)" };
+
+test("finds that `sst dev` has stopped on an idle stage, and waits for the stub only once", async () => {
+  let now = 0;
+  let answer = Promise.resolve<object>({ batchItemFailures: [] });
+  const lambda = {
+    async send() {
+      const text = JSON.stringify(await answer);
+      return { Payload: { transformToString: () => text } };
+    },
+  };
+  const probe = createProber(
+    Object({
+      consumer: { lambda, name: "Consumer", live: true },
+      dynamodb: { send: async () => ({}) },
+      tables: {},
+      clock: () => now,
+    }),
+  );
+  const isStoppedAfter = async (seconds: number) => {
+    now += seconds * 1_000;
+    return (await probe({ hasMessages: false, deployedAt: "once" })).isDevStopped;
+  };
+  expect(await isStoppedAfter(0)).toBe(false);
+  answer = Promise.resolve(STUB);
+  expect(await isStoppedAfter(31)).toBe(true);
+
+  const waiting = Promise.withResolvers<object>();
+  answer = waiting.promise;
+  expect(await isStoppedAfter(5)).toBe(true);
+  waiting.resolve({ batchItemFailures: [] });
+  await expect.poll(() => isStoppedAfter(5)).toBe(false);
+});
