@@ -2,6 +2,7 @@ import { findPackageJSON } from "node:module";
 import { dirname, join } from "node:path";
 import type { DatabaseSync } from "node:sqlite";
 import { pathToFileURL } from "node:url";
+import type { ReceiveMessageRequest, ReceiveMessageResult } from "@aws-sdk/client-sqs";
 import type { BuildAppOptions } from "fauxqs";
 
 // Corrects fauxqs where it differs from SQS and Todoke relies on SQS's behaviour. fauxqs takes its
@@ -14,6 +15,7 @@ type SqsQueue = ReturnType<SqsStore["createQueue"]>;
 type PersistenceManager = NonNullable<SqsStore["persistence"]>;
 /** Without its private members. */
 type Persistence = Pick<PersistenceManager, keyof PersistenceManager>;
+type Md5OfAttributes = (attributes: object) => string;
 
 const home = dirname(findPackageJSON("fauxqs", import.meta.url) ?? "");
 const load = (file: string) => import(pathToFileURL(join(home, "dist", file)).href);
@@ -29,15 +31,19 @@ export async function openStores(
   const { SnsStore }: { SnsStore: new () => Stores["snsStore"] } = await load("sns/snsStore.js");
   const { S3Store }: { S3Store: new () => Stores["s3Store"] } = await load("s3/s3Store.js");
   const types: { INVALID_MESSAGE_BODY_CHAR: RegExp } = await load("sqs/sqsTypes.js");
+  const { md5OfMessageAttributes }: { md5OfMessageAttributes: Md5OfAttributes } =
+    await load("common/md5.js");
   acceptAllOfUnicode(types.INVALID_MESSAGE_BODY_CHAR);
-  class WholeGroupsStore extends sqs.SqsStore {
+  class CorrectedStore extends sqs.SqsStore {
     override createQueue(...definition: Parameters<SqsStore["createQueue"]>): SqsQueue {
       const queue = super.createQueue(...definition);
       if (queue.isFifo()) handOutWholeGroups(queue);
+      correctArrivals(queue, md5OfMessageAttributes);
+      countExpiredAsVisible(queue);
       return queue;
     }
   }
-  const sqsStore = new WholeGroupsStore();
+  const sqsStore = new CorrectedStore();
   const stores = { sqsStore, snsStore: new SnsStore(), s3Store: new S3Store() };
   if (directory === undefined) return { ...stores, close: () => {} };
   const persistence = await openFiles(directory);
@@ -79,9 +85,66 @@ function acceptAllOfUnicode(rule: RegExp): void {
 }
 
 /**
- * Returns several messages of one message group in one receive, as SQS does. fauxqs returns one, so
- * no batch would hold two events whose order matters. It also reverses the order of messages that
- * become visible again.
+ * Two differences in dead-letter queues:
+ *
+ * - fauxqs adds attributes with an error to a message that SNS could not deliver. AWS adds none, as
+ *   the snapshots of `test_redrive_policy_sqs_queue_subscription` in LocalStack show.
+ * - A message that is moved to a FIFO queue goes to the end of its group, and its time is reset.
+ *
+ * @see https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/setting-up-dead-letter-queue-retention.html
+ */
+function correctArrivals(queue: SqsQueue, md5Of: Md5OfAttributes): void {
+  const enqueue = queue.enqueue.bind(queue);
+  queue.enqueue = (message) => {
+    if ("AWS.SNS.TopicARN" in message.messageAttributes) {
+      const published = Object.entries(message.messageAttributes).filter(
+        ([name]) => !/^(RequestID|ErrorCode|ErrorMessage|AWS\.SNS\..*)$/.test(name),
+      );
+      message.messageAttributes = Object.fromEntries(published);
+      message.md5OfMessageAttributes = md5Of(message.messageAttributes);
+    }
+    if (queue.isFifo() && message.deadLetterSourceArn !== undefined) {
+      message.sequenceNumber = queue.nextSequenceNumber();
+      message.sentTimestamp = Date.now();
+    }
+    enqueue(message);
+  };
+}
+
+/** fauxqs ends visibility timeouts only on a receive, so its counts would stay behind. */
+function countExpiredAsVisible(queue: SqsQueue): void {
+  const getAllAttributes = queue.getAllAttributes.bind(queue);
+  queue.getAllAttributes = (names) => {
+    queue.processTimers();
+    return getAllAttributes(names);
+  };
+}
+
+/**
+ * Adds `DeadLetterQueueSourceArn` to the messages of a ReceiveMessage answer. Only it shows that SQS
+ * has moved a message, and from which queue.
+ *
+ * @see https://docs.aws.amazon.com/AWSSimpleQueueService/latest/APIReference/API_ReceiveMessage.html
+ */
+export function addSourceQueues(
+  { sqsStore }: Stores,
+  request: ReceiveMessageRequest,
+  { Messages = [] }: ReceiveMessageResult,
+): void {
+  const { QueueUrl = "", AttributeNames = [], MessageSystemAttributeNames = [] } = request;
+  const names = [...AttributeNames, ...MessageSystemAttributeNames];
+  if (!names.includes("All") && !names.includes("DeadLetterQueueSourceArn")) return;
+  for (const message of Messages) {
+    const held = sqsStore.getQueue(QueueUrl)?.inflightMessages.get(message.ReceiptHandle ?? "");
+    const arn = held?.message.deadLetterSourceArn;
+    if (arn) message.Attributes = { ...message.Attributes, DeadLetterQueueSourceArn: arn };
+  }
+}
+
+/**
+ * Fills a receive from one message group before it takes the next, as SQS does. fauxqs returns one
+ * message per group, so no batch would hold two events whose order matters. It also reverses the
+ * order of messages that become visible again.
  *
  * @see https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/FIFO-queues-understanding-logic.html
  */
@@ -113,7 +176,7 @@ function handOutWholeGroups(queue: SqsQueue): void {
     queue.processTimers = () => {};
     while (taken.length < max) {
       queue.fifoLockedGroups = new Map(before);
-      const more = dequeue(max - taken.length, ...others);
+      const more = dequeue(1, ...others);
       for (const [group, count] of queue.fifoLockedGroups) {
         const added = count - (before.get(group) ?? 0);
         locks.set(group, (locks.get(group) ?? 0) + added);

@@ -9,6 +9,8 @@ import {
   GetQueueAttributesCommand,
   GetQueueUrlCommand,
   QueueDoesNotExist,
+  type ReceiveMessageRequest,
+  type ReceiveMessageResult,
   SetQueueAttributesCommand,
   type SQSClient,
   TagQueueCommand,
@@ -19,7 +21,7 @@ import { daysToSeconds, limits } from "@todoke/core/base/limits";
 import { type DeliveryOptions, deliveryOf } from "@todoke/core/subscriber/delivery";
 import { buildApp } from "fauxqs";
 import { type Clients, createClients, localRegion } from "../base/clients.ts";
-import { openStores } from "./fauxqs.ts";
+import { addSourceQueues, openStores } from "./fauxqs.ts";
 
 export interface MessagingOptions {
   /** FIFO variants of all queues and the topic: a FIFO topic can only feed a FIFO queue. */
@@ -64,6 +66,12 @@ export async function startMessaging(options: MessagingOptions) {
   const app = buildApp({ logger: false, defaultRegion: localRegion, stores });
   app.addHook("onRequest", async ({ headers }, reply) => {
     if (isCrossSite(headers)) await reply.code(403).send();
+  });
+  app.addHook("preSerialization", async ({ headers, body }, _, answer: ReceiveMessageResult) => {
+    // The header says which request the body is.
+    const isReceive = headers["x-amz-target"] === "AmazonSQS.ReceiveMessage";
+    if (isReceive) addSourceQueues(stores, body as ReceiveMessageRequest, answer);
+    return answer;
   });
   app.addHook("onClose", async () => stores.close());
   const address = await app.listen({ port: 0, host: "127.0.0.1" });

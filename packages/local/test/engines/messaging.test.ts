@@ -88,7 +88,9 @@ test("messages and their receive counts survive a restart", async () => {
     again.find(({ Body }) => Body === "read"),
   );
   expect(await receive(messaging.events)).toEqual([]);
-  expect(await receive(messaging.deadLetters)).toMatchObject([{ MessageId: read?.MessageId }]);
+  expect(await receive(messaging.deadLetters)).toMatchObject([
+    { MessageId: read?.MessageId, Attributes: { DeadLetterQueueSourceArn: messaging.events.arn } },
+  ]);
 });
 
 test("a FIFO queue returns several messages of a group in order, also on redelivery", async () => {
