@@ -162,7 +162,7 @@ test("a sweeper that is killed while it imports messages leaves one row for each
     await send(context.queues.deadLetters, name);
     await sweep();
     await sweep();
-    expect(depthOf("deadLetters")).toBe(0);
+    expect(depthOf("deadLetters")).toBe(2);
     expect(await rowsOf(name)).toEqual([
       ["invalid", "open", "failed"],
       ["valid", "open", "failed"],
@@ -196,4 +196,19 @@ test("a sweeper that is killed during a discard discards each dead letter once",
     expect(await timesApplied(name)).toBe(0);
   });
   expect(kills).toBeGreaterThanOrEqual(5);
+});
+
+test("the sweeper asks the consumer's process about moved messages that the app has redriven", async () => {
+  await context.sqs.send(new PurgeQueueCommand({ QueueUrl: context.queues.deadLetters }));
+  await send(context.queues.deadLetters, "by-sqs");
+  await sweep();
+  await context.sqs.send(new PurgeQueueCommand({ QueueUrl: context.queues.deadLetters }));
+  await send(context.queues.events, "by-sqs");
+  await untilProcessed();
+  await sweep();
+  expect(await rowsOf("by-sqs")).toEqual([
+    ["invalid", "open", "failed"],
+    ["invalid", "open", "failed"],
+    ["valid", "resolved", "failed,already_recorded"],
+  ]);
 });

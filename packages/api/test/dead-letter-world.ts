@@ -1,8 +1,16 @@
-import { PurgeQueueCommand, SendMessageCommand } from "@aws-sdk/client-sqs";
+import { type InvokeCommand, LambdaClient } from "@aws-sdk/client-lambda";
+import {
+  DeleteMessageCommand,
+  type Message,
+  PurgeQueueCommand,
+  ReceiveMessageCommand,
+  SendMessageCommand,
+} from "@aws-sdk/client-sqs";
 import type { OperationsContext } from "@todoke/api/base/context";
 import type { DeadLetter } from "@todoke/api/contract";
 import { importQueues } from "@todoke/api/scheduled/import";
 import { runJobs } from "@todoke/api/scheduled/jobs";
+import { dryRun } from "@todoke/core/consumer/dry-run";
 import { ownTables } from "@todoke/core/dynamodb/tables";
 import { deleteExpired } from "@todoke/local/engines/tables";
 import { order } from "../../core/test/domain.ts";
@@ -17,6 +25,24 @@ export async function startDeadLetterWorld({ fifo = false } = {}) {
     (await world.get(`/dead-letters/list?${query}`)).items;
   const runImport = (changes: Partial<OperationsContext> = {}) =>
     importQueues({ ...context, ...changes }, () => 50_000);
+
+  /** Receives up to ten messages, as an app does. */
+  async function receive(QueueUrl: string, VisibilityTimeout = 0): Promise<Message[]> {
+    const command = new ReceiveMessageCommand({
+      ...{ QueueUrl, VisibilityTimeout, MaxNumberOfMessages: 10 },
+      ...{ MessageAttributeNames: ["All"], MessageSystemAttributeNames: ["All"] },
+    });
+    return (await sqs.send(command)).Messages ?? [];
+  }
+
+  /** Receives and deletes all messages, in their order. */
+  async function take(QueueUrl: string): Promise<Message[]> {
+    const messages = await receive(QueueUrl, 30);
+    for (const { ReceiptHandle } of messages) {
+      await sqs.send(new DeleteMessageCommand({ QueueUrl, ReceiptHandle }));
+    }
+    return messages.length === 0 ? [] : [...messages, ...(await take(QueueUrl))];
+  }
 
   function put(QueueUrl: string, MessageBody: string, attributes: Record<string, string> = {}) {
     const MessageAttributes = Object.fromEntries(
@@ -39,9 +65,33 @@ export async function startDeadLetterWorld({ fifo = false } = {}) {
     return answer.body;
   }
 
+  /** Answers an invocation as the consumer's handler answers a dry run. */
+  const lambda = Object.assign(new LambdaClient(), {
+    async send({ input }: InvokeCommand) {
+      const answer = await dryRun(JSON.parse(String(input.Payload)), () => 30_000, world.processor);
+      return { Payload: { transformToString: () => JSON.stringify(answer) } };
+    },
+  });
+
   return {
     ...world,
-    ...{ list, post, put, runImport },
+    consumerFunction: { lambda, name: "consumer", mapping: "" },
+    ...{ list, post, put, receive, runImport, take },
+    /** The visible messages of the dead-letter queue. */
+    copies: () => messaging.inspect(messaging.deadLetters).ready,
+    /** Redrives as an app does with SQS. `edit` changes the body. */
+    async redriveWithSqs(edit = (body: string) => body) {
+      for (const { Body = "", MessageAttributes } of await take(messaging.deadLetters.url)) {
+        const QueueUrl = messaging.events.url;
+        await sqs.send(
+          new SendMessageCommand({ QueueUrl, MessageBody: edit(Body), MessageAttributes }),
+        );
+      }
+    },
+    /** Receives the event queue until SQS has moved its messages to the dead-letter queue. */
+    async useUpReceives() {
+      while ((await receive(messaging.events.url)).length > 0);
+    },
     eventIds: async (query = "") => (await list(query)).map(({ event_id }) => event_id),
     job: (action: string, letters: object) =>
       post("/jobs", { action, letters, rate_per_second: 200 }),

@@ -27,7 +27,9 @@ test("the SQS message is kept if its row cannot be stored", async () => {
   expect(await world.process("not JSON")).toMatchObject([
     { outcome: { why: "not_dead_lettered" } },
   ]);
-  expect(world.messaging.inspect(world.messaging.events).inflight).toBe(1);
+  expect([world.messaging.inspect(world.messaging.events).inflight, world.copies()]).toEqual([
+    1, 0,
+  ]);
 });
 
 test("concurrent deliveries, conflicts and a delivery after a discard leave exactly one row each", async () => {

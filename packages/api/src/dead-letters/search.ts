@@ -1,6 +1,7 @@
 import { QueryCommand } from "@aws-sdk/client-dynamodb";
 import { inBatches } from "@todoke/core/base/batches";
 import { parseJson } from "@todoke/core/base/json";
+import { findDeadLetters } from "@todoke/core/dead-letters/copy-ids";
 import { timeShard } from "@todoke/core/dead-letters/items";
 import { type DeadLetterRow, deadLetterKinds } from "@todoke/core/dead-letters/row";
 import { readDeadLetters, readMessages } from "@todoke/core/dead-letters/table";
@@ -64,7 +65,7 @@ async function startOf(cursor: string | undefined, context: OperationsContext): 
 
 /**
  * One step of a search through the open dead letters and undelivered notifications. A row matches
- * if its event id or a value of its body contains a term, or if its message id is one. Viewers
+ * if its event id or a value of its body contains a term, or if a term is its id or that of a copy. Viewers
  * search only ids.
  *
  * DynamoDB compares the values that the time index holds. A body is read only if it has more.
@@ -78,10 +79,11 @@ export async function searchDeadLetters(
   const folded = terms.map(foldText);
   const ids = cursor === undefined ? terms.filter((term) => /^[\w.-]{1,200}$/.test(term)) : [];
   const [named, steps] = await Promise.all([
-    readDeadLetters(ids, context),
+    findDeadLetters(ids, context),
     Promise.all(partitions.map((partition) => searchPartition(partition, folded, caller, context))),
   ]);
-  const found = steps.flatMap(({ rows }) => rows).filter((row) => !named.has(row.message_id));
+  const namedIds = new Set(named.values().map(({ message_id }) => message_id));
+  const found = steps.flatMap(({ rows }) => rows).filter((row) => !namedIds.has(row.message_id));
   const rows = [...named.values(), ...found.toSorted(byPosition).reverse()];
   const rest = steps.flatMap(({ next }) => (next ? [next] : []));
   const progress: Progress = {

@@ -1,8 +1,9 @@
 import { inBatches } from "@todoke/core/base/batches";
 import { limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
+import { findDeadLetters } from "@todoke/core/dead-letters/copy-ids";
 import { bodyTtl, currentBody, type DeadLetterRow } from "@todoke/core/dead-letters/row";
-import { readDeadLetters, readMessages } from "@todoke/core/dead-letters/table";
+import { readMessages } from "@todoke/core/dead-letters/table";
 import { getReceipts } from "@todoke/core/inbox/receipt";
 import { deployBefore, listDeploys } from "../activity/deploys.ts";
 import { answerBytes } from "../base/answer-size.ts";
@@ -86,12 +87,15 @@ export async function listDeadLetters(
   return { items: await toDeadLetters(rows, caller, context), total, next_cursor };
 }
 
-/** @throws ApiProblem `not_found` */
+/**
+ * @param id its own, or that of a copy
+ * @throws ApiProblem `not_found`
+ */
 export async function getDeadLetter(
   id: string,
   context: OperationsContext,
 ): Promise<DeadLetterRow> {
-  const row = (await readDeadLetters([id], context)).get(id);
+  const row = (await findDeadLetters([id], context)).get(id);
   if (row === undefined) throw new ApiProblem("not_found");
   return row;
 }
@@ -110,7 +114,7 @@ export async function viewDeadLetter(
     row.kind === "dead_letter" ? listDeploys(context) : [],
   ]);
   if (summary === undefined) throw new ApiProblem("not_found");
-  const message = messages.get(id);
+  const message = messages.get(row.message_id);
   const attributes = Object.entries(message?.messageAttributes ?? {}).map(
     ([name, { stringValue, binaryValue }]) => [name, stringValue ?? binaryValue],
   );
@@ -129,7 +133,7 @@ export async function viewDeadLetter(
 /** A request of its own: two bodies of 1 MiB, escaped twice, can exceed Lambda's 6 MB. */
 export async function viewOriginal(id: string, context: OperationsContext) {
   const row = await getDeadLetter(id, context);
-  const message = (await readMessages([row], context, ({ original }) => original)).get(id);
+  const [message] = (await readMessages([row], context, ({ original }) => original)).values();
   if (message === undefined) throw new ApiProblem("not_found");
   return { body: message.body };
 }
@@ -182,8 +186,9 @@ export async function peek(
   context: OperationsContext,
 ): Promise<c.Letters> {
   const open = { kind: "dead_letter", status: "open" } as const;
+  const named = await findDeadLetters(message_ids ?? [], context);
   async function find(limit: number) {
-    if (message_ids) return [...(await readDeadLetters(message_ids, context)).values()];
+    if (message_ids) return [...named.values()];
     if (search) return queryByEvent(search, limit, context);
     return (await queryRows(open, { limit }, context)).rows;
   }
@@ -191,7 +196,12 @@ export async function peek(
     .filter(({ kind, status }) => kind === open.kind && status === open.status)
     .toSorted(byPosition)
     .reverse();
-  const all = await withBodies(rows, ANSWER_BYTES / 2, caller, context);
+  // Each is returned under the id by which it was asked for.
+  const askedAs = new Map(Array.from(named, ([id, row]) => [row.message_id, id]));
+  const all = (await withBodies(rows, ANSWER_BYTES / 2, caller, context)).map((one) => ({
+    ...one,
+    message_id: askedAs.get(one.message_id) ?? one.message_id,
+  }));
   const [letters = []] = inBatches(all, {
     maxEntries: ANSWER_ROWS,
     maxBytes: ANSWER_BYTES,

@@ -22,7 +22,7 @@ import { newJobWrites, runJob } from "./jobs.ts";
 /** Reads an open dead letter, and builds its message with another body. */
 async function withBody(id: string, body: string, context: OperationsContext) {
   const row = await getDeadLetter(id, context);
-  const current = (await readMessages([row], context)).get(id);
+  const current = (await readMessages([row], context)).get(row.message_id);
   // An undelivered notification cannot be corrected: all notifications of an event are identical.
   if (row.kind !== "dead_letter" || row.status !== "open" || current === undefined) {
     throw new ApiProblem("conflict", { detail: "Only an open dead letter can be corrected." });
@@ -103,7 +103,7 @@ export async function correct(
   };
   const redrive: c.JobBody = {
     action: "dead_letters.redrive",
-    letters: { message_ids: [id] },
+    letters: { message_ids: [row.message_id] },
     reason: by.reason,
     rate_per_second: 1,
   };

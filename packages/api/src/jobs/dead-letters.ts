@@ -1,28 +1,33 @@
 import { inBatches } from "@todoke/core/base/batches";
 import { limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
+import { findDeadLetters } from "@todoke/core/dead-letters/copy-ids";
 import { searchColumns } from "@todoke/core/dead-letters/items";
+import { sendLabelled } from "@todoke/core/dead-letters/labelled";
+import { applyWaitingResults } from "@todoke/core/dead-letters/resolve";
 import {
   closed,
-  currentBody,
   type DeadLetterRow,
+  deadLetterKinds,
   type HistoryEntry,
   type JobResult,
   withHistory,
 } from "@todoke/core/dead-letters/row";
-import { readDeadLetters, readMessages, updateDeadLetters } from "@todoke/core/dead-letters/table";
-import { fitWithLabel, type QueueMessage } from "@todoke/core/messages/attributes";
+import { readMessages, updateDeadLetters } from "@todoke/core/dead-letters/table";
+import type { QueueMessage } from "@todoke/core/messages/attributes";
 import { sha256Hex } from "@todoke/core/messages/fingerprint";
-import { sendToQueue } from "@todoke/core/messages/queue";
+import { type SendOutcome, sendToQueue } from "@todoke/core/messages/queue";
 import { listSubscriptions } from "../base/subscriptions.ts";
 import type * as c from "../contract.ts";
 import { byPosition, type Filter, queryRows } from "../dead-letters/query.ts";
+import { removeCopies } from "./remove-copies.ts";
 import { hasQueued, readOutcomes } from "./rows.ts";
 import { STEP_MILLISECONDS, type Worker } from "./worker.ts";
 
 type DeadLetterRequest = Exclude<c.JobBody, { action: "event.republish" }>;
 type Action = DeadLetterRequest["action"];
-type Rows = readonly DeadLetterRow[];
+/** `copy_id` is set if the request named the dead letter by the id of a copy. */
+type Rows = readonly (DeadLetterRow & Pick<JobResult, "copy_id">)[];
 
 /** The kind and the status that each action applies to. */
 const SCOPES: Record<Action, Pick<Filter, "status"> & Partial<Pick<Filter, "kind">>> = {
@@ -58,16 +63,25 @@ export async function workOnDeadLetters(
       await worker.save({ cursor, progress_at: isoTime(context.clock()), error: "" });
     }
   }
+  if (request.action === "dead_letters.restore") return "done";
+  if (worker.timeLeft() < 2 * STEP_MILLISECONDS) return "running";
+  await removeCopies(kindsOf(request), worker);
   if (request.action !== "dead_letters.redrive") return "done";
   await worker.save({ state: "watching" });
   return waitForResults(worker);
+}
+
+function kindsOf({ action, letters }: DeadLetterRequest) {
+  if (!("message_ids" in letters)) return [filterOf(action, letters).kind];
+  return deadLetterKinds.filter((kind) => kind === (SCOPES[action].kind ?? kind));
 }
 
 async function* selectedRows({ action, letters }: DeadLetterRequest, { job, context }: Worker) {
   let { cursor } = job;
   if ("message_ids" in letters) {
     const { status, kind } = SCOPES[action];
-    yield [...(await readDeadLetters(letters.message_ids, context)).values()]
+    yield [...(await findDeadLetters(letters.message_ids, context))]
+      .map(([id, row]) => ({ ...row, copy_id: id === row.message_id ? undefined : id }))
       .filter((row) => row.status === status && row.kind === (kind ?? row.kind))
       .filter(({ position }) => position > (cursor ?? ""))
       .toSorted(byPosition);
@@ -108,14 +122,15 @@ type Change = (
 async function changeRows(rows: Rows, { job, context, timeLeft }: Worker, change: Change) {
   const { id, action, actor, reason } = job;
   const at = isoTime(context.clock());
-  const statuses = new Map(rows.map(({ message_id, status }) => [message_id, status]));
+  const selected = new Map(rows.map((row) => [row.message_id, row]));
   const decide = (row: DeadLetterRow | undefined) => {
-    if (row === undefined || row.status !== statuses.get(row.message_id)) return undefined;
+    const { status, copy_id } = selected.get(row?.message_id ?? "") ?? {};
+    if (row === undefined || row.status !== status) return undefined;
     if (row.job?.id === id || row.history.some(({ job_id }) => job_id === id)) return undefined;
     const [outcome, changed, detail] = change(row, { at, actor, reason, job_id: id });
-    return { after: { ...changed, job: { id, action, actor, at, outcome, detail } } };
+    return { after: { ...changed, job: { id, action, actor, at, outcome, detail, copy_id } } };
   };
-  return [...(await updateDeadLetters([...statuses.keys()], decide, timeLeft, context)).values()];
+  return [...(await updateDeadLetters([...selected.keys()], decide, timeLeft, context)).values()];
 }
 
 /**
@@ -130,9 +145,12 @@ async function redrive(rows: Rows, worker: Worker): Promise<void> {
     withHistory(row, { ...entry, action: "redriven" }),
   ]);
   const waiting = marked.filter(({ job }) => job?.id === job_id && job.outcome === "moved");
-  await send(waiting, worker.context.queues.events, worker, (message, row) => {
-    const { source_message_id, message_id } = row;
-    return fitWithLabel(message, currentBody(row).hash, { source_message_id, message_id, job_id });
+  const { sqs, queues } = worker.context;
+  await send(waiting, queues.events, worker, (batch) => {
+    const labelled = batch.map(({ row: { source_message_id, message_id }, ...outgoing }) => {
+      return { ...outgoing, label: { source_message_id, message_id, job_id } };
+    });
+    return sendLabelled(sqs, queues.events, labelled, worker.timeLeft);
   });
 }
 
@@ -166,13 +184,19 @@ async function resend(
 ): Promise<void> {
   for (const [queueUrl, some] of Map.groupBy(rows, (row) => queues.get(row.subscriber ?? ""))) {
     const refusal = queueUrl
-      ? await send(some, queueUrl, worker, (message) => message).then(() => undefined, refusalOf)
+      ? await sendUnchanged(some, queueUrl, worker).then(() => undefined, refusalOf)
       : "no_queue";
     await changeRows(some, worker, (row, entry) =>
       refusal ? ["not_sent", row, refusal] : ["sent", closed(row, { ...entry, action: "sent" })],
     );
   }
 }
+
+const sendUnchanged = (rows: Rows, queueUrl: string, worker: Worker): Promise<void> =>
+  send(rows, queueUrl, worker, (batch) => {
+    const messages = batch.map(({ row: _, message, ...ids }) => ({ ...message, ...ids }));
+    return sendToQueue(worker.context.sqs, queueUrl, messages, worker.timeLeft);
+  });
 
 /** @throws a transient error again, so that the next worker retries */
 function refusalOf(error: unknown): "no_queue" | "access_denied" {
@@ -181,24 +205,31 @@ function refusalOf(error: unknown): "no_queue" | "access_denied" {
   throw error;
 }
 
+interface Outgoing {
+  readonly row: DeadLetterRow;
+  readonly message: QueueMessage;
+  readonly groupId: string | undefined;
+  readonly deduplicationId: string;
+}
+
 /** @throws unless SQS has accepted every message */
 async function send(
   rows: Rows,
   queueUrl: string,
-  { job, context, timeLeft }: Worker,
-  build: (stored: QueueMessage, row: DeadLetterRow) => QueueMessage,
+  { job, context }: Worker,
+  sendBatch: (batch: readonly Outgoing[]) => Promise<readonly SendOutcome[]>,
 ): Promise<void> {
   const stored = await readMessages(rows, context);
   const messages = rows.map((row) => {
     const message = stored.get(row.message_id);
     if (message === undefined) throw new Error(`The body of ${row.message_id} was not found`);
     const deduplicationId = sha256Hex(`${job.id} ${row.message_id}`);
-    return { ...build(message, row), groupId: row.message_group_id, deduplicationId };
+    return { row, message, groupId: row.message_group_id, deduplicationId };
   });
   // SQS can refuse one entry of a batch and accept the next, which would reorder a FIFO group.
   const maxEntries = queueUrl.endsWith(".fifo") ? 1 : limits.queueBatchEntries;
   for (const batch of inBatches(messages, { maxEntries })) {
-    for (const outcome of await sendToQueue(context.sqs, queueUrl, batch, timeLeft)) {
+    for (const outcome of await sendBatch(batch)) {
       if (outcome.kind === "unsent") throw new Error(outcome.error);
     }
   }
@@ -213,6 +244,7 @@ async function waitForResults({ job, context, timeLeft }: Worker): Promise<"watc
   while (context.clock() < end && hasQueued(await readOutcomes(job, context))) {
     if (timeLeft() < STEP_MILLISECONDS + POLL_MILLISECONDS) return "watching";
     await context.sleep(POLL_MILLISECONDS);
+    await applyWaitingResults(timeLeft, context);
   }
   return "done";
 }

@@ -2,6 +2,7 @@ import type { TransactWriteItem } from "@aws-sdk/client-dynamodb";
 import { errorText } from "@todoke/core/base/errors";
 import { printable } from "@todoke/core/base/text";
 import { isoTime, type TimeLeft } from "@todoke/core/base/time";
+import { readCopyIds } from "@todoke/core/dead-letters/copy-ids";
 import { toItem, toPlain } from "@todoke/core/dynamodb/attribute-value";
 import { type Actor, type Entry, entryOf } from "../activity/activity.ts";
 import { commit } from "../activity/commit.ts";
@@ -78,7 +79,11 @@ async function totalOf(
     const { count, capped } = await countEvents(request.events, context.clock(), context);
     return capped ? undefined : count;
   }
-  if ("message_ids" in request.letters) return new Set(request.letters.message_ids).size;
+  if ("message_ids" in request.letters) {
+    // A dead letter that is named by its own id and by a copy's counts once.
+    const rowIds = await readCopyIds(request.letters.message_ids, context);
+    return new Set(request.letters.message_ids.map((id) => rowIds.get(id) ?? id)).size;
+  }
   return countMatches(filterOf(request.action, request.letters), context);
 }
 

@@ -1,178 +1,148 @@
 import { PutItemCommand } from "@aws-sdk/client-dynamodb";
-import {
-  ChangeMessageVisibilityBatchCommand,
-  DeleteMessageBatchCommand,
-  GetQueueAttributesCommand,
-  type Message,
-  ReceiveMessageCommand,
-} from "@aws-sdk/client-sqs";
-import { inBatches } from "@todoke/core/base/batches";
 import { errorText } from "@todoke/core/base/errors";
-import { limits } from "@todoke/core/base/limits";
-import { abortBefore, type TimeLeft } from "@todoke/core/base/time";
+import { isoTime, type TimeLeft } from "@todoke/core/base/time";
+import { applyWaitingResults } from "@todoke/core/dead-letters/resolve";
 import type { DeadLetterKind } from "@todoke/core/dead-letters/row";
-import { storeFailures } from "@todoke/core/dead-letters/store";
-import { readDeadLetters } from "@todoke/core/dead-letters/table";
-import { toItem } from "@todoke/core/dynamodb/attribute-value";
-import pMap from "p-map";
+import { toItem, toPlain } from "@todoke/core/dynamodb/attribute-value";
+import * as z from "zod";
 import type { OperationsContext } from "../base/context.ts";
 import { readItems } from "../base/items.ts";
 import { countMessages } from "../base/queues.ts";
-import { listSubscriptions, type Subscription } from "../base/subscriptions.ts";
 import { readCounters, sumOf } from "../dead-letters/query.ts";
-import { type OwnMessage, readDeadLetterMessages, readUndeliveredMessages } from "./received.ts";
+import { lastReadKey, mayReceive, queueUrlOf, readQueue } from "../dead-letters/queue.ts";
+import { resolveTaken } from "./taken-copies.ts";
 
-/** A message stays in its queue this long, so that the app's alarms and subscribers notice it. */
-const KEEP_MILLISECONDS = 15 * 60_000;
+const MINUTE = 60_000;
 
-/** Receiving hides messages and raises their receive count. An unchanged queue is read this rarely. */
-const REREAD_MILLISECONDS = 5 * 60_000;
+/** A dead letter counts as new for this long, so that one burst is one alarm. */
+const NEW_MILLISECONDS = 15 * MINUTE;
 
-/** Longer than the sweeper runs. If it is killed, the messages reappear after this time. */
-const HIDDEN_SECONDS = 60;
+/** Counts miss a message that arrives while another one leaves. Such a message waits this long. */
+const REREAD_MILLISECONDS = 15 * MINUTE;
 
-/** The end of the sweeper's time is kept for making messages visible again. */
-const RESERVE_MILLISECONDS = 20_000;
+/** The same for a queue with a long FIFO group, whose copies each reading replaces. */
+const REREAD_LONG_GROUP_MILLISECONDS = 24 * 60 * MINUTE;
 
-interface Source {
-  readonly kind: DeadLetterKind;
-  readonly url: string;
-  /** The app has supplied the queue, and may share it or read it. */
-  readonly supplied: boolean;
-  read(messages: readonly Message[]): Promise<readonly OwnMessage[]>;
+/** After copies were taken, their events may still wait in the event queue. This spans one reread. */
+const TAKEN_MILLISECONDS = REREAD_MILLISECONDS + 5 * MINUTE;
+
+/** The end of the sweeper's time is not used for reading. */
+const RESERVE_MILLISECONDS = 5_000;
+
+/** The queue as the sweeper has last left it. */
+const LastRead = z.object({
+  /** Its messages. */
+  left: z.number().default(0),
+  /** Its messages less the open rows. A new dead letter with its copy does not change this. */
+  surplus: z.number().optional(),
+  /** The messages that other readers had hidden. */
+  in_flight: z.number().optional(),
+  /** Epoch milliseconds, as the next. */
+  next_at: z.number().default(0),
+  /** When another program has last taken messages out. */
+  taken_at: z.number().default(0),
+});
+
+export interface QueueReport {
+  /** Undefined if the rows could not be counted. */
+  readonly open: number | undefined;
+  /** An open one is from the last 15 minutes, or the queue has messages that could not be read. */
+  readonly hasNew: boolean | undefined;
 }
 
 /**
- * Creates rows for the messages in the dead-letter queue and the undelivered queue that have none,
- * and deletes messages that are no longer needed. Two calls at once are harmless.
+ * Keeps the dead-letter queue and the undelivered queue in step with their rows. A queue is read
+ * only if its counts show a change that a row does not explain, and otherwise rarely. Two calls at
+ * once are harmless.
  *
- * @returns the numbers of open rows, for the alarms, and the first error. It never throws.
+ * @returns the figures for the alarms, and the first error. It never throws.
  */
 export async function importQueues(context: OperationsContext, timeLeft: TimeLeft) {
-  const { deadLetters, undelivered, deadLettersSupplied = false } = context.queues;
   let error: string | undefined;
   const noteError = (caught: unknown): undefined => {
     error ??= errorText(caught);
   };
-  const run = async (source: Source) => {
-    await importQueue(source, timeLeft, context).catch(noteError);
-    return readCounters(source.kind, context).then(sumOf, noteError);
+  const shorter = () => timeLeft() - RESERVE_MILLISECONDS;
+
+  async function run(kind: DeadLetterKind): Promise<QueueReport | undefined> {
+    const url = queueUrlOf(kind, context);
+    if (url === undefined) return undefined;
+    const count = () => readCounters(kind, context).catch(noteError);
+    const [counts, before] = await Promise.all([
+      countMessages(url, context).catch(noteError),
+      count(),
+    ]);
+    const depth = counts ? counts.waiting + counts.in_flight : 0;
+    const queue = counts && before && { kind, url, depth, ...counts, open: sumOf(before) };
+    if (queue?.depth === 0 && queue.open === 0) return { open: 0, hasNew: false };
+    const isRead = queue && (await importQueue(queue, shorter, context).catch(noteError));
+    if (kind === "dead_letter") await applyWaitingResults(shorter, context).catch(noteError);
+
+    const counters = await count();
+    const open = counters && sumOf(counters);
+    const hasUnread = !isRead && depth > (open ?? 0);
+    const since = isoTime(context.clock() - NEW_MILLISECONDS);
+    return { open, hasNew: hasUnread || counters?.some(({ latest }) => latest.at > since) };
+  }
+
+  const [deadLetters, undelivered] = await Promise.all([run("dead_letter"), run("undelivered")]);
+  return {
+    open: deadLetters?.open,
+    undelivered: undelivered?.open,
+    hasNew: { deadLetters: deadLetters?.hasNew, undelivered: undelivered?.hasNew },
+    error,
   };
-  let subscriptions: Promise<Subscription[]> | undefined;
-  const counts = await Promise.all([
-    run({
-      ...{ kind: "dead_letter", url: deadLetters, supplied: deadLettersSupplied },
-      read: (messages) => readDeadLetterMessages(messages, context),
-    }),
-    undelivered === undefined
-      ? undefined
-      : run({
-          ...{ kind: "undelivered", url: undelivered, supplied: false },
-          async read(messages) {
-            subscriptions ??= listSubscriptions(context);
-            return readUndeliveredMessages(messages, await subscriptions, context);
-          },
-        }),
-  ]);
-  return { open: counts[0], undelivered: counts[1], error };
 }
 
-async function importQueue(source: Source, timeLeft: TimeLeft, context: OperationsContext) {
-  const { dynamodb, tables, clock } = context;
-  const { waiting, in_flight } = await countMessages(source.url, context);
-  const depth = waiting + in_flight;
-  if (depth === 0) return;
-  const key = { kind: "flag", id: `import ${source.kind}` };
-  const [last] = await readItems(context, tables.Ops, [toItem(key, "Ops")]);
-  if (Number(last?.left?.N) === depth && clock() < Number(last?.next_at?.N)) return;
-  if (source.supplied && (await limitsReceives(source.url, context))) return;
+interface CountedQueue {
+  readonly kind: DeadLetterKind;
+  readonly url: string;
+  readonly depth: number;
+  readonly in_flight: number;
+  readonly open: number;
+}
 
-  /** Stores the rows. @returns the messages that may be deleted */
-  async function store(messages: readonly Message[]): Promise<Message[]> {
-    const own = await source.read(messages);
-    await storeFailures(
-      own.flatMap(({ failure }) => failure ?? []),
+/** @returns false if the queue must not be read */
+async function importQueue(
+  queue: CountedQueue,
+  timeLeft: TimeLeft,
+  context: OperationsContext,
+): Promise<boolean> {
+  const { kind, depth, in_flight, open } = queue;
+  const { dynamodb, tables, clock } = context;
+  const [item = {}] = await readItems(context, tables.Ops, [lastReadKey(kind)]);
+  const last = LastRead.parse(toPlain(item));
+  const save = (change: Partial<typeof last>) => {
+    const Item = { ...toItem({ ...last, ...change }, "Ops"), ...lastReadKey(kind) };
+    return dynamodb.send(new PutItemCommand({ TableName: tables.Ops, Item }));
+  };
+  const isUnchanged = last.surplus === depth - open && last.in_flight === in_flight;
+  if (isUnchanged && clock() < last.next_at) {
+    if (last.left !== depth) await save({ left: depth });
+    return true;
+  }
+  if (!(await mayReceive(kind, context))) return false;
+
+  // Another reader would get the copies of a long group in the wrong order.
+  const found = await readQueue({ ...queue, readsLongGroups: in_flight === 0 }, timeLeft, context);
+  const left = depth - found.removed.length;
+  const nowOpen = open + found.created.size;
+  const taken_at = depth < last.left ? clock() : last.taken_at;
+  // If the time was too short, the next run continues for as long as it finds work.
+  const hasMore = !found.isComplete && found.created.size + found.removed.length > 0;
+  const pause = found.sent.size > 0 ? REREAD_LONG_GROUP_MILLISECONDS : REREAD_MILLISECONDS;
+  const next_at = hasMore ? 0 : clock() + pause;
+  await save({ left, surplus: left - nowOpen, in_flight, next_at, taken_at });
+
+  if (kind === "dead_letter" && found.isComplete && found.copied.size < nowOpen) {
+    // A new copy can be taken before the sweeper has counted it.
+    const since = clock() - TAKEN_MILLISECONDS;
+    await resolveTaken(
+      found.copied,
+      taken_at > since ? undefined : isoTime(since),
       timeLeft,
       context,
     );
-    // The app's own code is reading the queue. It deletes what it has handled.
-    if (in_flight > 0) return [];
-    const rows = await readDeadLetters(
-      own.map(({ rowId }) => rowId),
-      context,
-    );
-    return own.flatMap(({ message, rowId, arrivedAt }) => {
-      const row = rows.get(rowId);
-      if (row === undefined || (source.supplied && row.status === "open")) return [];
-      return clock() - (arrivedAt ?? Date.parse(row.failed_at)) < KEEP_MILLISECONDS
-        ? []
-        : [message];
-    });
   }
-
-  const receivers = Math.min(limits.concurrency, Math.ceil(depth / 100));
-  const left = await receiveAll(source.url, receivers, store, timeLeft, context);
-  const Item = toItem({ ...key, left, next_at: clock() + REREAD_MILLISECONDS }, "Ops");
-  await dynamodb.send(new PutItemCommand({ TableName: tables.Ops, Item }));
-}
-
-/** If a queue has a dead-letter queue itself, our receives would push the app's messages out of it. */
-async function limitsReceives(QueueUrl: string, { sqs }: OperationsContext): Promise<boolean> {
-  const command = new GetQueueAttributesCommand({ QueueUrl, AttributeNames: ["RedrivePolicy"] });
-  return Boolean((await sqs.send(command)).Attributes?.RedrivePolicy);
-}
-
-/**
- * Receives each message once, deletes those that `handle` returns, and makes the others visible
- * again at the end. On a FIFO queue, a message that stays hides the later ones of its group.
- *
- * @returns how many messages were received and not deleted
- */
-async function receiveAll(
-  QueueUrl: string,
-  receivers: number,
-  handle: (messages: readonly Message[]) => Promise<readonly Message[]>,
-  timeLeft: TimeLeft,
-  { sqs }: OperationsContext,
-): Promise<number> {
-  const held = new Set<string | undefined>();
-  const options = () => ({ abortSignal: abortBefore(timeLeft, 500) });
-  const entriesOf = (handles: readonly (string | undefined)[]) =>
-    handles.map((ReceiptHandle, index) => ({ Id: String(index), ReceiptHandle }));
-
-  async function receive(): Promise<void> {
-    while (timeLeft() > RESERVE_MILLISECONDS) {
-      const { Messages = [] } = await sqs.send(
-        new ReceiveMessageCommand({
-          QueueUrl,
-          MaxNumberOfMessages: limits.queueBatchEntries,
-          VisibilityTimeout: HIDDEN_SECONDS,
-          // Without a wait, SQS asks only some of its servers and can miss messages.
-          WaitTimeSeconds: 1,
-          MessageAttributeNames: ["All"],
-          MessageSystemAttributeNames: ["All"],
-        }),
-        options(),
-      );
-      if (Messages.length === 0) return;
-      for (const { ReceiptHandle } of Messages) held.add(ReceiptHandle);
-      const handles = (await handle(Messages)).map(({ ReceiptHandle }) => ReceiptHandle);
-      if (handles.length === 0) continue;
-      const command = new DeleteMessageBatchCommand({ QueueUrl, Entries: entriesOf(handles) });
-      const { Successful = [] } = await sqs.send(command, options());
-      for (const { Id } of Successful) held.delete(handles[Number(Id)]);
-    }
-  }
-
-  const results = await Promise.allSettled(Array.from({ length: receivers }, receive));
-  await pMap(
-    inBatches([...held], { maxEntries: limits.queueBatchEntries }),
-    (handles) => {
-      const Entries = entriesOf(handles).map((entry) => ({ ...entry, VisibilityTimeout: 0 }));
-      return sqs.send(new ChangeMessageVisibilityBatchCommand({ QueueUrl, Entries }), options());
-    },
-    { concurrency: limits.concurrency },
-  );
-  for (const result of results) if (result.status === "rejected") throw result.reason;
-  return held.size;
+  return true;
 }

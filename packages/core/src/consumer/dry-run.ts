@@ -2,6 +2,8 @@ import { printable } from "../base/text.ts";
 import type { Clock, TimeLeft } from "../base/time.ts";
 import { type RowReading, shareReads } from "../dynamodb/read-row.ts";
 import type { QueueMessage } from "../messages/attributes.ts";
+import type { Recorder } from "../recording/record.ts";
+import type { IdentifiedEvent } from "../recording/verdict.ts";
 import { type Preparing, prepare } from "./prepare.ts";
 
 /** The API invokes the consumer with this to check a corrected dead letter. */
@@ -9,26 +11,46 @@ export interface DryRunRequest {
   readonly todokeDryRun: QueueMessage;
 }
 
-export const isDryRun = (event: unknown): event is DryRunRequest =>
-  typeof event === "object" && event !== null && "todokeDryRun" in event;
+/** The sweeper invokes the consumer with this to learn which dead letters are recorded by now. */
+export interface AreRecordedRequest {
+  readonly todokeAreRecorded: readonly QueueMessage[];
+}
+
+export const isDryRun = (event: unknown): event is DryRunRequest | AreRecordedRequest =>
+  typeof event === "object" &&
+  event !== null &&
+  ("todokeDryRun" in event || "todokeAreRecorded" in event);
+
+type Consumer = Preparing & RowReading & { readonly clock: Clock; readonly recorder: Recorder };
+
+/** Answers a question about messages. It writes and publishes nothing. */
+export async function dryRun(
+  request: DryRunRequest | AreRecordedRequest,
+  timeLeft: TimeLeft,
+  consumer: Consumer,
+) {
+  return "todokeDryRun" in request
+    ? { events: await check(request.todokeDryRun, timeLeft, consumer) }
+    : { recorded: await areRecorded(request.todokeAreRecorded, timeLeft, consumer) };
+}
+
+function eventsOf(message: QueueMessage, consumer: Consumer) {
+  const attributes = { ApproximateReceiveCount: "1" };
+  const record = { ...message, messageId: "dry-run", eventSourceARN: "", attributes };
+  return prepare(record, consumer.clock(), consumer).map(({ content }) => content);
+}
 
 /** The operator waits for the answer. */
 const LOAD_MILLISECONDS = 3_000;
 
 /**
- * Runs the schema and the definition on a message, including `load()`. It writes and publishes
+ * Runs the schema and the definition on a message, including `load()`. It writes
  * nothing, so it cannot see what depends on a transaction, such as `row_missing`. An event that would
  * be retried counts as valid.
  */
-export async function dryRun(
-  { todokeDryRun }: DryRunRequest,
-  timeLeft: TimeLeft,
-  consumer: Preparing & RowReading & { readonly clock: Clock },
-) {
-  const attributes = { ApproximateReceiveCount: "1" };
-  const record = { ...todokeDryRun, messageId: "dry-run", eventSourceARN: "", attributes };
+function check(message: QueueMessage, timeLeft: TimeLeft, consumer: Consumer) {
   const readRow = shareReads(consumer, timeLeft);
-  const events = prepare(record, consumer.clock(), consumer).map(async ({ content }) => {
+  const events = eventsOf(message, consumer).map(async (content) => {
     if (content.kind === "ignored") return { result: "ignored" };
     const { eventId, eventType } = "event" in content ? content.event : content;
     const names = { event_id: eventId, event_type: eventType };
@@ -40,5 +62,25 @@ export async function dryRun(
     const detail = printable(final.detail, 1_000);
     return { result: "refused", ...names, reason: final.reason, detail };
   });
-  return { events: await Promise.all(events) };
+  return Promise.all(events);
+}
+
+/** @returns for each message, whether all its events are recorded with this very content */
+async function areRecorded(
+  messages: readonly QueueMessage[],
+  timeLeft: TimeLeft,
+  consumer: Consumer,
+): Promise<boolean[]> {
+  const byMessage = messages.map((message) =>
+    eventsOf(message, consumer)
+      .filter(({ kind }) => kind !== "ignored")
+      .map((content) => ("event" in content ? content.event : undefined)),
+  );
+  const valid = byMessage.flat().filter((event) => event !== undefined);
+  const found = await consumer.recorder.findDuplicates(valid, timeLeft);
+  const isRecorded = (event: IdentifiedEvent | undefined) => {
+    const kind = event && found.get(event)?.kind;
+    return kind === "duplicate" || kind === "already-applied" || kind === "superseded";
+  };
+  return byMessage.map((events) => events.length > 0 && events.every(isRecorded));
 }

@@ -1,22 +1,12 @@
 import { isoTime, type TimeLeft } from "../base/time.ts";
 import { bodiesOf } from "../dead-letters/items.ts";
-import {
-  closed,
-  currentBody,
-  type DeadLetterRow,
-  type Resolution,
-  withResult,
-} from "../dead-letters/row.ts";
-import {
-  type DeadLetterTable,
-  type Decide,
-  readDeadLetters,
-  readMessages,
-  updateDeadLetters,
-} from "../dead-letters/table.ts";
-import { originalMessage, readLabel, withLabel } from "../messages/attributes.ts";
+import { type RedriveResult, reportResults } from "../dead-letters/resolve.ts";
+import type { Resolution } from "../dead-letters/row.ts";
+import { type DeadLetterTable, readDeadLetters, readMessages } from "../dead-letters/table.ts";
+import { isReference, originalMessage, readLabel, withLabel } from "../messages/attributes.ts";
 import { sha256Hex } from "../messages/fingerprint.ts";
 import type { QueueRecord } from "../messages/message.ts";
+import { isDenied } from "../upgrades/old-role.ts";
 import { type BatchResult, type EventResult, wasRecorded } from "./process.ts";
 
 const rowIdOf = (record: QueueRecord): string | undefined =>
@@ -41,20 +31,12 @@ export async function trackRedrives(
   const records = await Promise.all(received.map((record) => withStoredBody(record, table)));
   const result = await process(records);
   const failed = new Set(result.failedMessageIds);
-  const finished = records.filter((record) => rowIdOf(record) && !failed.has(record.messageId));
-
-  const decide: Decide = (row, id) => {
-    if (row === undefined || row.status === "resolved") return undefined;
-    for (const record of finished.filter((one) => rowIdOf(one) === id)) {
-      const events = result.events.filter(({ messageId }) => messageId === record.messageId);
-      const after = resolve(row, record, events, isoTime(table.clock()));
-      if (after) return { after };
-    }
-    return undefined;
-  };
+  const at = isoTime(table.clock());
+  const results = records.flatMap((record) =>
+    failed.has(record.messageId) ? [] : resultOf(record, result, at),
+  );
   try {
-    const ids = finished.flatMap((record) => rowIdOf(record) ?? []);
-    await updateDeadLetters(ids, decide, timeLeft, table);
+    await reportResults(results, timeLeft, table);
     return result;
   } catch {
     // The whole batch: on FIFO no message may be deleted before an earlier one of its group.
@@ -66,29 +48,28 @@ export async function trackRedrives(
 async function withStoredBody(record: QueueRecord, table: DeadLetterTable): Promise<QueueRecord> {
   const label = readLabel(record.messageAttributes);
   if (label?.stored_body === undefined || label.message_id === undefined) return record;
-  const [row] = (await readDeadLetters([label.message_id], table)).values();
+  if (!isReference(record.body, label)) return record;
+  const rows = await readDeadLetters([label.message_id], table).catch((error: unknown) => {
+    // Without the permission, the reference fails as a dead letter and does not block the batch.
+    if (!isDenied(error)) throw error;
+  });
+  const row = rows?.get(label.message_id);
   const stored = bodiesOf(row).find(({ hash }) => hash === label.stored_body);
   if (row === undefined || stored === undefined) return record;
   const [message] = (await readMessages([row], table, () => stored)).values();
   return message ? { ...record, ...withLabel(message, label) } : record;
 }
 
-function resolve(
-  row: DeadLetterRow,
-  record: QueueRecord,
-  events: readonly EventResult[],
-  at: string,
-): DeadLetterRow | undefined {
-  // An operator has corrected the body since: the result of the correction decides.
-  if (sha256Hex(originalMessage(record).body) !== currentBody(row).hash) return undefined;
-  const job_id = readLabel(record.messageAttributes)?.job_id;
-  const action = resolutionOf(events);
-  // If the message failed as a whole, `DeadLetters.send` has already given the job that result.
-  const isAwaited = row.job?.outcome === "moved" && row.job.id === job_id;
-  if (action === "split" && !isAwaited) return undefined;
-  const event_id = events.length === 1 ? events[0]?.eventId : undefined;
-  const named = event_id === undefined ? row : { ...row, event_id, event_id_guessed: false };
-  return withResult(closed(named, { at, action, job_id }), action);
+function resultOf(record: QueueRecord, batch: BatchResult, at: string): RedriveResult | [] {
+  const label = readLabel(record.messageAttributes);
+  if (label?.message_id === undefined) return [];
+  const events = batch.events.filter(({ messageId }) => messageId === record.messageId);
+  return {
+    ...{ row_id: label.message_id, job_id: label.job_id, action: resolutionOf(events), at },
+    hash: sha256Hex(originalMessage(record).body),
+    event_count: events.length,
+    event_id: events.length === 1 ? events[0]?.eventId : undefined,
+  };
 }
 
 function resolutionOf(events: readonly EventResult[]): Resolution {

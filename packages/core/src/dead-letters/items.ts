@@ -222,12 +222,12 @@ export function jobWrites(
   };
   const writes: TransactWriteItem[] = [];
   const report = (job: JobResult, row: DeadLetterRow) => {
-    const { message_id, event_id, event_id_guessed, position } = row;
+    const { event_id, event_id_guessed, position } = row;
     count(job, 1);
     const result = {
       ...job,
       ...{ kind: `job ${job.id}`, id: `${job.at} ${position}`, job_id: job.id, ttl: ttlOf(job) },
-      ...{ message_id, event_id, event_id_guessed },
+      ...{ message_id: job.copy_id ?? row.message_id, event_id, event_id_guessed },
       error: job.outcome === "came_back" ? row.error : undefined,
     };
     writes.push({ Put: { TableName, Item: toItem(result, TableName) } });

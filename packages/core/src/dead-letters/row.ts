@@ -53,6 +53,8 @@ export interface JobResult {
   readonly id: string;
   readonly action: string;
   readonly actor: string;
+  /** Set if the request named the dead letter by the id of a copy. */
+  readonly copy_id?: string | undefined;
   /** When the job took this dead letter. */
   readonly at: string;
   readonly outcome:

@@ -1,12 +1,16 @@
 import type { SQSClient } from "@aws-sdk/client-sqs";
 import { deadLetterReasons, errorText, type Refusal } from "../base/errors.ts";
+import { limits } from "../base/limits.ts";
 import type { TimeLeft } from "../base/time.ts";
 import { version } from "../base/version.ts";
-import { fitWithLabel, originalMessage, readLabel } from "../messages/attributes.ts";
+import { isReference, originalMessage, readLabel } from "../messages/attributes.ts";
 import { sha256Hex } from "../messages/fingerprint.ts";
 import type { QueueRecord } from "../messages/message.ts";
-import { type OutgoingMessage, type SendOutcome, sendToQueue } from "../messages/queue.ts";
+import type { SendOutcome } from "../messages/queue.ts";
+import { isDenied } from "../upgrades/old-role.ts";
+import { saveCopyIds } from "./copy-ids.ts";
 import { bodiesOf } from "./items.ts";
+import { type Labelled, sendLabelled } from "./labelled.ts";
 import type { DeadLetterRow } from "./row.ts";
 import { type Failure, storeFailures } from "./store.ts";
 import { type DeadLetterTable, readDeadLetters } from "./table.ts";
@@ -31,6 +35,9 @@ export interface DeadLetters {
   /**
    * Stores each dead letter as a row, then sends a copy to the dead-letter queue for the app's
    * alarms and subscribers. A redelivery finds the row and sends only the copy.
+   *
+   * If the consumer's role may not use the table, it sends only the copy, and the sweeper stores
+   * the row. After any other error of the table, nothing is sent.
    *
    * @returns one outcome per dead letter, in the order given. It never throws. The SQS message may
    *   be deleted only if the outcome is `sent`.
@@ -70,12 +77,28 @@ export function createDeadLetters(
     await storeFailures(failures, timeLeft, table);
     return failures;
   };
+  async function storeAndCopy(deadLetters: readonly DeadLetter[], timeLeft: TimeLeft) {
+    try {
+      return (await store(deadLetters, timeLeft)).map(toCopy);
+    } catch (error) {
+      if (!isDenied(error)) throw error;
+      return deadLetters.map((deadLetter) => toCopyWithoutRow(deadLetter, table));
+    }
+  }
   return {
     async send(deadLetters, timeLeft) {
       try {
-        const failures = await store(deadLetters, timeLeft);
+        const copies = await storeAndCopy(deadLetters, timeLeft);
         const client = typeof sqs === "function" ? await sqs() : sqs;
-        return await sendToQueue(client, queueUrl, failures.map(toCopy), timeLeft);
+        const outcomes = await sendLabelled(client, queueUrl, copies, timeLeft);
+        const ids = outcomes.flatMap((outcome, index) => {
+          const rowId = copies[index]?.label.message_id;
+          return outcome.kind === "sent" && rowId ? [[outcome.messageId, rowId] as const] : [];
+        });
+        // Later events of the batch need their time. The sweeper saves the ids that are missing.
+        const shortly = () => timeLeft() - limits.publishReserveMilliseconds;
+        await saveCopyIds(ids, shortly, table).catch(() => undefined);
+        return outcomes;
       } catch (error) {
         return deadLetters.map(() => ({ kind: "unsent", error: errorText(error) }));
       }
@@ -103,10 +126,17 @@ export function createDeadLetters(
   };
 }
 
+type Received = Pick<QueueRecord, "messageId" | "body" | "messageAttributes">;
 type Rows = ReadonlyMap<string, DeadLetterRow>;
 
-function rowOf(
-  { record, body, occurrence = 0 }: EventInMessage,
+/**
+ * The row that an event's failure belongs to. A body that the redriven row does not hold gets a row
+ * of its own.
+ *
+ * @param redriven the rows that labels name
+ */
+export function rowOf(
+  { record, body, occurrence = 0 }: Omit<EventInMessage, "record"> & { readonly record: Received },
   redriven: Rows,
 ): Pick<Failure, "id" | "message"> {
   const whole = originalMessage(record);
@@ -120,6 +150,7 @@ function rowOf(
   const mayBeReplaced =
     label?.job_id !== undefined && parent?.history.some(({ action }) => action === "corrected");
   const isWhole =
+    isReference(message.body, label) ||
     bodiesOf(parent).some((stored) => stored.hash === hash) ||
     (message.body === whole.body && (parent === undefined || mayBeReplaced));
   if (isWhole && occurrence === 0) return { id: base, message };
@@ -142,7 +173,8 @@ function toFailure(deadLetter: DeadLetter, redriven: Rows, at: number): Failure 
   };
 }
 
-function toCopy(failure: Failure): OutgoingMessage {
+/** The message that stands for a dead letter in its queue. */
+export function toCopy(failure: Omit<Failure, "kind" | "receiveCount" | "at">): Labelled {
   const { id, message, sourceMessageId, reason, detail = "" } = failure;
   const label = {
     source_message_id: sourceMessageId,
@@ -151,8 +183,22 @@ function toCopy(failure: Failure): OutgoingMessage {
     event_type: failure.eventType,
   };
   return {
-    ...fitWithLabel(message, sha256Hex(message.body), label, { reason, detail }),
+    ...{ message, label, cause: { reason, detail } },
     groupId: failure.messageGroupId,
     deduplicationId: sha256Hex(`${sourceMessageId} ${id}`),
+  };
+}
+
+/** A copy with all that the sweeper needs to store or update the row. */
+function toCopyWithoutRow(deadLetter: DeadLetter, { tables, clock }: DeadLetterTable): Labelled {
+  const { record } = deadLetter;
+  const failure = toFailure(deadLetter, new Map(), clock());
+  // A redrive that fails as a whole belongs to the row that it came from.
+  const redrive = failure.id === record.messageId ? readLabel(record.messageAttributes) : undefined;
+  const copy = toCopy({ ...failure, id: redrive?.message_id ?? failure.id });
+  const { job_id, stored_body } = redrive ?? {};
+  return {
+    ...copy,
+    label: { ...copy.label, job_id, stored_body, store_in: tables.TodokeDeadLetters },
   };
 }

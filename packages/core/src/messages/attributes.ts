@@ -39,6 +39,8 @@ export interface Label {
   readonly job_id?: string | undefined;
   /** Set if the body did not fit the message: the hash under which the row stores it. */
   readonly stored_body?: string | undefined;
+  /** Set if the consumer may not write to the table of this name. Its sweeper stores the row. */
+  readonly store_in?: string | undefined;
 }
 
 function parseLabel({ letter }: Attributes) {
@@ -62,6 +64,7 @@ export function readLabel(attributes: Attributes): Label | undefined {
     event_type: field("event_type"),
     job_id: field("job_id"),
     stored_body: field("stored_body"),
+    store_in: field("store_in"),
   };
 }
 
@@ -106,7 +109,7 @@ export function originalMessage(message: QueueMessage): QueueMessage {
   return { body, messageAttributes: Object.fromEntries(attributes) };
 }
 
-interface Cause {
+export interface Cause {
   readonly reason: string;
   readonly detail: string;
 }
@@ -139,15 +142,18 @@ export function withLabel(message: QueueMessage, label: Label, cause?: Cause): Q
 /**
  * As {@link withLabel}, within SQS's limits. A body that SQS would refuse is compressed. If that is
  * not enough, the message only refers to the stored body, and the consumer reads it from the table.
+ *
+ * @param maxBytes the queue's `MaximumMessageSize`
  */
 export function fitWithLabel(
   message: QueueMessage,
   bodyHash: string,
   label: Label,
   cause?: Cause,
+  maxBytes: number = limits.queueMessageBytes,
 ): QueueMessage {
   const plain = withLabel(message, label, cause);
-  if (messageBytes(plain) <= limits.queueMessageBytes && !textFault(plain.body)) return plain;
+  if (messageBytes(plain) <= maxBytes && !textFault(plain.body)) return plain;
   // An element of a decoded message can be longer than `plainBody` reads.
   const isReadable = utf8Bytes(plain.body) <= limits.queueMessageBytes;
   if (isReadable && plain.messageAttributes[ENCODING_ATTRIBUTE] === undefined) {
@@ -155,12 +161,25 @@ export function fitWithLabel(
       body: gzipSync(plain.body).toString("base64"),
       messageAttributes: { ...plain.messageAttributes, [ENCODING_ATTRIBUTE]: text(GZIP_BASE64) },
     };
-    if (messageBytes(compressed) <= limits.queueMessageBytes) return compressed;
+    if (messageBytes(compressed) <= maxBytes) return compressed;
   }
-  // Not JSON, so that it can never be recorded as an event.
-  const body = `The body is too large for this message. See dead letter ${label.message_id}.`;
-  return withLabel({ body, messageAttributes: {} }, { ...label, stored_body: bodyHash }, cause);
+  // Without a row, the body is stored nowhere else. SQS refuses this message, and nothing is lost.
+  if (label.store_in !== undefined) return plain;
+  const note = { body: noteFor(label), messageAttributes: {} };
+  const reference = withLabel(note, { ...label, stored_body: bodyHash }, cause);
+  if (messageBytes(reference) <= maxBytes) return reference;
+  // A queue may take as little as 1 KiB.
+  const short = { ...label, event_id: undefined, event_type: undefined, stored_body: bodyHash };
+  return withLabel(note, short, cause && { ...cause, detail: "" });
 }
+
+/** Not JSON, so that it can never be recorded as an event. Queued messages hold this text. */
+const noteFor = ({ message_id }: Label): string =>
+  `The body is too large for this message. See dead letter ${message_id}.`;
+
+/** Whether a body only stands for the stored one, and has not been edited since. */
+export const isReference = (body: string, label: Label | undefined): boolean =>
+  label !== undefined && body === noteFor(label);
 
 const text = (stringValue: string): QueueAttribute => ({ dataType: "String", stringValue });
 

@@ -44,13 +44,13 @@ test("no request starts when the time is short", async () => {
 
 test("only entries that SQS has accepted count as sent", async () => {
   const answer = () => ({
-    Successful: [{ Id: "2" }],
+    Successful: [{ Id: "2", MessageId: "m-2" }],
     Failed: [{ Id: "0", Code: "InternalError", Message: "try later" }],
   });
   expect((await send(["a", "b", "c"], { answer })).outcomes).toEqual([
     { kind: "unsent", error: "InternalError: try later" },
     { kind: "unsent", error: "SQS gave no result" },
-    { kind: "sent" },
+    { kind: "sent", messageId: "m-2" },
   ]);
 });
 

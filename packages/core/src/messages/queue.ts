@@ -13,7 +13,8 @@ export interface OutgoingMessage extends QueueMessage {
 }
 
 export type SendOutcome =
-  { readonly kind: "sent" } | { readonly kind: "unsent"; readonly error: string };
+  | { readonly kind: "sent"; readonly messageId: string }
+  | { readonly kind: "unsent"; readonly error: string };
 
 /**
  * Sends messages to an SQS queue in batches, and reads the result of each entry.
@@ -48,7 +49,8 @@ export async function sendToQueue(
         { abortSignal: abortBefore(timeLeft, 1_000) },
       );
       return Entries.map(({ Id }) => {
-        if (Successful.some((entry) => entry.Id === Id)) return { kind: "sent" };
+        const sent = Successful.find((entry) => entry.Id === Id);
+        if (sent) return { kind: "sent", messageId: sent.MessageId ?? "" };
         const failed = Failed.find((entry) => entry.Id === Id);
         return unsent(failed ? `${failed.Code}: ${failed.Message ?? ""}` : "SQS gave no result");
       });

@@ -5,12 +5,13 @@ import { type Backoff, backoffMilliseconds, type TimeLeft } from "../base/time.t
 import type { BusinessWrite } from "../definition/business-write.ts";
 import type { Guard } from "../definition/guard.ts";
 import type { Notification } from "../definition/notification.ts";
-import { getItems, type TableClient } from "../dynamodb/get-items.ts";
+import type { TableClient } from "../dynamodb/get-items.ts";
 import { type Contention, type Reason, transact } from "../dynamodb/transaction.ts";
 import type { NewRow } from "../inbox/entity.ts";
 import { putSupersededReceipt, readReceipt, receiptKey } from "../inbox/receipt.ts";
 import { readRow } from "../inbox/row.ts";
 import { before } from "../messages/message-group.ts";
+import { getInboxItems } from "../upgrades/old-role.ts";
 import { bytesOf, type Plan, type PlanOptions, planWrites } from "./plan.ts";
 import {
   copyVerdict,
@@ -191,10 +192,10 @@ async function lookUp<Event extends IdentifiedEvent>(
   if (events.length === 0) return found;
   const ids = events.map(({ eventId }) => eventId);
   try {
-    const items = await getItems(inbox, [...ids, ...ids.map(receiptKey)], timeLeft);
+    const items = await getInboxItems(inbox, [...ids, ...ids.map(receiptKey)], timeLeft);
     // One call is not one moment. An event that was recorded during it can look expired.
     const withoutRow = ids.filter((id) => items.has(receiptKey(id)) && !items.has(id));
-    const lateRows = await getItems(inbox, withoutRow, timeLeft);
+    const lateRows = await getInboxItems(inbox, withoutRow, timeLeft);
     for (const event of events) {
       const row = items.get(event.eventId) ?? lateRows.get(event.eventId);
       const receipt = items.get(receiptKey(event.eventId));

@@ -36,5 +36,8 @@ export const metrics = {
     oldestPendingSeconds: "OldestPendingSeconds",
     openDeadLetters: "OpenDeadLetters",
     openUndelivered: "OpenUndelivered",
+    /** 1 if an open one is from the last 15 minutes, or a message could not be read. Otherwise 0. */
+    newDeadLetters: "NewDeadLetters",
+    newUndelivered: "NewUndelivered",
   },
 } as const;

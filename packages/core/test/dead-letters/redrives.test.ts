@@ -149,9 +149,15 @@ test.each(["j", "an earlier job"])(
 test("a redrive that refers to a stored body gets that body, and no other", async () => {
   await waitFor(order("stored"));
   const stored_body = sha256Hex(JSON.stringify(order("stored")));
+  const note = "The body is too large for this message. See dead letter m.";
   const labels = [{ stored_body: "other" }, { stored_body, message_id: "gone" }, { stored_body }];
-  const { events } = await world.process(labels.map((label) => redrive("too large", label)));
+  const { events } = await world.process([
+    // An edited note is not replaced.
+    redrive("edited", { stored_body }),
+    ...labels.map((label) => redrive(note, label)),
+  ]);
   expect(events.map(({ outcome }) => outcome.kind)).toEqual([
+    "dead-lettered",
     "dead-lettered",
     "dead-lettered",
     "sent",

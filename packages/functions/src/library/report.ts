@@ -162,17 +162,24 @@ export function reportSweep({ run, stoppedNow }: SweepReport): void {
   process.stdout.write(metricLine("sweeper", { [names.runs]: 1, ...figures }));
 }
 
-/** Reports the open dead letters and undelivered notifications, as far as they could be counted. */
+/** Reports the dead letters and undelivered notifications, as far as they could be counted. */
 export function reportDeadLetters(report: {
   readonly open?: number | undefined;
   readonly undelivered?: number | undefined;
+  readonly hasNew?: Readonly<Record<"deadLetters" | "undelivered", boolean | undefined>>;
   readonly error?: string | undefined;
 }): void {
-  const { open, undelivered, error } = report;
+  const { open, undelivered, hasNew, error } = report;
   if (error !== undefined) log("sweeper", "WARN", "dead letters", { error });
-  const { openDeadLetters, openUndelivered } = metrics.sweeper;
+  const names = metrics.sweeper;
+  const flag = (value: boolean | undefined) => (value === undefined ? undefined : Number(value));
   process.stdout.write(
-    metricLine("sweeper", { [openDeadLetters]: open, [openUndelivered]: undelivered }),
+    metricLine("sweeper", {
+      [names.openDeadLetters]: open,
+      [names.openUndelivered]: undelivered,
+      [names.newDeadLetters]: flag(hasNew?.deadLetters),
+      [names.newUndelivered]: flag(hasNew?.undelivered),
+    }),
   );
 }
 

@@ -61,6 +61,7 @@ export async function runCell(cell: Cell, deployment: Deployment): Promise<CellR
   // Counted before the events are sent again, which could hide a loss.
   const { lost } = await count(run);
   await sendAgain(run);
+  await run.purgeCopies();
   const counts = { ...(await count(run)), lost };
   const broken = [...brokenGuarantees(cell, counts), ...(isReached ? [] : [NOT_REACHED])];
   return { name: cell.name, counts, broken, steps: run.timeline };
@@ -71,12 +72,12 @@ async function prepare(run: Run): Promise<void> {
   const { task, step } = run.cell.point;
   const isMovedBySqs = FINAL_STATUS[task] === "resolved";
   await run.send(isMovedBySqs ? "deadLetters" : "events", hasValidEvents(run.cell) ? 1 : "invalid");
-  // A failed publish leaves pending rows. A failed deletion leaves messages that already have a row.
+  // A failed publish leaves pending rows. A failed deletion leaves the copies of a redrive.
   const failing = task === "sweep" ? "PublishBatch" : "DeleteMessageBatch";
   run.fault = async ({ operation }) => (operation === failing ? "drop" : "pass");
   if (task === "sweep" || task === "discard" || task === "migration") await run.deliver();
   if (task === "redrive" || task === "resolve" || step === "delete") await run.invoke("sweeper-1");
-  if (task === "resolve") await run.startJob("redrive");
+  if (task === "resolve" || step === "delete") await run.startJob("redrive");
   if (task === "migration") {
     await run.deleteFromInbox(run.ids.map(receiptKey), {
       en: "no receipts, as in version 0.1",
@@ -169,7 +170,9 @@ async function drain(run: Run): Promise<void> {
       finalStatus !== "open" &&
       (await run.deadLetters()).some(({ job }) => !job);
     if (needsOperator) await run.startJob(finalStatus === "resolved" ? "redrive" : "discard");
-    else if (isEmpty("events") && isEmpty("deadLetters") && !(await isPending())) return;
+    else if (isEmpty("events") && !(await isPending())) {
+      if (finalStatus === "open" || isEmpty("deadLetters")) break;
+    }
   }
 }
 

@@ -1,6 +1,7 @@
 import { DeleteItemCommand } from "@aws-sdk/client-dynamodb";
 import {
   ChangeMessageVisibilityCommand,
+  PurgeQueueCommand,
   ReceiveMessageCommand,
   SendMessageBatchCommand,
 } from "@aws-sdk/client-sqs";
@@ -151,6 +152,12 @@ export class Run {
       reason: "lab",
       rate_per_second: 100,
     });
+  }
+
+  /** Copies stay while their rows are open, and the next cell uses the same queue. */
+  async purgeCopies(): Promise<void> {
+    const { clients, messaging } = this.deployment;
+    await clients.sqs.send(new PurgeQueueCommand({ QueueUrl: messaging.deadLetters.url }));
   }
 
   async deadLetters(): Promise<readonly Item[]> {

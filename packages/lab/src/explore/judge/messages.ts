@@ -79,8 +79,17 @@ export function checkDrained(judge: Judge): void {
   for (const [key, { kind, ended_at }] of state.store.rows("Ops")) {
     if (kind?.S === "job" && !ended_at) judge.violate("no loss", `${key} never ends`);
   }
-  for (const { id } of state.deadLetterQueue.queued())
-    judge.violate("no loss", `${id} never leaves the dead-letter queue`);
+  for (const { id } of withoutOpenRow(judge))
+    judge.violate("no loss", `${id} stays in the dead-letter queue without an open dead letter`);
+}
+
+/** The messages in the dead-letter queue that must still get a row, or be deleted. */
+export function withoutOpenRow({ state, deadLetters }: Judge): readonly Message[] {
+  const rows = state.deadLetterRows();
+  const open = [...deadLetters].filter(([id]) => rows.get(id)?.status?.S === "open");
+  return state.deadLetterQueue
+    .queued()
+    .filter(({ originId }) => !open.some(([, deadLetter]) => deadLetter.originId === originId));
 }
 
 /** When the queue is empty, each dead letter that a finished job has redriven must have a result. */

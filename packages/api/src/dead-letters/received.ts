@@ -1,8 +1,13 @@
 import type { Message } from "@aws-sdk/client-sqs";
+import { rowOf } from "@todoke/core/dead-letters/send";
 import type { Failure } from "@todoke/core/dead-letters/store";
 import { readDeadLetters } from "@todoke/core/dead-letters/table";
 import { toItem } from "@todoke/core/dynamodb/attribute-value";
-import { originalMessage, readLabel, toQueueAttributes } from "@todoke/core/messages/attributes";
+import {
+  producersAttributes,
+  readLabel,
+  toQueueAttributes,
+} from "@todoke/core/messages/attributes";
 import { readNotification } from "@todoke/core/subscriber/subscriber";
 import { subscriberFailureKey } from "@todoke/core/telemetry/signals";
 import { isLabelWithoutRow } from "@todoke/core/upgrades/queued-dead-letters";
@@ -13,11 +18,11 @@ import type { Subscription } from "../base/subscriptions.ts";
 /** A message in the dead-letter queue or the undelivered queue that belongs to this component. */
 export interface OwnMessage {
   readonly message: Message;
-  readonly rowId: string;
-  /** Undefined if the message is only the copy of a row. */
-  readonly failure?: Failure;
-  /** Epoch milliseconds. Undefined if SQS may have moved it: it then keeps its first timestamp. */
-  readonly arrivedAt: number | undefined;
+  readonly failure: Failure;
+  /** Its failure is already stored. */
+  readonly isCopy: boolean;
+  /** SQS has moved it here. */
+  readonly isMoved: boolean;
 }
 
 const toQueueMessage = ({ Body = "", MessageAttributes = {} }: Message) => ({
@@ -32,11 +37,17 @@ const commonFields = ({ MessageId = "", Attributes = {} }: Message) => ({
   messageGroupId: Attributes.MessageGroupId,
 });
 
-/** @param keepsTimestamp SQS has moved it. On a FIFO queue, that resets the timestamp. */
-const arrivalOf = ({ Attributes = {} }: Message, keepsTimestamp: boolean): number | undefined =>
-  keepsTimestamp && Attributes.SequenceNumber === undefined
-    ? undefined
-    : Number(Attributes.SentTimestamp);
+/** On a standard queue, a message that SQS has moved keeps the time at which it was first sent. */
+const arrivalOf = ({ Attributes = {} }: Message, isMoved: boolean, { clock }: OperationsContext) =>
+  isMoved && Attributes.SequenceNumber === undefined ? clock() : Number(Attributes.SentTimestamp);
+
+const labelOf = (message: Message) => readLabel(toQueueMessage(message).messageAttributes);
+
+const readNamedRows = (messages: readonly Message[], context: OperationsContext) =>
+  readDeadLetters(
+    messages.flatMap((message) => labelOf(message)?.message_id ?? []),
+    context,
+  );
 
 /** Picks this component's messages from those of the dead-letter queue. */
 export async function readDeadLetterMessages(
@@ -44,44 +55,51 @@ export async function readDeadLetterMessages(
   context: OperationsContext,
 ): Promise<OwnMessage[]> {
   const { events, deadLettersSupplied = false } = context.queues;
-  const labelOf = (message: Message) => readLabel(toQueueMessage(message).messageAttributes);
-  const rows = await readDeadLetters(
-    messages.flatMap((message) => labelOf(message)?.message_id ?? []),
-    context,
-  );
+  const rows = await readNamedRows(messages, context);
   return messages.flatMap((message): OwnMessage[] => {
     const label = labelOf(message);
-    const movedFrom = message.Attributes?.DeadLetterQueueSourceArn?.split(":").at(-1);
-    const isMoved = movedFrom !== undefined || label === undefined || label.job_id !== undefined;
-    const arrivedAt = arrivalOf(message, isMoved);
     const row = rows.get(label?.message_id ?? "");
+    const movedFrom = message.Attributes?.DeadLetterQueueSourceArn?.split(":").at(-1);
     if (movedFrom !== undefined && movedFrom !== events.split("/").at(-1)) return [];
-    if (row && !isMoved) return [{ message, rowId: row.message_id, arrivedAt }];
     // A label that names an unknown row is from another component. In a queue that the app
     // supplied, only proof makes a message ours.
+    const needsRow = label?.store_in === context.tables.TodokeDeadLetters;
     const isFromOldVersion = label !== undefined && isLabelWithoutRow(label);
-    const isOurs = row !== undefined || movedFrom !== undefined || isFromOldVersion;
+    const isOurs = row !== undefined || movedFrom !== undefined || needsRow || isFromOldVersion;
     if (!isOurs && (deadLettersSupplied || label !== undefined)) return [];
 
-    const received = toQueueMessage(message);
-    const { reason, detail } = received.messageAttributes;
+    const common = commonFields(message);
+    const record = { ...toQueueMessage(message), messageId: common.id };
+    const { reason, detail } = record.messageAttributes;
+    const isRedrive = label?.job_id !== undefined && !needsRow;
+    const isMoved = movedFrom !== undefined || label === undefined || isRedrive;
+    const at = arrivalOf(message, isMoved, context);
+    // As in the consumer: a body that was edited gets a row of its own.
+    const place = rowOf({ record, body: record.body }, rows);
+    // A row keeps only its latest correction, and a copy may hold an earlier one.
+    const mayBeReplaced = row?.history.some(({ action }) => action === "corrected");
+    const isCopy =
+      row !== undefined &&
+      !isMoved &&
+      (place.id === row.message_id || mayBeReplaced === true) &&
+      (!needsRow || at < Date.parse(row.failed_at));
     const failure: Failure = {
-      ...commonFields(message),
-      ...(row && { id: row.message_id }),
+      ...{ ...common, ...place, at },
+      ...((isCopy || (needsRow && !row)) && { id: label?.message_id ?? place.id }),
+      // A copy stands for the failure that its label names.
+      ...(!isMoved && !isFromOldVersion && { sourceMessageId: label.source_message_id }),
       kind: "dead_letter",
-      message: originalMessage(received),
       reason: (!isMoved && reason?.stringValue) || "too_many_receives",
       detail: isMoved ? undefined : detail?.stringValue,
       eventId: label?.event_id,
       eventType: label?.event_type,
       jobId: label?.job_id,
-      at: arrivedAt ?? context.clock(),
     };
-    return [{ message, rowId: failure.id, failure, arrivedAt }];
+    return [{ message, failure, isCopy, isMoved }];
   });
 }
 
-/** SNS and Lambda add these to a message that they could not deliver. */
+/** Lambda adds these to an event that it has given up. SNS adds nothing. */
 const FAILURE_ATTRIBUTE = /^(RequestID|ErrorCode|ErrorMessage|AWS\..*)$/;
 
 /** Finds the event, the subscriber and the error of each message in the undelivered queue. */
@@ -91,33 +109,40 @@ export async function readUndeliveredMessages(
   context: OperationsContext,
 ): Promise<OwnMessage[]> {
   const keyOf = ({ MessageId = "" }: Message) => toItem(subscriberFailureKey(MessageId), "Ops");
-  const notes = await readItems(context, context.tables.Ops, messages.map(keyOf));
+  const [notes, rows] = await Promise.all([
+    readItems(context, context.tables.Ops, messages.map(keyOf)),
+    readNamedRows(messages, context),
+  ]);
   return messages.map((message) => {
     const { body, messageAttributes } = toQueueMessage(message);
-    const attributes = Object.entries(messageAttributes);
+    const attributes = Object.entries(producersAttributes(messageAttributes));
     const texts = Object.fromEntries(attributes.map(([name, one]) => [name, one.stringValue]));
     const note = notes.find(({ id }) => id?.S === keyOf(message).id?.S);
-    // SQS names the queue from which it moved a message. SNS's envelope names the subscription.
+    // SQS names the queue from which it moved a message. Without one, SNS has put it here, and its
+    // envelope names the subscription.
     const queueArn = message.Attributes?.DeadLetterQueueSourceArn ?? note?.queue_arn?.S;
+    const isMoved = queueArn !== undefined;
     const subscriptionArn = /"UnsubscribeURL"\s*:\s*"[^"]*SubscriptionArn=([^"&]+)/.exec(body)?.[1];
     const subscription = subscriptions.find((one) =>
-      queueArn ? one.endpoint === queueArn : one.subscriptionArn === subscriptionArn,
+      isMoved ? one.endpoint === queueArn : one.subscriptionArn === subscriptionArn,
     );
-    const snsError = [texts.ErrorCode, texts.ErrorMessage].filter(Boolean).join(": ");
+    const error = isMoved ? "" : [texts.ErrorCode, texts.ErrorMessage].filter(Boolean).join(": ");
     const notification = readNotification(body, texts);
-    const arrivedAt = arrivalOf(message, snsError === "");
-    const original = attributes.filter(([name]) => !snsError || !FAILURE_ATTRIBUTE.test(name));
+    const original = attributes.filter(([name]) => !error || !FAILURE_ATTRIBUTE.test(name));
+    const row = isMoved ? undefined : rows.get(labelOf(message)?.message_id ?? "");
+    const isCopy = row?.kind === "undelivered";
     const failure: Failure = {
       ...commonFields(message),
+      ...(isCopy && { id: row.message_id, sourceMessageId: row.last_message_id }),
       kind: "undelivered",
       message: { body, messageAttributes: Object.fromEntries(original) },
-      reason: snsError ? "delivery_failed" : "subscriber_failed",
-      detail: snsError || note?.error?.S,
+      reason: isMoved ? "subscriber_failed" : "delivery_failed",
+      detail: error || note?.error?.S,
       subscriber: subscription?.name ?? queueArn?.split(":").at(-1),
       eventId: notification?.eventId,
       eventType: notification?.eventType,
-      at: arrivedAt ?? context.clock(),
+      at: arrivalOf(message, isMoved, context),
     };
-    return { message, rowId: failure.id, failure, arrivedAt };
+    return { message, failure, isCopy, isMoved };
   });
 }

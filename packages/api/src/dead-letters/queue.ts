@@ -1,0 +1,189 @@
+import { GetQueueAttributesCommand, type Message } from "@aws-sdk/client-sqs";
+import { limits } from "@todoke/core/base/limits";
+import type { TimeLeft } from "@todoke/core/base/time";
+import { readCopyIds, saveCopyIds } from "@todoke/core/dead-letters/copy-ids";
+import { sendLabelled } from "@todoke/core/dead-letters/labelled";
+import type { DeadLetterKind, DeadLetterRow } from "@todoke/core/dead-letters/row";
+import { toCopy } from "@todoke/core/dead-letters/send";
+import { storeFailures } from "@todoke/core/dead-letters/store";
+import { readDeadLetters, readMessages } from "@todoke/core/dead-letters/table";
+import { toItem } from "@todoke/core/dynamodb/attribute-value";
+import type { OperationsContext } from "../base/context.ts";
+import { listSubscriptions, type Subscription } from "../base/subscriptions.ts";
+import { groupOf, receiveAll } from "./receive-all.ts";
+import { type OwnMessage, readDeadLetterMessages, readUndeliveredMessages } from "./received.ts";
+
+// Each kind of dead letter has a queue. Reading it makes the two agree: every message gets a row,
+// and stays in the queue as the copy of that row while the row is open.
+
+export const queueUrlOf = (kind: DeadLetterKind, { queues }: OperationsContext) =>
+  kind === "dead_letter" ? queues.deadLetters : queues.undelivered;
+
+/** The item in Ops that says when the sweeper must read the queue again. */
+export const lastReadKey = (kind: DeadLetterKind) =>
+  toItem({ kind: "flag", id: `import ${kind}` }, "Ops");
+
+/** If a queue has a dead-letter queue itself, our receives would push the app's messages out of it. */
+export async function mayReceive(
+  kind: DeadLetterKind,
+  { sqs, queues }: OperationsContext,
+): Promise<boolean> {
+  if (kind !== "dead_letter" || !queues.deadLettersSupplied) return true;
+  const { Attributes } = await sqs.send(
+    new GetQueueAttributesCommand({
+      QueueUrl: queues.deadLetters,
+      AttributeNames: ["RedrivePolicy"],
+    }),
+  );
+  return !Attributes?.RedrivePolicy;
+}
+
+export interface QueueToRead {
+  readonly kind: DeadLetterKind;
+  readonly url: string;
+  readonly depth: number;
+  /** Whether long FIFO groups are read to their end. See {@link sendToEnd}. */
+  readonly readsLongGroups: boolean;
+  /** True ends the reading early. */
+  isDone?(found: Found): boolean;
+}
+
+/** What a reading has found so far. */
+export interface Found {
+  /** The ids of the rows that it has created. */
+  readonly created: Set<string>;
+  /** The ids of the rows whose copy is in the queue. */
+  readonly copied: Set<string>;
+  /** The row of each message that it has deleted. */
+  readonly removed: DeadLetterRow[];
+  /** The ids of the copies that it has sent to the end of their group. */
+  readonly sent: Set<string | undefined>;
+}
+
+interface Copy extends OwnMessage {
+  readonly row: DeadLetterRow;
+}
+
+/** A redrive takes the copy with it. If the event fails again, there is a new copy. */
+const stays = ({ row, failure }: Copy): boolean =>
+  row.status === "open" &&
+  row.job?.outcome !== "moved" &&
+  row.last_message_id === failure.sourceMessageId;
+
+/**
+ * Creates the missing rows, and deletes the copies that are no longer needed. Messages of others
+ * stay. Two calls at once are harmless.
+ *
+ * @throws if SQS or DynamoDB fails. No message is deleted before its row is stored.
+ */
+export async function readQueue(
+  { kind, url, depth, readsLongGroups, isDone }: QueueToRead,
+  timeLeft: TimeLeft,
+  context: OperationsContext,
+): Promise<Found & { readonly isComplete: boolean }> {
+  const found: Found = { created: new Set(), copied: new Set(), removed: [], sent: new Set() };
+  const longGroups = new Set<string | undefined>();
+  let subscriptions: Promise<Subscription[]> | undefined;
+
+  async function pickOwn(messages: readonly Message[]): Promise<OwnMessage[]> {
+    if (kind === "dead_letter") return readDeadLetterMessages(messages, context);
+    subscriptions ??= listSubscriptions(context);
+    return readUndeliveredMessages(messages, await subscriptions, context);
+  }
+
+  async function handle(messages: readonly Message[]): Promise<Message[]> {
+    const copies = await storeRows(await pickOwn(messages), found, timeLeft, context);
+    const [kept, removed] = [copies.filter(stays), copies.filter((copy) => !stays(copy))];
+    for (const { row } of kept) found.copied.add(row.message_id);
+    found.removed.push(...removed.map(({ row }) => row));
+
+    const groups = new Set(messages.map(groupOf));
+    const isOneGroup = messages.length === limits.queueBatchEntries && groups.size === 1;
+    if (readsLongGroups && url.endsWith(".fifo") && isOneGroup && removed.length === 0) {
+      longGroups.add([...groups][0]);
+    }
+    const inTheWay = kept.filter(
+      ({ message }) => longGroups.has(groupOf(message)) && !found.sent.has(message.MessageId),
+    );
+    for (const id of await sendToEnd(inTheWay, url, timeLeft, context)) found.sent.add(id);
+    return [...removed, ...inTheWay].map(({ message }) => message);
+  }
+
+  // A group is back in its order only when all its copies have been sent to the end.
+  const mayEnd = () => longGroups.size === 0 && isDone?.(found) === true;
+  const isComplete = await receiveAll({ url, depth, handle, isDone: mayEnd }, timeLeft, context);
+  return { ...found, isComplete };
+}
+
+/** Stores the failures that are new, and the ids under which the API finds the messages. */
+async function storeRows(
+  own: readonly OwnMessage[],
+  { created }: Found,
+  timeLeft: TimeLeft,
+  context: OperationsContext,
+): Promise<Copy[]> {
+  const idOf = ({ message }: OwnMessage) => message.MessageId ?? "";
+  const renamed = own.filter((one) => idOf(one) !== one.failure.id);
+  const [before, known] = await Promise.all([
+    readDeadLetters(
+      own.map(({ failure }) => failure.id),
+      context,
+    ),
+    readCopyIds(renamed.map(idOf), context),
+  ]);
+  const hasId = (one: OwnMessage) => known.get(idOf(one)) === one.failure.id;
+  // The id of a moved message is saved after its failure. Read again, it is no new failure.
+  const isStored = (one: OwnMessage) =>
+    one.isCopy || (one.isMoved && hasId(one) && before.has(one.failure.id));
+  const failures = own.filter((one) => !isStored(one)).map(({ failure }) => failure);
+  const rows = new Map([...before, ...(await storeFailures(failures, timeLeft, context))]);
+  for (const id of rows.keys()) if (!before.has(id)) created.add(id);
+  const unknown = renamed.filter((one) => !hasId(one));
+  await saveCopyIds(
+    unknown.map((one) => [idOf(one), one.failure.id]),
+    timeLeft,
+    context,
+  );
+  return own.flatMap((one) => {
+    const row = rows.get(one.failure.id);
+    return row ? [{ ...one, row }] : [];
+  });
+}
+
+/**
+ * SQS shows only the first ten messages of a FIFO group. To see the rest, each copy is sent to the
+ * end of its group and then deleted, until the first one is in front again.
+ *
+ * @returns the ids of the new copies
+ * @throws unless SQS has accepted all of them
+ */
+async function sendToEnd(
+  copies: readonly Copy[],
+  url: string,
+  timeLeft: TimeLeft,
+  context: OperationsContext,
+): Promise<string[]> {
+  if (copies.length === 0) return [];
+  const stored = await readMessages(
+    copies.map(({ row }) => row),
+    context,
+  );
+  const again = copies.map(({ row, message: received }) => {
+    const message = stored.get(row.message_id);
+    if (message === undefined) throw new Error(`The body of ${row.message_id} was not found`);
+    const copy = toCopy({
+      ...{ id: row.message_id, sourceMessageId: row.last_message_id, message },
+      ...{ reason: row.reason, detail: row.detail, eventType: row.event_type },
+      eventId: row.event_id_guessed ? undefined : row.event_id,
+      messageGroupId: groupOf(received),
+    });
+    return { ...copy, deduplicationId: received.MessageId ?? "" };
+  });
+  const ids = (await sendLabelled(context.sqs, url, again, timeLeft)).map((outcome, index) => {
+    if (outcome.kind === "unsent") throw new Error(outcome.error);
+    return [outcome.messageId, again[index]?.label.message_id ?? ""] as const;
+  });
+  // A later reading saves what is missing. Failing here would leave each copy twice.
+  await saveCopyIds(ids, timeLeft, context).catch(() => undefined);
+  return ids.map(([id]) => id);
+}

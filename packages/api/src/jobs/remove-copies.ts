@@ -1,0 +1,51 @@
+import { UpdateItemCommand } from "@aws-sdk/client-dynamodb";
+import type { DeadLetterKind } from "@todoke/core/dead-letters/row";
+import { setColumns } from "../base/items.ts";
+import { countMessages } from "../base/queues.ts";
+import { sumOf } from "../dead-letters/query.ts";
+import {
+  type Found,
+  lastReadKey,
+  mayReceive,
+  queueUrlOf,
+  readQueue,
+} from "../dead-letters/queue.ts";
+import { readOutcomes } from "./rows.ts";
+import type { Worker } from "./worker.ts";
+
+/** The operator waits for the job. What is not done in this time is left to the sweeper. */
+const READ_MILLISECONDS = 10_000;
+
+/** A job reads long FIFO groups only in a queue this short, so that it can finish them. */
+const LONG_GROUPS_MAX_DEPTH = 500;
+
+/**
+ * Deletes the copies of a job's dead letters, so that the queue agrees with the job when it ends.
+ * It never throws: the rows are changed, and the sweeper deletes the copies that are left.
+ */
+export async function removeCopies(kinds: Iterable<DeadLetterKind>, worker: Worker): Promise<void> {
+  for (const kind of kinds) await removeFrom(kind, worker).catch(() => undefined);
+}
+
+async function removeFrom(kind: DeadLetterKind, { job, context, timeLeft }: Worker): Promise<void> {
+  const url = queueUrlOf(kind, context);
+  if (url === undefined || !(await mayReceive(kind, context))) return;
+  const [{ waiting, in_flight }, outcomes] = await Promise.all([
+    countMessages(url, context),
+    readOutcomes(job, context),
+  ]);
+  const wanted = sumOf(outcomes);
+  if (waiting === 0 || wanted === 0) return;
+  const end = context.clock() + READ_MILLISECONDS;
+  const isDone = ({ removed }: Found) =>
+    context.clock() > end || removed.filter((row) => row.job?.id === job.id).length >= wanted;
+  const readsLongGroups = in_flight === 0 && waiting <= LONG_GROUPS_MAX_DEPTH;
+  const queue = { kind, url, depth: waiting, readsLongGroups, isDone };
+  const { removed } = await readQueue(queue, timeLeft, context);
+  // The sweeper must not take these copies for ones that the app has taken.
+  const left = waiting + in_flight - removed.length;
+  const target = { TableName: context.tables.Ops, Key: lastReadKey(kind) };
+  await context.dynamodb.send(
+    new UpdateItemCommand({ ...target, ...setColumns({ left, next_at: 0 }) }),
+  );
+}

@@ -1,0 +1,83 @@
+import { inBatches } from "@todoke/core/base/batches";
+import { limits } from "@todoke/core/base/limits";
+import { abortBefore, isoTime, type TimeLeft } from "@todoke/core/base/time";
+import type { AreRecordedRequest } from "@todoke/core/consumer/dry-run";
+import { resolveDeadLetters } from "@todoke/core/dead-letters/resolve";
+import { currentBody, type DeadLetterRow } from "@todoke/core/dead-letters/row";
+import { readMessages } from "@todoke/core/dead-letters/table";
+import { needsRecord } from "@todoke/core/telemetry/probe";
+import * as z from "zod";
+import { answerBytes } from "../base/answer-size.ts";
+import type { ConsumerFunction, OperationsContext } from "../base/context.ts";
+import { sendProbe } from "../base/invoke.ts";
+import { queryRows } from "../dead-letters/query.ts";
+import { BODY_BATCH } from "../dead-letters/view.ts";
+
+// An app can redrive with SQS. If the message has no label, the consumer cannot tell that it was a
+// dead letter: SQS moved it to the queue, or the app has sent only its body.
+
+const RESERVE_MILLISECONDS = 10_000;
+
+/** Lambda accepts a request of 6 MB. */
+const REQUEST_BYTES = 5 * 1_024 * 1_024;
+
+/**
+ * Resolves the open dead letters whose copy has left the queue, and whose events are recorded with
+ * the same content. Only the consumer can compare that.
+ *
+ * @param copied the ids of the rows whose copy is still in the queue
+ * @param from only dead letters since this time are checked
+ */
+export async function resolveTaken(
+  copied: ReadonlySet<string>,
+  from: string | undefined,
+  timeLeft: TimeLeft,
+  context: OperationsContext,
+): Promise<void> {
+  const { consumer } = context;
+  if (consumer === undefined) return;
+  const isTaken = ({ message_id, job, reason }: DeadLetterRow) =>
+    // Reading an `ended_process` could crash the consumer again.
+    !copied.has(message_id) && job?.outcome !== "moved" && reason !== "ended_process";
+  const filter = { kind: "dead_letter", status: "open", from } as const;
+  let cursor: string | undefined;
+  do {
+    const page = await queryRows(filter, { limit: 200, cursor }, context);
+    for (const rows of inBatches(page.rows.filter(isTaken), BODY_BATCH)) {
+      if (timeLeft() < RESERVE_MILLISECONDS) return;
+      const at = isoTime(context.clock());
+      const results = (await pickRecorded(rows, consumer, timeLeft, context)).map((row) => {
+        const { hash } = currentBody(row);
+        return { row_id: row.message_id, hash, action: "already_recorded", at } as const;
+      });
+      await resolveDeadLetters(results, timeLeft, context);
+    }
+    cursor = page.next_cursor;
+  } while (cursor !== undefined && timeLeft() > RESERVE_MILLISECONDS);
+}
+
+const Answer = z.object({ recorded: z.array(z.boolean()) });
+
+async function pickRecorded(
+  rows: readonly DeadLetterRow[],
+  consumer: ConsumerFunction,
+  timeLeft: TimeLeft,
+  context: OperationsContext,
+): Promise<DeadLetterRow[]> {
+  const batches = inBatches([...(await readMessages(rows, context))], {
+    maxEntries: limits.batchGetKeys,
+    maxBytes: REQUEST_BYTES,
+    bytesOf: answerBytes,
+  });
+  const withRecord = await needsRecord(context.dynamodb, context.tables.Ops);
+  const recorded = new Set<string>();
+  for (const batch of batches) {
+    const fields: AreRecordedRequest = { todokeAreRecorded: batch.map(([, message]) => message) };
+    const abortSignal = abortBefore(timeLeft, 1_000);
+    const invoked = await sendProbe(consumer, { fields, withRecord, abortSignal });
+    const { data } = Answer.safeParse(invoked.kind === "answered" && invoked.answer);
+    if (data === undefined) throw new Error("The consumer did not check the dead letters");
+    for (const [index, [id]] of batch.entries()) if (data.recorded[index]) recorded.add(id);
+  }
+  return rows.filter(({ message_id }) => recorded.has(message_id));
+}

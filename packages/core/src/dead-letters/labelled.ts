@@ -1,0 +1,47 @@
+import type { SQSClient } from "@aws-sdk/client-sqs";
+import type { TimeLeft } from "../base/time.ts";
+import { type Cause, fitWithLabel, type Label, type QueueMessage } from "../messages/attributes.ts";
+import { sha256Hex } from "../messages/fingerprint.ts";
+import { type OutgoingMessage, type SendOutcome, sendToQueue } from "../messages/queue.ts";
+
+/** A dead letter on its way to a queue, as a copy or as a redrive. */
+export interface Labelled extends Pick<OutgoingMessage, "groupId" | "deduplicationId"> {
+  readonly message: QueueMessage;
+  readonly label: Label;
+  readonly cause?: Cause;
+}
+
+/**
+ * Sends dead letters with their labels. A queue that the app supplied can have a lower size limit.
+ * The consumer may not read its attributes, so the limit is taken from SQS's refusal.
+ *
+ * @returns one outcome per dead letter, in the order given. Errors of SQS are outcomes.
+ */
+export async function sendLabelled(
+  sqs: SQSClient,
+  queueUrl: string,
+  deadLetters: readonly Labelled[],
+  timeLeft: TimeLeft,
+): Promise<readonly SendOutcome[]> {
+  const send = (some: readonly Labelled[], maxBytes?: number) => {
+    const messages = some.map(({ message, label, cause, ...ids }) => ({
+      ...fitWithLabel(message, sha256Hex(message.body), label, cause, maxBytes),
+      ...ids,
+    }));
+    return sendToQueue(sqs, queueUrl, messages, timeLeft);
+  };
+  const outcomes = [...(await send(deadLetters))];
+  for (const [index, deadLetter] of deadLetters.entries()) {
+    const maxBytes = sizeLimitIn(outcomes[index]);
+    // Alone, because the limit may have been that of the whole request.
+    if (maxBytes !== undefined) outcomes.splice(index, 1, ...(await send([deadLetter], maxBytes)));
+  }
+  return outcomes;
+}
+
+/** "Message must be shorter than 262144 bytes", or "Batch requests cannot be longer than …". */
+function sizeLimitIn(outcome: SendOutcome | undefined): number | undefined {
+  if (outcome?.kind !== "unsent") return undefined;
+  const bytes = /(?:shorter|longer) than (\d+) bytes/.exec(outcome.error)?.[1];
+  return bytes === undefined ? undefined : Number(bytes);
+}
