@@ -4,10 +4,8 @@ import { metrics } from "@todoke/core/telemetry/metrics";
 /** The resources of the component that the alarms watch. */
 interface Watched extends $util.ComponentResource {
   readonly queue: sst.aws.Queue;
-  readonly deadLetterQueue: sst.aws.Queue;
   readonly nodes: {
     readonly inbox: sst.aws.Dynamo;
-    readonly undelivered: sst.aws.Queue;
     readonly consumer: sst.aws.Function;
     readonly api: sst.aws.Function | undefined;
   };
@@ -21,7 +19,7 @@ interface Alarm {
   readonly periodSeconds: number;
   readonly rings: { readonly above: number } | { readonly below: number };
   /** The alarm ends after this many periods without a breach. @default 1 */
-  readonly periods?: number;
+  readonly periods?: $util.Input<number>;
   /**
    * What missing data means: nothing happened (`notBreaching`), the function that reports it is
    * down (`breaching`), or nothing is known and the alarm keeps its state (`ignore`).
@@ -31,8 +29,14 @@ interface Alarm {
 }
 
 export interface Alarms {
-  /** Adds the alarms of a subscriber. */
-  watchSubscriber(name: string, subscriber: sst.aws.Function): void;
+  /** Where the alarms are published. */
+  readonly topic: { readonly arn: $util.Output<string> };
+  /**
+   * Adds the alarms of a subscriber.
+   *
+   * @param retrySeconds the visibility timeout of its queue
+   */
+  watchSubscriber(name: string, subscriber: sst.aws.Function, retrySeconds: number): void;
 }
 
 /** Makes the alarms of a component, and a CloudWatch dashboard with what each of them watches. */
@@ -78,8 +82,9 @@ export function createAlarms(
   const dashboardBody = $jsonStringify({ widgets });
   new aws.cloudwatch.Dashboard(`${name}Charts`, { dashboardName: prefix, dashboardBody }, within);
   return {
-    watchSubscriber(subscriberName, subscriber) {
-      createAlarm("ChainStopped", chainStopped(subscriber), `-${subscriberName}`);
+    topic,
+    watchSubscriber(subscriberName, subscriber, retrySeconds) {
+      createAlarm("ChainStopped", chainStopped(subscriber, retrySeconds), `-${subscriberName}`);
     },
   };
 
@@ -94,8 +99,17 @@ export function createAlarms(
   }
 }
 
+/**
+ * For an alarm that a failing message breaches once per retry. The alarm must span the time between
+ * two retries, or it would end and fire again with each. Five minutes are added for a late retry.
+ */
+const spanningRetries = (periodSeconds: number, retrySeconds: $util.Input<number>) => ({
+  periodSeconds,
+  periods: $output(retrySeconds).apply((seconds) => Math.ceil((seconds + 300) / periodSeconds)),
+});
+
 /** https://docs.aws.amazon.com/lambda/latest/dg/invocation-recursion.html */
-const chainStopped = ({ name }: sst.aws.Function): Alarm => ({
+const chainStopped = ({ name }: sst.aws.Function, retrySeconds: $util.Input<number>): Alarm => ({
   description:
     "Lambda stopped a chain of events after about 16 invocations, because it looks like a loop. The function does not get these messages. Find the subscriber that sends an event which leads back to itself.",
   metric: {
@@ -104,19 +118,18 @@ const chainStopped = ({ name }: sst.aws.Function): Alarm => ({
     dimensions: { FunctionName: name },
   },
   statistic: "Sum",
-  periodSeconds: 300,
+  ...spanningRetries(300, retrySeconds),
   rings: { above: 0 },
   missingData: "notBreaching",
 });
 
 /** The keys are the headings in docs/operations.md. */
-function alarmsOf({ queue, deadLetterQueue, nodes }: Watched): Record<string, Alarm> {
-  const { consumer, api, undelivered, inbox } = nodes;
-  const ofQueue = ({ nodes }: sst.aws.Queue, metricName: string) => ({
-    namespace: "AWS/SQS",
-    metricName,
-    dimensions: { QueueName: nodes.queue.name },
-  });
+function alarmsOf({ queue, nodes }: Watched): Record<string, Alarm> {
+  const { consumer, api, inbox } = nodes;
+  // A queue that the app supplied can have a longer one than ours.
+  const retrySeconds = queue.nodes.queue.visibilityTimeoutSeconds.apply(
+    (seconds) => seconds ?? limits.visibilitySeconds,
+  );
   const ofFunction = ({ name }: sst.aws.Function, metricName: string) => ({
     namespace: "AWS/Lambda",
     metricName,
@@ -127,24 +140,18 @@ function alarmsOf({ queue, deadLetterQueue, nodes }: Watched): Record<string, Al
     metricName,
     dimensions: { service, inbox: inbox.name },
   });
-  // SQS stops reporting metrics for a queue that has been empty for six hours.
-  const aboveZero = {
-    statistic: "Maximum",
-    periodSeconds: 60,
-    rings: { above: 0 },
-    missingData: "notBreaching",
-  } as const;
   // The sweeper reports these. If it does not run, SweeperMissed fires.
   const swept = { statistic: "Maximum", periodSeconds: 60, missingData: "ignore" } as const;
 
   return {
+    // Not the depth of the queue: copies stay there, so a second burst would change nothing.
     DeadLetters: {
-      ...aboveZero,
+      ...swept,
+      rings: { above: 0 },
       description:
         "New dead letters have arrived. Their events are not recorded. Open Dead letters in the dashboard, fix the cause, then redrive.",
-      metric: ofQueue(deadLetterQueue, "ApproximateNumberOfMessagesVisible"),
+      metric: counted("sweeper", metrics.sweeper.newDeadLetters),
     },
-    // The sweeper empties the queues, so their depth shows only what is new.
     OpenDeadLetters: {
       ...swept,
       rings: { above: 0 },
@@ -153,17 +160,26 @@ function alarmsOf({ queue, deadLetterQueue, nodes }: Watched): Record<string, Al
       metric: counted("sweeper", metrics.sweeper.openDeadLetters),
     },
     QueueAge: {
-      ...aboveZero,
+      statistic: "Maximum",
+      periodSeconds: 60,
+      // SQS stops reporting metrics for a queue that has been empty for six hours.
+      missingData: "notBreaching",
       // One retry takes one visibility timeout, which is normal.
       rings: { above: 2 * limits.visibilitySeconds },
       description:
         "The oldest message in the event queue is more than 400 seconds old. SQS deletes messages after 14 days. Check whether the consumer is paused, throttled or at its maximumConcurrency.",
-      metric: ofQueue(queue, "ApproximateAgeOfOldestMessage"),
+      metric: {
+        namespace: "AWS/SQS",
+        metricName: "ApproximateAgeOfOldestMessage",
+        dimensions: { QueueName: queue.nodes.queue.name },
+      },
     },
     // QueueAge misses these: SQS leaves messages with more than three receives out of the age.
     // https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/sqs-available-cloudwatch-metrics.html
     KeepsFailing: {
-      ...aboveZero,
+      statistic: "Maximum",
+      ...spanningRetries(60, retrySeconds),
+      missingData: "notBreaching",
       rings: { above: 10 },
       description:
         "A message was received more than ten times, which takes half an hour. After two days SQS makes it a dead letter. The dashboard's overview names the cause.",
@@ -174,11 +190,11 @@ function alarmsOf({ queue, deadLetterQueue, nodes }: Watched): Record<string, Al
         "The consumer crashed, timed out or could not start. SQS retries the whole batch. If this began with a deploy, roll it back. Otherwise read the consumer's last log lines.",
       metric: ofFunction(consumer, "Errors"),
       statistic: "Sum",
-      periodSeconds: 300,
+      ...spanningRetries(300, retrySeconds),
       rings: { above: 0 },
       missingData: "notBreaching",
     },
-    ChainStopped: chainStopped(consumer),
+    ChainStopped: chainStopped(consumer, retrySeconds),
     OldestPending: {
       ...swept,
       // After a failed attempt, the sweeper does not read the row for up to 12.5 minutes.
@@ -205,10 +221,11 @@ function alarmsOf({ queue, deadLetterQueue, nodes }: Watched): Record<string, Al
       missingData: "breaching",
     },
     Undelivered: {
-      ...aboveZero,
+      ...swept,
+      rings: { above: 0 },
       description:
         "Notifications did not reach a subscriber and are no longer retried. Open Subscribers in the dashboard, fix the cause, then send them again.",
-      metric: ofQueue(undelivered, "ApproximateNumberOfMessagesVisible"),
+      metric: counted("sweeper", metrics.sweeper.newUndelivered),
     },
     OpenUndelivered: {
       ...swept,

@@ -390,7 +390,7 @@ export class Todoke extends $util.ComponentResource {
       },
       child,
     );
-    this.alarms?.watchSubscriber(name, reader.function);
+    this.alarms?.watchSubscriber(name, reader.function, delivery.visibilitySeconds);
     return reader.function;
   }
 }
