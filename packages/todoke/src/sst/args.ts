@@ -64,7 +64,7 @@ export interface TodokeArgs {
    */
   queue?: sst.aws.Queue;
   /**
-   * The existing dead-letter queue of `queue`. It gets a copy of each new dead letter. It may be
+   * The existing dead-letter queue of `queue`. It holds a copy of each open dead letter. It may be
    * shared: Todoke never deletes messages of other queues.
    *
    * @default A queue is created.

@@ -79,7 +79,7 @@ export class Todoke extends $util.ComponentResource {
 
   /** Producers send their events here. */
   readonly queue: sst.aws.Queue;
-  /** Gets a copy of each new dead letter. */
+  /** Holds a copy of each open dead letter. */
   readonly deadLetterQueue: sst.aws.Queue;
   /** Notifications are published here. */
   readonly topic: sst.aws.SnsTopic;
