@@ -179,11 +179,18 @@ test("a copy that was resent twice and moved back is no new failure at each read
   await world.refuse("twice", 1);
   const [copy] = await world.take(world.messaging.deadLetters.url);
   const letter = copy?.MessageAttributes?.letter?.StringValue ?? "";
-  for (const _ of [1, 2]) {
+  const QueueUrl = world.messaging.deadLetters.url;
+  const moveBack = async () => {
     await world.put(world.messaging.events.url, copy?.Body ?? "", { letter });
     await world.useUpReceives();
     await world.runImport();
-  }
+  };
+  await moveBack();
+  // The first is hidden while the second is stored, so both stay.
+  const [{ ReceiptHandle } = {}] = await receive(QueueUrl, 600);
+  await moveBack();
+  const show = { QueueUrl, ReceiptHandle, VisibilityTimeout: 0 };
+  await world.context.sqs.send(new ChangeMessageVisibilityCommand(show));
   world.time.ahead += 60 * MINUTE;
   expect(await world.runImport()).toMatchObject({ open: 1, hasNew: { deadLetters: false } });
   expect(visible()).toBe(1);
