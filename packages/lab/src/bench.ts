@@ -1,4 +1,5 @@
 import { coldStarts } from "./bench/cold.ts";
+import { costs } from "./bench/costs.ts";
 import type { Benchmark, ResultTable } from "./bench/measure.ts";
 import { postgresBatches } from "./bench/postgres.ts";
 import { loadBatches, warmBatches } from "./bench/warm.ts";
@@ -9,9 +10,11 @@ const benchmarks: Readonly<Record<string, Benchmark>> = {
   load: loadBatches,
   cold: coldStarts,
   postgres: postgresBatches,
+  costs,
 };
 
 const usage = `Compares the time, calls and memory that Todoke and its alternatives need for the same work.
+"costs" counts the calls of a stage, and multiplies them by the prices of AWS.
 
   npm run bench
 
@@ -36,10 +39,12 @@ await enter(async (args) => {
   const batches = whole("--batches", flags.batches);
   const latencyMilliseconds = whole("--latency", flags.latency);
   return intoFolder(undefined, async (folder) => {
-    process.stdout.write(
-      `${latencyMilliseconds} ms added to every call. Medians of ${rounds} interleaved rounds.\n` +
-        "Todoke's dashboard counters (at most two calls a second) are not in the call counts.\n",
-    );
+    if (only !== "costs") {
+      process.stdout.write(
+        `${latencyMilliseconds} ms added to every call. Medians of ${rounds} interleaved rounds.\n` +
+          "The two writes of Todoke's dashboard counters are counted only in the tables of costs.\n",
+      );
+    }
     const results: Pick<ResultTable, "title" | "figures">[] = [];
     for (const [name, benchmark] of Object.entries(benchmarks)) {
       if (only && name !== only) continue;

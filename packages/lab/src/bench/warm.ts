@@ -139,7 +139,7 @@ async function runRound(
   const samples: Sample[] = [];
   let calls = 0;
   const stopCounting = gateway.onCall(({ caller, phase, operation, parsed }) => {
-    // Todoke writes its counters at most once a second, however many batches there are.
+    // Under load, Todoke writes its counters about once a second, however many batches there are.
     const isCounter = operation === "UpdateItem" && parsed.TableName === "Ops";
     if (caller === contestant && phase === "request" && !isCounter) calls += 1;
     return { kind: "pass" };

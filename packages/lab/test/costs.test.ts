@@ -1,0 +1,25 @@
+// @module-tag slow
+import { expect, onTestFinished, test } from "vitest";
+import { scratchDirectory } from "../../local/test/engines/dynamodb-engines.ts";
+import { page } from "../../tools/test/manual.ts";
+import { ALARMS, costs } from "../src/bench/costs.ts";
+
+test("the manual has the calls, units and dollars that `npm run bench -- --only costs` counts", async () => {
+  const directory = await scratchDirectory();
+  onTestFinished(directory.remove);
+  const tables = await Array.fromAsync(costs({ folder: directory.path }));
+  const rows = tables.flatMap(({ figures }) =>
+    figures.map((row) => `| ${Object.values(row).join(" | ")} |`),
+  );
+  expect(rows).toHaveLength(9);
+  const manual = page("scale.md").split("\n");
+  expect(
+    rows.filter((row) => !manual.includes(row)),
+    "rows to put into docs/scale.md",
+  ).toEqual([]);
+});
+
+// installed.test.ts compares the runbook with the alarms of a deploy.
+test("the costs count every alarm of the runbook", () => {
+  expect(page("operations.md").match(/^### \w+$/gm)).toHaveLength(ALARMS);
+});
