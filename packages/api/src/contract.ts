@@ -7,6 +7,7 @@ export * from "./contract/dead-letters.ts";
 export * from "./contract/event-detail.ts";
 export * from "./contract/events.ts";
 export * from "./contract/jobs.ts";
+export * from "./contract/overview-query.ts";
 export * from "./contract/problems.ts";
 export * from "./contract/sandbox.ts";
 export * from "./contract/search.ts";

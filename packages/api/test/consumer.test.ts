@@ -1,6 +1,8 @@
 // @module-tag slow
-import { LambdaClient } from "@aws-sdk/client-lambda";
+import { LambdaClient, UpdateEventSourceMappingCommand } from "@aws-sdk/client-lambda";
 import { readConsumer, setConsumerPaused } from "@todoke/api/health/consumer";
+import { createAccess } from "@todoke/api/http/access";
+import { createApi } from "@todoke/api/http/app";
 import { clientConfig } from "@todoke/local/base/clients";
 import { consumerLink } from "@todoke/local/lambda/lambda-api";
 import { createOperationsContext } from "@todoke/local/web/web";
@@ -49,4 +51,45 @@ test("the later request wins, even if the earlier one reaches Lambda last", asyn
     return later;
   });
   await expect.poll(read).toMatchObject({ state: "paused" });
+});
+
+test("polls share Lambda's answers for 20 seconds, and a pause through the API shows at once", async () => {
+  await setPaused(false);
+  const { system } = whole;
+  const calls: string[] = [];
+  const lambda = new LambdaClient(clientConfig(system.lambdaApi.url));
+  lambda.middlewareStack.add((next, { commandName = "" }) => (args) => {
+    if (commandName.startsWith("Get")) calls.push(commandName);
+    return next(args);
+  });
+  // Another process than the one that pauses. Its clock moves only when the test says so.
+  let now = system.clock.now();
+  const api = createApi({
+    ...createOperationsContext(system),
+    consumer: { ...consumerLink, lambda },
+    clock: () => now,
+    access: createAccess({ mode: "none", stage: "local", hostname: "127.0.0.1" }, Date.now),
+    settings: { stage: "local", readOnly: false, sweepIntervalSeconds: 600 },
+    log: () => {},
+  });
+  const poll = async (seconds: number) => {
+    now += seconds * 1_000;
+    const answer = await api.request("http://127.0.0.1/api/v1/overview");
+    return JSON.parse(await answer.text()).consumer.state;
+  };
+  for (const seconds of [0, 5, 5, 5]) expect(await poll(seconds)).toBe("running");
+  expect(calls.toSorted()).toEqual([
+    "GetEventSourceMappingCommand",
+    "GetFunctionConfigurationCommand",
+  ]);
+
+  await setPaused(true);
+  expect(await poll(0)).toMatch(/pausing|paused/);
+  await expect.poll(() => poll(0)).toBe("paused");
+
+  // As in AWS's console.
+  await lambda.send(
+    new UpdateEventSourceMappingCommand({ UUID: consumerLink.mapping, Enabled: true }),
+  );
+  expect(await poll(20)).toBe("running");
 });

@@ -107,7 +107,7 @@ test("the badge has the list's number, even if the overview is behind", async ()
   const link = page.getByRole("navigation").getByRole("link", { name: /Dead letters/ });
   await says(link, "3");
   const json = await act("GET", "/overview");
-  await page.route("**/api/v1/overview", (route) => route.fulfill({ json }));
+  await page.route("**/api/v1/overview?*", (route) => route.fulfill({ json }));
   await send([order("badge-d", { currency: "yen" })]);
   await updatesTo(region(page, "List"), "4 in total");
   await says(link, "4");

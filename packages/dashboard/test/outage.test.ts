@@ -26,9 +26,11 @@ function writeHandler(name: "consumer" | "mailer", { hasBug = false, atStart = "
   return { module };
 }
 
-function deploy(...handler: Parameters<typeof writeHandler>): Promise<void> {
+async function deploy(...handler: Parameters<typeof writeHandler>): Promise<void> {
   writeHandler(...handler);
-  return system.deploy();
+  await system.deploy();
+  // Skips the time for which the overview keeps Lambda's last answer.
+  if (handler[0] === "consumer") system.clock.advance(20_000);
 }
 
 useSystem({

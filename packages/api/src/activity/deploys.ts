@@ -3,12 +3,21 @@ import { GetFunctionConfigurationCommand } from "@aws-sdk/client-lambda";
 import { daysToSeconds, limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
 import { toItem } from "@todoke/core/dynamodb/attribute-value";
+import { type Cache, noCache } from "../base/cache.ts";
 import type { OperationsContext } from "../base/context.ts";
 import type * as c from "../contract.ts";
 import { listNewest } from "./activity.ts";
 
 const KIND = "deploy";
 const TIMEOUT_MILLISECONDS = 3_000;
+
+/**
+ * How long the overview uses an answer of Lambda's control plane. An account may make 15 such calls
+ * a second, and deploys need them too. With the page's polling, a change shows within 30 seconds.
+ *
+ * @see https://docs.aws.amazon.com/lambda/latest/dg/gettingstarted-limits.html#api-requests
+ */
+export const CONTROL_PLANE_MILLISECONDS = 20_000;
 
 /** The consumer's last 200 recorded deploys, newest first. */
 export async function listDeploys(context: OperationsContext): Promise<c.Deploy[]> {
@@ -27,15 +36,24 @@ export const deployBefore = (deploys: readonly c.Deploy[], time: string): c.Depl
  * @returns the deploys, newest first
  * @throws if Lambda or Ops cannot be read
  */
-export async function recordDeploy(context: OperationsContext): Promise<c.Deploy[]> {
+export async function recordDeploy(
+  context: OperationsContext,
+  cache: Cache = noCache,
+): Promise<c.Deploy[]> {
   const { consumer, dynamodb, tables, clock } = context;
   const abort = () => ({ abortSignal: AbortSignal.timeout(TIMEOUT_MILLISECONDS) });
   const [deploys, current] = await Promise.all([
     listDeploys(context),
-    consumer?.lambda.send(
-      new GetFunctionConfigurationCommand({ FunctionName: consumer.name }),
-      abort(),
-    ),
+    consumer &&
+      cache(
+        "function",
+        () =>
+          consumer.lambda.send(
+            new GetFunctionConfigurationCommand({ FunctionName: consumer.name }),
+            abort(),
+          ),
+        () => CONTROL_PLANE_MILLISECONDS,
+      ),
   ]);
   if (!current?.LastModified) return deploys;
   const at = isoTime(Date.parse(current.LastModified));

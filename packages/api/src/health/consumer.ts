@@ -12,6 +12,8 @@ import { abortBefore, type TimeLeft } from "@todoke/core/base/time";
 import { toItem, toPlain } from "@todoke/core/dynamodb/attribute-value";
 import { type Actor, entryOf } from "../activity/activity.ts";
 import { commit } from "../activity/commit.ts";
+import { CONTROL_PLANE_MILLISECONDS } from "../activity/deploys.ts";
+import { type Cache, noCache } from "../base/cache.ts";
 import type { ConsumerFunction, OperationsContext } from "../base/context.ts";
 import { setColumns } from "../base/items.ts";
 import { ApiProblem } from "../base/problem.ts";
@@ -107,18 +109,23 @@ const STATES: Readonly<Record<string, c.Consumer["state"]>> = {
 export async function readConsumer(
   caller: Caller,
   context: OperationsContext,
+  cache: Cache = noCache,
 ): Promise<c.Consumer> {
   const { lambda, mapping: UUID } = linkedConsumer(context);
-  const [request, { State = "" }] = await Promise.all([
-    readRequest(context),
-    lambda.send(new GetEventSourceMappingCommand({ UUID })),
-  ]);
+  const request = await readRequest(context);
   const pause = request?.paused
     ? { by: request.by, at: request.at, reason: request.reason }
     : undefined;
   if (request?.applied === false) {
     return { state: pause ? "pausing" : "resuming", pause, error: errorFor(caller, request.error) };
   }
+  const { State = "" } = await cache(
+    // Each request has its own entry, so it shows at once, whichever process has made it.
+    `mapping ${request?.audit_id}`,
+    () => lambda.send(new GetEventSourceMappingCommand({ UUID })),
+    // Any other state is about to change.
+    ({ State }) => (State === "Enabled" || State === "Disabled" ? CONTROL_PLANE_MILLISECONDS : 0),
+  );
   // A deploy passes through `Updating`, and leaves the mapping enabled or disabled as it was.
   const state = State === "Updating" && pause ? "paused" : (STATES[State] ?? "running");
   return state === "pausing" || state === "paused" ? { state, pause } : { state };

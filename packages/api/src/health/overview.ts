@@ -1,18 +1,18 @@
-import { GetItemCommand, QueryCommand } from "@aws-sdk/client-dynamodb";
+import { GetItemCommand } from "@aws-sdk/client-dynamodb";
 import { limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
-import { type Item, toItem, toPlain } from "@todoke/core/dynamodb/attribute-value";
-import { allShards } from "@todoke/core/inbox/row";
+import { toItem, toPlain } from "@todoke/core/dynamodb/attribute-value";
 import { FLAGS_KEY, type SweepRun } from "@todoke/core/sweeper/runs";
 import { listNewest } from "../activity/activity.ts";
 import { recordDeploy } from "../activity/deploys.ts";
+import { type Cache, noCache } from "../base/cache.ts";
 import type { ApiContext } from "../base/context.ts";
 import { within } from "../base/deadline.ts";
 import { type Caller, errorFor, may } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
 import { countDeadLetters, pageOfGroups, SAFE_ERROR } from "../dead-letters/groups.ts";
-import { countEvents, readRows, shardQuery } from "../events/events.ts";
 import { logUrl } from "../lookup/event-detail.ts";
+import { readBacklog } from "./backlog.ts";
 import { causesOf } from "./causes.ts";
 import { readConsumer } from "./consumer.ts";
 import { readFigures } from "./metrics.ts";
@@ -39,8 +39,10 @@ const GROUPS = 5;
  * @throws ApiProblem `unavailable`, or the SDK's error, if DynamoDB does not answer
  */
 export async function readOverview(
+  { counts }: c.OverviewQuery,
   caller: Caller,
   probe: Prober,
+  cache: Cache,
   context: ApiContext,
 ): Promise<c.Overview> {
   const unanswered = new Set<c.Overview["unanswered"][number]>();
@@ -56,12 +58,12 @@ export async function readOverview(
     consumer,
     deploys,
   ] = await Promise.all([
-    required(readTables(caller, context)),
+    required(readTables(caller, counts === "cached" ? cache : noCache, context)),
     optional("SQS", readEventQueue(context)),
     optional("SQS", countNewUndelivered(context)),
     optional("SNS", readSubscribers(caller, context)),
-    context.consumer && optional("Lambda", readConsumer(caller, context)),
-    optional("Lambda", recordDeploy(context)),
+    context.consumer && optional("Lambda", readConsumer(caller, context, cache)),
+    optional("Lambda", recordDeploy(context, cache)),
   ]);
   const { backlog } = stored;
   const deployedAt = deploys?.[0]?.at;
@@ -102,9 +104,9 @@ function errorOf({ code, source, error }: c.Cause, caller: Caller): string | und
   return isOfApp && error !== undefined ? appErrorFor(caller, error) : errorFor(caller, error);
 }
 
-async function readTables(caller: Caller, context: ApiContext) {
+async function readTables(caller: Caller, cache: Cache, context: ApiContext) {
   const [backlog, sweeper, runs, hours, dead_letters, failed, undelivered] = await Promise.all([
-    readBacklog(context),
+    readBacklog(cache, context),
     readSweeper(caller, context),
     listNewest<SweepRun>("run", { limit: 3 }, context),
     listNewest("hour", { limit: 1 }, context),
@@ -143,48 +145,6 @@ async function readEventQueue(context: ApiContext): Promise<c.Overview["event_qu
     ...queue,
     recorded: total.recorded + total.duplicates + total.superseded,
     refused: total.given_back,
-  };
-}
-
-/** Per shard. Ids are spread evenly, so about 16,000 pending events are counted exactly. */
-const KEYS = 1_000;
-const OLDEST_ROWS = 100;
-
-/**
- * Queries each shard, then reads the rows that are due first. An attempt postpones a row by about
- * ten minutes at most, so the oldest events are among them.
- */
-async function readBacklog(context: ApiContext): Promise<c.Overview["backlog"]> {
-  const now = context.clock();
-  const [parked, ...shards] = await Promise.all([
-    countEvents({ state: "parked" }, now, context),
-    ...allShards().map((shard) => {
-      const { input } = shardQuery({ state: "pending" }, shard, now, context);
-      return context.dynamodb.send(new QueryCommand({ ...input, Limit: KEYS }));
-    }),
-  ]);
-  const isDue = ({ due_at }: Item) => (due_at?.S ?? "") <= isoTime(now);
-  const keys = shards.flatMap(({ Items = [] }) => Items);
-  const cut = shards.filter(({ LastEvaluatedKey }) => LastEvaluatedKey !== undefined);
-  const first = keys
-    .toSorted((a, b) => ((a.due_at?.S ?? "") < (b.due_at?.S ?? "") ? -1 : 1))
-    .slice(0, OLDEST_ROWS);
-  const rows = await readRows(
-    first.flatMap(({ event_id }) => event_id?.S ?? []),
-    context,
-  );
-  const pending = [...rows.values()]
-    .filter(({ status, parked_at }) => status === "pending" && parked_at === undefined)
-    .toSorted((a, b) => ((a.recorded_at ?? "") < (b.recorded_at ?? "") ? -1 : 1));
-  return {
-    pending: { count: keys.length, capped: cut.length > 0 },
-    stale: {
-      count: keys.filter(isDue).length,
-      capped: cut.some(({ Items = [] }) => Items.every(isDue)),
-    },
-    oldest_at: pending[0]?.recorded_at,
-    last_error: pending.find(({ last_error }) => last_error)?.last_error,
-    parked,
   };
 }
 

@@ -5,6 +5,8 @@ import { reach, signedOut } from "./client.ts";
 
 // Polling, and the cache of the API's answers.
 
+export const POLL_SECONDS = 5;
+const ROWS_PER_SECOND = 20;
 const BOOSTED_SECONDS = 1;
 const BOOST_LASTS_MILLISECONDS = 15_000;
 /** After a failed request, even if live updates are off. */
@@ -24,6 +26,13 @@ export function paused(): "off" | "hidden" | "dialog" | "selecting" | undefined 
   if (!visible()) return "hidden";
   return holds().includes("dialog") ? "dialog" : holds()[0];
 }
+
+/**
+ * The pause between two polls of a route that counts its rows. It grows with them, so that an open
+ * page reads the same number of rows in an hour, however many there are.
+ */
+export const secondsForCounting = (rows = 0): number =>
+  Math.max(POLL_SECONDS, rows / ROWS_PER_SECOND);
 
 /** Reloads everything that is shown. */
 export const refresh = (): void => void setRefreshes((before) => before + 1);
@@ -133,7 +142,7 @@ function keep<T>(name: string, make: () => T): T {
 export function createPolled<T extends object>(
   name: string,
   ask: (signal: AbortSignal) => Promise<T>,
-  everySeconds: number | "once" = 5,
+  everySeconds: number | "once" | ((answer: T | undefined) => number) = POLL_SECONDS,
 ): Polled<T> {
   const [known, setKnown] = keep(name, () =>
     createStore<Known<T>>({ data: undefined, error: undefined, asking: false, at: 0 }),
@@ -154,7 +163,10 @@ export function createPolled<T extends object>(
         if (!left.signal.aborted) setKnown({ error, asking: false });
       }
     },
-    () => (everySeconds === "once" ? undefined : everySeconds),
+    () => {
+      if (typeof everySeconds === "function") return everySeconds(known.data);
+      return everySeconds === "once" ? undefined : everySeconds;
+    },
     () => known.error !== undefined,
   );
   return {
@@ -205,6 +217,7 @@ interface List<Item> {
  * @param options.seen the index of the first visible row, whose page is polled too
  * @param options.prepends for logs: new rows appear at once, at the top
  * @param options.drains rows leave this list when they are resolved
+ * @param options.everySeconds by the list's total; undefined: only on `refresh`
  */
 export function createList<Item extends object>(
   name: string,
@@ -214,6 +227,7 @@ export function createList<Item extends object>(
     readonly prepends?: boolean;
     readonly drains?: boolean;
     readonly seen?: () => number;
+    readonly everySeconds?: (total: number | undefined) => number | undefined;
   } = {},
 ) {
   const nothing = (): List<Item> => ({
@@ -270,7 +284,10 @@ export function createList<Item extends object>(
         const joins = first.items.some((item) =>
           list.items.some((one) => idOf(one) === idOf(item)),
         );
-        if (!list.loaded || list.items.length === 0 || (options.prepends && !joins)) begin(first);
+        // A filter can leave pages empty. Starting again would read them all at each poll.
+        const isEmpty =
+          list.items.length === 0 && (list.pages.length < 2 || first.items.length > 0);
+        if (!list.loaded || isEmpty || (options.prepends && !joins)) begin(first);
         else compare(0, first);
         setList("total", first.total);
         const index = list.pages.findLastIndex(({ at }) => at <= (options.seen?.() ?? 0));
@@ -281,7 +298,7 @@ export function createList<Item extends object>(
         if (!left.signal.aborted) setList({ error });
       }
     },
-    () => 5,
+    () => (options.everySeconds ? options.everySeconds(list.total) : POLL_SECONDS),
     () => list.error !== undefined,
   );
 

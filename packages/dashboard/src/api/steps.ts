@@ -1,7 +1,7 @@
 import { createSignal, onCleanup, onMount } from "solid-js";
 
 /** Each step costs read units. A forgotten tab must not read millions of rows. */
-const STEPS_WITHOUT_ASKING = 100;
+export const STEPS_WITHOUT_ASKING = 100;
 
 /**
  * Follows `next_cursor` until the last answer, while the calling component exists. It pauses after

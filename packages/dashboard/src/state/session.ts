@@ -10,7 +10,9 @@ export const { me, overview } = createRoot(() => ({
   /** The user and the stage. */
   me: createPolled("me", (signal) => ask(api.me.$get({}, until(signal))), 60),
   /** For the overview, the badges and the banners. */
-  overview: createPolled("overview", (signal) => ask(api.overview.$get({}, until(signal)))),
+  overview: createPolled("overview", (signal) =>
+    ask(api.overview.$get({ query: { counts: "cached" } }, until(signal))),
+  ),
 }));
 
 /** The open dead letters as their page shows them. While it is open, the badge has the same number. */

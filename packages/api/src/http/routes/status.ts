@@ -1,6 +1,7 @@
 import { OpenAPIHono } from "@hono/zod-openapi";
 import { version } from "@todoke/core/base/version";
 import { listDeploys } from "../../activity/deploys.ts";
+import { createCache } from "../../base/cache.ts";
 import type { ApiContext } from "../../base/context.ts";
 import * as c from "../../contract.ts";
 import { runChecks } from "../../health/checks.ts";
@@ -14,10 +15,17 @@ import { actorOf, route } from "../route.ts";
 
 export function statusRoutes(context: ApiContext) {
   const probe = createProber(context);
+  const cache = createCache(context.clock);
   return new OpenAPIHono<Env>()
     .openapi(
-      route("get", "/overview", "viewer", "List current problems by cause", c.Overview),
-      async (http) => http.json(await readOverview(http.var.caller, probe, context), 200),
+      route("get", "/overview", "viewer", "List current problems by cause", c.Overview, {
+        query: c.OverviewQuery,
+      }),
+      async (http) =>
+        http.json(
+          await readOverview(http.req.valid("query"), http.var.caller, probe, cache, context),
+          200,
+        ),
     )
     .openapi(
       route("get", "/metrics", "viewer", "Read counters, latency and deploys", c.Metrics, {

@@ -1,7 +1,7 @@
 import type { AuditEntry } from "@todoke/api/contract";
 import { For, type JSX, Show } from "solid-js";
 import { api, ask, until } from "../../api/client.ts";
-import { createList } from "../../api/live.ts";
+import { createList, secondsForCounting } from "../../api/live.ts";
 import { ExportButton } from "../../elements/export.tsx";
 import { Empty, ListError, Skeleton } from "../../elements/loaded.tsx";
 import { More } from "../../elements/table.tsx";
@@ -16,7 +16,7 @@ export function ActivityPage(): JSX.Element {
     "activity",
     (cursor, signal) => ask(api.activity.$get({ query: { cursor } }, until(signal))),
     ({ id }) => id,
-    { prepends: true },
+    { prepends: true, everySeconds: secondsForCounting },
   );
   return (
     <>

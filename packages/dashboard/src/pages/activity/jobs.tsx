@@ -2,7 +2,7 @@ import { useParams } from "@solidjs/router";
 import type { Job, JobBody, JobResult, JobResultPage } from "@todoke/api/contract";
 import { createEffect, createMemo, createSignal, For, type JSX, on, Show } from "solid-js";
 import { api, ask, now, Refused, until } from "../../api/client.ts";
-import { boost, createPolled } from "../../api/live.ts";
+import { boost, createPolled, secondsForCounting } from "../../api/live.ts";
 import { Button } from "../../elements/button.tsx";
 import { ExportButton } from "../../elements/export.tsx";
 import { Empty, Loaded, ProblemNote } from "../../elements/loaded.tsx";
@@ -151,8 +151,11 @@ export function JobsUnderWay(props: {
   /** Called when their figures change, so that the page can update its own. */
   onProgress?: () => void;
 }): JSX.Element {
-  const jobs = createPolled("jobs", (signal) =>
-    ask(api.jobs.$get({ query: { limit: 10 } }, until(signal))),
+  const jobs = createPolled(
+    "jobs",
+    (signal) => ask(api.jobs.$get({ query: { limit: 10 } }, until(signal))),
+    // The progress of an open job is worth the count.
+    (page) => secondsForCounting(page?.items.some(isOpen) ? 0 : page?.total),
   );
   const shown = createMemo(() => {
     const related = (jobs.data?.items ?? []).filter(

@@ -2,7 +2,7 @@ import { Navigate, useLocation, useSearchParams } from "@solidjs/router";
 import type { DeadLetter, DeadLetterGroup, DeadLetterPage } from "@todoke/api/contract";
 import { createEffect, createMemo, createSignal, For, type JSX, onCleanup, Show } from "solid-js";
 import { api, ask, until } from "../../api/client.ts";
-import { createHold, createList, createPolled } from "../../api/live.ts";
+import { createHold, createList, createPolled, secondsForCounting } from "../../api/live.ts";
 import { Button } from "../../elements/button.tsx";
 import { ExportButton } from "../../elements/export.tsx";
 import { Empty, Loaded, ProblemNote, Skeleton } from "../../elements/loaded.tsx";
@@ -146,6 +146,14 @@ function Matches(props: { filter: Filter }): JSX.Element {
   onCleanup(() => setShownDeadLetters(undefined));
   const [firstPage, setFirstPage] = createSignal<DeadLetterPage>();
   const newest = () => firstPage()?.items[0];
+  // Groups count open dead letters of any time.
+  const hasGroups = status === "open" && !filter.from && !filter.to;
+  /** Without groups, the API counts rows. With a condition, it also reads those that do not match. */
+  const everySeconds = (total: number | undefined) => {
+    if (status !== "open") return isNarrowed(filter) ? undefined : secondsForCounting(total);
+    const readsOnePage = hasGroups && (filter.group || !isNarrowed(filter));
+    return secondsForCounting(readsOnePage ? 0 : groups.data?.count);
+  };
   const rows = createList<DeadLetter>(
     JSON.stringify(filter),
     async (cursor, signal) => {
@@ -154,6 +162,7 @@ function Matches(props: { filter: Filter }): JSX.Element {
       return page;
     },
     ({ message_id }) => message_id,
+    { everySeconds },
   );
   const { list } = rows;
   const [groupsShown, setGroupsShown] = createSignal(GROUPS_PER_STEP);
@@ -161,8 +170,6 @@ function Matches(props: { filter: Filter }): JSX.Element {
   const clearSelection = () => void setSelected(new Set<string>());
   createHold("selecting", () => selected().size > 0);
 
-  // Groups count open dead letters of any time.
-  const hasGroups = status === "open" && !filter.from && !filter.to;
   const matches = (group: DeadLetterGroup) =>
     (filter.group ?? group.id) === group.id &&
     (["reason", "event_type", "subscriber"] as const).every(

@@ -1,5 +1,5 @@
 import { useLocation, useNavigate } from "@solidjs/router";
-import type { Event, EventFilter, JobBody } from "@todoke/api/contract";
+import type { Event, EventFilter, EventPage, JobBody } from "@todoke/api/contract";
 import {
   createEffect,
   createMemo,
@@ -7,13 +7,15 @@ import {
   For,
   type JSX,
   Match,
+  on,
   onCleanup,
   onMount,
   Show,
   Switch,
 } from "solid-js";
 import { api, ask, now, until } from "../../api/client.ts";
-import { createHold, createList, createPolled } from "../../api/live.ts";
+import { createHold, createList, createPolled, POLL_SECONDS } from "../../api/live.ts";
+import { STEPS_WITHOUT_ASKING } from "../../api/steps.ts";
 import { Button } from "../../elements/button.tsx";
 import { ExportButton } from "../../elements/export.tsx";
 import { Empty, ListError, Skeleton } from "../../elements/loaded.tsx";
@@ -41,15 +43,27 @@ export function EventsPage(): JSX.Element {
   const choose = (chosen: EventFilter) =>
     navigate(`/events${writeFilter(chosen)}`, { scroll: false });
   // Counting reads far more than the first page does, so it starts after that page has arrived.
-  const [listed, setListed] = createSignal<string>();
-  const total = createMemo(() => (listed() === address() ? createTotal(filter()) : undefined));
+  const [listed, setListed] = createSignal<{ name: string; page: EventPage }>();
+  const firstPage = () => (listed()?.name === address() ? listed()?.page : undefined);
+  const longList = createMemo(() => (firstPage()?.next_cursor ? address() : undefined));
+  const total = createMemo(() => {
+    const name = longList();
+    return name === undefined ? undefined : createTotal(readFilter(name));
+  });
+  /** A list of one page needs no count. */
+  const count = () => {
+    const page = firstPage();
+    return page && !page.next_cursor
+      ? { count: page.items.length, capped: false }
+      : total()?.count();
+  };
   return (
     <>
       <PageHead
         title={t().frame.places.events}
         beside={
           <>
-            <Show when={total()?.count()}>
+            <Show when={count()}>
               {(known) => (
                 <span class="quiet">{t().events.total(countText(known()), known().count)}</span>
               )}
@@ -83,8 +97,9 @@ export function EventsPage(): JSX.Element {
           <EventList
             name={name}
             filter={readFilter(name)}
-            total={total()?.count()}
-            onListed={() => setListed(name)}
+            total={count()}
+            onListed={(page) => setListed({ name, page })}
+            onRecount={() => total()?.recount()}
             onClear={() => choose({})}
           />
         )}
@@ -168,11 +183,17 @@ const [selection, setSelection] = createSignal<{
 /** The last opened event. Its row gets the focus when the user returns. */
 let opened: string | undefined;
 
+/** No index applies these filters, so a page reads up to five times as many rows as it shows. */
+const needsRows = ({ state, event_type, from, to }: EventFilter): boolean =>
+  Boolean(event_type || (state && (isFinal(state) || from || to)));
+const FILTERED_POLL_SECONDS = 30;
+
 function EventList(props: {
   name: string;
   filter: EventFilter;
   total: { readonly count: number; readonly capped: boolean } | undefined;
-  onListed: () => void;
+  onListed: (firstPage: EventPage) => void;
+  onRecount: () => void;
   onClear: () => void;
 }): JSX.Element {
   let table!: HTMLTableElement;
@@ -182,12 +203,13 @@ function EventList(props: {
       const page = await ask(
         api.events.$get({ query: { ...props.filter, cursor } }, until(signal)),
       );
-      props.onListed();
+      if (cursor === undefined) props.onListed(page);
       return page;
     },
     ({ event_id }) => event_id,
     {
       drains: props.filter.state !== undefined && !isFinal(props.filter.state),
+      everySeconds: () => (needsRows(props.filter) ? FILTERED_POLL_SECONDS : POLL_SECONDS),
       seen: () => {
         const rows = [...table.querySelectorAll("tbody tr")];
         return rows.findIndex((row) => row.getBoundingClientRect().bottom > 0);
@@ -223,6 +245,13 @@ function EventList(props: {
   });
   const isReady = () => list.next !== undefined && !list.loading && !list.error;
   const allLoadedSelected = () => list.items.length > 0 && ids().size === list.items.length;
+  // "Select all that match" must name the number of events that it would act on.
+  const mayNeedTotal = createMemo(allLoadedSelected);
+  createEffect(on(mayNeedTotal, (isNeeded) => isNeeded && props.onRecount(), { defer: true }));
+  const showNew = () => {
+    props.onRecount();
+    void show();
+  };
   return (
     <>
       <Show
@@ -232,7 +261,7 @@ function EventList(props: {
         <div class="panel events">
           <div class="fresh" role="status">
             <Show when={list.fresh > 0 || list.gone.length > 0}>
-              <Button icon="up" look="main" small onPress={() => void show()}>
+              <Button icon="up" look="main" small onPress={showNew}>
                 {list.fresh > 0
                   ? t().events.fresh(
                       list.fresh >= 100 ? t().common.atLeast("100") : number(list.fresh),
@@ -340,14 +369,21 @@ function Foot(props: { more: boolean; ready: boolean; onNear: () => void }): JSX
     const isNear = foot.getBoundingClientRect().top < innerHeight + NEAR_PIXELS;
     if (props.ready && isNear) props.onNear();
   };
-  // After a short page, the end may still be near.
-  createEffect(() => props.ready && requestAnimationFrame(loadIfNear));
+  // After a short page, the end may still be near. For a rare type, that can go on for very long.
+  let steps = 0;
+  const load = () => {
+    steps = 0;
+    props.onNear();
+  };
+  createEffect(
+    () => props.ready && steps++ < STEPS_WITHOUT_ASKING && requestAnimationFrame(loadIfNear),
+  );
   addEventListener("scroll", loadIfNear, { passive: true });
   onCleanup(() => removeEventListener("scroll", loadIfNear));
   return (
     <p ref={foot} class="list-foot">
       <Show when={props.more} fallback={<span class="quiet small">{t().common.end}</span>}>
-        <Button busy={!props.ready} onPress={() => props.onNear()}>
+        <Button busy={!props.ready} onPress={load}>
           {t().common.older}
         </Button>
       </Show>

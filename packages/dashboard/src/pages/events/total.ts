@@ -3,15 +3,16 @@ import { createMemo } from "solid-js";
 import { api, ask, until } from "../../api/client.ts";
 import { createPolled } from "../../api/live.ts";
 import { createSteps } from "../../api/steps.ts";
-import { isFinal, writeFilter } from "./filter.ts";
+import { writeFilter } from "./filter.ts";
 
-/** A count of several steps is expensive, so it is repeated only this often. */
+/** A count of several steps is expensive, so a refresh repeats it only after this time. */
 const RECOUNT_MILLISECONDS = 300_000;
 
-/** The exact number of events that match a filter. It is capped until the last step has answered. */
+/**
+ * The exact number of events that match a filter. It is capped until the last step has answered.
+ * Counting reads every key, so it is not polled: only the user's actions repeat it.
+ */
 export function createTotal(filter: EventFilter) {
-  const { state, event_type, from, to } = filter;
-  const readsRows = event_type || (state && (isFinal(state) || from || to));
   const step = (cursor: string | undefined, signal: AbortSignal) =>
     ask(api["event-count"].$get({ query: { ...filter, cursor } }, until(signal)));
   let latest: (Awaited<ReturnType<typeof step>> & { readonly at: number }) | undefined;
@@ -23,7 +24,7 @@ export function createTotal(filter: EventFilter) {
       }
       return { ...latest };
     },
-    readsRows ? "once" : 10,
+    "once",
   );
   const rest = createMemo(() => {
     // Reading `at` starts the steps again after each recount.
@@ -34,5 +35,9 @@ export function createTotal(filter: EventFilter) {
     count: () => rest()?.answers().at(-1) ?? first.data,
     isPaused: () => rest()?.state() === "paused",
     resume: () => rest()?.resume(),
+    recount() {
+      latest = undefined;
+      void first.ask();
+    },
   };
 }

@@ -1,7 +1,7 @@
 import type { Pause, Sweeper, SweepRun } from "@todoke/api/contract";
 import { createSignal, For, type JSX, Match, Show, Switch } from "solid-js";
 import { api, ask, now, until } from "../../api/client.ts";
-import { createList, createPolled } from "../../api/live.ts";
+import { createList, createPolled, secondsForCounting } from "../../api/live.ts";
 import { Button } from "../../elements/button.tsx";
 import { ExportButton } from "../../elements/export.tsx";
 import { Empty, ListError, Loaded } from "../../elements/loaded.tsx";
@@ -176,7 +176,7 @@ function Runs(): JSX.Element {
   const counted = createPolled(
     "run count",
     (signal) => ask(api.sweeper["run-count"].$get({}, until(signal))),
-    60,
+    (answer) => Math.max(60, secondsForCounting(answer?.count)),
   );
   const total = () => (list.next === undefined ? list.items.length : counted.data?.count);
   /** In an outage every run has the same error. Only the newest shows it. */

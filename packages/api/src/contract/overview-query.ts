@@ -1,0 +1,9 @@
+import { z } from "@hono/zod-openapi";
+
+export const OverviewQuery = z.object({
+  counts: z
+    .literal("cached")
+    .optional()
+    .describe("For polling: the counts of a large backlog may be 5 seconds old per 1,000 events."),
+});
+export type OverviewQuery = z.infer<typeof OverviewQuery>;
