@@ -87,6 +87,32 @@ test("the counts are saved while the event is marked, not by a fourth sequential
   expect(consumer.log.join()).not.toContain("left-pending");
 });
 
+test("an event with nothing to publish waits for no save, and the next invocation saves its count", async () => {
+  const consumer = await startConsumer();
+  await consumer.process(order("again"));
+  // A process saves after such a batch once a minute.
+  await consumer.process(order("again"));
+  const calls: string[] = [];
+  const saving = Promise.withResolvers<void>();
+  let isHeld = false;
+  const stop = world.gateway.onCall(async ({ phase, operation }) => {
+    if (phase !== "request") return pass;
+    calls.push(operation);
+    if (operation === "UpdateItem") saving.resolve();
+    else if (isHeld) await saving.promise;
+    return pass;
+  });
+  onTestFinished(stop);
+  await consumer.process(order("again"));
+  expect(calls).not.toContain("UpdateItem");
+
+  // The transaction is not answered until the save has arrived.
+  isHeld = true;
+  await consumer.process(order("again"));
+  expect(calls.filter((operation) => operation === "UpdateItem")).toHaveLength(2);
+  expect((await consumer.figures()).total).toMatchObject({ recorded: 1, duplicates: 2 });
+});
+
 test("an event that was published but not marked is counted once", async () => {
   const consumer = await startConsumer();
   const fault = world.faults.add({ operation: "BatchExecuteStatement", fault: { kind: "refuse" } });

@@ -1,5 +1,7 @@
+import type { TimeLeft } from "@todoke/core/base/time";
 import type { Sender } from "@todoke/core/inbox/row";
 import type { Publisher } from "@todoke/core/publishing/publisher";
+import type { Counts } from "@todoke/core/telemetry/counters";
 import type { Publishing } from "@todoke/core/wiring/publishing";
 
 /**
@@ -19,3 +21,25 @@ export const countingPublisher = ({ publisher, counters }: Publishing): Publishe
       await counters.flushIfDue(timeLeft);
     }),
 });
+
+const SEQUENTIAL_SAVE_MILLISECONDS = 60_000;
+
+/**
+ * For counts that have no marking to be saved with, such as those of duplicates and of events
+ * without a notification. Saving them now is a sequential call, so that happens only for failures
+ * and once a minute. Otherwise the next invocation saves them, in parallel with its batch.
+ *
+ * @returns the function that adds the counts of one batch; it never throws
+ */
+export function createBatchCounter({ counters, clock }: Publishing) {
+  let savedAt = Number.NEGATIVE_INFINITY;
+  return async (counts: Counts, timeLeft: TimeLeft): Promise<void> => {
+    counters.add(counts);
+    const hasFailure = counts.dead_lettered || counts.given_back || counts.left_pending;
+    const isDue =
+      Object.values(counts).some(Boolean) && clock() - savedAt >= SEQUENTIAL_SAVE_MILLISECONDS;
+    if (!hasFailure && !isDue) return;
+    savedAt = clock();
+    await counters.flushIfDue(timeLeft);
+  };
+}

@@ -16,6 +16,7 @@ import { createConsumerSignals } from "@todoke/core/telemetry/signals";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
 import type { SQSHandler } from "aws-lambda";
 import { Resource } from "sst";
+import { createBatchCounter } from "./counting.ts";
 import { logWarnings } from "./log.ts";
 import { countBatch, failuresOf, reportBatch } from "./report.ts";
 import { component, tableKeys } from "./settings.ts";
@@ -43,6 +44,7 @@ export function createConsumer({ events, ...options }: ConsumerOptions): SQSHand
     warn: logWarnings("consumer"),
   });
   const saveSignals = createConsumerSignals({ ...publishing, tableName: tables.Ops });
+  const addCounts = createBatchCounter(publishing);
   const flagNoNotification = createNoNotificationFlag(dynamodb, tables.Ops);
   return async (event, context) => {
     const timeLeft = () => context.getRemainingTimeInMillis();
@@ -65,12 +67,15 @@ export function createConsumer({ events, ...options }: ConsumerOptions): SQSHand
       const answer: ProbeAnswer = { dynamodb: table, postgres };
       return { batchItemFailures: [], ...answer };
     }
-    const result = await consumer.process(event.Records, timeLeft);
+    const [result] = await Promise.all([
+      consumer.process(event.Records, timeLeft),
+      // What earlier invocations have left unsaved.
+      counters.flushIfDue(timeLeft),
+    ]);
     const counts = countBatch(result);
-    counters.add(counts);
     const [error] = await Promise.all([
       consumer.deleteOldNotifications(timeLeft),
-      counters.flushIfDue(timeLeft),
+      addCounts(counts, timeLeft),
       saveSignals(failuresOf(result), timeLeft),
       counts.no_notification && flagNoNotification(timeLeft),
     ]);
