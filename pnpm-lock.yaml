@@ -559,6 +559,18 @@ importers:
 
   packages/todoke:
     devDependencies:
+      '@aws-sdk/client-dynamodb':
+        specifier: 'catalog:'
+        version: 3.1189.0
+      '@aws-sdk/client-lambda':
+        specifier: 'catalog:'
+        version: 3.1184.0
+      '@aws-sdk/client-sns':
+        specifier: 'catalog:'
+        version: 3.1183.0
+      '@aws-sdk/client-sqs':
+        specifier: 'catalog:'
+        version: 3.1183.0
       '@cloud-copilot/iam-simulate':
         specifier: 'catalog:'
         version: 0.1.173

@@ -1,5 +1,4 @@
 #!/usr/bin/env node
-import { roles } from "@todoke/api/contract/caller";
 import { version } from "@todoke/core/base/version";
 import { UsageError } from "@todoke/local/base/usage-error";
 import { notificationsTable } from "@todoke/postgres/notifications";
@@ -10,15 +9,15 @@ const usage = `Run your app on this machine, with its tables and the dashboard. 
   todoke start [COMPONENT]
   todoke start --help
 
-Manage the tokens for a stage's dashboard and API. The stage stores only their hashes.
+Check that a deployed stage works. It writes no business row and publishes nothing.
 
-  todoke token create --stage production --role operator --name hanako --expires-in-days 90
-  todoke token list --stage production
-  todoke token remove ID --stage production
+  todoke check --stage production
+  todoke check --help
 
-  --role R             ${roles.join(", ")}
-  --name N             the user's name in the activity log (default: the role)
-  --expires-in-days N  when the token expires (default: never)
+Manage the tokens for a stage's dashboard and API.
+
+  todoke token create --stage production --role operator --name hanako
+  todoke token --help
 
 Print the SQL of the table that Todoke needs in Postgres, for your migrations.
 
@@ -34,14 +33,15 @@ Print the version of this build.
   todoke --version
 `;
 
-const NODE = 24;
+function needNode(major: number): void {
+  if (Number.parseInt(process.versions.node, 10) >= major) return;
+  throw new UsageError(
+    `todoke ${command} needs Node ${major} or later and this is ${process.version}: install it from https://nodejs.org`,
+  );
+}
 
 async function start(args: readonly string[]): Promise<void> {
-  if (Number.parseInt(process.versions.node, 10) < NODE) {
-    throw new UsageError(
-      `todoke start needs Node ${NODE} or later and this is ${process.version}: install it from https://nodejs.org`,
-    );
-  }
+  needNode(24);
   const { startApp } = await import("./start.ts");
   return startApp(args);
 }
@@ -49,7 +49,11 @@ async function start(args: readonly string[]): Promise<void> {
 const [command, ...args] = process.argv.slice(2);
 try {
   if (command === "start") await start(args);
-  else if (command === "recover") {
+  else if (command === "check") {
+    needNode(22);
+    const { checkCommand } = await import("./check/command.ts");
+    process.exitCode = await checkCommand(args);
+  } else if (command === "recover") {
     const { recover } = await import("./recover/command.ts");
     process.exitCode = await recover(args);
   } else if (command === "sql" && args.length === 0) process.stdout.write(receiptsTable);
@@ -58,6 +62,7 @@ try {
   else if (command === "sql" && args[0] !== "--help")
     throw new UsageError("todoke sql takes no arguments, or the one argument notifications");
   else if (command === "--version" || command === "-v") process.stdout.write(`${version}\n`);
+  else if (command === "sql") process.stdout.write(usage);
   else {
     const { manageTokens } = await import("./token.ts");
     process.stdout.write(manageTokens(process.argv.slice(2)) ?? usage);

@@ -1,22 +1,25 @@
-import { execFileSync } from "node:child_process";
 import { parseArgs } from "node:util";
 import { Role, roles } from "@todoke/api/contract";
 import { createToken, type HashedToken, parseTokens } from "@todoke/api/http/access";
 import { UsageError } from "@todoke/local/base/usage-error";
+import { runSst } from "./sst-cli.ts";
 
-/** Runs SST's CLI in the current folder. */
-const sst = (args: readonly string[], input = ""): string =>
-  execFileSync("npx", ["sst", ...args], {
-    encoding: "utf8",
-    input,
-    shell: process.platform === "win32",
-    stdio: ["pipe", "pipe", "pipe"],
-  });
+const usage = `Manage the tokens for a stage's dashboard and API. The stage stores only their hashes.
+Run it in the app's folder, with your AWS credentials. A change takes effect after the next deploy.
+
+  todoke token create --stage production --role operator --name hanako --expires-in-days 90
+  todoke token list --stage production
+  todoke token remove ID --stage production
+
+  --role R             viewer (sees no payload), operator (also sees payload, and acts) or admin (also discards)
+  --name N             the user's name in the activity log (default: the role)
+  --expires-in-days N  when the token expires (default: never)
+`;
 
 function readTokens(stage: string): readonly HashedToken[] {
   try {
     // SST lists the fallback secrets first, then the stage's own.
-    const lines = sst(["secret", "list", "--stage", stage]).split("\n");
+    const lines = runSst(["secret", "list", "--stage", stage]).split("\n");
     const secret = lines.findLast((line) => line.startsWith(SECRET));
     return secret === undefined ? [] : parseTokens(secret.slice(SECRET.length));
   } catch (error) {
@@ -29,11 +32,14 @@ const SECRET = "OpsTokens=";
 /** @returns a reminder to deploy, because a function reads its secrets as of its last deploy */
 function storeTokens(stage: string, tokens: readonly HashedToken[]): string {
   // Passed on standard input, because other users of this machine can read arguments.
-  sst(["secret", "set", "OpsTokens", "--stage", stage], JSON.stringify(tokens));
+  runSst(["secret", "set", "OpsTokens", "--stage", stage], JSON.stringify(tokens));
   return `Takes effect after the next deploy: npx sst deploy --stage ${stage}\n`;
 }
 
-/** @returns the text to print; undefined if the user needs the help text */
+/**
+ * @param args all arguments of `todoke`, because flags may stand before the word `token`
+ * @returns the text to print; undefined if the user needs the help of `todoke` itself
+ */
 export function manageTokens(args: readonly string[]): string | undefined {
   const { values, positionals } = parseArgs({
     args: [...args],
@@ -43,16 +49,15 @@ export function manageTokens(args: readonly string[]): string | undefined {
       role: { type: "string" },
       name: { type: "string" },
       "expires-in-days": { type: "string" },
-      help: { type: "boolean" },
+      help: { type: "boolean", short: "h" },
     },
   });
   const { stage, name = values.role ?? "" } = values;
   const [subject, command, id] = positionals;
-  if (values.help || subject === undefined || (subject === "token" && command === undefined)) {
-    return undefined;
-  }
+  if (subject === undefined || (subject !== "token" && values.help)) return undefined;
   if (subject !== "token")
     throw new UsageError(`Unknown command "${subject}". See npx todoke --help`);
+  if (values.help || command === undefined) return usage;
   if (stage === undefined)
     throw new UsageError("The stage is missing. Add it, for example: --stage production");
   if (command === "list") {

@@ -20,6 +20,7 @@ const commands = {
   sweep: [["packages/tools/src/sweep.ts"]],
   produce: [["packages/tools/src/produce.ts"]],
   token: [["packages/todoke/src/cli.ts", "token"]],
+  "check:stage": [["packages/todoke/src/cli.ts", "check"]],
   package: [["packages/todoke/pack.ts"]],
   lab: [["packages/lab/src/lab.ts"]],
   bench: [["packages/lab/src/bench.ts"]],

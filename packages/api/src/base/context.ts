@@ -30,6 +30,11 @@ export interface OperationsContext extends Publishing {
   };
 }
 
+/** What it takes to tell whether the sweeper is on schedule. */
+export interface ScheduleContext extends OperationsContext {
+  readonly settings: { readonly sweepIntervalSeconds: number };
+}
+
 /** The dependencies of the API. Lambda and the local system each pass their own. */
 export interface ApiContext extends OperationsContext {
   readonly access: Access;

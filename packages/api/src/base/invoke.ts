@@ -1,4 +1,5 @@
 import { InvokeCommand, type LambdaClient } from "@aws-sdk/client-lambda";
+import { errorName } from "@todoke/core/base/errors";
 import { parseJson } from "@todoke/core/base/json";
 import { type Probe, probeEvent } from "@todoke/core/telemetry/probe";
 
@@ -55,6 +56,12 @@ export async function sendProbe(
   const isSame = withoutIds(other.error) === withoutIds(second.error);
   return isSame ? second : { kind: "rejected", error: other.error };
 }
+
+/** With these errors of `sendProbe`, Lambda cannot run the function for SQS either. */
+export const cannotRun = (error: unknown): boolean =>
+  /^(TooManyRequests|KMS|EC2|ENI|Subnet|Invalid(Subnet|Security|Runtime|Zip))/.test(
+    errorName(error),
+  );
 
 /** Such as `Runtime.ImportModuleError` or `Sandbox.Timedout`. No wrapper has thrown it. */
 const isOfLambda = (error: string): boolean => /^(Runtime|Sandbox|Extension)\./.test(error);

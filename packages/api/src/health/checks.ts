@@ -2,8 +2,8 @@ import { GetItemCommand } from "@aws-sdk/client-dynamodb";
 import { GetTopicAttributesCommand } from "@aws-sdk/client-sns";
 import { toItem } from "@todoke/core/dynamodb/attribute-value";
 import { FLAGS_KEY } from "@todoke/core/sweeper/runs";
-import type { ApiContext } from "../base/context.ts";
-import type { Caller } from "../contract/caller.ts";
+import type { ScheduleContext } from "../base/context.ts";
+import { within } from "../base/deadline.ts";
 import type * as c from "../contract.ts";
 import { listRows } from "../events/events.ts";
 import { readSweeper } from "./overview.ts";
@@ -11,25 +11,42 @@ import { readSweeper } from "./overview.ts";
 type Result = Omit<c.Check, "id">;
 const UNKNOWN: Result = { result: "unknown", facts: {} };
 
-/** Checks what a correct deploy cannot rule out. A check that fails does not affect the others. */
-export async function runChecks(caller: Caller, context: ApiContext): Promise<c.Check[]> {
+const TIMEOUT_MILLISECONDS = 8_000;
+
+/**
+ * Checks what a correct deploy cannot rule out, for the System page and for `todoke check`. A check
+ * that fails or hangs does not affect the others.
+ */
+export async function runChecks(context: ScheduleContext): Promise<c.Check[]> {
   const check = async (id: c.Check["id"], result: Promise<Result>): Promise<c.Check> => ({
     id,
-    ...(await result.catch(() => UNKNOWN)),
+    ...(await within(TIMEOUT_MILLISECONDS, "AWS", result).catch(() => UNKNOWN)),
   });
   return Promise.all([
     check("subscriptions", subscriptions(context)),
-    check("schedule", schedule(caller, context)),
+    check("schedule", schedule(context)),
     check("pending_ttl", pendingTtl(context)),
     check("clock", clock(context)),
   ]);
 }
 
-/** A new stage has no subscribers, so only an unconfirmed subscription is a warning. */
-async function subscriptions({ sns, topicArn }: ApiContext): Promise<Result> {
+export async function countSubscriptions({
+  sns,
+  topicArn,
+}: Pick<ScheduleContext, "sns" | "topicArn">): Promise<{
+  confirmed: number;
+  awaiting_confirmation: number;
+}> {
   const { Attributes = {} } = await sns.send(new GetTopicAttributesCommand({ TopicArn: topicArn }));
-  const confirmed = Number(Attributes.SubscriptionsConfirmed ?? 0);
-  const awaiting_confirmation = Number(Attributes.SubscriptionsPending ?? 0);
+  return {
+    confirmed: Number(Attributes.SubscriptionsConfirmed ?? 0),
+    awaiting_confirmation: Number(Attributes.SubscriptionsPending ?? 0),
+  };
+}
+
+/** A new stage has no subscribers, so only an unconfirmed subscription is a warning. */
+async function subscriptions(context: ScheduleContext): Promise<Result> {
+  const { confirmed, awaiting_confirmation } = await countSubscriptions(context);
   const otherwise = confirmed === 0 ? "note" : "ok";
   return {
     result: awaiting_confirmation > 0 ? "warning" : otherwise,
@@ -37,7 +54,8 @@ async function subscriptions({ sns, topicArn }: ApiContext): Promise<Result> {
   };
 }
 
-async function schedule(caller: Caller, context: ApiContext): Promise<Result> {
+async function schedule(context: ScheduleContext): Promise<Result> {
+  const caller = { name: "checks", role: "viewer" } as const;
   const { state, missed_runs, interval_seconds } = await readSweeper(caller, context);
   const results = {
     on_schedule: "ok",
@@ -50,7 +68,7 @@ async function schedule(caller: Caller, context: ApiContext): Promise<Result> {
 }
 
 /** With a TTL, DynamoDB would delete an event that was never published. */
-async function pendingTtl(context: ApiContext): Promise<Result> {
+async function pendingTtl(context: ScheduleContext): Promise<Result> {
   const { rows } = await listRows({ state: "pending" }, { limit: 100 }, context.clock(), context);
   const with_ttl = rows.filter(({ ttl }) => ttl !== undefined).length;
   return { result: with_ttl === 0 ? "ok" : "failure", facts: { examined: rows.length, with_ttl } };
@@ -60,7 +78,7 @@ async function pendingTtl(context: ApiContext): Promise<Result> {
 const WARNING_SECONDS = 30;
 
 /** Compares the machine's clock, which the sandbox does not move, with DynamoDB's `Date` header. */
-async function clock({ dynamodb, tables }: ApiContext): Promise<Result> {
+async function clock({ dynamodb, tables }: ScheduleContext): Promise<Result> {
   const get = new GetItemCommand({ TableName: tables.Ops, Key: toItem(FLAGS_KEY, "Ops") });
   let sentAt = Number.NaN;
   get.middlewareStack.add(

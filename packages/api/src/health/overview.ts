@@ -6,7 +6,7 @@ import { FLAGS_KEY, type SweepRun } from "@todoke/core/sweeper/runs";
 import { listNewest } from "../activity/activity.ts";
 import { recordDeploy } from "../activity/deploys.ts";
 import { type Cache, noCache } from "../base/cache.ts";
-import type { ApiContext } from "../base/context.ts";
+import type { ApiContext, ScheduleContext } from "../base/context.ts";
 import { within } from "../base/deadline.ts";
 import { type Caller, errorFor, may } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
@@ -154,7 +154,7 @@ const wasKilled = (run: SweepRun, now: number): boolean =>
   now - Date.parse(run.started_at) > limits.sweeperTimeoutSeconds * 1_000;
 
 /** The sweeper's state, from its last runs and its pause. */
-export async function readSweeper(caller: Caller, context: ApiContext): Promise<c.Sweeper> {
+export async function readSweeper(caller: Caller, context: ScheduleContext): Promise<c.Sweeper> {
   const { dynamodb, tables, clock, settings } = context;
   const Key = toItem(FLAGS_KEY, "Ops");
   const get = new GetItemCommand({ TableName: tables.Ops, Key, ConsistentRead: true });

@@ -1,11 +1,11 @@
 import { setTimeout as wait } from "node:timers/promises";
-import { errorName, errorText } from "@todoke/core/base/errors";
+import { errorText } from "@todoke/core/base/errors";
 import { printable } from "@todoke/core/base/text";
 import { isoTime } from "@todoke/core/base/time";
 import { type DatabaseProbe, needsRecord, type ProbeAnswer } from "@todoke/core/telemetry/probe";
 import type { ConsumerFunction, OperationsContext } from "../base/context.ts";
 import { isStubAnswer, STUB_WAIT_SECONDS } from "../base/dev-stub.ts";
-import { sendProbe } from "../base/invoke.ts";
+import { cannotRun, sendProbe } from "../base/invoke.ts";
 import type * as c from "../contract.ts";
 
 /** Together with the page's polling, these stay below 30 seconds. */
@@ -122,8 +122,6 @@ async function invoke(target: ConsumerFunction, withRecord: boolean): Promise<Re
     const { dynamodb, postgres }: ProbeAnswer = Object(invoked.answer);
     return { lambda: {}, consumer: {}, dynamodb, postgres };
   } catch (error) {
-    // With these errors Lambda cannot run the function for SQS either.
-    const cannotRun = /^(TooManyRequests|KMS|EC2|ENI|Subnet|Invalid(Subnet|Security|Runtime|Zip))/;
-    return cannotRun.test(errorName(error)) ? { lambda: { error: errorText(error) } } : undefined;
+    return cannotRun(error) ? { lambda: { error: errorText(error) } } : undefined;
   }
 }

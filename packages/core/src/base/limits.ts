@@ -26,6 +26,9 @@ export const limits = {
    */
   maxReceives: 1_000,
 
+  /** The least that an app's own event queue must allow: about six hours of retries. */
+  minReceives: 100,
+
   /**
    * On a standard queue, an event can arrive before the event that creates its row. It is retried,
    * and becomes a dead letter when this many receives have found the row missing.

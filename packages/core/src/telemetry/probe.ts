@@ -96,10 +96,20 @@ export interface DatabaseProbe {
   readonly error?: string | undefined;
 }
 
-/** A database that was not tried is left out. */
+/** Whether a function can use a table, a queue or a topic. */
+export interface Reach {
+  /** Such as `the table NAME`. */
+  readonly resource: string;
+  readonly error?: string | undefined;
+  /** The guarantees hold without it. */
+  readonly isOptional?: boolean | undefined;
+}
+
+/** What was not tried is left out. */
 export interface ProbeAnswer {
   readonly dynamodb?: DatabaseProbe | undefined;
   readonly postgres?: DatabaseProbe | undefined;
+  readonly reach?: readonly Reach[] | undefined;
 }
 
 export const PROBE_EVENT_ID = "todoke probe";

@@ -29,7 +29,7 @@ async function ask(path: string, headers: Record<string, string> = {}) {
   const context = { awsRequestId: "lambda-1", getRemainingTimeInMillis: () => 10_000 };
   // Only those members of Lambda's event and context are read.
   const answer = await handler(event as unknown as LambdaEvent, context as never);
-  return { ...answer, json: JSON.parse(answer.body) };
+  return { ...answer, json: JSON.parse(Object(answer).body) };
 }
 
 test("reads the token from X-Ops-Token, and answers with Lambda's request id", async () => {

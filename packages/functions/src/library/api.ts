@@ -2,6 +2,7 @@ import { join } from "node:path";
 import { createAccess } from "@todoke/api/http/access";
 import { createApi } from "@todoke/api/http/app";
 import { limits } from "@todoke/core/base/limits";
+import { readProbe } from "@todoke/core/telemetry/probe";
 import { Hono } from "hono";
 import { handle } from "hono/aws-lambda";
 import { Resource } from "sst";
@@ -9,6 +10,7 @@ import { log } from "./log.ts";
 import { operations } from "./operations.ts";
 import { createPage } from "./page.ts";
 import { createQueueAge } from "./queue-age.ts";
+import { reachAsOperator } from "./reach-component.ts";
 
 const LEVELS = { info: "INFO", warn: "WARN", error: "ERROR" } as const;
 
@@ -38,10 +40,14 @@ const api = createApi({
   log: ({ level, ...line }) => log("api", LEVELS[level], "request", line),
 });
 
-/** The operations API and its page. Invalid settings make the function fail at its start. */
-export const handler = handle(
+const serve = handle(
   new Hono()
     .all("/api/*", ({ req, env }) => api.fetch(req.raw, env))
     // Deployed beside the bundle.
     .route("/", createPage(join(import.meta.dirname, "page"))),
 );
+
+/** The operations API and its page. Invalid settings make the function fail at its start. */
+export const handler = async (...[event, context]: Parameters<typeof serve>) =>
+  // Only a direct invocation can be a probe: a request's body is a text inside its event.
+  readProbe(event) ? { reach: await reachAsOperator() } : serve(event, context);

@@ -18,6 +18,7 @@ import type { SQSHandler } from "aws-lambda";
 import { Resource } from "sst";
 import { createBatchCounter } from "./counting.ts";
 import { logWarnings } from "./log.ts";
+import { reachAsConsumer } from "./reach-component.ts";
 import { countBatch, failuresOf, reportBatch } from "./report.ts";
 import { component, tableKeys } from "./settings.ts";
 import { links, publishing } from "./wiring.ts";
@@ -58,13 +59,15 @@ export function createConsumer({ events, ...options }: ConsumerOptions): SQSHand
     const begun = performance.now();
     const probe = readProbe(event);
     if (probe) {
-      const [table, postgres] = await Promise.all([
-        probeDynamoDb(dynamodb, tables.ProcessedEvents),
+      const inbox = probeDynamoDb(dynamodb, tables.ProcessedEvents);
+      const [table, postgres, reach] = await Promise.all([
+        inbox,
         consumer.recheckDatabases(timeLeft),
+        probe.check ? reachAsConsumer(inbox) : undefined,
         counters.flushIfDue(timeLeft),
         probe.remember && saveNeedsRecord(dynamodb, tables.Ops, event.Records.length > 0),
       ]);
-      const answer: ProbeAnswer = { dynamodb: table, postgres };
+      const answer: ProbeAnswer = { dynamodb: table, postgres, reach };
       return { batchItemFailures: [], ...answer };
     }
     const [result] = await Promise.all([

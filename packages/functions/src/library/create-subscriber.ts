@@ -18,6 +18,7 @@ import {
   type SubscriberContext,
   type SubscriberOutcome,
 } from "@todoke/core/subscriber/subscriber";
+import { type Probe, type Reach, readProbe } from "@todoke/core/telemetry/probe";
 import { type SubscriberFailure, saveSubscriberFailures } from "@todoke/core/telemetry/signals";
 import type {
   Context,
@@ -29,6 +30,7 @@ import type {
 } from "aws-lambda";
 import pMap from "p-map";
 import { log, logWarnings } from "./log.ts";
+import { optional, reachBusinessTables, reachQueue, reachTable } from "./reach.ts";
 import { sendToComponent } from "./send.ts";
 import { component, ownQueueUrl, subscriberOpsTable, tableKeys } from "./settings.ts";
 
@@ -95,6 +97,8 @@ export function createSubscriber<Events extends readonly EventType[]>({
   };
 
   const lambdaHandler = async (event: SQSEvent | SNSEvent, context: Context) => {
+    const probe = readProbe(event);
+    if (probe) return { batchItemFailures: [], reach: await reachAll(probe, dynamodb, tableName) };
     const timeLeft = () => context.getRemainingTimeInMillis();
     const records: readonly Delivery[] = event.Records;
     assertTextBodies(records.map((one) => ("Sns" in one ? one.Sns.Message : one.body)));
@@ -135,6 +139,25 @@ export function createSubscriber<Events extends readonly EventType[]>({
   };
   optionsOfHandlers.set(lambdaHandler, { name, on });
   return lambdaHandler;
+}
+
+/** Answers `todoke check`. */
+function reachAll({ queueUrl }: Probe, dynamodb: DynamoDBClient, inbox: string): Promise<Reach[]> {
+  // Lambda reads the queue with the function's role, but not through the function's network.
+  const own = async (url: string) => {
+    const found = await reachQueue(url, "take");
+    return found.error?.includes("AccessDenied") ? found : { resource: found.resource };
+  };
+  const all = [
+    reachTable(dynamodb, inbox, ["event_id"]),
+    ...reachBusinessTables(dynamodb, [inbox]),
+    queueUrl && own(queueUrl),
+    // These are only for reporting failures to the dashboard, and for `send`.
+    subscriberOpsTable &&
+      optional(reachTable(dynamodb, subscriberOpsTable, ["kind", "id"], "subscriber probe")),
+    ownQueueUrl && optional(reachQueue(ownQueueUrl, "send")),
+  ];
+  return Promise.all(all.filter((one) => typeof one === "object"));
 }
 
 /** @param on the option of `createSubscriber` */

@@ -1,11 +1,15 @@
+import { runChecks } from "@todoke/api/health/checks";
 import { watchConsumer } from "@todoke/api/scheduled/consumer";
 import { importQueues } from "@todoke/api/scheduled/import";
 import { runJobs } from "@todoke/api/scheduled/jobs";
+import { limits } from "@todoke/core/base/limits";
 import { sweep } from "@todoke/core/sweeper/sweep";
+import { readProbe } from "@todoke/core/telemetry/probe";
 import { migrateReceipts } from "@todoke/core/upgrades/receipt-migration";
-import type { ScheduledHandler } from "aws-lambda";
+import type { Handler } from "aws-lambda";
 import { log } from "./log.ts";
 import { operations } from "./operations.ts";
+import { reachAsOperator } from "./reach-component.ts";
 import { reportDeadLetters, reportJobs, reportSweep } from "./report.ts";
 
 /**
@@ -14,7 +18,8 @@ import { reportDeadLetters, reportJobs, reportSweep } from "./report.ts";
  *
  * @throws if DynamoDB does not answer the sweep, so that the alarm fires
  */
-export const handler: ScheduledHandler = async (_, context) => {
+export const handler: Handler<unknown> = async (event, context) => {
+  if (readProbe(event)) return answerProbe();
   const timeLeft = () => context.getRemainingTimeInMillis();
   const { tables, counters } = operations;
   const migration = { ...operations, inbox: tables.ProcessedEvents, ops: tables.Ops };
@@ -37,3 +42,13 @@ export const handler: ScheduledHandler = async (_, context) => {
     await tasks;
   }
 };
+
+/** For `todoke check`. It runs the checks of the System page here, because a stage may have no API. */
+async function answerProbe() {
+  const settings = { sweepIntervalSeconds: limits.sweepIntervalSeconds };
+  const [reach, checks] = await Promise.all([
+    reachAsOperator(),
+    runChecks({ ...operations, settings }),
+  ]);
+  return { reach, checks };
+}

@@ -55,13 +55,15 @@ export async function openState(directory: string, fresh: boolean) {
       `${directory} cannot be the state folder: ${causes[Object(error).code] ?? messageOf(error)}. Choose another: --state DIR`,
     );
   }
+  const variables: Record<string, string> = {};
   return {
     directory,
     path,
     /** Stores the DynamoDB engine's process id, so that the next run can make sure it has ended. */
     rememberEngine: (pid: number | undefined) => writeFileSync(path("engine"), String(pid)),
-    /** Stores the handlers' variables, for commands and scripts that connect to a running system. */
-    rememberEnvironment(variables: Variables) {
+    /** Adds to the stored variables, for commands and scripts that connect to a running system. */
+    rememberEnvironment(more: Variables) {
+      Object.assign(variables, more);
       writeFileSync(path(ENVIRONMENT), JSON.stringify(variables, undefined, 2));
       const lines = Object.entries(variables).map(([name, value]) => `${name}='${value}'\n`);
       writeFileSync(path(ENV_FILE), lines.join(""));

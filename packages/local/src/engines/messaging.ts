@@ -1,6 +1,7 @@
 import {
   CreateTopicCommand,
   ListSubscriptionsByTopicCommand,
+  SetSubscriptionAttributesCommand,
   SubscribeCommand,
   UnsubscribeCommand,
 } from "@aws-sdk/client-sns";
@@ -137,41 +138,67 @@ async function createResources(clients: Clients, options: MessagingOptions): Pro
     VisibilityTimeout: String(seconds),
     RedrivePolicy: JSON.stringify({ deadLetterTargetArn: arn, maxReceiveCount }),
   });
+  // CreateTopic is idempotent.
+  const Attributes = { FifoTopic: "true", ContentBasedDeduplication: "false" };
+  const topic = { Name: named("todoke-notifications"), ...(fifo ? { Attributes } : {}) };
+  const { TopicArn = "" } = await sns.send(new CreateTopicCommand(topic));
+  const retention = { MessageRetentionPeriod: String(daysToSeconds(limits.queueRetentionDays)) };
+  // As in a deploy. The engine does not enforce the policy, but `todoke check` reads it.
+  const fromTopic = { ...retention, Policy: allowTopic(TopicArn) };
   const deadLetters = await ensureQueue(sqs, named("todoke-dead-letters"), {
     MessageRetentionPeriod: String(daysToSeconds(limits.deadLetterRetentionDays)),
   });
   const events = await ensureQueue(sqs, named("todoke-events"), {
     ...retriesThen(deadLetters, visibilitySeconds, maxReceives),
-    MessageRetentionPeriod: String(daysToSeconds(limits.queueRetentionDays)),
+    ...retention,
   });
   const notifications = await ensureQueue(sqs, named("todoke-announcements"), {
     VisibilityTimeout: String(NOTIFICATION_VISIBILITY_SECONDS),
   });
-  const undelivered = await ensureQueue(sqs, named("todoke-undelivered"), {});
+  const undelivered = await ensureQueue(sqs, named("todoke-undelivered"), fromTopic);
   const subscriberQueues: Record<string, Queue> = {};
   for (const [name, subscriber] of Object.entries(subscribers)) {
     const delivery = deliveryOf(subscriber);
     const retries = retriesThen(undelivered, delivery.visibilitySeconds, delivery.maxAttempts);
     const queueName = named(`todoke-notices-${name}`);
-    subscriberQueues[name] = await ensureQueue(sqs, queueName, retries);
+    subscriberQueues[name] = await ensureQueue(sqs, queueName, { ...retries, ...fromTopic });
     const Tags = { [SUBSCRIBER_TAG]: name, [INBOX_TAG]: `${name}Inbox` };
     await sqs.send(new TagQueueCommand({ QueueUrl: subscriberQueues[name].url, Tags }));
   }
-  // CreateTopic and Subscribe are idempotent.
-  const Attributes = { FifoTopic: "true", ContentBasedDeduplication: "false" };
-  const topic = { Name: named("todoke-notifications"), ...(fifo ? { Attributes } : {}) };
-  const { TopicArn = "" } = await sns.send(new CreateTopicCommand(topic));
   const wanted = [notifications, ...Object.values(subscriberQueues)].map(({ arn }) => arn);
+  const { Subscriptions = [] } = await sns.send(new ListSubscriptionsByTopicCommand({ TopicArn }));
   for (const Endpoint of wanted) {
-    await sns.send(new SubscribeCommand({ TopicArn, Protocol: "sqs", Endpoint }));
+    // Subscribe fails for an existing subscription that has other attributes.
+    const { SubscriptionArn } =
+      Subscriptions.find((one) => one.Endpoint === Endpoint) ??
+      (await sns.send(new SubscribeCommand({ TopicArn, Protocol: "sqs", Endpoint })));
+    if (Endpoint === notifications.arn) continue;
+    const AttributeValue = JSON.stringify({ deadLetterTargetArn: undelivered.arn });
+    await sns.send(
+      new SetSubscriptionAttributesCommand({
+        SubscriptionArn,
+        AttributeName: "RedrivePolicy",
+        AttributeValue,
+      }),
+    );
   }
   // Unsubscribe the subscribers that do not run now, so that their queues do not fill up.
-  const { Subscriptions = [] } = await sns.send(new ListSubscriptionsByTopicCommand({ TopicArn }));
   for (const { Endpoint = "", SubscriptionArn } of Subscriptions) {
     if (!wanted.includes(Endpoint)) await sns.send(new UnsubscribeCommand({ SubscriptionArn }));
   }
   return { events, deadLetters, notifications, subscriberQueues, undelivered, topicArn: TopicArn };
 }
+
+const allowTopic = (topicArn: string): string =>
+  JSON.stringify({
+    Statement: {
+      Effect: "Allow",
+      Principal: { Service: "sns.amazonaws.com" },
+      Action: "sqs:SendMessage",
+      Resource: "*",
+      Condition: { ArnLike: { "aws:SourceArn": topicArn } },
+    },
+  });
 
 /** Creates or updates a queue. CreateQueue refuses other attributes for an existing queue. */
 async function ensureQueue(

@@ -60,10 +60,15 @@ export function handlerEnvironment(
   };
 }
 
-/** What `link: [component]` gives a function. There is no dashboard URL and no API function. */
+/**
+ * What `link: [component]` gives a function. There is no API function.
+ *
+ * @param url of the dashboard, which starts after the functions. Only commands get it.
+ */
 export function componentLink(
   messaging: Messaging,
   { identity = defaultIdentity }: Pick<App, "identity">,
+  url?: string,
 ): Variables {
   const link = {
     type: COMPONENT_TYPE,
@@ -73,8 +78,10 @@ export function componentLink(
     topic: messaging.topicArn,
     inbox: "ProcessedEvents",
     ops: "Ops",
+    deadLetters: "TodokeDeadLetters",
     consumer: "consumer",
     sweeper: "sweeper",
+    url,
   };
   return { [`SST_RESOURCE_${identity.component}`]: JSON.stringify(link) };
 }

@@ -5,16 +5,26 @@ import { createAdaptorServer } from "@hono/node-server";
 import { isCrossSite } from "@todoke/api/http/local-origin";
 import { type Clock, isoTime } from "@todoke/core/base/time";
 import { type Context, Hono } from "hono";
+import { localRegion } from "../base/clients.ts";
 import { close, listen } from "../base/server.ts";
 import type { EventSource } from "./event-source.ts";
-import { InitFailed } from "./lambda.ts";
+import { InitFailed, type Pool } from "./lambda.ts";
 
 /** The link `TodokeConsumer` of the local system. */
 export const consumerLink = { name: "consumer", mapping: "00000000-0000-4000-8000-000000000000" };
 
+export interface LocalFunction {
+  readonly name: string;
+  readonly timeoutSeconds: number;
+  readonly pool: Pick<Pool, "invoke">;
+  /** The queue that it reads. */
+  readonly queueArn?: string;
+}
+
 export interface LambdaApiOptions {
   /** The consumer's. */
   readonly eventSource: () => EventSource;
+  readonly functions: () => readonly LocalFunction[];
   /** Exists while the event source mapping is disabled, so that a pause survives a restart. */
   readonly pausedFile: string;
   readonly clock: Clock;
@@ -22,12 +32,9 @@ export interface LambdaApiOptions {
 
 export type LambdaApi = Awaited<ReturnType<typeof startLambdaApi>>;
 
-/**
- * Serves the calls of Lambda's API that Todoke makes, for the consumer: Invoke,
- * GetFunctionConfiguration, GetEventSourceMapping and UpdateEventSourceMapping.
- */
+/** Serves the calls of Lambda's API that Todoke makes. Only the consumer's mapping can be changed. */
 export async function startLambdaApi(options: LambdaApiOptions) {
-  const { eventSource, pausedFile, clock } = options;
+  const { eventSource, functions, pausedFile, clock } = options;
   let code = { CodeSha256: "", LastModified: "" };
   let state = existsSync(pausedFile) ? "Disabled" : "Enabled";
   let changedAt = clock();
@@ -50,7 +57,27 @@ export async function startLambdaApi(options: LambdaApiOptions) {
     if (state === "Disabling") state = "Disabled";
   }
 
-  const functionPath = `/2015-03-31/functions/${consumerLink.name}`;
+  const startedAt = isoTime(Date.now()).replace("Z", "+0000");
+  const configurationOf = ({ name, timeoutSeconds }: LocalFunction) => ({
+    FunctionName: name,
+    Timeout: timeoutSeconds,
+    ...(name === consumerLink.name ? code : { LastModified: startedAt }),
+  });
+  const mappingOf = ({ name, queueArn }: LocalFunction) => ({
+    ...(name === consumerLink.name ? mapping() : { State: "Enabled" }),
+    EventSourceArn: queueArn,
+    FunctionArn: `arn:aws:lambda:${localRegion}:000000000000:function:${name}`,
+    FunctionResponseTypes: ["ReportBatchItemFailures"],
+  });
+  /** A function is named by its name or its ARN. */
+  const onFunction =
+    (answer: (found: LocalFunction, http: Context) => Response | Promise<Response>) =>
+    (http: Context) => {
+      const wanted = http.req.param("name")?.split(":").at(-1);
+      const found = functions().find(({ name }) => name === wanted);
+      return found ? answer(found, http) : http.notFound();
+    };
+
   const mappingPath = `/2015-03-31/event-source-mappings/${consumerLink.mapping}`;
   const app = new Hono()
     .use(async (http, next) =>
@@ -58,8 +85,22 @@ export async function startLambdaApi(options: LambdaApiOptions) {
         ? refuse(http, 403, "AccessDeniedException", "Requests from web pages are refused.")
         : next(),
     )
-    .post(`${functionPath}/invocations`, (http) => invoke(http, options))
-    .get(`${functionPath}/configuration`, (http) => http.json(code))
+    .post("/2015-03-31/functions/:name/invocations", onFunction(invoke))
+    .get(
+      "/2015-03-31/functions/:name/configuration",
+      onFunction((found, http) => http.json(configurationOf(found))),
+    )
+    .get(
+      "/2019-09-30/functions/:name/concurrency",
+      onFunction((_, http) => http.json({})),
+    )
+    .get("/2015-03-31/event-source-mappings", (http) => {
+      const arn = http.req.query("EventSourceArn");
+      const readers = functions().filter(
+        ({ queueArn }) => queueArn && queueArn === (arn ?? queueArn),
+      );
+      return http.json({ EventSourceMappings: readers.map(mappingOf) });
+    })
     .get(mappingPath, (http) => http.json(mapping()))
     .put(mappingPath, async (http) => {
       const { Enabled } = await http.req.json<{ Enabled?: boolean }>();
@@ -72,7 +113,7 @@ export async function startLambdaApi(options: LambdaApiOptions) {
       return http.json(mapping(), 202);
     })
     .notFound((http) =>
-      refuse(http, 404, "ResourceNotFoundException", "Only the consumer is available locally."),
+      refuse(http, 404, "ResourceNotFoundException", "The local system has no such resource."),
     );
   const server = createAdaptorServer({ fetch: app.fetch }) as Server; // HTTP/1 is the default.
   const port = await listen(server);
@@ -98,10 +139,10 @@ const refuse = (http: Context, status: 400 | 403 | 404, type: string, message: s
   http.json({ message }, status, { "x-amzn-errortype": type });
 
 /** Lambda answers 200 also when the function failed, and says so in a header. */
-async function invoke(http: Context, options: LambdaApiOptions): Promise<Response> {
+async function invoke({ pool }: LocalFunction, http: Context): Promise<Response> {
   const failed = (error: object) => http.json(error, 200, { "x-amz-function-error": "Unhandled" });
   try {
-    const outcome = await options.eventSource().pool.invoke(await http.req.json());
+    const outcome = await pool.invoke(await http.req.json());
     switch (outcome.kind) {
       case "returned":
         return Response.json(outcome.value);

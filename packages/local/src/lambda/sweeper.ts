@@ -28,6 +28,8 @@ export function startSweeper(sweepIntervalSeconds: number, options: Omit<PoolOpt
   };
   const timer = setInterval(() => void tick(), sweepIntervalSeconds * 1_000);
   return {
+    /** For invocations that are not runs. */
+    pool,
     /** Runs that returned without an error. */
     get runs() {
       return runs;

@@ -1,4 +1,9 @@
-import { DeleteTableCommand, PutItemCommand } from "@aws-sdk/client-dynamodb";
+import {
+  DeleteItemCommand,
+  DeleteTableCommand,
+  PutItemCommand,
+  QueryCommand,
+} from "@aws-sdk/client-dynamodb";
 import { PurgeQueueCommand } from "@aws-sdk/client-sqs";
 import { limits } from "@todoke/core/base/limits";
 import { sleep } from "@todoke/core/base/time";
@@ -27,7 +32,7 @@ import {
   subscriberFunction,
 } from "../lambda/functions.ts";
 import { createPool } from "../lambda/lambda.ts";
-import { type LambdaApi, startLambdaApi } from "../lambda/lambda-api.ts";
+import { type LambdaApi, type LocalFunction, startLambdaApi } from "../lambda/lambda-api.ts";
 import { type LocalSweeper, startSweeper } from "../lambda/sweeper.ts";
 import { collectNotifications, type Notifications } from "./notifications.ts";
 
@@ -126,10 +131,6 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
   if (settings.fresh && aws.dynamodb.kind === "external") {
     onProblem(`--fresh does not delete tables in your own DynamoDB at ${aws.dynamodb.url}.`);
   }
-  state.rememberEnvironment({
-    ...handlerEnvironment(messaging, gateway.endpointFor("operator"), tables, app),
-    ...componentLink(messaging, app),
-  });
 
   const clock = createMovedClock(state.path("clock"));
   const notifications = own(
@@ -140,13 +141,20 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
     ),
   );
   const log = own(openFunctionLog(state.path("functions.log")));
+  const deployed: LocalFunction[] = [];
   const lambdaApi: LambdaApi = own(
     await startLambdaApi({
       eventSource: () => consumer,
+      functions: () => deployed,
       pausedFile: state.path("consumer-paused"),
       clock: clock.now,
     }),
   );
+  state.rememberEnvironment({
+    ...handlerEnvironment(messaging, gateway.endpointFor("operator"), tables, app),
+    ...componentLink(messaging, app),
+    AWS_ENDPOINT_URL_LAMBDA: lambdaApi.url,
+  });
   if (lambdaApi.isPaused) onProblem("The consumer is paused. Resume it on the dashboard.");
   const bundles = await bundling;
   const files = Object.values(bundles).map(({ file }) => file);
@@ -172,6 +180,7 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
       return functions.createProcess(name, `${name}-${processes}`, timeoutSeconds);
     };
     const pool = own(createPool({ size: settings.concurrency, create, onProblem }));
+    deployed.push({ name, timeoutSeconds, pool, queueArn: queue.arn });
     if (name === "consumer") await pool.warm();
     return own(
       startEventSource({
@@ -214,6 +223,11 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
       onProblem,
     }),
   );
+  deployed.push({
+    name: "sweeper",
+    timeoutSeconds: limits.sweeperTimeoutSeconds,
+    pool: sweeper.pool,
+  });
   // The sweeper turns these messages into rows. Until then the dashboard would not show them.
   if ([messaging.deadLetters, messaging.undelivered].some((queue) => messaging.oldestIn(queue))) {
     await sweeper.run();
@@ -244,10 +258,21 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
   return system;
 }
 
-/** A deploy writes the same items. The sweeper finds the inboxes to migrate by them. */
+/** A deploy writes and deletes the same items. The sweeper and `todoke check` find subscribers by them. */
 async function registerSubscriberInboxes({ clients }: LocalAws, names: readonly string[]) {
+  const kind = { S: "subscriber_inbox" };
+  const { Items = [] } = await clients.dynamodb.send(
+    new QueryCommand({
+      TableName: "Ops",
+      KeyConditionExpression: "kind = :kind",
+      ExpressionAttributeValues: { ":kind": kind },
+    }),
+  );
+  for (const Key of Items.filter(({ id }) => !names.some((name) => inboxOf(name) === id?.S))) {
+    await clients.dynamodb.send(new DeleteItemCommand({ TableName: "Ops", Key }));
+  }
   for (const name of names) {
-    const Item = { kind: { S: "subscriber_inbox" }, id: { S: inboxOf(name) } };
+    const Item = { kind, id: { S: inboxOf(name) } };
     await clients.dynamodb.send(new PutItemCommand({ TableName: "Ops", Item }));
   }
 }
@@ -288,6 +313,7 @@ async function reset(system: System, killAll: () => void): Promise<void> {
     await clients.dynamodb.send(new DeleteTableCommand({ TableName }));
   }
   await createTables(clients.dynamodb, tables);
+  await registerSubscriberInboxes(system, Object.keys(system.subscribers));
   // The processes hold counters of the deleted events in memory.
   killAll();
   system.lambdaApi.reset();

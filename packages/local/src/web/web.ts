@@ -14,6 +14,7 @@ import { compress } from "hono/compress";
 import { defaultIdentity } from "../base/app.ts";
 import { clientConfig, createFunctionClients } from "../base/clients.ts";
 import { close, listen } from "../base/server.ts";
+import { componentLink } from "../lambda/environment.ts";
 import { consumerLink } from "../lambda/lambda-api.ts";
 import type { Demo } from "../system/producer.ts";
 import type { System } from "../system/system.ts";
@@ -69,8 +70,10 @@ export async function startWeb({ system, demo, auth, ports, page }: WebOptions) 
     });
   const server = createAdaptorServer({ fetch: app.fetch }) as Server; // Without options it speaks HTTP/1.
   const port = await listen(server, ports);
+  const url = `http://localhost:${port}`;
+  system.state.rememberEnvironment(componentLink(messaging, settings.app, url));
   return {
-    url: `http://localhost:${port}`,
+    url,
     /** By role; empty with `auth: "none"`. */
     tokens: Object.fromEntries(made.map(({ token, hashed }) => [hashed.role, token])),
     stop: () => close(server),

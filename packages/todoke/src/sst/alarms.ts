@@ -30,7 +30,7 @@ interface Alarm {
 
 export interface Alarms {
   /** Where the alarms are published. */
-  readonly topic: { readonly arn: $util.Output<string> };
+  readonly topic: sst.aws.SnsTopic;
   /**
    * Adds the alarms of a subscriber.
    *

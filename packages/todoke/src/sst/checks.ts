@@ -88,9 +88,6 @@ export function warnOfSharedTopic(name: string, topic: sst.aws.SnsTopic): void {
   });
 }
 
-/** About six hours of retries. */
-const MIN_RECEIVES = 100;
-
 /** The attributes of a supplied or transformed queue or topic are known only during the deploy. */
 export function checkQueue(
   name: string,
@@ -109,7 +106,7 @@ export function checkQueue(
   });
   redrivePolicy.apply((policy) => {
     const { maxReceiveCount = limits.maxReceives } = JSON.parse(policy || "{}");
-    if (Number(maxReceiveCount) >= MIN_RECEIVES) return;
+    if (Number(maxReceiveCount) >= limits.minReceives) return;
     throw new VisibleError(
       `${name}: the queue allows only ${maxReceiveCount} receives, so an outage would turn valid events into dead letters. Set its dlq to { queue: deadLetterQueue.arn, retry: ${limits.maxReceives} }, and pass the same deadLetterQueue to Todoke.`,
     );

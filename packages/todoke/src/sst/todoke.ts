@@ -85,6 +85,8 @@ export class Todoke extends $util.ComponentResource {
   readonly topic: sst.aws.SnsTopic;
   /** The dashboard's URL. Undefined with `dashboard: false`. */
   readonly url: $util.Output<string> | undefined;
+  /** Alarms are published here. Undefined without `onCall`. */
+  readonly alarmTopic: sst.aws.SnsTopic | undefined;
   /** The underlying components. */
   readonly nodes: {
     /** The inbox row and the receipt of each event. */
@@ -199,7 +201,13 @@ export class Todoke extends $util.ComponentResource {
     };
     const hasOnCall = !Array.isArray(onCall) || onCall.length > 0;
     this.alarms = hasOnCall ? createAlarms(name, this, onCall) : undefined;
+    this.alarmTopic = this.alarms?.topic;
     this.registerOutputs({ _hint: this.url });
+    // `todoke check` finds components with `sst shell`, which leaves out those that have a parent.
+    if (opts?.parent) {
+      const properties = { ...propertiesOf(this), type: "todoke.index.Todoke", name };
+      new sst.Linkable(`${name}Todoke`, { properties });
+    }
 
     function createConsumer(): Reader {
       return createReader(
@@ -395,21 +403,24 @@ export class Todoke extends $util.ComponentResource {
   }
 }
 
+const propertiesOf = ({ queue, deadLetterQueue, topic, alarmTopic, nodes, url }: Todoke) => ({
+  queue: queue.url,
+  deadLetterQueue: deadLetterQueue.url,
+  undelivered: nodes.undelivered.url,
+  topic: topic.arn,
+  inbox: nodes.inbox.name,
+  ops: nodes.ops.name,
+  deadLetters: nodes.deadLetters.name,
+  consumer: nodes.consumer.name,
+  sweeper: nodes.sweeper.name,
+  ...(nodes.api && { api: nodes.api.name, url }),
+  ...(alarmTopic && { alarmTopic: alarmTopic.arn }),
+});
+
 // A linked function may send events, and nothing else.
-sst.Linkable.wrap(Todoke, ({ queue, deadLetterQueue, topic, nodes, url }) => ({
-  properties: {
-    queue: queue.url,
-    deadLetterQueue: deadLetterQueue.url,
-    undelivered: nodes.undelivered.url,
-    topic: topic.arn,
-    inbox: nodes.inbox.name,
-    ops: nodes.ops.name,
-    deadLetters: nodes.deadLetters.name,
-    consumer: nodes.consumer.name,
-    sweeper: nodes.sweeper.name,
-    ...(nodes.api && { api: nodes.api.name, url }),
-  },
-  include: [sst.aws.permission(producerPermission(queue))],
+sst.Linkable.wrap(Todoke, (todoke) => ({
+  properties: propertiesOf(todoke),
+  include: [sst.aws.permission(producerPermission(todoke.queue))],
 }));
 
 let secret: sst.Secret | undefined;

@@ -236,7 +236,7 @@ interface StatementArgs {
 }
 
 /** The engine answers `getPolicyDocument` with its statements. This does the provider's work. */
-function toDocument(text: string): object {
+export function toDocument(text: string): object {
   const parsed: readonly StatementArgs[] | object = JSON.parse(text);
   if (!Array.isArray(parsed)) return parsed;
   const Statement = parsed.map((statement: StatementArgs) => {

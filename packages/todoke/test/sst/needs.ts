@@ -1,6 +1,6 @@
 // Which permissions AWS asks for when it gets a call.
 // https://docs.aws.amazon.com/service-authorization/latest/reference/reference_policies_actions-resources-contextkeys.html
-import { type Call, entryFields, recordsIn, transactItems } from "@todoke/local/faults/wire";
+import { type Call, recordsIn, transactItems } from "@todoke/local/faults/wire";
 import { account, region } from "./deploy.ts";
 
 export interface Need {
@@ -23,7 +23,7 @@ export function neededBy(call: Call): readonly Need[] {
     items,
   });
   if (service === "sns") {
-    const action = entryFields(call).length > 0 ? "Publish" : operation;
+    const action = operation.replace(/Batch$/, "");
     // A subscription's ARN is that of its topic with one more part.
     const topic = String(parsed.TopicArn ?? parsed.SubscriptionArn).split(":", 6);
     return [{ action: `sns:${action}`, resource: topic.join(":") }];

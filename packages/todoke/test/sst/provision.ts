@@ -5,6 +5,7 @@ import {
   DeleteTableCommand,
   ListTablesCommand,
   PutItemCommand,
+  UpdateTimeToLiveCommand,
 } from "@aws-sdk/client-dynamodb";
 import {
   CreateTopicCommand,
@@ -22,6 +23,7 @@ import {
 } from "@aws-sdk/client-sqs";
 import type { Clients } from "@todoke/local/base/clients";
 import type { Deployment, Resource } from "./deploy.ts";
+import { toDocument } from "./iam.ts";
 
 type Inputs = Resource["inputs"];
 
@@ -53,7 +55,13 @@ export async function provision(
 
   const { TableNames = [] } = await dynamodb.send(new ListTablesCommand());
   for (const { inputs } of ofType(resources, "dynamodb/table:Table")) {
-    if (!TableNames.includes(inputs.name)) await dynamodb.send(creationOf(inputs));
+    if (TableNames.includes(inputs.name)) continue;
+    await dynamodb.send(creationOf(inputs));
+    if (!inputs.ttl?.enabled) continue;
+    const TimeToLiveSpecification = { AttributeName: inputs.ttl.attributeName, Enabled: true };
+    await dynamodb.send(
+      new UpdateTimeToLiveCommand({ TableName: inputs.name, TimeToLiveSpecification }),
+    );
   }
   for (const { inputs } of ofType(resources, "dynamodb/tableItem:TableItem")) {
     await dynamodb.send(
@@ -61,20 +69,27 @@ export async function provision(
     );
   }
   await provisionQueues(clients, ofType(resources, "sqs/queue:Queue"));
+  for (const { inputs } of ofType(resources, "sqs/queuePolicy:QueuePolicy")) {
+    const Attributes = { Policy: JSON.stringify(toDocument(inputs.policy)) };
+    await clients.sqs.send(
+      new SetQueueAttributesCommand({ QueueUrl: inputs.queueUrl, Attributes }),
+    );
+  }
   // CreateTopic and Subscribe are idempotent.
   for (const { inputs } of ofType(resources, "sns/topic:Topic")) {
     const Attributes = inputs.fifoTopic ? { FifoTopic: "true" } : {};
     await sns.send(new CreateTopicCommand({ Name: inputs.name, Attributes }));
   }
   for (const { inputs } of ofType(resources, "sns/topicSubscription:TopicSubscription")) {
-    if (inputs.protocol !== "sqs") continue;
-    const { topic: TopicArn, endpoint: Endpoint } = inputs;
+    // An address stays unconfirmed, and gets nothing.
+    if (!["sqs", "email"].includes(inputs.protocol)) continue;
+    const { topic: TopicArn, protocol: Protocol, endpoint: Endpoint } = inputs;
     const Attributes = asTexts({
       RedrivePolicy: inputs.redrivePolicy,
       RawMessageDelivery: inputs.rawMessageDelivery,
       FilterPolicy: inputs.filterPolicy,
     });
-    await sns.send(new SubscribeCommand({ TopicArn, Protocol: "sqs", Endpoint, Attributes }));
+    await sns.send(new SubscribeCommand({ TopicArn, Protocol, Endpoint, Attributes }));
   }
 }
 

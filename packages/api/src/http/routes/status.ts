@@ -68,7 +68,7 @@ export function statusRoutes(context: ApiContext) {
       route("get", "/system/checks", "viewer", "Check the deployed system", c.Checks),
       async (http) => {
         const [checks, deploys] = await Promise.all([
-          runChecks(http.var.caller, context),
+          runChecks(context),
           listDeploys(context).catch(() => []),
         ]);
         return http.json({ checks, version, deploys: deploys.slice(0, 10) }, 200);

@@ -1,0 +1,43 @@
+import { PublishBatchCommand } from "@aws-sdk/client-sns";
+import { ownTables } from "@todoke/core/dynamodb/tables";
+import type { DatabaseProbe, Reach } from "@todoke/core/telemetry/probe";
+import { Resource } from "sst";
+import { optional, reach, reachBusinessTables, reachQueue, reachTable } from "./reach.ts";
+import { publishing } from "./wiring.ts";
+
+// What the consumer, the sweeper and the API must reach. Not in reach.ts, which subscribers load.
+
+const { dynamodb, sns, tables, topicArn } = publishing;
+
+const reachOwnTable = (link: keyof typeof ownTables) =>
+  reachTable(dynamodb, tables[link], Object.values(ownTables[link].primaryIndex));
+
+function reachTopic(): Promise<Reach> {
+  const publish = new PublishBatchCommand({ TopicArn: topicArn, PublishBatchRequestEntries: [] });
+  return reach(`the topic ${topicArn.split(":").at(-1)}`, (options) => sns.send(publish, options));
+}
+
+/** @param inbox the result of the consumer's own transaction on the inbox */
+export const reachAsConsumer = (inbox: Promise<DatabaseProbe>): Promise<Reach[]> =>
+  Promise.all([
+    inbox.then(({ error }) => ({ resource: `the table ${tables.ProcessedEvents}`, error })),
+    reachOwnTable("Ops"),
+    // A role of the app may lack it. The sweeper then stores dead letters from their queue.
+    optional(reachOwnTable("TodokeDeadLetters")),
+    ...reachBusinessTables(dynamodb, Object.values(tables)),
+    reachQueue(Resource.EventQueue.url, "take"),
+    reachQueue(Resource.DeadLetterQueue.url, "send"),
+    reachTopic(),
+  ]);
+
+/** For the sweeper and the API. */
+export const reachAsOperator = (): Promise<Reach[]> =>
+  Promise.all([
+    reachOwnTable("ProcessedEvents"),
+    reachOwnTable("Ops"),
+    reachOwnTable("TodokeDeadLetters"),
+    reachQueue(Resource.EventQueue.url, "send"),
+    reachQueue(Resource.DeadLetterQueue.url, "take"),
+    reachQueue(Resource.SubscriptionDeadLetters.url, "take"),
+    reachTopic(),
+  ]);

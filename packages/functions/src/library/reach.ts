@@ -1,0 +1,75 @@
+import { type DynamoDBClient, UpdateItemCommand } from "@aws-sdk/client-dynamodb";
+import { errorName, errorText } from "@todoke/core/base/errors";
+import { PROBE_EVENT_ID, type Reach } from "@todoke/core/telemetry/probe";
+import { tableKeys } from "./settings.ts";
+
+// For `todoke check`: calls that need the same permission and network as real work, and cannot have
+// an effect. A write has a condition that is never true, and a batch has no entries.
+
+/** Less than the shortest timeout of a function. */
+const TIMEOUT_MILLISECONDS = 6_000;
+
+/** The service has read the request, and refused it for its content. */
+const REFUSED_AS_EXPECTED =
+  /^(ConditionalCheckFailed|TransactionConflict|Validation|EmptyBatchRequest|MissingParameter)/;
+
+export async function reach(
+  resource: string,
+  call: (options: { readonly abortSignal: AbortSignal }) => Promise<unknown>,
+): Promise<Reach> {
+  const abortSignal = AbortSignal.timeout(TIMEOUT_MILLISECONDS);
+  try {
+    await call({ abortSignal });
+    return { resource };
+  } catch (error) {
+    if (abortSignal.aborted) return { resource, error: "TimeoutError: AWS did not answer" };
+    const isExpected = REFUSED_AS_EXPECTED.test(errorName(error));
+    return isExpected ? { resource } : { resource, error: errorText(error) };
+  }
+}
+
+/** @param keys the names of its key attributes. A key of another type is refused as expected. */
+export function reachTable(
+  dynamodb: DynamoDBClient,
+  TableName: string,
+  keys: readonly string[],
+  value = PROBE_EVENT_ID,
+): Promise<Reach> {
+  const update = new UpdateItemCommand({
+    TableName,
+    Key: Object.fromEntries(keys.map((key) => [key, { S: value }])),
+    ConditionExpression: "attribute_exists(#key) AND attribute_not_exists(#key)",
+    ExpressionAttributeNames: { "#key": keys[0] ?? "" },
+  });
+  return reach(`the table ${TableName}`, (options) => dynamodb.send(update, options));
+}
+
+/** The function's `tables`. @param own Todoke's tables, which the local system lists too */
+export const reachBusinessTables = (
+  dynamodb: DynamoDBClient,
+  own: readonly string[],
+): Promise<Reach>[] =>
+  Object.entries(tableKeys)
+    .filter(([name]) => !own.includes(name))
+    .map(([name, keys]) => reachTable(dynamodb, name, keys));
+
+/** @param use whether the function sends to the queue, or takes messages from it */
+export async function reachQueue(QueueUrl: string, use: "send" | "take"): Promise<Reach> {
+  // Loaded here, so that a cold start does not load the SQS client.
+  const { sqs } = await import("./sqs.ts");
+  const { DeleteMessageBatchCommand, SendMessageBatchCommand } = await import(
+    "@aws-sdk/client-sqs"
+  );
+  const input = { QueueUrl, Entries: [] };
+  return reach(`the queue ${QueueUrl.split("/").at(-1)}`, (options) =>
+    use === "send"
+      ? sqs.send(new SendMessageBatchCommand(input), options)
+      : sqs.send(new DeleteMessageBatchCommand(input), options),
+  );
+}
+
+/** For a resource that the function can work without. */
+export const optional = async (found: Promise<Reach>): Promise<Reach> => ({
+  ...(await found),
+  isOptional: true,
+});

@@ -1,0 +1,163 @@
+import { limits } from "@todoke/core/base/limits";
+import { ownTables, subscriberInbox } from "@todoke/core/dynamodb/tables";
+import { needsRecord } from "@todoke/core/telemetry/probe";
+import type { Clients } from "./clients.ts";
+import {
+  type Checked,
+  check,
+  type Findings,
+  failure,
+  findingOf,
+  REDEPLOY,
+  together,
+} from "./finding.ts";
+import {
+  checkConcurrency,
+  checkMapping,
+  checkPublisher,
+  type Reading,
+  readFunction,
+  readReading,
+} from "./functions.ts";
+import { checkAlarms, checkDashboard } from "./monitoring.ts";
+import { probeFunction } from "./probes.ts";
+import {
+  checkDeadLetterQueue,
+  checkEventQueue,
+  checkSubscriberQueue,
+  readQueue,
+} from "./queues.ts";
+import type { Component } from "./stage.ts";
+import { checkSubscription, findSubscribers, type Subscriber } from "./subscribers.ts";
+import { describeCheck } from "./system.ts";
+import { checkTable } from "./tables.ts";
+
+/** Runs all checks of one component. They are listed along the path of an event. */
+export async function checkComponent(component: Component, clients: Clients): Promise<Checked[]> {
+  const { dynamodb, sqs, sns, lambda } = clients;
+  const { deadLetterQueue, undelivered, topic, api, url } = component;
+  const all = await Promise.all([
+    checkConsumer(component, clients),
+    check("table", "inbox", () => checkTable(component.inbox, ownTables.ProcessedEvents, dynamodb)),
+    check("table", "ops", () => checkTable(component.ops, ownTables.Ops, dynamodb)),
+    check("table", "dead letters", () =>
+      checkTable(component.deadLetters, ownTables.TodokeDeadLetters, dynamodb),
+    ),
+    check("queue", "dead letters", async () =>
+      checkDeadLetterQueue(await readQueue(deadLetterQueue, sqs)),
+    ),
+    check("queue", "undelivered", async () =>
+      checkDeadLetterQueue(await readQueue(undelivered, sqs), topic),
+    ),
+    checkSweeper(component, clients),
+    checkSubscribers(component, clients),
+    api === undefined
+      ? []
+      : check("function", "api", () =>
+          together(
+            checkConcurrency(api, lambda),
+            probeFunction(api, {}, lambda).then(({ findings }) => findings),
+          ),
+        ),
+    url === undefined ? [] : check("dashboard", undefined, () => checkDashboard(url)),
+    check("alarms", undefined, () => checkAlarms(component.alarmTopic, sns)),
+  ]);
+  return all.flat();
+}
+
+function checkConsumer(component: Component, clients: Clients): Promise<Checked[]> {
+  const { dynamodb, sqs, lambda } = clients;
+  const { consumer, deadLetterQueue, topic, ops } = component;
+  const queue = readQueue(component.queue, sqs);
+  const reading = queue.then((found) => readReading(found, lambda));
+  const probe = async () => {
+    const withRecord = await needsRecord(dynamodb, ops);
+    return probeReader(consumer, await reading.catch(() => undefined), { withRecord }, clients);
+  };
+  return Promise.all([
+    check("queue", "events", async () => checkEventQueue(await queue, deadLetterQueue, topic)),
+    check("mapping", "consumer", async () => checkMapping(await reading, consumer)),
+    check("function", "consumer", () =>
+      together(
+        checkConcurrency(consumer, lambda),
+        readFunction(consumer, lambda).then((one) => checkPublisher(one, limits.sweepGraceSeconds)),
+        probe(),
+      ),
+    ),
+  ]);
+}
+
+/** Under `sst dev`, the relay in front of the function must work too. */
+async function probeReader(
+  name: string,
+  reading: Reading | undefined,
+  options: Parameters<typeof probeFunction>[1],
+  { lambda }: Clients,
+): Promise<Findings> {
+  const { findings, answer } = await probeFunction(name, options, lambda);
+  const mapped = reading?.mapped?.FunctionName;
+  const hasRelay = reading?.functionName === name && mapped !== undefined && mapped !== name;
+  return answer && hasRelay ? (await probeFunction(mapped, options, lambda)).findings : findings;
+}
+
+/** The sweeper also runs the checks of the System page. Unlike the API, it always exists. */
+async function checkSweeper({ sweeper }: Component, { lambda }: Clients): Promise<Checked[]> {
+  const settings = readFunction(sweeper, lambda);
+  const probed = probeFunction(sweeper, {}, lambda);
+  const own = await check("function", "sweeper", () =>
+    together(
+      checkConcurrency(sweeper, lambda),
+      settings.then((one) => checkPublisher(one, limits.sweepLeaseSeconds)),
+      probed.then(({ findings }) => findings),
+    ),
+  );
+  const deployedAt = Date.parse((await settings.catch(() => undefined))?.LastModified ?? "");
+  // Without an answer, the line above says why.
+  const checks = (await probed.catch(() => undefined))?.answer?.checks ?? [];
+  return [own, ...checks.map((one) => ({ id: one.id, ...describeCheck(one, deployedAt) }))];
+}
+
+async function checkSubscribers(component: Component, clients: Clients): Promise<Checked[]> {
+  try {
+    const subscribers = await findSubscribers(component, clients);
+    const all = subscribers.map((one) => checkSubscriber(one, component, clients));
+    return (await Promise.all(all)).flat();
+  } catch (error) {
+    return [{ id: "subscribers", ...findingOf(error) }];
+  }
+}
+
+async function checkSubscriber(
+  { inbox, subscription }: Subscriber,
+  { undelivered, topic }: Component,
+  clients: Clients,
+): Promise<Checked[]> {
+  if (subscription === undefined) {
+    const message = "Its subscription or its queue is gone, so it gets no notifications.";
+    return [
+      { id: "subscription", subject: `subscriber of ${inbox}`, ...failure(message, REDEPLOY) },
+    ];
+  }
+  const { dynamodb, sqs, sns, lambda } = clients;
+  const { queueUrl } = subscription;
+  const subject = `subscriber ${subscription.name}`;
+  const queue = readQueue(queueUrl, sqs);
+  const reading = queue.then((found) => readReading(found, lambda));
+  // No row of this table expires, so it needs no TTL.
+  const { ttl, ...table } = subscriberInbox;
+  return Promise.all([
+    check("subscription", subject, () => checkSubscription(subscription, undelivered, sns)),
+    check("queue", subject, async () => checkSubscriberQueue(await queue, undelivered, topic)),
+    check("mapping", subject, async () => checkMapping(await reading)),
+    check("function", subject, async () => {
+      const found = await reading;
+      const name = found.functionName;
+      if (name === undefined) return [failure("No function reads its queue.", REDEPLOY)];
+      return together(
+        checkConcurrency(name, lambda),
+        probeReader(name, found, { queueUrl }, clients),
+      );
+    }),
+    check("table", subject, () => checkTable(inbox, table, dynamodb)),
+  ]);
+}

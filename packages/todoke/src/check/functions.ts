@@ -1,0 +1,120 @@
+import {
+  type EventSourceMappingConfiguration,
+  type FunctionConfiguration,
+  GetFunctionConcurrencyCommand,
+  GetFunctionConfigurationCommand,
+  type LambdaClient,
+  ListEventSourceMappingsCommand,
+} from "@aws-sdk/client-lambda";
+import { type Findings, failure, note, ok, REDEPLOY, warning } from "./finding.ts";
+import type { Queue } from "./queues.ts";
+
+export const readFunction = (
+  FunctionName: string,
+  lambda: LambdaClient,
+): Promise<FunctionConfiguration> =>
+  lambda.send(new GetFunctionConfigurationCommand({ FunctionName }));
+
+/** How Lambda reads a queue. */
+export interface Reading {
+  readonly queue: Queue;
+  /** There should be one. The enabled ones are first. */
+  readonly mappings: readonly EventSourceMappingConfiguration[];
+  /** The function of the first mapping. Under `sst dev` it is a relay. */
+  readonly mapped: FunctionConfiguration | undefined;
+  /** The name of the app's function. */
+  readonly functionName: string | undefined;
+}
+
+const isEnabled = ({ State = "" }: EventSourceMappingConfiguration) =>
+  !["Disabling", "Disabled", "Deleting"].includes(State);
+
+export async function readReading(queue: Queue, lambda: LambdaClient): Promise<Reading> {
+  const { EventSourceMappings = [] } = await lambda.send(
+    new ListEventSourceMappingsCommand({ EventSourceArn: queue.arn }),
+  );
+  const mappings = EventSourceMappings.filter(({ State }) => State !== "Deleting").toSorted(
+    (a, b) => Number(isEnabled(b)) - Number(isEnabled(a)),
+  );
+  const arn = mappings[0]?.FunctionArn;
+  const mapped = arn === undefined ? undefined : await readFunction(arn, lambda);
+  const functionName = mapped?.Environment?.Variables?.TODOKE_RELAY_TO ?? mapped?.FunctionName;
+  return { queue, mappings, mapped, functionName };
+}
+
+/** @param expected the name of the function that should read the queue, if it is known */
+export function checkMapping(
+  { queue, mappings, mapped, functionName }: Reading,
+  expected?: string,
+): Findings {
+  const [mapping] = mappings;
+  if (!mapping || !mapped) return [failure("No function reads the queue.", REDEPLOY)];
+  const { State, FunctionResponseTypes = [], FilterCriteria } = mapping;
+  const { Timeout = 0, Environment } = mapped;
+  const others = mappings.slice(1).filter(isEnabled);
+  const isOfAnother = expected !== undefined && functionName !== expected;
+  return [
+    (others.length > 0 || isOfAnother) &&
+      failure(
+        "Another function reads the queue, and deletes its messages.",
+        "Remove that function's event source mapping.",
+      ),
+    !isEnabled(mapping) &&
+      failure(
+        "The event source mapping is disabled, so messages wait.",
+        "Resume the consumer in the dashboard, or enable the mapping. A deploy leaves it disabled.",
+      ),
+    isEnabled(mapping) && State !== "Enabled" && note(`The event source mapping is ${State}.`),
+    !FunctionResponseTypes.includes("ReportBatchItemFailures") &&
+      failure("Partial batch responses are off, so Lambda deletes failed messages.", REDEPLOY),
+    Environment?.Variables?.SST_FUNCTION_ID !== undefined &&
+      failure(
+        "The stub of sst dev reads the queue, so messages are lost while sst dev is stopped.",
+        "Run sst dev until its deploy has finished.",
+      ),
+    queue.visibilitySeconds <= Timeout &&
+      failure(
+        `A message is delivered again after ${queue.visibilitySeconds} seconds, and the function may run for ${Timeout}.`,
+        "Set the queue's visibility timeout to six times the function's timeout.",
+      ),
+    (FilterCriteria?.Filters?.length ?? 0) > 0 &&
+      warning("Lambda deletes the messages that its filter does not match.", "Remove the filter."),
+    ok("It is enabled, with partial batch responses and a long enough visibility timeout."),
+  ];
+}
+
+export async function checkConcurrency(
+  FunctionName: string,
+  lambda: LambdaClient,
+): Promise<Findings> {
+  const answer = await lambda.send(new GetFunctionConcurrencyCommand({ FunctionName }));
+  return [
+    answer.ReservedConcurrentExecutions === 0 &&
+      failure("Its reserved concurrency is 0, so it never runs.", "Remove that limit."),
+  ];
+}
+
+/**
+ * For the consumer and the sweeper.
+ *
+ * @param leaseSeconds after which the sweeper publishes what this function has not marked as sent
+ */
+export function checkPublisher(
+  { Timeout = 0, Environment }: FunctionConfiguration,
+  leaseSeconds: number,
+): Findings {
+  return [
+    Timeout >= leaseSeconds &&
+      warning(
+        `It may run for ${Timeout} seconds, so the sweeper may publish its notifications again.`,
+        `Keep its timeout below ${leaseSeconds} seconds.`,
+      ),
+    /^(1|y|yes|t|true|on)$/i.test(
+      Environment?.Variables?.POWERTOOLS_METRICS_DISABLED?.trim() ?? "",
+    ) &&
+      warning(
+        "It writes no metrics, so the alarms on them see nothing.",
+        "Remove POWERTOOLS_METRICS_DISABLED.",
+      ),
+  ];
+}

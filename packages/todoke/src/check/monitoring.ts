@@ -1,0 +1,53 @@
+import { setTimeout as wait } from "node:timers/promises";
+import type { SNSClient } from "@aws-sdk/client-sns";
+import { countSubscriptions } from "@todoke/api/health/checks";
+import { errorText } from "@todoke/core/base/errors";
+import { type Findings, failure, note, ok, sentence, warning } from "./finding.ts";
+
+// What tells people about the stage: its alarms and its dashboard.
+
+/** No failure: right after the first deploy, nobody can have opened the confirmation mail. */
+export async function checkAlarms(topicArn: string | undefined, sns: SNSClient): Promise<Findings> {
+  if (topicArn === undefined) return [note("There are no alarms.", "For production, set onCall.")];
+  const { confirmed, awaiting_confirmation } = await countSubscriptions({ sns, topicArn });
+  return [
+    awaiting_confirmation > 0 &&
+      warning(
+        `Unconfirmed addresses get no alarms: ${awaiting_confirmation}.`,
+        "Open the confirmation link that SNS sent to each.",
+      ),
+    confirmed + awaiting_confirmation === 0 &&
+      warning("Nobody gets the alarms.", "Subscribe to their topic."),
+    ok(`All subscriptions are confirmed: ${confirmed}.`),
+  ];
+}
+
+const ATTEMPTS = 3;
+const PAUSE_MILLISECONDS = 2_000;
+const TIMEOUT_MILLISECONDS = 15_000;
+
+/** Requests the page and a route that needs no token, as a browser would. */
+export async function checkDashboard(url: string): Promise<Findings> {
+  const base = url.replace(/\/$/, "");
+  for (let attempt = 1; ; attempt += 1) {
+    const fault =
+      (await faultOf(`${base}/api/v1/readyz`, '"status":"ok"')) ??
+      (await faultOf(`${base}/`, "<html"));
+    if (fault === undefined) return [ok(`${url} answers.`)];
+    if (attempt === ATTEMPTS) {
+      return [failure(fault, "Check its domain and its router, and read the API's log.")];
+    }
+    await wait(PAUSE_MILLISECONDS);
+  }
+}
+
+async function faultOf(url: string, expected: string): Promise<string | undefined> {
+  try {
+    const response = await fetch(url, { signal: AbortSignal.timeout(TIMEOUT_MILLISECONDS) });
+    const text = await response.text();
+    if (!response.ok) return `${url} answers with status ${response.status}.`;
+    return text.includes(expected) ? undefined : `${url} answers, but it is not the dashboard.`;
+  } catch (error) {
+    return `${url} does not answer. ${sentence(errorText(Object(error).cause ?? error))}`;
+  }
+}

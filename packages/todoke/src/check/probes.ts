@@ -1,0 +1,81 @@
+import type { LambdaClient } from "@aws-sdk/client-lambda";
+import { isStubAnswer } from "@todoke/api/base/dev-stub";
+import { cannotRun, type Invoked, sendProbe } from "@todoke/api/base/invoke";
+import type { Check } from "@todoke/api/contract";
+import { errorName, errorText } from "@todoke/core/base/errors";
+import type { ProbeAnswer, Reach } from "@todoke/core/telemetry/probe";
+import { type Finding, type Findings, failure, ok, sentence, unknown, warning } from "./finding.ts";
+
+/** A start may take ten seconds, and SST's stub waits sixteen for `sst dev`. */
+const TIMEOUT_MILLISECONDS = 60_000;
+
+export interface Probed {
+  readonly findings: Findings;
+  /** Undefined unless Todoke's handler has answered. Only the sweeper gives `checks`. */
+  readonly answer?: ProbeAnswer & { readonly checks?: readonly Check[] };
+}
+
+/** Asks a function to try its resources, with its own role and network. */
+export async function probeFunction(
+  name: string,
+  { withRecord = false, queueUrl }: { withRecord?: boolean; queueUrl?: string | undefined },
+  lambda: LambdaClient,
+): Promise<Probed> {
+  const abortSignal = AbortSignal.timeout(TIMEOUT_MILLISECONDS);
+  const request = { probe: { check: true, queueUrl }, withRecord, abortSignal };
+  try {
+    return read(await sendProbe({ lambda, name }, request));
+  } catch (error) {
+    if (!cannotRun(error) && errorName(error) !== "ResourceConflictException") throw error;
+    const text = sentence(errorText(error));
+    // A busy function is throttled too. A concurrency of 0 is found in its settings.
+    const finding = /^(TooManyRequests|ResourceConflict)/.test(errorName(error))
+      ? unknown(`Lambda did not run it. ${text}`, "Run the command again.")
+      : failure(`Lambda cannot start it. ${text}`, "Check its VPC settings and its KMS key.");
+    return { findings: [finding] };
+  }
+}
+
+const WRAPPER = "In a wrapper, pass on an event with todokeProbe and its result unchanged.";
+
+function read(invoked: Invoked): Probed {
+  const only = (finding: Finding) => ({ findings: [finding] });
+  if (invoked.kind !== "answered") {
+    const text = sentence(invoked.error);
+    return only(
+      invoked.kind === "failed"
+        ? failure(`It fails. ${text}`, "Read its log, fix the cause and deploy.")
+        : warning(`It starts, but its wrapper refused the probe. ${text}`, WRAPPER),
+    );
+  }
+  if (isStubAnswer(invoked.answer)) {
+    return only(failure("sst dev is not running, so its messages wait.", "Start sst dev."));
+  }
+  const answer: NonNullable<Probed["answer"]> = Object(invoked.answer);
+  const { reach, postgres } = answer;
+  if (!Array.isArray(reach)) {
+    const message =
+      "It starts, but the answer is not Todoke's. If batchItemFailures is dropped too, failed messages are lost.";
+    return only(warning(message, WRAPPER));
+  }
+  const findings = [
+    ...reach.map(findingOfReach),
+    postgres?.error !== undefined &&
+      failure(`It cannot use Postgres. ${sentence(postgres.error)}`, "Check the database."),
+    ok(`It starts, and reaches its ${reach.length} resources.`),
+  ];
+  return { findings, answer };
+}
+
+function findingOfReach({ resource, error, isOptional }: Reach): Finding | undefined {
+  if (error === undefined) return undefined;
+  const remedy = (): string => {
+    if (/AccessDenied|Authorization|KMS/.test(error)) return "Allow the call in its role.";
+    if (/NotFound|DoesNotExist|NonExistent/.test(error)) return "Restore what is missing.";
+    return "Check its network. In a VPC it needs a NAT or an endpoint for each service.";
+  };
+  return (isOptional ? warning : failure)(
+    `It cannot use ${resource}. ${sentence(error)}`,
+    remedy(),
+  );
+}

@@ -1,0 +1,105 @@
+import {
+  DescribeContinuousBackupsCommand,
+  DescribeTableCommand,
+  DescribeTimeToLiveCommand,
+  type DynamoDBClient,
+  type GlobalSecondaryIndexDescription,
+  type KeySchemaElement,
+} from "@aws-sdk/client-dynamodb";
+import { errorName } from "@todoke/core/base/errors";
+import type { Table, TableKey } from "@todoke/core/dynamodb/tables";
+import { type Findings, failure, isMissing, ok, REDEPLOY, together, warning } from "./finding.ts";
+
+/** Compares a table with its definition. */
+export async function checkTable(
+  TableName: string,
+  wanted: Table,
+  dynamodb: DynamoDBClient,
+): Promise<Findings> {
+  try {
+    const { Table: table = {} } = await dynamodb.send(new DescribeTableCommand({ TableName }));
+    const { TableStatus: status = "", KeySchema, GlobalSecondaryIndexes = [] } = table;
+    return [
+      !["ACTIVE", "UPDATING"].includes(status) &&
+        failure(`Its status is ${status}.`, "Look at the table and its KMS key in AWS's console."),
+      !hasKeys(KeySchema, wanted.primaryIndex) && failure("It has other keys.", REDEPLOY),
+      ...Object.entries(wanted.globalIndexes ?? {}).flatMap(([name, index]) =>
+        checkIndex(name, index, GlobalSecondaryIndexes),
+      ),
+      ...(await together(checkTtl(TableName, wanted, dynamodb), checkBackups(TableName, dynamodb))),
+      ok("Keys, indexes and TTL are as Todoke needs them."),
+    ];
+  } catch (error) {
+    if (!isMissing(error)) throw error;
+    return [
+      failure(
+        `The table ${TableName} does not exist.`,
+        "Restore it from a backup. With a new, empty inbox, events would be applied again.",
+      ),
+    ];
+  }
+}
+
+const hasKeys = (schema: readonly KeySchemaElement[] = [], { hashKey, rangeKey }: TableKey) => {
+  const nameOf = (type: string) => schema.find(({ KeyType }) => KeyType === type)?.AttributeName;
+  return nameOf("HASH") === hashKey && nameOf("RANGE") === rangeKey;
+};
+
+function checkIndex(
+  name: string,
+  wanted: NonNullable<Table["globalIndexes"]>[string],
+  indexes: readonly GlobalSecondaryIndexDescription[],
+): Findings {
+  const index = indexes.find(({ IndexName }) => IndexName === name);
+  if (index === undefined || index.IndexStatus === "DELETING") {
+    return [failure(`The index ${name} is missing.`, REDEPLOY)];
+  }
+  const { ProjectionType, NonKeyAttributes = [] } = index.Projection ?? {};
+  const { projection = "all" } = wanted;
+  const hasAttributes =
+    ProjectionType === "ALL" ||
+    projection === "keys-only" ||
+    (projection !== "all" && projection.every((one) => NonKeyAttributes.includes(one)));
+  return [
+    !(hasKeys(index.KeySchema, wanted) && hasAttributes) &&
+      failure(`The index ${name} has other keys or attributes.`, REDEPLOY),
+    index.IndexStatus === "CREATING" &&
+      warning(`The index ${name} is still being built.`, "Wait until it is active."),
+  ];
+}
+
+async function checkTtl(
+  TableName: string,
+  { ttl }: Table,
+  dynamodb: DynamoDBClient,
+): Promise<Findings> {
+  const answer = await dynamodb.send(new DescribeTimeToLiveCommand({ TableName }));
+  const { TimeToLiveStatus = "", AttributeName } = answer.TimeToLiveDescription ?? {};
+  const isOn = TimeToLiveStatus.startsWith("ENABL");
+  return [
+    isOn &&
+      AttributeName !== "ttl" &&
+      failure(
+        `Its TTL is on the attribute ${AttributeName}, so DynamoDB may delete rows that must stay.`,
+        "Turn its TTL off, and then on for the attribute ttl.",
+      ),
+    !isOn &&
+      ttl !== undefined &&
+      warning("Its TTL is off, so old rows stay.", `Turn it on for the attribute ${ttl}.`),
+  ];
+}
+
+async function checkBackups(TableName: string, dynamodb: DynamoDBClient): Promise<Findings> {
+  try {
+    const answer = await dynamodb.send(new DescribeContinuousBackupsCommand({ TableName }));
+    const recovery = answer.ContinuousBackupsDescription?.PointInTimeRecoveryDescription;
+    return [
+      recovery?.PointInTimeRecoveryStatus !== "ENABLED" &&
+        warning("Point-in-time recovery is off, so it cannot be restored.", "Turn it on."),
+    ];
+  } catch (error) {
+    // The local engines have no backups.
+    if (errorName(error) === "UnknownOperationException") return [];
+    throw error;
+  }
+}

@@ -1,0 +1,247 @@
+// @module-tag slow
+import { execFile } from "node:child_process";
+import { mkdtempSync, rmSync } from "node:fs";
+import { createServer, type IncomingMessage } from "node:http";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { json } from "node:stream/consumers";
+import { close, listen } from "@todoke/local/base/server";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+import { block, writeExample, writeInto } from "../../tools/test/manual.ts";
+import { checkStage, type Report } from "../src/check/command.ts";
+import { type Deployed, find, ofType, runDeployed } from "./deployed.ts";
+import { installInto } from "./install.ts";
+import { type Account, type Deployment, openAccount, type Resource } from "./sst/deploy.ts";
+
+// `todoke check` of the packed file, on a stage that SST's CLI has deployed. The functions run with
+// their deployed roles, so a probe that needs another permission fails here.
+
+const app = mkdtempSync(join(tmpdir(), "todoke-check-"));
+let aws: Account;
+let deployment: Deployment;
+let deployed: Deployed;
+let endpoints: Record<string, string>;
+
+/** As CloudFront, for the component `Invoices`. */
+const dashboard = createServer(async (request, response) => {
+  const { statusCode, body } = await deployed.request("", request.url ?? "/");
+  response.writeHead(statusCode).end(body);
+});
+
+/** By the name of a resource: inputs that were changed after the deploy. */
+const changed = new Map<string, object>();
+const inputsOf = ({ name, inputs }: Resource) => ({ ...inputs, ...changed.get(name) });
+
+/** Lambda's API for the user, from the deployed resources. */
+const lambda = createServer(async (request, response) => {
+  const { status = 200, headers, body } = await answerAsLambda(request);
+  response.writeHead(status, { "content-type": "application/json", ...headers });
+  response.end(JSON.stringify(body));
+});
+
+async function answerAsLambda(
+  request: IncomingMessage,
+): Promise<{ status?: number; headers?: object; body: unknown }> {
+  const { pathname, searchParams } = new URL(request.url ?? "", "http://127.0.0.1");
+  const [, , kind, id = "", action] = pathname.split("/").map(decodeURIComponent);
+  const { resources } = deployment;
+  if (kind === "event-source-mappings") {
+    const EventSourceMappings = ofType(resources, "lambda/eventSourceMapping:EventSourceMapping")
+      .map(inputsOf)
+      .filter(({ eventSourceArn }) => eventSourceArn === searchParams.get("EventSourceArn"))
+      .map(({ functionName, functionResponseTypes, filters }) => ({
+        ...{ State: "Enabled", FunctionArn: functionName, FilterCriteria: { Filters: filters } },
+        FunctionResponseTypes: functionResponseTypes,
+      }));
+    return { body: { EventSourceMappings } };
+  }
+  const refuse = (status: number, type: string) => ({
+    ...{ status, headers: { "x-amzn-errortype": type }, body: { message: "Refused" } },
+  });
+  const found = ofType(resources, "lambda/function:Function").find(
+    (one) => one.id === id || one.outputs.arn === id,
+  );
+  if (found === undefined) return refuse(404, "ResourceNotFoundException");
+  const { timeout, environment, reservedConcurrentExecutions, lastModified, refusal } =
+    inputsOf(found);
+  if (action === "concurrency") {
+    return { body: { ReservedConcurrentExecutions: reservedConcurrentExecutions } };
+  }
+  if (action === "configuration") {
+    const LastModified = lastModified ?? new Date().toISOString().replace("Z", "+0000");
+    const Environment = { Variables: environment.variables };
+    return { body: { FunctionName: found.id, Timeout: timeout, Environment, LastModified } };
+  }
+  if (refusal) return refuse(403, refusal);
+  // live.test.ts has this answer from SST's own stub.
+  if (environment.variables.SST_FUNCTION_ID) {
+    return { body: { statusCode: "500", body: "sst dev is not running" } };
+  }
+  return { body: await deployed.invoke(found.name.replace(/Function$/, ""), await json(request)) };
+}
+
+beforeAll(async () => {
+  const url = `http://127.0.0.1:${await listen(dashboard)}`;
+  await installInto(app);
+  writeExample(app);
+  writeInto(
+    app,
+    "src/mail.ts",
+    `import { Resource } from "sst";
+    import { createSubscriber } from "todoke/subscriber";
+    export const handler = createSubscriber({ name: "mail", inbox: Resource.MailInbox.name, on: {} });`,
+  );
+  const more = `
+    Object.assign(invoices, { url: $output("${url}") });
+    invoices.subscribe("Mail", { handler: "src/mail.handler", tables: [billing] });
+    new Todoke(
+      "Refunds",
+      { consumer: "src/consumer.handler", tables: [billing], topic: invoices.topic, dashboard: false, onCall: ["hanako@example.com"] },
+      { parent: new $util.ComponentResource("shop:index:Payments", "Payments") },
+    );`;
+  const configuration = block("getting-started.md", "// sst.config.ts");
+  writeInto(
+    app,
+    "sst.config.ts",
+    configuration.replace(/^ {2}\},\n\}\);/m, (end) => more + end),
+  );
+  aws = await openAccount(app);
+  deployment = await aws.deploy("--stage", "production");
+  expect(deployment.succeeded, deployment.said).toBe(true);
+  // The command must not request CloudFront's address, which is not on this machine.
+  expect(linksOf(deployment).flatMap((link) => link.url ?? [])).toEqual([url]);
+  deployed = await runDeployed(deployment, app);
+  endpoints = {
+    AWS_ENDPOINT_URL_DYNAMODB: deployed.endpoint,
+    AWS_ENDPOINT_URL_SQS: deployed.endpoint,
+    AWS_ENDPOINT_URL_SNS: deployed.endpoint,
+    AWS_ENDPOINT_URL_LAMBDA: `http://127.0.0.1:${await listen(lambda)}`,
+  };
+});
+afterAll(async () => {
+  await Promise.all([close(dashboard), close(lambda), aws.close(), deployed.stop()]);
+  rmSync(app, { recursive: true, force: true });
+});
+
+const linksOf = ({ resources }: Deployment): Resource["inputs"][] =>
+  resources
+    .filter(({ type }) => type === "sst:sst:LinkRef")
+    .map(({ outputs }) => ({ name: outputs.target, ...Object(outputs.properties) }))
+    .filter(({ type }) => type === "todoke.index.Todoke");
+
+function todoke(stage: string, variables: object = {}) {
+  const env = { ...aws.environment, ...endpoints, AWS_EC2_METADATA_DISABLED: "true", ...variables };
+  const args = ["todoke", "check", "--stage", stage, "--json"];
+  return new Promise<{ status: unknown; stdout: string; stderr: string }>((resolve) => {
+    execFile("npx", args, { cwd: app, env }, (error, stdout, stderr) =>
+      resolve({ status: error?.code ?? 0, stdout, stderr }),
+    );
+  });
+}
+
+const linesOf = ({ checks }: Report, isShown = (result: string) => !/ok|note/.test(result)) =>
+  checks
+    .filter(({ result }) => isShown(result))
+    .map(({ result, component, id, subject = "-", message }) =>
+      [result, component, id, `${subject}:`, message].join(" "),
+    );
+
+/** Checks `Invoices` in this process, which saves the start of SST. */
+async function finds(...lines: readonly RegExp[]) {
+  const invoices = linksOf(deployment).find(({ name }) => name === "Invoices");
+  const variables = { ...aws.environment, ...endpoints };
+  const report = await checkStage("production", { components: [Object(invoices)], variables });
+  expect(linesOf(report)).toEqual(lines.map((line) => expect.stringMatching(line)));
+}
+
+function change(name: string, inputs: object) {
+  changed.set(name, inputs);
+  onTestFinished(() => changed.clear());
+}
+const consumerMapping = () =>
+  ofType(deployment.resources, "lambda/eventSourceMapping:EventSourceMapping").find(({ inputs }) =>
+    inputs.eventSourceArn.includes("InvoicesQueue"),
+  )?.name ?? "";
+const arnOf = (name: string) =>
+  find(deployment.resources, "lambda/function:Function", `${name}Function`).outputs.arn;
+
+test("a stage passes right after its first deploy, with all components and their own subscribers", async () => {
+  const { status, stdout, stderr } = await todoke("production");
+  expect(stderr).toBe("");
+  const report: Report = JSON.parse(stdout);
+  expect(linesOf(report)).toEqual([
+    "warning Refunds alarms -: Unconfirmed addresses get no alarms: 1.",
+  ]);
+  const all = linesOf(report, () => true).map((line) => line.replace(/( -)?:.*/, ""));
+  expect(all.filter((line) => /function|dashboard|clock/.test(line))).toEqual([
+    "ok Invoices function consumer",
+    "ok Invoices function sweeper",
+    "ok Invoices clock",
+    "ok Invoices function subscriber Mail",
+    "ok Invoices function api",
+    "ok Invoices dashboard",
+    "ok Refunds function consumer",
+    "ok Refunds function sweeper",
+    "ok Refunds clock",
+  ]);
+  expect([...deployed.asked].join()).toMatch(/Mail: dynamodb:UpdateItem on [^,]*Billing/);
+  expect(status).toBe(0);
+});
+
+test.each([
+  ["a stage that was never deployed", "prodution", {}],
+  ["no credentials", "production", { AWS_ACCESS_KEY_ID: "", AWS_SECRET_ACCESS_KEY: "" }],
+])("%s: status 2", async (_, stage, variables) => {
+  const { status, stdout, stderr } = await todoke(stage, variables);
+  expect(stderr).toContain(`stage ${stage}`);
+  expect({ status, stdout }).toEqual({ status: 2, stdout: "" });
+});
+
+test.each([
+  [{ functionResponseTypes: [] }, /^failure .* Partial batch responses are off/],
+  [{ filters: [{ Pattern: "{}" }] }, /^warning .* its filter does not match/],
+  [{ eventSourceArn: "another" }, /^failure Invoices mapping consumer: No function reads/],
+])("the consumer's mapping has %j", async (inputs, line) => {
+  change(consumerMapping(), inputs);
+  await finds(line);
+});
+
+test("another function reads the event queue", async () => {
+  change(consumerMapping(), { functionName: arnOf("RefundsConsumer") });
+  await finds(/^failure Invoices mapping consumer: Another function reads the queue/);
+});
+
+test.each([
+  ["Mail", { reservedConcurrentExecutions: 0 }, /^failure .* Mail: Its reserved concurrency is 0/],
+  ["InvoicesApi", { refusal: "KMSAccessDeniedException" }, /^failure .* api: Lambda cannot start/],
+  ["InvoicesApi", { refusal: "AccessDeniedException" }, /^unknown .* allow lambda:InvokeFunction/],
+  ["InvoicesConsumer", { timeout: 90 }, /^warning .* consumer: It may run for 90 seconds/],
+  [
+    "InvoicesConsumer",
+    { environment: { variables: { POWERTOOLS_METRICS_DISABLED: "true" } } },
+    /^warning .* consumer: It writes no metrics/,
+  ],
+  [
+    "InvoicesSweeperHandler",
+    { lastModified: "2020-01-01T00:00:00.000+0000" },
+    /^failure Invoices schedule -: The sweeper does not run/,
+  ],
+])("%s has %j", async (name, inputs, line) => {
+  change(`${name}Function`, inputs);
+  await finds(line);
+});
+
+test("a stage whose sst dev is not running says so, and a stub that reads its queue is a failure", async () => {
+  deployment = await aws.deploy("--stage", "production", "--dev");
+  await deployed.redeploy(deployment);
+  const stopped = [
+    /^failure Invoices function consumer: sst dev is not running/,
+    /^failure Invoices function subscriber Mail: sst dev is not running/,
+  ];
+  await finds(...stopped);
+  change(consumerMapping(), { functionName: arnOf("InvoicesConsumer") });
+  await finds(
+    /^failure Invoices mapping consumer: The stub of sst dev reads the queue/,
+    ...stopped,
+  );
+});

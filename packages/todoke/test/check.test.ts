@@ -1,0 +1,490 @@
+// @module-tag slow
+import { execFile } from "node:child_process";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import {
+  DeleteTableCommand,
+  ScanCommand,
+  UpdateItemCommand,
+  UpdateTableCommand,
+  UpdateTimeToLiveCommand,
+} from "@aws-sdk/client-dynamodb";
+import {
+  ListSubscriptionsByTopicCommand,
+  SetSubscriptionAttributesCommand,
+  SubscribeCommand,
+  UnsubscribeCommand,
+} from "@aws-sdk/client-sns";
+import {
+  CreateQueueCommand,
+  DeleteQueueCommand,
+  GetQueueAttributesCommand,
+  SetQueueAttributesCommand,
+} from "@aws-sdk/client-sqs";
+import { saveNeedsRecord } from "@todoke/core/telemetry/probe";
+import { createTables } from "@todoke/local/engines/tables";
+import { pass } from "@todoke/local/faults/gateway";
+import { type Answer, errorAnswer, jsonAnswer, type Service } from "@todoke/local/faults/wire";
+import { sendMessages, toMessage } from "@todoke/local/system/producer";
+import { afterAll, describe, expect, onTestFinished, test } from "vitest";
+import { order } from "../../core/test/domain.ts";
+import { useWorld } from "../../core/test/use-world.ts";
+import { app } from "../../local/test/app/app.ts";
+import { startWhole } from "../../local/test/app/whole.ts";
+import { checkStage } from "../src/check/command.ts";
+import { findStage } from "../src/check/stage.ts";
+
+// `todoke check` on the local system. What only Lambda has is broken in check-deployed.test.ts.
+
+const folder = mkdtempSync(join(tmpdir(), "todoke-check-"));
+writeFileSync(join(folder, "index.html"), "<html></html>");
+for (const name of ["consumer", "mailer"]) writeFileSync(join(folder, name), "");
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const breakable = (name: string) => ({
+  module: join(import.meta.dirname, "../../local/test/app/breakable.ts"),
+  export: name,
+  environment: { FAULT_FILE: join(folder, name) },
+});
+const whole = useWorld(() =>
+  startWhole({
+    app: { ...app, consumer: breakable("consumer"), subscribers: { Mailer: breakable("mailer") } },
+    page: Promise.resolve(folder),
+    concurrency: 1,
+    sweepIntervalSeconds: 3_600,
+    onProblem: () => {},
+  }),
+);
+
+const run = () => checkStage("local", findStage("local", whole.system.state.directory));
+
+/** The lines that are neither ok nor a note, as `result id subject: message`. */
+async function problems(): Promise<string[]> {
+  const found = (await run()).checks.filter(({ result }) => result !== "ok" && result !== "note");
+  expect(found.filter(({ remedy }) => !remedy)).toEqual([]);
+  return found.map(
+    ({ result, id, subject, message }) => `${[result, id, subject].join(" ").trim()}: ${message}`,
+  );
+}
+const finds = async (...lines: readonly RegExp[]) =>
+  expect(await problems()).toEqual(lines.map((line) => expect.stringMatching(line)));
+
+function todoke(...args: readonly string[]) {
+  const cli = join(import.meta.dirname, "../src/cli.ts");
+  return new Promise<{ status: unknown; stdout: string; stderr: string }>((resolve) => {
+    execFile(process.execPath, [cli, ...args], { cwd: folder }, (error, stdout, stderr) =>
+      resolve({ status: error?.code ?? 0, stdout, stderr }),
+    );
+  });
+}
+const checkLocal = (...flags: readonly string[]) =>
+  todoke("check", "--stage", "local", "--state", whole.system.state.directory, ...flags);
+
+/** Until the end of the test, AWS gives this answer to a caller's operation. */
+function answerTo(caller: string, operation: string, answer: Answer, about = "") {
+  const remove = whole.system.gateway.onCall((call) =>
+    call.phase === "request" &&
+    call.caller.startsWith(caller) &&
+    call.operation === operation &&
+    call.body.includes(about)
+      ? { kind: "answer", answer }
+      : pass,
+  );
+  onTestFinished(remove);
+}
+const denial = (service: Service) => {
+  const code = {
+    dynamodb: "AccessDeniedException",
+    sqs: "AccessDenied",
+    sns: "AuthorizationError",
+  };
+  return errorAnswer(service, { status: 403, code: code[service], message: "Not authorized" });
+};
+
+const ask = (path: string) =>
+  fetch(`${whole.web.url}/api/v1${path}`, {
+    method: "POST",
+    headers: { "content-type": "application/json" },
+    body: '{"reason":"A test"}',
+  });
+
+test("a new system passes, with one line for each check", async () => {
+  const { status, stdout } = await checkLocal();
+  expect(stdout.split("\n").map((line) => line.replace(/^(\w+) +(.*?) {2}.*/, "$1 $2"))).toEqual([
+    "ok Events queue (events)",
+    "ok Events mapping (consumer)",
+    "ok Events function (consumer)",
+    "ok Events table (inbox)",
+    "ok Events table (ops)",
+    "ok Events table (dead letters)",
+    "ok Events queue (dead letters)",
+    "ok Events queue (undelivered)",
+    "ok Events function (sweeper)",
+    "ok Events subscriptions",
+    "note Events schedule",
+    "ok Events pending_ttl",
+    "ok Events clock",
+    "ok Events subscription (subscriber Mailer)",
+    "ok Events queue (subscriber Mailer)",
+    "ok Events mapping (subscriber Mailer)",
+    "ok Events function (subscriber Mailer)",
+    "ok Events table (subscriber Mailer)",
+    "ok Events dashboard",
+    "note Events alarms",
+    "",
+    "The stage local passed (ok: 18, note: 2).",
+    "",
+  ]);
+  expect(status).toBe(0);
+});
+
+test("it changes no row, sends no message, runs no handler and leaves a due event pending", async () => {
+  const { system } = whole;
+  const { dynamodb, sqs } = system.clients;
+  const outage = system.faults.add({ service: "sns", fault: { kind: "unavailable" } });
+  const outcome = new Promise((resolve) => system.onOutcome(resolve));
+  await sendMessages(sqs, system.messaging.events.url, [toMessage(JSON.stringify(order("O-1")))]);
+  expect(await outcome).toMatchObject({ outcome: "left-pending" });
+  await system.consumer.pause();
+  outage.remove();
+  system.clock.advance(90_000);
+  onTestFinished(system.reset);
+
+  const { events, deadLetters, undelivered, subscriberQueues, inspect } = system.messaging;
+  const everything = async () => ({
+    rows: await Promise.all(
+      Object.keys(system.tables).map(
+        async (TableName) => (await dynamodb.send(new ScanCommand({ TableName }))).Items,
+      ),
+    ),
+    messages: [events, deadLetters, undelivered, ...Object.values(subscriberQueues)].map(inspect),
+  });
+  // The first probe stores that the consumer's wrapper needs a record.
+  await saveNeedsRecord(dynamodb, "Ops", true);
+  const before = await everything();
+  const warnings: string[] = [];
+  system.onWarning(({ warning }) => warnings.push(warning));
+  const accepted = new Set<string>();
+  const ofUser = new Set<string>();
+  onTestFinished(
+    system.gateway.onCall((call) => {
+      // The caller `local` is the local system itself, which polls the queues.
+      const isAccepted = call.phase === "response" && call.status === 200;
+      if (isAccepted && call.caller !== "local") accepted.add(call.operation);
+      if (call.caller === "operator") ofUser.add(call.operation);
+      return pass;
+    }),
+  );
+  expect((await run()).result).toBe("ok");
+  expect([...accepted].filter((name) => !/^(Get|BatchGet|Describe|List|Query)/.test(name))).toEqual(
+    [],
+  );
+  expect(await everything()).toEqual(before);
+  expect(warnings).toEqual([]);
+
+  const manual = readFileSync(join(import.meta.dirname, "../../../docs/checking.md"), "utf8");
+  expect([...ofUser].filter((action) => !manual.includes(`\`${action}\``))).toEqual([]);
+});
+
+describe("functions", () => {
+  test.each([
+    ["consumer", "throws at its start", /^failure function consumer: It fails. .* Stripe is not/],
+    ["mailer", "throws at its start", /^failure function subscriber Mailer: It fails. .* Stripe/],
+    ["mailer", "needs a real message", /^warning function .* its wrapper refused the probe/],
+    ["consumer", "drops the result", /^warning function consumer: .* the answer is not Todoke's/],
+  ])("%s %s", async (name, fault, line) => {
+    writeFileSync(join(folder, name), fault);
+    onTestFinished(() => writeFileSync(join(folder, name), ""));
+    if (fault === "throws at its start") await whole.system.deploy();
+    await finds(line);
+  });
+
+  test.each([
+    ["consumer", "dynamodb", "TransactWriteItems", "ProcessedEvents", "failure"],
+    ["consumer", "dynamodb", "UpdateItem", Object.keys(app.tables)[0], "failure"],
+    ["consumer", "dynamodb", "UpdateItem", "TodokeDeadLetters", "warning"],
+    ["consumer", "sqs", "DeleteMessageBatch", "todoke-events", "failure"],
+    ["consumer", "sqs", "SendMessageBatch", "todoke-dead-letters", "failure"],
+    ["consumer", "sns", "PublishBatch", "todoke-notifications", "failure"],
+    ["sweeper", "dynamodb", "UpdateItem", "ProcessedEvents", "failure"],
+    ["sweeper", "sqs", "DeleteMessageBatch", "todoke-undelivered", "failure"],
+    ["sweeper", "sns", "PublishBatch", "todoke-notifications", "failure"],
+    ["subscriber", "dynamodb", "UpdateItem", "MailerInbox", "failure"],
+    ["subscriber", "sqs", "DeleteMessageBatch", "todoke-notices-Mailer", "failure"],
+    ["subscriber", "sqs", "SendMessageBatch", "todoke-events", "warning"],
+  ] as const)(
+    "the role of the %s lacks %s %s on %s",
+    async (caller, service, call, name, result) => {
+      answerTo(caller, call, denial(service), name);
+      await finds(new RegExp(`^${result} function ${caller}.*: It cannot use the \\w+ ${name}\\.`));
+    },
+  );
+
+  test("the consumer has no route to SNS", async () => {
+    const fault = { kind: "delay", milliseconds: 60_000 } as const;
+    const caller = (name: string) => name.startsWith("consumer");
+    onTestFinished(whole.system.faults.add({ service: "sns", caller, fault }).remove);
+    await finds(/^failure function consumer: It cannot use the topic .* AWS did not answer/);
+  });
+
+  test("the consumer is paused", async () => {
+    await whole.system.messaging.withShortPolls(
+      ask("/consumer/pause").then(() => whole.system.consumer.pause()),
+    );
+    onTestFinished(whole.system.lambdaApi.reset);
+    await finds(/^failure mapping consumer: The event source mapping is disabled/);
+  });
+});
+
+describe("queues", () => {
+  const redrive = (queue: string, maxReceiveCount: number) =>
+    JSON.stringify({
+      deadLetterTargetArn: `arn:aws:sqs:ap-northeast-1:000000000000:${queue}`,
+      maxReceiveCount,
+    });
+  const otherTopic = JSON.stringify({
+    Statement: [
+      {
+        ...{ Effect: "Allow", Principal: { Service: "sns.amazonaws.com" }, Action: "sqs:*" },
+        Condition: { ArnEquals: { "aws:SourceArn": "arn:aws:sns:*:*:other" } },
+      },
+    ],
+  });
+  test.each([
+    ["events", "VisibilityTimeout", "30", /^failure mapping consumer: .* again after 30 seconds/],
+    ["events", "RedrivePolicy", "", /^failure queue events: It has no redrive policy/],
+    ["events", "RedrivePolicy", redrive("todoke-dead-letters", 3), /^failure .* only 3 receives/],
+    ["events", "RedrivePolicy", redrive("todoke-announcements", 999), /^failure .* does not read/],
+    ["events", "MessageRetentionPeriod", "3600", /^failure queue events: .* before its 1000/],
+    ["dead-letters", "MessageRetentionPeriod", "345600", /^warning queue dead letters/],
+    ["undelivered", "Policy", "", /^failure queue undelivered: Its policy does not let/],
+    ["notices-Mailer", "Policy", otherTopic, /^failure queue subscriber Mailer: Its policy/],
+    ["notices-Mailer", "KmsMasterKeyId", "alias/aws/sqs", /^failure .* SNS cannot use/],
+    ["notices-Mailer", "RedrivePolicy", "", /^failure queue subscriber Mailer: It has no redrive/],
+    ["notices-Mailer", "VisibilityTimeout", "10", /^failure mapping subscriber Mailer/],
+  ] as const)("%s has another %s (%#)", async (queue, name, value, line) => {
+    const { sqs } = whole.system.clients;
+    const QueueUrl = whole.system.messaging.events.url.replace(/events$/, queue);
+    const set = async (to = "") => {
+      await sqs.send(new SetQueueAttributesCommand({ QueueUrl, Attributes: { [name]: to } }));
+    };
+    const was = await sqs.send(new GetQueueAttributesCommand({ QueueUrl, AttributeNames: [name] }));
+    await set(value);
+    onTestFinished(() => set(was.Attributes?.[name]));
+    await finds(line);
+  });
+});
+
+test("the event queue is FIFO and the topic is not", async () => {
+  const { QueueUrl: queue = "" } = await whole.system.clients.sqs.send(
+    new CreateQueueCommand({ QueueName: "events.fifo", Attributes: { FifoQueue: "true" } }),
+  );
+  const stage = findStage("local", whole.system.state.directory);
+  const components = stage.components.map((one) => ({ ...one, queue }));
+  expect((await checkStage("local", { ...stage, components })).checks[0]).toMatchObject({
+    result: "failure",
+    message: expect.stringContaining("It is FIFO and the topic is not"),
+  });
+});
+
+describe("tables", () => {
+  const send: typeof whole.system.clients.dynamodb.send = (command: never) =>
+    whole.system.clients.dynamodb.send(command);
+  const recreate = (TableName: string) =>
+    onTestFinished(async () => {
+      await send(new DeleteTableCommand({ TableName })).catch(() => {});
+      await createTables(whole.system.clients.dynamodb, whole.system.tables);
+    });
+  const setTtl = (AttributeName: string, Enabled: boolean) =>
+    send(
+      new UpdateTimeToLiveCommand({
+        TableName: "ProcessedEvents",
+        TimeToLiveSpecification: { AttributeName, Enabled },
+      }),
+    );
+
+  test("the inbox is deleted", async () => {
+    recreate("ProcessedEvents");
+    await send(new DeleteTableCommand({ TableName: "ProcessedEvents" }));
+    await finds(
+      /^failure function consumer: It cannot use the table ProcessedEvents/,
+      /^failure table inbox: The table ProcessedEvents does not exist/,
+      /^failure function sweeper: It cannot use the table ProcessedEvents/,
+      /^unknown pending_ttl/,
+    );
+  });
+
+  test("the index of pending rows is deleted", async () => {
+    recreate("ProcessedEvents");
+    const GlobalSecondaryIndexUpdates = [{ Delete: { IndexName: "pending" } }];
+    await send(
+      new UpdateTableCommand({ TableName: "ProcessedEvents", GlobalSecondaryIndexUpdates }),
+    );
+    await finds(/^failure table inbox: The index pending is missing/, /^unknown pending_ttl/);
+  });
+
+  test("the TTL is off, and then on another attribute", async () => {
+    recreate("ProcessedEvents");
+    await setTtl("ttl", false);
+    await finds(/^warning table inbox: Its TTL is off/);
+    await setTtl("attempts", true);
+    await finds(/^failure table inbox: Its TTL is on the attribute attempts/);
+  });
+
+  test("a subscriber's inbox has another key", async () => {
+    recreate("MailerInbox");
+    await send(new DeleteTableCommand({ TableName: "MailerInbox" }));
+    const MailerInbox = { fields: { id: "string" }, primaryIndex: { hashKey: "id" } } as const;
+    await createTables(whole.system.clients.dynamodb, { MailerInbox });
+    await finds(/^failure table subscriber Mailer: It has other keys/);
+  });
+
+  // The local engines have no backups, so the gateway gives DynamoDB's answer.
+  test.each([
+    ["ENABLED", []],
+    ["DISABLED", [/^warning table inbox: Point-in-time recovery is off/]],
+  ])("point-in-time recovery is %s", async (PointInTimeRecoveryStatus, lines) => {
+    const ContinuousBackupsDescription = {
+      PointInTimeRecoveryDescription: { PointInTimeRecoveryStatus },
+    };
+    const answer = jsonAnswer(200, { ContinuousBackupsDescription });
+    answerTo("operator", "DescribeContinuousBackups", answer, "ProcessedEvents");
+    await finds(...lines);
+  });
+
+  test("a pending row has a TTL", async () => {
+    const { system } = whole;
+    const outage = system.faults.add({ service: "sns", fault: { kind: "unavailable" } });
+    const outcome = new Promise((resolve) => system.onOutcome(resolve));
+    const message = toMessage(JSON.stringify(order("O-2")));
+    await sendMessages(system.clients.sqs, system.messaging.events.url, [message]);
+    const Key = { event_id: { S: Object(await outcome).event_id } };
+    outage.remove();
+    onTestFinished(system.reset);
+    await send(
+      new UpdateItemCommand({
+        ...{ TableName: "ProcessedEvents", Key, UpdateExpression: "SET #ttl = :ttl" },
+        ExpressionAttributeNames: { "#ttl": "ttl" },
+        ExpressionAttributeValues: { ":ttl": { N: "4000000000" } },
+      }),
+    );
+    await finds(/^failure pending_ttl: DynamoDB would delete pending rows/);
+  });
+});
+
+describe("the sweeper", () => {
+  test("it is paused, and then misses its runs", async () => {
+    onTestFinished(whole.system.reset);
+    await whole.system.sweeper.run();
+    await ask("/sweeper/pause");
+    await finds(/^warning schedule: An operator has paused the sweeper/);
+    await ask("/sweeper/resume");
+    whole.system.clock.advance(200_000);
+    await finds(/^failure schedule: The sweeper does not run/, /^warning clock: .* 2\d\d seconds/);
+  });
+});
+
+describe("subscriptions", () => {
+  const topic = () => ({ TopicArn: whole.system.messaging.topicArn });
+  async function mailer() {
+    const list = await whole.system.clients.sns.send(new ListSubscriptionsByTopicCommand(topic()));
+    const { SubscriptionArn } =
+      list.Subscriptions?.find((one) => /Mailer/.test(`${one.Endpoint}`)) ?? {};
+    return { SubscriptionArn };
+  }
+
+  test("one is not confirmed", async () => {
+    const { sns } = whole.system.clients;
+    const { SubscriptionArn } = await sns.send(
+      new SubscribeCommand({ ...topic(), Protocol: "email", Endpoint: "hanako@example.com" }),
+    );
+    onTestFinished(async () => void (await sns.send(new UnsubscribeCommand({ SubscriptionArn }))));
+    await finds(/^failure subscriptions: Unconfirmed subscriptions get no notifications: 1/);
+  });
+
+  test.each([
+    ["RawMessageDelivery", "true", "false", /^warning subscription subscriber Mailer: With raw/],
+    ["FilterPolicy", '{"event_type":["a"]}', "{}", /^warning subscription .* filter policy/],
+  ])("the subscriber's has %s", async (AttributeName, value, was, line) => {
+    const set = async (AttributeValue: string) => {
+      const input = { ...(await mailer()), AttributeName, AttributeValue };
+      await whole.system.clients.sns.send(new SetSubscriptionAttributesCommand(input));
+    };
+    await set(value);
+    onTestFinished(() => set(was));
+    await finds(line);
+  });
+});
+
+test("the dashboard's API cannot read DynamoDB", async () => {
+  answerTo("api", "GetItem", denial("dynamodb"));
+  await finds(/^failure dashboard: .*readyz answers with status 5\d\d/);
+});
+
+describe("the command", () => {
+  test("names the user's missing permissions, and exits with 2", async () => {
+    answerTo("operator", "DescribeTimeToLive", denial("dynamodb"), "Ops");
+    answerTo("operator", "ListQueueTags", denial("sqs"));
+    const { status, stdout } = await checkLocal();
+    expect(stdout.match(/^(?!ok|note).+/gm)).toEqual([
+      expect.stringMatching(/^unknown .*\(ops\) .* do not allow dynamodb:DescribeTimeToLive\./),
+      expect.stringMatching(/^unknown .*subscribers .* do not allow sqs:ListQueueTags\./),
+      expect.stringMatching(/^The stage local could not be checked completely/),
+    ]);
+    expect(status).toBe(2);
+  });
+
+  test("refuses a stage of an older version, whose sweeper would sweep", () => {
+    const { state } = whole.system;
+    const { SST_RESOURCE_Events = "" } = findStage("local", state.directory).variables;
+    onTestFinished(() => state.rememberEnvironment({ SST_RESOURCE_Events }));
+    const old = { ...JSON.parse(SST_RESOURCE_Events), deadLetters: undefined };
+    state.rememberEnvironment({ SST_RESOURCE_Events: JSON.stringify(old) });
+    expect(() => findStage("local", state.directory)).toThrow("Events runs an older version");
+  });
+
+  test("prints JSON, and exits with 1 on a failure", async () => {
+    answerTo("consumer", "PublishBatch", denial("sns"));
+    const { status, stdout } = await checkLocal("--json");
+    const { checks, ...report } = JSON.parse(stdout);
+    expect(report).toEqual({ stage: "local", result: "failure" });
+    expect(checks).toContainEqual({
+      ...{ component: "Events", id: "function", subject: "consumer", result: "failure" },
+      message: expect.stringContaining("It cannot use the topic todoke-notifications."),
+      remedy: "Allow the call in its role.",
+    });
+    expect(status).toBe(1);
+  });
+
+  test.each([
+    [["check"], 2, "The stage is missing"],
+    [["check", "--stage", "local"], 2, "No local system is running"],
+    [["check", "--help"], 0, "Exit status"],
+    [["token", "--help"], 0, "--expires-in-days N"],
+  ])("%j exits with %i", async (args, status, text) => {
+    const result = await todoke(...args);
+    expect(result.stdout + result.stderr).toContain(text);
+    expect(result.status).toBe(status);
+  });
+});
+
+// Last, because only a restart repairs these.
+test("a subscription is made again without its redrive policy, deleted, and a queue is deleted", async () => {
+  const { clients, messaging } = whole.system;
+  const topic = { TopicArn: messaging.topicArn };
+  const Endpoint = messaging.subscriberQueues.Mailer?.arn;
+  const { Subscriptions = [] } = await clients.sns.send(new ListSubscriptionsByTopicCommand(topic));
+  const { SubscriptionArn } = Subscriptions.find((one) => one.Endpoint === Endpoint) ?? {};
+  await clients.sns.send(new UnsubscribeCommand({ SubscriptionArn }));
+  await finds(/^failure subscription subscriber of MailerInbox: .* is gone/);
+
+  await clients.sns.send(new SubscribeCommand({ ...topic, Protocol: "sqs", Endpoint }));
+  await clients.sqs.send(new DeleteQueueCommand({ QueueUrl: messaging.deadLetters.url }));
+  await finds(
+    /^failure function consumer: It cannot use the queue todoke-dead-letters/,
+    /^failure queue dead letters: It does not exist/,
+    /^failure function sweeper: It cannot use the queue todoke-dead-letters/,
+    /^failure subscription subscriber Mailer: What SNS cannot deliver is not stored/,
+  );
+});
