@@ -1,184 +1,153 @@
-// What each function may do, by action. SST's links would grant `dynamodb:*` and `sqs:*`.
-// `TransactWriteItems` is authorised by the actions of its items:
-// https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/transaction-apis-iam.html
+// Turns SST's components into the permissions of statements.ts, and builds the resource policies.
+import {
+  apiStatements,
+  consumerStatements,
+  type Operated,
+  producerStatements,
+  type Resources,
+  readerStatements,
+  type Statement,
+  subscriberInboxActions,
+  subscriberStatements,
+  sweeperStatements,
+  type Target,
+} from "./statements.ts";
 
 type Permission = sst.aws.FunctionPermissionArgs;
+type Permissions = $util.Output<Permission[]>;
+type Storage = sst.aws.Dynamo | sst.aws.Queue | sst.aws.SnsTopic;
+type Components = Readonly<Record<keyof Resources, Storage>>;
 
-interface Target {
+interface WithArn {
   readonly arn: $util.Input<string>;
 }
 
-/** The tables, queues and topic of one component. */
-export type Resources = Readonly<
-  Record<
-    "inbox" | "ops" | "deadLetters" | "queue" | "deadLetterQueue" | "undelivered" | "topic",
-    Target
-  >
-> & { readonly ops: { readonly name: $util.Input<string> } };
-
 interface Consumer {
-  readonly function: Target;
-  readonly mapping: Target;
+  readonly function: WithArn;
+  readonly mapping: WithArn;
 }
 
-const allow =
-  (service: string) =>
-  (actions: readonly string[], ...targets: readonly Target[]): Permission => ({
-    actions: actions.map((action) => `${service}:${action}`),
-    resources: targets.map(({ arn }) => arn),
+export interface SubscriberStorage {
+  readonly queue: sst.aws.Queue;
+  readonly inbox: sst.aws.Dynamo;
+}
+
+/** Reads the key from the resource, so it is found wherever the app has set it. */
+function targetOf({ arn, nodes }: Storage): $util.Output<Target> {
+  if ("table" in nodes) {
+    return $output({ arn, key: nodes.table.serverSideEncryption.apply((it) => it?.kmsKeyArn) });
+  }
+  return $output({ arn, key: ("queue" in nodes ? nodes.queue : nodes.topic).kmsMasterKeyId });
+}
+
+const resourcesOf = (own: Components): $util.Output<Resources> =>
+  $output({
+    inbox: targetOf(own.inbox),
+    ops: targetOf(own.ops),
+    deadLetters: targetOf(own.deadLetters),
+    queue: targetOf(own.queue),
+    deadLetterQueue: targetOf(own.deadLetterQueue),
+    undelivered: targetOf(own.undelivered),
+    topic: targetOf(own.topic),
   });
-const dynamodb = allow("dynamodb");
-const lambda = allow("lambda");
-const sns = allow("sns");
-const sqs = allow("sqs");
 
-const indexesOf = ({ arn }: Target): Target => ({ arn: $interpolate`${arn}/index/*` });
-
-export const producerPermission = (queue: Target): Permission => sqs(["SendMessage"], queue);
-
-/** For the consumer and for subscribers. */
-export const readerPermissions = (queue: Target, tables: readonly Target[]): Permission[] => [
-  // Not one statement per table: a role's inline policies may have only 10,240 characters.
-  ...(tables.length === 0
-    ? []
-    : [
-        dynamodb(
-          [
-            "GetItem",
-            "BatchGetItem",
-            "Query",
-            "PutItem",
-            "UpdateItem",
-            "DeleteItem",
-            "ConditionCheckItem",
-          ],
-          ...tables,
-        ),
-        dynamodb(["Query"], ...tables.map(indexesOf)),
-      ]),
-  sqs(["ReceiveMessage", "DeleteMessage", "GetQueueAttributes"], queue),
-];
-
-export const consumerPermissions = (own: Resources): Permission[] => [
-  dynamodb(["BatchGetItem", "PutItem", "PartiQLUpdate"], own.inbox),
-  dynamodb(["BatchGetItem", "PutItem", "UpdateItem", "DeleteItem"], own.ops, own.deadLetters),
-  sqs(["SendMessage"], own.deadLetterQueue),
-  sns(["Publish", "GetTopicAttributes"], own.topic),
-];
-
-export const subscriberPermissions = (inbox: Target, ops: Target, events: Target): Permission[] => [
-  producerPermission(events),
-  dynamodb(["PutItem", "UpdateItem"], inbox),
-  // A subscriber reports its failures there. It cannot change audit rows or flags.
-  {
-    ...dynamodb(["UpdateItem"], ops),
-    conditions: [
-      {
-        test: "ForAllValues:StringLike",
-        variable: "dynamodb:LeadingKeys",
-        values: ["subscriber *"],
-      },
-    ],
-  },
-];
-
-/** For operators' actions. The API starts a job, and the sweeper function continues it. */
-function actionPermissions(own: Resources, consumer: Consumer): Permission[] {
-  const { inbox, ops, deadLetters, queue, topic } = own;
-  // Any queue of the account may subscribe to the topic, and the dashboard shows its backlog.
-  const anyQueue = { arn: $output(queue.arn).apply((arn) => arn.replace(/[^:]+$/, "*")) };
-  return [
-    dynamodb(["GetItem", "BatchGetItem", "UpdateItem", "PartiQLUpdate"], inbox),
-    dynamodb(
-      ["GetItem", "BatchGetItem", "Query", "PutItem", "UpdateItem", "DeleteItem"],
-      ops,
-      deadLetters,
-    ),
-    dynamodb(["Query"], ...[inbox, ops, deadLetters].map(indexesOf)),
-    sqs(["SendMessage"], queue),
-    sqs(
-      ["ReceiveMessage", "ChangeMessageVisibility", "DeleteMessage", "SendMessage"],
-      own.deadLetterQueue,
-      own.undelivered,
-    ),
-    sqs(["GetQueueAttributes", "ListQueueTags"], anyQueue),
-    // Undelivered notifications are sent again to the queues of this component's subscribers,
-    // which have this tag.
-    {
-      ...sqs(["SendMessage"], anyQueue),
-      conditions: [
-        { test: "StringEquals", variable: "aws:ResourceTag/todoke:ops", values: [ops.name] },
-      ],
-    },
-    sns(["Publish", "GetTopicAttributes", "ListSubscriptionsByTopic"], topic),
-    lambda(["GetFunctionConfiguration", "InvokeFunction"], consumer.function),
-    lambda(["GetEventSourceMapping", "UpdateEventSourceMapping"], consumer.mapping),
-  ];
-}
-
-export const sweeperPermissions = (own: Resources, consumer: Consumer): Permission[] => [
-  ...actionPermissions(own, consumer),
-  // It writes the receipts of inbox rows that have none.
-  dynamodb(["BatchWriteItem"], own.inbox),
-];
-
-export const apiPermissions = (
-  own: Resources,
+const operatedOf = (
   consumer: Consumer,
-  tables: readonly Target[],
-): Permission[] => [
-  ...actionPermissions(own, consumer),
-  ...tables.map((table) => dynamodb(["GetItem"], table)),
-  // CloudWatch has no permission for single metrics.
-  // https://docs.aws.amazon.com/service-authorization/latest/reference/list_amazoncloudwatch.html
-  { actions: ["cloudwatch:GetMetricStatistics"], resources: ["*"] },
-];
+  subscribers: $util.Output<SubscriberStorage[]>,
+): $util.Output<Operated> =>
+  $output({
+    consumer: { arn: consumer.function.arn },
+    mapping: { arn: consumer.mapping.arn },
+    subscribers: subscribers.apply((all) =>
+      all.map(({ queue, inbox }) => ({ queue: targetOf(queue), inbox: targetOf(inbox) })),
+    ),
+  });
 
 /**
- * A queue's policy: SNS may send from one topic, and these roles may send. Without the condition,
- * any AWS customer could subscribe the queue to a topic.
+ * For a link. Its list of permissions is fixed before the queue's key is known. Without a key, the
+ * second permission repeats the first.
+ */
+export function producerPermissions(queue: sst.aws.Queue): Permission[] {
+  const statements = targetOf(queue).apply(producerStatements);
+  return [0, -1].map((index) => {
+    const field = <Name extends keyof Statement>(name: Name) =>
+      statements.apply((all) => all.at(index)?.[name] ?? []);
+    // SST's type has no outputs in `actions`, but it resolves them as in the other fields.
+    const actions = field("actions") as unknown as string[];
+    return { actions, resources: field("resources"), conditions: field("conditions") };
+  });
+}
+
+export const readerPermissions = (
+  queue: sst.aws.Queue,
+  tables: readonly sst.aws.Dynamo[],
+): Permissions =>
+  $output({ queue: targetOf(queue), tables: tables.map(targetOf) }).apply((all) =>
+    readerStatements(all.queue, all.tables),
+  );
+
+export const consumerPermissions = (own: Components): Permissions =>
+  resourcesOf(own).apply(consumerStatements);
+
+export const subscriberPermissions = (
+  inbox: sst.aws.Dynamo,
+  ops: sst.aws.Dynamo,
+  events: sst.aws.Queue,
+): Permissions =>
+  $output({ inbox: targetOf(inbox), ops: targetOf(ops), events: targetOf(events) }).apply((all) =>
+    subscriberStatements(all.inbox, all.ops, all.events),
+  );
+
+export const sweeperPermissions = (
+  own: Components,
+  consumer: Consumer,
+  subscribers: $util.Output<SubscriberStorage[]>,
+): Permissions =>
+  $output({ own: resourcesOf(own), operated: operatedOf(consumer, subscribers) }).apply((all) =>
+    sweeperStatements(all.own, all.operated),
+  );
+
+export const apiPermissions = (
+  own: Components,
+  consumer: Consumer,
+  subscribers: $util.Output<SubscriberStorage[]>,
+  tables: readonly sst.aws.Dynamo[],
+): Permissions =>
+  $output({
+    own: resourcesOf(own),
+    operated: operatedOf(consumer, subscribers),
+    tables: tables.map(targetOf),
+  }).apply((all) => apiStatements(all.own, all.operated, all.tables));
+
+/**
+ * A queue's policy: SNS may send from one topic. Without the condition, any AWS customer could
+ * subscribe the queue to a topic.
  *
  * @see https://docs.aws.amazon.com/IAM/latest/UserGuide/confused-deputy.html
  */
-export function queuePolicy(
-  queue: Target,
-  topic: Target,
-  roles: readonly Target[] = [],
-): $util.Output<string> {
-  const send = { actions: ["sqs:SendMessage"], resources: [queue.arn] };
+export function queuePolicy(queue: WithArn, topic: WithArn): $util.Output<string> {
   const fromTopic = {
     principals: [{ type: "Service", identifiers: ["sns.amazonaws.com"] }],
-    ...send,
+    actions: ["sqs:SendMessage"],
+    resources: [queue.arn],
     conditions: [{ test: "ArnLike", variable: "aws:SourceArn", values: [topic.arn] }],
   };
-  const fromRoles = roles.map((role) => ({ ...principal(role), ...send }));
-  return aws.iam.getPolicyDocumentOutput({ statements: [fromTopic, ...fromRoles] }).json;
+  return aws.iam.getPolicyDocumentOutput({ statements: [fromTopic] }).json;
 }
 
-/**
- * The policy of a subscriber's inbox. The sweeper removes the TTL that version 0.1.0 set on its
- * rows, and the API shows whether the subscriber has handled an event.
- */
 export function subscriberInboxPolicy(
-  inbox: Target,
-  sweeperRole: Target,
-  apiRole: Target | undefined,
+  inbox: WithArn,
+  sweeperRole: WithArn,
+  apiRole: WithArn | undefined,
 ): $util.Output<string> {
-  const grant = (
-    role: Target,
-    action: string,
-  ): aws.types.input.iam.GetPolicyDocumentStatementArgs => ({
-    ...principal(role),
-    actions: ["dynamodb:Scan", `dynamodb:${action}`],
+  const grant = (role: WithArn, actions: string[]) => ({
+    principals: [{ type: "AWS", identifiers: [role.arn] }],
+    actions,
     resources: [inbox.arn],
   });
   const statements = [
-    grant(sweeperRole, "UpdateItem"),
-    ...(apiRole ? [grant(apiRole, "BatchGetItem")] : []),
+    grant(sweeperRole, subscriberInboxActions.sweeper),
+    ...(apiRole ? [grant(apiRole, subscriberInboxActions.api)] : []),
   ];
   return aws.iam.getPolicyDocumentOutput({ statements }).json;
 }
-
-const principal = (role: Target): aws.types.input.iam.GetPolicyDocumentStatementArgs => ({
-  principals: [{ type: "AWS", identifiers: [role.arn] }],
-});

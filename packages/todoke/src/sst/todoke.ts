@@ -18,8 +18,9 @@ import { linksOf, onLambda, ownHandler, ownPage } from "./functions.ts";
 import {
   apiPermissions,
   consumerPermissions,
-  producerPermission,
+  producerPermissions,
   queuePolicy,
+  type SubscriberStorage,
   subscriberInboxPolicy,
   subscriberPermissions,
   sweeperPermissions,
@@ -109,6 +110,7 @@ export class Todoke extends $util.ComponentResource {
   private readonly undeliveredPolicy: aws.sqs.QueuePolicy;
   /** Those that `subscribe` has made. */
   private readonly subscriptions: aws.sns.TopicSubscription[] = [];
+  private readonly subscriberStorage: SubscriberStorage[] = [];
 
   constructor(name: string, args: TodokeArgs, opts?: $util.ComponentResourceOptions) {
     checkArgs(name, args);
@@ -181,6 +183,8 @@ export class Todoke extends $util.ComponentResource {
         ...(consumer.isLive && { live: true }),
       },
     });
+    // Read late, when the app has called `subscribe`.
+    const subscribers = consumer.function.arn.apply(() => this.subscriberStorage);
     const sweeper = createSweeper();
     const api = dashboard ? createApi(dashboard) : undefined;
 
@@ -243,7 +247,7 @@ export class Todoke extends $util.ComponentResource {
           retries: 0,
           transform: { ...onLambda.transform, eventInvokeConfig: { maximumEventAgeInSeconds: 60 } },
           environment: { ...variables, ...consumerLink },
-          permissions: sweeperPermissions(resources, consumer),
+          permissions: sweeperPermissions(resources, consumer, subscribers),
         },
         child,
         transform.sweeper,
@@ -281,7 +285,7 @@ export class Todoke extends $util.ComponentResource {
           copyFiles: [{ from: page ?? ownPage(), to: "page" }],
           link: [opsTokens()],
           environment: { ...variables, ...consumerLink, ...linksOf({ ApiSettings: { settings } }) },
-          permissions: apiPermissions(resources, consumer, tables),
+          permissions: apiPermissions(resources, consumer, subscribers, tables),
         },
         child,
         transform.api,
@@ -363,6 +367,7 @@ export class Todoke extends $util.ComponentResource {
       { ...child, dependsOn: [policy, this.undeliveredPolicy] },
     );
     this.subscriptions.push(subscription);
+    this.subscriberStorage.push({ queue, inbox });
 
     // The sweeper and the API already exist, with their roles and variables. So a policy on the
     // inbox gives them access, and an item in Ops names it.
@@ -420,7 +425,7 @@ const propertiesOf = ({ queue, deadLetterQueue, topic, alarmTopic, nodes, url }:
 // A linked function may send events, and nothing else.
 sst.Linkable.wrap(Todoke, (todoke) => ({
   properties: propertiesOf(todoke),
-  include: [sst.aws.permission(producerPermission(todoke.queue))],
+  include: producerPermissions(todoke.queue).map(sst.aws.permission),
 }));
 
 let secret: sst.Secret | undefined;

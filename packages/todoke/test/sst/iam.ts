@@ -196,12 +196,7 @@ function decide(question: Question): Promise<boolean> {
 }
 
 /** @throws Error if a policy is not valid, or the action does not exist for such a resource */
-async function simulate(given: Question): Promise<boolean> {
-  const question: Question = JSON.parse(
-    JSON.stringify(given)
-      .replaceAll(`iam:${region}:`, "iam::")
-      .replace(/:function:(?=\w*EventSourceMapping)/g, ":event-source-mapping:"),
-  );
+async function simulate(question: Question): Promise<boolean> {
   const { principal, policies, action, resource, resourcePolicy, context } = question;
   const service = principal === SNS && { "aws:PrincipalServiceName": SNS };
   const result = await runSimulation(

@@ -1,0 +1,231 @@
+// What each function may do, by action. SST's links would grant `dynamodb:*` and `sqs:*`.
+// `TransactWriteItems` is authorised by the actions of its items:
+// https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/transaction-apis-iam.html
+//
+// This file uses neither SST nor Pulumi, so that tests without a deploy can check calls against it.
+
+export interface Statement {
+  readonly actions: string[];
+  readonly resources: string[];
+  readonly conditions?: { test: string; variable: string; values: string[] }[];
+}
+
+export interface Target {
+  readonly arn: string;
+  /** Its KMS key, as an id, an alias or the ARN of either. */
+  readonly key?: string | undefined;
+}
+
+/** The tables, queues and topic of one component. */
+export type Resources = Readonly<
+  Record<
+    "inbox" | "ops" | "deadLetters" | "queue" | "deadLetterQueue" | "undelivered" | "topic",
+    Target
+  >
+>;
+
+/** What the sweeper and the API use besides the component's own resources. */
+export interface Operated {
+  readonly consumer: Target;
+  readonly mapping: Target;
+  readonly subscribers: readonly { readonly queue: Target; readonly inbox: Target }[];
+}
+
+interface Grant {
+  readonly service: string;
+  readonly actions: readonly string[];
+  readonly targets: readonly Target[];
+  readonly conditions?: Statement["conditions"];
+}
+
+const allow =
+  (service: string) =>
+  (actions: readonly string[], ...targets: readonly Target[]): Grant => ({
+    service,
+    actions,
+    targets,
+  });
+const dynamodb = allow("dynamodb");
+const lambda = allow("lambda");
+const sns = allow("sns");
+const sqs = allow("sqs");
+
+const indexesOf = ({ arn }: Target): Target => ({ arn: `${arn}/index/*` });
+
+export const producerStatements = (queue: Target): Statement[] =>
+  toStatements([sqs(["SendMessage"], queue)]);
+
+/** For the consumer and for subscribers. */
+export const readerStatements = (queue: Target, tables: readonly Target[]): Statement[] =>
+  toStatements([
+    // Not one statement per table: a role's inline policies may have only 10,240 characters.
+    dynamodb(
+      [
+        "GetItem",
+        "BatchGetItem",
+        "Query",
+        "PutItem",
+        "UpdateItem",
+        "DeleteItem",
+        "ConditionCheckItem",
+      ],
+      ...tables,
+    ),
+    dynamodb(["Query"], ...tables.map(indexesOf)),
+    sqs(["ReceiveMessage", "DeleteMessage", "GetQueueAttributes"], queue),
+  ]);
+
+export const consumerStatements = (own: Resources): Statement[] =>
+  toStatements([
+    dynamodb(["BatchGetItem", "PutItem", "PartiQLUpdate"], own.inbox),
+    dynamodb(["BatchGetItem", "PutItem", "UpdateItem", "DeleteItem"], own.ops, own.deadLetters),
+    sqs(["SendMessage"], own.deadLetterQueue),
+    sns(["Publish", "GetTopicAttributes"], own.topic),
+  ]);
+
+export const subscriberStatements = (inbox: Target, ops: Target, events: Target): Statement[] =>
+  toStatements([
+    sqs(["SendMessage"], events),
+    dynamodb(["PutItem", "UpdateItem"], inbox),
+    // A subscriber reports its failures there. It cannot change audit rows or flags.
+    {
+      ...dynamodb(["UpdateItem"], ops),
+      conditions: [
+        {
+          test: "ForAllValues:StringLike",
+          variable: "dynamodb:LeadingKeys",
+          values: ["subscriber *"],
+        },
+      ],
+    },
+  ]);
+
+/** For operators' actions. The API starts a job, and the sweeper function continues it. */
+function actionGrants(own: Resources, { consumer, mapping }: Operated): Grant[] {
+  const { inbox, ops, deadLetters, queue, topic } = own;
+  // Any queue of the account may subscribe to the topic, and the dashboard shows its backlog.
+  const anyQueue = { arn: queue.arn.replace(/[^:]+$/, "*") };
+  const opsName = ops.arn.replace(/.*\//, "");
+  return [
+    dynamodb(["GetItem", "BatchGetItem", "UpdateItem", "PartiQLUpdate"], inbox),
+    dynamodb(
+      ["GetItem", "BatchGetItem", "Query", "PutItem", "UpdateItem", "DeleteItem"],
+      ops,
+      deadLetters,
+    ),
+    dynamodb(["Query"], ...[inbox, ops, deadLetters].map(indexesOf)),
+    sqs(["SendMessage"], queue),
+    sqs(
+      ["ReceiveMessage", "ChangeMessageVisibility", "DeleteMessage", "SendMessage"],
+      own.deadLetterQueue,
+      own.undelivered,
+    ),
+    sqs(["GetQueueAttributes", "ListQueueTags"], anyQueue),
+    // Undelivered notifications are sent again to the queues of this component's subscribers,
+    // which have this tag.
+    {
+      ...sqs(["SendMessage"], anyQueue),
+      conditions: [
+        { test: "StringEquals", variable: "aws:ResourceTag/todoke:ops", values: [opsName] },
+      ],
+    },
+    sns(["Publish", "GetTopicAttributes", "ListSubscriptionsByTopic"], topic),
+    lambda(["GetFunctionConfiguration", "InvokeFunction"], consumer),
+    lambda(["GetEventSourceMapping", "UpdateEventSourceMapping"], mapping),
+  ];
+}
+
+/**
+ * What the queues' tag and the inboxes' policies allow. The queues' keys are also needed to read
+ * undelivered notifications: a message that SQS has moved keeps its key.
+ */
+const onSubscribers = ({ subscribers }: Operated): Grant[] =>
+  subscribers.flatMap(({ queue, inbox }) => [
+    sqs(["SendMessage"], queue),
+    dynamodb(["Scan"], inbox),
+  ]);
+
+export const sweeperStatements = (own: Resources, operated: Operated): Statement[] =>
+  toStatements(
+    [
+      ...actionGrants(own, operated),
+      // It writes the receipts of inbox rows that have none.
+      dynamodb(["BatchWriteItem"], own.inbox),
+    ],
+    onSubscribers(operated),
+  );
+
+export const apiStatements = (
+  own: Resources,
+  operated: Operated,
+  tables: readonly Target[],
+): Statement[] =>
+  toStatements(
+    [
+      ...actionGrants(own, operated),
+      dynamodb(["GetItem"], ...tables),
+      // CloudWatch has no permission for single metrics.
+      // https://docs.aws.amazon.com/service-authorization/latest/reference/list_amazoncloudwatch.html
+      allow("cloudwatch")(["GetMetricStatistics"], { arn: "*" }),
+    ],
+    onSubscribers(operated),
+  );
+
+/**
+ * The actions of the sweeper and the API on a subscriber's inbox. The sweeper removes the TTL that
+ * version 0.1.0 set on its rows, and the API shows whether the subscriber has handled an event.
+ */
+export const subscriberInboxActions = {
+  sweeper: ["dynamodb:Scan", "dynamodb:UpdateItem"],
+  api: ["dynamodb:Scan", "dynamodb:BatchGetItem"],
+};
+
+/** @param grantedElsewhere only their keys are added */
+function toStatements(
+  grants: readonly Grant[],
+  grantedElsewhere: readonly Grant[] = [],
+): Statement[] {
+  const statements = grants
+    .filter(({ targets }) => targets.length > 0)
+    .map(({ service, actions, targets, conditions }) => ({
+      actions: actions.map((action) => `${service}:${action}`),
+      resources: targets.map(({ arn }) => arn),
+      ...(conditions && { conditions }),
+    }));
+  return [...statements, ...keyStatements([...grants, ...grantedElsewhere])];
+}
+
+/**
+ * A service uses a customer's key in the caller's name, so the caller needs permission for it.
+ *
+ * @see https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/sqs-key-management.html
+ * @see https://docs.aws.amazon.com/sns/latest/dg/sns-key-management.html
+ * @see https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/encryption.usagenotes.html
+ */
+function keyStatements(grants: readonly Grant[]): Statement[] {
+  return [...new Set(grants.map(({ service }) => service))].flatMap((service): Statement | [] => {
+    const withKeys = grants.filter((one) => one.service === service && one.targets.some(keyArnOf));
+    if (withKeys.length === 0) return [];
+    const keys = withKeys.flatMap(({ targets }) => targets).flatMap((one) => keyArnOf(one) ?? []);
+    const sends = withKeys.some(({ actions }) => actions.some((one) => SENDING.includes(one)));
+    return {
+      actions: sends ? ["kms:Decrypt", "kms:GenerateDataKey"] : ["kms:Decrypt"],
+      resources: [...new Set(keys)],
+      // The function cannot use the key itself.
+      conditions: [
+        { test: "StringLike", variable: "kms:ViaService", values: [`${service}.*.amazonaws.com`] },
+      ],
+    };
+  });
+}
+
+const SENDING = ["SendMessage", "Publish"];
+
+/** @returns undefined without a key, and for an AWS-managed one, which every role may use */
+function keyArnOf({ arn, key }: Target): string | undefined {
+  if (!key || key.includes("alias/aws/")) return undefined;
+  const [, partition, , region, account] = (key.startsWith("arn:") ? key : arn).split(":");
+  // An alias cannot stand for its key in a policy, and it can move to another key.
+  const id = key.includes("alias/") ? "*" : key.replace(/.*\//, "");
+  return `arn:${partition}:kms:${region}:${account}:key/${id}`;
+}
