@@ -303,6 +303,10 @@ test("a subscriber's lost write is applied once, and other receipts stay", async
     }
   }
   await send(["a", "甲/1", "not handled yet"], { dynamoDb: true });
+  // Another component on the topic has used these ids.
+  for (const event_id of ["fees/a", "fees/not handled yet"]) {
+    await aws.rows.put("FeesInbox", { event_id, event_type: "refund", done_at: now });
+  }
   now += 1_000;
   await publish();
   await lose(["fees/甲/1", "tax/a"]);
@@ -317,7 +321,7 @@ test("a subscriber's lost write is applied once, and other receipts stay", async
   await publish();
   expect(await run(forget)).toBe("0: 0 forgotten, 1 applied");
   await publish();
-  expect(await rows()).toEqual(["fees/a", "fees/甲/1", "tax/甲/1"]);
+  expect(await rows()).toEqual(["fees/a#type=invoice.paid", "fees/甲/1", "tax/甲/1"]);
 
   await lose(["fees/甲/1"]);
   expect(await run(forget)).toMatch(/^1: changed/);

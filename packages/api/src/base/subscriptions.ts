@@ -7,6 +7,8 @@ import type { OperationsContext } from "./context.ts";
 export const SUBSCRIBER_TAG = "todoke:subscriber";
 /** The value of this one is the deployed name of the subscriber's inbox. */
 export const INBOX_TAG = "todoke:inbox";
+/** The name of the component's Ops table. It tells apart the subscribers of two components. */
+export const OPS_TAG = "todoke:ops";
 
 export interface Subscription {
   /** Safe to show to viewers. */
@@ -18,12 +20,13 @@ export interface Subscription {
   readonly subscriptionArn: string;
   /** Of a queue in the event queue's account and region. */
   readonly queueUrl?: string | undefined;
-  /** Made by the component's `subscribe`, so Todoke may send to its queue. */
+  /** Made by this component's `subscribe`, so Todoke may send to its queue. */
   readonly own: boolean;
+  /** Only of an own subscriber: the others' cannot be read. */
   readonly inbox?: string | undefined;
 }
 
-type Context = Pick<OperationsContext, "sns" | "sqs" | "topicArn" | "queues" | "clock">;
+type Context = Pick<OperationsContext, "sns" | "sqs" | "topicArn" | "queues" | "tables" | "clock">;
 
 /** Every subscription of the topic, by name, including those that other apps have made. */
 export async function listSubscriptions(context: Context): Promise<Subscription[]> {
@@ -34,17 +37,26 @@ export async function listSubscriptions(context: Context): Promise<Subscription[
     .map(async ({ Protocol: protocol = "", Endpoint: endpoint = "", SubscriptionArn = "" }) => {
       const queueUrl = protocol === "sqs" ? queueUrlOf(endpoint, context) : undefined;
       const tags = queueUrl === undefined ? {} : await readTags(queueUrl, context);
+      const { Ops } = context.tables;
+      const own = SUBSCRIBER_TAG in tags && (tags[OPS_TAG] ?? Ops) === Ops;
       return {
         name: tags[SUBSCRIBER_TAG] ?? nameOf(endpoint),
         protocol,
         endpoint,
         subscriptionArn: SubscriptionArn,
         queueUrl,
-        own: SUBSCRIBER_TAG in tags,
-        inbox: tags[INBOX_TAG],
+        own,
+        inbox: own ? tags[INBOX_TAG] : undefined,
       };
     });
-  return (await Promise.all(subscriptions)).toSorted((a, b) => a.name.localeCompare(b.name));
+  const all = await Promise.all(subscriptions);
+  // Undelivered notifications name their subscriber, and another app can use the same name.
+  const ownNames = new Set(all.flatMap(({ own, name }) => (own ? name : [])));
+  return all
+    .map((one) =>
+      !one.own && ownNames.has(one.name) ? { ...one, name: nameOf(one.endpoint) } : one,
+    )
+    .toSorted((a, b) => a.name.localeCompare(b.name));
 }
 
 function queueUrlOf(arn: string, { topicArn, queues }: Context): string | undefined {

@@ -1,7 +1,9 @@
 import { ScanCommand } from "@aws-sdk/client-dynamodb";
+import { errorName } from "@todoke/core/base/errors";
 import { isoTime } from "@todoke/core/base/time";
 import { toPlain } from "@todoke/core/dynamodb/attribute-value";
 import { receiptKey } from "@todoke/core/inbox/receipt";
+import { isOfType, subscriberKeys } from "@todoke/core/subscriber/key";
 import type { ApiContext } from "../base/context.ts";
 import { readItems } from "../base/items.ts";
 import { listSubscriptions } from "../base/subscriptions.ts";
@@ -19,18 +21,27 @@ export async function readDeliveries(
   context: ApiContext,
 ): Promise<c.Delivery[]> {
   const keys = [eventId, receiptKey(eventId)].map((S) => ({ event_id: { S } }));
-  const items = await readItems(context, context.tables.ProcessedEvents, keys, ["no_notification"]);
+  const items = await readItems(context, context.tables.ProcessedEvents, keys, [
+    "no_notification",
+    "event_type",
+  ]);
   // No subscriber gets it, and `not_seen` would look like a loss.
   if (items.some(({ no_notification }) => no_notification?.BOOL)) return [];
+  const eventType = items[0]?.event_type?.S;
   const [subscriptions, deadLetters] = await Promise.all([
     listSubscriptions(context),
     deadLettersOfEvent(eventId, caller, context),
   ]);
   const deliveries = subscriptions.map(async ({ name: subscriber, inbox }): Promise<c.Delivery> => {
     const found: Evidence =
-      inbox === undefined ? { state: "untracked" } : await readInbox(inbox, eventId, context);
+      inbox === undefined
+        ? UNTRACKED
+        : await readInbox(inbox, eventId, eventType, context).catch(untrackedIfDenied);
     const undelivered = deadLetters.find(
-      (one) => one.subscriber === subscriber && one.status !== "resolved",
+      (one) =>
+        one.subscriber === subscriber &&
+        one.status !== "resolved" &&
+        (eventType === undefined || one.event_type === eventType),
     );
     if (undelivered === undefined || found.state === "handled") return { subscriber, ...found };
     const { failed_at: at, message_id, detail } = undelivered;
@@ -41,14 +52,32 @@ export async function readDeliveries(
 
 type Evidence = Pick<c.Delivery, "state" | "at">;
 
-async function readInbox(table: string, eventId: string, context: ApiContext): Promise<Evidence> {
+const UNTRACKED: Evidence = { state: "untracked" };
+
+/** Subscribers of another component look like ours until that component is upgraded from 0.2. */
+function untrackedIfDenied(error: unknown): Evidence {
+  if (errorName(error) === "AccessDeniedException") return UNTRACKED;
+  throw error;
+}
+
+/** @param eventType undefined if this component does not know the event */
+async function readInbox(
+  table: string,
+  eventId: string,
+  eventType: string | undefined,
+  context: ApiContext,
+): Promise<Evidence> {
   // Keys are `NAME/EVENT_ID`. NAME is set in the subscriber's code, so a few keys must reveal it.
   const { Items = [] } = await context.dynamodb.send(
     new ScanCommand({ TableName: table, ProjectionExpression: "event_id", Limit: 10 }),
   );
-  const names = new Set(Items.map(({ event_id }) => event_id?.S?.split("/")[0]));
-  const keys = Array.from(names, (name) => ({ event_id: { S: `${name}/${eventId}` } }));
-  const rows = (await readItems(context, table, keys)).map((item) => toPlain(item));
+  const names = new Set(Items.map(({ event_id }) => event_id?.S?.split("/")[0] ?? ""));
+  const keys = [...names]
+    .flatMap((name) => subscriberKeys(name, { eventId, eventType: eventType ?? "" }))
+    .map((S) => ({ event_id: { S } }));
+  const rows = (await readItems(context, table, keys))
+    .filter((item) => eventType === undefined || isOfType(item, eventType))
+    .map((item) => toPlain(item));
   const doneAt = rows.map(({ done_at }) => done_at).find((time) => typeof time === "number");
   if (doneAt !== undefined) return { state: "handled", at: isoTime(doneAt) };
   if (rows.length === 0) return { state: "not_seen" };

@@ -16,7 +16,12 @@ function topicWith(...answers: object[]) {
     return answer;
   });
   const time = { now: 0 };
-  return { topic: createTopic(sns, "arn:aws:sns:local:0:topic", () => time.now), inputs, time };
+  return {
+    topic: createTopic(sns, "arn:aws:sns:local:0:topic", () => time.now),
+    sns,
+    inputs,
+    time,
+  };
 }
 const failure = (name: string) => Object.assign(new Error("no"), { name });
 const limit = (bytes: number) => ({ Attributes: { MaximumMessageSize: String(bytes) } });
@@ -93,6 +98,15 @@ test.each([
     expect(await topic.publish([entry, entry], () => 3_000)).toMatchObject(outcomes);
   },
 );
+
+test("a FIFO topic drops only a copy: the same id with the same type", async () => {
+  const { sns, inputs } = topicWith();
+  const topic = createTopic(sns, "arn:aws:sns:local:0:topic.fifo", () => 0);
+  await topic.publish([entry, entry, { ...entry, eventType: "another" }], timeLeft);
+  const [first, copy, other] = Object(inputs[0]).PublishBatchRequestEntries;
+  expect(copy.MessageDeduplicationId).toBe(first.MessageDeduplicationId);
+  expect(other.MessageDeduplicationId).not.toBe(first.MessageDeduplicationId);
+});
 
 test("a standard topic gets the message group, and no deduplication id", async () => {
   const { topic, inputs } = topicWith();

@@ -155,8 +155,12 @@ function toEntry(one: TopicEntry, index: number, fifo: boolean) {
     // A standard topic passes the group on to SQS subscribers, for fair queuing.
     ...(one.groupId === undefined ? {} : { MessageGroupId: one.groupId }),
     // An event id can be longer than the 128 characters of a deduplication id, so it is hashed.
+    // With the type, because another component on this topic can have the same id.
     ...(fifo
-      ? { MessageGroupId: one.groupId ?? "none", MessageDeduplicationId: sha256Hex(one.eventId) }
+      ? {
+          MessageGroupId: one.groupId ?? "none",
+          MessageDeduplicationId: sha256Hex(`${one.eventType}\t${one.eventId}`),
+        }
       : {}),
   };
 }

@@ -6,6 +6,7 @@ import {
 } from "@aws-sdk/client-dynamodb";
 import { abortBefore, type Clock, type Random, type TimeLeft } from "../base/time.ts";
 import { toWrite, type Write } from "../definition/write.ts";
+import { type EventName, isOfType, subscriberKeys } from "./key.ts";
 
 export interface Inbox {
   readonly dynamodb: DynamoDBClient;
@@ -18,6 +19,7 @@ export interface Inbox {
 /** The right to handle one notification. Each of its writes fails if another delivery took over. */
 export interface Claim {
   readonly kind: "claimed";
+  readonly key: string;
   /** The item, for messages to an operator. */
   readonly place: string;
   /** What an earlier delivery has stored. */
@@ -30,16 +32,34 @@ export interface Claim {
   release(remembered?: string): Promise<unknown>;
 }
 
+type ClaimOutcome = Claim | { readonly kind: "done" } | { readonly kind: "claimed-elsewhere" };
+
 /**
  * Claims a notification until Lambda would end this invocation.
  *
  * @throws DynamoDB's error
  */
 export async function claimNotification(
+  name: string,
+  event: EventName,
+  timeLeft: TimeLeft,
+  inbox: Inbox,
+): Promise<ClaimOutcome> {
+  const keys = subscriberKeys(name, event);
+  for (const key of keys) {
+    const outcome = await claimItem(key, event.eventType, timeLeft, inbox);
+    if (outcome !== undefined) return outcome;
+  }
+  throw new Error(`Events of other types have the items "${keys.join('" and "')}"`);
+}
+
+/** @returns undefined if the item belongs to another type. The first claim sets the type for good. */
+async function claimItem(
   key: string,
+  eventType: string,
   timeLeft: TimeLeft,
   { dynamodb, tableName, clock, random }: Inbox,
-): Promise<Claim | { readonly kind: "done" } | { readonly kind: "claimed-elsewhere" }> {
+): Promise<ClaimOutcome | undefined> {
   const claim = random().toString(36).slice(2);
   const now = clock();
   const change = (UpdateExpression: string, values: object, more: object = {}) =>
@@ -62,10 +82,11 @@ export async function claimNotification(
   // A put would erase what is remembered. The item must have no TTL, because a kept event can be
   // republished at any time, and claims of version 0.1 have one.
   const take = change(
-    "SET claim = :claim, claimed_until = :until REMOVE #ttl",
-    { ":until": now + timeLeft(), ":now": now },
+    "SET claim = :claim, claimed_until = :until, event_type = :type REMOVE #ttl",
+    { ":until": now + timeLeft(), ":now": now, ":type": eventType },
     {
-      ConditionExpression: "attribute_not_exists(event_id) OR claimed_until < :now",
+      ConditionExpression:
+        "attribute_not_exists(event_id) OR (claimed_until < :now AND (attribute_not_exists(event_type) OR event_type = :type))",
       ExpressionAttributeNames: { "#ttl": "ttl" },
     },
   );
@@ -74,6 +95,7 @@ export async function claimNotification(
     remembered = (await update(take, "ALL_NEW")).Attributes?.remembered?.S;
   } catch (error) {
     if (!(error instanceof ConditionalCheckFailedException)) throw error;
+    if (error.Item && !isOfType(error.Item, eventType)) return undefined;
     return error.Item?.done_at ? { kind: "done" } : { kind: "claimed-elsewhere" };
   }
 
@@ -83,6 +105,7 @@ export async function claimNotification(
   });
   return {
     kind: "claimed",
+    key,
     place: `the item "${key}" in the table ${tableName}`,
     remembered,
     receipt,

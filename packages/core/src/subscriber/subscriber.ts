@@ -32,7 +32,10 @@ export interface ReceivedNotification<Body = unknown> {
 }
 
 export interface NotificationContext {
-  /** `NAME/EVENT_ID`. Pass it to services that accept an idempotency key, such as Stripe. */
+  /**
+   * `NAME/EVENT_ID`. Pass it to services that accept an idempotency key, such as Stripe. If another
+   * component has published that id with another type before, `#type=TYPE` follows.
+   */
   readonly idempotencyKey: string;
   /**
    * Writes rows exactly once, in one transaction with the subscriber's receipt. Call it last: after it
@@ -132,8 +135,9 @@ export async function handleNotification(
   timeLeft: TimeLeft,
   subscriber: Subscriber,
 ): Promise<SubscriberOutcome> {
-  const key = `${subscriber.name}/${notification.eventId}`;
-  const claim = await claimNotification(key, timeLeft, subscriber).catch(errorText);
+  const claim = await claimNotification(subscriber.name, notification, timeLeft, subscriber).catch(
+    errorText,
+  );
   if (typeof claim === "string") return { kind: "given-back", error: claim };
   if (claim.kind === "done") return { kind: "skipped" };
   if (claim.kind === "claimed-elsewhere") return { kind: "given-back", error: CLAIMED_ELSEWHERE };
@@ -145,7 +149,7 @@ export async function handleNotification(
     const { business, sql } = splitWrites(toBusinessWrites(writes), errorText);
     const event: SqlEvent = {
       ...(sql && { sql: { ...sql, warn, hasChangedInput: watchChanges(notification.body) } }),
-      eventId: key,
+      eventId: claim.key,
       eventType: notification.eventType,
       // All notifications of an event are identical, so there is nothing to compare.
       fingerprint: "",
@@ -182,7 +186,7 @@ export async function handleNotification(
     const unused = new Set<SqlWrite>();
     await unusedTransactions.run(unused, () =>
       runHandler(
-        (steps) => handler(notification, { idempotencyKey: key, ...steps }),
+        (steps) => handler(notification, { idempotencyKey: claim.key, ...steps }),
         { once, remember, send },
         warn,
       ),

@@ -58,7 +58,11 @@ test("one call is made although the next step fails ten times, and the receipt r
   }
   expect(await recalled()).toBe("label-1");
   expect(buy).toHaveBeenCalledTimes(1);
-  expect(await item()).toEqual({ event_id: `ship/${eventId}`, done_at: time.now });
+  expect(await item()).toEqual({
+    event_id: `ship/${eventId}`,
+    event_type: "order.paid",
+    done_at: time.now,
+  });
 });
 
 test("a copy waits during the call, and the result survives a crash", async () => {
@@ -173,7 +177,11 @@ test("an old claim with a TTL is respected, and then loses its TTL", async () =>
   expect(await deliver(ignore)).toEqual({ kind: "given-back", error: CLAIMED_ELSEWHERE });
   time.now += 6;
   await deliver(ignore);
-  expect(await item()).toEqual({ event_id: `ship/${eventId}`, done_at: time.now });
+  expect(await item()).toEqual({
+    event_id: `ship/${eventId}`,
+    event_type: "order.paid",
+    done_at: time.now,
+  });
 });
 
 const bought = defineEvent({

@@ -44,9 +44,9 @@ afterEach(() => warn.mockClear());
 const time = { now: 1_779_235_200_000 };
 
 /** One delivery to a subscriber that may run for 10 seconds. */
-function deliver(eventId: string, handler: NotificationHandler) {
+function deliver(eventId: string, handler: NotificationHandler, eventType = "order.placed") {
   const inbox = { ...world.host, tableName: "StockInbox", random: Math.random };
-  const notification = { eventId, eventType: "order.placed", subject: undefined, body: {} };
+  const notification = { eventId, eventType, subject: undefined, body: {} };
   const options = {
     ...inbox,
     name: "stock",
@@ -72,6 +72,38 @@ test("once() writes once, for simultaneous copies and for later ones", async () 
   expect(await deliver("A-1", reserve("tea"))).toEqual({ kind: "skipped" });
   expect(await pieces("tea")).toBe(-1);
   expect(warn).not.toHaveBeenCalled();
+});
+
+test("one id with two types is two events, and each is handled once", async () => {
+  const keys: string[] = [];
+  const handler: NotificationHandler = (notification, context) => {
+    keys.push(context.idempotencyKey);
+    return reserve("salt")(notification, context);
+  };
+  const failing = () => Promise.reject(new Error("not now"));
+  // The released claim of the first type must not go to the second.
+  await deliver("T-1", failing);
+  const kinds = [];
+  for (const type of ["注文 paid", "order.placed", "注文 paid", "order.placed"]) {
+    kinds.push((await deliver("T-1", handler, type)).kind);
+  }
+  expect(kinds).toEqual(["done", "done", "skipped", "skipped"]);
+  expect(keys).toEqual(["stock/T-1#type=%E6%B3%A8%E6%96%87%20paid", "stock/T-1"]);
+  expect(await pieces("salt")).toBe(-2);
+});
+
+test("a receipt without a type counts for every type, and a claim without one is taken over", async () => {
+  await world.rows.put("StockInbox", { event_id: "stock/T-2", done_at: 1 });
+  await world.rows.put("StockInbox", { event_id: "stock/T-3", claim: "a", claimed_until: 1 });
+  expect(await deliver("T-2", reserve("rice"), "order.paid")).toEqual({ kind: "skipped" });
+  expect(await deliver("T-3", reserve("rice"), "order.paid")).toEqual({ kind: "done" });
+  expect(await world.rows.get("StockInbox", { event_id: "stock/T-3" })).toHaveProperty("done_at");
+});
+
+test("an event is not skipped if other types have both of its keys", async () => {
+  await deliver("T-4", reserve("soy"));
+  await deliver("T-4#type=order.paid", reserve("soy"));
+  expect(await deliver("T-4", reserve("soy"), "order.paid")).toMatchObject({ kind: "given-back" });
 });
 
 test("once() that is not awaited and meets a conflict still writes its row", async () => {

@@ -3,6 +3,7 @@ import { isoTime, sleep } from "@todoke/core/base/time";
 import { getItems } from "@todoke/core/dynamodb/get-items";
 import { isReceiptKey, readReceipt } from "@todoke/core/inbox/receipt";
 import { type InboxRow, readRow } from "@todoke/core/inbox/row";
+import { isOfType, subscriberKeys } from "@todoke/core/subscriber/key";
 import { UsageError } from "@todoke/local/base/usage-error";
 import type { ReceiptReader } from "@todoke/postgres/receipt-reader";
 import { keyOf, type LostEvent } from "./list.ts";
@@ -28,7 +29,7 @@ export interface Findings {
   readonly uncheckedTypes: readonly string[];
 }
 
-type Recorded = Pick<LostEvent, "event_id" | "event_type" | "recorded_at" | "subscriber">;
+type Recorded = Pick<LostEvent, "event_id" | "event_type" | "recorded_at" | "subscriber" | "key">;
 
 const timeOf = ({ recorded_at }: Recorded): number => Date.parse(recorded_at);
 
@@ -120,19 +121,24 @@ async function* recordedEvents(search: Search): AsyncGenerator<readonly Recorded
   }
 }
 
-/** The events that the subscriber has finished, if there is one. Its own receipts have no type. */
+/** The events that the subscriber has finished, if there is one. Its own receipts may have no type. */
 async function asHandled(
   events: readonly Recorded[],
   search: Search,
 ): Promise<readonly Recorded[]> {
   const { subscriber } = search;
   if (subscriber === undefined) return events;
-  const named = events.map((event) => ({ ...event, subscriber: subscriber.name }));
-  const receipts = await read(subscriber.inbox, named.map(keyOf), search);
-  return named.flatMap((event) => {
-    const doneAt = receipts.get(keyOf(event))?.done_at?.N;
-    return doneAt === undefined ? [] : { ...event, recorded_at: isoTime(Number(doneAt)) };
-  });
+  const keysOf = ({ event_id: eventId, event_type: eventType }: Recorded) =>
+    subscriberKeys(subscriber.name, { eventId, eventType });
+  const receipts = await read(subscriber.inbox, events.flatMap(keysOf), search);
+  return events.flatMap((event) =>
+    keysOf(event).flatMap((key, index) => {
+      const receipt = receipts.get(key);
+      if (!receipt?.done_at || !isOfType(receipt, event.event_type)) return [];
+      const recorded_at = isoTime(Number(receipt.done_at.N));
+      return { ...event, subscriber: subscriber.name, recorded_at, ...(index > 0 && { key }) };
+    }),
+  );
 }
 
 const read = (tableName: string, keys: readonly string[], { dynamodb }: Search) =>

@@ -12,6 +12,8 @@ const LostEvent = z.strictObject({
   /** Why the event may have been applied after all. */
   unsure: z.enum(["expired", "before_first", "after_last", "subscriber"]).optional(),
   subscriber: z.string().optional(),
+  /** In the subscriber's inbox, if it is not `SUBSCRIBER/EVENT_ID`. */
+  key: z.string().optional(),
   /** The DynamoDB table that has the receipt. */
   table: z.string(),
   /** As in `todoke_receipts`. */
@@ -27,8 +29,9 @@ export type LostEvent = z.infer<typeof LostEvent>;
 export const keyOf = ({
   subscriber,
   event_id,
-}: Pick<LostEvent, "subscriber" | "event_id">): string =>
-  subscriber === undefined ? event_id : `${subscriber}/${event_id}`;
+  key,
+}: Pick<LostEvent, "subscriber" | "event_id" | "key">): string =>
+  key ?? (subscriber === undefined ? event_id : `${subscriber}/${event_id}`);
 
 /** Never replaces a file: the list is the only record of the events that were forgotten. */
 export function writeList(file: string, events: readonly LostEvent[]): void {

@@ -8,6 +8,7 @@ import { sleep } from "@todoke/core/base/time";
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import { getItems } from "@todoke/core/dynamodb/get-items";
 import { isReceiptKey, readReceipt } from "@todoke/core/inbox/receipt";
+import { eventIdOf } from "@todoke/core/subscriber/key";
 import { UsageError } from "@todoke/local/base/usage-error";
 
 interface Receipt {
@@ -56,10 +57,9 @@ function asReceipt(item: Item): Receipt | undefined {
     const { event_id: eventId, recorded_at = "" } = readReceipt(item);
     return { key, eventId, time: Date.parse(recorded_at) || 0 };
   }
-  // A subscriber's key is `NAME/EVENT_ID`.
   const doneAt = item.done_at?.N;
   if (doneAt === undefined) return undefined;
-  return { key, eventId: key.slice(key.indexOf("/") + 1), time: Number(doneAt) };
+  return { key, eventId: eventIdOf(item), time: Number(doneAt) };
 }
 
 async function createdAt(dynamodb: DynamoDBClient, TableName: string): Promise<number> {

@@ -1,0 +1,30 @@
+// Where a subscriber's inbox keeps an event. Two components can publish to one topic, and their ids
+// can be equal. Within one component an id has one type, so another type means another event.
+import type { Item } from "../dynamodb/attribute-value.ts";
+
+export interface EventName {
+  readonly eventId: string;
+  readonly eventType: string;
+}
+
+const suffixOf = (eventType: string): string => `#type=${encodeURIComponent(eventType)}`;
+
+/**
+ * @returns the key of the first event with this id, and the key that the event gets if another type
+ *   has taken that one
+ */
+export const subscriberKeys = (
+  name: string,
+  { eventId, eventType }: EventName,
+): readonly string[] => [`${name}/${eventId}`, `${name}/${eventId}${suffixOf(eventType)}`];
+
+/** For a subscriber whose name has no slash. */
+export function eventIdOf({ event_id, event_type }: Item): string {
+  const id = event_id?.S?.replace(/^[^/]*\//, "") ?? "";
+  const suffix = suffixOf(event_type?.S ?? "");
+  return event_type && id.endsWith(suffix) ? id.slice(0, -suffix.length) : id;
+}
+
+/** Versions 0.1 and 0.2 stored no type. Their items stand for every event with that id. */
+export const isOfType = ({ event_type }: Item, eventType: string): boolean =>
+  (event_type?.S ?? eventType) === eventType;

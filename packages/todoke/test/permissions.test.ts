@@ -1,0 +1,222 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { UpdateItemCommand } from "@aws-sdk/client-dynamodb";
+import { SendMessageCommand } from "@aws-sdk/client-sqs";
+import { createToken } from "@todoke/api/http/access";
+import { createClients } from "@todoke/local/base/clients";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { type Deployed, find, runDeployed } from "./deployed.ts";
+import { installInto } from "./install.ts";
+import { account, type Deployment, openAccount, type Resource, region } from "./sst/deploy.ts";
+import { createIam } from "./sst/iam.ts";
+
+// Two components on one FIFO topic. Each resource of Invoices has a customer's key of its own.
+
+const { token, hashed } = createToken({ name: "hanako", role: "admin" });
+const kms = `arn:aws:kms:${region}:${account}`;
+
+const sources = {
+  "sst.config.ts": `export default $config({
+    app: () => ({ name: "shop", home: "aws", providers: { aws: { region: "${region}" } } }),
+    async run() {
+      const { Todoke } = await import("todoke/sst");
+      const key = (kmsMasterKeyId) => ({ kmsMasterKeyId });
+      const tableKey = (id) => ({ serverSideEncryption: { enabled: true, kmsKeyArn: "${kms}:key/" + id } });
+      const tables = [new sst.aws.Dynamo("Billing", {
+        fields: { pk: "string" }, primaryIndex: { hashKey: "pk" }, transform: { table: tableKey("billing") },
+      })];
+      const topic = new sst.aws.SnsTopic("Shared", { fifo: true, transform: { topic: key("alias/topic") } });
+      const both = { consumer: "events.handler", tables, topic, fifo: true };
+      const invoices = new Todoke("Invoices", {
+        ...both,
+        deadLetterQueue: new sst.aws.Queue("Mine", { fifo: true, transform: { queue: key("${kms}:key/mine") } }),
+        dashboard: { router: false },
+        transform: {
+          queue: key("events"), undelivered: key("undelivered"),
+          inbox: tableKey("inbox"), ops: tableKey("ops"), deadLetters: tableKey("rows"),
+          api: (args) => {
+            args.link = [];
+            args.environment.SST_RESOURCE_OpsTokens = ${JSON.stringify(JSON.stringify({ value: JSON.stringify([hashed]) }))};
+          },
+        },
+      });
+      invoices.subscribe("Mail", {
+        handler: "mail.handler", tables, maxAttempts: 2,
+        transform: { queue: key("mail"), inbox: tableKey("mail-inbox") },
+      });
+      const refunds = new Todoke("Refunds", { ...both, dashboard: false });
+      refunds.subscribe("Audit", { handler: "shop.handler" });
+      new sst.aws.Function("Shop", { handler: "shop.handler", link: [invoices, refunds] });
+    },
+  });`,
+  "events.ts": `import { Resource } from "sst";
+    import { createConsumer, defineEvent } from "todoke";
+    import * as z from "zod";
+    export const put = (pk) => [{ Put: { TableName: Resource.Billing.name, Item: { pk } } }];
+    export const [paid, refunded, mailed] = ["paid", "refunded", "mailed"].map((type) => defineEvent({
+      type, schema: z.object({ id: z.string() }), eventId: ({ id }) => id,
+      write: ({ id }) => put(type + " " + id), notify: () => ({}),
+    }));
+    export const handler = createConsumer({ events: [paid, refunded, mailed] });`,
+  "mail.ts": `import { Resource } from "sst";
+    import { createSubscriber } from "todoke/subscriber";
+    import { mailed, put } from "./events";
+    const on = async ({ eventId, eventType }, { send, once }) => {
+      if (eventId === "fails") throw new Error("no mail server");
+      await send(mailed, { id: eventType + " " + eventId });
+      await once(put("mail for " + eventType + " " + eventId));
+    };
+    const inbox = Resource.MailInbox.name;
+    export const handler = createSubscriber({ name: "mail", inbox, on: { paid: on, refunded: on } });`,
+  "shop.ts": "export const handler = async () => {};",
+};
+
+const cleanup = new AsyncDisposableStack();
+let deployment: Deployment;
+let deployed: Deployed;
+
+beforeAll(async () => {
+  const app = mkdtempSync(join(tmpdir(), "todoke-permissions-"));
+  cleanup.defer(() => rmSync(app, { recursive: true, force: true }));
+  await installInto(app);
+  const aws = cleanup.adopt(await openAccount(app), (one) => one.close());
+  for (const [name, source] of Object.entries(sources)) writeFileSync(join(app, name), source);
+  deployment = await aws.deploy("--stage", "production");
+  expect(deployment.succeeded, deployment.said).toBe(true);
+  deployed = await runDeployed(deployment, app);
+  cleanup.defer(() => deployed.stop());
+});
+afterAll(() => cleanup.disposeAsync());
+
+const queue = (name: string) => find(deployment.resources, "sqs/queue:Queue", `${name}Queue`);
+const table = (name: string) => find(deployment.resources, "dynamodb/table:Table", `${name}Table`);
+const arnOf = ({ outputs }: Resource) => String(outputs.arn);
+const row = (pk: string) => () => deployed.row("Billing", "pk", pk);
+const clientsOf = (caller: string) =>
+  cleanup.adopt(createClients(deployed.endpoint.replace(/test$/, caller), 1), (one) =>
+    one.destroy(),
+  );
+
+/** As the function that links both components. */
+function send(component: string, type: string, id: string) {
+  return clientsOf("Shop").sqs.send(
+    new SendMessageCommand({
+      QueueUrl: String(queue(`${component}Queue`).outputs.url),
+      MessageBody: JSON.stringify({ type, data: { id } }),
+      MessageGroupId: id,
+      MessageDeduplicationId: crypto.randomUUID(),
+    }),
+  );
+}
+
+async function ask(path: string, body?: object) {
+  const answer = await deployed.request(token, `/api/v1${path}`, body);
+  expect(answer).toMatchObject({ statusCode: 200 });
+  return JSON.parse(answer.body);
+}
+
+describe("with customer keys", () => {
+  test("an event goes from a linked function to a subscriber, which sends the next one", async () => {
+    await send("Invoices", "paid", "1");
+    await expect.poll(row("mailed paid 1")).toBeDefined();
+    expect(JSON.stringify(await ask("/events/1"))).toContain("paid 1");
+    expect([...deployed.refused]).toEqual([]);
+  });
+
+  test("the API and the sweeper publish, redrive and send again", async () => {
+    const reason = "a test";
+    await send("Invoices", "unknown", "2");
+    await send("Invoices", "paid", "fails");
+    const count = (kind: string) => async () => {
+      await deployed.invoke("InvoicesSweeperHandler", {});
+      return (await ask(`/dead-letters/list?kind=${kind}`)).items.length;
+    };
+    await expect.poll(count("dead_letter"), { timeout: 60_000 }).toBe(1);
+    await expect.poll(count("undelivered"), { timeout: 60_000 }).toBe(1);
+    await ask("/events/1/republish", { reason, force: true });
+    for (const action of ["dead_letters.redrive", "undelivered.resend"]) {
+      await ask("/jobs", { action, letters: {}, reason });
+    }
+    const mail = `sqs:SendMessage on ${arnOf(queue("MailQueue"))}`;
+    expect(deployed.asked).toContain(`InvoicesApi: ${mail}`);
+    expect(deployed.asked).toContain(`InvoicesSweeperHandler: kms:Decrypt on ${kms}:key/mail`);
+    const topic = find(deployment.resources, "sns/topic:Topic", "SharedTopic");
+    await deployed.iam.allows("InvoicesSweeperHandler", "sns:Publish", arnOf(topic));
+    expect([...deployed.refused]).toEqual([]);
+  });
+
+  test("a function gets only the keys that it needs, and only through their service", async () => {
+    const keysOf = (name: string) =>
+      JSON.parse(
+        find(deployment.resources, "iam/role:Role", `${name}Role`).inputs.inlinePolicies[0].policy,
+      )
+        .filter(({ actions }: { actions: string[] }) => actions.includes("kms:Decrypt"))
+        .flatMap(({ resources }: { resources: string[] }) => resources);
+    expect(keysOf("Shop")).toEqual([`${kms}:key/events`]);
+    expect(keysOf("Audit")).toEqual([]);
+    await deployed.iam.allows("Shop", "kms:Decrypt", `${kms}:key/events`);
+    expect(deployed.iam.takeRefused()).toHaveLength(1);
+  });
+});
+
+describe("two components on one topic", () => {
+  test("the deploy says what subscribers cannot tell apart", () => {
+    expect(deployment.said).toMatch(
+      /(Invoices and Refunds|Refunds and Invoices) publish to one topic/,
+    );
+  });
+
+  test("a subscriber handles both events of one id", async () => {
+    await send("Refunds", "refunded", "3");
+    await expect.poll(row("mail for refunded 3")).toBeDefined();
+    await send("Invoices", "paid", "3");
+    await expect.poll(row("mail for paid 3")).toBeDefined();
+  });
+
+  test("deliveries name the other component's subscriber, without reading its inbox", async () => {
+    expect((await ask("/events/3/deliveries")).items).toMatchObject([
+      { subscriber: "Audit", state: "untracked" },
+      { subscriber: "Mail", state: "handled" },
+    ]);
+    await ask("/subscribers");
+    expect([...deployed.refused]).toEqual([]);
+  });
+
+  test("a component cannot send to the other's subscriber", async () => {
+    const audit = arnOf(queue("AuditQueue"));
+    expect(await deployed.iam.allows("RefundsSweeperHandler", "sqs:SendMessage", audit)).toBe(true);
+    await deployed.iam.allows("InvoicesSweeperHandler", "sqs:SendMessage", audit);
+    expect(deployed.iam.takeRefused()).toEqual([
+      `InvoicesSweeperHandler: sqs:SendMessage on ${audit}`,
+    ]);
+  });
+});
+
+describe("the check itself", () => {
+  test("a subscriber can change only its own items in Ops, and a denial fails the test", async () => {
+    const update = (kind: string) =>
+      clientsOf("Mail").dynamodb.send(
+        new UpdateItemCommand({
+          TableName: table("InvoicesOps").inputs.name,
+          Key: { kind: { S: kind }, id: { S: "a test" } },
+        }),
+      );
+    await update("subscriber of a test");
+    await expect(update("flag")).rejects.toMatchObject({ name: "AccessDeniedException" });
+    expect(deployed.iam.assertNoDenials).toThrow("Mail: dynamodb:UpdateItem");
+    deployed.iam.takeRefused();
+  });
+
+  test.each([
+    ["MailQueuePolicy", "SharedTopic", /^sns.*: sqs:SendMessage on .*MailQueue/],
+    ["InvoicesUndeliveredPolicy", "SharedTopic", /^sns.*: sqs:SendMessage on .*Undelivered/],
+    ["MailRole", "sqs:DeleteMessage", /^Mail: sqs:DeleteMessage on/],
+    ["MailRole", "key/mail", /^Mail: kms:Decrypt on .*key\/mail$/],
+  ])("finds a wrong %s without a call: %s", async (name, text, denied) => {
+    const broken = deployment.resources.map((one) =>
+      one.name === name ? JSON.parse(JSON.stringify(one).replaceAll(text, `${text}X`)) : one,
+    );
+    expect((await createIam(broken)).takeRefused()).toEqual([expect.stringMatching(denied)]);
+  });
+});
