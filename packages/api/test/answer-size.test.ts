@@ -22,7 +22,7 @@ test("events with large notifications fit in a list and in a search", async () =
     ...sentRow(`large-${index}`),
     notification: { body: quotes },
   }));
-  await putRows(world.context.dynamodb, "ProcessedEvents", rows);
+  await putRows(world.owner.dynamodb, "ProcessedEvents", rows);
   expect((await get("/events")).items).toHaveLength(10);
   expect((await get("/search/events?text=large")).items).toHaveLength(10);
 });
@@ -30,7 +30,7 @@ test("events with large notifications fit in a list and in a search", async () =
 test("business rows that do not fit in an event's answer can be read one at a time", async () => {
   const keys = ["a", "b", "c"].map((order_id) => ({ order_id }));
   await putRows(
-    world.context.dynamodb,
+    world.owner.dynamodb,
     "Orders",
     keys.map((key) => ({ ...key, filler: quotes })),
   );
@@ -54,7 +54,7 @@ test("an answer that is still too large becomes a problem with a code", async ()
     ...sentRow(`foreign-${index}`),
     last_error: quotes,
   }));
-  await putRows(world.context.dynamodb, "ProcessedEvents", rows);
+  await putRows(world.owner.dynamodb, "ProcessedEvents", rows);
   expect(await world.ask("GET /events")).toMatchObject({
     status: 422,
     body: { code: "answer_too_large" },

@@ -120,7 +120,7 @@ test("the sweeper resolves a redrive without a label, only if that very event is
 
 async function limitSize(QueueUrl: string, bytes: number): Promise<void> {
   const set = (size: number) =>
-    world.context.sqs.send(
+    world.owner.sqs.send(
       new SetQueueAttributesCommand({ QueueUrl, Attributes: { MaximumMessageSize: String(size) } }),
     );
   await set(bytes);

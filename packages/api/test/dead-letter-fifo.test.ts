@@ -16,7 +16,7 @@ const idsOf = (messages: readonly Message[]) =>
 async function send(QueueUrl: string, MessageGroupId: string, ids: readonly string[]) {
   for (const id of ids) {
     const MessageBody = JSON.stringify(order(id, { currency: "yen" }));
-    await world.context.sqs.send(
+    await world.owner.sqs.send(
       new SendMessageCommand({ QueueUrl, MessageBody, MessageGroupId, MessageDeduplicationId: id }),
     );
   }

@@ -89,7 +89,7 @@ test("a copy that the app has in flight during a discard is deleted by the sweep
   await world.job("dead_letters.discard", { kind: "dead_letter" });
   await world.runImport();
   const show = { QueueUrl, ReceiptHandle, VisibilityTimeout: 0 };
-  await world.context.sqs.send(new ChangeMessageVisibilityCommand(show));
+  await world.owner.sqs.send(new ChangeMessageVisibilityCommand(show));
   expect(visible()).toBe(1);
   expect(await world.runImport()).toMatchObject({ open: 0, error: undefined });
   expect(visible()).toBe(0);
@@ -121,7 +121,7 @@ test("a moved message is ours only if SQS names our event queue as its source", 
     maxReceiveCount: 1,
   });
   const create = new CreateQueueCommand({ QueueName: "other", Attributes: { RedrivePolicy } });
-  const { QueueUrl = "" } = await world.context.sqs.send(create);
+  const { QueueUrl = "" } = await world.owner.sqs.send(create);
   await world.put(QueueUrl, "from the app");
   for (const _ of [1, 2]) await receive(QueueUrl, 0);
   const { MessageId } = await world.put(events.url, "ours");
@@ -140,7 +140,7 @@ test("a supplied queue that limits receives is never received", async () => {
     maxReceiveCount: 1,
   });
   const create = new CreateQueueCommand({ QueueName: "limited", Attributes: { RedrivePolicy } });
-  const { QueueUrl = "" } = await world.context.sqs.send(create);
+  const { QueueUrl = "" } = await world.owner.sqs.send(create);
   await world.put(QueueUrl, "from the app");
   expect(await world.runImport(supplied(QueueUrl))).toMatchObject({
     hasNew: { deadLetters: true },
@@ -200,7 +200,7 @@ test("a notification that SQS moved from a subscriber's queue is that subscriber
   const deadLetterTargetArn = world.messaging.undelivered.arn;
   const RedrivePolicy = JSON.stringify({ deadLetterTargetArn, maxReceiveCount: 1 });
   const create = new CreateQueueCommand({ QueueName: "stock", Attributes: { RedrivePolicy } });
-  const { QueueUrl = "" } = await world.context.sqs.send(create);
+  const { QueueUrl = "" } = await world.owner.sqs.send(create);
   await world.put(QueueUrl, "{}", { event_id: "S-1", ErrorCode: "an attribute of the app" });
   for (const _ of [1, 2]) await receive(QueueUrl, 0);
   await world.runImport();
@@ -210,7 +210,7 @@ test("a notification that SQS moved from a subscriber's queue is that subscriber
 });
 
 test("an undelivered notification names its subscriber, and is sent again only to it", async () => {
-  const { sqs, sns, topicArn: TopicArn } = world.context;
+  const { sqs, sns, topicArn: TopicArn } = world.owner;
   const { arn } = world.messaging.undelivered;
   // The subscriber's queue does not exist yet.
   const Attributes = { RedrivePolicy: JSON.stringify({ deadLetterTargetArn: arn }) };
@@ -242,7 +242,9 @@ test("an undelivered notification names its subscriber, and is sent again only t
     (await world.job("undelivered.resend", { subscriber: "mail" })).outcomes;
   expect(await resend()).toEqual([{ outcome: "not_sent", detail: "no_queue", count: 1 }]);
   expect(waiting()).toBe(1);
-  const { QueueUrl = "" } = await sqs.send(new CreateQueueCommand({ QueueName: "mail" }));
+  const { QueueUrl = "" } = await sqs.send(
+    new CreateQueueCommand({ QueueName: "mail", tags: { "todoke:ops": "Ops" } }),
+  );
   world.gateway.resetCounts();
   expect(await resend()).toEqual([{ outcome: "sent", count: 1 }]);
   expect(world.gateway.counts().PublishBatch).toBeUndefined();

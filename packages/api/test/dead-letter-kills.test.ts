@@ -46,7 +46,7 @@ let runs = 0;
 /** Repeats a scenario with a kill one write later each time. @returns the number of kills */
 async function killAtEveryPoint(victim: string, scenario: (name: string) => Promise<void>) {
   for (let point = 0; ; point++) {
-    await context.sqs.send(new PurgeQueueCommand({ QueueUrl: context.queues.deadLetters }));
+    await system.clients.sqs.send(new PurgeQueueCommand({ QueueUrl: context.queues.deadLetters }));
     let writes = 0;
     let killed: string | undefined;
     const remove = system.gateway.onCall((call) => {
@@ -85,14 +85,16 @@ async function sweep(): Promise<void> {
     for (const { ReceiptHandle } of hidden) {
       const show = { QueueUrl: context.queues.deadLetters, ReceiptHandle, VisibilityTimeout: 0 };
       // Fails for a message that is already deleted or visible.
-      await context.sqs.send(new ChangeMessageVisibilityCommand(show)).catch(() => undefined);
+      await system.clients.sqs
+        .send(new ChangeMessageVisibilityCommand(show))
+        .catch(() => undefined);
     }
   }
 }
 
 /** Event id, status and history of each row, read without an index or a counter. */
 async function rowsOf(name: string) {
-  const { Items = [] } = await context.dynamodb.send(
+  const { Items = [] } = await system.clients.dynamodb.send(
     new ScanCommand({ TableName: "TodokeDeadLetters" }),
   );
   return Items.filter(({ event_id }) => event_id?.S?.endsWith(name))
@@ -112,11 +114,11 @@ const bodiesOf = (name: string) =>
 
 async function timesApplied(name: string): Promise<number> {
   const get = new GetItemCommand({ TableName: "Orders", Key: { order_id: { S: name } } });
-  return Number((await context.dynamodb.send(get)).Item?.total?.N ?? 0);
+  return Number((await system.clients.dynamodb.send(get)).Item?.total?.N ?? 0);
 }
 
 const send = (url: string, name: string) =>
-  sendMessages(context.sqs, url, bodiesOf(name).map(toMessage));
+  sendMessages(system.clients.sqs, url, bodiesOf(name).map(toMessage));
 
 /** Stores two dead letters, and lets the sweeper run a job on them. @returns its outcomes */
 async function runJob(action: "dead_letters.redrive" | "dead_letters.discard", name: string) {
@@ -199,10 +201,10 @@ test("a sweeper that is killed during a discard discards each dead letter once",
 });
 
 test("the sweeper asks the consumer's process about moved messages that the app has redriven", async () => {
-  await context.sqs.send(new PurgeQueueCommand({ QueueUrl: context.queues.deadLetters }));
+  await system.clients.sqs.send(new PurgeQueueCommand({ QueueUrl: context.queues.deadLetters }));
   await send(context.queues.deadLetters, "by-sqs");
   await sweep();
-  await context.sqs.send(new PurgeQueueCommand({ QueueUrl: context.queues.deadLetters }));
+  await system.clients.sqs.send(new PurgeQueueCommand({ QueueUrl: context.queues.deadLetters }));
   await send(context.queues.events, "by-sqs");
   await untilProcessed();
   await sweep();

@@ -20,7 +20,7 @@ import { startApiWorld } from "./world.ts";
 export async function startDeadLetterWorld({ fifo = false } = {}) {
   const world = await startApiWorld({ fifo });
   const { context, messaging, time } = world;
-  const { dynamodb, sqs } = context;
+  const { dynamodb, sqs } = world.owner;
   const list = async (query = ""): Promise<DeadLetter[]> =>
     (await world.get(`/dead-letters/list?${query}`)).items;
   const runImport = (changes: Partial<OperationsContext> = {}) =>

@@ -170,7 +170,7 @@ test("dead letters are grouped by cause at once", async () => {
 });
 
 test("every subscriber is listed, and viewers see neither its address nor its error's text", async () => {
-  const { sns, topicArn: TopicArn } = world.context;
+  const { sns, topicArn: TopicArn } = world.owner;
   await sns.send(
     new SubscribeCommand({ TopicArn, Protocol: "email", Endpoint: "hanako@example.jp" }),
   );

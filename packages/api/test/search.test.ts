@@ -12,8 +12,8 @@ const many = Array.from({ length: 2_100 }, (_, index) => ({
   shard: "03",
 }));
 beforeAll(async () => {
-  await putRows(world.context.dynamodb, "ProcessedEvents", many);
-  await putFailures(world.context.dynamodb, [undelivered("many-0", "K-0815")]);
+  await putRows(world.owner.dynamodb, "ProcessedEvents", many);
+  await putFailures(world.owner.dynamodb, [undelivered("many-0", "K-0815")]);
   await world.process(
     ...[order("10532"), order("order-20644"), probing({ id: "probe-1", orderId: "O-777" })],
     order("30755", { customerId: "K-0815", lines: [] }),
@@ -73,7 +73,7 @@ test("a count that needs several steps ends with the exact total", async () => {
 
 test("a step that ends early because of many hits loses none of them", async () => {
   const rows = Array.from({ length: 600 }, (_, index) => sentRow(`spread-${index}`));
-  await putRows(world.context.dynamodb, "ProcessedEvents", rows);
+  await putRows(world.owner.dynamodb, "ProcessedEvents", rows);
   const steps = await world.allPages("/search/events?text=spread", "viewer");
   expect(steps[0].items.length).toBeLessThan(600);
   expect(idsOf(steps.flatMap(({ items }) => items))).toEqual(idsOf(rows));

@@ -15,7 +15,7 @@ import { startWorld } from "../../core/test/world.ts";
 
 /** Starts the API and a consumer on real engines behind the gateway, with a token for each role. */
 export async function startApiWorld({ fifo = false } = {}) {
-  const world = await startWorld({ fifo });
+  const world = await startWorld({ fifo, checksConsumer: true });
   const { messaging, gateway } = world;
   // `sleep` advances the clock instead of waiting, and runs the test's `meanwhile`.
   const time = { ahead: 0, meanwhile: async (): Promise<unknown> => undefined };
@@ -86,12 +86,15 @@ export async function startApiWorld({ fifo = false } = {}) {
     };
   }
 
+  /** May do everything. The clients of `context` have only the API's permissions. */
+  const owner = contextOf("test");
   const consumer = contextOf("consumer");
   const { process: processRecords } = wireConsumer(consumer);
 
   return {
     ...world,
     context,
+    owner,
     log,
     clock,
     time,
@@ -114,7 +117,7 @@ export async function startApiWorld({ fifo = false } = {}) {
     async process(...bodies: readonly (string | object)[]) {
       const QueueUrl = messaging.events.url;
       const texts = bodies.map((body) => (typeof body === "string" ? body : JSON.stringify(body)));
-      await sendMessages(consumer.sqs, QueueUrl, texts.map(toMessage));
+      await sendMessages(owner.sqs, QueueUrl, texts.map(toMessage));
       const results: BatchResult["events"][number][] = [];
       for (;;) {
         const { Messages = [] } = await consumer.sqs.send(

@@ -34,6 +34,7 @@ import { createFaults } from "@todoke/local/faults/faults";
 import { startGateway } from "@todoke/local/faults/gateway";
 import { type BatchEntry, publishEntries } from "@todoke/local/faults/wire";
 import { cacheDirectory } from "../../local/test/engines/dynamodb-engines.ts";
+import { createLocalIam } from "../../todoke/test/sst/local-iam.ts";
 import { watchAcknowledged } from "./acknowledged.ts";
 import * as testDomain from "./domain.ts";
 
@@ -45,6 +46,11 @@ export interface WorldOptions {
   readonly plan?: DynamoDbPlan;
   readonly registry?: Registry;
   readonly tables?: Tables;
+  /**
+   * Calls of the sweeper and the API are checked against their permissions. With this, those of
+   * `host` are checked as the consumer's. Most tests also use `host` for other work.
+   */
+  readonly checksConsumer?: boolean;
 }
 
 /** Core on real local engines, behind the gateway, with a fixed clock and without real sleeps. */
@@ -57,6 +63,10 @@ export async function startWorld(options: WorldOptions = {}) {
     engines: { dynamodb: engine.url, sqs: messaging.address, sns: messaging.address },
     partiql: engine.kind === "dynoxide" ? "commas" : "documented",
   });
+  const iam = await createLocalIam(messaging, tables);
+  gateway.onCall((call) =>
+    call.caller !== "consumer" || options.checksConsumer ? iam.onCall(call) : { kind: "pass" },
+  );
   const asked: BatchEntry[] = [];
   gateway.onCall((call) => {
     if (call.phase === "request") asked.push(...publishEntries(call));
@@ -93,6 +103,7 @@ export async function startWorld(options: WorldOptions = {}) {
   const published = async () => (await takeAll(sqs, messaging.notifications.url)).map(toPublished);
   return {
     gateway,
+    iam,
     faults,
     rows: rowsBehind(direct),
     messaging,
@@ -129,6 +140,7 @@ export async function startWorld(options: WorldOptions = {}) {
       await gateway.stop();
       await messaging.stop();
       await engine.stop();
+      iam.assertNoDenials();
     },
   };
 }

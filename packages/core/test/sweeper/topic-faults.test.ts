@@ -69,7 +69,7 @@ describe.each(Object.entries(faults))("while %s", (_, { begin, says }) => {
 test("a deleted topic is reported as a fault of the topic", async () => {
   await world.tables.put(pendingRows(12, "orphan-"));
   const gone = `${world.messaging.topicArn}-gone`;
-  const sweeper = wirePublishing({ ...world.sweeper(), topicArn: gone });
+  const sweeper = wirePublishing({ ...world.sweeper("test"), topicArn: gone });
   const { run } = await world.run(undefined, sweeper);
   expect(run).toMatchObject({ status: "topic_fault", claimed: 10, remaining: 12 });
   expect(run.error).toMatch(/^NotFound/);

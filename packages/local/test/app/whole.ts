@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import { createLocalIam } from "../../../todoke/test/sst/local-iam.ts";
 import { type CallListener, pass } from "../../src/faults/gateway.ts";
 import { startDemo } from "../../src/system/producer.ts";
 import { type SystemSettings, startSystem } from "../../src/system/system.ts";
@@ -30,6 +31,9 @@ export async function startWhole({
     ...settings,
   });
   cleanup.defer(system.stop);
+  const iam = await createLocalIam(system.messaging, system.tables);
+  system.gateway.onCall(iam.onCall);
+  cleanup.defer(iam.assertNoDenials);
   system.gateway.onCall(skipSweepersWait);
   const demo = startDemo(system);
   if (demo) demo.on = false;

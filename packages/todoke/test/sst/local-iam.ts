@@ -1,0 +1,92 @@
+// Checks the tests that deploy nothing against the statements that a deploy would use.
+import { ownTables, type Tables } from "@todoke/core/dynamodb/tables";
+import type { Messaging } from "@todoke/local/engines/messaging";
+import { type CallListener, pass } from "@todoke/local/faults/gateway";
+import {
+  apiStatements,
+  consumerStatements,
+  readerStatements,
+  type Statement,
+  subscriberInboxActions,
+  subscriberStatements,
+  sweeperStatements,
+} from "../../src/sst/statements.ts";
+import { account, region } from "./deploy.ts";
+import { createIam, type Described } from "./iam.ts";
+
+/** The callers that are functions. The name of the function comes first. */
+const FUNCTION = /^(consumer|sweeper|api|subscriber)\b/;
+
+/**
+ * Gives each function of a local system the role that it would have on AWS.
+ *
+ * @param tables the app's. Any table named `…Inbox` belongs to a subscriber
+ */
+export async function createLocalIam(messaging: Messaging, tables: Tables) {
+  const all = { ...tables, ...ownTables };
+  const table = (name: string) => ({ arn: `arn:aws:dynamodb:${region}:${account}:table/${name}` });
+  const role = (name: string) => `arn:aws:iam::${account}:role/${name}`;
+  const names = Object.keys(tables).filter((name) => !(name in ownTables));
+  const inboxes = table("*Inbox");
+  const business = names.filter((name) => !name.endsWith("Inbox")).map(table);
+  const own = {
+    inbox: table("ProcessedEvents"),
+    ops: table("Ops"),
+    deadLetters: table("TodokeDeadLetters"),
+    queue: messaging.events,
+    deadLetterQueue: messaging.deadLetters,
+    undelivered: messaging.undelivered,
+    topic: { arn: messaging.topicArn },
+  };
+  // Lambda's API is not behind the gateway. The tests of a deploy check these calls.
+  const lambda = { arn: `arn:aws:lambda:${region}:${account}:function:consumer` };
+  const operated = { consumer: lambda, mapping: lambda, subscribers: [] };
+  const subscriberQueues = Object.values(messaging.subscriberQueues);
+  const onInboxes = (name: keyof typeof subscriberInboxActions): Statement => ({
+    actions: subscriberInboxActions[name],
+    resources: [inboxes.arn],
+  });
+  const roles: Readonly<Record<string, readonly Statement[]>> = {
+    consumer: [...consumerStatements(own), ...readerStatements(own.queue, business)],
+    sweeper: [...sweeperStatements(own, operated), onInboxes("sweeper")],
+    api: [...apiStatements(own, operated, business), onInboxes("api")],
+    subscriber: [
+      ...subscriberStatements(inboxes, own.ops, own.queue),
+      ...subscriberQueues.flatMap((queue) => readerStatements(queue, business)),
+    ],
+  };
+  const resource = (type: string, name: string, inputs: object, arn?: string): Described => ({
+    ...{ type: `aws:${type}`, name, inputs },
+    outputs: { arn },
+  });
+  const resources = [
+    ...Object.entries(roles).map(([name, statements]) => {
+      const inlinePolicies = [{ policy: JSON.stringify(statements) }];
+      return resource("iam/role:Role", `${name}Role`, { inlinePolicies }, role(name));
+    }),
+    ...Object.entries(all).map(([name, { primaryIndex }]) =>
+      resource("dynamodb/table:Table", name, primaryIndex, table(name).arn),
+    ),
+    ...[own.queue, own.deadLetterQueue, own.undelivered, messaging.notifications].map(
+      ({ name, arn }) => resource("sqs/queue:Queue", name, {}, arn),
+    ),
+    ...subscriberQueues.map(({ name, arn }) =>
+      resource("sqs/queue:Queue", name, { tags: { "todoke:ops": "Ops" } }, arn),
+    ),
+  ];
+  const iam = await createIam(resources);
+  const onCall: CallListener = (call) => {
+    // Tests create more queues, and a tag can allow a call.
+    if (call.operation === "CreateQueue" && call.phase === "request") {
+      const name = String(call.parsed.QueueName);
+      const arn = own.queue.arn.replace(/[^:]+$/, name);
+      resources.push(resource("sqs/queue:Queue", name, { tags: call.parsed.tags }, arn));
+    }
+    // SQS answers that a missing queue does not exist.
+    const queue = String(call.parsed.QueueUrl).replace(/.*\//, "");
+    if (call.service === "sqs" && !resources.some(({ name }) => name === queue)) return pass;
+    const caller = FUNCTION.exec(call.caller)?.[0];
+    return caller === undefined ? pass : iam.onCall({ ...call, caller });
+  };
+  return { ...iam, onCall };
+}
