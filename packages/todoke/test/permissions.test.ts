@@ -208,6 +208,17 @@ describe("the check itself", () => {
     deployed.iam.takeRefused();
   });
 
+  test("the API may ask CloudWatch for the age of a queue", async () => {
+    await ask("/consumer/pause", { reason: "a test" });
+    await send("Invoices", "paid", "4");
+    const asked = async () => {
+      await ask("/overview");
+      return [...deployed.asked];
+    };
+    await expect.poll(asked).toContain("InvoicesApi: cloudwatch:GetMetricStatistics on *");
+    expect([...deployed.refused]).toEqual([]);
+  });
+
   test.each([
     ["MailQueuePolicy", "SharedTopic", /^sns.*: sqs:SendMessage on .*MailQueue/],
     ["InvoicesUndeliveredPolicy", "SharedTopic", /^sns.*: sqs:SendMessage on .*Undelivered/],

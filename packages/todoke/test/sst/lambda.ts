@@ -4,7 +4,7 @@ import type { AddressInfo } from "node:net";
 import { json } from "node:stream/consumers";
 
 /**
- * Lambda's API for deployed functions.
+ * Lambda's API for deployed functions, and a CloudWatch that has no values.
  *
  * @param allows gets the IAM action, and the name of the function or the id of the mapping
  */
@@ -19,26 +19,35 @@ export async function startLambda(
   const stateOf = (id: string) => ({ State: mappings.isEnabled(id) ? "Enabled" : "Disabled" });
   const server = createServer(async (request, response) => {
     const [, caller = "", , kind, id = ""] = (request.url ?? "").split("/");
-    const answer = async (action: string, body: unknown) => {
-      await allows(caller, `lambda:${action}`, id);
-      response.writeHead(200, { "content-type": "application/json" }).end(JSON.stringify(body));
+    const answer = async (action: string, act: () => unknown) => {
+      const isAllowed = await allows(caller, action, id || undefined);
+      const body = isAllowed ? await act() : { message: `${caller} may not do ${action}` };
+      if (!isAllowed) response.setHeader("x-amzn-errortype", "AccessDeniedException");
+      response.writeHead(isAllowed ? 200 : 403, { "content-type": "application/json" });
+      response.end(JSON.stringify(body));
     };
-    if (request.method === "POST") {
-      // Lambda answers 200 also if the function fails.
-      const result = await invoke(id, await json(request)).catch((error: unknown) => {
-        response.setHeader("x-amz-function-error", "Unhandled");
-        return { errorType: "Error", errorMessage: String(error) };
+    const { method, headers } = request;
+    const [, cloudwatch] = String(headers["x-amz-target"]).split(".");
+    if (cloudwatch) await answer(`cloudwatch:${cloudwatch}`, () => ({}));
+    else if (method === "POST") {
+      await answer("lambda:InvokeFunction", async () =>
+        // Lambda answers 200 also if the function fails.
+        invoke(id, await json(request)).catch((error: unknown) => {
+          response.setHeader("x-amz-function-error", "Unhandled");
+          return { errorType: "Error", errorMessage: String(error) };
+        }),
+      );
+    } else if (method === "PUT") {
+      await answer("lambda:UpdateEventSourceMapping", async () => {
+        await mappings.setEnabled(id, Object(await json(request)).Enabled);
+        return stateOf(id);
       });
-      await answer("InvokeFunction", result);
-    } else if (request.method === "PUT") {
-      await mappings.setEnabled(id, Object(await json(request)).Enabled);
-      await answer("UpdateEventSourceMapping", stateOf(id));
     } else if (kind === "functions") {
-      await answer("GetFunctionConfiguration", {
+      await answer("lambda:GetFunctionConfiguration", () => ({
         CodeSha256: "a",
         LastModified: "2026-01-01T00:00:00.000+0000",
-      });
-    } else await answer("GetEventSourceMapping", stateOf(id));
+      }));
+    } else await answer("lambda:GetEventSourceMapping", () => stateOf(id));
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
   // It listens on TCP.
@@ -47,6 +56,7 @@ export async function startLambda(
     /** The variables that send a function's calls here. */
     endpointsFor: (caller: string) => ({
       AWS_ENDPOINT_URL_LAMBDA: `http://127.0.0.1:${port}/${caller}`,
+      AWS_ENDPOINT_URL_CLOUDWATCH: `http://127.0.0.1:${port}/${caller}`,
     }),
     stop: () => server.close(),
   };
