@@ -8,7 +8,7 @@ export const SUBSCRIBER_TAG = "todoke:subscriber";
 /** The value of this one is the deployed name of the subscriber's inbox. */
 export const INBOX_TAG = "todoke:inbox";
 /** The name of the component's Ops table. It tells apart the subscribers of two components. */
-export const OPS_TAG = "todoke:ops";
+const OPS_TAG = "todoke:ops";
 
 export interface Subscription {
   /** Safe to show to viewers. */
@@ -26,7 +26,9 @@ export interface Subscription {
   readonly inbox?: string | undefined;
 }
 
-type Context = Pick<OperationsContext, "sns" | "sqs" | "topicArn" | "queues" | "tables" | "clock">;
+interface Context extends Pick<OperationsContext, "sns" | "sqs" | "topicArn" | "queues" | "clock"> {
+  readonly tables: { readonly Ops: string };
+}
 
 /** Every subscription of the topic, by name, including those that other apps have made. */
 export async function listSubscriptions(context: Context): Promise<Subscription[]> {

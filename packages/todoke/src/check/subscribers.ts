@@ -30,7 +30,15 @@ export async function findSubscribers(
   });
   const { Items = [] } = await dynamodb.send(query);
   const queues = { events: queue, deadLetters: deadLetterQueue };
-  const all = await listSubscriptions({ sns, sqs, topicArn: topic, queues, clock: Date.now });
+  const tables = { Ops: ops };
+  const all = await listSubscriptions({
+    sns,
+    sqs,
+    topicArn: topic,
+    queues,
+    tables,
+    clock: Date.now,
+  });
   const subscribers = Items.map(({ id }): Subscriber => {
     const inbox = id?.S ?? "";
     const found = all.find((one) => one.inbox === inbox);
