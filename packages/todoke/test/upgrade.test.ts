@@ -89,7 +89,7 @@ describe.runIf(process.env.CI || hasRelease())("a stage of version 0.2", () => {
     expect(await stage.api("/dead-letters/list")).toMatchObject({ items: [] });
   });
 
-  test("of sst dev keeps its resources, also the mappings", async () => {
+  test("of sst dev keeps its resources, also the mappings", { timeout: 600_000 }, async () => {
     const deploy = async (version: typeof installed) => {
       install(version);
       const deployment = await stage.aws.deploy("--stage", "hanako", "--dev");
