@@ -191,13 +191,17 @@ describe("functions", () => {
   test.each([
     ["consumer", "throws at its start", /^failure function consumer: It fails. .* Stripe is not/],
     ["mailer", "throws at its start", /^failure function subscriber Mailer: It fails. .* Stripe/],
-    ["mailer", "needs a real message", /^warning function .* its wrapper refused the probe/],
-    ["consumer", "drops the result", /^warning function consumer: .* the answer is not Todoke's/],
+    ["consumer", "needs a real message", /^warning function consumer: .* It refused the probe/],
+    ["consumer", "drops the result", /^warning function consumer: .* is not Todoke's/],
+    ["mailer", "returns nothing", /^warning function subscriber Mailer: .* was not checked/],
+    ["mailer", "writes a row for Records[0]", /^warning function subscriber .* was not checked/],
   ])("%s %s", async (name, fault, line) => {
     writeFileSync(join(folder, name), fault);
     onTestFinished(() => writeFileSync(join(folder, name), ""));
     if (fault === "throws at its start") await whole.system.deploy();
     await finds(line);
+    const scan = new ScanCommand({ TableName: "MailerInbox" });
+    expect((await whole.system.clients.dynamodb.send(scan)).Items).toEqual([]);
   });
 
   test.each([
@@ -226,6 +230,19 @@ describe("functions", () => {
     const caller = (name: string) => name.startsWith("consumer");
     onTestFinished(whole.system.faults.add({ service: "sns", caller, fault }).remove);
     await finds(/^failure function consumer: It cannot use the topic .* AWS did not answer/);
+  });
+
+  test("one slow call is no failure", async () => {
+    let calls = 0;
+    onTestFinished(
+      whole.system.gateway.onCall(({ phase, operation }) => {
+        if (phase !== "request" || operation !== "TransactWriteItems") return pass;
+        calls += 1;
+        return calls === 1 ? { kind: "delay", milliseconds: 4_000 } : pass;
+      }),
+    );
+    await finds();
+    expect(calls).toBe(2);
   });
 
   test("the consumer is paused", async () => {

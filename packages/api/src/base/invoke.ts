@@ -7,8 +7,8 @@ export interface ProbeRequest {
   readonly probe?: Probe | undefined;
   /** More fields of the event, such as a dry run. */
   readonly fields?: object | undefined;
-  /** Whether the first attempt has a record. */
-  readonly withRecord: boolean;
+  /** Whether the first attempt has a record. `never`: the handler might take one for a real message. */
+  readonly withRecord: boolean | "never";
   readonly abortSignal: AbortSignal;
 }
 
@@ -16,7 +16,7 @@ export type Invoked =
   | { readonly kind: "answered"; readonly answer: unknown }
   /** The function cannot start, crashed, or throws whatever it gets. */
   | { readonly kind: "failed"; readonly error: string }
-  /** The function starts, but the app's wrapper around the handler accepts no probe. */
+  /** The function starts, but the app's handler or wrapper accepts no probe. */
   | { readonly kind: "rejected"; readonly error: string };
 
 /**
@@ -43,18 +43,21 @@ export async function sendProbe(
     return { kind: "failed", error: `${errorType}: ${errorMessage}` };
   }
 
-  const first = await invoke(probeEvent(probe, withRecord));
+  const event = probeEvent(probe, withRecord === true);
+  const first = await invoke(event);
   if (first.kind === "answered") return first;
   // A single failure can be an instance that was being replaced.
-  const second = await invoke(probeEvent(probe, withRecord)).catch(() => first);
+  const second = await invoke(event).catch(() => first);
   if (second.kind === "answered" || isOfLambda(second.error)) return second;
-  const other = await invoke(probeEvent({ ...probe, remember: true }, !withRecord)).catch(
-    () => second,
-  );
+  const otherEvent =
+    withRecord === "never"
+      ? { todokeProbe: probe }
+      : probeEvent({ ...probe, remember: true }, !withRecord);
+  const other = await invoke(otherEvent).catch(() => second);
   if (other.kind === "answered" || isOfLambda(other.error)) return other;
   // Code that fails at its start has not seen the event, so its error is the same for both.
   const isSame = withoutIds(other.error) === withoutIds(second.error);
-  return isSame ? second : { kind: "rejected", error: other.error };
+  return isSame ? second : { kind: "rejected", error: second.error };
 }
 
 /** With these errors of `sendProbe`, Lambda cannot run the function for SQS either. */

@@ -57,11 +57,11 @@ export async function startLambdaApi(options: LambdaApiOptions) {
     if (state === "Disabling") state = "Disabled";
   }
 
-  const startedAt = isoTime(Date.now()).replace("Z", "+0000");
+  let startedAt = Date.now();
   const configurationOf = ({ name, timeoutSeconds }: LocalFunction) => ({
     FunctionName: name,
     Timeout: timeoutSeconds,
-    ...(name === consumerLink.name ? code : { LastModified: startedAt }),
+    ...(name === consumerLink.name ? code : { LastModified: lambdaTime(startedAt) }),
   });
   const mappingOf = ({ name, queueArn }: LocalFunction) => ({
     ...(name === consumerLink.name ? mapping() : { State: "Enabled" }),
@@ -127,13 +127,18 @@ export async function startLambdaApi(options: LambdaApiOptions) {
     deployed(bundleFile: string) {
       const CodeSha256 = createHash("sha256").update(readFileSync(bundleFile)).digest("base64");
       if (CodeSha256 === code.CodeSha256) return;
-      code = { CodeSha256, LastModified: isoTime(clock()).replace("Z", "+0000") };
+      code = { CodeSha256, LastModified: lambdaTime(clock()) };
     },
-    /** Enables the event source mapping. */
-    reset: enable,
+    /** As after a first deploy: the event source mapping is enabled, and the functions are new. */
+    reset() {
+      startedAt = Date.now();
+      enable();
+    },
     stop: () => close(server),
   };
 }
+
+const lambdaTime = (time: number): string => isoTime(time).replace("Z", "+0000");
 
 const refuse = (http: Context, status: 400 | 403 | 404, type: string, message: string) =>
   http.json({ message }, status, { "x-amzn-errortype": type });

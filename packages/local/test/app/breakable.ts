@@ -1,28 +1,31 @@
 import { readFileSync } from "node:fs";
+import { DynamoDBClient, PutItemCommand } from "@aws-sdk/client-dynamodb";
 import { createSubscriber } from "@todoke/functions/create-subscriber";
 import { handler } from "./consumer.ts";
 
-// Functions whose wrappers read `Records[0]`. The file `FAULT_FILE` names what else is wrong.
+// The file `FAULT_FILE` names what is wrong with these functions.
 
 const has = (fault: string) => readFileSync(process.env.FAULT_FILE ?? "", "utf8") === fault;
 
 if (has("throws at its start")) throw new ReferenceError("Stripe is not defined");
 
-const wrap =
-  <Rest extends unknown[]>(inner: (event: never, ...rest: Rest) => unknown) =>
-  async (event: never, ...rest: Rest) => {
-    const body = JSON.parse(Object(event).Records[0].body);
-    if (has("needs a real message")) JSON.parse(body.Message);
-    const result = await inner(event, ...rest);
-    return has("drops the result") ? undefined : result;
-  };
+/** Its wrapper reads `Records[0]`. */
+export const consumer: typeof handler = async (event, ...rest) => {
+  const body = JSON.parse(Object(event).Records[0].body);
+  if (has("needs a real message")) JSON.parse(body.Message);
+  const result = await handler(event, ...rest);
+  return has("drops the result") ? undefined : result;
+};
 
-export const consumer = wrap(handler);
+const subscriber = createSubscriber({
+  name: "mailer",
+  inbox: "MailerInbox",
+  on: async () => void process.stdout.write('{"service":"mailer","warning":"handler ran"}\n'),
+});
 
-export const mailer = wrap(
-  createSubscriber({
-    name: "mailer",
-    inbox: "MailerInbox",
-    on: async () => void process.stdout.write('{"service":"mailer","warning":"handler ran"}\n'),
-  }),
-);
+export async function mailer(...[event, context]: Parameters<typeof subscriber>) {
+  if (has("returns nothing")) return undefined;
+  if (!has("writes a row for Records[0]")) return subscriber(event, context);
+  const Item = { event_id: { S: Object(event).Records[0].messageId } };
+  return new DynamoDBClient().send(new PutItemCommand({ TableName: "MailerInbox", Item }));
+}

@@ -15,16 +15,27 @@ export interface Probed {
   readonly answer?: ProbeAnswer & { readonly checks?: readonly Check[] };
 }
 
-/** Asks a function to try its resources, with its own role and network. */
+/**
+ * Asks a function to try its resources, with its own role and network.
+ *
+ * @param options.withRecord only for the consumer. A subscriber can be any handler, and would act
+ *   on a record.
+ */
 export async function probeFunction(
   name: string,
-  { withRecord = false, queueUrl }: { withRecord?: boolean; queueUrl?: string | undefined },
+  {
+    withRecord = "never",
+    queueUrl,
+  }: { withRecord?: boolean | "never"; queueUrl?: string | undefined },
   lambda: LambdaClient,
 ): Promise<Probed> {
   const abortSignal = AbortSignal.timeout(TIMEOUT_MILLISECONDS);
   const request = { probe: { check: true, queueUrl }, withRecord, abortSignal };
   try {
-    return read(await sendProbe({ lambda, name }, request));
+    const first = read(await sendProbe({ lambda, name }, request));
+    // A small function can use up a call's time limit on its cold start alone.
+    const wasSlow = first.answer?.reach?.some(({ error }) => error?.startsWith("TimeoutError"));
+    return wasSlow ? read(await sendProbe({ lambda, name }, request)) : first;
   } catch (error) {
     if (!cannotRun(error) && errorName(error) !== "ResourceConflictException") throw error;
     const text = sentence(errorText(error));
@@ -36,7 +47,9 @@ export async function probeFunction(
   }
 }
 
-const WRAPPER = "In a wrapper, pass on an event with todokeProbe and its result unchanged.";
+const NOT_CHECKED = "It starts, but its access was not checked.";
+const WRAPPER =
+  "Pass an event with todokeProbe to the handler that Todoke has made, and return its result.";
 
 function read(invoked: Invoked): Probed {
   const only = (finding: Finding) => ({ findings: [finding] });
@@ -45,7 +58,7 @@ function read(invoked: Invoked): Probed {
     return only(
       invoked.kind === "failed"
         ? failure(`It fails. ${text}`, "Read its log, fix the cause and deploy.")
-        : warning(`It starts, but its wrapper refused the probe. ${text}`, WRAPPER),
+        : warning(`${NOT_CHECKED} It refused the probe. ${text}`, WRAPPER),
     );
   }
   if (isStubAnswer(invoked.answer)) {
@@ -54,8 +67,7 @@ function read(invoked: Invoked): Probed {
   const answer: NonNullable<Probed["answer"]> = Object(invoked.answer);
   const { reach, postgres } = answer;
   if (!Array.isArray(reach)) {
-    const message =
-      "It starts, but the answer is not Todoke's. If batchItemFailures is dropped too, failed messages are lost.";
+    const message = `${NOT_CHECKED} The answer is not Todoke's. A wrapper that drops the result loses failed messages.`;
     return only(warning(message, WRAPPER));
   }
   const findings = [
