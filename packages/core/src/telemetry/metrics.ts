@@ -41,3 +41,7 @@ export const metrics = {
     newUndelivered: "NewUndelivered",
   },
 } as const;
+
+/** Apps switch metrics off with Powertools' variable, and the values that Powertools takes for true. */
+export const areMetricsOff = (variables: Readonly<Record<string, string | undefined>>): boolean =>
+  /^(1|y|yes|t|true|on)$/i.test(variables.POWERTOOLS_METRICS_DISABLED?.trim() ?? "");

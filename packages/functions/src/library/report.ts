@@ -1,14 +1,10 @@
 import { type BatchResult, type Outcome, wasRecorded } from "@todoke/core/consumer/process";
 import type { SweepReport } from "@todoke/core/sweeper/sweep";
 import type { Counts } from "@todoke/core/telemetry/counters";
-import { metrics } from "@todoke/core/telemetry/metrics";
+import { areMetricsOff, metrics } from "@todoke/core/telemetry/metrics";
 import type { ConsumerFailure } from "@todoke/core/telemetry/signals";
 import { log, logLine, passingFields } from "./log.ts";
 import { links } from "./wiring.ts";
-
-/** Apps set the variable of Powertools' metrics, with the values that Powertools takes for true. */
-const isDisabled = (): boolean =>
-  /^(1|y|yes|t|true|on)$/i.test(process.env.POWERTOOLS_METRICS_DISABLED?.trim() ?? "");
 
 /**
  * A log line that CloudWatch turns into metrics. Values that are undefined are left out.
@@ -23,7 +19,7 @@ function metricLine(
   const Metrics = Object.keys(values)
     .filter((Name) => values[Name] !== undefined)
     .map((Name) => ({ Name, Unit: Name.endsWith("Seconds") ? "Seconds" : "Count" }));
-  if (Metrics.length === 0 || isDisabled()) return "";
+  if (Metrics.length === 0 || areMetricsOff(process.env)) return "";
   const dimensions = { service, inbox: links.ProcessedEvents.name, ...moreDimensions };
   const CloudWatchMetrics = [
     { Namespace: metrics.namespace, Dimensions: [Object.keys(dimensions)], Metrics },

@@ -6,6 +6,7 @@ import {
   type LambdaClient,
   ListEventSourceMappingsCommand,
 } from "@aws-sdk/client-lambda";
+import { areMetricsOff } from "@todoke/core/telemetry/metrics";
 import { type Findings, failure, note, ok, REDEPLOY, warning } from "./finding.ts";
 import type { Queue } from "./queues.ts";
 
@@ -109,9 +110,7 @@ export function checkPublisher(
         `It may run for ${Timeout} seconds, so the sweeper may publish its notifications again.`,
         `Keep its timeout below ${leaseSeconds} seconds.`,
       ),
-    /^(1|y|yes|t|true|on)$/i.test(
-      Environment?.Variables?.POWERTOOLS_METRICS_DISABLED?.trim() ?? "",
-    ) &&
+    areMetricsOff(Environment?.Variables ?? {}) &&
       warning(
         "It writes no metrics, so the alarms on them see nothing.",
         "Remove POWERTOOLS_METRICS_DISABLED.",
