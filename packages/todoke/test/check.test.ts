@@ -192,7 +192,7 @@ describe("functions", () => {
     ["consumer", "throws at its start", /^failure function consumer: It fails. .* Stripe is not/],
     ["mailer", "throws at its start", /^failure function subscriber Mailer: It fails. .* Stripe/],
     ["consumer", "needs a real message", /^warning function consumer: .* It refused the probe/],
-    ["consumer", "drops the result", /^warning function consumer: .* is not Todoke's/],
+    ["consumer", "drops the result", /^failure function consumer: Its wrapper drops the result/],
     ["mailer", "returns nothing", /^warning function subscriber Mailer: .* was not checked/],
     ["mailer", "writes a row for Records[0]", /^warning function subscriber .* was not checked/],
   ])("%s %s", async (name, fault, line) => {

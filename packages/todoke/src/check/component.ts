@@ -8,6 +8,7 @@ import {
   type Findings,
   failure,
   findingOf,
+  isMissing,
   REDEPLOY,
   together,
 } from "./finding.ts";
@@ -123,7 +124,8 @@ async function checkSubscribers(component: Component, clients: Clients): Promise
     const all = subscribers.map((one) => checkSubscriber(one, component, clients));
     return (await Promise.all(all)).flat();
   } catch (error) {
-    return [{ id: "subscribers", ...findingOf(error) }];
+    const missing = failure("They cannot be listed: the Ops table or the topic is gone.", REDEPLOY);
+    return [{ id: "subscribers", ...(isMissing(error) ? missing : findingOf(error)) }];
   }
 }
 
@@ -134,9 +136,8 @@ async function checkSubscriber(
 ): Promise<Checked[]> {
   if (subscription === undefined) {
     const message = "Its subscription or its queue is gone, so it gets no notifications.";
-    return [
-      { id: "subscription", subject: `subscriber of ${inbox}`, ...failure(message, REDEPLOY) },
-    ];
+    const remedy = `${REDEPLOY} Then republish the events that it has missed.`;
+    return [{ id: "subscription", subject: `subscriber of ${inbox}`, ...failure(message, remedy) }];
   }
   const { dynamodb, sqs, sns, lambda } = clients;
   const { queueUrl } = subscription;

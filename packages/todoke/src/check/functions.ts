@@ -76,7 +76,7 @@ export function checkMapping(
     queue.visibilitySeconds <= Timeout &&
       failure(
         `A message is delivered again after ${queue.visibilitySeconds} seconds, and the function may run for ${Timeout}.`,
-        "Set the queue's visibility timeout to six times the function's timeout.",
+        `Set the queue's visibility timeout to ${6 * Timeout + 20} seconds.`,
       ),
     (FilterCriteria?.Filters?.length ?? 0) > 0 &&
       warning("Lambda deletes the messages that its filter does not match.", "Remove the filter."),

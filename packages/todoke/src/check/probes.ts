@@ -32,10 +32,12 @@ export async function probeFunction(
   const abortSignal = AbortSignal.timeout(TIMEOUT_MILLISECONDS);
   const request = { probe: { check: true, queueUrl }, withRecord, abortSignal };
   try {
-    const first = read(await sendProbe({ lambda, name }, request));
+    const probe = async () =>
+      read(await sendProbe({ lambda, name }, request), withRecord !== "never");
+    const first = await probe();
     // A small function can use up a call's time limit on its cold start alone.
     const wasSlow = first.answer?.reach?.some(({ error }) => error?.startsWith("TimeoutError"));
-    return wasSlow ? read(await sendProbe({ lambda, name }, request)) : first;
+    return wasSlow ? await probe() : first;
   } catch (error) {
     if (!cannotRun(error) && errorName(error) !== "ResourceConflictException") throw error;
     const text = sentence(errorText(error));
@@ -51,7 +53,7 @@ const NOT_CHECKED = "It starts, but its access was not checked.";
 const WRAPPER =
   "Pass an event with todokeProbe to the handler that Todoke has made, and return its result.";
 
-function read(invoked: Invoked): Probed {
+function read(invoked: Invoked, isConsumer: boolean): Probed {
   const only = (finding: Finding) => ({ findings: [finding] });
   if (invoked.kind !== "answered") {
     const text = sentence(invoked.error);
@@ -66,6 +68,12 @@ function read(invoked: Invoked): Probed {
   }
   const answer: NonNullable<Probed["answer"]> = Object(invoked.answer);
   const { reach, postgres } = answer;
+  // A subscriber may be any handler. The consumer always reports its failed messages.
+  if (isConsumer && !("batchItemFailures" in answer)) {
+    return only(
+      failure("Its wrapper drops the result, so Lambda deletes failed messages.", WRAPPER),
+    );
+  }
   if (!Array.isArray(reach)) {
     const message = `${NOT_CHECKED} The answer is not Todoke's. A wrapper that drops the result loses failed messages.`;
     return only(warning(message, WRAPPER));
@@ -83,7 +91,8 @@ function findingOfReach({ resource, error, isOptional }: Reach): Finding | undef
   if (error === undefined) return undefined;
   const remedy = (): string => {
     if (/AccessDenied|Authorization|KMS/.test(error)) return "Allow the call in its role.";
-    if (/NotFound|DoesNotExist|NonExistent/.test(error)) return "Restore what is missing.";
+    if (/NotFound|DoesNotExist|NonExistent/.test(error))
+      return "Restore it. For a table, follow docs/procedures.md.";
     return "Check its network. In a VPC it needs a NAT or an endpoint for each service.";
   };
   return (isOptional ? warning : failure)(
