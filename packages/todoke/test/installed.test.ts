@@ -290,7 +290,7 @@ describe("the example and two more components, deployed", () => {
       await ask("/api/v1/consumer/pause", { reason }),
       await ask("/api/v1/consumer/resume", { reason }),
     ];
-    // Late enough for the sweeper to delete the copies in the dead-letter queue.
+    // Late enough for the sweeper to read the dead-letter queue again.
     aheadMilliseconds = 2 * 3_600_000;
     await deployed.invoke("InvoicesSweeperHandler", {});
     for (const call of [
@@ -300,7 +300,8 @@ describe("the example and two more components, deployed", () => {
       "Api: lambda:InvokeFunction",
       "Api: dynamodb:Scan",
       "SweeperHandler: dynamodb:Scan",
-      "SweeperHandler: sqs:DeleteMessage",
+      "Api: sqs:DeleteMessage",
+      "SweeperHandler: sqs:ChangeMessageVisibility",
     ]) {
       expect([...deployed.asked].join("\n")).toContain(call);
     }
