@@ -1,9 +1,8 @@
 import { execFileSync } from "node:child_process";
 
-const TIMEOUT_MILLISECONDS = 120_000;
-
 /**
- * Runs SST's CLI in the current folder.
+ * Runs SST's CLI in the current folder. It has no time limit, because a first run installs SST's
+ * components, which can take many minutes.
  *
  * @returns what it printed
  * @throws Error whose `stderr` has SST's message
@@ -14,5 +13,4 @@ export const runSst = (args: readonly string[], input = ""): string =>
     input,
     shell: process.platform === "win32",
     stdio: ["pipe", "pipe", "pipe"],
-    timeout: TIMEOUT_MILLISECONDS,
   });
