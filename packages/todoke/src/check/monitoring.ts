@@ -6,7 +6,7 @@ import { type Findings, failure, note, ok, sentence, warning } from "./finding.t
 
 // What tells people about the stage: its alarms and its dashboard.
 
-/** No failure: right after the first deploy, nobody can have opened the confirmation mail. */
+/** No failure: right after the first deploy, the confirmation mails are still unread. */
 export async function checkAlarms(topicArn: string | undefined, sns: SNSClient): Promise<Findings> {
   if (topicArn === undefined) return [note("There are no alarms.", "For production, set onCall.")];
   const { confirmed, awaiting_confirmation } = await countSubscriptions({ sns, topicArn });
@@ -17,7 +17,7 @@ export async function checkAlarms(topicArn: string | undefined, sns: SNSClient):
         "Open the confirmation link that SNS sent to each.",
       ),
     confirmed + awaiting_confirmation === 0 &&
-      warning("Nobody gets the alarms.", "Subscribe to their topic."),
+      warning("The alarms have no recipient.", "Subscribe to their topic."),
     ok(`All subscriptions are confirmed: ${confirmed}.`),
   ];
 }

@@ -37,7 +37,8 @@ export function createRelay(
   opts: $util.ComponentResourceOptions,
 ): sst.aws.Function {
   return new sst.aws.Function(
-    `${name}Relay`,
+    // An app may have both "Mail" and "MailRelay".
+    `${name}TodokeRelay`,
     {
       ...onLambda,
       handler: ownHandler("relay"),
