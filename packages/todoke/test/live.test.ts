@@ -175,5 +175,7 @@ describe("when `sst dev` has stopped", () => {
     const [schedule] = ofType(resources, "scheduler/schedule:Schedule");
     const scheduled = functions.find(({ outputs }) => outputs.arn === schedule?.inputs.target.arn);
     expect(scheduled?.inputs.handler).toBe("bundle.handler");
+    // Without alarms, nothing reads the sweeper's metrics.
+    expect(scheduled?.inputs.environment.variables.POWERTOOLS_METRICS_DISABLED).toBe("true");
   });
 });

@@ -111,6 +111,10 @@ describe("production", () => {
     );
   });
 
+  test("keeps the metrics, also without alarms", () => {
+    expect(JSON.stringify(production.resources)).not.toContain("POWERTOOLS_METRICS_DISABLED");
+  });
+
   test("does not resume a paused consumer", () => {
     const mappings = ofType(production.resources, "lambda/eventSourceMapping:EventSourceMapping");
     expect(mappings.map(({ ignoreChanges }) => ignoreChanges)).toEqual([["enabled"], ["enabled"]]);

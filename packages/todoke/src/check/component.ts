@@ -15,6 +15,7 @@ import {
 import {
   checkConcurrency,
   checkMapping,
+  checkMetrics,
   checkPublisher,
   type Reading,
   readFunction,
@@ -81,7 +82,10 @@ function checkConsumer(component: Component, clients: Clients): Promise<Checked[
     check("function", "consumer", () =>
       together(
         checkConcurrency(consumer, lambda),
-        readFunction(consumer, lambda).then((one) => checkPublisher(one, limits.sweepGraceSeconds)),
+        readFunction(consumer, lambda).then((one) => [
+          ...checkPublisher(one, limits.sweepGraceSeconds),
+          ...checkMetrics(one),
+        ]),
         probe(),
       ),
     ),
@@ -102,13 +106,20 @@ async function probeReader(
 }
 
 /** The sweeper also runs the checks of the System page. Unlike the API, it always exists. */
-async function checkSweeper({ sweeper }: Component, { lambda }: Clients): Promise<Checked[]> {
+async function checkSweeper(
+  { sweeper, alarmTopic }: Component,
+  { lambda }: Clients,
+): Promise<Checked[]> {
   const settings = readFunction(sweeper, lambda);
   const probed = probeFunction(sweeper, {}, lambda);
   const own = await check("function", "sweeper", () =>
     together(
       checkConcurrency(sweeper, lambda),
-      settings.then((one) => checkPublisher(one, limits.sweepLeaseSeconds)),
+      settings.then((one) => [
+        ...checkPublisher(one, limits.sweepLeaseSeconds),
+        // A stage of `sst dev` has them only with alarms.
+        ...(alarmTopic === undefined ? [] : checkMetrics(one)),
+      ]),
       probed.then(({ findings }) => findings),
     ),
   );

@@ -101,7 +101,7 @@ export async function checkConcurrency(
  * @param leaseSeconds after which the sweeper publishes what this function has not marked as sent
  */
 export function checkPublisher(
-  { Timeout = 0, Environment }: FunctionConfiguration,
+  { Timeout = 0 }: FunctionConfiguration,
   leaseSeconds: number,
 ): Findings {
   return [
@@ -110,10 +110,13 @@ export function checkPublisher(
         `It may run for ${Timeout} seconds, so the sweeper may publish its notifications again.`,
         `Keep its timeout below ${leaseSeconds} seconds.`,
       ),
-    areMetricsOff(Environment?.Variables ?? {}) &&
-      warning(
-        "It writes no metrics, so the alarms on them see nothing.",
-        "Remove POWERTOOLS_METRICS_DISABLED.",
-      ),
   ];
 }
+
+export const checkMetrics = ({ Environment }: FunctionConfiguration): Findings => [
+  areMetricsOff(Environment?.Variables ?? {}) &&
+    warning(
+      "It writes no metrics, so the alarms on them see nothing.",
+      "Remove POWERTOOLS_METRICS_DISABLED.",
+    ),
+];

@@ -120,6 +120,7 @@ export class Todoke extends $util.ComponentResource {
     const child = { parent: this };
     const { transform = {} } = args;
     const subscriptions = this.subscriptions;
+    const hasOnCall = !Array.isArray(onCall) || onCall.length > 0;
 
     const deadLetterQueue =
       args.deadLetterQueue ??
@@ -203,7 +204,6 @@ export class Todoke extends $util.ComponentResource {
       sweeper,
       api,
     };
-    const hasOnCall = !Array.isArray(onCall) || onCall.length > 0;
     this.alarms = hasOnCall ? createAlarms(name, this, onCall) : undefined;
     this.alarmTopic = this.alarms?.topic;
     this.registerOutputs({ _hint: this.url });
@@ -246,7 +246,12 @@ export class Todoke extends $util.ComponentResource {
           // runs for six hours and then start them all together.
           retries: 0,
           transform: { ...onLambda.transform, eventInvokeConfig: { maximumEventAgeInSeconds: 60 } },
-          environment: { ...variables, ...consumerLink },
+          environment: {
+            ...variables,
+            ...consumerLink,
+            // Its metrics would be most of the cost of a forgotten stage.
+            ...($dev && !hasOnCall && { POWERTOOLS_METRICS_DISABLED: "true" }),
+          },
           permissions: sweeperPermissions(resources, consumer, subscribers),
         },
         child,
