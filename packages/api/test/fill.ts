@@ -2,6 +2,7 @@ import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { BatchWriteItemCommand, type DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import { inBatches } from "@todoke/core/base/batches";
+import { SHARD_COUNT } from "@todoke/core/dead-letters/items";
 import { type Failure, storeFailures } from "@todoke/core/dead-letters/store";
 import { toItem } from "@todoke/core/dynamodb/attribute-value";
 import { shardOf } from "@todoke/core/inbox/row";
@@ -73,8 +74,9 @@ export const undelivered = (eventId: string, customerId?: string): Failure => ({
 
 export async function putFailures(dynamodb: DynamoDBClient, failures: Failure[]) {
   const tables = { TodokeDeadLetters: "TodokeDeadLetters", Ops: "Ops" };
-  const table = { dynamodb, tables, clock: Date.now, sleep, random: Math.random };
-  for (const batch of inBatches(failures, { maxEntries: 25 })) {
-    await storeFailures(batch, () => 60_000, table);
+  for (const [index, batch] of inBatches(failures, { maxEntries: 25 }).entries()) {
+    // The batches use the shards in turn, so every run has the same counters and partitions.
+    const random = () => (index % SHARD_COUNT) / SHARD_COUNT;
+    await storeFailures(batch, () => 60_000, { dynamodb, tables, clock: Date.now, sleep, random });
   }
 }
