@@ -326,3 +326,27 @@ test("a subscriber's lost write is applied once, and other receipts stay", async
   await lose(["fees/甲/1"]);
   expect(await run(forget)).toMatch(/^1: changed/);
 });
+
+test("forgetting a subscriber's event does not repeat another component's event with that id", async () => {
+  const inbox = table("FeesInbox");
+  const sql = { ...inbox, component: "shop/Invoices/subscribers", claimed: true };
+  const publish = (eventId: string, eventType: string) =>
+    handleNotification(
+      { eventId, eventType, subject: undefined, body: {} },
+      (_, { once }) => once(toPostgres(`${eventType} ${eventId}`)),
+      () => 30_000,
+      { ...inbox, name: "fees", recorder: withSql(createRecorder(inbox), sql) },
+    );
+  await send(["a", "b"], { dynamoDb: true });
+  await publish("a", "invoice.paid");
+  await publish("b", "invoice.paid");
+  await publish("b", "refund");
+  await lose(["fees/b", "invoice.paid b"]);
+
+  await run(step("find subscriber"), { SUBSCRIBER: "fees", SUBSCRIBER_INBOX: "FeesInbox" });
+  const forget = `${FORGET.replace("lost", "subscriber")} --unsure`;
+  for (const _ of [1, 2]) expect(await run(forget)).toBe("0: 1 forgotten, 0 applied");
+  await publish("b", "refund");
+  await publish("b", "invoice.paid");
+  expect(await rows()).toEqual(["invoice.paid a", "invoice.paid b", "refund b"]);
+});

@@ -1,7 +1,7 @@
 import {
-  type Delete,
   type DynamoDBClient,
   TransactionCanceledException,
+  type TransactWriteItem,
   TransactWriteItemsCommand,
 } from "@aws-sdk/client-dynamodb";
 import { receiptKey } from "@todoke/core/inbox/receipt";
@@ -20,9 +20,8 @@ export async function forget(
   event: LostEvent,
   dynamodb: DynamoDBClient,
 ): Promise<"forgotten" | "changed" | "pending"> {
-  const deletes = event.subscriber === undefined ? inConsumer(event) : inSubscriber(event);
+  const TransactItems = event.subscriber === undefined ? inConsumer(event) : inSubscriber(event);
   try {
-    const TransactItems = deletes.map((one) => ({ Delete: one }));
     await dynamodb.send(new TransactWriteItemsCommand({ TransactItems }));
     return "forgotten";
   } catch (error) {
@@ -34,28 +33,42 @@ export async function forget(
   }
 }
 
-const inConsumer = ({ table, event_id, recorded_at }: LostEvent): Delete[] => [
+const inConsumer = ({ table, event_id, recorded_at }: LostEvent): TransactWriteItem[] => [
   {
-    TableName: table,
-    Key: { event_id: { S: receiptKey(event_id) } },
-    ConditionExpression: "attribute_not_exists(event_id) OR recorded_at = :time",
-    ExpressionAttributeValues: { ":time": { S: recorded_at } },
+    Delete: {
+      TableName: table,
+      Key: { event_id: { S: receiptKey(event_id) } },
+      ConditionExpression: "attribute_not_exists(event_id) OR recorded_at = :time",
+      ExpressionAttributeValues: { ":time": { S: recorded_at } },
+    },
   },
   {
-    TableName: table,
-    Key: { event_id: { S: event_id } },
-    ConditionExpression:
-      "attribute_not_exists(event_id) OR (#status = :sent AND recorded_at = :time)",
-    ExpressionAttributeNames: { "#status": "status" },
-    ExpressionAttributeValues: { ":sent": { S: "sent" }, ":time": { S: recorded_at } },
+    Delete: {
+      TableName: table,
+      Key: { event_id: { S: event_id } },
+      ConditionExpression:
+        "attribute_not_exists(event_id) OR (#status = :sent AND recorded_at = :time)",
+      ExpressionAttributeNames: { "#status": "status" },
+      ExpressionAttributeValues: { ":sent": { S: "sent" }, ":time": { S: recorded_at } },
+    },
   },
 ];
 
-const inSubscriber = (event: LostEvent): Delete[] => [
+/**
+ * The receipt becomes a released claim, and keeps its type. If it were deleted, another component's
+ * event with this id would take its key, and be handled again.
+ */
+const inSubscriber = (event: LostEvent): TransactWriteItem[] => [
   {
-    TableName: event.table,
-    Key: { event_id: { S: keyOf(event) } },
-    ConditionExpression: "attribute_not_exists(event_id) OR done_at = :time",
-    ExpressionAttributeValues: { ":time": { N: String(Date.parse(event.recorded_at)) } },
+    Update: {
+      TableName: event.table,
+      Key: { event_id: { S: keyOf(event) } },
+      UpdateExpression: "SET claimed_until = :none REMOVE done_at",
+      ConditionExpression: "done_at = :time OR claimed_until = :none",
+      ExpressionAttributeValues: {
+        ":time": { N: String(Date.parse(event.recorded_at)) },
+        ":none": { N: "0" },
+      },
+    },
   },
 ];
