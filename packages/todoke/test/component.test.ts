@@ -57,7 +57,10 @@ describe("a component with transforms, on a router that also has a site", () => 
           inbox: tag("inbox"),
           ops: tag("ops"),
           deadLetters: tag("deadLetters"),
-          consumer: (args) => void Object.assign(args, tag("consumer")),
+          consumer: (args) => {
+            Object.assign(args, tag("consumer"));
+            args.logging.retention = "1 day";
+          },
           sweeper: {
             ...tag("sweeper"),
             environment: { LOG_LEVEL: "WARN" },
@@ -98,6 +101,13 @@ describe("a component with transforms, on a router that also has a site", () => 
       "its function": "MailFunction",
     });
     expect(queue("InvoicesQueue").protect).toBe(true);
+  });
+
+  test("a change of an inner setting reaches no other function", () => {
+    const changed = ofType(resources, "cloudwatch/logGroup:LogGroup").filter(
+      ({ inputs }) => inputs.retentionInDays === 1,
+    );
+    expect(changed.map(({ name }) => name)).toEqual(["InvoicesConsumerLogGroup"]);
   });
 
   test("a transform keeps the settings that Todoke needs", () => {

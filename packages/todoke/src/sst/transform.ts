@@ -29,7 +29,7 @@ export function transformFunction(
 ): [sst.aws.FunctionArgs, $util.ComponentResourceOptions] {
   if (typeof transform === "function") {
     // Copies, because the functions of all components share some settings.
-    const [args, opts] = [{ ...own, transform: { ...own.transform } }, { ...ownOpts }];
+    const [args, opts] = [copyOf(own), { ...ownOpts }];
     transform(args, opts, name);
     return [args, opts];
   }
@@ -51,6 +51,14 @@ export function transformFunction(
     },
   };
   return [args, ownOpts];
+}
+
+/** Copies arrays and plain objects at every depth. Outputs, resources and functions stay the same. */
+function copyOf<T>(value: T): T {
+  // Each branch returns the same shape, which the compiler cannot follow.
+  if (Array.isArray(value)) return value.map(copyOf) as T;
+  if (!value || Object.getPrototypeOf(value) !== Object.prototype) return value;
+  return Object.fromEntries(Object.entries(value).map(([name, one]) => [name, copyOf(one)])) as T;
 }
 
 const merged = <T extends object>(
