@@ -35,6 +35,7 @@ export function createClients(variables: Variables, region: string): Clients {
     lambda: new LambdaClient(configOf("LAMBDA")),
   };
   for (const [service, client] of Object.entries(clients)) {
+    // Not a middleware, which cannot abort a call.
     // All extend one base class. They differ in the types of their commands, which are not read here.
     const send = (client as LambdaClient).send.bind(client);
     const limited = (command: InvokeCommand, options?: object) =>

@@ -281,7 +281,8 @@ export const words = {
         title: "The API's clock",
         why: "It is used for times in rows and for signing requests.",
         note: "",
-        remedy: "Set it by NTP. AWS refuses signatures that are five minutes off.",
+        remedy:
+          "AWS refuses signatures that are five minutes off. On Lambda, contact AWS Support if it stays wrong. Elsewhere, set the clock by NTP.",
       },
     },
     facts,

@@ -275,7 +275,8 @@ export const words: typeof english = {
         title: "API の時計",
         why: "行の時刻とリクエストの署名は、この時計で作られます。",
         note: "",
-        remedy: "NTP で合わせてください。5 分ずれると AWS が署名を拒否します。",
+        remedy:
+          "5 分ずれると AWS が署名を拒否します。Lambda でずれが続く場合は AWS サポートに連絡してください。それ以外の環境では NTP で合わせてください。",
       },
     },
     facts,
