@@ -20,7 +20,7 @@ export interface Deployed {
   /** For `AWS_ENDPOINT_URL` of a command. Its calls are not checked against a policy. */
   readonly endpoint: string;
   /**
-   * Continues with a later deployment of the same stage. Data and paused mappings stay.
+   * Continues with a later deployment of the same stage. The data stays.
    *
    * @throws if a call of the previous functions was denied
    */
@@ -165,6 +165,10 @@ export async function runDeployed(
       iam.assertNoDenials();
       await provision(clients, next, resources);
       for (const { id } of next.removed) enabled.delete(id);
+      // An update sets `enabled` to the app's value, unless Pulumi ignores it.
+      for (const { id, ignoreChanges } of next.resources) {
+        if (!ignoreChanges.includes("enabled")) enabled.delete(id);
+      }
       resources = next.resources;
       iam = await createIam(resources);
       pools = startFunctions();
