@@ -26,10 +26,11 @@ test("after an SNS outage and an hour on the clock, the sweeper publishes the pe
   await expect.poll(() => countOf("pending"), { timeout: 60_000 }).toBe(18);
   await ask("PUT", "/sandbox", { sns_refuses: false, crash_share: 0 });
   await ask("POST", "/sandbox/clock", { seconds: 3_600 });
-  expect(await countOf("pending")).toBe(0);
+  // The request waits only five seconds for the sweeper.
+  await expect.poll(() => countOf("pending"), { timeout: 60_000 }).toBe(0);
   expect(await countOf("sent")).toBe(18);
   expect(await ask("GET", "/sandbox")).toMatchObject({ clock_ahead_seconds: 3_600 });
-  expect(whole.system.sweeper.runs).toBe(1);
+  await expect.poll(() => whole.system.sweeper.runs).toBe(1);
 
   // Its inbox rows expire thirty days after they were sent.
   const moved = await ask("POST", "/sandbox/clock", { seconds: 31 * 86_400 });
