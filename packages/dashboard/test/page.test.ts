@@ -151,6 +151,19 @@ test("an error stays while its request is retried, and a refresh meanwhile is no
   await again;
 });
 
+// Only a deployed stage has this cause. The API's part is in todoke/test/live.test.ts.
+test.each([
+  ["en", "sst dev is not running. Action needed.", "Start sst dev"],
+  ["ja", "sst dev が起動していません。対応が必要です。", "sst dev を起動するか"],
+] as const)("a stopped sst dev is named with its remedy: %s", async (language, title, remedy) => {
+  const causes = [{ code: "dev_not_running", severity: "warning" }];
+  const json = { ...(await act("GET", "/overview")), causes };
+  const page = await open("/", { language });
+  await page.route("**/api/v1/overview?*", (route) => route.fulfill({ json }));
+  await updatesTo(heading(page), title);
+  await says(page.getByRole("main"), remedy);
+});
+
 test("the script and either language are below 80 KB with gzip", async () => {
   const folder = join(inject("page"), "assets");
   const scripts = readdirSync(folder).filter((name) => name.endsWith(".js"));
