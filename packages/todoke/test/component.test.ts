@@ -60,6 +60,8 @@ describe("a component with transforms, on a router that also has a site", () => 
           consumer: (args) => {
             Object.assign(args, tag("consumer"));
             args.logging.retention = "1 day";
+            args.environment = { ...args.environment, TZ: "Asia/Tokyo" };
+            args.permissions.push({ actions: ["xray:PutTraceSegments"], resources: ["*"] });
           },
           sweeper: {
             ...tag("sweeper"),
@@ -122,6 +124,13 @@ describe("a component with transforms, on a router that also has a site", () => 
       LOG_LEVEL: "WARN",
       SST_RESOURCE_Ops: expect.stringContaining("InvoicesOpsTable"),
     });
+    expect(lambda("InvoicesConsumer").inputs.environment.variables).toMatchObject({
+      TZ: "Asia/Tokyo",
+      SST_RESOURCE_Ops: expect.stringContaining("InvoicesOpsTable"),
+    });
+    expect(
+      find(resources, "iam/role:Role", "InvoicesConsumerRole").inputs.inlinePolicies[0].policy,
+    ).toMatch(/sns:Publish.*xray:PutTraceSegments/);
     const role = find(resources, "iam/role:Role", "InvoicesSweeperHandlerRole").inputs;
     expect(role.description).toBe("Sweeps");
     expect(JSON.stringify(role.assumeRolePolicy)).not.toContain("AWS");

@@ -1,6 +1,8 @@
+import { execFile } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { promisify } from "node:util";
 import { UpdateItemCommand } from "@aws-sdk/client-dynamodb";
 import { SendMessageCommand } from "@aws-sdk/client-sqs";
 import { createToken } from "@todoke/api/http/access";
@@ -8,7 +10,7 @@ import { createClients } from "@todoke/local/base/clients";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { type Deployed, find, runDeployed } from "./deployed.ts";
 import { installInto } from "./install.ts";
-import { account, type Deployment, openAccount, type Resource, region } from "./sst/deploy.ts";
+import { account, type Deployment, openAccount, type Resource, region, sst } from "./sst/deploy.ts";
 import { createIam } from "./sst/iam.ts";
 
 // Two components on one FIFO topic. Each resource of Invoices has a customer's key of its own.
@@ -35,10 +37,6 @@ const sources = {
         transform: {
           queue: key("events"), undelivered: key("undelivered"),
           inbox: tableKey("inbox"), ops: tableKey("ops"), deadLetters: tableKey("rows"),
-          api: (args) => {
-            args.link = [];
-            args.environment.SST_RESOURCE_OpsTokens = ${JSON.stringify(JSON.stringify({ value: JSON.stringify([hashed]) }))};
-          },
         },
       });
       invoices.subscribe("Mail", {
@@ -82,6 +80,15 @@ beforeAll(async () => {
   await installInto(app);
   const aws = cleanup.adopt(await openAccount(app), (one) => one.close());
   for (const [name, source] of Object.entries(sources)) writeFileSync(join(app, name), source);
+  const secret = [
+    sst,
+    "secret",
+    "set",
+    "OpsTokens",
+    JSON.stringify([hashed]),
+    "--stage=production",
+  ];
+  await promisify(execFile)(process.execPath, secret, { cwd: app, env: aws.environment });
   deployment = await aws.deploy("--stage", "production");
   expect(deployment.succeeded, deployment.said).toBe(true);
   deployed = await runDeployed(deployment, app);

@@ -149,7 +149,7 @@ export interface TodokeArgs {
   transform?: TodokeTransform;
 }
 
-/** For a function, an object adds to Todoke's `environment`, `permissions`, `link` and `copyFiles`. */
+/** A function keeps its `environment`, `permissions`, `link` and `copyFiles`, and yours are added. */
 export interface TodokeTransform {
   /** The event queue. */
   queue?: Transform<aws.sqs.QueueArgs>;

@@ -18,8 +18,8 @@ export const inOrder =
   };
 
 /**
- * Applies the app's transform to a function's arguments. An object adds to the variables, lists and
- * inner transforms: the function could not work without Todoke's.
+ * Applies the app's transform to a function's arguments. It adds to the variables, lists and inner
+ * transforms: the function could not work without Todoke's.
  */
 export function transformFunction(
   name: string,
@@ -28,10 +28,12 @@ export function transformFunction(
   transform: Transform<sst.aws.FunctionArgs> | undefined,
 ): [sst.aws.FunctionArgs, $util.ComponentResourceOptions] {
   if (typeof transform === "function") {
+    // Empty, so that the app can change or assign them. Todoke's own are partly outputs.
+    const added = { environment: {}, nodejs: {}, permissions: [], link: [], copyFiles: [] };
     // Copies, because the functions of all components share some settings.
-    const [args, opts] = [copyOf(own), { ...ownOpts }];
+    const [args, opts] = [{ ...copyOf(own), ...added, transform: {} }, { ...ownOpts }];
     transform(args, opts, name);
-    return [args, opts];
+    return transformFunction(name, own, opts, args);
   }
   if (transform === undefined) return [own, ownOpts];
   const { environment, permissions, link, copyFiles, nodejs, transform: inner = {} } = transform;
