@@ -26,7 +26,13 @@ export const JobBody = z
       force: RepublishBody.shape.force,
       ...common,
     }),
-    z.object({ action: z.literal("dead_letters.redrive"), letters: selection, ...common }),
+    z.object({
+      action: z
+        .literal("dead_letters.redrive")
+        .describe("Only for dead letters. Notifications need `undelivered.resend`."),
+      letters: selection,
+      ...common,
+    }),
     z.object({
       action: z.literal("dead_letters.discard").describe("For admins."),
       letters: selection.refine(hasCondition, "needs at least one condition"),
