@@ -5,6 +5,7 @@ import { createServer, type IncomingMessage } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { json } from "node:stream/consumers";
+import { SetQueueAttributesCommand } from "@aws-sdk/client-sqs";
 import { close, listen } from "@todoke/local/base/server";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { block, writeExample, writeInto } from "../../tools/test/manual.ts";
@@ -147,12 +148,13 @@ const linesOf = ({ checks }: Report, isShown = (result: string) => !/ok|note/.te
     );
 
 /** Checks `Invoices` in this process, which saves the start of SST. */
-async function finds(...lines: readonly RegExp[]) {
+function checkInvoices(): Promise<Report> {
   const invoices = linksOf(deployment).find(({ name }) => name === "Invoices");
   const variables = { ...aws.environment, ...endpoints };
-  const report = await checkStage("production", { components: [Object(invoices)], variables });
-  expect(linesOf(report)).toEqual(lines.map((line) => expect.stringMatching(line)));
+  return checkStage("production", { components: [Object(invoices)], variables });
 }
+const finds = async (...lines: readonly RegExp[]) =>
+  expect(linesOf(await checkInvoices())).toEqual(lines.map((line) => expect.stringMatching(line)));
 
 function change(name: string, inputs: object) {
   changed.set(name, inputs);
@@ -215,6 +217,9 @@ test.each([
   ["Mail", { reservedConcurrentExecutions: 0 }, /^failure .* Mail: Its reserved concurrency is 0/],
   ["InvoicesApi", { refusal: "KMSAccessDeniedException" }, /^failure .* api: Lambda cannot start/],
   ["InvoicesApi", { refusal: "AccessDeniedException" }, /^unknown .* allow lambda:InvokeFunction/],
+  ["InvoicesConsumer", { timeout: 3 }, /^failure .* consumer: Its timeout of 3 seconds/],
+  ["InvoicesSweeperHandler", { timeout: 3 }, /^failure .* sweeper: Its timeout of 3 seconds/],
+  ["Mail", { timeout: 3 }, /^failure .* Mail: Its timeout of 3 seconds/],
   ["InvoicesConsumer", { timeout: 90 }, /^warning .* consumer: It may run for 90 seconds/],
   [
     "InvoicesConsumer",
@@ -229,6 +234,24 @@ test.each([
 ])("%s has %j", async (name, inputs, line) => {
   change(`${name}Function`, inputs);
   await finds(line);
+});
+
+test("the advice for a long timeout causes no other failure", async () => {
+  change("InvoicesConsumerFunction", { timeout: 300 });
+  const { remedy = "" } = (await checkInvoices()).checks.find(({ id }) => id === "mapping") ?? {};
+  const [VisibilityTimeout = "", maxReceiveCount] = remedy.match(/\d+/g) ?? [];
+  const { inputs, outputs } = find(deployment.resources, "sqs/queue:Queue", "InvoicesQueueQueue");
+  const set = async (VisibilityTimeout: string, RedrivePolicy: string) => {
+    const input = {
+      QueueUrl: String(outputs.url),
+      Attributes: { VisibilityTimeout, RedrivePolicy },
+    };
+    await deployed.clients.sqs.send(new SetQueueAttributesCommand(input));
+  };
+  onTestFinished(() => set(String(inputs.visibilityTimeoutSeconds), inputs.redrivePolicy));
+  const policy = { ...JSON.parse(inputs.redrivePolicy), maxReceiveCount: Number(maxReceiveCount) };
+  await set(VisibilityTimeout, JSON.stringify(policy));
+  await finds(/^warning .* consumer: It may run for 300 seconds/);
 });
 
 test("a stage whose sst dev is not running says so, and a stub that reads its queue is a failure", async () => {

@@ -193,6 +193,7 @@ describe("functions", () => {
     ["mailer", "throws at its start", /^failure function subscriber Mailer: It fails. .* Stripe/],
     ["consumer", "needs a real message", /^warning function consumer: .* It refused the probe/],
     ["consumer", "drops the result", /^failure function consumer: Its wrapper drops the result/],
+    ["mailer", "drops the result", /^failure function subscriber Mailer: Its wrapper drops the/],
     ["mailer", "returns nothing", /^warning function subscriber Mailer: .* was not checked/],
     ["mailer", "writes a row for Records[0]", /^warning function subscriber .* was not checked/],
   ])("%s %s", async (name, fault, line) => {
@@ -230,6 +231,15 @@ describe("functions", () => {
     const caller = (name: string) => name.startsWith("consumer");
     onTestFinished(whole.system.faults.add({ service: "sns", caller, fault }).remove);
     await finds(/^failure function consumer: It cannot use the topic .* AWS did not answer/);
+  });
+
+  test("an outage of SNS is not blamed on the network", async () => {
+    const fault = { kind: "unavailable" } as const;
+    onTestFinished(whole.system.faults.add({ operation: "PublishBatch", fault }).remove);
+    const failed = (await run()).checks.filter(({ result }) => result === "failure");
+    expect(failed.map(({ remedy }) => remedy)).toEqual(
+      Array(2).fill("AWS has refused the call for now. Run the command again."),
+    );
   });
 
   test("one slow call is no failure", async () => {
@@ -476,6 +486,7 @@ describe("the command", () => {
 
   test.each([
     [["check"], 2, "The stage is missing"],
+    [["check", "--stage", "production"], 2, "There is no sst.config.ts"],
     [["check", "--stage", "local"], 2, "No local system is running"],
     [["check", "--help"], 0, "Exit status"],
     [["token", "--help"], 0, "--expires-in-days N"],

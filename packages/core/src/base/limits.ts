@@ -6,6 +6,9 @@ export const limits = {
   /** A batch of 10 takes three round trips. The rest is for a slow SNS or DynamoDB. */
   consumerTimeoutSeconds: 30,
 
+  /** No transaction starts in a function's last three seconds, or the last seven with Postgres. */
+  minTimeoutSeconds: 10,
+
   /** Lambda's default for SQS. Larger batches (up to 10,000) work too and are grouped. */
   batchSize: 10,
 

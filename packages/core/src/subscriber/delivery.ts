@@ -18,8 +18,6 @@ export interface Delivery {
 /** About half a day of retries with the default timeout. */
 const DEFAULT_ATTEMPTS = 200;
 
-/** `once` starts no transaction in the last three seconds, or the last seven with Postgres. */
-const MIN_TIMEOUT_SECONDS = 10;
 /** Lambda's maximum. */
 const MAX_TIMEOUT_SECONDS = 15 * 60;
 
@@ -52,7 +50,7 @@ export function readDeliveryOptions(args: {
   const timeoutSeconds = timeout === undefined ? undefined : toSeconds(timeout);
   if (
     timeoutSeconds !== undefined &&
-    !isWholeBetween(timeoutSeconds, MIN_TIMEOUT_SECONDS, MAX_TIMEOUT_SECONDS)
+    !isWholeBetween(timeoutSeconds, limits.minTimeoutSeconds, MAX_TIMEOUT_SECONDS)
   ) {
     return `timeout is ${show(timeout)}. Use a text from "10 seconds" to "15 minutes", in whole seconds.`;
   }

@@ -17,9 +17,16 @@ export interface Probe {
   readonly check?: boolean | undefined;
   /** The queue that Lambda reads for a subscriber. The function itself does not know it. */
   readonly queueUrl?: string | undefined;
+  /**
+   * A subscriber throws {@link PROBE_REACHED}. The error passes a wrapper that drops the result, and
+   * shows that Todoke's handler is behind it.
+   */
+  readonly identify?: boolean | undefined;
   /** The consumer stores whether this probe had a record: see {@link needsRecord}. */
   readonly remember?: boolean | undefined;
 }
+
+export const PROBE_REACHED = "A probe of todoke check reached this handler";
 
 /** SQS gives every message a UUID, so a producer cannot send a probe. */
 const PROBE_MESSAGE_ID = "todoke-probe";

@@ -18,7 +18,7 @@ import {
   type SubscriberContext,
   type SubscriberOutcome,
 } from "@todoke/core/subscriber/subscriber";
-import { type Probe, type Reach, readProbe } from "@todoke/core/telemetry/probe";
+import { PROBE_REACHED, type Probe, type Reach, readProbe } from "@todoke/core/telemetry/probe";
 import { type SubscriberFailure, saveSubscriberFailures } from "@todoke/core/telemetry/signals";
 import type {
   Context,
@@ -98,6 +98,7 @@ export function createSubscriber<Events extends readonly EventType[]>({
 
   const lambdaHandler = async (event: SQSEvent | SNSEvent, context: Context) => {
     const probe = readProbe(event);
+    if (probe?.identify) throw new Error(PROBE_REACHED);
     if (probe) return { batchItemFailures: [], reach: await reachAll(probe, dynamodb, tableName) };
     const timeLeft = () => context.getRemainingTimeInMillis();
     const records: readonly Delivery[] = event.Records;

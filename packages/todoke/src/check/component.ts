@@ -5,7 +5,6 @@ import type { Clients } from "./clients.ts";
 import {
   type Checked,
   check,
-  type Findings,
   failure,
   findingOf,
   isMissing,
@@ -17,12 +16,13 @@ import {
   checkMapping,
   checkMetrics,
   checkPublisher,
+  checkTimeout,
   type Reading,
   readFunction,
   readReading,
 } from "./functions.ts";
 import { checkAlarms, checkDashboard } from "./monitoring.ts";
-import { probeFunction } from "./probes.ts";
+import { type Probed, probeFunction } from "./probes.ts";
 import {
   checkDeadLetterQueue,
   checkEventQueue,
@@ -83,10 +83,11 @@ function checkConsumer(component: Component, clients: Clients): Promise<Checked[
       together(
         checkConcurrency(consumer, lambda),
         readFunction(consumer, lambda).then((one) => [
+          ...checkTimeout(one),
           ...checkPublisher(one, limits.sweepGraceSeconds),
           ...checkMetrics(one),
         ]),
-        probe(),
+        probe().then(({ findings }) => findings),
       ),
     ),
   ]);
@@ -98,11 +99,11 @@ async function probeReader(
   reading: Reading | undefined,
   options: Parameters<typeof probeFunction>[1],
   { lambda }: Clients,
-): Promise<Findings> {
-  const { findings, answer } = await probeFunction(name, options, lambda);
+): Promise<Probed> {
+  const probed = await probeFunction(name, options, lambda);
   const mapped = reading?.mapped?.FunctionName;
   const hasRelay = reading?.functionName === name && mapped !== undefined && mapped !== name;
-  return answer && hasRelay ? (await probeFunction(mapped, options, lambda)).findings : findings;
+  return probed.answer && hasRelay ? probeFunction(mapped, options, lambda) : probed;
 }
 
 /** The sweeper also runs the checks of the System page. Unlike the API, it always exists. */
@@ -116,6 +117,7 @@ async function checkSweeper(
     together(
       checkConcurrency(sweeper, lambda),
       settings.then((one) => [
+        ...checkTimeout(one),
         ...checkPublisher(one, limits.sweepLeaseSeconds),
         // A stage of `sst dev` has them only with alarms.
         ...(alarmTopic === undefined ? [] : checkMetrics(one)),
@@ -167,7 +169,10 @@ async function checkSubscriber(
       if (name === undefined) return [failure("No function reads its queue.", REDEPLOY)];
       return together(
         checkConcurrency(name, lambda),
-        probeReader(name, found, { queueUrl }, clients),
+        probeReader(name, found, { queueUrl }, clients).then(async ({ findings, answer }) =>
+          // Another handler may need less time.
+          answer ? [...checkTimeout(await readFunction(name, lambda)), ...findings] : findings,
+        ),
       );
     }),
     check("table", subject, () => checkTable(inbox, table, dynamodb)),

@@ -6,9 +6,10 @@ import {
   type LambdaClient,
   ListEventSourceMappingsCommand,
 } from "@aws-sdk/client-lambda";
+import { limits } from "@todoke/core/base/limits";
 import { areMetricsOff } from "@todoke/core/telemetry/metrics";
 import { type Findings, failure, note, ok, REDEPLOY, warning } from "./finding.ts";
-import type { Queue } from "./queues.ts";
+import { mostReceives, type Queue } from "./queues.ts";
 
 export const readFunction = (
   FunctionName: string,
@@ -76,13 +77,29 @@ export function checkMapping(
     queue.visibilitySeconds <= Timeout &&
       failure(
         `A message is delivered again after ${queue.visibilitySeconds} seconds, and the function may run for ${Timeout}.`,
-        `Set the queue's visibility timeout to ${6 * Timeout + 20} seconds.`,
+        `Lower the function's timeout, or ${longerVisibility(queue, 6 * Timeout + 20)}.`,
       ),
     (FilterCriteria?.Filters?.length ?? 0) > 0 &&
       warning("Lambda deletes the messages that its filter does not match.", "Remove the filter."),
     ok("It is enabled, with partial batch responses and a long enough visibility timeout."),
   ];
 }
+
+/** With a longer visibility timeout, fewer receives fit into the time that SQS keeps a message. */
+function longerVisibility({ redrive }: Queue, seconds: number): string {
+  const most = mostReceives(seconds);
+  const receives = (redrive?.receives ?? 0) > most ? ` and its maxReceiveCount to ${most}` : "";
+  return `set the queue's visibility timeout to ${seconds} seconds${receives}`;
+}
+
+/** For a function with Todoke's handler, which starts no work in its last seconds. */
+export const checkTimeout = ({ Timeout = 0 }: FunctionConfiguration): Findings => [
+  Timeout < limits.minTimeoutSeconds &&
+    failure(
+      `Its timeout of ${Timeout} seconds leaves too little time to write or publish.`,
+      `Set it to at least ${limits.minTimeoutSeconds} seconds.`,
+    ),
+];
 
 export async function checkConcurrency(
   FunctionName: string,

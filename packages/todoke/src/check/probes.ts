@@ -3,7 +3,12 @@ import { isStubAnswer } from "@todoke/api/base/dev-stub";
 import { cannotRun, type Invoked, sendProbe } from "@todoke/api/base/invoke";
 import type { Check } from "@todoke/api/contract";
 import { errorName, errorText } from "@todoke/core/base/errors";
-import type { ProbeAnswer, Reach } from "@todoke/core/telemetry/probe";
+import {
+  PROBE_REACHED,
+  type Probe,
+  type ProbeAnswer,
+  type Reach,
+} from "@todoke/core/telemetry/probe";
 import { type Finding, type Findings, failure, ok, sentence, unknown, warning } from "./finding.ts";
 
 /** A start may take ten seconds, and SST's stub waits sixteen for `sst dev`. */
@@ -30,10 +35,15 @@ export async function probeFunction(
   lambda: LambdaClient,
 ): Promise<Probed> {
   const abortSignal = AbortSignal.timeout(TIMEOUT_MILLISECONDS);
-  const request = { probe: { check: true, queueUrl }, withRecord, abortSignal };
+  const send = (probe: Probe) => sendProbe({ lambda, name }, { probe, withRecord, abortSignal });
+  /** The consumer is always Todoke's handler. A subscriber may be any handler. */
+  async function isTodokes(): Promise<boolean> {
+    if (withRecord !== "never") return true;
+    const invoked = await send({ identify: true });
+    return invoked.kind !== "answered" && invoked.error.includes(PROBE_REACHED);
+  }
   try {
-    const probe = async () =>
-      read(await sendProbe({ lambda, name }, request), withRecord !== "never");
+    const probe = async () => read(await send({ check: true, queueUrl }), isTodokes);
     const first = await probe();
     // A small function can use up a call's time limit on its cold start alone.
     const wasSlow = first.answer?.reach?.some(({ error }) => error?.startsWith("TimeoutError"));
@@ -53,7 +63,7 @@ const NOT_CHECKED = "It starts, but its access was not checked.";
 const WRAPPER =
   "Pass an event with todokeProbe to the handler that Todoke has made, and return its result.";
 
-function read(invoked: Invoked, isConsumer: boolean): Probed {
+async function read(invoked: Invoked, isTodokes: () => Promise<boolean>): Promise<Probed> {
   const only = (finding: Finding) => ({ findings: [finding] });
   if (invoked.kind !== "answered") {
     const text = sentence(invoked.error);
@@ -68,8 +78,7 @@ function read(invoked: Invoked, isConsumer: boolean): Probed {
   }
   const answer: NonNullable<Probed["answer"]> = Object(invoked.answer);
   const { reach, postgres } = answer;
-  // A subscriber may be any handler. The consumer always reports its failed messages.
-  if (isConsumer && !("batchItemFailures" in answer)) {
+  if (reach === undefined && !("batchItemFailures" in answer) && (await isTodokes())) {
     return only(
       failure("Its wrapper drops the result, so Lambda deletes failed messages.", WRAPPER),
     );
@@ -93,6 +102,8 @@ function findingOfReach({ resource, error, isOptional }: Reach): Finding | undef
     if (/AccessDenied|Authorization|KMS/.test(error)) return "Allow the call in its role.";
     if (/NotFound|DoesNotExist|NonExistent/.test(error))
       return "Restore it. For a table, follow docs/procedures.md.";
+    if (/Unavailable|Internal|Throttl/.test(error))
+      return "AWS has refused the call for now. Run the command again.";
     return "Check its network. In a VPC it needs a NAT or an endpoint for each service.";
   };
   return (isOptional ? warning : failure)(

@@ -31,6 +31,13 @@ export async function readQueue(QueueUrl: string, sqs: SQSClient): Promise<Queue
 /** The last part of a queue's URL or ARN. */
 export const queueName = (urlOrArn: string): string => urlOrArn.replace(/.*[:/]/, "");
 
+/** How many receives fit into the longest time that SQS keeps a message. */
+export const mostReceives = (visibilitySeconds: number): number =>
+  Math.min(
+    limits.maxReceives,
+    Math.floor(daysToSeconds(limits.queueRetentionDays) / visibilitySeconds),
+  );
+
 export function checkEventQueue(queue: Queue, deadLetterQueue: string, topic: string): Findings {
   const { redrive, isFifo } = queue;
   return [
@@ -81,7 +88,7 @@ function checkRetries(queue: Queue, target: string): Findings {
     redrive.receives * visibilitySeconds > retentionSeconds
       ? failure(
           `SQS deletes a message after ${retentionSeconds} seconds, before its ${redrive.receives} receives are used up.`,
-          `Keep messages for ${limits.queueRetentionDays} days, or allow fewer receives.`,
+          `Keep messages for ${limits.queueRetentionDays} days, and allow at most ${mostReceives(visibilitySeconds)} receives.`,
         )
       : checkRetention(queue),
   ];

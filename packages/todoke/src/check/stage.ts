@@ -1,4 +1,5 @@
-import { resolve } from "node:path";
+import { existsSync } from "node:fs";
+import { dirname, join, resolve } from "node:path";
 import { COMPONENT_TYPE } from "@todoke/functions/linked-queue";
 import { readEnvironment, type Variables } from "@todoke/local/base/state";
 import { UsageError } from "@todoke/local/base/usage-error";
@@ -66,8 +67,19 @@ function localVariables(stateDirectory: string): Variables {
 
 const MARK = "todoke variables ";
 
+/** SST also looks in the folders above. */
+const isInApp = (folder: string): boolean =>
+  existsSync(join(folder, "sst.config.ts")) ||
+  (dirname(folder) !== folder && isInApp(dirname(folder)));
+
 /** `sst shell` resolves the app's profile, and gives its command credentials and every link. */
 function stageVariables(stage: string): Variables {
+  // In another folder, npx would first download SST.
+  if (!isInApp(process.cwd())) {
+    throw new UsageError(
+      `There is no sst.config.ts in ${process.cwd()}. Run this in the app's folder.`,
+    );
+  }
   const script = `
     const wanted = Object.entries(process.env).filter(([name]) => /^(SST_RESOURCE|AWS)_/.test(name));
     console.log("\\n${MARK}" + JSON.stringify(Object.fromEntries(wanted)));`;
