@@ -2,8 +2,8 @@
 export interface ReceiptReader {
   /** The event types of the receipts whose id starts with `prefix`. */
   types(component: string, prefix: string): Promise<ReadonlySet<string>>;
-  /** Those of `ids` that have a receipt. */
-  existing(component: string, ids: readonly string[]): Promise<ReadonlySet<string>>;
+  /** Those of `ids` that have a receipt, each with its event type. */
+  existing(component: string, ids: readonly string[]): Promise<ReadonlyMap<string, string>>;
   close(): Promise<void>;
 }
 
@@ -20,9 +20,9 @@ export async function openReceiptReader(connectionString: string): Promise<Recei
   });
   // The pool replaces a connection that breaks while it is idle.
   pool.on("error", () => undefined);
-  const column = async (text: string, values: unknown[] = []): Promise<ReadonlySet<string>> => {
+  const query = async <Row extends string[]>(text: string, values: unknown[] = []) => {
     try {
-      return new Set((await pool.query<[string]>({ text, values, rowMode: "array" })).rows.flat());
+      return (await pool.query<Row>({ text, values, rowMode: "array" })).rows;
     } catch (cause) {
       const { message, code } = Object(cause);
       throw new Error(`Cannot read todoke_receipts: ${message || code}. Check DATABASE_URL`, {
@@ -30,6 +30,8 @@ export async function openReceiptReader(connectionString: string): Promise<Recei
       });
     }
   };
+  const column = async (text: string, values?: unknown[]): Promise<ReadonlySet<string>> =>
+    new Set((await query(text, values)).flat());
   if ((await column("select row_security_active('todoke_receipts')::text")).has("true")) {
     throw new Error("Row-level security can hide receipts from this user. Connect as their owner");
   }
@@ -39,11 +41,13 @@ export async function openReceiptReader(connectionString: string): Promise<Recei
         "select distinct event_type from todoke_receipts where component = $1 and starts_with(event_id, $2)",
         [component, prefix],
       ),
-    existing: (component, ids) =>
-      column("select event_id from todoke_receipts where component = $1 and event_id = any($2)", [
-        component,
-        ids,
-      ]),
+    existing: async (component, ids) =>
+      new Map(
+        await query<[string, string]>(
+          "select event_id, event_type from todoke_receipts where component = $1 and event_id = any($2)",
+          [component, ids],
+        ),
+      ),
     close: () => pool.end(),
   };
 }

@@ -98,6 +98,32 @@ test("after a restore of the inboxes, an event is published again and not writte
   expect(await aws.published()).toHaveLength(2);
 });
 
+test.each([
+  ["both were applied", ["paid", "refund"]],
+  ["one was applied", ["paid"]],
+])(
+  "after a restore of its inbox, a subscriber tells two types of one id apart: %s",
+  async (_, before) => {
+    const inbox = {
+      ...{ dynamodb: aws.client("app"), tableName: "FeesInbox", tableKeys: {} },
+      ...{ sleep, random: Math.random, clock: Date.now },
+    };
+    const sql = { ...inbox, component: "shop/Invoices/subscribers", claimed: true };
+    const handle = (eventType: string) =>
+      handleNotification(
+        { eventId: "I-1", eventType, subject: undefined, body: {} },
+        (_, { once }) => once(toPostgres(eventType)),
+        () => 30_000,
+        { ...inbox, name: "fees", recorder: withSql(createRecorder(inbox), sql) },
+      );
+    for (const type of before) await handle(type);
+    await emptyInboxes("FeesInbox");
+    // In the other order, each gets the other key in the inbox.
+    for (const type of ["refund", "paid"]) expect(await handle(type)).toEqual({ kind: "done" });
+    expect(await rows()).toEqual(["paid", "refund"]);
+  },
+);
+
 test("after a restore of Postgres, each function writes again only if its inbox is restored", async () => {
   await deliver();
   await emptyPostgres();

@@ -337,16 +337,19 @@ test("forgetting a subscriber's event does not repeat another component's event 
       () => 30_000,
       { ...inbox, name: "fees", recorder: withSql(createRecorder(inbox), sql) },
     );
-  await send(["a", "b"], { dynamoDb: true });
-  await publish("a", "invoice.paid");
+  await send(["a", "b", "c"], { dynamoDb: true });
+  // The other component has the first key of a and c, and the second key of b.
   await publish("b", "invoice.paid");
-  await publish("b", "refund");
-  await lose(["fees/b", "invoice.paid b"]);
+  for (const id of ["a", "b", "c"]) await publish(id, "refund");
+  for (const id of ["a", "c"]) await publish(id, "invoice.paid");
+  await lose(["fees/b", "invoice.paid b", "fees/c#type=invoice.paid", "invoice.paid c"]);
 
   await run(step("find subscriber"), { SUBSCRIBER: "fees", SUBSCRIBER_INBOX: "FeesInbox" });
   const forget = `${FORGET.replace("lost", "subscriber")} --unsure`;
-  for (const _ of [1, 2]) expect(await run(forget)).toBe("0: 1 forgotten, 0 applied");
-  await publish("b", "refund");
-  await publish("b", "invoice.paid");
-  expect(await rows()).toEqual(["invoice.paid a", "invoice.paid b", "refund b"]);
+  for (const _ of [1, 2]) expect(await run(forget)).toBe("0: 2 forgotten, 0 applied");
+  for (const type of ["refund", "invoice.paid"])
+    for (const id of ["b", "c"]) await publish(id, type);
+  expect(await rows()).toEqual(
+    ["invoice.paid", "refund"].flatMap((type) => ["a", "b", "c"].map((id) => `${type} ${id}`)),
+  );
 });

@@ -7,7 +7,7 @@ import type { EventType } from "../definition/event.ts";
 import { fromBusinessWrite } from "../definition/write.ts";
 import type { Warn, Warnings } from "../diagnostics/warnings.ts";
 import { type PlanOptions, repeatedRowFault } from "../recording/plan.ts";
-import type { Recorder } from "../recording/record.ts";
+import type { Recorder, RecordOutcome } from "../recording/record.ts";
 import {
   type SqlEvent,
   type SqlWrite,
@@ -19,6 +19,7 @@ import { type OutgoingEvent, SendRefused, toOutgoingEvents } from "../sending/ou
 import type { Send } from "../sending/send.ts";
 import { claimNotification, type Inbox } from "./claim.ts";
 import { describeError, type Once, runHandler } from "./handler.ts";
+import { subscriberKeys } from "./key.ts";
 import { createMemory, type Remember } from "./remember.ts";
 
 /** The notification of one event, as a subscriber receives it. */
@@ -147,13 +148,13 @@ export async function handleNotification(
   let outage: Error | undefined;
   const once: Once = async (writes) => {
     const { business, sql } = splitWrites(toBusinessWrites(writes), errorText);
-    const event: SqlEvent = {
+    const event: Omit<SqlEvent, "eventId"> = {
       ...(sql && { sql: { ...sql, warn, hasChangedInput: watchChanges(notification.body) } }),
-      eventId: claim.key,
       eventType: notification.eventType,
-      // All notifications of an event are identical, so there is nothing to compare.
+      // All notifications of an event are identical, so only the type can differ.
       fingerprint: "",
-      mismatch: () => undefined,
+      mismatch: ({ eventType = notification.eventType }) =>
+        eventType === notification.eventType ? undefined : "Another type has this event's receipt",
       writes: [
         claim.receipt,
         ...business.map((write) => fromBusinessWrite(write, subscriber.tableKeys, warn)),
@@ -162,7 +163,9 @@ export async function handleNotification(
     };
     const repeated = repeatedRowFault(event.writes);
     if (repeated !== undefined) throw new WriteRefused(repeated);
-    const outcome = (await subscriber.recorder.record([[event]], timeLeft)).get(event);
+    // Postgres chooses its own key. After a restore, the inbox can have given this event the other one.
+    const keys = sql ? subscriberKeys(subscriber.name, notification) : [claim.key];
+    const outcome = await recordUnderFreeKey(event, keys, timeLeft, subscriber);
     if (outcome?.kind === "refused") throw new WriteRefused(outcome.detail);
     if (outcome?.kind === "given-back") {
       outage = new Error(outcome.error ?? outcome.why);
@@ -205,6 +208,22 @@ export async function handleNotification(
     await claim.release(unstored()).catch(() => undefined);
     return { kind: "given-back", error: describeError(error) };
   }
+}
+
+/** Uses the first key that no other type has taken. The writes run at most once. */
+async function recordUnderFreeKey(
+  withoutKey: Omit<SqlEvent, "eventId">,
+  keys: readonly string[],
+  timeLeft: TimeLeft,
+  { recorder }: Subscriber,
+): Promise<RecordOutcome | undefined> {
+  let outcome: RecordOutcome | undefined;
+  for (const eventId of keys) {
+    const event = { ...withoutKey, eventId };
+    outcome = (await recorder.record([[event]], timeLeft)).get(event);
+    if (outcome?.kind !== "refused" || outcome.reason !== "payload_mismatch") break;
+  }
+  return outcome;
 }
 
 /** @returns a function that says whether the value has changed. A handler can put anything into it. */

@@ -2,9 +2,9 @@ import { parseArgs } from "node:util";
 import { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import { UsageError } from "@todoke/local/base/usage-error";
 import { openReceiptReader } from "@todoke/postgres/receipt-reader";
-import { findLost, type Search } from "./find.ts";
+import { appliedOf, findLost, type Search } from "./find.ts";
 import { forget } from "./forget.ts";
-import { keyOf, type LostEvent, readList, writeList } from "./list.ts";
+import { type LostEvent, readList, writeList } from "./list.ts";
 import { findMissing } from "./missing.ts";
 
 const usage = `Recover events that DynamoDB has recorded and Postgres has lost. The steps are in docs/upgrading.md.
@@ -113,7 +113,7 @@ const checkAll: Step = async (file, args, databases) => {
 const steps = new Map(Object.entries({ find: findAll, forget: forgetAll, check: checkAll }));
 
 const isApplied = async (event: LostEvent, { postgres }: Databases): Promise<boolean> =>
-  (await postgres.existing(event.component, [keyOf(event)])).size > 0;
+  (await appliedOf([event], event.component, postgres)).size > 0;
 
 /** Goes through the list. Prints each event whose outcome is not `done`, and then the totals. */
 async function report(

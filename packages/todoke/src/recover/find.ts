@@ -6,7 +6,7 @@ import { type InboxRow, readRow } from "@todoke/core/inbox/row";
 import { isOfType, subscriberKeys } from "@todoke/core/subscriber/key";
 import { UsageError } from "@todoke/local/base/usage-error";
 import type { ReceiptReader } from "@todoke/postgres/receipt-reader";
-import { keyOf, type LostEvent } from "./list.ts";
+import type { LostEvent } from "./list.ts";
 
 export interface Search {
   readonly dynamodb: DynamoDBClient;
@@ -57,12 +57,12 @@ export async function findLost(search: Search): Promise<Findings> {
   let confirmed = 0;
 
   for await (const page of recordedEvents(search)) {
-    const existing = await postgres.existing(component, page.map(keyOf));
+    const applied = await appliedOf(page, component, postgres);
     for (const event of page) {
       const type = event.event_type;
       const time = timeOf(event);
       seenTypes.add(type);
-      if (existing.has(keyOf(event))) {
+      if (applied.has(event)) {
         confirmed += 1;
         const { first = time, last = time } = periods.get(type) ?? {};
         periods.set(type, { first: Math.min(first, time), last: Math.max(last, time) });
@@ -94,6 +94,22 @@ export async function findLost(search: Search): Promise<Findings> {
     confirmed,
     uncheckedTypes: [...seenTypes].filter((type) => !types.has(type)).sort(),
   };
+}
+
+/** Those that have a receipt in Postgres. A subscriber's can be under either of its keys. */
+export async function appliedOf(
+  events: readonly Recorded[],
+  component: string,
+  postgres: ReceiptReader,
+): Promise<ReadonlySet<Recorded>> {
+  const keysOf = ({ subscriber, event_id: eventId, event_type: eventType }: Recorded) =>
+    subscriber === undefined ? [eventId] : subscriberKeys(subscriber, { eventId, eventType });
+  const types = await postgres.existing(component, events.flatMap(keysOf));
+  const isApplied = (event: Recorded) =>
+    keysOf(event).some((key) =>
+      event.subscriber === undefined ? types.has(key) : types.get(key) === event.event_type,
+    );
+  return new Set(events.filter(isApplied));
 }
 
 function whyUnsure(event: Recorded, row?: InboxRow, period?: Period): LostEvent["unsure"] {

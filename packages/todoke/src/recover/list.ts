@@ -25,7 +25,7 @@ const LostEvent = z.strictObject({
 /** An event that has a receipt in DynamoDB and none in Postgres. It is one line of the list. */
 export type LostEvent = z.infer<typeof LostEvent>;
 
-/** The event's id in `todoke_receipts`, and in a subscriber's inbox. */
+/** The event's id in the inbox that has its receipt. */
 export const keyOf = ({
   subscriber,
   event_id,
