@@ -111,7 +111,7 @@ export const words = {
       recoveredBody: "SQS retries the failed ones within 200 seconds.",
       devStopped: "sst dev is not running",
       devStoppedBody:
-        "No event or notification is lost. Start sst dev, or run sst deploy to process them on AWS.",
+        "Queued events and notifications are kept. Start sst dev, or run sst deploy to process them on AWS.",
       loadOf: (type: string) => `load() of ${type}`,
       loadBody:
         "SQS retries these events, and other events continue. Check what load() reads or calls. If the error is a bug, deploy a fix.",

@@ -110,7 +110,7 @@ export const words: typeof english = {
       recoveredBody: "失敗したメッセージは 200 秒以内に SQS が再試行します。",
       devStopped: "sst dev が起動していません",
       devStoppedBody:
-        "イベントと通知は失われません。sst dev を起動するか、sst deploy を実行して AWS 上で処理してください。",
+        "キュー内のイベントと通知は保持されます。sst dev を起動するか、sst deploy を実行して AWS 上で処理してください。",
       loadOf: (type) => `${type} の load()`,
       loadBody:
         "該当するイベントは SQS が再試行し、ほかのイベントの処理は続きます。load() の読み取り先や呼び出し先を確認し、不具合であれば修正をデプロイしてください。",
