@@ -1,8 +1,9 @@
 import type { Page } from "playwright-core";
 import { beforeEach, expect, test } from "vitest";
 import { failure, putFailures, putRows, sentRow } from "../../api/test/fill.ts";
+import { probing } from "../../core/test/domain.ts";
 import { act, order, recorded, send, system, useSystem } from "./system.ts";
-import { confirm, exportCsv, open, says, updatesTo, useBrowser } from "./visit.ts";
+import { confirm, exportCsv, open, says, textOf, updatesTo, useBrowser } from "./visit.ts";
 
 // On a busy machine a large job outlasts its request, and the sweeper continues it.
 useSystem({ sweepIntervalSeconds: 10 });
@@ -23,6 +24,31 @@ test("order 10100 sent again with other data: another version was sent, this one
   const page = await open("/dead-letters");
   await says(region(page, "List"), "10100 Another version was sent. This one was not.");
   await says(region(page, "Causes"), /Same id, different data 1.*identity:.*Still happening Since/);
+});
+
+test("groups show a real error and its share, give each advice once, and notice a fix", async () => {
+  const broken = (id: string, note: string) =>
+    JSON.stringify(probing({ id, note, breaks: "notify" }));
+  await send([order("good-1"), order("good-2"), order("good-3")]);
+  await recorded(3, "sent");
+  await send([broken("P-1", "Li"), broken("P-2", "Ito"), "{", order("a", { currency: "yen" })]);
+  await send([order("b", { lines: [] })]);
+  await untilOpen(5);
+  const causes = region(await open("/dead-letters"), "Causes");
+  await says(
+    causes,
+    /4 in total.*failed on it 2 .*cannot do (Li|Ito) \(at \S+:\d+\).*Fix it, deploy/,
+  );
+  await updatesTo(causes, /fit the schema 1 of 5 lines: Too small: expected array to have >=1/);
+  expect((await textOf(causes)).match(/Fix the schema/g)).toHaveLength(1);
+
+  const at = new Date().toISOString();
+  await putRows(system.clients.dynamodb, "Ops", [{ kind: "deploy", id: at, at, code_sha256: "" }]);
+  await updatesTo(
+    causes.getByRole("article", { name: "probe" }),
+    /No failure since the deploy of .*\. Redrive\. None since the deploy/,
+  );
+  await says(causes.getByRole("article", { name: "Not JSON" }), "Still happening");
 });
 
 test("a schema_failed that fails again as definition_failed shows the new reason", async () => {

@@ -36,15 +36,31 @@ export const DeadLetterGroup = z
       .string()
       .optional()
       .describe("Without ids and numbers. Viewers get at most the function and the error's class."),
+    example: z
+      .string()
+      .optional()
+      .describe("The whole error of one open dead letter of the group. For operators."),
     event_type: z.string().optional(),
     subscriber: z.string().optional(),
     count: Whole,
+    out_of: Whole.optional().describe(
+      "About how many events of this type were handled in the group's time, these included. Absent if unknown.",
+    ),
     first_at: Instant,
     last_at: Instant,
-    ongoing: z.boolean().describe("The latest failure is less than five minutes old."),
+    ongoing: z
+      .boolean()
+      .describe(
+        "The latest failure is less than five minutes old, and `quiet_since_deploy_at` is absent.",
+      ),
+    quiet_since_deploy_at: Instant.optional().describe(
+      "The consumer's first deploy after `last_at`, if a deploy can fix this reason.",
+    ),
     latest_message_id: z.string(),
     first_version: z.string().optional().describe("Todoke's version at the first failure."),
-    deployed_at: Instant.optional().describe("The consumer's last deploy before `first_at`."),
+    deployed_at: Instant.optional().describe(
+      "The consumer's last deploy before `first_at`, if it is a likely cause.",
+    ),
   })
   .openapi("DeadLetterGroup", { description: "Open dead letters that have one cause." });
 export type DeadLetterGroup = z.infer<typeof DeadLetterGroup>;

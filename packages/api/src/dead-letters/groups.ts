@@ -1,10 +1,16 @@
 import type { GroupCounter } from "@todoke/core/dead-letters/items";
 import type { DeadLetterKind } from "@todoke/core/dead-letters/row";
-import { deployBefore, listDeploys } from "../activity/deploys.ts";
+import { normalizeError } from "@todoke/core/dead-letters/text";
+import pMap from "p-map";
+import { listDeploys } from "../activity/deploys.ts";
+import type { Cache } from "../base/cache.ts";
 import type { OperationsContext } from "../base/context.ts";
 import { type Caller, may } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
+import { withLaterDeploy, withTraffic } from "./evidence.ts";
+import { readExamples } from "./examples.ts";
 import { queryRows, readCounters, sumOf } from "./query.ts";
+import { successCounter } from "./traffic.ts";
 
 const ONGOING_MILLISECONDS = 5 * 60_000;
 
@@ -14,49 +20,92 @@ export const SAFE_ERROR = /^[\w ]+\(\) (failed|threw):?( ([A-Z][a-z]+)*Error\b)?
 const earliest = (counters: readonly GroupCounter[]): GroupCounter =>
   counters.reduce((a, b) => (a.first.at <= b.first.at ? a : b));
 
-/** The open dead letters by cause, the largest group first. */
-export async function listGroups(
+const latestOf = (counters: readonly GroupCounter[]): GroupCounter =>
+  counters.reduce((a, b) => (a.latest.at > b.latest.at ? a : b));
+
+/** Each takes up to four queries of the counters, so further groups of an answer go without. */
+const GROUPS_WITH_TRAFFIC = 10;
+
+interface Groups {
+  /** All open groups, the largest first. Their errors are not for viewers. */
+  readonly all: readonly c.DeadLetterGroup[];
+  /** Completes the groups that an answer shows. */
+  show(groups: readonly c.DeadLetterGroup[]): Promise<c.DeadLetterGroup[]>;
+}
+
+/** The open dead letters by cause. It takes one query, and a second for the deploys. */
+export async function readGroups(
   kind: DeadLetterKind,
   caller: Caller,
+  cache: Cache,
   context: OperationsContext,
-): Promise<c.DeadLetterGroup[]> {
-  const groups = Map.groupBy(await readCounters(kind, context), ({ group }) => group);
-  return Array.from(groups, ([id, counters]) => {
+): Promise<Groups> {
+  const now = context.clock();
+  const byGroup = Map.groupBy(await readCounters(kind, context), ({ group }) => group);
+  const groups = Array.from(byGroup, ([id, counters]): c.DeadLetterGroup => {
     const { reason, error, event_type, subscriber, first } = earliest(counters);
-    const { latest } = counters.reduce((a, b) => (a.latest.at > b.latest.at ? a : b));
+    const { latest } = latestOf(counters);
     return {
-      ...{ id, kind, reason, event_type, subscriber },
-      error: may(caller, "operator") ? error : error?.match(SAFE_ERROR)?.[0],
+      ...{ id, kind, reason, error, event_type, subscriber },
       count: sumOf(counters),
       first_at: first.at,
       first_version: first.version,
       last_at: latest.at,
       latest_message_id: latest.message_id,
-      ongoing: context.clock() - Date.parse(latest.at) < ONGOING_MILLISECONDS,
+      ongoing: now - Date.parse(latest.at) < ONGOING_MILLISECONDS,
     };
   }).toSorted((a, b) => b.count - a.count);
+  // Deploys and counters are those of the consumer. They say nothing about a subscriber.
+  const isOfConsumer = kind === "dead_letter";
+  const deploys = isOfConsumer && groups.length > 0 ? await listDeploys(context) : [];
+  const surroundings = { groups, deploys, now, countSuccesses: successCounter(cache, context) };
+  const isOperator = may(caller, "operator");
+
+  async function show(shown: readonly c.DeadLetterGroup[]): Promise<c.DeadLetterGroup[]> {
+    const counters = shown.map(({ id }) => latestOf(byGroup.get(id) ?? []));
+    const [examples, completed] = await Promise.all([
+      readExamples(isOperator ? counters : [], context),
+      pMap(shown, (group, index) =>
+        isOfConsumer && index < GROUPS_WITH_TRAFFIC ? withTraffic(group, surroundings) : group,
+      ),
+    ]);
+    return completed.map((group) => {
+      if (!isOperator) return { ...group, error: group.error?.match(SAFE_ERROR)?.[0] };
+      const example = examples.get(group.id);
+      return example ? { ...group, example, error: normalizeError(group.reason, example) } : group;
+    });
+  }
+  return { all: groups.map((group) => withLaterDeploy(group, surroundings)), show };
 }
 
-/** One page of groups, each with the deploy after which it began. */
+/** One page of groups, the largest first. */
 export async function pageOfGroups(
   { kind, limit, cursor }: { kind: DeadLetterKind; limit: number; cursor?: string | undefined },
   caller: Caller,
+  cache: Cache,
   context: OperationsContext,
 ): Promise<c.DeadLetterGroupPage> {
-  const [groups, deploys] = await Promise.all([
-    listGroups(kind, caller, context),
-    kind === "dead_letter" ? listDeploys(context) : [],
-  ]);
+  const { all, show } = await readGroups(kind, caller, cache, context);
   const start = Number(cursor) || 0;
   const end = start + limit;
   return {
-    items: groups
-      .slice(start, end)
-      .map((group) => ({ ...group, deployed_at: deployBefore(deploys, group.first_at)?.at })),
-    total: groups.length,
-    count: sumOf(groups),
-    next_cursor: end < groups.length ? String(end) : undefined,
+    items: await show(all.slice(start, end)),
+    total: all.length,
+    count: sumOf(all),
+    next_cursor: end < all.length ? String(end) : undefined,
   };
+}
+
+/** The most urgent groups: ongoing ones first, then the largest. `count` is that of all groups. */
+export async function urgentGroups(
+  { kind, limit }: { kind: DeadLetterKind; limit: number },
+  caller: Caller,
+  cache: Cache,
+  context: OperationsContext,
+): Promise<Pick<c.DeadLetterGroupPage, "items" | "count">> {
+  const { all, show } = await readGroups(kind, caller, cache, context);
+  const urgent = all.toSorted((a, b) => Number(b.ongoing) - Number(a.ongoing));
+  return { items: await show(urgent.slice(0, limit)), count: sumOf(all) };
 }
 
 /** The open dead letters by reason. */

@@ -10,7 +10,7 @@ import type { ApiContext, ScheduleContext } from "../base/context.ts";
 import { within } from "../base/deadline.ts";
 import { type Caller, errorFor, may } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
-import { countDeadLetters, pageOfGroups, SAFE_ERROR } from "../dead-letters/groups.ts";
+import { countDeadLetters, SAFE_ERROR, urgentGroups } from "../dead-letters/groups.ts";
 import { logUrl } from "../lookup/event-detail.ts";
 import { readBacklog } from "./backlog.ts";
 import { causesOf } from "./causes.ts";
@@ -111,8 +111,8 @@ async function readTables(caller: Caller, cache: Cache, context: ApiContext) {
     listNewest<SweepRun>("run", { limit: 3 }, context),
     listNewest("hour", { limit: 1 }, context),
     countDeadLetters(context),
-    pageOfGroups({ kind: "dead_letter", limit: Infinity }, caller, context),
-    pageOfGroups({ kind: "undelivered", limit: Infinity }, caller, context),
+    urgentGroups({ kind: "dead_letter", limit: GROUPS }, caller, cache, context),
+    urgentGroups({ kind: "undelivered", limit: GROUPS }, caller, cache, context),
   ]);
   return {
     backlog,
@@ -122,9 +122,7 @@ async function readTables(caller: Caller, cache: Cache, context: ApiContext) {
     // From the same read as the groups, so that the cards and the tile agree.
     dead_letters: { ...dead_letters, count: failed.count },
     undelivered: undelivered.count,
-    groups: [failed, undelivered].flatMap(({ items }) =>
-      items.toSorted((a, b) => Number(b.ongoing) - Number(a.ongoing)).slice(0, GROUPS),
-    ),
+    groups: [...failed.items, ...undelivered.items],
   };
 }
 

@@ -5,13 +5,14 @@ import {
   signalLifeMilliseconds,
 } from "@todoke/core/telemetry/signals";
 import { listNewest } from "../activity/activity.ts";
+import { noCache } from "../base/cache.ts";
 import type { ApiContext } from "../base/context.ts";
 import { readItems } from "../base/items.ts";
 import { countMessages } from "../base/queues.ts";
 import { listSubscriptions, type Subscription } from "../base/subscriptions.ts";
 import { type Caller, may } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
-import { listGroups } from "../dead-letters/groups.ts";
+import { readGroups } from "../dead-letters/groups.ts";
 import { sumOf } from "../dead-letters/query.ts";
 
 const BEHIND_MILLISECONDS = 15 * 60_000;
@@ -31,7 +32,7 @@ export async function readSubscribers(
   const [subscriptions, { rows: signals }, groups] = await Promise.all([
     listSubscriptions(context),
     listNewest<Signal>(SUBSCRIBER_SIGNAL, { limit: 200 }, context),
-    listGroups("undelivered", caller, context),
+    readGroups("undelivered", caller, noCache, context),
   ]);
   const ageOf = (time = "") => context.clock() - Date.parse(time);
 
@@ -46,7 +47,7 @@ export async function readSubscribers(
         queue?.waiting !== 0 &&
         ageOf(failed_at) < signalLifeMilliseconds(retry_seconds),
     );
-    const its = groups.filter(({ subscriber }) => subscriber === name);
+    const its = groups.all.filter(({ subscriber }) => subscriber === name);
     const undelivered = sumOf(its);
     const stateOf = (): c.Subscriber["state"] => {
       if (!isConfirmed) return "unconfirmed";
@@ -69,7 +70,7 @@ export async function readSubscribers(
       ...queue,
       failing,
       undelivered,
-      groups: its.slice(0, 5),
+      groups: await groups.show(its.slice(0, 5)),
     };
   }
   return Promise.all(subscriptions.map(read));

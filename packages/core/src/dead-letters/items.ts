@@ -13,7 +13,7 @@ import {
   rowTtl,
   type StoredBody,
 } from "./row.ts";
-import { foldText, searchableText } from "./text.ts";
+import { foldText, placeOfError, searchableText } from "./text.ts";
 
 // The items of dead letters, and the writes that follow from a change of a row.
 //
@@ -180,7 +180,9 @@ export function counterWrites(
         };
         return [{ Delete: { TableName, Key, ...condition } }];
       }
-      const { group, shard, reason, error, event_type, subscriber } = first;
+      const { group, shard, reason, event_type, subscriber } = first;
+      // The counter outlives this row, so it must not keep the message of its error.
+      const error = placeOfError(reason, first.detail) ?? first.error;
       const columns: Omit<GroupCounter, "count"> = {
         ...{ group, shard, reason, error, event_type, subscriber },
         first:

@@ -11,7 +11,7 @@ import {
   withResult,
 } from "./row.ts";
 import { type DeadLetterTable, type Decide, updateDeadLetters } from "./table.ts";
-import { guessEventId, normalizeError, usableId } from "./text.ts";
+import { guessEventId, normalizeError, placeOfError, usableId } from "./text.ts";
 
 /** One failure of a message. The first creates the row; the failure of a redrive updates it. */
 export interface Failure {
@@ -101,8 +101,9 @@ function failureColumns(failure: Failure) {
   const event_type = failure.eventType && printable(failure.eventType, 200);
   const detail = failure.detail && printable(failure.detail, 2_000);
   const error = detail && normalizeError(reason, detail);
+  const cause = placeOfError(reason, detail) ?? error;
   return {
-    group: sha256Hex(JSON.stringify([kind, event_type, subscriber, reason, error])).slice(0, 16),
+    group: sha256Hex(JSON.stringify([kind, event_type, subscriber, reason, cause])).slice(0, 16),
     ...{ reason, detail, error, event_type, subscriber, version },
     receive_count: failure.receiveCount,
     last_message_id: failure.sourceMessageId,

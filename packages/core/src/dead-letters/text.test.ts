@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { guessEventId, normalizeError, searchableText } from "./text.ts";
+import { guessEventId, normalizeError, placeOfError, searchableText } from "./text.ts";
 
 test.each([
   [
@@ -34,6 +34,21 @@ test.each([
   ],
 ])("an error loses its ids and numbers, and keeps its cause: %s %s", (reason, detail, expected) => {
   expect(normalizeError(reason, detail)).toBe(expected);
+});
+
+test.each([
+  [
+    "definition_failed",
+    "the schema or eventId() failed: OutOfStock: tea (green) (at src/a.ts:7)",
+    "the schema or eventId() failed: OutOfStock (at src/a.ts:7)",
+  ],
+  ["subscriber_failed", "Error: Sato has no mailbox (src/mail.ts:3)", "Error (at src/mail.ts:3)"],
+  ["not_yet", "Sato is not a customer yet (at src/a.ts:9)", "NotYet (at src/a.ts:9)"],
+  ["definition_failed", "notify() failed: it returned a promise (at src/a.ts:7)", undefined],
+  ["subscriber_failed", "Error: no mailbox (sato@example.jp)", undefined],
+  ["schema_failed", "name: is too long (at src/a.ts:7)", undefined],
+])("the place of an error has nothing of its message: %s %s", (reason, detail, expected) => {
+  expect(placeOfError(reason, detail)).toBe(expected);
 });
 
 test("a search sees values as people write them, also inside an envelope", () => {

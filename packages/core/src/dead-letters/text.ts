@@ -27,6 +27,26 @@ export function normalizeError(reason: string, detail: string): string {
   return printable([...new Set(withoutValues.split("; "))].join("; "), 300);
 }
 
+const THROWN_REASONS = ["definition_failed", "not_yet", "subscriber_failed"];
+/** `notify() failed: TypeError: `. The error of a subscriber or of SQL starts with its class. */
+const THROWER = /^(?:[^:]*\(\) failed: )?[A-Za-z_$][\w$.]*(?=: )/;
+const LOCATION = / \((?:at )?([^()]+)\)$/;
+
+/**
+ * Names the `throw` that an error came from. Its message is left out: it can hold any text, such as
+ * a customer's name.
+ *
+ * @returns e.g. `notify() failed: TypeError (at src/events.ts:12)`; undefined if the app's code did
+ *   not throw the error, or its location is unknown
+ */
+export function placeOfError(reason: string, detail = ""): string | undefined {
+  const location = LOCATION.exec(detail)?.[1] ?? "";
+  if (!THROWN_REASONS.includes(reason) || !/\.[cm]?[jt]sx?(:\d+)?$/.test(location))
+    return undefined;
+  const thrower = reason === "not_yet" ? "NotYet" : THROWER.exec(detail)?.[0];
+  return thrower && `${thrower} (at ${location})`;
+}
+
 /** The form in which texts are compared: lower case, and `１２３` as `123`. */
 export const foldText = (text: string): string =>
   text.toWellFormed().normalize("NFKC").toLowerCase();

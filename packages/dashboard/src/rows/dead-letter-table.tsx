@@ -1,9 +1,9 @@
-import type { DeadLetter } from "@todoke/api/contract";
+import type { DeadLetter, DeadLetterGroup } from "@todoke/api/contract";
 import { For, type JSX, Show } from "solid-js";
 import { Pill, type Tone } from "../elements/pill.tsx";
 import { Id, Moment } from "../elements/values.tsx";
 import { Tick } from "../forms/fields.tsx";
-import { t } from "../text/text.ts";
+import { moment, t } from "../text/text.ts";
 
 export const deadLetterPath = (id: string): string => `/dead-letters/${encodeURIComponent(id)}`;
 
@@ -12,17 +12,20 @@ const reasonTexts = (reason: string) =>
 
 export const reasonTitle = (reason: string): string => reasonTexts(reason)?.title ?? reason;
 
+type Advised = Pick<DeadLetterGroup, "reason" | "error" | "quiet_since_deploy_at">;
+
 /** What a reason means and what to do. The texts mark code with backticks, as in the docs. */
-export function Advice(props: { reason: string; error: string | undefined }): JSX.Element {
-  const text = () => {
-    if (props.error?.startsWith("SNS subscription is not confirmed"))
-      return t().deadLetters.unconfirmed;
-    const texts = reasonTexts(props.reason);
-    return texts ? `${texts.means} ${texts.action}` : "";
-  };
+export function adviceText({ reason, error, quiet_since_deploy_at }: Advised): string {
+  if (error?.startsWith("SNS subscription is not confirmed")) return t().deadLetters.unconfirmed;
+  if (quiet_since_deploy_at) return t().deadLetters.redriveNow(moment(quiet_since_deploy_at));
+  const texts = reasonTexts(reason);
+  return texts ? `${texts.means} ${texts.action}` : "";
+}
+
+export function Advice(props: Advised): JSX.Element {
   return (
     <p class="quiet small">
-      <For each={text().split("`")}>
+      <For each={adviceText(props).split("`")}>
         {(part, index) => (index() % 2 ? <code>{part}</code> : part)}
       </For>
     </p>

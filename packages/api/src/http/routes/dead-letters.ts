@@ -1,4 +1,5 @@
 import { OpenAPIHono, z } from "@hono/zod-openapi";
+import { type Cache, createCache } from "../../base/cache.ts";
 import type { ApiContext } from "../../base/context.ts";
 import * as c from "../../contract.ts";
 import { countDeadLetters, pageOfGroups } from "../../dead-letters/groups.ts";
@@ -11,7 +12,7 @@ import { jobRoutes } from "./jobs.ts";
 
 const params = z.object({ message_id: c.MessageId });
 
-export const deadLetterRoutes = (context: ApiContext) =>
+export const deadLetterRoutes = (context: ApiContext, cache: Cache = createCache(context.clock)) =>
   new OpenAPIHono<Env>()
     .openapi(
       route("get", "/dead-letters", "viewer", "Count open dead letters", c.DeadLetters),
@@ -22,7 +23,10 @@ export const deadLetterRoutes = (context: ApiContext) =>
         query: c.DeadLetterGroupQuery,
       }),
       async (http) =>
-        http.json(await pageOfGroups(http.req.valid("query"), http.var.caller, context), 200),
+        http.json(
+          await pageOfGroups(http.req.valid("query"), http.var.caller, cache, context),
+          200,
+        ),
     )
     .openapi(
       route("get", "/dead-letters/list", "viewer", "List dead letters", c.DeadLetterPage, {

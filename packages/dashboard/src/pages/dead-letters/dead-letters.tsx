@@ -13,6 +13,7 @@ import { Segments, Select, TextField } from "../../forms/fields.tsx";
 import { PageHead } from "../../frame/page-head.tsx";
 import {
   Advice,
+  adviceText,
   DeadLetterTable,
   deadLetterPath,
   reasonTitle,
@@ -176,6 +177,8 @@ function Matches(props: { filter: Filter }): JSX.Element {
       (name) => (filter[name] ?? group[name]) === group[name],
     );
   const matching = () => (hasGroups ? (groups.data?.items ?? []) : []).filter(matches);
+  const isFirstWithAdvice = (group: DeadLetterGroup) =>
+    matching().find((one) => adviceText(one) === adviceText(group))?.id === group.id;
   const loadMatching = async (cursor: string | undefined, signal: AbortSignal) => {
     const page = await loadGroups(cursor, signal);
     return { ...page, items: page.items.filter(matches) };
@@ -225,19 +228,22 @@ function Matches(props: { filter: Filter }): JSX.Element {
                   columns={[
                     "reason",
                     "error",
+                    "example",
                     "event_type",
                     "subscriber",
                     "count",
+                    "out_of",
                     "first_at",
                     "last_at",
                     "deployed_at",
+                    "quiet_since_deploy_at",
                   ]}
                   load={loadMatching}
                 />
               }
             >
               <For each={matching().slice(0, groupsShown())}>
-                {(group) => <Group group={group} />}
+                {(group) => <Group group={group} advises={isFirstWithAdvice(group)} />}
               </For>
               <Show when={matching().length > groupsShown()}>
                 <More more onMore={() => setGroupsShown(groupsShown() + GROUPS_PER_STEP)} />
@@ -335,25 +341,37 @@ function Matches(props: { filter: Filter }): JSX.Element {
 }
 
 /** One cause: what fails, why, since when, and the action that helps. */
-function Group(props: { group: DeadLetterGroup }): JSX.Element {
+function Group(props: {
+  group: DeadLetterGroup;
+  /** False if a group above has the same advice. */
+  advises: boolean;
+}): JSX.Element {
   const words = () => t().deadLetters;
   const title = () =>
     [props.group.subscriber, props.group.event_type, reasonTitle(props.group.reason)]
       .filter(Boolean)
       .join(" · ");
+  const amount = () => {
+    const { count, out_of = 0 } = props.group;
+    return out_of > count ? words().outOf(number(count), number(out_of)) : number(count);
+  };
+  const standing = () => {
+    if (props.group.ongoing) return words().ongoing;
+    return props.group.quiet_since_deploy_at ? words().quietSinceDeploy : words().quiet;
+  };
   return (
     <article class="line row dead-letter-group" aria-label={title()}>
       <div>
         <h3>
           <a href={`/dead-letters?kind=${props.group.kind}&group=${props.group.id}`}>{title()}</a>{" "}
-          <span class="count">{number(props.group.count)}</span>
+          <span class="count">{amount()}</span>
         </h3>
-        <p class="mono small">{props.group.error}</p>
-        <Advice reason={props.group.reason} error={props.group.error} />
+        <p class="mono small">{props.group.example ?? props.group.error}</p>
+        <Show when={props.advises}>
+          <Advice {...props.group} />
+        </Show>
         <p class="line small">
-          <Pill tone={props.group.ongoing ? "bad" : "idle"}>
-            {props.group.ongoing ? words().ongoing : words().quiet}
-          </Pill>
+          <Pill tone={props.group.ongoing ? "bad" : "idle"}>{standing()}</Pill>
           <span>
             {words().since(
               moment(props.group.first_at),

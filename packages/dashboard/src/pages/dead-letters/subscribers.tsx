@@ -123,7 +123,9 @@ function UndeliveredGroup(props: { group: DeadLetterGroup }): JSX.Element {
       <a href={`/dead-letters?kind=undelivered&group=${props.group.id}`}>
         {t().overview.cards.count.undelivered(number(props.group.count))}
       </a>
-      <code class="cause-error">{props.group.error ?? reasonTitle(props.group.reason)}</code>
+      <code class="cause-error">
+        {props.group.example ?? props.group.error ?? reasonTitle(props.group.reason)}
+      </code>
     </p>
   );
 }

@@ -168,6 +168,9 @@ export const words = {
     list: "List",
     ongoing: "Still happening",
     quiet: "None in the last 5 min",
+    quietSinceDeploy: "None since the deploy",
+    redriveNow: (deploy: string) => `No failure since the deploy of ${deploy}. Redrive.`,
+    outOf: (count: string, all: string) => `${count} of ${all}`,
     since: (time: string, deploy?: string) =>
       `Since ${time}${deploy ? `, after the deploy at ${deploy}` : ""}`,
     latest: (time: string) => `Latest: ${time}`,

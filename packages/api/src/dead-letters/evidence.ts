@@ -1,0 +1,122 @@
+import { placeOfError } from "@todoke/core/dead-letters/text";
+import { deployBefore } from "../activity/deploys.ts";
+import type * as c from "../contract.ts";
+import type { CountSuccesses, Span } from "./traffic.ts";
+
+// What deploys and the other events of its type say about a group of dead letters.
+
+type Group = c.DeadLetterGroup;
+
+export interface Surroundings {
+  /** All open groups, with their errors as stored. */
+  readonly groups: readonly Group[];
+  /** Newest first. */
+  readonly deploys: readonly c.Deploy[];
+  readonly countSuccesses: CountSuccesses;
+  readonly now: number;
+}
+
+/** The app's code failed on a valid event. */
+const CODE_REASONS = [
+  "definition_failed",
+  "notification_refused",
+  "notification_too_large",
+  "row_too_large",
+  "write_refused",
+  "ended_process",
+];
+/** The definition and the event disagree, and either may be wrong. No deploy explains other reasons. */
+const CONTRACT_REASONS = ["schema_failed", "unknown_type", "invalid_event_id"];
+
+const MINUTE_MILLISECONDS = 60_000;
+/** After a deploy, Lambda can run the old code for a few more seconds. */
+const ROLLOUT_MILLISECONDS = 10_000;
+/** A fault that appears this soon after a deploy is probably from it, even if few events have it. */
+const SOON_MILLISECONDS = 15 * MINUTE_MILLISECONDS;
+/** One failure among more events than this points to the event, not to a deploy. */
+const RARE_ONE_IN = 100;
+const DAY_MILLISECONDS = 24 * 60 * MINUTE_MILLISECONDS;
+
+const dependsOnCode = ({ reason }: Group): boolean =>
+  CODE_REASONS.includes(reason) || CONTRACT_REASONS.includes(reason);
+
+const spanOf = ({ first_at, last_at }: Group): Span => ({
+  from: Date.parse(first_at),
+  to: Date.parse(last_at),
+});
+
+/** A deploy can move a `throw` to another line, and its failures to another group. */
+function mayBeSameThrow(a: Group, b: Group): boolean {
+  const fileOf = ({ reason, error = "" }: Group) =>
+    (placeOfError(reason, error) ?? error).replace(/:\d+\)$/, ")");
+  return a.event_type === b.event_type && a.reason === b.reason && fileOf(a) === fileOf(b);
+}
+
+/** The first deploy after a time, unless the failures may continue in another group. */
+function deployAfter(time: number, group: Group, { groups, deploys }: Surroundings) {
+  const at = deploys.findLast((deploy) => Date.parse(deploy.at) > time)?.at;
+  if (at === undefined || at <= group.first_at || !dependsOnCode(group)) return undefined;
+  return groups.some((one) => one.first_at > at && mayBeSameThrow(one, group)) ? undefined : at;
+}
+
+const withQuietSince = (group: Group, at: string | undefined): Group =>
+  at === undefined ? group : { ...group, ongoing: false, quiet_since_deploy_at: at };
+
+/** Adds `quiet_since_deploy_at` if the last failure was before a deploy. It reads nothing. */
+export const withLaterDeploy = (group: Group, surroundings: Surroundings): Group =>
+  withQuietSince(group, deployAfter(spanOf(group).to, group, surroundings));
+
+/** Adds what needs the counters: `out_of`, `deployed_at`, and a fix that took seconds to roll out. */
+export async function withTraffic(group: Group, surroundings: Surroundings): Promise<Group> {
+  const out_of = await countHandled(group, surroundings);
+  const [deployed_at, quietSince] = await Promise.all([
+    likelyDeploy({ ...group, out_of }, surroundings),
+    group.quiet_since_deploy_at ?? rolledOutFix(group, surroundings),
+  ]);
+  return withQuietSince({ ...group, out_of, deployed_at }, quietSince);
+}
+
+async function countHandled(group: Group, { groups, countSuccesses }: Surroundings) {
+  const { event_type, count } = group;
+  if (event_type === undefined) return undefined;
+  // A single failure has no duration. The fewer there are, the more of their neighbours count.
+  const margin = (5 * MINUTE_MILLISECONDS) / count;
+  const span = { from: spanOf(group).from - margin, to: spanOf(group).to + margin };
+  const successes = await countSuccesses(event_type, span, "outer");
+  if (successes === undefined) return undefined;
+  const failures = groups
+    .filter((one) => one.event_type === event_type)
+    .map((one) => one.count * shareWithin(spanOf(one), span));
+  return Math.round(failures.reduce((sum, some) => sum + some, successes));
+}
+
+function shareWithin(part: Span, whole: Span): number {
+  const overlap = Math.min(part.to, whole.to) - Math.max(part.from, whole.from);
+  return overlap < 0 ? 0 : (overlap + 1) / (part.to - part.from + 1);
+}
+
+async function likelyDeploy(group: Group, { groups, deploys, countSuccesses }: Surroundings) {
+  const { event_type, count, out_of = count } = group;
+  const at = deployBefore(deploys, group.first_at)?.at;
+  if (at === undefined || !dependsOnCode(group) || out_of > count * RARE_ONE_IN) return undefined;
+  if (groups.some((one) => one.first_at < at && mayBeSameThrow(one, group))) return undefined;
+  const between = { from: Date.parse(at), to: spanOf(group).from };
+  const isOfCode = CODE_REASONS.includes(group.reason);
+  if (isOfCode && between.to - between.from < SOON_MILLISECONDS) return at;
+
+  // Otherwise the type must have worked until the deploy, and not since.
+  if (event_type === undefined || (!isOfCode && out_of > 2 * count)) return undefined;
+  if ((await countSuccesses(event_type, between, "inner")) !== 0) return undefined;
+  const dayBefore = { from: between.from - DAY_MILLISECONDS, to: between.from };
+  return (await countSuccesses(event_type, dayBefore, "outer")) ? at : undefined;
+}
+
+/** Failures just after a deploy were of the old code, if the type has only succeeded since. */
+async function rolledOutFix(group: Group, surroundings: Surroundings) {
+  const last = spanOf(group).to;
+  const at = deployAfter(last - ROLLOUT_MILLISECONDS, group, surroundings);
+  if (at === undefined || group.event_type === undefined) return undefined;
+  if (surroundings.now < last + MINUTE_MILLISECONDS) return undefined;
+  const after = { from: last, to: last + SOON_MILLISECONDS };
+  return (await surroundings.countSuccesses(group.event_type, after, "inner")) ? at : undefined;
+}

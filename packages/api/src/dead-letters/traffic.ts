@@ -1,0 +1,92 @@
+import { QueryCommand } from "@aws-sdk/client-dynamodb";
+import { isoTime } from "@todoke/core/base/time";
+import { toItem } from "@todoke/core/dynamodb/attribute-value";
+import { addTo, STEPS, type Step, type Sums } from "@todoke/core/telemetry/counters";
+import { histogramOf, sizeOf } from "@todoke/core/telemetry/latency";
+import type { Cache } from "../base/cache.ts";
+import type { OperationsContext } from "../base/context.ts";
+
+/** Epoch milliseconds. */
+export interface Span {
+  readonly from: number;
+  readonly to: number;
+}
+
+/**
+ * About how many events of one type succeeded in a span of time.
+ *
+ * @param edges `outer` counts the minutes or hours that the span touches, `inner` those that it covers
+ * @returns undefined if the counters cannot tell
+ */
+export type CountSuccesses = (
+  eventType: string,
+  span: Span,
+  edges: "outer" | "inner",
+) => Promise<number | undefined>;
+
+const HOUR_MILLISECONDS = STEPS.hour.milliseconds;
+/** A longer or older span is read from the rows of hours. */
+const MINUTES_UP_TO_MILLISECONDS = 2 * HOUR_MILLISECONDS;
+const MINUTES_KEPT_MILLISECONDS = (STEPS.minute.ttlDays - 1) * 24 * HOUR_MILLISECONDS;
+/** One query reads at most this many rows. There is one per period and event type. */
+const MAX_ROWS = 500;
+/** A busy process saves its counts on a later invocation, usually within this time. */
+const LATE_MILLISECONDS = 60_000;
+const CHANGING_CACHE_MILLISECONDS = 10_000;
+const FINAL_CACHE_MILLISECONDS = 10 * 60_000;
+
+/** Each count takes at most one query, which other groups and later polls share. */
+export function successCounter(cache: Cache, context: OperationsContext): CountSuccesses {
+  return async (eventType, { from, to }, edges) => {
+    const now = context.clock();
+    const hasMinutes =
+      to - from <= MINUTES_UP_TO_MILLISECONDS && now - from <= MINUTES_KEPT_MILLISECONDS;
+    const step = hasMinutes ? "minute" : "hour";
+    const { milliseconds } = STEPS[step];
+    const inset = edges === "inner" ? 1 : 0;
+    const first = (Math.floor(from / milliseconds) + inset) * milliseconds;
+    const last = (Math.floor(to / milliseconds) - inset) * milliseconds;
+    if (first > last) return 0;
+    const isFinal = last + milliseconds + LATE_MILLISECONDS < now;
+    const traffic = await cache(
+      `traffic ${step} ${first} ${last}`,
+      () => readTraffic(step, { from: first, to: last }, context),
+      () => (isFinal ? FINAL_CACHE_MILLISECONDS : CHANGING_CACHE_MILLISECONDS),
+    );
+    if (traffic === undefined) return undefined;
+    // An event is counted under its type only when SNS acknowledges its notification.
+    const sent = traffic.sentByType.get(eventType) ?? 0;
+    const untyped = traffic.unsent - (sent > 0 ? traffic.withoutNotification : 0);
+    return untyped > sent ? undefined : sent;
+  };
+}
+
+/** @returns undefined if the span has too many rows */
+async function readTraffic(step: Step, { from, to }: Span, context: OperationsContext) {
+  const { idLength } = STEPS[step];
+  const periodOf = (time: number) => isoTime(time).slice(0, idLength);
+  const { Items = [], LastEvaluatedKey } = await context.dynamodb.send(
+    new QueryCommand({
+      TableName: context.tables.Ops,
+      KeyConditionExpression: "kind = :kind AND id BETWEEN :from AND :to",
+      ExpressionAttributeValues: toItem(
+        { ":kind": step, ":from": periodOf(from), ":to": `${periodOf(to)}~` },
+        "query",
+      ),
+      Limit: MAX_ROWS,
+    }),
+  );
+  if (LastEvaluatedKey !== undefined) return undefined;
+  const sentByType: Sums = new Map();
+  let unsent = 0;
+  let withoutNotification = 0;
+  for (const item of Items) {
+    const columns = new Map(Object.entries(item).map(([name, { N }]) => [name, Number(N)]));
+    const eventType = item.id?.S?.slice(idLength + 1);
+    const sent = eventType ? sizeOf(histogramOf("recorded", columns)) : 0;
+    addTo(sentByType, [[eventType ?? "", sent]]);
+    unsent += (columns.get("recorded") ?? 0) - sent;
+    withoutNotification += columns.get("no_notification") ?? 0;
+  }
+  return { sentByType, unsent, withoutNotification };
+}
