@@ -8,7 +8,7 @@ const orders = {
   core: "base diagnostics dynamodb messages definition inbox upgrades recording publishing telemetry dead-letters consumer sweeper sending subscriber wiring",
   api: "contract base activity events dead-letters jobs lookup health scheduled http",
   local: "base faults engines lambda system web commands",
-  dashboard: "words styles settings api text state elements forms frame rows pages",
+  dashboard: "words sentences styles settings api text state elements forms frame rows pages",
 };
 
 test.each(Object.entries(orders))("imports in %s point one way", (name, order) => {

@@ -35,19 +35,31 @@ export interface ScheduleContext extends OperationsContext {
   readonly settings: { readonly sweepIntervalSeconds: number };
 }
 
-/** The dependencies of the API. Lambda and the local system each pass their own. */
-export interface ApiContext extends OperationsContext {
-  readonly access: Access;
-  readonly settings: {
-    readonly stage: string;
-    /** Every write is answered with 405. */
-    readonly readOnly: boolean;
-    readonly sweepIntervalSeconds: number;
+/** The oldest message of a queue, as CloudWatch measured it last. SQS has no such call. */
+export interface OldestMessage {
+  /** When it was sent, in epoch milliseconds. */
+  readonly at: number;
+  /** Its age at that measurement, which can be minutes ago. */
+  readonly ageSeconds: number;
+}
+
+/** The dependencies of the overview, in the API and in the sweeper function. */
+export interface HealthContext extends OperationsContext {
+  readonly settings: ScheduleContext["settings"] & {
     /** The consumer's log group, for links to AWS's console. */
     readonly logs?: { readonly region: string; readonly group: string } | undefined;
   };
-  /** When the oldest message of a queue was sent, in epoch milliseconds. SQS has no such call. */
-  readonly oldestMessageAt?: ((queueUrl: string) => Promise<number | undefined>) | undefined;
+  readonly oldestMessage?: ((queueUrl: string) => Promise<OldestMessage | undefined>) | undefined;
+}
+
+/** The dependencies of the API. Lambda and the local system each pass their own. */
+export interface ApiContext extends HealthContext {
+  readonly access: Access;
+  readonly settings: HealthContext["settings"] & {
+    readonly stage: string;
+    /** Every write is answered with 405. */
+    readonly readOnly: boolean;
+  };
   /** Only in the local system. */
   readonly sandbox?: Sandbox | undefined;
   readonly log: (line: LogLine) => void;

@@ -1,21 +1,31 @@
 import { GetQueueAttributesCommand } from "@aws-sdk/client-sqs";
 import type { OperationsContext } from "./context.ts";
 
-/** SQS's approximate counts. `in_flight`: received, and not deleted yet. */
+/** SQS's approximate counts. */
+interface QueueCounts {
+  readonly waiting: number;
+  /** The part of `waiting` that SQS does not deliver yet. */
+  readonly delayed: number;
+  /** Received, and not deleted yet. */
+  readonly in_flight: number;
+  readonly visibilitySeconds: number;
+}
+
 export async function countMessages(
   QueueUrl: string,
   { sqs }: Pick<OperationsContext, "sqs">,
-): Promise<{ readonly waiting: number; readonly in_flight: number }> {
+): Promise<QueueCounts> {
   const AttributeNames = [
     "ApproximateNumberOfMessages",
     "ApproximateNumberOfMessagesDelayed",
     "ApproximateNumberOfMessagesNotVisible",
+    "VisibilityTimeout",
   ] as const;
   const { Attributes = {} } = await sqs.send(
     new GetQueueAttributesCommand({ QueueUrl, AttributeNames: [...AttributeNames] }),
   );
-  const [ready = 0, delayed = 0, hidden = 0] = AttributeNames.map((name) =>
+  const [ready = 0, delayed = 0, hidden = 0, visibilitySeconds = 0] = AttributeNames.map((name) =>
     Number(Attributes[name] ?? 0),
   );
-  return { waiting: ready + delayed, in_flight: hidden };
+  return { waiting: ready + delayed, delayed, in_flight: hidden, visibilitySeconds };
 }

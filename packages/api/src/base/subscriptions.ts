@@ -7,6 +7,8 @@ import type { OperationsContext } from "./context.ts";
 export const SUBSCRIBER_TAG = "todoke:subscriber";
 /** The value of this one is the deployed name of the subscriber's inbox. */
 export const INBOX_TAG = "todoke:inbox";
+/** A subscriber's timeout in seconds, if the app has set one. */
+export const TIMEOUT_TAG = "todoke:timeout";
 /** The name of the component's Ops table. It tells apart the subscribers of two components. */
 const OPS_TAG = "todoke:ops";
 
@@ -24,6 +26,7 @@ export interface Subscription {
   readonly own: boolean;
   /** Only of an own subscriber: the others' cannot be read. */
   readonly inbox?: string | undefined;
+  readonly timeoutSeconds?: number | undefined;
 }
 
 interface Context extends Pick<OperationsContext, "sns" | "sqs" | "topicArn" | "queues" | "clock"> {
@@ -49,6 +52,7 @@ export async function listSubscriptions(context: Context): Promise<Subscription[
         queueUrl,
         own,
         inbox: own ? tags[INBOX_TAG] : undefined,
+        timeoutSeconds: Number(tags[TIMEOUT_TAG]) || undefined,
       };
     });
   const all = await Promise.all(subscriptions);

@@ -22,13 +22,31 @@ export const Consumer = z
   .openapi("Consumer");
 export type Consumer = z.infer<typeof Consumer>;
 
+export const Progress = z
+  .object({
+    state: z
+      .enum(["idle", "flowing", "behind", "stalled", "unknown"])
+      .describe(
+        "`behind`: work has waited longer than its alarm allows. `stalled`: work waits, and none was finished for longer than the timeout. `unknown`: figures are missing.",
+      ),
+    waiting: Whole.optional().describe("Unfinished work, including what is being processed."),
+    oldest_at: Instant.optional().describe("The oldest work has waited at least since then."),
+    since: Instant.optional().describe("Of a stall."),
+    finished_at: Instant.optional().describe("The last known progress."),
+    finished_per_minute: Whole.optional().describe("Over the last one or two minutes."),
+    arriving_per_minute: Whole.optional(),
+  })
+  .openapi("Progress");
+export type Progress = z.infer<typeof Progress>;
+
 export const Subscriber = z
   .object({
     name: z.string().describe("As given to `subscribe`, or a short form of the endpoint."),
     protocol: z.string(),
     state: z
       .enum(["ok", "failing", "behind", "undelivered", "unconfirmed", "unknown"])
-      .describe("`behind`: a message has waited 15 minutes. `unknown`: it has no readable queue."),
+      .describe("`failing`: it reports errors, or is stalled. `unknown`: its figures are missing."),
+    progress: Progress.optional().describe("Only for subscribers made with `subscribe`."),
     waiting: Whole.optional().describe("Messages in its queue, including those in flight."),
     oldest_at: Instant.optional().describe("From CloudWatch, a few minutes late."),
     failing: z
@@ -74,10 +92,13 @@ export const Cause = z
       "load_failing",
       "not_yet",
       "dev_not_running",
+      "consumer_behind",
+      "subscriber_stalled",
+      "subscriber_missing",
     ]),
     severity: z
       .enum(["critical", "warning", "info"])
-      .describe("`critical`: act now. `warning`: act soon. `info`: recovers by itself."),
+      .describe("`critical`: act now. `warning`: act soon. `info`: no action is needed yet."),
     source: Source.optional(),
     since: Instant.optional(),
     failed_at: Instant.optional().describe("The last failed attempt. No success is known since."),
@@ -100,6 +121,9 @@ export type Cause = z.infer<typeof Cause>;
 export const Overview = z
   .object({
     causes: z.array(Cause).describe("The most urgent first."),
+    pipeline: z
+      .object({ consumer: Progress, publishing: Progress, recorded_per_minute: Whole })
+      .describe("Each of `subscribers` has its own `progress`."),
     unanswered: z
       .array(z.enum(["SQS", "SNS", "Lambda"]))
       .describe("Services that did not answer the API. `causes` may then be incomplete."),
@@ -155,8 +179,11 @@ const Figures = z.object({
   sent_redelivery: Whole,
   sent_sweeper: Whole,
   sent_operator: Whole,
-  p50_ms: z.number().optional().describe("From recorded to sent."),
-  p95_ms: z.number().optional(),
+  p50_ms: z
+    .number()
+    .optional()
+    .describe("From recorded to sent. `latency` includes the time in the queue."),
+  p95_ms: z.number().optional().describe("From recorded to sent."),
 });
 export type Figures = z.infer<typeof Figures>;
 
@@ -185,6 +212,9 @@ export const Metrics = z
     latency: Latency,
     latency_by_type: z.array(Latency.extend({ event_type: z.string() })),
     deploys: z.array(Deploy).describe("Newest first."),
+    waiting: z
+      .array(z.object({ at: Instant, consumer: Whole, publishing: Whole, subscribers: Whole }))
+      .describe("For each point, the most work that a run of the sweeper saw waiting."),
     runs: z
       .array(SweepRun.pick({ started_at: true, remaining: true, oldest_pending_seconds: true }))
       .describe(

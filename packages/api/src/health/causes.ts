@@ -1,3 +1,4 @@
+// The states of progress.ts decide whether there is a problem. Errors and pauses explain it.
 import { limits } from "@todoke/core/base/limits";
 import type { SweepRun } from "@todoke/core/sweeper/runs";
 import type * as c from "../contract.ts";
@@ -8,20 +9,14 @@ import type { Probed } from "./prober.ts";
 export interface Facts extends Outages, Omit<c.Overview, "causes" | "unanswered" | "is_new"> {
   /** Epoch milliseconds. */
   readonly now: number;
-  readonly recovered: Probed["recovered"];
-  readonly isDevStopped: boolean;
-  /** The consumer handed a message back to SQS within the time of one retry. */
-  readonly hasRetried: boolean;
+  readonly probed: Probed;
+  readonly isFifo: boolean;
+  /** Subscribers without a subscription. */
+  readonly missing: readonly string[];
   /** Newest first. */
   readonly runs: readonly SweepRun[];
 }
 
-/** The consumer publishes within this time, or has left the event to the sweeper. */
-const PUBLISH_SECONDS = 10;
-/** Without progress for this long, something is stuck. It is longer than one retry by SQS. */
-const STUCK_SECONDS = limits.visibilitySeconds + 40;
-/** After this time, even a transient error needs an operator. */
-const LONG_SECONDS = 15 * 60;
 const TRANSIENT =
   /Throttl|TooManyRequests|Unavailable|Internal|Timeout|Abort|ECONN|EPIPE|ENOTFOUND/i;
 const SEVERITIES = ["critical", "warning", "info"];
@@ -30,11 +25,15 @@ const SEVERITIES = ["critical", "warning", "info"];
 export const causesOf = (facts: Facts): c.Cause[] =>
   [
     ...recording(facts),
-    ...definitions(facts),
     ...publishing(facts),
+    ...subscribing(facts),
     ...sweeping(facts),
     ...givenUp(facts),
   ].toSorted((a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity));
+
+/** An error of a stage that makes progress needs no action: it is retried. */
+const severityOf = ({ state }: c.Progress): c.Cause["severity"] =>
+  state === "stalled" ? "critical" : state === "behind" ? "warning" : "info";
 
 /** NaN for an unknown time, which is then neither older nor younger than any limit. */
 const secondsSince = (time: string | undefined, { now }: Facts): number =>
@@ -44,74 +43,109 @@ const outageOf = (source: c.Source, { outages }: Facts): Outage | undefined =>
   outages.find((outage) => outage.source === source);
 
 function recording(facts: Facts): c.Cause[] {
-  const { consumer, event_queue: queue, outages } = facts;
-  const causes = outages
+  const { probed, event_queue: queue, pipeline } = facts;
+  const { state, since, oldest_at } = pipeline.consumer;
+  const severity = severityOf(pipeline.consumer);
+  const errors = facts.outages
     .filter(({ source }) => source !== "sns")
     .filter(({ source }) => source !== "dead_letters" || !outageOf("dynamodb", facts))
-    .map((outage): c.Cause => ({ code: "not_recording", severity: "critical", ...outage }));
-  if (consumer && consumer.state !== "running") {
-    const usual = consumer.state === "resuming" ? "info" : "warning";
-    const severity = consumer.error === undefined ? usual : "critical";
-    causes.push({
-      code: "consumer_paused",
-      severity,
-      since: consumer.pause?.at,
-      error: consumer.error,
-    });
-  }
-  if (facts.isDevStopped) causes.push({ code: "dev_not_running", severity: "warning" });
-  if (causes.length > 0 || !queue || queue.waiting + queue.in_flight === 0) return causes;
+    // A failed probe shows that no event can be recorded, also before one waits.
+    .map(
+      (outage): c.Cause => ({
+        code: "not_recording",
+        severity: probed.failing.has(outage.source) ? "critical" : severity,
+        ...outage,
+      }),
+    );
+  const definitions = facts.definitionSignals.map(
+    ({ dependency, event_type, since, failed_at, error }): c.Cause => {
+      const details = { since, failed_at, error, event_types: event_type ? [event_type] : [] };
+      return dependency === "load"
+        ? { code: "load_failing", severity, ...details }
+        : { code: "not_yet", severity: "info", ...details };
+    },
+  );
+  const explanations = [...errors, ...pauses(facts), ...definitions];
+  if (severity === "info" || explanations.some(({ code }) => code !== "not_yet"))
+    return explanations;
 
-  const recoveries = [...facts.recovered.values()];
+  // Messages that wait with NotYet get old on purpose.
+  if (state === "behind" && definitions.length > 0 && queue?.waiting === 0) return definitions;
+  const recoveries = [...probed.recovered.values()];
   if (recoveries.some((at) => secondsSince(at, facts) < limits.visibilitySeconds)) {
-    return [{ code: "awaiting_retry", severity: "info" }];
+    return [{ code: "awaiting_retry", severity: "info" }, ...definitions];
   }
-  // The consumer runs, and these signals explain the old messages and the retries. If it stops,
-  // they end within the time of one retry.
-  if (facts.definitionSignals.length > 0) return [];
-  const isRecording = queue.recorded > 0 || secondsSince(facts.lastRecordedAt, facts) < 60;
-  // An event that waits for its row is retried until it becomes a dead letter. That is no outage.
-  const retries = facts.hasRetried ? limits.missingRowMaxReceives : 1;
-  const isStuck =
-    secondsSince(queue.oldest_at, facts) > retries * STUCK_SECONDS ||
-    queue.refused > limits.batchSize;
   // On a FIFO queue, an outage of SNS holds messages back too.
-  if (isRecording || !isStuck || outageOf("sns", facts)) return [];
-  return [{ code: "not_recording", severity: "critical", since: queue.oldest_at }];
+  if (facts.isFifo && outageOf("sns", facts)) return definitions;
+  const code = state === "stalled" ? "not_recording" : "consumer_behind";
+  return [{ code, severity, since: since ?? oldest_at }, ...definitions];
 }
 
-/** One cause per event type whose `load` fails, or whose events wait with `NotYet`. */
-function definitions({ definitionSignals }: Facts): c.Cause[] {
-  return definitionSignals.map(({ dependency, event_type, since, failed_at, error }): c.Cause => {
-    const details = { since, failed_at, error, event_types: event_type ? [event_type] : [] };
-    return dependency === "load"
-      ? { code: "load_failing", severity: "warning", ...details }
-      : { code: "not_yet", severity: "info", ...details };
-  });
+function pauses({ consumer, probed }: Facts): c.Cause[] {
+  const causes: c.Cause[] = [];
+  if (consumer && consumer.state !== "running") {
+    const { state, pause, error } = consumer;
+    const usual = state === "resuming" ? "info" : "warning";
+    const severity = error === undefined ? usual : "critical";
+    causes.push({ code: "consumer_paused", severity, since: pause?.at, error });
+  }
+  if (probed.isDevStopped) causes.push({ code: "dev_not_running", severity: "warning" });
+  return causes;
 }
 
 function publishing(facts: Facts): c.Cause[] {
   const { backlog, sweeper, runs } = facts;
-  const severityOf = (since: string | undefined, error = "") =>
-    secondsSince(since, facts) < LONG_SECONDS && TRANSIENT.test(error) ? "info" : "critical";
+  const { state } = facts.pipeline.publishing;
+  const { oldest_at: since, last_error: error } = backlog;
   const outage = outageOf("sns", facts);
   if (outage) {
+    // The sweeper publishes after a short outage, and an operator can do nothing about it.
+    const isLate = secondsSince(since, facts) > limits.pendingBehindSeconds;
+    const isHarmless = !isLate && (state !== "stalled" || TRANSIENT.test(outage.error));
+    const urgent = state === "stalled" ? "critical" : "warning";
+    return [{ code: "not_announcing", severity: isHarmless ? "info" : urgent, ...outage }];
+  }
+  if (state !== "stalled" && state !== "behind") return [];
+  const isExplained = sweeping(facts).some(({ severity }) => severity !== "info");
+  if (isExplained || outageOf("dynamodb", facts)) return [];
+
+  const [last, before] = runs.filter(({ status }) => status !== "running");
+  // Events that have an error but are not due wait for a retry of their own.
+  const areRetried = error !== undefined && backlog.stale.count === 0 && last?.status === "done";
+  if (state === "stalled" || areRetried || sweeper.pause) {
     return [
-      { code: "not_announcing", severity: severityOf(outage.since, outage.error), ...outage },
+      { code: "not_announcing", severity: severityOf(facts.pipeline.publishing), since, error },
     ];
   }
-  const { oldest_at: since, last_error: error } = backlog;
-  const age = secondsSince(since, facts);
-  const sweeps = sweeper.state === "on_schedule" || sweeper.state === "never_ran";
-  if (!sweeps || !(age > PUBLISH_SECONDS) || outageOf("dynamodb", facts)) return [];
+  const isGrowing =
+    last?.status === "out_of_time" &&
+    before?.status === "out_of_time" &&
+    last.oldest_pending_seconds >= before.oldest_pending_seconds;
+  return isGrowing
+    ? [{ code: "not_announcing", severity: "warning", since }]
+    : [{ code: "catching_up", severity: "info", since, seconds_left: secondsToCatchUp(facts) }];
+}
 
-  // SNS works. Events that have an error but are not due wait for a retry of their own.
-  const areRetried = error !== undefined && backlog.stale.count === 0 && runs[0]?.status === "done";
-  const isStuck = age > LONG_SECONDS && !(secondsSince(facts.lastSentAt, facts) < STUCK_SECONDS);
-  if (areRetried || isStuck) {
-    return [{ code: "not_announcing", severity: severityOf(since, error), since, error }];
+function subscribing({ subscribers = [], missing, probed }: Facts): c.Cause[] {
+  const causes = missing.map(
+    (subscriber): c.Cause => ({ code: "subscriber_missing", severity: "critical", subscriber }),
+  );
+  for (const {
+    name: subscriber,
+    failing,
+    progress = { state: "unknown" as const },
+  } of subscribers) {
+    const severity = severityOf(progress);
+    if (!failing && (severity === "info" || probed.isDevStopped)) continue;
+    const { state, since = progress.oldest_at } = progress;
+    const usual = failing ? "subscriber_failing" : "subscriber_behind";
+    causes.push({
+      code: state === "stalled" ? "subscriber_stalled" : usual,
+      ...{ severity, subscriber, since: state === "stalled" ? since : (failing?.since ?? since) },
+      ...{ failed_at: failing?.failed_at, error: failing?.error },
+    });
   }
-  return [{ code: "catching_up", severity: "info", since, seconds_left: secondsToCatchUp(facts) }];
+  return causes;
 }
 
 /** Whole runs, at the speed of the last run that had enough work to measure it. */
@@ -140,27 +174,11 @@ function sweeping(facts: Facts): c.Cause[] {
   return [{ code: "sweeper_late", severity: "critical", since: last_run?.started_at }];
 }
 
-/** Failures that are no longer retried, and subscribers that are failing or behind. */
-function givenUp(facts: Facts): c.Cause[] {
-  const { backlog, dead_letters, undelivered, subscribers = [] } = facts;
+/** Failures that are no longer retried. */
+function givenUp({ backlog, dead_letters, undelivered }: Facts): c.Cause[] {
   const causes: c.Cause[] = [];
   if (backlog.parked.count > 0) causes.push({ code: "parked", severity: "critical" });
   if (dead_letters?.count) causes.push({ code: "dead_letters", severity: "warning" });
   if (undelivered) causes.push({ code: "undelivered", severity: "warning" });
-  for (const { name: subscriber, state, failing, oldest_at } of subscribers) {
-    if (state !== "failing" && state !== "behind") continue;
-    if (state === "behind" && facts.isDevStopped) continue;
-    const { since = oldest_at, failed_at, error } = failing ?? {};
-    // One failure is normal. It needs an operator if it lasts longer than a retry takes.
-    const lasted = secondsSince(since, facts) - secondsSince(failed_at, facts);
-    causes.push({
-      code: `subscriber_${state}`,
-      severity: lasted < limits.visibilitySeconds ? "info" : "warning",
-      subscriber,
-      since,
-      failed_at,
-      error,
-    });
-  }
   return causes;
 }

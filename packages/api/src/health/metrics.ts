@@ -7,6 +7,7 @@ import {
   addTo,
   type CounterName,
   counterNames,
+  FINISHED_AT,
   STEPS,
   type Step,
   type Sums,
@@ -16,6 +17,7 @@ import { listDeploys } from "../activity/deploys.ts";
 import type { OperationsContext } from "../base/context.ts";
 import { ApiProblem } from "../base/problem.ts";
 import type * as c from "../contract.ts";
+import { WAITING, type WaitingSample, waitingByPeriod } from "./waiting.ts";
 
 const HOUR_MILLISECONDS = 3_600_000;
 const MOST_POINTS = 2_000;
@@ -32,7 +34,7 @@ export async function readMetrics(
   context: OperationsContext,
 ): Promise<c.Metrics> {
   const { step } = query;
-  const { milliseconds } = STEPS[step];
+  const { milliseconds, idLength } = STEPS[step];
   const to = query.to === undefined ? context.clock() : Date.parse(query.to);
   const usual = step === "minute" ? HOUR_MILLISECONDS : 24 * HOUR_MILLISECONDS;
   const from = query.from === undefined ? to - usual : Date.parse(query.from);
@@ -41,13 +43,19 @@ export async function readMetrics(
     throw new ApiProblem("invalid_request", { issues: [{ path: "from", message }] });
   }
   const range = { from: isoTime(from), to: isoTime(to) };
-  const [figures, runs, deploys] = await Promise.all([
+  const [{ finishedAt, ...figures }, runs, samples, deploys] = await Promise.all([
     readFigures(step, from, to, context),
     readRuns(range, context),
+    readOfRuns<WaitingSample>(WAITING, range, context),
     listDeploys(context),
   ]);
   const inRange = deploys.filter(({ at }) => at >= range.from && at <= range.to);
-  return { ...range, step, ...figures, runs, deploys: inRange };
+  const waiting = waitingByPeriod(
+    samples,
+    figures.points.map(({ at }) => at),
+    idLength,
+  );
+  return { ...range, step, ...figures, runs, waiting, deploys: inRange };
 }
 
 /** The Ops rows between two times. An id is a time and a suffix, and `~` sorts after every suffix. */
@@ -61,27 +69,38 @@ const rangeQuery = (kind: string, from: string, to: string, { tables }: Operatio
 const RUNS = 1_500;
 const RUN_POINTS = 300;
 
-/**
- * What sweeps left pending, oldest first. Several runs become one point with their highest values,
- * so that no peak is missing from the chart.
- */
-async function readRuns(
-  { from, to }: { readonly from: string; readonly to: string },
+interface Range {
+  readonly from: string;
+  readonly to: string;
+}
+
+/** The rows of a kind that the sweeper writes once in a run, oldest first. */
+async function readOfRuns<Row>(
+  kind: string,
+  { from, to }: Range,
   context: OperationsContext,
-): Promise<c.Metrics["runs"]> {
+): Promise<Row[]> {
   const { Items = [] } = await context.dynamodb.send(
     new QueryCommand({
-      ...rangeQuery("run", from, to, context),
+      ...rangeQuery(kind, from, to, context),
       ScanIndexForward: false,
       Limit: RUNS,
     }),
   );
-  // Only the sweeper writes rows of this kind.
-  const runs = Items.map((item) => toPlain(item) as unknown as SweepRun).toReversed();
+  // All rows of one kind have the same shape.
+  return Items.map((item) => toPlain(item) as Row).toReversed();
+}
+
+/**
+ * What sweeps left pending, oldest first. Several runs become one point with their highest values,
+ * so that no peak is missing from the chart.
+ */
+async function readRuns(range: Range, context: OperationsContext): Promise<c.Metrics["runs"]> {
+  const runs = await readOfRuns<SweepRun>("run", range, context);
   const measured = runs.filter(({ status }) => status !== "paused");
   const maxEntries = Math.max(1, Math.ceil(measured.length / RUN_POINTS));
   return inBatches(measured, { maxEntries }).map((batch) => ({
-    started_at: batch[0]?.started_at ?? from,
+    started_at: batch[0]?.started_at ?? range.from,
     remaining: Math.max(...batch.map(({ remaining }) => remaining)),
     oldest_pending_seconds: Math.max(...batch.map((run) => run.oldest_pending_seconds)),
   }));
@@ -91,21 +110,28 @@ async function readRuns(
  * The counters between two times, oldest first, with zeros for periods that have no row.
  *
  * @param from epoch milliseconds, like `to`; the periods that contain them are included
+ * @returns also the consumer's last progress in epoch milliseconds, or 0
  */
 export async function readFigures(
   step: Step,
   from: number,
   to: number,
   context: OperationsContext,
-): Promise<Pick<c.Metrics, "points" | "total" | "latency" | "latency_by_type">> {
+): Promise<
+  Pick<c.Metrics, "points" | "total" | "latency" | "latency_by_type"> & {
+    readonly finishedAt: number;
+  }
+> {
   const { idLength, milliseconds } = STEPS[step];
   const periodOf = (time: number) => isoTime(time).slice(0, idLength);
   const query = rangeQuery(step, periodOf(from), periodOf(to), context);
   const total: Sums = new Map();
   const byPeriod = new Map<string, Sums>();
   const byType = new Map<string, Sums>();
+  let finishedAt = 0;
   for await (const { Items = [] } of paginateQuery({ client: context.dynamodb }, query)) {
-    for (const { kind, id: key, ttl, ...columns } of Items) {
+    for (const { kind, id: key, ttl, [FINISHED_AT]: progress, ...columns } of Items) {
+      finishedAt = Math.max(finishedAt, Number(progress?.N ?? 0));
       const counts = Object.entries(columns).map(([name, { N }]) => [name, Number(N)] as const);
       const id = key?.S ?? "";
       const [period, type] = [id.slice(0, idLength), id.slice(idLength + 1)];
@@ -126,7 +152,13 @@ export async function readFigures(
   const latency_by_type = [...byType]
     .map(([event_type, sums]) => ({ event_type, ...latencyOf(sums) }))
     .toSorted((a, b) => a.event_type.localeCompare(b.event_type));
-  return { points, total: figuresOf(total), latency: latencyOf(total), latency_by_type };
+  return {
+    points,
+    total: figuresOf(total),
+    latency: latencyOf(total),
+    latency_by_type,
+    finishedAt,
+  };
 }
 
 function figuresOf(sums: Sums): c.Figures {

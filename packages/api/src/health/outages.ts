@@ -33,8 +33,7 @@ const isOfDefinition = (signal: ConsumerSignal): signal is DefinitionSignal =>
 export interface Outages {
   readonly outages: readonly Outage[];
   readonly definitionSignals: readonly DefinitionSignal[];
-  /** Both are read only while events wait. */
-  readonly lastRecordedAt: string | undefined;
+  /** It is read only while events wait. */
   readonly lastSentAt: string | undefined;
 }
 
@@ -112,7 +111,7 @@ export async function readOutages(
     same.reduce(merge),
   );
   const definitionSignals = lasting.filter(isOfDefinition);
-  return { outages, definitionSignals, lastSentAt, lastRecordedAt: rows[0]?.recorded_at };
+  return { outages, definitionSignals, lastSentAt };
 }
 
 const merge = (a: Outage, b: Outage): Outage => ({

@@ -6,7 +6,7 @@ import { FLAGS_KEY, type SweepRun } from "@todoke/core/sweeper/runs";
 import { listNewest } from "../activity/activity.ts";
 import { recordDeploy } from "../activity/deploys.ts";
 import { type Cache, noCache } from "../base/cache.ts";
-import type { ApiContext, ScheduleContext } from "../base/context.ts";
+import type { HealthContext, ScheduleContext } from "../base/context.ts";
 import { within } from "../base/deadline.ts";
 import { type Caller, errorFor, may } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
@@ -15,20 +15,24 @@ import { logUrl } from "../lookup/event-detail.ts";
 import { readBacklog } from "./backlog.ts";
 import { causesOf } from "./causes.ts";
 import { readConsumer } from "./consumer.ts";
-import { readFigures } from "./metrics.ts";
 import { readOutages } from "./outages.ts";
+import { judgeConsumer, judgePublishing, readWork } from "./pipeline.ts";
 import type { Prober } from "./prober.ts";
-import {
-  appErrorFor,
-  countNewUndelivered,
-  readQueueState,
-  readSubscribers,
-} from "./subscribers.ts";
+import { readQueueState } from "./samples.ts";
+import { appErrorFor, countNewUndelivered, readSubscribers } from "./subscribers.ts";
 import { NO_END_TIME } from "./sweeper.ts";
+import type { Watcher } from "./watch.ts";
 
 const READ_TIMEOUT_MILLISECONDS = 8_000;
 /** More cards would hide the other problems. The Dead letters page lists all groups. */
 const GROUPS = 5;
+
+/** What one process keeps from one overview to the next. */
+export interface Kept {
+  readonly probe: Prober;
+  readonly cache: Cache;
+  readonly watcher: Watcher;
+}
 
 /**
  * Finds the current problems on the whole path of an event, from the queue to the subscribers. It
@@ -41,47 +45,70 @@ const GROUPS = 5;
 export async function readOverview(
   { counts }: c.OverviewQuery,
   caller: Caller,
-  probe: Prober,
-  cache: Cache,
-  context: ApiContext,
+  { probe, cache, watcher }: Kept,
+  context: HealthContext,
 ): Promise<c.Overview> {
   const unanswered = new Set<c.Overview["unanswered"][number]>();
   const required = <T>(read: Promise<T>) => within(READ_TIMEOUT_MILLISECONDS, "DynamoDB", read);
   const optional = <T>(service: "SQS" | "SNS" | "Lambda", read: Promise<T>) =>
     within(READ_TIMEOUT_MILLISECONDS, service, read).catch(() => void unanswered.add(service));
 
+  const opening = watcher();
   const [
+    watch,
     { runs, hasCounters, ...stored },
-    event_queue,
+    work,
+    queue,
     newUndelivered = 0,
     subscribers,
     consumer,
     deploys,
   ] = await Promise.all([
+    required(opening),
     required(readTables(caller, counts === "cached" ? cache : noCache, context)),
-    optional("SQS", readEventQueue(context)),
+    required(readWork(context)),
+    optional("SQS", readQueueState(context.queues.events, context)),
     optional("SQS", countNewUndelivered(context)),
-    optional("SNS", readSubscribers(caller, context)),
+    optional("SNS", readSubscribers(caller, opening, context)),
     context.consumer && optional("Lambda", readConsumer(caller, context, cache)),
     optional("Lambda", recordDeploy(context, cache)),
   ]);
+  // Before the probe, which can take longer than a timeout.
+  const consuming = judgeConsumer(queue, work, watch, context);
   const { backlog } = stored;
   const deployedAt = deploys?.[0]?.at;
-  const hasMessages = !event_queue || event_queue.waiting + event_queue.in_flight > 0;
-  const probed = await probe({ hasMessages, deployedAt });
+  const hasMessages = !queue || queue.waiting + queue.in_flight > 0;
+  const probed = await probe({ hasMessages, deployedAt, isStalled: consuming.state === "stalled" });
   if (!probed.isKnown) unanswered.add("Lambda");
   const outages = await required(readOutages({ probed, hasMessages, backlog, runs }, context));
+  const publishing = judgePublishing(backlog, outages, work, watch, context);
+  await watch.save();
 
-  // Not their sum: during an import a notification is in both.
-  const undelivered = Math.max(stored.undelivered, newUndelivered);
-  const state = { ...stored, undelivered, event_queue, subscribers, consumer };
+  const state = {
+    ...stored,
+    // Not their sum: during an import a notification is in both.
+    undelivered: Math.max(stored.undelivered, newUndelivered),
+    pipeline: {
+      consumer: consuming,
+      publishing,
+      recorded_per_minute: Math.ceil(work.perMinute.recorded),
+    },
+    event_queue: queue && {
+      ...{ waiting: queue.waiting, in_flight: queue.in_flight, oldest_at: consuming.oldest_at },
+      ...{ recorded: work.recorded, refused: work.refused },
+    },
+    subscribers: subscribers?.items,
+    consumer,
+  };
+  const missing = subscribers?.missing ?? [];
+  const isFifo = context.queues.events.endsWith(".fifo");
   const causes = causesOf({
     ...state,
     ...outages,
     runs,
-    hasRetried: hasMessages && (await required(hasRetried(context))),
-    recovered: probed.recovered,
-    isDevStopped: probed.isDevStopped,
+    probed,
+    missing,
+    isFifo,
     now: context.clock(),
   });
   return {
@@ -104,7 +131,7 @@ function errorOf({ code, source, error }: c.Cause, caller: Caller): string | und
   return isOfApp && error !== undefined ? appErrorFor(caller, error) : errorFor(caller, error);
 }
 
-async function readTables(caller: Caller, cache: Cache, context: ApiContext) {
+async function readTables(caller: Caller, cache: Cache, context: HealthContext) {
   const [backlog, sweeper, runs, hours, dead_letters, failed, undelivered] = await Promise.all([
     readBacklog(cache, context),
     readSweeper(caller, context),
@@ -123,26 +150,6 @@ async function readTables(caller: Caller, cache: Cache, context: ApiContext) {
     dead_letters: { ...dead_letters, count: failed.count },
     undelivered: undelivered.count,
     groups: [...failed.items, ...undelivered.items],
-  };
-}
-
-async function hasRetried(context: ApiContext): Promise<boolean> {
-  const now = context.clock();
-  const from = now - (limits.visibilitySeconds + 60) * 1_000;
-  return (await readFigures("minute", from, now, context)).total.given_back > 0;
-}
-
-/** What the queue holds, and what the consumer counted in this minute and the one before. */
-async function readEventQueue(context: ApiContext): Promise<c.Overview["event_queue"]> {
-  const now = context.clock();
-  const [queue, { total }] = await Promise.all([
-    readQueueState(context.queues.events, context),
-    readFigures("minute", now - 60_000, now, context),
-  ]);
-  return {
-    ...queue,
-    recorded: total.recorded + total.duplicates + total.superseded,
-    refused: total.given_back,
   };
 }
 

@@ -42,19 +42,22 @@ export interface Probed {
 export type Prober = (now: {
   readonly hasMessages: boolean;
   readonly deployedAt: string | undefined;
+  readonly isStalled?: boolean;
 }) => Promise<Probed>;
+
+export const NOT_PROBED: Probed = {
+  failing: new Map(),
+  recovered: new Map(),
+  isKnown: true,
+  isDevStopped: false,
+};
 
 /**
  * Invokes the consumer with a probe: once after each deploy, and regularly while messages wait or
  * the last probe failed. An idle consumer is left alone, unless it runs under `sst dev`.
  */
 export function createProber({ consumer, clock, dynamodb, tables }: OperationsContext): Prober {
-  let probed: Probed = {
-    failing: new Map(),
-    recovered: new Map(),
-    isKnown: true,
-    isDevStopped: false,
-  };
+  let probed = NOT_PROBED;
   let last: { at: number; deployedAt: string | undefined; isRejected: boolean } | undefined;
   let running: Promise<void> | undefined;
 

@@ -1,4 +1,5 @@
-import { isoTime } from "@todoke/core/base/time";
+import { deliveryOf } from "@todoke/core/subscriber/delivery";
+import { type ProgressReport, SUBSCRIBER_PROGRESS } from "@todoke/core/telemetry/progress";
 import {
   type Signal,
   SUBSCRIBER_SIGNAL,
@@ -6,7 +7,7 @@ import {
 } from "@todoke/core/telemetry/signals";
 import { listNewest } from "../activity/activity.ts";
 import { noCache } from "../base/cache.ts";
-import type { ApiContext } from "../base/context.ts";
+import type { HealthContext } from "../base/context.ts";
 import { readItems } from "../base/items.ts";
 import { countMessages } from "../base/queues.ts";
 import { listSubscriptions, type Subscription } from "../base/subscriptions.ts";
@@ -14,8 +15,8 @@ import { type Caller, may } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
 import { readGroups } from "../dead-letters/groups.ts";
 import { sumOf } from "../dead-letters/query.ts";
-
-const BEHIND_MILLISECONDS = 15 * 60_000;
+import { type QueueState, queueLimits, queueSample, readQueueState } from "./samples.ts";
+import type { Watch } from "./watch.ts";
 
 /** An error of the app's own code can quote a payload, so viewers get only its class. */
 export const appErrorFor = (caller: Caller, error: string): string =>
@@ -24,38 +25,71 @@ export const appErrorFor = (caller: Caller, error: string): string =>
     : (/^(Postgres( [0-9A-Z]{5})?|[A-Z][A-Za-z.]*(Error|Exception|Refused))\b/.exec(error)?.[0] ??
       "Error");
 
-/** Every subscriber of the topic, with its backlog, its failures and its undelivered notifications. */
+export interface Subscribers {
+  readonly items: c.Subscriber[];
+  /** The names of those that `subscribe` has made, and whose subscription or queue is gone. */
+  readonly missing: string[];
+}
+
+/** Every subscriber of the topic, with its progress, its failures and its undelivered notifications. */
 export async function readSubscribers(
   caller: Caller,
-  context: ApiContext,
-): Promise<c.Subscriber[]> {
-  const [subscriptions, { rows: signals }, groups] = await Promise.all([
+  opening: Promise<Watch>,
+  context: HealthContext,
+): Promise<Subscribers> {
+  const all = <Row>(kind: string) =>
+    listNewest<Row>(kind, { limit: 200 }, context).then(({ rows }) => rows);
+  const [watch, subscriptions, signals, reports, inboxes, groups] = await Promise.all([
+    opening,
     listSubscriptions(context),
-    listNewest<Signal>(SUBSCRIBER_SIGNAL, { limit: 200 }, context),
+    all<Signal>(SUBSCRIBER_SIGNAL),
+    all<ProgressReport>(SUBSCRIBER_PROGRESS),
+    all<{ readonly id: string }>("subscriber_inbox"),
     readGroups("undelivered", caller, noCache, context),
   ]);
-  const ageOf = (time = "") => context.clock() - Date.parse(time);
+
+  function judge(
+    { endpoint, timeoutSeconds }: Subscription,
+    queue: QueueState | undefined,
+    report: ProgressReport | undefined,
+  ): c.Progress {
+    if (queue === undefined) return { state: "unknown" };
+    const delivery = deliveryOf({ timeoutSeconds });
+    const sample = {
+      ...queueSample(queue, report ?? {}, context.clock()),
+      finished: report?.finished,
+      // It has never run, or its handler is not made with `createSubscriber`.
+      mayBeSilent: report === undefined,
+    };
+    return watch.judge(
+      endpoint,
+      sample,
+      queueLimits(delivery.timeoutSeconds, delivery.visibilitySeconds),
+    );
+  }
 
   async function read(subscription: Subscription): Promise<c.Subscriber> {
-    const { name, protocol, endpoint, subscriptionArn, own } = subscription;
-    const isConfirmed = subscriptionArn.startsWith("arn:");
-    const queue = await readQueue(subscription, context).catch(() => undefined);
+    const { name, protocol, endpoint, subscriptionArn, queueUrl, own } = subscription;
+    const queue =
+      queueUrl === undefined
+        ? undefined
+        : await readQueueState(queueUrl, context).catch(() => undefined);
+    const waiting = queue && queue.waiting + queue.in_flight;
+    const report = reports.find(({ id }) => id === endpoint);
+    // Another app may read its queue once a day on purpose.
+    const progress = own ? judge(subscription, queue, report) : undefined;
     // A failed message stays in the queue until it succeeds or SQS gives up on it.
     const signal = signals.find(
-      ({ id, failed_at, retry_seconds }) =>
-        id === endpoint &&
-        queue?.waiting !== 0 &&
-        ageOf(failed_at) < signalLifeMilliseconds(retry_seconds),
+      (one) => one.id === endpoint && waiting !== 0 && lasts(one, report, context.clock()),
     );
     const its = groups.all.filter(({ subscriber }) => subscriber === name);
     const undelivered = sumOf(its);
     const stateOf = (): c.Subscriber["state"] => {
-      if (!isConfirmed) return "unconfirmed";
-      if (signal) return "failing";
-      // Another app may read its queue once a day on purpose.
-      if (own && ageOf(queue?.oldest_at) > BEHIND_MILLISECONDS) return "behind";
+      if (!subscriptionArn.startsWith("arn:")) return "unconfirmed";
+      if (signal || progress?.state === "stalled") return "failing";
+      if (progress?.state === "behind") return "behind";
       if (undelivered > 0) return "undelivered";
-      return queue ? "ok" : "unknown";
+      return queue && progress?.state !== "unknown" ? "ok" : "unknown";
     };
     const failing = signal && {
       since: signal.since,
@@ -64,36 +98,33 @@ export async function readSubscribers(
       error: appErrorFor(caller, signal.error),
     };
     return {
-      name,
-      protocol,
-      state: stateOf(),
-      ...queue,
-      failing,
-      undelivered,
-      groups: await groups.show(its.slice(0, 5)),
+      ...{ name, protocol, state: stateOf(), progress, waiting },
+      oldest_at: progress ? progress.oldest_at : queue?.oldest_at,
+      ...{ failing, undelivered, groups: await groups.show(its.slice(0, 5)) },
     };
   }
-  return Promise.all(subscriptions.map(read));
+  return {
+    items: await Promise.all(subscriptions.map(read)),
+    missing: inboxes
+      .filter(({ id }) => !subscriptions.some(({ inbox }) => inbox === id))
+      // SST names the table APP-STAGE-NAMEInboxTable-SUFFIX.
+      .map(({ id }) => /(\w+)Inbox(Table-\w+)?$/.exec(id)?.[1] ?? id),
+  };
 }
 
-async function readQueue({ queueUrl }: Subscription, context: ApiContext) {
-  if (queueUrl === undefined) return undefined;
-  const { waiting, in_flight, oldest_at } = await readQueueState(queueUrl, context);
-  return { waiting: waiting + in_flight, oldest_at };
-}
-
-/** The age comes from CloudWatch, minutes late, so it is left out once the queue is empty. */
-export async function readQueueState(queueUrl: string, context: ApiContext) {
-  const counts = await countMessages(queueUrl, context);
-  const isEmpty = counts.waiting + counts.in_flight === 0;
-  const sentAt = isEmpty
-    ? undefined
-    : await context.oldestMessageAt?.(queueUrl).catch(() => undefined);
-  return { ...counts, oldest_at: sentAt === undefined ? undefined : isoTime(sentAt) };
+/** A failure is over when the last retry has succeeded, or no retry has failed for too long. */
+function lasts(
+  { failed_at, retry_seconds }: Signal,
+  report: ProgressReport | undefined,
+  now: number,
+): boolean {
+  const failedAt = Date.parse(failed_at);
+  const hasRecovered = (report?.recovered_at ?? 0) > Math.max(failedAt, report?.retried_at ?? 0);
+  return !hasRecovered && now - failedAt < signalLifeMilliseconds(retry_seconds);
 }
 
 /** Undelivered notifications that have arrived since the sweeper last turned them into rows. */
-export async function countNewUndelivered(context: ApiContext): Promise<number> {
+export async function countNewUndelivered(context: HealthContext): Promise<number> {
   const { queues } = context;
   if (queues.undelivered === undefined) return 0;
   const { waiting } = await countMessages(queues.undelivered, context);

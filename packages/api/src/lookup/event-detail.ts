@@ -6,7 +6,7 @@ import { type InboxRow, readRow, type WrittenRow } from "@todoke/core/inbox/row"
 import pMap from "p-map";
 import { type Entry, entriesOfEvent } from "../activity/activity.ts";
 import { answerBytes } from "../base/answer-size.ts";
-import type { ApiContext } from "../base/context.ts";
+import type { ApiContext, HealthContext } from "../base/context.ts";
 import { ApiProblem } from "../base/problem.ts";
 import { type Caller, errorFor, may } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
@@ -130,7 +130,11 @@ function showItem(item: Item): string {
  *
  * @see https://docs.aws.amazon.com/AmazonCloudWatch/latest/logs/FilterAndPatternSyntax.html
  */
-export function logUrl(caller: Caller, context: ApiContext, eventId?: string): string | undefined {
+export function logUrl(
+  caller: Caller,
+  context: HealthContext,
+  eventId?: string,
+): string | undefined {
   if (context.settings.logs === undefined || !may(caller, "operator")) return undefined;
   const { region, group } = context.settings.logs;
   // The console encodes its fragment twice, with `$` for `%`.

@@ -70,6 +70,9 @@ export const limits = {
   /** Publish attempts after which a row is stopped. */
   maxAttempts: 10,
 
+  /** An event that is pending for longer needs attention, on the dashboard and in the alarm. */
+  pendingBehindSeconds: 300,
+
   sweepIntervalSeconds: 60,
   sweeperTimeoutSeconds: 50,
 

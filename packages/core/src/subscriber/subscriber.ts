@@ -101,7 +101,12 @@ export type SubscriberOutcome =
   /** An earlier delivery handled it. */
   | { readonly kind: "skipped" }
   /** It must be redelivered: the handler threw, another process has claimed it, or AWS failed. */
-  | { readonly kind: "given-back"; readonly error: string };
+  | {
+      readonly kind: "given-back";
+      readonly error: string;
+      /** Another transaction wrote one of its rows at the same time. That is part of normal work. */
+      readonly conflict?: true;
+    };
 
 /** The `error` of a copy that has to wait. It is not a failure of the subscriber. */
 export const CLAIMED_ELSEWHERE = "Another copy of this notification is being handled";
@@ -146,6 +151,7 @@ export async function handleNotification(
   const warn: Warn = (text) => subscriber.warn?.(text, { type: notification.eventType });
   let hasReceipt = false;
   let outage: Error | undefined;
+  let isConflict = false;
   const once: Once = async (writes) => {
     const { business, sql } = splitWrites(toBusinessWrites(writes), errorText);
     const event: Omit<SqlEvent, "eventId"> = {
@@ -169,6 +175,7 @@ export async function handleNotification(
     if (outcome?.kind === "refused") throw new WriteRefused(outcome.detail);
     if (outcome?.kind === "given-back") {
       outage = new Error(outcome.error ?? outcome.why);
+      isConflict = outcome.why === "transaction_conflict";
       throw outage;
     }
     if (outcome?.kind === "duplicate") {
@@ -206,7 +213,11 @@ export async function handleNotification(
     }
     // If this fails too, the claim expires by itself.
     await claim.release(unstored()).catch(() => undefined);
-    return { kind: "given-back", error: describeError(error) };
+    return {
+      kind: "given-back",
+      error: describeError(error),
+      ...(isConflict ? { conflict: true } : {}),
+    };
   }
 }
 

@@ -34,8 +34,12 @@ interface SentEvent {
 }
 
 export interface Counters {
-  /** Adds to the current minute and hour, in memory. */
-  add(counts: Counts): void;
+  /**
+   * Adds to the current minute and hour, in memory.
+   *
+   * @param options.isProgress the consumer has finished messages. The time is saved with the counts.
+   */
+  add(counts: Counts, options?: { readonly isProgress: boolean }): void;
   /** Counts how long the event took until now, in memory. */
   readonly addLatency: (event: SentEvent) => void;
   /**
@@ -68,6 +72,9 @@ export const STEPS = {
 } as const;
 export type Step = keyof typeof STEPS;
 
+/** A column of a minute's row that is no count: the consumer's last progress, in epoch milliseconds. */
+export const FINISHED_AT = "finished_at";
+
 /** The flushes that a process may make without a pause. It regains one in each `REGAIN_MILLISECONDS`. */
 const BURST_FLUSHES = 50;
 const REGAIN_MILLISECONDS = 10_000;
@@ -91,12 +98,15 @@ interface Minute {
   readonly counts: Sums;
   /** By event type. */
   readonly latencies: Map<string, Sums>;
+  finishedAt: number;
 }
 
 interface Update {
   readonly step: Step;
   readonly id: string;
   readonly counts: readonly (readonly [string, number])[];
+  /** 0 if there was no progress. */
+  readonly finishedAt: number;
 }
 
 /**
@@ -118,7 +128,7 @@ export function createCounters(options: CountersOptions): Counters {
 
   function minuteAt(now: number): Minute {
     const start = now - (now % STEPS.minute.milliseconds);
-    const minute = minutes.get(start) ?? { counts: new Map(), latencies: new Map() };
+    const minute = minutes.get(start) ?? { counts: new Map(), latencies: new Map(), finishedAt: 0 };
     minutes.set(start, minute);
     return minute;
   }
@@ -135,9 +145,10 @@ export function createCounters(options: CountersOptions): Counters {
   }
 
   return {
-    add(counts) {
+    add(counts, options) {
       const sum = Object.values(counts).reduce((all, count) => all + count, 0);
       if (sum > 0) addTo(minuteAt(clock()).counts, Object.entries(counts));
+      if (sum > 0 && options?.isProgress) minuteAt(clock()).finishedAt = clock();
       // Dead letters are flushed early: even one must appear on the chart.
       counted += counts.dead_lettered ? Number.POSITIVE_INFINITY : sum;
     },
@@ -181,42 +192,58 @@ export function createCounters(options: CountersOptions): Counters {
   };
 }
 
-function updatesOf([start, { counts, latencies }]: readonly [number, Minute]): Update[] {
+function updatesOf([start, { counts, latencies, finishedAt }]: readonly [
+  number,
+  Minute,
+]): Update[] {
   const typed = [...latencies].map(([type, sums]) => ({ suffix: `#${type.slice(0, 200)}`, sums }));
   const rows = [...typed, { suffix: typed[0]?.suffix ?? "", sums: counts }];
   return (["minute", "hour"] as const).flatMap((step) => {
     const period = isoTime(start).slice(0, STEPS[step].idLength);
-    return rows.map(({ suffix, sums }) => ({ step, id: period + suffix, counts: [...sums] }));
+    return rows.map(({ suffix, sums }) => ({
+      step,
+      id: period + suffix,
+      counts: [...sums],
+      finishedAt: step === "minute" ? finishedAt : 0,
+    }));
   });
 }
 
 /** As few updates per row as DynamoDB accepts. */
 function merge(updates: readonly Update[]): Update[] {
-  const rows = new Map<string, { step: Step; sums: Sums }>();
-  for (const { step, id, counts } of updates) {
-    rows.set(id, { step, sums: addTo(rows.get(id)?.sums ?? new Map(), counts) });
+  const rows = new Map<string, { step: Step; sums: Sums; finishedAt: number }>();
+  for (const { step, id, counts, finishedAt } of updates) {
+    const row = rows.get(id);
+    const sums = addTo(row?.sums ?? new Map(), counts);
+    rows.set(id, { step, sums, finishedAt: Math.max(finishedAt, row?.finishedAt ?? 0) });
   }
-  return [...rows].flatMap(([id, { step, sums }]) =>
+  return [...rows].flatMap(([id, { step, sums, finishedAt }]) =>
     inBatches([...sums], { maxEntries: COLUMNS_PER_UPDATE }).map((counts) => ({
       step,
       id,
       counts,
+      finishedAt,
     })),
   );
 }
 
 async function write(
-  { step, id, counts }: Update,
+  { step, id, counts, finishedAt }: Update,
   { dynamodb, tableName, clock }: CountersOptions,
 ) {
   const ttl = Math.floor(clock() / 1_000) + daysToSeconds(STEPS[step].ttlDays);
+  const progress = finishedAt > 0 ? [[FINISHED_AT, finishedAt] as const] : [];
+  const set = progress.map(([name]) => `, ${name} = :${name}`).join("");
   const update = new UpdateItemCommand({
     TableName: tableName,
     Key: { kind: { S: step }, id: { S: id } },
-    UpdateExpression: `ADD ${counts.map(([name]) => `${name} :${name}`).join(", ")} SET #ttl = :ttl`,
+    UpdateExpression: `ADD ${counts.map(([name]) => `${name} :${name}`).join(", ")} SET #ttl = :ttl${set}`,
     ExpressionAttributeNames: { "#ttl": "ttl" },
     ExpressionAttributeValues: Object.fromEntries(
-      [...counts, ["ttl", ttl]].map(([name, value]) => [`:${name}`, { N: String(value) }]),
+      [...counts, ...progress, ["ttl", ttl]].map(([name, value]) => [
+        `:${name}`,
+        { N: String(value) },
+      ]),
     ),
   });
   await dynamodb.send(update, { abortSignal: AbortSignal.timeout(FLUSH_TIMEOUT_MILLISECONDS) });

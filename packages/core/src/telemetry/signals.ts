@@ -51,7 +51,7 @@ export const SIGNAL_LIFE_MILLISECONDS = signalLifeMilliseconds();
 const REPEAT_MILLISECONDS = 3_000;
 const TIMEOUT_MILLISECONDS = 1_000;
 
-interface SignalTable {
+export interface SignalTable {
   readonly dynamodb: DynamoDBClient;
   /** The deployed name of Ops. */
   readonly tableName: string;
@@ -76,6 +76,8 @@ export interface SubscriberFailure {
   readonly messageId: string;
   readonly queueArn: string;
   readonly error: string;
+  /** A conflict is saved only for its message. */
+  readonly conflict?: boolean | undefined;
 }
 
 /**
@@ -88,17 +90,17 @@ export async function saveSubscriberFailures(
   table: SignalTable,
   retrySeconds?: number,
 ): Promise<void> {
-  const last = failures.at(-1);
-  if (last === undefined) return;
-  const signal = { kind: SUBSCRIBER_SIGNAL, id: last.queueArn };
+  const errors = failures.filter(({ conflict }) => !conflict);
+  const last = errors.at(-1);
   await Promise.allSettled([
-    save(
-      signal,
-      { error: last.error, retry_seconds: retrySeconds },
-      failures.length,
-      timeLeft,
-      table,
-    ),
+    last &&
+      save(
+        { kind: SUBSCRIBER_SIGNAL, id: last.queueArn },
+        { error: last.error, retry_seconds: retrySeconds },
+        errors.length,
+        timeLeft,
+        table,
+      ),
     ...failures.map(({ messageId, queueArn, error }) =>
       save(subscriberFailureKey(messageId), { error, queue_arn: queueArn }, 1, timeLeft, table),
     ),

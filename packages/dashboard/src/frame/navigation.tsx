@@ -1,7 +1,8 @@
 import { useLocation, useNavigate } from "@solidjs/router";
 import { type JSX, Show } from "solid-js";
 import { Icon, type IconName } from "../elements/icon.tsx";
-import { causePlaces, me, overview, shownDeadLetters } from "../state/session.ts";
+import { causePlaces } from "../sentences/cards.ts";
+import { me, overview, shownDeadLetters } from "../state/session.ts";
 import { number, t } from "../text/text.ts";
 
 /** The pages in the navigation. The shortcut is `g`, then `key`. */

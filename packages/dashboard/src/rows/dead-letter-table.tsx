@@ -1,33 +1,30 @@
-import type { DeadLetter, DeadLetterGroup } from "@todoke/api/contract";
+import type { DeadLetter } from "@todoke/api/contract";
 import { For, type JSX, Show } from "solid-js";
 import { Pill, type Tone } from "../elements/pill.tsx";
 import { Id, Moment } from "../elements/values.tsx";
 import { Tick } from "../forms/fields.tsx";
-import { moment, t } from "../text/text.ts";
+import { type Advised, adviceOf, titleOfReason } from "../sentences/reasons.ts";
+import { format, t } from "../text/text.ts";
 
 export const deadLetterPath = (id: string): string => `/dead-letters/${encodeURIComponent(id)}`;
 
-const reasonTexts = (reason: string) =>
-  t().deadLetters.reasons[reason] ?? t().deadLetters.undeliveredReasons[reason];
+export const reasonTitle = (reason: string): string => titleOfReason(reason, format);
+export const adviceText = (group: Advised): string => adviceOf(group, format);
 
-export const reasonTitle = (reason: string): string => reasonTexts(reason)?.title ?? reason;
-
-type Advised = Pick<DeadLetterGroup, "reason" | "error" | "quiet_since_deploy_at">;
-
-/** What a reason means and what to do. The texts mark code with backticks, as in the docs. */
-export function adviceText({ reason, error, quiet_since_deploy_at }: Advised): string {
-  if (error?.startsWith("SNS subscription is not confirmed")) return t().deadLetters.unconfirmed;
-  if (quiet_since_deploy_at) return t().deadLetters.redriveNow(moment(quiet_since_deploy_at));
-  const texts = reasonTexts(reason);
-  return texts ? `${texts.means} ${texts.action}` : "";
+/** A text that marks code with backticks. */
+export function WithCode(props: { text: string }): JSX.Element {
+  return (
+    <For each={props.text.split("`")}>
+      {(part, index) => (index() % 2 ? <code>{part}</code> : part)}
+    </For>
+  );
 }
 
+/** What a reason means and what to do. */
 export function Advice(props: Advised): JSX.Element {
   return (
     <p class="quiet small">
-      <For each={adviceText(props).split("`")}>
-        {(part, index) => (index() % 2 ? <code>{part}</code> : part)}
-      </For>
+      <WithCode text={adviceText(props)} />
     </p>
   );
 }

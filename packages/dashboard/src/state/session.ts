@@ -1,4 +1,4 @@
-import type { Cause, Role } from "@todoke/api/contract";
+import type { Role } from "@todoke/api/contract";
 import { createRoot, createSignal } from "solid-js";
 import { api, ask, until } from "../api/client.ts";
 import { createPolled } from "../api/live.ts";
@@ -31,23 +31,3 @@ export function refusalFor(role: Role): string | undefined {
   if (has(role)) return undefined;
   return t().common.needsRole(t().common.roles[role], t().common.roles[me.data.role]);
 }
-
-/** The page with the details of each cause. */
-export const causePlaces: Readonly<Record<Cause["code"], string>> = {
-  not_recording: "/events",
-  consumer_paused: "/system",
-  awaiting_retry: "/events",
-  catching_up: "/events?state=pending",
-  not_announcing: "/events?state=pending",
-  sweeper_late: "/sweeper",
-  sweeper_failing: "/sweeper",
-  sweeper_paused: "/sweeper",
-  parked: "/events?state=parked",
-  dead_letters: "/dead-letters",
-  undelivered: "/subscribers",
-  subscriber_failing: "/subscribers",
-  subscriber_behind: "/subscribers",
-  load_failing: "/events",
-  not_yet: "/events",
-  dev_not_running: "/",
-};

@@ -36,7 +36,7 @@ const api = createApi({
     sweepIntervalSeconds: limits.sweepIntervalSeconds,
     logs: region && logGroup ? { region, group: logGroup } : undefined,
   },
-  oldestMessageAt: createQueueAge(),
+  oldestMessage: createQueueAge(),
   log: ({ level, ...line }) => log("api", LEVELS[level], "request", line),
 });
 

@@ -17,7 +17,8 @@ export const countingPublisher = ({ publisher, counters }: Publishing): Publishe
       const [recorded, redelivered] = [count("consumer"), count("redelivery")];
       // The sweeper and the API count at the end of their work.
       if (recorded + redelivered === 0) return;
-      counters.add({ recorded, sent_consumer: recorded, sent_redelivery: redelivered });
+      const counts = { recorded, sent_consumer: recorded, sent_redelivery: redelivered };
+      counters.add(counts, { isProgress: true });
       await counters.flushIfDue(timeLeft);
     }),
 });
@@ -33,8 +34,8 @@ const SEQUENTIAL_SAVE_MILLISECONDS = 60_000;
  */
 export function createBatchCounter({ counters, clock }: Publishing) {
   let savedAt = Number.NEGATIVE_INFINITY;
-  return async (counts: Counts, timeLeft: TimeLeft): Promise<void> => {
-    counters.add(counts);
+  return async (counts: Counts, isProgress: boolean, timeLeft: TimeLeft): Promise<void> => {
+    counters.add(counts, { isProgress });
     const hasFailure = counts.dead_lettered || counts.given_back || counts.left_pending;
     const isDue =
       Object.values(counts).some(Boolean) && clock() - savedAt >= SEQUENTIAL_SAVE_MILLISECONDS;

@@ -4,7 +4,7 @@ import {
   type EventType,
   type RegistryOptions,
 } from "@todoke/core/definition/event";
-import { assertTextBodies } from "@todoke/core/messages/message";
+import { assertTextBodies, receiveCount } from "@todoke/core/messages/message";
 import { createNoNotificationFlag } from "@todoke/core/telemetry/no-notification";
 import {
   type ProbeAnswer,
@@ -12,6 +12,7 @@ import {
   readProbe,
   saveNeedsRecord,
 } from "@todoke/core/telemetry/probe";
+import { CONSUMER_PROGRESS, createProgressReporter } from "@todoke/core/telemetry/progress";
 import { createConsumerSignals } from "@todoke/core/telemetry/signals";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
 import type { SQSHandler } from "aws-lambda";
@@ -19,7 +20,7 @@ import { Resource } from "sst";
 import { createBatchCounter } from "./counting.ts";
 import { logWarnings } from "./log.ts";
 import { reachAsConsumer } from "./reach-component.ts";
-import { countBatch, failuresOf, reportBatch } from "./report.ts";
+import { countBatch, failuresOf, progressOf, reportBatch } from "./report.ts";
 import { component, tableKeys } from "./settings.ts";
 import { links, publishing } from "./wiring.ts";
 
@@ -45,6 +46,7 @@ export function createConsumer({ events, ...options }: ConsumerOptions): SQSHand
     warn: logWarnings("consumer"),
   });
   const saveSignals = createConsumerSignals({ ...publishing, tableName: tables.Ops });
+  const reportProgress = createProgressReporter({ ...publishing, tableName: tables.Ops });
   const addCounts = createBatchCounter(publishing);
   const flagNoNotification = createNoNotificationFlag(dynamodb, tables.Ops);
   return async (event, context) => {
@@ -76,9 +78,13 @@ export function createConsumer({ events, ...options }: ConsumerOptions): SQSHand
       counters.flushIfDue(timeLeft),
     ]);
     const counts = countBatch(result);
+    const progress = progressOf(result, event.Records);
+    const hasRetries =
+      result.failedMessageIds.length > 0 || event.Records.some((one) => receiveCount(one) > 1);
     const [error] = await Promise.all([
       consumer.deleteOldNotifications(timeLeft),
-      addCounts(counts, timeLeft),
+      addCounts(counts, progress.finished.length > 0, timeLeft),
+      hasRetries && reportProgress(CONSUMER_PROGRESS, progress, timeLeft),
       saveSignals(failuresOf(result), timeLeft),
       counts.no_notification && flagNoNotification(timeLeft),
     ]);

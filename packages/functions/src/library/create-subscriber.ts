@@ -19,6 +19,7 @@ import {
   type SubscriberOutcome,
 } from "@todoke/core/subscriber/subscriber";
 import { PROBE_REACHED, type Probe, type Reach, readProbe } from "@todoke/core/telemetry/probe";
+import { createProgressReporter, SUBSCRIBER_PROGRESS } from "@todoke/core/telemetry/progress";
 import { type SubscriberFailure, saveSubscriberFailures } from "@todoke/core/telemetry/signals";
 import type {
   Context,
@@ -78,6 +79,9 @@ export function createSubscriber<Events extends readonly EventType[]>({
     sendEvents: (events, timeLeft, to) => sendToComponent(events, timeLeft, to, ownQueueUrl),
   };
 
+  const ops = subscriberOpsTable && { ...inbox, tableName: subscriberOpsTable };
+  const reportProgress = ops && createProgressReporter(ops);
+
   const handle = async (record: Delivery, timeLeft: TimeLeft): Promise<SubscriberOutcome> => {
     const notification = notificationOf(record);
     let outcome = NOT_FROM_TODOKE;
@@ -112,14 +116,15 @@ export function createSubscriber<Events extends readonly EventType[]>({
     // The function is not told its timeout, but nearly all of it is left here.
     const { visibilitySeconds } = deliveryOf({ timeoutSeconds: Math.ceil(timeLeft() / 1_000) });
     const retried: SQSRecord[] = [];
+    const failed: SQSRecord[] = [];
     const failures: SubscriberFailure[] = [];
     const handleInOrder = async (group: readonly SQSRecord[]) => {
       for (const [index, record] of group.entries()) {
         const outcome = await handle(record, timeLeft);
         if (outcome.kind !== "given-back") continue;
         const { messageId, eventSourceARN: queueArn } = record;
-        if (outcome.error !== CLAIMED_ELSEWHERE)
-          failures.push({ messageId, queueArn, error: outcome.error });
+        if (outcome.error !== CLAIMED_ELSEWHERE) failures.push({ ...outcome, messageId, queueArn });
+        failed.push(record);
         // The rest of a FIFO group must not overtake it.
         retried.push(...group.slice(index));
         return;
@@ -128,13 +133,13 @@ export function createSubscriber<Events extends readonly EventType[]>({
     const messages = records.filter((one) => "messageId" in one);
     const groups = Map.groupBy(messages, (record) => messageGroupOf(record) ?? record);
     await pMap(groups.values(), handleInOrder, { concurrency: limits.concurrency });
-    if (subscriberOpsTable !== undefined) {
-      await saveSubscriberFailures(
-        failures,
-        timeLeft,
-        { ...inbox, tableName: subscriberOpsTable },
-        visibilitySeconds,
-      );
+    if (ops && reportProgress && messages[0]) {
+      const key = { kind: SUBSCRIBER_PROGRESS, id: messages[0].eventSourceARN };
+      const finished = messages.filter((record) => !retried.includes(record));
+      await Promise.all([
+        saveSubscriberFailures(failures, timeLeft, ops, visibilitySeconds),
+        reportProgress(key, { finished, failed, retrySeconds: visibilitySeconds }, timeLeft),
+      ]);
     }
     return { batchItemFailures: retried.map(({ messageId }) => ({ itemIdentifier: messageId })) };
   };
@@ -153,7 +158,7 @@ function reachAll({ queueUrl }: Probe, dynamodb: DynamoDBClient, inbox: string):
     reachTable(dynamodb, inbox, ["event_id"]),
     ...reachBusinessTables(dynamodb, [inbox]),
     queueUrl && own(queueUrl),
-    // These are only for reporting failures to the dashboard, and for `send`.
+    // These are only for reporting progress to the dashboard, and for `send`.
     subscriberOpsTable &&
       optional(reachTable(dynamodb, subscriberOpsTable, ["kind", "id"], "subscriber probe")),
     ownQueueUrl && optional(reachQueue(ownQueueUrl, "send")),

@@ -1,4 +1,5 @@
 import { CloudWatchClient, GetMetricStatisticsCommand } from "@aws-sdk/client-cloudwatch";
+import type { OldestMessage } from "@todoke/api/base/context";
 
 /** CloudWatch gets one value per queue and minute, a few minutes late, and charges for each call. */
 const CACHE_MILLISECONDS = 60_000;
@@ -6,14 +7,14 @@ const RANGE_MILLISECONDS = 5 * 60_000;
 const TIMEOUT_MILLISECONDS = 2_000;
 
 /**
- * Reads from CloudWatch when the oldest message of a queue was sent, in epoch milliseconds. The
- * result is undefined if CloudWatch has no recent value.
+ * Reads from CloudWatch the age of a queue's oldest message. The result is undefined if CloudWatch
+ * has no recent value.
  *
  * @see https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/sqs-available-cloudwatch-metrics.html
  */
-export function createQueueAge(): (queueUrl: string) => Promise<number | undefined> {
+export function createQueueAge(): (queueUrl: string) => Promise<OldestMessage | undefined> {
   const cloudwatch = new CloudWatchClient();
-  const cache = new Map<string, { until: number; sentAt: Promise<number | undefined> }>();
+  const cache = new Map<string, { until: number; oldest: Promise<OldestMessage | undefined> }>();
   const read = async (queueUrl: string, now: number) => {
     const QueueName = new URL(queueUrl).pathname.split("/").at(-1);
     const { Datapoints = [] } = await cloudwatch.send(
@@ -30,14 +31,14 @@ export function createQueueAge(): (queueUrl: string) => Promise<number | undefin
     );
     const [last] = Datapoints.toSorted((a, b) => Number(b.Timestamp) - Number(a.Timestamp));
     if (last?.Timestamp === undefined || !last.Maximum) return undefined;
-    return last.Timestamp.getTime() - last.Maximum * 1_000;
+    return { at: last.Timestamp.getTime() - last.Maximum * 1_000, ageSeconds: last.Maximum };
   };
   return (queueUrl) => {
     const now = Date.now();
     const cached = cache.get(queueUrl);
-    if (cached && now < cached.until) return cached.sentAt;
-    const sentAt = read(queueUrl, now);
-    cache.set(queueUrl, { until: now + CACHE_MILLISECONDS, sentAt });
-    return sentAt;
+    if (cached && now < cached.until) return cached.oldest;
+    const oldest = read(queueUrl, now);
+    cache.set(queueUrl, { until: now + CACHE_MILLISECONDS, oldest });
+    return oldest;
   };
 }

@@ -1,7 +1,10 @@
+import { limits } from "@todoke/core/base/limits";
 import { type BatchResult, type Outcome, wasRecorded } from "@todoke/core/consumer/process";
+import type { QueueRecord } from "@todoke/core/messages/message";
 import type { SweepReport } from "@todoke/core/sweeper/sweep";
 import type { Counts } from "@todoke/core/telemetry/counters";
 import { areMetricsOff, metrics } from "@todoke/core/telemetry/metrics";
+import type { BatchProgress } from "@todoke/core/telemetry/progress";
 import type { ConsumerFailure } from "@todoke/core/telemetry/signals";
 import { log, logLine, passingFields } from "./log.ts";
 import { links } from "./wiring.ts";
@@ -76,6 +79,28 @@ export const failuresOf = ({ events }: BatchResult): ConsumerFailure[] =>
     const dependency = error.startsWith("Postgres") ? "postgres" : "dynamodb";
     return { dependency, event_type: eventType, error };
   });
+
+/** What a batch says about the consumer's progress. */
+export function progressOf(
+  { events, failedMessageIds }: BatchResult,
+  records: readonly QueueRecord[],
+): BatchProgress {
+  const byMessage = Map.groupBy(events, ({ messageId }) => messageId);
+  const kindOf = ({ messageId }: QueueRecord) => {
+    const reasons = (byMessage.get(messageId) ?? []).map(({ outcome }) =>
+      outcome.kind === "dead-lettered"
+        ? outcome.reason
+        : outcome.kind === "given-back" && outcome.why,
+    );
+    // A consumer that crashes on every message makes dead letters of them. That is no progress.
+    if (!failedMessageIds.includes(messageId))
+      return reasons.includes("ended_process") ? "neither" : "finished";
+    if (reasons.includes("not_yet") || reasons.includes("row_missing")) return "postponed";
+    return reasons.every((why) => why === "behind_a_failure") ? "neither" : "failed";
+  };
+  const { finished = [], failed = [], postponed = [] } = Object.groupBy(records, kindOf);
+  return { finished, failed, postponed, retrySeconds: limits.visibilitySeconds };
+}
 
 /** The messages that wait with `NotYet`, and those that wait behind another one. */
 const waitingMessages = ({ events }: BatchResult): ReadonlySet<string> =>

@@ -16,7 +16,7 @@ import {
   type SQSClient,
   TagQueueCommand,
 } from "@aws-sdk/client-sqs";
-import { INBOX_TAG, SUBSCRIBER_TAG } from "@todoke/api/base/subscriptions";
+import { INBOX_TAG, SUBSCRIBER_TAG, TIMEOUT_TAG } from "@todoke/api/base/subscriptions";
 import { isCrossSite } from "@todoke/api/http/local-origin";
 import { daysToSeconds, limits } from "@todoke/core/base/limits";
 import { type DeliveryOptions, deliveryOf } from "@todoke/core/subscriber/delivery";
@@ -111,7 +111,7 @@ export async function startMessaging(options: MessagingOptions) {
         inflight: stillInflight,
       };
     },
-    /** When the oldest message was sent, in epoch milliseconds. On AWS, CloudWatch reports this. */
+    /** When the oldest message was sent, in epoch milliseconds. On AWS, CloudWatch reports its age. */
     oldestIn(queue: Pick<Queue, "name">): number | undefined {
       const { ready, delayed, inflight } = messagesIn(queue);
       const all = [...ready, ...delayed, ...inflight.map(({ message }) => message)];
@@ -162,7 +162,11 @@ async function createResources(clients: Clients, options: MessagingOptions): Pro
     const retries = retriesThen(undelivered, delivery.visibilitySeconds, delivery.maxAttempts);
     const queueName = named(`todoke-notices-${name}`);
     subscriberQueues[name] = await ensureQueue(sqs, queueName, { ...retries, ...fromTopic });
-    const Tags = { [SUBSCRIBER_TAG]: name, [INBOX_TAG]: `${name}Inbox` };
+    const Tags = {
+      [SUBSCRIBER_TAG]: name,
+      [INBOX_TAG]: `${name}Inbox`,
+      [TIMEOUT_TAG]: String(delivery.timeoutSeconds),
+    };
     await sqs.send(new TagQueueCommand({ QueueUrl: subscriberQueues[name].url, Tags }));
   }
   const wanted = [notifications, ...Object.values(subscriberQueues)].map(({ arn }) => arn);

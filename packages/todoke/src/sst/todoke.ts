@@ -345,9 +345,14 @@ export class Todoke extends $util.ComponentResource {
         fifo: this.topic.nodes.topic.fifoTopic.apply((fifo = false) => fifo),
         visibilityTimeout: `${delivery.visibilitySeconds} seconds`,
         dlq: { queue: undelivered.arn, retry: delivery.maxAttempts },
-        // The dashboard reads the subscriber's name and inbox from the tags. Sweeper and API may send
-        // to the queues that name their Ops table.
-        tags: { "todoke:subscriber": name, "todoke:inbox": inbox.name, "todoke:ops": ops.name },
+        // The dashboard reads the subscriber's name, inbox and timeout from the tags. Sweeper and API
+        // may send to the queues that name their Ops table.
+        tags: {
+          "todoke:subscriber": name,
+          "todoke:inbox": inbox.name,
+          "todoke:ops": ops.name,
+          ...(timeout && { "todoke:timeout": String(delivery.timeoutSeconds) }),
+        },
         transform: queueTransform,
       },
       this,

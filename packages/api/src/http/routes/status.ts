@@ -10,22 +10,20 @@ import { readMetrics } from "../../health/metrics.ts";
 import { readOverview } from "../../health/overview.ts";
 import { createProber } from "../../health/prober.ts";
 import { readSubscribers } from "../../health/subscribers.ts";
+import { createWatcher } from "../../health/watch.ts";
 import type { Env } from "../middleware.ts";
 import { actorOf, route } from "../route.ts";
 
 export function statusRoutes(context: ApiContext) {
-  const probe = createProber(context);
-  const cache = createCache(context.clock);
+  const watcher = createWatcher(context);
+  const kept = { probe: createProber(context), cache: createCache(context.clock), watcher };
   return new OpenAPIHono<Env>()
     .openapi(
       route("get", "/overview", "viewer", "List current problems by cause", c.Overview, {
         query: c.OverviewQuery,
       }),
       async (http) =>
-        http.json(
-          await readOverview(http.req.valid("query"), http.var.caller, probe, cache, context),
-          200,
-        ),
+        http.json(await readOverview(http.req.valid("query"), http.var.caller, kept, context), 200),
     )
     .openapi(
       route("get", "/metrics", "viewer", "Read counters, latency and deploys", c.Metrics, {
@@ -36,7 +34,9 @@ export function statusRoutes(context: ApiContext) {
     .openapi(
       route("get", "/subscribers", "viewer", "List the topic's subscribers", c.Subscribers),
       async (http) => {
-        const items = await readSubscribers(http.var.caller, context);
+        const watch = watcher();
+        const { items } = await readSubscribers(http.var.caller, watch, context);
+        await (await watch).save();
         return http.json({ items, total: items.length }, 200);
       },
     )

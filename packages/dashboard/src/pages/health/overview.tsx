@@ -1,4 +1,3 @@
-import type { Overview } from "@todoke/api/contract";
 import { createMemo, Index, type JSX, Show } from "solid-js";
 import { aheadMilliseconds, now, Refused, reach } from "../../api/client.ts";
 import { paused } from "../../api/live.ts";
@@ -6,26 +5,25 @@ import { Icon } from "../../elements/icon.tsx";
 import { Empty, Loaded } from "../../elements/loaded.tsx";
 import { Finding } from "../../elements/panel.tsx";
 import { PageHead } from "../../frame/page-head.tsx";
-import { Advice } from "../../rows/dead-letter-table.tsx";
+import { WithCode } from "../../rows/dead-letter-table.tsx";
+import { type Card, cardsOf } from "../../sentences/cards.ts";
+import { headingOf } from "../../sentences/heading.ts";
 import { me, overview } from "../../state/session.ts";
-import { moment, number, t } from "../../text/text.ts";
+import { format, moment, t } from "../../text/text.ts";
 import { ConsumerSwitch } from "./consumer-switch.tsx";
-import { type Card, cardsOf } from "./overview-cards.ts";
 import { createMetrics, OverviewFigures } from "./overview-figures.tsx";
 
 /** An older answer is shown with its time. */
 const CURRENT_MILLISECONDS = 20_000;
-/** The heading names this many causes, and counts the others. */
-const NAMED = 2;
 
 const answeredAt = (): number => overview.at + aheadMilliseconds();
 const hasFailed = (): boolean => Boolean(reach.offline() || reach.silent() || overview.error);
 const isOld = (): boolean => hasFailed() || now() - answeredAt() > CURRENT_MILLISECONDS;
 
-/** The heading says whether there is a problem, what causes it, and whether to act. */
+/** The heading says whether to act, and why. */
 export function OverviewPage(): JSX.Element {
   const { metrics, range, setRange } = createMetrics();
-  const cards = createMemo(() => (overview.data ? cardsOf(overview.data) : []));
+  const cards = createMemo(() => (overview.data ? cardsOf(overview.data, format) : []));
   const sentence = createMemo(() => firstSentence(cards()));
   // A hidden tab does not poll, so its title must not show a state.
   const title = () => (paused() === "hidden" ? t().frame.places.overview : sentence());
@@ -52,7 +50,16 @@ export function OverviewPage(): JSX.Element {
             </Show>
             <Show when={cards().length > 0}>
               <ul class="panel findings" aria-label={t().overview.problems}>
-                <Index each={cards()}>{(card) => <CardItem card={card()} />}</Index>
+                <Index each={cards()}>
+                  {(card, index) => (
+                    <CardItem
+                      card={card()}
+                      advises={
+                        cards().findIndex(({ advice }) => advice === card().advice) === index
+                      }
+                    />
+                  )}
+                </Index>
               </ul>
             </Show>
             <OverviewFigures
@@ -78,22 +85,8 @@ function firstSentence(cards: readonly Card[]): string {
     return data ? state.noDataSince(service, moment(answeredAt())) : state.unanswered(service);
   }
   if (data === undefined) return state.loading;
-  const summary = summarise(data, cards);
+  const summary = headingOf(data, cards, format);
   return isOld() ? state.old(moment(answeredAt()), summary) : summary;
-}
-
-function summarise({ unanswered, is_new }: Overview, cards: readonly Card[]): string {
-  const { state } = t().overview;
-  const unknown = unanswered.length > 0 ? state.unanswered(unanswered.join(", ")) : "";
-  if (cards.length === 0) return unknown || (is_new ? state.nothingYet : state.healthy);
-  // One card per cause, so that groups of dead letters do not hide an outage.
-  const named = cards
-    .filter(({ cause }, index) => cause !== cards[index - 1]?.cause)
-    .slice(0, NAMED);
-  const causes = named.map(({ title }) => state.sentence(title));
-  if (cards.length > named.length) causes.push(state.more(number(cards.length - named.length)));
-  const needsAction = cards.some(({ cause }) => cause.severity !== "info");
-  return causes.join("") + (needsAction ? state.act : unknown || state.wait);
 }
 
 function NothingYet(): JSX.Element {
@@ -115,16 +108,26 @@ function NothingYet(): JSX.Element {
 
 const tones = { critical: "bad", warning: "warn", info: "calm" } as const;
 
-function CardItem(props: { card: Card }): JSX.Element {
+function standingOf({ code, severity, error }: Card["cause"]): string {
+  const words = t().overview;
+  if (code === "not_yet") return words.waiting;
+  // An error of the app may never pass, however often it is retried.
+  const isRetried = severity === "info" && error !== undefined && code !== "not_announcing";
+  return isRetried ? words.retrying : words.severity[severity];
+}
+
+function CardItem(props: {
+  card: Card;
+  /** False if a card above has the same advice. */
+  advises: boolean;
+}): JSX.Element {
   const cause = () => props.card.cause;
   const canResume = () =>
     cause().code === "consumer_paused" && overview.data?.consumer?.state !== "resuming";
   return (
     <Finding
       tone={tones[cause().severity]}
-      standing={
-        cause().code === "not_yet" ? t().overview.waiting : t().overview.severity[cause().severity]
-      }
+      standing={standingOf(cause())}
       title={props.card.title}
       action={
         <Show when={!canResume()} fallback={<ConsumerSwitch action="resume" />}>
@@ -140,9 +143,12 @@ function CardItem(props: { card: Card }): JSX.Element {
       <Show when={props.card.error}>
         <code class="cause-error">{props.card.error}</code>
       </Show>
-      <Show when={!props.card.body && props.card.group} fallback={<p>{props.card.body}</p>}>
-        {(group) => <Advice reason={group().reason} error={group().error} />}
-      </Show>
+      <p>
+        {props.card.effect}
+        <Show when={props.advises}>
+          <WithCode text={props.card.advice} />
+        </Show>
+      </p>
       <p class="quiet small">{props.card.notes.filter(Boolean).join(" · ")}</p>
     </Finding>
   );

@@ -39,14 +39,16 @@ export const words = {
     state: {
       loading: "Checking …",
       api: "The API",
-      unanswered: (service: string) => `${service} does not answer. The state is not known.`,
-      noDataSince: (service: string, at: string) => `${service} has not answered since ${at}.`,
+      unanswered: (service: string) => `State unknown. ${service} does not answer.`,
+      noProgress: (name: string) => `State unknown. There are no current figures for ${name}.`,
+      noDataSince: (service: string, at: string) =>
+        `State unknown. ${service} has not answered since ${at}.`,
       old: (at: string, sentence: string) => `At ${at}: ${sentence}`,
       nothingYet: "No events yet.",
-      sentence: (cause: string) => `${cause}. `,
-      more: (count: string) => `${of(count, "more problem")}. `,
-      act: "Action needed.",
-      wait: "No action needed yet.",
+      sentence: (cause: string) => `${cause}.`,
+      more: (count: string) => ` And ${count} more.`,
+      act: "Action needed. ",
+      wait: "No action needed yet. ",
       healthy: "No problems.",
     },
     healthy: "Events are being recorded and sent.",
@@ -60,6 +62,7 @@ export const words = {
     problems: "Problems",
     severity: { critical: "Critical", warning: "Warning", info: "Recovers by itself" },
     waiting: "Waiting",
+    retrying: "Retrying",
     buttons: {
       events: "Show the events",
       sweeper: "Open Sweeper",
@@ -77,7 +80,6 @@ export const words = {
         postgres: "Postgres",
         dead_letters: "Storing dead letters",
         sns: "SNS",
-        unknown: "Recording",
       },
       outages: {
         consumer: () => "The consumer cannot start",
@@ -86,8 +88,6 @@ export const words = {
         postgres: (since: string) => `Writes to Postgres have failed since ${since}`,
         dead_letters: (since: string) => `Storing dead letters has failed since ${since}`,
         sns: (since: string) => `SNS has refused notifications since ${since}`,
-        unknown: (since: string) =>
-          `No events are recorded, and messages have waited since ${since}`,
       },
       advice: {
         consumer: "No event is recorded until you fix the error or roll back the deploy.",
@@ -98,33 +98,58 @@ export const words = {
           "SQS retries until the events are recorded. Check the database and its migrations.",
         dead_letters: "SQS retries. Check the permissions for the dead-letter table and queue.",
         sns: "Check AWS Health first, then the topic's permissions and key. The sweeper publishes them afterwards.",
-        unknown: "The consumer crashes, times out or meets conflicts. Its last log lines show why.",
+        recovered: "SQS retries the failed ones within 200 seconds.",
+        devStopped:
+          "Queued events and notifications are kept. Start sst dev, or run sst deploy to process them on AWS.",
+        load: "SQS retries these events, and other events continue. Check what load() reads or calls. If the error is a bug, deploy a fix.",
+        notYet:
+          "Their definition threw NotYet. SQS retries them, and they become dead letters when their waiting time is over. On a FIFO queue, their message group waits too.",
+        paused:
+          "No event is recorded until it is resumed. SQS deletes messages after 14 days at most.",
+        stopped: "SNS refused them repeatedly or permanently. Fix the cause, then republish.",
+        undelivered: "They are no longer retried. Fix the subscriber, then send them again.",
+        subscriber:
+          "The notifications stay in the subscriber's queue and are retried. Check its log.",
+        stalled:
+          "The function crashes, hangs, cannot start or is not invoked. Read its last log lines, and run `todoke check`. The messages stay in the queue.",
+        behind:
+          "Work is finished too slowly, or some messages keep failing. Check the function's log and its concurrency. On FIFO, a message group is processed one batch at a time.",
+        publishing: "The sweeper does not get them published. Open Sweeper to see its last runs.",
+        catchingUp: "The sweeper publishes them.",
+        sweeper: "Check its schedule and its log.",
+        sweeperPaused: "Resume it when the reason is over.",
+        missing:
+          "It gets no notifications, and SNS keeps none for it. Run `todoke check`, which says how to restore it. Then republish the events that it has missed.",
       },
-      lastFailed: (name: string, at: string) =>
-        `${name} failed at the last attempt, at ${at}. Recovery is not confirmed yet`,
+      consumerStalled: "The consumer is stalled",
+      consumerBehind: (time: string) => `The consumer is behind by ${time}`,
+      stalled: (name: string) => `${name} is stalled`,
+      behind: (name: string, time: string) => `${name} is behind by ${time}`,
+      missing: (name: string) => `${name} has lost its subscription`,
+      nothingFinished: (since: string) => `Nothing was finished since ${since}. `,
+      oldestFrom: (at: string) => `The oldest is from ${at}. `,
+      notRetried: (count: string) => `Pending events (${count}) are not retried. `,
+      failed: (count: string, type: string) => `${of(count, `${type} event`)} failed`,
+      failedOf: (count: string, all: string, type: string) =>
+        `${count} of ${all} ${type} events failed`,
+      rejected: (count: string) => `${of(count, "message was", "messages were")} rejected`,
+      because: (reason: string, first: string) => `${reason}, first at ${first}. `,
+      lastFailed: (name: string, at: string) => `${name} failed at the last attempt, at ${at}`,
       queued: (count: string) => `${of(count, "message waits", "messages wait")} in the queue. `,
       pending: (count: string) => `${of(count, "notification waits", "notifications wait")}. `,
+      subscriberWaiting: (count: string) =>
+        `${of(count, "notification waits", "notifications wait")} in its queue. `,
       notSent: (since: string) => `Some notifications have been pending since ${since}`,
       sentLater: "The sweeper publishes them when SNS accepts them.",
       sentAfterResume: "They are published when SNS accepts them and the sweeper is resumed.",
       recovered: "Events can be recorded again",
-      recoveredBody: "SQS retries the failed ones within 200 seconds.",
       devStopped: "sst dev is not running",
-      devStoppedBody:
-        "Queued events and notifications are kept. Start sst dev, or run sst deploy to process them on AWS.",
       loadOf: (type: string) => `load() of ${type}`,
-      loadBody:
-        "SQS retries these events, and other events continue. Check what load() reads or calls. If the error is a bug, deploy a fix.",
       notYet: (type: string) => `Events of type ${type} wait for something that has not arrived`,
-      notYetBody:
-        "Their definition threw NotYet. SQS retries them, and they become dead letters when their waiting time is over. On a FIFO queue, their message group waits too.",
       since: (at: string) => `Since ${at}`,
       catchingUp: (count: string, time: string) =>
         `Catching up: ${of(count, "notification")} left, about ${time}`,
-      catchingUpBody: (since: string) => `The sweeper publishes them. The oldest is from ${since}.`,
       consumerPaused: (by: string, at: string) => `${by} paused the consumer at ${at}`,
-      pausedBody:
-        "No event is recorded until it is resumed. SQS deletes messages after 14 days at most.",
       pausedElsewhere: "Its event source mapping was disabled outside this dashboard.",
       changing: "Lambda can take about a minute to apply the change.",
       changeRefused:
@@ -132,19 +157,11 @@ export const words = {
       sweeperLate: (since: string) => `The sweeper has not run since ${since}`,
       sweeperNever: "The sweeper has never run",
       sweeperFailing: "The sweeper fails",
-      sweeperBody: (count: string) =>
-        `Pending events (${count}) are not retried. Check its schedule and its log.`,
       sweeperPaused: (by: string, at: string) => `${by} paused the sweeper at ${at}`,
-      sweeperPausedBody: (count: string) =>
-        `Pending events (${count}) are not retried until it is resumed.`,
       reason: (reason: string) => `Reason: ${reason}`,
       resumes: (when: string) => `Resumes ${when}`,
       stopped: (count: string) => `Publishing has stopped for ${of(count, "event")}`,
-      stoppedBody: "SNS refused them repeatedly or permanently. Fix the cause, then republish.",
       failing: (name: string, since: string) => `${name} has been failing since ${since}`,
-      failed: (name: string, first: string) => `${name} failed, first at ${first}`,
-      because: (failure: string, reason: string) => `${failure}: ${reason}`,
-      rejected: (count: string, since: string) => `${of(count, "message")} rejected since ${since}`,
       latest: (when: string) => `Latest: ${when}`,
       lastDeploy: (at: string) => `Last deploy: ${at}`,
       afterDeploy: (at: string) => `Began after the deploy of ${at}`,
@@ -157,11 +174,6 @@ export const words = {
       undelivered: (count: string, subscriber: string) =>
         `${of(count, "notification")} did not reach ${subscriber}`,
       noSubscriber: "a subscriber",
-      undeliveredBody: "They are no longer retried. Fix the subscriber, then send them again.",
-      behind: (name: string, since: string) =>
-        `Notifications for ${name} have waited since ${since}`,
-      subscriberBody:
-        "The notifications stay in the subscriber's queue and are retried. Check its log.",
     },
     latency: {
       title: "Time to send by event type",

@@ -1,0 +1,83 @@
+// The progress of the consumer and of the publishing. subscribers.ts has that of the subscribers.
+import { limits } from "@todoke/core/base/limits";
+import { toItem, toPlain } from "@todoke/core/dynamodb/attribute-value";
+import { CONSUMER_PROGRESS, type ProgressReport } from "@todoke/core/telemetry/progress";
+import type { HealthContext } from "../base/context.ts";
+import { readItems } from "../base/items.ts";
+import type * as c from "../contract.ts";
+import { readFigures } from "./metrics.ts";
+import type { Outages } from "./outages.ts";
+import { type QueueState, queueLimits, queueSample } from "./samples.ts";
+import { MEMORY_MILLISECONDS, type Watch } from "./watch.ts";
+
+type Work = Awaited<ReturnType<typeof readWork>>;
+
+/** What the consumer and the sweeper have done lately. Counts are of this minute and the one before. */
+export async function readWork(context: HealthContext) {
+  const now = context.clock();
+  const [{ points, finishedAt }, [item]] = await Promise.all([
+    readFigures("minute", now - MEMORY_MILLISECONDS, now, context),
+    readItems(context, context.tables.Ops, [toItem(CONSUMER_PROGRESS, "Ops")]),
+  ]);
+  const retries: Partial<ProgressReport> = item ? toPlain(item) : {};
+  const sum = (...names: readonly Exclude<keyof c.Figures, `p${number}_ms`>[]) =>
+    points
+      .slice(-2)
+      .reduce((all, point) => all + names.reduce((some, name) => some + point[name], 0), 0);
+  const minutes = 1 + (now % 60_000) / 60_000;
+  const recorded = sum("recorded", "duplicates", "superseded");
+  return {
+    report: { ...retries, finished_at: Math.max(finishedAt, retries.finished_at ?? 0) },
+    recorded,
+    refused: sum("given_back"),
+    perMinute: {
+      finished: (recorded + sum("ignored", "dead_lettered")) / minutes,
+      recorded: sum("recorded") / minutes,
+      sent: sum("sent_consumer", "sent_redelivery", "sent_sweeper", "sent_operator") / minutes,
+    },
+  };
+}
+
+/** @param queue undefined if SQS did not answer */
+export function judgeConsumer(
+  queue: QueueState | undefined,
+  { report, perMinute }: Work,
+  watch: Watch,
+  { clock }: HealthContext,
+): c.Progress {
+  if (queue === undefined) return { state: "unknown" };
+  return watch.judge(
+    "consumer",
+    queueSample(queue, report, clock()),
+    queueLimits(limits.consumerTimeoutSeconds, limits.visibilitySeconds),
+    perMinute.finished,
+  );
+}
+
+/** Pending events are its work. One that is not due yet is being published, or waits for a retry. */
+export function judgePublishing(
+  { pending, stale, oldest_at, last_error }: c.Overview["backlog"],
+  { outages, lastSentAt }: Outages,
+  { perMinute }: Work,
+  watch: Watch,
+  { clock, settings }: HealthContext,
+): c.Progress {
+  const isRefused = outages.some(({ source }) => source === "sns");
+  const oldestAt = Date.parse(oldest_at ?? "");
+  const sample = {
+    waiting: pending.count,
+    taken: pending.count - stale.count,
+    finishedAt: lastSentAt === undefined ? undefined : Date.parse(lastSentAt),
+    isRetrying: isRefused || last_error !== undefined,
+    oldest: oldestAt ? { at: oldestAt, ageSeconds: (clock() - oldestAt) / 1_000 } : undefined,
+  };
+  // What a consumer has not even tried, the next run of the sweeper publishes.
+  const nextSweepSeconds =
+    limits.sweepGraceSeconds + settings.sweepIntervalSeconds + limits.sweeperTimeoutSeconds;
+  const stageLimits = {
+    timeoutSeconds: isRefused ? limits.consumerTimeoutSeconds : nextSweepSeconds,
+    behindSeconds: limits.pendingBehindSeconds,
+    batchSize: limits.batchSize,
+  };
+  return watch.judge("publishing", sample, stageLimits, perMinute.sent);
+}

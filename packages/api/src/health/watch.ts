@@ -1,0 +1,66 @@
+import { GetItemCommand, PutItemCommand } from "@aws-sdk/client-dynamodb";
+import { toItem } from "@todoke/core/dynamodb/attribute-value";
+import type { OperationsContext } from "../base/context.ts";
+import type * as c from "../contract.ts";
+import { judge, type Limits, type Memory, observe, type Sample } from "./progress.ts";
+
+const KEY = { kind: "flag", id: "watch" } as const;
+
+/** The consumer's progress is read this far back. An older memory could have missed some. */
+export const MEMORY_MILLISECONDS = 5 * 60_000;
+const TIMEOUT_MILLISECONDS = 1_000;
+
+type Memories = Readonly<Record<string, Memory>>;
+
+/** The samples of one request or one run. */
+export interface Watch {
+  /** @param stage any name that stays the same */
+  judge(stage: string, sample: Sample, limits: Limits, finishedPerMinute?: number): c.Progress;
+  /** It never throws. */
+  save(): Promise<void>;
+}
+
+export type Watcher = () => Promise<Watch>;
+
+/**
+ * Remembers the samples of the pipeline in one row of Ops. The sweeper adds one every minute, and an
+ * open page every few seconds, so a page that is opened during a stall knows of it at once. When two
+ * processes write at the same time, one sample is lost. That only delays a verdict.
+ *
+ * @param savesIdle the sweeper also saves the samples of an idle pipeline, for the rates
+ */
+export function createWatcher(context: OperationsContext, { savesIdle = false } = {}): Watcher {
+  const { dynamodb, tables, clock } = context;
+  /** It is the only memory while DynamoDB refuses writes. */
+  let own: Memories = {};
+  return async () => {
+    const get = { TableName: tables.Ops, Key: toItem(KEY, "Ops"), ConsistentRead: true };
+    const { Item } = await dynamodb.send(new GetItemCommand(get));
+    const stored: Memories = JSON.parse(Item?.stages?.S ?? "{}");
+    const now = clock();
+    const memories: Record<string, Memory> = {};
+    for (const [stage, memory] of [...Object.entries(own), ...Object.entries(stored)]) {
+      // A reset of the sandbox moves the clock back.
+      const isCurrent = now - memory.at < MEMORY_MILLISECONDS && memory.at - now < 5_000;
+      if (isCurrent && memory.at >= (memories[stage]?.at ?? 0)) memories[stage] = memory;
+    }
+    let hasNews = savesIdle;
+    return {
+      judge(stage, sample, limits, finishedPerMinute) {
+        const memory = observe(memories[stage], sample, limits, clock());
+        hasNews ||= sample.waiting > 0 || Boolean(stored[stage]?.waiting);
+        memories[stage] = memory;
+        return judge(memory, sample, limits, finishedPerMinute);
+      },
+      async save() {
+        own = memories;
+        if (!hasNews) return;
+        const Item = toItem({ ...KEY, stages: JSON.stringify(memories) }, "Ops");
+        const abortSignal = AbortSignal.timeout(TIMEOUT_MILLISECONDS);
+        await dynamodb
+          .send(new PutItemCommand({ TableName: tables.Ops, Item }), { abortSignal })
+          .catch(() => {});
+      },
+    };
+  };
+}

@@ -1,0 +1,271 @@
+// The overview's problems in words. The page shows them, and the sweeper function sends them as alerts.
+import type { Cause, DeadLetterGroup, Overview } from "@todoke/api/contract";
+import type { Format } from "./format.ts";
+import { adviceOf, titleOfReason } from "./reasons.ts";
+
+/** One problem in words: its cause, its effect and what to do. */
+export interface Card {
+  readonly cause: Cause;
+  /** Short enough for the heading. */
+  readonly title: string;
+  /** How many, and since when if the title does not say it. */
+  readonly effect: string;
+  /** It marks code with backticks. */
+  readonly advice: string;
+  readonly group?: DeadLetterGroup;
+  readonly error: string | undefined;
+  /** Times and other facts, in small print. */
+  readonly notes: readonly (string | false | undefined)[];
+  readonly button?: string;
+  readonly href: string;
+}
+type Wording = Pick<Card, "title" | "advice"> & Partial<Card>;
+
+/** The page with the details of each cause. In the order of their effect: what stops all events comes first. */
+export const causePlaces: Readonly<Record<Cause["code"], string>> = {
+  not_recording: "/events",
+  consumer_paused: "/system",
+  dev_not_running: "/",
+  awaiting_retry: "/events",
+  not_announcing: "/events?state=pending",
+  subscriber_missing: "/",
+  subscriber_stalled: "/subscribers",
+  consumer_behind: "/events",
+  sweeper_failing: "/sweeper",
+  sweeper_late: "/sweeper",
+  sweeper_paused: "/sweeper",
+  catching_up: "/events?state=pending",
+  subscriber_behind: "/subscribers",
+  load_failing: "/events",
+  subscriber_failing: "/subscribers",
+  parked: "/events?state=parked",
+  dead_letters: "/dead-letters",
+  undelivered: "/subscribers",
+  not_yet: "/events",
+};
+const rankOf = ({ code }: Cause): number => Object.keys(causePlaces).indexOf(code);
+
+/** Without a newer attempt, the page does not claim that a service still fails. */
+const CURRENT_MILLISECONDS = 25_000;
+
+/** One card per cause, or per group of dead letters, in the order of their effect. */
+export const cardsOf = (overview: Overview, format: Format): Card[] =>
+  overview.causes
+    .toSorted((a, b) => rankOf(a) - rankOf(b))
+    .flatMap((cause) =>
+      [describe(cause, overview, format)].flat().map((wording) => ({
+        ...{ cause, effect: "", error: cause.error, notes: [], href: causePlaces[cause.code] },
+        ...wording,
+      })),
+    );
+
+function describe(cause: Cause, overview: Overview, format: Format): Wording | Wording[] {
+  const { t, moment, relative, duration, number, countText } = format;
+  const { backlog, sweeper, event_queue: queue, deployed_at, log_url } = overview;
+  const { cards, buttons } = t().overview;
+  const since = cause.since ? moment(cause.since) : "";
+  const waited = duration((format.now() - Date.parse(cause.since ?? "")) / 1_000 || 0, 1);
+  const pending = countText(backlog.pending);
+  const queued = queue ? cards.queued(number(queue.waiting + queue.in_flight)) : "";
+  const types = cause.event_types?.join(", ") ?? "";
+  const subscriber = cause.subscriber ?? "";
+  const waiting = overview.subscribers?.find(({ name }) => name === subscriber)?.waiting ?? 0;
+  const latest = cause.failed_at && cards.latest(relative(cause.failed_at, 1));
+  const lastDeploy = deployed_at && cards.lastDeploy(moment(deployed_at));
+  // Events that are still queued are in no list. Only the log names them.
+  const toLog = log_url ? { button: buttons.log, href: log_url } : {};
+  const ofConsumer = {
+    effect: queued,
+    notes: [types, lastDeploy],
+    button: buttons.events,
+    ...toLog,
+  };
+  const ofSweeper = {
+    effect: cards.notRetried(pending),
+    advice: cards.advice.sweeper,
+    button: buttons.sweeper,
+  };
+  const ofSubscriber = {
+    effect: cards.subscriberWaiting(number(waiting)),
+    notes: [latest],
+    button: buttons.subscribers,
+  };
+  const outageTitle = (current: string, name: string) =>
+    !cause.failed_at || format.now() - Date.parse(cause.failed_at) < CURRENT_MILLISECONDS
+      ? current
+      : cards.lastFailed(name, moment(cause.failed_at));
+  switch (cause.code) {
+    case "not_recording": {
+      const { source } = cause;
+      if (source === undefined) {
+        return {
+          ...ofConsumer,
+          title: cards.consumerStalled,
+          effect: cards.nothingFinished(since) + queued,
+          advice: cards.advice.stalled,
+        };
+      }
+      const title = outageTitle(cards.outages[source](since), cards.sources[source]);
+      return { ...ofConsumer, title, advice: cards.advice[source] };
+    }
+    case "consumer_behind":
+      return {
+        ...ofConsumer,
+        title: cards.consumerBehind(waited),
+        effect: queued + cards.oldestFrom(since),
+        advice: cards.advice.behind,
+      };
+    case "load_failing":
+      return {
+        title: outageTitle(cards.failing(cards.loadOf(types), since), cards.loadOf(types)),
+        ...{ effect: queued, advice: cards.advice.load, notes: [lastDeploy], ...toLog },
+      };
+    case "not_yet":
+      return {
+        title: cards.notYet(types),
+        advice: cards.advice.notYet,
+        notes: [cards.since(since), latest],
+        ...toLog,
+      };
+    case "not_announcing": {
+      const later = sweeper.pause ? cards.sentAfterResume : cards.sentLater;
+      const urgent = cause.source || cause.error ? cards.advice.sns : cards.advice.publishing;
+      return {
+        title: cause.source ? outageTitle(cards.outages.sns(since), "SNS") : cards.notSent(since),
+        effect: cards.pending(pending),
+        advice: cause.severity === "info" ? later : urgent,
+        button: buttons.events,
+      };
+    }
+    case "consumer_paused":
+      return { ...describePause(overview, format), effect: queued };
+    case "dev_not_running":
+      return { title: cards.devStopped, effect: queued, advice: cards.advice.devStopped };
+    case "awaiting_retry":
+      return {
+        title: cards.recovered,
+        effect: queued,
+        advice: cards.advice.recovered,
+        button: buttons.events,
+      };
+    case "catching_up": {
+      const left = duration(Math.ceil((cause.seconds_left ?? 0) / 60) * 60);
+      return {
+        title: cards.catchingUp(pending, left),
+        effect: cards.oldestFrom(since),
+        advice: cards.advice.catchingUp,
+        button: buttons.events,
+      };
+    }
+    case "sweeper_late":
+      return { ...ofSweeper, title: since ? cards.sweeperLate(since) : cards.sweeperNever };
+    case "sweeper_failing":
+      return { ...ofSweeper, title: cards.sweeperFailing };
+    case "sweeper_paused": {
+      const { by = "", reason = "", until } = sweeper.pause ?? {};
+      return {
+        ...ofSweeper,
+        title: cards.sweeperPaused(by, since),
+        advice: cards.advice.sweeperPaused,
+        notes: [cards.reason(reason), until && cards.resumes(relative(until))],
+      };
+    }
+    case "parked":
+      return {
+        title: cards.stopped(countText(backlog.parked)),
+        advice: cards.advice.stopped,
+        button: buttons.events,
+      };
+    case "dead_letters":
+      return describeGroups("dead_letter", overview.dead_letters?.count ?? 0, overview, format);
+    case "undelivered":
+      return describeGroups("undelivered", overview.undelivered ?? 0, overview, format);
+    case "subscriber_stalled":
+      return {
+        ...ofSubscriber,
+        title: cards.stalled(subscriber),
+        effect: cards.nothingFinished(since) + ofSubscriber.effect,
+        advice: cause.error ? cards.advice.subscriber : cards.advice.stalled,
+      };
+    case "subscriber_failing":
+      return {
+        ...ofSubscriber,
+        title: outageTitle(cards.failing(subscriber, since), subscriber),
+        advice: cards.advice.subscriber,
+      };
+    case "subscriber_behind":
+      return {
+        ...ofSubscriber,
+        title: cards.behind(subscriber, waited),
+        effect: ofSubscriber.effect + cards.oldestFrom(since),
+        advice: cards.advice.behind,
+      };
+    case "subscriber_missing":
+      return { title: cards.missing(subscriber), advice: cards.advice.missing };
+  }
+}
+
+function describePause({ consumer }: Overview, { t, moment }: Format): Wording {
+  const { cards, buttons } = t().overview;
+  const { state = "paused", pause, error } = consumer ?? {};
+  const isPaused = state === "paused";
+  return {
+    title:
+      isPaused && pause
+        ? cards.consumerPaused(pause.by, moment(pause.at))
+        : t().consumer.states[state],
+    advice: isPaused ? cards.advice.paused : error ? cards.changeRefused : cards.changing,
+    notes: [pause ? cards.reason(pause.reason) : isPaused && cards.pausedElsewhere],
+    button: buttons.system,
+  };
+}
+
+function describeGroups(
+  kind: DeadLetterGroup["kind"],
+  total: number,
+  overview: Overview,
+  format: Format,
+): Wording[] {
+  const { cards, buttons } = format.t().overview;
+  const groups = overview.groups.filter((group) => group.kind === kind);
+  const others = total - groups.reduce((sum, { count }) => sum + count, 0);
+  const rest = {
+    title: cards.count[kind](format.number(others)),
+    advice: groups.length > 0 ? cards.otherCauses : cards.notReadYet,
+    button: buttons[kind],
+    href: `/dead-letters?kind=${kind}`,
+  };
+  return [...groups.map((group) => describeGroup(group, format)), ...(others > 0 ? [rest] : [])];
+}
+
+function describeGroup(group: DeadLetterGroup, format: Format): Wording {
+  const { t, number, moment, relative } = format;
+  const { cards, buttons } = t().overview;
+  const { id, kind, error, event_type: type, out_of = 0, deployed_at } = group;
+  const count = number(group.count);
+  const titleOf = () => {
+    if (kind === "undelivered")
+      return cards.undelivered(count, group.subscriber ?? cards.noSubscriber);
+    if (type === undefined) return cards.rejected(count);
+    return out_of > group.count
+      ? cards.failedOf(count, number(out_of), type)
+      : cards.failed(count, type);
+  };
+  // "notify() threw TypeError" says more than the title of its reason.
+  const why = error?.match(/^\w+\(\) \w+:? \w*Error/)?.[0] ?? titleOfReason(group.reason, format);
+  const shown = group.example ?? error;
+  return {
+    title: titleOf(),
+    effect: cards.because(why, moment(group.first_at)),
+    advice: kind === "undelivered" ? cards.advice.undelivered : adviceOf(group, format),
+    group,
+    error: shown === why ? undefined : shown,
+    notes: [
+      kind === "undelivered" ? type : cards.count[kind](count),
+      cards.latest(relative(group.last_at, 1)),
+      deployed_at && cards.afterDeploy(moment(deployed_at)),
+    ],
+    button: buttons[kind],
+    href: `/dead-letters?${new URLSearchParams({ kind, group: id })}`,
+  };
+}

@@ -1,0 +1,138 @@
+import type { words as english } from "../words/en.ts";
+
+/** English defines the keys. The compiler checks that Japanese has all of them. */
+export type Words = typeof english;
+
+/** Functions, because the page changes them while it runs. */
+interface Reader {
+  readonly t: () => Words;
+  readonly language: () => string;
+  /** An IANA time zone, or undefined for that of the device. */
+  readonly zone: () => string | undefined;
+  /** Epoch milliseconds. */
+  readonly now: () => number;
+}
+
+export type Format = ReturnType<typeof createFormat>;
+
+const UNITS = [
+  ["day", 86_400],
+  ["hour", 3_600],
+  ["minute", 60],
+  ["second", 1],
+] as const;
+
+/** Epoch milliseconds or ISO 8601. */
+type At = number | string;
+
+const formats = new Map<string, Intl.DateTimeFormat>();
+
+const minutes = { hour: "2-digit", minute: "2-digit" } as const;
+const seconds = { ...minutes, second: "2-digit" } as const;
+const day = { month: "short", day: "numeric" } as const;
+
+const timeOf = (at: At): number => new Date(at).getTime();
+
+/** Numbers and times in the reader's language and time zone. */
+export function createFormat({ t, language, zone, now }: Reader) {
+  const number = (value: number): string => value.toLocaleString(language());
+
+  const percent = (share: number): string =>
+    share.toLocaleString(language(), { style: "percent", maximumFractionDigits: 1 });
+
+  /** "400", or "400+" where there are more. */
+  const countText = ({ count, capped }: { count: number; capped: boolean }): string =>
+    capped ? t().common.atLeast(number(count)) : number(count);
+
+  /** "3m 12s", "2d 4h", 「3分12秒」: the largest units, rounded down, like an age. */
+  function duration(seconds: number, units = 2): string {
+    const whole = Math.max(0, Math.floor(seconds));
+    const first = UNITS.findIndex(([, size]) => whole >= size);
+    const from = first < 0 ? UNITS.length - 1 : first;
+    let left = whole;
+    return UNITS.slice(from, from + units)
+      .flatMap(([unit, size], index) => {
+        const value = Math.floor(left / size);
+        left -= value * size;
+        return index === 0 || value > 0 ? [unitText(value, unit)] : [];
+      })
+      .join(language() === "ja" ? "" : " ");
+  }
+
+  /** "412 ms", "1.4 s", and from ten seconds as any other duration. */
+  function milliseconds(value: number): string {
+    if (value >= 10_000) return duration(value / 1_000);
+    if (value < 1_000) return unitText(Math.round(value), "millisecond");
+    return unitText(Math.round(value / 100) / 10, "second");
+  }
+
+  function unitText(value: number, unit: (typeof UNITS)[number][0] | "millisecond"): string {
+    const isJapanese = language() === "ja";
+    const text = value.toLocaleString(language(), {
+      style: "unit",
+      unit,
+      // Japanese's narrow units are Latin letters; its short ones are 分 and 秒, set apart by a space.
+      unitDisplay: isJapanese || unit === "millisecond" ? "short" : "narrow",
+    });
+    return isJapanese && unit !== "millisecond" ? text.replaceAll(/\s/g, "") : text;
+  }
+
+  function format(at: At, options: Intl.DateTimeFormatOptions): string {
+    const timeZone = zone();
+    const all = { hourCycle: "h23", ...options, ...(timeZone && { timeZone }) } as const;
+    const key = `${language()} ${JSON.stringify(all)}`;
+    // Cached: creating a formatter is slow, and a list formats hundreds of times each second.
+    const formatter = formats.get(key) ?? new Intl.DateTimeFormat(language(), all);
+    formats.set(key, formatter);
+    return formatter.format(new Date(at));
+  }
+
+  /** "09:12:33" */
+  const clock = (at: At): string => format(at, seconds);
+  /** "09:12" */
+  const minute = (at: At): string => format(at, minutes);
+
+  const isThis = (at: At, options: Intl.DateTimeFormatOptions): boolean =>
+    format(at, options) === format(now(), options);
+
+  /** "09:12:33" for today, "May 20, 09:12" for this year, "May 20, 2025" for other years. */
+  function moment(at: At): string {
+    if (isThis(at, { dateStyle: "short" })) return clock(at);
+    if (isThis(at, { year: "numeric" })) return format(at, { ...day, ...minutes });
+    return format(at, { ...day, year: "numeric" });
+  }
+
+  /** Date, time with milliseconds, and time zone. */
+  const fullMoment = (at: At): string =>
+    format(at, {
+      ...{ ...day, ...seconds, year: "numeric", weekday: "short" },
+      ...{ fractionalSecondDigits: 3, timeZoneName: "short" },
+    });
+
+  /** "3m 12s": the time since `at` by the server's clock, updated every second. */
+  const age = (at: At): string => duration((now() - timeOf(at)) / 1_000);
+
+  /** "3m 12s ago", "in 2d 4h". @param units 1 where there is little room */
+  function relative(at: At, units = 2): string {
+    const since = (now() - timeOf(at)) / 1_000;
+    if (Math.abs(since) < 1) return t().common.justNow;
+    const text = duration(Math.abs(since), units);
+    return since > 0 ? t().common.ago(text) : t().common.ahead(text);
+  }
+
+  return {
+    t,
+    now,
+    number,
+    percent,
+    countText,
+    duration,
+    milliseconds,
+    clock,
+    minute,
+    moment,
+    fullMoment,
+    age,
+    relative,
+  };
+}
