@@ -26,6 +26,7 @@ import "./styles/frame.css";
 import "./styles/pages.css";
 import "./styles/dead-letters.css";
 import "./styles/status.css";
+import "./styles/charts.css";
 
 // All pages are in one small script, so navigation still works when the network fails.
 function App() {

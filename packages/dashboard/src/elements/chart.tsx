@@ -1,4 +1,4 @@
-import { createMemo, createSignal, For, type JSX, Show } from "solid-js";
+import { createMemo, createSignal, For, Index, type JSX, Show } from "solid-js";
 import { minute, moment, t } from "../text/text.ts";
 import { Button } from "./button.tsx";
 import { Panel } from "./panel.tsx";
@@ -6,23 +6,25 @@ import { Table } from "./table.tsx";
 
 export interface Series {
   readonly label: string;
-  readonly values: readonly number[];
-  /** A colour of tokens.css. Each has its own dash pattern too. */
-  readonly tone: 1 | 2 | 3 | 4 | 5 | 6 | "warn" | "bad";
+  /** One per period. Undefined: not measured. */
+  readonly values: readonly (number | undefined)[];
+  /** A colour and a pattern of charts.css. Series are stacked, except one that is `behind` them. */
+  readonly fill: 1 | 2 | 3 | 4 | 5 | "warn" | "bad" | "behind";
 }
 
 interface ChartProps {
   readonly title: string;
   readonly note: string;
-  /** Epoch milliseconds, ascending. */
+  /** The start of each period, in epoch milliseconds, ascending. Each period is one bar. */
   readonly times: readonly number[];
-  /** How many of the last points are still being counted. */
+  readonly periodMilliseconds: number;
+  /** How many of the last periods are still being counted. */
   readonly unfinished?: number;
-  /** The time axis, in epoch milliseconds. */
-  readonly span: readonly [number, number];
-  /** Epoch milliseconds. Each is a vertical line. */
+  /** Epoch milliseconds. Each is a mark on the time axis. */
   readonly deploys: readonly number[];
   readonly series: readonly Series[];
+  /** Which figures the legend shows while the pointer is on no bar. */
+  readonly legend: "total" | "latest";
   readonly format: (value: number) => string;
   /** The possible distances between the marks of the y axis. */
   readonly steps: readonly number[];
@@ -40,9 +42,22 @@ export const SECONDS = [
 const stepFor = (range: number, steps: readonly number[], most: number): number =>
   steps.find((step) => range / step <= most) ?? range;
 
-/** Lines over time, or the same figures as a table for screen readers. */
+const sumOf = (values: Series["values"]): number =>
+  values.reduce((sum: number, value) => sum + (value ?? 0), 0);
+
+const textOf = (value: number | undefined, { format }: ChartProps): string =>
+  value === undefined ? t().common.none : format(value);
+
+const isMeasured = (index: number, { series }: ChartProps): boolean =>
+  series.some(({ values }) => values[index] !== undefined);
+
+const isUnfinished = (index: number, { times, unfinished = 0 }: ChartProps): boolean =>
+  index >= times.length - unfinished;
+
+/** Bars over time, or the same figures as a table for screen readers. */
 export function Chart(props: ChartProps): JSX.Element {
   const [asTable, setAsTable] = createSignal(false);
+  const hasValues = () => props.times.some((_, index) => isMeasured(index, props));
   return (
     <Panel
       title={props.title}
@@ -58,7 +73,7 @@ export function Chart(props: ChartProps): JSX.Element {
         />
       }
     >
-      <Show when={props.times.length > 0} fallback={<p class="quiet">{t().chart.nothing}</p>}>
+      <Show when={hasValues()} fallback={<p class="quiet">{t().chart.nothing}</p>}>
         <Show when={asTable()} fallback={<Plot {...props} />}>
           <ChartTable {...props} />
         </Show>
@@ -68,113 +83,142 @@ export function Chart(props: ChartProps): JSX.Element {
 }
 
 function Plot(props: ChartProps): JSX.Element {
-  /** Which point the pointer is at. */
-  const [at, setAt] = createSignal<number>();
-  /** An unfinished point is drawn only if it is a rise: a fall may be counts that are still missing. */
-  const drawn = ({ values }: Series) => {
-    const finished = values.length - (props.unfinished ?? 0);
-    const rise = values.findLastIndex((value, index) => value > (values[index - 1] ?? 0));
-    return values.slice(0, Math.max(finished, rise + 1));
-  };
-  const most = createMemo(() => Math.max(1, ...props.series.flatMap(drawn)));
-  const step = () => stepFor(most(), props.steps, 4);
-  const top = () => Math.ceil(most() / step()) * step();
+  /** Which bar the pointer is on. */
+  const [pointed, setPointed] = createSignal<number>();
+  const stacked = createMemo(() => props.series.filter(({ fill }) => fill !== "behind"));
+  const most = createMemo(() =>
+    Math.max(
+      1,
+      ...props.series.flatMap(({ values }) => values.map((value) => value ?? 0)),
+      ...props.times.map((_, index) => sumOf(stacked().map(({ values }) => values[index]))),
+    ),
+  );
+  const step = createMemo(() => stepFor(most(), props.steps, 4));
+  const top = createMemo(() => Math.ceil(most() / step()) * step());
   const marks = () => Array.from({ length: top() / step() + 1 }, (_, index) => index * step());
-  const x = (time: number) => {
-    const [from, to] = props.span;
-    return Math.max(0, Math.min(100, ((time - from) / (to - from || 1)) * 100));
-  };
-  const y = (value: number) => 100 - (value / top()) * 100;
+  const from = () => props.times[0] ?? 0;
+  const length = () => props.times.length * props.periodMilliseconds;
+  const x = (time: number) => `${((time - from()) / length()) * 100}%`;
+  const y = (value: number) => `${(value / top()) * 100}%`;
   const hours = () => {
-    const [from, to] = props.span;
-    const every = stepFor((to - from) / 1_000, SECONDS, 5) * 1_000;
-    const first = Math.ceil(from / every) * every;
+    const every = stepFor(length() / 1_000, SECONDS, 4.5) * 1_000;
+    const first = Math.ceil(from() / every) * every;
     return Array.from(
-      { length: Math.floor((to - first) / every) + 1 },
-      (_, i) => first + i * every,
+      { length: Math.ceil((from() + length() - first) / every) },
+      (_, index) => first + index * every,
     );
   };
-  const line = (series: Series) =>
-    drawn(series)
-      .map((value, index) => `${index ? "L" : "M"}${x(props.times[index] ?? 0)} ${y(value)}`)
-      .join("");
   function point({ clientX, currentTarget }: PointerEvent & { currentTarget: Element }): void {
     const { left, width } = currentTarget.getBoundingClientRect();
-    const place = ((clientX - left) / width) * 100;
-    const distances = props.times.map((time) => Math.abs(x(time) - place));
-    setAt(distances.indexOf(Math.min(...distances)));
+    const index = Math.floor(((clientX - left) / width) * props.times.length);
+    setPointed(Math.max(0, Math.min(props.times.length - 1, index)));
   }
   const summary = () =>
     props.series
-      .map((series) => {
-        const { label, values } = series;
-        const last = drawn(series).at(-1) ?? 0;
-        return t().chart.summary(label, props.format(last), props.format(Math.max(0, ...values)));
+      .map(({ label, values }) => {
+        const last = values.findLast((value) => value !== undefined);
+        const highest = Math.max(...values.map((value) => value ?? 0));
+        return t().chart.summary(label, textOf(last, props), props.format(highest));
       })
       .join("; ");
   return (
     <figure class="plot">
-      <div class="plot-field" role="img" aria-label={summary()}>
+      <div
+        class="plot-field"
+        role="img"
+        aria-label={summary()}
+        onPointerDown={point}
+        onPointerMove={point}
+        // A finger leaves when it is lifted, and its bar must stay chosen.
+        onPointerLeave={({ pointerType }) => pointerType === "touch" || setPointed(undefined)}
+      >
         <For each={marks()}>
           {(value) => (
-            <span class="mark-y" style={{ "--at": `${y(value)}%` }}>
-              {props.format(value)}
+            <span class="mark-y" style={{ "--at": y(value) }}>
+              <span>{props.format(value)}</span>
             </span>
           )}
         </For>
+        <Index each={props.times}>
+          {(_, index) => (
+            <div
+              class="bar"
+              classList={{
+                "bar-pointed": pointed() === index,
+                "bar-unfinished": isUnfinished(index, props),
+                "bar-unmeasured": isGap(index, props),
+              }}
+            >
+              <Index each={props.series}>
+                {(series) => (
+                  <Show when={series().values[index]}>
+                    {(value) => (
+                      <span class={`fill fill-${series().fill}`} style={{ "--size": y(value()) }} />
+                    )}
+                  </Show>
+                )}
+              </Index>
+            </div>
+          )}
+        </Index>
         <For each={hours()}>
           {(time) => (
-            <span class="mark-x" style={{ "--at": `${x(time)}%` }}>
+            <span class="mark-x" style={{ "--at": x(time) }}>
               {minute(time)}
             </span>
           )}
         </For>
-        <svg
-          viewBox="0 0 100 100"
-          preserveAspectRatio="none"
-          aria-hidden="true"
-          onPointerMove={point}
-          onPointerLeave={() => setAt(undefined)}
-        >
-          <For each={marks()}>{(value) => <path class="grid" d={`M0 ${y(value)}H100`} />}</For>
-          <For each={props.deploys}>
-            {(time) => <path class="line series-deploy" d={`M${x(time)} 0V100`} />}
-          </For>
-          <For each={props.series}>
-            {(series) => <path class={`line series-${series.tone}`} d={line(series)} />}
-          </For>
-          <Show when={props.times[at() ?? -1]}>
-            {(time) => <path class="grid" d={`M${x(time())} 0V100`} />}
-          </Show>
-        </svg>
-      </div>
-      <figcaption class="line legend">
-        <For each={props.series}>
-          {(series) => (
-            <span class="legend-item">
-              <svg viewBox="0 0 20 4" width="20" height="4" aria-hidden="true">
-                <path class={`line series-${series.tone}`} d="M0 2H20" />
-              </svg>
-              {series.label}
-              <Show when={at() !== undefined}>
-                <strong>{props.format(series.values[at() ?? 0] ?? 0)}</strong>
-              </Show>
-            </span>
-          )}
+        <For each={props.deploys}>
+          {(time) => <span class="mark-deploy" style={{ "--at": x(time) }} />}
         </For>
-        <Show when={props.deploys.length > 0}>
-          <span class="legend-item">
-            <svg viewBox="0 0 4 16" width="4" height="16" aria-hidden="true">
-              <path class="line series-deploy" d="M2 0V16" />
-            </svg>
-            {t().chart.deploy(minute(Math.max(...props.deploys)))}
-          </span>
-        </Show>
-        <Show when={props.times[at() ?? -1]}>
-          {(time) => <span class="legend-time">{minute(time())}</span>}
-        </Show>
-      </figcaption>
+      </div>
+      <Legend {...props} pointed={pointed()} />
     </figure>
+  );
+}
+
+/** A period without a measurement must not look like a zero. The last one may still get its own. */
+const isGap = (index: number, props: ChartProps): boolean =>
+  index < props.times.length - 1 && !isMeasured(index, props);
+
+function Legend(props: ChartProps & { pointed: number | undefined }): JSX.Element {
+  const latest = () => props.times.findLastIndex((_, index) => isMeasured(index, props));
+  /** The bar whose figures are shown. Undefined: all bars together. */
+  const shown = () => props.pointed ?? (props.legend === "latest" ? latest() : undefined);
+  const valueIn = ({ values }: Series) => {
+    const index = shown();
+    return index === undefined ? sumOf(values) : values[index];
+  };
+  const period = () => {
+    const index = shown();
+    if (index === undefined) return t().chart.total;
+    const time = minute(props.times[index] ?? 0);
+    return isUnfinished(index, props) ? `${time} ${t().chart.unfinished}` : time;
+  };
+  return (
+    <figcaption class="line legend">
+      <span class="legend-period">{period()}</span>
+      <Index each={props.series}>
+        {(series) => (
+          <span class="legend-item">
+            <span class={`swatch fill fill-${series().fill}`} />
+            {series().label} <strong>{textOf(valueIn(series()), props)}</strong>
+          </span>
+        )}
+      </Index>
+      <Show when={props.times.some((_, index) => isGap(index, props))}>
+        <span class="legend-item">
+          <span class="swatch bar-unmeasured" />
+          {t().chart.unmeasured}
+        </span>
+      </Show>
+      <Show when={props.deploys.length > 0}>
+        <span class="legend-item">
+          <span class="mark-deploy" />
+          {t().chart.deploy(minute(Math.max(...props.deploys)))}
+        </span>
+      </Show>
+    </figcaption>
   );
 }
 
@@ -193,13 +237,13 @@ function ChartTable(props: ChartProps): JSX.Element {
             <tr>
               <th scope="row">
                 {moment(time)}
-                <Show when={index >= props.times.length - (props.unfinished ?? 0)}>
+                <Show when={isUnfinished(index, props)}>
                   {" "}
                   <span class="quiet">{t().chart.unfinished}</span>
                 </Show>
               </th>
               <For each={props.series}>
-                {({ values }) => <td class="number">{props.format(values[index] ?? 0)}</td>}
+                {({ values }) => <td class="number">{textOf(values[index], props)}</td>}
               </For>
             </tr>
           )}

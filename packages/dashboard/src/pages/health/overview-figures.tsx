@@ -2,17 +2,18 @@ import type { Metrics, Overview } from "@todoke/api/contract";
 import { createEffect, createSignal, For, type JSX, on, Show } from "solid-js";
 import { api, ask, now, until } from "../../api/client.ts";
 import { createPolled, type Polled } from "../../api/live.ts";
-import { Chart, COUNTS, SECONDS, type Series } from "../../elements/chart.tsx";
 import { ExportButton } from "../../elements/export.tsx";
 import { Loaded } from "../../elements/loaded.tsx";
 import { Figure, Figures, Panel } from "../../elements/panel.tsx";
 import { Table } from "../../elements/table.tsx";
 import { Segments } from "../../forms/fields.tsx";
-import { age, countText, duration, milliseconds, number, t } from "../../text/text.ts";
+import { age, countText, milliseconds, number, t } from "../../text/text.ts";
 import { ConsumerSwitch } from "./consumer-switch.tsx";
+import { OverviewCharts } from "./overview-charts.tsx";
 
-type Range = "hour" | "day";
-const HOURS: Readonly<Record<Range, number>> = { hour: 1, day: 24 };
+const RANGES = ["quarter", "hour", "day"] as const;
+type Range = (typeof RANGES)[number];
+const MINUTES: Readonly<Record<Range, number>> = { quarter: 15, hour: 60, day: 1_440 };
 
 /** Polls the metrics of the chosen range. */
 export function createMetrics() {
@@ -20,9 +21,8 @@ export function createMetrics() {
   const metrics = createPolled(
     "metrics",
     (signal) => {
-      const hours = HOURS[range()];
-      const from = new Date(now() - hours * 3_600_000).toISOString();
-      const step = hours > 1 ? "hour" : "minute";
+      const from = new Date(now() - MINUTES[range()] * 60_000).toISOString();
+      const step = range() === "day" ? "hour" : "minute";
       return ask(api.metrics.$get({ query: { from, step } }, until(signal)));
     },
     15,
@@ -99,10 +99,7 @@ export function OverviewFigures(props: {
         <Segments
           label={t().overview.charts.range}
           value={props.range}
-          options={[
-            { value: "hour", label: t().overview.charts.hour },
-            { value: "day", label: t().overview.charts.day },
-          ]}
+          options={RANGES.map((value) => ({ value, label: t().overview.charts.ranges[value] }))}
           onChange={props.onRange}
         />
         <Show when={props.overview.consumer?.state === "running"}>
@@ -110,7 +107,7 @@ export function OverviewFigures(props: {
         </Show>
       </div>
       <div class="charts">
-        <Loaded of={props.metrics}>{(known) => <Charts metrics={known()} />}</Loaded>
+        <Loaded of={props.metrics}>{(known) => <OverviewCharts metrics={known()} />}</Loaded>
       </div>
       <Show when={latency()?.count}>
         <LatencyTable rows={props.metrics.data?.latency_by_type ?? []} />
@@ -126,76 +123,6 @@ export function OverviewFigures(props: {
 type Total = Metrics["total"];
 const sentOf = (total: Total): number =>
   total.sent_consumer + total.sent_redelivery + total.sent_sweeper + total.sent_operator;
-
-const flow = [
-  ["recorded", 5],
-  ["sent_consumer", 1],
-  ["sent_redelivery", 2],
-  ["sent_sweeper", 3],
-  ["sent_operator", 4],
-  ["no_notification", 6],
-] as const satisfies readonly (readonly [keyof Total, Series["tone"]])[];
-
-const failures = [
-  ["dead_lettered", "bad"],
-  ["given_back", "warn"],
-  ["left_pending", 4],
-] as const;
-
-function Charts(props: { metrics: Metrics }): JSX.Element {
-  const words = () => t().overview.charts;
-  const points = () => props.metrics.points;
-  const runs = () => props.metrics.runs;
-  // All charts have the same time axis, so that they can be compared.
-  const span = () => [Date.parse(props.metrics.from), Date.parse(props.metrics.to)] as const;
-  const times = (ats: readonly string[]) => ats.map((at) => Date.parse(at));
-  const deploys = () => times(props.metrics.deploys.map(({ at }) => at));
-  const CountChart = (chart: {
-    title: string;
-    series: readonly (typeof flow | typeof failures)[number][];
-  }) => (
-    <Chart
-      title={chart.title}
-      note={words().per[props.metrics.step]}
-      times={times(points().map(({ at }) => at))}
-      unfinished={points().filter(({ unfinished }) => unfinished).length}
-      span={span()}
-      deploys={deploys()}
-      series={chart.series.map(([name, tone]) => ({
-        label: words()[name],
-        values: points().map((one) => one[name]),
-        tone,
-      }))}
-      format={number}
-      steps={COUNTS}
-    />
-  );
-  return (
-    <>
-      <CountChart
-        title={words().flow}
-        series={flow.filter(([name], index) => index < 2 || props.metrics.total[name] > 0)}
-      />
-      <CountChart title={words().failures} series={failures} />
-      <Chart
-        title={words().backlog}
-        note={words().backlogNote}
-        times={times(runs().map(({ started_at }) => started_at))}
-        span={span()}
-        series={[
-          {
-            label: words().oldest,
-            values: runs().map(({ oldest_pending_seconds }) => oldest_pending_seconds),
-            tone: 1,
-          },
-        ]}
-        deploys={deploys()}
-        format={duration}
-        steps={SECONDS}
-      />
-    </>
-  );
-}
 
 function LatencyTable(props: { rows: Metrics["latency_by_type"] }): JSX.Element {
   const words = () => t().overview.latency;

@@ -1,0 +1,92 @@
+import type { Figures, Metrics } from "@todoke/api/contract";
+import type { Locator, Page } from "playwright-core";
+import { beforeAll, expect, test } from "vitest";
+import { order, recorded, send, useSystem } from "./system.ts";
+import { type Looks, open, says, useBrowser } from "./visit.ts";
+
+useSystem();
+useBrowser();
+
+beforeAll(async () => {
+  await send([order("first")]);
+  await recorded(1, "sent");
+});
+
+/** 12:00 in the browser's time zone, plus some seconds. */
+const at = (seconds: number): string =>
+  new Date(Date.UTC(2026, 4, 20, 3, 0, seconds)).toISOString();
+
+const nothing: Figures = {
+  ...{ recorded: 0, no_notification: 0, duplicates: 0, superseded: 0, dead_lettered: 0 },
+  ...{ ignored: 0, given_back: 0, left_pending: 0 },
+  ...{ sent_consumer: 0, sent_redelivery: 0, sent_sweeper: 0, sent_operator: 0 },
+};
+
+/** Four minutes with a deploy. SNS refuses in the second, and the sweeper catches up in the fourth. */
+const metrics: Metrics = {
+  from: at(0),
+  to: at(239),
+  step: "minute",
+  points: [
+    { ...nothing, at: at(0), recorded: 1_000, sent_consumer: 1_000 },
+    { ...nothing, at: at(60), recorded: 1_000, left_pending: 1_000 },
+    { ...nothing, at: at(120), dead_lettered: 1 },
+    { ...nothing, at: at(180), recorded: 1_000, sent_consumer: 1_000, sent_sweeper: 1_000 },
+  ],
+  total: { ...nothing, recorded: 3_000, sent_consumer: 2_000, sent_sweeper: 1_000 },
+  latency: { count: 0 },
+  latency_by_type: [],
+  deploys: [{ at: at(90), code_sha256: "a" }],
+  runs: [],
+};
+
+async function openCharts(looks?: Looks): Promise<Page> {
+  const page = await open("/system", looks);
+  await page.route("**/api/v1/metrics?*", (route) => route.fulfill({ json: metrics }));
+  await page.goto("/");
+  return page;
+}
+
+async function boxOf(element: Locator) {
+  const box = await element.boundingBox();
+  if (box === null) throw new Error("the element is not visible");
+  return { ...box, bottom: box.y + box.height };
+}
+
+test("counts are stacked bars with a pattern each, and a deploy is a mark below them", async () => {
+  const page = await openCharts();
+  const chart = page.getByRole("region", { name: "Recorded and sent" });
+  await says(chart, "Total Recorded 3,000 Sent by consumer 2,000 Sent by sweeper 1,000");
+  const bar = chart.locator(".bar").last();
+  const [consumer, sweeper] = [bar.locator(".fill-1"), bar.locator(".fill-3")];
+  const [whole, lower, upper] = await Promise.all([boxOf(bar), boxOf(consumer), boxOf(sweeper)]);
+  expect(lower.height).toBeCloseTo(whole.height / 2, 0);
+  expect(upper.bottom).toBeCloseTo(lower.y, 0);
+  expect(upper.y).toBeCloseTo(whole.y, 0);
+  const pattern = (series: string) =>
+    page.evaluate(`getComputedStyle(document.querySelector(".bar ${series}")).backgroundImage`);
+  expect(await pattern(".fill-3")).not.toBe(await pattern(".fill-1"));
+
+  const deploy = await boxOf(chart.getByRole("img").locator(".mark-deploy"));
+  const second = await boxOf(chart.locator(".bar").nth(1));
+  expect(deploy.y).toBeGreaterThanOrEqual(whole.bottom);
+  expect(deploy.x + deploy.width / 2).toBeCloseTo(second.x + second.width / 2, 0);
+
+  // One dead letter beside 1,000 other failures.
+  expect((await boxOf(page.locator(".bar .fill-bad"))).height).toBeGreaterThanOrEqual(2);
+});
+
+test("on a phone, a tap on a bar shows its figures", async () => {
+  const chart = (await openCharts({ width: 390 })).getByRole("region", { name: "Failures" });
+  await chart.locator(".bar").nth(2).tap();
+  await says(chart.locator(".legend"), "12:02 Dead letters 1 Not recorded 0 Not sent 0");
+});
+
+test("the shortest range is 15 minutes, with one bar for each minute", async () => {
+  const page = await open("/");
+  await page.getByText("15 minutes").click();
+  const bars = page.getByRole("region", { name: "Failures" }).locator(".bar");
+  // The range begins and ends within a minute.
+  await expect.poll(() => bars.count()).toBeOneOf([16, 17]);
+  await says(page.getByRole("region", { name: "Figures" }), "Sent in 15 minutes");
+});
