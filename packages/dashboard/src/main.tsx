@@ -27,6 +27,7 @@ import "./styles/pages.css";
 import "./styles/dead-letters.css";
 import "./styles/status.css";
 import "./styles/charts.css";
+import "./styles/pipeline.css";
 
 // All pages are in one small script, so navigation still works when the network fails.
 function App() {

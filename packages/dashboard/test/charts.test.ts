@@ -37,7 +37,17 @@ const metrics: Metrics = {
   latency: { count: 0 },
   latency_by_type: [],
   deploys: [{ at: at(90), code_sha256: "a" }],
-  runs: [],
+  runs: [
+    { started_at: at(10), remaining: 0, oldest_pending_seconds: 0 },
+    { started_at: at(130), remaining: 1_000, oldest_pending_seconds: 70 },
+    { started_at: at(170), remaining: 10, oldest_pending_seconds: 5 },
+  ],
+  waiting: [
+    { at: at(0), consumer: 0, publishing: 0, subscribers: 0 },
+    { at: at(60), consumer: 0, publishing: 0, subscribers: 0 },
+    { at: at(120), consumer: 7, publishing: 1_000, subscribers: 20 },
+    { at: at(180), consumer: 0, publishing: 0, subscribers: 0 },
+  ],
 };
 
 async function openCharts(looks?: Looks): Promise<Page> {
@@ -74,6 +84,16 @@ test("counts are stacked bars with a pattern each, and a deploy is a mark below 
 
   // One dead letter beside 1,000 other failures.
   expect((await boxOf(page.locator(".bar .fill-bad"))).height).toBeGreaterThanOrEqual(2);
+});
+
+test("a minute shows the most that waited in it, and one without a sample is not a zero", async () => {
+  const page = await openCharts();
+  await says(page.getByRole("region", { name: "Oldest pending" }), "Oldest 1m 10s Not measured");
+  const chart = page.getByRole("region", { name: "Waiting messages" });
+  await says(chart, "12:02 In the queue 7 Pending 1,000 At subscribers 20 Not measured");
+  await chart.getByRole("button", { name: "As a table" }).click();
+  const cells = await chart.locator("tbody td").allTextContents();
+  expect(cells.join(" ")).toBe("– – – 7 1,000 20 – – – 0 0 0");
 });
 
 test("on a phone, a tap on a bar shows its figures", async () => {

@@ -197,17 +197,18 @@ test("a failed refresh shows one small error, and the charts stay in place", asy
 test("the overview's figures agree with its chart and with the lists that they link to", async () => {
   const page = await open("/");
   const figures = page.getByRole("region", { name: "Figures" });
-  await says(figures, /Pending [23] .*Stopped 1 .*Dead letters 2/);
-  const figure = async (name: string) =>
-    Number(new RegExp(`${name} (\\d+)`).exec(await textOf(figures))?.[1]);
-  const pending = await figure("Pending");
-  const sent = await figure("Sent in an hour");
-  await page.getByRole("button", { name: "As a table" }).first().click();
+  await says(figures, /Stopped 1 .*Dead letters 2/);
+  const topic = page.getByRole("link", { name: /^Topic/ });
+  await says(topic, / [23] pending/);
+  const pending = /(\d+) pending/.exec(await textOf(topic))?.[1];
+  const sent = Number(/Sent in an hour (\d+)/.exec(await textOf(figures))?.[1]);
+  const chart = page.getByRole("region", { name: "Recorded and sent" });
+  await chart.getByRole("button", { name: "As a table" }).click();
   const unfinished = await page.getByText("so far").count();
   expect(unfinished).toBeGreaterThan(0);
   const cells = await page.locator(".chart-table tbody td:not(:nth-child(2))").allTextContents();
   expect(cells.reduce((sum, cell) => sum + Number(cell), 0)).toBe(sent);
-  await figures.getByRole("link", { name: "Pending" }).click();
+  await topic.click();
   await says(page.getByRole("main"), `${pending} events`);
 });
 

@@ -1,4 +1,4 @@
-import type { EventState } from "@todoke/api/contract";
+import type { EventState, Progress } from "@todoke/api/contract";
 import type { JSX } from "solid-js";
 import { t } from "../text/text.ts";
 
@@ -9,6 +9,7 @@ const shapes = {
   bad: "M4.6 1.8h4.8l2.8 2.8v4.8l-2.8 2.8H4.6L1.8 9.4V4.6zM7 4.4V7M7 9.4v.1",
   good: "m2.2 7.4 3.2 3.2 6.4-7",
   idle: "M3 7h8",
+  unknown: "M4.6 4.6a2.4 2.4 0 1 1 3.6 2.1C7.4 7.2 7 7.6 7 8.6M7 11.5v.1",
   held: "M2 2h10v10H2zM5.5 4.8v4.4M8.5 4.8v4.4",
 } as const;
 export type Tone = keyof typeof shapes;
@@ -39,4 +40,18 @@ export function StatePill(props: { state: EventState | undefined }): JSX.Element
       {props.state ? t().common.states[props.state] : t().common.notRecorded}
     </Pill>
   );
+}
+
+export const progressTones = {
+  idle: "idle",
+  flowing: "good",
+  behind: "warn",
+  stalled: "bad",
+  unknown: "unknown",
+  missing: "bad",
+} as const;
+
+/** The state of a stage of the pipeline. */
+export function ProgressPill(props: { state: Progress["state"] | "missing" }): JSX.Element {
+  return <Pill tone={progressTones[props.state]}>{t().pipeline.states[props.state]}</Pill>;
 }

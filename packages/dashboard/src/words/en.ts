@@ -1,6 +1,7 @@
 import * as common from "./en/common.ts";
 import * as deadLetters from "./en/dead-letters.ts";
 import * as events from "./en/events.ts";
+import * as pipeline from "./en/pipeline.ts";
 import * as sandbox from "./en/sandbox.ts";
 import * as status from "./en/status.ts";
 import * as sweeper from "./en/sweeper.ts";
@@ -16,6 +17,7 @@ const labels: Readonly<Record<string, string>> = actions;
 export const words = {
   ...common.words,
   ...status.words,
+  ...pipeline.words,
   ...events.words,
   ...deadLetters.words,
   ...sweeper.words,

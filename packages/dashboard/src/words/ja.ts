@@ -2,6 +2,7 @@ import type { words as english } from "./en.ts";
 import * as common from "./ja/common.ts";
 import * as deadLetters from "./ja/dead-letters.ts";
 import * as events from "./ja/events.ts";
+import * as pipeline from "./ja/pipeline.ts";
 import * as sandbox from "./ja/sandbox.ts";
 import * as status from "./ja/status.ts";
 import * as sweeper from "./ja/sweeper.ts";
@@ -17,6 +18,7 @@ const labels: Readonly<Record<string, string>> = actions;
 export const words: typeof english = {
   ...common.words,
   ...status.words,
+  ...pipeline.words,
   ...events.words,
   ...deadLetters.words,
   ...sweeper.words,

@@ -9,25 +9,41 @@ import type { Tone } from "../../elements/pill.tsx";
 import { Moment } from "../../elements/values.tsx";
 import { PageHead } from "../../frame/page-head.tsx";
 import { reasonTitle } from "../../rows/dead-letter-table.tsx";
+import { overview } from "../../state/session.ts";
 import { number, relative, t } from "../../text/text.ts";
 import { ResendButton } from "./actions.tsx";
 
 /** In the order of the list. */
-const tones: Readonly<Record<Subscriber["state"], Tone>> = {
+const tones = {
+  stalled: "bad",
   failing: "bad",
-  undelivered: "warn",
   behind: "warn",
+  undelivered: "warn",
   unconfirmed: "warn",
+  unknown: "unknown",
   ok: "good",
-  unknown: "idle",
-};
-const rankOf = ({ state }: Subscriber): number => Object.keys(tones).indexOf(state);
+  unmonitored: "idle",
+} as const satisfies Record<string, Tone>;
+
+/** A subscriber is OK only if it is known to make progress. */
+function standingOf({ state, progress }: Subscriber): keyof typeof tones {
+  if (progress?.state === "stalled") return "stalled";
+  if (state === "failing") return state;
+  if (progress?.state === "behind") return "behind";
+  if (state !== "ok" && state !== "unknown") return state;
+  if (progress === undefined) return "unmonitored";
+  return progress.state === "unknown" ? "unknown" : state;
+}
+
+const rankOf = (one: Subscriber): number => Object.keys(tones).indexOf(standingOf(one));
 
 const load = (signal: AbortSignal) => ask(api.subscribers.$get({}, until(signal)));
 
 export function SubscribersPage(): JSX.Element {
   const subscribers = createPolled("subscribers", load);
   const words = () => t().subscribers;
+  // These are not subscriptions of the topic any more, so the list does not have them.
+  const missing = () => overview.data?.causes.filter(({ code }) => code === "subscriber_missing");
   return (
     <>
       <PageHead
@@ -43,6 +59,7 @@ export function SubscribersPage(): JSX.Element {
                 "name",
                 "protocol",
                 "state",
+                "progress",
                 "waiting",
                 "oldest_at",
                 "failures",
@@ -50,7 +67,11 @@ export function SubscribersPage(): JSX.Element {
                 "undelivered",
               ]}
               load={async (_, signal) => ({
-                items: (await load(signal)).items.map((one) => ({ ...one, ...one.failing })),
+                items: (await load(signal)).items.map((one) => ({
+                  ...one,
+                  ...one.failing,
+                  progress: one.progress?.state,
+                })),
               })}
             />
           </>
@@ -58,8 +79,18 @@ export function SubscribersPage(): JSX.Element {
       />
       <Loaded of={subscribers}>
         {(known) => (
-          <Show when={known().total > 0} fallback={<Empty kind="nothing" title={words().none} />}>
+          <Show
+            when={known().total > 0 || missing()?.length}
+            fallback={<Empty kind="nothing" title={words().none} />}
+          >
             <ul class="panel findings" aria-label={words().title}>
+              <For each={missing()}>
+                {({ subscriber }) => (
+                  <Finding tone="bad" standing={t().pipeline.states.missing} title={subscriber}>
+                    <p>{words().missing}</p>
+                  </Finding>
+                )}
+              </For>
               <For each={known().items.toSorted((a, b) => rankOf(a) - rankOf(b))}>
                 {(one) => <SubscriberItem subscriber={one} />}
               </For>
@@ -79,8 +110,8 @@ function SubscriberItem(props: { subscriber: Subscriber }): JSX.Element {
   const one = () => props.subscriber;
   return (
     <Finding
-      tone={tones[one().state]}
-      standing={words().states[one().state]}
+      tone={tones[standingOf(one())]}
+      standing={words().states[standingOf(one())]}
       title={one().name}
       action={
         <Show when={one().undelivered > 0}>
@@ -89,17 +120,32 @@ function SubscriberItem(props: { subscriber: Subscriber }): JSX.Element {
       }
     >
       <dl class="line evidence">
-        <Fact name={words().protocol}>{one().protocol}</Fact>
+        <Show when={one().progress?.since}>
+          {(since) => (
+            <Fact name={words().since}>
+              <Moment at={since()} />
+            </Fact>
+          )}
+        </Show>
         <Show when={one().waiting !== undefined}>
           <Fact name={words().waiting}>{number(one().waiting ?? 0)}</Fact>
           <Fact name={words().oldest}>
-            <Moment at={one().oldest_at} as="age" />
+            <Moment at={one().progress?.oldest_at ?? one().oldest_at} as="age" />
           </Fact>
         </Show>
+        <Rate name={words().arriving} perMinute={one().progress?.arriving_per_minute} />
+        <Rate name={words().finished} perMinute={one().progress?.finished_per_minute} />
         <Fact name={words().states.undelivered}>{number(one().undelivered)}</Fact>
+        <Fact name={words().protocol}>{one().protocol}</Fact>
       </dl>
-      <Show when={one().state === "unknown"}>
-        <p>{words().noQueue}</p>
+      <Show when={standingOf(one()) === "stalled"}>
+        <p>{words().stalled}</p>
+      </Show>
+      <Show when={standingOf(one()) === "unknown"}>
+        <p>{words().noFigures}</p>
+      </Show>
+      <Show when={standingOf(one()) === "unmonitored"}>
+        <p>{one().state === "unknown" ? words().noQueue : words().notOwn}</p>
       </Show>
       <Show when={one().state === "unconfirmed"}>
         <p>{t().system.of.subscriptions.remedy}</p>
@@ -114,6 +160,14 @@ function SubscriberItem(props: { subscriber: Subscriber }): JSX.Element {
       </Show>
       <For each={one().groups}>{(group) => <UndeliveredGroup group={group} />}</For>
     </Finding>
+  );
+}
+
+function Rate(props: { name: string; perMinute: number | undefined }): JSX.Element {
+  return (
+    <Show when={props.perMinute !== undefined}>
+      <Fact name={props.name}>{t().subscribers.perMinute(number(props.perMinute ?? 0))}</Fact>
+    </Show>
   );
 }
 

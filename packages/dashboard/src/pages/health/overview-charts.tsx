@@ -5,6 +5,12 @@ import { duration, number, t } from "../../text/text.ts";
 
 const PERIOD_MILLISECONDS = { minute: 60_000, hour: 3_600_000 } as const;
 
+const queues = [
+  ["consumer", 1],
+  ["publishing", 4],
+  ["subscribers", 3],
+] as const;
+
 const flow = [
   ["recorded", "behind"],
   ["sent_consumer", 1],
@@ -32,28 +38,27 @@ export function OverviewCharts(props: { metrics: Metrics }): JSX.Element {
     deploys: props.metrics.deploys.map(({ at }) => Date.parse(at)),
   }));
 
-  /** The highest sample of each period, so that no peak is missing. */
-  function peaks<Sample>(
-    samples: readonly Sample[],
-    timeOf: (sample: Sample) => string,
-    sizeOf: (sample: Sample) => number,
-  ): (Sample | undefined)[] {
+  /** The highest age in each period. Undefined if the sweeper did not run in it. */
+  const oldest = createMemo(() => {
     const { times, periodMilliseconds } = axis();
-    const startOf = (sample: Sample) =>
-      Math.floor(Date.parse(timeOf(sample)) / periodMilliseconds) * periodMilliseconds;
-    // A later entry of a map replaces an earlier one.
-    const ascending = samples.toSorted((a, b) => sizeOf(a) - sizeOf(b));
-    const highest = new Map(ascending.map((sample) => [startOf(sample), sample]));
-    return times.map((time) => highest.get(time));
-  }
+    const ages = times.map((): number | undefined => undefined);
+    for (const { started_at, oldest_pending_seconds } of props.metrics.runs) {
+      const index = Math.floor((Date.parse(started_at) - (times[0] ?? 0)) / periodMilliseconds);
+      if (index in ages) ages[index] = Math.max(ages[index] ?? 0, oldest_pending_seconds);
+    }
+    return ages;
+  });
 
-  const oldest = createMemo((): Series[] => {
-    const values = peaks(
-      props.metrics.runs,
-      (run) => run.started_at,
-      (run) => run.oldest_pending_seconds,
-    ).map((run) => run?.oldest_pending_seconds);
-    return [{ label: words().oldest, values, fill: 1 }];
+  const waiting = createMemo((): Series[] => {
+    // The API answers zeros also for a period in which the sweeper took no sample.
+    const samples = props.metrics.waiting.map((sample, index) =>
+      oldest()[index] !== undefined || queues.some(([name]) => sample[name]) ? sample : undefined,
+    );
+    return queues.map(([name, fill]) => ({
+      label: words().waitingIn[name],
+      values: samples.map((sample) => sample?.[name]),
+      fill,
+    }));
   });
 
   function CountChart(chart: { title: string; counters: readonly Counter[] }): JSX.Element {
@@ -80,6 +85,15 @@ export function OverviewCharts(props: { metrics: Metrics }): JSX.Element {
 
   return (
     <>
+      <Chart
+        {...axis()}
+        title={words().waiting}
+        note={words().peak[props.metrics.step]}
+        series={waiting()}
+        legend="latest"
+        format={number}
+        steps={COUNTS}
+      />
       <CountChart
         title={words().flow}
         counters={flow.filter(([name], index) => index < 2 || props.metrics.total[name] > 0)}
@@ -89,7 +103,7 @@ export function OverviewCharts(props: { metrics: Metrics }): JSX.Element {
         {...axis()}
         title={words().backlog}
         note={words().peak[props.metrics.step]}
-        series={oldest()}
+        series={[{ label: words().oldest, values: oldest(), fill: 1 }]}
         legend="latest"
         format={duration}
         steps={SECONDS}

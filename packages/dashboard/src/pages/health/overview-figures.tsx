@@ -7,7 +7,7 @@ import { Loaded } from "../../elements/loaded.tsx";
 import { Figure, Figures, Panel } from "../../elements/panel.tsx";
 import { Table } from "../../elements/table.tsx";
 import { Segments } from "../../forms/fields.tsx";
-import { age, countText, milliseconds, number, t } from "../../text/text.ts";
+import { countText, milliseconds, number, t } from "../../text/text.ts";
 import { ConsumerSwitch } from "./consumer-switch.tsx";
 import { OverviewCharts } from "./overview-charts.tsx";
 
@@ -42,11 +42,9 @@ export function OverviewFigures(props: {
   onRange: (range: Range) => void;
 }): JSX.Element {
   const backlog = () => props.overview.backlog;
-  const queue = () => props.overview.event_queue;
   const letters = () => props.overview.dead_letters;
   const total = () => props.metrics.data?.total;
   const since = () => new URLSearchParams({ state: "sent", from: props.metrics.data?.from ?? "" });
-  const of = (at: string | undefined) => at && t().overview.tiles.oldest(age(at));
   const latency = () => props.metrics.data?.latency;
   const notSent = () =>
     (["no_notification", "ignored"] as const)
@@ -58,18 +56,6 @@ export function OverviewFigures(props: {
   return (
     <>
       <Figures label={t().overview.tiles.label}>
-        <Figure name={t().overview.tiles.queue} note={of(queue()?.oldest_at)} href="/events">
-          <Show when={queue()} fallback={t().common.unknown}>
-            {(known) => <>{number(known().waiting + known().in_flight)}</>}
-          </Show>
-        </Figure>
-        <Figure
-          name={t().overview.tiles.pending}
-          note={of(backlog().oldest_at)}
-          href="/events?state=pending"
-        >
-          {countText(backlog().pending)}
-        </Figure>
         <Figure name={t().overview.tiles.stopped} href="/events?state=parked">
           {countText(backlog().parked)}
         </Figure>

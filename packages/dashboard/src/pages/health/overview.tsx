@@ -12,6 +12,7 @@ import { me, overview } from "../../state/session.ts";
 import { format, moment, t } from "../../text/text.ts";
 import { ConsumerSwitch } from "./consumer-switch.tsx";
 import { createMetrics, OverviewFigures } from "./overview-figures.tsx";
+import { Pipeline } from "./pipeline.tsx";
 
 /** An older answer is shown with its time. */
 const CURRENT_MILLISECONDS = 20_000;
@@ -30,10 +31,10 @@ export function OverviewPage(): JSX.Element {
   const isHealthy = () => sentence() === t().overview.state.healthy;
   return (
     <>
+      <Pipeline overview={overview.data} isOld={isOld()} />
       <PageHead
         title={title()}
         heading={sentence()}
-        above={<p class="quiet small">{t().frame.places.overview}</p>}
         beside={
           <Show when={isHealthy()}>
             <span class="healthy">

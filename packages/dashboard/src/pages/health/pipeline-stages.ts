@@ -1,0 +1,199 @@
+import type { Cause, Overview, Progress, Subscriber } from "@todoke/api/contract";
+import type { IconName } from "../../elements/icon.tsx";
+import { countText, number, t } from "../../text/text.ts";
+
+/** One box of the pipeline picture. */
+export interface Stage {
+  readonly name: string;
+  readonly icon: IconName;
+  readonly href: string;
+  /** `missing`: a subscriber whose subscription is gone. */
+  readonly state: Progress["state"] | "missing";
+  /** Events get no further than this. A stage before it is stalled too, but is not the cause. */
+  readonly isStuck: boolean;
+  readonly waiting?: string | undefined;
+  readonly inFlight?: string | undefined;
+  readonly rate?: string | undefined;
+  readonly mark?: Mark | undefined;
+}
+
+/** A problem that a stage's state does not show. Its card has the details. */
+export interface Mark {
+  readonly kind: keyof ReturnType<typeof t>["pipeline"]["marks"];
+  readonly severity: Cause["severity"];
+}
+
+export interface Stages {
+  /** Queue, consumer, database and topic. */
+  readonly main: readonly Stage[];
+  /** Those with a problem first. */
+  readonly subscribers: readonly Stage[];
+  /** Subscriptions that report no progress, such as mail or another app's queue. */
+  readonly others: { readonly count: number; readonly mark?: Mark | undefined };
+}
+
+type Place = "consumer" | "database" | "topic" | "subscriber";
+
+/** Where each cause belongs. It has no mark if the state there says the same. */
+const places: Readonly<Record<Cause["code"], readonly [Place, Mark["kind"]?]>> = {
+  not_recording: ["consumer", "errors"],
+  consumer_paused: ["consumer", "paused"],
+  consumer_behind: ["consumer"],
+  dev_not_running: ["consumer", "notRunning"],
+  awaiting_retry: ["consumer", "retrying"],
+  load_failing: ["consumer", "errors"],
+  not_yet: ["consumer", "retrying"],
+  dead_letters: ["consumer", "deadLetters"],
+  not_announcing: ["topic", "errors"],
+  catching_up: ["topic", "catchingUp"],
+  parked: ["topic", "stopped"],
+  sweeper_late: ["topic", "sweeperLate"],
+  sweeper_failing: ["topic", "sweeperFailing"],
+  sweeper_paused: ["topic", "sweeperPaused"],
+  undelivered: ["subscriber", "undelivered"],
+  subscriber_failing: ["subscriber", "errors"],
+  subscriber_behind: ["subscriber"],
+  subscriber_stalled: ["subscriber"],
+  subscriber_missing: ["subscriber"],
+};
+
+const OF_SINGLE_EVENTS: readonly Cause["code"][] = ["dead_letters", "not_yet"];
+const DATABASES: readonly Cause["source"][] = ["dynamodb", "postgres", "dead_letters"];
+
+function placeOf({ code, source }: Cause, { subscribers = [] }: Overview): Place {
+  if (code === "not_recording" && DATABASES.includes(source)) return "database";
+  // Their subscriber is known only after the sweeper's next run.
+  if (code === "undelivered" && !subscribers.some((one) => one.undelivered > 0)) return "topic";
+  return places[code][0];
+}
+
+/** @param causes the most urgent first */
+function markOf(causes: readonly Cause[]): Mark | undefined {
+  return causes.flatMap(({ code, severity }) => {
+    const [, kind] = places[code];
+    return kind ? [{ kind, severity }] : [];
+  })[0];
+}
+
+const isAbout = (cause: Cause, { name, undelivered }: Subscriber): boolean =>
+  cause.code === "undelivered" ? undelivered > 0 : cause.subscriber === name;
+
+const figure = (text: (count: string) => string, value: number | undefined): string | undefined =>
+  value === undefined ? undefined : text(number(value));
+
+const UNKNOWN = { state: "unknown", isStuck: false } as const;
+
+/** What the picture shows. Without an overview, the main stages are unknown. */
+export function stagesOf(overview: Overview | undefined): Stages {
+  const { queue, consumer, database, topic } = t().pipeline;
+  const known = overview && mainStagesOf(overview);
+  const main: Stage[] = [
+    { name: queue, icon: "queue", href: "/events", ...(known?.queue ?? UNKNOWN) },
+    { name: consumer, icon: "function", href: "/system", ...(known?.consumer ?? UNKNOWN) },
+    { name: database, icon: "database", href: "/events", ...(known?.database ?? UNKNOWN) },
+    {
+      name: topic,
+      icon: "subscribers",
+      href: "/events?state=pending",
+      ...(known?.topic ?? UNKNOWN),
+    },
+  ];
+  const others = overview?.subscribers?.filter(({ progress }) => !progress) ?? [];
+  const causes = overview?.causes.filter((cause) => others.some((one) => isAbout(cause, one)));
+  return {
+    main,
+    subscribers: overview ? subscribersOf(overview) : [],
+    others: { count: others.length, mark: markOf(causes ?? []) },
+  };
+}
+
+/** The same stages in the same order, without anything that may no longer be true. */
+export function asUnknown({ main, subscribers, others }: Stages): Stages {
+  const forget = ({ name, icon, href }: Stage): Stage => ({ name, icon, href, ...UNKNOWN });
+  return {
+    main: main.map(forget),
+    subscribers: subscribers.map(forget),
+    others: { count: others.count },
+  };
+}
+
+type Status = Omit<Stage, "name" | "icon" | "href">;
+
+function mainStagesOf(
+  overview: Overview,
+): Record<"queue" | "consumer" | "database" | "topic", Status> {
+  const words = t().pipeline;
+  const { consumer, publishing, recorded_per_minute: recorded } = overview.pipeline;
+  const markAt = (place: Place) =>
+    markOf(overview.causes.filter((cause) => placeOf(cause, overview) === place));
+  const isStalled = consumer.state === "stalled";
+  const isDatabaseStuck = isStalled && markAt("database") !== undefined;
+  // On a FIFO queue, an outage of SNS stalls the consumer too. It then has no cause of its own.
+  const isHeldBack =
+    publishing.state === "stalled" &&
+    !overview.causes.some(
+      (cause) => placeOf(cause, overview) === "consumer" && !OF_SINGLE_EVENTS.includes(cause.code),
+    );
+  const recording = recorded > 0 ? "flowing" : "idle";
+  return {
+    queue: {
+      state: consumer.state,
+      isStuck: false,
+      waiting: figure(words.waiting, consumer.waiting),
+      rate: figure(words.arriving, consumer.arriving_per_minute),
+    },
+    consumer: {
+      state: consumer.state,
+      isStuck: isStalled && !isDatabaseStuck && !isHeldBack,
+      inFlight: figure(words.inFlight, overview.event_queue?.in_flight),
+      rate: figure(words.finished, consumer.finished_per_minute),
+      mark: markAt("consumer"),
+    },
+    database: {
+      state: isDatabaseStuck ? "stalled" : recording,
+      isStuck: isDatabaseStuck,
+      rate: figure(words.recorded, recorded),
+      mark: markAt("database"),
+    },
+    topic: {
+      state: publishing.state,
+      isStuck: publishing.state === "stalled",
+      waiting: words.pending(countText(overview.backlog.pending)),
+      rate: figure(words.sent, publishing.finished_per_minute),
+      mark: markAt("topic"),
+    },
+  };
+}
+
+/** Idle and flowing have one rank, so that healthy subscribers keep their order. */
+const RANKS = { stalled: 0, missing: 1, behind: 2, unknown: 4, flowing: 5, idle: 5 } as const;
+const MARKED = 3;
+
+const rankOf = ({ state, mark }: Stage): number => Math.min(RANKS[state], mark ? MARKED : Infinity);
+
+export const hasProblem = (stage: Stage): boolean => rankOf(stage) <= MARKED;
+
+function subscribersOf({ subscribers = [], causes }: Overview): Stage[] {
+  const words = t().pipeline;
+  const link = { icon: "function", href: "/subscribers" } as const;
+  const monitored = subscribers.flatMap((one): Stage[] => {
+    const { name, progress } = one;
+    if (progress === undefined) return [];
+    const status: Status = {
+      state: progress.state,
+      isStuck: progress.state === "stalled",
+      waiting: figure(words.waiting, progress.waiting),
+      rate: figure(words.finished, progress.finished_per_minute),
+      mark: markOf(causes.filter((cause) => isAbout(cause, one))),
+    };
+    return [{ ...link, name, ...status }];
+  });
+  const missing = causes
+    .filter(({ code }) => code === "subscriber_missing")
+    .map(
+      ({ subscriber: name = "" }): Stage => ({ ...link, name, state: "missing", isStuck: false }),
+    );
+  return [...monitored, ...missing].toSorted(
+    (a, b) => rankOf(a) - rankOf(b) || a.name.localeCompare(b.name),
+  );
+}

@@ -1,0 +1,245 @@
+import type { Cause, Overview, Progress, Subscriber } from "@todoke/api/contract";
+import axe from "axe-core";
+import type { Locator, Page } from "playwright-core";
+import { beforeAll, expect, onTestFinished, test } from "vitest";
+import { act, appWithMailer, order, recorded, send, system, useSystem } from "./system.ts";
+import { heading, type Looks, open, says, textOf, updatesTo, useBrowser } from "./visit.ts";
+
+// The API's tests show when a stage has which state. Most tests here give the page its answer.
+
+useSystem({ app: appWithMailer });
+useBrowser();
+
+let real: Overview;
+beforeAll(async () => {
+  await send([order("first")]);
+  await recorded(1, "sent");
+  real = await act("GET", "/overview");
+});
+
+const since = "2026-05-20T03:00:00.000Z";
+const idle: Progress = { state: "idle", waiting: 0, finished_per_minute: 0 };
+const flowing: Progress = {
+  ...{ state: "flowing", waiting: 2 },
+  ...{ arriving_per_minute: 61, finished_per_minute: 60 },
+};
+const stalled: Progress = {
+  ...{ state: "stalled", waiting: 771, since, oldest_at: since },
+  ...{ arriving_per_minute: 61, finished_per_minute: 0 },
+};
+const pipeline = { consumer: flowing, publishing: flowing, recorded_per_minute: 59 };
+const stalledConsumer = { consumer: stalled, publishing: idle, recorded_per_minute: 0 };
+
+const subscriber = (name: string, progress?: Progress, more?: Partial<Subscriber>): Subscriber => ({
+  ...{ name, protocol: "sqs", state: "ok", undelivered: 0, groups: [] },
+  ...(progress && { progress, waiting: progress.waiting }),
+  ...more,
+});
+
+const cause = (code: Cause["code"], more?: Partial<Cause>): Cause => ({
+  code,
+  severity: "warning",
+  since,
+  ...more,
+});
+
+/** Opens the overview of a healthy system with two subscribers, with these changes. */
+async function openWith(change: Partial<Overview>, looks?: Looks): Promise<Page> {
+  const subscribers = [subscriber("Mailer", flowing), subscriber("Warehouse", idle)];
+  const event_queue = { waiting: 1, in_flight: 1, recorded: 0, refused: 0 };
+  const json = { ...real, causes: [], pipeline, subscribers, event_queue, ...change };
+  const list = { items: json.subscribers, total: json.subscribers?.length };
+  const page = await open("/system", looks);
+  await page.route("**/api/v1/overview?*", (route) => route.fulfill({ json }));
+  await page.route("**/api/v1/subscribers", (route) => route.fulfill({ json: list }));
+  await page.goto("/");
+  await page.locator(".figures").waitFor();
+  return page;
+}
+
+const picture = (page: Page): Locator => page.locator(".pipeline");
+const stage = (page: Page, name: string): Locator =>
+  picture(page).getByRole("link", { name: new RegExp(`^${name}`) });
+const stuck = (page: Page): Locator => picture(page).getByRole("link", { name: /Stuck here/ });
+
+/** The text of each visible link or item. */
+const textsOf = async (all: Locator): Promise<string[]> =>
+  Promise.all((await all.all()).map(async (one) => (await textOf(one)).trim()));
+
+/** The bar of the navigation covers the bottom of a phone's screen. */
+async function expectOnFirstScreen(element: Locator): Promise<void> {
+  const box = await element.boundingBox();
+  const bar = await element.page().getByRole("navigation").boundingBox();
+  expect(Number(box?.y) + Number(box?.height)).toBeLessThan(Number(bar?.y));
+}
+
+test("each stage has its state, what waits and its rate, and leads to its page", async () => {
+  const mail = subscriber("ops@example.com", undefined, { protocol: "email", state: "unknown" });
+  const subscribers = [subscriber("Warehouse", idle), mail, subscriber("Mailer", flowing)];
+  const page = await openWith({ subscribers: [...subscribers, subscriber("another-app")] });
+  const links = page.getByRole("region", { name: "Pipeline" }).getByRole("link");
+  expect(await textsOf(links)).toEqual([
+    "Queue Flowing 2 waiting 61 new/min",
+    "Consumer Flowing 1 in flight 60 done/min",
+    "Database Flowing 59 recorded/min",
+    "Topic Flowing 0 pending 60 sent/min",
+    "Mailer Flowing 2 waiting 60 done/min",
+    "Warehouse Idle 0 waiting 0 done/min",
+    "2 other subscriptions, not monitored",
+  ]);
+  const paths = await Promise.all((await links.all()).map((link) => link.getAttribute("href")));
+  expect(paths).toEqual([
+    ...["/events", "/system", "/events", "/events?state=pending"],
+    ...["/subscribers", "/subscribers", "/subscribers"],
+  ]);
+});
+
+test.for<[string, Partial<Overview>]>([
+  ["Consumer", { pipeline: stalledConsumer, causes: [cause("not_recording")] }],
+  [
+    "Consumer",
+    { pipeline: stalledConsumer, causes: [cause("not_recording", { source: "lambda" })] },
+  ],
+  [
+    "Database",
+    { pipeline: stalledConsumer, causes: [cause("not_recording", { source: "postgres" })] },
+  ],
+  ["Topic", { pipeline: { ...pipeline, publishing: stalled } }],
+  // A FIFO queue during an outage of SNS.
+  [
+    "Topic",
+    {
+      pipeline: { ...stalledConsumer, publishing: stalled },
+      causes: [cause("not_announcing", { source: "sns" })],
+    },
+  ],
+  ["Mailer", { subscribers: [subscriber("Mailer", stalled), subscriber("Warehouse", idle)] }],
+])("only the place where events are stuck is marked: %s", async ([name, change]) => {
+  const page = await openWith(change);
+  expect(await textsOf(stuck(page))).toEqual([expect.stringMatching(`^${name} Stalled`)]);
+});
+
+test("a stage that has a problem but makes progress has a mark", async () => {
+  const page = await openWith({
+    causes: [
+      cause("not_recording", { source: "dynamodb" }),
+      cause("consumer_paused"),
+      cause("sweeper_paused"),
+      cause("subscriber_failing", { subscriber: "Warehouse" }),
+      cause("subscriber_missing", { subscriber: "Billing" }),
+      cause("undelivered"),
+    ],
+    subscribers: [
+      subscriber("Mailer", flowing),
+      subscriber("Warehouse", flowing),
+      subscriber("another-app", undefined, { undelivered: 3 }),
+    ],
+  });
+  expect(await textsOf(picture(page).getByRole("link"))).toEqual([
+    "Queue Flowing 2 waiting 61 new/min",
+    "Consumer Flowing 1 in flight 60 done/min Paused",
+    "Database Flowing 59 recorded/min Errors",
+    "Topic Flowing 0 pending 60 sent/min Sweeper paused",
+    "Billing Not subscribed",
+    "Warehouse Flowing 2 waiting 60 done/min Errors",
+    "Mailer Flowing 2 waiting 60 done/min",
+    "1 other subscription, not monitored Undelivered",
+  ]);
+});
+
+test.for(["en", "ja"] as const)(
+  "on a phone, the picture and the heading fit the first screen: %s",
+  async (language) => {
+    const causes = [cause("not_recording", { severity: "critical", source: "dynamodb" })];
+    const page = await openWith({ pipeline: stalledConsumer, causes }, { width: 390, language });
+    // What Safari's own bars leave of such a phone.
+    await page.setViewportSize({ width: 390, height: 664 });
+    await expectOnFirstScreen(picture(page));
+    await expectOnFirstScreen(heading(page));
+  },
+);
+
+test("of twelve subscribers, those with a problem come first and the others are folded", async () => {
+  const long = "WarehouseInventoryReservationSynchronizerForTheKansaiRegion";
+  const subscribers = [
+    ...Array.from("ABCDEFGH", (letter) => subscriber(`Shop${letter}`, flowing)),
+    subscriber("Tax", { state: "unknown" }),
+    subscriber("Vouchers", flowing),
+    subscriber("Wallet", { ...flowing, state: "behind" }),
+    subscriber(long, stalled),
+  ];
+  const causes = [cause("subscriber_failing", { subscriber: "Vouchers" })];
+  const page = await openWith({ subscribers, causes }, { width: 390 });
+  const list = picture(page).getByRole("list", { name: "Subscribers" });
+  const names = (await textsOf(list.getByRole("link"))).map((text) => text.split(" ")[0]);
+  expect(names).toEqual([long, "Wallet", "Vouchers"]);
+  await expectOnFirstScreen(picture(page));
+
+  await page.getByText("9 more subscribers: 1 unknown · 8 flowing").press("Enter");
+  expect(await list.getByRole("link").count()).toBe(12);
+  await page.evaluate(axe.source);
+  const options = JSON.stringify({ rules: { "target-size": { enabled: true } } });
+  for (const [width, colorScheme] of [
+    [320, "light"],
+    [1_200, "dark"],
+  ] as const) {
+    await page.setViewportSize({ width, height: 844 });
+    await page.emulateMedia({ colorScheme });
+    expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(width);
+    const violations = `axe.run(".pipeline", ${options}).then((all) => all.violations)`;
+    expect(await page.evaluate(violations)).toEqual([]);
+  }
+});
+
+test("when the API stops answering, every state is unknown", async () => {
+  const page = await openWith({ subscribers: [subscriber("Mailer", stalled)] });
+  await page.route("**/api/v1/**", (route) => route.abort());
+  await updatesTo(
+    picture(page),
+    /^Queue Unknown Consumer Unknown Database Unknown Topic Unknown Mailer Unknown ?$/,
+  );
+});
+
+test("the Subscribers page has stalled ones first, and says OK only if progress is known", async () => {
+  const page = await openWith({
+    causes: [cause("subscriber_missing", { subscriber: "Billing" })],
+    subscribers: [
+      subscriber("another-app"),
+      subscriber("Mailer", flowing),
+      subscriber("Tax", { state: "unknown" }),
+      subscriber("Wallet", { ...flowing, state: "behind" }),
+      subscriber("Warehouse", stalled),
+    ],
+  });
+  await stage(page, "Warehouse").click();
+  const items = page.locator(".findings").getByRole("listitem");
+  await says(items, "Protocol");
+  expect(await textsOf(items)).toEqual(
+    [
+      /^Not subscribed Billing /,
+      /^Stalled Warehouse Stalled since May 20.* Waiting 771 .* New 61\/min Done 0\/min /,
+      /^Behind Wallet /,
+      /^Unknown Tax /,
+      /^OK Mailer /,
+      /^Not monitored another-app /,
+    ].map((text) => expect.stringMatching(text)),
+  );
+});
+
+test("a real outage of SNS marks the topic, which leads to the pending events", async () => {
+  const outage = system.faults.add({
+    operation: "PublishBatch",
+    fault: { kind: "fail-entries", entries: () => true },
+  });
+  onTestFinished(() => outage.remove());
+  await send([order("waits-1"), order("waits-2"), order("waits-3")]);
+  await recorded(3, "pending");
+  await expect.poll(() => system.consumer.underWay).toBe(0);
+  await act("GET", "/overview");
+  system.clock.advance(3 * 60_000);
+  await system.sweeper.run();
+  const page = await open("/");
+  await updatesTo(stuck(page), /^Topic Stalled 3 pending/);
+  await stuck(page).click();
+  await says(page.getByRole("main"), "3 events");
+});
