@@ -105,8 +105,11 @@ test("on a phone, a tap on a bar shows its figures", async () => {
 test("the shortest range is 15 minutes, with one bar for each minute", async () => {
   const page = await open("/");
   await page.getByText("15 minutes").click();
-  const bars = page.getByRole("region", { name: "Failures" }).locator(".bar");
-  // The range begins and ends within a minute.
-  await expect.poll(() => bars.count()).toBeOneOf([16, 17]);
   await says(page.getByRole("region", { name: "Figures" }), "Sent in 15 minutes");
+  const bars = page.getByRole("region", { name: "Failures" }).locator(".bar");
+  // The current minute has a bar too. The next one may begin during the request.
+  await expect.poll(() => bars.count()).toBeOneOf([16, 17]);
+  // The list begins where the first bar does.
+  const list = await page.getByRole("link", { name: "Sent in 15 minutes" }).getAttribute("href");
+  expect(list).toMatch(/from=.*%3A00\.000Z$/);
 });

@@ -119,6 +119,13 @@ test.for<[string, Partial<Overview>]>([
   expect(await textsOf(stuck(page))).toEqual([expect.stringMatching(`^${name} Stalled`)]);
 });
 
+test("a consumer that is stalled without an error is not marked with one", async () => {
+  const page = await openWith({ pipeline: stalledConsumer, causes: [cause("not_recording")] });
+  expect(await textsOf(stuck(page))).toEqual([
+    "Consumer Stalled 1 in flight 0 done/min Stuck here",
+  ]);
+});
+
 test("a stage that has a problem but makes progress has a mark", async () => {
   const page = await openWith({
     causes: [

@@ -3,7 +3,7 @@ import { createMemo, type JSX } from "solid-js";
 import { Chart, COUNTS, SECONDS, type Series } from "../../elements/chart.tsx";
 import { duration, number, t } from "../../text/text.ts";
 
-const PERIOD_MILLISECONDS = { minute: 60_000, hour: 3_600_000 } as const;
+export const PERIOD_MILLISECONDS = { minute: 60_000, hour: 3_600_000 } as const;
 
 const queues = [
   ["consumer", 1],

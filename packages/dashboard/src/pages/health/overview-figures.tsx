@@ -9,7 +9,7 @@ import { Table } from "../../elements/table.tsx";
 import { Segments } from "../../forms/fields.tsx";
 import { countText, milliseconds, number, t } from "../../text/text.ts";
 import { ConsumerSwitch } from "./consumer-switch.tsx";
-import { OverviewCharts } from "./overview-charts.tsx";
+import { OverviewCharts, PERIOD_MILLISECONDS } from "./overview-charts.tsx";
 
 const RANGES = ["quarter", "hour", "day"] as const;
 type Range = (typeof RANGES)[number];
@@ -21,8 +21,10 @@ export function createMetrics() {
   const metrics = createPolled(
     "metrics",
     (signal) => {
-      const from = new Date(now() - MINUTES[range()] * 60_000).toISOString();
       const step = range() === "day" ? "hour" : "minute";
+      // From the start of a period, so that the first bar is complete.
+      const start = now() - MINUTES[range()] * 60_000;
+      const from = new Date(start - (start % PERIOD_MILLISECONDS[step])).toISOString();
       return ask(api.metrics.$get({ query: { from, step } }, until(signal)));
     },
     15,

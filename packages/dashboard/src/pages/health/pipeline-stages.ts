@@ -69,9 +69,11 @@ function placeOf({ code, source }: Cause, { subscribers = [] }: Overview): Place
 
 /** @param causes the most urgent first */
 function markOf(causes: readonly Cause[]): Mark | undefined {
-  return causes.flatMap(({ code, severity }) => {
+  return causes.flatMap(({ code, severity, source, error }) => {
     const [, kind] = places[code];
-    return kind ? [{ kind, severity }] : [];
+    // Without a source or an error, these only say that the stage is stalled or behind.
+    const isSilent = (code === "not_recording" || code === "not_announcing") && !source && !error;
+    return kind && !isSilent ? [{ kind, severity }] : [];
   })[0];
 }
 
