@@ -3,6 +3,7 @@ import type { Refusal, RetryReason } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
 import { type Clock, isoTime, type TimeLeft } from "../base/time.ts";
 import type { DeadLetter, DeadLetters, EventInMessage } from "../dead-letters/send.ts";
+import { withoutRefusedValues } from "../diagnostics/redact.ts";
 import { type InboxRow, receivedAtOf } from "../inbox/row.ts";
 import { type QueueRecord, receiveCount } from "../messages/message.ts";
 import { before, isFifo, messageGroupOf } from "../messages/message-group.ts";
@@ -319,8 +320,9 @@ function afterLookup(
     case "already-applied":
       return { ...outcome, kind: "skipped" };
     case "superseded":
-    case "refused":
       return outcome;
+    case "refused":
+      return { ...outcome, detail: withoutRefusedValues(outcome.detail, message.body) };
     case "given-back":
       return { ...outcome, recorded: false };
   }

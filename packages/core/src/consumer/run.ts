@@ -123,7 +123,8 @@ export function comparerOf(
 
 export function describe(error: unknown, { unwrapped, type }: Run): string {
   const { type: _, ...body } = unwrapped.message.body;
-  return definitionErrorText(error, [unwrapped.payload, body], type?.definedAt);
+  const { event_type: __, ...attributes } = unwrapped.message.attributes;
+  return definitionErrorText(error, [unwrapped.payload, body, attributes], type?.definedAt);
 }
 
 /** For an exception of the app's synchronous code. It gets the same input on each delivery. */

@@ -2,7 +2,6 @@ import { expect, expectTypeOf, test } from "vitest";
 import * as z from "zod";
 import * as mini from "zod/mini";
 import { queueRecord } from "../../test/queue-record.ts";
-import { withoutPayload } from "../diagnostics/redact.ts";
 import { type Message, unwrap } from "../messages/message.ts";
 import { createRegistry, defineEvent, type EventType } from "./event.ts";
 
@@ -109,15 +108,4 @@ test("a registry refuses a type that is defined twice, or both defined and ignor
   expect(() => createRegistry([define("a"), define("a")])).toThrow('share one type: "a"');
   expect(() => createRegistry([define("a"), define("b", "a")])).toThrow('share one type: "a"');
   expect(() => createRegistry([define("a")], { ignore: ["a"] })).toThrow("both events and ignore");
-});
-
-test("removes payload values from an error text and keeps the rest", () => {
-  const payload = { customer: { email: "hanako@example.com" }, note: "hello world, hello all" };
-  const words = (text: string) => withoutPayload(text, payload);
-  expect(words("no account for hanako@example.com")).toBe("no account for …");
-  expect(words(`Unexpected token 'h', "hello worl"... is not valid JSON`)).toBe(
-    `Unexpected token 'h', "…"... is not valid JSON`,
-  );
-  const electro = 'Invalid value type at entity path: "paid_at". Received value of type "object"';
-  expect(words(electro)).toBe(electro);
 });

@@ -3,6 +3,7 @@ import type { StandardSchemaV1 } from "@standard-schema/spec";
 import { DefinitionFault, errorText, NotYet, WriteRefused } from "../base/errors.ts";
 import { isJsonObject, type Json } from "../base/json.ts";
 import { printable } from "../base/text.ts";
+import { isPersonalKey, withoutPayload } from "./payload-values.ts";
 import { sourceLocation } from "./source-location.ts";
 
 /**
@@ -20,6 +21,10 @@ export function definitionErrorText(error: unknown, payload: Json, definedAt?: E
   return location === undefined ? text : `${text} (at ${location})`;
 }
 
+/** DynamoDB quotes some values that it refuses. Other refusals are Todoke's words, or already redacted. */
+export const withoutRefusedValues = (detail: string, messageBody: string): string =>
+  /^(DynamoDB|\w+Exception): /.test(detail) ? withoutPayload(detail, messageBody) : detail;
+
 /** Describes why a schema refuses a payload. At most 10 issues. */
 export function describeIssues(issues: readonly StandardSchemaV1.Issue[], payload: Json): string {
   const sentences = issues.slice(0, MAX_ISSUES).map((issue) => sentenceOf(issue, payload));
@@ -31,7 +36,8 @@ const MAX_ISSUES = 10;
 /** `lines.0.quantity: expected a number, got nothing`, even if zod says only `Invalid input`. */
 function sentenceOf(issue: StandardSchemaV1.Issue, payload: Json): string {
   const path = (issue.path ?? []).map((part) => (typeof part === "object" ? part.key : part));
-  const place = path.length === 0 ? "the payload" : path.map(String).join(".");
+  const names = path.map(String).map((name) => (isPersonalKey(name) ? "…" : name));
+  const place = path.length === 0 ? "the payload" : names.join(".");
   const code = "code" in issue ? String(issue.code) : "";
   if (code === "invalid_type" && "expected" in issue) {
     const found = path.reduce<unknown>(
@@ -52,30 +58,4 @@ function kindOf(value: unknown): string {
   if (Array.isArray(value)) return "a list";
   if (typeof value === "bigint") return "a bigint, as all whole numbers beyond 2^53 are";
   return isJsonObject(value) ? "an object" : withArticle(typeof value);
-}
-
-/** Removes the payload's values from an error text. `JSON.parse`, for example, quotes its input. */
-export function withoutPayload(text: string, payload: Json): string {
-  const values = leavesOf(payload).filter((value) => value.length >= MIN_REDACTED_LENGTH);
-  const isQuoted = (quoted: string) => values.some((value) => value.includes(quoted));
-  return values
-    .toSorted((a, b) => b.length - a.length)
-    .reduce((result, value) => result.replaceAll(value, "…"), text)
-    .replace(/"([^"]{4,}?)(\.\.\.)?"/g, (all, quoted: string) => (isQuoted(quoted) ? '"…"' : all));
-}
-
-/** Shorter values would match ordinary words of an error. */
-const MIN_REDACTED_LENGTH = 4;
-
-/** All strings and numbers. Not recursive, because JSON can be nested deeper than the stack. */
-function leavesOf(payload: Json): string[] {
-  const leaves: string[] = [];
-  // A set visits each value once. A definition may have added a circular reference to its payload.
-  const open = new Set<Json | undefined>([payload]);
-  for (const value of open) {
-    if (typeof value === "object" && value !== null) {
-      for (const part of Object.values(value)) open.add(part);
-    } else if (["string", "number", "bigint"].includes(typeof value)) leaves.push(String(value));
-  }
-  return leaves;
 }

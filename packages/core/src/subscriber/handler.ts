@@ -6,7 +6,7 @@ import { catchBackgroundErrors } from "../diagnostics/background.ts";
 import { sourceLocation } from "../diagnostics/source-location.ts";
 import type { Warn } from "../diagnostics/warnings.ts";
 import type { Send } from "../sending/send.ts";
-import { CalledTwice, type Remember, ResultNotStored } from "./remember.ts";
+import { CalledTwice, type Remember, ResultNotStored, ResultRefused } from "./remember.ts";
 
 export type Once = (writes: readonly WriteInput[]) => Promise<void>;
 
@@ -29,6 +29,7 @@ export async function runHandler(
   handler: (steps: Steps) => unknown,
   steps: Steps,
   warn: Warn,
+  describe: (error: unknown) => string,
 ): Promise<void> {
   /** Each of them prevents the receipt, because a receipt would prevent the retry. */
   const errors: unknown[] = [];
@@ -113,7 +114,7 @@ export async function runHandler(
   };
   const onError = (error: unknown) => {
     if (phase !== "over") errors.push(error);
-    else warn(`Work that the handler did not await has failed: ${describeError(error)}`);
+    else warn(`Work that the handler did not await has failed: ${describe(error)}`);
   };
   const result = await catchBackgroundErrors(async () => handler(tracked), onError).catch(onError);
   if (result instanceof NotYet) onError(result);
@@ -141,7 +142,10 @@ async function waitFor(steps: ReadonlySet<Promise<unknown>>): Promise<void> {
   } while (steps.size > 0);
 }
 
-export function describeError(error: unknown): string {
+/** @param redact removes the notification's values from a text */
+export function describeError(error: unknown, redact: (text: string) => string): string {
   const location = sourceLocation(error);
-  return errorText(error) + (location ? ` (${location})` : "");
+  // It names the item that an operator must change, and holds no payload.
+  const text = error instanceof ResultRefused ? errorText(error) : redact(errorText(error));
+  return text + (location ? ` (${location})` : "");
 }

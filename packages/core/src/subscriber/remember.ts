@@ -42,6 +42,9 @@ export class ResultRefused extends Error {
 /** The second call was not made. The handler must not go on without it. */
 export class CalledTwice extends TypeError {}
 
+/** Replaces a result that an admin erases. `remember` then throws, and does not repeat the call. */
+export const ERASED_RESULT = JSON.stringify({ fault: "was erased" });
+
 /** An item can have 400 KB. The rest is for its key and the claim. */
 const MAX_RESULT_BYTES = 390 * 1_024;
 
@@ -57,6 +60,7 @@ export function createMemory(
 ) {
   let wasCalled = false;
   let unstored: string | undefined;
+  let result = claim.remembered;
 
   async function store(text: string): Promise<void> {
     unstored = text;
@@ -91,6 +95,7 @@ export function createMemory(
     }
     wasCalled = true;
     const text = claim.remembered ?? encode(await call());
+    result = text;
     if (claim.remembered === undefined) await store(text);
     // The first run also gets the copy, so that it behaves like a retry.
     const { value, fault } = JSON.parse(text);
@@ -104,6 +109,8 @@ export function createMemory(
     remember,
     /** A result that DynamoDB has not acknowledged. Releasing the claim is its last chance. */
     unstored: () => unstored,
+    /** The JSON of the call's result, once there is one. */
+    result: () => result,
   };
 }
 

@@ -5,6 +5,7 @@ import type { Sleep, TimeLeft } from "../base/time.ts";
 import { toBusinessWrites, type WriteInput } from "../definition/business-write.ts";
 import type { EventType } from "../definition/event.ts";
 import { fromBusinessWrite } from "../definition/write.ts";
+import { withoutPayload } from "../diagnostics/payload-values.ts";
 import type { Warn, Warnings } from "../diagnostics/warnings.ts";
 import { type PlanOptions, repeatedRowFault } from "../recording/plan.ts";
 import type { Recorder, RecordOutcome } from "../recording/record.ts";
@@ -186,7 +187,13 @@ export async function handleNotification(
     }
     hasReceipt ||= outcome?.kind === "recorded";
   };
-  const { remember, unstored } = createMemory(claim, timeLeft, subscriber);
+  const { remember, unstored, result } = createMemory(claim, timeLeft, subscriber);
+  const describe = (error: unknown) =>
+    describeError(error, (text) => {
+      const { eventId, eventType, subject = null, body } = notification;
+      // The body was parsed from JSON, or is a text.
+      return withoutPayload(text, [subject, body as Json, result() ?? null], [eventId, eventType]);
+    });
   const send: Send = async (definition, payloads, options) => {
     const events = toOutgoingEvents(definition, payloads, options);
     if (!subscriber.sendEvents) throw new SendRefused("This subscriber has no queue to send to");
@@ -199,6 +206,7 @@ export async function handleNotification(
         (steps) => handler(notification, { idempotencyKey: claim.key, ...steps }),
         { once, remember, send },
         warn,
+        describe,
       ),
     );
     if (unused.size > 0) warn(UNUSED_TRANSACTION);
@@ -208,14 +216,14 @@ export async function handleNotification(
     return { kind: "done" };
   } catch (error) {
     if (hasReceipt) {
-      const warning = `The handler failed after once() had committed, and is not called again. Await all other work, then call once(). ${describeError(error)}`;
+      const warning = `The handler failed after once() had committed, and is not called again. Await all other work, then call once(). ${describe(error)}`;
       return { kind: "done", warning };
     }
     // If this fails too, the claim expires by itself.
     await claim.release(unstored()).catch(() => undefined);
     return {
       kind: "given-back",
-      error: describeError(error),
+      error: describe(error),
       ...(isConflict ? { conflict: true } : {}),
     };
   }

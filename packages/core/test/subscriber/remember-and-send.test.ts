@@ -54,7 +54,7 @@ test("one call is made although the next step fails ten times, and the receipt r
     const outcome = await deliver(async ({ remember }) => {
       throw new Error(`no mail for ${await remember(buy)}`);
     });
-    expect(outcome).toEqual(failed(/no mail for label-1/));
+    expect(outcome).toEqual(failed(/no mail for …/));
   }
   expect(await recalled()).toBe("label-1");
   expect(buy).toHaveBeenCalledTimes(1);

@@ -1,0 +1,182 @@
+// Finds a payload's values in an error text, also after the app or a library has changed their form.
+import { type Json, parseJson } from "../base/json.ts";
+
+/**
+ * Replaces the payload's values by `…`. Case, character width, accents, spacing, JSON escapes and
+ * percent-encoding make no difference. docs/personal-data.md lists what it cannot find.
+ *
+ * @param shown values that stay, because the log has them anyway
+ */
+export function withoutPayload(text: string, payload: Json, shown: readonly string[] = []): string {
+  const values = valuesOf(payload).filter((value) => !shown.includes(value));
+  const forms = values.flatMap(formsOf);
+  // JSON.parse quotes any piece of its input.
+  const source = text
+    .replace(/^(.{0,500}?, (?:\.\.\.)?)".*"(?=(\.\.\.)? is not valid JSON)/s, '$1"…"')
+    .slice(0, MAX_LENGTH);
+  const hidden = new Uint8Array(source.length);
+  // Both, because `\n` and `%41` may also be part of a value.
+  for (const pattern of /[\\%&]/.test(source) ? [CHARACTER, ESCAPE_OR_CHARACTER] : [CHARACTER]) {
+    const view = viewOf(source, pattern);
+    for (const form of forms) {
+      for (const [start, end] of rangesOf(form, view)) hidden.fill(1, start, end);
+    }
+  }
+  for (const { 1: piece = "", index } of source.matchAll(/"([^"]+?)(\.\.\.)?"/g)) {
+    const folded = fold(piece);
+    const isTelling = folded.length >= SHORT_LENGTH || !isAscii(folded);
+    if (isTelling && forms.some((form) => form.folded.includes(folded))) {
+      hidden.fill(1, index + 1, index + 1 + piece.length);
+    }
+  }
+  // The cut may have left a piece of a value that is too short to be found.
+  if (source.length === MAX_LENGTH) hidden.fill(1, -200);
+  const [errorName = ""] = /^[A-Za-z]*(Error|Exception): /.exec(source) ?? [];
+  hidden.fill(0, 0, errorName.length);
+  return source.replace(/[\s\S]/g, (unit, index: number) => {
+    if (!hidden[index]) return unit;
+    return hidden[index - 1] ? "" : "…";
+  });
+}
+
+/** Bounds the time: an error can quote a whole message of 1 MiB. */
+const MAX_LENGTH = 5_000;
+/** A shorter value in Latin letters or digits is often part of an ordinary word or number. */
+const SHORT_LENGTH = 4;
+/** From this length on, a match inside a word is no accident. */
+const DISTINCT_LENGTH = 8;
+/** A longer value is found by its beginning, because errors often cut it. */
+const PREFIX_LENGTH = 16;
+
+/** Country codes such as `IN` and `NO` must not remove these words from a sentence. */
+const COMMON_WORDS: ReadonlySet<string> = new Set(
+  "all an and any are as at be but by can do for get has id if in is it key new no not of on one or set the to up use was".split(
+    " ",
+  ),
+);
+
+/** A field's name is no value, except for an email address that is used as a key. */
+export const isPersonalKey = (key: string): boolean => /.@./.test(key);
+
+/** All strings and numbers. Not recursive, because JSON can be nested deeper than the stack. */
+function valuesOf(payload: Json): string[] {
+  const values: string[] = [];
+  // A set visits each value once. A definition may have added a circular reference to its payload.
+  const open = new Set<Json | undefined>([payload]);
+  for (const value of open) {
+    if (typeof value === "object" && value !== null) {
+      for (const [key, part] of Object.entries(value)) {
+        open.add(part);
+        if (isPersonalKey(key)) open.add(key);
+      }
+    } else if (["string", "number", "bigint"].includes(typeof value)) {
+      values.push(String(value));
+      if (typeof value !== "string") continue;
+      // A text can hold JSON or a form, which the app parses.
+      if (/^\s*[[{]/.test(value)) open.add(parseJson(value));
+      else if (/^[^\s=]+=\S/.test(value)) open.add([...new URLSearchParams(value).values()]);
+    }
+  }
+  return values;
+}
+
+interface Form {
+  readonly exact: string;
+  readonly folded: string;
+}
+
+/** The value, and what apps often make of it. */
+function formsOf(value: string): Form[] {
+  const exact = value.trim();
+  const forms = new Set([exact]);
+  if (/[\\%&]/.test(exact)) forms.add(exact.replace(ESCAPE, decodeEscape));
+  if (exact.length <= 100) {
+    const plain = exact.normalize("NFKC");
+    // The family name of a full name. The words of a sentence would match too much.
+    const words = plain.split(/\s+/);
+    if (words.length > 1 && words.length <= 4) {
+      for (const word of [...words, words.join("")]) forms.add(word);
+    }
+    if (isPersonalKey(plain)) forms.add(plain.replace(/@.*/, ""));
+    // A phone number without its hyphens, and an amount with commas.
+    if (/^\+?[\d ()-]{7,}$/.test(plain)) forms.add(plain.replace(/\D/g, ""));
+    if (/^-?\d{4,}(\.\d+)?$/.test(plain))
+      forms.add(plain.replace(/(?<!\.\d*)\B(?=(\d{3})+\b)/g, ","));
+  }
+  return Array.from(forms, (one) => ({ exact: one, folded: fold(one).trim() })).filter(
+    ({ folded }) => folded !== "",
+  );
+}
+
+const isAscii = (text: string): boolean => /^[ -~]*$/.test(text);
+
+/** Upper case first, so that `ß` equals `SS`. A form encodes a space as `+`. */
+const fold = (text: string): string =>
+  text
+    .normalize("NFKD")
+    .toUpperCase()
+    .toLowerCase()
+    .replaceAll("ς", "σ")
+    .replace(/[\u0300-\u036f]|\u3099|\u309a/g, "")
+    .replace(/[\s+]+/g, " ");
+
+const CHARACTER = /[\s\S]/gu;
+const ESCAPE =
+  /%[0-7][\da-f]|%[c-f][\da-f](?:%[89ab][\da-f])+|\\+u[\da-f]{4}|\\+["'/nrt]|\\{2,}|&(?:amp|quot|lt|gt|#39|#x27);/gi;
+const ESCAPE_OR_CHARACTER = new RegExp(`${ESCAPE.source}|[\\s\\S]`, "giu");
+const ENTITIES: Readonly<Record<string, string>> = { amp: "&", quot: '"', lt: "<", gt: ">" };
+
+function decodeEscape(unit: string): string {
+  if (unit.length === 1) return unit;
+  if (unit.startsWith("%")) return Buffer.from(unit.replaceAll("%", ""), "hex").toString();
+  if (unit.startsWith("&")) return ENTITIES[unit.slice(1, -1)] ?? "'";
+  if (!unit.startsWith("\\")) return unit;
+  const rest = unit.replace(/^\\+/, "");
+  if (rest.length === 5) return String.fromCharCode(Number.parseInt(rest.slice(1), 16));
+  return /[nrt]/i.test(rest) ? " " : rest || "\\";
+}
+
+/** A text in its folded form. `starts` has each character's place in `source`, and then its end. */
+interface View {
+  readonly source: string;
+  readonly folded: string;
+  readonly starts: readonly number[];
+}
+
+function viewOf(source: string, units: RegExp): View {
+  let folded = "";
+  const starts: number[] = [];
+  for (const { 0: unit, index } of source.matchAll(units)) {
+    const next = fold(decodeEscape(unit));
+    if (next === " " && folded.endsWith(" ")) continue;
+    folded += next;
+    while (starts.length < folded.length) starts.push(index);
+  }
+  return { source, folded, starts: [...starts, source.length] };
+}
+
+/** Where a form stands in the source of a view. */
+function* rangesOf(form: Form, view: View): Generator<readonly [start: number, end: number]> {
+  const { folded, starts } = view;
+  const prefix = form.folded.slice(0, PREFIX_LENGTH);
+  for (let at = folded.indexOf(prefix); at >= 0; at = folded.indexOf(prefix, at + 1)) {
+    let end = at + prefix.length;
+    while (end < folded.length && folded[end] === form.folded[end - at]) end += 1;
+    const range = [starts[at] ?? 0, starts[end] ?? 0] as const;
+    const isExact = view.source.slice(...range) === form.exact;
+    if (isValue(form.folded, folded[at - 1] ?? "", folded[end] ?? "", isExact)) yield range;
+    at = Math.max(at, end - prefix.length);
+  }
+}
+
+/** Whether a match between these two characters is the value, and not an ordinary word. */
+function isValue(match: string, before: string, after: string, isExact: boolean): boolean {
+  // Japanese has no spaces between words, and a name can be one character.
+  if (!isAscii(match) || match.length >= DISTINCT_LENGTH) return true;
+  if (isExact && match.length >= SHORT_LENGTH) return true;
+  if (/["'「]/.test(before) && /["'」]/.test(after)) return true;
+  if (match.length === 1 || !/[a-z\d]/.test(match)) return false;
+  if (COMMON_WORDS.has(match) && !isExact) return false;
+  const joined = /^([a-z]{2}|\d{2})$/;
+  return !joined.test(before + match.at(0)) && !joined.test(match.at(-1) + after);
+}
