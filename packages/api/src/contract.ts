@@ -4,6 +4,7 @@
 export * from "./contract/activity.ts";
 export * from "./contract/common.ts";
 export * from "./contract/dead-letters.ts";
+export * from "./contract/erasing.ts";
 export * from "./contract/event-detail.ts";
 export * from "./contract/events.ts";
 export * from "./contract/jobs.ts";

@@ -10,6 +10,7 @@ import { JobPage } from "./pages/activity/jobs.tsx";
 import { DeadLetterPage } from "./pages/dead-letters/dead-letter.tsx";
 import { DeadLettersPage } from "./pages/dead-letters/dead-letters.tsx";
 import { SubscribersPage } from "./pages/dead-letters/subscribers.tsx";
+import { ErasePage } from "./pages/erase/erase.tsx";
 import { EventPage } from "./pages/events/event.tsx";
 import { EventsPage } from "./pages/events/events.tsx";
 import { SearchPage } from "./pages/events/search.tsx";
@@ -46,6 +47,7 @@ function App() {
         <Route path="/activity" component={ActivityPage} />
         <Route path="/jobs/:id" component={JobPage} />
         <Route path="/system" component={SystemPage} />
+        <Route path="/personal-data" component={ErasePage} />
         <Route path="/sandbox" component={SandboxPage} />
         <Route path="*" component={NotFound} />
       </Router>

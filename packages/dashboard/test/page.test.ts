@@ -14,6 +14,7 @@ useBrowser();
 
 const paths = [
   ...["/", "/events", "/events/sent-1", "/dead-letters", "/sweeper", "/activity", "/system"],
+  "/personal-data",
   ...["/subscribers", "/dead-letters?kind=undelivered", "/sandbox", "/search?text=sent"],
 ];
 

@@ -17,6 +17,7 @@ export type AuditAction =
   | "dead_letters.correct"
   | "dead_letters.restore"
   | "undelivered.resend"
+  | `${"event" | "dead_letters" | "undelivered" | "note" | "remembered"}.erase`
   | "consumer.pause"
   | "consumer.resume"
   | "job.stop"
@@ -38,6 +39,8 @@ export interface Entry {
   readonly reason?: string | undefined;
   readonly event_id?: string | undefined;
   readonly job_id?: string | undefined;
+  /** The id of what was erased. An event has only `event_id`. */
+  readonly target?: string | undefined;
   /** Columns of the event's row that the action has overwritten. Never a payload. */
   readonly before?: Partial<InboxRow> | undefined;
   readonly ttl: number;
@@ -137,9 +140,11 @@ export async function listActivity(
 ): Promise<c.ActivityPage> {
   const { rows, next_cursor } = await listNewest<Entry>("audit", page, context);
   const jobs = await jobsOf(rows.flatMap(({ job_id }) => job_id ?? []));
-  const items = rows.map(({ id, at, action, actor, reason = "", event_id, job_id = "" }) => {
-    return { id, at, action, actor, reason, event_id, job: jobs.get(job_id) };
-  });
+  const items = rows.map(
+    ({ id, at, action, actor, reason = "", event_id, target, job_id = "" }) => {
+      return { id, at, action, actor, reason, event_id, target, job: jobs.get(job_id) };
+    },
+  );
   if (page.cursor !== undefined) return { items, next_cursor };
   const total = next_cursor === undefined ? items.length : await countRows("audit", context);
   return { items, next_cursor, total };

@@ -12,6 +12,10 @@ export const AuditEntry = z
     actor: z.string(),
     reason: z.string(),
     event_id: z.string().optional(),
+    target: z
+      .string()
+      .optional()
+      .describe("The id of what was erased. An event has only `event_id`."),
     job: Job.optional().describe("The current state of the action's job."),
   })
   .openapi("AuditEntry");

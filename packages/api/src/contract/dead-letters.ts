@@ -120,6 +120,7 @@ export const DeadLetter = z
     sent_at: Instant.describe("The first failure."),
     failed_at: Instant.describe("The latest failure."),
     closed_at: Instant.optional().describe("When it was resolved or discarded."),
+    erased_at: Instant.optional().describe("When an admin erased its content. It is `resolved`."),
     receive_count: Whole,
     version: z.string().optional().describe("Todoke's version in the consumer that refused it."),
     body: z.string().optional().describe("For operators. Lists leave it out."),

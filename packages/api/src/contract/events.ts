@@ -18,6 +18,7 @@ export const Event = z
     due_at: Instant.optional().describe("When the sweeper retries it."),
     sent_at: Instant.optional(),
     parked_at: Instant.optional(),
+    erased_at: Instant.optional().describe("When an admin erased its content."),
     attempts: Whole.describe("Publish attempts started."),
     last_error: z.string().optional().describe("Viewers get only the error's name."),
     sent_by: z.enum(["consumer", "redelivery", "sweeper", "operator"]).optional(),

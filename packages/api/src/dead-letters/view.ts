@@ -60,6 +60,7 @@ export async function toDeadLetters(
       event_id: idOf(row),
       detail: isOperator ? row.detail : undefined,
       corrected: row.corrected !== undefined,
+      erased_at: row.erased_at,
       state: event?.state,
       recorded: event && needsDecision ? compareWithRecorded(row, event) : undefined,
     };
@@ -125,7 +126,7 @@ export async function viewDeadLetter(
     body: message?.body,
     attributes: message && Object.fromEntries(attributes),
     code_sha256: deployBefore(deploys, row.failed_at)?.code_sha256,
-    body_expires_at: ttl === undefined ? undefined : isoTime(ttl * 1_000),
+    body_expires_at: ttl === undefined || row.erased_at ? undefined : isoTime(ttl * 1_000),
     history: row.history.map((entry) => (isOperator ? entry : { ...entry, detail: undefined })),
   };
 }

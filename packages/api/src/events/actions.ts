@@ -33,6 +33,10 @@ export async function republish(
   if (item === undefined) throw new ApiProblem("not_found");
   const row = readRow(item);
   const { event_type: eventType, notification, keep } = row;
+  if (row.erased_at !== undefined) {
+    const detail = "The event's content was erased. Nothing was changed.";
+    throw new ApiProblem("nothing_to_publish", { detail });
+  }
   if (row.no_notification) {
     const detail = "The event was recorded without a notification. Nothing was changed.";
     throw new ApiProblem("nothing_to_publish", { detail });
@@ -61,7 +65,7 @@ export async function republish(
         const name = row.status === "sent" ? "message_id" : "due_at";
         const value = row[name];
         const asSeen = value === undefined ? notExists(is[name]) : eq(is[name], value);
-        return `${eq(is.status, row.status)} AND ${asSeen}`;
+        return `${eq(is.status, row.status)} AND ${asSeen} AND ${notExists(is.erased_at)}`;
       })
       .params({ table: context.tables.ProcessedEvents }),
   ).item;

@@ -32,6 +32,7 @@ export const toEvent = (row: InboxRow, now: number, caller: Caller): c.Event => 
   due_at: row.due_at,
   sent_at: row.sent_at,
   parked_at: row.parked_at,
+  erased_at: row.erased_at,
   attempts: row.attempts,
   last_error: errorFor(caller, row.last_error),
   sent_by: row.sent_by,
@@ -44,7 +45,7 @@ export const toEvent = (row: InboxRow, now: number, caller: Caller): c.Event => 
 const SUMMARY = [
   ...["event_id", "status", "event_type", "recorded_at", "due_at", "sent_at", "parked_at"],
   ...["attempts", "last_error", "sent_by", "message_id", "keep", "shard", "ttl", "wrote", "source"],
-  "no_notification",
+  ...["no_notification", "erased_at"],
 ];
 
 /** @returns rows by event id, by default without their notifications; missing rows are left out */

@@ -4,6 +4,7 @@ import { ApiProblem } from "../base/problem.ts";
 import { type Env, middleware, onError, problem } from "./middleware.ts";
 import { activityRoutes } from "./routes/activity.ts";
 import { deadLetterRoutes } from "./routes/dead-letters.ts";
+import { erasingRoutes } from "./routes/erasing.ts";
 import { eventsRoutes } from "./routes/events.ts";
 import { sandboxRoutes } from "./routes/sandbox.ts";
 import { searchRoutes } from "./routes/search.ts";
@@ -22,6 +23,7 @@ export function createApi(context: ApiContext) {
     .route("/", searchRoutes(context))
     .route("/", eventsRoutes(context))
     .route("/", deadLetterRoutes(context))
+    .route("/", erasingRoutes(context))
     .route("/", sweeperRoutes(context))
     .route("/", activityRoutes(context))
     .route("/", sandboxRoutes(context));

@@ -162,7 +162,9 @@ function timelineOf(
     ...(before ? stepsOf(before, caller) : []),
     { kind: "action", at, action, actor, reason, job_id },
   ]);
-  const present = row ? stepsOf(row, caller) : [];
+  // An event that was erased while pending has `no_notification`, but was not recorded that way.
+  const isGivenUp = applied.some(({ action, before }) => action === "event.erase" && before);
+  const present = row && !isGivenUp ? stepsOf(row, caller) : [];
   const later = [...past, ...present].toSorted((a, b) => ((a.at ?? "~") < (b.at ?? "~") ? -1 : 1));
   if (row === undefined) return later;
   const { envelope, receive_count, received_at: at } = row.source;

@@ -118,6 +118,9 @@ export function bodyWrites(change: RowChange, TableName: string): TransactWriteI
     bodiesOf(row)
       .filter(({ hash }) => !bodiesOf(other).some((body) => body.hash === hash))
       .flatMap((body) => bodyKeys(after.message_id, body));
+  if (after.erased_at !== undefined) {
+    return keysOnlyIn(before, undefined).map((Key) => ({ Delete: { TableName, Key } }));
+  }
   const puts = keysOnlyIn(after, before).map((Key, index) => {
     if (packed === undefined) throw new TypeError("A new body needs its message");
     const chunk = { B: packed.subarray(index * CHUNK_BYTES, (index + 1) * CHUNK_BYTES) };

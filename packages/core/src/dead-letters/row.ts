@@ -25,6 +25,7 @@ export const historyActions = [
   "corrected",
   "discarded",
   "restored",
+  "erased",
   ...resolutions,
 ] as const;
 
@@ -104,6 +105,8 @@ export interface DeadLetterRow {
   readonly sent_at: string;
   readonly failed_at: string;
   readonly closed_at?: string | undefined;
+  /** An admin has deleted its bodies and all other content. It is `resolved`. */
+  readonly erased_at?: string | undefined;
 
   readonly original: StoredBody;
   readonly corrected?: StoredBody | undefined;

@@ -32,6 +32,8 @@ export const Inbox = new Entity({
     due_at: { type: "string" },
     sent_at: { type: "string" },
     parked_at: { type: "string" },
+    /** An admin has removed the notification and all other content. */
+    erased_at: { type: "string" },
     attempts: { type: "number", required: true },
     last_error: { type: "string" },
     sent_by: { type: senders },

@@ -41,6 +41,8 @@ export interface InboxRow {
   readonly due_at: string | undefined;
   readonly sent_at: string | undefined;
   readonly parked_at: string | undefined;
+  /** An admin has removed the notification and all other content. */
+  readonly erased_at?: string | undefined;
   /** Publish attempts that were started. */
   readonly attempts: number;
   /** Why the last attempt failed. Missing during an attempt and after a crash. */
@@ -86,6 +88,7 @@ export function readRow(item: Item): InboxRow {
     due_at: text(row.due_at),
     sent_at: text(row.sent_at),
     parked_at: text(row.parked_at),
+    erased_at: text(row.erased_at),
     attempts: number(row.attempts) ?? 0,
     last_error: text(row.last_error),
     sent_by: senders.find((sender) => sender === row.sent_by),

@@ -34,13 +34,16 @@ const tones = {
   queued: "calm",
   resolved: "good",
   discarded: "idle",
+  erased: "idle",
   meanwhile: "good",
   other_version: "warn",
   other_version_sent: "warn",
   id_taken: "warn",
 } as const satisfies Record<string, Tone>;
 
-function standingOf({ kind, status, queued, recorded, state }: DeadLetter): keyof typeof tones {
+function standingOf(one: DeadLetter): keyof typeof tones {
+  const { kind, status, queued, recorded, state } = one;
+  if (one.erased_at) return "erased";
   if (queued) return "queued";
   if (recorded === "other_version" && state === "sent") return "other_version_sent";
   return recorded ?? (kind === "dead_letter" && status === "open" && state ? "id_taken" : status);

@@ -1,5 +1,6 @@
 import * as common from "./en/common.ts";
 import * as deadLetters from "./en/dead-letters.ts";
+import * as erase from "./en/erase.ts";
 import * as events from "./en/events.ts";
 import * as pipeline from "./en/pipeline.ts";
 import * as sandbox from "./en/sandbox.ts";
@@ -9,6 +10,7 @@ import * as sweeper from "./en/sweeper.ts";
 const actions = {
   ...events.actions,
   ...deadLetters.actions,
+  ...erase.actions,
   ...status.actions,
   ...sweeper.actions,
 };
@@ -20,6 +22,7 @@ export const words = {
   ...pipeline.words,
   ...events.words,
   ...deadLetters.words,
+  ...erase.words,
   ...sweeper.words,
   ...sandbox.words,
   activity: {

@@ -1,6 +1,7 @@
 import type { words as english } from "./en.ts";
 import * as common from "./ja/common.ts";
 import * as deadLetters from "./ja/dead-letters.ts";
+import * as erase from "./ja/erase.ts";
 import * as events from "./ja/events.ts";
 import * as pipeline from "./ja/pipeline.ts";
 import * as sandbox from "./ja/sandbox.ts";
@@ -10,6 +11,7 @@ import * as sweeper from "./ja/sweeper.ts";
 const actions = {
   ...events.actions,
   ...deadLetters.actions,
+  ...erase.actions,
   ...status.actions,
   ...sweeper.actions,
 };
@@ -21,6 +23,7 @@ export const words: typeof english = {
   ...pipeline.words,
   ...events.words,
   ...deadLetters.words,
+  ...erase.words,
   ...sweeper.words,
   ...sandbox.words,
   activity: {

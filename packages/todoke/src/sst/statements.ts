@@ -164,6 +164,8 @@ export const apiStatements = (
     [
       ...actionGrants(own, operated),
       dynamodb(["GetItem"], ...tables),
+      // It searches reasons and errors for personal data.
+      dynamodb(["Scan"], own.ops),
       // CloudWatch has no permission for single metrics.
       // https://docs.aws.amazon.com/service-authorization/latest/reference/list_amazoncloudwatch.html
       allow("cloudwatch")(["GetMetricStatistics"], { arn: "*" }),
@@ -173,11 +175,12 @@ export const apiStatements = (
 
 /**
  * The actions of the sweeper and the API on a subscriber's inbox. The sweeper removes the TTL that
- * version 0.1.0 set on its rows, and the API shows whether the subscriber has handled an event.
+ * version 0.1.0 set on its rows. The API shows whether the subscriber has handled an event, and
+ * erases results of `remember`.
  */
 export const subscriberInboxActions = {
   sweeper: ["dynamodb:Scan", "dynamodb:UpdateItem"],
-  api: ["dynamodb:Scan", "dynamodb:BatchGetItem"],
+  api: ["dynamodb:Scan", "dynamodb:BatchGetItem", "dynamodb:UpdateItem"],
 };
 
 /** @param grantedElsewhere only their keys are added */

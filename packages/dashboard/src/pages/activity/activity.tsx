@@ -5,8 +5,9 @@ import { createList, secondsForCounting } from "../../api/live.ts";
 import { ExportButton } from "../../elements/export.tsx";
 import { Empty, ListError, Skeleton } from "../../elements/loaded.tsx";
 import { More } from "../../elements/table.tsx";
-import { EventLink, Moment } from "../../elements/values.tsx";
+import { EventLink, Id, Moment } from "../../elements/values.tsx";
 import { PageHead } from "../../frame/page-head.tsx";
+import { deadLetterPath } from "../../rows/dead-letter-table.tsx";
 import { number, t } from "../../text/text.ts";
 import { JobLink, JobProgress } from "./jobs.tsx";
 
@@ -80,7 +81,16 @@ function Entry(props: { entry: AuditEntry }): JSX.Element {
       <div>
         <p>
           <strong>{t().activity.actionOf(props.entry.action)}</strong>{" "}
-          <Show when={props.entry.event_id}>{(id) => <EventLink whole id={id()} />}</Show>
+          <Show
+            when={/^(dead_letters|undelivered)\./.test(props.entry.action) && props.entry.target}
+            fallback={props.entry.event_id && <EventLink whole id={props.entry.event_id} />}
+          >
+            {(id) => (
+              <a href={deadLetterPath(id())}>
+                <Id whole text={props.entry.event_id ?? id()} />
+              </a>
+            )}
+          </Show>
         </p>
         <p class="quiet">
           {t().activity.by(props.entry.actor)}

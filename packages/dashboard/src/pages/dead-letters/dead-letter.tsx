@@ -74,12 +74,7 @@ function Details(props: { id: string }): JSX.Element {
             </div>
             <Failure of={one()} />
             <Panel title={words().message}>
-              <Show
-                when={one().body}
-                fallback={
-                  <p class="quiet">{has("operator") ? words().bodyExpired : words().bodyHidden}</p>
-                }
-              >
+              <Show when={one().body} fallback={<p class="quiet">{whyNoBody(one())}</p>}>
                 {(body) => (
                   <>
                     <CodeBlock
@@ -111,6 +106,11 @@ function Details(props: { id: string }): JSX.Element {
       </Loaded>
     </>
   );
+}
+
+function whyNoBody({ erased_at }: DeadLetterDetail): string {
+  if (erased_at) return t().erase.erasedAt(moment(erased_at));
+  return has("operator") ? t().deadLetters.bodyExpired : t().deadLetters.bodyHidden;
 }
 
 function Failure(props: { of: DeadLetterDetail }): JSX.Element {

@@ -22,7 +22,7 @@ import { PageHead } from "../../frame/page-head.tsx";
 import { DeadLetterTable } from "../../rows/dead-letter-table.tsx";
 import { createShortcuts } from "../../state/keyboard.ts";
 import { has } from "../../state/session.ts";
-import { duration, relative, t } from "../../text/text.ts";
+import { duration, moment, relative, t } from "../../text/text.ts";
 import { Timeline } from "./timeline.tsx";
 
 export function EventPage(): JSX.Element {
@@ -40,7 +40,8 @@ function OneEvent(props: { id: string }): JSX.Element {
     ask(api.events[":event_id"].$get({ param, query: { include: "receipt" } }, until(signal))),
   );
   const event = () => detail.data?.event;
-  const publishable = () => (event()?.state === "no_notification" ? undefined : event());
+  const publishable = () =>
+    event()?.state === "no_notification" || event()?.erased_at ? undefined : event();
   const [acting, setActing] = createSignal<"republish" | "restart">();
   const close = () => setActing(undefined);
   createShortcuts({
@@ -157,14 +158,17 @@ function Details(props: { detail: EventDetail }): JSX.Element {
             <DeadLetterTable letters={props.detail.dead_letters} />
           </Panel>
         </Show>
-        <Show when={props.detail.payload}>
+        <Show when={event()?.erased_at}>
+          {(at) => <p class="panel row">{t().erase.erasedAt(moment(at()))}</p>}
+        </Show>
+        <Show when={!event()?.erased_at && props.detail.payload}>
           {(payload) => (
             <Payload eventId={props.detail.event_id} payload={payload()} state={event()?.state} />
           )}
         </Show>
       </div>
       <div class="stack">
-        <Show when={event()}>{(known) => <Ttl event={known()} />}</Show>
+        <Show when={!event()?.erased_at && event()}>{(known) => <Ttl event={known()} />}</Show>
         <Origin detail={props.detail} />
       </div>
     </div>

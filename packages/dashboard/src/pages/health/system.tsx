@@ -35,9 +35,14 @@ export function SystemPage(): JSX.Element {
       <PageHead
         title={t().frame.places.system}
         actions={
-          <Button busy={checks.asking} onPress={() => void checks.ask()}>
-            {t().system.again}
-          </Button>
+          <>
+            <a class="button button-plain" href="/personal-data">
+              {t().erase.title}
+            </a>
+            <Button busy={checks.asking} onPress={() => void checks.ask()}>
+              {t().system.again}
+            </Button>
+          </>
         }
       />
       <Loaded of={checks}>

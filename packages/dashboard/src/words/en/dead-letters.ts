@@ -177,6 +177,7 @@ export const words = {
     outdated: "List changed – reload",
     changed: "No longer in this list",
     standings: {
+      erased: "Erased",
       open: "Open",
       queued: "Redriven, no result yet",
       resolved: "Resolved",
@@ -209,6 +210,7 @@ export const words = {
       corrected: "Corrected and redriven",
       discarded: "Discarded",
       restored: "Restored",
+      erased: "Erased",
       recorded: "Recorded",
       already_recorded: "Skipped as a duplicate",
       superseded: "Superseded by a later event",

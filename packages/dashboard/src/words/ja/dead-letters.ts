@@ -169,6 +169,7 @@ export const words: typeof english = {
     outdated: "変更あり（再読み込み）",
     changed: "この一覧の対象外になりました",
     standings: {
+      erased: "消去済み",
       open: "未解決",
       queued: "再処理の結果待ち",
       resolved: "解決済み",
@@ -201,6 +202,7 @@ export const words: typeof english = {
       corrected: "修正して再処理",
       discarded: "破棄",
       restored: "復元",
+      erased: "消去",
       recorded: "記録",
       already_recorded: "重複のためスキップ",
       superseded: "新しいイベントを優先",

@@ -1,0 +1,77 @@
+import { z } from "@hono/zod-openapi";
+import { Instant, nextCursor, Reason, Whole } from "./common.ts";
+
+const Value = z
+  .string()
+  .trim()
+  .min(1)
+  .max(1_000)
+  .describe("For example an email address. It is neither stored nor logged.");
+
+const Kind = z
+  .enum(["event", "dead_letter", "undelivered", "note", "remembered"])
+  .describe(
+    "`note`: a reason, an error or a guessed id in Activity, a job or a failure report. `remembered`: a result of a subscriber's `remember`.",
+  );
+
+const name = { kind: Kind, id: z.string().min(1).max(4_000) };
+
+export const ContentQuery = z
+  .object({ value: Value, cursor: z.string().max(10_000).optional() })
+  .openapi("ContentQuery");
+export type ContentQuery = z.infer<typeof ContentQuery>;
+
+export const ContentHit = z
+  .object({
+    ...name,
+    revision: Whole.optional().describe("Of a dead letter or an undelivered notification."),
+    state: z
+      .enum(["finished", "unfinished", "queued", "erased"])
+      .describe(
+        "`unfinished`: pending or open, so erasing needs `force`. `queued`: being redriven, so it cannot be erased yet. `erased`: only its event id is left.",
+      ),
+    event_id: z.string().optional(),
+    at: Instant.optional(),
+    excerpt: z.string().describe("The text around the value, in lower case."),
+    in_event_id: z.boolean().describe("The event id holds the value, and an id stays."),
+  })
+  .openapi("ContentHit");
+export type ContentHit = z.infer<typeof ContentHit>;
+
+export const ContentHits = z
+  .object({ items: z.array(ContentHit), next_cursor: nextCursor })
+  .openapi("ContentHits");
+export type ContentHits = z.infer<typeof ContentHits>;
+
+const EraseItem = z.object({
+  ...name,
+  revision: Whole.optional().describe("As it was found. Another revision is a `conflict`."),
+  force: z
+    .boolean()
+    .default(false)
+    .describe("Erase it although it is unfinished. It is then never published or processed."),
+});
+export type EraseItem = z.infer<typeof EraseItem>;
+
+export const EraseBody = z
+  .object({
+    items: z.array(EraseItem).min(1).max(25),
+    reason: Reason,
+    value: Value.optional(),
+  })
+  .refine(({ items, value }) => value !== undefined || items.every(({ kind }) => kind !== "note"), {
+    path: ["value"],
+    message: "is needed to erase a note",
+  })
+  .openapi("EraseBody");
+export type EraseBody = z.infer<typeof EraseBody>;
+
+export const EraseOutcome = z
+  .enum(["erased", "already_erased", "not_found", "unfinished", "queued", "conflict"])
+  .describe("Only `erased` has changed something.");
+export type EraseOutcome = z.infer<typeof EraseOutcome>;
+
+export const Erased = z
+  .object({ items: z.array(z.object({ ...name, outcome: EraseOutcome })) })
+  .openapi("Erased");
+export type Erased = z.infer<typeof Erased>;

@@ -1,0 +1,98 @@
+import type { TransactWriteItem } from "@aws-sdk/client-dynamodb";
+import { toItem } from "@todoke/core/dynamodb/attribute-value";
+import { type InboxRow, readRow } from "@todoke/core/inbox/row";
+import { NO_NOTIFICATION_FLAG } from "@todoke/core/telemetry/no-notification";
+import pMap from "p-map";
+import * as c from "../contract.ts";
+import {
+  getRow,
+  readKeys,
+  readProgress,
+  readRows,
+  type ShardPosition,
+  writeProgress,
+} from "../events/events.ts";
+import type { Find } from "./find.ts";
+import type { PlanErasure, SearchStep } from "./place.ts";
+
+const ROWS_PER_SHARD = 100;
+const COLUMNS = [
+  ...["event_id", "status", "recorded_at", "erased_at"],
+  ...["notification", "wrote", "last_error", "source"],
+];
+
+export const searchEvents: SearchStep = async (find, cursor, context) => {
+  async function searchShard(position: ShardPosition) {
+    const page = { Limit: ROWS_PER_SHARD };
+    const { ids, rest } = await readKeys({}, position, page, context.clock(), context);
+    const rows = await readRows(ids, context, COLUMNS);
+    return { rest, hits: [...rows.values()].flatMap((row) => hitOf(row, find)) };
+  }
+  // Four at a time bounds the memory: 100 rows can hold 25 MB of notifications.
+  const steps = await pMap(readProgress(cursor).shards, searchShard, { concurrency: 4 });
+  return {
+    items: steps.flatMap(({ hits }) => hits),
+    next_cursor: writeProgress({ count: 0, shards: steps.flatMap(({ rest }) => rest) }),
+  };
+};
+
+function hitOf(row: InboxRow, find: Find): c.ContentHit | [] {
+  const { event_id, notification, wrote, last_error, source } = row;
+  const excerpt = find(
+    ...[notification?.body, notification?.subject, last_error, source.group_id],
+    ...Object.entries(notification?.attributes ?? {}).flat(),
+    ...wrote.flatMap(({ key }) => Object.values(key).map(String)),
+    event_id,
+  );
+  if (excerpt === undefined) return [];
+  const state = row.status === "sent" ? "finished" : "unfinished";
+  return {
+    ...{ kind: "event", id: event_id, event_id, at: row.recorded_at, excerpt },
+    state: row.erased_at ? "erased" : state,
+    in_event_id: find(event_id) !== undefined,
+  };
+}
+
+/**
+ * Removes the content from an inbox row. The row stays, because some rows have no receipt: those of
+ * version 0.1 at first, and those whose transaction had no room for one.
+ *
+ * A pending row becomes an event without a notification, which no version publishes. It gets no
+ * TTL, because its receipt would then say that it was sent.
+ */
+export const planEvent: PlanErasure = async ({ item, entry }, context) => {
+  const stored = c.EventId.safeParse(item.id).success ? await getRow(item.id, context) : undefined;
+  if (stored === undefined) return "not_found";
+  const { event_id, status, erased_at, attempts, parked_at } = readRow(stored);
+  if (erased_at !== undefined) return "already_erased";
+  const isPending = status === "pending";
+  if (isPending && !item.force) return "unfinished";
+
+  const set = [
+    "erased_at = :now",
+    ...(isPending ? ["#status = :sent", "no_notification = :yes"] : []),
+  ];
+  const removed = ["notification", "wrote", "last_error"];
+  if (isPending) removed.push("pending_shard", "due_at", "parked_at");
+  const hasGroup = stored.source?.M?.group_id !== undefined;
+  if (hasGroup) removed.push("#source.group_id");
+  const values = { ":now": entry.at, ":sent": "sent", ":yes": isPending || undefined };
+  const Update = {
+    TableName: context.tables.ProcessedEvents,
+    Key: { event_id: { S: event_id } },
+    UpdateExpression: `SET ${set.join(", ")} REMOVE ${removed.join(", ")}`,
+    // A republish can make a sent row pending in between.
+    ConditionExpression: `attribute_exists(event_id) AND attribute_not_exists(erased_at) AND #status ${isPending ? "<>" : "="} :sent`,
+    ExpressionAttributeNames: { "#status": "status", ...(hasGroup && { "#source": "source" }) },
+    ExpressionAttributeValues: toItem(values, "row"),
+  };
+  const flag: TransactWriteItem = {
+    Put: { TableName: context.tables.Ops, Item: NO_NOTIFICATION_FLAG },
+  };
+  return isPending
+    ? {
+        entry: { ...entry, event_id, before: { status, attempts, parked_at } },
+        effects: [{ Update }, flag],
+      }
+    : { entry: { ...entry, event_id }, effects: [{ Update }] };
+};

@@ -1,0 +1,39 @@
+import type { TransactWriteItem } from "@aws-sdk/client-dynamodb";
+import type { TimeLeft } from "@todoke/core/base/time";
+import type { Entry } from "../activity/activity.ts";
+import type { OperationsContext } from "../base/context.ts";
+import type * as c from "../contract.ts";
+import type { Find } from "./find.ts";
+
+// Each place that stores content has a `SearchStep` and a `PlanErasure`, in one file.
+
+/** Reads a bounded number of rows. @param cursor the `next_cursor` of this place's previous step */
+export type SearchStep = (
+  find: Find,
+  cursor: string | undefined,
+  context: OperationsContext,
+) => Promise<c.ContentHits>;
+
+export interface Erasure {
+  readonly item: c.EraseItem;
+  /** Finds the request's value. Without a value it finds nothing. */
+  readonly find: Find;
+  /** The audit row. A plan adds what it knows about the item. */
+  readonly entry: Entry;
+  readonly timeLeft: TimeLeft;
+}
+
+/** One transaction. Its conditions fail if the item has changed since it was read. */
+export interface Plan {
+  readonly entry: Entry;
+  readonly effects: readonly TransactWriteItem[];
+}
+
+/** Reads an item. @returns the transaction that erases it, or why there is none */
+export type PlanErasure = (
+  erasure: Erasure,
+  context: OperationsContext,
+) => Promise<Plan | Exclude<c.EraseOutcome, "erased">>;
+
+/** What stands in place of an erased text. */
+export const ERASED = "…";

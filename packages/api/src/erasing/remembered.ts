@@ -1,0 +1,76 @@
+import { ScanCommand } from "@aws-sdk/client-dynamodb";
+import { errorName } from "@todoke/core/base/errors";
+import { eventIdOf } from "@todoke/core/subscriber/key";
+import { ERASED_RESULT } from "@todoke/core/subscriber/remember";
+import type { OperationsContext } from "../base/context.ts";
+import { readItems } from "../base/items.ts";
+import { listSubscriptions } from "../base/subscriptions.ts";
+import type * as c from "../contract.ts";
+import { readPair, writePair } from "./pair.ts";
+import type { PlanErasure, SearchStep } from "./place.ts";
+
+// A subscriber's inbox holds the result of `remember` until the notification is handled.
+
+async function listInboxes(context: OperationsContext): Promise<string[]> {
+  const subscriptions = await listSubscriptions(context);
+  return [...new Set(subscriptions.flatMap(({ inbox }) => inbox ?? []))].toSorted();
+}
+
+/** No key is this text: each has a slash. */
+const START = "start";
+
+/** Reads one megabyte of one inbox. */
+export const searchRemembered: SearchStep = async (find, cursor, context) => {
+  const inboxes = await listInboxes(context);
+  const [from, after] = cursor === undefined ? ["", START] : readPair(cursor);
+  const [table, nextTable] = inboxes.filter((name) => name >= from);
+  if (table === undefined) return { items: [] };
+  const scan = new ScanCommand({
+    TableName: table,
+    ConsistentRead: true,
+    FilterExpression: "attribute_exists(remembered)",
+    ExclusiveStartKey: table === from && after !== START ? { event_id: { S: after } } : undefined,
+  });
+  const page = await context.dynamodb.send(scan).catch(skipIfDenied);
+  const items = (page?.Items ?? []).flatMap((item): c.ContentHit | [] => {
+    const text = item.remembered?.S;
+    const excerpt = text === ERASED_RESULT ? undefined : find(text);
+    if (excerpt === undefined) return [];
+    const event_id = eventIdOf(item);
+    return {
+      ...{ kind: "remembered", id: writePair(table, item.event_id?.S ?? ""), event_id, excerpt },
+      ...{ state: "unfinished", in_event_id: find(event_id) !== undefined },
+    };
+  });
+  const lastKey = page?.LastEvaluatedKey?.event_id?.S;
+  const next_cursor = lastKey
+    ? writePair(table, lastKey)
+    : nextTable && writePair(nextTable, START);
+  return { items, next_cursor };
+};
+
+/** Subscribers of another component look like ours until that component is upgraded from 0.2. */
+function skipIfDenied(error: unknown): undefined {
+  if (errorName(error) !== "AccessDeniedException") throw error;
+}
+
+/** Replaces the result. If it were removed, the next delivery would repeat the paid call. */
+export const planRemembered: PlanErasure = async ({ item, entry }, context) => {
+  const [TableName, key] = readPair(item.id);
+  if (!(await listInboxes(context)).includes(TableName)) return "not_found";
+  const Key = { event_id: { S: key } };
+  const [stored] = await readItems(context, TableName, [Key]);
+  if (stored?.remembered === undefined) return "not_found";
+  if (stored.remembered.S === ERASED_RESULT) return "already_erased";
+  if (!item.force) return "unfinished";
+  const Update = {
+    ...{ TableName, Key },
+    UpdateExpression: "SET remembered = :erased",
+    ConditionExpression: "attribute_exists(remembered) AND remembered <> :erased",
+    ExpressionAttributeValues: { ":erased": { S: ERASED_RESULT } },
+  };
+  return {
+    entry: { ...entry, event_id: eventIdOf(stored), target: item.id },
+    effects: [{ Update }],
+  };
+};

@@ -1,0 +1,37 @@
+import { deadLetterKinds, deadLetterStatuses } from "@todoke/core/dead-letters/row";
+import * as z from "zod";
+import type { OperationsContext } from "../base/context.ts";
+import { readCursor, writeCursor } from "../base/cursor.ts";
+import type * as c from "../contract.ts";
+import { searchDeadLetters } from "./dead-letters.ts";
+import { searchEvents } from "./events.ts";
+import { finderOf } from "./find.ts";
+import { searchNotes } from "./notes.ts";
+import type { SearchStep } from "./place.ts";
+import { searchRemembered } from "./remembered.ts";
+
+/** Open dead letters come before closed ones, so that one which is closed meanwhile is not missed. */
+const STEPS: readonly SearchStep[] = [
+  ...deadLetterKinds.flatMap((kind) =>
+    deadLetterStatuses.map((status) => searchDeadLetters(kind, status)),
+  ),
+  searchEvents,
+  searchRemembered,
+  searchNotes,
+];
+
+const Progress = z.object({ step: z.number().int().min(0), cursor: z.string().optional() });
+
+/** One step of a search through all stored content. The cursor does not hold the value. */
+export async function searchContent(
+  query: c.ContentQuery,
+  context: OperationsContext,
+): Promise<c.ContentHits> {
+  const { step, cursor } = readCursor(query.cursor, Progress) ?? { step: 0 };
+  const found = await STEPS[step]?.(finderOf(query.value), cursor, context);
+  const next = found?.next_cursor ? { step, cursor: found.next_cursor } : { step: step + 1 };
+  return {
+    items: found?.items ?? [],
+    next_cursor: next.step < STEPS.length ? writeCursor(next) : undefined,
+  };
+}

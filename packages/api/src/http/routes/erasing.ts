@@ -1,0 +1,24 @@
+import { OpenAPIHono } from "@hono/zod-openapi";
+import type { ApiContext } from "../../base/context.ts";
+import * as c from "../../contract.ts";
+import { erase } from "../../erasing/erase.ts";
+import { searchContent } from "../../erasing/search.ts";
+import type { Env } from "../middleware.ts";
+import { route } from "../route.ts";
+
+export const erasingRoutes = (context: ApiContext) =>
+  new OpenAPIHono<Env>()
+    .openapi(
+      // A POST, because proxies log URLs and browsers keep them.
+      route("post", "/erase/search", "admin", "Find stored content by value", c.ContentHits, {
+        body: c.ContentQuery,
+      }),
+      async (http) => http.json(await searchContent(http.req.valid("json"), context), 200),
+    )
+    .openapi(
+      route("post", "/erase", "admin", "Erase stored content", c.Erased, { body: c.EraseBody }),
+      async (http) => {
+        const { caller, timeLeft } = http.var;
+        return http.json(await erase(http.req.valid("json"), caller, timeLeft, context), 200);
+      },
+    );

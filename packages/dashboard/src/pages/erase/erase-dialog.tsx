@@ -1,0 +1,69 @@
+import type { ContentHit } from "@todoke/api/contract";
+import { createSignal, type JSX, Show } from "solid-js";
+import { api, ask } from "../../api/client.ts";
+import { ActionDialog } from "../../forms/action-dialog.tsx";
+import { Checkbox, TextField } from "../../forms/fields.tsx";
+import type { Toast } from "../../state/toasts.ts";
+import { number, t } from "../../text/text.ts";
+
+/** The API's limit. */
+const ITEMS_PER_REQUEST = 25;
+
+/** Erases exactly these hits, as they were found. The API refuses one that has changed since. */
+export function EraseDialog(props: {
+  hits: readonly ContentHit[];
+  value: string;
+  onErased: () => void;
+  onClose: () => void;
+}): JSX.Element {
+  const words = () => t().erase;
+  const { value, hits, onErased } = props; // Constant while the dialog is open.
+  const items = hits.map(({ kind, id, revision, state }) => {
+    return { kind, id, revision, force: state === "unfinished" };
+  });
+  const unfinished = items.filter(({ force }) => force).length;
+  const phrase = `erase ${items.length}`;
+  const [typed, setTyped] = createSignal("");
+  const [consents, setConsents] = createSignal(false);
+  const refusal = () => {
+    if (unfinished > 0 && !consents()) return words().consentFirst;
+    return typed().trim() === phrase ? undefined : t().deadLetters.confirm(phrase);
+  };
+
+  async function erase(reason: string): Promise<Toast> {
+    let changed = 0;
+    for (let start = 0; start < items.length; start += ITEMS_PER_REQUEST) {
+      const json = { items: items.slice(start, start + ITEMS_PER_REQUEST), value, reason };
+      const answer = await ask(api.erase.$post({ json, header: {} }));
+      changed += answer.items.filter(({ outcome }) =>
+        ["unfinished", "queued", "conflict"].includes(outcome),
+      ).length;
+    }
+    onErased();
+    const done = words().done(number(items.length - changed));
+    return changed === 0
+      ? { tone: "good", text: done }
+      : { tone: "warn", text: `${done} ${words().changed(number(changed))}` };
+  }
+
+  return (
+    <ActionDialog
+      title={words().submit(number(items.length))}
+      submit={words().submit(number(items.length))}
+      look="danger"
+      needs="admin"
+      placeholder={words().reasonExample}
+      refusal={refusal()}
+      act={erase}
+      onClose={props.onClose}
+    >
+      <p>{words().warning}</p>
+      <Show when={unfinished > 0}>
+        <Checkbox checked={consents()} onChange={setConsents} hint={words().consentHint}>
+          {words().consent(number(unfinished))}
+        </Checkbox>
+      </Show>
+      <TextField mono label={t().deadLetters.confirm(phrase)} value={typed()} onInput={setTyped} />
+    </ActionDialog>
+  );
+}

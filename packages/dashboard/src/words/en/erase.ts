@@ -1,0 +1,56 @@
+import { of } from "./plural.ts";
+
+export const actions = {
+  "event.erase": "Erased an event's content",
+  "dead_letters.erase": "Erased a dead letter's content",
+  "undelivered.erase": "Erased an undelivered notification's content",
+  "note.erase": "Erased a reason, an error or a guessed id",
+  "remembered.erase": "Erased a subscriber's stored result",
+};
+
+export const words = {
+  erase: {
+    title: "Personal data",
+    find: "Find stored content",
+    value: "Value",
+    valueHint: "An email address, a name, a customer number or an event id. It is not logged.",
+    start: "Find",
+    searches: {
+      running: "Searching…",
+      paused: "The search is not complete.",
+      done: "Search complete.",
+    },
+    nothing: "The value was not found",
+    hits: "Found",
+    kinds: {
+      event: "Event",
+      dead_letter: "Dead letter",
+      undelivered: "Undelivered notification",
+      note: "Reason, error or guessed id",
+      remembered: "Subscriber's stored result",
+    },
+    states: {
+      finished: "Finished",
+      unfinished: "Not finished",
+      queued: "Being redriven: search again later",
+      erased: "Erased",
+    },
+    inEventId: "The event id holds the value. The id cannot be erased.",
+    selectFinished: (count: string) => `Select ${count} finished`,
+    selectFirst: "Select what to erase.",
+    submit: (count: string) => `Erase ${of(count, "item")}`,
+    warning:
+      "This cannot be undone. Erased items can no longer be republished, redriven or restored. Activity keeps your reason, so do not put personal data in it.",
+    consent: (count: string) => `Also give up ${of(count, "unfinished item")}`,
+    consentHint:
+      "A pending notification is never published. An open dead letter is never processed. A subscriber that needs its stored result fails.",
+    consentFirst: "Confirm that you give up the unfinished items.",
+    reasonExample: "Erasure request 1042",
+    done: (count: string) => `Erased ${of(count, "item")}.`,
+    changed: (count: string) => `Not erased: ${count}, changed since the search. Check the list.`,
+    erasedAt: (time: string) => `The content was erased (${time}).`,
+    remainsTitle: "What remains",
+    remains:
+      "Event ids, hashes, your own tables, Postgres, messages in queues, backups, logs, and what subscribers have received. A resent event is still a duplicate. See docs/personal-data.md.",
+  },
+};
