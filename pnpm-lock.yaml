@@ -349,6 +349,9 @@ importers:
       '@todoke/core':
         specifier: workspace:*
         version: link:../core
+      '@todoke/dashboard':
+        specifier: workspace:*
+        version: link:../dashboard
       '@todoke/domain':
         specifier: workspace:*
         version: link:../orders

@@ -13,6 +13,7 @@ export const events = new Todoke("Events", {
   consumer: "packages/functions/src/consumer.handler",
   tables,
   onCall: stage.onCall ?? [],
+  alerts: stage.alerts && { slack: new sst.Secret("AlertWebhook"), language: stage.alerts },
   dashboard: {
     page: buildPage(),
     // Personal stages have no CloudFront, which takes many minutes to create and remove.

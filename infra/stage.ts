@@ -1,6 +1,8 @@
 interface Stage {
   /** Email addresses that get the alarms. Without any, the stage has no alarms. */
   readonly onCall?: readonly string[];
+  /** Posts alerts in this language to the incoming webhook in the secret `AlertWebhook`. */
+  readonly alerts?: "en" | "ja";
   /** Email addresses that get every notification. */
   readonly emails?: readonly string[];
   /** Posts every notification to the incoming webhook in the secret `SlackWebhook`. */

@@ -1,5 +1,6 @@
 import { PutItemCommand } from "@aws-sdk/client-dynamodb";
 import { SubscribeCommand } from "@aws-sdk/client-sns";
+import { PurgeQueueCommand } from "@aws-sdk/client-sqs";
 import { isoTime } from "@todoke/core/base/time";
 import { toItem } from "@todoke/core/dynamodb/attribute-value";
 import { createConsumerSignals, saveSubscriberFailures } from "@todoke/core/telemetry/signals";
@@ -67,18 +68,25 @@ test("a failure to record lasts until an event of the same type is recorded", as
 
   minutes(0.2);
   await world.process(counting("other-type", "counter", 1));
-  expect(await causes()).toEqual(["critical not_recording"]);
+  expect(await causes()).toEqual(["info not_recording"]);
   await world.process(order("works-again"));
   expect(await causes()).toEqual([]);
 });
 
 test("a failing load and waiting events are named by type, and are not an outage", async () => {
-  // The test above has left messages in the queue. Many retries and no success look like a stall.
+  // The test above has left two messages in the queue. This consumer reports nothing by itself.
+  const progress = async (hasProgress: boolean) => {
+    world.context.counters.add({ recorded: 1 }, { isProgress: hasProgress });
+    await world.context.counters.flushIfDue(() => 10_000);
+  };
   minutes(5);
   await sweep();
-  world.context.counters.add({ given_back: 30 });
-  await world.context.counters.flushIfDue(() => 10_000);
+  await overview();
+  minutes(1);
+  await progress(false);
   expect(await causes()).toEqual(["critical not_recording"]);
+  await progress(true);
+  expect(await causes()).toEqual([]);
 
   const signal = createConsumerSignals(ops());
   const waits = { event_type: "gift.received", error: "Yamada has no season" };
@@ -91,20 +99,16 @@ test("a failing load and waiting events are named by type, and are not an outage
   minutes(0.5);
   await world.process(order("loads-well"));
   expect((await world.get("/overview")).causes).toMatchObject([
-    {
-      code: "load_failing",
-      severity: "warning",
-      event_types: ["order.placed"],
-      error: fails.error,
-    },
     { code: "not_yet", event_types: ["gift.received"], error: waits.error },
+    { code: "load_failing", severity: "info", event_types: ["order.placed"], error: fails.error },
   ]);
   const errors = (await overview()).causes.map(({ error }: Record<string, string>) => error);
-  expect(errors).toEqual(["load() failed: TypeError", undefined]);
+  expect(errors).toEqual([undefined, "load() failed: TypeError"]);
 
   minutes(4);
   await sweep();
   expect(await causes()).toEqual([]);
+  await world.owner.sqs.send(new PurgeQueueCommand({ QueueUrl: world.messaging.events.url }));
 });
 
 test("a service that does not answer is named, and the rest is answered", async () => {
@@ -120,13 +124,15 @@ test("while SNS refuses, SNS is the cause and not the sweeper", async () => {
   await world.process(order("quiet-1"), order("quiet-2"));
   minutes(2);
   expect((await sweep()).body).toMatchObject({ status: "topic_fault" });
-  // A transient error needs no operator for 15 minutes.
+  // A transient error needs no operator for five minutes.
   expect(await overview()).toMatchObject({
     causes: [{ code: "not_announcing", severity: "info" }],
     backlog: { pending: { count: 2, capped: false }, last_error: expect.stringMatching(/^\w+$/) },
     sweeper: { state: "on_schedule" },
   });
-  minutes(15);
+  minutes(2);
+  expect(await causes()).toEqual(["info not_announcing"]);
+  minutes(2);
   await sweep();
   expect(await causes()).toEqual(["critical not_announcing"]);
   fault.remove();

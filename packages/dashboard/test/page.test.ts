@@ -154,8 +154,8 @@ test("an error stays while its request is retried, and a refresh meanwhile is no
 
 // Only a deployed stage has this cause. The API's part is in todoke/test/live.test.ts.
 test.each([
-  ["en", "sst dev is not running. Action needed.", "Start sst dev"],
-  ["ja", "sst dev が起動していません。対応が必要です。", "sst dev を起動するか"],
+  ["en", "Action needed. sst dev is not running.", "Start sst dev"],
+  ["ja", "対応が必要です。sst dev が起動していません。", "sst dev を起動するか"],
 ] as const)("a stopped sst dev is named with its remedy: %s", async (language, title, remedy) => {
   const causes = [{ code: "dev_not_running", severity: "warning" }];
   const json = { ...(await act("GET", "/overview")), causes };

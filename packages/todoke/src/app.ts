@@ -3,6 +3,7 @@ import { createRequire } from "node:module";
 import { join } from "node:path";
 import type { Table } from "@todoke/core/dynamodb/tables";
 import { readDeliveryOptions } from "@todoke/core/subscriber/delivery";
+import { alertsFault } from "@todoke/functions/alerts/settings";
 import { COMPONENT_TYPE } from "@todoke/functions/linked-queue";
 import { type App, type AppFunction, identityOf } from "@todoke/local/base/app";
 import { messageOf, UsageError } from "@todoke/local/base/usage-error";
@@ -63,12 +64,14 @@ function toApp(
   { app, links }: Configuration,
 ): App {
   const { args, subscribers } = component;
-  const { retentionDays } = args;
+  const { retentionDays, alerts } = args;
   if (retentionDays !== undefined && !(Number.isInteger(retentionDays) && retentionDays >= 1)) {
     throw new UsageError(
       `${component.name}: retentionDays is ${retentionDays}. Use a whole number of days, at least 1.`,
     );
   }
+  const fault = alerts && alertsFault(alerts, (resource) => links.get(resource)?.type);
+  if (fault) throw new UsageError(`${component.name}: ${fault}`);
   const tables: Record<string, Table> = {};
   const toFunction = (given: FunctionArgs): AppFunction => {
     const { handler, link, environment = {}, tables: business = [] } = given;
@@ -115,5 +118,6 @@ function toApp(
     tables,
     fifo: args.fifo === true,
     retentionDays,
+    alerts: alerts && { language: alerts.language, timeZone: alerts.timeZone },
   };
 }

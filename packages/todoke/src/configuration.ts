@@ -3,6 +3,7 @@ import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { Table } from "@todoke/core/dynamodb/tables";
+import type { AlertWording } from "@todoke/functions/alerts/settings";
 import { COMPONENT_TYPE } from "@todoke/functions/linked-queue";
 import { type AppSettings, defaultIdentity } from "@todoke/local/base/app";
 import { type DatabaseArgs, databaseLink } from "@todoke/local/engines/postgres";
@@ -36,6 +37,7 @@ export interface Component {
     readonly tables?: readonly unknown[];
     readonly fifo?: boolean;
     readonly retentionDays?: number;
+    readonly alerts?: AlertWording;
   };
   readonly subscribers: Record<string, FunctionArgs>;
 }

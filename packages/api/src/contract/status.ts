@@ -95,6 +95,7 @@ export const Cause = z
       "consumer_behind",
       "subscriber_stalled",
       "subscriber_missing",
+      "alerts_failing",
     ]),
     severity: z
       .enum(["critical", "warning", "info"])

@@ -11,6 +11,8 @@ export interface Facts extends Outages, Omit<c.Overview, "causes" | "unanswered"
   readonly now: number;
   readonly probed: Probed;
   readonly isFifo: boolean;
+  /** Why the sweeper could not send an alert. */
+  readonly alertError: string | undefined;
   /** Subscribers without a subscription. */
   readonly missing: readonly string[];
   /** Newest first. */
@@ -29,6 +31,7 @@ export const causesOf = (facts: Facts): c.Cause[] =>
     ...subscribing(facts),
     ...sweeping(facts),
     ...givenUp(facts),
+    ...alerting(facts),
   ].toSorted((a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity));
 
 /** An error of a stage that makes progress needs no action: it is retried. */
@@ -173,6 +176,9 @@ function sweeping(facts: Facts): c.Cause[] {
   if (state !== "late" && !shouldHaveRun) return [];
   return [{ code: "sweeper_late", severity: "critical", since: last_run?.started_at }];
 }
+
+const alerting = ({ alertError: error }: Facts): c.Cause[] =>
+  error === undefined ? [] : [{ code: "alerts_failing", severity: "warning", error }];
 
 /** Failures that are no longer retried. */
 function givenUp({ backlog, dead_letters, undelivered }: Facts): c.Cause[] {

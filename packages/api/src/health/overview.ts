@@ -109,6 +109,7 @@ export async function readOverview(
     probed,
     missing,
     isFifo,
+    alertError: work.alertError,
     now: context.clock(),
   });
   return {

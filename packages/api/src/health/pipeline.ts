@@ -5,6 +5,7 @@ import { CONSUMER_PROGRESS, type ProgressReport } from "@todoke/core/telemetry/p
 import type { HealthContext } from "../base/context.ts";
 import { readItems } from "../base/items.ts";
 import type * as c from "../contract.ts";
+import { ALERTS_KEY } from "./alerts.ts";
 import { readFigures } from "./metrics.ts";
 import type { Outages } from "./outages.ts";
 import { type QueueState, queueLimits, queueSample } from "./samples.ts";
@@ -15,10 +16,17 @@ type Work = Awaited<ReturnType<typeof readWork>>;
 /** What the consumer and the sweeper have done lately. Counts are of this minute and the one before. */
 export async function readWork(context: HealthContext) {
   const now = context.clock();
-  const [{ points, finishedAt }, [item]] = await Promise.all([
+  const [{ points, finishedAt }, items] = await Promise.all([
     readFigures("minute", now - MEMORY_MILLISECONDS, now, context),
-    readItems(context, context.tables.Ops, [toItem(CONSUMER_PROGRESS, "Ops")]),
+    readItems(
+      context,
+      context.tables.Ops,
+      [CONSUMER_PROGRESS, ALERTS_KEY].map((key) => toItem(key, "Ops")),
+    ),
   ]);
+  const [item, alerts] = [CONSUMER_PROGRESS, ALERTS_KEY].map((key) =>
+    items.find(({ id }) => id?.S === key.id),
+  );
   const retries: Partial<ProgressReport> = item ? toPlain(item) : {};
   const sum = (...names: readonly Exclude<keyof c.Figures, `p${number}_ms`>[]) =>
     points
@@ -28,6 +36,7 @@ export async function readWork(context: HealthContext) {
   const recorded = sum("recorded", "duplicates", "superseded");
   return {
     report: { ...retries, finished_at: Math.max(finishedAt, retries.finished_at ?? 0) },
+    alertError: alerts?.error?.S,
     recorded,
     refused: sum("given_back"),
     perMinute: {

@@ -1,7 +1,7 @@
 // What the rule in progress.ts needs to know about a queue and the function that reads it.
-import { limits } from "@todoke/core/base/limits";
+import { behindSeconds, limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
-import { behindSeconds, type ProgressReport } from "@todoke/core/telemetry/progress";
+import type { ProgressReport } from "@todoke/core/telemetry/progress";
 import { signalLifeMilliseconds } from "@todoke/core/telemetry/signals";
 import type { HealthContext } from "../base/context.ts";
 import { countMessages } from "../base/queues.ts";

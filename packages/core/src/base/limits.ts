@@ -134,3 +134,6 @@ export const limits = {
 } as const;
 
 export const daysToSeconds = (days: number): number => days * 24 * 60 * 60;
+
+/** One retry is normal. A message that waits longer than two is late, on the dashboard and in the alarms. */
+export const behindSeconds = (retrySeconds: number): number => 2 * retrySeconds;

@@ -1,4 +1,5 @@
 import { UpdateItemCommand } from "@aws-sdk/client-dynamodb";
+import { behindSeconds } from "../base/limits.ts";
 import type { TimeLeft } from "../base/time.ts";
 import { toItem } from "../dynamodb/attribute-value.ts";
 import { type QueueRecord, receiveCount } from "../messages/message.ts";
@@ -37,9 +38,6 @@ export interface BatchProgress {
   /** The visibility timeout of the queue. */
   readonly retrySeconds: number;
 }
-
-/** Work is late after two retries. One retry is normal. The alarms use the same limit. */
-export const behindSeconds = (retrySeconds: number): number => 2 * retrySeconds;
 
 /** Keeps a thousand concurrent functions below the write limit of one row. */
 const REPEAT_MILLISECONDS = 2_000;

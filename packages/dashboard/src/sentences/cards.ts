@@ -41,6 +41,7 @@ export const causePlaces: Readonly<Record<Cause["code"], string>> = {
   parked: "/events?state=parked",
   dead_letters: "/dead-letters",
   undelivered: "/subscribers",
+  alerts_failing: "/",
   not_yet: "/events",
 };
 const rankOf = ({ code }: Cause): number => Object.keys(causePlaces).indexOf(code);
@@ -200,6 +201,8 @@ function describe(cause: Cause, overview: Overview, format: Format): Wording | W
         effect: ofSubscriber.effect + cards.oldestFrom(since),
         advice: cards.advice.behind,
       };
+    case "alerts_failing":
+      return { title: cards.alertsFailing, advice: cards.advice.alerts };
     case "subscriber_missing":
       return { title: cards.missing(subscriber), advice: cards.advice.missing };
   }

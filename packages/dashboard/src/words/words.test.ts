@@ -39,10 +39,10 @@ test("every problem code and dead-letter reason has a text", () => {
   );
 });
 
-test("every text is used by a page", () => {
+test("every text is used by a page or an alert", () => {
   const source = join(import.meta.dirname, "..");
   const files = readdirSync(source, { recursive: true, encoding: "utf8" });
-  const code = files
+  const code = [...files, "../../functions/src/library/alerts/message.ts"]
     .filter((file) => /\.tsx?$/.test(file) && !/words|\.test/.test(file))
     .map((file) => readFileSync(join(source, file), "utf8"))
     .join("\n");

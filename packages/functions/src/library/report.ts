@@ -1,3 +1,4 @@
+import type { Overview } from "@todoke/api/contract";
 import { limits } from "@todoke/core/base/limits";
 import { type BatchResult, type Outcome, wasRecorded } from "@todoke/core/consumer/process";
 import type { QueueRecord } from "@todoke/core/messages/message";
@@ -202,6 +203,15 @@ export function reportDeadLetters(report: {
       [names.newUndelivered]: flag(hasNew?.undelivered),
     }),
   );
+}
+
+/** A metric costs money only while it is written, so a subscriber that works has none. */
+export function reportStalls({ subscribers = [] }: Overview): void {
+  for (const { name: subscriber, progress } of subscribers) {
+    if (progress?.state !== "stalled") continue;
+    const values = { [metrics.sweeper.subscriberStalled]: 1 };
+    process.stdout.write(metricLine("sweeper", values, { subscriber }));
+  }
 }
 
 /** @param error why work beside the sweep failed, if it did. The next run tries again. */

@@ -11,6 +11,7 @@ import { log } from "./log.ts";
 import { operations } from "./operations.ts";
 import { reachAsOperator } from "./reach-component.ts";
 import { reportDeadLetters, reportJobs, reportSweep } from "./report.ts";
+import { watchPipeline } from "./watching.ts";
 
 /**
  * Runs every minute and publishes pending notifications. The other periodic tasks run in parallel,
@@ -28,6 +29,7 @@ export const handler: Handler<unknown> = async (event, context) => {
     runJobs(operations, timeLeft).then(reportJobs),
     importQueues(operations, timeLeft).then(reportDeadLetters),
     watchConsumer(operations, timeLeft).then(reportJobs),
+    watchPipeline(timeLeft),
     migrateReceipts(migration, timeLeft).then(({ written, error }) => {
       if (written > 0 || error)
         log("sweeper", error ? "WARN" : "INFO", "receipts", { written, error });

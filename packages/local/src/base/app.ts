@@ -1,5 +1,6 @@
 import type { Random } from "@todoke/core/base/time";
 import type { Tables } from "@todoke/core/dynamodb/tables";
+import type { AlertWording } from "@todoke/functions/alerts/settings";
 import { localRegion } from "./clients.ts";
 
 /** Everything that the local system knows about the app that it runs. */
@@ -16,6 +17,8 @@ export interface App {
   readonly fifo?: boolean | undefined;
   /** How long the inbox row of a sent event is kept. @default 30 */
   readonly retentionDays?: number | undefined;
+  /** With it, the sweeper logs alerts. It never sends them. */
+  readonly alerts?: AlertWording | undefined;
   /** Without it, events come only from users and files. */
   readonly demo?: DemoMessages | undefined;
 }

@@ -12,6 +12,7 @@ import { brokenGuarantees, formatSummary } from "./summary.ts";
 import {
   formatRows,
   print,
+  printAlerts,
   printFailures,
   printWarnings,
   progressOn,
@@ -164,7 +165,7 @@ async function once(flags: Flags, app: App, { command, bundler }: Program): Prom
 }
 
 async function live(flags: Flags, app: App, { page, bundler }: Program): Promise<number> {
-  system = await start(app, flags, bundler);
+  system = await start({ ...app, alerts: app.alerts ?? {} }, flags, bundler);
   // Loaded late, because it doubles the load time and `--once` does not need it.
   const { startWeb } = await import("../web/web.ts");
   const { gateway, messaging, state } = system;
@@ -174,6 +175,7 @@ async function live(flags: Flags, app: App, { page, bundler }: Program): Promise
     ports: flags.dashboardPort === undefined ? [DASHBOARD_PORT, 0] : [flags.dashboardPort],
     page: page(),
   });
+  system.onAlert(printAlerts(web.url));
   const rows: readonly Row[] = [
     ["Dashboard", web.url],
     ...Object.entries(web.tokens),

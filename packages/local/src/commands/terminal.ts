@@ -1,4 +1,5 @@
 import { CLAIMED_ELSEWHERE } from "@todoke/core/subscriber/subscriber";
+import type { Message } from "@todoke/functions/alerts/message";
 import type { EventOutcome, LoggedWarning } from "../lambda/function-log.ts";
 
 const CLEAR_LINE = "\r\u001b[2K";
@@ -68,6 +69,12 @@ export function printFailures(logFile: string): (outcome: EventOutcome) => void 
 
 /** A producer's text must not control the terminal. */
 const printLogged = (text: string): void => print(text.replace(/\p{Cc}+/gu, " "));
+
+/** @param url the dashboard's */
+export const printAlerts =
+  (url: string) =>
+  ({ heading, lines, path }: Message): void =>
+    print([`Alert (not sent): ${heading}`, ...lines, new URL(path, url).href].join("\n  "));
 
 const MAX_WARNINGS = 100;
 

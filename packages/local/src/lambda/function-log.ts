@@ -1,5 +1,6 @@
 import { createWriteStream } from "node:fs";
 import { isJsonObject, parseJson } from "@todoke/core/base/json";
+import type { Message } from "@todoke/functions/alerts/message";
 
 /** What happened to one event of a message: a log line of the consumer or of a subscriber. */
 export interface EventOutcome {
@@ -54,13 +55,16 @@ export function openFunctionLog(path: string) {
   const file = createWriteStream(path);
   const listeners = new Set<(outcome: EventOutcome) => void>();
   const warningListeners: ((warning: LoggedWarning) => void)[] = [];
+  const alertListeners: ((alert: Message) => void)[] = [];
   return {
     write(line: string) {
       file.write(`${line}\n`);
-      const parsed: unknown = /"(outcome|warning)"/.test(line) ? parseJson(line) : undefined;
+      const parsed: unknown = /"(outcome|warning|alert)"/.test(line) ? parseJson(line) : undefined;
       if (isOutcome(parsed)) for (const listener of listeners) listener(parsed);
       if (isWarning(parsed)) for (const listener of warningListeners) listener(parsed);
+      if (isAlert(parsed)) for (const listener of alertListeners) listener(parsed.alert);
     },
+    onAlert: (listener: (alert: Message) => void) => alertListeners.push(listener),
     onWarning: (listener: (warning: LoggedWarning) => void) => warningListeners.push(listener),
     /** @returns a function that removes the listener */
     onOutcome(listener: (outcome: EventOutcome) => void): () => void {
@@ -74,6 +78,9 @@ export function openFunctionLog(path: string) {
 /** The app's own code writes to the same log, and may use the word "outcome" too. */
 const isOutcome = (line: unknown): line is EventOutcome =>
   isJsonObject(line) && typeof line.service === "string" && typeof line.outcome === "string";
+
+const isAlert = (line: unknown): line is { readonly alert: Message } =>
+  isJsonObject(line) && line.service === "sweeper" && isJsonObject(line.alert);
 
 const isWarning = (line: unknown): line is LoggedWarning =>
   isJsonObject(line) && typeof line.service === "string" && typeof line.warning === "string";

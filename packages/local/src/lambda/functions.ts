@@ -1,8 +1,9 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { dirname, relative, resolve } from "node:path";
 import { ownTables, subscriberInbox, type Tables } from "@todoke/core/dynamodb/tables";
+import type { AlertSettings } from "@todoke/functions/alerts/settings";
 import { stop as stopBundler } from "esbuild";
-import type { App, AppFunction } from "../base/app.ts";
+import { type App, type AppFunction, defaultIdentity } from "../base/app.ts";
 import type { MovedClock } from "../base/clock.ts";
 import type { LocalAws } from "../engines/aws.ts";
 import { type Bundle, bundleHandlers } from "./bundle.ts";
@@ -26,6 +27,7 @@ interface FunctionsOptions {
   readonly bundleDirectory: string;
   readonly aws: LocalAws;
   readonly lambdaApi: LambdaApi;
+  readonly cloudWatchUrl: string;
   readonly clock: MovedClock;
   readonly onLog: (line: string) => void;
   readonly onProblem: (problem: string) => void;
@@ -62,6 +64,8 @@ export function createFunctions(options: FunctionsOptions) {
           ...(functionName === "sweeper" && {
             AWS_ENDPOINT_URL_LAMBDA: lambdaApi.url,
             SST_RESOURCE_TodokeConsumer: JSON.stringify(consumerLink),
+            AWS_ENDPOINT_URL_CLOUDWATCH: options.cloudWatchUrl,
+            ...(app.alerts && { TODOKE_ALERTS: JSON.stringify(alertSettings(app)) }),
           }),
           ...(isSubscriber(name) && {
             SST_RESOURCE_TodokeOps: JSON.stringify({ name: "Ops" }),
@@ -100,6 +104,11 @@ export function createFunctions(options: FunctionsOptions) {
         },
       ),
   };
+}
+
+function alertSettings({ identity = defaultIdentity, alerts }: App): AlertSettings {
+  const name = `${identity.name} ${identity.stage} ${identity.component}`;
+  return { name, language: alerts?.language, timeZone: alerts?.timeZone };
 }
 
 /** The file of each function, by function name. */

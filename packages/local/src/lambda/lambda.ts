@@ -257,6 +257,8 @@ const lambdaEnvironment = ({ name, bundle, handler = "handler", environment }: W
 export interface PoolOptions {
   /** The maximum number of environments, like a function's reserved concurrency. */
   readonly size: number;
+  /** More environments for direct invocations, which on Lambda do not wait for a busy one. @default 0 */
+  readonly spare?: number;
   /** Creates an environment that is not started yet. */
   readonly create: () => Worker;
   readonly onProblem?: (problem: string) => void;
@@ -276,7 +278,7 @@ const IDLE_MILLISECONDS = 5_000;
 
 const RETRY = { baseMilliseconds: 100, capMilliseconds: 5_000 };
 
-export function createPool({ size, create, onProblem = () => {} }: PoolOptions) {
+export function createPool({ size, spare = 0, create, onProblem = () => {} }: PoolOptions) {
   const stopping = new AbortController();
   const workers = new Set<Worker>();
   const idle = new Map<Worker, NodeJS.Timeout>();
@@ -326,7 +328,8 @@ export function createPool({ size, create, onProblem = () => {} }: PoolOptions) 
       idle.delete(worker);
       return release(worker);
     }
-    if (starting >= waiting.size || workers.size >= size) return;
+    if (starting >= waiting.size || workers.size >= size + Math.min(spare, invocations.size))
+      return;
     starting += 1;
     for (let failures = 1; waiting.size > 0 && !stopping.signal.aborted; failures += 1) {
       try {

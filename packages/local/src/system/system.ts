@@ -14,6 +14,7 @@ import type { App } from "../base/app.ts";
 import { createMovedClock, type MovedClock } from "../base/clock.ts";
 import { openState, type State } from "../base/state.ts";
 import { type LocalAws, startAws } from "../engines/aws.ts";
+import { type CloudWatch, startCloudWatch } from "../engines/cloudwatch.ts";
 import type { Queue } from "../engines/messaging.ts";
 import { providePostgres } from "../engines/postgres.ts";
 import { createTables, deleteExpired } from "../engines/tables.ts";
@@ -62,7 +63,7 @@ export interface SystemSettings {
 }
 
 /** All of Todoke, running on this machine. */
-export interface System extends LocalAws, Pick<FunctionLog, "onOutcome" | "onWarning"> {
+export interface System extends LocalAws, Pick<FunctionLog, "onOutcome" | "onWarning" | "onAlert"> {
   readonly settings: SystemSettings;
   readonly state: State;
   /** Every table. Its name is its link name. */
@@ -70,6 +71,7 @@ export interface System extends LocalAws, Pick<FunctionLog, "onOutcome" | "onWar
   readonly clock: MovedClock;
   readonly consumer: EventSource;
   readonly lambdaApi: LambdaApi;
+  readonly cloudWatch: CloudWatch;
   /** Bundles the sources again and restarts the functions. */
   deploy(): Promise<void>;
   /** By name. */
@@ -141,6 +143,7 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
     ),
   );
   const log = own(openFunctionLog(state.path("functions.log")));
+  const cloudWatch = own(await startCloudWatch(aws, clock));
   const deployed: LocalFunction[] = [];
   const lambdaApi: LambdaApi = own(
     await startLambdaApi({
@@ -164,6 +167,7 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
   const functions = createFunctions({
     ...{ bundles, aws, lambdaApi, clock, bundleDirectory, onProblem },
     app: postgres.app,
+    cloudWatchUrl: cloudWatch.url,
     bundleAgain: bundle,
     onLog: log.write,
   });
@@ -179,7 +183,7 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
       processes += 1;
       return functions.createProcess(name, `${name}-${processes}`, timeoutSeconds);
     };
-    const pool = own(createPool({ size: settings.concurrency, create, onProblem }));
+    const pool = own(createPool({ size: settings.concurrency, spare: 1, create, onProblem }));
     deployed.push({ name, timeoutSeconds, pool, queueArn: queue.arn });
     if (name === "consumer") await pool.warm();
     return own(
@@ -240,10 +244,12 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
     ...aws,
     ...{ settings, state, tables, clock, notifications, consumer, subscribers, sweeper },
     lambdaApi,
+    cloudWatch,
     deploy: functions.deploy,
     log: log.write,
     onOutcome: log.onOutcome,
     onWarning: log.onWarning,
+    onAlert: log.onAlert,
     kill(caller) {
       killed += 1;
       functions.kill(caller);

@@ -50,13 +50,7 @@ export async function startWeb({ system, demo, auth, ports, page }: WebOptions) 
     ...context,
     access: createAccess({ mode: auth, stage: "local", hostname: "127.0.0.1", tokens }, clock.now),
     settings: { stage, readOnly: false, sweepIntervalSeconds: settings.sweepIntervalSeconds },
-    oldestMessage: async (url) => {
-      const sentAt = messaging.oldestIn({ name: url.split("/").at(-1) ?? "" });
-      // SQS runs on the machine's clock.
-      return sentAt === undefined
-        ? undefined
-        : { at: sentAt + clock.aheadMilliseconds, ageSeconds: (Date.now() - sentAt) / 1_000 };
-    },
+    oldestMessage: async (url) => system.cloudWatch.oldestMessage(url.split("/").at(-1) ?? ""),
     sandbox: createSandbox(system, demo, context),
     log: (line) => system.log(JSON.stringify({ service: "api", ...line })),
   });

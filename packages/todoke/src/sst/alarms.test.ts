@@ -7,6 +7,7 @@ import { createAlarms } from "./alarms.ts";
 
 interface Settings {
   readonly name: string;
+  readonly alarmDescription: string;
   readonly namespace: string;
   readonly metricName: string;
   readonly statistic: "Sum" | "Maximum";
@@ -35,8 +36,15 @@ function settingsOf(alarm: string, retrySeconds: number = limits.visibilitySecon
   vi.stubGlobal("$jsonStringify", JSON.stringify);
   const queue = { nodes: { queue: { visibilityTimeoutSeconds: output(retrySeconds) } } };
   // Only what the alarms read.
-  const component = Object({ queue, nodes: { inbox: {}, consumer: {} } });
-  createAlarms("C", component, Object({})).watchSubscriber("Mail", Object({}), retrySeconds);
+  const component = Object({
+    queue,
+    url: "https://events.example.com",
+    nodes: { inbox: {}, consumer: {} },
+  });
+  createAlarms("C", component, Object({})).watchSubscriber(
+    "Mail",
+    Object({ function: {}, queue, retrySeconds }),
+  );
   const settings = created.find(({ name }) => name === `a-b-C-${alarm}`);
   if (settings === undefined) throw new Error(`There is no alarm ${alarm}`);
   return settings;
@@ -102,6 +110,16 @@ describe.each([200, 920, 5_420])("one message that fails every %i seconds", (sec
   });
 });
 
+test("the alarms have the dashboard's URL, and the limits of its overview", () => {
+  expect(settingsOf("Parked").alarmDescription).toContain("Dashboard: https://events.example.com ");
+  const alarms = [
+    settingsOf("QueueAge"),
+    settingsOf("OldestPending"),
+    settingsOf("SubscriberBehind-Mail", 920),
+  ];
+  expect(alarms.map(({ threshold }) => threshold)).toEqual([400, 300, 1_840]);
+});
+
 test("OldestPending fires once for an event that the sweeper reads every 12.5 minutes", () => {
   const runs = every(60, 1_440, (run) => (run < 600 && run % 13 === 0 ? 60 * run : 0));
   expect(statesOf(settingsOf("OldestPending"), runs, DAY)).toEqual(["ALARM", "OK"]);
@@ -114,6 +132,11 @@ describe("a sweeper that skips a run now and then", () => {
   test.each(["OpenDeadLetters", "OpenUndelivered", "Parked"])("fires %s once", (alarm) => {
     const samples = runs((run) => Number(run < 600));
     expect(statesOf(settingsOf(alarm), samples, DAY)).toEqual(["ALARM", "OK"]);
+  });
+
+  test("fires SubscriberStalled once, although its metric exists only during the stall", () => {
+    const samples = runs(() => 1).filter(([second]) => second > 600 && second < 6_000);
+    expect(statesOf(settingsOf("SubscriberStalled-Mail"), samples, DAY)).toEqual(["ALARM", "OK"]);
   });
 
   test("does not fire SweeperMissed until it stops", () => {

@@ -1,9 +1,10 @@
-import { limits } from "@todoke/core/base/limits";
+import { behindSeconds, limits } from "@todoke/core/base/limits";
 import { metrics } from "@todoke/core/telemetry/metrics";
 
 /** The resources of the component that the alarms watch. */
 interface Watched extends $util.ComponentResource {
   readonly queue: sst.aws.Queue;
+  readonly url: $util.Output<string> | undefined;
   readonly nodes: {
     readonly inbox: sst.aws.Dynamo;
     readonly consumer: sst.aws.Function;
@@ -31,12 +32,15 @@ interface Alarm {
 export interface Alarms {
   /** Where the alarms are published. */
   readonly topic: sst.aws.SnsTopic;
-  /**
-   * Adds the alarms of a subscriber.
-   *
-   * @param retrySeconds the visibility timeout of its queue
-   */
-  watchSubscriber(name: string, subscriber: sst.aws.Function, retrySeconds: number): void;
+  /** Adds the alarms of a subscriber. */
+  watchSubscriber(name: string, subscriber: WatchedSubscriber): void;
+}
+
+interface WatchedSubscriber {
+  readonly function: sst.aws.Function;
+  readonly queue: sst.aws.Queue;
+  /** The visibility timeout of its queue. */
+  readonly retrySeconds: number;
 }
 
 /** Makes the alarms of a component, and a CloudWatch dashboard with what each of them watches. */
@@ -55,7 +59,10 @@ export function createAlarms(
       {
         ...metric,
         name: `${prefix}-${alarm}${suffix}`,
-        alarmDescription: `${options.description} More: docs/operations.md#${alarm.toLowerCase()} of Todoke.`,
+        alarmDescription: $output(todoke.url).apply(
+          (url) =>
+            `${options.description}${url ? ` Dashboard: ${url}` : ""} More: docs/operations.md#${alarm.toLowerCase()} of Todoke.`,
+        ),
         statistic: options.statistic,
         period: options.periodSeconds,
         evaluationPeriods: options.periods ?? 1,
@@ -83,8 +90,10 @@ export function createAlarms(
   new aws.cloudwatch.Dashboard(`${name}Charts`, { dashboardName: prefix, dashboardBody }, within);
   return {
     topic,
-    watchSubscriber(subscriberName, subscriber, retrySeconds) {
-      createAlarm("ChainStopped", chainStopped(subscriber, retrySeconds), `-${subscriberName}`);
+    watchSubscriber(subscriberName, subscriber) {
+      const alarms = subscriberAlarmsOf(subscriberName, subscriber, todoke);
+      for (const [title, alarm] of Object.entries(alarms))
+        createAlarm(title, alarm, `-${subscriberName}`);
     },
   };
 
@@ -123,6 +132,51 @@ const chainStopped = ({ name }: sst.aws.Function, retrySeconds: $util.Input<numb
   missingData: "notBreaching",
 });
 
+/** The same limit as for the overview's `behind`. */
+const queueAge = ({ nodes }: sst.aws.Queue, retrySeconds: number): Omit<Alarm, "description"> => ({
+  statistic: "Maximum",
+  periodSeconds: 60,
+  // SQS stops reporting metrics for a queue that has been empty for six hours.
+  missingData: "notBreaching",
+  rings: { above: behindSeconds(retrySeconds) },
+  metric: {
+    namespace: "AWS/SQS",
+    metricName: "ApproximateAgeOfOldestMessage",
+    dimensions: { QueueName: nodes.queue.name },
+  },
+});
+
+function subscriberAlarmsOf(
+  name: string,
+  subscriber: WatchedSubscriber,
+  { nodes }: Watched,
+): Record<string, Alarm> {
+  return {
+    ChainStopped: chainStopped(subscriber.function, subscriber.retrySeconds),
+    // The sweeper reports the overview's verdict. SQS's metrics cannot tell a stall from one failing message.
+    SubscriberStalled: {
+      description:
+        "Notifications wait for a subscriber, and it has finished none for longer than its timeout. They stay in its queue. Read its last log lines, and run todoke check.",
+      metric: {
+        namespace: metrics.namespace,
+        metricName: metrics.sweeper.subscriberStalled,
+        dimensions: { service: "sweeper", inbox: nodes.inbox.name, subscriber: name },
+      },
+      statistic: "Maximum",
+      periodSeconds: 60,
+      // The sweeper can skip a run.
+      periods: 3,
+      rings: { above: 0 },
+      missingData: "notBreaching",
+    },
+    SubscriberBehind: {
+      ...queueAge(subscriber.queue, subscriber.retrySeconds),
+      description:
+        "The oldest notification in a subscriber's queue has waited longer than two retries take. Open Subscribers in the dashboard, and check the subscriber's errors and its maximumConcurrency.",
+    },
+  };
+}
+
 /** The keys are the headings in docs/operations.md. */
 function alarmsOf({ queue, nodes }: Watched): Record<string, Alarm> {
   const { consumer, api, inbox } = nodes;
@@ -160,19 +214,9 @@ function alarmsOf({ queue, nodes }: Watched): Record<string, Alarm> {
       metric: counted("sweeper", metrics.sweeper.openDeadLetters),
     },
     QueueAge: {
-      statistic: "Maximum",
-      periodSeconds: 60,
-      // SQS stops reporting metrics for a queue that has been empty for six hours.
-      missingData: "notBreaching",
-      // One retry takes one visibility timeout, which is normal.
-      rings: { above: 2 * limits.visibilitySeconds },
+      ...queueAge(queue, limits.visibilitySeconds),
       description:
         "The oldest message in the event queue is more than 400 seconds old. SQS deletes messages after 14 days. Check whether the consumer is paused, throttled or at its maximumConcurrency.",
-      metric: {
-        namespace: "AWS/SQS",
-        metricName: "ApproximateAgeOfOldestMessage",
-        dimensions: { QueueName: queue.nodes.queue.name },
-      },
     },
     // QueueAge misses these: SQS leaves messages with more than three receives out of the age.
     // https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/sqs-available-cloudwatch-metrics.html
@@ -199,7 +243,7 @@ function alarmsOf({ queue, nodes }: Watched): Record<string, Alarm> {
       ...swept,
       // After a failed attempt, the sweeper does not read the row for up to 12.5 minutes.
       periods: 15,
-      rings: { above: 300 },
+      rings: { above: limits.pendingBehindSeconds },
       description:
         "An event was recorded more than five minutes ago and is not sent. The sweeper publishes it when SNS accepts it. The dashboard's overview shows SNS's error.",
       metric: counted("sweeper", metrics.sweeper.oldestPendingSeconds),

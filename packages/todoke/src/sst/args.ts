@@ -129,6 +129,21 @@ export interface TodokeArgs {
    */
   onCall?: readonly string[] | sst.aws.SnsTopic;
   /**
+   * Send the overview's sentence when a problem needs action, and when it is over. It has a link to
+   * the dashboard, and no payload. The sweeper sends it, so keep `onCall` for the case that Todoke
+   * itself is down.
+   *
+   * @default No alerts are sent.
+   * @example
+   *
+   * ```ts
+   * {
+   *   alerts: { slack: new sst.Secret("AlertWebhook"), language: "ja" }
+   * }
+   * ```
+   */
+  alerts?: TodokeAlertsArgs | undefined;
+  /**
    * Change how this component creates its resources, with an object or a function, as in
    * [SST's components](https://sst.dev/docs/components#transform).
    *
@@ -147,6 +162,22 @@ export interface TodokeArgs {
    * ```
    */
   transform?: TodokeTransform;
+}
+
+/** Set either `slack` or `topic`. */
+export interface TodokeAlertsArgs {
+  /** A secret with the URL of an incoming webhook. */
+  slack?: sst.Secret;
+  /** A standard topic. It may be the one of `onCall`. */
+  topic?: sst.aws.SnsTopic;
+  /** @default `"en"` */
+  language?: "en" | "ja";
+  /**
+   * For the times in an alert, such as `"Europe/Berlin"`.
+   *
+   * @default `"Asia/Tokyo"` for Japanese, otherwise `"UTC"`.
+   */
+  timeZone?: string;
 }
 
 /** A function keeps its `environment`, `permissions`, `link` and `copyFiles`, and yours are added. */

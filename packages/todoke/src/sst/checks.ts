@@ -3,6 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { limits } from "@todoke/core/base/limits";
 import { type Delivery, deliveryOf, readDeliveryOptions } from "@todoke/core/subscriber/delivery";
+import { alertsFault } from "@todoke/functions/alerts/settings";
 import { findHandler } from "../handler.ts";
 import type { ReaderArgs, TodokeArgs, TodokeSubscriberArgs } from "./args.ts";
 
@@ -23,6 +24,8 @@ export function checkArgs(name: string, args: TodokeArgs): void {
       `${name}: retentionDays is ${retentionDays}. Use a whole number of days, at least 1.`,
     );
   }
+  const fault = args.alerts && alertsFault(args.alerts, typeOf);
+  if (fault) throw new VisibleError(`${name}: ${fault}`);
   for (const key of ["queue", "deadLetterQueue", "topic", "inbox"] as const) {
     checkNotBoth(name, key, args);
   }
@@ -32,6 +35,24 @@ export function checkArgs(name: string, args: TodokeArgs): void {
       `${name}: tables[${index}] is not a table. Pass the result of new sst.aws.Dynamo(…).`,
     );
   }
+}
+
+function typeOf(resource: unknown): string | undefined {
+  if (resource instanceof sst.Secret) return "sst.sst.Secret";
+  return resource instanceof sst.aws.SnsTopic ? "sst.aws.SnsTopic" : undefined;
+}
+
+export function checkAlertTopic(
+  name: string,
+  alerts: sst.aws.SnsTopic,
+  notifications: sst.aws.SnsTopic,
+): void {
+  $resolve([alerts.arn, notifications.arn]).apply(([arn, other]) => {
+    if (arn !== other && !arn.endsWith(".fifo")) return;
+    throw new VisibleError(
+      `${name}: alerts.topic is ${arn === other ? "the topic of the notifications, so subscribers would get the alerts" : "a FIFO topic, which cannot deliver mail"}. Use a standard topic of its own.`,
+    );
+  });
 }
 
 /** A transform would have no effect on a resource that the app created itself. */

@@ -102,10 +102,13 @@ export const sweeperPermissions = (
   own: Components,
   consumer: Consumer,
   subscribers: $util.Output<SubscriberStorage[]>,
+  alertTopic: sst.aws.SnsTopic | undefined,
 ): Permissions =>
-  $output({ own: resourcesOf(own), operated: operatedOf(consumer, subscribers) }).apply((all) =>
-    sweeperStatements(all.own, all.operated),
-  );
+  $output({
+    own: resourcesOf(own),
+    operated: operatedOf(consumer, subscribers),
+    alertTopics: alertTopic ? [targetOf(alertTopic)] : [],
+  }).apply((all) => sweeperStatements(all.own, all.operated, all.alertTopics));
 
 export const apiPermissions = (
   own: Components,

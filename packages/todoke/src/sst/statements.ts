@@ -100,7 +100,7 @@ export const subscriberStatements = (inbox: Target, ops: Target, events: Target)
     },
   ]);
 
-/** For operators' actions. The API starts a job, and the sweeper function continues it. */
+/** For the overview and operators' actions. The API starts a job, and the sweeper function continues it. */
 function actionGrants(own: Resources, { consumer, mapping }: Operated): Grant[] {
   const { inbox, ops, deadLetters, queue, topic } = own;
   // Any queue of the account may subscribe to the topic, and the dashboard shows its backlog.
@@ -132,6 +132,9 @@ function actionGrants(own: Resources, { consumer, mapping }: Operated): Grant[] 
     sns(["Publish", "GetTopicAttributes", "ListSubscriptionsByTopic"], topic),
     lambda(["GetFunctionConfiguration", "InvokeFunction"], consumer),
     lambda(["GetEventSourceMapping", "UpdateEventSourceMapping"], mapping),
+    // CloudWatch has no permission for single metrics.
+    // https://docs.aws.amazon.com/service-authorization/latest/reference/list_amazoncloudwatch.html
+    allow("cloudwatch")(["GetMetricStatistics"], { arn: "*" }),
   ];
 }
 
@@ -145,12 +148,17 @@ const onSubscribers = ({ subscribers }: Operated): Grant[] =>
     dynamodb(["Scan"], inbox),
   ]);
 
-export const sweeperStatements = (own: Resources, operated: Operated): Statement[] =>
+export const sweeperStatements = (
+  own: Resources,
+  operated: Operated,
+  alertTopics: readonly Target[] = [],
+): Statement[] =>
   toStatements(
     [
       ...actionGrants(own, operated),
       // It writes the receipts of inbox rows that have none.
       dynamodb(["BatchWriteItem"], own.inbox),
+      sns(["Publish"], ...alertTopics),
     ],
     onSubscribers(operated),
   );
@@ -166,9 +174,6 @@ export const apiStatements = (
       dynamodb(["GetItem"], ...tables),
       // It searches reasons and errors for personal data.
       dynamodb(["Scan"], own.ops),
-      // CloudWatch has no permission for single metrics.
-      // https://docs.aws.amazon.com/service-authorization/latest/reference/list_amazoncloudwatch.html
-      allow("cloudwatch")(["GetMetricStatistics"], { arn: "*" }),
     ],
     onSubscribers(operated),
   );

@@ -1,13 +1,16 @@
 import { limits } from "@todoke/core/base/limits";
 import { ownTables, subscriberInbox } from "@todoke/core/dynamodb/tables";
+import type { AlertSettings } from "@todoke/functions/alerts/settings";
 import { type Alarms, createAlarms } from "./alarms.ts";
 import type {
+  TodokeAlertsArgs,
   TodokeArgs,
   TodokeDashboardArgs,
   TodokeSubscriberArgs,
   TodokeTransform,
 } from "./args.ts";
 import {
+  checkAlertTopic,
   checkArgs,
   checkKeyForSns,
   checkQueue,
@@ -30,7 +33,13 @@ import { checkRoute } from "./routes.ts";
 import { createQueue, createTable, createTopic } from "./storage.ts";
 import { transformFunction } from "./transform.ts";
 
-export type { TodokeArgs, TodokeDashboardArgs, TodokeSubscriberArgs, TodokeTransform };
+export type {
+  TodokeAlertsArgs,
+  TodokeArgs,
+  TodokeDashboardArgs,
+  TodokeSubscriberArgs,
+  TodokeTransform,
+};
 
 /**
  * The `Todoke` component takes events from a queue, writes each event's rows **exactly once**, and
@@ -118,7 +127,7 @@ export class Todoke extends $util.ComponentResource {
     const { fifo = false, tables = [], dashboard = {}, onCall = [], retentionDays } = args;
     const component = `${$app.name}/${name}`;
     const child = { parent: this };
-    const { transform = {} } = args;
+    const { transform = {}, alerts } = args;
     const subscriptions = this.subscriptions;
     const hasOnCall = !Array.isArray(onCall) || onCall.length > 0;
 
@@ -153,6 +162,7 @@ export class Todoke extends $util.ComponentResource {
     checkQueue(name, args, queue, topic);
     checkKeyForSns(name, undelivered);
     warnOfSharedTopic(name, topic);
+    if (alerts?.topic) checkAlertTopic(name, alerts.topic, topic);
     const inbox =
       args.inbox ?? createTable(`${name}Inbox`, ownTables.ProcessedEvents, transform.inbox, child);
     const ops = createTable(`${name}Ops`, ownTables.Ops, transform.ops, child);
@@ -186,8 +196,8 @@ export class Todoke extends $util.ComponentResource {
     });
     // Read late, when the app has called `subscribe`.
     const subscribers = consumer.function.arn.apply(() => this.subscriberStorage);
-    const sweeper = createSweeper();
     const api = dashboard ? createApi(dashboard) : undefined;
+    const sweeper = createSweeper();
 
     this.component = component;
     this.undeliveredPolicy = undeliveredPolicy;
@@ -249,16 +259,31 @@ export class Todoke extends $util.ComponentResource {
           environment: {
             ...variables,
             ...consumerLink,
+            ...(alerts && { TODOKE_ALERTS: alertSettings(alerts) }),
             // Its metrics would be most of the cost of a forgotten stage.
             ...($dev && !hasOnCall && { POWERTOOLS_METRICS_DISABLED: "true" }),
           },
-          permissions: sweeperPermissions(resources, consumer, subscribers),
+          ...(alerts?.slack && { link: [alerts.slack] }),
+          permissions: sweeperPermissions(resources, consumer, subscribers, alerts?.topic),
         },
         child,
         transform.sweeper,
       );
       const cron = { schedule: "rate(1 minute)", function: sweeperArgs } as const;
       return new sst.aws.CronV2(`${name}Sweeper`, cron, sweeperOpts).nodes.function;
+    }
+
+    function alertSettings({
+      slack,
+      topic,
+      language,
+      timeZone,
+    }: TodokeAlertsArgs): $util.Output<string> {
+      const settings: { [Key in keyof AlertSettings]: $util.Input<AlertSettings[Key]> } = {
+        ...{ name: `${$app.name} ${$app.stage} ${name}`, language, timeZone, url: api?.url },
+        ...{ slackSecret: slack?.name, topicArn: topic?.arn },
+      };
+      return $jsonStringify(settings);
     }
 
     /** One function serves the page and the API, so no CORS is needed. */
@@ -413,7 +438,11 @@ export class Todoke extends $util.ComponentResource {
       },
       child,
     );
-    this.alarms?.watchSubscriber(name, reader.function, delivery.visibilitySeconds);
+    this.alarms?.watchSubscriber(name, {
+      function: reader.function,
+      queue,
+      retrySeconds: delivery.visibilitySeconds,
+    });
     return reader.function;
   }
 }

@@ -32,7 +32,7 @@ export interface Stages {
   readonly others: { readonly count: number; readonly mark?: Mark | undefined };
 }
 
-type Place = "consumer" | "database" | "topic" | "subscriber";
+type Place = "consumer" | "database" | "topic" | "subscriber" | "none";
 
 /** Where each cause belongs. It has no mark if the state there says the same. */
 const places: Readonly<Record<Cause["code"], readonly [Place, Mark["kind"]?]>> = {
@@ -55,6 +55,7 @@ const places: Readonly<Record<Cause["code"], readonly [Place, Mark["kind"]?]>> =
   subscriber_behind: ["subscriber"],
   subscriber_stalled: ["subscriber"],
   subscriber_missing: ["subscriber"],
+  alerts_failing: ["none"],
 };
 
 const OF_SINGLE_EVENTS: readonly Cause["code"][] = ["dead_letters", "not_yet"];

@@ -74,6 +74,11 @@ export const words = {
       dead_letter: "Review and resolve",
       undelivered: "Review and send again",
     },
+    alerts: {
+      over: "This problem is over: ",
+      began: (at: string) => `Began at ${at}`,
+      zone: (zone: string) => `Times in ${zone}`,
+    },
     cards: {
       sources: {
         consumer: "The consumer",
@@ -119,10 +124,13 @@ export const words = {
         publishing: "The sweeper does not get them published. Open Sweeper to see its last runs.",
         catchingUp: "The sweeper publishes them.",
         sweeper: "Check its schedule and its log.",
+        alerts:
+          "Check the Slack webhook or the topic in `alerts`. The sweeper retries every minute.",
         sweeperPaused: "Resume it when the reason is over.",
         missing:
           "It gets no notifications, and SNS keeps none for it. Run `todoke check`, which says how to restore it. Then republish the events that it has missed.",
       },
+      alertsFailing: "Alerts cannot be sent",
       consumerStalled: "The consumer is stalled",
       consumerBehind: (time: string) => `The consumer is behind by ${time}`,
       stalled: (name: string) => `${name} is stalled`,

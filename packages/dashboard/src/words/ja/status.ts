@@ -72,6 +72,11 @@ export const words: typeof english = {
       dead_letter: "確認して対処",
       undelivered: "確認して再送",
     },
+    alerts: {
+      over: "次の問題は解消しました：",
+      began: (at) => `発生：${at}`,
+      zone: (zone) => `時刻は ${zone}`,
+    },
     cards: {
       sources: {
         consumer: "コンシューマー",
@@ -118,10 +123,13 @@ export const words: typeof english = {
           "スイーパーの送信が追いついていません。スイーパーの直近の実行を確認してください。",
         catchingUp: "スイーパーが順に送信します。",
         sweeper: "スケジュールとログを確認してください。",
+        alerts:
+          "`alerts` に指定した Slack の Webhook またはトピックを確認してください。スイーパーが毎分再試行します。",
         sweeperPaused: "一時停止が不要になったら再開してください。",
         missing:
           "通知は届かず、SNS にも残りません。`todoke check` を実行して復旧方法を確認し、復旧後に届かなかったイベントを再送してください。",
       },
+      alertsFailing: "アラートを送信できません",
       consumerStalled: "コンシューマーの処理が止まっています",
       consumerBehind: (time) => `コンシューマーの処理が ${time}遅れています`,
       stalled: (name) => `${name} の処理が止まっています`,

@@ -1,0 +1,110 @@
+import {
+  ConditionalCheckFailedException,
+  GetItemCommand,
+  PutItemCommand,
+} from "@aws-sdk/client-dynamodb";
+import type { OperationsContext } from "@todoke/api/base/context";
+import type { Overview } from "@todoke/api/contract";
+import { ALERTS_KEY, openGroupIds } from "@todoke/api/health/alerts";
+import { errorText } from "@todoke/core/base/errors";
+import type { TimeLeft } from "@todoke/core/base/time";
+import { toItem } from "@todoke/core/dynamodb/attribute-value";
+import { cardsOf } from "@todoke/dashboard/sentences/cards";
+import { SLACK_TIMEOUT_MILLISECONDS } from "../slack-webhook.ts";
+import type { Deliver } from "./deliver.ts";
+import { formatOf, messageOf } from "./message.ts";
+import { type Problems, planAlerts, withSent } from "./plan.ts";
+import type { AlertSettings } from "./settings.ts";
+
+/** The row in Ops. */
+interface Stored {
+  /** Each write adds one. */
+  readonly version: number;
+  readonly problems: Problems;
+  /** A run is sending until then, in epoch milliseconds. */
+  readonly busyUntil: number;
+  /** Why an alert is still waiting. */
+  readonly error?: string | undefined;
+}
+
+/** Slack allows only short bursts. The next run sends the others. */
+const ALERTS_PER_RUN = 5;
+const TIMEOUT_MILLISECONDS = 2_000;
+
+/**
+ * Sends an alert before it records that, so a crash in between repeats it and cannot lose it.
+ *
+ * @returns the function for one run of the sweeper. It resolves to the error of a failed alert.
+ */
+export function createAlerter(
+  settings: AlertSettings,
+  deliver: Deliver,
+  context: OperationsContext,
+) {
+  const { dynamodb, tables, clock } = context;
+  const format = formatOf(settings, clock);
+  const abort = () => ({ abortSignal: AbortSignal.timeout(TIMEOUT_MILLISECONDS) });
+  /** What DynamoDB has refused to store. That outage needs an alert too, and only one. */
+  let unsaved: Stored | undefined;
+
+  async function read(): Promise<Stored> {
+    const get = { TableName: tables.Ops, Key: toItem(ALERTS_KEY, "Ops"), ConsistentRead: true };
+    const { Item } = await dynamodb.send(new GetItemCommand(get), abort());
+    const version = Number(Item?.version?.N ?? 0);
+    if (unsaved?.version === version) return unsaved;
+    const problems: Problems = JSON.parse(Item?.problems?.S ?? "{}");
+    return {
+      version,
+      problems,
+      busyUntil: Number(Item?.busy_until?.N ?? 0),
+      error: Item?.error?.S,
+    };
+  }
+
+  /** @returns the version that is now stored; undefined if another run has written meanwhile */
+  async function write(next: Stored): Promise<number | undefined> {
+    const { version, problems, busyUntil: busy_until, error } = next;
+    const row = { version: version + 1, problems: JSON.stringify(problems), busy_until };
+    const put = new PutItemCommand({
+      TableName: tables.Ops,
+      Item: toItem({ ...ALERTS_KEY, ...row, ...(error && { error }) }, "Ops"),
+      ConditionExpression: "attribute_not_exists(version) OR version = :seen",
+      ExpressionAttributeValues: { ":seen": { N: String(version) } },
+    });
+    unsaved = undefined;
+    try {
+      await dynamodb.send(put, abort());
+      return version + 1;
+    } catch (thrown) {
+      if (thrown instanceof ConditionalCheckFailedException) return undefined;
+      unsaved = next;
+      return version;
+    }
+  }
+
+  return async (overview: Overview, timeLeft: TimeLeft): Promise<string | undefined> => {
+    const [stored, openGroups] = await Promise.all([read(), openGroupIds(overview, context)]);
+    if (stored.busyUntil > clock()) return undefined;
+    const seen = { overview, cards: cardsOf(overview, format), openGroups, now: clock() };
+    let { problems, alerts } = planAlerts(stored.problems, seen);
+    if (alerts.length === 0) {
+      const isSame = JSON.stringify(problems) === JSON.stringify(stored.problems);
+      if (!isSame || stored.error || unsaved)
+        await write({ ...stored, problems, error: undefined });
+      return undefined;
+    }
+    const version = await write({ ...stored, problems, busyUntil: clock() + timeLeft() });
+    if (version === undefined) return undefined;
+    let error: string | undefined;
+    for (const alert of alerts.slice(0, ALERTS_PER_RUN)) {
+      if (timeLeft() < SLACK_TIMEOUT_MILLISECONDS + 2 * TIMEOUT_MILLISECONDS) break;
+      const message = messageOf(alert, settings, format);
+      const link = settings.url && new URL(message.path, settings.url).href;
+      error = await deliver(message, link).then(() => undefined, errorText);
+      if (error !== undefined) break;
+      problems = withSent(problems, alert);
+    }
+    await write({ version, problems, busyUntil: 0, error });
+    return error;
+  };
+}

@@ -1,0 +1,64 @@
+// An alert in words. They are those of the overview, as a viewer sees it: without payload.
+import type { Clock } from "@todoke/core/base/time";
+import { createFormat, type Format } from "@todoke/dashboard/sentences/format";
+import { words as en } from "@todoke/dashboard/words/en";
+import { words as ja } from "@todoke/dashboard/words/ja";
+import type { Alert } from "./plan.ts";
+import type { AlertSettings } from "./settings.ts";
+
+/** Plain text. It can hold names and reasons that users wrote. */
+export interface Message {
+  /** One line. */
+  readonly heading: string;
+  readonly lines: readonly string[];
+  /** Of the dashboard's page with the details. */
+  readonly path: string;
+}
+
+const zoneOf = ({ language, timeZone }: AlertSettings): string =>
+  timeZone ?? (language === "ja" ? "Asia/Tokyo" : "UTC");
+
+export function formatOf(settings: AlertSettings, now: Clock): Format {
+  const { language = "en" } = settings;
+  return createFormat({
+    t: () => ({ en, ja })[language],
+    language: () => language,
+    zone: () => zoneOf(settings),
+    now,
+  });
+}
+
+const LINE_CHARACTERS = 500;
+
+/** A line break in an event type must not start a line of its own. */
+const oneLine = (text: string): string =>
+  text
+    .replace(/[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}]+/gu, " ")
+    .trim()
+    .slice(0, LINE_CHARACTERS)
+    .toWellFormed();
+
+export function messageOf(alert: Alert, settings: AlertSettings, format: Format): Message {
+  const { state, alerts } = format.t().overview;
+  const zone = alerts.zone(zoneOf(settings));
+  const message = (sentence: string, lines: readonly (string | undefined)[], path: string) => ({
+    heading: oneLine(`[${settings.name}] ${sentence}`),
+    lines: lines.flatMap((line) => (line ? oneLine(line) : [])),
+    path,
+  });
+  if (alert.kind === "over") {
+    const { title, since, href } = alert.known;
+    return message(
+      alerts.over + state.sentence(title),
+      [`${alerts.began(format.moment(since))} · ${zone}`],
+      href,
+    );
+  }
+  const { title, effect, error, advice, notes, href } = alert.card;
+  const facts = [alerts.began(format.moment(alert.reported.since)), ...notes, zone];
+  return message(
+    state.act + state.sentence(title),
+    [effect, error, advice.replaceAll("`", ""), facts.filter(Boolean).join(" · ")],
+    href,
+  );
+}

@@ -1,0 +1,84 @@
+import type { Overview } from "@todoke/api/contract";
+import { cardsOf } from "@todoke/dashboard/sentences/cards";
+import { expect, test } from "vitest";
+import { formatOf } from "./message.ts";
+import { type Problems, planAlerts, withSent } from "./plan.ts";
+
+const at = (minute: number) => new Date(minute * 60_000).toISOString();
+
+/** @returns a function for each run of the sweeper, which returns the alerts of that run */
+function createRuns() {
+  let problems: Problems = {};
+  return (change: object, hiddenGroups: readonly string[] = []): string[] => {
+    // Only what the cards and the plan read.
+    const overview = Object({
+      ...{ causes: [], unanswered: [], groups: [], subscribers: [], sweeper: {} },
+      pipeline: { consumer: { state: "flowing" }, publishing: { state: "idle" } },
+      backlog: { pending: { count: 0 } },
+      ...change,
+    }) as Overview;
+    const cards = cardsOf(
+      overview,
+      formatOf({ name: "" }, () => 0),
+    );
+    const openGroups = new Set([...overview.groups.map(({ id }) => id), ...hiddenGroups]);
+    const plan = planAlerts(problems, { overview, cards, openGroups, now: 0 });
+    problems = plan.alerts.reduce(withSent, plan.problems);
+    return plan.alerts.map(({ kind, subject }) => `${kind} ${subject}`);
+  };
+}
+
+const consumer = (state: string, code?: string, severity?: string) => ({
+  causes: code ? [{ code, severity }] : [],
+  pipeline: { consumer: { state }, publishing: { state: "idle" } },
+});
+const stalled = consumer("stalled", "not_recording", "critical");
+const behind = consumer("behind", "consumer_behind", "warning");
+
+const letters = (lastMinute: number) => ({
+  causes: [{ code: "dead_letters", severity: "warning" }],
+  groups: [
+    {
+      id: "g",
+      kind: "dead_letter",
+      reason: "not_json",
+      count: 1,
+      first_at: at(0),
+      last_at: at(lastMinute),
+    },
+  ],
+});
+
+test("what a single run sees, or does not see, sends nothing", () => {
+  const run = createRuns();
+  const runs = [stalled, {}, stalled, stalled, {}, stalled, stalled, {}, {}, {}];
+  expect(runs.map((one) => run(one).join())).toEqual([
+    ...["", "", "", "problem consumer", "", "", "", "", "over consumer", ""],
+  ]);
+});
+
+test("a problem that gets worse is reported once more", () => {
+  const run = createRuns();
+  const runs = [behind, behind, stalled, behind, stalled, behind];
+  expect(runs.flatMap((one) => run(one))).toEqual(["problem consumer", "problem consumer"]);
+});
+
+test("a problem is not over without progress", () => {
+  const run = createRuns();
+  const waits = consumer("stalled", "awaiting_retry", "info");
+  const runs = [stalled, stalled, waits, waits, consumer("unknown"), consumer("unknown")];
+  expect(runs.flatMap((one) => run(one))).toEqual(["problem consumer"]);
+});
+
+test("a group is over when it is resolved, not when others take its place on the overview", () => {
+  const run = createRuns();
+  expect([run(letters(0)), run(letters(1))].flat()).toEqual(["problem group g"]);
+  expect([run({}, ["g"]), run({}, ["g"]), run(letters(1))].flat()).toEqual([]);
+  expect([run({}), run({})].flat()).toEqual(["over group g"]);
+});
+
+test("new dead letters of an open group are reported again only after a pause of an hour", () => {
+  const run = createRuns();
+  const minutes = [0, 1, 50, 100, 150, 211, 212];
+  expect(minutes.map((minute) => run(letters(minute)).length)).toEqual([0, 1, 0, 0, 0, 1, 0]);
+});

@@ -1,0 +1,49 @@
+/** The variable `TODOKE_ALERTS`, as the component or the local system writes it. */
+export interface AlertSettings {
+  /** The app, the stage and the component. */
+  readonly name: string;
+  readonly language?: "en" | "ja" | undefined;
+  readonly timeZone?: string | undefined;
+  /** The dashboard's. */
+  readonly url?: string | undefined;
+  /** The name of the linked secret with Slack's webhook URL. */
+  readonly slackSecret?: string | undefined;
+  /** With neither this nor `slackSecret`, alerts are only logged. */
+  readonly topicArn?: string | undefined;
+}
+
+export type AlertWording = Pick<AlertSettings, "language" | "timeZone">;
+
+const KEYS = ["slack", "topic", "language", "timeZone"];
+
+/**
+ * Checks the component's argument `alerts`. It is unknown, because SST runs a configuration without
+ * checking its types.
+ *
+ * @param typeOf SST's name for the type of a resource, such as `sst.aws.SnsTopic`
+ * @returns an error message, if it is invalid
+ */
+export function alertsFault(
+  alerts: unknown,
+  typeOf: (resource: unknown) => string | undefined,
+): string | undefined {
+  const { slack, topic, language = "en", timeZone } = Object(alerts);
+  if ((slack === undefined) === (topic === undefined)) {
+    return 'alerts needs either slack or topic. For example: alerts: { slack: new sst.Secret("AlertWebhook") }';
+  }
+  const unknown = Object.keys(Object(alerts)).find((key) => !KEYS.includes(key));
+  if (unknown !== undefined) return `alerts.${unknown} is unknown. Use ${KEYS.join(", ")}.`;
+  if (slack !== undefined && typeOf(slack) !== "sst.sst.Secret") {
+    return "alerts.slack is not a secret. Pass the result of new sst.Secret(…), and set the webhook's URL with sst secret set.";
+  }
+  if (topic !== undefined && typeOf(topic) !== "sst.aws.SnsTopic") {
+    return "alerts.topic is not a topic. Pass the result of new sst.aws.SnsTopic(…) or sst.aws.SnsTopic.get(…).";
+  }
+  if (language !== "en" && language !== "ja") return 'alerts.language must be "en" or "ja".';
+  try {
+    new Intl.DateTimeFormat("en", { timeZone });
+    return undefined;
+  } catch {
+    return 'alerts.timeZone is not a time zone. Use a name such as "Asia/Tokyo".';
+  }
+}

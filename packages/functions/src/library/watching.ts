@@ -1,0 +1,45 @@
+import { createScheduledOverview } from "@todoke/api/scheduled/overview";
+import { errorText } from "@todoke/core/base/errors";
+import { limits } from "@todoke/core/base/limits";
+import type { TimeLeft } from "@todoke/core/base/time";
+import { Resource } from "sst";
+import { createAlerter } from "./alerts/alerter.ts";
+import { type Deliver, toSlack, toTopic } from "./alerts/deliver.ts";
+import type { AlertSettings } from "./alerts/settings.ts";
+import { log } from "./log.ts";
+import { operations } from "./operations.ts";
+import { createQueueAge } from "./queue-age.ts";
+import { reportStalls } from "./report.ts";
+
+const { TODOKE_ALERTS } = process.env;
+const settings: AlertSettings | undefined = TODOKE_ALERTS ? JSON.parse(TODOKE_ALERTS) : undefined;
+
+const deliver: Deliver = async (message, link) => {
+  const { slackSecret, topicArn } = settings ?? {};
+  // Read late: a missing link must not stop the sweeper.
+  if (slackSecret) await toSlack(Reflect.get(Resource, slackSecret).value)(message, link);
+  if (topicArn) await toTopic(operations.sns, topicArn)(message, link);
+  log("sweeper", "WARN", "alert", { alert: message });
+};
+
+const readOverview = createScheduledOverview(
+  {
+    ...operations,
+    settings: { sweepIntervalSeconds: limits.sweepIntervalSeconds },
+    oldestMessage: createQueueAge(),
+  },
+  { explainsStalls: settings !== undefined },
+);
+const alert = settings && createAlerter(settings, deliver, operations);
+
+/** The sweeper function's look at the pipeline, with its metrics and alerts. It never throws. */
+export async function watchPipeline(timeLeft: TimeLeft): Promise<void> {
+  try {
+    const overview = await readOverview();
+    reportStalls(overview);
+    const error = await alert?.(overview, timeLeft);
+    if (error !== undefined) log("sweeper", "WARN", "alert not sent", { error });
+  } catch (error) {
+    log("sweeper", "WARN", "overview not read", { error: errorText(error) });
+  }
+}

@@ -1,0 +1,120 @@
+// @module-tag slow
+import type { Overview } from "@todoke/api/contract";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { seededRandom } from "../../../lab/src/explore/random.ts";
+import { messagesOf, useFaultyApp } from "../app/faulty-app.ts";
+import { startWhole } from "../app/whole.ts";
+
+// Real processes exit, hang and fail to start. The clock skips the time for which they would do so.
+
+const { app, setFault, sendOrders } = useFaultyApp();
+
+const FAULTS = [
+  ...["exits", "loops", "throws at its start", "disabled"].flatMap((fault) => [
+    ["consumer", fault] as const,
+    ["mailer", fault] as const,
+  ]),
+  ["mailer", "throws"],
+  ["publishing", "refused"],
+] as const;
+type Stage = (typeof FAULTS)[number][0];
+const STAGES = ["consumer", "publishing", "mailer"] as const;
+
+const SEED = 1;
+
+test("after each random fault and recovery, the overview says what really happens", {
+  timeout: 600_000,
+}, async () => {
+  const { system, web, stop } = await startWhole({
+    app,
+    sweepIntervalSeconds: 600,
+    onProblem() {},
+  });
+  onTestFinished(stop);
+  const get = async (path: string) =>
+    Object(await (await fetch(`${web.url}/api/v1${path}`)).json());
+  const faults = new Map<Stage, string>();
+
+  async function change(stage: Stage, fault: string): Promise<void> {
+    if (fault) faults.set(stage, fault);
+    else faults.delete(stage);
+    if (stage === "publishing") {
+      if (!fault) return system.faults.clear();
+      const refusal = { kind: "fail-entries", entries: () => true } as const;
+      return void system.faults.add({ operation: "PublishBatch", fault: refusal });
+    }
+    // Lambda's API is not told, so the API cannot know of it.
+    const trigger = stage === "consumer" ? system.consumer : system.subscribers.Mailer;
+    if (fault === "disabled") return trigger?.pause();
+    await setFault(system, stage, fault);
+    trigger?.resume();
+  }
+
+  const waitingIn = async (stage: Stage): Promise<number> =>
+    stage === "publishing"
+      ? (await get("/event-count?state=pending")).count
+      : messagesOf(system, stage);
+
+  /** Waits until each stage that works has done its work. */
+  async function settle(): Promise<void> {
+    for (const stage of STAGES.filter((one) => !faults.has(one))) {
+      if (stage === "publishing" && (await waitingIn(stage)) > 0) {
+        system.clock.advance(61_000);
+        await system.sweeper.run();
+      }
+      await vi.waitFor(async () => expect(await waitingIn(stage)).toBe(0), {
+        timeout: 60_000,
+        interval: 200,
+      });
+    }
+  }
+
+  async function compare(step: string): Promise<void> {
+    await settle();
+    await get("/overview");
+    await sendOrders(system, 12);
+    await settle();
+    await get("/overview");
+    system.clock.advance(35_000);
+    const { pipeline, subscribers = [], causes }: Overview = await get("/overview");
+    const mailer = subscribers.find(({ name }) => name === "Mailer")?.progress;
+    const codes = {
+      consumer: "not_recording",
+      publishing: "not_announcing",
+      mailer: "subscriber_stalled",
+    };
+    for (const stage of STAGES) {
+      const isStalled = faults.has(stage) && (await waitingIn(stage)) > 0;
+      const { state } = { ...pipeline, mailer }[stage] ?? {};
+      const where = `${stage} after ${step}, with ${JSON.stringify([...faults])}`;
+      expect(state, where).toMatch(isStalled ? /^stalled$/ : /^(idle|flowing)$/);
+      if (isStalled)
+        expect(
+          causes.map(({ code }) => code),
+          where,
+        ).toContain(codes[stage]);
+      if (isStalled) stalled.add(`${stage} ${faults.get(stage)}`);
+    }
+    // Crashes leave dead letters, and the sweeper runs only when this test needs it.
+    const others = causes.filter(({ code }) => !/^(dead_letters|sweeper_)/.test(code));
+    if (faults.size === 0) expect(others, step).toEqual([]);
+  }
+
+  const stalled = new Set<string>();
+  const random = seededRandom(SEED);
+  const shuffled = FAULTS.map((fault) => ({ fault, at: random() })).toSorted((a, b) => a.at - b.at);
+  await compare("the start");
+  for (const [stage, fault] of shuffled.map((one) => one.fault)) {
+    // Events must reach the new fault. Faults after it in the pipeline may stay.
+    for (const broken of [...faults.keys()]) {
+      if (STAGES.indexOf(broken) > STAGES.indexOf(stage) && random() < 0.7) continue;
+      await change(broken, "");
+      await compare(`the recovery of ${broken}`);
+    }
+    await change(stage, fault);
+    await compare(`${stage} ${fault}`);
+  }
+  for (const broken of [...faults.keys()]) await change(broken, "");
+  await compare("the last recovery");
+  expect(stalled.size).toBe(FAULTS.length);
+});
