@@ -27,14 +27,17 @@ test("an event without a notification has a state of its own, and cannot be repu
   await says(page.locator(".legend").first(), "No notification");
 });
 
-test("the overview is calm about waiting events, and asks for action if load fails", async () => {
+test("the overview is calm about waiting events, and says that a failing load is retried", async () => {
   const page = await open("/");
   const problems = page.getByRole("list", { name: "Problems" });
   await sendEvent("gift.received", { id: "gift-1", season: "summer" });
-  await updatesTo(heading(page), /^Events of type gift.received wait .*No action needed yet\.$/);
+  await updatesTo(heading(page), /^No action needed yet\. Events of type gift.received wait /);
   await says(problems, /Waiting.*The season does not exist/);
 
   await sendEvent("price.changed", { id: "price-1" });
-  await updatesTo(heading(page), /^load\(\) of price.changed has been failing.*Action needed\.$/);
-  await says(problems, /The price API answered 503.*other events continue/);
+  await updatesTo(
+    heading(page),
+    /^No action needed yet\. load\(\) of price.changed has been failing/,
+  );
+  await says(problems, /Retrying.*The price API answered 503.*other events continue/);
 });

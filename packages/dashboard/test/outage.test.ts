@@ -70,7 +70,7 @@ test("an outage of SNS is named, then the catching up, then the latency that it 
   await sendOrders(10);
   await updatesTo(
     heading(page),
-    /^SNS has refused notifications since \d\d:\d\d.*No action needed yet/,
+    /^No action needed yet\. SNS has refused notifications since \d\d:\d\d/,
   );
   await updatesTo(problems(page), "10 notifications wait.");
   for (const pending of [20, 30]) {
@@ -84,7 +84,10 @@ test("an outage of SNS is named, then the catching up, then the latency that it 
   outage.remove();
   await sendOrders(1);
   await recorded(1, "sent");
-  await headingBecomes(page, /^Catching up: 30 notifications left, about 11m\. No action needed/);
+  await headingBecomes(
+    page,
+    /^No action needed yet\. Catching up: 30 notifications left, about 11m\./,
+  );
   system.clock.advance(60_000);
   await system.sweeper.run();
 
@@ -111,20 +114,18 @@ test("a paused sweeper does not hide an outage of SNS", async () => {
   await sendOrders(2);
   await recorded(2, "pending");
   const page = await open("/");
+  await updatesTo(heading(page), /^Action needed\. .* paused the sweeper at \d\d:.* And 1 more\.$/);
+  await updatesTo(problems(page), /SNS has refused notifications since \d\d:.*paused the sweeper/);
   await updatesTo(
-    heading(page),
-    /paused the sweeper at \d\d:.*SNS has refused notifications since \d\d:/,
-  );
-  await updatesTo(
-    heading(await open("/", { language: "ja" })),
-    /一時停止しました。.*SNS に送信できません/,
+    (await open("/", { language: "ja" })).getByRole("main"),
+    /対応が必要です。.*一時停止しました。.*SNS に送信できません/,
   );
 
   // Nothing calls SNS any more, so its state is not known.
   outage.remove();
   system.clock.advance(61_000);
   await page.reload();
-  await updatesTo(heading(page), /SNS failed at the last attempt.*Recovery is not confirmed yet/);
+  await updatesTo(problems(page), /SNS failed at the last attempt, at \d\d:/);
   await act("POST", "/sweeper/resume", { reason: "Done" });
   await system.sweeper.run();
   await headingBecomes(page, healthy);
@@ -138,7 +139,7 @@ test("DynamoDB is named when it refuses every write, including the signals", asy
     fault: { kind: "unavailable" },
   });
   await sendOrders(3);
-  await headingBecomes(page, /^DynamoDB has refused writes since \d\d:\d\d.*Action needed/);
+  await headingBecomes(page, /^Action needed\. DynamoDB has refused writes since \d\d:\d\d/);
   await updatesTo(problems(page), "3 messages wait in the queue.");
   outage.remove();
   await headingBecomes(page, healthy);
@@ -151,7 +152,7 @@ test("when DynamoDB stops answering, the figures are marked as old", async () =>
     service: "dynamodb",
     fault: { kind: "delay", milliseconds: 9_000 },
   });
-  await updatesTo(heading(page), /^DynamoDB has not answered since \d\d:/);
+  await updatesTo(heading(page), /^State unknown\. DynamoDB has not answered since \d\d:/);
   outage.remove();
   expect(await textOf(page.getByRole("main"))).toMatch(/The figures below are from \d\d:\d\d/);
   expect(await page.locator(".live-on").count()).toBe(0);
@@ -161,7 +162,7 @@ test("when DynamoDB stops answering, the figures are marked as old", async () =>
 test("a consumer that cannot start is named before any event arrives", async () => {
   await deploy("consumer", { atStart: 'throw new ReferenceError("Stripe is not defined")' });
   const page = await open("/");
-  await updatesTo(heading(page), "The consumer cannot start. Action needed.");
+  await updatesTo(heading(page), "Action needed. The consumer cannot start.");
   await updatesTo(problems(page), "ReferenceError: Stripe is not defined");
   await deploy("consumer");
   await updatesTo(heading(page), healthy);
@@ -171,7 +172,7 @@ test("undelivered notifications show their subscriber and reason, and are sent a
   await deploy("mailer", { hasBug: true });
   await sendOrders(7);
   const page = await open("/");
-  await updatesTo(heading(page), /^Mailer has been failing since/);
+  await updatesTo(heading(page), /^No action needed yet\. Mailer has been failing since/);
 
   // SQS gives up after three receives instead of half a day.
   const { subscriberQueues, undelivered, inspect } = system.messaging;
@@ -186,7 +187,7 @@ test("undelivered notifications show their subscriber and reason, and are sent a
     }),
   );
   await expect.poll(() => inspect(undelivered).ready).toBe(7);
-  await updatesTo(heading(page), "7 undelivered notifications. Action needed.");
+  await updatesTo(heading(page), "Action needed. 7 undelivered notifications.");
   await system.sweeper.run();
   await page.reload();
   await updatesTo(heading(page), "7 notifications did not reach Mailer.");
@@ -211,19 +212,18 @@ test("a notify() that throws for a third of the orders is one problem, with its 
   await send([JSON.stringify({ type: "ping", data: {} })]);
   await sendOrders(30);
   const page = await open("/");
-  await updatesTo(
-    heading(page),
-    /^order\.placed has been failing since .*notify\(\).*TypeError.*Action needed/,
-  );
+  await updatesTo(heading(page), /^Action needed\. 10 of \d+ order\.placed events failed\.$/);
   await updatesTo(
     problems(page),
     /notify\(\).*TypeError.*10 dead letters.*Began after the deploy of/,
   );
-  // Mailer failed in the previous test. It counts as failing while notifications wait for it.
-  await updatesTo(problems(page), /^(?!.*Mailer)/);
   expect(await problems(page).getByRole("listitem").count()).toBe(1);
   await updatesTo(page.getByRole("region", { name: "Failures" }), /Dead letters.*Deploy \(last: /);
   await updatesTo(page.getByRole("main"), "1 ignored");
+
+  await deploy("consumer");
+  await updatesTo(problems(page), /No failure since the deploy of \d\d:\d\d:\d\d\. Redrive\./);
+  expect(await textOf(problems(page))).not.toMatch(/failing|Fix/);
 });
 
 test("an operator pauses the consumer, a deploy keeps the pause, and resuming loses nothing", async () => {

@@ -20,6 +20,6 @@ test("the manual has the calls, units and dollars that `npm run bench -- --only 
 });
 
 // installed.test.ts compares the runbook with the alarms of a deploy.
-test("the costs count every alarm of the runbook", () => {
-  expect(page("operations.md").match(/^### \w+$/gm)).toHaveLength(ALARMS);
+test("the costs count every alarm of the runbook that is not for one subscriber", () => {
+  expect(page("operations.md").match(/^### (?!Subscriber)\w+$/gm)).toHaveLength(ALARMS);
 });

@@ -172,14 +172,41 @@ test("settings that would hide a site or lose messages are refused", async () =>
     } catch (error) {
       $util.log.info(error.message);
     }
+    const hook = new sst.Secret("Hook", "");
+    for (const [index, alerts] of [{}, { slack: hook.value }, { slack: hook, lang: "ja" }, { slack: hook, language: "jp" }, { slack: hook, timeZone: "Tokyo" }].entries()) {
+      try {
+        new Todoke("Alerts" + index, { consumer, alerts });
+      } catch (error) {
+        $util.log.info(error.message);
+      }
+    }
     new Todoke("Invoices", { consumer, dashboard: { router: { instance: router } } });
     new sst.aws.StaticSite("Site", { path: "site", router: { instance: router } });`,
   );
   expect(succeeded).toBe(false);
   expect(said).toContain("Both: transform.topic has no effect");
+  const faults = [
+    " needs either",
+    ".slack is not a secret",
+    ".lang is unknown",
+    ".language must",
+    ".timeZone is not",
+  ];
+  for (const [index, fault] of faults.entries())
+    expect(said).toContain(`Alerts${index}: alerts${fault}`);
   expect(said).toContain(
     "Invoices: the dashboard would have the same address on the router as Site",
   );
+});
+
+test("alerts are not published to the subscribers", async () => {
+  const { succeeded, said } = await deploy(
+    "topic",
+    `const topic = new sst.aws.SnsTopic("Mine");
+    new Todoke("Invoices", { consumer, dashboard: false, topic, alerts: { topic } });`,
+  );
+  expect(succeeded).toBe(false);
+  expect(said).toContain("Invoices: alerts.topic is the topic of the notifications");
 });
 
 test("a transform cannot make the event queue unsafe", async () => {

@@ -363,6 +363,7 @@ describe("the example and two more components, deployed", () => {
     expect(alarms.map(({ inputs }) => inputs.name).sort()).toEqual(
       // This component has no API.
       [...sections, "ChainStopped-Audit"]
+        .map((name) => name.replace(/^Subscriber.*/, "$&-Audit"))
         .filter((name) => name !== "ApiErrors")
         .map((name) => `shop-production-Shops-${name}`)
         .sort(),

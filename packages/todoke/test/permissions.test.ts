@@ -1,12 +1,15 @@
 import { execFile } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { json } from "node:stream/consumers";
 import { promisify } from "node:util";
 import { UpdateItemCommand } from "@aws-sdk/client-dynamodb";
-import { SendMessageCommand } from "@aws-sdk/client-sqs";
+import { ReceiveMessageCommand, SendMessageCommand } from "@aws-sdk/client-sqs";
 import { createToken } from "@todoke/api/http/access";
 import { createClients } from "@todoke/local/base/clients";
+import { close, listen } from "@todoke/local/base/server";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { type Deployed, find, runDeployed } from "./deployed.ts";
 import { installInto } from "./install.ts";
@@ -17,6 +20,14 @@ import { createIam } from "./sst/iam.ts";
 
 const { token, hashed } = createToken({ name: "hanako", role: "admin" });
 const kms = `arn:aws:kms:${region}:${account}`;
+
+const posts: { text: string }[] = [];
+const slack = createServer(async (request, response) => {
+  posts.push(Object(await json(request)));
+  response.end("ok");
+});
+const webhook = `http://127.0.0.1:${await listen(slack)}/services/SECRET`;
+afterAll(() => close(slack));
 
 const sources = {
   "sst.config.ts": `export default $config({
@@ -30,10 +41,13 @@ const sources = {
       })];
       const topic = new sst.aws.SnsTopic("Shared", { fifo: true, transform: { topic: key("alias/topic") } });
       const both = { consumer: "events.handler", tables, topic, fifo: true };
+      const alerts = new sst.aws.SnsTopic("Alerts", { transform: { topic: key("alerts") } });
+      alerts.subscribeQueue("OnCall", new sst.aws.Queue("Pager").arn);
       const invoices = new Todoke("Invoices", {
         ...both,
         deadLetterQueue: new sst.aws.Queue("Mine", { fifo: true, transform: { queue: key("${kms}:key/mine") } }),
         dashboard: { router: false },
+        alerts: { topic: alerts },
         transform: {
           queue: key("events"), undelivered: key("undelivered"),
           inbox: tableKey("inbox"), ops: tableKey("ops"), deadLetters: tableKey("rows"),
@@ -43,7 +57,9 @@ const sources = {
         handler: "mail.handler", tables, maxAttempts: 2,
         transform: { queue: key("mail"), inbox: tableKey("mail-inbox") },
       });
-      const refunds = new Todoke("Refunds", { ...both, dashboard: false });
+      const refunds = new Todoke("Refunds", {
+        ...both, dashboard: false, alerts: { slack: new sst.Secret("Hook", "${webhook}"), language: "ja" },
+      });
       refunds.subscribe("Audit", { handler: "shop.handler" });
       new sst.aws.Function("Shop", { handler: "shop.handler", link: [invoices, refunds] });
     },
@@ -164,6 +180,50 @@ describe("with customer keys", () => {
     expect(keysOf("Audit")).toEqual([]);
     await deployed.iam.allows("Shop", "kms:Decrypt", `${kms}:key/events`);
     expect(deployed.iam.takeRefused()).toHaveLength(1);
+  });
+});
+
+describe("alerts", () => {
+  test("go to a topic with a customer key, with a link to the deployed dashboard", async () => {
+    await send("Invoices", "unknown", "alert");
+    const alerts: { Subject: string; Message: string }[] = [];
+    const receive = new ReceiveMessageCommand({
+      QueueUrl: String(queue("Pager").outputs.url),
+      MaxNumberOfMessages: 10,
+    });
+    const subjects = async () => {
+      await deployed.invoke("InvoicesSweeperHandler", {});
+      const { Messages = [] } = await deployed.clients.sqs.send(receive);
+      alerts.push(...Messages.map(({ Body = "" }) => JSON.parse(Body)));
+      return alerts.map(({ Subject }) => Subject).join();
+    };
+    await expect
+      .poll(subjects, { timeout: 60_000 })
+      .toMatch(/\[shop production Invoices\] Action needed\./);
+    const url = find(deployment.resources, "lambda/functionUrl:FunctionUrl", "InvoicesApiUrl")
+      .outputs.functionUrl;
+    expect(alerts[0]?.Message).toContain(`\n${new URL("/dead-letters", String(url))}?kind=`);
+    expect(deployed.asked).toContain(
+      `InvoicesSweeperHandler: kms:GenerateDataKey on ${kms}:key/alerts`,
+    );
+    expect([...deployed.refused]).toEqual([]);
+  });
+
+  test("go to Slack also without a dashboard, and the webhook is in no variable", async () => {
+    await send("Refunds", "unknown", "alert");
+    const texts = async () => {
+      await deployed.invoke("RefundsSweeperHandler", {});
+      return posts.map(({ text }) => text);
+    };
+    await expect
+      .poll(texts, { timeout: 60_000 })
+      .toEqual([expect.stringMatching(/^\[shop production Refunds\] 対応が必要です。/)]);
+    const sweeper = find(
+      deployment.resources,
+      "lambda/function:Function",
+      "RefundsSweeperHandlerFunction",
+    );
+    expect(JSON.stringify(sweeper.inputs)).not.toContain("services/SECRET");
   });
 });
 

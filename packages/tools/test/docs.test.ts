@@ -74,6 +74,7 @@ describe("docs/configuration.md", () => {
   test.each([
     ["new Todoke", membersOf("todoke/src/sst/args.ts", "TodokeArgs")],
     ["transform", membersOf("todoke/src/sst/args.ts", "TodokeTransform")],
+    ["alerts", membersOf("todoke/src/sst/args.ts", "TodokeAlertsArgs")],
     ["dashboard", membersOf("todoke/src/sst/args.ts", "TodokeDashboardArgs")],
     ["subscribe", membersOf("todoke/src/sst/args.ts", "TodokeSubscriberArgs")],
     ["defineEvent", membersOf("core/src/definition/options.ts", "EventOptions")],

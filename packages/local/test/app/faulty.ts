@@ -36,8 +36,10 @@ export const consumer = createConsumer({
 export const mailer = createSubscriber({
   name: "mailer",
   inbox: "MailerInbox",
-  on: async ({ eventId }) => {
+  on: async ({ eventId }, { once }) => {
     if (fault === `throws on ${eventId}`) throw new RangeError("The address is invalid");
     work();
+    if (fault === "writes")
+      await once([{ Put: { TableName: "Orders", Item: { order_id: eventId } } }]);
   },
 });

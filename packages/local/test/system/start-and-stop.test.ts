@@ -32,6 +32,28 @@ describe("npm start leaves no process and no port behind", () => {
   });
 });
 
+test("a problem that needs action is printed as an alert, with its link", async () => {
+  const [port, page] = [await freePort(), await freePort()];
+  const command = start(`--port ${port} --dashboard-port ${page}`, await stateDirectory());
+  await isUp(command);
+  const post = (path: string, body: object) =>
+    fetch(`http://localhost:${page}/api/v1${path}`, {
+      method: "POST",
+      headers: { "content-type": "application/json" },
+      body: JSON.stringify(body),
+    });
+  await post("/consumer/pause", { reason: "Wrong totals" });
+  // Each move of the clock runs the sweeper.
+  for (let run = 0; run < 2; run++) await post("/sandbox/clock", { seconds: 60 });
+  await expect
+    .poll(command.output, { timeout: 90_000 })
+    .toMatch(
+      /Alert \(not sent\): \[todoke local Events\] Action needed\. .* paused the consumer at .*Reason: Wrong totals.*\n {2}http:\/\/localhost:\d+\/system/s,
+    );
+  command.interrupt();
+  await command.ended();
+});
+
 test("an interrupted run says where its state is kept", async () => {
   const state = await stateDirectory();
   const command = start("--once --sns-down 600", state);

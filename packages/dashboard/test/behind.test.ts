@@ -1,0 +1,29 @@
+import { sendMessages } from "@todoke/local/system/producer";
+import { expect, test, vi } from "vitest";
+import { act, order, system, useSystem } from "./system.ts";
+import { heading, open, updatesTo, useBrowser } from "./visit.ts";
+
+useSystem({ fifo: true });
+useBrowser();
+
+test("400 orders of one group behind a slow SNS flow, and are then behind by 7 minutes", async () => {
+  system.faults.add({ operation: "PublishBatch", fault: { kind: "delay", milliseconds: 1_000 } });
+  const orders = Array.from({ length: 400 }, (_, index) => ({
+    body: order(`slow-${index}`),
+    group: "one",
+  }));
+  await sendMessages(system.clients.sqs, system.messaging.events.url, orders);
+  const sent = async (): Promise<number> => (await act("GET", "/event-count?state=sent")).count;
+  for (let step = 0; step < 4; step++) {
+    const before = await sent();
+    await expect.poll(sent, { interval: 400 }).toBeGreaterThan(before);
+    system.clock.advance(12_000);
+    expect((await act("GET", "/overview")).causes).toEqual([]);
+  }
+  // The engine's messages do not age with the moved clock.
+  vi.spyOn(system.cloudWatch, "oldestMessage").mockImplementation(() => ({
+    at: system.clock.now() - 430_000,
+    ageSeconds: 430,
+  }));
+  await updatesTo(heading(await open("/")), /^Action needed\. The consumer is behind by 7m\.$/);
+});

@@ -1,0 +1,136 @@
+import { ListSubscriptionsByTopicCommand, UnsubscribeCommand } from "@aws-sdk/client-sns";
+import { isSubscriber } from "@todoke/local/lambda/functions";
+import type { Page } from "playwright-core";
+import { afterEach, expect, test, vi } from "vitest";
+import { messagesOf, useFaultyApp } from "../../local/test/app/faulty-app.ts";
+import { act, send, system, useSystem } from "./system.ts";
+import { heading, open, textOf, updatesTo, useBrowser } from "./visit.ts";
+
+// Faults that report no error, and errors that are no problem. The clock skips the timeouts.
+
+const { app, setFault, sendOrders, nextEventId } = useFaultyApp();
+useSystem({ app, onProblem() {} });
+useBrowser();
+afterEach(() => system.faults.clear());
+
+const problems = (page: Page) => page.getByRole("list", { name: "Problems" });
+const healthy = /^No problems\.$/;
+
+const drained = (name: "consumer" | "mailer") =>
+  vi.waitFor(() => expect(messagesOf(system, name)).toBe(0), { timeout: 60_000, interval: 200 });
+
+/** Lets the function's timeout pass between two samples. */
+async function passTimeout(): Promise<void> {
+  await act("GET", "/overview");
+  system.clock.advance(35_000);
+}
+
+test("a subscriber whose module throws is stalled, until it has finished something", async () => {
+  await sendOrders(system, 1);
+  await drained("consumer");
+  await drained("mailer");
+  const page = await open("/");
+  await updatesTo(heading(page), healthy);
+  await setFault(system, "mailer", "throws at its start");
+  await sendOrders(system, 30);
+  await drained("consumer");
+  await passTimeout();
+  await updatesTo(heading(page), "Action needed. Mailer is stalled.");
+  await updatesTo(
+    problems(page),
+    /Nothing was finished since \d\d:.*30 notifications wait in its queue/,
+  );
+  await setFault(system, "mailer", "");
+  await drained("mailer");
+  await updatesTo(heading(page), healthy);
+});
+
+test("conflicts of a subscriber are no problem, neither while they last nor afterwards", async () => {
+  await setFault(system, "mailer", "writes");
+  const fault = { kind: "transaction-conflict" } as const;
+  const conflicts = system.faults.add({
+    operation: "TransactWriteItems",
+    caller: isSubscriber,
+    fault,
+  });
+  const failed = new Promise((resolve) =>
+    system.onOutcome(({ outcome }) => outcome === "given-back" && resolve(outcome)),
+  );
+  await sendOrders(system, 1);
+  await failed;
+  await expect.poll(() => system.subscribers.Mailer?.underWay).toBe(0);
+  await passTimeout();
+  const page = await open("/");
+  await updatesTo(heading(page), /\w\.$/);
+  expect(await textOf(heading(page))).toMatch(healthy);
+  conflicts.remove();
+  await drained("mailer");
+  expect((await act("GET", "/overview")).causes).toEqual([]);
+});
+
+test("one failing notification is retried, and is over when its retry succeeds", async () => {
+  await setFault(system, "mailer", `throws on ${nextEventId()}`);
+  await sendOrders(system, 5);
+  const page = await open("/");
+  await updatesTo(
+    problems(page),
+    /Retrying.*RangeError: The address is invalid.*1 notification waits/,
+  );
+  await passTimeout();
+  await page.reload();
+  await updatesTo(heading(page), /Mailer/);
+  expect(await textOf(heading(page))).toMatch(/^No action needed yet\. Mailer /);
+
+  await setFault(system, "mailer", "");
+  await drained("mailer");
+  // A waiting message must not bring the old failure back.
+  await system.subscribers.Mailer?.pause();
+  await sendOrders(system, 1);
+  await drained("consumer");
+  await updatesTo(heading(page), healthy);
+  system.subscribers.Mailer?.resume();
+  await drained("mailer");
+});
+
+test("an outage of SNS comes before dead letters, and invalid JSON is not blamed on a deploy", async () => {
+  await system.sweeper.run();
+  system.faults.add({
+    operation: "PublishBatch",
+    fault: { kind: "fail-entries", entries: () => true },
+  });
+  await send(["{half", '{"number":"x"}']);
+  await sendOrders(system, 2);
+  const page = await open("/");
+  await updatesTo(problems(page), /SNS has refused.*rejected/);
+  await updatesTo(heading(page), /^Action needed\. 1 .* And 2 more\.$/);
+  const cards = await problems(page).getByRole("listitem").allInnerTexts();
+  expect(cards[0]).toContain("SNS has refused");
+  expect(cards.find((card) => card.includes("Not JSON"))).not.toContain("deploy of");
+  system.faults.clear();
+  system.clock.advance(61_000);
+  await system.sweeper.run();
+  await drained("mailer");
+});
+
+test("a consumer that exits in notify() is stalled, although crashes become dead letters", async () => {
+  await system.sweeper.run();
+  const page = await open("/");
+  await setFault(system, "consumer", "exits");
+  await sendOrders(system, 107);
+  await passTimeout();
+  await updatesTo(heading(page), /^Action needed\. The consumer is stalled\./);
+  await updatesTo(problems(page), /\d+ messages wait in the queue\. The function crashes/);
+  await setFault(system, "consumer", "");
+  await drained("consumer");
+  await updatesTo(problems(page), /^(?!.*stalled)/);
+});
+
+test("a subscriber whose subscription was deleted is named", async () => {
+  const { clients, messaging } = system;
+  const list = new ListSubscriptionsByTopicCommand({ TopicArn: messaging.topicArn });
+  const { Subscriptions = [] } = await clients.sns.send(list);
+  const { SubscriptionArn } =
+    Subscriptions.find(({ Endpoint }) => Endpoint?.endsWith("Mailer")) ?? {};
+  await clients.sns.send(new UnsubscribeCommand({ SubscriptionArn }));
+  await updatesTo(heading(await open("/")), /^Action needed\. Mailer has lost its subscription\./);
+});
