@@ -182,6 +182,47 @@ test("a job continues after its tab is closed, and another operator can stop it"
   ).toHaveLength(1);
 });
 
+test("a discard takes only the confirmed ones while a colleague restores others", async () => {
+  const failures = ["back-1", "back-2", "seen-1", "seen-2", "seen-3"].map((id) => failure(id));
+  await putFailures(system.clients.dynamodb, failures);
+  const letters = { message_ids: failures.slice(0, 2).map(({ id }) => id) };
+  await act("POST", "/jobs", { action: "dead_letters.discard", letters, reason: "A mistake" });
+  const page = await open("/dead-letters");
+  const buttons = region(page, "List").getByRole("button", { name: / 3 …$/ });
+  await says(buttons, "Redrive 3 … Discard 3 …");
+  const looks = await Promise.all((await buttons.all()).map((one) => one.getAttribute("class")));
+  expect(looks).toEqual(["button button-main", "button button-caution"]);
+  await buttons.last().click();
+  await page.getByLabel("To confirm, type exactly: discard 3").fill("discard 3");
+  await act("POST", "/jobs", { action: "dead_letters.restore", letters, reason: "They are real" });
+  await confirm(page, "Test messages", "Discard 3");
+  await says(jobsOf(page), "Done 3 processed: 3 discarded");
+  const { items } = await act("GET", "/dead-letters/list");
+  expect(items).toMatchObject([{ event_id: "back-2" }, { event_id: "back-1" }]);
+});
+
+test("of two redrives, the later one lists what the other resolved, also on a phone", async () => {
+  const failures = ["both-1", "both-2", "mine"].map((id) => {
+    return { ...failure(id), message: { body: order(id), messageAttributes: {} } };
+  });
+  await putFailures(system.clients.dynamodb, failures);
+  const page = await open("/dead-letters", { width: 390 });
+  await region(page, "Causes").getByRole("button", { name: "Redrive 3" }).click();
+  const letters = { message_ids: failures.slice(0, 2).map(({ id }) => id) };
+  await act("POST", "/jobs", { action: "dead_letters.redrive", letters, reason: "A colleague" });
+  await untilOpen(1);
+  await confirm(page, "The schema is fixed", "Redrive 3");
+  await updatesTo(jobsOf(page), /^Done 3 redriven: 2 resolved by another job, 1 recorded/);
+  await jobsOf(page).getByRole("link", { name: "Results" }).first().click();
+  const results = region(page, "Results");
+  await says(results, /3 in total.*mine.*recorded.*both-1.*resolved by another job/);
+  expect((await results.locator(".job-result").last().boundingBox())?.width).toBeGreaterThan(300);
+  const csv = await exportCsv(page);
+  expect(csv.filter((line) => /both-.*resolved_by_job/.test(line))).toHaveLength(2);
+  await results.getByRole("link", { name: "Open that job" }).first().click();
+  await says(page.getByRole("main"), "A colleague");
+});
+
 test("a discard needs a typed confirmation, and can be undone", async () => {
   await send(["{", "{}{", "}"]);
   await untilOpen(3);

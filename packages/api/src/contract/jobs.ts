@@ -1,12 +1,19 @@
 import { z } from "@hono/zod-openapi";
 import { resolutions } from "@todoke/core/dead-letters/row";
-import { EventId, Instant, nextCursor, PageQuery, Reason, Whole } from "./common.ts";
+import { EventId, Instant, nextCursor, PageQuery, Reason, Time, Whole } from "./common.ts";
 import { DeadLetterFilter, MessageIds } from "./dead-letters.ts";
 import { EventFilter, RepublishBody } from "./events.ts";
 
 const common = {
   reason: Reason,
   rate_per_second: z.number().min(0.1).max(200).default(10).describe("The upper limit."),
+  confirmed: z
+    .object({
+      at: Time.describe("The header `x-time` of the answer that had the count."),
+      count: Whole.optional().describe("The job takes at most this many."),
+    })
+    .optional()
+    .describe("With a filter: what the operator saw. What began to match later is left out."),
 };
 
 const hasCondition = (selection: object): boolean => Object.keys(selection).length > 0;
@@ -79,7 +86,10 @@ export type JobOutcome = z.infer<typeof JobOutcome>;
 const detail = z
   .string()
   .optional()
-  .describe("With `came_back`: the new reason. With `not_sent`: `no_queue` or `access_denied`.");
+  .describe(
+    "With `came_back`: the new reason. With `not_sent`: `no_queue` or `access_denied`. " +
+      "With `conflict`, what happened first: `resolved_by_job`, `resolved`, `discarded`, `restored` or `failed_again`.",
+  );
 
 export const Job = z
   .object({
@@ -112,6 +122,7 @@ export const JobResult = z
     message_id: z.string().optional().describe("Of the dead letter."),
     outcome: JobOutcome,
     detail,
+    other_job_id: z.string().optional().describe("With `conflict`: the job that changed it."),
     error: z.string().optional().describe("With `came_back`. For operators."),
     at: Instant,
   })

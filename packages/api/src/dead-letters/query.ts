@@ -10,6 +10,7 @@ import type {
   DeadLetterKind,
   DeadLetterRow,
   DeadLetterStatus,
+  Listing,
 } from "@todoke/core/dead-letters/row";
 import { type DeadLetterTable, readDeadLetters } from "@todoke/core/dead-letters/table";
 import { usableId } from "@todoke/core/dead-letters/text";
@@ -25,8 +26,12 @@ export interface Filter extends c.DeadLetterFilter {
 const COLUMNS = ["group", "reason", "event_type", "subscriber"] as const;
 
 /** Compares all conditions of a filter except kind, status and times. */
-const hasCause = (one: DeadLetterRow | GroupCounter, filter: Filter): boolean =>
+const hasCause = (one: Listing | GroupCounter, filter: Filter): boolean =>
   COLUMNS.every((name) => filter[name] === undefined || filter[name] === one[name]);
+
+/** Compares all conditions of a filter except kind and times, which never change. */
+export const isListed = (listing: Listing | undefined, filter: Filter): boolean =>
+  listing?.status === filter.status && hasCause(listing, filter);
 
 export const messageIdOf = ({ pk }: Item): string => (pk?.S ?? "").slice("message ".length);
 
@@ -158,7 +163,7 @@ export async function queryRows(
   const rows = await readDeadLetters(page.map(messageIdOf), table);
   return {
     // An index can be a moment behind the rows.
-    rows: [...rows.values()].filter((row) => row.status === filter.status && hasCause(row, filter)),
+    rows: [...rows.values()].filter((row) => isListed(row, filter)),
     next_cursor: found.length > limit ? positionOf(page.at(-1)) : undefined,
   };
 }

@@ -107,9 +107,11 @@ const requestValues =
     // Never taken from the client, which could send the id of another request.
     http.set("request_id", lambdaContext?.awsRequestId ?? randomUUID());
     http.set("timeLeft", () => Math.min(end - performance.now(), lambdaLeft()));
+    const startedAt = clock();
     await next();
     http.header("x-request-id", http.get("request_id"));
-    http.header("x-time", isoTime(clock()));
+    // The answer to a read includes everything until its start. A job's `confirmed.at` relies on it.
+    http.header("x-time", isoTime(http.req.method === "GET" ? startedAt : clock()));
     http.header("cache-control", "no-store");
   };
 

@@ -1,7 +1,6 @@
 import { inBatches } from "@todoke/core/base/batches";
 import { limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
-import { findDeadLetters } from "@todoke/core/dead-letters/copy-ids";
 import { searchColumns } from "@todoke/core/dead-letters/items";
 import { sendLabelled } from "@todoke/core/dead-letters/labelled";
 import { applyWaitingResults } from "@todoke/core/dead-letters/resolve";
@@ -18,30 +17,19 @@ import type { QueueMessage } from "@todoke/core/messages/attributes";
 import { sha256Hex } from "@todoke/core/messages/fingerprint";
 import { type SendOutcome, sendToQueue } from "@todoke/core/messages/queue";
 import { listSubscriptions } from "../base/subscriptions.ts";
-import type * as c from "../contract.ts";
-import { byPosition, type Filter, queryRows } from "../dead-letters/query.ts";
+import { reportMissed } from "./missed.ts";
 import { removeCopies } from "./remove-copies.ts";
 import { hasQueued, readOutcomes } from "./rows.ts";
+import {
+  type Action,
+  type DeadLetterRequest,
+  filterOf,
+  type Rows,
+  SCOPES,
+  selectedRows,
+  wasTakenBy,
+} from "./selection.ts";
 import { STEP_MILLISECONDS, type Worker } from "./worker.ts";
-
-type DeadLetterRequest = Exclude<c.JobBody, { action: "event.republish" }>;
-type Action = DeadLetterRequest["action"];
-/** `copy_id` is set if the request named the dead letter by the id of a copy. */
-type Rows = readonly (DeadLetterRow & Pick<JobResult, "copy_id">)[];
-
-/** The kind and the status that each action applies to. */
-const SCOPES: Record<Action, Pick<Filter, "status"> & Partial<Pick<Filter, "kind">>> = {
-  "dead_letters.redrive": { status: "open", kind: "dead_letter" },
-  "undelivered.resend": { status: "open", kind: "undelivered" },
-  "dead_letters.discard": { status: "open" },
-  "dead_letters.restore": { status: "discarded" },
-};
-
-export const filterOf = (action: Action, filter: c.DeadLetterFilter): Filter => ({
-  ...filter,
-  kind: filter.kind ?? "dead_letter",
-  ...SCOPES[action],
-});
 
 /**
  * Works through the selected dead letters, oldest first. The cursor is saved after each batch, so
@@ -63,6 +51,7 @@ export async function workOnDeadLetters(
       await worker.save({ cursor, progress_at: isoTime(context.clock()), error: "" });
     }
   }
+  if (!(await reportMissed(request, worker))) return "running";
   if (request.action === "dead_letters.restore") return "done";
   if (worker.timeLeft() < 2 * STEP_MILLISECONDS) return "running";
   await removeCopies(kindsOf(request), worker);
@@ -74,27 +63,6 @@ export async function workOnDeadLetters(
 function kindsOf({ action, letters }: DeadLetterRequest) {
   if (!("message_ids" in letters)) return [filterOf(action, letters).kind];
   return deadLetterKinds.filter((kind) => kind === (SCOPES[action].kind ?? kind));
-}
-
-async function* selectedRows({ action, letters }: DeadLetterRequest, { job, context }: Worker) {
-  let { cursor } = job;
-  if ("message_ids" in letters) {
-    const { status, kind } = SCOPES[action];
-    yield [...(await findDeadLetters(letters.message_ids, context))]
-      .map(([id, row]) => ({ ...row, copy_id: id === row.message_id ? undefined : id }))
-      .filter((row) => row.status === status && row.kind === (kind ?? row.kind))
-      .filter(({ position }) => position > (cursor ?? ""))
-      .toSorted(byPosition);
-    return;
-  }
-  // Dead letters that occur after the request are not selected.
-  const to = letters.to && letters.to < job.created_at ? letters.to : job.created_at;
-  const filter = filterOf(action, { ...letters, to });
-  do {
-    const page = await queryRows(filter, { limit: 200, cursor, oldestFirst: true }, context);
-    yield page.rows;
-    cursor = page.next_cursor;
-  } while (cursor !== undefined);
 }
 
 async function actionOf(action: Action, { context }: Worker) {
@@ -126,7 +94,7 @@ async function changeRows(rows: Rows, { job, context, timeLeft }: Worker, change
   const decide = (row: DeadLetterRow | undefined) => {
     const { status, copy_id } = selected.get(row?.message_id ?? "") ?? {};
     if (row === undefined || row.status !== status) return undefined;
-    if (row.job?.id === id || row.history.some(({ job_id }) => job_id === id)) return undefined;
+    if (wasTakenBy(id, row)) return undefined;
     const [outcome, changed, detail] = change(row, { at, actor, reason, job_id: id });
     return { after: { ...changed, job: { id, action, actor, at, outcome, detail, copy_id } } };
   };

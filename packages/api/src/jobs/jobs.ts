@@ -13,9 +13,10 @@ import { type Caller, may } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
 import { countMatches } from "../dead-letters/query.ts";
 import { countEvents } from "../events/events.ts";
-import { filterOf, workOnDeadLetters } from "./dead-letters.ts";
+import { workOnDeadLetters } from "./dead-letters.ts";
 import { republishEvents } from "./republish.ts";
 import { changeOpenJobs, IS_OPEN, jobKey } from "./rows.ts";
+import { filterOf } from "./selection.ts";
 import { getJob } from "./view.ts";
 import { LeaseLost, leaseJob } from "./worker.ts";
 
@@ -76,6 +77,7 @@ async function totalOf(
 ): Promise<number | undefined> {
   if (request.action === "event.republish") {
     if ("event_ids" in request.events) return new Set(request.events.event_ids).size;
+    if (request.confirmed) return request.confirmed.count;
     const { count, capped } = await countEvents(request.events, context.clock(), context);
     return capped ? undefined : count;
   }
@@ -84,7 +86,9 @@ async function totalOf(
     const rowIds = await readCopyIds(request.letters.message_ids, context);
     return new Set(request.letters.message_ids.map((id) => rowIds.get(id) ?? id)).size;
   }
-  return countMatches(filterOf(request.action, request.letters), context);
+  return (
+    request.confirmed?.count ?? countMatches(filterOf(request.action, request.letters), context)
+  );
 }
 
 /** Stops a job. Its worker notices within about two seconds. */

@@ -1,6 +1,7 @@
 import { UpdateItemCommand } from "@aws-sdk/client-dynamodb";
 import { isoTime } from "@todoke/core/base/time";
 import { toItem } from "@todoke/core/dynamodb/attribute-value";
+import type { InboxRow } from "@todoke/core/inbox/row";
 import { entryOf } from "../activity/activity.ts";
 import { setColumns } from "../base/items.ts";
 import { ApiProblem } from "../base/problem.ts";
@@ -17,9 +18,11 @@ const MAX_REFUSALS = 5;
 
 /** Republishes the selected events that have no result yet. */
 export async function republishEvents(
-  { events, force }: RepublishRequest,
+  request: RepublishRequest,
   worker: Worker,
 ): Promise<"running" | "done"> {
+  const { events, force, confirmed } = request;
+  const most = "event_ids" in events ? undefined : confirmed?.count;
   const { job, context } = worker;
   const done = await readDone(worker);
   let progress_at = job.progress_at;
@@ -31,8 +34,9 @@ export async function republishEvents(
   };
   let refusals = 0;
   try {
-    for await (const eventId of selectedIds(events, worker)) {
+    for await (const eventId of selectedIds(request, worker)) {
       if (done.has(eventId)) continue;
+      if (done.size === most) break;
       if (refusals === MAX_REFUSALS || !(await worker.pace(1))) return "running";
       if (context.clock() - savedAt >= 1_000) await save();
       const outcome = await republishOne(eventId, force, worker);
@@ -57,18 +61,19 @@ async function readDone({ job, context }: Worker): Promise<Map<string, c.JobOutc
   return done;
 }
 
-async function* selectedIds(events: RepublishRequest["events"], worker: Worker) {
+async function* selectedIds({ events, confirmed }: RepublishRequest, worker: Worker) {
   if ("event_ids" in events) return yield* events.event_ids;
   const { job, context } = worker;
-  // The filter applies as of the job's creation, also for "pending" and "overdue".
-  const filter = {
-    ...events,
-    to: events.to && events.to < job.created_at ? events.to : job.created_at,
-  };
-  const asOf = Date.parse(job.created_at);
+  // The filter applies as of the operator's count or the job's creation, also for "overdue".
+  const at = confirmed && confirmed.at < job.created_at ? confirmed.at : job.created_at;
+  const filter = { ...events, to: events.to && events.to < at ? events.to : at };
+  const asOf = Date.parse(at);
+  // An event that was sent or stopped after the count was not in it.
+  const wasSeen = ({ sent_at = "", parked_at = "" }: InboxRow) =>
+    !confirmed || !events.state || (sent_at <= at && parked_at <= at);
   for (let { cursor } = job; ; ) {
     const { rows, next_cursor } = await listRows(filter, { limit: 100, cursor }, asOf, context);
-    yield* rows.map(({ event_id }) => event_id);
+    yield* rows.filter(wasSeen).map(({ event_id }) => event_id);
     if (next_cursor === undefined) return;
     cursor = next_cursor;
     await worker.save({ cursor });

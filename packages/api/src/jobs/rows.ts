@@ -11,6 +11,12 @@ import { queryAll, sumOf } from "../dead-letters/query.ts";
 export interface JobRow extends c.Job {
   /** Where the next worker continues. */
   readonly cursor?: string | undefined;
+  /** How far the search has come for dead letters that others took first. */
+  readonly missed?: {
+    readonly list: number;
+    readonly read: number;
+    readonly cursor?: string | undefined;
+  };
   readonly progress_at: string;
   /** Until then, no other worker takes the job. */
   readonly lease_until?: string | undefined;

@@ -19,24 +19,25 @@ import {
   toJobRow,
 } from "./rows.ts";
 
-function toJobs(rows: readonly JobRow[], caller: Caller, context: OperationsContext) {
-  const toJob = async (row: JobRow): Promise<c.Job> => {
-    const { id, action, actor, reason, created_at, ended_at, rate_per_second } = row;
-    const outcomes = await readOutcomes(row, context);
-    // The last result can arrive while no worker is running.
-    const state = row.state === "watching" && !hasQueued(outcomes) ? "done" : row.state;
-    const total = row.total === undefined ? undefined : Math.max(row.total, sumOf(outcomes));
-    // A selected dead letter that is no longer open leaves no result.
-    const countsMissing = state === "done" && action !== "event.republish";
-    const missing = countsMissing && total !== undefined ? total - sumOf(outcomes) : 0;
-    return {
-      ...{ id, action, actor, reason, state, created_at, ended_at, rate_per_second, total },
-      outcomes: mergeOutcomes([...outcomes, { outcome: "not_found", count: missing }]),
-      error: state === "done" ? undefined : errorFor(caller, row.error || undefined),
-    };
+function toJob(row: JobRow, outcomes: c.Job["outcomes"], caller: Caller): c.Job {
+  const { id, action, actor, reason, created_at, ended_at, rate_per_second } = row;
+  // The last result can arrive while no worker is running.
+  const state = row.state === "watching" && !hasQueued(outcomes) ? "done" : row.state;
+  const total = row.total === undefined ? undefined : Math.max(row.total, sumOf(outcomes));
+  // A selected dead letter that the job could not trace leaves no result.
+  const countsMissing = state === "done" && action !== "event.republish";
+  const missing = countsMissing && total !== undefined ? total - sumOf(outcomes) : 0;
+  return {
+    ...{ id, action, actor, reason, state, created_at, ended_at, rate_per_second, total },
+    outcomes: mergeOutcomes([...outcomes, { outcome: "not_found", count: missing }]),
+    error: state === "done" ? undefined : errorFor(caller, row.error || undefined),
   };
-  return pMap(rows, toJob, { concurrency: 16 });
 }
+
+const toJobs = (rows: readonly JobRow[], caller: Caller, context: OperationsContext) =>
+  pMap(rows, async (row) => toJob(row, await readOutcomes(row, context), caller), {
+    concurrency: 16,
+  });
 
 export async function readJobs(
   ids: readonly string[],
@@ -78,11 +79,11 @@ export async function listResults(
   context: OperationsContext,
 ): Promise<c.JobResultPage> {
   // The job first: if it is done, the results that are read afterwards are final.
-  const job = await getJob(id, caller, context);
+  const [item] = await readItems(context, context.tables.Ops, [jobKey(id)]);
+  if (item === undefined) throw new ApiProblem("not_found");
+  const listed = await readOutcomes(toJobRow(item), context);
+  const job = toJob(toJobRow(item), listed, caller);
   const { rows, next_cursor } = await readResults(id, page, context);
-  const listed = job.outcomes.filter(
-    ({ outcome }) => outcome !== "not_found" || job.action === "event.republish",
-  );
   return {
     job,
     items: rows.map((row) => toResult(row, caller)),
@@ -92,9 +93,10 @@ export async function listResults(
 }
 
 function toResult(row: ResultRow, caller: Caller): c.JobResult {
-  const { event_id, message_id, outcome, detail, error, at } = row;
-  if (may(caller, "operator")) return { event_id, message_id, outcome, detail, error, at };
+  const { event_id, message_id, outcome, detail, other_job_id, error, at } = row;
+  const forAll = { message_id, outcome, detail, other_job_id, at };
+  if (may(caller, "operator")) return { event_id, ...forAll, error };
   // An id that was taken from the body is payload.
   const isGuessed = row.event_id_guessed ?? mayHaveGuessedId(message_id, outcome);
-  return { event_id: isGuessed ? undefined : event_id, message_id, outcome, detail, at };
+  return { event_id: isGuessed ? undefined : event_id, ...forAll };
 }

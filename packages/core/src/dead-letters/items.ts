@@ -212,49 +212,76 @@ export function counterWrites(
   );
 }
 
+/** A job's result for one dead letter, as Ops stores it. */
+export interface Report {
+  /** The sort key among the job's results. */
+  readonly key: string;
+  readonly job: JobResult;
+  readonly message_id: string;
+  readonly row?: DeadLetterRow | undefined;
+}
+
+const ttlOf = ({ at }: JobResult): number =>
+  Math.floor(Date.parse(at) / 1_000) + daysToSeconds(limits.auditTtlDays);
+
+export function resultItem({ key, job, message_id, row }: Report, TableName: string): Item {
+  const result = {
+    ...job,
+    ...{ kind: `job ${job.id}`, id: key, job_id: job.id, ttl: ttlOf(job) },
+    ...{ message_id, event_id: row?.event_id, event_id_guessed: row?.event_id_guessed },
+    error: job.outcome === "came_back" ? row?.error : undefined,
+  };
+  return toItem(result, TableName);
+}
+
+/** Adds results to the counts of their jobs, and takes `replaced` ones away. */
+export function outcomeWrites(
+  { added, replaced = [] }: { added: readonly JobResult[]; replaced?: readonly JobResult[] },
+  shard: number,
+  TableName: string,
+): TransactWriteItem[] {
+  const counts = new Map<string, { job: JobResult; delta: number }>();
+  const count = (job: JobResult, delta: number) => {
+    const name = `${job.id} ${job.outcome} ${job.detail}`;
+    counts.set(name, { job, delta: delta + (counts.get(name)?.delta ?? 0) });
+  };
+  for (const job of added) count(job, 1);
+  for (const job of replaced) count(job, -1);
+  return Array.from(counts.values(), ({ job, delta }) => {
+    const { id, outcome, detail } = job;
+    const Key = { kind: { S: `outcomes ${id}` }, id: { S: `${shard} ${outcome} ${detail ?? ""}` } };
+    const update = addToCount(delta, { outcome, detail, ttl: ttlOf(job) });
+    return { Update: { TableName, Key, ...update } };
+  });
+}
+
 /** The writes to Ops: each row's result in its job, and the job's counts by outcome. */
 export function jobWrites(
   changes: readonly RowChange[],
   shard: number,
   TableName: string,
 ): TransactWriteItem[] {
-  const ttlOf = ({ at }: JobResult) =>
-    Math.floor(Date.parse(at) / 1_000) + daysToSeconds(limits.auditTtlDays);
-  const counts = new Map<string, { job: JobResult; delta: number }>();
-  const count = (job: JobResult, delta: number) => {
-    const name = `${job.id} ${job.outcome} ${job.detail}`;
-    counts.set(name, { job, delta: delta + (counts.get(name)?.delta ?? 0) });
-  };
-  const writes: TransactWriteItem[] = [];
+  const reports: Report[] = [];
+  const replaced: JobResult[] = [];
   const report = (job: JobResult, row: DeadLetterRow) => {
-    const { event_id, event_id_guessed, position } = row;
-    count(job, 1);
-    const result = {
-      ...job,
-      ...{ kind: `job ${job.id}`, id: `${job.at} ${position}`, job_id: job.id, ttl: ttlOf(job) },
-      ...{ message_id: job.copy_id ?? row.message_id, event_id, event_id_guessed },
-      error: job.outcome === "came_back" ? row.error : undefined,
-    };
-    writes.push({ Put: { TableName, Item: toItem(result, TableName) } });
+    const message_id = job.copy_id ?? row.message_id;
+    reports.push({ key: `${job.at} ${row.position}`, job, message_id, row });
   };
   for (const { before, after } of changes) {
     const earlier = before?.job;
     if (after.job === undefined || after.job === earlier) continue;
     report(after.job, after);
-    if (earlier?.id === after.job.id) count(earlier, -1);
+    if (earlier?.id === after.job.id) replaced.push(earlier);
     else if (earlier?.outcome === "moved") {
       // The consumer reports only to the latest job, so the earlier one must stop waiting.
-      count(earlier, -1);
-      report({ ...earlier, outcome: "conflict" }, after);
+      replaced.push(earlier);
+      report({ ...earlier, outcome: "conflict", other_job_id: after.job.id }, after);
     }
   }
-  for (const { job, delta } of counts.values()) {
-    const { id, outcome, detail } = job;
-    const Key = { kind: { S: `outcomes ${id}` }, id: { S: `${shard} ${outcome} ${detail ?? ""}` } };
-    const update = addToCount(delta, { outcome, detail, ttl: ttlOf(job) });
-    writes.push({ Update: { TableName, Key, ...update } });
-  }
-  return writes;
+  return [
+    ...reports.map((one) => ({ Put: { TableName, Item: resultItem(one, TableName) } })),
+    ...outcomeWrites({ added: reports.map(({ job }) => job), replaced }, shard, TableName),
+  ];
 }
 
 function addToCount(delta: number, columns: object) {

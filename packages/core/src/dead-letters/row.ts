@@ -66,8 +66,11 @@ export interface JobResult {
     | "discarded"
     | "restored"
     | "expired"
+    | "not_found"
     | "not_sent";
   readonly detail?: string | undefined;
+  /** With `conflict`: the job that has the result. */
+  readonly other_job_id?: string | undefined;
 }
 
 /** One dead letter. Times are ISO 8601 in UTC. */
@@ -117,6 +120,44 @@ export interface DeadLetterRow {
 
   readonly history: readonly HistoryEntry[];
   readonly job?: JobResult | undefined;
+  /** Its latest changes of status or group, the oldest first. Rows of older versions have none. */
+  readonly former?: readonly FormerListing[] | undefined;
+}
+
+/** The columns that decide in which lists a dead letter is. */
+export type Listing = Pick<
+  DeadLetterRow,
+  "status" | "group" | "reason" | "event_type" | "subscriber"
+>;
+
+interface FormerListing {
+  /** When the change was written. */
+  readonly until: string;
+  /** Undefined before the row existed, and for changes that are no longer kept. */
+  readonly was?: Listing | undefined;
+}
+
+const MAX_FORMER_LISTINGS = 6;
+
+/** Notes a change of status or group, so that a job can tell what an operator saw earlier. */
+export function withFormer(
+  before: DeadLetterRow | undefined,
+  after: DeadLetterRow,
+  until: string,
+): DeadLetterRow {
+  if (before === undefined) return { ...after, former: [{ until }] };
+  const { status, group, reason, event_type, subscriber, former = [] } = before;
+  if (status === after.status && group === after.group) return after;
+  const all = [...former, { until, was: { status, group, reason, event_type, subscriber } }];
+  if (all.length <= MAX_FORMER_LISTINGS) return { ...after, former: all };
+  const kept = all.slice(-MAX_FORMER_LISTINGS);
+  return { ...after, former: kept.map((one, index) => (index > 0 ? one : { until: one.until })) };
+}
+
+/** @returns undefined if the row did not exist then, or has changed too often since */
+export function listingAt(row: DeadLetterRow, time: string): Listing | undefined {
+  const former = row.former?.find(({ until }) => until > time);
+  return former ? former.was : row;
 }
 
 /** The body that a redrive sends. */

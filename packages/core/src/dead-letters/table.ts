@@ -2,7 +2,13 @@ import type { TransactWriteItem } from "@aws-sdk/client-dynamodb";
 import pMap from "p-map";
 import { inBatches } from "../base/batches.ts";
 import { limits } from "../base/limits.ts";
-import { abortBefore, backoffMilliseconds, type Clock, type TimeLeft } from "../base/time.ts";
+import {
+  abortBefore,
+  backoffMilliseconds,
+  type Clock,
+  isoTime,
+  type TimeLeft,
+} from "../base/time.ts";
 import { type Item, toPlain } from "../dynamodb/attribute-value.ts";
 import { batchGet, type TableClient } from "../dynamodb/get-items.ts";
 import { transact } from "../dynamodb/transaction.ts";
@@ -22,7 +28,7 @@ import {
   SHARD_COUNT,
   unpackMessage,
 } from "./items.ts";
-import { bodyTtl, currentBody, type DeadLetterRow, type StoredBody } from "./row.ts";
+import { bodyTtl, currentBody, type DeadLetterRow, type StoredBody, withFormer } from "./row.ts";
 
 /** What reading and writing dead letters needs. */
 export interface DeadLetterTable extends Omit<TableClient, "tableName"> {
@@ -95,8 +101,12 @@ export async function writesOf(
   const counters = (await readItems(keys, table, timeLeft)).map(
     (item) => toPlain(item) as unknown as GroupCounter,
   );
+  const now = isoTime(table.clock());
   return [
-    ...changes.flatMap((change) => [rowWrite(change, name), ...bodyWrites(change, name)]),
+    ...changes.flatMap((change) => [
+      rowWrite({ ...change, after: withFormer(change.before, change.after, now) }, name),
+      ...bodyWrites(change, name),
+    ]),
     ...counterWrites(moves, counters, name),
     ...jobWrites(changes, randomShard(table), Ops),
   ];

@@ -58,6 +58,7 @@ test("a dead letter is stored as a row, a body and a count", async () => {
   const cause = { group, shard: 4, reason: "not_json", error: "line #", event_type: "t" };
   expect(group).toHaveLength(16);
   expect(await read("m")).toEqual({
+    former: [{ until: "2026-05-20T00:00:00.000Z" }],
     ...{
       pk: "message m",
       sk: "row",

@@ -22,6 +22,14 @@ export async function ask<R extends { json(): Promise<unknown> }>(
   return (await response.json()) as never;
 }
 
+/** As {@link ask}, for an answer with a count. `read_at` is the API's time just before it counted. */
+export async function askCount<R extends { json(): Promise<unknown>; headers: Headers }>(
+  request: Promise<R>,
+) {
+  const read_at = (await request).headers.get("x-time") ?? new Date(now()).toISOString();
+  return Object.assign({ read_at }, await ask(request));
+}
+
 /** Request options that cancel the request when `signal` aborts. */
 export const until = (signal: AbortSignal) => ({ init: { signal } });
 

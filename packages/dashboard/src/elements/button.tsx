@@ -10,7 +10,8 @@ export interface ButtonProps {
   readonly icon?: IconName | undefined;
   /** The accessible name of a button that has only an icon. */
   readonly label?: string;
-  readonly look?: "plain" | "main" | "danger" | "quiet" | undefined;
+  /** `caution` opens the dialog of a destructive action, and `danger` carries it out. */
+  readonly look?: "plain" | "main" | "caution" | "danger" | "quiet" | undefined;
   readonly small?: boolean;
   readonly busy?: boolean;
   /** The lowest role that may press it. */

@@ -11,6 +11,8 @@ export function Table(props: {
   label: string;
   columns: readonly string[];
   texts: number;
+  /** Cards also with fewer columns, because one holds a long text. */
+  cards?: boolean;
   children: JSX.Element;
 }): JSX.Element {
   // A card shows each column's name beside its value. The stylesheet reads them from here.
@@ -23,7 +25,7 @@ export function Table(props: {
     // biome-ignore lint/a11y/useSemanticElements: a fieldset is for controls
     // biome-ignore lint/a11y/noNoninteractiveTabindex: it scrolls, also by keyboard
     <div role="group" class="table-scroll" aria-label={props.label} tabindex="0">
-      <table classList={{ cards: props.columns.length > 3 }} style={labels()}>
+      <table classList={{ cards: props.cards ?? props.columns.length > 3 }} style={labels()}>
         <thead>
           <tr>
             <For each={props.columns}>

@@ -44,12 +44,25 @@ const detailText = (detail: string | undefined): string | undefined =>
     ? t().jobs.notSent[detail]
     : detail && reasonTitle(detail);
 
+type Outcome = Pick<JobResult, "outcome" | "detail">;
+
+/** The name of an outcome, and its cause if it has one. */
+function outcomeWords({ outcome, detail }: Outcome, { action }: Job): [string, string?] {
+  const { jobs } = t();
+  if (outcome === "conflict" && action !== "event.republish") {
+    return [jobs.byOthers[detail ?? "taken"] ?? jobs.outcome.conflict];
+  }
+  const cause = detailText(detail);
+  return cause ? [jobs.outcome[outcome], cause] : [jobs.outcome[outcome]];
+}
+
 /** "71 failed again (Does not fit the schema), 7 recorded" */
-const outcomesText = ({ outcomes }: Job): string =>
-  outcomes
-    .map(({ outcome, detail, count }) =>
-      t().jobs.of(t().jobs.outcome[outcome], number(count), detailText(detail)),
-    )
+const outcomesText = (job: Job): string =>
+  job.outcomes
+    .map((one) => {
+      const [name, cause] = outcomeWords(one, job);
+      return t().jobs.of(name, number(one.count), cause);
+    })
     .join(t().jobs.list);
 
 const UNSUCCESSFUL = [
@@ -62,6 +75,18 @@ const UNSUCCESSFUL = [
   "still_pending",
   "conflict",
 ];
+
+/** The details of `conflict` which say that someone else has done what the job was for. */
+const GOALS: Readonly<Record<Job["action"], readonly string[]>> = {
+  "event.republish": [],
+  "dead_letters.redrive": ["resolved", "resolved_by_job"],
+  "undelivered.resend": ["resolved", "resolved_by_job"],
+  "dead_letters.discard": ["discarded"],
+  "dead_letters.restore": ["restored"],
+};
+
+const isSuccess = ({ outcome, detail = "" }: Outcome, { action }: Job): boolean =>
+  !UNSUCCESSFUL.includes(outcome) || (outcome === "conflict" && GOALS[action].includes(detail));
 
 const countOf = (outcomes: Job["outcomes"]): number =>
   outcomes.reduce((sum, { count }) => sum + count, 0);
@@ -78,8 +103,7 @@ const tones = {
 export function JobProgress(props: { job: Job }): JSX.Element {
   const [error, setError] = createSignal<unknown>();
   const done = () => countOf(props.job.outcomes);
-  const succeeded = () =>
-    countOf(props.job.outcomes.filter(({ outcome }) => !UNSUCCESSFUL.includes(outcome)));
+  const succeeded = () => countOf(props.job.outcomes.filter((one) => isSuccess(one, props.job)));
   const isPartial = () => props.job.state === "done" && succeeded() < done();
   const state = () =>
     isPartial()
@@ -199,7 +223,16 @@ const PAGES_PER_STEP = 2;
 
 /** One job, with the result of each event. */
 export function JobPage(): JSX.Element {
-  const job_id = useParams<{ id: string }>().id;
+  const params = useParams<{ id: string }>();
+  return (
+    <Show when={params.id} keyed>
+      {(id) => <JobResults id={id} />}
+    </Show>
+  );
+}
+
+function JobResults(props: { id: string }): JSX.Element {
+  const job_id = props.id; // Constant: another value creates the component again.
   const load = (cursor: string | undefined, signal: AbortSignal, limit = RESULTS_PER_PAGE) =>
     ask(
       api.jobs[":job_id"].results.$get(
@@ -250,7 +283,15 @@ export function JobPage(): JSX.Element {
               actions={
                 <ExportButton
                   name="job"
-                  columns={["event_id", "message_id", "outcome", "detail", "error", "at"]}
+                  columns={[
+                    "event_id",
+                    "message_id",
+                    "outcome",
+                    "detail",
+                    "error",
+                    "at",
+                    "other_job_id",
+                  ]}
                   load={load}
                 />
               }
@@ -263,8 +304,11 @@ export function JobPage(): JSX.Element {
                   label={t().jobs.results}
                   columns={[t().events.columns.event_id, t().jobs.result, t().chart.time]}
                   texts={3}
+                  cards
                 >
-                  <For each={known().items}>{(result) => <ResultRow result={result} />}</For>
+                  <For each={known().items}>
+                    {(result) => <ResultRow result={result} job={known().job} />}
+                  </For>
                 </Table>
                 <More
                   more={known().hasMore}
@@ -282,7 +326,7 @@ export function JobPage(): JSX.Element {
   );
 }
 
-function ResultRow(props: { result: JobResult }): JSX.Element {
+function ResultRow(props: { result: JobResult; job: Job }): JSX.Element {
   return (
     <tr>
       <th scope="row">
@@ -298,13 +342,15 @@ function ResultRow(props: { result: JobResult }): JSX.Element {
         </Show>
       </th>
       <td class="job-result">
-        {[
-          t().jobs.outcome[props.result.outcome],
-          detailText(props.result.detail),
-          props.result.error,
-        ]
-          .filter(Boolean)
-          .join(" · ")}
+        {[...outcomeWords(props.result, props.job), props.result.error].filter(Boolean).join(" · ")}
+        <Show when={props.result.other_job_id}>
+          {(id) => (
+            <>
+              {" · "}
+              <JobLink id={id()}>{t().jobs.otherJob}</JobLink>
+            </>
+          )}
+        </Show>
       </td>
       <td>
         <Moment at={props.result.at} />

@@ -1,6 +1,6 @@
 import type { JobBody } from "@todoke/api/contract";
 import { createSignal, type JSX, Show } from "solid-js";
-import { Button } from "../../elements/button.tsx";
+import { Button, type ButtonProps } from "../../elements/button.tsx";
 import { ActionDialog } from "../../forms/action-dialog.tsx";
 import { TextField } from "../../forms/fields.tsx";
 import { number, t } from "../../text/text.ts";
@@ -11,9 +11,12 @@ type Request = Exclude<JobBody, { action: "event.republish" }>;
 interface Selection {
   readonly filter: Request["letters"];
   readonly count: number;
+  /** With a filter: when the API counted. The job leaves out what began to match later. */
+  readonly countedAt?: string | undefined;
 }
 
 interface Props extends Selection {
+  readonly look?: ButtonProps["look"];
   readonly onStarted?: (() => void) | undefined;
 }
 
@@ -32,16 +35,17 @@ function JobButton(props: Props & { action: Request["action"] }): JSX.Element {
     <>
       <Button
         needs={role()}
+        look={props.look}
         icon={sends() ? "send" : undefined}
         onPress={() => {
           setTyped("");
-          setSelection({ filter: props.filter, count: props.count });
+          setSelection({ filter: props.filter, count: props.count, countedAt: props.countedAt });
         }}
       >
         {words().submit(number(props.count))} …
       </Button>
       <Show when={selection()} keyed>
-        {({ filter, count }) => (
+        {({ filter, count, countedAt }) => (
           <ActionDialog
             title={words().submit(number(count))}
             submit={words().submit(number(count))}
@@ -55,8 +59,9 @@ function JobButton(props: Props & { action: Request["action"] }): JSX.Element {
             onClose={() => setSelection(undefined)}
             act={async (reason, once) => {
               const rate_per_second = sends() ? rate() : 200;
+              const confirmed = countedAt === undefined ? undefined : { at: countedAt, count };
               await startJob(
-                { action: props.action, letters: filter, reason, rate_per_second },
+                { action: props.action, letters: filter, confirmed, reason, rate_per_second },
                 once,
               );
               props.onStarted?.();
@@ -90,12 +95,20 @@ export function ResendButton(props: Props & { kind?: string }): JSX.Element {
 }
 
 /** All actions that apply to dead letters of this kind and status. */
-export function DeadLetterActions(props: Props & { kind: string; status: string }): JSX.Element {
+export function DeadLetterActions(
+  props: Props & {
+    kind: string;
+    status: string;
+    /** Further actions on open dead letters. They stand before Discard. */
+    children?: JSX.Element;
+  },
+): JSX.Element {
   return (
     <>
       <Show when={props.status === "open"}>
-        <JobButton {...props} action="dead_letters.discard" />
-        <ResendButton {...props} />
+        <ResendButton {...props} look="main" />
+        {props.children}
+        <JobButton {...props} action="dead_letters.discard" look="caution" />
       </Show>
       <Show when={props.status === "discarded"}>
         <JobButton {...props} action="dead_letters.restore" />

@@ -65,12 +65,13 @@ function Details(props: { id: string }): JSX.Element {
                 status={one().status}
                 count={1}
                 filter={{ message_ids: [id] }}
-              />
-              <Show when={kind() === "dead_letter" && one().status === "open"}>
-                <Button needs="operator" onPress={() => setCorrecting(true)}>
-                  {words().correct} …
-                </Button>
-              </Show>
+              >
+                <Show when={kind() === "dead_letter"}>
+                  <Button needs="operator" onPress={() => setCorrecting(true)}>
+                    {words().correct} …
+                  </Button>
+                </Show>
+              </DeadLetterActions>
             </div>
             <Failure of={one()} />
             <Panel title={words().message}>

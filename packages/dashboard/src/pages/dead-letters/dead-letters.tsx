@@ -1,7 +1,7 @@
 import { Navigate, useLocation, useSearchParams } from "@solidjs/router";
 import type { DeadLetter, DeadLetterGroup, DeadLetterPage } from "@todoke/api/contract";
 import { createEffect, createMemo, createSignal, For, type JSX, onCleanup, Show } from "solid-js";
-import { api, ask, until } from "../../api/client.ts";
+import { api, askCount, until } from "../../api/client.ts";
 import { createHold, createList, createPolled, secondsForCounting } from "../../api/live.ts";
 import { Button } from "../../elements/button.tsx";
 import { ExportButton } from "../../elements/export.tsx";
@@ -138,14 +138,14 @@ function Matches(props: { filter: Filter }): JSX.Element {
   const { kind } = filter;
   const routes = api["dead-letters"];
   const loadGroups = (cursor: string | undefined, signal: AbortSignal) =>
-    ask(routes.groups.$get({ query: { kind, cursor, limit: 200 } }, until(signal)));
+    askCount(routes.groups.$get({ query: { kind, cursor, limit: 200 } }, until(signal)));
   const load = (cursor: string | undefined, signal: AbortSignal, limit = 200) =>
-    ask(routes.list.$get({ query: { ...filter, cursor, limit } }, until(signal)));
+    askCount(routes.list.$get({ query: { ...filter, cursor, limit } }, until(signal)));
 
   const groups = createPolled(`groups ${kind}`, (signal) => loadGroups(undefined, signal));
   createEffect(() => setShownDeadLetters(kind === "dead_letter" ? groups.data?.count : undefined));
   onCleanup(() => setShownDeadLetters(undefined));
-  const [firstPage, setFirstPage] = createSignal<DeadLetterPage>();
+  const [firstPage, setFirstPage] = createSignal<DeadLetterPage & { read_at: string }>();
   const newest = () => firstPage()?.items[0];
   // Groups count open dead letters of any time.
   const hasGroups = status === "open" && !filter.from && !filter.to;
@@ -186,7 +186,9 @@ function Matches(props: { filter: Filter }): JSX.Element {
   const hasAllGroups = () => hasGroups && groups.data && !groups.data.next_cursor;
   /** Taken from the same answer as the groups, so that all numbers on the page agree. */
   const total = () =>
-    hasAllGroups() ? matching().reduce((sum, { count }) => sum + count, 0) : list.total;
+    hasAllGroups()
+      ? matching().reduce((sum, { count }) => sum + count, 0)
+      : (firstPage()?.total ?? list.total);
   /** Rows that are shown, belong on the first page by their time, and are no longer on it. */
   const gone = createMemo(() => {
     const { items = list.items, next_cursor } = firstPage() ?? {};
@@ -197,14 +199,7 @@ function Matches(props: { filter: Filter }): JSX.Element {
       .map(({ message_id }) => message_id);
   });
   const isOutdated = () => gone().length > 0 || list.fresh > 0;
-  /** An action on all leaves out dead letters that occur after `total` was read. */
-  const countedUntil = () =>
-    (total() !== firstPage()?.total
-      ? matching()
-          .map(({ last_at }) => last_at)
-          .toSorted()
-          .at(-1)
-      : undefined) ?? newest()?.sent_at;
+  const countedAt = () => (hasAllGroups() ? groups.data : firstPage())?.read_at;
   const isAllClear = status === "open" && !isNarrowed(filter);
 
   return (
@@ -243,7 +238,13 @@ function Matches(props: { filter: Filter }): JSX.Element {
               }
             >
               <For each={matching().slice(0, groupsShown())}>
-                {(group) => <Group group={group} advises={isFirstWithAdvice(group)} />}
+                {(group) => (
+                  <Group
+                    group={group}
+                    countedAt={known().read_at}
+                    advises={isFirstWithAdvice(group)}
+                  />
+                )}
               </For>
               <Show when={matching().length > groupsShown()}>
                 <More more onMore={() => setGroupsShown(groupsShown() + GROUPS_PER_STEP)} />
@@ -294,7 +295,8 @@ function Matches(props: { filter: Filter }): JSX.Element {
                   kind={kind}
                   status={status}
                   count={count()}
-                  filter={{ ...conditions, to: countedUntil() }}
+                  countedAt={countedAt()}
+                  filter={conditions}
                 />
                 <Show when={isOutdated()}>
                   <Button look="quiet" icon="refresh" onPress={() => void rows.show()}>
@@ -343,6 +345,7 @@ function Matches(props: { filter: Filter }): JSX.Element {
 /** One cause: what fails, why, since when, and the action that helps. */
 function Group(props: {
   group: DeadLetterGroup;
+  countedAt: string;
   /** False if a group above has the same advice. */
   advises: boolean;
 }): JSX.Element {
@@ -386,6 +389,7 @@ function Group(props: {
       <ResendButton
         kind={props.group.kind}
         count={props.group.count}
+        countedAt={props.countedAt}
         filter={{ group: props.group.id }}
       />
     </article>

@@ -1,6 +1,6 @@
 import type { DeadLetterGroup, Subscriber } from "@todoke/api/contract";
 import { For, type JSX, Show } from "solid-js";
-import { api, ask, until } from "../../api/client.ts";
+import { api, askCount, until } from "../../api/client.ts";
 import { createPolled } from "../../api/live.ts";
 import { ExportButton } from "../../elements/export.tsx";
 import { Empty, Loaded } from "../../elements/loaded.tsx";
@@ -37,7 +37,7 @@ function standingOf({ state, progress }: Subscriber): keyof typeof tones {
 
 const rankOf = (one: Subscriber): number => Object.keys(tones).indexOf(standingOf(one));
 
-const load = (signal: AbortSignal) => ask(api.subscribers.$get({}, until(signal)));
+const load = (signal: AbortSignal) => askCount(api.subscribers.$get({}, until(signal)));
 
 export function SubscribersPage(): JSX.Element {
   const subscribers = createPolled("subscribers", load);
@@ -92,7 +92,7 @@ export function SubscribersPage(): JSX.Element {
                 )}
               </For>
               <For each={known().items.toSorted((a, b) => rankOf(a) - rankOf(b))}>
-                {(one) => <SubscriberItem subscriber={one} />}
+                {(one) => <SubscriberItem subscriber={one} countedAt={known().read_at} />}
               </For>
             </ul>
             <p class="quiet small">
@@ -105,7 +105,7 @@ export function SubscribersPage(): JSX.Element {
   );
 }
 
-function SubscriberItem(props: { subscriber: Subscriber }): JSX.Element {
+function SubscriberItem(props: { subscriber: Subscriber; countedAt: string }): JSX.Element {
   const words = () => t().subscribers;
   const one = () => props.subscriber;
   return (
@@ -115,7 +115,11 @@ function SubscriberItem(props: { subscriber: Subscriber }): JSX.Element {
       title={one().name}
       action={
         <Show when={one().undelivered > 0}>
-          <ResendButton filter={{ subscriber: one().name }} count={one().undelivered} />
+          <ResendButton
+            filter={{ subscriber: one().name }}
+            count={one().undelivered}
+            countedAt={props.countedAt}
+          />
         </Show>
       }
     >

@@ -29,7 +29,7 @@ import { countText, fromField, number, t, toField, zoneName } from "../../text/t
 import { JobsUnderWay, type Rate, RateField, startJob } from "../activity/jobs.tsx";
 import { RepublishDialog } from "./event.tsx";
 import { isFinal, readFilter, states, writeFilter } from "./filter.ts";
-import { createTotal } from "./total.ts";
+import { createTotal, type Total } from "./total.ts";
 
 export function EventsPage(): JSX.Element {
   const route = useLocation();
@@ -191,7 +191,7 @@ const FILTERED_POLL_SECONDS = 30;
 function EventList(props: {
   name: string;
   filter: EventFilter;
-  total: { readonly count: number; readonly capped: boolean } | undefined;
+  total: Total | undefined;
   onListed: (firstPage: EventPage) => void;
   onRecount: () => void;
   onClear: () => void;
@@ -435,7 +435,7 @@ function NoEvents(props: { filter: EventFilter; onClear: () => void }): JSX.Elem
 /** Republishes a selection as a job on the server. */
 function RepublishMany(props: {
   events: Extract<JobBody, { action: "event.republish" }>["events"];
-  count: { readonly count: number; readonly capped: boolean } | undefined;
+  count: Total | undefined;
   onDone: () => void;
   onClose: () => void;
 }): JSX.Element {
@@ -444,6 +444,9 @@ function RepublishMany(props: {
   const words = () => t().events.many;
   // Not reactive: the job gets the selection that the dialog was opened with.
   const { events, count } = props;
+  const confirmed = count?.read_at
+    ? { at: count.read_at, count: count.capped ? undefined : count.count }
+    : undefined;
   const text = () => (count ? countText(count) : "");
   return (
     <ActionDialog
@@ -453,7 +456,7 @@ function RepublishMany(props: {
       needs="operator"
       onClose={props.onClose}
       act={async (reason, once) => {
-        const how = { force: force(), reason, rate_per_second: rate() };
+        const how = { force: force(), reason, rate_per_second: rate(), confirmed };
         const toast = await startJob({ action: "event.republish", events, ...how }, once);
         props.onDone();
         return toast;

@@ -1,9 +1,16 @@
 import type { EventFilter } from "@todoke/api/contract";
 import { createMemo } from "solid-js";
-import { api, ask, until } from "../../api/client.ts";
+import { api, askCount, until } from "../../api/client.ts";
 import { createPolled } from "../../api/live.ts";
 import { createSteps } from "../../api/steps.ts";
 import { writeFilter } from "./filter.ts";
+
+export interface Total {
+  readonly count: number;
+  readonly capped: boolean;
+  /** When the API began to count. Undefined for events that the user has picked. */
+  readonly read_at?: string;
+}
 
 /** A count of several steps is expensive, so a refresh repeats it only after this time. */
 const RECOUNT_MILLISECONDS = 300_000;
@@ -14,7 +21,7 @@ const RECOUNT_MILLISECONDS = 300_000;
  */
 export function createTotal(filter: EventFilter) {
   const step = (cursor: string | undefined, signal: AbortSignal) =>
-    ask(api["event-count"].$get({ query: { ...filter, cursor } }, until(signal)));
+    askCount(api["event-count"].$get({ query: { ...filter, cursor } }, until(signal)));
   let latest: (Awaited<ReturnType<typeof step>> & { readonly at: number }) | undefined;
   const first = createPolled(
     `count ${writeFilter(filter)}`,
@@ -32,7 +39,11 @@ export function createTotal(filter: EventFilter) {
     return start ? createSteps((cursor, signal) => step(cursor ?? start, signal)) : undefined;
   });
   return {
-    count: () => rest()?.answers().at(-1) ?? first.data,
+    count(): Total | undefined {
+      if (first.data === undefined) return undefined;
+      const { count, capped } = rest()?.answers().at(-1) ?? first.data;
+      return { count, capped, read_at: first.data.read_at };
+    },
     isPaused: () => rest()?.state() === "paused",
     resume: () => rest()?.resume(),
     recount() {

@@ -138,6 +138,16 @@ export const actions = {
   "job.stop": "Stopped a job",
 };
 
+/** What happened to a dead letter instead, by the detail of the outcome `conflict`. */
+const byOthers: Readonly<Record<string, string>> = {
+  taken: "taken over by another job",
+  resolved_by_job: "resolved by another job",
+  resolved: "resolved meanwhile",
+  discarded: "discarded by another job",
+  restored: "restored by another job",
+  failed_again: "failed again meanwhile, with another error",
+};
+
 const progress = (verb: string) => (done: string, total?: string) =>
   `${total && total !== done ? `${done} of ${total}` : done} ${verb}:`;
 
@@ -291,6 +301,8 @@ export const words = {
       expired: "expired",
       not_sent: "not sent",
     },
+    byOthers,
+    otherJob: "Open that job",
     notSent: {
       no_queue: "no queue is known for this subscriber: republish the event",
       access_denied: "the queue's policy must allow Todoke's API and sweeper",

@@ -283,6 +283,15 @@ export const words: typeof english = {
       expired: "期限切れ",
       not_sent: "送信できず",
     },
+    byOthers: {
+      taken: "別のジョブが引き継ぎ",
+      resolved_by_job: "別のジョブで解決済み",
+      resolved: "すでに解決済み",
+      discarded: "別のジョブで破棄済み",
+      restored: "別のジョブで復元済み",
+      failed_again: "別のエラーですでに再失敗",
+    },
+    otherJob: "そのジョブを開く",
     notSent: {
       no_queue: "宛先のキューが不明です。イベントを再送してください",
       access_denied: "キューのポリシーで API とスイーパーを許可してください",

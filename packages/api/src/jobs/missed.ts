@@ -1,0 +1,125 @@
+import { inBatches } from "@todoke/core/base/batches";
+import { isoTime } from "@todoke/core/base/time";
+import { findDeadLetters } from "@todoke/core/dead-letters/copy-ids";
+import { outcomeWrites, type Report, resultItem } from "@todoke/core/dead-letters/items";
+import type { DeadLetterRow, JobResult } from "@todoke/core/dead-letters/row";
+import { toItem } from "@todoke/core/dynamodb/attribute-value";
+import { transact } from "@todoke/core/dynamodb/transaction";
+import { readItems } from "../base/items.ts";
+import type * as c from "../contract.ts";
+import { isListed, queryRows, sumOf } from "../dead-letters/query.ts";
+import { readOutcomes } from "./rows.ts";
+import { type DeadLetterRequest, filterAsSeen, SCOPES, wasTakenBy } from "./selection.ts";
+import { STEP_MILLISECONDS, type Worker } from "./worker.ts";
+
+// A selected dead letter can leave the selection before the job reaches it, usually through another
+// job. It then has no result. The job's last step finds such rows and says what became of them.
+
+interface Missed {
+  readonly message_id: string;
+  /** Undefined if the id is unknown. */
+  readonly row: DeadLetterRow | undefined;
+}
+
+/** The lists in which they can be now, the most likely first. */
+const STATUSES = ["resolved", "discarded", "open"] as const;
+/** Closed dead letters are kept for 400 days. Of each list, the job's total and so many more are read. */
+const EXTRA_ROWS = 2_000;
+const RESULTS_PER_TRANSACTION = 50;
+
+/**
+ * Gives a result to each selected dead letter that the job did not find. It is safe to repeat.
+ *
+ * @returns false if the time ran out
+ */
+export async function reportMissed(request: DeadLetterRequest, worker: Worker): Promise<boolean> {
+  const { action, letters } = request;
+  if ((await countMissing(worker)) <= 0) return true;
+  if (!("message_ids" in letters)) return searchLists(request, letters, worker);
+  const { status, kind } = SCOPES[action];
+  const rows = await findDeadLetters(letters.message_ids, worker.context);
+  const missed = letters.message_ids.flatMap((message_id): Missed[] => {
+    const row = rows.get(message_id);
+    if (row === undefined || row.kind !== (kind ?? row.kind)) {
+      return [{ message_id, row: undefined }];
+    }
+    return row.status === status || wasTakenBy(worker.job.id, row) ? [] : [{ message_id, row }];
+  });
+  return report(missed, request, worker);
+}
+
+const countMissing = async ({ job, context }: Worker): Promise<number> =>
+  (job.total ?? 0) - sumOf(await readOutcomes(job, context));
+
+async function searchLists(
+  request: DeadLetterRequest,
+  conditions: c.DeadLetterFilter,
+  worker: Worker,
+): Promise<boolean> {
+  const { job, context } = worker;
+  const { filter, wasSeen } = filterAsSeen(request, conditions, job);
+  const { kind, from, to } = filter;
+  let { list, read, cursor } = job.missed ?? { list: 0, read: 0 };
+  for (let status = STATUSES[list]; status !== undefined; status = STATUSES[list]) {
+    if (worker.timeLeft() < STEP_MILLISECONDS) return false;
+    // Without the cause: a dead letter that failed again can have another one.
+    const page = await queryRows({ kind, status, from, to }, { limit: 200, cursor }, context);
+    const missed = page.rows
+      .filter((row) => wasSeen(row) && !isListed(row, filter) && !wasTakenBy(job.id, row))
+      .map((row) => ({ message_id: row.message_id, row }));
+    if (!(await report(missed, request, worker))) return false;
+    if (missed.length > 0 && (await countMissing(worker)) <= 0) break;
+    read += page.rows.length;
+    cursor = read < (job.total ?? 0) + EXTRA_ROWS ? page.next_cursor : undefined;
+    if (cursor === undefined) [list, read] = [list + 1, 0];
+    await worker.save({ missed: { list, read, cursor }, progress_at: isoTime(context.clock()) });
+  }
+  return true;
+}
+
+function outcomeOf(
+  row: DeadLetterRow | undefined,
+  { action }: DeadLetterRequest,
+): Pick<JobResult, "outcome" | "detail" | "other_job_id"> {
+  if (row === undefined) return { outcome: "not_found" };
+  const other_job_id = row.history.at(-1)?.job_id;
+  const details = {
+    resolved: other_job_id === undefined ? "resolved" : "resolved_by_job",
+    discarded: "discarded",
+    open: action === "dead_letters.restore" ? "restored" : "failed_again",
+  };
+  return { outcome: "conflict", detail: details[row.status], other_job_id };
+}
+
+/** Writes the results that the job does not have yet. @returns false if the time ran out */
+async function report(
+  missed: readonly Missed[],
+  request: DeadLetterRequest,
+  { job, context, timeLeft }: Worker,
+): Promise<boolean> {
+  const { id, action, actor } = job;
+  const TableName = context.tables.Ops;
+  const at = isoTime(context.clock());
+  const reports = missed.map(({ message_id, row }): Report => {
+    // `~` sorts after the times with which the other results begin.
+    const key = `~ ${row?.position ?? message_id}`;
+    return { key, message_id, row, job: { id, action, actor, at, ...outcomeOf(row, request) } };
+  });
+  const distinct = [...new Map(reports.map((one) => [one.key, one])).values()];
+  const keys = distinct.map(({ key }) => toItem({ kind: `job ${id}`, id: key }, "Ops"));
+  const stored = new Set((await readItems(context, TableName, keys)).map((item) => item.id?.S));
+  const fresh = distinct.filter(({ key }) => !stored.has(key));
+  for (const batch of inBatches(fresh, { maxEntries: RESULTS_PER_TRANSACTION })) {
+    if (timeLeft() < STEP_MILLISECONDS) return false;
+    const ConditionExpression = "attribute_not_exists(id)";
+    const writes = [
+      ...batch.map((one) => ({
+        Put: { TableName, Item: resultItem(one, TableName), ConditionExpression },
+      })),
+      ...outcomeWrites({ added: batch.map((one) => one.job) }, 0, TableName),
+    ];
+    const { kind } = await transact(context.dynamodb, writes, timeLeft);
+    if (kind !== "committed") throw new Error(`The job's results could not be stored: ${kind}`);
+  }
+  return true;
+}

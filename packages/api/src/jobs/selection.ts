@@ -1,0 +1,72 @@
+import { findDeadLetters } from "@todoke/core/dead-letters/copy-ids";
+import { type DeadLetterRow, type JobResult, listingAt } from "@todoke/core/dead-letters/row";
+import type * as c from "../contract.ts";
+import { byPosition, type Filter, isListed, queryRows, sumOf } from "../dead-letters/query.ts";
+import { type JobRow, readOutcomes } from "./rows.ts";
+import type { Worker } from "./worker.ts";
+
+// Which dead letters a job works on.
+
+export type DeadLetterRequest = Exclude<c.JobBody, { action: "event.republish" }>;
+export type Action = DeadLetterRequest["action"];
+/** `copy_id` is set if the request named the dead letter by the id of a copy. */
+export type Rows = readonly (DeadLetterRow & Pick<JobResult, "copy_id">)[];
+
+/** The kind and the status that each action applies to. */
+export const SCOPES: Record<Action, Pick<Filter, "status"> & Partial<Pick<Filter, "kind">>> = {
+  "dead_letters.redrive": { status: "open", kind: "dead_letter" },
+  "undelivered.resend": { status: "open", kind: "undelivered" },
+  "dead_letters.discard": { status: "open" },
+  "dead_letters.restore": { status: "discarded" },
+};
+
+export const filterOf = (action: Action, filter: c.DeadLetterFilter): Filter => ({
+  ...filter,
+  kind: filter.kind ?? "dead_letter",
+  ...SCOPES[action],
+});
+
+export const wasTakenBy = (jobId: string, row: DeadLetterRow): boolean =>
+  row.job?.id === jobId || row.history.some(({ job_id }) => job_id === jobId);
+
+/** A filter selects what matched when the operator saw its count, or else when the job was created. */
+export function filterAsSeen(
+  { action, confirmed }: DeadLetterRequest,
+  conditions: c.DeadLetterFilter,
+  { created_at }: JobRow,
+) {
+  const at = confirmed && confirmed.at < created_at ? confirmed.at : created_at;
+  const to = conditions.to && conditions.to < at ? conditions.to : at;
+  const filter = filterOf(action, { ...conditions, to });
+  return { filter, wasSeen: (row: DeadLetterRow) => isListed(listingAt(row, at), filter) };
+}
+
+/** The selected dead letters after the job's cursor, oldest first, in pages. */
+export async function* selectedRows(
+  request: DeadLetterRequest,
+  { job, context }: Worker,
+): AsyncGenerator<Rows> {
+  const { action, letters, confirmed } = request;
+  let { cursor } = job;
+  if ("message_ids" in letters) {
+    const { status, kind } = SCOPES[action];
+    yield [...(await findDeadLetters(letters.message_ids, context))]
+      .map(([id, row]) => ({ ...row, copy_id: id === row.message_id ? undefined : id }))
+      .filter((row) => row.status === status && row.kind === (kind ?? row.kind))
+      .filter(({ position }) => position > (cursor ?? ""))
+      .toSorted(byPosition);
+    return;
+  }
+  const { filter, wasSeen } = filterAsSeen(request, letters, job);
+  // A row that was being written during the count has an earlier time, but was not counted.
+  let room =
+    confirmed?.count === undefined
+      ? Number.POSITIVE_INFINITY
+      : confirmed.count - sumOf(await readOutcomes(job, context));
+  do {
+    const page = await queryRows(filter, { limit: 200, cursor, oldestFirst: true }, context);
+    // After a crash, the rows of the repeated batch are already among the outcomes.
+    yield page.rows.filter((row) => wasSeen(row) && (wasTakenBy(job.id, row) || room-- > 0));
+    cursor = page.next_cursor;
+  } while (cursor !== undefined && room > 0);
+}
