@@ -29,6 +29,19 @@ test("an order that still waits in the queue is not recorded yet, and 214 messag
   await says(heading(page), "10532");
 });
 
+test("a viewer is told that bodies were not searched, and sees the stage on a phone", async () => {
+  const page = await open("/system", { width: 390 });
+  const me = await act("GET", "/me");
+  await page.route("**/api/v1/me", (route) => route.fulfill({ json: { ...me, role: "viewer" } }));
+  const found = { ...(await act("GET", "/search?text=20999")), waiting: 3 };
+  await page.route("**/api/v1/search?*", (route) => route.fulfill({ json: found }));
+  await page.reload();
+  await says(page.getByRole("banner"), "Stage: local");
+  const main = await search(page, "order 20999");
+  await says(main, /Bodies were not searched for your role.*Ask an operator.*3 messages/);
+  expect(await textOf(main)).not.toContain("Not recorded yet");
+});
+
 test("a dead letter is found while a colleague has the dead letters open", async () => {
   await send([order("10600", { customerId: "K-0815", currency: "yen" })]);
   const colleague = await open("/dead-letters");

@@ -138,6 +138,9 @@ function Missing(props: { id: string }): JSX.Element {
       }
     >
       <p>{t().event.missingBody}</p>
+      <Show when={!has("operator")}>
+        <p>{t().search.askOperator}</p>
+      </Show>
     </Empty>
   );
 }

@@ -135,6 +135,11 @@ function Results(props: { text: string; found: Found }): JSX.Element {
       : undefined;
   };
   const isEmpty = () => events().length + deadLetters().length + props.found.expired.length === 0;
+  const emptyTitle = () => {
+    // A viewer's search cannot tell whether the event has arrived: it may be in a dead letter's body.
+    if (!has("operator")) return words().bodiesNotSearched;
+    return props.found.waiting ? words().notRecordedYet : words().nothing;
+  };
   const queue = () => {
     const { waiting } = props.found;
     if (waiting === undefined) return words().queueUnknown;
@@ -163,7 +168,7 @@ function Results(props: { text: string; found: Found }): JSX.Element {
         <Show when={!isDone() || !isEmpty()}>
           <p class="quiet">{queue()}</p>
         </Show>
-        <Show when={!has("operator")}>
+        <Show when={!has("operator") && !(isDone() && isEmpty())}>
           <p class="quiet">{words().idsOnly}</p>
         </Show>
       </div>
@@ -180,12 +185,14 @@ function Results(props: { text: string; found: Found }): JSX.Element {
         </Show>
       </Show>
       <Show when={isDone() && isEmpty()}>
-        <Empty
-          kind="noMatch"
-          title={props.found.waiting ? words().notRecordedYet : words().nothing}
-        >
+        <Empty kind="noMatch" title={emptyTitle()}>
+          <Show when={!has("operator")}>
+            <p>{words().askOperator}</p>
+          </Show>
           <p>{queue()}</p>
-          <p>{words().scope}</p>
+          <Show when={has("operator")}>
+            <p>{words().scope}</p>
+          </Show>
         </Empty>
       </Show>
       <For each={props.found.expired}>

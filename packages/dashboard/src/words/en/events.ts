@@ -72,6 +72,9 @@ export const words = {
     queueEmpty: "No message is waiting in the event queue.",
     queueUnknown: "SQS is unavailable, so the number of waiting messages is unknown.",
     idsOnly: "Viewers search only ids. Operators also search business keys and contents.",
+    bodiesNotSearched: "No id matches. Bodies were not searched for your role",
+    askOperator:
+      "The event may be a dead letter: one that fails the schema has its id only in its body. Ask an operator to search for it.",
     nothing: "Nothing was found",
     notRecordedYet: "Not recorded yet",
     scope:
