@@ -72,6 +72,9 @@ catalogs:
     canonicalize:
       specifier: 5.1.0
       version: 5.1.0
+    diff:
+      specifier: 10.0.1
+      version: 10.0.1
     drizzle-orm:
       specifier: 0.45.4
       version: 0.45.4
@@ -294,6 +297,9 @@ importers:
       '@solidjs/router':
         specifier: 'catalog:'
         version: 1.0.3(solid-js@1.9.21)
+      diff:
+        specifier: 'catalog:'
+        version: 10.0.1
       hono:
         specifier: 'catalog:'
         version: 4.13.27
@@ -1785,6 +1791,9 @@ packages:
   detect-libc@2.1.2:
     resolution: {integrity: sha512-Btj2BOOO83o3WyH59e8MgXsxEQVcarkUOpEYrubB0urwnN10yQ364rsiByU11nZlqWYZm05i/of7io4mzihBtQ==}
     engines: {node: '>=8'}
+
+  diff@10.0.1:
+    resolution: {integrity: sha512-fWUzbsVHDNoW/++dd0s3nrRiidk2uU12VJYV+km5D1KrDmYeBytG2aNcdHQqB/M2dHGBtrKAV2/sFVCvk1392w==}
 
   drizzle-orm@0.45.4:
     resolution: {integrity: sha512-NiM1YZpJ2UxyeE67DpDDZ+Tsw4YLX3trSlkNT7Tm9eKoUNb1LvaAaQzXgYQsWs+AQ9TUmmwMmBOCXuqqxUWKKQ==}
@@ -3882,6 +3891,8 @@ snapshots:
   dequal@2.0.3: {}
 
   detect-libc@2.1.2: {}
+
+  diff@10.0.1: {}
 
   drizzle-orm@0.45.4(@electric-sql/pglite@0.6.4)(@types/pg@8.23.1)(kysely@0.29.10)(pg@8.23.1)(postgres@4.3.0):
     optionalDependencies:

@@ -65,6 +65,7 @@ test("a schema_failed that fails again as definition_failed shows the new reason
     .fill(JSON.stringify(event).replace('"note":1', '"note":"one"'));
   await dialog.getByRole("button", { name: "Check" }).click();
   await says(dialog, /Our code failed on it.*notify\(\) failed/);
+  await dialog.getByLabel("Send it anyway").check();
   await confirm(page, "The note is a text", "Correct and redrive");
   await says(
     region(page, "History"),

@@ -37,6 +37,7 @@ export const Me = z
     authentication: z.enum(["none", "token", "jwt"]),
     stage: z.string(),
     read_only: z.boolean().describe("Every write is answered with 405."),
+    fifo: z.boolean().optional().describe("Present if the event queue is a FIFO queue."),
     sandbox: z.boolean().describe("This is a local system, with the routes under `/sandbox`."),
   })
   .openapi("Me");

@@ -1,5 +1,6 @@
+import { useBeforeLeave } from "@solidjs/router";
 import type { Role } from "@todoke/api/contract";
-import { createSignal, type JSX, Show } from "solid-js";
+import { createSignal, type JSX, onCleanup, Show } from "solid-js";
 import { Refused } from "../api/client.ts";
 import { boost } from "../api/live.ts";
 import { Button } from "../elements/button.tsx";
@@ -7,7 +8,7 @@ import type { IconName } from "../elements/icon.tsx";
 import { ProblemNote } from "../elements/loaded.tsx";
 import { showToast, type Toast } from "../state/toasts.ts";
 import { number, t } from "../text/text.ts";
-import { Dialog } from "./dialog.tsx";
+import { type AskToLeave, Dialog } from "./dialog.tsx";
 import { TextArea } from "./fields.tsx";
 
 const REASON_MIN = 3;
@@ -32,6 +33,8 @@ export function ActionDialog(props: {
   placeholder?: string;
   /** Why the action cannot be submitted yet, apart from a missing reason. */
   refusal?: string | undefined;
+  /** It holds more work than a reason: Cancel, Back and closing the tab also ask first. */
+  edited?: boolean;
   /** @returns the toast to show afterwards */
   act: (reason: string, once: Once) => Promise<Toast | undefined>;
   onRefused?: (error: Refused) => void;
@@ -44,6 +47,17 @@ export function ActionDialog(props: {
   const key = crypto.randomUUID();
   const left = () => REASON_MAX - reason().length;
   const why = () => (reason().trim().length < REASON_MIN ? t().common.reasonHint : props.refusal);
+
+  let askToLeave!: AskToLeave;
+  useBeforeLeave((event) => {
+    if (!props.edited) return;
+    event.preventDefault();
+    askToLeave(() => event.retry(true));
+  });
+  const beforeUnload = (event: Event) => props.edited && event.preventDefault();
+  addEventListener("beforeunload", beforeUnload);
+  onCleanup(() => removeEventListener("beforeunload", beforeUnload));
+  const cancel = () => (props.edited ? askToLeave(props.onClose) : props.onClose());
 
   async function act(): Promise<void> {
     setBusy(true);
@@ -73,7 +87,10 @@ export function ActionDialog(props: {
   return (
     <Dialog
       title={props.title}
-      typed={reason().trim() !== ""}
+      ref={(ask) => {
+        askToLeave = ask;
+      }}
+      typed={props.edited || reason().trim() !== ""}
       locked={busy()}
       onClose={props.onClose}
     >
@@ -89,7 +106,7 @@ export function ActionDialog(props: {
       />
       <Show when={error()}>{(failure) => <ProblemNote error={failure()} />}</Show>
       <div class="line dialog-actions">
-        <Button onPress={props.onClose}>{t().common.cancel}</Button>
+        <Button onPress={cancel}>{t().common.cancel}</Button>
         <Button
           icon={props.icon}
           look={props.look ?? "main"}

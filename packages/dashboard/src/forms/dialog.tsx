@@ -3,6 +3,9 @@ import { createHold } from "../api/live.ts";
 import { Button } from "../elements/button.tsx";
 import { t } from "../text/text.ts";
 
+/** Calls `leave` at once, or after the user has agreed to lose the dialog's unsent input. */
+export type AskToLeave = (leave: () => void) => void;
+
 /**
  * A native modal dialog, open while it is mounted. Polling pauses meanwhile. When it closes, the
  * focus returns to where it was.
@@ -14,13 +17,15 @@ export function Dialog(props: {
   typed?: boolean;
   /** The dialog cannot be closed while this is set. */
   locked?: boolean;
+  /** Gets the question that Escape asks, for other ways out of the dialog. */
+  ref?: (ask: AskToLeave) => void;
   children: JSX.Element;
 }): JSX.Element {
   createHold("dialog");
   const titleId = createUniqueId();
   const before = document.activeElement;
   let dialog!: HTMLDialogElement;
-  const [confirming, setConfirming] = createSignal(false);
+  const [confirming, setConfirming] = createSignal<{ readonly leave: () => void }>();
   onMount(() => dialog.showModal());
   onCleanup(() => {
     dialog.close();
@@ -28,11 +33,15 @@ export function Dialog(props: {
     const home = before?.isConnected ? before : document.querySelector("main");
     if (home instanceof HTMLElement) home.focus({ preventScroll: true });
   });
-  function close(): void {
+  const ask: AskToLeave = (leave) => {
     if (props.locked) return;
-    if (props.typed) setConfirming(!confirming());
-    else props.onClose();
-  }
+    if (!props.typed) return leave();
+    setConfirming({ leave });
+    // The question is at the top, and a long dialog may be scrolled to its end.
+    dialog.scrollTop = 0;
+  };
+  props.ref?.(ask);
+  const close = () => (confirming() ? setConfirming(undefined) : ask(props.onClose));
   return (
     <dialog
       ref={dialog}
@@ -44,7 +53,12 @@ export function Dialog(props: {
         event.preventDefault();
         close();
       }}
-      onCancel={(event) => event.preventDefault()}
+      // A phone's back gesture. The browser does not let a second one be prevented.
+      onCancel={(event) => {
+        event.preventDefault();
+        ask(props.onClose);
+      }}
+      onClose={() => dialog.isConnected && dialog.showModal()}
     >
       <div class="dialog-head">
         <h2 id={titleId}>{props.title}</h2>
@@ -57,10 +71,10 @@ export function Dialog(props: {
           <p>
             <strong>{t().common.typedTitle}</strong> {t().common.typedBody}
           </p>
-          <Button look="main" onPress={() => setConfirming(false)}>
+          <Button look="main" onPress={() => setConfirming(undefined)}>
             {t().common.keepWriting}
           </Button>
-          <Button onPress={() => props.onClose()}>{t().common.closeAnyway}</Button>
+          <Button onPress={() => confirming()?.leave()}>{t().common.closeAnyway}</Button>
         </div>
       </Show>
       <div class="stack dialog-body">{props.children}</div>

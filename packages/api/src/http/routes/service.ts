@@ -27,6 +27,7 @@ export const serviceRoutes = (context: ApiContext) =>
           authentication: context.access.mode,
           stage: context.settings.stage,
           read_only: context.settings.readOnly,
+          ...(context.queues.events.endsWith(".fifo") && { fifo: true }),
           sandbox: context.sandbox !== undefined,
         },
         200,

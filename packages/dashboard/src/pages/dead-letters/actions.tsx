@@ -3,6 +3,7 @@ import { createSignal, type JSX, Show } from "solid-js";
 import { Button, type ButtonProps } from "../../elements/button.tsx";
 import { ActionDialog } from "../../forms/action-dialog.tsx";
 import { TextField } from "../../forms/fields.tsx";
+import { me } from "../../state/session.ts";
 import { number, t } from "../../text/text.ts";
 import { type Rate, RateField, startJob } from "../activity/jobs.tsx";
 
@@ -18,6 +19,15 @@ interface Selection {
 interface Props extends Selection {
   readonly look?: ButtonProps["look"];
   readonly onStarted?: (() => void) | undefined;
+}
+
+/** A FIFO group goes on without its dead letter, so later events may have overtaken it. */
+export function OrderWarning(): JSX.Element {
+  return (
+    <Show when={me.data?.fifo}>
+      <p class="caution">{t().deadLetters.outOfOrder}</p>
+    </Show>
+  );
 }
 
 /** A button that opens the dialog of an action on dead letters, and starts the job. */
@@ -69,6 +79,9 @@ function JobButton(props: Props & { action: Request["action"] }): JSX.Element {
             }}
           >
             <p>{words().body}</p>
+            <Show when={sends()}>
+              <OrderWarning />
+            </Show>
             <Show when={sends() && count > 1}>
               <RateField count={count} value={rate()} onChange={setRate} />
             </Show>

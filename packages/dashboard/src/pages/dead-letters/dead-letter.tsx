@@ -1,22 +1,22 @@
 import { useParams } from "@solidjs/router";
-import type { BodyCheck, DeadLetterDetail } from "@todoke/api/contract";
+import type { DeadLetterDetail } from "@todoke/api/contract";
 import { createSignal, For, type JSX, Show } from "solid-js";
 import { api, ask, until } from "../../api/client.ts";
 import { createPolled } from "../../api/live.ts";
 import { Button } from "../../elements/button.tsx";
-import { Loaded, ProblemNote } from "../../elements/loaded.tsx";
+import { Loaded } from "../../elements/loaded.tsx";
 import { Fact, Facts, Panel } from "../../elements/panel.tsx";
-import { Pill } from "../../elements/pill.tsx";
 import { CodeBlock, EventLink, Id, Moment } from "../../elements/values.tsx";
-import { ActionDialog } from "../../forms/action-dialog.tsx";
-import { TextArea } from "../../forms/fields.tsx";
 import { PageHead } from "../../frame/page-head.tsx";
 import { Advice, DeadLetterPill, reasonTitle } from "../../rows/dead-letter-table.tsx";
 import { has } from "../../state/session.ts";
 import { indentJson } from "../../text/indent-json.ts";
+import { splitSnsEnvelope } from "../../text/message-body.ts";
 import { moment, t } from "../../text/text.ts";
-import { JobLink, untilAccepted } from "../activity/jobs.tsx";
+import { JobLink } from "../activity/jobs.tsx";
 import { DeadLetterActions } from "./actions.tsx";
+import { BodyDiff } from "./body-diff.tsx";
+import { CorrectDialog } from "./correct-dialog.tsx";
 
 const routes = api["dead-letters"][":message_id"];
 const paramOf = (id: string) => ({ param: { message_id: encodeURIComponent(id) } });
@@ -78,12 +78,14 @@ function Details(props: { id: string }): JSX.Element {
               <Show when={one().body} fallback={<p class="quiet">{whyNoBody(one())}</p>}>
                 {(body) => (
                   <>
-                    <CodeBlock
+                    <Body
                       label={one().corrected ? words().correctedBody : words().originalBody}
-                      text={indentJson(body())}
+                      body={body()}
                     />
                     <Show when={one().corrected}>
-                      <OriginalBody id={id} />
+                      <WithOriginal id={id}>
+                        {(original) => <Body label={words().originalBody} body={original} />}
+                      </WithOriginal>
                     </Show>
                     <Show when={Object.keys(one().attributes ?? {}).length > 0}>
                       <CodeBlock
@@ -98,7 +100,7 @@ function Details(props: { id: string }): JSX.Element {
                 )}
               </Show>
             </Panel>
-            <History entries={one().history} />
+            <History of={one()} />
             <Show when={correcting()}>
               <CorrectDialog of={one()} onClose={() => setCorrecting(false)} />
             </Show>
@@ -160,25 +162,42 @@ function Failure(props: { of: DeadLetterDetail }): JSX.Element {
   );
 }
 
-function OriginalBody(props: { id: string }): JSX.Element {
+/** Loads the body as the producer sent it. */
+function WithOriginal(props: { id: string; children: (body: string) => JSX.Element }): JSX.Element {
   const { id } = props; // Constant: another value creates the component again.
   const load = (signal: AbortSignal) => ask(routes.original.$get(paramOf(id), until(signal)));
   const original = createPolled(`original ${id}`, load, "once");
+  return <Loaded of={original}>{(known) => props.children(known().body)}</Loaded>;
+}
+
+/** The exact body. The payload of an SNS envelope is also shown on its own, unescaped. */
+function Body(props: { label: string; body: string }): JSX.Element {
   return (
-    <Loaded of={original}>
-      {(known) => (
-        <CodeBlock label={t().deadLetters.originalBody} text={indentJson(known().body)} />
-      )}
-    </Loaded>
+    <>
+      <Show when={splitSnsEnvelope(props.body)}>
+        {(sns) => (
+          <CodeBlock
+            label={`${props.label} · ${t().deadLetters.snsPayload}`}
+            text={indentJson(sns().payload)}
+          />
+        )}
+      </Show>
+      <CodeBlock label={props.label} text={indentJson(props.body)} />
+    </>
   );
 }
 
-function History(props: { entries: DeadLetterDetail["history"] }): JSX.Element {
+function History(props: { of: DeadLetterDetail }): JSX.Element {
+  /** Only the body of the latest correction is stored. */
+  const correctedBodyAt = (index: number) =>
+    props.of.corrected &&
+    index === props.of.history.findLastIndex(({ action }) => action === "corrected") &&
+    props.of.body;
   return (
     <Panel flush title={t().deadLetters.history}>
       <ol>
-        <For each={props.entries}>
-          {(entry) => (
+        <For each={props.of.history}>
+          {(entry, index) => (
             <li class="row entry">
               <Moment at={entry.at} />
               <div>
@@ -189,6 +208,13 @@ function History(props: { entries: DeadLetterDetail["history"] }): JSX.Element {
                     : reasonTitle(entry.reason ?? "")}
                 </p>
                 <p class="mono small">{entry.detail}</p>
+                <Show when={correctedBodyAt(index())}>
+                  {(corrected) => (
+                    <WithOriginal id={props.of.message_id}>
+                      {(original) => <BodyDiff original={original} corrected={corrected()} />}
+                    </WithOriginal>
+                  )}
+                </Show>
                 <Show when={entry.actor && entry.job_id}>{(id) => <JobLink id={id()} />}</Show>
               </div>
             </li>
@@ -196,65 +222,5 @@ function History(props: { entries: DeadLetterDetail["history"] }): JSX.Element {
         </For>
       </ol>
     </Panel>
-  );
-}
-
-/** Edits the body. It can be sent after the consumer has been asked about exactly this text. */
-function CorrectDialog(props: { of: DeadLetterDetail; onClose: () => void }): JSX.Element {
-  const words = () => t().deadLetters;
-  const { message_id, revision } = props.of;
-  const [body, setBody] = createSignal(indentJson(props.of.body ?? ""));
-  const [busy, setBusy] = createSignal(false);
-  const [checked, setChecked] = createSignal<
-    Partial<BodyCheck> & { body: string; error?: unknown }
-  >();
-  const result = () => (checked()?.body === body() ? checked() : undefined);
-  async function check(): Promise<void> {
-    const json = { body: body() };
-    setBusy(true);
-    const answer = ask(routes.check.$post({ ...paramOf(message_id), json, header: {} }));
-    setChecked({ ...json, ...(await answer.catch((error: unknown) => ({ error }))) });
-    setBusy(false);
-  }
-  return (
-    <ActionDialog
-      title={words().correct}
-      submit={words().correct}
-      icon="send"
-      needs="operator"
-      refusal={result() ? undefined : words().checkFirst}
-      onClose={props.onClose}
-      act={(reason, once) => {
-        const json = { body: body(), reason, revision };
-        return untilAccepted(ask(routes.correct.$post({ ...paramOf(message_id), json, ...once })));
-      }}
-    >
-      <TextArea
-        mono
-        rows={12}
-        label={words().message}
-        hint={words().checkFirst}
-        value={body()}
-        onInput={setBody}
-      />
-      <div>
-        <Button icon="check" busy={busy()} onPress={() => void check()}>
-          {words().check}
-        </Button>
-      </div>
-      <div role="status">
-        <For each={result()?.events}>
-          {({ result: verdict, reason, event_type, event_id, detail, id_taken }) => (
-            <p>
-              <Pill tone={verdict === "refused" ? "bad" : "good"}>
-                {verdict === "refused" ? reasonTitle(reason ?? "") : words().verdicts[verdict]}
-              </Pill>{" "}
-              {event_type} {event_id} {detail} {id_taken && words().idTaken}
-            </p>
-          )}
-        </For>
-      </div>
-      <Show when={result()?.error}>{(error) => <ProblemNote error={error()} />}</Show>
-    </ActionDialog>
   );
 }

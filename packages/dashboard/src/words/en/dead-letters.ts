@@ -231,6 +231,17 @@ export const words = {
     correct: "Correct and redrive",
     check: "Check",
     checkFirst: "Check the message before you send it. The original is kept.",
+    snsPayload: "Payload in the SNS envelope",
+    editEnvelope: "Edit the whole envelope",
+    changes: "Changes from the original",
+    warnings: {
+      refused: "This body failed the check. If you send it, it will probably fail again.",
+      unchecked: "This body could not be checked. If you send it, it may fail again.",
+      notApplied: "This body would change nothing. If you send it, the dead letter may be closed.",
+    },
+    sendAnyway: "Send it anyway",
+    outOfOrder:
+      "This is a FIFO queue. What you send now arrives out of order, after the later events of its message group.",
     verdicts: {
       valid: "Valid",
       ignored: "Would be ignored",

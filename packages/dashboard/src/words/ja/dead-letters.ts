@@ -213,6 +213,18 @@ export const words: typeof english = {
     correct: "修正して再処理",
     check: "検証",
     checkFirst: "送信する前に検証してください。元の本文は残ります。",
+    snsPayload: "SNS メッセージ内のペイロード",
+    editEnvelope: "SNS メッセージ全体を編集する",
+    changes: "元の本文からの変更",
+    warnings: {
+      refused: "この本文は検証に失敗しました。送信しても、再び失敗する可能性が高いです。",
+      unchecked: "この本文は検証できませんでした。送信すると、再び失敗する可能性があります。",
+      notApplied:
+        "この本文を送信しても何も反映されません。デッドレターは解決済みになる場合があります。",
+    },
+    sendAnyway: "それでも送信する",
+    outOfOrder:
+      "FIFO キューです。今送信すると、同じメッセージグループの後続イベントより後に届き、順序が入れ替わります。",
     verdicts: {
       valid: "問題なし",
       ignored: "無視されます",

@@ -1,0 +1,130 @@
+import type { BodyCheck, DeadLetterDetail } from "@todoke/api/contract";
+import { createMemo, createSignal, For, type JSX, Show } from "solid-js";
+import { api, ask } from "../../api/client.ts";
+import { Button } from "../../elements/button.tsx";
+import { ProblemNote } from "../../elements/loaded.tsx";
+import { Pill } from "../../elements/pill.tsx";
+import { ActionDialog } from "../../forms/action-dialog.tsx";
+import { Checkbox, TextArea } from "../../forms/fields.tsx";
+import { reasonTitle } from "../../rows/dead-letter-table.tsx";
+import { editable, splitSnsEnvelope } from "../../text/message-body.ts";
+import { t } from "../../text/text.ts";
+import { untilAccepted } from "../activity/jobs.tsx";
+import { OrderWarning } from "./actions.tsx";
+
+const routes = api["dead-letters"][":message_id"];
+
+interface Checked extends Partial<BodyCheck> {
+  readonly body: string;
+  readonly error?: unknown;
+  /** The operator has read the warning, and sends this body anyway. */
+  readonly isAccepted?: boolean;
+}
+
+/** Why a checked body should not be sent. */
+function warningOf({ events }: Checked): string | undefined {
+  const { warnings } = t().deadLetters;
+  if (events === undefined) return warnings.unchecked;
+  if (events.some(({ result }) => result === "refused")) return warnings.refused;
+  const isApplied = events.some(({ result, id_taken }) => result === "valid" && !id_taken);
+  return isApplied ? undefined : warnings.notApplied;
+}
+
+/** Edits the body. It can be sent after the consumer has been asked about exactly this text. */
+export function CorrectDialog(props: { of: DeadLetterDetail; onClose: () => void }): JSX.Element {
+  const words = () => t().deadLetters;
+  const { message_id, revision, body: stored = "" } = props.of;
+  const param = { message_id: encodeURIComponent(message_id) };
+
+  const [isWhole, setWhole] = createSignal(false);
+  const [opened, setOpened] = createSignal(editable(stored, "payload"));
+  const [text, setText] = createSignal(opened().text);
+  const body = createMemo(() => opened().toBody(text()));
+  const isSns = createMemo(() => splitSnsEnvelope(body()) !== undefined);
+  const wasSns = isSns();
+  function editWhole(whole: boolean): void {
+    const next = editable(body(), whole ? "whole" : "payload");
+    setWhole(whole);
+    setOpened(next);
+    setText(next.text);
+  }
+
+  const [busy, setBusy] = createSignal(false);
+  const [checked, setChecked] = createSignal<Checked>();
+  const result = () => (checked()?.body === body() ? checked() : undefined);
+  async function check(): Promise<void> {
+    const json = { body: body() };
+    setBusy(true);
+    const answer = ask(routes.check.$post({ param, json, header: {} }));
+    setChecked({ ...json, ...(await answer.catch((error: unknown) => ({ error }))) });
+    setBusy(false);
+  }
+  const refusal = () => {
+    const known = result();
+    if (known === undefined) return words().checkFirst;
+    return known.isAccepted ? undefined : warningOf(known);
+  };
+  return (
+    <ActionDialog
+      title={words().correct}
+      submit={words().correct}
+      icon="send"
+      needs="operator"
+      edited={body() !== stored}
+      refusal={refusal()}
+      onClose={props.onClose}
+      act={(reason, once) => {
+        const json = { body: body(), reason, revision };
+        return untilAccepted(ask(routes.correct.$post({ param, json, ...once })));
+      }}
+    >
+      <OrderWarning />
+      <TextArea
+        mono
+        rows={12}
+        label={wasSns && isSns() && !isWhole() ? words().snsPayload : words().message}
+        hint={words().checkFirst}
+        value={text()}
+        onInput={setText}
+      />
+      <Show when={wasSns && isSns()}>
+        <Checkbox checked={isWhole()} onChange={editWhole}>
+          {words().editEnvelope}
+        </Checkbox>
+      </Show>
+      <div>
+        <Button icon="check" busy={busy()} onPress={() => void check()}>
+          {words().check}
+        </Button>
+      </div>
+      <div class="stack" role="status">
+        <For each={result()?.events}>
+          {({ result: verdict, reason, event_type, event_id, detail, id_taken }) => (
+            <p>
+              <Pill tone={verdict === "refused" ? "bad" : "good"}>
+                {verdict === "refused" ? reasonTitle(reason ?? "") : words().verdicts[verdict]}
+              </Pill>{" "}
+              {event_type} {event_id} {detail} {id_taken && words().idTaken}
+            </p>
+          )}
+        </For>
+        <Show when={result()?.error}>{(error) => <ProblemNote error={error()} />}</Show>
+        <Show when={result()}>
+          {(known) => (
+            <Show when={warningOf(known())}>
+              <div class="stack caution">
+                <p>{warningOf(known())}</p>
+                <Checkbox
+                  checked={known().isAccepted === true}
+                  onChange={(isAccepted) => setChecked({ ...known(), isAccepted })}
+                >
+                  {words().sendAnyway}
+                </Checkbox>
+              </div>
+            </Show>
+          )}
+        </Show>
+      </div>
+    </ActionDialog>
+  );
+}

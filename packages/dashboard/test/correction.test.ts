@@ -1,0 +1,83 @@
+import type { Page } from "playwright-core";
+import { beforeEach, expect, test } from "vitest";
+import { act, order, recorded, send, system, useSystem } from "./system.ts";
+import { confirm, open, says, textOf, useBrowser } from "./visit.ts";
+
+useSystem({ fifo: true });
+useBrowser();
+beforeEach(() => system.reset());
+
+const INVALID = order("wrong-1", { currency: "yen" });
+
+/** Makes a dead letter of this body, and opens its editor from the list. */
+async function openEditor(body: string) {
+  await send([body]);
+  await expect.poll(async () => (await act("GET", "/dead-letters")).count).toBe(1);
+  const page = await open("/dead-letters", { width: 390 });
+  await page.getByRole("link", { name: /^Latest/ }).click();
+  await page.getByRole("button", { name: "Correct and redrive" }).click();
+  const dialog = page.getByRole("dialog");
+  return { page, dialog, editor: dialog.getByRole("textbox").first() };
+}
+
+const press = (page: Page, name: string) =>
+  page.getByRole("dialog").getByRole("button", { name, exact: true }).click();
+
+test("every way out of the editor asks before an edit is lost", async () => {
+  const { page, dialog, editor } = await openEditor(INVALID);
+  await editor.fill("my edit");
+  const waysOut = [
+    () => page.keyboard.press("Escape"),
+    () => press(page, "Close"),
+    () => press(page, "Cancel"),
+    () => page.evaluate(`document.querySelector("dialog").requestClose()`),
+    () => page.evaluate("history.back()"),
+  ];
+  for (const leave of waysOut) {
+    await leave();
+    await says(dialog.getByRole("alert"), "You have unsent text.");
+    await press(page, "Keep writing");
+    expect(await editor.inputValue()).toBe("my edit");
+  }
+  const asked = page.waitForEvent("dialog");
+  await page.evaluate("setTimeout(() => location.reload())");
+  await (await asked).dismiss();
+
+  await page.evaluate("history.back()");
+  await press(page, "Close without sending");
+  await says(page.getByRole("region", { name: "Causes" }), "Does not fit the schema");
+});
+
+test("a body that failed the check is sent only after a warning, each time", async () => {
+  const { page, dialog, editor } = await openEditor(INVALID);
+  await dialog.getByLabel("Reason").fill("A try");
+  const submit = dialog.getByRole("button", { name: "Correct and redrive" });
+  for (const currency of ["jpy", "Yen"]) {
+    await editor.fill(order("wrong-1", { currency }));
+    await press(page, "Check");
+    await says(dialog.getByRole("status"), "This body failed the check.");
+    expect(await submit.getAttribute("aria-disabled")).toBe("true");
+    await dialog.getByLabel("Send it anyway").check();
+    expect(await submit.getAttribute("aria-disabled")).toBeNull();
+  }
+});
+
+test("an SNS payload is corrected as JSON, with a warning on FIFO and a diff afterwards", async () => {
+  const Message = INVALID.replace("{", '{"shopId":9007199254740993,');
+  const envelope = { Type: "Notification", TopicArn: "arn:aws:sns:eu-west-1:1:shop", Message };
+  const { page, dialog, editor } = await openEditor(JSON.stringify(envelope));
+  await says(dialog, /FIFO queue.*out of order.*Payload in the SNS envelope/);
+  const text = await editor.inputValue();
+  expect(text).toMatch(/^\{\n {2}"shopId": 9007199254740993,\n/);
+  await editor.fill(text.replace("yen", "JPY"));
+  await dialog.getByLabel("Edit the whole envelope").check();
+  expect(await editor.inputValue()).toMatch(/"TopicArn".*JPY/s);
+  await press(page, "Check");
+  await says(dialog, "Valid order.placed wrong-1");
+  await confirm(page, "Confirmed by phone", "Correct and redrive");
+  await recorded(1, "sent");
+  const history = page.getByRole("region", { name: "History" });
+  await says(history.locator("del"), /^- "currency": "yen",$/);
+  expect(await textOf(history.locator("ins"))).toBe('+ "currency": "JPY",');
+  await says(page.getByRole("region", { name: "Message" }), /^[^O]*9007199254740993/);
+});
