@@ -78,6 +78,7 @@ test("dead letters that another job took first are listed, with what became of t
   const redrive = await start("dead_letters.redrive", { message_ids: ["good", "bad"] });
   const discard = await start("dead_letters.discard", { message_ids: ["junk"] });
   const { id } = await start("dead_letters.redrive", { reason: "too_many_receives" }, confirmed);
+  expect((await world.get(`/jobs/${redrive.id}/results`)).items[1].error).toContain(">=1 items");
   const outcome = "conflict";
   expect(await world.get(`/jobs/${id}/results`)).toMatchObject({
     total: 4,

@@ -67,6 +67,7 @@ test("an SNS payload is corrected as JSON, with a warning on FIFO and a diff aft
   const envelope = { Type: "Notification", TopicArn: "arn:aws:sns:eu-west-1:1:shop", Message };
   const { page, dialog, editor } = await openEditor(JSON.stringify(envelope));
   await says(dialog, /FIFO queue.*out of order.*Payload in the SNS envelope/);
+  expect(await editor.evaluate((element) => element.matches(":focus"))).toBe(true);
   const text = await editor.inputValue();
   expect(text).toMatch(/^\{\n {2}"shopId": 9007199254740993,\n/);
   await editor.fill(text.replace("yen", "JPY"));
@@ -77,6 +78,7 @@ test("an SNS payload is corrected as JSON, with a warning on FIFO and a diff aft
   await confirm(page, "Confirmed by phone", "Correct and redrive");
   await recorded(1, "sent");
   const history = page.getByRole("region", { name: "History" });
+  await says(history, "Message.currency Changes from the original");
   await says(history.locator("del"), /^- "currency": "yen",$/);
   expect(await textOf(history.locator("ins"))).toBe('+ "currency": "JPY",');
   await says(page.getByRole("region", { name: "Message" }), /^[^O]*9007199254740993/);

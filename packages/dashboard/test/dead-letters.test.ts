@@ -24,6 +24,7 @@ test("order 10100 sent again with other data: another version was sent, this one
   const page = await open("/dead-letters");
   await says(region(page, "List"), "10100 Another version was sent. This one was not.");
   await says(region(page, "Causes"), /Same id, different data 1.*identity:.*Still happening Since/);
+  expect((await textOf(region(page, "Causes"))).match(/must keep their ids/g)).toHaveLength(1);
 });
 
 test("groups show a real error and its share, give each advice once, and notice a fix", async () => {
@@ -75,6 +76,9 @@ test("a schema_failed that fails again as definition_failed shows the new reason
   await says(jobsOf(page), "0 of 1 succeeded 1 redriven: 1 failed again (Our code failed on it)");
   await says(region(page, "Causes"), /1 in total.*Our code failed on it 1/);
   await says(region(page, "List"), /1 in total.*P-1.*Our code failed on it/);
+  await page.getByRole("radio", { name: "Undelivered notifications" }).check({ force: true });
+  await says(page.getByRole("main"), "No undelivered notifications");
+  expect(await jobsOf(page).count()).toBe(0);
 });
 
 test("an operator checks and corrects a body, and the original stays", async () => {

@@ -53,6 +53,15 @@ function refuse(route: Route, status: number, code: string): Promise<void> {
 const failRequests = (page: Page) =>
   page.route("**/api/v1/**", (route) => refuse(route, 503, "unavailable"));
 
+test("a laptop shows when events expire, and a phone has the live status beside the heading", async () => {
+  await says((await open("/events", { width: 1_280 })).locator("thead"), "Expires");
+  const phone = await open("/subscribers", { width: 390 });
+  const [title, live] = await Promise.all(
+    [heading(phone), phone.locator(".live")].map((one) => one.boundingBox()),
+  );
+  expect(live?.y).toBeLessThan((title?.y ?? 0) + (title?.height ?? 0));
+});
+
 test("offline, slow and failed requests each have their own message, and the page recovers", async () => {
   const page = await open("/system");
   await page.context().setOffline(true);

@@ -39,7 +39,7 @@ export const DeadLetterGroup = z
     example: z
       .string()
       .optional()
-      .describe("The whole error of one open dead letter of the group. For operators."),
+      .describe("The real error of one open dead letter of the group. For operators."),
     event_type: z.string().optional(),
     subscriber: z.string().optional(),
     count: Whole,

@@ -2,6 +2,7 @@ import { QueryCommand } from "@aws-sdk/client-dynamodb";
 import { limits } from "@todoke/core/base/limits";
 import { type GroupCounter, groupShard } from "@todoke/core/dead-letters/items";
 import { type DeadLetterTable, readDeadLetters } from "@todoke/core/dead-letters/table";
+import { withoutAdvice } from "@todoke/core/dead-letters/text";
 import pMap from "p-map";
 import { messageIdOf } from "./query.ts";
 
@@ -27,7 +28,9 @@ export async function readExamples(
     concurrency: limits.concurrency,
   });
   const rows = [...latest, ...(await read(ids.flat()))];
-  return new Map(rows.map(({ group, detail }) => [group, detail]));
+  return new Map(
+    rows.map(({ group, reason, detail }) => [group, detail && withoutAdvice(reason, detail)]),
+  );
 }
 
 async function newestOf(counter: GroupCounter, table: DeadLetterTable): Promise<string[]> {

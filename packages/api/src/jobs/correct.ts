@@ -1,4 +1,4 @@
-import { type Json, parseJson } from "@todoke/core/base/json";
+import { type Json, parseJson, parseStructure } from "@todoke/core/base/json";
 import { limits } from "@todoke/core/base/limits";
 import { printable, textFault } from "@todoke/core/base/text";
 import { abortBefore, type TimeLeft } from "@todoke/core/base/time";
@@ -125,6 +125,9 @@ function changedFields(
   path: readonly string[],
 ): string[] {
   if (a === b) return [];
+  // An envelope can hold its payload as JSON in a string.
+  const [inA, inB] = [parseStructure(a), parseStructure(b)];
+  if (inA && inB && path.length < MAX_DEPTH) return changedFields(inA, inB, path);
   if (!a || !b || typeof a !== "object" || typeof b !== "object" || path.length === MAX_DEPTH) {
     return [path.join(".")];
   }

@@ -1,3 +1,5 @@
+import { findDeadLetters } from "@todoke/core/dead-letters/copy-ids";
+import { withoutAdvice } from "@todoke/core/dead-letters/text";
 import { mayHaveGuessedId } from "@todoke/core/upgrades/queued-dead-letters";
 import pMap from "p-map";
 import { countRows, listNewest } from "../activity/activity.ts";
@@ -84,12 +86,30 @@ export async function listResults(
   const listed = await readOutcomes(toJobRow(item), context);
   const job = toJob(toJobRow(item), listed, caller);
   const { rows, next_cursor } = await readResults(id, page, context);
+  const results = may(caller, "operator") ? await withRealErrors(id, rows, context) : rows;
   return {
     job,
-    items: rows.map((row) => toResult(row, caller)),
+    items: results.map((row) => toResult(row, caller)),
     total: sumOf(listed),
     next_cursor,
   };
+}
+
+/** A result stores its error without ids and numbers. The dead letter's history has them. */
+async function withRealErrors(
+  jobId: string,
+  results: readonly ResultRow[],
+  context: OperationsContext,
+): Promise<ResultRow[]> {
+  const ids = results.flatMap(({ error, message_id }) => (error && message_id ? [message_id] : []));
+  const rows = await findDeadLetters(ids, context);
+  return results.map((result) => {
+    const { reason = "", detail } =
+      rows
+        .get(result.message_id ?? "")
+        ?.history.findLast(({ action, job_id }) => action === "failed" && job_id === jobId) ?? {};
+    return detail ? { ...result, error: withoutAdvice(reason, detail) } : result;
+  });
 }
 
 function toResult(row: ResultRow, caller: Caller): c.JobResult {

@@ -6,15 +6,20 @@ import { unwrap } from "../messages/message.ts";
 
 // The texts by which dead letters are grouped and found.
 
+/** In the errors of these reasons, the first sentence is the cause and the rest is advice. */
+const hasAdvice = (reason: string): boolean =>
+  reason === "unknown_type" || reason === "payload_mismatch";
+
+/** An error as it was, but without advice that the dashboard gives in its own words. */
+export const withoutAdvice = (reason: string, detail: string): string =>
+  hasAdvice(reason) ? detail.replace(/[.;] .*/, "") : detail;
+
 /** An error without the ids and numbers of one event, so that one cause has one text. */
 export function normalizeError(reason: string, detail: string): string {
   // A deploy changes line numbers without changing the cause.
   const text = printable(detail, 1_000).replace(/; and \d+ more$|:\d+(?=\)$)/, "");
-  // Here the first sentence is the cause and the rest is advice. Digits stay: the types `order.v2`
-  // and `order.v3` are two problems.
-  if (reason === "unknown_type" || reason === "payload_mismatch") {
-    return printable(text.replace(/[.;] .*/, ""), 300);
-  }
+  // Digits stay: the types `order.v2` and `order.v3` are two problems.
+  if (hasAdvice(reason)) return printable(withoutAdvice(reason, text), 300);
   const withoutValues = text
     .replace(/https?:\/\/\S+|[^\s@"']+@[\w-]+\.[\w.]+/g, "#")
     .replace(/\{.*\}/g, "{…}")

@@ -1,4 +1,4 @@
-import { createSignal, createUniqueId, For, type JSX, Show } from "solid-js";
+import { createSignal, createUniqueId, For, type JSX, onMount, Show } from "solid-js";
 
 interface Labelled {
   readonly label: string;
@@ -88,6 +88,8 @@ export function TextArea(
     <Field label={props.label} hint={props.hint} wrong={props.wrong}>
       {(id, described) => (
         <textarea
+          // The caret starts at the end, and the focus would scroll a long text there.
+          ref={(element) => onMount(() => element.setSelectionRange(0, 0))}
           id={id}
           class="input textarea"
           classList={{ mono: props.mono === true }}

@@ -41,7 +41,7 @@ export function PageHead(props: {
       </div>
       <div class="line page-head-actions">
         {props.actions}
-        <div class="line">
+        <div class="line page-head-status">
           <Show when={!props.manual}>
             <LiveSwitch />
           </Show>

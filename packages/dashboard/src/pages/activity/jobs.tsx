@@ -169,9 +169,15 @@ export function RateField(props: {
   );
 }
 
+const ACTIONS_ON = {
+  event: ["event.republish"],
+  dead_letter: ["dead_letters.redrive", "dead_letters.discard", "dead_letters.restore"],
+  undelivered: ["undelivered.resend", "dead_letters.discard", "dead_letters.restore"],
+} as const;
+
 /** The running jobs of all operators, and the one that ended last. */
 export function JobsUnderWay(props: {
-  about: "event." | "dead_letters.";
+  about: keyof typeof ACTIONS_ON;
   /** Called when their figures change, so that the page can update its own. */
   onProgress?: () => void;
 }): JSX.Element {
@@ -184,7 +190,7 @@ export function JobsUnderWay(props: {
   const shown = createMemo(() => {
     const related = (jobs.data?.items ?? []).filter(
       ({ action, id }) =>
-        (action === "event.republish") === (props.about === "event.") && !dismissed().includes(id),
+        ACTIONS_ON[props.about].some((one) => one === action) && !dismissed().includes(id),
     );
     const last = related.find((job) => !isOpen(job));
     const isRecent =

@@ -81,6 +81,7 @@ export function CorrectDialog(props: { of: DeadLetterDetail; onClose: () => void
       <OrderWarning />
       <TextArea
         mono
+        autofocus
         rows={12}
         label={wasSns && isSns() && !isWhole() ? words().snsPayload : words().message}
         hint={words().checkFirst}

@@ -170,20 +170,24 @@ function WithOriginal(props: { id: string; children: (body: string) => JSX.Eleme
   return <Loaded of={original}>{(known) => props.children(known().body)}</Loaded>;
 }
 
-/** The exact body. The payload of an SNS envelope is also shown on its own, unescaped. */
+/** A body. Of an SNS envelope it shows the payload, unescaped, and the rest on request. */
 function Body(props: { label: string; body: string }): JSX.Element {
+  const whole = () => <CodeBlock label={props.label} text={indentJson(props.body)} />;
   return (
-    <>
-      <Show when={splitSnsEnvelope(props.body)}>
-        {(sns) => (
+    <Show when={splitSnsEnvelope(props.body)} fallback={whole()}>
+      {(sns) => (
+        <>
           <CodeBlock
             label={`${props.label} · ${t().deadLetters.snsPayload}`}
             text={indentJson(sns().payload)}
           />
-        )}
-      </Show>
-      <CodeBlock label={props.label} text={indentJson(props.body)} />
-    </>
+          <details class="envelope">
+            <summary>{t().deadLetters.wholeEnvelope}</summary>
+            {whole()}
+          </details>
+        </>
+      )}
+    </Show>
   );
 }
 

@@ -205,7 +205,7 @@ function Matches(props: { filter: Filter }): JSX.Element {
   return (
     <>
       <JobsUnderWay
-        about="dead_letters."
+        about={kind}
         onProgress={() => void Promise.all([groups.ask(), rows.reload(), overview.ask()])}
       />
       <Loaded of={groups}>

@@ -91,7 +91,7 @@ export function EventsPage(): JSX.Element {
         }
       />
       <Filters filter={filter()} onChoose={choose} />
-      <JobsUnderWay about="event." />
+      <JobsUnderWay about="event" />
       <Show keyed when={address()}>
         {(name) => (
           <EventList

@@ -232,6 +232,7 @@ export const words = {
     check: "Check",
     checkFirst: "Check the message before you send it. The original is kept.",
     snsPayload: "Payload in the SNS envelope",
+    wholeEnvelope: "The whole envelope",
     editEnvelope: "Edit the whole envelope",
     changes: "Changes from the original",
     warnings: {

@@ -214,6 +214,7 @@ export const words: typeof english = {
     check: "検証",
     checkFirst: "送信する前に検証してください。元の本文は残ります。",
     snsPayload: "SNS メッセージ内のペイロード",
+    wholeEnvelope: "SNS メッセージ全体",
     editEnvelope: "SNS メッセージ全体を編集する",
     changes: "元の本文からの変更",
     warnings: {
