@@ -104,7 +104,7 @@ function publishing(facts: Facts): c.Cause[] {
   if (outage) {
     // The sweeper publishes after a short outage, and an operator can do nothing about it.
     const isLate = secondsSince(since, facts) > limits.pendingBehindSeconds;
-    const isHarmless = !isLate && (state !== "stalled" || TRANSIENT.test(outage.error));
+    const isHarmless = !isLate && TRANSIENT.test(outage.error);
     const urgent = state === "stalled" ? "critical" : "warning";
     return [{ code: "not_announcing", severity: isHarmless ? "info" : urgent, ...outage }];
   }

@@ -24,21 +24,34 @@ export const countingPublisher = ({ publisher, counters }: Publishing): Publishe
 });
 
 const SEQUENTIAL_SAVE_MILLISECONDS = 60_000;
+/** Such a batch must report its progress at once, or the overview could take the next one for a stall. */
+const SLOW_MILLISECONDS = 5_000;
+
+interface CountedBatch {
+  /** It has finished messages. */
+  readonly isProgress: boolean;
+  readonly milliseconds: number;
+}
 
 /**
  * For counts that have no marking to be saved with, such as those of duplicates and of events
- * without a notification. Saving them now is a sequential call, so that happens only for failures
- * and once a minute. Otherwise the next invocation saves them, in parallel with its batch.
+ * without a notification. Saving them now is a sequential call, so that happens only for failures,
+ * for slow batches, and once a minute. Otherwise the next invocation saves them, in parallel with its batch.
  *
  * @returns the function that adds the counts of one batch; it never throws
  */
 export function createBatchCounter({ counters, clock }: Publishing) {
   let savedAt = Number.NEGATIVE_INFINITY;
-  return async (counts: Counts, isProgress: boolean, timeLeft: TimeLeft): Promise<void> => {
+  return async (
+    counts: Counts,
+    { isProgress, milliseconds }: CountedBatch,
+    timeLeft: TimeLeft,
+  ): Promise<void> => {
     counters.add(counts, { isProgress });
     const hasFailure = counts.dead_lettered || counts.given_back || counts.left_pending;
     const isDue =
-      Object.values(counts).some(Boolean) && clock() - savedAt >= SEQUENTIAL_SAVE_MILLISECONDS;
+      Object.values(counts).some(Boolean) &&
+      (milliseconds >= SLOW_MILLISECONDS || clock() - savedAt >= SEQUENTIAL_SAVE_MILLISECONDS);
     if (!hasFailure && !isDue) return;
     savedAt = clock();
     await counters.flushIfDue(timeLeft);

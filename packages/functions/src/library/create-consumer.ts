@@ -79,11 +79,15 @@ export function createConsumer({ events, ...options }: ConsumerOptions): SQSHand
     ]);
     const counts = countBatch(result);
     const progress = progressOf(result, event.Records);
+    const batch = {
+      isProgress: progress.finished.length > 0,
+      milliseconds: performance.now() - begun,
+    };
     const hasRetries =
       result.failedMessageIds.length > 0 || event.Records.some((one) => receiveCount(one) > 1);
     const [error] = await Promise.all([
       consumer.deleteOldNotifications(timeLeft),
-      addCounts(counts, progress.finished.length > 0, timeLeft),
+      addCounts(counts, batch, timeLeft),
       hasRetries && reportProgress(CONSUMER_PROGRESS, progress, timeLeft),
       saveSignals(failuresOf(result), timeLeft),
       counts.no_notification && flagNoNotification(timeLeft),

@@ -1,7 +1,15 @@
 import type { EventResult, Outcome } from "@todoke/core/consumer/process";
 import type { SweepRun } from "@todoke/core/sweeper/runs";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { countBatch, failuresOf, reportBatch, reportDeadLetters, reportSweep } from "./report.ts";
+import {
+  countBatch,
+  failuresOf,
+  progressOf,
+  reportBatch,
+  reportDeadLetters,
+  reportStalls,
+  reportSweep,
+} from "./report.ts";
 
 let written: string;
 beforeEach(() => {
@@ -56,6 +64,37 @@ test("a failing load and NotYet reach the overview, but only the failure counts 
   expect(countBatch(result).given_back).toBe(2);
   reportBatch(result, "r-1", 1);
   expect(linesWritten().metrics).toMatchObject([{ MostReceives: 10 }]);
+});
+
+test("waiting on purpose is progress, and a dead letter after crashes is none", () => {
+  const retried = (["not_yet", "row_missing", "unavailable", "behind_a_failure"] as const).map(
+    (why) => ({ kind: "given-back", why, recorded: false }) as const,
+  );
+  const events = [...retried, invalid, { ...invalid, reason: "ended_process" } as const].map(
+    resultOf,
+  );
+  const [m0, m1, m2, , m4] = events;
+  const failedMessageIds = ["m-0", "m-1", "m-2", "m-3"];
+  // Only the id of a record is read.
+  expect(progressOf({ events, failedMessageIds }, Object(events))).toMatchObject({
+    postponed: [m0, m1],
+    failed: [m2],
+    finished: [m4],
+  });
+});
+
+test("only a stalled subscriber has the metric of its alarm", () => {
+  const subscribers = ["stalled", "behind"].map((state) => ({ name: state, progress: { state } }));
+  reportStalls(Object({ subscribers }));
+  const Dimensions = [["service", "inbox", "subscriber"]];
+  expect(linesWritten().metrics).toMatchObject([
+    {
+      service: "sweeper",
+      subscriber: "stalled",
+      SubscriberStalled: 1,
+      _aws: { CloudWatchMetrics: [{ Dimensions }] },
+    },
+  ]);
 });
 
 test("logs the outcome of every event, and counts the outcomes for the alarms", () => {

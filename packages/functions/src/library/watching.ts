@@ -1,3 +1,4 @@
+import { within } from "@todoke/api/base/deadline";
 import { createScheduledOverview } from "@todoke/api/scheduled/overview";
 import { errorText } from "@todoke/core/base/errors";
 import { limits } from "@todoke/core/base/limits";
@@ -34,12 +35,14 @@ const alert = settings && createAlerter(settings, deliver, operations);
 
 /** The sweeper function's look at the pipeline, with its metrics and alerts. It never throws. */
 export async function watchPipeline(timeLeft: TimeLeft): Promise<void> {
-  try {
+  const watch = async () => {
     const overview = await readOverview();
     reportStalls(overview);
     const error = await alert?.(overview, timeLeft);
     if (error !== undefined) log("sweeper", "WARN", "alert not sent", { error });
-  } catch (error) {
+  };
+  // A service that hangs must not make the function time out.
+  await within(timeLeft() - 1_000, "AWS", watch()).catch((error: unknown) => {
     log("sweeper", "WARN", "overview not read", { error: errorText(error) });
-  }
+  });
 }

@@ -107,7 +107,8 @@ export async function* costs({
     figures: [
       monthly(
         "the sweeper's metrics",
-        Object.keys(metrics.sweeper).length,
+        // Without SubscriberStalled, which is written only during a stall.
+        Object.keys(metrics.sweeper).length - 1,
         monthlyPrices.customMetric,
       ),
       // Recorded and MostReceives. The others are written only when their case occurs.

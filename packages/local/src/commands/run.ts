@@ -176,6 +176,8 @@ async function live(flags: Flags, app: App, { page, bundler }: Program): Promise
     page: page(),
   });
   system.onAlert(printAlerts(web.url));
+  // Its last run may be long ago, and the overview would report it as late.
+  system.sweeper.run().catch(() => {});
   const rows: readonly Row[] = [
     ["Dashboard", web.url],
     ...Object.entries(web.tokens),

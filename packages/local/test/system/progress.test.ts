@@ -1,4 +1,5 @@
 // @module-tag slow
+import { SendMessageCommand } from "@aws-sdk/client-sqs";
 import type { Overview } from "@todoke/api/contract";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { seededRandom } from "../../../lab/src/explore/random.ts";
@@ -117,4 +118,31 @@ test("after each random fault and recovery, the overview says what really happen
   for (const broken of [...faults.keys()]) await change(broken, "");
   await compare("the last recovery");
   expect(stalled.size).toBe(FAULTS.length);
+});
+
+test("a subscriber has its own timeout, and a delayed message is no work yet", async () => {
+  const subscribers = { Mailer: { ...app.subscribers.Mailer, timeoutSeconds: 240 } };
+  const { system, web, stop } = await startWhole({ app: { ...app, subscribers }, onProblem() {} });
+  onTestFinished(stop);
+  const drained = (stage: "consumer" | "mailer") =>
+    expect.poll(() => messagesOf(system, stage), { timeout: 30_000 }).toBe(0);
+  await sendOrders(system, 1);
+  await drained("consumer");
+  await drained("mailer");
+  await setFault(system, "mailer", "loops");
+  await sendOrders(system, 1);
+  await drained("consumer");
+  const delayed = { QueueUrl: system.messaging.events.url, MessageBody: "{}", DelaySeconds: 900 };
+  await system.clients.sqs.send(new SendMessageCommand(delayed));
+
+  const stalledAfter = async (seconds: number) => {
+    system.clock.advance(seconds * 1_000);
+    const { causes }: Overview = Object(await (await fetch(`${web.url}/api/v1/overview`)).json());
+    return causes.map(({ code }) => code).filter((code) => !code.startsWith("sweeper"));
+  };
+  expect(await stalledAfter(0)).toEqual([]);
+  expect(await stalledAfter(0)).toEqual([]);
+  expect(await stalledAfter(180)).toEqual([]);
+  expect(await stalledAfter(70)).toEqual(["subscriber_stalled"]);
+  await setFault(system, "mailer", "");
 });
