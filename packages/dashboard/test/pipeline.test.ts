@@ -233,7 +233,7 @@ test("the Subscribers page has stalled ones first, and says OK only if progress 
   );
 });
 
-test("a real outage of SNS marks the topic, which leads to the pending events", async () => {
+test("a real outage of SNS marks the topic, and shows in the chart of waiting messages", async () => {
   const outage = system.faults.add({
     operation: "PublishBatch",
     fault: { kind: "fail-entries", entries: () => true },
@@ -247,6 +247,7 @@ test("a real outage of SNS marks the topic, which leads to the pending events", 
   await system.sweeper.run();
   const page = await open("/");
   await updatesTo(stuck(page), /^Topic Stalled 3 pending/);
+  await page.getByRole("img", { name: /Pending: last \d, at most 3;/ }).waitFor();
   await stuck(page).click();
   await says(page.getByRole("main"), "3 events");
 });

@@ -85,8 +85,12 @@ export function SubscribersPage(): JSX.Element {
           >
             <ul class="panel findings" aria-label={words().title}>
               <For each={missing()}>
-                {({ subscriber }) => (
-                  <Finding tone="bad" standing={t().pipeline.states.missing} title={subscriber}>
+                {(cause) => (
+                  <Finding
+                    tone="bad"
+                    standing={t().pipeline.states.missing}
+                    title={cause.subscriber}
+                  >
                     <p>{words().missing}</p>
                   </Finding>
                 )}
