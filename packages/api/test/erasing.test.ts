@@ -204,7 +204,7 @@ describe("an erased dead letter", () => {
     await world.erase([item]);
     for (const action of ["dead_letters.restore", "dead_letters.redrive"]) {
       const { outcomes } = await world.job(action, { message_ids: [item.id] });
-      expect(outcomes).toEqual([{ outcome: "not_found", count: 1 }]);
+      expect(outcomes).toEqual([{ outcome: "conflict", detail: "resolved", count: 1 }]);
     }
     const corrected = await world.post(`/dead-letters/${item.id}/correct`, { body: "{}" });
     expect(corrected.code).toBe("conflict");

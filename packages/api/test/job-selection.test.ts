@@ -91,6 +91,19 @@ test("dead letters that another job took first are listed, with what became of t
   });
 });
 
+test("a guessed id of a dead letter that was taken first is shown, but not stored again", async () => {
+  await world.refuse("secret", 1);
+  const letters = { message_ids: (await world.list()).map(({ message_id }) => message_id) };
+  await start("dead_letters.discard", letters);
+  const { id } = await start("dead_letters.redrive", letters);
+  expect((await world.get(`/jobs/${id}`)).events).toMatchObject([{ event_id: "secret-0" }]);
+  const stored = (await world.rows.all("Ops")).filter(({ kind }) => kind === `job ${id}`);
+  expect(stored).toHaveLength(1);
+  expect(JSON.stringify([stored, await world.get(`/jobs/${id}`, "viewer")])).not.toContain(
+    "secret",
+  );
+});
+
 test("ids that are closed or unknown are listed once, even if the job is interrupted", async () => {
   await store("good");
   await start("dead_letters.redrive", {});

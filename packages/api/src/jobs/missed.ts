@@ -103,7 +103,9 @@ async function report(
   const reports = missed.map(({ message_id, row }): Report => {
     // `~` sorts after the times with which the other results begin.
     const key = `~ ${row?.position ?? message_id}`;
-    return { key, message_id, row, job: { id, action, actor, at, ...outcomeOf(row, request) } };
+    const result = { id, action, actor, at, ...outcomeOf(row, request) };
+    // A guessed id is payload, and erasing the dead letter would not find this result.
+    return { key, message_id, row: row?.event_id_guessed ? undefined : row, job: result };
   });
   const distinct = [...new Map(reports.map((one) => [one.key, one])).values()];
   const keys = distinct.map(({ key }) => toItem({ kind: `job ${id}`, id: key }, "Ops"));

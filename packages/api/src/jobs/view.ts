@@ -86,7 +86,7 @@ export async function listResults(
   const listed = await readOutcomes(toJobRow(item), context);
   const job = toJob(toJobRow(item), listed, caller);
   const { rows, next_cursor } = await readResults(id, page, context);
-  const results = may(caller, "operator") ? await withRealErrors(id, rows, context) : rows;
+  const results = may(caller, "operator") ? await withContent(id, rows, context) : rows;
   return {
     job,
     items: results.map((row) => toResult(row, caller)),
@@ -95,20 +95,22 @@ export async function listResults(
   };
 }
 
-/** A result stores its error without ids and numbers. The dead letter's history has them. */
-async function withRealErrors(
+/** Adds what results do not store: the error with its ids and numbers, and some guessed ids. */
+async function withContent(
   jobId: string,
   results: readonly ResultRow[],
   context: OperationsContext,
 ): Promise<ResultRow[]> {
-  const ids = results.flatMap(({ error, message_id }) => (error && message_id ? [message_id] : []));
+  const ids = results.flatMap(({ error, outcome, event_id, message_id = [] }) =>
+    error || (outcome === "conflict" && event_id === undefined) ? message_id : [],
+  );
   const rows = await findDeadLetters(ids, context);
   return results.map((result) => {
+    const row = rows.get(result.message_id ?? "");
     const { reason = "", detail } =
-      rows
-        .get(result.message_id ?? "")
-        ?.history.findLast(({ action, job_id }) => action === "failed" && job_id === jobId) ?? {};
-    return detail ? { ...result, error: withoutAdvice(reason, detail) } : result;
+      row?.history.findLast(({ action, job_id }) => action === "failed" && job_id === jobId) ?? {};
+    const error = detail ? withoutAdvice(reason, detail) : result.error;
+    return { ...result, error, event_id: result.event_id ?? row?.event_id };
   });
 }
 

@@ -148,7 +148,13 @@ export function withFormer(
   if (before === undefined) return { ...after, former: [{ until }] };
   const { status, group, reason, event_type, subscriber, former = [] } = before;
   if (status === after.status && group === after.group) return after;
-  const all = [...former, { until, was: { status, group, reason, event_type, subscriber } }];
+  const all = [...former, { until, was: { status, group, reason, event_type, subscriber } }].map(
+    // An unknown type is a text of the producer, which erasing removes.
+    (one) =>
+      after.erased_at && one.was
+        ? { ...one, was: { ...one.was, event_type: after.event_type } }
+        : one,
+  );
   if (all.length <= MAX_FORMER_LISTINGS) return { ...after, former: all };
   const kept = all.slice(-MAX_FORMER_LISTINGS);
   return { ...after, former: kept.map((one, index) => (index > 0 ? one : { until: one.until })) };
