@@ -186,3 +186,41 @@ test("a function that has never reported is unknown until the queue's age shows 
     "stalled",
   );
 });
+
+test("a backlog whose trigger is disabled is stalled, although no more arrives", () => {
+  const { step, run } = createStage({ concurrency: 1 });
+  step("healthy", 400);
+  run(12, "healthy");
+  expect(run(45, "disabled").at(-1)).toBe("stalled");
+});
+
+test("a few messages that crash after the last progress are a stall once their age is known", () => {
+  const { step, run } = createStage({ pollSeconds: 60 });
+  step("healthy", 1);
+  run(10, "healthy");
+  step("exits", 3);
+  expect(run(300, "exits")).toEqual(["flowing", "stalled"]);
+});
+
+test("many messages that fail with an error are no stall if others have finished after them", () => {
+  const { step, run } = createStage({ pollSeconds: 60 });
+  step("throws", 50);
+  step("healthy", 1);
+  expect(run(180, "healthy")).toEqual(["flowing"]);
+});
+
+test("after a fix, messages that still wait for their retry are no new stall", () => {
+  const { step, run } = createStage();
+  step("exits", 100);
+  run(60, "exits");
+  step("healthy", 1);
+  expect(run(120, "healthy")).toEqual(["flowing"]);
+});
+
+test("CloudWatch's old age does not count after the queue has been empty", () => {
+  const { step, run } = createStage();
+  step("disabled", 5);
+  run(700, "disabled");
+  run(10, "healthy");
+  expect(run(100, "slow", 10)).toEqual(["flowing"]);
+});
