@@ -32,10 +32,13 @@ test("the overview names an outage and a missing table, and sees the recovery be
   const failing = { code: "not_recording", source: "postgres", event_types: ["invoice.paid"] };
 
   relay.isDown = true;
-  const failed = new Promise((resolve) => system.onOutcome(resolve));
-  const body = JSON.stringify({ type: "invoice.paid", data: { invoiceId: "i-1" } });
-  await sendMessages(system.clients.sqs, system.messaging.events.url, [toMessage(body)]);
-  await failed;
+  let failures = 0;
+  system.onOutcome(() => failures++);
+  const bodies = ["i-1", "i-2"].map((invoiceId) =>
+    JSON.stringify({ type: "invoice.paid", data: { invoiceId } }),
+  );
+  await sendMessages(system.clients.sqs, system.messaging.events.url, bodies.map(toMessage));
+  await expect.poll(() => failures, { timeout: 30_000 }).toBe(2);
   expect(await overviewAfter11Seconds()).toMatchObject({ causes: [failing] });
 
   await postgres.query("drop table todoke_receipts");
@@ -45,8 +48,10 @@ test("the overview names an outage and a missing table, and sees the recovery be
   });
 
   await postgres.query(receiptsTable);
+  // The consumer is stalled by now, and the probe explains that.
+  system.clock.advance(20_000);
   expect(await overviewAfter11Seconds()).toMatchObject({
     causes: [{ code: "awaiting_retry", severity: "info" }],
-    event_queue: { in_flight: 1 },
+    pipeline: { consumer: { state: "stalled", waiting: 2 } },
   });
 });
