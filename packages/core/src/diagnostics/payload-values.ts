@@ -174,7 +174,8 @@ function isValue(match: string, before: string, after: string, isExact: boolean)
   // Japanese has no spaces between words, and a name can be one character.
   if (!isAscii(match) || match.length >= DISTINCT_LENGTH) return true;
   if (isExact && match.length >= SHORT_LENGTH) return true;
-  if (/["'「]/.test(before) && /["'」]/.test(after)) return true;
+  // Japanese quotes are escaped, because the bundler leaves regular expressions as they are.
+  if (/["'\u300c]/.test(before) && /["'\u300d]/.test(after)) return true;
   if (match.length === 1 || !/[a-z\d]/.test(match)) return false;
   if (COMMON_WORDS.has(match) && !isExact) return false;
   const joined = /^([a-z]{2}|\d{2})$/;

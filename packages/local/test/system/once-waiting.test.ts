@@ -78,7 +78,7 @@ test("what still waits or fails at the end is named, with the app's own text", a
     expect.stringMatching(/^ {2}price.changed price-1: .*The price API answered 503/),
     "Fix load(), or what it calls.",
     "The queue keeps 2 messages for the next run; --fresh starts empty.",
-    expect.stringMatching(/^The subscriber Opener keeps retrying 1 notification.*is cancelled/),
+    expect.stringMatching(/^The subscriber Opener keeps retrying 1 notification.*The season is …/),
   ]);
   expect(time.ahead, "a subscriber that fails at once is not slow").toBeLessThan(5 * 60_000);
 });
