@@ -44,7 +44,7 @@ test("takes the options of a subscriber", async () => {
   );
   expect(result).toMatchObject({
     outcome: "failed",
-    errors: [expect.stringMatching(/for a text/)],
+    errors: [expect.stringMatching(/no stamp for …/)],
   });
 });
 

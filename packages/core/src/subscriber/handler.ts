@@ -5,7 +5,7 @@ import type { WriteInput } from "../definition/business-write.ts";
 import { catchBackgroundErrors } from "../diagnostics/background.ts";
 import { sourceLocation } from "../diagnostics/source-location.ts";
 import type { Warn } from "../diagnostics/warnings.ts";
-import type { Send } from "../sending/send.ts";
+import { type Send, SendFailed } from "../sending/send.ts";
 import { CalledTwice, type Remember, ResultNotStored, ResultRefused } from "./remember.ts";
 
 export type Once = (writes: readonly WriteInput[]) => Promise<void>;
@@ -145,7 +145,8 @@ async function waitFor(steps: ReadonlySet<Promise<unknown>>): Promise<void> {
 /** @param redact removes the notification's values from a text */
 export function describeError(error: unknown, redact: (text: string) => string): string {
   const location = sourceLocation(error);
-  // It names the item that an operator must change, and holds no payload.
-  const text = error instanceof ResultRefused ? errorText(error) : redact(errorText(error));
+  // These name an item or event ids that an operator needs, and hold no payload.
+  const isOurs = error instanceof ResultRefused || error instanceof SendFailed;
+  const text = isOurs ? errorText(error) : redact(errorText(error));
   return text + (location ? ` (${location})` : "");
 }
