@@ -14,6 +14,7 @@ import {
   print,
   printAlerts,
   printFailures,
+  printProblems,
   printWarnings,
   progressOn,
   type Row,
@@ -134,7 +135,7 @@ async function start(app: App, flags: Flags, bundler: Program["bundler"]): Promi
     redeliverySeconds: 1,
     sweepIntervalSeconds: flags.once ? 3 : 30,
     watch: !flags.once,
-    onProblem: print,
+    onProblem: printProblems(),
   });
   started.onOutcome(printFailures(started.state.path("functions.log")));
   started.onWarning(printWarnings(started.state.path("functions.log")));

@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test, vi } from "vitest";
-import { printFailures } from "./terminal.ts";
+import { printFailures, printProblems } from "./terminal.ts";
 
 test("an event that waits is not printed as a failure, and a changed row is not printed", () => {
   const write = vi.spyOn(process.stderr, "write").mockReturnValue(true);
@@ -12,4 +12,12 @@ test("an event that waits is not printed as a failure, and a changed row is not 
   expect(write.mock.calls).toEqual([
     [expect.stringContaining("Waiting gift.received G-1: The season does not exist")],
   ]);
+});
+
+test("a function that cannot start is printed once, and again after a reload", () => {
+  const write = vi.spyOn(process.stderr, "write").mockReturnValue(true);
+  onTestFinished(() => write.mockRestore());
+  const failed = (number: number) => `InitFailed: consumer-${number} cannot start`;
+  [failed(1), failed(2), "Reloaded", failed(3), failed(4)].forEach(printProblems());
+  expect(write).toHaveBeenCalledTimes(3);
 });

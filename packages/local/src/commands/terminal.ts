@@ -34,6 +34,22 @@ export function progressOn(stream: NodeJS.WriteStream): Progress {
 const MAX_FAILURES = 20;
 const WINDOW_MILLISECONDS = 30_000;
 
+/** Prints a problem of a function's start once in 30 seconds. Lambda tries that many times a minute. */
+export function printProblems(): (problem: string) => void {
+  const printedAt = new Map<string, number>();
+  return (problem) => {
+    // A deploy can bring the same error back, and the user must see that.
+    if (!problem.startsWith("InitFailed")) printedAt.clear();
+    else {
+      // Each attempt has a process with another number.
+      const key = problem.replace(/-\d+/g, "");
+      if (Date.now() - (printedAt.get(key) ?? 0) < WINDOW_MILLISECONDS) return;
+      printedAt.set(key, Date.now());
+    }
+    print(problem);
+  };
+}
+
 /**
  * Prints the cause of dead letters and of retries, with the file and line that the
  * function logged. Within 30 seconds each cause is printed once, and at most 20 causes in all.
