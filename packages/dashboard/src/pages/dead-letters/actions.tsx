@@ -4,6 +4,7 @@ import { Button, type ButtonProps } from "../../elements/button.tsx";
 import { ActionDialog } from "../../forms/action-dialog.tsx";
 import { TextField } from "../../forms/fields.tsx";
 import { me } from "../../state/session.ts";
+import { isConfirmed } from "../../text/confirmation.ts";
 import { number, t } from "../../text/text.ts";
 import { type Rate, RateField, startJob } from "../activity/jobs.tsx";
 
@@ -62,7 +63,7 @@ function JobButton(props: Props & { action: Request["action"] }): JSX.Element {
             look={isDiscard() ? "danger" : "main"}
             needs={role()}
             refusal={
-              isDiscard() && typed().trim() !== phrase()
+              isDiscard() && !isConfirmed(typed(), phrase())
                 ? t().deadLetters.confirm(phrase())
                 : undefined
             }

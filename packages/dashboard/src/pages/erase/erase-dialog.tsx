@@ -4,6 +4,7 @@ import { api, ask } from "../../api/client.ts";
 import { ActionDialog } from "../../forms/action-dialog.tsx";
 import { Checkbox, TextField } from "../../forms/fields.tsx";
 import type { Toast } from "../../state/toasts.ts";
+import { isConfirmed } from "../../text/confirmation.ts";
 import { number, t } from "../../text/text.ts";
 
 /** The API's limit. */
@@ -27,7 +28,7 @@ export function EraseDialog(props: {
   const [consents, setConsents] = createSignal(false);
   const refusal = () => {
     if (unfinished > 0 && !consents()) return words().consentFirst;
-    return typed().trim() === phrase ? undefined : t().deadLetters.confirm(phrase);
+    return isConfirmed(typed(), phrase) ? undefined : t().deadLetters.confirm(phrase);
   };
 
   async function erase(reason: string): Promise<Toast> {
