@@ -88,6 +88,14 @@ test("one bad order is one of 2,000, and later polls read the counters no more",
   expect(await groups(31)).toMatchObject([{ out_of: 2_000 }]);
 });
 
+test("groups of one type and one moment have the same total", async () => {
+  const { fail, succeed, groups } = startDay();
+  await succeed(6, 100);
+  await succeed(10, 50);
+  await fail(10, thrown(), thrown(), SCHEMA);
+  expect((await groups(30)).map(({ out_of }) => out_of)).toEqual([53, 53]);
+});
+
 test("out_of includes the type's other failures, and is unknown while SNS is down", async () => {
   const { fail, succeed, groups } = startDay();
   await fail(0, thrown(), thrown(), SCHEMA);

@@ -35,6 +35,7 @@ const ROLLOUT_MILLISECONDS = 10_000;
 const SOON_MILLISECONDS = 15 * MINUTE_MILLISECONDS;
 /** One failure among more events than this points to the event, not to a deploy. */
 const RARE_ONE_IN = 100;
+const MARGIN_MILLISECONDS = 5 * MINUTE_MILLISECONDS;
 const DAY_MILLISECONDS = 24 * 60 * MINUTE_MILLISECONDS;
 
 const dependsOnCode = ({ reason }: Group): boolean =>
@@ -77,17 +78,21 @@ export async function withTraffic(group: Group, surroundings: Surroundings): Pro
 }
 
 async function countHandled(group: Group, { groups, countSuccesses }: Surroundings) {
-  const { event_type, count } = group;
+  const { event_type } = group;
   if (event_type === undefined) return undefined;
+  const around = (margin: number) => ({
+    from: spanOf(group).from - margin,
+    to: spanOf(group).to + margin,
+  });
+  const ofType = groups.filter((one) => one.event_type === event_type);
+  const failuresIn = (span: Span) =>
+    ofType.reduce((sum, one) => sum + one.count * shareWithin(spanOf(one), span), 0);
   // A single failure has no duration. The fewer there are, the more of their neighbours count.
-  const margin = (5 * MINUTE_MILLISECONDS) / count;
-  const span = { from: spanOf(group).from - margin, to: spanOf(group).to + margin };
+  // Those of all groups decide, so that groups of one moment show the same total.
+  const span = around(MARGIN_MILLISECONDS / failuresIn(around(MARGIN_MILLISECONDS)));
   const successes = await countSuccesses(event_type, span, "outer");
   if (successes === undefined) return undefined;
-  const failures = groups
-    .filter((one) => one.event_type === event_type)
-    .map((one) => one.count * shareWithin(spanOf(one), span));
-  return Math.round(failures.reduce((sum, some) => sum + some, successes));
+  return Math.round(successes + failuresIn(span));
 }
 
 function shareWithin(part: Span, whole: Span): number {
