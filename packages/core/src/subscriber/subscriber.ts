@@ -112,6 +112,9 @@ export type SubscriberOutcome =
 /** The `error` of a copy that has to wait. It is not a failure of the subscriber. */
 export const CLAIMED_ELSEWHERE = "Another copy of this notification is being handled";
 
+const NO_TIME_FOR_ONCE =
+  "out_of_time: too little of the timeout was left for once(). Raise the subscriber's timeout";
+
 /** `tableName` is the subscriber's own inbox, with the partition key `event_id`. */
 export interface Subscriber extends PlanOptions, Inbox {
   /** Part of each key, so that two subscribers can share a table. */
@@ -175,7 +178,9 @@ export async function handleNotification(
     const outcome = await recordUnderFreeKey(event, keys, timeLeft, subscriber);
     if (outcome?.kind === "refused") throw new WriteRefused(outcome.detail);
     if (outcome?.kind === "given-back") {
-      outage = new Error(outcome.error ?? outcome.why);
+      outage = new Error(
+        outcome.error ?? (outcome.why === "out_of_time" ? NO_TIME_FOR_ONCE : outcome.why),
+      );
       isConflict = outcome.why === "transaction_conflict";
       throw outage;
     }
