@@ -18,12 +18,25 @@ test("400 orders of one group behind a slow SNS flow, and are then behind by 7 m
     const before = await sent();
     await expect.poll(sent, { interval: 400 }).toBeGreaterThan(before);
     system.clock.advance(12_000);
-    expect((await act("GET", "/overview")).causes).toEqual([]);
+    const { causes, pipeline } = await act("GET", "/overview");
+    expect(pipeline).toMatchObject({
+      consumer: { state: "flowing" },
+      publishing: { state: "flowing" },
+    });
+    // On a slow machine, the oldest has waited for more than the timeout by now.
+    expect(causes.filter(({ code }: { code: string }) => code !== "consumer_slow")).toEqual([]);
   }
   // The engine's messages do not age with the moved clock.
+  let ageSeconds = 190;
   vi.spyOn(system.cloudWatch, "oldestMessage").mockImplementation(() => ({
-    at: system.clock.now() - 430_000,
-    ageSeconds: 430,
+    at: system.clock.now() - ageSeconds * 1_000,
+    ageSeconds,
   }));
-  await updatesTo(heading(await open("/")), /^Action needed\. The consumer is behind by 7m\.$/);
+  const page = await open("/");
+  await updatesTo(
+    heading(page),
+    "No action needed yet. Some events have waited 3m for the consumer.",
+  );
+  ageSeconds = 430;
+  await updatesTo(heading(page), /^Action needed\. The consumer is behind by 7m\.$/);
 });

@@ -125,6 +125,23 @@ test("a consumer that exits in notify() is stalled, although crashes become dead
   await updatesTo(problems(page), /^(?!.*stalled)/);
 });
 
+test("after a resume, the consumer has time to start before it counts as stalled", async () => {
+  await act("POST", "/consumer/pause", { reason: "Wrong totals" });
+  await expect.poll(async () => (await act("GET", "/consumer")).state).toBe("paused");
+  await sendOrders(system, 30);
+  await passTimeout();
+  // As Lambda, which reports the mapping as enabled before it delivers.
+  const resume = vi.spyOn(system.consumer, "resume").mockImplementation(() => {});
+  await act("POST", "/consumer/resume", { reason: "Fixed" });
+  const page = await open("/");
+  await updatesTo(problems(page), /^Recovers by itself The consumer is being resumed/);
+  system.clock.advance(91_000);
+  await updatesTo(heading(page), /^Action needed\. The consumer is stalled\./);
+  resume.mockRestore();
+  system.consumer.resume();
+  await drained("consumer");
+});
+
 test("a subscriber whose subscription was deleted is named", async () => {
   const { clients, messaging } = system;
   const list = new ListSubscriptionsByTopicCommand({ TopicArn: messaging.topicArn });

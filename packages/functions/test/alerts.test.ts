@@ -85,7 +85,7 @@ test("a stalled subscriber is one alert, and its recovery another, while no page
     ),
     // The rest of the error names a customer.
     "RangeError",
-    "The notifications stay in the subscriber's queue and are retried. Check its log.",
+    "The notifications stay in the subscriber's queue and are retried. On FIFO, their message groups wait too. Check its log.",
     expect.stringMatching(/^Began at .* · Times in UTC$/),
     "https://events.example.com/subscribers",
   ]);

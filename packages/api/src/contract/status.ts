@@ -17,6 +17,7 @@ export const Consumer = z
       .enum(["running", "pausing", "paused", "resuming"])
       .describe("While it is `pausing`, the consumer may still process messages."),
     pause: Pause.optional().describe("Left out if it was paused outside this API."),
+    resumed_at: Instant.optional().describe("When it was last resumed through this API."),
     error: z.string().optional().describe("Why Lambda refused the change. It is retried."),
   })
   .openapi("Consumer");
@@ -28,6 +29,12 @@ export const Progress = z
       .enum(["idle", "flowing", "behind", "stalled", "unknown"])
       .describe(
         "`behind`: work has waited longer than its alarm allows. `stalled`: work waits, and none was finished for longer than the timeout. `unknown`: figures are missing.",
+      ),
+    slow: z
+      .boolean()
+      .optional()
+      .describe(
+        "It is flowing, but more than a batch waits, the oldest for longer than the timeout, and no error explains that.",
       ),
     waiting: Whole.optional().describe("Unfinished work, including what is being processed."),
     oldest_at: Instant.optional().describe("The oldest work has waited at least since then."),
@@ -93,6 +100,8 @@ export const Cause = z
       "not_yet",
       "dev_not_running",
       "consumer_behind",
+      "consumer_slow",
+      "subscriber_slow",
       "subscriber_stalled",
       "subscriber_missing",
       "alerts_failing",

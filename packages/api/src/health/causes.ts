@@ -19,6 +19,8 @@ export interface Facts extends Outages, Omit<c.Overview, "causes" | "unanswered"
   readonly runs: readonly SweepRun[];
 }
 
+/** Lambda can take a minute to deliver again, and the first batch has its timeout. */
+const RESUME_SECONDS = 60 + limits.consumerTimeoutSeconds;
 const TRANSIENT =
   /Throttl|TooManyRequests|Unavailable|Internal|Timeout|Abort|ECONN|EPIPE|ENOTFOUND/i;
 const SEVERITIES = ["critical", "warning", "info"];
@@ -58,6 +60,8 @@ function recording(facts: Facts): c.Cause[] {
         code: "not_recording",
         severity: probed.failing.has(outage.source) ? "critical" : severity,
         ...outage,
+        // The first probe can come long after the stall has begun.
+        since: since !== undefined && since < outage.since ? since : outage.since,
       }),
     );
   const definitions = facts.definitionSignals.map(
@@ -69,11 +73,17 @@ function recording(facts: Facts): c.Cause[] {
     },
   );
   const explanations = [...errors, ...pauses(facts), ...definitions];
+  if (pipeline.consumer.slow && explanations.length === 0) {
+    return [{ code: "consumer_slow", severity, since: oldest_at }];
+  }
   if (severity === "info" || explanations.some(({ code }) => code !== "not_yet"))
     return explanations;
 
   // Messages that wait with NotYet get old on purpose.
   if (state === "behind" && definitions.length > 0 && queue?.waiting === 0) return definitions;
+  if (state === "stalled" && secondsSince(facts.consumer?.resumed_at, facts) < RESUME_SECONDS) {
+    return [{ code: "consumer_paused", severity: "info" }, ...definitions];
+  }
   const recoveries = [...probed.recovered.values()];
   if (recoveries.some((at) => secondsSince(at, facts) < limits.visibilitySeconds)) {
     return [{ code: "awaiting_retry", severity: "info" }, ...definitions];
@@ -139,9 +149,14 @@ function subscribing({ subscribers = [], missing, probed }: Facts): c.Cause[] {
     progress = { state: "unknown" as const },
   } of subscribers) {
     const severity = severityOf(progress);
-    if (!failing && (severity === "info" || probed.isDevStopped)) continue;
+    const isFine = severity === "info" && !progress.slow;
+    if (!failing && (isFine || probed.isDevStopped)) continue;
     const { state, since = progress.oldest_at } = progress;
-    const usual = failing ? "subscriber_failing" : "subscriber_behind";
+    const usual = failing
+      ? "subscriber_failing"
+      : progress.slow
+        ? "subscriber_slow"
+        : "subscriber_behind";
     causes.push({
       code: state === "stalled" ? "subscriber_stalled" : usual,
       ...{ severity, subscriber, since: state === "stalled" ? since : (failing?.since ?? since) },

@@ -128,7 +128,8 @@ export async function readConsumer(
   );
   // A deploy passes through `Updating`, and leaves the mapping enabled or disabled as it was.
   const state = State === "Updating" && pause ? "paused" : (STATES[State] ?? "running");
-  return state === "pausing" || state === "paused" ? { state, pause } : { state };
+  if (state === "pausing" || state === "paused") return { state, pause };
+  return { state, resumed_at: pause ? undefined : request?.at };
 }
 
 async function readRequest({ dynamodb, tables }: OperationsContext) {

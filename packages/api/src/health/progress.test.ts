@@ -56,7 +56,8 @@ function createStage({ pollSeconds = 5, concurrency = 1_000, isSilent = false } 
     const now = truth.now * 1_000;
     const known = { ...queueSample(queue, isSilent ? {} : report, now), mayBeSilent: isSilent };
     memory = observe(memory, known, queueLimits(TIMEOUT, RETRY), now);
-    return judge(memory, known, queueLimits(TIMEOUT, RETRY)).state;
+    const { state, slow } = judge(memory, known, queueLimits(TIMEOUT, RETRY));
+    return slow ? "flowing slowly" : state;
   }
 
   /** @returns the state, in the seconds in which it is sampled */
@@ -163,7 +164,15 @@ test("one message that keeps failing is behind after two retries, also when SQS 
 test("a backlog that shrinks too slowly is behind, without a change of state in between", () => {
   const { step, run } = createStage({ concurrency: 1 });
   step("slow", 400);
-  expect(run(1_400, "slow")).toEqual(["flowing", "behind", "flowing", "idle"]);
+  expect(run(1_400, "slow")).toEqual(["flowing", "flowing slowly", "behind", "flowing", "idle"]);
+});
+
+test("a function that crashes on half of its messages is slow, and then behind", () => {
+  const { step } = createStage();
+  const states = Array.from({ length: 700 }, (_, second) =>
+    step("healthy", 1, second % 2 ? "exits" : undefined),
+  );
+  expect([...new Set(states.filter(Boolean))]).toEqual(["flowing", "flowing slowly", "behind"]);
 });
 
 test("a stall ends with progress, not with the fix", () => {

@@ -126,8 +126,11 @@ export function judge(
     return isBehind ? "behind" : "flowing";
   };
   const state = stateOf();
+  // Some of its work may crash the function, which finishes the rest.
+  const isSlow = waiting > limits.batchSize && isOld(oldest, limits) && !sample.isRetrying;
   return {
     state,
+    slow: (state === "flowing" && isSlow) || undefined,
     waiting,
     oldest_at: waiting > 0 && oldestAt < Infinity ? isoTime(oldestAt) : undefined,
     since: state === "stalled" ? isoTime(stalledSince ?? now) : undefined,

@@ -42,9 +42,25 @@ export const causePlaces: Readonly<Record<Cause["code"], string>> = {
   dead_letters: "/dead-letters",
   undelivered: "/subscribers",
   alerts_failing: "/",
+  consumer_slow: "/events",
+  subscriber_slow: "/subscribers",
   not_yet: "/events",
 };
-const rankOf = ({ code }: Cause): number => Object.keys(causePlaces).indexOf(code);
+
+/** Without need of action, these concern only some events. */
+const OF_SOME_EVENTS: readonly Cause["code"][] = [
+  "not_recording",
+  "load_failing",
+  "subscriber_failing",
+  "sweeper_paused",
+];
+
+function rankOf({ code, severity }: Cause): number {
+  const codes = Object.keys(causePlaces);
+  return severity === "info" && OF_SOME_EVENTS.includes(code)
+    ? codes.indexOf("alerts_failing") + 0.5
+    : codes.indexOf(code);
+}
 
 /** Without a newer attempt, the page does not claim that a service still fails. */
 const CURRENT_MILLISECONDS = 25_000;
@@ -116,6 +132,10 @@ function describe(cause: Cause, overview: Overview, format: Format): Wording | W
         effect: queued + cards.oldestFrom(since),
         advice: cards.advice.behind,
       };
+    case "consumer_slow":
+      return { ...ofConsumer, title: cards.consumerSlow(waited), advice: cards.advice.slow };
+    case "subscriber_slow":
+      return { ...ofSubscriber, title: cards.slow(subscriber, waited), advice: cards.advice.slow };
     case "load_failing":
       return {
         title: outageTitle(cards.failing(cards.loadOf(types), since), cards.loadOf(types)),
@@ -216,7 +236,7 @@ function describePause({ consumer }: Overview, { t, moment }: Format): Wording {
     title:
       isPaused && pause
         ? cards.consumerPaused(pause.by, moment(pause.at))
-        : t().consumer.states[state],
+        : t().consumer.states[state === "running" ? "resuming" : state],
     advice: isPaused ? cards.advice.paused : error ? cards.changeRefused : cards.changing,
     notes: [pause ? cards.reason(pause.reason) : isPaused && cards.pausedElsewhere],
     button: buttons.system,
@@ -262,7 +282,8 @@ function describeGroup(group: DeadLetterGroup, format: Format): Wording {
     effect: cards.because(why, moment(group.first_at)),
     advice: kind === "undelivered" ? cards.advice.undelivered : adviceOf(group, format),
     group,
-    error: shown === why ? undefined : shown,
+    // For a viewer, nothing may be left after "write() failed:".
+    error: shown === why || shown?.endsWith(":") ? undefined : shown,
     notes: [
       kind === "undelivered" ? type : cards.count[kind](count),
       cards.latest(relative(group.last_at, 1)),

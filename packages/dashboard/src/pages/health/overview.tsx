@@ -111,7 +111,7 @@ const tones = { critical: "bad", warning: "warn", info: "calm" } as const;
 
 function standingOf({ code, severity, error }: Card["cause"]): string {
   const words = t().overview;
-  if (code === "not_yet") return words.waiting;
+  if (code === "not_yet" || code.endsWith("_slow")) return words.waiting;
   // An error of the app may never pass, however often it is retried.
   const isRetried = severity === "info" && error !== undefined && code !== "not_announcing";
   return isRetried ? words.retrying : words.severity[severity];
@@ -124,7 +124,7 @@ function CardItem(props: {
 }): JSX.Element {
   const cause = () => props.card.cause;
   const canResume = () =>
-    cause().code === "consumer_paused" && overview.data?.consumer?.state !== "resuming";
+    cause().code === "consumer_paused" && /^paus/.test(overview.data?.consumer?.state ?? "");
   return (
     <Finding
       tone={tones[cause().severity]}

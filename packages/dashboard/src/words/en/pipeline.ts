@@ -29,6 +29,7 @@ export const words = {
       notRunning: "Not running",
       retrying: "Retrying",
       deadLetters: "Dead letters",
+      slow: "Slow",
       catchingUp: "Catching up",
       stopped: "Stopped events",
       sweeperLate: "Sweeper late",

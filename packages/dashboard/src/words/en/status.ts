@@ -116,12 +116,13 @@ export const words = {
         stopped: "SNS refused them repeatedly or permanently. Fix the cause, then republish.",
         undelivered: "They are no longer retried. Fix the subscriber, then send them again.",
         subscriber:
-          "The notifications stay in the subscriber's queue and are retried. Check its log.",
+          "The notifications stay in the subscriber's queue and are retried. On FIFO, their message groups wait too. Check its log.",
         stalled:
           "The function crashes, hangs, cannot start or is not invoked. Read its last log lines, and run `todoke check`. The messages stay in the queue.",
         behind:
           "Work is finished too slowly, or some messages keep failing. Check the function's log and its concurrency. On FIFO, a message group is processed one batch at a time.",
         publishing: "The sweeper does not get them published. Open Sweeper to see its last runs.",
+        slow: "Work is finished, but not all of it. The function is busy, or it crashes or times out on some messages. Check its log.",
         catchingUp: "The sweeper publishes them.",
         sweeper: "Check its schedule and its log.",
         alerts:
@@ -131,6 +132,8 @@ export const words = {
           "It gets no notifications, and SNS keeps none for it. Run `todoke check`, which says how to restore it. Then republish the events that it has missed.",
       },
       alertsFailing: "Alerts cannot be sent",
+      consumerSlow: (time: string) => `Some events have waited ${time} for the consumer`,
+      slow: (name: string, time: string) => `Some notifications have waited ${time} for ${name}`,
       consumerStalled: "The consumer is stalled",
       consumerBehind: (time: string) => `The consumer is behind by ${time}`,
       stalled: (name: string) => `${name} is stalled`,

@@ -29,6 +29,7 @@ export const words: typeof english = {
       notRunning: "未起動",
       retrying: "再試行中",
       deadLetters: "デッドレター",
+      slow: "遅れぎみ",
       catchingUp: "順次送信中",
       stopped: "送信停止あり",
       sweeperLate: "スイーパー未実行",

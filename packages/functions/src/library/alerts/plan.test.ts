@@ -57,10 +57,10 @@ test("what a single run sees, or does not see, sends nothing", () => {
   ]);
 });
 
-test("a problem that gets worse is reported once more", () => {
+test("a problem that gets worse is reported once more, if two runs agree", () => {
   const run = createRuns();
-  const runs = [behind, behind, stalled, behind, stalled, behind];
-  expect(runs.flatMap((one) => run(one))).toEqual(["problem consumer", "problem consumer"]);
+  const runs = [behind, behind, stalled, behind, stalled, stalled, behind, stalled, stalled];
+  expect(runs.map((one) => run(one).length)).toEqual([0, 1, 0, 0, 0, 1, 0, 0, 0]);
 });
 
 test("a problem is not over without progress", () => {

@@ -10,6 +10,8 @@ export interface Known {
   readonly title: string;
   readonly href: string;
   readonly since: number;
+  /** The last run saw it as critical, and it was reported as a warning. */
+  readonly isWorse?: boolean | undefined;
   /** The latest failure of a group of dead letters. */
   readonly lastAt?: number | undefined;
 }
@@ -56,15 +58,15 @@ export function planAlerts(before: Problems, seen: Seen): { problems: Problems; 
     }
     const isWorse = cause.severity === "critical" && known.severity !== "critical";
     const hasReturned = (lastAt ?? 0) - (known.lastAt ?? Infinity) > PAUSE_MILLISECONDS;
-    if (known.state === "seen" || isWorse || hasReturned) {
+    if (known.state === "seen" || (isWorse && known.isWorse) || hasReturned) {
       problems[subject] = known;
       alerts.push({ subject, kind: "problem", card, reported: { ...current, state: "reported" } });
-    } else problems[subject] = { ...known, lastAt, state: "reported" };
+    } else problems[subject] = { ...known, lastAt, isWorse, state: "reported" };
   }
   for (const [subject, known] of Object.entries(before)) {
     if (subject in problems || known.state === "seen") continue;
     const hasEnded = isOver(subject, seen);
-    problems[subject] = { ...known, state: hasEnded ? "ending" : "reported" };
+    problems[subject] = { ...known, isWorse: false, state: hasEnded ? "ending" : "reported" };
     if (hasEnded && known.state === "ending") alerts.push({ subject, kind: "over", known });
   }
   return { problems, alerts };
@@ -81,6 +83,7 @@ function subjectOf({ cause, group }: Card): string | undefined {
   switch (cause.code) {
     case "not_recording":
     case "consumer_behind":
+    case "consumer_slow":
     case "consumer_paused":
     case "dev_not_running":
     case "awaiting_retry":
@@ -92,6 +95,7 @@ function subjectOf({ cause, group }: Card): string | undefined {
       return "publishing";
     case "subscriber_stalled":
     case "subscriber_behind":
+    case "subscriber_slow":
     case "subscriber_failing":
     case "subscriber_missing":
       return `subscriber ${cause.subscriber}`;
