@@ -121,13 +121,14 @@ export const words = {
           "The function crashes, hangs, cannot start or is not invoked. Read its last log lines, and run `todoke check`. The messages stay in the queue.",
         behind:
           "Work is finished too slowly, or some messages keep failing. Check the function's log and its concurrency. On FIFO, a message group is processed one batch at a time.",
-        publishing: "The sweeper does not get them published. Open Sweeper to see its last runs.",
-        slow: "Work is finished, but not all of it. The function is busy, or it crashes or times out on some messages. Check its log.",
+        publishing:
+          "The sweeper does not publish them, or not fast enough. Open Sweeper to see its last runs.",
+        slow: "The function is busy, or it crashes or times out on some messages. Check its log.",
         catchingUp: "The sweeper publishes them.",
         sweeper: "Check its schedule and its log.",
         alerts:
           "Check the Slack webhook or the topic in `alerts`. The sweeper retries every minute.",
-        sweeperPaused: "Resume it when the reason is over.",
+        sweeperPaused: "Resume it when the pause is no longer needed.",
         missing:
           "It gets no notifications, and SNS keeps none for it. Run `todoke check`, which says how to restore it. Then republish the events that it has missed.",
       },
