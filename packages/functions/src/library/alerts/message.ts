@@ -1,4 +1,5 @@
 // An alert in words. They are those of the overview, as a viewer sees it: without payload.
+import { printable } from "@todoke/core/base/text";
 import type { Clock } from "@todoke/core/base/time";
 import { createFormat, type Format } from "@todoke/dashboard/sentences/format";
 import { words as en } from "@todoke/dashboard/words/en";
@@ -32,11 +33,7 @@ const LINE_CHARACTERS = 500;
 
 /** A line break in an event type must not start a line of its own. */
 const oneLine = (text: string): string =>
-  text
-    .replace(/[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}]+/gu, " ")
-    .trim()
-    .slice(0, LINE_CHARACTERS)
-    .toWellFormed();
+  printable(text.replace(/[\p{Zl}\p{Zp}\p{Bidi_Control}]+/gu, " "), LINE_CHARACTERS).trim();
 
 export function messageOf(alert: Alert, settings: AlertSettings, format: Format): Message {
   const { state, alerts } = format.t().overview;
