@@ -233,3 +233,13 @@ test("CloudWatch's old age does not count after the queue has been empty", () =>
   run(10, "healthy");
   expect(run(100, "slow", 10)).toEqual(["flowing"]);
 });
+
+test("a stalled stage has no rate from before its stall", () => {
+  const stage = queueLimits(TIMEOUT, RETRY);
+  const sample = { waiting: 50, taken: 0, finishedAt: 1, isRetrying: false, oldest: undefined };
+  const memory = observe(observe(undefined, sample, stage, 1_000), sample, stage, 41_000);
+  expect(judge(memory, sample, stage, 37)).toMatchObject({
+    state: "stalled",
+    finished_per_minute: 0,
+  });
+});

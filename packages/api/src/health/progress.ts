@@ -136,6 +136,8 @@ export function judge(
     since: state === "stalled" ? isoTime(stalledSince ?? now) : undefined,
     finished_at: finishedAt > 0 ? isoTime(finishedAt) : undefined,
     ...rates,
+    // The average would still include the time before the stall.
+    ...(state === "stalled" && { finished_per_minute: 0 }),
   };
 }
 
