@@ -48,7 +48,7 @@ export default defineConfig({
       "packages/{core,api,functions,tools}/test/**/*.test.ts",
     ],
     tags: [{ name: "slow", skip: true }],
-    env: { ...links, TODOKE_TEST_QUICK: "1" },
+    env: links,
     isolate: false,
     maxWorkers: 3,
     sequence: { sequencer: NearestFirst },

@@ -27,13 +27,12 @@ import type { QueueRecord } from "@todoke/core/messages/message";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
 import { wirePublishing } from "@todoke/core/wiring/publishing";
 import { createClients, createFunctionClients } from "@todoke/local/base/clients";
-import { type DynamoDbPlan, resolveDynamoDb, startDynamoDb } from "@todoke/local/engines/dynamodb";
+import { resolveDynamoDb, startDynamoDb } from "@todoke/local/engines/dynamodb";
 import { startMessaging } from "@todoke/local/engines/messaging";
 import { createTables } from "@todoke/local/engines/tables";
 import { createFaults } from "@todoke/local/faults/faults";
 import { startGateway } from "@todoke/local/faults/gateway";
 import { type BatchEntry, publishEntries } from "@todoke/local/faults/wire";
-import { cacheDirectory } from "../../local/test/engines/dynamodb-engines.ts";
 import { createLocalIam } from "../../todoke/test/sst/local-iam.ts";
 import { watchAcknowledged } from "./acknowledged.ts";
 import * as testDomain from "./domain.ts";
@@ -42,8 +41,6 @@ export type World = Awaited<ReturnType<typeof startWorld>>;
 
 export interface WorldOptions {
   readonly fifo?: boolean;
-  /** @default dynoxide */
-  readonly plan?: DynamoDbPlan;
   readonly registry?: Registry;
   readonly tables?: Tables;
   /**
@@ -56,12 +53,11 @@ export interface WorldOptions {
 /** Core on real local engines, behind the gateway, with a fixed clock and without real sleeps. */
 export async function startWorld(options: WorldOptions = {}) {
   const { fifo = false, registry = testDomain.registry, tables = testDomain.tables } = options;
-  const plan = options.plan ?? (await resolveDynamoDb({ engine: "dynoxide", cacheDirectory }));
-  const engine = await startDynamoDb(plan);
+  const engine = await startDynamoDb(await resolveDynamoDb({ engine: "dynoxide" }));
   const messaging = await startMessaging({ fifo, visibilitySeconds: 30, maxReceives: 5 });
   const gateway = await startGateway({
     engines: { dynamodb: engine.url, sqs: messaging.address, sns: messaging.address },
-    partiql: engine.kind === "dynoxide" ? "commas" : "documented",
+    partiql: "commas",
   });
   const iam = await createLocalIam(messaging, tables);
   gateway.onCall((call) =>

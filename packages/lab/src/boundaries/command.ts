@@ -14,11 +14,11 @@ import {
 } from "./run.ts";
 
 const usage = `Kills a worker in seven cases, delivers the same input again, and compares the rows with the
-expected ones. Runs on SQLite and on the DynamoDB engines of this machine.
+expected ones. Runs on SQLite and on dynoxide.
 
   npm run lab -- boundaries
 
-  --store NAME    only sqlite, dynoxide or dynamodb-local
+  --store NAME    only sqlite, dynoxide, or dynamodb-local if you have installed it
   --case NAME     only the cases whose name starts with NAME, such as D
   --output DIR    a new folder for results.json and the databases
   --help          print this text
@@ -26,8 +26,9 @@ expected ones. Runs on SQLite and on the DynamoDB engines of this machine.
 Exit status: 0 as expected, 1 a result differs, 2 nothing was run, 130 after Ctrl-C.
 `;
 
-export const STORES = ["sqlite", "dynoxide", "dynamodb-local"] as const;
-export type StoreName = (typeof STORES)[number];
+export const STORES = ["sqlite", "dynoxide"] as const;
+const ALL_STORES = [...STORES, "dynamodb-local"] as const;
+export type StoreName = (typeof ALL_STORES)[number];
 
 /** The results on one database engine. */
 export interface StoreRecord {
@@ -43,7 +44,7 @@ export async function boundariesCommand(args: readonly string[]): Promise<number
     case: { type: "string", default: "" },
     output: { type: "string" },
   });
-  const stores = flags.store === undefined ? STORES : [oneOf("--store", flags.store, STORES)];
+  const stores = flags.store === undefined ? STORES : [oneOf("--store", flags.store, ALL_STORES)];
   const chosen = cases.filter(({ name }) => name.startsWith(flags.case));
   if (chosen.length === 0) {
     const names = cases.map(({ name }) => name).join(", ");

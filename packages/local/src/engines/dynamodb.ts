@@ -11,7 +11,12 @@ import { clientConfig } from "../base/clients.ts";
 import { spawnOwn } from "../base/own-process.ts";
 import { listen } from "../base/server.ts";
 import { UsageError } from "../base/usage-error.ts";
-import { type DynamoDbLocal, dynamoDbLocalArguments, findDynamoDbLocal } from "./dynamodb-local.ts";
+import {
+  type DynamoDbLocal,
+  dynamoDbLocalArguments,
+  dynamoDbLocalIn,
+  findDynamoDbLocal,
+} from "./dynamodb-local.ts";
 
 /** Which DynamoDB will be used, before anything is started. */
 export type DynamoDbPlan =
@@ -26,13 +31,13 @@ export class NoEngineError extends UsageError {
 
 /**
  * Chooses the DynamoDB engine: `AWS_ENDPOINT_URL_DYNAMODB` if set, then the packaged dynoxide
- * binary, then `dynoxide` on PATH, then Java with DynamoDB Local from a cache folder.
+ * binary, then `dynoxide` on PATH, then the user's own copy of DynamoDB Local.
  *
  * @param options.engine considers only this engine
  * @throws NoEngineError if none is available
  */
 export async function resolveDynamoDb({
-  cacheDirectory,
+  cacheDirectory = ".todoke/engines",
   engine,
 }: {
   readonly cacheDirectory?: string | undefined;
@@ -44,14 +49,14 @@ export async function resolveDynamoDb({
     const binary = packagedDynoxide() ?? (await dynoxideOnPath());
     if (binary !== undefined) return { kind: "dynoxide", binary };
   }
-  if (engine !== "dynoxide" && cacheDirectory !== undefined) {
+  if (engine !== "dynoxide") {
     const found = await findDynamoDbLocal(cacheDirectory);
     if (found) return { kind: "dynamodb-local", ...found };
   }
   throw new NoEngineError(
     [
       `No DynamoDB engine was found. Tried, in this order: AWS_ENDPOINT_URL_DYNAMODB, the optional package`,
-      `${DYNOXIDE}, dynoxide on PATH, Java 11 or later with DynamoDB Local in ${cacheDirectory}.`,
+      `${DYNOXIDE}, dynoxide on PATH, Java 11 or later with DynamoDB Local in ${dynamoDbLocalIn(cacheDirectory)}.`,
       "Install one of them. dynoxide for Linux, macOS and Windows is at https://dynoxide.dev",
     ].join("\n"),
   );

@@ -24,7 +24,7 @@ const Item = { ...Key, shard: { S: "1" } };
 export async function checkEngine(endpoint: string): Promise<PartiqlDialect> {
   const refusal = (cause: string) =>
     new UsageError(
-      `The DynamoDB at ${endpoint} ${cause}. Unset AWS_ENDPOINT_URL_DYNAMODB to use the built-in engine, or set it to a running DynamoDB Local.`,
+      `The DynamoDB at ${endpoint} ${cause}. Unset AWS_ENDPOINT_URL_DYNAMODB to use the built-in engine, or set it to a running dynoxide.`,
     );
   if (URL.parse(endpoint)?.protocol !== "http:") throw refusal("is not an http:// address");
   const need = async <T>(feature: string, attempt: Promise<T | false>): Promise<T> => {

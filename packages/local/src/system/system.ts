@@ -43,7 +43,7 @@ export interface SystemSettings {
   /** Deletes what earlier runs stored in the state folder. */
   readonly fresh: boolean;
   /** Where to look for DynamoDB Local if no other engine is available. */
-  readonly engineCacheDirectory: string;
+  readonly engineCacheDirectory?: string;
   readonly fifo: boolean;
   /** The port of the local AWS endpoint. @default a free port */
   readonly port?: number | undefined;

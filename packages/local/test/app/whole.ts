@@ -4,7 +4,7 @@ import { type CallListener, pass } from "../../src/faults/gateway.ts";
 import { startDemo } from "../../src/system/producer.ts";
 import { type SystemSettings, startSystem } from "../../src/system/system.ts";
 import { startWeb, type WebOptions } from "../../src/web/web.ts";
-import { cacheDirectory, scratchDirectory } from "../engines/dynamodb-engines.ts";
+import { scratchDirectory } from "../engines/dynamodb-engines.ts";
 import { app } from "./app.ts";
 import { cachedBundler } from "./bundles.ts";
 
@@ -25,7 +25,6 @@ export async function startWhole({
     app,
     bundler: cachedBundler,
     stateDirectory: join(directory.path, "state"),
-    engineCacheDirectory: cacheDirectory,
     ...{ fresh: true, fifo: false, concurrency: 2, redeliverySeconds: 1, sweepIntervalSeconds: 60 },
     onProblem: (problem) => void process.stderr.write(`${problem}\n`),
     ...settings,

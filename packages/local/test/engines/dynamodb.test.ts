@@ -1,4 +1,4 @@
-import { existsSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { DescribeTableCommand, DescribeTimeToLiveCommand } from "@aws-sdk/client-dynamodb";
 import { GetCommand, PutCommand, ScanCommand } from "@aws-sdk/lib-dynamodb";
@@ -9,7 +9,7 @@ import { resolveDynamoDb, startDynamoDb } from "../../src/engines/dynamodb.ts";
 import { checkEngine } from "../../src/engines/engine-check.ts";
 import { createTables } from "../../src/engines/tables.ts";
 import { testDirectory } from "../system/command.ts";
-import { clientFor, enginesUnderTest, planOf } from "./dynamodb-engines.ts";
+import { clientFor } from "./dynamodb-engines.ts";
 
 const tables = {
   Invoices: {
@@ -19,8 +19,6 @@ const tables = {
     ttl: "expires",
   },
 } as const satisfies Tables;
-
-const engines = await enginesUnderTest();
 
 test("an engine that finds its port in use is started on another", async ({ skip }) => {
   const plan = await resolveDynamoDb();
@@ -38,79 +36,75 @@ test("an engine that finds its port in use is started on another", async ({ skip
   await createTables(clientFor(engine.url), tables);
 });
 
-describe.each(engines)("on $title", (under) => {
-  describe.skipIf(under.isSkipped)("tables", () => {
-    const engine = useWorld(() => startDynamoDb(planOf(under)));
-    let client: ReturnType<typeof clientFor>;
-    beforeAll(() => {
-      client = clientFor(engine.url);
-    });
+describe("tables", () => {
+  const engine = useWorld(async () => startDynamoDb(await resolveDynamoDb({ engine: "dynoxide" })));
+  let client: ReturnType<typeof clientFor>;
+  beforeAll(() => {
+    client = clientFor(engine.url);
+  });
 
-    test("are created as declared, and not changed by a second start", async () => {
-      await createTables(client, tables);
-      await createTables(client, tables);
-      const { Table } = await client.send(new DescribeTableCommand({ TableName: "Invoices" }));
-      expect(Table).toMatchObject({
-        TableStatus: "ACTIVE",
-        KeySchema: [
-          { AttributeName: "customer", KeyType: "HASH" },
-          { AttributeName: "number", KeyType: "RANGE" },
-        ],
-        GlobalSecondaryIndexes: [
-          {
-            IndexName: "due",
-            KeySchema: [{ AttributeName: "due", KeyType: "HASH" }],
-            Projection: { ProjectionType: "INCLUDE", NonKeyAttributes: ["total"] },
-          },
-        ],
-      });
-      const ttl = await client.send(new DescribeTimeToLiveCommand({ TableName: "Invoices" }));
-      expect(ttl.TimeToLiveDescription).toMatchObject({ AttributeName: "expires" });
+  test("are created as declared, and not changed by a second start", async () => {
+    await createTables(client, tables);
+    await createTables(client, tables);
+    const { Table } = await client.send(new DescribeTableCommand({ TableName: "Invoices" }));
+    expect(Table).toMatchObject({
+      TableStatus: "ACTIVE",
+      KeySchema: [
+        { AttributeName: "customer", KeyType: "HASH" },
+        { AttributeName: "number", KeyType: "RANGE" },
+      ],
+      GlobalSecondaryIndexes: [
+        {
+          IndexName: "due",
+          KeySchema: [{ AttributeName: "due", KeyType: "HASH" }],
+          Projection: { ProjectionType: "INCLUDE", NonKeyAttributes: ["total"] },
+        },
+      ],
     });
+    const ttl = await client.send(new DescribeTimeToLiveCommand({ TableName: "Invoices" }));
+    expect(ttl.TimeToLiveDescription).toMatchObject({ AttributeName: "expires" });
+  });
 
-    const notes = { fields: { id: "string" }, primaryIndex: { hashKey: "id" } } as const;
-    const note = { id: "n-1", area: "kanto", topic: "tea" };
+  const notes = { fields: { id: "string" }, primaryIndex: { hashKey: "id" } } as const;
+  const note = { id: "n-1", area: "kanto", topic: "tea" };
 
-    test("get a new global index, which holds their stored rows", async () => {
-      await createTables(client, { Notes: notes });
-      await client.send(new PutCommand({ TableName: "Notes", Item: note }));
-      const globalIndexes = { byArea: { hashKey: "area" } };
-      await createTables(client, {
-        Notes: { ...notes, fields: { id: "string", area: "string" }, globalIndexes },
-      });
-      const scan = () => client.send(new ScanCommand({ TableName: "Notes", IndexName: "byArea" }));
-      await expect.poll(scan).toMatchObject({ Items: [note] });
+  test("get a new global index, which holds their stored rows", async () => {
+    await createTables(client, { Notes: notes });
+    await client.send(new PutCommand({ TableName: "Notes", Item: note }));
+    const globalIndexes = { byArea: { hashKey: "area" } };
+    await createTables(client, {
+      Notes: { ...notes, fields: { id: "string", area: "string" }, globalIndexes },
     });
+    const scan = () => client.send(new ScanCommand({ TableName: "Notes", IndexName: "byArea" }));
+    await expect.poll(scan).toMatchObject({ Items: [note] });
+  });
 
-    test("work without an index that has a composite key, and each start says so", async () => {
-      const Composite = {
-        ...notes,
-        fields: { id: "string", area: "string", topic: "string" },
-        globalIndexes: { both: { hashKey: ["area", "topic"] }, byArea: { hashKey: "area" } },
-      } as const;
-      const onProblem = vi.fn();
-      await createTables(client, { Composite }, onProblem);
-      await createTables(client, { Composite }, onProblem);
-      const line = expect.stringContaining("The index both of Composite is not available locally");
-      expect(onProblem.mock.calls).toEqual([[line], [line]]);
-      await client.send(new PutCommand({ TableName: "Composite", Item: note }));
-      const scan = new ScanCommand({ TableName: "Composite", IndexName: "byArea" });
-      expect((await client.send(scan)).Items).toEqual([note]);
-    });
+  test("work without an index that has a composite key, and each start says so", async () => {
+    const Composite = {
+      ...notes,
+      fields: { id: "string", area: "string", topic: "string" },
+      globalIndexes: { both: { hashKey: ["area", "topic"] }, byArea: { hashKey: "area" } },
+    } as const;
+    const onProblem = vi.fn();
+    await createTables(client, { Composite }, onProblem);
+    await createTables(client, { Composite }, onProblem);
+    const line = expect.stringContaining("The index both of Composite is not available locally");
+    expect(onProblem.mock.calls).toEqual([[line], [line]]);
+    await client.send(new PutCommand({ TableName: "Composite", Item: note }));
+    const scan = new ScanCommand({ TableName: "Composite", IndexName: "byArea" });
+    expect((await client.send(scan)).Items).toEqual([note]);
+  });
 
-    test("pass the check for external engines, which finds the PartiQL dialect", async () => {
-      expect(await checkEngine(engine.url)).toBe(
-        under.engine === "dynoxide" ? "commas" : "documented",
-      );
-    });
+  test("pass the check for external engines, which finds the PartiQL dialect", async () => {
+    expect(await checkEngine(engine.url)).toBe("commas");
+  });
 
-    test("with other keys are refused, not replaced", async () => {
-      await createTables(client, { Customers: notes });
-      const now = { fields: { name: "string" }, primaryIndex: { hashKey: "name" } } as const;
-      await expect(createTables(client, { Customers: now })).rejects.toThrow(
-        "The stored table Customers has other keys (id) than declared (name)",
-      );
-    });
+  test("with other keys are refused, not replaced", async () => {
+    await createTables(client, { Customers: notes });
+    const now = { fields: { name: "string" }, primaryIndex: { hashKey: "name" } } as const;
+    await expect(createTables(client, { Customers: now })).rejects.toThrow(
+      "The stored table Customers has other keys (id) than declared (name)",
+    );
   });
 });
 
@@ -144,6 +138,27 @@ test("AWS_ENDPOINT_URL_DYNAMODB takes precedence over installed engines", async 
   onTestFinished(() => void vi.unstubAllEnvs());
   expect(await resolveDynamoDb()).toEqual({ kind: "external", url: "http://127.0.0.1:8000" });
   expect(await resolveDynamoDb({ engine: "dynoxide" })).toMatchObject({ kind: "dynoxide" });
+});
+
+test("a copy of DynamoDB Local that the user supplies is started with the Java in JAVA_HOME", async () => {
+  const dynoxide = await resolveDynamoDb({ engine: "dynoxide" });
+  const home = await testDirectory();
+  const jar = join(home, "dynamodb-local-2.9.30/DynamoDBLocal.jar");
+  for (const folder of ["bin", "dynamodb-local-2.9.30"]) mkdirSync(join(home, folder));
+  writeFileSync(jar, "");
+  // The jar is empty, and this Java starts dynoxide. `$5` is the jar, and `$7` the port.
+  const java = `#!/bin/sh
+    [ "$1" = -version ] && echo 'openjdk version "21.0.2"' >&2 && exit
+    echo "$5" > "$0.jar"
+    exec "${"binary" in dynoxide && dynoxide.binary}" --host 127.0.0.1 --port "$7"`;
+  writeFileSync(join(home, "bin/java"), java, { mode: 0o755 });
+  vi.stubEnv("JAVA_HOME", home);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const plan = await resolveDynamoDb({ engine: "dynamodb-local", cacheDirectory: home });
+  const engine = await startDynamoDb(plan);
+  onTestFinished(() => engine.stop());
+  await createTables(clientFor(engine.url), tables);
+  expect(readFileSync(join(home, "bin/java.jar"), "utf8").trim()).toBe(jar);
 });
 
 test("without an engine, the error lists what was tried", async () => {
