@@ -44,6 +44,9 @@ export const limits = {
   /** After this, `load()` is aborted and its event is retried. */
   loadTimeoutMilliseconds: 10_000,
 
+  /** An event whose rows keep changing becomes a dead letter when this many loads have refused it. */
+  maxRefusedLoads: 5,
+
   /** The consumer counts the crashes of a message from this receive on. */
   trackCrashesFromReceive: 3,
 
@@ -109,6 +112,7 @@ export const limits = {
   itemBytes: 400 * 1_024,
   itemLevelCount: 32,
   expressionBytes: 4_096,
+  expressionOperators: 300,
   transactionItems: 100,
   transactionBytes: 4 * 1_024 * 1_024,
   partiqlStatements: 25,

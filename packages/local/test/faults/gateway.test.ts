@@ -164,6 +164,51 @@ describe("as strict as AWS:", () => {
     await clients.dynamodb.send(put("shared"));
   });
 
+  const repeat = (count: number, text: string, separator: string) =>
+    Array.from({ length: count }, (_, index) => text.replace("$", `a${index}`)).join(separator);
+
+  test.each<[string, object, string | undefined]>([
+    ["300 operators", { ConditionExpression: `NOT ${repeat(150, "$ = :v", " OR ")}` }, undefined],
+    ["301 operators", { ConditionExpression: repeat(151, "$ <> :v", " AND ") }, "count: 301"],
+    [
+      "301 operators and functions",
+      { UpdateExpression: `SET b = :v, ${repeat(100, "$ = if_not_exists(c, :v) + :v", ",")}` },
+      "count: 301",
+    ],
+    [
+      "100 operands of IN",
+      { ConditionExpression: `NOT a IN (${repeat(100, ":v", ",")})` },
+      undefined,
+    ],
+    ["101 operands of IN", { ConditionExpression: `NOT a IN (${repeat(101, ":v", ",")})` }, "IN"],
+    ["an empty map of names", { ExpressionAttributeNames: {} }, "must not be empty"],
+    [
+      "a new value for its key",
+      { UpdateExpression: "SET #set = :v", ExpressionAttributeNames: { "#set": "id" } },
+      "Cannot update attribute id",
+    ],
+    ["one path twice", { UpdateExpression: "SET a = :v ADD a :v" }, "overlap"],
+    ["a path inside another", { UpdateExpression: "SET a[0].b = :v REMOVE a[0]" }, "overlap"],
+    [
+      "paths that it only reads twice",
+      { UpdateExpression: "SET b = if_not_exists(c, :v), d = if_not_exists(c, id) REMOVE bb" },
+      undefined,
+    ],
+  ])("DynamoDB's answer to an update with %s", async (id, parameters, error) => {
+    const Update = {
+      TableName: "Orders",
+      Key: { id: { S: id } },
+      UpdateExpression: "SET z = :v",
+      ExpressionAttributeValues: { ":v": { N: "1" } },
+      ...parameters,
+    };
+    const answer = clients.dynamodb.send(
+      new TransactWriteItemsCommand({ TransactItems: [{ Update }] }),
+    );
+    if (error) await expect(answer).rejects.toThrow(error);
+    else await expect(answer).resolves.toBeDefined();
+  });
+
   test("SNS accepts 𠮷 in a body, and refuses a whole request for it in an attribute", async () => {
     await clients.sns.send(publish({ Message: "𠮷", filter: "吉" }));
     const mixed = publish({ Message: "fine", filter: "a" }, { Message: "b", filter: "𠮷" });
