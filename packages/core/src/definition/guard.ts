@@ -6,6 +6,7 @@ import { DefinitionFault } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
 import { utf8Bytes } from "../base/text.ts";
 import { type Item, itemBytes, toPlain } from "../dynamodb/attribute-value.ts";
+import { countOperators } from "../dynamodb/operators.ts";
 import { rowIdOf } from "../dynamodb/row-id.ts";
 import type { Write } from "./write.ts";
 
@@ -61,13 +62,17 @@ function checkOf({ table, key, rowId }: Guard): Write {
 }
 
 function addGuard(write: Write, guard: Guard): GuardedWrite {
-  const { tests, names, values } = conditionOf(guard);
   const [[action = "", params] = []] = Object.entries(write.item);
+  const taken = { ...params.ExpressionAttributeNames, ...params.ExpressionAttributeValues };
+  const { tests, names, values } = conditionOf(guard, freePlaceholders(taken));
   const own: string | undefined = params.ConditionExpression;
   const ConditionExpression = [...(own ? [inParentheses(own)] : []), ...tests].join(" AND ");
-  if (utf8Bytes(ConditionExpression) > limits.expressionBytes) {
+  if (
+    countOperators(ConditionExpression) > limits.expressionOperators ||
+    utf8Bytes(ConditionExpression) > limits.expressionBytes
+  ) {
     throw new DefinitionFault(
-      `A row of ${guard.table} has too many attributes for get(): ${tests.length}. Its guard exceeds DynamoDB's ${limits.expressionBytes} bytes for a condition. Move attributes into a map, or into another row`,
+      `A row of ${guard.table} has too many attributes for get(): ${tests.length}. Its guard exceeds DynamoDB's ${limits.expressionOperators} operators or ${limits.expressionBytes} bytes for a condition. Move attributes into a map, or into another row`,
     );
   }
   const allValues = { ...params.ExpressionAttributeValues, ...values };
@@ -94,12 +99,22 @@ function addGuard(write: Write, guard: Guard): GuardedWrite {
 const guardedNames = ({ key, stored, declared }: Guard): string[] =>
   stored ? [...new Set([...Object.keys(stored), ...declared])] : Object.keys(key).slice(0, 1);
 
-function conditionOf(guard: Guard) {
+/**
+ * Placeholders that the write does not use. ElectroDB takes its own from the attributes' names, so any
+ * may be taken: `__v` becomes `#__v`. They are short, because a condition's length is limited.
+ */
+function* freePlaceholders(taken: object): Generator<string, never> {
+  for (let index = 0; ; index++) {
+    const placeholder = `__${index.toString(36)}`;
+    if (!(`#${placeholder}` in taken || `:${placeholder}` in taken)) yield placeholder;
+  }
+}
+
+function conditionOf(guard: Guard, placeholders: Generator<string, never>) {
   const names: Record<string, string> = {};
   const values: Item = {};
-  const tests = guardedNames(guard).map((name, index) => {
-    // Short, because the condition's length is limited. Apps do not start placeholders with "__".
-    const placeholder = `__${index.toString(36)}`;
+  const tests = guardedNames(guard).map((name) => {
+    const placeholder = placeholders.next().value;
     const value = attributeOf(guard.stored, name);
     names[`#${placeholder}`] = name;
     if (value === undefined) return `attribute_not_exists(#${placeholder})`;
