@@ -53,6 +53,12 @@ test("a redelivery sends a second copy, but there is one row", async () => {
   expect(await world.runImport()).toMatchObject({ open: 1 });
 });
 
+test("a redelivered event does not wait for the table that its role cannot read", async () => {
+  const record = message(order("second-receive"), { receiveCount: 2 });
+  const { events } = await world.processor.process([record], () => 30_000);
+  expect(events).toMatchObject([{ outcome: { kind: "sent" } }]);
+});
+
 test("a job gets the results of its redrives", async () => {
   await world.process(order("taken"));
   await world.process(probing({ id: "waits", orderId: "taken" }), "not JSON");

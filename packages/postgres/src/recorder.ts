@@ -8,11 +8,12 @@ import { getItems } from "@todoke/core/dynamodb/get-items";
 import { receiptKey } from "@todoke/core/inbox/receipt";
 import { readRow } from "@todoke/core/inbox/row";
 import { before } from "@todoke/core/messages/message-group";
-import type {
-  NotRecorded,
-  Recorder,
-  RecordOutcome,
-  RecordOutcomes,
+import {
+  type NotRecorded,
+  type Recorder,
+  type RecordOutcome,
+  type RecordOutcomes,
+  stopsGroup,
 } from "@todoke/core/recording/record";
 import type { SqlEvent, SqlOptions, SqlRecorder, SqlWrite } from "@todoke/core/recording/sql";
 import type { Database, IsolationLevel, Work, WriteRows } from "./database.ts";
@@ -50,6 +51,8 @@ interface Instance {
   readonly options: SqlOptions;
   readonly unavailable: Set<Database>;
   readonly cleaner: Cleaner;
+  /** Events whose function has run. After a refusal, `record` gets the rest of the group again. */
+  readonly started: WeakSet<SqlEvent>;
 }
 
 /** The state of one call of `record`. */
@@ -58,8 +61,6 @@ interface Recording {
   readonly timeLeft: TimeLeft;
   readonly outcomes: Map<SqlEvent, RecordOutcome>;
   readonly lookedUp: Set<SqlEvent>;
-  /** Events whose function has run. */
-  readonly started: Set<SqlEvent>;
   /** Events whose rows are committed, by this delivery or an earlier one. */
   readonly applied: Set<SqlEvent>;
   /** The errors of each event's conflicts. */
@@ -74,6 +75,7 @@ export function createSqlRecorder(inbox: Instance["inbox"], options: SqlOptions)
     options,
     unavailable: new Set(),
     cleaner: createCleaner(options),
+    started: new WeakSet(),
   };
   return {
     record: (groups, timeLeft) =>
@@ -82,7 +84,6 @@ export function createSqlRecorder(inbox: Instance["inbox"], options: SqlOptions)
         timeLeft,
         outcomes: new Map(),
         lookedUp: new Set(),
-        started: new Set(),
         applied: new Set(),
         conflicts: new Map(),
         outages: new Map(),
@@ -133,8 +134,8 @@ const retryLater = (why: RetryReason, error?: string): RecordOutcome => ({
 });
 
 /**
- * The events that have no outcome yet and may continue. An event waits behind a failure in its
- * group. It also waits for an earlier event with its id that writes to another database: only the
+ * The events that have no outcome yet and may continue. An event waits behind a failure or a refusal
+ * in its group. It also waits for an earlier event with its id that writes to another database: only the
  * inbox row of that event can keep both from writing.
  */
 function unsettled(groups: readonly Group[], { outcomes }: Recording): Group[] {
@@ -142,10 +143,11 @@ function unsettled(groups: readonly Group[], { outcomes }: Recording): Group[] {
   const waiting = new Set<SqlEvent>();
   for (const event of groups.flat()) {
     const outcome = outcomes.get(event);
+    if (stopsGroup(outcome)) waiting.add(event);
     if (outcome && outcome.kind !== "given-back") continue;
     const databases = databasesById.get(event.eventId) ?? new Set();
     databasesById.set(event.eventId, databases.add(writeOf(event)?.database));
-    if (outcome || databases.size > 1) waiting.add(event);
+    if (databases.size > 1) waiting.add(event);
   }
   return groups
     .map((group) => before(group, (event) => waiting.has(event)))
@@ -202,7 +204,7 @@ async function applyRound(open: readonly Group[], recording: Recording): Promise
     for (const event of group) {
       if (applied.size === full) return;
       if (!isBlocked && !idsLeft.has(event.eventId)) await apply(event, recording);
-      isBlocked = !applied.has(event) && outcomes.get(event)?.kind !== "refused";
+      isBlocked = !applied.has(event);
       if (!applied.has(event) && !outcomes.has(event)) idsLeft.add(event.eventId);
     }
   }
@@ -233,7 +235,7 @@ async function apply(event: SqlEvent, recording: Recording): Promise<void> {
       const error = outages.get(write.database) ?? errors.at(-1);
       return settle(retryLater(error ? "unavailable" : "out_of_time", error));
     }
-    if (recording.started.has(event) && sql.hasChangedInput?.()) {
+    if (instance.started.has(event) && sql.hasChangedInput?.()) {
       return settle(retryLater("transaction_conflict", CHANGED_INPUT));
     }
 
@@ -293,7 +295,7 @@ async function commit(
   event: SqlEvent,
   { database, writeRows, isolationLevel }: PostgresWrite,
   milliseconds: number,
-  { instance, outcomes, applied, started, timeLeft }: Recording,
+  { instance, outcomes, applied, timeLeft }: Recording,
 ): Promise<{ readonly failure: Failure | undefined; readonly hasBegun: boolean }> {
   const { eventId, eventType, fingerprint, digest, sql } = event;
   let hasBegun = false;
@@ -305,8 +307,8 @@ async function commit(
       outcome = await takeOver(event, existing, notifications);
       return undefined;
     }
-    if (started.has(event)) sql?.rebuild?.();
-    started.add(event);
+    if (instance.started.has(event)) sql?.rebuild?.();
+    instance.started.add(event);
     const result = await run(writeOf(event)?.writeRows ?? writeRows);
     assertNotReturned(result);
     const notification = await event.sql?.notification?.build(result);

@@ -10,7 +10,7 @@ import {
 import { wireConsumer } from "@todoke/core/wiring/consumer";
 import { z } from "zod";
 import { queueRecord, type RecordOptions } from "../../core/test/queue-record.ts";
-import { startWorld } from "../../core/test/world.ts";
+import { startWorld, type WorldOptions } from "../../core/test/world.ts";
 import { startRelay } from "./relay.ts";
 import { startPostgres } from "./server.ts";
 
@@ -42,8 +42,8 @@ export type Write = (invoice: Invoice, context: EventContext) => readonly Busine
 export type SqlWorld = Awaited<ReturnType<typeof startSqlWorld>>;
 
 /** The real consumer with DynamoDB, SNS, SQS and Postgres. */
-export async function startSqlWorld() {
-  const [aws, postgres] = await Promise.all([startWorld(), startPostgres()]);
+export async function startSqlWorld(options?: WorldOptions) {
+  const [aws, postgres] = await Promise.all([startWorld(options), startPostgres()]);
   await postgres.query(TABLES);
   const relay = await startRelay(postgres.url);
   const inbox = {

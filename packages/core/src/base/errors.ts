@@ -72,7 +72,7 @@ export class NotYet extends Error {
   override readonly name = "NotYet";
   readonly waitSeconds: number;
 
-  /** @param options.waitSeconds from the first `NotYet` of the message. The default is one hour. */
+  /** @param options.waitSeconds from the first `NotYet` of the event. The default is one hour. */
   constructor(text: string, options: { readonly waitSeconds?: number } = {}) {
     super(text);
     this.waitSeconds = options.waitSeconds ?? limits.defaultWaitSeconds;

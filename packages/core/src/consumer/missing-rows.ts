@@ -1,20 +1,29 @@
 import { PutItemCommand } from "@aws-sdk/client-dynamodb";
+import pMap from "p-map";
 import { daysToSeconds, limits } from "../base/limits.ts";
 import { abortBefore, type Clock, type TimeLeft } from "../base/time.ts";
+import type { EventInMessage } from "../dead-letters/send.ts";
 import { toItem } from "../dynamodb/attribute-value.ts";
 import { batchGet, type TableClient } from "../dynamodb/get-items.ts";
+import { sha256Hex } from "../messages/fingerprint.ts";
 
 /**
- * How often a message found a row missing, stored in the Ops table. SQS's receive count and time cannot
- * tell: an outage raises them too, and afterwards the waiting events arrive in any order.
- *
- * Each count includes this delivery. It is 0 if Ops does not answer, so that the event waits.
+ * How often an event found a row missing or threw `NotYet`, stored in the Ops table. SQS's receive count
+ * and time cannot tell: an outage raises them too, and afterwards the waiting events arrive in any order.
  */
 export interface MissingRows {
-  /** For a write that found no row. */
-  count(messageId: string, timeLeft: TimeLeft): Promise<number>;
-  /** For a definition that threw `NotYet`. */
-  countNotYet(messageId: string, timeLeft: TimeLeft): Promise<Wait>;
+  /**
+   * Counts this delivery. It never throws.
+   *
+   * @returns a wait for each event, in the order given. It is 0 if Ops does not answer, so that the
+   *   event waits.
+   */
+  count(waiting: readonly Waiting[], timeLeft: TimeLeft): Promise<readonly Wait[]>;
+}
+
+interface Waiting {
+  readonly event: EventInMessage;
+  readonly reason: "row_missing" | "not_yet";
 }
 
 interface Wait {
@@ -23,28 +32,38 @@ interface Wait {
   readonly seconds: number;
 }
 
+const NOT_COUNTED: Wait = { receives: 0, seconds: 0 };
+
+/** Each event of a message has its own count: on FIFO, the second is first tried when the first is done. */
+function keyOf({ event: { record, body, occurrence }, reason }: Waiting) {
+  const element = occurrence === undefined ? "" : ` ${occurrence} ${sha256Hex(body)}`;
+  const kind = reason === "row_missing" ? "missing_row" : reason;
+  return { kind: { S: kind }, id: { S: record.messageId + element } };
+}
+
 export function createMissingRows(ops: TableClient, clock: Clock): MissingRows {
-  async function count(kind: string, messageId: string, timeLeft: TimeLeft): Promise<Wait> {
-    const key = { kind: { S: kind }, id: { S: messageId } };
-    const now = clock();
-    const ttl = Math.floor(now / 1_000) + daysToSeconds(limits.queueRetentionDays);
-    try {
-      const abortSignal = abortBefore(timeLeft, limits.publishReserveMilliseconds);
-      const [stored] = await batchGet(ops, [key], { abort: () => abortSignal });
-      const receives = Number(stored?.receives?.N ?? 0) + 1;
-      const since = Number(stored?.since?.N ?? now);
-      const Item = { ...key, ...toItem({ receives, since, ttl }, ops.tableName) };
-      await ops.dynamodb.send(new PutItemCommand({ TableName: ops.tableName, Item }), {
-        abortSignal,
-      });
-      return { receives, seconds: (now - since) / 1_000 };
-    } catch {
-      return { receives: 0, seconds: 0 };
-    }
-  }
+  const { dynamodb, tableName: TableName } = ops;
   return {
-    count: async (messageId, timeLeft) =>
-      (await count("missing_row", messageId, timeLeft)).receives,
-    countNotYet: (messageId, timeLeft) => count("not_yet", messageId, timeLeft),
+    async count(waiting, timeLeft) {
+      const keys = waiting.map(keyOf);
+      const now = clock();
+      const ttl = Math.floor(now / 1_000) + daysToSeconds(limits.queueRetentionDays);
+      const abort = () => abortBefore(timeLeft, limits.publishReserveMilliseconds);
+      const items = await batchGet(ops, keys, { abort }).catch(() => undefined);
+      if (items === undefined) return keys.map(() => NOT_COUNTED);
+      const earlier = new Map(items.map((item) => [`${item.kind?.S} ${item.id?.S}`, item]));
+
+      async function countOne(key: ReturnType<typeof keyOf>): Promise<Wait> {
+        const stored = earlier.get(`${key.kind.S} ${key.id.S}`);
+        const receives = Number(stored?.receives?.N ?? 0) + 1;
+        const since = Number(stored?.since?.N ?? now);
+        const Item = { ...key, ...toItem({ receives, since, ttl }, TableName) };
+        await dynamodb.send(new PutItemCommand({ TableName, Item }), { abortSignal: abort() });
+        return { receives, seconds: Math.max(0, now - since) / 1_000 };
+      }
+      return pMap(keys, (key) => countOne(key).catch(() => NOT_COUNTED), {
+        concurrency: limits.concurrency,
+      });
+    },
   };
 }

@@ -43,7 +43,7 @@ async function process(bodies: object[], given: Given = {}) {
       store: step("store"),
       find: async () => given.stored ?? [],
     },
-    missingRows: { count: async () => 2, countNotYet: expect.unreachable },
+    missingRows: { count: async () => [{ receives: 2, seconds: 0 }] },
     crashes: {
       countCrashes: async () => new Map([["m0", 1]]),
       markInProgress: vi.fn(),
@@ -115,6 +115,13 @@ test("in a group, a dead letter is stored before any later event continues", asy
   ).toContain("refuse a, record bc, refuse b, publish c, refuse d:");
 });
 
+test("a group continues behind a refusal when its dead letter is stored", async () => {
+  const behind = { kind: "given-back", why: "behind_a_failure" };
+  expect(await process([a, b, c], { groupId, record: [recorded, missing, behind] })).toBe(
+    "record abc, refuse b, record c, publish ac: +sent dead-lettered +sent; retry none",
+  );
+});
+
 test("a refusal is stored if its message is delivered again, and is then not tried again", async () => {
   expect(await process([[invalid("a"), b]], { record: [missing] })).toBe(
     "look up a, record b, store a: behind_a_failure row_missing; retry m0",
@@ -125,7 +132,7 @@ test("a refusal is stored if its message is delivered again, and is then not tri
       /^record b, publish b, refuse a:/,
     );
   }
-  expect(await process([a], again)).toContain("+sent");
+  expect(await process([a], again)).toBe("refuse a: dead-lettered; retry none");
   expect(await process([[a, b]], { ...again, receiveCount: 1 })).toContain("+sent +sent");
 });
 

@@ -1,5 +1,4 @@
-import pMap from "p-map";
-import type { Refusal, RetryReason } from "../base/errors.ts";
+import { errorText, type Refusal, type RetryReason } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
 import { type Clock, isoTime, type TimeLeft } from "../base/time.ts";
 import type { DeadLetter, DeadLetters, EventInMessage } from "../dead-letters/send.ts";
@@ -13,7 +12,7 @@ import type { IdentifiedEvent } from "../recording/verdict.ts";
 import { type Crashes, withQuarantine } from "./crashes.ts";
 import type { MissingRows } from "./missing-rows.ts";
 import { checkTopicLimit, type Preparing, prepare, type ReceivedEvent } from "./prepare.ts";
-import { type Recording, recordInRounds } from "./rounds.ts";
+import { RESERVE_MILLISECONDS, type Recording, type Result, recordInRounds } from "./rounds.ts";
 import type { Prepared, Unloaded } from "./run.ts";
 import type { SqlCommits } from "./sql-commits.ts";
 import { askOnce, type SizeLimit } from "./topic-limit.ts";
@@ -130,15 +129,13 @@ async function processTogether(
   const groups = [...Map.groupBy(entries, (one) => messageGroupOf(one.record) ?? one).values()];
   await keepEarlierRefusals(entries, batch);
   await findDuplicates(entries, batch);
-  await deadLetter(blockingRefusals(groups), batch);
 
   // 2. Record inbox rows, receipts and business rows: one TransactWriteItems. Before that, events
   // with load() are looked up and loaded: one BatchGetItem each.
   await recordEvents(groups, batch);
   await findDuplicates(entries, batch);
   skipPendingCopies(entries);
-  await waitForMissingRows(entries, batch);
-  await endLongWaits(entries, batch);
+  await countWaits(entries, batch);
   await deadLetter(blockingRefusals(groups), batch);
 
   // 3. Publish, then mark what SNS acknowledged: one PublishBatch, one BatchExecuteStatement.
@@ -196,6 +193,7 @@ interface Refused extends Refusal {
 type Groups = readonly (readonly Entry[])[];
 
 const BLOCKED: Outcome = { kind: "given-back", why: "behind_a_failure", recorded: false };
+const OUT_OF_TIME: Outcome = { kind: "given-back", why: "out_of_time", recorded: false };
 
 /** The events of a group that may continue: none may overtake one that SQS must redeliver. */
 const unblocked = (group: readonly Entry[]): readonly Entry[] =>
@@ -232,19 +230,24 @@ const outage = ({ error }: { readonly error: string }): Outcome => ({
 
 const UNNAMED = { eventId: undefined, eventType: undefined };
 
-const sharesMessage = ({ occurrence }: Entry): boolean => occurrence !== undefined;
-
 /**
- * A dead letter stays one when its message is redelivered for another event. Tried again, it could
- * succeed after the events that follow it. In a message of its own it would have left the queue.
+ * A dead letter stays one when its message is redelivered. For example, a payment is refused, a
+ * deposit after it is recorded, and both are redelivered because SNS is down. Tried again, the
+ * payment would succeed: after the deposit, and with an open dead letter.
  */
 async function keepEarlierRefusals(entries: readonly Entry[], batch: Batch): Promise<void> {
-  const redelivered = entries.filter((one) => sharesMessage(one) && receiveCount(one.record) > 1);
+  const redelivered = entries.filter(({ record }) => receiveCount(record) > 1);
   if (redelivered.length === 0) return;
-  const refusals = await batch.deadLetters.find(redelivered, batch.timeLeft);
-  for (const [index, entry] of redelivered.entries()) {
-    const refusal = refusals[index];
-    if (refusal) entry.state = { kind: "refused", ...refusal, isStored: true };
+  try {
+    const refusals = await batch.deadLetters.find(redelivered, batch.timeLeft);
+    for (const [index, entry] of redelivered.entries()) {
+      const refusal = refusals[index];
+      if (refusal) entry.state = { kind: "refused", ...refusal, isStored: true };
+    }
+  } catch (cause) {
+    // Any of them may be a dead letter, so none is tried.
+    const error = `Dead letters could not be read: ${errorText(cause)}`;
+    for (const entry of redelivered) if (isValid(entry.state)) entry.state = outage({ error });
   }
 }
 
@@ -275,22 +278,44 @@ async function findDuplicates(entries: readonly Entry[], batch: Batch): Promise<
 
 // Step 2: record
 
+/** A long message can have many refusals. The rest of it is not looked up again after each one. */
+const EVENTS_AFTER_A_REFUSAL = 50;
+
+/** A refusal stops its FIFO group. The group continues when that dead letter is stored. */
 async function recordEvents(groups: Groups, batch: Batch): Promise<void> {
-  const valid = groups.map((group) =>
-    unblocked(group)
-      .map(({ state }) => state)
-      .filter(isValid),
-  );
-  const results = await recordInRounds(valid, batch);
-  for (const entry of groups.flat()) {
-    if (!isValid(entry.state)) continue;
-    const result = results.get(entry.state);
-    if (result === undefined) entry.state = BLOCKED;
-    else if (result.kind === "recorded")
-      entry.state = afterRecording(result.event, entry.record, batch.now);
-    else
-      entry.state = afterLookup(result.outcome, entry.record, result.event) ?? { kind: "skipped" };
+  for (let isFirst = true; ; isFirst = false) {
+    await deadLetter(blockingRefusals(groups), batch);
+    const open = groups
+      .map((group) => unblocked(group).filter(({ state }) => isValid(state)))
+      .map((group) => (isFirst ? group : group.slice(0, EVENTS_AFTER_A_REFUSAL)))
+      .filter((group) => group.length > 0);
+    if (open.length === 0) break;
+    if (isFirst || batch.timeLeft() > RESERVE_MILLISECONDS) await recordUntilRefusal(open, batch);
+    else for (const [first] of open) if (first) first.state = OUT_OF_TIME;
   }
+  for (const entry of groups.flat()) if (isValid(entry.state)) entry.state = BLOCKED;
+}
+
+/** Gives each event a new state, except those that only wait behind a refusal. */
+async function recordUntilRefusal(groups: Groups, batch: Batch): Promise<void> {
+  const valid = groups.map((group) => group.map(({ state }) => state).filter(isValid));
+  const results = await recordInRounds(valid, batch);
+  for (const group of groups) {
+    let hasRefusal = false;
+    for (const entry of group) {
+      const result = isValid(entry.state) ? results.get(entry.state) : undefined;
+      const state = stateOf(result, entry.record, batch.now);
+      const isBehind = state.kind === "given-back" && state.why === "behind_a_failure";
+      if (!(isBehind && hasRefusal)) entry.state = state;
+      hasRefusal ||= state.kind === "refused";
+    }
+  }
+}
+
+function stateOf(result: Result | undefined, message: QueueRecord, now: number): State {
+  if (result === undefined) return BLOCKED;
+  if (result.kind === "recorded") return afterRecording(result.event, message, now);
+  return afterLookup(result.outcome, message, result.event) ?? { kind: "skipped" };
 }
 
 function afterRecording(event: PreparedEvent, message: QueueRecord, now: number): State {
@@ -328,54 +353,38 @@ function afterLookup(
   }
 }
 
-/** On a standard queue, the event that creates a missing row may still be on its way. */
-async function waitForMissingRows(entries: readonly Entry[], batch: Batch): Promise<void> {
-  const missing = entries.flatMap((entry) => {
-    const { state, record } = entry;
-    const canWait =
-      state.kind === "refused" &&
-      state.reason === "row_missing" &&
-      !state.isStored &&
-      !isFifo(record);
-    return canWait ? { entry, error: state.detail } : [];
-  });
-  if (missing.length === 0) return;
-  await pMap(
-    Map.groupBy(missing, ({ entry }) => entry.record.messageId),
-    async ([messageId, events]) => {
-      const receives = await batch.missingRows.count(messageId, batch.timeLeft);
-      if (receives >= limits.missingRowMaxReceives) return;
-      for (const { entry, error } of events)
-        entry.state = { kind: "given-back", why: "row_missing", recorded: false, error };
-    },
-    { concurrency: limits.concurrency },
-  );
-}
-
 /**
- * An event that has waited its time with `NotYet` becomes a dead letter. It gets as many tries as
- * one with a missing row, because an outage may have taken most of that time.
+ * Decides whether an event that needs another one waits longer, or becomes a dead letter. Each gets
+ * three tries, also if an outage has taken its time.
  */
-async function endLongWaits(entries: readonly Entry[], batch: Batch): Promise<void> {
+async function countWaits(entries: readonly Entry[], batch: Batch): Promise<void> {
   const waiting = entries.flatMap((entry) => {
-    const { state } = entry;
-    return state.kind === "given-back" && state.why === "not_yet" ? { entry, state } : [];
+    const need = needOf(entry);
+    return need ? { ...need, event: entry } : [];
   });
   if (waiting.length === 0) return;
-  await pMap(
-    Map.groupBy(waiting, ({ entry }) => entry.record.messageId),
-    async ([messageId, events]) => {
-      const { receives, seconds } = await batch.missingRows.countNotYet(messageId, batch.timeLeft);
-      for (const { entry, state } of events) {
-        const { waitSeconds = 0, ...retry } = state;
-        const isOver = seconds >= waitSeconds && receives >= limits.missingRowMaxReceives;
-        entry.state = isOver
-          ? { kind: "refused", reason: "not_yet", detail: retry.error ?? "" }
-          : retry;
-      }
-    },
-    { concurrency: limits.concurrency },
-  );
+  const waits = await batch.missingRows.count(waiting, batch.timeLeft);
+  for (const [index, { event, reason, detail, waitSeconds }] of waiting.entries()) {
+    const { receives = 0, seconds = 0 } = waits[index] ?? {};
+    const isOver = receives >= limits.missingRowMaxReceives && seconds >= waitSeconds;
+    event.state = isOver
+      ? { kind: "refused", reason, detail }
+      : { kind: "given-back", why: reason, recorded: false, error: detail };
+  }
+}
+
+function needOf({ state, record }: Entry) {
+  if (state.kind === "given-back" && state.why === "not_yet")
+    return { reason: state.why, detail: state.error ?? "", waitSeconds: state.waitSeconds ?? 0 };
+  // On a standard queue, the event that creates a missing row may still be on its way.
+  if (
+    state.kind === "refused" &&
+    state.reason === "row_missing" &&
+    !state.isStored &&
+    !isFifo(record)
+  )
+    return { reason: state.reason, detail: state.detail, waitSeconds: 0 };
+  return undefined;
 }
 
 /** The stored notification is published, not the rebuilt one: all copies must have the same bytes. */

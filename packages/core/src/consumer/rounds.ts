@@ -1,11 +1,18 @@
-// Records a batch in which events have `load()`. Each round loads and records the events that share
-// no row with an earlier one. So each event sees what the events before it have written.
+// Records a batch in which events have `load()`. Each round loads the events that share no row with
+// an earlier one, and records them up to the first that must wait. So each event sees what the events
+// before it have written.
 import { limits } from "../base/limits.ts";
 import { backoffMilliseconds, type TimeLeft } from "../base/time.ts";
 import { type Guard, hasChanged } from "../definition/guard.ts";
 import { type RowReading, shareReads } from "../dynamodb/read-row.ts";
 import { before } from "../messages/message-group.ts";
-import type { NotRecorded, PreparedEvent, Recorder, RecordOutcome } from "../recording/record.ts";
+import {
+  type NotRecorded,
+  type PreparedEvent,
+  type Recorder,
+  type RecordOutcome,
+  stopsGroup,
+} from "../recording/record.ts";
 import { ROW_CHANGED } from "../recording/verdict.ts";
 import type { Decision, Prepared, Unloaded } from "./run.ts";
 
@@ -34,8 +41,8 @@ interface Slot {
   rowIds: readonly string[];
   /** A lookup has shown that its id is not recorded. */
   isNew: boolean;
-  /** What its last decision had read, if that was refused. */
-  refusedWith?: readonly Guard[];
+  /** What each of its refused decisions had read. */
+  refusedWith: readonly (readonly Guard[])[];
   /** How often another process has changed its rows. */
   reloads: number;
   result?: Result;
@@ -45,14 +52,16 @@ type Groups = readonly (readonly Slot[])[];
 
 /** Limits the calls of `load()` that run at once. */
 const GROUPS_PER_ROUND = 50;
-const RESERVE_MILLISECONDS = limits.stopStartingMilliseconds + limits.publishReserveMilliseconds;
+/** With less time left, no round starts, so that the recorded events can still be published. */
+export const RESERVE_MILLISECONDS =
+  limits.stopStartingMilliseconds + limits.publishReserveMilliseconds;
 const RELOAD_BACKOFF = { baseMilliseconds: 10, capMilliseconds: 400 };
 
 /**
  * Without `load()`, this is one call of the recorder.
  *
  * @param groups message groups, each in its order
- * @returns a result for each event that does not wait behind a failure; it never throws
+ * @returns a result for each event that does not wait behind a failure or a refusal; it never throws
  */
 export async function recordInRounds(
   groups: readonly (readonly ValidEvent[])[],
@@ -83,7 +92,7 @@ async function runRound(open: Groups, recording: Recording): Promise<void> {
 
   // 2. Load. Only then is it known which events share a row.
   await load(independent(next).flat(), recording);
-  const round = independent(next).map((group) => before(group, (slot) => !slot.decision));
+  const round = inBatchOrder(next);
 
   // 3. Record. A load() may have failed because a copy was recorded meanwhile, so look again.
   const failed = round.flat().filter((slot) => !eventOf(slot));
@@ -109,7 +118,14 @@ async function pauseAfterConflict(groups: Groups, { sleep, random }: Recording):
 }
 
 function toSlot(given: ValidEvent): Slot {
-  const slot: Slot = { given, decision: undefined, rowIds: [], isNew: false, reloads: 0 };
+  const slot: Slot = {
+    given,
+    decision: undefined,
+    rowIds: [],
+    isNew: false,
+    refusedWith: [],
+    reloads: 0,
+  };
   if (given.kind === "prepared") setDecision(slot, { guards: [], result: given });
   return slot;
 }
@@ -137,10 +153,10 @@ function settle(slot: Slot, given: RecordOutcome): void {
   else if (event) slot.result = { kind: "recorded", event };
 }
 
-/** The events that have no result yet and do not follow a failure in their group. */
+/** The events that have no result yet and do not follow a failure or a refusal in their group. */
 const unsettled = (groups: Groups): Groups =>
   groups
-    .map((group) => before(group, (slot) => outcomeOf(slot)?.kind === "given-back"))
+    .map((group) => before(group, (slot) => stopsGroup(outcomeOf(slot))))
     .map((group) => group.filter(({ result }) => !result))
     .filter((group) => group.length > 0);
 
@@ -161,6 +177,20 @@ function independent(groups: Groups): Groups {
     }
     return taken;
   });
+}
+
+/**
+ * The loaded, independent events, up to the first group that must wait. Its event is loaded again,
+ * and may then write any row: a second order takes the next number, and creates the row that a third
+ * event looks for.
+ *
+ * While another process changes an event's rows, later groups do not wait for it. It could use up all
+ * the time, and two processes have no common order anyway.
+ */
+function inBatchOrder(groups: Groups): Groups {
+  const loaded = independent(groups).map((group) => before(group, (slot) => !slot.decision));
+  const isContended = groups.flat().some(({ reloads }) => reloads > 0);
+  return isContended ? loaded : before(loaded, (group) => group.length === 0);
 }
 
 async function lookUp(slots: readonly Slot[], { recorder, timeLeft }: Recording): Promise<void> {
@@ -208,21 +238,30 @@ function reopenIfStale(slot: Slot): void {
   const outcome = outcomeOf(slot);
   const guards = slot.decision?.guards ?? [];
   const isChanged = outcome?.kind === "given-back" && outcome.why === "row_changed";
-  // Several rows are not read at one moment, so they may not fit together. A dead letter needs two
-  // loads that have read the same.
-  const isDoubtful =
-    outcome?.kind === "refused" && guards.length > 1 && !areSame(guards, slot.refusedWith);
+  const isDoubtful = outcome?.kind === "refused" && mayBeMisread(guards, slot.refusedWith);
   if (!isChanged && !isDoubtful) return;
   if (isChanged) slot.reloads += 1;
-  else slot.refusedWith = guards;
+  else slot.refusedWith = [...slot.refusedWith, guards];
   slot.decision = undefined;
   delete slot.result;
 }
 
-const areSame = (guards: readonly Guard[], earlier: readonly Guard[] = []): boolean =>
-  guards.every((guard) =>
-    earlier.some(({ rowId, stored }) => rowId === guard.rowId && !hasChanged(guard, stored)),
+/**
+ * Several rows are not read at one moment. A load that reads two accounts during a transfer can miss
+ * the money in both, and refuse a valid event. So a refusal counts only if the load before it has
+ * seen the same in the rows that both have read. A busy row never looks the same twice, so the number
+ * of loads is limited too.
+ */
+function mayBeMisread(guards: readonly Guard[], earlier: Slot["refusedWith"]): boolean {
+  if (guards.length < 2 || earlier.length + 1 >= limits.maxRefusedLoads) return false;
+  const last = earlier.at(-1);
+  return (
+    last === undefined ||
+    guards.some((guard) =>
+      last.some(({ rowId, stored }) => rowId === guard.rowId && hasChanged(guard, stored)),
+    )
   );
+}
 
 /** Applies what a round has done to the events that still wait. */
 function afterRound(round: readonly Slot[], open: readonly Slot[]): void {

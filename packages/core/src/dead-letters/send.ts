@@ -48,7 +48,8 @@ export interface DeadLetters {
   /**
    * Finds the dead letters that earlier deliveries of these events' messages have stored.
    *
-   * @returns a refusal or undefined for each event; nothing if the table does not answer
+   * @returns a refusal or undefined for each event; nothing if the consumer's role may not read the table
+   * @throws any other error of DynamoDB
    */
   find(
     events: readonly EventInMessage[],
@@ -115,12 +116,15 @@ export function createDeadLetters(
         return ids.map((id, index) => {
           const row = rows.get(id);
           const reason = deadLetterReasons.find((one) => one === row?.reason);
-          const isOwn = row?.source_message_id === events[index]?.record.messageId;
+          // A redrive that has failed again is the row's last message.
+          const isOwn = [row?.source_message_id, row?.last_message_id].includes(
+            events[index]?.record.messageId,
+          );
           return isOwn && reason ? { reason, detail: row?.detail ?? "" } : undefined;
         });
-      } catch {
-        // Valid events must not wait for the table of dead letters.
-        return [];
+      } catch (error) {
+        if (isDenied(error)) return [];
+        throw error;
       }
     },
   };

@@ -1,5 +1,6 @@
 import type { BatchGetItemCommand } from "@aws-sdk/client-dynamodb";
 import { expect, test } from "vitest";
+import { queueRecord } from "../../test/queue-record.ts";
 import { createCrashes } from "../consumer/crashes.ts";
 import { createMissingRows } from "../consumer/missing-rows.ts";
 import { batchGet, getItems, KeysUnread } from "./get-items.ts";
@@ -49,5 +50,9 @@ test("an unprocessed key does not restart the count of crashes or of missing row
   expect(await createCrashes(answering(0), Date.now).countCrashes(["m"], timeLeft)).toEqual(
     new Map([["m", 2]]),
   );
-  expect(await createMissingRows(answering(0), Date.now).count("m", timeLeft)).toBe(3);
+  const event = { record: queueRecord("", { messageId: "m" }), body: "" };
+  const missingRows = createMissingRows(answering(0), Date.now);
+  expect(await missingRows.count([{ event, reason: "row_missing" }], timeLeft)).toMatchObject([
+    { receives: 3 },
+  ]);
 });

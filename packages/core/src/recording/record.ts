@@ -56,6 +56,13 @@ export type NotRecorded =
       readonly waitSeconds?: number;
     };
 
+/**
+ * Whether the later events of the message group must wait. After a refusal they wait until its dead
+ * letter is stored: otherwise a redelivery would try it again, and could apply it after them.
+ */
+export const stopsGroup = (outcome: RecordOutcome | undefined): boolean =>
+  outcome?.kind === "given-back" || outcome?.kind === "refused";
+
 export type RecordOutcomes = ReadonlyMap<Recordable, RecordOutcome>;
 
 export interface Recorder {
@@ -71,8 +78,8 @@ export interface Recorder {
    *
    * If DynamoDB cancels a transaction, nothing was written. The cancellation reasons identify the
    * failing events, and the others are retried without them. Events with the same id or row are
-   * tried one after another. In a message group, nothing is recorded after an event that SQS must
-   * redeliver.
+   * tried one after another. In a message group, the events after one that {@link stopsGroup} are
+   * not recorded: their outcome is `behind_a_failure`.
    *
    * @returns one outcome for each event; it never throws
    */
@@ -161,10 +168,10 @@ function settleCopies(events: readonly Recordable[], { outcomes }: Recording): v
   }
 }
 
-/** The events that have no outcome yet and do not follow a failure in their group. */
+/** The events that have no outcome yet and do not follow a failure or a refusal in their group. */
 const unsettled = (groups: readonly MessageGroup[], { outcomes }: Recording): MessageGroup[] =>
   groups
-    .map((group) => before(group, (event) => outcomes.get(event)?.kind === "given-back"))
+    .map((group) => before(group, (event) => stopsGroup(outcomes.get(event))))
     .map((group) => group.filter((event) => !outcomes.has(event)))
     .filter((group) => group.length > 0);
 
@@ -366,7 +373,7 @@ async function commitOneByOne(
   const commitInOrder = async (group: MessageGroup) => {
     for (const event of group) {
       await commit([[event]], recording, retries?.get(event));
-      if (recording.outcomes.get(event)?.kind === "given-back") return;
+      if (stopsGroup(recording.outcomes.get(event))) return;
     }
   };
   await pMap(groups, commitInOrder, CONCURRENCY);

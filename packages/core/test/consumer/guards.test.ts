@@ -243,6 +243,81 @@ describe("guards", () => {
     expect(result.outcome).toBe("row_changed");
   });
 
+  test("a row that always changes does not hold back the events of other rows", async () => {
+    const [busy, quiet] = [await addSeason(9), await addSeason(9)];
+    let size = 9;
+    const stop = world.gateway.onCall(async ({ phase, operation }) => {
+      if (phase === "request" && operation === "TransactWriteItems")
+        await world.put({ pk: busy, id: busy, dealt: 0, size: ++size });
+      return { kind: "pass" };
+    });
+    const deliver = world.consumer([gift], { milliseconds: 8_000 });
+    const outcomes = await deliver([...gifts(2, busy), ...gifts(1, quiet)]).finally(stop);
+    expect(summary(outcomes)).toEqual(["row_changed", "out_of_time", "sent"]);
+  });
+
+  describe("a refused event that reads two rows becomes a dead letter", () => {
+    const refuse = () => expect.unreachable();
+
+    test("after two loads if one key is random", async () => {
+      const id = await addSeason(1);
+      const load = (get: Get) =>
+        Promise.all([get(Season, { id }), get(Season, { id: randomUUID() })]);
+      expect(await interrupted(load, refuse)).toMatchObject({
+        outcome: "definition_failed",
+        seen: { length: 2 },
+      });
+    });
+
+    test("after five loads if one row always changes", async () => {
+      const [id, pk] = [await addSeason(1), randomUUID()];
+      let n = 0;
+      const load = (get: Get) => Promise.all([get(Season, { id }), get("Rows", { pk }, Account)]);
+      expect(
+        await interrupted(load, refuse, () => world.put({ pk, n: ++n }), Infinity),
+      ).toMatchObject({
+        outcome: "definition_failed",
+        seen: { length: 5 },
+      });
+    });
+  });
+
+  test.each([
+    [150, undefined, "recorded"],
+    [151, undefined, "definition_failed"],
+    [149, "attribute_exists(n)", "recorded"],
+    [150, "attribute_exists(n)", "definition_failed"],
+  ])("a row with %i attributes and the condition %s is %s", async (count, own, outcome) => {
+    const pk = randomUUID();
+    await world.put({ pk, n: 1, ...Object.fromEntries(upTo(count - 2).map((n) => [`a${n}`, n])) });
+    const result = await interrupted(
+      (get) => get("Rows", { pk }, z.object({})),
+      () =>
+        own
+          ? [{ ConditionCheck: { TableName: "Rows", Key: { pk }, ConditionExpression: own } }]
+          : [],
+    );
+    expect(result.outcome).toBe(outcome);
+    expect(result.text.includes("300 operators")).toBe(outcome !== "recorded");
+  });
+
+  test("a guard leaves the placeholders of the write unchanged", async () => {
+    const pk = randomUUID();
+    await world.put({ pk, n: 10, views: 20, likes: 30 });
+    const Update = {
+      TableName: "Rows",
+      Key: { pk },
+      UpdateExpression: "ADD #__0 :__1, #__2 :__3",
+      ExpressionAttributeNames: { "#__0": "views", "#__2": "shares" },
+      ExpressionAttributeValues: { ":__1": 1, ":__3": 2 },
+    };
+    await interrupted(
+      (get) => get("Rows", { pk }, Account),
+      () => [{ Update }],
+    );
+    expect(await world.row(pk)).toEqual({ pk, n: 10, views: 21, likes: 30, shares: 2 });
+  });
+
   describe("if the row is unchanged, the app's own condition has failed", () => {
     const never = (id: string) =>
       Season.patch({ id })

@@ -301,6 +301,28 @@ describe("NotYet", () => {
     expect(await deliverAt([0, 90_000, 90_200])).toEqual([false, false, true]);
   });
 
+  test("gives each event of a message its own time and its own tries", async () => {
+    const arrived = new Set<string>();
+    const { processor } = world.consumer([
+      storing(({ id }) => arrived.has(id) || Promise.reject(new NotYet("No user"))),
+    ]);
+    const [first, second] = [event(), event()];
+    const body = [first, second].map((data) => ({ type: "t", data }));
+    const start = world.time.now;
+    const results = [];
+    for (const [index, minutes] of [0, 30, 59, 60, 61, 118, 119].entries()) {
+      world.time.now = start + minutes * 60_000;
+      if (minutes === 59) arrived.add(first.id);
+      const record = queueRecord(body, {
+        groupId: "g",
+        messageId: first.id,
+        receiveCount: index + 1,
+      });
+      results.push((await processor.process([record], () => 30_000)).events[1]?.outcome.kind);
+    }
+    expect(results).toEqual([...Array(6).fill("given-back"), "dead-lettered"]);
+  });
+
   test("holds back its FIFO group, which continues after the dead letter", async () => {
     const { processor } = world.consumer([waiting({ waitSeconds: 0 })]);
     // Two events in one message: it is redelivered after the first has become a dead letter.
@@ -315,6 +337,35 @@ describe("NotYet", () => {
     expect(results[3]).toEqual(["not_yet", "sent"]);
     expect(await world.deadLetters()).toMatchObject([{ reason: "not_yet" }]);
   });
+});
+
+test("a missing row gives each event of a message its own three tries", async () => {
+  let failing = "late";
+  const { processor } = world.consumer([
+    defineEvent({
+      type: "t",
+      schema: Payload,
+      eventId: ({ id }) => id,
+      load: ({ mode }) => mode === failing && Promise.reject(new Error("The API is down")),
+      write: ({ id: pk }) => [
+        {
+          ConditionCheck: {
+            TableName: "Rows",
+            Key: { pk },
+            ConditionExpression: "attribute_exists(pk)",
+          },
+        },
+      ],
+    }),
+  ]);
+  const body = [event("early"), event("late")].map((data) => ({ type: "t", data }));
+  const results = [];
+  for (const receiveCount of [1, 2, 3, 4, 5]) {
+    if (receiveCount === 3) failing = "none";
+    const record = queueRecord(body, { messageId: "own-tries", receiveCount });
+    results.push((await processor.process([record], () => 30_000)).failedMessageIds.length);
+  }
+  expect(results).toEqual([1, 1, 1, 1, 0]);
 });
 
 test("the check of a correction loads the event, and commits nothing", async () => {

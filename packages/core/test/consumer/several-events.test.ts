@@ -1,3 +1,4 @@
+import { wasRecorded } from "@todoke/core/consumer/process";
 import { sweep } from "@todoke/core/sweeper/sweep";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
 import { expect, test } from "vitest";
@@ -70,14 +71,34 @@ test("a message finishes even if one invocation is too short for the events that
   const body = Array.from({ length: 40 }, (_, index) =>
     probing({ id: `rival-${index}`, orderId: "occupied" }),
   );
-  // Each transaction takes one second.
+  // Each transaction takes one second, and each event needs two: its own, and its dead letter's.
   const timeLeft = () => 30_000 - 1_000 * (world.gateway.counts().TransactWriteItems ?? 0);
   // Parallel writes of dead letters get different shards. In one shard they would conflict by chance.
   let draws = 0;
   const consumer = wireConsumer({ ...world.host, random: () => (draws++ % 8) / 8 });
   const deliver = (count: number) => consumer.process([inGroup("rivals", body, count)], timeLeft);
-  expect((await deliver(1)).failedMessageIds).toEqual(["rivals"]);
-  world.gateway.resetCounts();
-  expect((await deliver(2)).failedMessageIds).toEqual([]);
+  const failed = [];
+  for (const count of [1, 2, 3, 4]) {
+    world.gateway.resetCounts();
+    failed.push((await deliver(count)).failedMessageIds.length);
+  }
+  expect(failed).toEqual([1, 1, 1, 0]);
   expect(await world.deadLetters()).toHaveLength(40);
+});
+
+test("the rest of a long message is not looked up again after each refusal", async () => {
+  await world.rows.putOrder({ order_id: "held" });
+  const body = Array.from({ length: 300 }, (_, index) =>
+    index < 10 ? probing({ id: `long-${index}`, orderId: "held" }) : order(`long-${index}`),
+  );
+  let keys = 0;
+  const stop = world.gateway.onCall(({ phase, parsed }) => {
+    if (phase === "request") keys += Object(parsed.RequestItems).ProcessedEvents?.Keys.length ?? 0;
+    return { kind: "pass" };
+  });
+  world.faults.add({ service: "sns", fault: { kind: "refuse" } });
+  const { events } = await world.process([inGroup("long", body, 2)]).finally(stop);
+  expect(events.filter(({ outcome }) => wasRecorded(outcome))).toHaveLength(290);
+  // An inbox row and a receipt for each.
+  expect(keys).toBe(600);
 });

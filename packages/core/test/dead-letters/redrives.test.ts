@@ -5,7 +5,7 @@ import { readMessages, updateDeadLetters } from "@todoke/core/dead-letters/table
 import { withLabel } from "@todoke/core/messages/attributes";
 import { sha256Hex } from "@todoke/core/messages/fingerprint";
 import { afterEach, expect, test } from "vitest";
-import { recordedAt as at, message, order } from "../domain.ts";
+import { recordedAt as at, message, order, probing } from "../domain.ts";
 import { useWorld } from "../use-world.ts";
 import { startWorld } from "../world.ts";
 
@@ -164,7 +164,7 @@ test("a redrive that refers to a stored body gets that body, and no other", asyn
   ]);
 });
 
-test("a refusal counts only for redeliveries of its own message, and an outage hides none of the events", async () => {
+test("a refusal counts only for redeliveries of its own message, and an outage is not taken for none", async () => {
   await waitFor("?");
   const events = [message("?", { messageId: "m" }), redrive("?"), message("?")].map((record) => ({
     record,
@@ -173,5 +173,19 @@ test("a refusal counts only for redeliveries of its own message, and an outage h
   const find = () => world.processor.deadLetters.find(events, timeLeft);
   expect(await find()).toEqual([{ reason: "unknown_type", detail: "" }, undefined, undefined]);
   world.faults.add({ fault: { kind: "refuse" } });
-  expect(await find()).toEqual([]);
+  await expect(find()).rejects.toThrow();
+});
+
+test("a redrive that has failed again is not applied when it is redelivered", async () => {
+  const body = probing({ id: "second-try", orderId: "still-taken" });
+  await world.rows.putOrder({ order_id: "still-taken" });
+  await waitFor(body);
+  const record = redrive(body);
+  await world.process([record]);
+  await world.rows.delete("Orders", { order_id: "still-taken" });
+  const { events } = await world.process([
+    { ...record, attributes: { ApproximateReceiveCount: "2" } },
+  ]);
+  expect(events).toMatchObject([{ outcome: { reason: "business_conflict" } }]);
+  expect(await rows()).toMatchObject([{ status: "open" }]);
 });

@@ -1,0 +1,154 @@
+// Delivers messages to the real consumer until its queue is empty, with faults in the first deliveries.
+import { TransactionCanceledException } from "@aws-sdk/client-dynamodb";
+import { wireConsumer } from "@todoke/core/wiring/consumer";
+import { wirePublishing } from "@todoke/core/wiring/publishing";
+import type pg from "pg";
+import { expect } from "vitest";
+import { now } from "../../../core/test/domain.ts";
+import { queueRecord } from "../../../core/test/queue-record.ts";
+import type { SqlWorld } from "../world.ts";
+import type { Event, State } from "./model.ts";
+import { purses } from "./purses.ts";
+
+export interface Message {
+  /** Several events are sent as an array. */
+  readonly events: readonly Event[];
+  /** Set on FIFO. */
+  readonly group?: string;
+}
+
+/** What goes wrong in one delivery. */
+export interface Faults {
+  /** By the number of the call to AWS, from 0. After `crash`, no call works and Lambda gets no answer. */
+  readonly calls?: Readonly<Record<number, "fail" | "lose answer" | "conflict" | "crash">>;
+  /** Each call fails that has one of these texts in its name or its input. */
+  readonly down?: readonly string[];
+  /** Hits the first statement that matches. Postgres then refuses new connections. */
+  readonly sql?: { readonly at: RegExp; readonly fault: "disconnect" | "lose-answer" };
+}
+
+export interface Run {
+  readonly messages: readonly Message[];
+  readonly batchSize: number;
+  readonly faults: readonly Faults[];
+}
+
+export type Observed = Omit<State, "receipts">;
+
+// A refused event can be loaded five times. Its dead letter takes six calls.
+const LOADS_PER_EVENT = 5;
+const CALLS_PER_EVENT = 20;
+
+export async function deliverAll(world: SqlWorld, pool: pg.Pool, run: Run): Promise<Observed> {
+  await clear(world);
+  let queue = run.messages.map((message, index) => ({ ...message, id: `m${index}`, receives: 0 }));
+  for (let delivery = 0; queue.length > 0; delivery++) {
+    expect(delivery, "deliveries").toBeLessThan(60);
+    const batch = queue
+      .slice(0, run.batchSize)
+      .map((one) => ({ ...one, receives: one.receives + 1 }));
+    const failedIds = await deliver(world, pool, batch, delivery, run.faults[delivery] ?? {});
+    const failed = batch.filter(({ id }) => failedIds.includes(id));
+    const rest = queue.slice(batch.length);
+    queue = batch[0]?.group ? [...failed, ...rest] : [...rest, ...failed];
+  }
+  return observe(world);
+}
+
+/** @returns the ids of the messages that stay in the queue */
+async function deliver(
+  { aws, relay }: SqlWorld,
+  pool: pg.Pool,
+  batch: readonly (Message & { readonly id: string; readonly receives: number })[],
+  delivery: number,
+  faults: Faults,
+): Promise<readonly string[]> {
+  const used = { loads: 0, calls: 0, sleep: 0 };
+  let hasCrashed = false;
+  const withFaults = <Client extends object>(client: Client): Client => {
+    async function send(command: { input: { TransactItems?: unknown[] } }, options: object) {
+      const fault = faults.calls?.[used.calls];
+      used.calls += 1;
+      hasCrashed ||= fault === "crash";
+      const text = command.constructor.name + JSON.stringify(command.input);
+      const isDown = hasCrashed || faults.down?.some((part) => text.includes(part));
+      if (isDown || fault === "fail") throw new Error("The call failed");
+      if (fault === "conflict" && command.input.TransactItems)
+        throw conflict(command.input.TransactItems);
+      const answer = await Object(client).send(command, options);
+      if (fault === "lose answer") throw new Error("The answer was lost");
+      return answer;
+    }
+    return Object.create(client, { send: { value: send } });
+  };
+  const consumer = wireConsumer(
+    wirePublishing({
+      ...aws.host,
+      dynamodb: withFaults(aws.host.dynamodb),
+      sns: withFaults(aws.host.sns),
+      sqs: withFaults(aws.host.sqs),
+      registry: purses(pool, () => used.loads++),
+      clock: () => now + delivery * 200_000,
+      async sleep(milliseconds: number) {
+        used.sleep += milliseconds;
+      },
+    }),
+  );
+  const records = batch.map(({ events, id, receives, group }) => {
+    const bodies = events.map(({ type, ...data }) => ({ type, data }));
+    const options = { messageId: id, receiveCount: receives, ...(group && { groupId: group }) };
+    return queueRecord(bodies.length === 1 ? Object(bodies[0]) : bodies, options);
+  });
+
+  // The pool keeps its open connection, so the outage begins when that breaks.
+  if (faults.sql) await pool.query("select");
+  relay.isDown = faults.sql !== undefined;
+  relay.plan(faults.sql?.at ?? /(?!)/, faults.sql?.fault ?? "disconnect");
+  // Each call takes some of the time, so that a loop without an end fails the bounds below.
+  const result = await consumer.process(records, () => 30_000 - used.sleep - 50 * used.calls);
+  relay.isDown = false;
+  relay.plan(/(?!)/, "disconnect");
+
+  const eventCount = batch.flatMap(({ events }) => events).length;
+  expect(used.loads, "loads").toBeLessThanOrEqual(LOADS_PER_EVENT * eventCount);
+  expect(used.calls, "calls").toBeLessThanOrEqual(CALLS_PER_EVENT * eventCount);
+  return hasCrashed ? batch.map(({ id }) => id) : result.failedMessageIds;
+}
+
+/** Another transaction holds the last item. */
+const conflict = (items: readonly unknown[]) =>
+  new TransactionCanceledException({
+    message: "Transaction cancelled",
+    $metadata: {},
+    CancellationReasons: items.map((_, index) => ({
+      Code: index === items.length - 1 ? "TransactionConflict" : "None",
+    })),
+  });
+
+async function clear({ aws, postgres }: SqlWorld): Promise<void> {
+  await aws.reset();
+  await aws.rows.clear("ProcessedEvents", "Ops", "TodokeDeadLetters");
+  for (const { order_id } of await aws.rows.all("Orders"))
+    await aws.rows.delete("Orders", { order_id });
+  await postgres.query(
+    "delete from purses; delete from todoke_receipts; delete from todoke_notifications",
+  );
+}
+
+async function observe({ aws, postgres }: SqlWorld): Promise<Observed> {
+  const items = await aws.rows.all("Orders");
+  const sqlRows = await postgres.query("select 'sql/' || name as order_id, coins from purses");
+  const asked = aws.asked.map(({ message }) => JSON.parse(message));
+  // On a standard queue, the sweeper would publish these.
+  const pending = (await aws.rows.all("ProcessedEvents"))
+    .filter(({ status }) => status === "pending")
+    .map(({ notification }) => JSON.parse(Object(notification).body));
+  const published = [...asked, ...pending].map(({ event_id, result }) => `${event_id} ${result}`);
+  return {
+    rows: Object.fromEntries([...items, ...sqlRows].map((row) => [row.order_id, row.coins])),
+    notifications: [...new Set(published)],
+    deadLetters: (await aws.rows.all("TodokeDeadLetters"))
+      .filter(({ sk }) => sk === "row")
+      .map(({ event_id, reason }) => `${event_id} ${reason}`),
+  };
+}

@@ -1,0 +1,105 @@
+// What the consumer must do with the events of `purses.ts`: singly, in order, and with no faults.
+
+export interface Event {
+  readonly type: keyof typeof rules;
+  readonly id: string;
+  readonly purse: string;
+  readonly coins: number;
+}
+
+export interface State {
+  /** Coins by key. Keys of rows in Postgres start with `sql/`. */
+  readonly rows: Readonly<Record<string, number>>;
+  /** The content of each id that has a receipt. */
+  readonly receipts: Readonly<Record<string, string>>;
+  /** `ID RESULT`, in the order of publishing. */
+  readonly notifications: readonly string[];
+  /** `ID REASON`. */
+  readonly deadLetters: readonly string[];
+}
+
+export const EMPTY: State = { rows: {}, receipts: {}, notifications: [], deadLetters: [] };
+
+/** The rows to write and the result to publish, or the reason for a dead letter. */
+type Decision = { readonly write?: State["rows"]; readonly publish?: number | string } | string;
+type Rule = (rows: State["rows"], purse: string, coins: number) => Decision;
+
+const rules = {
+  // Conditions
+  open: (rows, purse, coins) =>
+    purse in rows ? "business_conflict" : { write: { [purse]: coins }, publish: coins },
+  deposit: (rows, purse, coins) =>
+    purse in rows ? { write: { [purse]: at(rows, purse) + coins } } : "row_missing",
+  withdraw(rows, purse, coins) {
+    if (!(purse in rows)) return "row_missing";
+    const left = at(rows, purse) - coins;
+    return left < 0 ? "business_conflict" : { write: { [purse]: left }, publish: coins };
+  },
+  raise: (rows, purse, coins) =>
+    at(rows, purse) >= coins ? {} : { write: { [purse]: coins }, publish: coins },
+  invalid: () => "definition_failed",
+
+  // load() and get()
+  spend(rows, purse, coins) {
+    const left = at(rows, purse) - coins;
+    return left < 0 ? "definition_failed" : { write: { [purse]: left }, publish: left };
+  },
+  audit: (rows, purse) => (purse in rows ? { publish: at(rows, purse) } : "not_yet"),
+  stamp(rows, purse) {
+    const count = at(rows, `${purse}/stamps`) + 1;
+    return { write: { [`${purse}/stamps`]: count, [`${purse}/stamp-${count}`]: 1 } };
+  },
+  reward: (rows, purse) => ({ publish: `${purse}/stamp-2` in rows ? "earned" : "none" }),
+  draw: (rows, purse, coins) =>
+    at(rows, purse) < coins ? "definition_failed" : { publish: "won" },
+
+  // Postgres
+  sqlDeposit(rows, purse, coins) {
+    const sum = at(rows, `sql/${purse}`) + coins;
+    return { write: { [`sql/${purse}`]: sum }, publish: sum };
+  },
+  sqlWithdraw(rows, purse, coins) {
+    if (!(`sql/${purse}` in rows)) return "not_yet";
+    const left = at(rows, `sql/${purse}`) - coins;
+    return left < 0 ? "write_refused" : { write: { [`sql/${purse}`]: left } };
+  },
+  sqlLoaded: (_, purse, coins) => ({ write: { [`sql/${purse}`]: coins }, publish: coins }),
+} satisfies Record<string, Rule>;
+
+const at = (rows: State["rows"], key: string): number => rows[key] ?? 0;
+
+/** Takes one event. One that would wait becomes a dead letter, as at its last try. */
+export function take(state: State, { type, id, purse, coins }: Event): State {
+  const content = `${type} ${purse} ${coins}`;
+  const receipt = state.receipts[id];
+  if (receipt === content) return state;
+  const isMismatch = receipt !== undefined && type !== "invalid";
+  const decision: Decision = isMismatch
+    ? "payload_mismatch"
+    : rules[type](state.rows, purse, coins);
+  if (typeof decision === "string")
+    return { ...state, deadLetters: [...state.deadLetters, `${id} ${decision}`] };
+  const published = decision.publish === undefined ? [] : [`${id} ${decision.publish}`];
+  return {
+    rows: { ...state.rows, ...decision.write },
+    receipts: { ...state.receipts, [id]: content },
+    notifications: [...state.notifications, ...published],
+    deadLetters: state.deadLetters,
+  };
+}
+
+/** In one message group, nothing can happen while an event waits. */
+export const onFifo = (events: readonly Event[]): State => events.reduce(take, EMPTY);
+
+/** An event that waits is delivered again after the others. It has three tries. */
+export function onStandard(events: readonly Event[], start = EMPTY, tries = 3): State {
+  let state = start;
+  const waiting: Event[] = [];
+  for (const event of events) {
+    const next = take(state, event);
+    const reason = next.deadLetters[state.deadLetters.length] ?? "";
+    if (tries > 1 && /(row_missing|not_yet)$/.test(reason)) waiting.push(event);
+    else state = next;
+  }
+  return waiting.length > 0 ? onStandard(waiting, state, tries - 1) : state;
+}

@@ -1,0 +1,168 @@
+// The definitions whose behaviour `model.ts` describes.
+import { randomUUID } from "node:crypto";
+import { defineEvent, type Get, NotYet, unlessSuperseded } from "@todoke/core";
+import { createRegistry } from "@todoke/core/definition/event";
+import type pg from "pg";
+import { z } from "zod";
+import { transaction } from "../../src/pg.ts";
+
+export const PURSES_TABLE =
+  "create table purses (name text primary key, coins int check (coins >= 0))";
+
+const TableName = "Orders";
+const Purse = z.object({ coins: z.number() });
+const schema = z.object({ id: z.string(), purse: z.string(), coins: z.int() });
+const common = { schema, eventId: ({ id }: { id: string }) => id };
+
+const publish = (result: number | string) => ({ body: { result } });
+const publishCoins = ({ coins }: { coins: number }) => publish(coins);
+const put = (order_id: string, coins: number) => ({ TableName, Item: { order_id, coins } });
+const add = (order_id: string, coins: number, ConditionExpression: string) => ({
+  Update: {
+    TableName,
+    Key: { order_id },
+    UpdateExpression: "ADD coins :coins",
+    ConditionExpression,
+    ExpressionAttributeValues: { ":coins": coins, ":least": Math.max(0, -coins) },
+  },
+});
+const coinsOf = async (get: Get, order_id: string) =>
+  (await get(TableName, { order_id }, Purse))?.coins;
+const notYet = () => new NotYet("No purse", { waitSeconds: 1 });
+function fail(): never {
+  throw new Error("Refused");
+}
+
+const IS_NEW = "attribute_not_exists(order_id)";
+
+const withConditions = [
+  defineEvent({
+    ...common,
+    type: "open",
+    write: ({ purse, coins }) => [{ Put: { ...put(purse, coins), ConditionExpression: IS_NEW } }],
+    notify: publishCoins,
+  }),
+  defineEvent({
+    ...common,
+    type: "deposit",
+    write: ({ purse, coins }) => [add(purse, coins, "coins >= :least")],
+  }),
+  defineEvent({
+    ...common,
+    type: "withdraw",
+    write: ({ purse, coins }) => [add(purse, -coins, "coins >= :least")],
+    notify: publishCoins,
+  }),
+  defineEvent({
+    ...common,
+    type: "raise",
+    write: ({ purse, coins }) => [
+      unlessSuperseded({
+        Put: {
+          ...put(purse, coins),
+          ConditionExpression: `${IS_NEW} OR coins < :coins`,
+          ExpressionAttributeValues: { ":coins": coins },
+        },
+      }),
+    ],
+    notify: publishCoins,
+  }),
+  defineEvent({ ...common, type: "invalid", write: fail }),
+];
+
+const withLoad = [
+  defineEvent({
+    ...common,
+    type: "spend",
+    load: async ({ purse, coins }, { get }) => ((await coinsOf(get, purse)) ?? 0) - coins,
+    write: ({ purse }, { loaded: left }) => (left < 0 ? fail() : [{ Put: put(purse, left) }]),
+    notify: (_, { loaded }) => publish(loaded),
+  }),
+  defineEvent({
+    ...common,
+    type: "audit",
+    async load({ purse }, { get }) {
+      const coins = await coinsOf(get, purse);
+      if (coins === undefined) throw notYet();
+      return coins;
+    },
+    notify: (_, { loaded }) => publish(loaded),
+  }),
+  // Which row it creates depends on what it has read.
+  defineEvent({
+    ...common,
+    type: "stamp",
+    load: async ({ purse }, { get }) => ((await coinsOf(get, `${purse}/stamps`)) ?? 0) + 1,
+    write: ({ purse }, { loaded: count }) => [
+      { Put: put(`${purse}/stamps`, count) },
+      { Put: put(`${purse}/stamp-${count}`, 1) },
+    ],
+  }),
+  defineEvent({
+    ...common,
+    type: "reward",
+    load: ({ purse }, { get }) => coinsOf(get, `${purse}/stamp-2`),
+    notify: (_, { loaded }) => publish(loaded ? "earned" : "none"),
+  }),
+  // No two of its loads read the same rows.
+  defineEvent({
+    ...common,
+    type: "draw",
+    async load({ purse }, { get }) {
+      await coinsOf(get, randomUUID());
+      return (await coinsOf(get, purse)) ?? 0;
+    },
+    write: ({ coins }, { loaded }) => (loaded < coins ? fail() : []),
+    notify: () => publish("won"),
+  }),
+];
+
+const UPSERT = "insert into purses values ($1, $2) on conflict (name) do update set coins =";
+
+const inPostgres = (pool: pg.Pool) => [
+  defineEvent({
+    ...common,
+    type: "sqlDeposit",
+    write: ({ purse, coins }) =>
+      transaction(pool, (tx) =>
+        tx.query(`${UPSERT} purses.coins + $2 returning coins`, [purse, coins]),
+      ),
+    notifyAfter: ({ rows }) => publish(rows[0].coins),
+  }),
+  defineEvent({
+    ...common,
+    type: "sqlWithdraw",
+    write: ({ purse, coins }) =>
+      transaction(pool, async (tx) => {
+        const text = "update purses set coins = coins - $2 where name = $1";
+        if ((await tx.query(text, [purse, coins])).rowCount === 0) throw notYet();
+      }),
+  }),
+  defineEvent({
+    ...common,
+    type: "sqlLoaded",
+    load: async ({ coins }) => coins,
+    write: ({ purse }, { loaded }) =>
+      transaction(pool, (tx) => tx.query(`${UPSERT} $2`, [purse, loaded])),
+    notify: (_, { loaded }) => publish(loaded),
+  }),
+];
+
+export function purses(pool: pg.Pool, onLoad: () => void) {
+  const counted = [...withConditions, ...withLoad, ...inPostgres(pool)].map((type) => ({
+    ...type,
+    read(...given: Parameters<typeof type.read>) {
+      const read = type.read(...given);
+      if (read.kind === "invalid" || !read.load) return read;
+      const { load } = read;
+      return {
+        ...read,
+        load(context: Parameters<typeof load>[0]) {
+          onLoad();
+          return load(context);
+        },
+      };
+    },
+  }));
+  return createRegistry(counted);
+}
