@@ -96,7 +96,10 @@ async function claimItem(
   } catch (error) {
     if (!(error instanceof ConditionalCheckFailedException)) throw error;
     if (error.Item && !isOfType(error.Item, eventType)) return undefined;
-    return error.Item?.done_at ? { kind: "done" } : { kind: "claimed-elsewhere" };
+    if (error.Item?.done_at) return { kind: "done" };
+    // If the answer is lost, the SDK sends the request again, and that finds the first one's claim.
+    if (error.Item?.claim?.S !== claim) return { kind: "claimed-elsewhere" };
+    remembered = error.Item.remembered?.S;
   }
 
   // Without `claimed_until`, the condition of every later claim fails.
@@ -109,7 +112,12 @@ async function claimItem(
     place: `the item "${key}" in the table ${tableName}`,
     remembered,
     receipt,
-    writeReceipt: () => update(receipt),
+    writeReceipt: () =>
+      update(receipt).catch((error) => {
+        // After a lost answer, the SDK's second request finds the receipt that the first one wrote.
+        const isDone = error instanceof ConditionalCheckFailedException && error.Item?.done_at;
+        if (!isDone) throw error;
+      }),
     store: (text) => update(change("SET remembered = :text", { ":text": text })),
     release: (text) =>
       update(

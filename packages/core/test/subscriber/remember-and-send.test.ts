@@ -27,8 +27,14 @@ beforeEach(({ task }) => {
   sendEvents.mockReset().mockResolvedValue();
 });
 
-function deliver(handler: (context: SubscriberContext) => unknown) {
-  const inbox = { ...world.host, tableName: "Inbox", random: Math.random, clock: () => time.now };
+function deliver(handler: (context: SubscriberContext) => unknown, dynamodb = world.host.dynamodb) {
+  const inbox = {
+    ...world.host,
+    dynamodb,
+    tableName: "Inbox",
+    random: Math.random,
+    clock: () => time.now,
+  };
   return handleNotification(
     { eventId, eventType: "order.paid", subject: undefined, body: {} },
     async (_, context) => handler(context),
@@ -77,6 +83,28 @@ test("a copy waits during the call, and the result survives a crash", async () =
   await stored.promise;
   time.now += 10_001;
   expect(await recalled()).toBe("label-1");
+});
+
+test.each([
+  ["the claim", "SET claim ="],
+  ["the receipt", "SET done_at ="],
+])("a lost answer to %s does not fail the delivery", async (_, expression) => {
+  await deliver(({ remember }) => remember(buy).then(() => Promise.reject(new Error("later"))));
+  const match = ({ body }: Call) => body.includes(expression);
+  world.faults.add({ match, times: 1, fault: { kind: "drop-response" } });
+  const labels: string[] = [];
+  // This client repeats a request, as that of a deployed function does.
+  const outcome = await deliver(
+    async ({ remember }) => labels.push(await remember(buy)),
+    world.client("subscriber"),
+  );
+  expect([outcome, labels]).toEqual([done, ["label-1"]]);
+  expect(await item()).toHaveProperty("done_at");
+});
+
+test("a lost answer to once() does not fail the delivery", async () => {
+  world.faults.add({ operation: "TransactWriteItems", times: 1, fault: { kind: "drop-response" } });
+  expect(await deliver(({ once }) => once([]), world.client("subscriber"))).toEqual(done);
 });
 
 test("the first run also gets the JSON copy", async () => {
