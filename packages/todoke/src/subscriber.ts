@@ -3,6 +3,7 @@ export { SendRefused } from "@todoke/core/sending/outgoing-event";
 export { SendFailed } from "@todoke/core/sending/send";
 export { type JsonCopy, ResultRefused } from "@todoke/core/subscriber/remember";
 export {
+  type HandlerContext,
   type Notice,
   type NoticeContext,
   type NoticeHandler,

@@ -1,7 +1,7 @@
 import { expect, test, vi } from "vitest";
 import * as z from "zod";
 import { defineEvent, type NotificationHandlers } from "./index.ts";
-import { createSubscriber, type NotificationHandler } from "./subscriber.ts";
+import { createSubscriber, type NotificationHandler, type SubscriberContext } from "./subscriber.ts";
 import { trySubscriber } from "./try-subscriber.ts";
 
 const bought = defineEvent({
@@ -48,6 +48,20 @@ test("takes the options of a subscriber", async () => {
   });
 });
 
+test("every attempt gets the same idempotencyUuid, and a header can hold it", async () => {
+  const sent: (string | null)[] = [];
+  const handler = createSubscriber({
+    name: "mail",
+    inbox: "MailInbox",
+    on: async (_, { idempotencyUuid }) => {
+      sent.push(new Headers({ key: idempotencyUuid }).get("key"));
+      throw new Error("no answer");
+    },
+  });
+  await trySubscriber(handler, { ...notification, eventId: "𠮷田-7" }, { deliveries: 2 });
+  expect(sent).toEqual(Array(2).fill("4736b459-5ab9-52c3-8a3f-fbb5142a0be5"));
+});
+
 test("refuses a test that would run nothing", async () => {
   const options = { name: "mail", on: {} };
   await expect(trySubscriber(options, notification)).rejects.toThrow(
@@ -66,4 +80,11 @@ test("handlers and contexts that know only once() still compile", async () => {
   createSubscriber({ name: "one", inbox: "Inbox", on: one });
   createSubscriber({ name: "byType", inbox: "Inbox", on });
   await one({ ...notification, subject: undefined }, { idempotencyKey: "", once: async () => {} });
+});
+
+test("handlers and contexts without idempotencyUuid still compile", async () => {
+  const on: NotificationHandler<unknown, SubscriberContext> = (_, { once }) => once([]);
+  createSubscriber({ name: "one", inbox: "Inbox", on });
+  const context = { idempotencyKey: "", once: vi.fn(), remember: vi.fn(), send: vi.fn() };
+  await on({ ...notification, subject: undefined }, context);
 });

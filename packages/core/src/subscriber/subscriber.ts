@@ -20,6 +20,7 @@ import { type OutgoingEvent, SendRefused, toOutgoingEvents } from "../sending/ou
 import type { Send } from "../sending/send.ts";
 import { claimNotification, type Inbox } from "./claim.ts";
 import { describeError, type Once, runHandler } from "./handler.ts";
+import { idempotencyUuidOf } from "./idempotency-uuid.ts";
 import { subscriberKeys } from "./key.ts";
 import { createMemory, type Remember } from "./remember.ts";
 
@@ -35,8 +36,9 @@ export interface ReceivedNotification<Body = unknown> {
 
 export interface NotificationContext {
   /**
-   * `NAME/EVENT_ID`. Pass it to services that accept an idempotency key, such as Stripe. If another
-   * component has published that id with another type before, `#type=TYPE` follows.
+   * `NAME/EVENT_ID`, the same in every attempt. If another component has published that id with
+   * another type before, `#type=TYPE` follows. It can be long and hold any character, so send
+   * `idempotencyUuid` to other services.
    */
   readonly idempotencyKey: string;
   /**
@@ -49,7 +51,7 @@ export interface NotificationContext {
   once(writes: readonly WriteInput[]): Promise<void>;
 }
 
-/** The second argument of a handler. Apps' tests build the smaller type by hand, so it stays. */
+/** A handler's context without `idempotencyUuid`. */
 export interface SubscriberContext extends NotificationContext {
   /**
    * Makes a slow or paid call and stores its result, so that a retry gets the result without the
@@ -69,7 +71,19 @@ export interface SubscriberContext extends NotificationContext {
   readonly send: Send;
 }
 
-/** For a handler that uses `remember` or `send`, pass `SubscriberContext` as `Context`. */
+/**
+ * The second argument of a handler. Apps' tests build the two smaller types by hand, so those must
+ * not get new members.
+ */
+export interface HandlerContext extends SubscriberContext {
+  /**
+   * A UUID that is derived from `idempotencyKey`, so it is the same in every attempt. Pass it to
+   * services that accept an idempotency key, such as Stripe. It is valid in an HTTP header.
+   */
+  readonly idempotencyUuid: string;
+}
+
+/** To use `remember`, `send` or `idempotencyUuid`, pass `HandlerContext` as `Context`. */
 export type NotificationHandler<Body = unknown, Context = NotificationContext> = (
   notification: ReceivedNotification<Body>,
   context: Context,
@@ -141,7 +155,7 @@ export interface Subscriber extends PlanOptions, Inbox {
  */
 export async function handleNotification(
   notification: ReceivedNotification,
-  handler: NotificationHandler<unknown, SubscriberContext>,
+  handler: NotificationHandler<unknown, HandlerContext>,
   timeLeft: TimeLeft,
   subscriber: Subscriber,
 ): Promise<SubscriberOutcome> {
@@ -204,11 +218,13 @@ export async function handleNotification(
     if (!subscriber.sendEvents) throw new SendRefused("This subscriber has no queue to send to");
     await subscriber.sendEvents(events, timeLeft, options?.to);
   };
+  const idempotencyKey = claim.key;
+  const idempotencyUuid = idempotencyUuidOf(idempotencyKey);
   try {
     const unused = new Set<SqlWrite>();
     await unusedTransactions.run(unused, () =>
       runHandler(
-        (steps) => handler(notification, { idempotencyKey: claim.key, ...steps }),
+        (steps) => handler(notification, { idempotencyKey, idempotencyUuid, ...steps }),
         { once, remember, send },
         warn,
         describe,

@@ -9,13 +9,13 @@ import { withSql } from "@todoke/core/recording/sql";
 import { deliveryOf } from "@todoke/core/subscriber/delivery";
 import {
   CLAIMED_ELSEWHERE,
+  type HandlerContext,
   handleNotification,
   type NotificationHandler,
   type NotificationHandlers,
   type ReceivedNotification,
   readNotification,
   type Subscriber,
-  type SubscriberContext,
   type SubscriberOutcome,
 } from "@todoke/core/subscriber/subscriber";
 import { PROBE_REACHED, type Probe, type Reach, readProbe } from "@todoke/core/telemetry/probe";
@@ -41,10 +41,10 @@ export interface SubscriberOptions<Events extends readonly EventType[]> {
   /** The deployed name of the table for its receipts. The partition key is `event_id`. */
   readonly inbox: string;
   /** One handler for all events, or one per event type. Types without a handler are skipped. */
-  readonly on: Handler | NotificationHandlers<Events, SubscriberContext>;
+  readonly on: Handler | NotificationHandlers<Events, HandlerContext>;
 }
 
-type Handler = NotificationHandler<unknown, SubscriberContext>;
+type Handler = NotificationHandler<unknown, HandlerContext>;
 
 /** The options of each handler that `createSubscriber` has made, for `trySubscriber`. */
 export const optionsOfHandlers = new WeakMap<object, Pick<SubscriberOptions<[]>, "name" | "on">>();
