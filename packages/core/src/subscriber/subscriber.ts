@@ -1,6 +1,7 @@
 import { inspect } from "node:util";
 import { errorText, WriteRefused } from "../base/errors.ts";
 import { isJsonObject, type Json, parseStructure } from "../base/json.ts";
+import { limits } from "../base/limits.ts";
 import type { Sleep, TimeLeft } from "../base/time.ts";
 import { toBusinessWrites, type WriteInput } from "../definition/business-write.ts";
 import type { EventType } from "../definition/event.ts";
@@ -46,7 +47,8 @@ export interface NotificationContext {
    * succeeds, the handler is never called again for this event.
    *
    * @throws WriteRefused if a row's condition fails, or the database refuses a row. After an
-   *   outage it throws too, and the notification is delivered again even if you catch the error.
+   *   outage, or with more than 99 writes, it throws another error, and the notification is
+   *   delivered again even if you catch it.
    */
   once(writes: readonly WriteInput[]): Promise<void>;
 }
@@ -126,6 +128,9 @@ export type SubscriberOutcome =
 /** The `error` of a copy that has to wait. It is not a failure of the subscriber. */
 export const CLAIMED_ELSEWHERE = "Another copy of this notification is being handled";
 
+/** The receipt is one item of the transaction. */
+const MAX_WRITES = limits.transactionItems - 1;
+
 const NO_TIME_FOR_ONCE =
   "out_of_time: too little of the timeout was left for once(). Raise the subscriber's timeout";
 
@@ -168,10 +173,17 @@ export async function handleNotification(
 
   const warn: Warn = (text) => subscriber.warn?.(text, { type: notification.eventType });
   let hasReceipt = false;
-  let outage: Error | undefined;
+  /** An error of `once` that a retry or a deploy can fix. */
+  let retryError: Error | undefined;
   let isConflict = false;
   const once: Once = async (writes) => {
     const { business, sql } = splitWrites(toBusinessWrites(writes), errorText);
+    if (business.length > MAX_WRITES) {
+      retryError = new RangeError(
+        `once() got ${business.length} writes, and wrote nothing. The limit is ${MAX_WRITES}. Use send() to split the work into several events`,
+      );
+      throw retryError;
+    }
     const event: Omit<SqlEvent, "eventId"> = {
       ...(sql && { sql: { ...sql, warn, hasChangedInput: watchChanges(notification.body) } }),
       eventType: notification.eventType,
@@ -192,11 +204,11 @@ export async function handleNotification(
     const outcome = await recordUnderFreeKey(event, keys, timeLeft, subscriber);
     if (outcome?.kind === "refused") throw new WriteRefused(outcome.detail);
     if (outcome?.kind === "given-back") {
-      outage = new Error(
+      retryError = new Error(
         outcome.error ?? (outcome.why === "out_of_time" ? NO_TIME_FOR_ONCE : outcome.why),
       );
       isConflict = outcome.why === "transaction_conflict";
-      throw outage;
+      throw retryError;
     }
     if (outcome?.kind === "duplicate") {
       const text =
@@ -232,7 +244,7 @@ export async function handleNotification(
     );
     if (unused.size > 0) warn(UNUSED_TRANSACTION);
     // The handler has caught the error. A receipt would now lose the rows.
-    if (!hasReceipt && outage) throw outage;
+    if (!hasReceipt && retryError) throw retryError;
     if (!hasReceipt) await claim.writeReceipt();
     return { kind: "done" };
   } catch (error) {

@@ -153,6 +153,18 @@ test("a handler that catches the error of once() finishes after a refusal, and n
   expect(await pieces("mat")).toBe(3);
 });
 
+test("once() takes 99 writes. With 100 the notification is retried, even if the error is caught", async () => {
+  const stock = (count: number) =>
+    Array.from({ length: count }, (_, index) => Stock.put({ sku: `bolt-${index}`, pieces: 1 }));
+  expect(await deliver("bulk", (_, { once }) => once(stock(100)).catch(() => {}))).toEqual({
+    kind: "given-back",
+    error: expect.stringMatching(/^RangeError: once\(\) got 100 writes.* limit is 99\..{0,200}$/),
+  });
+  expect(await pieces("bolt-0")).toBeUndefined();
+  expect(await deliver("bulk", (_, { once }) => once(stock(99)))).toEqual({ kind: "done" });
+  expect(await pieces("bolt-98")).toBe(1);
+});
+
 test("once() does not commit after work that was not awaited has failed", async () => {
   const outcome = await deliver("unmailed", async (...given) => {
     void Promise.reject(new Error("no stamp"));
