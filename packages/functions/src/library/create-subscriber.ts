@@ -18,6 +18,7 @@ import {
   type Subscriber,
   type SubscriberOutcome,
 } from "@todoke/core/subscriber/subscriber";
+import { createTimeBudget } from "@todoke/core/subscriber/time-budget";
 import { PROBE_REACHED, type Probe, type Reach, readProbe } from "@todoke/core/telemetry/probe";
 import { createProgressReporter, SUBSCRIBER_PROGRESS } from "@todoke/core/telemetry/progress";
 import { type SubscriberFailure, saveSubscriberFailures } from "@todoke/core/telemetry/signals";
@@ -115,12 +116,20 @@ export function createSubscriber<Events extends readonly EventType[]>({
 
     // The function is not told its timeout, but nearly all of it is left here.
     const { visibilitySeconds } = deliveryOf({ timeoutSeconds: Math.ceil(timeLeft() / 1_000) });
+    const budget = createTimeBudget(timeLeft);
     const retried: SQSRecord[] = [];
     const failed: SQSRecord[] = [];
+    const postponed: SQSRecord[] = [];
     const failures: SubscriberFailure[] = [];
     const handleInOrder = async (group: readonly SQSRecord[]) => {
       for (const [index, record] of group.entries()) {
-        const outcome = await handle(record, timeLeft);
+        if (!budget.hasTimeForNext()) {
+          logPostponed(name, record);
+          postponed.push(record);
+          retried.push(...group.slice(index));
+          return;
+        }
+        const outcome = await budget.spend(() => handle(record, timeLeft));
         if (outcome.kind !== "given-back") continue;
         const { messageId, eventSourceARN: queueArn } = record;
         if (outcome.error !== CLAIMED_ELSEWHERE) failures.push({ ...outcome, messageId, queueArn });
@@ -132,19 +141,33 @@ export function createSubscriber<Events extends readonly EventType[]>({
     };
     const messages = records.filter((one) => "messageId" in one);
     const groups = Map.groupBy(messages, (record) => messageGroupOf(record) ?? record);
-    await pMap(groups.values(), handleInOrder, { concurrency: limits.concurrency });
+    // All groups of a batch start at once. Otherwise slow failures could use up the time in each
+    // delivery, and a notification behind them would become undelivered without one try.
+    await pMap(groups.values(), handleInOrder, { concurrency: limits.batchSize });
     if (ops && reportProgress && messages[0]) {
       const key = { kind: SUBSCRIBER_PROGRESS, id: messages[0].eventSourceARN };
       const finished = messages.filter((record) => !retried.includes(record));
+      const progress = { finished, failed, postponed, retrySeconds: visibilitySeconds };
       await Promise.all([
         saveSubscriberFailures(failures, timeLeft, ops, visibilitySeconds),
-        reportProgress(key, { finished, failed, retrySeconds: visibilitySeconds }, timeLeft),
+        reportProgress(key, progress, timeLeft),
       ]);
     }
     return { batchItemFailures: retried.map(({ messageId }) => ({ itemIdentifier: messageId })) };
   };
   optionsOfHandlers.set(lambdaHandler, { name, on });
   return lambdaHandler;
+}
+
+/** It is no failure of the subscriber, so the line has no `error`. */
+function logPostponed(service: string, record: SQSRecord): void {
+  const notification = notificationOf(record);
+  log(service, "INFO", "given-back", {
+    outcome: "given-back",
+    event_id: notification?.eventId,
+    event_type: notification?.eventType,
+    why: "out_of_time",
+  });
 }
 
 /** Answers `todoke check`. */
