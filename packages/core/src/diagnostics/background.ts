@@ -1,10 +1,12 @@
 // Work that an app's code starts and does not wait for: promises and timers.
 import { AsyncLocalStorage } from "node:async_hooks";
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { promiseHooks } from "node:v8";
 
 type OnError = (error: unknown) => void;
 
 let owner: AsyncLocalStorage<OnError> | undefined;
+let hasCaughtException = false;
 
 /**
  * Runs code of the app. An unhandled error in the work that it starts goes to `onError`, also after
@@ -29,12 +31,39 @@ function interceptErrors(): AsyncLocalStorage<OnError> {
       const isError = name === "unhandledRejection" || name === "uncaughtException";
       const onError = isError ? storage.getStore() : undefined;
       if (onError === undefined) return Reflect.apply(emit, self, event);
+      hasCaughtException ||= name === "uncaughtException";
       onError(error);
       return true;
     },
   });
   return storage;
 }
+
+/**
+ * Whether Todoke has kept this process alive after an uncaught exception of the app.
+ *
+ * The exception can be harmless, such as that of a timer. It can also be the `error` event of a client
+ * that the app has cached and that never reconnects. Then every later delivery fails, and only a new
+ * process helps. So a function asks this when an invocation starts, and calls {@link endProcess} if
+ * that invocation has a failure. The first invocation of a process always answers, so a message that
+ * throws each time cannot keep the others of its batch in the queue.
+ */
+export const mayBeBroken = (): boolean => hasCaughtException;
+
+/**
+ * Throws an uncaught exception, after which Lambda's runtime starts a new process. Call it when no
+ * work is running. SQS redelivers the batch, and what was finished is then skipped.
+ */
+export async function endProcess(): Promise<void> {
+  hasCaughtException = false;
+  setImmediate(() => {
+    throw new Error(RESTART);
+  });
+  await nextTurn();
+}
+
+const RESTART =
+  "Todoke restarts this instance: a delivery has failed after an uncaught exception in the app's code, which an earlier log line shows. If that came from a connection, listen for its error event, and connect again";
 
 /** Runs synchronous code, and says whether it has started asynchronous work. */
 export function watchPromises<Result>(run: () => Result): [result: Result, hasStarted: boolean] {

@@ -1,3 +1,5 @@
+import type { EventResult } from "@todoke/core/consumer/process";
+import { endProcess, mayBeBroken } from "@todoke/core/diagnostics/background";
 import { dryRun, isDryRun } from "@todoke/core/consumer/dry-run";
 import {
   createRegistry,
@@ -72,6 +74,7 @@ export function createConsumer({ events, ...options }: ConsumerOptions): SQSHand
       const answer: ProbeAnswer = { dynamodb: table, postgres, reach };
       return { batchItemFailures: [], ...answer };
     }
+    const wasSuspect = mayBeBroken();
     const [result] = await Promise.all([
       consumer.process(event.Records, timeLeft),
       // What earlier invocations have left unsaved.
@@ -94,11 +97,17 @@ export function createConsumer({ events, ...options }: ConsumerOptions): SQSHand
     ]);
     if (error) consumer.warn?.(`Old rows of todoke_notifications were not deleted. ${error}`);
     reportBatch(result, context.awsRequestId, performance.now() - begun);
+    if (wasSuspect && result.events.some(mayBeFaultOfProcess)) await endProcess();
     return {
       batchItemFailures: result.failedMessageIds.map((itemIdentifier) => ({ itemIdentifier })),
     };
   };
 }
+
+/** A broken client of the app makes `load()` fail, or the function of a transaction. */
+const mayBeFaultOfProcess = ({ outcome }: EventResult): boolean =>
+  outcome.kind === "given-back" ||
+  (outcome.kind === "dead-lettered" && outcome.reason === "definition_failed");
 
 class NotFromQueue extends TypeError {
   override readonly name = "NotFromQueue";

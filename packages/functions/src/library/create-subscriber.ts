@@ -2,6 +2,7 @@ import { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import { limits } from "@todoke/core/base/limits";
 import { sleep, type TimeLeft } from "@todoke/core/base/time";
 import type { EventType } from "@todoke/core/definition/event";
+import { endProcess, mayBeBroken } from "@todoke/core/diagnostics/background";
 import { assertTextBodies } from "@todoke/core/messages/message";
 import { messageGroupOf } from "@todoke/core/messages/message-group";
 import { createRecorder } from "@todoke/core/recording/record";
@@ -106,12 +107,15 @@ export function createSubscriber<Events extends readonly EventType[]>({
     if (probe?.identify) throw new Error(PROBE_REACHED);
     if (probe) return { batchItemFailures: [], reach: await reachAll(probe, dynamodb, tableName) };
     const timeLeft = () => context.getRemainingTimeInMillis();
+    const wasSuspect = mayBeBroken();
     const records: readonly Delivery[] = event.Records;
     assertTextBodies(records.map((one) => ("Sns" in one ? one.Sns.Message : one.body)));
     for (const record of records.filter((one) => "Sns" in one)) {
       const outcome = await handle(record, timeLeft);
+      if (outcome.kind !== "given-back") continue;
+      if (wasSuspect) await endProcess();
       // SNS invokes asynchronously. Lambda retries twice, but only after an exception.
-      if (outcome.kind === "given-back") throw new Error(outcome.error);
+      throw new Error(outcome.error);
     }
 
     // The function is not told its timeout, but nearly all of it is left here.
@@ -153,6 +157,7 @@ export function createSubscriber<Events extends readonly EventType[]>({
         reportProgress(key, progress, timeLeft),
       ]);
     }
+    if (wasSuspect && failures.length > 0) await endProcess();
     return { batchItemFailures: retried.map(({ messageId }) => ({ itemIdentifier: messageId })) };
   };
   optionsOfHandlers.set(lambdaHandler, { name, on });

@@ -1,0 +1,90 @@
+// @module-tag slow
+import { randomUUID } from "node:crypto";
+import { once } from "node:events";
+import { createServer, type Socket } from "node:net";
+import { join } from "node:path";
+import { subscriberInbox } from "@todoke/core/dynamodb/tables";
+import { notificationEvent } from "@todoke/functions/create-subscriber";
+import { bundleHandler } from "@todoke/local/lambda/bundle";
+import { handlerEnvironment } from "@todoke/local/lambda/environment";
+import { createWorker } from "@todoke/local/lambda/lambda";
+import { afterAll, describe, expect, onTestFinished, test } from "vitest";
+import { queueRecord } from "../../core/test/queue-record.ts";
+import { useWorld } from "../../core/test/use-world.ts";
+import { startWorld } from "../../core/test/world.ts";
+import { scratchDirectory } from "../../local/test/engines/dynamodb-engines.ts";
+
+const world = useWorld(() => startWorld({ tables: { RatesInbox: subscriberInbox } }));
+const directory = await scratchDirectory();
+afterAll(directory.remove);
+const entry = join(import.meta.dirname, "cached-connection.ts");
+const bundle = await bundleHandler({ entry, outDirectory: directory.path });
+
+const recordsOf = {
+  subscriber: (eventId: string) =>
+    notificationEvent({ eventId, eventType: "rate.asked", body: {} }).Records,
+  consumer: (id: string) => [queueRecord({ type: "rate.asked", id }, { messageId: id })],
+};
+
+/** One instance of a function, and the server that it connects to. */
+async function startInstance(handler: keyof typeof recordsOf) {
+  const server = createServer().listen(0, "127.0.0.1");
+  await once(server, "listening");
+  const accepted = new Promise<Socket>((resolve) => server.once("connection", resolve));
+  let log = "";
+  const worker = createWorker({
+    name: handler,
+    handler,
+    bundle: bundle.file,
+    timeoutMilliseconds: 30_000,
+    environment: {
+      ...handlerEnvironment(world.messaging, world.gateway.endpointFor("rates")),
+      RATES_PORT: String(Object(server.address()).port),
+    },
+    onLog: (line) => {
+      log += line;
+    },
+  });
+  onTestFinished(async () => {
+    await worker.stop();
+    server.close();
+  });
+  await worker.start();
+  return {
+    log: () => log,
+    async breakConnection() {
+      (await accepted).resetAndDestroy();
+      await expect.poll(() => log).toContain("ECONNRESET");
+    },
+    /** @returns how many messages have failed, or how the invocation has ended */
+    async deliver(...ids: string[]) {
+      const Records = ids.flatMap((id): object[] => recordsOf[handler](id));
+      const outcome = await worker.invoke({ Records });
+      return outcome.kind === "returned"
+        ? Object(outcome.value).batchItemFailures.length
+        : outcome.kind;
+    },
+  };
+}
+
+const newId = (start = "rate") => `${start}-${randomUUID()}`;
+
+describe.each(["subscriber", "consumer"] as const)("a %s", (handler) => {
+  test("gets a new process after its cached connection has broken", async () => {
+    const instance = await startInstance(handler);
+    expect(await instance.deliver(newId())).toBe(0);
+    await instance.breakConnection();
+    const id = newId();
+    expect(await instance.deliver(id)).toBe("crashed");
+    await expect.poll(instance.log).toContain("Todoke restarts this instance");
+    expect(await (await startInstance(handler)).deliver(id)).toBe(0);
+  });
+
+  test("keeps its process after failures alone, and after an exception that breaks nothing", async () => {
+    const instance = await startInstance(handler);
+    expect(await instance.deliver(newId("throws"))).toBe(1);
+    expect(await instance.deliver(newId("throws"), newId("timer"))).toBeGreaterThan(0);
+    expect(instance.log()).toContain("No statistics");
+    expect(await instance.deliver(newId())).toBe(0);
+  });
+});
