@@ -297,6 +297,26 @@ test("an erase that is cut off at any call is finished by the same request", {
   }
 });
 
+test("the search finds a body that has expired, until DynamoDB has deleted it", async () => {
+  await world.process(hers("D-9", { currency: "yen" }));
+  await world.job("dead_letters.discard", { message_ids: [await idOf("D-9")] });
+  world.time.ahead += 31 * 24 * 60 * MINUTE;
+  const hits = await world.search(EMAIL);
+  expect(hits).toMatchObject([{ kind: "dead_letter", event_id: "D-9" }]);
+  expect(await world.get(`/dead-letters/${hits[0]?.id}`)).not.toHaveProperty("body");
+  expect(await world.erase(hits)).toEqual(["erased"]);
+  expect(await holding("hanako")).toEqual([]);
+});
+
+test("an address in the base64 of a link is found and erased", async () => {
+  const token = Buffer.from(EMAIL).toString("base64url");
+  await world.process(order("L-1", { customerId: `/u/${token}` }), order("L-2"));
+  const hits = await world.search(EMAIL);
+  expect(hits).toMatchObject([{ kind: "event", id: "L-1" }]);
+  await world.erase(hits);
+  expect(await holding(token)).toEqual([]);
+});
+
 test("the search reads on until the last row", { tags: ["slow"] }, async () => {
   const numbers = Array.from({ length: 1_700 }, (_, index) => index);
   const rows = numbers.map((index) => sentRow(`S-${index}`, EMAIL));
