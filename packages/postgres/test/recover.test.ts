@@ -186,6 +186,21 @@ test("events that wrote to DynamoDB, or may have, stay duplicates", async () => 
   expect(await rows()).toEqual(["first", "last"]);
 });
 
+test("an erased event is unsure, because its list of rows is gone", async () => {
+  await send(["first"]);
+  await send(["erased"], { dynamoDb: true });
+  await send(["last"]);
+  // What POST /erase leaves.
+  const { notification, wrote, ...kept } = (await aws.rows.inbox("erased")) ?? {};
+  await aws.rows.putInbox({ ...kept, erased_at: new Date(now).toISOString() });
+
+  expect(await run(FIND)).toBe("0: 2 in both databases, 0 lost, 1 unsure");
+  expect(reasons()).toEqual([["erased", "erased"]]);
+  expect(await run(FORGET)).toMatch(/^1: .*0 forgotten, 0 applied, 1 unsure$/s);
+  await send(["erased"]);
+  expect(await rows()).toEqual(["first", "last"]);
+});
+
 test("--type and --unsure recover a type whose events are all lost and expired", async () => {
   const type = "invoice.voided";
   await send(["a"]);

@@ -119,7 +119,9 @@ function whyUnsure(event: Recorded, row?: InboxRow, period?: Period): LostEvent[
   // Only the inbox row shows that the consumer wrote nothing to DynamoDB.
   if (row === undefined) return "expired";
   // Nothing shows whether a subscriber called `once` with a transaction.
-  return event.subscriber === undefined ? undefined : "subscriber";
+  if (event.subscriber !== undefined) return "subscriber";
+  // Erasing removes the list of rows, so the event only looks as if it had written none.
+  return row.erased_at === undefined ? undefined : "erased";
 }
 
 /** Reads receipts and not the timeline, because receipts outlive their inbox rows. */

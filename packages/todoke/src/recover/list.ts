@@ -10,7 +10,7 @@ const LostEvent = z.strictObject({
   /** From the receipt in DynamoDB. It changes when the event is applied again. */
   recorded_at: z.iso.datetime(),
   /** Why the event may have been applied after all. */
-  unsure: z.enum(["expired", "before_first", "after_last", "subscriber"]).optional(),
+  unsure: z.enum(["expired", "erased", "before_first", "after_last", "subscriber"]).optional(),
   subscriber: z.string().optional(),
   /** In the subscriber's inbox, if it is not `SUBSCRIBER/EVENT_ID`. */
   key: z.string().optional(),
