@@ -19,14 +19,27 @@ export interface Notifications {
   read(eventId: string): Promise<string | undefined>;
   save(eventId: string, notification: string): Promise<void>;
   /**
-   * Finds rows that were stored or last returned more than an hour ago. A row that must stay is
-   * then left out for another hour, so such rows cannot hide the others.
+   * Finds rows that were stored or last returned more than an hour ago. In a large table it finds
+   * only some of them. A row that must stay is then left out for another hour, so such rows cannot
+   * hide the others.
    *
    * @returns their event ids
    */
   takeOld(limit: number): Promise<readonly string[]>;
   delete(eventIds: readonly string[]): Promise<void>;
 }
+
+const PAGES_PER_SEARCH = 100;
+
+/**
+ * No index finds old rows, and adding one would need a migration. So each search reads random pages,
+ * or all of a small table. A search in the order of the key would need a stored position: an instance
+ * that lives for one batch would otherwise always read the same rows.
+ *
+ * @see https://www.postgresql.org/docs/current/sql-select.html#SQL-FROM
+ */
+const RANDOM_PAGES = `tablesample system (least(100, 100.0 * ${PAGES_PER_SEARCH}
+      * current_setting('block_size')::int / greatest(pg_relation_size('todoke_notifications'), 1)))`;
 
 type Query = (text: string) => PromiseLike<readonly unknown[]>;
 
@@ -47,12 +60,14 @@ from todoke_notifications where ${hasKey(component, eventId)}`;
 values (${[component, eventId, notification].map(literal)})
 on conflict (component, event_id) do update set notification = excluded.notification`),
   async takeOld(limit) {
+    // With `in (select …)`, the planner could choose a join that reads the whole table.
     const text = `with old as (
-  update todoke_notifications set checked_at = now() where (component, event_id) in (
-    select component, event_id from todoke_notifications
+  update todoke_notifications set checked_at = now()
+  where component = ${literal(component)} and event_id = any (array(
+    select event_id from todoke_notifications ${RANDOM_PAGES}
     where component = ${literal(component)} and checked_at < now() - interval '1 hour'
     limit ${limit} for update skip locked
-  ) returning event_id
+  )) returning event_id
 ) select coalesce(json_agg(event_id), '[]')::text as found from old`;
     return firstValue<string[]>(await query(text));
   },

@@ -6,6 +6,11 @@ import type { SqlOptions } from "@todoke/core/recording/sql";
 import type { Database } from "./database.ts";
 
 const ROWS_PER_RUN = 500;
+/**
+ * A run reads only a part of a large table. If it finds this many old rows, more are likely, and the next
+ * batch runs again. So deleting keeps up with any rate of events.
+ */
+const ROWS_OF_A_BACKLOG = 50;
 const INTERVAL_MILLISECONDS = 60_000;
 const RUN_MILLISECONDS = 3_000;
 
@@ -40,7 +45,7 @@ export function createCleaner(options: SqlOptions): Cleaner {
       await notifications.delete([...recorded.keys()]);
       return undefined;
     });
-    if (!failure && old.length === ROWS_PER_RUN) dueAt.delete(database);
+    if (!failure && old.length >= ROWS_OF_A_BACKLOG) dueAt.delete(database);
     return failure && errorText(failure.error);
   }
 

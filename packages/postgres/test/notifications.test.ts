@@ -16,7 +16,7 @@ import {
 } from "vitest";
 import { z } from "zod";
 import { queueRecord } from "../../core/test/queue-record.ts";
-import { notificationsTable } from "../src/notifications.ts";
+import { notificationsIn, notificationsTable } from "../src/notifications.ts";
 import { transaction } from "../src/pg.ts";
 import { type Client, clients } from "./clients.ts";
 import { type SqlWorld, startSqlWorld, summary } from "./world.ts";
@@ -321,4 +321,78 @@ test("a stored notification is deleted after an hour, but only if DynamoDB has i
   world.relay.sent.length = 0;
   await deliver.processor.deleteOldNotifications(() => 30_000);
   expect(world.relay.sent).toEqual([]);
+});
+
+test("another component's notification with the same id is not deleted", async () => {
+  const id = randomUUID();
+  const deliver = consumer(changed);
+  await deliver(id);
+  await world.postgres.query(`insert into todoke_notifications values ('shop/Refunds', '${id}', '{}');
+    update todoke_notifications set checked_at = now() - interval '2 hours'`);
+  await deliver.processor.deleteOldNotifications(() => 30_000);
+  expect(await world.postgres.query("select component from todoke_notifications")).toEqual([
+    { component: "shop/Refunds" },
+  ]);
+});
+
+describe("in a large table", () => {
+  /** Four rows fill a page. */
+  const fill = (pages: number, age: string) =>
+    world.postgres.query(`insert into todoke_notifications
+      select 'shop/Invoices', '${age} ' || n, repeat('x', 1900), now() - interval '${age}'
+      from generate_series(1, ${4 * pages}) as n; analyze todoke_notifications`);
+  beforeEach(() => world.postgres.query("truncate todoke_notifications"));
+
+  test("a search for old rows reads about 100 pages", async () => {
+    await fill(5_000, "1 minute");
+    let pages = 0;
+    const explain = async (text: string) => {
+      const [row] = await world.postgres.query(`explain (analyze, buffers, format json) ${text}`);
+      const { Plan } = Object(row)["QUERY PLAN"][0];
+      pages = Plan["Shared Hit Blocks"] + Plan["Shared Read Blocks"];
+      return [{ found: "[]" }];
+    };
+    await notificationsIn("shop/Invoices", explain, async () => {}).takeOld(500);
+    expect(pages).toBeGreaterThan(40);
+    expect(pages).toBeLessThan(200);
+  });
+
+  test("instances that live for one batch delete every old row in the end", async () => {
+    const ids = Array.from({ length: 6 }, () => randomUUID());
+    for (const [index, id] of ids.entries()) {
+      await fill(50, `${index} minutes`);
+      await consumer(changed)(id);
+    }
+    const old = "checked_at < now() - interval '1 hour'";
+    await world.postgres.query(
+      "update todoke_notifications set checked_at = now() - interval '2 hours' where event_id = any($1)",
+      [ids],
+    );
+    const countOld = async () =>
+      (await world.postgres.query(`select from todoke_notifications where ${old}`)).length;
+    // Each run reads a third of the table, so 60 runs miss a row once in billions of tests.
+    for (let runs = 0; runs < 60 && (await countOld()) > 0; runs += 1) {
+      const deliver = consumer(changed);
+      await deliver(randomUUID());
+      expect(await deliver.processor.deleteOldNotifications(() => 30_000)).toBeUndefined();
+    }
+    const left = "select from todoke_notifications where event_id = any($1)";
+    expect(await world.postgres.query(left, [ids])).toEqual([]);
+  });
+
+  test("an instance goes on without a pause while it finds many old rows", async () => {
+    const deliver = consumer(changed);
+    const isSearching = async () => {
+      await deliver(randomUUID());
+      world.relay.sent.length = 0;
+      await deliver.processor.deleteOldNotifications(() => 30_000);
+      return world.relay.sent.length > 0;
+    };
+    await fill(15, "2 hours");
+    expect([await isSearching(), await isSearching(), await isSearching()]).toEqual([
+      true,
+      true,
+      false,
+    ]);
+  });
 });
