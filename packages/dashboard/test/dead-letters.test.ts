@@ -1,6 +1,6 @@
 import type { Page } from "playwright-core";
 import { beforeEach, expect, test } from "vitest";
-import { failure, putFailures, putRows, sentRow } from "../../api/test/fill.ts";
+import { failure, putFailures, putRows, sentRow, undelivered } from "../../api/test/fill.ts";
 import { probing } from "../../core/test/domain.ts";
 import { act, order, recorded, send, system, useSystem } from "./system.ts";
 import { confirm, exportCsv, open, says, textOf, updatesTo, useBrowser } from "./visit.ts";
@@ -223,6 +223,31 @@ test("of two redrives, the later one lists what the other resolved, also on a ph
   expect(csv.filter((line) => /both-.*resolved_by_job/.test(line))).toHaveLength(2);
   await results.getByRole("link", { name: "Open that job" }).first().click();
   await says(page.getByRole("main"), "A colleague");
+});
+
+test("each discard of dead letters warns that rows may be in Postgres", async () => {
+  const committed = { ...failure("half-done"), reason: "notification_missing" as const };
+  await putFailures(system.clients.dynamodb, [committed, failure("other"), undelivered("mail")]);
+  await untilOpen(2);
+  async function readDialog(page: Page, button: string): Promise<string> {
+    await page.getByRole("button", { name: button }).click();
+    await page.getByRole("dialog").getByRole("textbox").first().waitFor();
+    const text = await textOf(page.getByRole("dialog"));
+    await page.keyboard.press("Escape");
+    return text;
+  }
+  const warning = /rows may already be committed.*Stored notification missing.*todoke_receipts/;
+
+  const list = await open("/dead-letters");
+  expect(await readDialog(list, "Discard 2 …")).toMatch(warning);
+  await list.getByRole("checkbox").first().check();
+  expect(await readDialog(list, "Discard 1 …")).toMatch(warning);
+  const one = await open(`/dead-letters/${committed.id}`, { language: "ja", width: 390 });
+  expect(await readDialog(one, "1 件を破棄 …")).toMatch(
+    /コミット済み.*保存した通知がない.*todoke_receipts/,
+  );
+  const notifications = await open("/dead-letters?kind=undelivered");
+  expect(await readDialog(notifications, "Discard 1 …")).not.toContain("Postgres");
 });
 
 test("a discard needs a typed confirmation, and can be undone", async () => {

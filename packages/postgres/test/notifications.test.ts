@@ -16,6 +16,7 @@ import {
 } from "vitest";
 import { z } from "zod";
 import { queueRecord } from "../../core/test/queue-record.ts";
+import { block } from "../../tools/test/manual.ts";
 import { notificationsIn, notificationsTable } from "../src/notifications.ts";
 import { transaction } from "../src/pg.ts";
 import { type Client, clients } from "./clients.ts";
@@ -198,6 +199,19 @@ test("a receipt without a stored notification is a dead letter, and nothing is i
   expect(await bodies()).toEqual([]);
   // What the dead letter advises.
   expect([summary(await consumer(plain)(id)), await changes()]).toEqual([["sent"], 1]);
+});
+
+test("the manual's query finds a dead letter whose rows are committed, and a redrive publishes it", async () => {
+  await interrupt(changed, "I-1001");
+  const stricter = defineEvent({ ...base, schema: base.schema.extend({ yen: z.number() }) });
+  expect(summary(await consumer(stricter)("I-1001", "I-1002"))).toEqual([
+    "schema_failed",
+    "schema_failed",
+  ]);
+  expect(await world.postgres.query(block("dead-letters.md", "select event_id"))).toMatchObject([
+    { event_id: "I-1001" },
+  ]);
+  expect([summary(await consumer(changed)("I-1001")), await changes()]).toEqual([["sent"], 1]);
 });
 
 test("an event that leaves out its transaction after a crash loses no notification", async () => {

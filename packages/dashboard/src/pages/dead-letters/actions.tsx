@@ -18,6 +18,7 @@ interface Selection {
 }
 
 interface Props extends Selection {
+  readonly kind?: string;
   readonly look?: ButtonProps["look"];
   readonly onStarted?: (() => void) | undefined;
 }
@@ -80,6 +81,10 @@ function JobButton(props: Props & { action: Request["action"] }): JSX.Element {
             }}
           >
             <p>{words().body}</p>
+            {/* The API cannot ask Postgres, and after a crash any reason can have committed rows. */}
+            <Show when={isDiscard() && props.kind === "dead_letter"}>
+              <p class="caution">{t().deadLetters.rowsMayBeWritten}</p>
+            </Show>
             <Show when={sends()}>
               <OrderWarning />
             </Show>
@@ -102,7 +107,7 @@ function JobButton(props: Props & { action: Request["action"] }): JSX.Element {
 }
 
 /** Redrives dead letters, or sends undelivered notifications to their subscriber again. */
-export function ResendButton(props: Props & { kind?: string }): JSX.Element {
+export function ResendButton(props: Props): JSX.Element {
   const action = () =>
     props.kind === "dead_letter" ? "dead_letters.redrive" : "undelivered.resend";
   return <JobButton {...props} action={action()} />;

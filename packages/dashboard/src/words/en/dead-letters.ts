@@ -243,6 +243,8 @@ export const words = {
     sendAnyway: "Send it anyway",
     outOfOrder:
       "This is a FIFO queue. What you send now arrives out of order, after the later events of its message group.",
+    rowsMayBeWritten:
+      "If an event writes to Postgres, its rows may already be committed: always with “Stored notification missing”, and otherwise after a crash or an outage. A discard leaves those rows, and publishes no notification. Look for the event id in todoke_receipts first.",
     verdicts: {
       valid: "Valid",
       ignored: "Would be ignored",

@@ -226,6 +226,8 @@ export const words: typeof english = {
     sendAnyway: "それでも送信する",
     outOfOrder:
       "FIFO キューです。今送信すると、同じメッセージグループの後続イベントより後に届き、順序が入れ替わります。",
+    rowsMayBeWritten:
+      "Postgres に書き込むイベントは、業務データがコミット済みの場合があります。「保存した通知がない」は必ずコミット済みで、ほかの原因でもクラッシュや障害の後には起こり得ます。破棄してもそのデータは残り、通知は送信されません。先に todoke_receipts でイベント ID を確認してください。",
     verdicts: {
       valid: "問題なし",
       ignored: "無視されます",
