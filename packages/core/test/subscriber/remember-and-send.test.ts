@@ -171,6 +171,31 @@ test("only the owner of the claim stores a result", async () => {
   expect(await recalled()).toBe("label-1");
 });
 
+test("a call that is not stopped at the timeout overlaps with the call of a retry", async () => {
+  const first = Promise.withResolvers<string>();
+  buy.mockReturnValueOnce(first.promise);
+  const overdue = deliver(({ remember }) => remember(buy));
+  await expect.poll(() => buy.mock.calls).toHaveLength(1);
+  time.now += 10_001;
+  expect(await recalled()).toBe("label-2");
+  first.resolve("label-1");
+  expect(await overdue).toEqual(failed(/took over/));
+});
+
+test("a claim of version 0.2 removes the stored result, so the call is made again", async () => {
+  await deliver(({ remember }) => remember(buy).then(() => Promise.reject(new Error("later"))));
+  // That version claims with a put.
+  await world.direct.send(
+    new PutItemCommand({
+      TableName: "Inbox",
+      Item: { event_id: { S: `ship/${eventId}` }, claim: { S: "old" }, claimed_until: { N: "0" } },
+      ConditionExpression: "attribute_not_exists(event_id) OR claimed_until < :now",
+      ExpressionAttributeValues: { ":now": { N: `${time.now}` } },
+    }),
+  );
+  expect(await recalled()).toBe("label-2");
+});
+
 test("a second remember() makes no call, and the first is still stored", async () => {
   const slowly = () => wait(20).then(buy);
   const outcome = await deliver(({ remember }) =>
