@@ -51,6 +51,7 @@ async function startInstance(handler: keyof typeof recordsOf) {
   });
   await worker.start();
   return {
+    worker,
     log: () => log,
     async breakConnection() {
       (await accepted).resetAndDestroy();
@@ -87,4 +88,20 @@ describe.each(["subscriber", "consumer"] as const)("a %s", (handler) => {
     expect(instance.log()).toContain("No statistics");
     expect(await instance.deliver(newId())).toBe(0);
   });
+});
+
+test("a consumer also gets a new process if the broken connection causes a dead letter", async () => {
+  const instance = await startInstance("consumer");
+  await instance.deliver(newId());
+  await instance.breakConnection();
+  expect(await instance.deliver(newId("write"))).toBe("crashed");
+});
+
+test("a subscriber that SNS invokes directly also gets a new process", async () => {
+  const instance = await startInstance("subscriber");
+  await instance.deliver(newId());
+  await instance.breakConnection();
+  const MessageAttributes = { event_id: { Value: newId() }, event_type: { Value: "rate.asked" } };
+  const Records = [{ Sns: { Message: "{}", MessageAttributes } }];
+  expect(await instance.worker.invoke({ Records })).toEqual({ kind: "crashed" });
 });

@@ -32,7 +32,12 @@ const rateAsked = defineEvent({
     "~standard": { version: 1, vendor: "test", validate: (value: unknown) => ({ value }) },
   },
   eventId: (payload) => String(Object(payload).id),
-  load: (_, { eventId }) => lookUp(eventId),
+  load: (_, { eventId }) => (eventId.startsWith("write") ? undefined : lookUp(eventId)),
+  // As the function of a transaction would.
+  write: () => {
+    if (socket?.destroyed) throw new Error("Not connected");
+    return [];
+  },
 });
 
 export const consumer = createConsumer({ events: [rateAsked] });

@@ -63,7 +63,14 @@ const inOneGroup = (record: SQSRecord): SQSRecord => ({
 
 test.each([
   { name: "quick ones share a delivery", seconds: [2, 2, 2, 2], deliveries: [[0, 1, 2, 3]] },
-  { name: "slow ones need room", seconds: [9, 9, 9, 9], deliveries: [[0, 1], [2, 3]] },
+  {
+    name: "slow ones need room",
+    seconds: [9, 9, 9, 9],
+    deliveries: [
+      [0, 1],
+      [2, 3],
+    ],
+  },
   { name: "the slowest one counts", seconds: [11, 2, 1, 11], deliveries: [[0, 1, 2], [3]] },
   { name: "none starts late", seconds: [5, 5, 5, 6, 9], deliveries: [[0, 1, 2, 3], [4]] },
   { name: "the first always starts", seconds: [28, 28, 28], deliveries: [[0], [1], [2]] },

@@ -1,7 +1,11 @@
 import { expect, test, vi } from "vitest";
 import * as z from "zod";
 import { defineEvent, type NotificationHandlers } from "./index.ts";
-import { createSubscriber, type NotificationHandler, type SubscriberContext } from "./subscriber.ts";
+import {
+  createSubscriber,
+  type NotificationHandler,
+  type SubscriberContext,
+} from "./subscriber.ts";
 import { trySubscriber } from "./try-subscriber.ts";
 
 const bought = defineEvent({

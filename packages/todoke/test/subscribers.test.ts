@@ -208,7 +208,9 @@ test("one label is bought although the mail fails ten times and processes are ki
   await republish("O-1");
   await drained();
 
-  expect(callsTo("/labels", "O-1")).toMatchObject([{ key: "eb8c102d-bc38-5c8f-a3c2-aa1060a83fe0" }]);
+  expect(callsTo("/labels", "O-1")).toMatchObject([
+    { key: "eb8c102d-bc38-5c8f-a3c2-aa1060a83fe0" },
+  ]);
   expect(callsTo("/mails", "").map(({ body }) => JSON.parse(body))).toEqual(
     Array(11).fill({ to: "hanako@example.com", text: "https://track.example/1" }),
   );

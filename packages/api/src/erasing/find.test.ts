@@ -29,11 +29,17 @@ test.each([
   ["base64 of four bytes", "7042", `{"pin":"${base64("7042")}"}`],
   ["base64 of two kanji", "鈴木", base64("鈴木")],
   ["base64 in lines", NAME, JSON.stringify(base64(NAME).replace(/.{12}/g, "$&\r\n"))],
-  ["base64 of binary data", "misaki", Buffer.from("\xff\x06misaki\x80", "latin1").toString("base64")],
+  [
+    "base64 of binary data",
+    "misaki",
+    Buffer.from("\xff\x06misaki\x80", "latin1").toString("base64"),
+  ],
   [
     "a JWT in base64 in two envelopes",
     "鈴木",
-    JSON.stringify(JSON.stringify({ data: base64(`t=a.${base64url(String.raw`"\u9234\u6728"`)}`) })),
+    JSON.stringify(
+      JSON.stringify({ data: base64(`t=a.${base64url(String.raw`"\u9234\u6728"`)}`) }),
+    ),
   ],
   ["four levels of base64", "misaki", base64(base64(base64(base64("misaki"))))],
 ])("a value is found in %s", (_, value, text) => {

@@ -1,11 +1,11 @@
-import type { EventResult } from "@todoke/core/consumer/process";
-import { endProcess, mayBeBroken } from "@todoke/core/diagnostics/background";
 import { dryRun, isDryRun } from "@todoke/core/consumer/dry-run";
+import type { EventResult } from "@todoke/core/consumer/process";
 import {
   createRegistry,
   type EventType,
   type RegistryOptions,
 } from "@todoke/core/definition/event";
+import { endProcess, mayBeBroken } from "@todoke/core/diagnostics/background";
 import { assertTextBodies, receiveCount } from "@todoke/core/messages/message";
 import { createNoNotificationFlag } from "@todoke/core/telemetry/no-notification";
 import {
