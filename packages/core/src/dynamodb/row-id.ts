@@ -1,3 +1,4 @@
+import { normalNumber } from "../base/decimal.ts";
 import type { Item } from "./attribute-value.ts";
 
 /**
@@ -13,6 +14,8 @@ export function rowIdOf(
 ): string {
   const values = names.toSorted().map((name) => {
     const value = row[name];
+    // JavaScript writes 2.5e-7, and DynamoDB answers with 0.00000025.
+    if (value?.N !== undefined) return [name, { N: normalNumber(value.N) }];
     // A Buffer and a Uint8Array with the same bytes have different JSON forms.
     return [name, value?.B ? Buffer.from(value.B).toString("base64") : value];
   });
