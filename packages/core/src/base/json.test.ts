@@ -26,6 +26,13 @@ test("copies every digit, and writes a bigint as a number", () => {
   expect(stringifyJson({ id: 15_793_596_808_644_609n })).toBe('{"id":15793596808644609}');
 });
 
+test.each([1 + 2 ** -17, 2 ** -25, -(2 ** 49 + 0.25)])(
+  "writes %d so that it is read as a number",
+  (number) => {
+    expect(parseJson(stringifyJson([number]))).toEqual([number]);
+  },
+);
+
 test("skips a byte order mark, and returns undefined for invalid JSON", () => {
   expect(parseJson('\u{feff}{"a":1}')).toEqual({ a: 1 });
   expect(parseJson("null")).toBeNull();
@@ -34,4 +41,17 @@ test("skips a byte order mark, and returns undefined for invalid JSON", () => {
 
 test("reads a number of a million digits as a string", () => {
   expect(parseJson(`1${"0".repeat(1_000_000)}1`)).toHaveLength(1_000_002);
+});
+
+test("leaves digits inside a text as they are, also after an escaped quote", () => {
+  const text = String.raw`{"a\\":"\" 15793596808644609 \\","b":[-15793596808644609,1e999]}`;
+  expect(parseJson(text)).toEqual({
+    "a\\": '" 15793596808644609 \\',
+    b: [-15_793_596_808_644_609n, "1e999"],
+  });
+});
+
+test("reads a body of 4 MiB whose text is all escapes", () => {
+  const text = `["${"\\n".repeat(2_100_000)}",15793596808644609]`;
+  expect(Object(parseJson(text))[1]).toBe(15_793_596_808_644_609n);
 });

@@ -1,19 +1,16 @@
+import { randomUUID } from "node:crypto";
+import { significant } from "./decimal.ts";
+
 /** A JSON value. Integers beyond 2^53 are bigints: see {@link parseJson}. */
 export type Json = null | boolean | number | bigint | string | readonly Json[] | JsonObject;
 export interface JsonObject {
   readonly [key: string]: Json;
 }
 
-// ES2026's access to a number's digits. Node has it, but TypeScript does not declare it yet. A
-// global declaration would change the type of `JSON.parse` in apps that install Todoke.
+// Node 24 has it, but TypeScript does not declare it yet. `send` also runs on Node 20, which lacks it
+// and a reviver's access to digits. So `parseJson` and `stringifyJson` use neither.
 // https://tc39.es/proposal-json-parse-with-source/
-export const { rawJSON, parse: parseWithSource } = JSON as unknown as {
-  rawJSON(text: string): object;
-  parse(
-    text: string,
-    reviver: (key: string, value: Json, context: { readonly source?: string }) => Json,
-  ): Json;
-};
+export const { rawJSON } = JSON as unknown as { rawJSON(text: string): object };
 
 export const isJsonObject = (value: unknown): value is JsonObject =>
   typeof value === "object" && value !== null && !Array.isArray(value);
@@ -42,19 +39,44 @@ export function parseStructure(text: Json | undefined): Json | undefined {
   return typeof json === "object" && json !== null ? json : undefined;
 }
 
-/**
- * `JSON.stringify`, with bigints as numbers.
- *
- * @param inspect gets each value after its `toJSON()`, and before it
- */
-export const stringifyJson = (
-  value: unknown,
-  inspect?: (key: string, value: unknown, original: unknown) => void,
-): string =>
-  JSON.stringify(value, function (this: Record<string, unknown>, key, one: unknown) {
-    inspect?.(key, one, this[key]);
-    return typeof one === "bigint" ? rawJSON(String(one)) : one;
+/** One value that {@link stringifyJson} writes. */
+export interface JsonEntry {
+  /** Empty for the outermost value. */
+  readonly key: string;
+  /** After its `toJSON()`. */
+  readonly value: unknown;
+  readonly original: unknown;
+  /** It is in an array. */
+  readonly isElement: boolean;
+}
+
+/** `JSON.stringify`, with bigints as numbers. */
+export function stringifyJson(value: unknown, inspect?: (entry: JsonEntry) => void): string {
+  let mark: string | undefined;
+  const text = JSON.stringify(value, function (this: Record<string, unknown>, key, one: unknown) {
+    const original = this[key];
+    inspect?.({ key, value: one, original, isElement: Array.isArray(this) });
+    const digits = ownSpelling(one, original);
+    if (digits === undefined) return one;
+    mark ??= randomUUID();
+    return `${mark}${digits}`;
   });
+  return mark === undefined ? text : text.replace(new RegExp(`"${mark}([^"]+)"`, "g"), "$1");
+}
+
+/** @returns the digits of a number that `JSON.stringify` would not bring to {@link parseJson} as it is */
+function ownSpelling(value: unknown, original: unknown): string | undefined {
+  if (typeof value === "bigint") return String(value);
+  if (typeof value !== "number" || !Number.isFinite(value)) return undefined;
+  // Apps define BigInt.prototype.toJSON. One that returns a number would round two ids to one.
+  // One that returns a text loses nothing, and the app's readers expect that text.
+  if (typeof original === "bigint") return String(original);
+  // JavaScript prints 1.00000762939453125 as …312, and isHeld() expects …313. Both are the same double.
+  // isHeld() cannot accept both, because stored fingerprints have the first as a string.
+  const text = String(value);
+  const isMisread = SUSPICIOUS.test(text) && !WHOLE.test(text) && !isHeld(value, text);
+  return isMisread ? value.toPrecision(17) : undefined;
+}
 
 /** `JSON.stringify` does not escape these two characters, and SQS refuses them. */
 export const escapeForQueue = (json: string): string =>
@@ -65,13 +87,22 @@ const WHOLE = /^-?\d+$/;
 /** Only a text that matches can hold a number that a double would round. Others skip the check. */
 const SUSPICIOUS = /[\d.]{16}|\d[eE][+-]?\d{3}/;
 
+/** In valid JSON: a whole string, so that digits inside it are skipped, or a number. */
+const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
+
 function parse(text: string, exact: (digits: string) => Json): Json | undefined {
   const json = text.startsWith("\u{feff}") ? text.slice(1) : text;
   try {
-    // JSON.parse returns exactly the Json union.
-    if (!SUSPICIOUS.test(json)) return JSON.parse(json) as Json;
-    return parseWithSource(json, (_, value, { source = "" }) =>
-      typeof value === "number" && !isHeld(value, source) ? exact(source) : value,
+    const rounded: Json = JSON.parse(json);
+    if (!SUSPICIOUS.test(json)) return rounded;
+    // Each number that was rounded goes through the parser again, as a string with a random mark.
+    const mark = randomUUID();
+    const marked = json.replace(STRING_OR_NUMBER, (token) =>
+      token.startsWith('"') || isHeld(Number(token), token) ? token : `"${mark}${token}"`,
+    );
+    if (marked === json) return rounded;
+    return JSON.parse(marked, (_, value: Json) =>
+      typeof value === "string" && value.startsWith(mark) ? exact(value.slice(mark.length)) : value,
     );
   } catch {
     return undefined;
@@ -90,14 +121,4 @@ function isHeld(value: number, source: string): boolean {
   return (
     String(significant(value.toPrecision(Math.max(1, digits.length)))) === `${digits},${power}`
   );
-}
-
-/** @returns a number's digits without zeros at either end, and the power of ten of the last */
-function significant(number: string): [digits: string, power: number] {
-  const [mantissa = "", exponent = "0"] = number.toLowerCase().replace("-", "").split("e");
-  const [whole = "", fraction = ""] = mantissa.split(".");
-  const digits = `${whole}${fraction}`.replace(/^0+/, "");
-  const kept = digits.replace(/0+$/, "");
-  if (kept === "") return ["", 0];
-  return [kept, Number(exponent) - fraction.length + digits.length - kept.length];
 }

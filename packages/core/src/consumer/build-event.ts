@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from "node:util";
 import { DefinitionFault, type Refusal } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
 import { isoTime } from "../base/time.ts";
-import { copyOf, type EventType } from "../definition/event.ts";
+import type { EventType } from "../definition/event.ts";
 import type { Guard } from "../definition/guard.ts";
 import {
   buildNotification,
@@ -25,6 +25,7 @@ import {
   UNUSED_TRANSACTION,
   unusedTransactions,
 } from "../recording/sql.ts";
+import { copyOf } from "../values/copy.ts";
 import {
   type Delivery,
   describe,

@@ -2,10 +2,10 @@ import { printable } from "../base/text.ts";
 import type { EventType, Registry } from "../definition/event.ts";
 import { eventIdFault, toEventId } from "../definition/event-id.ts";
 import { identityWarnings } from "../definition/identity-warnings.ts";
-import { opaqueKind } from "../diagnostics/opaque.ts";
 import { failedOnProxy } from "../messages/field-reads.ts";
 import { fingerprint, withoutTracing } from "../messages/fingerprint.ts";
 import type { Reading, UnwrappedEvent } from "../messages/message.ts";
+import { kindOf } from "../values/plain-data.ts";
 import { buildEvent } from "./build-event.ts";
 import { toUnloaded } from "./load-event.ts";
 import {
@@ -122,7 +122,7 @@ function acceptedUndecoded(
 
 function unknownType(type: string | undefined, isStated: boolean, registry: Registry): string {
   const registered = `Registered types: ${registry.types.join(", ") || "none"}`;
-  if (opaqueKind(type) === "a promise")
+  if (kindOf(type) === "promise")
     return "typeOf() or overrideType() is asynchronous. Make it synchronous";
   if (typeof type !== "string") {
     const cause = registry.typeOf ? "typeOf() returned none" : "the consumer has no typeOf()";

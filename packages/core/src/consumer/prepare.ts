@@ -31,7 +31,8 @@ export function prepare(record: QueueRecord, now: number, preparing: Preparing):
 }
 
 function prepareEvents(record: QueueRecord, now: number, preparing: Preparing): ReceivedEvent[] {
-  const read = () => unwrap(record, { ...preparing.registry, split: checkedSplit(preparing) });
+  const read = () =>
+    unwrap(record, { ...preparing.registry, split: checkedSplit(preparing), warn: preparing.warn });
   const unwrapped = read();
   if (unwrapped.kind !== "events") return [{ record, body: record.body, content: unwrapped }];
   const events = unwrapped.events.map((event, position) => {

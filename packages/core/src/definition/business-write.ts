@@ -2,7 +2,7 @@
 import type { Entity, Schema, TransactWriteEntity } from "electrodb";
 import { DefinitionFault } from "../base/errors.ts";
 import { isJsonObject } from "../base/json.ts";
-import { opaqueKind } from "../diagnostics/opaque.ts";
+import { kindOf } from "../values/plain-data.ts";
 
 /**
  * A business write, as an ElectroDB entity makes it: `create`, `update`, `patch`, `upsert`,
@@ -107,14 +107,14 @@ export function unlessSuperseded(input: WriteInput, second?: unknown): BusinessW
 export function toBusinessWrites(inputs: readonly WriteInput[]): readonly BusinessWrite[] {
   if (Array.isArray(inputs)) return inputs.flat().map(toBusinessWrite);
   throw new DefinitionFault(
-    opaqueKind(inputs) === "a promise"
+    kindOf(inputs) === "promise"
       ? "The writes are a promise. The function that builds them must not be async"
       : "The writes are not an array. Put a single write in brackets",
   );
 }
 
 function toBusinessWrite(input: WriteInput): BusinessWrite {
-  if (opaqueKind(input) === "a promise") {
+  if (kindOf(input) === "promise") {
     throw new DefinitionFault(
       "A write is a promise. It may have changed rows outside the transaction. Remove go(), send() or async",
     );

@@ -5,6 +5,7 @@ import { describeIssues } from "../diagnostics/redact.ts";
 import type { Warn } from "../diagnostics/warnings.ts";
 import type { Decode } from "../messages/decode.ts";
 import type { Message, Split } from "../messages/message.ts";
+import { copyOf } from "../values/copy.ts";
 import { type BusinessWrite, toBusinessWrites, type WriteInput } from "./business-write.ts";
 import type { NotificationContent } from "./notification.ts";
 import type { EventContext, EventOptions, LoadContext } from "./options.ts";
@@ -27,12 +28,14 @@ type OptionalBodyOf<Content extends NotificationContent | null> =
 
 type IsAny<Value> = 0 extends 1 & Value ? true : false;
 
-/** A value after a round trip through JSON: a date becomes a string. */
+/** A value as a subscriber parses it: a date becomes a string, and a bigint below 2^53 a number. */
 type Sent<Value> = Value extends { toJSON(): infer Text }
   ? Text
-  : Value extends object
-    ? { [Name in keyof Value]: Sent<Value[Name]> }
-    : Value;
+  : Value extends bigint
+    ? number | bigint
+    : Value extends object
+      ? { [Name in keyof Value]: Sent<Value[Name]> }
+      : Value;
 
 /** An event type with its payload's type hidden behind {@link read}. */
 export interface EventType<Type extends string = string, Body = unknown, Payload = unknown> {
@@ -251,18 +254,4 @@ export function createRegistry(
   }
   const types = events.map(({ type }) => type);
   return { find: (type) => byType.get(type), types, typeOf, overrideType, split, decode, ignore };
-}
-
-/** Copies plain objects, arrays, dates, maps and sets. Instances of other classes are shared. */
-export function copyOf<Value>(value: Value): Value {
-  // Each branch returns what it was given, of the same type.
-  const as = (copy: unknown) => copy as Value;
-  if (typeof value !== "object" || value === null) return value;
-  if (Array.isArray(value)) return as(value.map(copyOf));
-  if (value instanceof Date) return as(new Date(value));
-  if (value instanceof Map) return as(new Map([...value].map(([key, one]) => [key, copyOf(one)])));
-  if (value instanceof Set) return as(new Set([...value].map(copyOf)));
-  const prototype = Object.getPrototypeOf(value);
-  if (prototype !== Object.prototype && prototype !== null) return value;
-  return as(Object.fromEntries(Object.entries(value).map(([key, one]) => [key, copyOf(one)])));
 }

@@ -1,6 +1,6 @@
 import { type Json, stringifyJson } from "../base/json.ts";
-import { opaqueKind } from "../diagnostics/opaque.ts";
 import type { Reading } from "../messages/message.ts";
+import { kindOf, opaqueName, partialLoss } from "../values/plain-data.ts";
 import type { EventType, Registry } from "./event.ts";
 import { eventIdWarning } from "./event-id.ts";
 
@@ -16,6 +16,7 @@ export function identityWarnings(
     eventIdWarning(eventId),
     uncompared &&
       `identity() returned ${uncompared}. That is equal for all events, so an event with the same id and other content is skipped. Return the fields to compare, as plain values`,
+    type.hasIdentity && !uncompared && partlyCompared(identity),
     isFirstEvent(type, registry) &&
       hasUnstableId(type, reading) &&
       "eventId() returns another id each time, so each redelivery is written again. Return the producer's id, and do not generate one",
@@ -27,11 +28,24 @@ function uncomparedKind(identity: Json | undefined): string | undefined {
   const values = typeof identity === "object" ? Object.values(identity) : [];
   if (values.length > 0 && values.every((value) => value === undefined))
     return "only missing fields";
-  let kind: string | undefined;
-  stringifyJson(identity, (_key, _value, original) => {
-    kind ??= opaqueKind(original);
+  return firstOf(identity, opaqueName);
+}
+
+/** The fingerprint has only an object's own fields. Those of bytes are all their content. */
+function partlyCompared(identity: Json | undefined): string | undefined {
+  const loss = firstOf(identity, (part) =>
+    kindOf(part) === "bytes" ? undefined : partialLoss(part),
+  );
+  return loss && `A value that identity() returned ${loss}`;
+}
+
+/** @returns the first text that `describe` returns for a part of the identity */
+function firstOf(identity: Json | undefined, describe: (part: unknown) => string | undefined) {
+  let text: string | undefined;
+  stringifyJson(identity, ({ original }) => {
+    text ??= describe(original);
   });
-  return kind;
+  return text;
 }
 
 const checkedTypes = new WeakMap<Registry, Set<EventType>>();

@@ -1,7 +1,8 @@
 import { DefinitionFault, type Refusal } from "../base/errors.ts";
 import { codePoint, lineFault, printable, textFault, utf8Bytes } from "../base/text.ts";
-import { opaqueFault, opaqueKind, toJsonText } from "../diagnostics/opaque.ts";
 import type { Warn } from "../diagnostics/warnings.ts";
+import { type ChangeOf, toJsonText } from "../values/json-text.ts";
+import { checkOwnFields } from "../values/plain-data.ts";
 
 /** What `notify()` returns. */
 export interface NotificationContent {
@@ -60,7 +61,7 @@ export function buildNotification(
   if (subject !== undefined && typeof subject !== "string") {
     throw new DefinitionFault("subject is not a text. Convert it, or leave it out");
   }
-  if (attributes) assertHasFields(attributes, "attributes");
+  if (attributes) assertHasFields(attributes, "attributes", warn);
   return {
     ...(subject === undefined ? {} : { subject: shorten(subject) }),
     body: typeof body === "string" ? body : bodyText(event, body, warn),
@@ -68,9 +69,8 @@ export function buildNotification(
   };
 }
 
-function assertHasFields(value: unknown, place: string): asserts value is object {
-  const opaque = opaqueKind(value);
-  if (opaque !== undefined) throw opaqueFault(place, opaque);
+function assertHasFields(value: unknown, place: string, warn?: Warn): asserts value is object {
+  checkOwnFields(value, place, warn);
   if (typeof value === "object" && value !== null) return;
   const kind = value === undefined || value === null ? value : `a ${typeof value}`;
   throw new DefinitionFault(`${place} is ${kind}, not an object`);
@@ -92,15 +92,29 @@ function bodyText(event: EventName, body: unknown, warn: Warn | undefined): stri
     warn?.(
       "body is published with its own fields, and its toJSON() is not used. Call it in notify()",
     );
-  }
+  } else checkOwnFields(given, "body", warn);
   for (const [name, value] of Object.entries(names)) {
     const own = fields[name] ?? value;
     if (typeof own === "object" || String(own) !== value) {
       warn?.(`body has its own ${name}, which Todoke overwrites. Rename that field`);
     }
   }
-  return toJsonText({ ...names, ...fields, ...names }, "body", warn);
+  return toJsonText({ ...names, ...fields, ...names }, "body", warn, numberChange);
 }
+
+/** JSON has one type of number, so a subscriber chooses between number and bigint by size. */
+const numberChange: ChangeOf = ({ value, original }) => {
+  // With the app's own BigInt.prototype.toJSON, `value` is a number or a text.
+  if (typeof original === "bigint") {
+    return typeof value === "bigint" && Number.isSafeInteger(Number(value))
+      ? "is a bigint below 2^53, which a subscriber gets as a number. Convert it with String() or Number()"
+      : undefined;
+  }
+  // From 1e21 on, JSON has an exponent, and is read as a number.
+  if (typeof value === "number" && Math.abs(value) >= 2 ** 53 && Math.abs(value) < 1e21)
+    return "is a number beyond 2^53, which a subscriber gets as a bigint. It may be rounded already. Use a bigint or a text";
+  return undefined;
+};
 
 const MAX_SUBJECT_LENGTH = 100;
 

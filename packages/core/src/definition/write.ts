@@ -58,7 +58,7 @@ export function fromBusinessWrite(
   checkFields(action, params, warn);
   const keyNames =
     action === "Put" ? (tableKeys[params.TableName] ?? entityKeyOf(business)) : undefined;
-  return toWrite({ ...params, [ACTION]: action }, keyNames);
+  return toWrite({ ...params, [ACTION]: action }, keyNames, warn);
 }
 
 function actionOf(params: Params, business: BusinessWrite, warn: Warn | undefined): Action {
@@ -159,26 +159,26 @@ function entityKeyOf(business: BusinessWrite): readonly string[] | undefined {
  * @param keyNames the table's key attributes. Only a put needs them: the others have a `Key`.
  * @throws DefinitionFault for a value that DynamoDB cannot store
  */
-export function toWrite(params: unknown, keyNames?: readonly string[]): Write {
+export function toWrite(params: unknown, keyNames?: readonly string[], warn?: Warn): Write {
   assertParams(params);
   const { TableName: table, Item, ConditionExpression, UpdateExpression } = params;
   const common = {
     TableName: table,
     ConditionExpression,
     ExpressionAttributeNames: params.ExpressionAttributeNames,
-    ExpressionAttributeValues: expressionValuesOf(params),
+    ExpressionAttributeValues: expressionValuesOf(params, warn),
     // A failed condition returns the stored row, so a duplicate costs no read.
     ReturnValuesOnConditionCheckFailure: "ALL_OLD",
   } as const;
   const supersedable = params[SUPERSEDABLE] === true;
   if (Item) {
-    const row = toItem(Item, table);
+    const row = toItem(Item, table, warn);
     const key = keyNames && Object.fromEntries(keyNames.map((name) => [name, Item[name]]));
     const item = { Put: { ...common, Item: row } };
     const rowId = rowIdOf(table, row, keyNames);
     return { item, table, key, rowId, bytes: itemBytes(row), supersedable };
   }
-  const Key = toItem(params.Key ?? {}, table);
+  const Key = toItem(params.Key ?? {}, table, warn);
   let item: TransactWriteItem;
   if (UpdateExpression !== undefined) item = { Update: { ...common, Key, UpdateExpression } };
   else if (params[ACTION] === "Delete") item = { Delete: { ...common, Key } };
@@ -196,7 +196,7 @@ function assertParams(value: unknown): asserts value is Params {
   if (typeof value.TableName !== "string") throw new DefinitionFault("A write has no TableName");
 }
 
-function expressionValuesOf(params: Params): Item | undefined {
+function expressionValuesOf(params: Params, warn: Warn | undefined): Item | undefined {
   const { TableName, ExpressionAttributeValues: values, UpdateExpression = "" } = params;
   if (values === undefined) return undefined;
   return Object.fromEntries(
@@ -207,7 +207,7 @@ function expressionValuesOf(params: Params): Item | undefined {
         throw new DefinitionFault(`${place} is undefined. Leave it out of the write, or use null`);
       }
       const isSet = Array.isArray(value) && setOperandsOf(UpdateExpression).includes(name);
-      return [name, isSet ? toSet(value, place) : toValue(value, place)];
+      return [name, isSet ? toSet(value, place, warn) : toValue(value, place, warn)];
     }),
   );
 }

@@ -1,9 +1,12 @@
+import { types } from "node:util";
 import type { AttributeValue } from "@aws-sdk/client-dynamodb";
-import { unmarshall } from "@aws-sdk/util-dynamodb";
+import { NumberValueImpl as NumberValue, unmarshall } from "@aws-sdk/util-dynamodb";
+import { normalNumber } from "../base/decimal.ts";
 import { DefinitionFault, WriteRefused } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
 import { utf8Bytes } from "../base/text.ts";
-import { opaqueFault, opaqueKind } from "../diagnostics/opaque.ts";
+import type { Warn } from "../diagnostics/warnings.ts";
+import { checkOwnFields, kindOf } from "../values/plain-data.ts";
 
 export type Item = Record<string, AttributeValue>;
 
@@ -13,53 +16,75 @@ export type Item = Record<string, AttributeValue>;
  * its errors do not name the attribute.
  *
  * @param place the name of the row in error messages
+ * @param warn gets each value that is stored in another form than it has
  * @throws DefinitionFault for a Date, a function, a promise, an empty set, NaN or Infinity
  * @throws WriteRefused if it is nested too deeply
  */
-export const toItem = (values: Readonly<Record<string, unknown>>, place: string, depth = 0): Item =>
-  Object.fromEntries(
+export function toItem(values: object, place: string, warn?: Warn, depth = 0): Item {
+  checkOwnFields(values, place, warn && withoutIndexes(warn));
+  return Object.fromEntries(
     Object.entries(values)
       .filter(([, value]) => value !== undefined)
-      .map(([name, value]) => [name, toValue(value, `${place}.${name}`, depth)]),
+      .map(([name, value]) => [name, toValue(value, `${place}.${name}`, warn, depth)]),
   );
+}
 
 /** @see toItem */
-export function toValue(value: unknown, place: string, depth = 0): AttributeValue {
+export function toValue(value: unknown, place: string, warn?: Warn, depth = 0): AttributeValue {
   if (typeof value === "string") return { S: value };
   if (typeof value === "boolean") return { BOOL: value };
-  if (typeof value === "bigint" || Number.isFinite(value)) return { N: String(value) };
+  if (Number.isFinite(value)) return { N: String(value) };
+  if (typeof value === "bigint" || isNumberValue(value)) return asExact({ N: String(value) });
   if (value === null) return { NULL: true };
-  if (value instanceof Uint8Array) return { B: value };
+  if (types.isUint8Array(value)) return { B: value };
   if (value instanceof ArrayBuffer) return { B: new Uint8Array(value) };
   if (depth >= limits.itemLevelCount) {
     throw new WriteRefused(
       `${place.split(".", 2).join(".")} is nested deeper than DynamoDB's ${limits.itemLevelCount} levels. Store it as a JSON text`,
     );
   }
+  const report = warn && withoutIndexes(warn);
   if (Array.isArray(value)) {
-    return {
-      L: value.filter(isDefined).map((one, index) => toValue(one, `${place}.${index}`, depth + 1)),
-    };
+    const elements = value.filter((one) => one !== undefined);
+    if (elements.length < value.length) {
+      report?.(`${place} holds undefined, which is left out, so later elements move up. Use null`);
+    }
+    return { L: elements.map((one, index) => toValue(one, `${place}.${index}`, warn, depth + 1)) };
   }
-  if (value instanceof Set) return toSet([...value], place);
-  if (value instanceof Map) return { M: toItem(Object.fromEntries(value), place, depth + 1) };
-  if (isElectroSet(value)) return toSet(value.values, place);
-  if (value instanceof Date) {
+  if (value instanceof Set) return toSet([...value], place, warn);
+  if (value instanceof Map) {
+    if ([...value.keys()].some((key) => typeof key !== "string")) {
+      report?.(`${place} is a Map whose keys are stored as texts. Convert them with String()`);
+    }
+    return { M: toItem(Object.fromEntries(value), place, warn, depth + 1) };
+  }
+  if (isElectroSet(value)) return toSet(value.values, place, warn);
+  if (kindOf(value) === "date") {
     throw new DefinitionFault(`${place} is a Date; store toISOString() or getTime()`);
   }
-  if (isNumberValue(value)) return { N: String(value) };
-  const opaque = opaqueKind(value);
-  if (opaque !== undefined) throw opaqueFault(place, opaque);
-  if (typeof value === "object")
-    return { M: toItem(Object.fromEntries(Object.entries(value)), place, depth + 1) };
+  if (typeof value === "object") return { M: toItem(value, place, warn, depth + 1) };
   const what = typeof value === "number" ? String(value) : `a ${typeof value}`;
   throw new DefinitionFault(`${place} is ${what}, which DynamoDB does not store`);
 }
 
-const isDefined = (value: unknown): boolean => value !== undefined;
+/** A long list would otherwise use up the warnings of its event type. */
+const withoutIndexes =
+  (warn: Warn): Warn =>
+  (text) =>
+    warn(text.replace(/\.\d+(?=[. ])/g, "[]"));
+
+const exactValues = new WeakSet<AttributeValue>();
+
+function asExact(value: AttributeValue): AttributeValue {
+  exactValues.add(value);
+  return value;
+}
+
+/** Whether the app gave this number or set with all its digits, and not as doubles. */
+export const isExact = (value: AttributeValue): boolean => exactValues.has(value);
 
 /** The SDK's `NumberValue`. The app may have another copy of that class. */
-const isNumberValue = (value: unknown): boolean =>
+export const isNumberValue = (value: unknown): boolean =>
   typeof Object.getPrototypeOf(Object(value))?.toAttributeValue === "function";
 
 /** ElectroDB's form of a set, for an entity without a client. */
@@ -72,11 +97,11 @@ const isElectroSet = (value: unknown): value is { readonly values: readonly unkn
   Array.isArray(value.values);
 
 /** @see toItem */
-export function toSet(values: readonly unknown[], place: string): AttributeValue {
+export function toSet(values: readonly unknown[], place: string, warn?: Warn): AttributeValue {
   const [first] = values;
   const isNumber = (one: unknown) =>
     typeof one === "number" || typeof one === "bigint" || isNumberValue(one);
-  if (first !== undefined && values.every((one) => one instanceof Uint8Array)) {
+  if (first !== undefined && values.every(types.isUint8Array)) {
     return { BS: [...values] };
   }
   // String() would store "undefined" or "[object Object]".
@@ -85,19 +110,45 @@ export function toSet(values: readonly unknown[], place: string): AttributeValue
       `${place} is a set, which can hold only texts, only numbers or only bytes`,
     );
   }
+  if (values.some((one) => typeof one === "string") && values.some(isNumber)) {
+    warn?.(`${place} is a set of texts and numbers. All get the type of the first. Use one type`);
+  }
   if (typeof first === "string") return { SS: values.map(String) };
-  if (isNumber(first)) return { NS: values.map(String) };
+  if (isNumber(first)) {
+    const set = { NS: values.map(String) };
+    const hasDoubles = values.some((one) => typeof one === "number");
+    return hasDoubles && !values.some(isNumberValue) ? set : asExact(set);
+  }
   throw new DefinitionFault(
     `${place} is an empty set, which DynamoDB does not store; leave it out`,
   );
 }
 
-/** Converts an item to plain values. An integer beyond 2^53 becomes a bigint. */
+/**
+ * Converts an item to plain values. An integer beyond 2^53 becomes a bigint. A decimal with more
+ * digits than a double has is rounded.
+ */
 export const toPlain = (item: Item): Record<string, unknown> =>
+  unmarshall(item, { wrapNumbers: toNumber });
+
+/** As {@link toPlain}, but a number that it would round becomes the SDK's `NumberValue`. */
+export const toUnrounded = (item: Item): Record<string, unknown> =>
   unmarshall(item, {
-    wrapNumbers: (text) =>
-      Number.isSafeInteger(Number(text)) || !/^-?\d+$/.test(text) ? Number(text) : BigInt(text),
+    wrapNumbers: (text) => (isRounded(text) ? NumberValue.from(text) : toNumber(text)),
   });
+
+export const toNumber = (text: string): number | bigint =>
+  Number.isSafeInteger(Number(text)) || !/^-?\d+$/.test(text) ? Number(text) : BigInt(text);
+
+/** Whether {@link toPlain} returns another number than this one. */
+export const isRounded = (text: string): boolean =>
+  normalNumber(String(toNumber(text))) !== normalNumber(text);
+
+/** All numbers of a value, at any depth. */
+export function numbersIn({ N, NS, L, M }: AttributeValue): readonly string[] {
+  if (N !== undefined) return [N];
+  return NS ?? (L ?? Object.values(M ?? {})).flatMap(numbersIn);
+}
 
 /**
  * An item's size as DynamoDB counts it: names and values, plus 3 bytes per map or list and 1 per

@@ -3,8 +3,9 @@ import { gunzipSync } from "node:zlib";
 import type { Refusal } from "../base/errors.ts";
 import { parseJson } from "../base/json.ts";
 import { limits } from "../base/limits.ts";
-import { toJsonText } from "../diagnostics/opaque.ts";
 import { definitionErrorText } from "../diagnostics/redact.ts";
+import type { Warn } from "../diagnostics/warnings.ts";
+import { toJsonText } from "../values/json-text.ts";
 
 /** The second argument of `decode()`. */
 export interface DecodeContext {
@@ -33,12 +34,13 @@ export function decodeBody(
   text: string,
   attributes: DecodeContext["attributes"],
   decode: Decode,
+  warn?: Warn,
 ): string | Refusal | undefined {
   try {
     const result = decode(text, { attributes, gunzip });
     if (result === undefined || result === null) return undefined;
     const isEncoded = typeof result === "string" || ArrayBuffer.isView(result);
-    const json = isEncoded ? result : toJsonText(result, "its result");
+    const json = isEncoded ? result : toJsonText(result, "the result of decode()", warn);
     if (typeof json === "string") return checked(json);
     if (json.byteLength > limits.decodedBytes) return TOO_LARGE;
     const bytes = Buffer.from(json.buffer, json.byteOffset, json.byteLength);

@@ -1,4 +1,4 @@
-import { hash, randomUUID } from "node:crypto";
+import { createHash, randomUUID } from "node:crypto";
 import canonicalize from "canonicalize";
 import { isJsonObject, type Json, type JsonObject } from "../base/json.ts";
 import { allFields, type FieldReads, possibleReads } from "./field-reads.ts";
@@ -159,7 +159,7 @@ function fieldsAgree(stored: readonly string[], own: readonly string[]): boolean
 }
 
 /** 66 bits. It is only compared with the hash of one other message. */
-const shortHash = (text: string): string => hash("sha256", text, "base64url").slice(0, 11);
+const shortHash = (text: string): string => sha256(text).digest("base64url").slice(0, 11);
 
 function hashValue(value: Json | undefined): string {
   try {
@@ -203,7 +203,10 @@ export type Fingerprint =
   | { readonly kind: "fingerprint"; readonly sha256: string }
   | { readonly kind: "fault"; readonly detail: string };
 
-export const sha256Hex = (text: string): string => hash("sha256", text);
+export const sha256Hex = (text: string): string => sha256(text).digest("hex");
+
+/** Not `hash()`: `send` also runs on Node 20, which has it only from 20.12 on. */
+const sha256 = (text: string) => createHash("sha256").update(text);
 
 function normalForm(value: Json): Json {
   if (typeof value === "string") return value.normalize("NFC");

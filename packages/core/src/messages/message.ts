@@ -9,8 +9,10 @@ import {
   parseStructure,
   stringifyJson,
 } from "../base/json.ts";
-import { opaqueKind, toJsonText } from "../diagnostics/opaque.ts";
 import { definitionErrorText } from "../diagnostics/redact.ts";
+import type { Warn } from "../diagnostics/warnings.ts";
+import { toJsonText } from "../values/json-text.ts";
+import { kindOf } from "../values/plain-data.ts";
 import { GZIP_BASE64, plainBody, producersAttributes, type QueueAttribute } from "./attributes.ts";
 import { type Decode, decodeBody } from "./decode.ts";
 
@@ -96,6 +98,8 @@ export type Split = (payload: Json, message: Message) => Json | undefined;
 interface Readers {
   readonly split?: Split | undefined;
   readonly decode?: Decode | undefined;
+  /** Gets the values that change when their results are written as JSON. */
+  readonly warn?: Warn | undefined;
 }
 
 /** Twice the 1,000 events of the largest common webhook batches. */
@@ -127,14 +131,16 @@ export function unwrap(record: QueueRecord, readers: Readers = {}): Unwrapped {
 type Attributes = Message["attributes"];
 
 function unwrapText(text: string, attributes: Attributes, readers: Readers = {}): Unwrapped {
-  const { split, decode } = readers;
+  const { split, decode, warn } = readers;
   const body = parseJson(text);
   if (typeof body !== "object") {
     if (text.trim() === SES_GREETING) return SES_TEST;
-    const decoded = isEncodedTwice(body) ? body : decode && decodeBody(text, attributes, decode);
+    const decoded = isEncodedTwice(body)
+      ? body
+      : decode && decodeBody(text, attributes, decode, warn);
     if (typeof decoded === "object") return { kind: "refused", ...decoded };
     if (decoded !== undefined) {
-      return merge([{ unwrapped: unwrapText(decoded, attributes, { split }), text }]);
+      return merge([{ unwrapped: unwrapText(decoded, attributes, { split, warn }), text }]);
     }
   }
   if (body === undefined) {
@@ -155,7 +161,7 @@ function unwrapText(text: string, attributes: Attributes, readers: Readers = {})
   if (isSnsEnvelope(body)) return unwrapSns(body, attributes, text, readers);
   if (Array.isArray(body.Records))
     return unwrapRecords(body, body.Records, attributes, text, readers);
-  return splitEvent({ ...readEnvelope(body, attributes), text, json: text }, split);
+  return splitEvent({ ...readEnvelope(body, attributes), text, json: text }, readers);
 }
 
 const isEncodedTwice = (value: Json | undefined): value is string =>
@@ -234,11 +240,11 @@ function parseBase64(text: string): Json | undefined {
   return isUtf8(bytes) ? parseJson(bytes.toString("utf8")) : undefined;
 }
 
-function splitEvent(event: UnwrappedEvent, split: Split | undefined): Unwrapped {
+function splitEvent(event: UnwrappedEvent, { split, warn }: Readers): Unwrapped {
   const { payload, message, text } = event;
   try {
     const elements = split?.(payload, message);
-    if (opaqueKind(elements) === "a promise") {
+    if (kindOf(elements) === "promise") {
       return refuse("definition_failed", "split() is asynchronous. Make it synchronous");
     }
     if (!Array.isArray(elements)) return { kind: "events", events: [event], others: [] };
@@ -249,7 +255,7 @@ function splitEvent(event: UnwrappedEvent, split: Split | undefined): Unwrapped 
         "split() returned only undefined elements. Return each event",
       );
     }
-    return unwrapArray(elements, message.attributes, text);
+    return unwrapArray(elements, message.attributes, text, warn);
   } catch (error) {
     const cause = definitionErrorText(error, [payload, message.body, message.attributes]);
     return refuse("definition_failed", `split() failed: ${cause}`);
@@ -260,12 +266,17 @@ function splitEvent(event: UnwrappedEvent, split: Split | undefined): Unwrapped 
  * An element's dead letter is an array with only that element. Elements are never given to
  * `split`, so a redrive finds the same single event.
  */
-function unwrapArray(elements: readonly Json[], attributes: Attributes, text: string): Unwrapped {
+function unwrapArray(
+  elements: readonly Json[],
+  attributes: Attributes,
+  text: string,
+  warn?: Warn,
+): Unwrapped {
   if (elements.length === 0) return { kind: "ignored", why: "empty array" };
   if (elements.length > MAX_EVENTS_PER_MESSAGE) return tooMany(elements.length);
   const all = merge(
     elements.map((element) => {
-      const json = toJsonText(element ?? null, "an element");
+      const json = toJsonText(element ?? null, "an element from split()", warn);
       const unwrapped = isElement(element)
         ? unwrapText(json, { ...attributes })
         : refuse("not_an_object", "This element of the array is not an object");
@@ -324,7 +335,7 @@ function unwrapSns(
   sns: SnsEnvelope,
   attributes: Attributes,
   text: string,
-  { split, decode }: Readers,
+  { split, decode, warn }: Readers,
 ): Unwrapped {
   const named = isJsonObject(sns.MessageAttributes) ? Object.entries(sns.MessageAttributes) : [];
   const texts = named.flatMap(([name, attribute]) =>
@@ -335,7 +346,7 @@ function unwrapSns(
   const inner = unwrapText(
     sns.Message,
     { ...Object.fromEntries(texts), ...attributes },
-    { decode, split: split && ((payload, message) => split(payload, inSns(message))) },
+    { decode, warn, split: split && ((payload, message) => split(payload, inSns(message))) },
   );
   if (inner.kind !== "events") return inner;
   // Dead letters keep the envelope, because its attributes may hold the type or the id.
@@ -387,7 +398,7 @@ function unwrapRecords(
     return { message: { ...common, envelope: "aws", type }, payload: record, text: json, json };
   });
   return merge(
-    events.map((event) => ({ unwrapped: splitEvent(event, readers.split), text: event.text })),
+    events.map((event) => ({ unwrapped: splitEvent(event, readers), text: event.text })),
   );
 }
 

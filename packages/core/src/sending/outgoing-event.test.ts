@@ -80,3 +80,12 @@ test("the compiler checks the payload", () => {
   // @ts-expect-error: this would be two payloads
   void send(listed, [1, 2]);
 });
+
+test("a refusal has the index of each refused payload", () => {
+  const refusalOf = (payloads: unknown) => () => toOutgoingEvents(paid, payloads);
+  const message = expect.stringContaining("index 1 of paid is refused, and 1 more,");
+  expect(refusalOf([valid, { id: 1 }, { id: "B" }, {}])).toThrow(
+    expect.objectContaining({ indexes: [1, 3], message }),
+  );
+  expect(refusalOf({})).toThrow(expect.objectContaining({ indexes: [0] }));
+});

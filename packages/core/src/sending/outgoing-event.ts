@@ -4,10 +4,12 @@ import { limits } from "../base/limits.ts";
 import { printable, textFault } from "../base/text.ts";
 import type { EventType } from "../definition/event.ts";
 import { eventIdFault, toEventId } from "../definition/event-id.ts";
-import { toJsonText } from "../diagnostics/opaque.ts";
+import type { Warn } from "../diagnostics/warnings.ts";
 import { messageBytes, type QueueMessage } from "../messages/attributes.ts";
 import { fingerprint, sha256Hex, withoutTracing } from "../messages/fingerprint.ts";
 import { unwrap } from "../messages/message.ts";
+import { toJsonText } from "../values/json-text.ts";
+import { partialLoss } from "../values/plain-data.ts";
 
 /** One value for all payloads of a call, or a function that returns it for each. */
 type PerPayload<Payload, Value> = Value | ((payload: Payload) => Value);
@@ -18,10 +20,10 @@ export interface SendOptions<Payload = unknown> {
   /** The message attributes, at most ten. */
   readonly attributes?: PerPayload<Payload, Readonly<Record<string, string>>>;
   /**
-   * The message group on a FIFO queue. Events of one group keep their order. A standard queue
-   * ignores it.
+   * The message group. On a FIFO queue, events of one group keep their order. On a standard queue it
+   * names the tenant for SQS's fair queues, and keeps no order.
    *
-   * @default the event id, so that no event waits for another
+   * @default on FIFO the event id, so that no event waits for another; otherwise none
    */
   readonly group?: PerPayload<Payload, string>;
   /** The name of a linked component. Needed only to choose between several. */
@@ -34,13 +36,30 @@ export interface OutgoingEvent extends QueueMessage {
   readonly eventType: string;
   /** After JSON, as the schema gets it. */
   readonly payload: unknown;
+  /** For a FIFO queue, which needs one for each message. */
   readonly group: string;
+  /** The group comes from the option, and is not the default. */
+  readonly hasOwnGroup: boolean;
 }
 
 /** A payload would become a dead letter, or SQS would refuse it. No event of the call was sent. */
 export class SendRefused extends Error {
   override readonly name = "SendRefused";
+  /** Of each refused payload in the call, from 0. Empty if the fault is not in a payload. */
+  readonly indexes: readonly number[];
+
+  constructor(message?: string, options?: ErrorOptions & { readonly indexes?: readonly number[] }) {
+    super(message, options);
+    this.indexes = options?.indexes ?? [];
+  }
 }
+
+const OPTIONS: readonly string[] = [
+  "envelope",
+  "attributes",
+  "group",
+  "to",
+] satisfies (keyof SendOptions)[];
 
 /**
  * Builds the message of each payload, and reads it as the consumer will.
@@ -52,37 +71,49 @@ export function toOutgoingEvents<Payload>(
   definition: EventType<string, unknown, Payload>,
   payloads: unknown,
   options: SendOptions<Payload> = {},
+  warn?: Warn,
 ): OutgoingEvent[] {
   if (typeof definition?.read !== "function") {
     throw new SendRefused("The first argument of send() must be a result of defineEvent()");
   }
+  const unknown = Object.keys(options ?? {}).filter((name) => !OPTIONS.includes(name));
+  if (unknown.length > 0) {
+    warn?.(
+      `send() has options that Todoke does not use: ${printable(unknown.join(", "), 100)}. Use envelope, attributes, group or to`,
+    );
+  }
   const all: readonly Payload[] = Array.isArray(payloads) ? payloads : [payloads];
   const contentById = new Map<string, string>();
-  return Array.from(all, (payload, index) => {
+  const events: OutgoingEvent[] = [];
+  const refusals: { readonly index: number; readonly error: unknown }[] = [];
+  for (const [index, payload] of all.entries()) {
     try {
-      const { content, ...event } = toOutgoingEvent(definition, payload, options);
+      const { content, ...event } = toOutgoingEvent(definition, payload, options, warn);
       if ((contentById.get(event.eventId) ?? content) !== content) {
         throw new SendRefused("An earlier payload has the same event id and other content");
       }
       contentById.set(event.eventId, content);
-      return event;
+      events.push(event);
     } catch (error) {
-      const which = Array.isArray(payloads) ? `The payload at index ${index}` : "The payload";
-      const why = error instanceof SendRefused ? error.message : errorText(error);
-      throw new SendRefused(
-        `${which} of ${definition.type} is refused, so nothing was sent. ${why}`,
-        {
-          cause: error,
-        },
-      );
+      refusals.push({ index, error });
     }
-  });
+  }
+  const [first, ...others] = refusals;
+  if (first === undefined) return events;
+  const which = Array.isArray(payloads) ? `The payload at index ${first.index}` : "The payload";
+  const more = others.length > 0 ? `, and ${others.length} more` : "";
+  const why = first.error instanceof SendRefused ? first.error.message : errorText(first.error);
+  throw new SendRefused(
+    `${which} of ${definition.type} is refused${more}, so nothing was sent. ${why}`,
+    { cause: first.error, indexes: refusals.map(({ index }) => index) },
+  );
 }
 
 function toOutgoingEvent<Payload>(
   definition: EventType,
   data: Payload,
   options: SendOptions<Payload>,
+  warn: Warn | undefined,
 ): OutgoingEvent & { readonly content: string } {
   const { envelope = {}, attributes = {}, group } = options;
   const message = toMessage(
@@ -90,6 +121,7 @@ function toOutgoingEvent<Payload>(
     data,
     typeof envelope === "function" ? envelope(data) : envelope,
     typeof attributes === "function" ? attributes(data) : attributes,
+    warn,
   );
   const received = {
     messageId: "",
@@ -123,6 +155,7 @@ function toOutgoingEvent<Payload>(
     eventType: definition.type,
     payload: event.payload,
     group: toGroup(typeof group === "function" ? group(data) : (group ?? eventId)),
+    hasOwnGroup: group !== undefined && group !== null,
     content: content.sha256,
   };
 }
@@ -132,17 +165,21 @@ function toMessage(
   data: unknown,
   envelope: object,
   attributes: Readonly<Record<string, string>>,
+  warn: Warn | undefined,
 ): QueueMessage {
-  const json = toJsonText(data, "the payload");
+  const json = toJsonText(data, `the payload of ${type}`, warn);
   if (json === undefined) throw new SendRefused("It is undefined or a function");
   // Only CloudEvents can have a payload that is not an object.
   const cloudEvents = !json.startsWith("{") && { specversion: "1.0" };
   if (!isJsonObject(envelope) || "type" in envelope || "data" in envelope) {
     throw new SendRefused("The envelope must be an object without type and data");
   }
-  const body = escapeForQueue(
-    toJsonText({ ...cloudEvents, ...envelope, type, data }, "the envelope"),
-  );
+  for (const [name, value] of Object.entries({ envelope, attributes })) {
+    const loss = partialLoss(value);
+    if (loss !== undefined) warn?.(`The option ${name} of send() ${loss}`);
+  }
+  const head = toJsonText({ ...cloudEvents, ...envelope, type }, "the envelope", warn);
+  const body = escapeForQueue(`${head.slice(0, -1)},"data":${json}}`);
   const message = { body, messageAttributes: toAttributes(attributes) };
   const bytes = messageBytes(message);
   if (bytes <= limits.queueMessageBytes) return message;

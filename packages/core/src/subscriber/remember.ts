@@ -3,10 +3,15 @@ import { errorText } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
 import { printable, utf8Bytes } from "../base/text.ts";
 import { backoffMilliseconds, type Random, type Sleep, type TimeLeft } from "../base/time.ts";
-import { opaqueKind } from "../diagnostics/opaque.ts";
+import type { Warn } from "../diagnostics/warnings.ts";
+import { type ChangeOf, toJsonText } from "../values/json-text.ts";
+import { ContentLost } from "../values/plain-data.ts";
 import type { Claim } from "./claim.ts";
 
-/** A value after a round trip through JSON: a date becomes a string, and methods are left out. */
+/**
+ * A value after a round trip through JSON: a date becomes a string, and methods are left out. The
+ * getters of a class are left out too. TypeScript cannot tell them from fields, so they get a warning.
+ */
 export type JsonCopy<Value> = unknown extends Value
   ? Value
   : Value extends { toJSON(): infer Json }
@@ -57,6 +62,7 @@ export function createMemory(
   claim: Claim,
   timeLeft: TimeLeft,
   { sleep, random }: { readonly sleep: Sleep; readonly random: Random },
+  warn: Warn,
 ) {
   let wasCalled = false;
   let unstored: string | undefined;
@@ -94,7 +100,7 @@ export function createMemory(
       );
     }
     wasCalled = true;
-    const text = claim.remembered ?? encode(await call());
+    const text = claim.remembered ?? encode(await call(), warn);
     result = text;
     if (claim.remembered === undefined) await store(text);
     // The first run also gets the copy, so that it behaves like a retry.
@@ -115,18 +121,26 @@ export function createMemory(
 }
 
 /** @returns the JSON of `{ value }`, which can also hold undefined, or of `{ fault }` */
-function encode(value: unknown): string {
+function encode(value: unknown, warn: Warn): string {
   let fault: string;
   try {
-    const text = JSON.stringify({ value }, (_, one: unknown) => {
-      const kind = opaqueKind(one);
-      if (kind !== undefined) throw new TypeError(`It holds ${kind}`);
-      return one;
-    });
+    const json = toJsonText(value, "the result of remember()", warn, bigintChange);
+    const text = json === undefined ? "{}" : `{"value":${json}}`;
     if (utf8Bytes(text) <= MAX_RESULT_BYTES) return text;
     fault = `is ${utf8Bytes(text)} bytes, over ${MAX_RESULT_BYTES}`;
   } catch (error) {
-    fault = `is not JSON (${printable(errorText(error), 80)})`;
+    // Not its message, which names a key of the result.
+    const why = error instanceof ContentLost ? `It holds ${error.what}` : errorText(error);
+    fault = `is not JSON (${printable(why, 80)})`;
   }
   return JSON.stringify({ fault });
 }
+
+/** The result is read with `JSON.parse`, which has no bigints. */
+const bigintChange: ChangeOf = ({ value, original }) => {
+  if (typeof value === "bigint") throw new ContentLost("It", "a bigint");
+  // The app has defined BigInt.prototype.toJSON.
+  return typeof original === "bigint" && typeof value === "number" && !Number.isSafeInteger(value)
+    ? "is a bigint, and is rounded. Convert it with String()"
+    : undefined;
+};

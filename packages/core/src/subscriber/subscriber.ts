@@ -218,7 +218,7 @@ export async function handleNotification(
     }
     hasReceipt ||= outcome?.kind === "recorded";
   };
-  const { remember, unstored, result } = createMemory(claim, timeLeft, subscriber);
+  const { remember, unstored, result } = createMemory(claim, timeLeft, subscriber, warn);
   const describe = (error: unknown) =>
     describeError(error, (text) => {
       const { eventId, eventType, subject = null, body } = notification;
@@ -226,7 +226,7 @@ export async function handleNotification(
       return withoutPayload(text, [subject, body as Json, result() ?? null], [eventId, eventType]);
     });
   const send: Send = async (definition, payloads, options) => {
-    const events = toOutgoingEvents(definition, payloads, options);
+    const events = toOutgoingEvents(definition, payloads, options, warn);
     if (!subscriber.sendEvents) throw new SendRefused("This subscriber has no queue to send to");
     await subscriber.sendEvents(events, timeLeft, options?.to);
   };

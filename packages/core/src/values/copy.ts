@@ -1,0 +1,72 @@
+import { types } from "node:util";
+import { kindOf, usesPrivateFields } from "./plain-data.ts";
+
+/**
+ * Copies a value, so that one function of the app does not see what another one changes in it.
+ *
+ * A subclass of `Array`, `Date`, `Set` or `Map` keeps its class and its fields: a date with a time zone
+ * must not become a date in UTC. What cannot be copied without loss is shared: an instance of any other
+ * class, and a subclass with private fields.
+ */
+export function copyOf<Value>(value: Value): Value {
+  // A copy has the class and the fields of its original.
+  return copy(value, new Map()) as Value;
+}
+
+/** @param copies by their originals, so that a circular reference ends */
+function copy(value: unknown, copies: Map<object, object>): unknown {
+  if (typeof value !== "object" || value === null) return value;
+  const known = copies.get(value);
+  if (known) return known;
+  const target = emptyCopyOf(value);
+  if (target === undefined) return value;
+  if (types.isUint8Array(target)) return target;
+  copies.set(value, target);
+  const copyPart = (part: unknown) => copy(part, copies);
+  // The keys of a watched array of `message.body` would be one more read in the digest.
+  if (Array.isArray(value) && types.isProxy(value))
+    return Object.assign(target, value.map(copyPart));
+
+  if (value instanceof Map && target instanceof Map) {
+    for (const [key, part] of value) target.set(key, copyPart(part));
+  }
+  if (value instanceof Set && target instanceof Set) {
+    for (const part of value) target.add(copyPart(part));
+  }
+  for (const key of Reflect.ownKeys(value)) {
+    if (key === "length" && Array.isArray(value)) continue;
+    Object.defineProperty(target, key, fieldOf(value, key, copyPart));
+  }
+  if (kindOf(value) === "object") return target;
+  return Object.setPrototypeOf(target, Object.getPrototypeOf(value));
+}
+
+/** @returns undefined if the value must be shared. Bytes have no parts, so their copy is complete. */
+function emptyCopyOf(value: object): object | undefined {
+  const kind = kindOf(value);
+  if (kind === "object") return {};
+  if (kind === "instance" || kind === "promise" || hasPrivateFields(value)) return undefined;
+  if (Array.isArray(value)) return new Array(value.length);
+  if (types.isDate(value)) return new Date(value);
+  // A Buffer's own slice() would share its memory.
+  if (types.isUint8Array(value)) return Uint8Array.prototype.slice.call(value);
+  return kind === "map" ? new Map() : new Set();
+}
+
+function hasPrivateFields(value: object): boolean {
+  const prototype = Object.getPrototypeOf(value);
+  if (prototype === null || prototype === Array.prototype) return false;
+  return usesPrivateFields(prototype) || hasPrivateFields(prototype);
+}
+
+/** A hidden field is not read, because its getter can throw or be slow. */
+function fieldOf(
+  value: object,
+  key: string | symbol,
+  copyPart: (part: unknown) => unknown,
+): PropertyDescriptor {
+  const field = Object.getOwnPropertyDescriptor(value, key) ?? {};
+  if (!field.enumerable || typeof key === "symbol") return field;
+  const part = copyPart(Reflect.get(value, key));
+  return { value: part, enumerable: true, writable: true, configurable: true };
+}

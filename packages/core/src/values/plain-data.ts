@@ -1,0 +1,101 @@
+// What plain data is. Rows, notifications, `send`, `remember` and copies all ask this file.
+import { types } from "node:util";
+import { DefinitionFault } from "../base/errors.ts";
+import { printable } from "../base/text.ts";
+import type { Warn } from "../diagnostics/warnings.ts";
+
+/**
+ * `primitive` includes functions. `object` is an object without a class. A subclass of `Array`, `Date`,
+ * `Uint8Array`, `Set` or `Map` has the kind of that class. `instance` is everything that is not known.
+ */
+export type Kind =
+  "primitive" | "array" | "object" | "date" | "bytes" | "set" | "map" | "promise" | "instance";
+
+/** It reads no field of a proxy: each read of the watched `message.body` would be stored in the digest. */
+export function kindOf(value: unknown): Kind {
+  if (typeof value !== "object" || value === null) return "primitive";
+  if (Array.isArray(value)) return "array";
+  if (!types.isProxy(value) && "then" in value && typeof value.then === "function")
+    return "promise";
+  // Not a comparison with Object.prototype, because jest runs tests with another one.
+  const prototype = Object.getPrototypeOf(value);
+  if (prototype === null || Object.getPrototypeOf(prototype) === null) return "object";
+  if (types.isDate(value)) return "date";
+  if (types.isUint8Array(value)) return "bytes";
+  if (value instanceof Set) return "set";
+  return value instanceof Map ? "map" : "instance";
+}
+
+/** A value would be stored or sent as `{}`. */
+export class ContentLost extends DefinitionFault {
+  /** For example `a Set` or `a promise`. */
+  readonly what: string;
+
+  constructor(place: string, what: string) {
+    const advice =
+      what === "a promise"
+        ? "Remove async: this code must be synchronous"
+        : "Convert it to a plain object, an array or a text";
+    super(`${place} is ${what}, and its content would be lost. ${advice}`);
+    this.what = what;
+  }
+}
+
+/**
+ * Checks an object of which only the own, enumerable fields will be kept. An object that loses a part
+ * only gets a warning, because programs can rely on the fields that are left.
+ *
+ * @param place what messages call the value
+ * @throws ContentLost if nothing of it would be left
+ */
+export function checkOwnFields(value: unknown, place: string, warn?: Warn): void {
+  const what = opaqueName(value);
+  if (what !== undefined) throw new ContentLost(place, what);
+  const loss = warn && partialLoss(value);
+  if (loss) warn(`${place} ${loss}`);
+}
+
+/** @returns e.g. `a Set`, if the value keeps all of its content outside its own fields */
+export function opaqueName(value: unknown): string | undefined {
+  const kind = kindOf(value);
+  if (kind === "primitive" || kind === "array" || kind === "object") return undefined;
+  if (kind === "promise") return "a promise";
+  if (kind === "set") return "a Set";
+  if (kind === "map") return "a Map";
+  if (types.isBoxedPrimitive(value) || Object.keys(Object(value)).length > 0) return undefined;
+  const tag = Object.prototype.toString.call(value).slice("[object ".length, -1);
+  if (tag !== "Object") return `${/^[AEIO]/.test(tag) ? "an" : "a"} ${tag}`;
+  return usesPrivateFields(Object.getPrototypeOf(value))
+    ? "an object with only private fields"
+    : undefined;
+}
+
+/** @returns what a value loses if only its own fields are kept, as a sentence without its subject */
+export function partialLoss(value: unknown): string | undefined {
+  const kind = kindOf(value);
+  if (kind === "primitive" || kind === "array") return undefined;
+  if (kind === "bytes") return BYTES_AS_OBJECT;
+  if (kind !== "object") {
+    const name = printable(String(Object.getPrototypeOf(value).constructor?.name || "a class"), 50);
+    return `is an instance of ${name}. Only its own fields are kept, without getters and private fields. Convert it to a plain object, a number or a text`;
+  }
+  const hidden = types.isProxy(value) ? undefined : hiddenField(Object(value));
+  return (
+    hidden &&
+    `has the field "${printable(hidden, 50)}", which is not enumerable and is left out. Copy the fields that you need into a new object`
+  );
+}
+
+export const BYTES_AS_OBJECT =
+  "is bytes, which become an object of numbers. Convert them to a text, such as base64";
+
+/** A hidden method is no content. */
+const hiddenField = (object: object): string | undefined =>
+  Object.getOwnPropertyNames(object).find((name) => {
+    const field = Object.getOwnPropertyDescriptor(object, name);
+    return !field?.enumerable && typeof field?.value !== "function";
+  });
+
+/** Only the source of a class shows its private fields. */
+export const usesPrivateFields = (prototype: object): boolean =>
+  String(prototype.constructor).includes("this.#");
