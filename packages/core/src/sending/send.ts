@@ -69,14 +69,15 @@ export async function sendEvents(
   const messages = events.map((event, index) => ({
     ...event,
     index,
-    groupId: fifo ? event.group : undefined,
+    // On a standard queue a group is a tenant of fair queues. An event id is no tenant.
+    groupId: fifo || event.hasOwnGroup ? event.group : undefined,
     // Not the event id: SQS would drop other content under that id, which must become a dead
     // letter. This id drops only the retries below. The consumer skips all other copies.
     deduplicationId: randomUUID(),
     failures: 0,
     error: "An earlier event of its group was not sent",
   }));
-  const groups = [...Map.groupBy(messages, ({ groupId, index }) => groupId ?? index).values()];
+  const groups = fifo ? byGroup(messages) : messages.map((message) => [message]);
   // One event per group: in one request, SQS can refuse an entry and accept the next.
   const nextOfEachGroup = () =>
     groups.flatMap((group) =>
@@ -103,4 +104,15 @@ export async function sendEvents(
     unsent.toSorted((a, b) => a.index - b.index),
     events.length,
   );
+}
+
+/** Not `Map.groupBy`: `send` also runs on Node 20. */
+function byGroup<Event extends OutgoingEvent>(events: readonly Event[]): Event[][] {
+  const groups = new Map<string, Event[]>();
+  for (const event of events) {
+    const group = groups.get(event.group);
+    if (group) group.push(event);
+    else groups.set(event.group, [event]);
+  }
+  return [...groups.values()];
 }

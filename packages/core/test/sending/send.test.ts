@@ -6,7 +6,7 @@ import { createClients } from "@todoke/local/base/clients";
 import { startMessaging } from "@todoke/local/engines/messaging";
 import { createFaults } from "@todoke/local/faults/faults";
 import { startGateway } from "@todoke/local/faults/gateway";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import * as z from "zod";
 
 const named = defineEvent({
@@ -33,6 +33,7 @@ async function startQueue(fifo: boolean) {
   const sender = { sqs, queueUrl: events.url, sleep: async () => {}, random: Math.random };
   return {
     faults,
+    sender,
     requests: () => gateway.counts().SendMessageBatch,
     count: () => messaging.inspect(events).ready,
     /** The first letter of an id is its group. */
@@ -89,4 +90,16 @@ test("on FIFO a retry after a lost answer is dropped, and other content with the
   expect(queue.count()).toBe(1);
   await queue.send(["a1"], "other");
   expect(queue.count()).toBe(2);
+});
+
+test("a standard queue gets the group of the option, and its events do not wait for each other", async () => {
+  const queue = await startQueue(false);
+  // The local engine does not return the group of a standard queue's message.
+  const requests = vi.spyOn(queue.sender.sqs, "send");
+  await queue.send(["a1", "a2", "b1"]);
+  await sendEvents(toOutgoingEvents(named, { id: "c1" }), () => 30_000, queue.sender);
+  const groups = requests.mock.calls.map(([{ input }]) =>
+    Object(input).Entries.map((entry: { MessageGroupId?: string }) => entry.MessageGroupId),
+  );
+  expect(groups).toEqual([["a", "a", "b"], [undefined]]);
 });

@@ -3,6 +3,9 @@ import { type OutgoingEvent, toOutgoingEvents } from "@todoke/core/sending/outgo
 import { type Send, sendEvents } from "@todoke/core/sending/send";
 import { Resource } from "sst";
 import { linkedQueueUrl } from "./linked-queue.ts";
+import { logWarnings } from "./log.ts";
+
+const warn = logWarnings("send");
 
 /**
  * Sends one event, or several of one type, to the component that this function links. It first
@@ -14,7 +17,7 @@ import { linkedQueueUrl } from "./linked-queue.ts";
  * await send(invoicePaid, { invoiceId: "I-1", customerId: "C-7", yen: 500 });
  */
 export const send: Send = async (definition, payloads, options) => {
-  const events = toOutgoingEvents(definition, payloads, options);
+  const events = toOutgoingEvents(definition, payloads, options, warn);
   // The caller's deadline is unknown. Each request still has its own timeout.
   await sendToComponent(events, () => Number.POSITIVE_INFINITY, options?.to);
 };

@@ -1,0 +1,86 @@
+import { execFile } from "node:child_process";
+import { createHash } from "node:crypto";
+import { once } from "node:events";
+import { createServer } from "node:http";
+import { json } from "node:stream/consumers";
+import { promisify } from "node:util";
+import { expect, onTestFinished, test } from "vitest";
+
+/** Removes what Node 20 lacks. */
+const AS_NODE_20 = `
+  for (const [owner, names] of [
+    [Map, "groupBy"], [Object, "groupBy"], [Promise, "withResolvers try"], [Array, "fromAsync"],
+    [JSON, "rawJSON isRawJSON"], [RegExp, "escape"], [Error, "isError"],
+    [Set.prototype, "union intersection difference isSubsetOf isSupersetOf isDisjointFrom"],
+    [Iterator.prototype, "map filter flatMap toArray some every find reduce forEach take drop"],
+  ]) for (const name of names.split(" ")) delete owner[name];
+  const { parse } = JSON;
+  JSON.parse = (text, revive) => parse(text, revive && ((key, value) => revive(key, value)));
+`;
+
+const IMPORTS = `
+  const { defineEvent } = await import("@todoke/core");
+  const { send } = await import("@todoke/functions/send");
+  const schema = { "~standard": { validate: (value) => ({ value }) } };
+  const booked = defineEvent({ type: "booked", schema, eventId: ({ id }) => id });
+`;
+
+/** Runs a script that links two components. @returns its output, and what SQS has got */
+async function runScript(script: string, setUp = "") {
+  const received: { queue: string; body: string }[] = [];
+  const sqs = createServer(async (request, response) => {
+    const { QueueUrl, Entries } = Object(await json(request));
+    const Successful = [];
+    for (const { Id, MessageBody } of Entries) {
+      received.push({ queue: QueueUrl.split("/").at(-1), body: MessageBody });
+      const MD5OfMessageBody = createHash("md5").update(MessageBody).digest("hex");
+      Successful.push({ Id, MessageId: Id, MD5OfMessageBody });
+    }
+    response.end(JSON.stringify({ Successful }));
+  });
+  await once(sqs.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => void sqs.close());
+  const endpoint = `http://127.0.0.1:${Object(sqs.address()).port}`;
+  const link = (queue: string) =>
+    JSON.stringify({ type: "todoke.index.Todoke", queue: `${endpoint}/0/${queue}` });
+  const env = {
+    AWS_REGION: "eu-west-1",
+    AWS_ACCESS_KEY_ID: "test",
+    AWS_SECRET_ACCESS_KEY: "test",
+    AWS_ENDPOINT_URL_SQS: endpoint,
+    AWS_EC2_METADATA_DISABLED: "true",
+    SST_RESOURCE_Hotels: link("hotels"),
+    SST_RESOURCE_Flights: link("flights.fifo"),
+  };
+  const { stdout } = await promisify(execFile)(
+    process.execPath,
+    ["--input-type=module", "--eval", setUp + IMPORTS + script],
+    { cwd: import.meta.dirname, env, timeout: 60_000 },
+  );
+  return { stdout, received };
+}
+
+test("the option to chooses the component, and an unknown option is logged", async () => {
+  const { stdout, received } = await runScript(`
+    await send(booked, { id: "F-1" }, { to: "Flights" });
+    await send(booked, { id: "H-1" }, { to: "Hotels", delaySeconds: 5 });
+  `);
+  expect(received).toEqual([
+    { queue: "flights.fifo", body: '{"type":"booked","data":{"id":"F-1"}}' },
+    { queue: "hotels", body: '{"type":"booked","data":{"id":"H-1"}}' },
+  ]);
+  expect(JSON.parse(stdout)).toMatchObject({
+    level: "WARN",
+    warning: expect.stringContaining("does not use: delaySeconds"),
+  });
+});
+
+test("send needs nothing that Node 20 lacks, also for long numbers", async () => {
+  const { received } = await runScript(
+    `await send(booked, { id: 72057594037927937n, fare: 0.1 + 0.2 }, { to: "Flights" });`,
+    AS_NODE_20,
+  );
+  expect(received.map(({ body }) => body)).toEqual([
+    '{"type":"booked","data":{"id":72057594037927937,"fare":0.30000000000000004}}',
+  ]);
+});
