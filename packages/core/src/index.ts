@@ -9,7 +9,7 @@ export {
   type WriteInput,
 } from "./definition/business-write.ts";
 export { defineEvent, type EventType, type RegistryOptions } from "./definition/event.ts";
-export type { Get } from "./definition/get.ts";
+export type { Get, GetOptions } from "./definition/get.ts";
 export type {
   NotificationContent,
   NotificationContent as NotificationParts,

@@ -5,7 +5,7 @@ import {
 } from "@aws-sdk/client-dynamodb";
 import { toBusinessWrites, type WriteInput } from "@todoke/core/definition/business-write";
 import { fromBusinessWrite, toWrite, type Write } from "@todoke/core/definition/write";
-import { toItem, toPlain } from "@todoke/core/dynamodb/attribute-value";
+import { isNumberValue, toItem, toUnrounded } from "@todoke/core/dynamodb/attribute-value";
 import type { Table, TableKeys, Tables } from "@todoke/core/dynamodb/tables";
 import type { Recorder } from "@todoke/core/recording/record";
 import { clientConfig } from "@todoke/local/base/clients";
@@ -14,7 +14,10 @@ import { createTables } from "@todoke/local/engines/tables";
 
 export const INBOX = "TodokeTestInbox";
 
-/** A row as DynamoDB stores it, without ElectroDB's two bookkeeping attributes. */
+/**
+ * A row as DynamoDB stores it, without ElectroDB's two bookkeeping attributes. An integer beyond 2^53
+ * is a bigint. A decimal with more digits than a double has is the AWS SDK's `NumberValue`.
+ */
 export type Row = Readonly<Record<string, unknown>>;
 
 /** The in-memory DynamoDB of one `tryEvent`. A table is created when it is first written. */
@@ -50,7 +53,7 @@ export async function startTestTables(declared: Tables): Promise<TestTables> {
   const withKey = (write: Write): Write => {
     const table = created.get(write.table);
     if (write.key || table === undefined) return write;
-    const Item = toPlain(write.item.Put?.Item ?? {});
+    const Item = toUnrounded(write.item.Put?.Item ?? {});
     return toWrite({ TableName: write.table, Item }, keyNamesOf(table));
   };
   const read = async ({ table, key = {} }: Write): Promise<Row[]> => {
@@ -59,7 +62,7 @@ export async function startTestTables(declared: Tables): Promise<TestTables> {
         new GetItemCommand({ TableName: table, Key: toItem(key, table) }),
       );
       if (Item === undefined) return [];
-      const { __edb_e__, __edb_v__, ...row } = toPlain(Item);
+      const { __edb_e__, __edb_v__, ...row } = toUnrounded(Item);
       return [row];
     } catch (error) {
       // The key of a refused write may be invalid.
@@ -123,5 +126,7 @@ function tableOf({ table, key = {} }: Write): Table {
 
 function fieldType(value: unknown): Table["fields"][string] {
   if (ArrayBuffer.isView(value)) return "binary";
-  return typeof value === "number" || typeof value === "bigint" ? "number" : "string";
+  return typeof value === "number" || typeof value === "bigint" || isNumberValue(value)
+    ? "number"
+    : "string";
 }

@@ -253,7 +253,9 @@ async function record(
     : (earlierWith(eventId)?.notification ?? null);
   return {
     outcome: outcome.kind === "already-applied" ? "duplicate" : outcome.kind,
-    ...{ eventId, eventType, notification },
+    eventId,
+    eventType,
+    notification,
   };
 }
 

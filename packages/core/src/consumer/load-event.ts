@@ -54,7 +54,7 @@ class LoadFailed extends Error {}
 class OutOfTime extends Error {}
 
 async function decide(loading: Loading, run: Run): Promise<Decision> {
-  const getter = createGetter(loading.readRow);
+  const getter = createGetter(loading.readRow, warnerOf(run));
   const decision = (result: Decision["result"]) => ({ guards: getter.guards(), result });
   try {
     const built = build(loading, await loadInTime(loading, getter, run), run);

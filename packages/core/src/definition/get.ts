@@ -1,18 +1,31 @@
+import { unmarshall } from "@aws-sdk/util-dynamodb";
 import type { StandardSchemaV1 } from "@standard-schema/spec";
 import type { Entity, ResponseItem, Schema, TransactWriteEntity } from "electrodb";
 import { DefinitionFault, errorName, errorText } from "../base/errors.ts";
 import { isJsonObject } from "../base/json.ts";
 import { describeIssues } from "../diagnostics/redact.ts";
-import { type Item, toItem, toPlain } from "../dynamodb/attribute-value.ts";
+import type { Warn } from "../diagnostics/warnings.ts";
+import {
+  type Item,
+  isRounded,
+  numbersIn,
+  toItem,
+  toNumber,
+  toPlain,
+} from "../dynamodb/attribute-value.ts";
 import type { ReadRow } from "../dynamodb/read-row.ts";
 import { rowIdOf } from "../dynamodb/row-id.ts";
 import type { Guard } from "./guard.ts";
+import { watchRow } from "./schema-names.ts";
 
 /**
  * Reads a row, strongly consistent. The event commits only if the row is still the same, or still
  * does not exist. Otherwise `load` runs again.
  *
- * @returns null if there is no row
+ * An integer beyond 2^53 is a bigint. A decimal with more digits than a double has is rounded, with a
+ * warning. If the event writes it back unchanged, the row keeps its digits.
+ *
+ * @returns null if there is no row, or if the row belongs to another ElectroDB entity
  */
 export interface Get {
   /**
@@ -35,7 +48,17 @@ export interface Get {
     table: string,
     key: Readonly<Record<string, string | number | bigint | Uint8Array>>,
     schema: RowSchema,
+    options?: GetOptions,
   ): Promise<StandardSchemaV1.InferOutput<RowSchema> | null>;
+}
+
+export interface GetOptions {
+  /**
+   * The schema gets every number as the AWS SDK's `NumberValue`, which has all digits.
+   *
+   * @default false
+   */
+  readonly wrapNumbers?: boolean;
 }
 
 /** DynamoDB did not answer a `get`. That is not the event's fault. */
@@ -64,7 +87,12 @@ export interface Getter {
 
 /** What `get` uses of an ElectroDB entity. */
 interface ReadableEntity {
-  readonly schema: { readonly attributes: Record<string, { readonly field?: string }> };
+  readonly schema: {
+    readonly attributes: Record<string, { readonly field?: string; readonly type: unknown }>;
+  };
+  /** The attribute in which ElectroDB stores a row's entity. */
+  readonly identifiers: { readonly entity: string };
+  getName(): string;
   get(key: unknown): { params(): { TableName: string; Key?: Record<string, unknown> } };
   parse(output: { Item: object }): { data: unknown };
 }
@@ -72,8 +100,14 @@ interface ReadableEntity {
 interface Request {
   readonly table: string;
   readonly key: Item;
-  /** Converts the row, and adds the names of its type's attributes to `declared`. */
-  readonly convert: (row: Record<string, unknown>, declared: Set<string>) => unknown;
+  /** Converts a copy of the stored row, and notes in its guard what the app has learned of it. */
+  readonly convert: (row: Item, guard: OpenGuard) => unknown;
+}
+
+/** Each `get` of the row adds to it. */
+interface OpenGuard extends Guard {
+  readonly declared: Set<string>;
+  readonly rounded: Item;
 }
 
 /** `await` calls `then` only on a subclass. */
@@ -90,8 +124,8 @@ class WatchedPromise<Value> extends Promise<Value> {
   }
 }
 
-export function createGetter(readRow: ReadRow): Getter {
-  const reads = new Map<string, Promise<Guard & { declared: Set<string> }>>();
+export function createGetter(readRow: ReadRow, warn: Warn): Getter {
+  const reads = new Map<string, Promise<OpenGuard>>();
   const guards: Guard[] = [];
   const faults: unknown[] = [];
   const calls: WatchedPromise<unknown>[] = [];
@@ -107,6 +141,7 @@ export function createGetter(readRow: ReadRow): Getter {
         rowId,
         stored: await readRow(table, key),
         declared: new Set<string>(),
+        rounded: {},
       };
       guards.push(guard);
       return guard;
@@ -118,12 +153,20 @@ export function createGetter(readRow: ReadRow): Getter {
     }
   }
 
-  async function get(source: string | ReadableEntity, key: unknown, schema?: StandardSchemaV1) {
+  async function get(
+    source: string | ReadableEntity,
+    key: unknown,
+    schema?: StandardSchemaV1,
+    options?: GetOptions,
+  ) {
     if (isClosed)
       throw new DefinitionFault("get() was called after load() had ended. Await it in load()");
     let request: Request;
     try {
-      request = typeof source === "string" ? ofTable(source, key, schema) : ofEntity(source, key);
+      request =
+        typeof source === "string"
+          ? ofTable(source, key, schema, options, warn)
+          : ofEntity(source, key, warn);
     } catch (error) {
       faults.push(error);
       throw error;
@@ -132,9 +175,9 @@ export function createGetter(readRow: ReadRow): Getter {
     // A second get() of a row returns the first read, because the row can have only one guard.
     const reading = reads.get(rowId) ?? read(request, rowId);
     reads.set(rowId, reading);
-    const { stored, declared } = await reading;
+    const guard = await reading;
     try {
-      return stored ? await request.convert(toPlain(structuredClone(stored)), declared) : null;
+      return guard.stored ? await request.convert(structuredClone(guard.stored), guard) : null;
     } catch (error) {
       faults.push(error);
       throw error;
@@ -161,32 +204,61 @@ export function createGetter(readRow: ReadRow): Getter {
   };
 }
 
-function ofEntity(entity: ReadableEntity, key: unknown): Request {
+function ofEntity(entity: ReadableEntity, key: unknown, warn: Warn): Request {
   if (typeof entity?.parse !== "function") throw new DefinitionFault(USAGE);
   const { TableName: table, Key } = entity.get(key).params();
   if (Key === undefined) throw new DefinitionFault("get() reads one row. Call it for each key");
   return {
     table,
     key: toItem(Key, table),
-    convert(Item, declared) {
-      for (const [name, { field = name }] of Object.entries(entity.schema.attributes))
-        declared.add(field);
-      return entity.parse({ Item }).data;
+    convert(row, guard) {
+      // parse() accepts any row with a fitting key, also one that another entity has marked as its own.
+      const owner = row[entity.identifiers.entity]?.S;
+      if (owner !== undefined && owner !== entity.getName()) return null;
+      for (const [name, { field = name, type }] of Object.entries(entity.schema.attributes)) {
+        guard.declared.add(field);
+        noteRounding(field, guard, warn);
+        if (type !== "any" && numbersOf(field, guard).some(isBigint)) {
+          warn(
+            `${table}.${field} holds an integer beyond 2^53. get() returns a bigint, although the entity's type says number. Give the attribute the type any, or read the row with a schema`,
+          );
+        }
+      }
+      return entity.parse({ Item: toPlain(row) }).data;
     },
   };
 }
 
-function ofTable(table: string, key: unknown, schema: StandardSchemaV1 | undefined): Request {
+function ofTable(
+  table: string,
+  key: unknown,
+  schema: StandardSchemaV1 | undefined,
+  options: GetOptions | undefined,
+  warn: Warn,
+): Request {
   if (!isJsonObject(key) || !schema?.["~standard"]) throw new DefinitionFault(USAGE);
+  const wrapNumbers = options?.wrapNumbers === true;
   return {
     table,
     key: toItem(key, table),
-    async convert(row, declared) {
-      const result = await schema["~standard"].validate(watchNames(row, declared));
-      if (!result.issues) return result.value;
-      // describeIssues only names the types of values.
-      const issues = describeIssues(result.issues, Object(row));
-      throw new RowInvalid(`A row of ${table} does not match the schema of get(): ${issues}`);
+    async convert(item, guard) {
+      const row = wrapNumbers ? unmarshall(item, { wrapNumbers }) : toPlain(item);
+      const watched = watchRow(row, guard.declared);
+      const result = await schema["~standard"].validate(watched.row);
+      if (!watched.addNamesBehindCopy(schema)) {
+        warn(
+          `The schema of a get() on ${table} names no attribute, so one that the row lacks is not guarded. Name each attribute that you use in an object schema`,
+        );
+      }
+      if (result.issues) {
+        // describeIssues only names the types of values.
+        const issues = describeIssues(result.issues, Object(row));
+        throw new RowInvalid(`A row of ${table} does not match the schema of get(): ${issues}`);
+      }
+      // A schema that accepts anything returns the row without reading it.
+      const seen = result.value === watched.row ? Object.keys(row) : watched.read;
+      if (!wrapNumbers) for (const name of seen) noteRounding(name, guard, warn);
+      return result.value;
     },
   };
 }
@@ -194,26 +266,22 @@ function ofTable(table: string, key: unknown, schema: StandardSchemaV1 | undefin
 const USAGE =
   "get() takes an ElectroDB entity and a key, or a table's name, a key and a schema of the row";
 
-/** A Standard Schema cannot list its attributes. But it asks the row for each of them. */
-function watchNames(row: Record<string, unknown>, names: Set<string>): object {
-  const note = (name: string | symbol) => {
-    if (typeof name === "string" && !(name in Object.prototype)) names.add(name);
-  };
-  return new Proxy(row, {
-    get(_, name) {
-      note(name);
-      return Reflect.get(row, name);
-    },
-    has(_, name) {
-      note(name);
-      return name in row;
-    },
-    getOwnPropertyDescriptor(_, name) {
-      note(name);
-      return Reflect.getOwnPropertyDescriptor(row, name);
-    },
-  });
+/** Call it for each attribute that the app gets as doubles. keep-digits.ts uses the note. */
+function noteRounding(name: string, guard: OpenGuard, warn: Warn): void {
+  const value = guard.stored?.[name];
+  if (value === undefined || !numbersOf(name, guard).some(isRounded)) return;
+  guard.rounded[name] = value;
+  warn(
+    `${guard.table}.${name} holds a number with more digits than JavaScript has, and get() has rounded it. A decision or a calculation can be wrong. Read it with a schema and the option wrapNumbers`,
+  );
 }
+
+function numbersOf(name: string, { stored }: Guard): readonly string[] {
+  const value = stored?.[name];
+  return value === undefined ? [] : numbersIn(value);
+}
+
+const isBigint = (number: string): boolean => typeof toNumber(number) === "bigint";
 
 function readFault(error: unknown, table: string): Error {
   const name = errorName(error);

@@ -23,6 +23,8 @@ export interface Guard {
    * these are the ones that must still be missing if they were missing.
    */
   readonly declared: ReadonlySet<string>;
+  /** The attributes of `stored` in which the app got a rounded number. */
+  readonly rounded?: Item;
 }
 
 export interface GuardedWrite extends Write {

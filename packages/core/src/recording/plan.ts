@@ -3,6 +3,7 @@ import { daysToSeconds, limits } from "../base/limits.ts";
 import { printable } from "../base/text.ts";
 import type { BusinessWrite } from "../definition/business-write.ts";
 import { type Guard, type GuardedWrite, withGuards } from "../definition/guard.ts";
+import { keepDigits } from "../definition/keep-digits.ts";
 import { fromBusinessWrite, toWrite, type Write } from "../definition/write.ts";
 import type { TableKeys } from "../dynamodb/tables.ts";
 import type { NewRow } from "../inbox/entity.ts";
@@ -48,7 +49,7 @@ export function planWrites(
   const warn = (text: string) => warnings.push(text);
   const own = businessWrites.map((write) => fromBusinessWrite(write, tableKeys, warn));
   if (own.some((write) => isKeyedByTime(write, row))) warn(KEYED_BY_TIME);
-  const business = withGuards(own, guards);
+  const business = withGuards(own, guards).map(keepDigits);
   const ttl = Math.floor(Date.parse(row.recorded_at) / 1_000) + daysToSeconds(retentionDays);
   const wrote = business.flatMap(({ table, key, item }) =>
     key && !item.ConditionCheck ? [{ table, key }] : [],

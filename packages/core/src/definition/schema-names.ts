@@ -1,0 +1,81 @@
+// Which attributes does the schema of a `get` name? A Standard Schema cannot list them.
+
+export interface WatchedRow {
+  /** Give this to the schema. */
+  readonly row: object;
+  /** The attributes whose values the schema has read. */
+  readonly read: ReadonlySet<string>;
+  /**
+   * Call it after the schema has run.
+   *
+   * @returns false if the schema works on a copy of the row, and its attributes cannot be found
+   */
+  addNamesBehindCopy(schema: unknown): boolean;
+}
+
+/**
+ * A schema asks the row for each of its attributes, also for the missing ones. That fails behind a step
+ * that copies the row, such as `z.preprocess` or `.pipe`: the next step asks the copy.
+ *
+ * @param names gets the attributes
+ */
+export function watchRow(row: Record<string, unknown>, names: Set<string>): WatchedRow {
+  const read = new Set<string>();
+  let hasAsked = false;
+  let isCopied = false;
+  const note = (name: string | symbol) => {
+    if (typeof name !== "string" || name in Object.prototype) return;
+    names.add(name);
+    hasAsked ||= !isCopied;
+  };
+  const proxy = new Proxy(row, {
+    get(_, name) {
+      note(name);
+      if (typeof name === "string") read.add(name);
+      return Reflect.get(row, name);
+    },
+    has(_, name) {
+      note(name);
+      return name in row;
+    },
+    getOwnPropertyDescriptor(_, name) {
+      note(name);
+      return Reflect.getOwnPropertyDescriptor(row, name);
+    },
+    ownKeys() {
+      isCopied = true;
+      return Reflect.ownKeys(row);
+    },
+  });
+  return {
+    row: proxy,
+    read,
+    addNamesBehindCopy(schema) {
+      if (!isCopied) return true;
+      const declared = declaredNames(schema);
+      for (const name of declared) names.add(name);
+      return hasAsked || declared.length > 0;
+    },
+  };
+}
+
+/** Where Zod 3, Zod 4 and Valibot keep the schemas that get the same value as the outer one. */
+const INNER_SCHEMAS = "in out schema innerType type options left right pipe wrapped".split(" ");
+
+/** The attributes of each object schema that gets the whole row. Empty for other libraries. */
+function declaredNames(schema: unknown): string[] {
+  const names: string[] = [];
+  // A set visits each schema once, also in a recursive one.
+  const open = new Set([schema]);
+  for (const one of open) {
+    if (typeof one !== "object" || one === null) continue;
+    const { _zod, _def } = Object(one);
+    const definition = _zod?.def ?? _def ?? one;
+    const { shape, entries, getter } = definition;
+    names.push(...Object.keys((typeof shape === "function" ? shape() : (shape ?? entries)) ?? {}));
+    for (const inner of INNER_SCHEMAS.flatMap((field) => definition[field])) open.add(inner);
+    // z.lazy(). Valibot's getter needs the value.
+    if (definition !== one && typeof getter === "function") open.add(getter());
+  }
+  return names;
+}
