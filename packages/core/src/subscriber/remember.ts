@@ -138,7 +138,7 @@ function encode(value: unknown, warn: Warn): string {
 
 /** The result is read with `JSON.parse`, which has no bigints. */
 const bigintChange: ChangeOf = ({ value, original }) => {
-  if (typeof value === "bigint") throw new ContentLost("It", "a bigint");
+  if (typeof value === "bigint") throw new ContentLost("It", "a BigInt");
   // The app has defined BigInt.prototype.toJSON.
   return typeof original === "bigint" && typeof value === "number" && !Number.isSafeInteger(value)
     ? "is a bigint, and is rounded. Convert it with String()"
