@@ -243,7 +243,9 @@ function ofTable(
     key: toItem(key, table),
     async convert(item, guard) {
       const row = wrapNumbers ? unmarshall(item, { wrapNumbers }) : toPlain(item);
-      const watched = watchRow(row, guard.declared);
+      const watched = watchRow(row, guard.declared, (name) => {
+        if (!wrapNumbers) noteRounding(name, guard, warn);
+      });
       const result = await schema["~standard"].validate(watched.row);
       if (!watched.addNamesBehindCopy(schema)) {
         warn(
@@ -255,9 +257,6 @@ function ofTable(
         const issues = describeIssues(result.issues, Object(row));
         throw new RowInvalid(`A row of ${table} does not match the schema of get(): ${issues}`);
       }
-      // A schema that accepts anything returns the row without reading it.
-      const seen = result.value === watched.row ? Object.keys(row) : watched.read;
-      if (!wrapNumbers) for (const name of seen) noteRounding(name, guard, warn);
       return result.value;
     },
   };

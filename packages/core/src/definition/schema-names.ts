@@ -3,8 +3,6 @@
 export interface WatchedRow {
   /** Give this to the schema. */
   readonly row: object;
-  /** The attributes whose values the schema has read. */
-  readonly read: ReadonlySet<string>;
   /**
    * Call it after the schema has run.
    *
@@ -18,9 +16,13 @@ export interface WatchedRow {
  * that copies the row, such as `z.preprocess` or `.pipe`: the next step asks the copy.
  *
  * @param names gets the attributes
+ * @param onRead gets each attribute whose value is read, also later if the schema returns the row itself
  */
-export function watchRow(row: Record<string, unknown>, names: Set<string>): WatchedRow {
-  const read = new Set<string>();
+export function watchRow(
+  row: Record<string, unknown>,
+  names: Set<string>,
+  onRead?: (name: string) => void,
+): WatchedRow {
   let hasAsked = false;
   let isCopied = false;
   const note = (name: string | symbol) => {
@@ -31,7 +33,7 @@ export function watchRow(row: Record<string, unknown>, names: Set<string>): Watc
   const proxy = new Proxy(row, {
     get(_, name) {
       note(name);
-      if (typeof name === "string") read.add(name);
+      if (typeof name === "string") onRead?.(name);
       return Reflect.get(row, name);
     },
     has(_, name) {
@@ -49,7 +51,6 @@ export function watchRow(row: Record<string, unknown>, names: Set<string>): Watc
   });
   return {
     row: proxy,
-    read,
     addNamesBehindCopy(schema) {
       if (!isCopied) return true;
       const declared = declaredNames(schema);

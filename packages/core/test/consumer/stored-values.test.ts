@@ -82,6 +82,19 @@ describe("a number with more digits than a double", () => {
         ),
     ],
     [
+      "a schema that returns the row unread",
+      (pk) =>
+        run(
+          (get) =>
+            get(
+              TableName,
+              { pk },
+              z.custom<object>().transform((row) => ({ row })),
+            ),
+          (loaded) => [{ Put: { TableName, Item: { ...loaded?.row } } }],
+        ),
+    ],
+    [
       "a plain Update",
       (pk) =>
         run(
