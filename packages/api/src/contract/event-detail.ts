@@ -63,7 +63,7 @@ export const EventPayload = z
       .optional()
       .describe("What was or will be published."),
     rows: z.array(BusinessRow).describe("The business rows that the event wrote, as they are now."),
-    group_id: z.string().optional().describe("FIFO's message group."),
+    group_id: z.string().optional().describe("The group of its SQS message."),
     raw: z.string().describe("The whole inbox row."),
   })
   .openapi("EventPayload");

@@ -1,8 +1,13 @@
+import { AsyncLocalStorage } from "node:async_hooks";
 import { findPackageJSON } from "node:module";
 import { dirname, join } from "node:path";
 import type { DatabaseSync } from "node:sqlite";
 import { pathToFileURL } from "node:url";
-import type { ReceiveMessageRequest, ReceiveMessageResult } from "@aws-sdk/client-sqs";
+import type {
+  ReceiveMessageRequest,
+  ReceiveMessageResult,
+  SendMessageRequest,
+} from "@aws-sdk/client-sqs";
 import type { BuildAppOptions } from "fauxqs";
 
 // Corrects fauxqs where it differs from SQS and Todoke relies on SQS's behaviour. fauxqs takes its
@@ -38,6 +43,7 @@ export async function openStores(
     override createQueue(...definition: Parameters<SqsStore["createQueue"]>): SqsQueue {
       const queue = super.createQueue(...definition);
       if (queue.isFifo()) handOutWholeGroups(queue);
+      else keepGroups(queue);
       correctArrivals(queue, md5OfMessageAttributes);
       countExpiredAsVisible(queue);
       return queue;
@@ -107,6 +113,33 @@ function correctArrivals(queue: SqsQueue, md5Of: Md5OfAttributes): void {
       message.sequenceNumber = queue.nextSequenceNumber();
       message.sentTimestamp = Date.now();
     }
+    enqueue(message);
+  };
+}
+
+type Sent = Pick<SendMessageRequest, "MessageBody" | "MessageGroupId">;
+
+/** The messages of the running SendMessage or SendMessageBatch that are not in their queue yet. */
+const sending = new AsyncLocalStorage<Sent[]>();
+
+/** Handles a request so that {@link keepGroups} finds its messages. */
+export function withSentMessages(request: unknown, handle: () => void): void {
+  const { Entries } = Object(request);
+  sending.run(Array.isArray(Entries) ? [...Entries] : [Object(request)], handle);
+}
+
+/**
+ * fauxqs drops the group of a message on a standard queue. SQS uses it for fair queues, and delivers it.
+ *
+ * @see https://docs.aws.amazon.com/AWSSimpleQueueService/latest/APIReference/API_SendMessage.html
+ */
+function keepGroups(queue: SqsQueue): void {
+  const enqueue = queue.enqueue.bind(queue);
+  queue.enqueue = (message) => {
+    const open = sending.getStore() ?? [];
+    const index = open.findIndex(({ MessageBody }) => MessageBody === message.body);
+    const [sent] = index === -1 ? [] : open.splice(index, 1);
+    if (sent?.MessageGroupId) message.messageGroupId = sent.MessageGroupId;
     enqueue(message);
   };
 }

@@ -22,7 +22,7 @@ import { daysToSeconds, limits } from "@todoke/core/base/limits";
 import { type DeliveryOptions, deliveryOf } from "@todoke/core/subscriber/delivery";
 import { buildApp } from "fauxqs";
 import { type Clients, createClients, localRegion } from "../base/clients.ts";
-import { addSourceQueues, openStores } from "./fauxqs.ts";
+import { addSourceQueues, openStores, withSentMessages } from "./fauxqs.ts";
 
 export interface MessagingOptions {
   /** FIFO variants of all queues and the topic: a FIFO topic can only feed a FIFO queue. */
@@ -68,6 +68,7 @@ export async function startMessaging(options: MessagingOptions) {
   app.addHook("onRequest", async ({ headers }, reply) => {
     if (isCrossSite(headers)) await reply.code(403).send();
   });
+  app.addHook("preHandler", ({ body }, _, done) => withSentMessages(body, done));
   app.addHook("preSerialization", async ({ headers, body }, _, answer: ReceiveMessageResult) => {
     // The header says which request the body is.
     const isReceive = headers["x-amz-target"] === "AmazonSQS.ReceiveMessage";

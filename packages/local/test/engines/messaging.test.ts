@@ -3,6 +3,8 @@ import {
   ChangeMessageVisibilityCommand,
   type Message,
   ReceiveMessageCommand,
+  SendMessageBatchCommand,
+  SendMessageCommand,
 } from "@aws-sdk/client-sqs";
 import { expect, onTestFinished, test } from "vitest";
 import { createClients } from "../../src/base/clients.ts";
@@ -106,4 +108,22 @@ test("a FIFO queue returns several messages of a group in order, also on redeliv
   expect(await receive(messaging.events)).toEqual([]);
   for (const message of all) await show(messaging.events, message);
   expect(ofA(await receive(messaging.events))).toEqual(["a1", "a2", "a3", "a4"]);
+});
+
+test("a standard queue delivers the group of a message, and holds back none", async () => {
+  const { messaging, clients, receive } = await start();
+  const QueueUrl = messaging.events.url;
+  const Entries = ["acme", undefined, "initech"].map((MessageGroupId, index) => ({
+    Id: String(index),
+    MessageBody: "same",
+    MessageGroupId,
+  }));
+  const groups = async () =>
+    (await receive(messaging.events)).map(({ Attributes }) => Attributes?.MessageGroupId);
+  await clients.sqs.send(new SendMessageBatchCommand({ QueueUrl, Entries }));
+  expect((await groups()).toSorted()).toEqual(["acme", "initech", undefined]);
+  await clients.sqs.send(
+    new SendMessageCommand({ QueueUrl, MessageBody: "x", MessageGroupId: "acme" }),
+  );
+  expect(await groups()).toEqual(["acme"]);
 });
