@@ -1,3 +1,4 @@
+import { PutItemCommand } from "@aws-sdk/client-dynamodb";
 import { receiptOf } from "@todoke/core/inbox/receipt";
 import { createNoNotificationFlag } from "@todoke/core/telemetry/no-notification";
 import { expect, test } from "vitest";
@@ -113,6 +114,14 @@ test("restarting a stopped event resets its attempts and keeps its error in the 
     { kind: "action", action: "event.unpark" },
     { kind: "due" },
   ]);
+});
+
+test("a business row is shown with all digits of its decimals", async () => {
+  await world.process(order("long-rate"));
+  const Item = { order_id: { S: "long-rate" }, rate: { N: "0.123456789012345678901" } };
+  await world.direct.send(new PutItemCommand({ TableName: "Orders", Item }));
+  const { payload } = await world.get("/events/long-rate");
+  expect(payload.rows[0].item).toContain('"rate": 0.123456789012345678901');
 });
 
 test("operators see payloads with every digit, and viewers see none", async () => {

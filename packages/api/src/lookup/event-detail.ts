@@ -1,7 +1,12 @@
 import { GetItemCommand } from "@aws-sdk/client-dynamodb";
 import { rawJSON } from "@todoke/core/base/json";
 import { messageAttributes } from "@todoke/core/definition/notification";
-import { type Item, toItem, toPlain } from "@todoke/core/dynamodb/attribute-value";
+import {
+  type Item,
+  isNumberValue,
+  toItem,
+  toUnrounded,
+} from "@todoke/core/dynamodb/attribute-value";
 import { type InboxRow, readRow, type WrittenRow } from "@todoke/core/inbox/row";
 import pMap from "p-map";
 import { type Entry, entriesOfEvent } from "../activity/activity.ts";
@@ -117,12 +122,14 @@ async function readBusinessRow(
 
 function showItem(item: Item): string {
   const toJson = (_: string, value: unknown) => {
-    if (typeof value === "bigint") return rawJSON(String(value));
+    if (typeof value === "bigint" || isNumberValue(value)) return rawJSON(String(value));
     if (value instanceof Uint8Array) return Buffer.from(value).toString("base64");
     return value instanceof Set ? [...value] : value;
   };
-  const indented = JSON.stringify(toPlain(item), toJson, 2);
-  return indented.length > MAX_INDENTED_LENGTH ? JSON.stringify(toPlain(item), toJson) : indented;
+  const indented = JSON.stringify(toUnrounded(item), toJson, 2);
+  return indented.length > MAX_INDENTED_LENGTH
+    ? JSON.stringify(toUnrounded(item), toJson)
+    : indented;
 }
 
 /**
