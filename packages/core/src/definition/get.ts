@@ -92,6 +92,7 @@ interface ReadableEntity {
   };
   /** The attribute in which ElectroDB stores a row's entity. */
   readonly identifiers: { readonly entity: string };
+  readonly config: { readonly ignoreOwnership?: boolean };
   getName(): string;
   get(key: unknown): { params(): { TableName: string; Key?: Record<string, unknown> } };
   parse(output: { Item: object }): { data: unknown };
@@ -214,7 +215,8 @@ function ofEntity(entity: ReadableEntity, key: unknown, warn: Warn): Request {
     convert(row, guard) {
       // parse() accepts any row with a fitting key, also one that another entity has marked as its own.
       const owner = row[entity.identifiers.entity]?.S;
-      if (owner !== undefined && owner !== entity.getName()) return null;
+      const isOwn = owner === undefined || owner === entity.getName();
+      if (!isOwn && !entity.config.ignoreOwnership) return null;
       for (const [name, { field = name, type }] of Object.entries(entity.schema.attributes)) {
         guard.declared.add(field);
         noteRounding(field, guard, warn);

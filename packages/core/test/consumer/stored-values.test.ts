@@ -223,6 +223,14 @@ describe("get with an entity", () => {
       expect(await get(Meter, { id })).toEqual(isFound ? { kwh: 3 } : null);
     });
   });
+
+  test("that has ignoreOwnership returns the row of another entity", async () => {
+    const id = await seed({ __edb_e__: { S: "inverter" }, energy: { N: "3" } });
+    const AnyDevice = new Entity(Meter.schema, { table: TableName, ignoreOwnership: true });
+    await run(async (get) => {
+      expect(await get(AnyDevice, { id })).toEqual({ kwh: 3 });
+    });
+  });
 });
 
 describe("an attribute that the row lacks", () => {
