@@ -14,7 +14,7 @@ const INPUTS = [
  * The version of a build: the manifest's version and a hash of the sources. It does not use the
  * commit: an archive from GitHub has no `.git`, and a clone may have uncommitted changes.
  *
- * @returns for example `0.3.0-b1a2b3c4d`. The `b` keeps a hash of only digits valid in semver.
+ * @returns for example `0.4.0-b1a2b3c4d`. The `b` keeps a hash of only digits valid in semver.
  */
 export function buildVersion(repository: string): string {
   const read = (file: string): string => readFileSync(join(repository, file), "utf8");
