@@ -12,6 +12,7 @@ import { join, relative, resolve } from "node:path";
 import { buildVersion } from "@todoke/local/build-version";
 import { build as bundle, type InlineConfig } from "tsdown";
 import { build as buildPage } from "vite";
+import { licensesOf } from "./licenses.ts";
 
 const repository = resolve(import.meta.dirname, "../..");
 const packages = join(repository, "packages");
@@ -32,6 +33,24 @@ const LIBRARY = [
   "prisma",
 ];
 
+/**
+ * Libraries whose values never pass between Todoke and an app. They are bundled, because npm may
+ * give two of them different copies of a third: `@hono/zod-openapi` would get the app's Hono, and
+ * our middleware our own. README.md says why the manifest lists them too.
+ */
+const BUNDLED = [
+  "@hono/node-server",
+  "@hono/zod-openapi",
+  "canonicalize",
+  "hono",
+  "jose",
+  "p-map",
+  "zod",
+];
+
+/** What those import. */
+const BUNDLED_WITH_THEM = ["@asteasolutions/zod-to-openapi", "@hono/zod-validator"];
+
 /** Builds the package into a folder: code with declarations, sweeper, API, page and manual. */
 export async function build(folder: string): Promise<void> {
   rmSync(folder, { recursive: true, force: true });
@@ -39,7 +58,8 @@ export async function build(folder: string): Promise<void> {
   const { scripts, files, devDependencies, ...manifest } = JSON.parse(
     readFileSync(join(repository, "package.json"), "utf8").replaceAll(DIST, "./"),
   );
-  const installed = Object.keys({ ...manifest.dependencies, ...manifest.peerDependencies });
+  const listed = Object.keys({ ...manifest.dependencies, ...manifest.peerDependencies });
+  const installed = listed.filter((name) => !BUNDLED.includes(name));
 
   const common: InlineConfig = {
     config: false,
@@ -53,8 +73,8 @@ export async function build(folder: string): Promise<void> {
     define: { TODOKE_VERSION: JSON.stringify(version) },
     deps: {
       neverBundle: installed.map((name) => new RegExp(`^${name.replace("@types/", "")}(/|$)`)),
-      // The build fails if the code imports a library that the root manifest does not list.
-      onlyBundle: [],
+      // The build fails if the code imports a library that neither this nor the root manifest lists.
+      onlyBundle: [...BUNDLED, ...BUNDLED_WITH_THEM],
     },
   };
   const builds: readonly InlineConfig[] = [
@@ -76,7 +96,13 @@ export async function build(folder: string): Promise<void> {
       dts: false,
     },
   ];
-  for (const one of builds) await bundle({ ...common, ...one });
+  const modules: string[] = [];
+  for (const one of builds) {
+    const { bundles } = await bundle({ ...common, ...one });
+    const chunks = bundles.flatMap((output) => output.chunks);
+    modules.push(...chunks.flatMap((chunk) => (chunk.type === "chunk" ? chunk.moduleIds : [])));
+  }
+  writeFileSync(join(folder, "licenses.md"), `${licensesOf(modules)}\n`);
   await buildPage({
     root: join(packages, "dashboard"),
     logLevel: "error",

@@ -14,7 +14,7 @@ import { repository } from "./sst/deploy.ts";
 // Each way of docs/getting-started.md, with the real package managers, outside the repository.
 
 /** A user's shell: without the variables of npm, vitest and AWS, and without this repository's tools. */
-const env = {
+export const env = {
   ...Object.fromEntries(
     Object.entries(process.env).filter(
       ([name]) => !/^(npm_|VITEST|SST_|AWS_|NODE_ENV|NODE_PATH|INIT_CWD)/.test(name),
