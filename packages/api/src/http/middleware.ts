@@ -49,9 +49,11 @@ const headers = secureHeaders({
  * must be this machine.
  */
 export const middleware = (context: ApiContext): MiddlewareHandler<Env>[] => [
+  // First, so that it also sees the errors of all other middleware.
+  logRequests(context.log),
+  throwOnlyErrors,
   requestValues(context),
   headers,
-  log(context),
   timeout(TIMEOUT_MILLISECONDS),
   async (http, next) => {
     const { method } = http.req;
@@ -66,6 +68,8 @@ export const middleware = (context: ApiContext): MiddlewareHandler<Env>[] => [
   },
   limitRequestSize,
   limitAnswerSize,
+  // Again, so that the answer to a route's error gets the headers above.
+  throwOnlyErrors,
 ];
 
 const limitRequestSize: MiddlewareHandler<Env> = (http, next) => {
@@ -104,37 +108,62 @@ const requestValues =
     const end = performance.now() + TIMEOUT_MILLISECONDS;
     const lambdaLeft = () => lambdaContext?.getRemainingTimeInMillis() ?? Number.POSITIVE_INFINITY;
     http.set("access", access);
-    // Never taken from the client, which could send the id of another request.
-    http.set("request_id", lambdaContext?.awsRequestId ?? randomUUID());
     http.set("timeLeft", () => Math.min(end - performance.now(), lambdaLeft()));
     const startedAt = clock();
     await next();
-    http.header("x-request-id", http.get("request_id"));
     // The answer to a read includes everything until its start. A job's `confirmed.at` relies on it.
     http.header("x-time", isoTime(http.req.method === "GET" ? startedAt : clock()));
     http.header("cache-control", "no-store");
   };
 
-const log =
-  (context: ApiContext): MiddlewareHandler<Env> =>
+/**
+ * Gives the request its id, and logs its answer.
+ *
+ * @param isLogged which answers get a line and the header with the id
+ */
+export const logRequests =
+  (
+    log: ApiContext["log"],
+    isLogged: (http: Context<Env>) => boolean = () => true,
+  ): MiddlewareHandler<Env> =>
   async (http, next) => {
+    const { lambdaContext }: Bindings = http.env ?? {};
+    // Never taken from the client, which could send the id of another request.
+    http.set("request_id", lambdaContext?.awsRequestId ?? randomUUID());
     const startedAt = performance.now();
     await next();
+    if (!isLogged(http)) return;
     const { status } = http.res;
     const { error } = http;
-    context.log({
-      level: status >= 500 ? "error" : status >= 400 ? "warn" : "info",
+    const line = {
       request_id: http.get("request_id"),
       method: http.req.method,
-      route: routePath(http, -1),
       status,
       duration_ms: Math.round(performance.now() - startedAt),
-      // Unset on public routes and when authentication fails.
-      name: (http.get("caller") as Caller | undefined)?.name,
-      code: error && toProblem(error).code,
-      error: error && !(error instanceof ApiProblem) ? errorText(error) : undefined,
-    });
+    };
+    try {
+      http.header("x-request-id", line.request_id);
+      const isExpected = error instanceof ApiProblem && error.code !== "internal_error";
+      log({
+        ...line,
+        level: status >= 500 ? "error" : status >= 400 ? "warn" : "info",
+        route: routePath(http, -1),
+        // Unset on public routes and when authentication fails.
+        name: (http.get("caller") as Caller | undefined)?.name,
+        code: error && toProblem(error).code,
+        error: error && !isExpected ? errorText(error) : undefined,
+      });
+    } catch (fault) {
+      // Thrown on, it would become an answer 500 without a line, after the action took effect.
+      log({ ...line, level: "error", route: "unknown", error: errorText(error ?? fault) });
+    }
   };
+
+/** Hono answers only an `Error`. Anything else that is thrown would pass `onError` and the log. */
+export const throwOnlyErrors: MiddlewareHandler<Env> = (_, next) =>
+  next().catch((thrown: unknown) => {
+    throw thrown instanceof Error ? thrown : new Error(errorText(thrown));
+  });
 
 /** Maps any error to a problem code. AWS's messages go only to the log. */
 function toProblem(error: unknown): ApiProblem {

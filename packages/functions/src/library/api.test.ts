@@ -46,3 +46,26 @@ test("reads the token from X-Ops-Token, and answers with Lambda's request id", a
     json: { name: "hanako", role: "viewer", stage: "test", read_only: true, sandbox: false },
   });
 });
+
+test("an error while the page is served is logged with Lambda's request id", async () => {
+  const log = vi.spyOn(process.stdout, "write").mockReturnValue(true);
+  const header = vi.spyOn(Headers.prototype, "set").mockImplementationOnce(() => {
+    throw new RangeError("no header");
+  });
+  onTestFinished(() => {
+    log.mockRestore();
+    header.mockRestore();
+  });
+  // Without headers of its own, the request reaches the page before any is set.
+  const event = {
+    version: "2.0",
+    rawPath: "/events",
+    requestContext: { domainName: "abc", http: { method: "GET" } },
+  };
+  // Only those members of Lambda's event and context are read.
+  const answer = await handler(event as LambdaEvent, { awsRequestId: "lambda-2" } as never);
+  expect(answer).toMatchObject({ statusCode: 500, headers: { "x-request-id": "lambda-2" } });
+  expect(log.mock.calls.map(([line]) => JSON.parse(String(line)))).toMatchObject([
+    { level: "ERROR", request_id: "lambda-2", status: 500, error: "RangeError: no header" },
+  ]);
+});

@@ -1,9 +1,10 @@
 import { join } from "node:path";
+import type { LogLine } from "@todoke/api/base/context";
 import { createAccess } from "@todoke/api/http/access";
 import { createApi } from "@todoke/api/http/app";
+import { createHost } from "@todoke/api/http/host";
 import { limits } from "@todoke/core/base/limits";
 import { readProbe } from "@todoke/core/telemetry/probe";
-import { Hono } from "hono";
 import { handle } from "hono/aws-lambda";
 import { Resource } from "sst";
 import { log } from "./log.ts";
@@ -13,6 +14,7 @@ import { createQueueAge } from "./queue-age.ts";
 import { reachAsOperator } from "./reach-component.ts";
 
 const LEVELS = { info: "INFO", warn: "WARN", error: "ERROR" } as const;
+const logRequest = ({ level, ...line }: LogLine) => log("api", LEVELS[level], "request", line);
 
 /** As the component in packages/todoke writes them. */
 interface Settings {
@@ -37,11 +39,11 @@ const api = createApi({
     logs: region && logGroup ? { region, group: logGroup } : undefined,
   },
   oldestMessage: createQueueAge(),
-  log: ({ level, ...line }) => log("api", LEVELS[level], "request", line),
+  log: logRequest,
 });
 
 const serve = handle(
-  new Hono()
+  createHost(logRequest)
     .all("/api/*", ({ req, env }) => api.fetch(req.raw, env))
     // Deployed beside the bundle.
     .route("/", createPage(join(import.meta.dirname, "page"))),

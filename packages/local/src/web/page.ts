@@ -1,3 +1,5 @@
+import type { ApiContext } from "@todoke/api/base/context";
+import { createHost } from "@todoke/api/http/host";
 import { createPage } from "@todoke/functions/page";
 import { messageOf } from "../base/usage-error.ts";
 import { escapeXml } from "../faults/wire.ts";
@@ -9,14 +11,18 @@ import { escapeXml } from "../faults/wire.ts";
  */
 export function servePage(
   building: Promise<string>,
+  log: ApiContext["log"],
 ): (request: Request) => Response | Promise<Response> {
   let answer: (request: Request) => Response | Promise<Response> = () => placeholder(503, BUILDING);
   building.then(
     (folder) => {
-      answer = createPage(folder).fetch;
+      answer = createHost(log).route("/", createPage(folder)).fetch;
     },
     (error: unknown) => {
-      answer = () => placeholder(500, `${FAILED}<pre>${escapeXml(messageOf(error))}</pre>`);
+      answer = createHost(log).all("*", (http) => {
+        http.error = new Error(`The page could not be built: ${messageOf(error)}`);
+        return placeholder(500, `${FAILED}<pre>${escapeXml(messageOf(error))}</pre>`);
+      }).fetch;
     },
   );
   return (request) => answer(request);

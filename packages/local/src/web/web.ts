@@ -1,15 +1,15 @@
 import type { Server } from "node:http";
 import { LambdaClient } from "@aws-sdk/client-lambda";
 import { createAdaptorServer } from "@hono/node-server";
-import type { OperationsContext } from "@todoke/api/base/context";
+import type { LogLine, OperationsContext } from "@todoke/api/base/context";
 import { roles } from "@todoke/api/contract";
 import { createAccess, createToken } from "@todoke/api/http/access";
 import { createApi } from "@todoke/api/http/app";
+import { createHost } from "@todoke/api/http/host";
 import { isCrossSite } from "@todoke/api/http/local-origin";
 import { sleep } from "@todoke/core/base/time";
 import { localTableNames } from "@todoke/core/dynamodb/tables";
 import { wirePublishing } from "@todoke/core/wiring/publishing";
-import { Hono } from "hono";
 import { compress } from "hono/compress";
 import { defaultIdentity } from "../base/app.ts";
 import { clientConfig, createFunctionClients } from "../base/clients.ts";
@@ -46,16 +46,17 @@ export async function startWeb({ system, demo, auth, ports, page }: WebOptions) 
   const made = auth === "none" ? [] : roles.map((role) => createToken({ name: role, role }));
   const tokens = JSON.stringify(made.map(({ hashed }) => hashed));
   const { stage } = settings.app.identity ?? defaultIdentity;
+  const log = (line: LogLine) => system.log(JSON.stringify({ service: "api", ...line }));
   const api = createApi({
     ...context,
     access: createAccess({ mode: auth, stage: "local", hostname: "127.0.0.1", tokens }, clock.now),
     settings: { stage, readOnly: false, sweepIntervalSeconds: settings.sweepIntervalSeconds },
     oldestMessage: async (url) => system.cloudWatch.oldestMessage(url.split("/").at(-1) ?? ""),
     sandbox: createSandbox(system, demo, context),
-    log: (line) => system.log(JSON.stringify({ service: "api", ...line })),
+    log,
   });
-  const show = servePage(page);
-  const app = new Hono()
+  const show = servePage(page, log);
+  const app = createHost(log)
     // As CloudFront does.
     .use(compress())
     .all("*", ({ req, env }) => {

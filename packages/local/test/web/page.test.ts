@@ -1,5 +1,6 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import type { LogLine } from "@todoke/api/base/context";
 import { expect, test } from "vitest";
 import { servePage } from "../../src/web/page.ts";
 import { testDirectory } from "../system/command.ts";
@@ -11,7 +12,7 @@ test("every route gets index.html, and only hashed assets are cached", async () 
   mkdirSync(join(path, "assets"));
   writeFileSync(join(path, "index.html"), "<title>届け</title>");
   writeFileSync(join(path, "assets/index-1a2b.js"), "1");
-  const page = servePage(Promise.resolve(path));
+  const page = servePage(Promise.resolve(path), () => {});
   expect((await page(get("/"))).status).toBe(503);
   await expect.poll(async () => (await page(get("/"))).status).toBe(200);
 
@@ -26,8 +27,14 @@ test("every route gets index.html, and only hashed assets are cached", async () 
   expect((await page(get("/assets/index-old.js"))).status).toBe(404);
 });
 
-test("a failed build shows its error as escaped text", async () => {
-  const page = servePage(Promise.reject(new Error("Expected </div>")));
+test("a failed build shows its error as escaped text, and logs it", async () => {
+  const log: LogLine[] = [];
+  const page = servePage(Promise.reject(new Error("Expected </div>")), (line) => log.push(line));
   await expect.poll(async () => (await page(get("/"))).status).toBe(500);
-  expect(await (await page(get("/"))).text()).toContain("<pre>Expected &lt;/div&gt;</pre>");
+  const answer = await page(get("/"));
+  expect(await answer.text()).toContain("<pre>Expected &lt;/div&gt;</pre>");
+  expect(log.at(-1)).toMatchObject({
+    request_id: answer.headers.get("x-request-id"),
+    error: "Error: The page could not be built: Expected </div>",
+  });
 });
