@@ -202,7 +202,10 @@ describe("alerts", () => {
       .toMatch(/\[shop production Invoices\] Action needed\./);
     const url = find(deployment.resources, "lambda/functionUrl:FunctionUrl", "InvoicesApiUrl")
       .outputs.functionUrl;
-    expect(alerts[0]?.Message).toContain(`\n${new URL("/dead-letters", String(url))}?kind=`);
+    // The local SNS does not choose the text for the protocol, so the queue gets them all.
+    expect(JSON.parse(alerts[0]?.Message ?? "").default).toContain(
+      `\n${new URL("/dead-letters", String(url))}?kind=`,
+    );
     expect(deployed.asked).toContain(
       `InvoicesSweeperHandler: kms:GenerateDataKey on ${kms}:key/alerts`,
     );

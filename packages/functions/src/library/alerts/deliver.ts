@@ -28,12 +28,29 @@ export const toSlack =
 /** SNS refuses a longer subject. */
 const SUBJECT_CHARACTERS = 99;
 
+/**
+ * SNS gives each subscriber the text for its protocol. Amazon Q subscribes with HTTPS and drops plain
+ * text, so that protocol gets its format. Mail and all others get plain text.
+ */
 export const toTopic =
   (sns: SNSClient, TopicArn: string): Deliver =>
   async ({ heading, lines }, link) => {
     const Subject = heading.slice(0, SUBJECT_CHARACTERS).toWellFormed();
-    const Message = [heading, ...lines, link].filter(Boolean).join("\n");
-    await sns.send(new PublishCommand({ TopicArn, Subject, Message }), {
+    const text = [heading, ...lines].join("\n");
+    const Message = JSON.stringify({
+      default: [text, link].filter(Boolean).join("\n"),
+      https: forAmazonQ(text, link),
+    });
+    await sns.send(new PublishCommand({ TopicArn, Subject, Message, MessageStructure: "json" }), {
       abortSignal: AbortSignal.timeout(SLACK_TIMEOUT_MILLISECONDS),
     });
   };
+
+/** @see https://docs.aws.amazon.com/chatbot/latest/adminguide/custom-notifs.html */
+function forAmazonQ(text: string, link: string | undefined): string {
+  // It has no plain text, and an operator's reason must not mention anyone. So a space without width
+  // follows the first character of "@here" and "<!channel>".
+  const withoutMentions = text.replace(/[@<]/g, "$&\u200b");
+  const description = [withoutMentions, link].filter(Boolean).join("\n");
+  return JSON.stringify({ version: "1.0", source: "custom", content: { description } });
+}
