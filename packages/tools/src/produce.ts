@@ -1,5 +1,6 @@
 import { parseArgs } from "node:util";
 import { SQSClient } from "@aws-sdk/client-sqs";
+import { withLinkVariables } from "@todoke/local/base/links";
 import { sendMessages } from "@todoke/local/system/producer";
 import { domain } from "./domain.ts";
 
@@ -12,7 +13,7 @@ const usage = `Sends the domain's demo messages to a stage's queue. Use the Prod
 
 // What SST links: https://sst.dev/docs/reference/cli/#shell
 const { queue: url }: { readonly queue?: string } = JSON.parse(
-  process.env.SST_RESOURCE_Events ?? "{}",
+  withLinkVariables(process.env).SST_RESOURCE_Events ?? "{}",
 );
 const options = { count: { type: "string", default: "20" } } as const;
 const count = Number(parseArgs({ options, strict: false }).values.count);

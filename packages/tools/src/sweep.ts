@@ -1,6 +1,7 @@
 import { createRequire } from "node:module";
 import { resolve } from "node:path";
 import { parseArgs } from "node:util";
+import { withLinkVariables } from "@todoke/local/base/links";
 import { spawnOwn } from "@todoke/local/base/own-process";
 import { readEnvironment } from "@todoke/local/base/state";
 import { messageOf, UsageError } from "@todoke/local/base/usage-error";
@@ -25,7 +26,7 @@ async function main(args: readonly string[]): Promise<number> {
   const { now, "dry-run": dryRun, state } = parseArgs({ args: [...args], options }).values;
   if (now === dryRun) throw new UsageError(usage);
   // Under `sst shell` the links of a stage are in the environment already.
-  const isShell = process.env.SST_RESOURCE_App !== undefined;
+  const isShell = withLinkVariables(process.env).SST_RESOURCE_App !== undefined;
   const links = isShell ? {} : readEnvironment(resolve(state));
   if (links === undefined) {
     throw new UsageError(

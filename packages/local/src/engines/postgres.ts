@@ -2,6 +2,7 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { delimiter, resolve } from "node:path";
 import { type App, type AppFunction, defaultIdentity } from "../base/app.ts";
+import { withLinkVariables } from "../base/links.ts";
 import { spawnOwn } from "../base/own-process.ts";
 import { UsageError } from "../base/usage-error.ts";
 import { startPglite } from "./pglite.ts";
@@ -156,7 +157,8 @@ function withDatabase(one: AppFunction, fallback: string): AppFunction {
 /** @returns the exit status or the signal */
 async function runShell(command: string, environment: object): Promise<unknown> {
   const PATH = [resolve("node_modules/.bin"), process.env.PATH].join(delimiter);
-  const env = { ...process.env, PATH, ...environment };
+  // SST reads SST_RESOURCES_JSON last. Under `sst shell`, it would migrate the stage's database.
+  const env = { ...withLinkVariables(process.env), PATH, ...environment };
   // Standard output is reserved for the summary of --json.
   const child = spawnOwn(command, [], { shell: true, env, stdio: ["ignore", 2, 2] });
   const [status, signal] = await once(child, "exit");

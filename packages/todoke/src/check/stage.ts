@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { COMPONENT_TYPE } from "@todoke/functions/linked-queue";
+import { withLinkVariables } from "@todoke/local/base/links";
 import { readEnvironment, type Variables } from "@todoke/local/base/state";
 import { UsageError } from "@todoke/local/base/usage-error";
 import { runSst } from "../sst-cli.ts";
@@ -81,7 +82,7 @@ function stageVariables(stage: string): Variables {
     );
   }
   const script = `
-    const wanted = Object.entries(process.env).filter(([name]) => /^(SST_RESOURCE|AWS)_/.test(name));
+    const wanted = Object.entries(process.env).filter(([name]) => /^(SST_RESOURCES?|AWS)_/.test(name));
     console.log("\\n${MARK}" + JSON.stringify(Object.fromEntries(wanted)));`;
   let output: string;
   try {
@@ -94,5 +95,5 @@ function stageVariables(stage: string): Variables {
     );
   }
   const line = output.split("\n").find((one) => one.startsWith(MARK));
-  return JSON.parse(line?.slice(MARK.length) ?? "{}");
+  return withLinkVariables(JSON.parse(line?.slice(MARK.length) ?? "{}"));
 }
