@@ -199,6 +199,26 @@ test("settings that would hide a site or lose messages are refused", async () =>
   );
 });
 
+test("a function with provisioned concurrency gets the messages on that version", async () => {
+  const { resources } = await deploy(
+    "provisioned",
+    `const warm = { handler: consumer, versioning: true, concurrency: { provisioned: 2 } };
+    const invoices = new Todoke("Invoices", { consumer: warm, dashboard: false });
+    invoices.subscribe("Warm", warm);
+    invoices.subscribe("Cold", { handler: consumer });`,
+  );
+  const provisioned = ofType(
+    resources,
+    "lambda/provisionedConcurrencyConfig:ProvisionedConcurrencyConfig",
+  ).map(({ inputs }) => `${inputs.functionName}:${inputs.qualifier}`);
+  expect(provisioned).toHaveLength(2);
+  const invoked = ofType(resources, "lambda/eventSourceMapping:EventSourceMapping").map(
+    ({ inputs }) => inputs.functionName.replace(/^arn:.*:function:/, ""),
+  );
+  const cold = find(resources, "lambda/function:Function", "ColdFunction").id;
+  expect(invoked.toSorted()).toEqual([...provisioned, cold].toSorted());
+});
+
 test("alerts are not published to the subscribers", async () => {
   const { succeeded, said } = await deploy(
     "topic",

@@ -10,7 +10,7 @@ import { unavailable } from "@todoke/local/faults/wire";
 import { startEventSource } from "@todoke/local/lambda/event-source";
 import { createPool, createWorker } from "@todoke/local/lambda/lambda";
 import { type Deployment, type Resource, region } from "./sst/deploy.ts";
-import { createIam, type Iam } from "./sst/iam.ts";
+import { createIam, functionOf, type Iam } from "./sst/iam.ts";
 import { startLambda } from "./sst/lambda.ts";
 import { ofType, provision } from "./sst/provision.ts";
 
@@ -112,6 +112,7 @@ export async function runDeployed(
       createWorker({
         name: caller,
         bundle: join(folder, "bundle.mjs"),
+        runtime: resource.inputs.runtime,
         environment: {
           ...resource.inputs.environment.variables,
           NODE_COMPILE_CACHE: join(app, ".sst/compiled"),
@@ -139,7 +140,7 @@ export async function runDeployed(
       batchWindowSeconds: inputs.maximumBatchingWindowInSeconds,
       redeliverySeconds,
       startPaused: !isEnabled(mapping),
-      pool: poolOf(callerOf(ofArn(inputs.functionName))),
+      pool: poolOf(callerOf(functionOf(resources, mapping) ?? missing(inputs.functionName))),
       onProblem,
     });
     return [id, source] as const;

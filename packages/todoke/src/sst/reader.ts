@@ -83,6 +83,7 @@ export function createReader(
       },
       transform: {
         eventSourceMapping: (args, mappingOptions) => {
+          args.functionName = targetOf(invoked, args.functionName);
           if (maximumConcurrency) args.scalingConfig = { maximumConcurrency };
           // A deploy must not resume a function that an operator has paused.
           mappingOptions.ignoreChanges = ["enabled"];
@@ -97,6 +98,16 @@ export function createReader(
     mapping: subscription.apply(({ nodes }) => nodes.eventSourceMapping),
     isLive: live,
   };
+}
+
+/**
+ * With `versioning`, the mapping must name the published version: provisioned concurrency belongs to
+ * it, and the plain name runs `$LATEST`. Not through `subscribe`, where older SSTs drop the version.
+ */
+function targetOf({ nodes }: sst.aws.Function, latest: $util.Input<string>): $util.Output<string> {
+  return nodes.function.publish.apply((isPublished) =>
+    isPublished ? nodes.function.qualifiedArn : $output(latest),
+  );
 }
 
 /** Lambda's 4 KB, less the variables that SST adds. */

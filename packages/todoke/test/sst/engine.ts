@@ -182,10 +182,12 @@ function outputsOf(type: string, name: string, inputs: Resource["inputs"]): Reso
   const kind = type.endsWith(":EventSourceMapping")
     ? "event-source-mapping:"
     : ({ dynamodb: "table/", lambda: "function:", iam: "role/" }[service] ?? "");
+  const arn = `arn:aws:${service}:${service === "iam" ? "" : region}:${account}:${kind}${id}`;
   return {
     id,
     name: id,
-    arn: `arn:aws:${service}:${service === "iam" ? "" : region}:${account}:${kind}${id}`,
+    arn,
+    ...(inputs.publish === true && { version: "1", qualifiedArn: `${arn}:1` }),
     url: `https://sqs.${region}.amazonaws.com/${account}/${id}`,
     functionUrl: `https://${name.toLowerCase()}.lambda-url.${region}.on.aws/`,
     domainName: `${name.toLowerCase()}.cloudfront.net`,

@@ -21,6 +21,14 @@ export interface Iam {
 
 export type Described = Pick<Resource, "type" | "name" | "inputs" | "outputs">;
 
+/** The function of an event source mapping, which has its name, its ARN or that of a version. */
+export const functionOf = <One extends Described>(resources: readonly One[], mapping: Described) =>
+  resources.find(
+    ({ type, outputs: { id, arn, qualifiedArn } }) =>
+      type === "aws:lambda/function:Function" &&
+      [id, arn, qualifiedArn].includes(mapping.inputs.functionName),
+  );
+
 /** As a caller, it delivers notifications. */
 const SNS = "sns.amazonaws.com";
 
@@ -101,8 +109,10 @@ export async function createIam(resources: readonly Described[]): Promise<Iam> {
     return undefined;
   }
 
-  for (const { inputs } of ofType("lambda/eventSourceMapping:EventSourceMapping")) {
-    const caller = ofArn(inputs.functionName)?.name.replace(/Function$/, "") ?? inputs.functionName;
+  for (const mapping of ofType("lambda/eventSourceMapping:EventSourceMapping")) {
+    const { inputs } = mapping;
+    const caller =
+      functionOf(resources, mapping)?.name.replace(/Function$/, "") ?? inputs.functionName;
     // https://docs.aws.amazon.com/lambda/latest/dg/services-sqs-configure.html
     for (const action of ["sqs:ReceiveMessage", "sqs:DeleteMessage", "sqs:GetQueueAttributes"]) {
       await denial(caller, { action, resource: inputs.eventSourceArn });
