@@ -16,6 +16,7 @@ import {
 } from "./configuration.ts";
 import { findHandler } from "./handler.ts";
 import { writeResourceTypes } from "./resource-types.ts";
+import { runtimeOf } from "./runtime.ts";
 
 /**
  * Reads the app for the local system from its `sst.config.ts`, and writes the types of `Resource`.
@@ -61,7 +62,7 @@ function toApp(
   root: string,
   stage: string,
   component: Component,
-  { app, links }: Configuration,
+  { app, links, functionTransforms }: Configuration,
 ): App {
   const { args, subscribers } = component;
   const { retentionDays, alerts } = args;
@@ -73,7 +74,11 @@ function toApp(
   const fault = alerts && alertsFault(alerts, (resource) => links.get(resource)?.type);
   if (fault) throw new UsageError(`${component.name}: ${fault}`);
   const tables: Record<string, Table> = {};
-  const toFunction = (given: FunctionArgs): AppFunction => {
+  const toFunction = (
+    functionName: string,
+    given: FunctionArgs,
+    transform?: unknown,
+  ): AppFunction => {
     const { handler, link, environment = {}, tables: business = [] } = given;
     // JSON leaves out the stand-ins for values that only AWS knows.
     const variables: Record<string, string> = JSON.parse(JSON.stringify(environment));
@@ -98,19 +103,26 @@ function toApp(
     }
     const found = findHandler(root, handler);
     if (typeof found === "string") throw new UsageError(`In sst.config.ts ${found}`);
-    return { ...found, tables: linked, environment: variables, linksComponent };
+    // In the order in which a deploy applies them.
+    const transforms = [transform, ...functionTransforms, given.transform?.function];
+    const runtime = runtimeOf(functionName, given.runtime, transforms);
+    return { ...found, runtime, tables: linked, environment: variables, linksComponent };
   };
   const toSubscriber = (name: string, given: FunctionArgs): AppFunction => {
     const delivery = readDeliveryOptions(given);
     if (typeof delivery === "string") throw new UsageError(`${name}: ${delivery}`);
-    return { ...toFunction(given), ...delivery };
+    return { ...toFunction(name, given), ...delivery };
   };
   return {
     identity: identityOf(app, stage, component.name),
-    consumer: toFunction({
-      ...(typeof args.consumer === "string" ? { handler: args.consumer } : args.consumer),
-      ...(args.tables && { tables: args.tables }),
-    }),
+    consumer: toFunction(
+      `${component.name}Consumer`,
+      {
+        ...(typeof args.consumer === "string" ? { handler: args.consumer } : args.consumer),
+        ...(args.tables && { tables: args.tables }),
+      },
+      args.transform?.consumer,
+    ),
     sweeper: { module: createRequire(import.meta.url).resolve("#functions/sweeper") },
     subscribers: Object.fromEntries(
       Object.entries(subscribers).map(([name, one]) => [name, toSubscriber(name, one)]),

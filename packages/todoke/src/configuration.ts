@@ -18,6 +18,8 @@ export interface Configuration {
   readonly components: Component[];
   /** By the object that the configuration passes to `link` or `tables`. */
   readonly links: Map<unknown, Link>;
+  /** Those of `$transform(sst.aws.Function, …)`. */
+  readonly functionTransforms: unknown[];
 }
 
 export interface Link {
@@ -38,12 +40,15 @@ export interface Component {
     readonly fifo?: boolean;
     readonly retentionDays?: number;
     readonly alerts?: AlertWording;
+    readonly transform?: { readonly consumer?: unknown };
   };
   readonly subscribers: Record<string, FunctionArgs>;
 }
 
 export interface FunctionArgs {
   readonly handler: string;
+  readonly runtime?: unknown;
+  readonly transform?: { readonly function?: unknown };
   readonly link?: unknown;
   readonly environment?: object;
   readonly tables?: readonly unknown[];
@@ -71,7 +76,7 @@ async function run(
   stage: string,
   providers: readonly string[],
 ): Promise<Configuration> {
-  const declared: Declared = { components: [], links: new Map() };
+  const declared: Declared = { components: [], links: new Map(), functionTransforms: [] };
   Object.assign(globalThis, globalsFor(declared, root));
   for (const name of providers) Object.assign(globalThis, { [name]: anything });
   try {
@@ -93,7 +98,7 @@ type Declared = Omit<Configuration, "app">;
 const MODULES = "$todokeModules";
 
 /** SST's globals. Their constructors add what they are given to `components` and `links`. */
-function globalsFor({ components, links }: Declared, root: string): object {
+function globalsFor({ components, links, functionTransforms }: Declared, root: string): object {
   class Dynamo extends Anything {
     readonly name: object;
     constructor(name: string, table?: Table) {
@@ -117,6 +122,7 @@ function globalsFor({ components, links }: Declared, root: string): object {
         return new Other(name);
       }
     };
+  const LambdaFunction = otherComponent("Function");
   const databaseComponent = (type: string) =>
     class Database extends Anything {
       constructor(name: string, args: DatabaseArgs = {}) {
@@ -161,18 +167,22 @@ function globalsFor({ components, links }: Declared, root: string): object {
   }
 
   const others = [
-    ...["aws", "$util", "$linkable", "$output", "$resolve", "$asset", "$transform"],
+    ...["aws", "$util", "$linkable", "$output", "$resolve", "$asset"],
     ...["$concat", "$interpolate", "$jsonParse", "$jsonStringify"],
   ];
   return {
     [MODULES]: { "todoke/sst": standInWith({ Todoke }) },
     $config: (config: unknown) => config,
+    $transform(component: unknown, transform: unknown) {
+      if (component === LambdaFunction) functionTransforms.push(transform);
+    },
     $dev: true,
     $cli: { command: "dev", paths: { root } },
     sst: standInWith({
       aws: new Proxy(
         {
           Dynamo,
+          Function: LambdaFunction,
           Postgres: databaseComponent("sst.aws.Postgres"),
           Aurora: databaseComponent("sst.aws.Aurora"),
         },

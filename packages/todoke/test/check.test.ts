@@ -191,6 +191,11 @@ describe("functions", () => {
   test.each([
     ["consumer", "throws at its start", /^failure function consumer: It fails. .* Stripe is not/],
     ["mailer", "throws at its start", /^failure function subscriber Mailer: It fails. .* Stripe/],
+    [
+      "mailer",
+      "has three parameters",
+      /^failure function subscriber Mailer: .* Remove the callback/,
+    ],
     ["consumer", "needs a real message", /^warning function consumer: .* It refused the probe/],
     ["consumer", "drops the result", /^failure function consumer: Its wrapper drops the result/],
     ["mailer", "drops the result", /^failure function subscriber Mailer: Its wrapper drops the/],
@@ -199,7 +204,8 @@ describe("functions", () => {
   ])("%s %s", async (name, fault, line) => {
     writeFileSync(join(folder, name), fault);
     onTestFinished(() => writeFileSync(join(folder, name), ""));
-    if (fault === "throws at its start") await whole.system.deploy();
+    if (["throws at its start", "has three parameters"].includes(fault))
+      await whole.system.deploy();
     await finds(line);
     const scan = new ScanCommand({ TableName: "MailerInbox" });
     expect((await whole.system.clients.dynamodb.send(scan)).Items).toEqual([]);

@@ -187,6 +187,52 @@ test("an error while the consumer loads names the file and line, wherever the st
   expect(status).toBe(2);
 });
 
+describe("a wrapper", () => {
+  const wrapped = (source: string) =>
+    `${source.replace("export const handler", "const inner")}
+    export const handler: typeof inner = async (event, context, callback) => inner(event, context, callback);`;
+  const REFUSAL = /does not start. Runtime.CallbackHandlerDeprecated: .*Remove the callback/;
+
+  test("compiles with two and with three arguments, also as an SQSHandler", async () => {
+    write(
+      "packages/web/use.ts",
+      `import type { Context, SQSEvent, SQSHandler } from "aws-lambda";
+      import { createConsumer } from "todoke";
+      import { createSubscriber } from "todoke/subscriber";
+      const consumer = createConsumer({ events: [] });
+      const subscriber = createSubscriber({ name: "mail", inbox: "MailInbox", on: {} });
+      export const two = [
+        (event: SQSEvent, context: Context) => consumer(event, context),
+        (event: SQSEvent, context: Context) => subscriber(event, context),
+      ];
+      export const three: SQSHandler[] = [
+        (event, context, callback) => consumer(event, context, callback),
+        (event, context, callback) => subscriber(event, context, callback),
+      ];
+      declare function trace<Handler extends SQSHandler>(handler: Handler): SQSHandler;
+      export const traced: (typeof consumer)[] = [trace(consumer), trace(subscriber)];`,
+    );
+    expect(await checkTypes(join(app, "packages/web"))).toBe("");
+  });
+
+  test("of the consumer with three parameters stops the start, as on Lambda's Node 24", async () => {
+    write("src/events.ts", wrapped(events));
+    expect(await start("--no-subscribers")).toMatchObject({
+      status: 2,
+      stderr: expect.stringMatching(REFUSAL),
+    });
+  });
+
+  test("with three parameters runs where the app has chosen Node 22", async () => {
+    write("src/events.ts", wrapped(events));
+    write("src/audit.ts", wrapped(subscriber("Audit")));
+    const older = '$transform(sst.aws.Function, (args) => { args.runtime ??= "nodejs22.x"; });';
+    write("sst.config.ts", configuration.replace("async run() {", `$& ${older}`));
+    const { status, stderr } = await start("--fifo --skip-subscribers Mail");
+    expect(status, stderr).toBe(0);
+  });
+});
+
 test("--version prints the package's version", async () => {
   const { version } = JSON.parse(read("node_modules/todoke/package.json"));
   expect(await todoke("--version")).toMatchObject({ status: 0, stdout: `${version}\n` });

@@ -17,7 +17,7 @@ import {
 import { CONSUMER_PROGRESS, createProgressReporter } from "@todoke/core/telemetry/progress";
 import { createConsumerSignals } from "@todoke/core/telemetry/signals";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
-import type { SQSHandler } from "aws-lambda";
+import type { Context, SQSEvent, SQSHandler } from "aws-lambda";
 import { Resource } from "sst";
 import { createBatchCounter } from "./counting.ts";
 import { logWarnings } from "./log.ts";
@@ -31,11 +31,24 @@ export interface ConsumerOptions extends RegistryOptions {
 }
 
 /**
+ * Fits `SQSHandler`, but a wrapper need not pass the callback, which is never called. A wrapper
+ * should not declare it either: Lambda's Node 24 refuses a handler with three parameters.
+ */
+type ConsumerHandler = {
+  // A method, whose parameters are compared loosely: a wrapper's `SQSHandler` has this type too.
+  handle(
+    event: SQSEvent,
+    context: Context,
+    callback?: Parameters<SQSHandler>[2],
+  ): ReturnType<SQSHandler>;
+}["handle"];
+
+/**
  * Creates the Lambda handler that records and publishes the events of the queue.
  *
  * @throws TypeError if a type is defined twice, or is both defined and ignored
  */
-export function createConsumer({ events, ...options }: ConsumerOptions): SQSHandler {
+export function createConsumer({ events, ...options }: ConsumerOptions): ConsumerHandler {
   const { dynamodb, tables, counters } = publishing;
   const consumer = wireConsumer({
     ...publishing,

@@ -69,6 +69,8 @@ export function createSubscriber<Events extends readonly EventType[]>({
 }: SubscriberOptions<Events>): (
   event: SQSEvent | SNSEvent,
   context: Context,
+  /** Never called. A wrapper may pass it on. */
+  callback?: unknown,
 ) => Promise<SQSBatchResponse> {
   const dynamodb = new DynamoDBClient();
   const inbox = { dynamodb, tableName, tableKeys, sleep, random: Math.random, clock: Date.now };

@@ -57,6 +57,8 @@ export interface AppFunction {
   readonly module: string;
   /** @default "handler" */
   readonly export?: string | undefined;
+  /** On Lambda. @default "nodejs24.x" */
+  readonly runtime?: string | undefined;
   /** The link names of its business tables. @default all */
   readonly tables?: readonly string[] | undefined;
   /** Its own variables, in addition to those that every function has. */

@@ -59,6 +59,7 @@ export function createFunctions(options: FunctionsOptions) {
         name,
         bundle: bundle.file,
         handler: definition.export,
+        runtime: definition.runtime,
         environment: {
           ...handlerEnvironment(aws.messaging, endpoint, definition.linkedTables, app),
           ...(functionName === "sweeper" && {

@@ -63,13 +63,30 @@ async function load() {
   const [, name = ""] = process.env._HANDLER.split(".");
   try {
     const { [name]: handler } = await import(pathToFileURL(bundleFile).href);
-    if (typeof handler === "function") return handler;
-    const missing = new Error(`${name} is undefined or not exported`);
-    throw Object.assign(missing, { name: "Runtime.HandlerNotFound" });
+    if (typeof handler !== "function") {
+      throw runtimeError("HandlerNotFound", `${name} is undefined or not exported`);
+    }
+    if (handler.length >= 3 && refusesCallbacks()) {
+      throw runtimeError(
+        "CallbackHandlerDeprecated",
+        `${name} has ${handler.length} parameters, and Lambda refuses that from Node 24 on. Remove the callback: async (event, context) => …`,
+      );
+    }
+    return handler;
   } catch (error) {
     await report({ kind: "init-failed", error: describe(error) });
     process.exit(1);
   }
+}
+
+function runtimeError(type, message) {
+  return Object.assign(new Error(message), { name: `Runtime.${type}` });
+}
+
+/** Lambda takes any third parameter for a callback, also that of an async function. */
+function refusesCallbacks() {
+  const [, major] = /^AWS_Lambda_nodejs(\d+)/.exec(process.env.AWS_EXECUTION_ENV) ?? [];
+  return Number(major) >= 24;
 }
 
 /** `deadline`: when the parent will kill this process, by the machine's clock. */

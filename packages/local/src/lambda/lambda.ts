@@ -17,6 +17,8 @@ export interface WorkerOptions {
   readonly bundle: string;
   /** What the bundle exports it as. @default "handler" */
   readonly handler?: string | undefined;
+  /** Decides only which handlers are refused. This Node runs them all. @default "nodejs24.x" */
+  readonly runtime?: string | undefined;
   /** `SST_RESOURCE_*`, `AWS_ENDPOINT_URL`, `POWERTOOLS_*`, and whatever else is deployed. */
   readonly environment: Readonly<Record<string, string>>;
   /** The function's timeout. The process is killed when an invocation takes longer. */
@@ -74,7 +76,7 @@ export interface Worker {
   readonly ended: Promise<void>;
   /**
    * Starts the process and loads the bundle.
-   * @throws InitFailed if the bundle throws, has no handler, or takes longer than 10 s
+   * @throws InitFailed if the bundle throws, has no handler that Lambda accepts, or takes longer than 10 s
    */
   start(): Promise<void>;
   /**
@@ -230,11 +232,17 @@ function spawnRuntime(
  *
  * @see https://docs.aws.amazon.com/lambda/latest/dg/configuration-envvars.html#configuration-envvars-runtime
  */
-const lambdaEnvironment = ({ name, bundle, handler = "handler", environment }: WorkerOptions) => ({
+const lambdaEnvironment = ({
+  name,
+  bundle,
+  handler = "handler",
+  runtime = "nodejs24.x",
+  environment,
+}: WorkerOptions) => ({
   _HANDLER: `bundle.${handler}`,
   AWS_REGION: "us-east-1",
   AWS_DEFAULT_REGION: "us-east-1",
-  AWS_EXECUTION_ENV: "AWS_Lambda_nodejs24.x",
+  AWS_EXECUTION_ENV: `AWS_Lambda_${runtime}`,
   AWS_LAMBDA_FUNCTION_NAME: name,
   AWS_LAMBDA_FUNCTION_VERSION: "$LATEST",
   // SST's default. It is not enforced.

@@ -30,3 +30,5 @@ export async function mailer(...[event, context]: Parameters<typeof subscriber>)
   const Item = { event_id: { S: Object(event).Records[0].messageId } };
   return new DynamoDBClient().send(new PutItemCommand({ TableName: "MailerInbox", Item }));
 }
+
+if (has("has three parameters")) Object.defineProperty(mailer, "length", { value: 3 });

@@ -68,6 +68,15 @@ describe("an execution environment", () => {
     expect(await worker.invoke({})).toMatchObject({ kind: "returned", value: null });
   });
 
+  test("refuses a handler with three parameters, unless its runtime has callbacks", async () => {
+    const source = "export const handler = async (event, context, callback) => 1";
+    await expect(workerOf(source).worker.start()).rejects.toThrow(
+      /Runtime\.CallbackHandlerDeprecated: handler has 3 parameters.*Remove the callback/,
+    );
+    await workerOf(source, { runtime: "nodejs22.x" }).worker.start();
+    await workerOf("export const handler = async (event, ...rest) => 1").worker.start();
+  });
+
   test("drops the lines below its log level, and takes a line without level or time as INFO", async () => {
     const source = `export const handler = async () => {
       const timestamp = new Date().toISOString();
