@@ -16,8 +16,11 @@ export class VisibleError extends Error {
 export function checkArgs(name: string, args: TodokeArgs): void {
   const { tables = [], retentionDays } = args;
   const version = readFileSync(join($cli.paths.platform, "version"), "utf8");
-  if (/^\d/.test(version) && !version.startsWith("4.")) {
-    throw new VisibleError(`Todoke needs SST 4, and this is SST ${version}.`);
+  // The sweeper's schedule is a `CronV2`, which 4.1 does not have. pnpm only warns of a peer's version.
+  if (/^\d/.test(version) && (!version.startsWith("4.") || /^4\.[01]\./.test(version))) {
+    throw new VisibleError(
+      `Todoke needs SST 4.2 or a later version 4, and this is SST ${version}. Install sst@4.`,
+    );
   }
   if (retentionDays !== undefined && !(Number.isInteger(retentionDays) && retentionDays >= 1)) {
     throw new VisibleError(

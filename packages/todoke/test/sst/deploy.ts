@@ -12,7 +12,7 @@ import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { text } from "node:stream/consumers";
 import { setTimeout as wait } from "node:timers/promises";
-import { isPrepared } from "../../../../infra/platform.ts";
+import { isPrepared, preparePlatform } from "../../../../infra/platform.ts";
 import { startAws } from "./aws.ts";
 
 export const repository = resolve(import.meta.dirname, "../../../..");
@@ -75,13 +75,11 @@ export interface Account {
  * Pulumi.
  *
  * @param app the folder to deploy. It gets the repository's copy of SST's components
+ * @param options.hasOwnSst the app has installed another version, and gets the components of that
  */
-export async function openAccount(app: string): Promise<Account> {
-  while (!isPrepared()) await wait(500);
-  mkdirSync(join(app, ".sst"), { recursive: true });
-  symlinkSync(join(repository, ".sst/platform"), join(app, ".sst/platform"));
-  // Without this file, SST installs the components again, while other tests use them.
-  copyFileSync(join(repository, ".sst/provider-lock.json"), join(app, ".sst/provider-lock.json"));
+export async function openAccount(app: string, { hasOwnSst = false } = {}): Promise<Account> {
+  await (hasOwnSst ? preparePlatform(app) : sharePlatform(app));
+  const sstRoot = hasOwnSst ? app : repository;
   const home = mkdtempSync(join(tmpdir(), "todoke-account-"));
   const resources = join(home, "resources.json");
   const existing = join(home, "existing");
@@ -104,7 +102,7 @@ export async function openAccount(app: string): Promise<Account> {
     SST_TELEMETRY_DISABLED: "1",
     SST_NO_BUN: "1",
     SST_SKIP_DEPENDENCY_CHECK: "1",
-    SST_TEST_PLATFORM: join(repository, ".sst/platform"),
+    SST_TEST_PLATFORM: join(sstRoot, ".sst/platform"),
     SST_TEST_RESOURCES: resources,
     SST_TEST_EXISTING: existing,
   };
@@ -112,7 +110,7 @@ export async function openAccount(app: string): Promise<Account> {
     environment,
     async deploy(...options) {
       rmSync(resources, { force: true });
-      const child = spawn(process.execPath, [sst, "deploy", ...options], {
+      const child = spawn(process.execPath, [join(sstRoot, CLI), "deploy", ...options], {
         cwd: app,
         stdio: ["ignore", "pipe", "pipe"],
         env: environment,
@@ -135,8 +133,18 @@ export async function openAccount(app: string): Promise<Account> {
   };
 }
 
+async function sharePlatform(app: string): Promise<void> {
+  while (!isPrepared()) await wait(500);
+  mkdirSync(join(app, ".sst"), { recursive: true });
+  symlinkSync(join(repository, ".sst/platform"), join(app, ".sst/platform"));
+  // Without this file, SST installs the components again, while other tests use them.
+  copyFileSync(join(repository, ".sst/provider-lock.json"), join(app, ".sst/provider-lock.json"));
+}
+
+const CLI = "node_modules/sst/bin/sst.mjs";
+
 /** SST's CLI, as npm has installed it. */
-export const sst = join(repository, "node_modules/sst/bin/sst.mjs");
+export const sst = join(repository, CLI);
 
 /** Where SST looks for its own copy of Pulumi, and would otherwise download one. */
 function installEngine(home: string): void {

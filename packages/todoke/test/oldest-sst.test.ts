@@ -1,0 +1,58 @@
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { INSTALL_MILLISECONDS } from "@todoke/postgres/test/shell";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+import { block, page, writeExample, writeInto } from "../../tools/test/manual.ts";
+import { ofType, runDeployed } from "./deployed.ts";
+import { packedFile } from "./install.ts";
+import { run } from "./install-ways.ts";
+import { type Account, openAccount, repository } from "./sst/deploy.ts";
+import { configuration, invoice } from "./stage.ts";
+
+// The manual's example beside the oldest SST that the manifest allows, with that version's own CLI.
+
+const manifest = JSON.parse(readFileSync(join(repository, "package.json"), "utf8"));
+const oldest: string = manifest.peerDependencies.sst.replace("^", "");
+
+const app = mkdtempSync(join(tmpdir(), "todoke-oldest-sst-"));
+let aws: Account;
+beforeAll(async () => {
+  writeInto(app, "package.json", `{ "type": "module", "dependencies": { "sst": "${oldest}" } }`);
+  const libraries = block("getting-started.md", "npm install").trim();
+  await run(app, `${libraries} --prefer-offline "${await packedFile()}"`);
+  writeExample(app);
+  writeInto(app, "src/statistics.ts", block("subscribers.md", "// src/statistics.ts"));
+  const versioned = 'versioning: true, handler: "src/statistics.handler"';
+  writeInto(
+    app,
+    "sst.config.ts",
+    configuration.replace(/handler: "src\/statistics.*?"/, versioned),
+  );
+  aws = await openAccount(app, { hasOwnSst: true });
+}, INSTALL_MILLISECONDS);
+afterAll(() => {
+  aws?.close();
+  rmSync(app, { recursive: true, force: true });
+});
+
+test("the manual states that version", () => {
+  expect(page("getting-started.md")).toContain(`SST ${oldest.replace(/\.0$/, "")} or a later`);
+});
+
+test("it deploys, and consumer, subscriber, sweeper and API run", async () => {
+  const deployment = await aws.deploy("--stage", "production");
+  expect(deployment.said).toContain(`SST ${oldest}`);
+  expect(deployment.succeeded, deployment.said).toBe(true);
+  const mappings = ofType(deployment.resources, "lambda/eventSourceMapping:EventSourceMapping");
+  expect(mappings.map(({ inputs }) => inputs.functionName).join()).toMatch(/Statistics[\w-]+:1/);
+
+  const deployed = await runDeployed(deployment, app);
+  onTestFinished(() => deployed.stop());
+  await deployed.send(invoice("I-1", "C-7", 5_000));
+  await expect
+    .poll(() => deployed.row("Billing", "pk", "$billing$statistic_1#name_paid"))
+    .toMatchObject({ count: { N: "1" } });
+  await deployed.invoke("InvoicesSweeperHandler", {});
+  expect(await deployed.request("", "/api/v1/readyz")).toMatchObject({ statusCode: 200 });
+});
