@@ -19,7 +19,7 @@ import { env, run } from "./install-ways.ts";
 
 const apps = {
   "Hono 5": { hono: "5.0.5", zod: "4" },
-  // 4.10 is the oldest that @hono/zod-openapi accepts, so npm shares it.
+  // @hono/zod-openapi accepts this Hono, and not this Zod.
   "an older Hono 4 and Zod 3": { hono: "~4.10.0", zod: "3" },
 };
 const installs = { npm: "npm install", pnpm: `${PNPM} install` };
