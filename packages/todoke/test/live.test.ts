@@ -11,6 +11,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { type Deployed, ofType, runDeployed } from "./deployed.ts";
 import { installInto } from "./install.ts";
 import { type Deployment, openAccount, repository, sst } from "./sst/deploy.ts";
+import { functionOf } from "./sst/iam.ts";
 import { buildLive, stopDev, stubbed } from "./sst/live.ts";
 import { askRealStub, type StubResult } from "./sst/real-stub.ts";
 
@@ -165,9 +166,7 @@ describe("when `sst dev` has stopped", () => {
     const functions = ofType(resources, "lambda/function:Function");
     const stubs = functions.filter(({ inputs }) => inputs.handler === "bootstrap");
     const mappings = ofType(resources, "lambda/eventSourceMapping:EventSourceMapping");
-    const relays = mappings.map(({ inputs }) =>
-      functions.find(({ outputs }) => outputs.arn === inputs.functionName),
-    );
+    const relays = mappings.map((mapping) => functionOf(functions, mapping));
     expect([...stubs, ...relays].map((one) => one?.inputs.memorySize)).toEqual(Array(6).fill(128));
     expect(mappings.map(({ inputs }) => inputs.scalingConfig.maximumConcurrency)).toEqual([
       2, 2, 2,
