@@ -99,7 +99,10 @@ const IN_OPERANDS = 100;
 const limitFaults = (parameters: Params): string[] =>
   ["ConditionExpression", "FilterExpression", "UpdateExpression"].flatMap((name) => {
     const expression = String(parameters[name] ?? "");
-    const count = countOperators(expression);
+    // The guide does not count the "=" of SET.
+    const count = countOperators(
+      name === "UpdateExpression" ? expression.replaceAll("=", " ") : expression,
+    );
     if (count > limits.expressionOperators)
       return `Invalid ${name}: The expression contains too many operators; operator count: ${count}`;
     const lists = expression.match(/\bIN\s*\([^)]*/gi) ?? [];

@@ -170,9 +170,10 @@ describe("as strict as AWS:", () => {
   test.each<[string, object, string | undefined]>([
     ["300 operators", { ConditionExpression: `NOT ${repeat(150, "$ = :v", " OR ")}` }, undefined],
     ["301 operators", { ConditionExpression: repeat(151, "$ <> :v", " AND ") }, "count: 301"],
+    ["300 additions", { UpdateExpression: `SET ${repeat(300, "$=:v+:v", ",")}` }, undefined],
     [
-      "301 operators and functions",
-      { UpdateExpression: `SET b = :v, ${repeat(100, "$ = if_not_exists(c, :v) + :v", ",")}` },
+      "301 additions and functions",
+      { UpdateExpression: `SET b=if_not_exists(c,:v),${repeat(300, "$=:v+:v", ",")}` },
       "count: 301",
     ],
     [
