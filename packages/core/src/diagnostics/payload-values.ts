@@ -56,7 +56,10 @@ const COMMON_WORDS: ReadonlySet<string> = new Set(
 );
 
 /** A field's name is no value, except for an email address that is used as a key. */
-export const isPersonalKey = (key: string): boolean => /.@./.test(key);
+const isPersonalKey = (key: string): boolean => /.@./.test(key);
+
+/** A field's name, as an error or a warning may show it. */
+export const shownKey = (key: string): string => (isPersonalKey(key) ? "…" : key);
 
 /** All strings and numbers. Not recursive, because JSON can be nested deeper than the stack. */
 function valuesOf(payload: Json): string[] {

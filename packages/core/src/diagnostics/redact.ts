@@ -3,7 +3,7 @@ import type { StandardSchemaV1 } from "@standard-schema/spec";
 import { DefinitionFault, errorText, NotYet, WriteRefused } from "../base/errors.ts";
 import { isJsonObject, type Json } from "../base/json.ts";
 import { printable } from "../base/text.ts";
-import { isPersonalKey, withoutPayload } from "./payload-values.ts";
+import { shownKey, withoutPayload } from "./payload-values.ts";
 import { sourceLocation } from "./source-location.ts";
 
 /**
@@ -36,7 +36,7 @@ const MAX_ISSUES = 10;
 /** `lines.0.quantity: expected a number, got nothing`, even if zod says only `Invalid input`. */
 function sentenceOf(issue: StandardSchemaV1.Issue, payload: Json): string {
   const path = (issue.path ?? []).map((part) => (typeof part === "object" ? part.key : part));
-  const names = path.map(String).map((name) => (isPersonalKey(name) ? "…" : name));
+  const names = path.map(String).map(shownKey);
   const place = path.length === 0 ? "the payload" : names.join(".");
   const code = "code" in issue ? String(issue.code) : "";
   if (code === "invalid_type" && "expected" in issue) {

@@ -5,6 +5,7 @@ import { normalNumber } from "../base/decimal.ts";
 import { DefinitionFault, WriteRefused } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
 import { utf8Bytes } from "../base/text.ts";
+import { shownKey } from "../diagnostics/payload-values.ts";
 import type { Warn } from "../diagnostics/warnings.ts";
 import { checkOwnFields, kindOf } from "../values/plain-data.ts";
 
@@ -25,7 +26,7 @@ export function toItem(values: object, place: string, warn?: Warn, depth = 0): I
   return Object.fromEntries(
     Object.entries(values)
       .filter(([, value]) => value !== undefined)
-      .map(([name, value]) => [name, toValue(value, `${place}.${name}`, warn, depth)]),
+      .map(([name, value]) => [name, toValue(value, `${place}.${shownKey(name)}`, warn, depth)]),
   );
 }
 

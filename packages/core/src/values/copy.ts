@@ -13,7 +13,12 @@ export function copyOf<Value>(value: Value): Value {
   return copy(value, new Map()) as Value;
 }
 
-/** @param copies by their originals, so that a circular reference ends */
+/**
+ * An object that appears twice gets two copies. With `{ from: EMPTY, to: EMPTY }`, a change of `from`
+ * must not change `to`.
+ *
+ * @param copies of the objects that contain this value, so that a circular reference ends
+ */
 function copy(value: unknown, copies: Map<object, object>): unknown {
   if (typeof value !== "object" || value === null) return value;
   const known = copies.get(value);
@@ -21,8 +26,12 @@ function copy(value: unknown, copies: Map<object, object>): unknown {
   const target = emptyCopyOf(value);
   if (target === undefined) return value;
   if (types.isUint8Array(target)) return target;
-  copies.set(value, target);
-  const copyPart = (part: unknown) => copy(part, copies);
+  const copyPart = (part: unknown) => {
+    copies.set(value, target);
+    const copied = copy(part, copies);
+    copies.delete(value);
+    return copied;
+  };
   // The keys of a watched array of `message.body` would be one more read in the digest.
   if (Array.isArray(value) && types.isProxy(value))
     return Object.assign(target, value.map(copyPart));

@@ -2,6 +2,7 @@
 import { types } from "node:util";
 import { type JsonEntry, stringifyJson } from "../base/json.ts";
 import { printable } from "../base/text.ts";
+import { shownKey } from "../diagnostics/payload-values.ts";
 import type { Warn } from "../diagnostics/warnings.ts";
 import { BYTES_AS_OBJECT, checkOwnFields, kindOf } from "./plain-data.ts";
 
@@ -33,7 +34,7 @@ export const toJsonText = (
 /** Without an index: a long array would use up the warnings of its event type. */
 function placeOf({ key, isElement }: JsonEntry, name: string): string {
   if (isElement) return `An element of an array in ${name}`;
-  return key === "" ? name : `"${printable(key, 50)}" in ${name}`;
+  return key === "" ? name : `"${printable(shownKey(key), 50)}" in ${name}`;
 }
 
 const changeOf: ChangeOf = ({ value, original, isElement }) => {

@@ -264,3 +264,24 @@ test("a circular value is copied", () => {
   expect(copy).not.toBe(tree);
   expect(Object(copy.children[0]).parent).toBe(copy);
 });
+
+test("an object that appears twice gets two copies", () => {
+  const empty = { litres: 0 };
+  const copy = copyOf({ from: empty, to: empty });
+  copy.from.litres -= 5;
+  copy.to.litres += 5;
+  expect(copy).toEqual({ from: { litres: -5 }, to: { litres: 5 } });
+});
+
+test("no warning or refusal has an email address that is used as a key", () => {
+  const texts: string[] = [];
+  const warn = (text: string) => texts.push(text);
+  const parcels = { "aiko@example.com": new Parcel(1) };
+  store(parcels, warn);
+  toOutgoingEvents(event, { id: "1", parcels }, {}, warn);
+  expect(texts).toEqual([
+    expect.stringMatching(/^Scales\.value\.… is an instance/),
+    expect.stringMatching(/^"…" in the payload/),
+  ]);
+  expect(() => store({ "aiko@example.com": new Date() }, warn)).toThrow("Scales.value.… is a Date");
+});
