@@ -1,7 +1,12 @@
 import { errorText, type Refusal, type RetryReason } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
 import { type Clock, isoTime, type TimeLeft } from "../base/time.ts";
-import type { DeadLetter, DeadLetters, EventInMessage } from "../dead-letters/send.ts";
+import {
+  type DeadLetter,
+  type DeadLetters,
+  type EventInMessage,
+  mayHaveDeadLetter,
+} from "../dead-letters/send.ts";
 import { withoutRefusedValues } from "../diagnostics/redact.ts";
 import { type InboxRow, receivedAtOf } from "../inbox/row.ts";
 import { type QueueRecord, receiveCount } from "../messages/message.ts";
@@ -236,7 +241,7 @@ const UNNAMED = { eventId: undefined, eventType: undefined };
  * payment would succeed: after the deposit, and with an open dead letter.
  */
 async function keepEarlierRefusals(entries: readonly Entry[], batch: Batch): Promise<void> {
-  const redelivered = entries.filter(({ record }) => receiveCount(record) > 1);
+  const redelivered = entries.filter(mayHaveDeadLetter);
   if (redelivered.length === 0) return;
   try {
     const refusals = await batch.deadLetters.find(redelivered, batch.timeLeft);

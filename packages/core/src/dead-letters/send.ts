@@ -5,7 +5,7 @@ import type { TimeLeft } from "../base/time.ts";
 import { version } from "../base/version.ts";
 import { isReference, originalMessage, readLabel } from "../messages/attributes.ts";
 import { sha256Hex } from "../messages/fingerprint.ts";
-import type { QueueRecord } from "../messages/message.ts";
+import { type QueueRecord, receiveCount } from "../messages/message.ts";
 import type { SendOutcome } from "../messages/queue.ts";
 import { isDenied } from "../upgrades/old-role.ts";
 import { saveCopyIds } from "./copy-ids.ts";
@@ -46,7 +46,8 @@ export interface DeadLetters {
   /** Stores only the rows, for a message that will be delivered again. It never throws. */
   store(deadLetters: readonly DeadLetter[], timeLeft: TimeLeft): Promise<void>;
   /**
-   * Finds the dead letters that earlier deliveries of these events' messages have stored.
+   * Finds the dead letters that earlier deliveries of these events' messages have stored. That includes
+   * those of a message's elements from before the whole message became a dead letter and was redriven.
    *
    * @returns a refusal or undefined for each event; nothing if the consumer's role may not read the table
    * @throws any other error of DynamoDB
@@ -116,11 +117,9 @@ export function createDeadLetters(
         return ids.map((id, index) => {
           const row = rows.get(id);
           const reason = deadLetterReasons.find((one) => one === row?.reason);
-          // A redrive that has failed again is the row's last message.
-          const isOwn = [row?.source_message_id, row?.last_message_id].includes(
-            events[index]?.record.messageId,
-          );
-          return isOwn && reason ? { reason, detail: row?.detail ?? "" } : undefined;
+          const event = events[index];
+          const isFound = row && event && reason && belongsTo(row, event);
+          return isFound ? { reason, detail: row.detail ?? "" } : undefined;
         });
       } catch (error) {
         if (isDenied(error)) return [];
@@ -128,6 +127,21 @@ export function createDeadLetters(
       }
     },
   };
+}
+
+/** Whether the event may have a dead letter already. An ordinary first delivery cannot. */
+export const mayHaveDeadLetter = (event: EventInMessage): boolean =>
+  receiveCount(event.record) > 1 || redrivenWhole(event) !== undefined;
+
+/** @returns the id of the dead letter that an operator has redriven, if it holds several events */
+const redrivenWhole = ({ record, occurrence }: EventInMessage): string | undefined =>
+  occurrence === undefined ? undefined : readLabel(record.messageAttributes)?.message_id;
+
+/** False for the row that the event's message redrives, until that redrive has failed too. */
+function belongsTo(row: DeadLetterRow, event: EventInMessage): boolean {
+  const whole = redrivenWhole(event);
+  if (whole !== undefined && whole !== row.message_id) return true;
+  return [row.source_message_id, row.last_message_id].includes(event.record.messageId);
 }
 
 type Received = Pick<QueueRecord, "messageId" | "body" | "messageAttributes">;

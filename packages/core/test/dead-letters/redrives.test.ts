@@ -189,3 +189,15 @@ test("a redrive that has failed again is not applied when it is redelivered", as
   expect(events).toMatchObject([{ outcome: { reason: "business_conflict" } }]);
   expect(await rows()).toMatchObject([{ status: "open" }]);
 });
+
+test("the redrive of a whole message does not apply an element that has its own dead letter", async () => {
+  const body = [probing({ id: "refused-part", orderId: "blocked" }), order("valid-part")];
+  await world.rows.putOrder({ order_id: "blocked" });
+  await world.process([message(body, { messageId: "m" })]);
+  await waitFor(body);
+  await world.rows.delete("Orders", { order_id: "blocked" });
+  const { events } = await world.process([redrive(body)]);
+  expect(events.map(({ outcome }) => outcome.kind)).toEqual(["dead-lettered", "skipped"]);
+  expect(await world.rows.order("blocked")).toBeUndefined();
+  expect((await rows()).map(({ status }) => status).toSorted()).toEqual(["open", "resolved"]);
+});
