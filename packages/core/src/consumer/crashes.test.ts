@@ -12,6 +12,7 @@ test("groups with crashes go last, one message at a time, and stop at a failure"
     },
     markInProgress: async (messages) => void log.push(`mark ${[...messages]}`),
     clear: async (ids) => void log.push(`clear ${ids}`),
+    restartAfterProgress: async () => undefined,
   };
   const records = ["a1", "b1", "b2", "b3", "c1", "d1"].map((messageId) =>
     queueRecord("", {
@@ -24,9 +25,9 @@ test("groups with crashes go last, one message at a time, and stop at a failure"
     records,
     () => 30_000,
     crashes,
-    async (some, isRefused) => {
+    async (some, crashCount) => {
       const ids = some.map(({ messageId }) => messageId);
-      log.push(`${isRefused ? "refuse" : "process"} ${ids}`);
+      log.push(`${crashCount === 5 ? "refuse" : "process"} ${ids}`);
       return { failedMessageIds: ids.filter((id) => id === "b2") };
     },
   );

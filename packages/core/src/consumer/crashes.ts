@@ -12,7 +12,7 @@ import { messageGroupOf } from "../messages/message-group.ts";
  * Crashes are counted for messages that were received several times. A message with a crash is
  * processed alone, after all others. An ordinary batch is processed at once, with no extra call.
  *
- * @param process must dead-letter its message without parsing it if `crashedTooOften` is true
+ * @param process must dead-letter its message without parsing it if `crashCount` has reached the limit
  * @returns the result of each call of `process`, and the messages that were not processed because an
  *   earlier one of their message group failed
  */
@@ -22,9 +22,9 @@ export async function withQuarantine<
   records: readonly QueueRecord[],
   timeLeft: TimeLeft,
   crashes: Crashes,
-  process: (records: readonly QueueRecord[], crashedTooOften: boolean) => Promise<Result>,
+  process: (records: readonly QueueRecord[], crashCount: number) => Promise<Result>,
 ): Promise<{ readonly results: readonly Result[]; readonly blocked: readonly QueueRecord[] }> {
-  if (!records.some(isSuspect)) return { results: [await process(records, false)], blocked: [] };
+  if (!records.some(isSuspect)) return { results: [await process(records, 0)], blocked: [] };
 
   const suspectIds = records.filter(isSuspect).map(({ messageId }) => messageId);
   const counts = await crashes.countCrashes(suspectIds, timeLeft);
@@ -33,10 +33,11 @@ export async function withQuarantine<
   const processCounted = async (some: readonly QueueRecord[]) => {
     // The count of a dead letter is not cleared. Another message may crash this process before SQS
     // deletes this one, and it would then cause all its crashes again.
-    if (mostCrashes(some) >= limits.maxCrashes) return process(some, true);
+    const crashCount = mostCrashes(some);
+    if (crashCount >= limits.maxCrashes) return process(some, crashCount);
     const suspects = new Map(some.filter(isSuspect).map((one) => [one.messageId, crashesOf(one)]));
     await crashes.markInProgress(suspects, timeLeft);
-    const result = await process(some, false);
+    const result = await process(some, crashCount);
     await crashes.clear([...suspects.keys()], timeLeft);
     return result;
   };
@@ -80,9 +81,18 @@ export interface Crashes {
    */
   markInProgress(messages: ReadonlyMap<string, number>, timeLeft: TimeLeft): Promise<void>;
   clear(messageIds: readonly string[], timeLeft: TimeLeft): Promise<void>;
+  /**
+   * Restarts the count of a message in progress, if more of its events are finished than at the last call.
+   */
+  restartAfterProgress(
+    messageId: string,
+    finishedEvents: number,
+    timeLeft: TimeLeft,
+  ): Promise<void>;
 }
 
 const KIND = { S: "crash" };
+const PROGRESS_KIND = { S: "crash_progress" };
 
 export function createCrashes(ops: TableClient, clock: Clock): Crashes {
   const { dynamodb, tableName } = ops;
@@ -90,6 +100,19 @@ export function createCrashes(ops: TableClient, clock: Clock): Crashes {
   const each = async <T>(all: Iterable<T>, act: (one: T) => Promise<unknown>) => {
     await pMap(all, (one) => act(one).catch(() => undefined), { concurrency: limits.concurrency });
   };
+  const expiry = () => ({
+    N: String(Math.floor(clock() / 1_000) + daysToSeconds(limits.queueRetentionDays)),
+  });
+  const markInProgress: Crashes["markInProgress"] = (messages, timeLeft) =>
+    each(messages, ([id, crashes]) => {
+      const Item = {
+        kind: KIND,
+        id: { S: id },
+        crashes: { N: String(crashes + 1) },
+        ttl: expiry(),
+      };
+      return dynamodb.send(new PutItemCommand({ TableName: tableName, Item }), abort(timeLeft));
+    });
   return {
     async countCrashes(messageIds, timeLeft) {
       const keys = messageIds.map((id) => ({ kind: KIND, id: { S: id } }));
@@ -97,17 +120,18 @@ export function createCrashes(ops: TableClient, clock: Clock): Crashes {
       const items = await batchGet(ops, keys, options).catch(() => []);
       return new Map(items.map(({ id, crashes }) => [id?.S ?? "", Number(crashes?.N ?? 0)]));
     },
-    markInProgress: (messages, timeLeft) =>
-      each(messages, ([id, crashes]) => {
-        const ttl = Math.floor(clock() / 1_000) + daysToSeconds(limits.queueRetentionDays);
-        const Item = {
-          kind: KIND,
-          id: { S: id },
-          crashes: { N: String(crashes + 1) },
-          ttl: { N: String(ttl) },
-        };
-        return dynamodb.send(new PutItemCommand({ TableName: tableName, Item }), abort(timeLeft));
-      }),
+    markInProgress,
+    async restartAfterProgress(messageId, finishedEvents, timeLeft) {
+      const finished = { N: String(finishedEvents) };
+      const ifMore = new PutItemCommand({
+        TableName: tableName,
+        Item: { kind: PROGRESS_KIND, id: { S: messageId }, finished, ttl: expiry() },
+        ConditionExpression: "attribute_not_exists(finished) OR finished < :finished",
+        ExpressionAttributeValues: { ":finished": finished },
+      });
+      const hasProgress = await dynamodb.send(ifMore, abort(timeLeft)).then(Boolean, () => false);
+      if (hasProgress) await markInProgress(new Map([[messageId, 0]]), timeLeft);
+    },
     clear: (messageIds, timeLeft) =>
       each(messageIds, (id) => {
         const Key = { kind: KIND, id: { S: id } };

@@ -96,10 +96,11 @@ export async function processBatch(
     records,
     timeLeft,
     processor.crashes,
-    (some, crashedTooOften) =>
-      processTogether(some, crashedTooOften ? refuseUnparsed : prepare, {
+    (some, crashCount) =>
+      processTogether(some, crashCount >= limits.maxCrashes ? refuseUnparsed : prepare, {
         ...processor,
         timeLeft,
+        hasCrashed: crashCount > 0,
         now: processor.clock(),
         sizeLimit: askOnce(processor.publisher, timeLeft),
         sqlCommits: processor.openSqlCommits?.(timeLeft),
@@ -133,6 +134,7 @@ async function processTogether(
   const entries = (await checkTopicLimit(received, batch.sizeLimit)).map(toEntry);
   const groups = [...Map.groupBy(entries, (one) => messageGroupOf(one.record) ?? one).values()];
   await keepEarlierRefusals(entries, batch);
+  if (batch.hasCrashed) await noteProgress(entries, batch);
   await findDuplicates(entries, batch);
 
   // 2. Record inbox rows, receipts and business rows: one TransactWriteItems. Before that, events
@@ -156,6 +158,8 @@ async function processTogether(
 
 interface Batch extends Processor {
   readonly timeLeft: TimeLeft;
+  /** It is one message, during which an earlier process has crashed. */
+  readonly hasCrashed: boolean;
   /** Epoch milliseconds: the `recorded_at` of all its events. */
   readonly now: number;
   readonly sizeLimit: SizeLimit;
@@ -254,6 +258,22 @@ async function keepEarlierRefusals(entries: readonly Entry[], batch: Batch): Pro
     const error = `Dead letters could not be read: ${errorText(cause)}`;
     for (const entry of redelivered) if (isValid(entry.state)) entry.state = outage({ error });
   }
+}
+
+/**
+ * A long message meets more crashes than a short one. While each delivery finishes some of its events,
+ * it is not their cause. As a dead letter it would be half applied, and its group would go on.
+ */
+async function noteProgress(entries: readonly Entry[], batch: Batch): Promise<void> {
+  const [first, second] = entries;
+  if (first === undefined || second === undefined) return;
+  const valid = entries.flatMap(({ state }) => (isValid(state) ? state.event : []));
+  const found = await batch.recorder.findDuplicates(valid, batch.timeLeft);
+  const recorded = [...found.values()].filter(({ kind }) => kind !== "given-back");
+  const stored = entries.filter(({ state }) => state.kind === "refused" && state.isStored);
+  const finished = recorded.length + stored.length;
+  if (finished > 0)
+    await batch.crashes.restartAfterProgress(first.record.messageId, finished, batch.timeLeft);
 }
 
 /** Decides the invalid events. One that follows a valid event with its id waits until that is recorded. */

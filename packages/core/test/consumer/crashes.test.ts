@@ -81,3 +81,31 @@ test("a redelivery without a crash is not counted as a crash", async () => {
   await world.process([message(order("calm"), { messageId: "calm", receiveCount: 3 })]);
   expect(await world.processor.crashes.countCrashes(["calm"], () => 60_000)).toEqual(new Map());
 });
+
+test.each([
+  ["after each event is not a dead letter", 12, 12, []],
+  ["at one event becomes a dead letter", 4, 9, [{ reason: "ended_process" }]],
+])("a long message that crashes %s", async (name, recordable, kills, deadLetters) => {
+  const ids = Array.from({ length: 12 }, (_, index) => `long-${recordable}-${index}`);
+  let done = 0;
+  const recorder: Recorder = {
+    ...world.processor.recorder,
+    async record(groups, timeLeft) {
+      if (done === ids.length) return world.processor.recorder.record(groups, timeLeft);
+      if (done < recordable)
+        await world.processor.recorder.record(groups.slice(0, ++done), timeLeft);
+      throw new Killed();
+    },
+  };
+  let receiveCount = 1;
+  for (; receiveCount < 20; receiveCount++) {
+    const record = message(
+      ids.map((id) => order(id)),
+      { messageId: name, receiveCount },
+    );
+    const delivery = processBatch([record], () => 60_000, { ...world.processor, recorder });
+    if (await delivery.catch(() => undefined)) break;
+  }
+  expect(receiveCount - 1).toBe(kills);
+  expect(await world.deadLetters()).toMatchObject(deadLetters);
+});
