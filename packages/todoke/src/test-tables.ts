@@ -11,6 +11,7 @@ import type { Recorder } from "@todoke/core/recording/record";
 import { clientConfig } from "@todoke/local/base/clients";
 import { resolveDynamoDb, startDynamoDb } from "@todoke/local/engines/dynamodb";
 import { createTables } from "@todoke/local/engines/tables";
+import { expressionFault } from "@todoke/local/faults/strict";
 
 export const INBOX = "TodokeTestInbox";
 
@@ -38,6 +39,11 @@ export async function startTestTables(declared: Tables): Promise<TestTables> {
   // Never AWS_ENDPOINT_URL_DYNAMODB: a test must not write to tables that hold other data.
   const engine = await startDynamoDb(await resolveDynamoDb({ engine: "dynoxide" }));
   const dynamodb = new DynamoDBClient(clientConfig(engine.url));
+  dynamodb.middlewareStack.add((next) => (request) => {
+    const fault = expressionFault({ ...request.input });
+    if (fault) throw Object.assign(new Error(fault), { name: "ValidationException" });
+    return next(request);
+  });
   const created = new Map<string, Table>();
   const seeded: Write[] = [];
   const written: Write[] = [];

@@ -48,6 +48,25 @@ const booked = defineEvent({
 });
 
 describe("tryEvent", { timeout: 60_000 }, () => {
+  test("refuses an update that the local system and DynamoDB refuse", async () => {
+    const Update = {
+      TableName: "Seats",
+      Key: seat,
+      UpdateExpression: "SET hall = :hall",
+      ExpressionAttributeValues: { ":hall": "b" },
+    };
+    const moved = defineEvent({
+      type: "moved",
+      schema: z.object({}),
+      eventId: () => "m-1",
+      write: () => [{ Update }],
+    });
+    await expect(tryEvent(moved, {})).rejects.toMatchObject({
+      reason: "write_refused",
+      message: expect.stringContaining("Cannot update attribute hall"),
+    });
+  });
+
   const taken = { ...seat, guest: "Ito" };
   const served = {
     type: "served",

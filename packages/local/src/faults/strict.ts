@@ -31,7 +31,7 @@ export function asStrictAsAws(ask: Ask, partiql: PartiqlDialect): Ask {
   return async (original) => {
     const request = inLocalRegion(original);
     const { operation, service, parsed } = request;
-    const message = service === "dynamodb" ? expressionFault(request) : undefined;
+    const message = service === "dynamodb" ? expressionFault(parsed) : undefined;
     if (message) return errorAnswer(service, { status: 400, code: "ValidationException", message });
     if (operation === "TransactWriteItems") return transact(request);
     const refused = publishEntries(request).find(hasWideAttribute);
@@ -75,7 +75,7 @@ const wideAttribute = errorAnswer("sns", {
 type Params = Readonly<Record<string, unknown>>;
 
 /** Why DynamoDB would refuse an expression that dynoxide accepts, if so. */
-function expressionFault({ parsed }: Request): string | undefined {
+export function expressionFault(parsed: Params): string | undefined {
   const inTransaction = recordsIn(parsed.TransactItems).flatMap((one) =>
     recordsIn(Object.values(one)),
   );
