@@ -239,7 +239,9 @@ function ofTable(
   warn: Warn,
 ): Request {
   if (!isJsonObject(key) || !schema?.["~standard"]) throw new DefinitionFault(USAGE);
-  const wrapNumbers = options?.wrapNumbers === true;
+  const { wrapNumbers = false, ...unknown } = options ?? {};
+  for (const name of Object.keys(unknown))
+    warn(`get() has the option ${name}, which Todoke does not use. Its only option is wrapNumbers`);
   return {
     table,
     key: toItem(key, table),

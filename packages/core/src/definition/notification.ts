@@ -2,7 +2,7 @@ import { DefinitionFault, type Refusal } from "../base/errors.ts";
 import { codePoint, lineFault, printable, textFault, utf8Bytes } from "../base/text.ts";
 import type { Warn } from "../diagnostics/warnings.ts";
 import { type ChangeOf, toJsonText } from "../values/json-text.ts";
-import { checkOwnFields } from "../values/plain-data.ts";
+import { checkOwnFields, isReadAsBigint, READ_AS_BIGINT } from "../values/plain-data.ts";
 
 /** What `notify()` returns. */
 export interface NotificationContent {
@@ -110,10 +110,7 @@ const numberChange: ChangeOf = ({ value, original }) => {
       ? "is a bigint below 2^53, which a subscriber gets as a number. Convert it with String() or Number()"
       : undefined;
   }
-  // From 1e21 on, JSON has an exponent, and is read as a number.
-  if (typeof value === "number" && Math.abs(value) >= 2 ** 53 && Math.abs(value) < 1e21)
-    return "is a number beyond 2^53, which a subscriber gets as a bigint. It may be rounded already. Use a bigint or a text";
-  return undefined;
+  return isReadAsBigint(value) ? READ_AS_BIGINT : undefined;
 };
 
 const MAX_SUBJECT_LENGTH = 100;

@@ -7,7 +7,13 @@ import { limits } from "../base/limits.ts";
 import { utf8Bytes } from "../base/text.ts";
 import { shownKey } from "../diagnostics/payload-values.ts";
 import type { Warn } from "../diagnostics/warnings.ts";
-import { checkOwnFields, kindOf } from "../values/plain-data.ts";
+import {
+  checkOwnFields,
+  classOf,
+  isReadAsBigint,
+  kindOf,
+  READ_AS_BIGINT,
+} from "../values/plain-data.ts";
 
 export type Item = Record<string, AttributeValue>;
 
@@ -34,6 +40,7 @@ export function toItem(values: object, place: string, warn?: Warn, depth = 0): I
 export function toValue(value: unknown, place: string, warn?: Warn, depth = 0): AttributeValue {
   if (typeof value === "string") return { S: value };
   if (typeof value === "boolean") return { BOOL: value };
+  if (warn && isReadAsBigint(value)) withoutIndexes(warn)(`${place} ${READ_AS_BIGINT}`);
   if (Number.isFinite(value)) return { N: String(value) };
   if (typeof value === "bigint" || isNumberValue(value)) return asExact({ N: String(value) });
   if (value === null) return { NULL: true };
@@ -46,6 +53,7 @@ export function toValue(value: unknown, place: string, warn?: Warn, depth = 0): 
   }
   const report = warn && withoutIndexes(warn);
   if (Array.isArray(value)) {
+    checkOwnFields(value, place, report);
     const elements = value.filter((one) => one !== undefined);
     if (elements.length < value.length) {
       report?.(`${place} holds undefined, which is left out, so later elements move up. Use null`);
@@ -62,6 +70,15 @@ export function toValue(value: unknown, place: string, warn?: Warn, depth = 0): 
   if (isElectroSet(value)) return toSet(value.values, place, warn);
   if (kindOf(value) === "date") {
     throw new DefinitionFault(`${place} is a Date; store toISOString() or getTime()`);
+  }
+  // Such as a Decimal, which has its constructor as a field.
+  if (
+    kindOf(value) === "instance" &&
+    Object.values(Object(value)).some((one) => typeof one === "function")
+  ) {
+    throw new DefinitionFault(
+      `${place} is an instance of ${classOf(value)}, which DynamoDB does not store. Convert it to a plain object, a number or a text`,
+    );
   }
   if (typeof value === "object") return { M: toItem(value, place, warn, depth + 1) };
   const what = typeof value === "number" ? String(value) : `a ${typeof value}`;

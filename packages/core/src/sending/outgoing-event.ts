@@ -9,7 +9,7 @@ import { messageBytes, type QueueMessage } from "../messages/attributes.ts";
 import { fingerprint, sha256Hex, withoutTracing } from "../messages/fingerprint.ts";
 import { unwrap } from "../messages/message.ts";
 import { toJsonText } from "../values/json-text.ts";
-import { partialLoss } from "../values/plain-data.ts";
+import { isReadAsBigint, partialLoss, READ_AS_BIGINT } from "../values/plain-data.ts";
 
 /** One value for all payloads of a call, or a function that returns it for each. */
 type PerPayload<Payload, Value> = Value | ((payload: Payload) => Value);
@@ -167,7 +167,9 @@ function toMessage(
   attributes: Readonly<Record<string, string>>,
   warn: Warn | undefined,
 ): QueueMessage {
-  const json = toJsonText(data, `the payload of ${type}`, warn);
+  const json = toJsonText(data, `the payload of ${type}`, warn, ({ value }) =>
+    isReadAsBigint(value) ? READ_AS_BIGINT : undefined,
+  );
   if (json === undefined) throw new SendRefused("It is undefined or a function");
   // Only CloudEvents can have a payload that is not an object.
   const cloudEvents = !json.startsWith("{") && { specversion: "1.0" };

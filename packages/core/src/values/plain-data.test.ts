@@ -285,3 +285,18 @@ test("no warning or refusal has an email address that is used as a key", () => {
   ]);
   expect(() => store({ "aiko@example.com": new Date() }, warn)).toThrow("Scales.value.… is a Date");
 });
+
+test.each([
+  ["is a number beyond 2^53", 2 ** 60],
+  ["is an array with named fields", Object.assign([1, 2], { total: 3 })],
+])("a row and send() warn of a value that %s", (text, value) => {
+  const warnings: string[] = [];
+  store(value, (warning) => warnings.push(warning));
+  toOutgoingEvents(event, { id: "1", value }, {}, (warning) => warnings.push(warning));
+  expect(warnings).toEqual(Array(2).fill(expect.stringContaining(text)));
+});
+
+test("a row refuses an instance with a function as a field, and names its class", () => {
+  const parcel = Object.assign(new Parcel(1), { constructor: Parcel });
+  expect(() => store(parcel, () => {})).toThrow("Scales.value is an instance of Parcel, which");
+});

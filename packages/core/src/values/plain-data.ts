@@ -34,7 +34,7 @@ export class ContentLost extends DefinitionFault {
   constructor(place: string, what: string) {
     const advice =
       what === "a promise"
-        ? "Remove async: this code must be synchronous"
+        ? "Await it. Where await is not allowed, as in write() and notify(), remove async"
         : "Convert it to a plain object, an array or a text";
     super(`${place} is ${what}, and its content would be lost. ${advice}`);
     this.what = what;
@@ -73,11 +73,11 @@ export function opaqueName(value: unknown): string | undefined {
 /** @returns what a value loses if only its own fields are kept, as a sentence without its subject */
 export function partialLoss(value: unknown): string | undefined {
   const kind = kindOf(value);
-  if (kind === "primitive" || kind === "array") return undefined;
+  if (kind === "primitive") return undefined;
+  if (Array.isArray(value)) return hasNamedField(value) ? ARRAY_WITH_FIELDS : undefined;
   if (kind === "bytes") return BYTES_AS_OBJECT;
   if (kind !== "object") {
-    const name = printable(String(Object.getPrototypeOf(value).constructor?.name || "a class"), 50);
-    return `is an instance of ${name}. Only its own fields are kept, without getters and private fields. Convert it to a plain object, a number or a text`;
+    return `is an instance of ${classOf(value)}. Only its own fields are kept, without getters and private fields. Convert it to a plain object, a number or a text`;
   }
   const hidden = types.isProxy(value) ? undefined : hiddenField(Object(value));
   return (
@@ -85,6 +85,23 @@ export function partialLoss(value: unknown): string | undefined {
     `has the field "${printable(hidden, 50)}", which is not enumerable and is left out. Copy the fields that you need into a new object`
   );
 }
+
+export const classOf = (instance: unknown): string =>
+  printable(String(Object.getPrototypeOf(instance).constructor?.name || "a class"), 50);
+
+/** Named fields follow the indexes. The keys of a proxy are not read: see {@link kindOf}. */
+const hasNamedField = (array: readonly unknown[]): boolean =>
+  !types.isProxy(array) && /\D/.test(Object.keys(array).at(-1) ?? "");
+
+const ARRAY_WITH_FIELDS =
+  "is an array with named fields, which are left out. Copy its elements into a new array";
+
+/** JavaScript prints 2 ** 60 as 1152921504606847000. From 1e21 on it has an exponent, and stays a number. */
+export const isReadAsBigint = (value: unknown): boolean =>
+  typeof value === "number" && Math.abs(value) >= 2 ** 53 && Math.abs(value) < 1e21;
+
+export const READ_AS_BIGINT =
+  "is a number beyond 2^53, which is read as a bigint. It may be rounded already. Use a bigint or a text";
 
 export const BYTES_AS_OBJECT =
   "is bytes, which become an object of numbers. Convert them to a text, such as base64";

@@ -212,6 +212,11 @@ test("an entity's number that arrives as a bigint gets a warning", async () => {
   expect(world.warnings).toEqual([expect.stringMatching(/Rows\.energy .* returns a bigint/)]);
 });
 
+test("get warns of an option that it does not know", async () => {
+  await run((get) => get(TableName, { pk: "none" }, z.object({}), Object({ wrapNumber: true })));
+  expect(world.warnings).toEqual([expect.stringContaining("the option wrapNumber,")]);
+});
+
 describe("get with an entity", () => {
   test.each<[string, Item, boolean]>([
     ["another entity", { __edb_e__: { S: "inverter" }, __edb_v__: { S: "1" } }, false],
