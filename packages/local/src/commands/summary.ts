@@ -78,7 +78,11 @@ function resultOf({ recorded, announced, withoutNotification }: Summary): string
 
 function conclusion(summary: Summary, logFile: string, command: string): string {
   const broken = brokenGuarantees(summary);
-  if (broken.length > 0) return `Guarantees not kept: ${broken.join(", ")}. See ${logFile}.`;
+  if (broken.length > 0) {
+    const advice =
+      summary.lost > 0 ? " If you wrap the handler, await it and return its result." : "";
+    return `Guarantees not kept: ${broken.join(", ")}. See ${logFile}.${advice}`;
+  }
   const { recorded, skipped, letters, undelivered } = summary;
   return [
     resultOf(summary),
