@@ -144,7 +144,8 @@ function unsettled(groups: readonly Group[], { outcomes }: Recording): Group[] {
   for (const event of groups.flat()) {
     const outcome = outcomes.get(event);
     if (stopsGroup(outcome)) waiting.add(event);
-    if (outcome && outcome.kind !== "given-back") continue;
+    // After NotYet its transaction was rolled back. After any other retry it may have committed.
+    if (outcome && (outcome.kind !== "given-back" || outcome.why === "not_yet")) continue;
     const databases = databasesById.get(event.eventId) ?? new Set();
     databasesById.set(event.eventId, databases.add(writeOf(event)?.database));
     if (databases.size > 1) waiting.add(event);

@@ -217,6 +217,16 @@ test("on a standard queue, a stored dead letter is not applied by a redelivery",
   });
 });
 
+test("an event does not wait for a NotYet in the other database that has its id", async () => {
+  const messages = story("sqlWithdraw, open 4").map(({ events }) => ({
+    events: events.map((event) => ({ ...event, id: "same" })),
+  }));
+  expect(await deliverAll(world, pool, { messages, batchSize: 10, faults: [] })).toMatchObject({
+    rows: { a: 4 },
+    deadLetters: ["same payload_mismatch"],
+  });
+});
+
 test("an event sees a row that an earlier one of its batch creates at its second load", async () => {
   const run = { messages: story("stamp, stamp, reward"), batchSize: 10, faults: [] };
   expect((await deliverAll(world, pool, run)).notifications).toEqual(["e2 earned"]);
