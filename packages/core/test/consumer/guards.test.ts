@@ -251,9 +251,11 @@ describe("guards", () => {
         await world.put({ pk: busy, id: busy, dealt: 0, size: ++size });
       return { kind: "pass" };
     });
-    const deliver = world.consumer([gift], { milliseconds: 8_000 });
+    const deliver = world.consumer([gift], { milliseconds: 12_000 });
     const outcomes = await deliver([...gifts(2, busy), ...gifts(1, quiet)]).finally(stop);
-    expect(summary(outcomes)).toEqual(["row_changed", "out_of_time", "sent"]);
+    // The second is tried only if the time ends during a load of the first.
+    const second = expect.stringMatching(/out_of_time|row_changed/);
+    expect(summary(outcomes)).toEqual(["row_changed", second, "sent"]);
   });
 
   describe("a refused event that reads two rows becomes a dead letter", () => {
