@@ -2,7 +2,7 @@ import { coldStarts } from "./bench/cold.ts";
 import { costs } from "./bench/costs.ts";
 import type { Benchmark, ResultTable } from "./bench/measure.ts";
 import { postgresBatches } from "./bench/postgres.ts";
-import { loadBatches, warmBatches } from "./bench/warm.ts";
+import { loadBatches, warmBatches, warmSingleEvents } from "./bench/warm.ts";
 import { columns, enter, intoFolder, oneOf, readFlags, whole } from "./cli.ts";
 
 const benchmarks: Readonly<Record<string, Benchmark>> = {
@@ -13,12 +13,22 @@ const benchmarks: Readonly<Record<string, Benchmark>> = {
   costs,
 };
 
+/** What `--only` can choose. A whole run leaves out `single`: `warm` and `cold` have its tables. */
+const choices: Readonly<Record<string, Benchmark>> = {
+  ...benchmarks,
+  async *single(settings) {
+    yield* warmSingleEvents(settings);
+    yield* coldStarts(settings);
+  },
+};
+
 const usage = `Compares the time, calls and memory that Todoke and its alternatives need for the same work.
 "costs" counts the calls of a stage, and multiplies them by the prices of AWS.
+"single" measures only single events: in a running process, and at a cold start.
 
   npm run bench
 
-  --only NAME     run one benchmark: ${Object.keys(benchmarks).join(", ")}
+  --only NAME     run one benchmark: ${Object.keys(choices).join(", ")}
   --rounds N      rounds, in which the contestants take turns (default 3)
   --batches N     batches per round; a quarter as many cold starts (default 20)
   --latency MS    delay added to every call (default 4)
@@ -34,7 +44,7 @@ await enter(async (args) => {
     latency: { type: "string", default: "4" },
     json: { type: "boolean", default: false },
   });
-  const only = flags.only && oneOf("--only", flags.only, Object.keys(benchmarks));
+  const only = flags.only && oneOf("--only", flags.only, Object.keys(choices));
   const rounds = whole("--rounds", flags.rounds);
   const batches = whole("--batches", flags.batches);
   const latencyMilliseconds = whole("--latency", flags.latency);
@@ -46,7 +56,7 @@ await enter(async (args) => {
       );
     }
     const results: Pick<ResultTable, "title" | "figures">[] = [];
-    for (const [name, benchmark] of Object.entries(benchmarks)) {
+    for (const [name, benchmark] of Object.entries(only ? choices : benchmarks)) {
       if (only && name !== only) continue;
       for await (const table of benchmark({ rounds, batches, latencyMilliseconds, folder })) {
         const { title, headings, figures } = table;

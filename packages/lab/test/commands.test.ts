@@ -79,9 +79,10 @@ test("the bench counts three calls for ten events", async () => {
   expect.hasAssertions();
   const settings = { rounds: 1, batches: 1, latencyMilliseconds: 0, folder: temporaryFolder() };
   for await (const { figures } of warmBatches(settings)) {
-    expect(figures.slice(0, 2)).toMatchObject([
+    expect(figures.slice(0, 3)).toMatchObject([
       { name: "Todoke", callsPerBatch: 3, callsPerEvent: 0.3 },
       { name: "The pattern by hand", callsPerBatch: 30, callsPerEvent: 3 },
+      { name: "Todoke with plain items", callsPerBatch: 3, callsPerEvent: 0.3 },
     ]);
     // The other tables run the same code with other batches.
     break;
@@ -99,6 +100,7 @@ test("the bench counts five calls for ten events that read, and one without a no
 });
 
 test.each([
+  ["single", /batches of 1 .*plain items +3 +3 .*cold start.*plain items( +[1-9]\d*){6}\n/s],
   ["cold", /cold start.*\nTodoke( +[1-9]\d*){6}\n/],
   ["postgres", /4 consumers on 3 rows.*\nTodoke +[1-9]/],
 ])("the bench measures Todoke with --only %s", async (name, expected) => {

@@ -23,12 +23,13 @@ export type Benchmark = (settings: BenchSettings) => AsyncIterable<ResultTable>;
 
 /**
  * The names of the contestants by their files in `contestants/`. Todoke's handler validates with
- * Zod and writes with ElectroDB. Powertools runs without these two libraries and with them, which
- * separates their cost from Todoke's.
+ * Zod and writes with ElectroDB. Todoke and Powertools each run with these two libraries and
+ * without them, which separates their cost from Todoke's.
  */
 export const contestants: ReadonlyMap<string, string> = new Map([
   ["todoke", "Todoke"],
   ["published", "The pattern by hand"],
+  ["bench-plain-todoke", "Todoke with plain items"],
   ["powertools", "Powertools idempotency"],
   ["powertools-validated", "Powertools with Zod and ElectroDB"],
   ["unprotected", "No protection"],

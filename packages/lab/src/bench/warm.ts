@@ -32,10 +32,12 @@ interface Contest {
   readonly workloads: readonly Workload[];
 }
 
+const singleEvents: Workload = { title: "batches of 1", batchSize: 1 };
+
 const workloads: readonly Workload[] = [
   { title: "batches of 10, every event new", batchSize: 10 },
   { title: "1 of 10 a duplicate", batchSize: 10, hasDuplicate: true },
-  { title: "batches of 1", batchSize: 1 },
+  singleEvents,
   { title: "batches of 100", batchSize: 100 },
   { title: "every event on one shared row", batchSize: 10, sharedRow: "shared" },
 ];
@@ -70,7 +72,11 @@ const silent: Contest = {
 /** Measures calls, time and CPU per event in processes that are already running. */
 export const warmBatches: Benchmark = (settings) => measure({ contestants, workloads }, settings);
 
-/** The same for a handler that reads before it writes, and for one that publishes nothing. */
+/** Only the table of {@link warmBatches} in which each batch has one event. */
+export const warmSingleEvents: Benchmark = (settings) =>
+  measure({ contestants, workloads: [singleEvents] }, settings);
+
+/** Measures a handler that reads before it writes, and one that publishes nothing. */
 export async function* loadBatches(settings: BenchSettings): AsyncIterable<ResultTable> {
   for (const contest of [reading, silent])
     for await (const table of measure(contest, settings)) yield withRatio(table);
