@@ -123,8 +123,12 @@ const send = (url: string, name: string) =>
 /** Stores two dead letters, and lets the sweeper run a job on them. @returns its outcomes */
 async function runJob(action: "dead_letters.redrive" | "dead_letters.discard", name: string) {
   const failures = bodiesOf(name).map((body, index) => ({
-    ...{ id: `${name}-${index}`, sourceMessageId: `${name}-${index}`, receiveCount: 1 },
-    ...{ kind: "dead_letter" as const, reason: "unknown_type", at: context.clock() },
+    id: `${name}-${index}`,
+    sourceMessageId: `${name}-${index}`,
+    receiveCount: 1,
+    kind: "dead_letter" as const,
+    reason: "unknown_type",
+    at: context.clock(),
     message: { body, messageAttributes: {} },
   }));
   const letters = {

@@ -29,8 +29,11 @@ export async function startDeadLetterWorld({ fifo = false } = {}) {
   /** Receives up to ten messages, as an app does. */
   async function receive(QueueUrl: string, VisibilityTimeout = 0): Promise<Message[]> {
     const command = new ReceiveMessageCommand({
-      ...{ QueueUrl, VisibilityTimeout, MaxNumberOfMessages: 10 },
-      ...{ MessageAttributeNames: ["All"], MessageSystemAttributeNames: ["All"] },
+      QueueUrl,
+      VisibilityTimeout,
+      MaxNumberOfMessages: 10,
+      MessageAttributeNames: ["All"],
+      MessageSystemAttributeNames: ["All"],
     });
     return (await sqs.send(command)).Messages ?? [];
   }
@@ -76,7 +79,12 @@ export async function startDeadLetterWorld({ fifo = false } = {}) {
   return {
     ...world,
     consumerFunction: { lambda, name: "consumer", mapping: "" },
-    ...{ list, post, put, receive, runImport, take },
+    list,
+    post,
+    put,
+    receive,
+    runImport,
+    take,
     /** The visible messages of the dead-letter queue. */
     copies: () => messaging.inspect(messaging.deadLetters).ready,
     /** Redrives as an app does with SQS. `edit` changes the body. */

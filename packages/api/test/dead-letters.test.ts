@@ -8,8 +8,12 @@ import { startDeadLetterWorld } from "./dead-letter-world.ts";
 const world = useWorld(startDeadLetterWorld);
 
 const failure = (index: number, changes: Partial<Failure> = {}): Failure => ({
-  ...{ id: `m-${index}`, sourceMessageId: `m-${index}`, eventId: `E-${index}` },
-  ...{ kind: "dead_letter", reason: "schema_failed", receiveCount: 1 },
+  id: `m-${index}`,
+  sourceMessageId: `m-${index}`,
+  eventId: `E-${index}`,
+  kind: "dead_letter",
+  reason: "schema_failed",
+  receiveCount: 1,
   message: { body: "{}", messageAttributes: {} },
   at: Date.UTC(2026, 0, 1) + index * 1_000,
   ...changes,

@@ -93,7 +93,10 @@ test("after an erase, none of Todoke's tables holds the value", { tags: ["slow"]
   const hits = await world.search("ｈａｎａｋｏ@example.COM");
   const kinds = Object.entries(Object.groupBy(hits, ({ kind }) => kind));
   expect(Object.fromEntries(kinds.map(([kind, some]) => [kind, some.length]))).toEqual({
-    ...{ event: 6, dead_letter: 9, undelivered: 1, remembered: 1 },
+    event: 6,
+    dead_letter: 9,
+    undelivered: 1,
+    remembered: 1,
     // The discard's audit row, job and request; the republish; a guessed id and an error of the
     // redrive; the subscriber's signal and its two errors.
     note: 9,

@@ -87,17 +87,26 @@ test("a republish that SNS refuses stays pending with its error, and the sweeper
   // Its lease is 90 seconds.
   world.time.ahead += 91_000;
   expect((await world.ask("POST /sweeper/run", { body: because })).body).toMatchObject({
-    ...{ trigger: "operator", status: "done", sent: 1 },
+    trigger: "operator",
+    status: "done",
+    sent: 1,
   });
   expect((await world.get("/events/refused-1")).event.sent_by).toBe("sweeper");
 });
 
 test("restarting a stopped event resets its attempts and keeps its error in the timeline", async () => {
   await world.rows.putInbox({
-    ...{ event_id: "parked-1", status: "pending", event_type: "order.placed", attempts: 10 },
-    ...{ recorded_at: "2026-05-20T00:00:00.000Z", parked_at: "2026-05-20T02:00:00.000Z" },
-    ...{ last_error: "10 publish attempts failed", due_at: "2026-05-20T01:00:00.000Z" },
-    ...{ shard: "08", pending_shard: "parked-08", notification: { body: "{}" } },
+    event_id: "parked-1",
+    status: "pending",
+    event_type: "order.placed",
+    attempts: 10,
+    recorded_at: "2026-05-20T00:00:00.000Z",
+    parked_at: "2026-05-20T02:00:00.000Z",
+    last_error: "10 publish attempts failed",
+    due_at: "2026-05-20T01:00:00.000Z",
+    shard: "08",
+    pending_shard: "parked-08",
+    notification: { body: "{}" },
   });
   expect((await world.get("/events?state=parked")).items).toMatchObject([
     { event_id: "parked-1", state: "parked" },

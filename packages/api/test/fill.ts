@@ -23,8 +23,15 @@ export function sentRow(event_id: string, customer_id = "C-42", at = Date.now())
     currency: "JPY",
   };
   return {
-    ...{ event_id, event_type, shard: shardOf(event_id), recorded_at: time, attempts: 1 },
-    ...{ status: "sent", sent_at: time, sent_by: "consumer", message_id: randomUUID() },
+    event_id,
+    event_type,
+    shard: shardOf(event_id),
+    recorded_at: time,
+    attempts: 1,
+    status: "sent",
+    sent_at: time,
+    sent_by: "consumer",
+    message_id: randomUUID(),
     notification: { subject: "Order placed", body: JSON.stringify(body) },
     source: { envelope: "plain", message_id: randomUUID(), receive_count: 1 },
     wrote: [{ table: "Orders", key: { order_id: event_id } }],
@@ -54,7 +61,11 @@ export function failure(eventId: string, customerId = "C-42"): Failure {
   const id = randomUUID();
   const body = JSON.stringify(order(eventId, { customerId, currency: "yen" }));
   return {
-    ...{ id, sourceMessageId: id, eventId, eventType: "order.placed", receiveCount: 1 },
+    id,
+    sourceMessageId: id,
+    eventId,
+    eventType: "order.placed",
+    receiveCount: 1,
     kind: "dead_letter",
     message: { body, messageAttributes: {} },
     reason: "schema_failed",

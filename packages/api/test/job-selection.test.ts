@@ -11,7 +11,10 @@ const world = useWorld(startDeadLetterWorld);
 /** Stores dead letters that first failed an hour ago, in this order. A redrive records them. */
 function store(...ids: readonly string[]) {
   const failures = ids.map((id) => ({
-    ...{ ...failure(id), id, reason: "too_many_receives", at: Date.now() - 3_600_000 },
+    ...failure(id),
+    id,
+    reason: "too_many_receives",
+    at: Date.now() - 3_600_000,
     message: {
       body: JSON.stringify(order(id, id.startsWith("bad") ? { lines: [] } : {})),
       messageAttributes: {},
@@ -47,8 +50,10 @@ test("a discard takes only the confirmed ones, not those restored or imported me
 test("a job takes no more than the confirmed count, also if it is continued", async () => {
   await store("a", "b", "c", "d");
   const { id } = await world.post("/jobs", {
-    ...{ action: "dead_letters.discard", letters: ALL },
-    ...{ confirmed: await see(3), rate_per_second: 0.1 },
+    action: "dead_letters.discard",
+    letters: ALL,
+    confirmed: await see(3),
+    rate_per_second: 0.1,
   });
   expect(await world.eventIds()).toEqual(["d", "c"]);
   await world.continueJobs();

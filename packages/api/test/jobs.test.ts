@@ -93,7 +93,8 @@ test("all events that match a filter are republished, and no later ones", async 
     await world.process(order("many-4"));
   };
   expect((await world.ask("POST /jobs", { body })).body).toMatchObject({
-    ...{ state: "done", total: 2 },
+    state: "done",
+    total: 2,
     outcomes: [{ outcome: "sent", count: 2 }],
   });
   const published = (await world.published()).map(({ eventId }) => eventId);

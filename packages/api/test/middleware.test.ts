@@ -74,7 +74,8 @@ test("an invalid request names each invalid field, including a made-up cursor", 
   const { issues } = await world.get("/events?limit=0&state=lost");
   expect(issues.map(({ path }: { path: string }) => path).toSorted()).toEqual(["limit", "state"]);
   expect(await world.get("/events?cursor=abc")).toMatchObject({
-    ...{ code: "invalid_request", issues: [{ path: "cursor" }] },
+    code: "invalid_request",
+    issues: [{ path: "cursor" }],
   });
 });
 
@@ -118,8 +119,13 @@ test("viewers get no AWS messages, and the log has no id or payload", async () =
   expect(headers.get("cache-control")).toBe("no-store");
   expect(Date.parse(headers.get("x-time") ?? "")).toBeGreaterThan(Date.now() + 60_000);
   expect(world.log.at(-1)).toMatchObject({
-    ...{ level: "error", method: "GET", route: "/api/v1/events/:event_id", status: 503 },
-    ...{ name: "operator@example.jp", code: "unavailable", error: expect.any(String) },
+    level: "error",
+    method: "GET",
+    route: "/api/v1/events/:event_id",
+    status: 503,
+    name: "operator@example.jp",
+    code: "unavailable",
+    error: expect.any(String),
   });
   expect(JSON.stringify(world.log)).not.toMatch(/worded-1|just because/);
 });

@@ -31,7 +31,9 @@ test("there are no problems before and after the first event", async () => {
   world.context.counters.add({ recorded: 1, sent_consumer: 1 });
   await world.context.counters.flushIfDue(() => 10_000);
   expect(await overview()).toMatchObject({
-    ...{ causes: [], is_new: false, event_queue: { waiting: 0, in_flight: 0 } },
+    causes: [],
+    is_new: false,
+    event_queue: { waiting: 0, in_flight: 0 },
     sweeper: { state: "on_schedule", missed_runs: 0 },
   });
   const { checks } = await world.get("/system/checks");

@@ -48,8 +48,15 @@ test("the subscribers of other components are untracked, and do not share a name
 test("deliveries ignore another component's event with the same id", async () => {
   await world.rows.put("MailInbox", { event_id: "mail/O-1", event_type: "refund", done_at: 1 });
   const failure: Failure = {
-    ...{ id: "m", sourceMessageId: "m", eventId: "O-1", eventType: "refund", subscriber: "Mail" },
-    ...{ kind: "undelivered", reason: "subscriber_failed", receiveCount: 1, at: world.clock() },
+    id: "m",
+    sourceMessageId: "m",
+    eventId: "O-1",
+    eventType: "refund",
+    subscriber: "Mail",
+    kind: "undelivered",
+    reason: "subscriber_failed",
+    receiveCount: 1,
+    at: world.clock(),
     message: { body: "{}", messageAttributes: {} },
   };
   await storeFailures([failure], () => 60_000, world.owner);

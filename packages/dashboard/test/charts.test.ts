@@ -17,9 +17,18 @@ const at = (seconds: number): string =>
   new Date(Date.UTC(2026, 4, 20, 3, 0, seconds)).toISOString();
 
 const nothing: Figures = {
-  ...{ recorded: 0, no_notification: 0, duplicates: 0, superseded: 0, dead_lettered: 0 },
-  ...{ ignored: 0, given_back: 0, left_pending: 0 },
-  ...{ sent_consumer: 0, sent_redelivery: 0, sent_sweeper: 0, sent_operator: 0 },
+  recorded: 0,
+  no_notification: 0,
+  duplicates: 0,
+  superseded: 0,
+  dead_lettered: 0,
+  ignored: 0,
+  given_back: 0,
+  left_pending: 0,
+  sent_consumer: 0,
+  sent_redelivery: 0,
+  sent_sweeper: 0,
+  sent_operator: 0,
 };
 
 /** Four minutes with a deploy. SNS refuses in the second, and the sweeper catches up in the fourth. */

@@ -146,8 +146,10 @@ test("a job on 2,000 lists and exports all of them", async () => {
   await putFailures(system.clients.dynamodb, failures);
   await untilOpen(2_000);
   const { id } = await act("POST", "/jobs", {
-    ...{ action: "dead_letters.discard", letters: { reason: "schema_failed" } },
-    ...{ reason: "Load test", rate_per_second: 200 },
+    action: "dead_letters.discard",
+    letters: { reason: "schema_failed" },
+    reason: "Load test",
+    rate_per_second: 200,
   });
   await expect.poll(async () => (await act("GET", "/jobs")).items[0]?.state, LONG).toBe("done");
   const page = await open(`/jobs/${encodeURIComponent(id)}`);

@@ -20,18 +20,28 @@ beforeAll(async () => {
 const since = "2026-05-20T03:00:00.000Z";
 const idle: Progress = { state: "idle", waiting: 0, finished_per_minute: 0 };
 const flowing: Progress = {
-  ...{ state: "flowing", waiting: 2 },
-  ...{ arriving_per_minute: 61, finished_per_minute: 60 },
+  state: "flowing",
+  waiting: 2,
+  arriving_per_minute: 61,
+  finished_per_minute: 60,
 };
 const stalled: Progress = {
-  ...{ state: "stalled", waiting: 771, since, oldest_at: since },
-  ...{ arriving_per_minute: 61, finished_per_minute: 0 },
+  state: "stalled",
+  waiting: 771,
+  since,
+  oldest_at: since,
+  arriving_per_minute: 61,
+  finished_per_minute: 0,
 };
 const pipeline = { consumer: flowing, publishing: flowing, recorded_per_minute: 59 };
 const stalledConsumer = { consumer: stalled, publishing: idle, recorded_per_minute: 0 };
 
 const subscriber = (name: string, progress?: Progress, more?: Partial<Subscriber>): Subscriber => ({
-  ...{ name, protocol: "sqs", state: "ok", undelivered: 0, groups: [] },
+  name,
+  protocol: "sqs",
+  state: "ok",
+  undelivered: 0,
+  groups: [],
   ...(progress && { progress, waiting: progress.waiting }),
   ...more,
 });

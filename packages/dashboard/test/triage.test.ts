@@ -89,7 +89,9 @@ test("an id shows its invisible characters, and an event without business rows e
     JSON.stringify({
       Records: [
         {
-          ...{ eventSource: "aws:s3", eventName: "ObjectCreated:Put", eventVersion: "2.1" },
+          eventSource: "aws:s3",
+          eventName: "ObjectCreated:Put",
+          eventVersion: "2.1",
           s3: { bucket: { name: "documents" }, object: { key, sequencer: "1" } },
         },
       ],

@@ -50,7 +50,10 @@ async function start(settings: object = {}) {
     return Object(await (await fetch(`${web.url}/api/v1${path}`, post)).json());
   };
   return {
-    ...{ system, slack, posts, ask },
+    system,
+    slack,
+    posts,
+    ask,
     /** Runs the sweeper as its schedule would. @returns the texts that Slack got */
     async minutes(count: number): Promise<string[]> {
       const before = posts.length;

@@ -57,7 +57,11 @@ export async function startServices(fifo = false): Promise<Services> {
   };
   const running = cleanup.move();
   return {
-    ...{ messaging, gateway, faults, published, scan },
+    messaging,
+    gateway,
+    faults,
+    published,
+    scan,
     deadLetterRows: async () =>
       (await scan("TodokeDeadLetters")).filter(({ sk }) => sk?.S === "row"),
     clients: { ...queues, dynamodb: store.dynamodb },

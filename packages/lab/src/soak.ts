@@ -90,8 +90,13 @@ async function soak(
   const consumers = poolOf("consumer", 3);
   const sweepers = poolOf("sweeper", 1);
   const source = startEventSource({
-    ...{ sqs: clients.sqs, queueUrl: messaging.events.url, queueArn: messaging.events.arn },
-    ...{ batchSize: 10, batchWindowSeconds: 0, redeliverySeconds: 1, pool: consumers },
+    sqs: clients.sqs,
+    queueUrl: messaging.events.url,
+    queueArn: messaging.events.arn,
+    batchSize: 10,
+    batchWindowSeconds: 0,
+    redeliverySeconds: 1,
+    pool: consumers,
     onProblem: () => {},
   });
   const waiting = () => {

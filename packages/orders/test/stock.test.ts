@@ -74,8 +74,14 @@ test("stock is exact although notifications are repeated and the subscriber is k
   if (queue === undefined) throw new Error("The subscriber has no queue");
   const { url: queueUrl, arn: queueArn } = queue;
   const source = startEventSource({
-    ...{ sqs: clients.sqs, queueUrl, queueArn, pool, redeliverySeconds: 1 },
-    ...{ batchSize: 10, batchWindowSeconds: 0, onProblem: () => {} },
+    sqs: clients.sqs,
+    queueUrl,
+    queueArn,
+    pool,
+    redeliverySeconds: 1,
+    batchSize: 10,
+    batchWindowSeconds: 0,
+    onProblem: () => {},
   });
   onTestFinished(() => source.stop());
 

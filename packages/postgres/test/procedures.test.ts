@@ -61,7 +61,9 @@ async function deliver({ component = "shop/Invoices", dynamoDb = false } = {}): 
   const common = {
     dynamodb: aws.client("app"),
     tableKeys: { Tallies: ["id"] },
-    ...{ sleep, random: Math.random, clock: Date.now },
+    sleep,
+    random: Math.random,
+    clock: Date.now,
   };
   const event = defineEvent({
     type: "invoice.paid",
@@ -105,8 +107,12 @@ test.each([
   "after a restore of its inbox, a subscriber tells two types of one id apart: %s",
   async (_, before) => {
     const inbox = {
-      ...{ dynamodb: aws.client("app"), tableName: "FeesInbox", tableKeys: {} },
-      ...{ sleep, random: Math.random, clock: Date.now },
+      dynamodb: aws.client("app"),
+      tableName: "FeesInbox",
+      tableKeys: {},
+      sleep,
+      random: Math.random,
+      clock: Date.now,
     };
     const sql = { ...inbox, component: "shop/Invoices/subscribers", claimed: true };
     const handle = (eventType: string) =>

@@ -192,7 +192,8 @@ function globalsFor({ components, links, functionTransforms }: Declared, root: s
             (/^[A-Z]/.test(String(name)) ? otherComponent(String(name)) : anything),
         },
       ),
-      ...{ Secret, Linkable },
+      Secret,
+      Linkable,
     }),
     ...Object.fromEntries(others.map((name) => [name, anything])),
   };

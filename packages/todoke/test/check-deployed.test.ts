@@ -51,13 +51,17 @@ async function answerAsLambda(
       .map(inputsOf)
       .filter(({ eventSourceArn }) => eventSourceArn === searchParams.get("EventSourceArn"))
       .map(({ functionName, functionResponseTypes, filters }) => ({
-        ...{ State: "Enabled", FunctionArn: functionName, FilterCriteria: { Filters: filters } },
+        State: "Enabled",
+        FunctionArn: functionName,
+        FilterCriteria: { Filters: filters },
         FunctionResponseTypes: functionResponseTypes,
       }));
     return { body: { EventSourceMappings } };
   }
   const refuse = (status: number, type: string) => ({
-    ...{ status, headers: { "x-amzn-errortype": type }, body: { message: "Refused" } },
+    status,
+    headers: { "x-amzn-errortype": type },
+    body: { message: "Refused" },
   });
   const found = ofType(resources, "lambda/function:Function").find(
     (one) => one.id === id || one.outputs.arn === id,

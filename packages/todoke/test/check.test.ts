@@ -279,7 +279,9 @@ describe("queues", () => {
   const otherTopic = JSON.stringify({
     Statement: [
       {
-        ...{ Effect: "Allow", Principal: { Service: "sns.amazonaws.com" }, Action: "sqs:*" },
+        Effect: "Allow",
+        Principal: { Service: "sns.amazonaws.com" },
+        Action: "sqs:*",
         Condition: { ArnEquals: { "aws:SourceArn": "arn:aws:sns:*:*:other" } },
       },
     ],
@@ -397,7 +399,9 @@ describe("tables", () => {
     onTestFinished(system.reset);
     await send(
       new UpdateItemCommand({
-        ...{ TableName: "ProcessedEvents", Key, UpdateExpression: "SET #ttl = :ttl" },
+        TableName: "ProcessedEvents",
+        Key,
+        UpdateExpression: "SET #ttl = :ttl",
         ExpressionAttributeNames: { "#ttl": "ttl" },
         ExpressionAttributeValues: { ":ttl": { N: "4000000000" } },
       }),
@@ -483,7 +487,10 @@ describe("the command", () => {
     const { checks, ...report } = JSON.parse(stdout);
     expect(report).toEqual({ stage: "local", result: "failure" });
     expect(checks).toContainEqual({
-      ...{ component: "Events", id: "function", subject: "consumer", result: "failure" },
+      component: "Events",
+      id: "function",
+      subject: "consumer",
+      result: "failure",
       message: expect.stringContaining("It cannot use the topic todoke-notifications."),
       remedy: "Allow the call in its role.",
     });

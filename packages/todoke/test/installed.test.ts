@@ -135,7 +135,7 @@ describe("the example and two more components, deployed", () => {
         .subscribe("Audit", mail);
       const transform = { function: { description: "Pays back" } };
       new Todoke("Refunds", {
-        ...{ ...others, consumer: { handler: "src/consumer.handler", transform }, fifo: true },
+        ...others, consumer: { handler: "src/consumer.handler", transform }, fifo: true,
       });
       const refused = [
         () => new Todoke("NoFile", { consumer: "src/payment.handler" }),
@@ -386,11 +386,11 @@ describe("the example and two more components, deployed", () => {
       const others = { consumer: "src/consumer.handler", dashboard: false };
       const wait = { visibilityTimeout: "200 seconds" };
       new Todoke("Invoices", {
-        ...{ ...others, queue: new sst.aws.Queue("Mine", { ...wait, fifo: true }) },
+        ...others, queue: new sst.aws.Queue("Mine", { ...wait, fifo: true }),
         topic: new sst.aws.SnsTopic("Ours"),
       });
       new Todoke("Orders", {
-        ...{ ...others, queue: new sst.aws.Queue("Yours", { ...wait, fifo: true }) },
+        ...others, queue: new sst.aws.Queue("Yours", { ...wait, fifo: true }),
         topic: new sst.aws.SnsTopic("Theirs", { fifo: true }),
       });
       const dlq = new sst.aws.Queue("DeadLetters").arn;

@@ -37,7 +37,11 @@ export async function buildRelease(folder: string): Promise<void> {
         absWorkingDir: join(sources, "packages"),
         entryPoints,
         outdir: folder,
-        ...{ bundle: true, splitting: true, platform: "node", format: "esm", packages: "external" },
+        bundle: true,
+        splitting: true,
+        platform: "node",
+        format: "esm",
+        packages: "external",
         alias: Object.fromEntries(
           ["api", "core", "functions"].map((name) => [`@todoke/${name}`, sourceOf(name)]),
         ),

@@ -106,8 +106,16 @@ describe("the first start", () => {
 
   test("counts each event of a message, ignored messages, and superseded events once", () => {
     expect(JSON.parse(first.stdout)).toMatchObject({
-      ...{ sent: 12, recorded: 2, announced: 2, skipped: 4, superseded: 2, ignored: 3 },
-      ...{ deadLetters: { definition_failed: 6 }, letters: 6, writtenTwice: 0, lost: 0 },
+      sent: 12,
+      recorded: 2,
+      announced: 2,
+      skipped: 4,
+      superseded: 2,
+      ignored: 3,
+      deadLetters: { definition_failed: 6 },
+      letters: 6,
+      writtenTwice: 0,
+      lost: 0,
     });
   });
 

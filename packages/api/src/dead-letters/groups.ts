@@ -46,7 +46,12 @@ export async function readGroups(
     const { reason, error, event_type, subscriber, first } = earliest(counters);
     const { latest } = latestOf(counters);
     return {
-      ...{ id, kind, reason, error, event_type, subscriber },
+      id,
+      kind,
+      reason,
+      error,
+      event_type,
+      subscriber,
       count: sumOf(counters),
       first_at: first.at,
       first_version: first.version,

@@ -95,7 +95,9 @@ async function planQueries(filter: Filter, table: DeadLetterTable) {
       ),
       ExpressionAttributeValues: toItem(
         {
-          ...{ ":shard": partition, ":lowest": lowest, ":highest": highest },
+          ":shard": partition,
+          ":lowest": lowest,
+          ":highest": highest,
           ...Object.fromEntries(names.map((name) => [`:${name}`, filter[name]])),
         },
         "query",

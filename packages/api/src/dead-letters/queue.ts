@@ -172,8 +172,12 @@ async function sendToEnd(
     const message = stored.get(row.message_id);
     if (message === undefined) throw new Error(`The body of ${row.message_id} was not found`);
     const copy = toCopy({
-      ...{ id: row.message_id, sourceMessageId: row.last_message_id, message },
-      ...{ reason: row.reason, detail: row.detail, eventType: row.event_type },
+      id: row.message_id,
+      sourceMessageId: row.last_message_id,
+      message,
+      reason: row.reason,
+      detail: row.detail,
+      eventType: row.event_type,
       eventId: row.event_id_guessed ? undefined : row.event_id,
       messageGroupId: groupOf(received),
     });

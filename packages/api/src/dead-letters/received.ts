@@ -84,7 +84,9 @@ export async function readDeadLetterMessages(
       (place.id === row.message_id || mayBeReplaced === true) &&
       (!needsRow || at < Date.parse(row.failed_at));
     const failure: Failure = {
-      ...{ ...common, ...place, at },
+      ...common,
+      ...place,
+      at,
       ...((isCopy || (needsRow && !row)) && { id: label?.message_id ?? place.id }),
       // A copy stands for the failure that its label names.
       ...(!isMoved && !isFromOldVersion && { sourceMessageId: label.source_message_id }),

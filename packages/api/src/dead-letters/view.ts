@@ -55,8 +55,19 @@ export async function toDeadLetters(
     const queued = status === "open" && row.job?.outcome === "moved";
     const needsDecision = kind === "dead_letter" && status === "open" && !queued;
     return {
-      ...{ message_id, kind, status, group, reason, event_type, subscriber, queued },
-      ...{ sent_at, failed_at, closed_at, receive_count, version },
+      message_id,
+      kind,
+      status,
+      group,
+      reason,
+      event_type,
+      subscriber,
+      queued,
+      sent_at,
+      failed_at,
+      closed_at,
+      receive_count,
+      version,
       event_id: idOf(row),
       detail: isOperator ? row.detail : undefined,
       corrected: row.corrected !== undefined,

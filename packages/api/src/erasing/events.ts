@@ -47,7 +47,11 @@ function hitOf(row: InboxRow, find: Find): c.ContentHit | [] {
   if (excerpt === undefined) return [];
   const state = row.status === "sent" ? "finished" : "unfinished";
   return {
-    ...{ kind: "event", id: event_id, event_id, at: row.recorded_at, excerpt },
+    kind: "event",
+    id: event_id,
+    event_id,
+    at: row.recorded_at,
+    excerpt,
     state: row.erased_at ? "erased" : state,
     in_event_id: find(event_id) !== undefined,
   };

@@ -38,8 +38,12 @@ export const searchRemembered: SearchStep = async (find, cursor, context) => {
     if (excerpt === undefined) return [];
     const event_id = eventIdOf(item);
     return {
-      ...{ kind: "remembered", id: writePair(table, item.event_id?.S ?? ""), event_id, excerpt },
-      ...{ state: "unfinished", in_event_id: find(event_id) !== undefined },
+      kind: "remembered",
+      id: writePair(table, item.event_id?.S ?? ""),
+      event_id,
+      excerpt,
+      state: "unfinished",
+      in_event_id: find(event_id) !== undefined,
     };
   });
   const lastKey = page?.LastEvaluatedKey?.event_id?.S;
@@ -64,7 +68,8 @@ export const planRemembered: PlanErasure = async ({ item, entry }, context) => {
   if (stored.remembered.S === ERASED_RESULT) return "already_erased";
   if (!item.force) return "unfinished";
   const Update = {
-    ...{ TableName, Key },
+    TableName,
+    Key,
     UpdateExpression: "SET remembered = :erased",
     ConditionExpression: "attribute_exists(remembered) AND remembered <> :erased",
     ExpressionAttributeValues: { ":erased": { S: ERASED_RESULT } },

@@ -159,8 +159,11 @@ function subscribing({ subscribers = [], missing, probed }: Facts): c.Cause[] {
         : "subscriber_behind";
     causes.push({
       code: state === "stalled" ? "subscriber_stalled" : usual,
-      ...{ severity, subscriber, since: state === "stalled" ? since : (failing?.since ?? since) },
-      ...{ failed_at: failing?.failed_at, error: failing?.error },
+      severity,
+      subscriber,
+      since: state === "stalled" ? since : (failing?.since ?? since),
+      failed_at: failing?.failed_at,
+      error: failing?.error,
     });
   }
   return causes;

@@ -94,8 +94,11 @@ export async function readOverview(
       recorded_per_minute: Math.ceil(work.perMinute.recorded),
     },
     event_queue: queue && {
-      ...{ waiting: queue.waiting, in_flight: queue.in_flight, oldest_at: consuming.oldest_at },
-      ...{ recorded: work.recorded, refused: work.refused },
+      waiting: queue.waiting,
+      in_flight: queue.in_flight,
+      oldest_at: consuming.oldest_at,
+      recorded: work.recorded,
+      refused: work.refused,
     },
     subscribers: subscribers?.items,
     consumer,

@@ -49,7 +49,10 @@ function createStage({ pollSeconds = 5, concurrency = 1_000, isSilent = false } 
     const in_flight = messages.filter(({ visibleAt }) => visibleAt > truth.now).length;
     const age = ages.findLast(({ knownAt }) => knownAt <= truth.now);
     const queue = {
-      ...{ waiting: messages.length - in_flight, in_flight, delayed: 0, visibilitySeconds: RETRY },
+      waiting: messages.length - in_flight,
+      in_flight,
+      delayed: 0,
+      visibilitySeconds: RETRY,
       oldest: messages.length > 0 && age?.ageSeconds ? age : undefined,
       oldest_at: undefined,
     };

@@ -84,7 +84,11 @@ export function observe(
   const isRecent = now - (earlier.at(-1)?.at ?? 0) < RATE_MILLISECONDS;
   const point = { at: now, waiting, finished: sample.finished ?? 0 };
   return {
-    ...{ at: now, waiting, taken, finishedAt, overtaken },
+    at: now,
+    waiting,
+    taken,
+    finishedAt,
+    overtaken,
     emptyAt: waiting === 0 ? now : (before?.emptyAt ?? 0),
     quietSince: waiting > 0 ? since(before?.quietSince) : undefined,
     stuckSince: isStuck ? since(before?.stuckSince) : undefined,

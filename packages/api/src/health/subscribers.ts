@@ -98,9 +98,15 @@ export async function readSubscribers(
       error: appErrorFor(caller, signal.error),
     };
     return {
-      ...{ name, protocol, state: stateOf(), progress, waiting },
+      name,
+      protocol,
+      state: stateOf(),
+      progress,
+      waiting,
       oldest_at: progress ? progress.oldest_at : queue?.oldest_at,
-      ...{ failing, undelivered, groups: await groups.show(its.slice(0, 5)) },
+      failing,
+      undelivered,
+      groups: await groups.show(its.slice(0, 5)),
     };
   }
   return {

@@ -60,7 +60,10 @@ describe("tokens", () => {
 describe("JWT", () => {
   const seconds = (fromNow: number) => Math.floor(now / 1_000) + fromNow;
   const good = {
-    ...{ sub: "hanako", iss: "https://issuer.example/", aud: "todoke", exp: seconds(300) },
+    sub: "hanako",
+    iss: "https://issuer.example/",
+    aud: "todoke",
+    exp: seconds(300),
     roles: ["todoke-viewer", "todoke-operator", "other"],
   };
   let pair: Awaited<ReturnType<typeof generateKeyPair>>;
@@ -83,7 +86,10 @@ describe("JWT", () => {
 
   const accessWith = (changes: object = {}) => {
     const jwt = {
-      ...{ jwksUrl: url, issuer: good.iss, audience: "todoke", algorithms: ["RS256"] },
+      jwksUrl: url,
+      issuer: good.iss,
+      audience: "todoke",
+      algorithms: ["RS256"],
       roleClaim: "roles",
       roles: { "todoke-viewer": "viewer", "todoke-operator": "operator" },
       ...changes,

@@ -60,8 +60,17 @@ export async function newJobWrites(
 ): Promise<TransactWriteItem[]> {
   const { action, rate_per_second } = request;
   const job = {
-    ...{ kind: "job", id, action, actor, reason, rate_per_second, ttl },
-    ...{ state: "running", created_at: at, progress_at: at, outcomes: [] },
+    kind: "job",
+    id,
+    action,
+    actor,
+    reason,
+    rate_per_second,
+    ttl,
+    state: "running",
+    created_at: at,
+    progress_at: at,
+    outcomes: [],
     total: await totalOf(request, context),
   };
   // The request can hold 5,000 ids. In a row of its own, it is not rewritten with each progress.

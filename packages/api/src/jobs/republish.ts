@@ -89,7 +89,10 @@ async function republishOne(
   // Written in the transaction of the republish. After a crash, the sweeper publishes the event.
   const result: ResultRow = {
     ...entryOf(job.action, by, context),
-    ...{ kind: `job ${job.id}`, job_id: job.id, event_id, reason: undefined },
+    kind: `job ${job.id}`,
+    job_id: job.id,
+    event_id,
+    reason: undefined,
     outcome: "still_pending",
   };
   const outcome = await republish(event_id, by, timeLeft, context, result).then(

@@ -30,7 +30,15 @@ function toJob(row: JobRow, outcomes: c.Job["outcomes"], caller: Caller): c.Job 
   const countsMissing = state === "done" && action !== "event.republish";
   const missing = countsMissing && total !== undefined ? total - sumOf(outcomes) : 0;
   return {
-    ...{ id, action, actor, reason, state, created_at, ended_at, rate_per_second, total },
+    id,
+    action,
+    actor,
+    reason,
+    state,
+    created_at,
+    ended_at,
+    rate_per_second,
+    total,
     outcomes: mergeOutcomes([...outcomes, { outcome: "not_found", count: missing }]),
     error: state === "done" ? undefined : errorFor(caller, row.error || undefined),
   };

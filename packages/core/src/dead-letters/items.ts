@@ -187,7 +187,12 @@ export function counterWrites(
       // The counter outlives this row, so it must not keep the message of its error.
       const error = placeOfError(reason, first.detail) ?? first.error;
       const columns: Omit<GroupCounter, "count"> = {
-        ...{ group, shard, reason, error, event_type, subscriber },
+        group,
+        shard,
+        reason,
+        error,
+        event_type,
+        subscriber,
         first:
           known && known.first.at <= first.failed_at
             ? known.first
@@ -227,8 +232,13 @@ const ttlOf = ({ at }: JobResult): number =>
 export function resultItem({ key, job, message_id, row }: Report, TableName: string): Item {
   const result = {
     ...job,
-    ...{ kind: `job ${job.id}`, id: key, job_id: job.id, ttl: ttlOf(job) },
-    ...{ message_id, event_id: row?.event_id, event_id_guessed: row?.event_id_guessed },
+    kind: `job ${job.id}`,
+    id: key,
+    job_id: job.id,
+    ttl: ttlOf(job),
+    message_id,
+    event_id: row?.event_id,
+    event_id_guessed: row?.event_id_guessed,
     error: job.outcome === "came_back" ? row?.error : undefined,
   };
   return toItem(result, TableName);

@@ -183,7 +183,13 @@ function toFailure(deadLetter: DeadLetter, redriven: Rows, at: number): Failure 
   const { record, reason, detail, eventId, eventType } = deadLetter;
   return {
     ...rowOf(deadLetter, redriven),
-    ...{ kind: "dead_letter", reason, detail, eventId, eventType, version, at },
+    kind: "dead_letter",
+    reason,
+    detail,
+    eventId,
+    eventType,
+    version,
+    at,
     sourceMessageId: record.messageId,
     receiveCount: Number(record.attributes.ApproximateReceiveCount),
     messageGroupId: record.attributes.MessageGroupId,
@@ -201,7 +207,9 @@ export function toCopy(failure: Omit<Failure, "kind" | "receiveCount" | "at">): 
     event_type: failure.eventType,
   };
   return {
-    ...{ message, label, cause: { reason, detail } },
+    message,
+    label,
+    cause: { reason, detail },
     groupId: failure.messageGroupId,
     deduplicationId: sha256Hex(`${sourceMessageId} ${id}`),
   };

@@ -24,8 +24,12 @@ test("5,000 dead letters of one cause in a minute are spread over keys", async (
   // The worst case: each comes in a batch of its own.
   for (let index = 0; index < COUNT; index++) {
     const failure: Failure = {
-      ...{ id: `m-${index}`, sourceMessageId: `m-${index}`, at: (index * 60_000) / COUNT },
-      ...{ kind: "dead_letter", reason: "schema_failed", receiveCount: 1 },
+      id: `m-${index}`,
+      sourceMessageId: `m-${index}`,
+      at: (index * 60_000) / COUNT,
+      kind: "dead_letter",
+      reason: "schema_failed",
+      receiveCount: 1,
       message: { body: "{}", messageAttributes: {} },
     };
     await storeFailures([failure], () => 60_000, table);

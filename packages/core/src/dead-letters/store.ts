@@ -71,7 +71,11 @@ function newRow(failure: Failure, index: number, shard: number) {
   const columns = failureColumns(failure);
   const knownId = usableId(failure.eventId);
   const after: DeadLetterRow = {
-    ...{ message_id: id, kind, status: "open", shard, revision: 0 },
+    message_id: id,
+    kind,
+    status: "open",
+    shard,
+    revision: 0,
     // The index keeps the order of a FIFO batch, whose failures have the same time.
     position: `${columns.failed_at} ${String(index).padStart(5, "0")} ${id}`,
     ...columns,
@@ -104,7 +108,12 @@ function failureColumns(failure: Failure) {
   const cause = placeOfError(reason, detail) ?? error;
   return {
     group: sha256Hex(JSON.stringify([kind, event_type, subscriber, reason, cause])).slice(0, 16),
-    ...{ reason, detail, error, event_type, subscriber, version },
+    reason,
+    detail,
+    error,
+    event_type,
+    subscriber,
+    version,
     receive_count: failure.receiveCount,
     last_message_id: failure.sourceMessageId,
     failed_at: isoTime(failure.at),

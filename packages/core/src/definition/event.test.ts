@@ -49,7 +49,10 @@ test("says why a number beyond 2^53 is refused", () => {
 test("a notification's body is typed as it is after JSON", () => {
   const body = { at: new Date(0), lines: [{ id: "a", pieces: 1 }] };
   const dated = defineEvent({
-    ...{ type: "t", schema: z.object({}), eventId: () => "e", notify: () => ({ body }) },
+    type: "t",
+    schema: z.object({}),
+    eventId: () => "e",
+    notify: () => ({ body }),
   });
   type Body = NonNullable<typeof dated.body>;
   expectTypeOf<Body["at"]>().toEqualTypeOf<string>();

@@ -212,7 +212,10 @@ test("a long run saves its progress, ends in time, and counts what it did not re
   expect(
     await run([pendingRow("sent", { status: "sent" }), ...pendingRows(9, "r")], { pageRows: 1 }),
   ).toMatchObject({
-    ...{ scanned: 8, sent: 6, remaining: 3, oldest_pending_seconds: 126 },
+    scanned: 8,
+    sent: 6,
+    remaining: 3,
+    oldest_pending_seconds: 126,
     saved: ["running 0", "running 5000", "out_of_time 6000"],
   });
 });

@@ -27,8 +27,14 @@ const timeLeft = () => 30_000;
 const in400Days = 1_813_795_200;
 const messageOf = (body: string) => ({ body, messageAttributes: {} });
 const failure = (id: string, changes: Partial<Failure> = {}): Failure => ({
-  ...{ id, sourceMessageId: id, message: messageOf("Tea"), receiveCount: 1, at: now },
-  ...{ kind: "dead_letter", reason: "not_json", ...changes },
+  id,
+  sourceMessageId: id,
+  message: messageOf("Tea"),
+  receiveCount: 1,
+  at: now,
+  kind: "dead_letter",
+  reason: "not_json",
+  ...changes,
 });
 const store = (...failures: Failure[]) => storeFailures(failures, timeLeft, world.host);
 const read = async (id: string) =>
@@ -59,18 +65,29 @@ test("a dead letter is stored as a row, a body and a count", async () => {
   expect(group).toHaveLength(16);
   expect(await read("m")).toEqual({
     former: [{ until: "2026-05-20T00:00:00.000Z" }],
-    ...{
-      pk: "message m",
-      sk: "row",
-      message_id: "m",
-      kind: "dead_letter",
-      status: "open",
-      ...cause,
-    },
-    ...{ time_shard: "dead_letter open 4", group_shard: `${group} 4`, position: `${at} 00000 m` },
-    ...{ event_id: "Ａ-1", event_id_guessed: false, search_id: "a-1", search_text: "tea" },
-    ...{ source_message_id: "m", last_message_id: "m", message_group_id: "g", receive_count: 1 },
-    ...{ detail: "line 7", version: "v", sent_at: at, failed_at: at, original, revision: 1 },
+    pk: "message m",
+    sk: "row",
+    message_id: "m",
+    kind: "dead_letter",
+    status: "open",
+    ...cause,
+    time_shard: "dead_letter open 4",
+    group_shard: `${group} 4`,
+    position: `${at} 00000 m`,
+    event_id: "Ａ-1",
+    event_id_guessed: false,
+    search_id: "a-1",
+    search_text: "tea",
+    source_message_id: "m",
+    last_message_id: "m",
+    message_group_id: "g",
+    receive_count: 1,
+    detail: "line 7",
+    version: "v",
+    sent_at: at,
+    failed_at: at,
+    original,
+    revision: 1,
     history: [{ at, action: "failed", reason: "not_json", detail: "line 7", version: "v" }],
   });
   expect(await itemsWith("count")).toEqual([

@@ -231,8 +231,15 @@ export function createList<Item extends object>(
   } = {},
 ) {
   const nothing = (): List<Item> => ({
-    ...{ items: [], pages: [], next: undefined, total: undefined, fresh: 0, gone: [] },
-    ...{ loaded: false, loading: false, error: undefined },
+    items: [],
+    pages: [],
+    next: undefined,
+    total: undefined,
+    fresh: 0,
+    gone: [],
+    loaded: false,
+    loading: false,
+    error: undefined,
   });
   const [list, setList] = keep(name, () => createStore(nothing()));
   const left = new AbortController();

@@ -71,7 +71,11 @@ export const cardsOf = (overview: Overview, format: Format): Card[] =>
     .toSorted((a, b) => rankOf(a) - rankOf(b))
     .flatMap((cause) =>
       [describe(cause, overview, format)].flat().map((wording) => ({
-        ...{ cause, effect: "", error: cause.error, notes: [], href: causePlaces[cause.code] },
+        cause,
+        effect: "",
+        error: cause.error,
+        notes: [],
+        href: causePlaces[cause.code],
         ...wording,
       })),
     );
@@ -139,7 +143,10 @@ function describe(cause: Cause, overview: Overview, format: Format): Wording | W
     case "load_failing":
       return {
         title: outageTitle(cards.failing(cards.loadOf(types), since), cards.loadOf(types)),
-        ...{ effect: queued, advice: cards.advice.load, notes: [lastDeploy], ...toLog },
+        effect: queued,
+        advice: cards.advice.load,
+        notes: [lastDeploy],
+        ...toLog,
       };
     case "not_yet":
       return {

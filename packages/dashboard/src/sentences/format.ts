@@ -105,8 +105,12 @@ export function createFormat({ t, language, zone, now }: Reader) {
   /** Date, time with milliseconds, and time zone. */
   const fullMoment = (at: At): string =>
     format(at, {
-      ...{ ...day, ...seconds, year: "numeric", weekday: "short" },
-      ...{ fractionalSecondDigits: 3, timeZoneName: "short" },
+      ...day,
+      ...seconds,
+      year: "numeric",
+      weekday: "short",
+      fractionalSecondDigits: 3,
+      timeZoneName: "short",
     });
 
   /** "3m 12s": the time since `at` by the server's clock, updated every second. */

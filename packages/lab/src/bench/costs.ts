@@ -38,11 +38,15 @@ export async function* costs({
     app: {
       consumer: { module: join(import.meta.dirname, "../contestants/todoke.ts") },
       sweeper: { module: createRequire(import.meta.url).resolve("@todoke/functions/sweeper") },
-      ...{ subscribers: {}, tables },
+      subscribers: {},
+      tables,
     },
     stateDirectory: join(folder, "state"),
     engineCacheDirectory: join(folder, "engines"),
-    ...{ fresh: true, fifo: false, concurrency: 1, redeliverySeconds: 1 },
+    fresh: true,
+    fifo: false,
+    concurrency: 1,
+    redeliverySeconds: 1,
     sweepIntervalSeconds: 3_600,
     onProblem: (problem) => void process.stderr.write(`${problem}\n`),
   });
@@ -98,7 +102,8 @@ export async function* costs({
   ]);
 
   const monthly = (name: string, number: number, price: number) => ({
-    ...{ name, number },
+    name,
+    number,
     dollars: (number * price).toFixed(2),
   });
   yield {

@@ -37,7 +37,10 @@ function around(
   nth = 1,
 ): readonly [Point, Point] {
   const point = (phase: Point["phase"], side: string, sideJa: string): Point => ({
-    ...{ task, step, phase, nth },
+    task,
+    step,
+    phase,
+    nth,
     key: `${task === "batch" ? "" : `${task}-`}${side}-${name}`,
     title: { en: `${tasks[task].en}${side} ${en}`, ja: `${tasks[task].ja}${ja}の${sideJa}` },
   });

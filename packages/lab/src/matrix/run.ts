@@ -125,7 +125,10 @@ export class Run {
     await runBatch(
       { records, worker },
       {
-        ...{ sqs, queueUrl: events.url, redeliverySeconds: 300, onProblem: () => {} },
+        sqs,
+        queueUrl: events.url,
+        redeliverySeconds: 300,
+        onProblem: () => {},
         onAnswer: async ({ outcome }) => {
           if (outcome.kind === "crashed" || outcome.kind === "timed-out") return undefined;
           const answer: Exchange = { caller, phase: "request", operation: ANSWER, request: "" };

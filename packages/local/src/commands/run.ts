@@ -172,7 +172,9 @@ async function live(flags: Flags, app: App, { page, bundler }: Program): Promise
   const { gateway, messaging, state } = system;
   const demo = startDemo(system);
   const web = await startWeb({
-    ...{ system, demo, auth: flags.auth },
+    system,
+    demo,
+    auth: flags.auth,
     ports: flags.dashboardPort === undefined ? [DASHBOARD_PORT, 0] : [flags.dashboardPort],
     page: page(),
   });

@@ -49,7 +49,9 @@ export async function checkEngine(endpoint: string): Promise<PartiqlDialect> {
   await need("tables with a global index and TTL", createTables(client, { [TableName]: table }));
 
   const Put = {
-    ...{ TableName, Item, ConditionExpression: "attribute_not_exists(id)" },
+    TableName,
+    Item,
+    ConditionExpression: "attribute_not_exists(id)",
     ReturnValuesOnConditionCheckFailure: "ALL_OLD",
   } as const;
   const create = () => client.transactWriteItems({ TransactItems: [{ Put }] });
@@ -67,7 +69,9 @@ export async function checkEngine(endpoint: string): Promise<PartiqlDialect> {
   await need(
     "Query on a global index, which finds pending events",
     client.query({
-      ...{ TableName, IndexName: "sparse", KeyConditionExpression: "#shard = :shard" },
+      TableName,
+      IndexName: "sparse",
+      KeyConditionExpression: "#shard = :shard",
       ExpressionAttributeNames: { "#shard": "shard" },
       ExpressionAttributeValues: { ":shard": Item.shard },
     }),

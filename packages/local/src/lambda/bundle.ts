@@ -90,7 +90,9 @@ export async function bundleHandlers<Name extends string>(
     }
     const sorted = Object.entries(totals).sort(([, left], [, right]) => right - left);
     const bundle: Bundle = {
-      ...{ file, bytes, inputs: Object.fromEntries(sorted) },
+      file,
+      bytes,
+      inputs: Object.fromEntries(sorted),
       sources: sources.map((path) => resolve(root, path)),
     };
     return [name, bundle] as const;

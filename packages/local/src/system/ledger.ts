@@ -190,8 +190,13 @@ function watchDeliveries(system: System) {
   /** Like `messages`, but also with those that an earlier run left in the queue. */
   const retries: Messages = new Map();
   const seen = {
-    ...{ messages, retries, handled: new Set<string>(), redriven: 0, sentBySubscribers: 0 },
-    ...{ lastFailure: { consumer: "", subscriber: "" }, claimSeenAt: Number.NEGATIVE_INFINITY },
+    messages,
+    retries,
+    handled: new Set<string>(),
+    redriven: 0,
+    sentBySubscribers: 0,
+    lastFailure: { consumer: "", subscriber: "" },
+    claimSeenAt: Number.NEGATIVE_INFINITY,
   };
   onAccepted(system, ({ operation, parsed, responseBody, caller }) => {
     if (!operation.startsWith("SendMessage") || parsed.QueueUrl !== system.messaging.events.url)

@@ -165,7 +165,12 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
     await providePostgres({ ...settings, files, directory: state.path("pglite") }),
   );
   const functions = createFunctions({
-    ...{ bundles, aws, lambdaApi, clock, bundleDirectory, onProblem },
+    bundles,
+    aws,
+    lambdaApi,
+    clock,
+    bundleDirectory,
+    onProblem,
     app: postgres.app,
     cloudWatchUrl: cloudWatch.url,
     bundleAgain: bundle,
@@ -242,7 +247,14 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
   const running = cleanup.move();
   const system: System = {
     ...aws,
-    ...{ settings, state, tables, clock, notifications, consumer, subscribers, sweeper },
+    settings,
+    state,
+    tables,
+    clock,
+    notifications,
+    consumer,
+    subscribers,
+    sweeper,
     lambdaApi,
     cloudWatch,
     deploy: functions.deploy,

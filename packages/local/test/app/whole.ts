@@ -25,7 +25,11 @@ export async function startWhole({
     app,
     bundler: cachedBundler,
     stateDirectory: join(directory.path, "state"),
-    ...{ fresh: true, fifo: false, concurrency: 2, redeliverySeconds: 1, sweepIntervalSeconds: 60 },
+    fresh: true,
+    fifo: false,
+    concurrency: 2,
+    redeliverySeconds: 1,
+    sweepIntervalSeconds: 60,
     onProblem: (problem) => void process.stderr.write(`${problem}\n`),
     ...settings,
   });

@@ -37,13 +37,20 @@ async function serve(
   const batches: Batch[] = [];
   const create = () =>
     createWorker({
-      ...{ name: "consumer", bundle, environment: {}, timeoutMilliseconds: 5_000 },
+      name: "consumer",
+      bundle,
+      environment: {},
+      timeoutMilliseconds: 5_000,
       onLog: (line) => batches.push(JSON.parse(line)),
     });
   const problems: string[] = [];
   const poller = startEventSource({
-    ...{ sqs, queueUrl: messaging.events.url, queueArn: messaging.events.arn },
-    ...{ batchSize: 10, batchWindowSeconds: 0, redeliverySeconds: 0 },
+    sqs,
+    queueUrl: messaging.events.url,
+    queueArn: messaging.events.arn,
+    batchSize: 10,
+    batchWindowSeconds: 0,
+    redeliverySeconds: 0,
     pool: createPool({ size, create }),
     onProblem: (problem) => problems.push(problem),
     ...others,
@@ -119,7 +126,9 @@ test("a FIFO group keeps its order through failures, and blocks no other group",
 
 test("a batch waits for its window, and closes at once when it is full", async () => {
   const { send, drained, batches } = await serve("() => undefined", {
-    ...{ batchSize: 12, batchWindowSeconds: 2, size: 1 },
+    batchSize: 12,
+    batchWindowSeconds: 2,
+    size: 1,
   });
   await send(...Array.from("abcdefgh"));
   await send(...Array.from("ijklmnop"));
@@ -132,7 +141,9 @@ describe("which messages Lambda deletes after an answer", () => {
     batchItemFailures: ids.map((itemIdentifier) => ({ itemIdentifier })),
   });
   const returned = (value: unknown): InvocationOutcome => ({
-    ...{ kind: "returned", value, cpuMicroseconds: 0 },
+    kind: "returned",
+    value,
+    cpuMicroseconds: 0,
   });
   test.each<[string, InvocationOutcome, string]>([
     ["nothing", returned(null), "abc"],

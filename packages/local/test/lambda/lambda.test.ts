@@ -50,8 +50,12 @@ describe("an execution environment", () => {
     expect(await worker.invoke({ a: 1 })).toMatchObject({
       kind: "returned",
       value: {
-        ...{ event: { a: 1 }, name: "consumer", own: "{}", home: "/home/sbx_user1051" },
-        ...{ profile: "none", channel: "undefined" },
+        event: { a: 1 },
+        name: "consumer",
+        own: "{}",
+        home: "/home/sbx_user1051",
+        profile: "none",
+        channel: "undefined",
       },
     });
   });

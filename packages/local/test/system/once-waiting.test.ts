@@ -37,8 +37,15 @@ test("an event waits for one that a slow subscriber sends, and none of them is l
   time.ahead += 14 * 60_000;
   const first = await run;
   expect(first).toMatchObject({
-    ...{ sent: 3, sentBySubscribers: 1, redriven: 0, recorded: 4, writtenTwice: 0 },
-    ...{ announced: 1, withoutNotification: 3, undelivered: 0, lost: 0 },
+    sent: 3,
+    sentBySubscribers: 1,
+    redriven: 0,
+    recorded: 4,
+    writtenTwice: 0,
+    announced: 1,
+    withoutNotification: 3,
+    undelivered: 0,
+    lost: 0,
   });
   expect(formatSummary(first, "", "")).toMatch(
     /3 recorded without a notification.*written once, and published if it has a notification\.\n$/s,

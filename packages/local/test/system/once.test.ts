@@ -40,8 +40,14 @@ test("every message is accounted for, with duplicates and crashes in a third of 
   const flags = `--once --json --input ${file}`;
   const first = await summaryOf(start(`${flags} --deliveries 2 --crash 0.3`, state));
   expect(first).toMatchObject({
-    ...{ sent: 12, recorded: 5, writtenTwice: 0, announced: 5, pending: 0, parked: 0 },
-    ...{ deadLetters: { unknown_type: 2 }, lost: 0 },
+    sent: 12,
+    recorded: 5,
+    writtenTwice: 0,
+    announced: 5,
+    pending: 0,
+    parked: 0,
+    deadLetters: { unknown_type: 2 },
+    lost: 0,
   });
   const again = await summaryOf(npm(`start ${flags}`, state));
   expect(again).toMatchObject({ sent: 6, recorded: 0, skipped: 5, lost: 0 });

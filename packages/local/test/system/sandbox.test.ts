@@ -20,7 +20,9 @@ const countOf = async (state: string) => (await ask("GET", `/events?state=${stat
 test("after an SNS outage and an hour on the clock, the sweeper publishes the pending events", async () => {
   await ask("PUT", "/sandbox", { sns_refuses: true, crash_share: 0.3 });
   const sent = await ask("POST", "/sandbox/events", {
-    ...{ count: 20, duplicate_share: 0.1, malformed_share: 0.1 },
+    count: 20,
+    duplicate_share: 0.1,
+    malformed_share: 0.1,
   });
   expect(sent).toEqual({ messages: 22, duplicates: 2, malformed: 2 });
   await expect.poll(() => countOf("pending"), { timeout: 60_000 }).toBe(18);
@@ -47,7 +49,9 @@ test("the sandbox stops an event, and a reset deletes everything", async () => {
   await ask("POST", "/sandbox/reset", {});
   expect(await ask("GET", "/sandbox")).toMatchObject({ clock_ahead_seconds: 0 });
   expect(await ask("GET", "/overview")).toMatchObject({
-    ...{ is_new: true, causes: [], dead_letters: { count: 0 } },
+    is_new: true,
+    causes: [],
+    dead_letters: { count: 0 },
   });
   await ask("POST", "/sandbox/events", { count: 1 });
   await expect.poll(() => countOf("sent"), { timeout: 20_000 }).toBe(1);

@@ -280,8 +280,12 @@ export class Todoke extends $util.ComponentResource {
       timeZone,
     }: TodokeAlertsArgs): $util.Output<string> {
       const settings: { [Key in keyof AlertSettings]: $util.Input<AlertSettings[Key]> } = {
-        ...{ name: `${$app.name} ${$app.stage} ${name}`, language, timeZone, url: api?.url },
-        ...{ slackSecret: slack?.name, topicArn: topic?.arn },
+        name: `${$app.name} ${$app.stage} ${name}`,
+        language,
+        timeZone,
+        url: api?.url,
+        slackSecret: slack?.name,
+        topicArn: topic?.arn,
       };
       return $jsonStringify(settings);
     }

@@ -212,7 +212,9 @@ async function simulate(question: Question): Promise<boolean> {
   const result = await runSimulation(
     {
       request: {
-        ...{ principal, action, resource: { resource, accountId: account } },
+        principal,
+        action,
+        resource: { resource, accountId: account },
         contextVariables: { ...context, ...service },
       },
       identityPolicies: policies.map((text, name) => ({
@@ -253,7 +255,9 @@ export function toDocument(text: string): object {
     }
     const byType = principals?.map(({ type, identifiers }) => [type, identifiers]);
     return {
-      ...{ Effect: effect, Action: actions, Resource: resources },
+      Effect: effect,
+      Action: actions,
+      Resource: resources,
       ...(byType && { Principal: Object.fromEntries(byType) }),
       ...(conditions?.length && { Condition }),
     };

@@ -75,8 +75,14 @@ async function bundle(live: LiveFunction, app: string, folder: string): Promise<
   await build({
     entryPoints: [found.module],
     outfile: join(folder, "bundle.mjs"),
-    ...{ bundle: true, platform: "node", format: "esm", target: "es2024" },
-    ...{ keepNames: true, sourcemap: true, mainFields: ["module", "main"], define },
+    bundle: true,
+    platform: "node",
+    format: "esm",
+    target: "es2024",
+    keepNames: true,
+    sourcemap: true,
+    mainFields: ["module", "main"],
+    define,
     external: ["sharp", "pg-native", ...external],
     banner: { js: commonJsBindings },
   });

@@ -56,7 +56,9 @@ export async function createLocalIam(messaging: Messaging, tables: Tables) {
     ],
   };
   const resource = (type: string, name: string, inputs: object, arn?: string): Described => ({
-    ...{ type: `aws:${type}`, name, inputs },
+    type: `aws:${type}`,
+    name,
+    inputs,
     outputs: { arn },
   });
   const resources = [

@@ -12,7 +12,11 @@ function createRuns() {
   return (change: object, hiddenGroups: readonly string[] = []): string[] => {
     // Only what the cards and the plan read.
     const overview = Object({
-      ...{ causes: [], unanswered: [], groups: [], subscribers: [], sweeper: {} },
+      causes: [],
+      unanswered: [],
+      groups: [],
+      subscribers: [],
+      sweeper: {},
       pipeline: { consumer: { state: "flowing" }, publishing: { state: "idle" } },
       backlog: { pending: { count: 0 } },
       ...change,
