@@ -566,6 +566,54 @@ importers:
         specifier: 'catalog:'
         version: 4.6.7
 
+  packages/testing:
+    devDependencies:
+      '@aws-sdk/client-dynamodb':
+        specifier: 'catalog:'
+        version: 3.1189.0
+      '@aws-sdk/client-sqs':
+        specifier: 'catalog:'
+        version: 3.1183.0
+      '@aws-sdk/lib-dynamodb':
+        specifier: 'catalog:'
+        version: 3.1186.0(@aws-sdk/client-dynamodb@3.1189.0)
+      '@cloud-copilot/iam-simulate':
+        specifier: 'catalog:'
+        version: 0.1.173
+      '@todoke/api':
+        specifier: workspace:*
+        version: link:../api
+      '@todoke/core':
+        specifier: workspace:*
+        version: link:../core
+      '@todoke/functions':
+        specifier: workspace:*
+        version: link:../functions
+      '@todoke/local':
+        specifier: workspace:*
+        version: link:../local
+      '@todoke/postgres':
+        specifier: workspace:*
+        version: link:../postgres
+      '@todoke/tools':
+        specifier: workspace:*
+        version: link:../tools
+      '@types/pg':
+        specifier: 'catalog:'
+        version: 8.23.1
+      electrodb:
+        specifier: 'catalog:'
+        version: 3.9.3(@aws-sdk/client-dynamodb@3.1189.0)
+      pg:
+        specifier: 'catalog:'
+        version: 8.23.1
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.2(@types/node@24.19.5)(jsdom@31.0.1)(vite@8.4.4(@types/node@24.19.5)(esbuild@0.28.2)(yaml@2.9.1))
+      zod:
+        specifier: 'catalog:'
+        version: 4.6.7
+
   packages/todoke:
     devDependencies:
       '@aws-sdk/client-dynamodb':
@@ -580,9 +628,6 @@ importers:
       '@aws-sdk/client-sqs':
         specifier: 'catalog:'
         version: 3.1183.0
-      '@cloud-copilot/iam-simulate':
-        specifier: 'catalog:'
-        version: 0.1.173
       '@todoke/api':
         specifier: workspace:*
         version: link:../api

@@ -1,7 +1,7 @@
+import { startApiWorld } from "@todoke/testing/api-world";
+import { putRows, sentRow } from "@todoke/testing/fill";
+import { useWorld } from "@todoke/testing/use-world";
 import { expect, test } from "vitest";
-import { useWorld } from "../../core/test/use-world.ts";
-import { putRows, sentRow } from "./fill.ts";
-import { startApiWorld } from "./world.ts";
 
 const world = useWorld(startApiWorld);
 

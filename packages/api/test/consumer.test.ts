@@ -6,9 +6,9 @@ import { createApi } from "@todoke/api/http/app";
 import { clientConfig } from "@todoke/local/base/clients";
 import { consumerLink } from "@todoke/local/lambda/lambda-api";
 import { createOperationsContext } from "@todoke/local/web/web";
+import { startWhole } from "@todoke/testing/app/whole";
+import { useWorld } from "@todoke/testing/use-world";
 import { expect, test } from "vitest";
-import { useWorld } from "../../core/test/use-world.ts";
-import { startWhole } from "../../local/test/app/whole.ts";
 
 const whole = useWorld(() => startWhole({ sweepIntervalSeconds: 600 }));
 

@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
 import { SetQueueAttributesCommand } from "@aws-sdk/client-sqs";
+import { counting, order, probing } from "@todoke/testing/domain";
+import { useWorld } from "@todoke/testing/use-world";
 import { expect, onTestFinished, test } from "vitest";
-import { counting, order, probing } from "../../core/test/domain.ts";
-import { useWorld } from "../../core/test/use-world.ts";
 import { startDeadLetterWorld } from "./dead-letter-world.ts";
 
 // What a program sees that works with the dead-letter queue itself.

@@ -1,7 +1,7 @@
 import { type Message, SendMessageCommand } from "@aws-sdk/client-sqs";
+import { order } from "@todoke/testing/domain";
+import { useWorld } from "@todoke/testing/use-world";
 import { expect, test } from "vitest";
-import { order } from "../../core/test/domain.ts";
-import { useWorld } from "../../core/test/use-world.ts";
 import { startDeadLetterWorld } from "./dead-letter-world.ts";
 
 // SQS shows only the first ten messages of a FIFO group.

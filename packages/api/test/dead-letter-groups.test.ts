@@ -1,10 +1,10 @@
 import type { DeadLetterGroup } from "@todoke/api/contract";
 import { isoTime } from "@todoke/core/base/time";
 import { type Failure, storeFailures } from "@todoke/core/dead-letters/store";
+import { failure, putRows } from "@todoke/testing/fill";
+import { useWorld } from "@todoke/testing/use-world";
 import { expect, test } from "vitest";
-import { useWorld } from "../../core/test/use-world.ts";
 import { startDeadLetterWorld } from "./dead-letter-world.ts";
-import { failure, putRows } from "./fill.ts";
 
 const world = useWorld(startDeadLetterWorld);
 

@@ -15,9 +15,9 @@ import type { Call } from "@todoke/local/faults/wire";
 import { sendMessages, toMessage } from "@todoke/local/system/producer";
 import type { System } from "@todoke/local/system/system";
 import { createOperationsContext } from "@todoke/local/web/web";
+import { startWhole } from "@todoke/testing/app/whole";
+import { counting } from "@todoke/testing/domain";
 import { beforeAll, expect, test } from "vitest";
-import { counting } from "../../core/test/domain.ts";
-import { startWhole } from "../../local/test/app/whole.ts";
 
 // Real processes and SIGKILL. Only writes change what the next process finds, so a kill before the
 // first write and one after each write cover every point at which a process can die.

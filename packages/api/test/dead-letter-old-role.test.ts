@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
 import { errorAnswer } from "@todoke/local/faults/wire";
+import { message, order, probing } from "@todoke/testing/domain";
+import { useWorld } from "@todoke/testing/use-world";
 import { beforeAll, expect, test } from "vitest";
-import { message, order, probing } from "../../core/test/domain.ts";
-import { useWorld } from "../../core/test/use-world.ts";
 import { startDeadLetterWorld } from "./dead-letter-world.ts";
 
 // A consumer with a role of the app's own, which has the rights that version 0.1 needed.

@@ -13,8 +13,8 @@ import { runJobs } from "@todoke/api/scheduled/jobs";
 import { dryRun } from "@todoke/core/consumer/dry-run";
 import { ownTables } from "@todoke/core/dynamodb/tables";
 import { deleteExpired } from "@todoke/local/engines/tables";
-import { order } from "../../core/test/domain.ts";
-import { startApiWorld } from "./world.ts";
+import { startApiWorld } from "@todoke/testing/api-world";
+import { order } from "@todoke/testing/domain";
 
 /** The API's test world, with the steps that tests of dead letters share. */
 export async function startDeadLetterWorld({ fifo = false } = {}) {

@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
 import { type Failure, storeFailures } from "@todoke/core/dead-letters/store";
+import { order, probing } from "@todoke/testing/domain";
+import { useWorld } from "@todoke/testing/use-world";
 import { expect, test } from "vitest";
-import { order, probing } from "../../core/test/domain.ts";
-import { useWorld } from "../../core/test/use-world.ts";
 import { startDeadLetterWorld } from "./dead-letter-world.ts";
 
 const world = useWorld(startDeadLetterWorld);

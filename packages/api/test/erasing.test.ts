@@ -2,11 +2,11 @@ import { readFileSync } from "node:fs";
 import { SendMessageCommand } from "@aws-sdk/client-sqs";
 import { receiptKey } from "@todoke/core/inbox/receipt";
 import { saveSubscriberFailures } from "@todoke/core/telemetry/signals";
+import { order, probing } from "@todoke/testing/domain";
+import { failure, putFailures, putRows, sentRow, undelivered } from "@todoke/testing/fill";
+import { useWorld } from "@todoke/testing/use-world";
 import { describe, expect, test, vi } from "vitest";
-import { order, probing } from "../../core/test/domain.ts";
-import { useWorld } from "../../core/test/use-world.ts";
 import { startErasingWorld } from "./erasing-world.ts";
-import { failure, putFailures, putRows, sentRow, undelivered } from "./fill.ts";
 
 const world = useWorld(startErasingWorld);
 

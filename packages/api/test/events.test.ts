@@ -1,11 +1,11 @@
 import { PutItemCommand } from "@aws-sdk/client-dynamodb";
 import { receiptOf } from "@todoke/core/inbox/receipt";
 import { createNoNotificationFlag } from "@todoke/core/telemetry/no-notification";
+import { startApiWorld } from "@todoke/testing/api-world";
+import { order } from "@todoke/testing/domain";
+import { rowWithoutNotification } from "@todoke/testing/fill";
+import { useWorld } from "@todoke/testing/use-world";
 import { expect, test } from "vitest";
-import { order } from "../../core/test/domain.ts";
-import { useWorld } from "../../core/test/use-world.ts";
-import { rowWithoutNotification } from "./fill.ts";
-import { startApiWorld } from "./world.ts";
 
 const world = useWorld(startApiWorld);
 

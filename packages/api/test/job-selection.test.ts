@@ -1,10 +1,10 @@
 import { isoTime } from "@todoke/core/base/time";
 import { storeFailures } from "@todoke/core/dead-letters/store";
+import { order } from "@todoke/testing/domain";
+import { failure, putRows, sentRow } from "@todoke/testing/fill";
+import { useWorld } from "@todoke/testing/use-world";
 import { expect, test } from "vitest";
-import { order } from "../../core/test/domain.ts";
-import { useWorld } from "../../core/test/use-world.ts";
 import { startDeadLetterWorld } from "./dead-letter-world.ts";
-import { failure, putRows, sentRow } from "./fill.ts";
 
 const world = useWorld(startDeadLetterWorld);
 

@@ -1,6 +1,6 @@
+import { order } from "@todoke/testing/domain";
+import { useWorld } from "@todoke/testing/use-world";
 import { expect, onTestFinished, test } from "vitest";
-import { order } from "../../core/test/domain.ts";
-import { useWorld } from "../../core/test/use-world.ts";
 import { startDeadLetterWorld } from "./dead-letter-world.ts";
 
 const world = useWorld(startDeadLetterWorld);

@@ -6,10 +6,10 @@ import { text } from "node:stream/consumers";
 import { promisify } from "node:util";
 import { problemCodes } from "@todoke/api/contract";
 import { listen } from "@todoke/local/base/server";
+import { startApiWorld } from "@todoke/testing/api-world";
+import { sentRow } from "@todoke/testing/fill";
+import { useWorld } from "@todoke/testing/use-world";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { useWorld } from "../../core/test/use-world.ts";
-import { sentRow } from "./fill.ts";
-import { startApiWorld } from "./world.ts";
 
 // Executes the examples of docs/api.md.
 

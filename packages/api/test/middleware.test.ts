@@ -4,10 +4,10 @@ import { createAccess } from "@todoke/api/http/access";
 import { createApi } from "@todoke/api/http/app";
 import { pass } from "@todoke/local/faults/gateway";
 import { jsonAnswer } from "@todoke/local/faults/wire";
+import { startApiWorld } from "@todoke/testing/api-world";
+import { order } from "@todoke/testing/domain";
+import { useWorld } from "@todoke/testing/use-world";
 import { expect, onTestFinished, test } from "vitest";
-import { order } from "../../core/test/domain.ts";
-import { useWorld } from "../../core/test/use-world.ts";
-import { startApiWorld } from "./world.ts";
 
 const world = useWorld(startApiWorld);
 

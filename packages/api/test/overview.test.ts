@@ -5,10 +5,10 @@ import { isoTime } from "@todoke/core/base/time";
 import { toItem } from "@todoke/core/dynamodb/attribute-value";
 import { createConsumerSignals, saveSubscriberFailures } from "@todoke/core/telemetry/signals";
 import { failuresOf } from "@todoke/functions/report";
+import { startApiWorld } from "@todoke/testing/api-world";
+import { counting, order } from "@todoke/testing/domain";
+import { useWorld } from "@todoke/testing/use-world";
 import { expect, test } from "vitest";
-import { counting, order } from "../../core/test/domain.ts";
-import { useWorld } from "../../core/test/use-world.ts";
-import { startApiWorld } from "./world.ts";
 
 const world = useWorld(startApiWorld);
 

@@ -1,9 +1,9 @@
 import type { Role } from "@todoke/api/contract";
+import { startApiWorld } from "@todoke/testing/api-world";
+import { order, probing } from "@todoke/testing/domain";
+import { putFailures, putRows, sentRow, undelivered } from "@todoke/testing/fill";
+import { useWorld } from "@todoke/testing/use-world";
 import { beforeAll, expect, test } from "vitest";
-import { order, probing } from "../../core/test/domain.ts";
-import { useWorld } from "../../core/test/use-world.ts";
-import { putFailures, putRows, sentRow, undelivered } from "./fill.ts";
-import { startApiWorld } from "./world.ts";
 
 const world = useWorld(startApiWorld);
 /** All in one shard and one millisecond, so that a search and a count need several steps. */

@@ -2,9 +2,9 @@ import type { ApiContext, LogLine } from "@todoke/api/base/context";
 import { ApiProblem } from "@todoke/api/base/problem";
 import { createApi } from "@todoke/api/http/app";
 import { createHost } from "@todoke/api/http/host";
+import { startApiWorld } from "@todoke/testing/api-world";
+import { useWorld } from "@todoke/testing/use-world";
 import { expect, test } from "vitest";
-import { useWorld } from "../../core/test/use-world.ts";
-import { startApiWorld } from "./world.ts";
 
 // Every answer 500 has a log line with its request id and its error.
 

@@ -3,10 +3,10 @@ import { CreateQueueCommand } from "@aws-sdk/client-sqs";
 import { type Failure, storeFailures } from "@todoke/core/dead-letters/store";
 import { subscriberInbox } from "@todoke/core/dynamodb/tables";
 import { createTables } from "@todoke/local/engines/tables";
+import { startApiWorld } from "@todoke/testing/api-world";
+import { order } from "@todoke/testing/domain";
+import { useWorld } from "@todoke/testing/use-world";
 import { beforeAll, expect, test } from "vitest";
-import { order } from "../../core/test/domain.ts";
-import { useWorld } from "../../core/test/use-world.ts";
-import { startApiWorld } from "./world.ts";
 
 // The topic also has subscribers of other components, whose inboxes this API may not read.
 const world = useWorld(startApiWorld);

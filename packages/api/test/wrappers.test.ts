@@ -1,14 +1,13 @@
 // @module-tag slow
-import { join } from "node:path";
 import { createProber } from "@todoke/api/health/prober";
 import { sendMessages, toMessage } from "@todoke/local/system/producer";
 import { createOperationsContext } from "@todoke/local/web/web";
+import { app, appFile } from "@todoke/testing/app/app";
+import { startWhole } from "@todoke/testing/app/whole";
+import { order } from "@todoke/testing/domain";
 import { expect, onTestFinished, test } from "vitest";
-import { order } from "../../core/test/domain.ts";
-import { app } from "../../local/test/app/app.ts";
-import { startWhole } from "../../local/test/app/whole.ts";
 
-const module = join(import.meta.dirname, "../../local/test/app/wrapped.ts");
+const module = appFile("wrapped.ts");
 
 async function start(wrapper: string) {
   const whole = await startWhole({

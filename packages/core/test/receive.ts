@@ -1,3 +1,4 @@
+import { queueRecord } from "@todoke/testing/queue-record";
 import * as z from "zod";
 import { type Preparing, prepare } from "../src/consumer/prepare.ts";
 import {
@@ -8,7 +9,6 @@ import {
 } from "../src/definition/event.ts";
 import type { Warnings } from "../src/diagnostics/warnings.ts";
 import { planWrites } from "../src/recording/plan.ts";
-import { queueRecord } from "./queue-record.ts";
 
 export type App = Partial<EventDefinition<z.ZodType>> & RegistryOptions & { warn?: Warnings };
 

@@ -3,8 +3,8 @@ import { writeFileSync } from "node:fs";
 import { createServer, type RequestListener } from "node:http";
 import { join } from "node:path";
 import { promisify } from "node:util";
+import { scratchDirectory } from "@todoke/testing/dynamodb-engines";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { scratchDirectory } from "../../local/test/engines/dynamodb-engines.ts";
 import { findChromium, usualPlaces } from "./chromium.ts";
 
 /** A machine whose only browser does not start, and whose download server is `listener`. */

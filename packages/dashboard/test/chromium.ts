@@ -4,8 +4,8 @@ import { createRequire } from "node:module";
 import { homedir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import { killOwn, spawnOwn } from "@todoke/local/base/own-process";
+import { isCi } from "@todoke/testing/ci";
 import { chromium } from "playwright-core";
-import { isCi } from "../../local/test/ci.ts";
 
 /** The headless shell is first, because it needs half the CPU time. */
 const commands = [

@@ -1,7 +1,7 @@
+import { probing } from "@todoke/testing/domain";
+import { failure, putFailures, putRows, sentRow, undelivered } from "@todoke/testing/fill";
 import type { Page } from "playwright-core";
 import { beforeEach, expect, test } from "vitest";
-import { failure, putFailures, putRows, sentRow, undelivered } from "../../api/test/fill.ts";
-import { probing } from "../../core/test/domain.ts";
 import { act, order, recorded, send, system, useSystem } from "./system.ts";
 import { confirm, exportCsv, open, says, textOf, updatesTo, useBrowser } from "./visit.ts";
 

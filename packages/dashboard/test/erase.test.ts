@@ -1,5 +1,5 @@
+import { putRows, sentRow } from "@todoke/testing/fill";
 import { expect, test, vi } from "vitest";
-import { putRows, sentRow } from "../../api/test/fill.ts";
 import { act, order, recorded, send, system, useSystem } from "./system.ts";
 import { open, says, textOf, useBrowser } from "./visit.ts";
 

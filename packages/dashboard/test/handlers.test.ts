@@ -1,5 +1,5 @@
+import { giftsApp } from "@todoke/testing/app/app";
 import { expect, test } from "vitest";
-import { giftsApp } from "../../local/test/app/app.ts";
 import { recorded, send, useSystem } from "./system.ts";
 import { exportCsv, heading, open, says, textOf, updatesTo, useBrowser } from "./visit.ts";
 

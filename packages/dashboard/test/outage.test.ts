@@ -4,9 +4,9 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { SetQueueAttributesCommand } from "@aws-sdk/client-sqs";
 import { bundleHandler } from "@todoke/local/lambda/bundle";
+import { app, appFile } from "@todoke/testing/app/app";
 import type { Page } from "playwright-core";
 import { afterAll, afterEach, expect, test } from "vitest";
-import { app } from "../../local/test/app/app.ts";
 import { act, recorded, send, system, useSystem } from "./system.ts";
 import { confirm, heading, open, textOf, updatesTo, useBrowser } from "./visit.ts";
 
@@ -16,7 +16,7 @@ const directory = mkdtempSync(join(tmpdir(), "todoke-outage-"));
 afterAll(() => rmSync(directory, { recursive: true }));
 
 // Bundled once. The handlers load it when they start, so a deploy has only two lines to bundle.
-const entry = join(import.meta.dirname, "../../local/test/app/deployable.ts");
+const entry = appFile("deployable.ts");
 const { file } = await bundleHandler({ entry, outDirectory: directory });
 
 function writeHandler(name: "consumer" | "mailer", { hasBug = false, atStart = "" } = {}) {

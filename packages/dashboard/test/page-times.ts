@@ -1,9 +1,9 @@
 import { cpus } from "node:os";
 import { resolve } from "node:path";
+import { startWhole } from "@todoke/testing/app/whole";
+import { failure, putFailures, putRows, sentRow } from "@todoke/testing/fill";
 import { buildPage } from "@todoke/tools/build-page";
 import { chromium } from "playwright-core";
-import { failure, putFailures, putRows, sentRow } from "../../api/test/fill.ts";
-import { startWhole } from "../../local/test/app/whole.ts";
 import { findChromium, noBrowser } from "./chromium.ts";
 
 // `npm run page-times`: fills a local system and prints how long each page takes to show its data.

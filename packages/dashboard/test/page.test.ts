@@ -2,10 +2,10 @@ import { createHash } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
+import { putFailures, undelivered } from "@todoke/testing/fill";
 import axe, { type ElementContext, type Result, type RunOptions } from "axe-core";
 import type { Page, Route } from "playwright-core";
 import { beforeAll, expect, inject, test, vi } from "vitest";
-import { putFailures, undelivered } from "../../api/test/fill.ts";
 import { act, appWithMailer, order, recorded, send, system, useSystem } from "./system.ts";
 import { confirm, heading, open, says, textOf, updatesTo, useBrowser } from "./visit.ts";
 

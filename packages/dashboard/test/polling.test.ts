@@ -1,9 +1,9 @@
 import { setTimeout as wait } from "node:timers/promises";
 import { isoTime } from "@todoke/core/base/time";
 import { pass } from "@todoke/local/faults/gateway";
+import { failure, putFailures, putRows, sentRow } from "@todoke/testing/fill";
 import type { Page, Request } from "playwright-core";
 import { expect, test } from "vitest";
-import { failure, putFailures, putRows, sentRow } from "../../api/test/fill.ts";
 import { POLLS } from "../../lab/src/bench/polls.ts";
 import { system, useSystem } from "./system.ts";
 import { open, says, useBrowser } from "./visit.ts";

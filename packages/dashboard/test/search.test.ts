@@ -1,6 +1,6 @@
+import { putFailures, putRows, sentRow, undelivered } from "@todoke/testing/fill";
 import type { Page } from "playwright-core";
 import { expect, test } from "vitest";
-import { putFailures, putRows, sentRow, undelivered } from "../../api/test/fill.ts";
 import { act, appWithMailer, order, recorded, send, system, useSystem } from "./system.ts";
 import { exportCsv, heading, open, says, textOf, useBrowser } from "./visit.ts";
 

@@ -1,8 +1,8 @@
 import { ListSubscriptionsByTopicCommand, UnsubscribeCommand } from "@aws-sdk/client-sns";
 import { isSubscriber } from "@todoke/local/lambda/functions";
+import { messagesOf, useFaultyApp } from "@todoke/testing/app/faulty-app";
 import type { Page } from "playwright-core";
 import { afterEach, expect, test, vi } from "vitest";
-import { messagesOf, useFaultyApp } from "../../local/test/app/faulty-app.ts";
 import { act, send, system, useSystem } from "./system.ts";
 import { heading, open, textOf, updatesTo, useBrowser } from "./visit.ts";
 

@@ -1,16 +1,15 @@
-import { join } from "node:path";
 import { sendMessages, toMessage } from "@todoke/local/system/producer";
 import type { System } from "@todoke/local/system/system";
 import type { Web } from "@todoke/local/web/web";
+import { app, appFile } from "@todoke/testing/app/app";
+import { startWhole } from "@todoke/testing/app/whole";
+import { order as orderOf } from "@todoke/testing/domain";
 import { beforeAll, expect, inject, vi } from "vitest";
-import { order as orderOf } from "../../core/test/domain.ts";
-import { app } from "../../local/test/app/app.ts";
-import { startWhole } from "../../local/test/app/whole.ts";
 
 export const appWithMailer = {
   ...app,
   subscribers: {
-    Mailer: { module: join(import.meta.dirname, "../../local/test/app/order-mailer.ts") },
+    Mailer: { module: appFile("order-mailer.ts") },
   },
 };
 

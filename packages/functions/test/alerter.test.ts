@@ -1,7 +1,7 @@
 import type { Overview } from "@todoke/api/contract";
+import { startApiWorld } from "@todoke/testing/api-world";
+import { useWorld } from "@todoke/testing/use-world";
 import { expect, test } from "vitest";
-import { startApiWorld } from "../../api/test/world.ts";
-import { useWorld } from "../../core/test/use-world.ts";
 import { createAlerter } from "../src/library/alerts/alerter.ts";
 
 const world = useWorld(startApiWorld);

@@ -4,9 +4,9 @@ import { json } from "node:stream/consumers";
 import { close, listen } from "@todoke/local/base/server";
 import { pass } from "@todoke/local/faults/gateway";
 import { sendMessages, toMessage } from "@todoke/local/system/producer";
+import { messagesOf, useFaultyApp } from "@todoke/testing/app/faulty-app";
+import { startWhole } from "@todoke/testing/app/whole";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { messagesOf, useFaultyApp } from "../../local/test/app/faulty-app.ts";
-import { startWhole } from "../../local/test/app/whole.ts";
 
 // The real sweeper function, with the variables that a deploy gives it, and a server in Slack's place.
 

@@ -8,11 +8,11 @@ import { notificationEvent } from "@todoke/functions/create-subscriber";
 import { bundleHandler } from "@todoke/local/lambda/bundle";
 import { handlerEnvironment } from "@todoke/local/lambda/environment";
 import { createWorker } from "@todoke/local/lambda/lambda";
+import { scratchDirectory } from "@todoke/testing/dynamodb-engines";
+import { queueRecord } from "@todoke/testing/queue-record";
+import { useWorld } from "@todoke/testing/use-world";
+import { startWorld } from "@todoke/testing/world";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
-import { queueRecord } from "../../core/test/queue-record.ts";
-import { useWorld } from "../../core/test/use-world.ts";
-import { startWorld } from "../../core/test/world.ts";
-import { scratchDirectory } from "../../local/test/engines/dynamodb-engines.ts";
 
 const world = useWorld(() => startWorld({ tables: { RatesInbox: subscriberInbox } }));
 const directory = await scratchDirectory();

@@ -3,9 +3,9 @@ import { createServer } from "node:http";
 import { subscriberInbox } from "@todoke/core/dynamodb/tables";
 import { createPace } from "@todoke/functions/slack/pace";
 import { postTo } from "@todoke/functions/slack/post";
+import { useWorld } from "@todoke/testing/use-world";
+import { startWorld } from "@todoke/testing/world";
 import { expect, onTestFinished, test } from "vitest";
-import { useWorld } from "../../core/test/use-world.ts";
-import { startWorld } from "../../core/test/world.ts";
 
 const world = useWorld(() => startWorld({ tables: { SlackInbox: subscriberInbox } }));
 

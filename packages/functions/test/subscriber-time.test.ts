@@ -2,10 +2,10 @@ import { randomUUID } from "node:crypto";
 import { subscriberInbox } from "@todoke/core/dynamodb/tables";
 import { createSubscriber, notificationEvent } from "@todoke/functions/create-subscriber";
 import { localCredentials, localRegion } from "@todoke/local/base/clients";
+import { useWorld } from "@todoke/testing/use-world";
+import { startWorld } from "@todoke/testing/world";
 import type { Context, SQSRecord } from "aws-lambda";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { useWorld } from "../../core/test/use-world.ts";
-import { startWorld } from "../../core/test/world.ts";
 
 const world = useWorld(() => startWorld({ tables: { PrinterInbox: subscriberInbox } }));
 

@@ -4,13 +4,13 @@ import { readFigures } from "@todoke/api/health/metrics";
 import { pass } from "@todoke/local/faults/gateway";
 import { handlerEnvironment } from "@todoke/local/lambda/environment";
 import { createWorker } from "@todoke/local/lambda/lambda";
+import { app } from "@todoke/testing/app/app";
+import { cachedBundler } from "@todoke/testing/app/bundles";
+import { message, order } from "@todoke/testing/domain";
+import { scratchDirectory } from "@todoke/testing/dynamodb-engines";
+import { useWorld } from "@todoke/testing/use-world";
+import { startWorld } from "@todoke/testing/world";
 import { afterAll, expect, onTestFinished, test } from "vitest";
-import { message, order } from "../../core/test/domain.ts";
-import { useWorld } from "../../core/test/use-world.ts";
-import { startWorld } from "../../core/test/world.ts";
-import { app } from "../../local/test/app/app.ts";
-import { cachedBundler } from "../../local/test/app/bundles.ts";
-import { scratchDirectory } from "../../local/test/engines/dynamodb-engines.ts";
 
 // The bundled consumer in a process of its own. Nothing invokes it after a test's last event, so
 // what it has not saved by then stays unsaved, as on Lambda.

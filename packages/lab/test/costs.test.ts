@@ -1,7 +1,8 @@
 // @module-tag slow
+
+import { scratchDirectory } from "@todoke/testing/dynamodb-engines";
+import { page } from "@todoke/testing/manual";
 import { expect, onTestFinished, test } from "vitest";
-import { scratchDirectory } from "../../local/test/engines/dynamodb-engines.ts";
-import { page } from "../../tools/test/manual.ts";
 import { ALARMS, costs } from "../src/bench/costs.ts";
 
 test("the manual has the calls, units and dollars that `npm run bench -- --only costs` counts", async () => {

@@ -19,8 +19,8 @@ const INPUTS = [
 export function buildVersion(repository: string): string {
   const read = (file: string): string => readFileSync(join(repository, file), "utf8");
   const files = globSync(INPUTS, { cwd: repository })
-    .filter((file) => !/\.test\.tsx?$/.test(file))
-    .map((file) => file.replaceAll("\\", "/"));
+    .map((file) => file.replaceAll("\\", "/"))
+    .filter((file) => !/\.test\.tsx?$|^packages\/testing\//.test(file));
   const hash = createHash("sha256");
   for (const file of files.toSorted()) {
     // Git on Windows may change the line ends.

@@ -5,9 +5,9 @@ import { basename, join } from "node:path";
 import { ScanCommand } from "@aws-sdk/client-dynamodb";
 import { createClients } from "@todoke/local/clients";
 import { resolveDynamoDb, startDynamoDb } from "@todoke/local/dynamodb";
+import { block, page } from "@todoke/testing/manual";
+import { root } from "@todoke/testing/root";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { block, page } from "../../tools/test/manual.ts";
-import { root } from "../../tools/test/root.ts";
 
 // Follows "Work in a clone" word for word, in a copy of the repository.
 const home = mkdtempSync(join(tmpdir(), "todoke-clone-"));

@@ -3,11 +3,11 @@ import { createRegistry, defineEvent, unlessSuperseded } from "@todoke/core/defi
 import { ownTables } from "@todoke/core/dynamodb/tables";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
 import { createTables } from "@todoke/local/engines/tables";
+import { queueRecord } from "@todoke/testing/queue-record";
 import fc from "fast-check";
 import pg from "pg";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { z } from "zod";
-import { queueRecord } from "../../core/test/queue-record.ts";
 import { transaction } from "../src/pg.ts";
 import { type SqlWorld, startSqlWorld } from "./world.ts";
 

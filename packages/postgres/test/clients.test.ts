@@ -1,11 +1,11 @@
 import { execFileSync } from "node:child_process";
 import type { EmbeddedPostgres } from "@todoke/local/engines/pglite";
+import { hasRealPostgres } from "@todoke/testing/postgres/server";
 import { Client as PgClient } from "pg";
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { warnings } from "../src/messages.ts";
 import { type Client, clients, openPrisma, type Query } from "./clients.ts";
 import { startPgBouncer, usesPgBouncer } from "./pgbouncer.ts";
-import { hasRealPostgres } from "./server.ts";
 import {
   type Invoice,
   invoice,

@@ -1,6 +1,7 @@
 // What only one client or driver does. clients.test.ts has what all of them must do.
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
+import { hasRealPostgres } from "@todoke/testing/postgres/server";
 import { drizzle } from "drizzle-orm/node-postgres";
 import { drizzle as drizzleOverHttp } from "drizzle-orm/pg-proxy";
 import { drizzle as drizzleOnPostgres } from "drizzle-orm/postgres-js";
@@ -14,7 +15,6 @@ import { transaction as withKysely } from "../src/kysely.ts";
 import { warnings } from "../src/messages.ts";
 import { transaction as withPg } from "../src/pg.ts";
 import { transaction as withPostgres } from "../src/postgres.ts";
-import { hasRealPostgres } from "./server.ts";
 import { invoice, type SqlWorld, startSqlWorld, summary } from "./world.ts";
 
 let world: SqlWorld;

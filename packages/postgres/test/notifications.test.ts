@@ -2,6 +2,8 @@ import { randomUUID } from "node:crypto";
 import { defineEvent, type EventType, NotYet } from "@todoke/core";
 import { createRegistry } from "@todoke/core/definition/event";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
+import { block } from "@todoke/testing/manual";
+import { queueRecord } from "@todoke/testing/queue-record";
 import { Pool } from "pg";
 import {
   afterAll,
@@ -15,8 +17,6 @@ import {
   vi,
 } from "vitest";
 import { z } from "zod";
-import { queueRecord } from "../../core/test/queue-record.ts";
-import { block } from "../../tools/test/manual.ts";
 import { notificationsIn, notificationsTable } from "../src/notifications.ts";
 import { transaction } from "../src/pg.ts";
 import { type Client, clients } from "./clients.ts";

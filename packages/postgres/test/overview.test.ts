@@ -1,11 +1,11 @@
 import { join } from "node:path";
 import { sendMessages, toMessage } from "@todoke/local/system/producer";
+import { app } from "@todoke/testing/app/app";
+import { startWhole } from "@todoke/testing/app/whole";
+import { startRelay } from "@todoke/testing/postgres/relay";
+import { startPostgres } from "@todoke/testing/postgres/server";
 import { expect, onTestFinished, test } from "vitest";
-import { app } from "../../local/test/app/app.ts";
-import { startWhole } from "../../local/test/app/whole.ts";
 import { receiptsTable } from "../src/receipts.ts";
-import { startRelay } from "./relay.ts";
-import { startPostgres } from "./server.ts";
 
 test("the overview names an outage and a missing table, and sees the recovery before SQS retries", async () => {
   const postgres = await startPostgres();

@@ -2,7 +2,7 @@
 // together. So they are installed only when this test runs, and then kept.
 import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { installPackages, shell, TSC } from "./shell.ts";
+import { installPackages, shell, TSC } from "@todoke/testing/shell";
 
 const VERSION = "7.10.1";
 const PACKAGES = `prisma@${VERSION} @prisma/client@${VERSION} @prisma/adapter-pg@${VERSION}`;

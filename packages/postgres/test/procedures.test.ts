@@ -8,14 +8,14 @@ import { createRecorder } from "@todoke/core/recording/record";
 import { withSql } from "@todoke/core/recording/sql";
 import { handleNotification } from "@todoke/core/subscriber/subscriber";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
+import { block } from "@todoke/testing/manual";
+import { startPostgres, type TestPostgres } from "@todoke/testing/postgres/server";
+import { queueRecord } from "@todoke/testing/queue-record";
+import { startWorld, type World } from "@todoke/testing/world";
 import { Pool } from "pg";
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
 import { z } from "zod";
-import { queueRecord } from "../../core/test/queue-record.ts";
-import { startWorld, type World } from "../../core/test/world.ts";
-import { block } from "../../tools/test/manual.ts";
 import { transaction } from "../src/pg.ts";
-import { startPostgres, type TestPostgres } from "./server.ts";
 
 let postgres: TestPostgres;
 let pool: Pool;

@@ -2,16 +2,16 @@ import { processBatch } from "@todoke/core/consumer/process";
 import { createRecorder } from "@todoke/core/recording/record";
 import { withSql } from "@todoke/core/recording/sql";
 import { handleNotification, type NoticeHandler } from "@todoke/core/subscriber/subscriber";
+import { hasRealPostgres } from "@todoke/testing/postgres/server";
+import { queueRecord } from "@todoke/testing/queue-record";
 import { drizzle } from "drizzle-orm/node-postgres";
 import { Client as PgClient, Pool } from "pg";
 import postgres from "postgres";
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
-import { queueRecord } from "../../core/test/queue-record.ts";
 import { transaction as withDrizzle } from "../src/drizzle.ts";
 import { transaction as withPg } from "../src/pg.ts";
 import { transaction as withPostgres } from "../src/postgres.ts";
 import { type Client, openPg } from "./clients.ts";
-import { hasRealPostgres } from "./server.ts";
 import {
   type Invoice,
   invoice,

@@ -8,11 +8,11 @@ import {
   type EventContext,
 } from "@todoke/core/definition/event";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
+import { startRelay } from "@todoke/testing/postgres/relay";
+import { startPostgres } from "@todoke/testing/postgres/server";
+import { queueRecord, type RecordOptions } from "@todoke/testing/queue-record";
+import { startWorld, type WorldOptions } from "@todoke/testing/world";
 import { z } from "zod";
-import { queueRecord, type RecordOptions } from "../../core/test/queue-record.ts";
-import { startWorld, type WorldOptions } from "../../core/test/world.ts";
-import { startRelay } from "./relay.ts";
-import { startPostgres } from "./server.ts";
 
 const Invoice = z.object({
   id: z.string(),
@@ -112,7 +112,7 @@ export async function startSqlWorld(options?: WorldOptions) {
   };
 }
 
-export { summary } from "../../core/test/consumer/load-world.ts";
+export { summary } from "@todoke/testing/load-world";
 
 /** Gives the first transaction one second, and later ones the usual time. */
 export function shortFirstTry(relay: SqlWorld["relay"]) {

@@ -3,9 +3,9 @@ import { readFileSync } from "node:fs";
 import { runInThisContext } from "node:vm";
 import { gzipSync } from "node:zlib";
 import { type BusinessWrite, defineEvent } from "@todoke/core";
+import { type Consumer, loadRecipes } from "@todoke/testing/page-code";
 import { describe, expect, test } from "vitest";
 import * as z from "zod";
-import { type Consumer, loadRecipes } from "../../tools/test/page-code.ts";
 import { type TestMessage, tryConsumer } from "../src/try-event.ts";
 
 const page = await loadRecipes();

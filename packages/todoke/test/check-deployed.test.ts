@@ -7,12 +7,13 @@ import { join } from "node:path";
 import { json } from "node:stream/consumers";
 import { SetQueueAttributesCommand } from "@aws-sdk/client-sqs";
 import { close, listen } from "@todoke/local/base/server";
+import type { Resource } from "@todoke/testing/iam/resource";
+import { block, writeExample, writeInto } from "@todoke/testing/manual";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { block, writeExample, writeInto } from "../../tools/test/manual.ts";
 import { checkStage, type Report } from "../src/check/command.ts";
 import { type Deployed, find, ofType, runDeployed } from "./deployed.ts";
 import { installInto } from "./install.ts";
-import { type Account, type Deployment, openAccount, type Resource } from "./sst/deploy.ts";
+import { type Account, type Deployment, openAccount } from "./sst/deploy.ts";
 
 // `todoke check` of the packed file, on a stage that SST's CLI has deployed. The functions run with
 // their deployed roles, so a probe that needs another permission fails here.

@@ -27,11 +27,11 @@ import { createTables } from "@todoke/local/engines/tables";
 import { pass } from "@todoke/local/faults/gateway";
 import { type Answer, errorAnswer, jsonAnswer, type Service } from "@todoke/local/faults/wire";
 import { sendMessages, toMessage } from "@todoke/local/system/producer";
+import { app, appFile } from "@todoke/testing/app/app";
+import { startWhole } from "@todoke/testing/app/whole";
+import { order } from "@todoke/testing/domain";
+import { useWorld } from "@todoke/testing/use-world";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
-import { order } from "../../core/test/domain.ts";
-import { useWorld } from "../../core/test/use-world.ts";
-import { app } from "../../local/test/app/app.ts";
-import { startWhole } from "../../local/test/app/whole.ts";
 import { checkStage } from "../src/check/command.ts";
 import { findStage } from "../src/check/stage.ts";
 
@@ -43,7 +43,7 @@ for (const name of ["consumer", "mailer"]) writeFileSync(join(folder, name), "")
 afterAll(() => rmSync(folder, { recursive: true }));
 
 const breakable = (name: string) => ({
-  module: join(import.meta.dirname, "../../local/test/app/breakable.ts"),
+  module: appFile("breakable.ts"),
   export: name,
   environment: { FAULT_FILE: join(folder, name) },
 });

@@ -1,11 +1,12 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import type { Resource } from "@todoke/testing/iam/resource";
+import { writeExample, writeInto } from "@todoke/testing/manual";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { writeExample, writeInto } from "../../tools/test/manual.ts";
 import { find, ofType } from "./deployed.ts";
 import { installInto } from "./install.ts";
-import { type Account, type Deployment, openAccount, type Resource } from "./sst/deploy.ts";
+import { type Account, type Deployment, openAccount } from "./sst/deploy.ts";
 
 // The component's arguments and its order of creation, in an app with the packed file.
 

@@ -9,8 +9,9 @@ import { startGateway } from "@todoke/local/faults/gateway";
 import { unavailable } from "@todoke/local/faults/wire";
 import { startEventSource } from "@todoke/local/lambda/event-source";
 import { createPool, createWorker } from "@todoke/local/lambda/lambda";
-import { type Deployment, type Resource, region } from "./sst/deploy.ts";
-import { createIam, functionOf, type Iam } from "./sst/iam.ts";
+import { createIam, functionOf, type Iam } from "@todoke/testing/iam/iam";
+import { type Resource, region } from "@todoke/testing/iam/resource";
+import type { Deployment } from "./sst/deploy.ts";
 import { startLambda } from "./sst/lambda.ts";
 import { ofType, provision } from "./sst/provision.ts";
 

@@ -6,11 +6,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createClients } from "@todoke/local/base/clients";
 import { resolveDynamoDb, startDynamoDb } from "@todoke/local/engines/dynamodb";
-import { startPostgres, type TestPostgres } from "@todoke/postgres/test/server";
-import { shell } from "@todoke/postgres/test/shell";
+import { block, writeInto } from "@todoke/testing/manual";
+import { startPostgres, type TestPostgres } from "@todoke/testing/postgres/server";
+import { shell } from "@todoke/testing/shell";
+import { type Row, rowsBehind } from "@todoke/testing/world";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type Row, rowsBehind } from "../../core/test/world.ts";
-import { block, writeInto } from "../../tools/test/manual.ts";
 import { checkTypes, installInto } from "./install.ts";
 
 const app = mkdtempSync(join(tmpdir(), "todoke-handlers-"));

@@ -9,9 +9,9 @@ import { close, listen } from "@todoke/local/base/server";
 import { readEnvironment } from "@todoke/local/base/state";
 import { bundleHandler } from "@todoke/local/lambda/bundle";
 import { createWorker } from "@todoke/local/lambda/lambda";
-import { INSTALL_MILLISECONDS, PNPM } from "@todoke/postgres/test/shell";
+import { writeInto } from "@todoke/testing/manual";
+import { INSTALL_MILLISECONDS, PNPM } from "@todoke/testing/shell";
 import { beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
-import { writeInto } from "../../tools/test/manual.ts";
 import { checkTypes, packedFile } from "./install.ts";
 import { env, run } from "./install-ways.ts";
 

@@ -2,9 +2,9 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { buildVersion } from "@todoke/local/build-version";
-import { INSTALL_MILLISECONDS, PNPM } from "@todoke/postgres/test/shell";
+import { block, writeInto } from "@todoke/testing/manual";
+import { INSTALL_MILLISECONDS, PNPM } from "@todoke/testing/shell";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { block, writeInto } from "../../tools/test/manual.ts";
 import { run, testInstall } from "./install-ways.ts";
 
 const scratch = mkdtempSync(join(tmpdir(), "todoke-ways-"));

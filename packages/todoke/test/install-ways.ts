@@ -5,9 +5,9 @@ import { ScanCommand } from "@aws-sdk/client-dynamodb";
 import { createClients } from "@todoke/local/base/clients";
 import { buildVersion } from "@todoke/local/build-version";
 import { resolveDynamoDb, startDynamoDb } from "@todoke/local/engines/dynamodb";
-import { INSTALL_MILLISECONDS, PNPM, shell } from "@todoke/postgres/test/shell";
+import { block, page, writeExample, writeInto } from "@todoke/testing/manual";
+import { INSTALL_MILLISECONDS, PNPM, shell } from "@todoke/testing/shell";
 import { beforeAll, expect, test } from "vitest";
-import { block, page, writeExample, writeInto } from "../../tools/test/manual.ts";
 import { checkTypes, packedFile } from "./install.ts";
 import { repository } from "./sst/deploy.ts";
 

@@ -11,8 +11,8 @@ import {
 import { dirname, join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
 import { buildVersion } from "@todoke/local/build-version";
-import { shell, TSC } from "@todoke/postgres/test/shell";
-import { writeInto } from "../../tools/test/manual.ts";
+import { writeInto } from "@todoke/testing/manual";
+import { shell, TSC } from "@todoke/testing/shell";
 import { repository, sst } from "./sst/deploy.ts";
 
 /** The packed file of the current sources. Test files share it. */

@@ -7,11 +7,11 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { promisify } from "node:util";
 import { createToken } from "@todoke/api/http/access";
+import { functionOf } from "@todoke/testing/iam/iam";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { type Deployed, ofType, runDeployed } from "./deployed.ts";
 import { installInto } from "./install.ts";
 import { type Deployment, openAccount, repository, sst } from "./sst/deploy.ts";
-import { functionOf } from "./sst/iam.ts";
 import { buildLive, stopDev, stubbed } from "./sst/live.ts";
 import { askRealStub, type StubResult } from "./sst/real-stub.ts";
 

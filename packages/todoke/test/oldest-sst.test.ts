@@ -1,9 +1,9 @@
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { INSTALL_MILLISECONDS } from "@todoke/postgres/test/shell";
+import { block, page, writeExample, writeInto } from "@todoke/testing/manual";
+import { INSTALL_MILLISECONDS } from "@todoke/testing/shell";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { block, page, writeExample, writeInto } from "../../tools/test/manual.ts";
 import { ofType, runDeployed } from "./deployed.ts";
 import { packedFile } from "./install.ts";
 import { run } from "./install-ways.ts";

@@ -10,11 +10,12 @@ import { ReceiveMessageCommand, SendMessageCommand } from "@aws-sdk/client-sqs";
 import { createToken } from "@todoke/api/http/access";
 import { createClients } from "@todoke/local/base/clients";
 import { close, listen } from "@todoke/local/base/server";
+import { createIam } from "@todoke/testing/iam/iam";
+import { account, type Resource, region } from "@todoke/testing/iam/resource";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { type Deployed, find, runDeployed } from "./deployed.ts";
 import { installInto } from "./install.ts";
-import { account, type Deployment, openAccount, type Resource, region, sst } from "./sst/deploy.ts";
-import { createIam } from "./sst/iam.ts";
+import { type Deployment, openAccount, sst } from "./sst/deploy.ts";
 
 // Two components on one FIFO topic. Each resource of Invoices has a customer's key of its own.
 

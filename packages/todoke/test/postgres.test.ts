@@ -3,10 +3,10 @@
 import { cpSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { startPostgres, type TestPostgres } from "@todoke/postgres/test/server";
-import { installPackages, shell } from "@todoke/postgres/test/shell";
+import { block, page, writeInto } from "@todoke/testing/manual";
+import { startPostgres, type TestPostgres } from "@todoke/testing/postgres/server";
+import { installPackages, shell } from "@todoke/testing/shell";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { block, page, writeInto } from "../../tools/test/manual.ts";
 import { ofType, runDeployed } from "./deployed.ts";
 import { checkTypes, installInto } from "./install.ts";
 import { openAccount } from "./sst/deploy.ts";

@@ -3,9 +3,9 @@ import { spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { shell } from "@todoke/postgres/test/shell";
+import { writeInto } from "@todoke/testing/manual";
+import { shell } from "@todoke/testing/shell";
 import { build } from "esbuild";
-import { writeInto } from "../../tools/test/manual.ts";
 import { repository } from "./sst/deploy.ts";
 
 /** Version 0.2. */

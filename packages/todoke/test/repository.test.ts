@@ -2,17 +2,11 @@ import { copyFileSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from "no
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { buildVersion } from "@todoke/local/build-version";
-import { shell, TSC } from "@todoke/postgres/test/shell";
+import { type Resource, region } from "@todoke/testing/iam/resource";
+import { shell, TSC } from "@todoke/testing/shell";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { find, ofType } from "./deployed.ts";
-import {
-  type Account,
-  type Deployment,
-  openAccount,
-  type Resource,
-  region,
-  repository,
-} from "./sst/deploy.ts";
+import { type Account, type Deployment, openAccount, repository } from "./sst/deploy.ts";
 
 // This repository's own `sst.config.ts`, in a scratch folder.
 const app = mkdtempSync(join(tmpdir(), "todoke-repository-"));

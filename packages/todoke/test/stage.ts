@@ -9,12 +9,13 @@ import {
   GetQueueAttributesCommand,
   ReceiveMessageCommand,
 } from "@aws-sdk/client-sqs";
-import { shell } from "@todoke/postgres/test/shell";
+import { account, region } from "@todoke/testing/iam/resource";
+import { block, writeExample, writeInto } from "@todoke/testing/manual";
+import { shell } from "@todoke/testing/shell";
 import { expect } from "vitest";
-import { block, writeExample, writeInto } from "../../tools/test/manual.ts";
 import { type Deployed, find, ofType, runDeployed } from "./deployed.ts";
 import { installInto } from "./install.ts";
-import { account, type Deployment, openAccount, region } from "./sst/deploy.ts";
+import { type Deployment, openAccount } from "./sst/deploy.ts";
 
 export type Stage = Awaited<ReturnType<typeof openStage>>;
 

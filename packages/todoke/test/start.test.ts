@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { spawnOwn } from "@todoke/local/base/own-process";
+import { writeInto } from "@todoke/testing/manual";
 import { beforeAll, describe, expect, test } from "vitest";
-import { writeInto } from "../../tools/test/manual.ts";
 import { checkTypes, installInto } from "./install.ts";
 
 // `todoke start` of the packed file, in an app on which SST has never run.

@@ -11,9 +11,9 @@ import { toPlain } from "@todoke/core/dynamodb/attribute-value";
 import { type Clients, createClients } from "@todoke/local/base/clients";
 import { spawnOwn } from "@todoke/local/base/own-process";
 import { close, listen } from "@todoke/local/base/server";
-import { shell } from "@todoke/postgres/test/shell";
+import { block, writeInto } from "@todoke/testing/manual";
+import { shell } from "@todoke/testing/shell";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { block, writeInto } from "../../tools/test/manual.ts";
 import { checkTypes, installInto } from "./install.ts";
 
 const app = mkdtempSync(join(tmpdir(), "todoke-subscribers-"));

@@ -5,10 +5,10 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { bundleHandler } from "@todoke/local/lambda/bundle";
-import { shell, TSC } from "@todoke/postgres/test/shell";
+import { codeOf } from "@todoke/testing/page-code";
+import { root } from "@todoke/testing/root";
+import { shell, TSC } from "@todoke/testing/shell";
 import { expect, onTestFinished, test } from "vitest";
-import { codeOf } from "../../tools/test/page-code.ts";
-import { root } from "../../tools/test/root.ts";
 
 function createApp(files: Readonly<Record<string, string>>) {
   const folder = mkdtempSync(join(tmpdir(), "todoke-definitions-"));

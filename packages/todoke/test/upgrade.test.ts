@@ -1,8 +1,8 @@
 // Follows docs/upgrading.md from version 0.2 to today's, and docs/procedures.md back again.
 import { renameSync } from "node:fs";
 import { join } from "node:path";
+import { block, writeInto } from "@todoke/testing/manual";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { block, writeInto } from "../../tools/test/manual.ts";
 import { ofType } from "./deployed.ts";
 import { buildRelease, hasRelease } from "./release.ts";
 import type { Deployment } from "./sst/deploy.ts";

@@ -4,12 +4,12 @@ import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { readEnvironment } from "@todoke/local/base/state";
 import { providePostgres } from "@todoke/local/engines/postgres";
-import { shell } from "@todoke/postgres/test/shell";
+import { app } from "@todoke/testing/app/app";
+import { startWhole } from "@todoke/testing/app/whole";
+import { block, writeInto } from "@todoke/testing/manual";
+import { shell } from "@todoke/testing/shell";
+import { useWorld } from "@todoke/testing/use-world";
 import { afterAll, expect, onTestFinished, test, vi } from "vitest";
-import { useWorld } from "../../core/test/use-world.ts";
-import { app } from "../../local/test/app/app.ts";
-import { startWhole } from "../../local/test/app/whole.ts";
-import { block, writeInto } from "../../tools/test/manual.ts";
 import { repository } from "./sst/deploy.ts";
 
 // On Windows, `sst shell` gives its command all links in SST_RESOURCES_JSON, and no SST_RESOURCE_*.

@@ -1,7 +1,7 @@
 import { existsSync, globSync, readFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
+import { root } from "@todoke/testing/root";
 import { describe, expect, test } from "vitest";
-import { root } from "./root.ts";
 
 const read = (path: string): string => readFileSync(resolve(root, path), "utf8");
 const pages = globSync(["*.md", "docs/**/*.md", "packages/*/*.md"], { cwd: root });

@@ -1,7 +1,7 @@
 import { globSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { join, posix } from "node:path";
+import { root } from "@todoke/testing/root";
 import { expect, test } from "vitest";
-import { root } from "./root.ts";
 
 /** A folder may import only from the folders before it. The linter sees only cycles of files. */
 const orders = {
@@ -26,4 +26,29 @@ test.each(Object.entries(orders))("imports in %s point one way", (name, order) =
       .map((path) => `${file} imports ${path}`),
   );
   expect(wrong).toEqual([]);
+});
+
+const sources = globSync("{infra,packages/*,packages/*/{src,test}/**}/*.{ts,tsx,mjs}", {
+  cwd: root,
+})
+  .map((file) => file.replaceAll("\\", "/"))
+  .map((file) => ({ file, text: readFileSync(join(root, file), "utf8") }));
+
+test("no file uses the test folder of another package", () => {
+  expect(sources.length).toBeGreaterThan(500);
+  // Not only imports: a test can also give the path of a handler to the bundler.
+  const wrong = sources.flatMap(({ file, text }) =>
+    (text.match(/(?<=")\.\.\/[^"]+/g) ?? []).flatMap((path) => {
+      const [owner] = /^packages\/[^/]+\/(?=test\/)/.exec(posix.join(file, "..", path)) ?? [];
+      return owner === undefined || file.startsWith(owner) ? [] : [`${file} uses ${path}`];
+    }),
+  );
+  expect(wrong, "move it to packages/testing").toEqual([]);
+});
+
+test("only tests and the lab import packages/testing, so it is in no build", () => {
+  const wrong = sources
+    .filter(({ file }) => !/\/test\/|\.test\.tsx?$|^packages\/(testing|lab)\//.test(file))
+    .filter(({ text }) => /"(@todoke|[./]+|[./]+packages)\/testing\//.test(text));
+  expect(wrong.map(({ file }) => file)).toEqual([]);
 });

@@ -1,5 +1,5 @@
+import { queueRecord } from "@todoke/testing/queue-record";
 import { expect, test } from "vitest";
-import { queueRecord } from "../../test/queue-record.ts";
 import { type Crashes, withQuarantine } from "./crashes.ts";
 
 test("groups with crashes go last, one message at a time, and stop at a failure", async () => {

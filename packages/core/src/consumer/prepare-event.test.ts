@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
+import { inSns } from "@todoke/testing/queue-record";
 import { describe, expect, test } from "vitest";
 import * as z from "zod";
-import { inSns } from "../../test/queue-record.ts";
 import { type App, eventOf, resultsOf } from "../../test/receive.ts";
 import { unlessSuperseded } from "../definition/business-write.ts";
 import { createWarnings } from "../diagnostics/warnings.ts";

@@ -1,7 +1,7 @@
+import { inSns } from "@todoke/testing/queue-record";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import * as z from "zod";
-import { inSns } from "../../test/queue-record.ts";
 import { type App, eventOf, receive, resultsOf } from "../../test/receive.ts";
 import { sha256Hex } from "../messages/fingerprint.ts";
 import type { Message } from "../messages/message.ts";

@@ -1,7 +1,8 @@
 // The consumer's decisions, with given answers. test/consumer has the tests on real engines.
+
+import { message, order, probing, registry } from "@todoke/testing/domain";
+import type { RecordOptions } from "@todoke/testing/queue-record";
 import { expect, test, vi } from "vitest";
-import { message, order, probing, registry } from "../../test/domain.ts";
-import type { RecordOptions } from "../../test/queue-record.ts";
 import { pendingRow, without } from "../../test/sweeper/rows.ts";
 import { toItem } from "../dynamodb/attribute-value.ts";
 import { readRow } from "../inbox/row.ts";

@@ -1,7 +1,7 @@
+import { queueRecord } from "@todoke/testing/queue-record";
 import { expect, expectTypeOf, test } from "vitest";
 import * as z from "zod";
 import * as mini from "zod/mini";
-import { queueRecord } from "../../test/queue-record.ts";
 import { type Message, unwrap } from "../messages/message.ts";
 import { createRegistry, defineEvent, type EventType } from "./event.ts";
 

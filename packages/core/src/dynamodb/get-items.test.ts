@@ -1,6 +1,6 @@
 import type { BatchGetItemCommand } from "@aws-sdk/client-dynamodb";
+import { queueRecord } from "@todoke/testing/queue-record";
 import { expect, test } from "vitest";
-import { queueRecord } from "../../test/queue-record.ts";
 import { createCrashes } from "../consumer/crashes.ts";
 import { createMissingRows } from "../consumer/missing-rows.ts";
 import { batchGet, getItems, KeysUnread } from "./get-items.ts";

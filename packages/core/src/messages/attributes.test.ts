@@ -1,6 +1,6 @@
 import { gzipSync } from "node:zlib";
+import { stringAttribute } from "@todoke/testing/queue-record";
 import { expect, test } from "vitest";
-import { stringAttribute } from "../../test/queue-record.ts";
 import { fitWithLabel, messageBytes, originalMessage, readLabel, withLabel } from "./attributes.ts";
 
 const LIMIT = 1_048_576;

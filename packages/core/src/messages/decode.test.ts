@@ -1,6 +1,6 @@
 import { gzipSync } from "node:zlib";
+import { inSns } from "@todoke/testing/queue-record";
 import { expect, test } from "vitest";
-import { inSns } from "../../test/queue-record.ts";
 import { type App, receive, resultsOf } from "../../test/receive.ts";
 import { fitWithLabel, plainBody, readLabel } from "./attributes.ts";
 

@@ -1,5 +1,5 @@
+import { inSns, queueRecord, stringAttribute } from "@todoke/testing/queue-record";
 import { describe, expect, test } from "vitest";
-import { inSns, queueRecord, stringAttribute } from "../../test/queue-record.ts";
 import { type QueueRecord, unwrap } from "./message.ts";
 
 const event = (envelope: string, type: string, payload: object, fields: object = {}) => ({

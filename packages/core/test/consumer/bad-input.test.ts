@@ -1,9 +1,9 @@
 import { randomBytes } from "node:crypto";
 import { gunzipSync } from "node:zlib";
+import { message, order, probing } from "@todoke/testing/domain";
+import { useWorld } from "@todoke/testing/use-world";
+import { kinds, startWorld } from "@todoke/testing/world";
 import { describe, expect, test } from "vitest";
-import { message, order, probing } from "../domain.ts";
-import { useWorld } from "../use-world.ts";
-import { kinds, startWorld } from "../world.ts";
 
 const world = useWorld(startWorld);
 

@@ -1,7 +1,7 @@
+import { message, order, recordedAt, ttlWhenSent } from "@todoke/testing/domain";
+import { useWorld } from "@todoke/testing/use-world";
+import { kinds, startWorld } from "@todoke/testing/world";
 import { describe, expect, test } from "vitest";
-import { message, order, recordedAt, ttlWhenSent } from "../domain.ts";
-import { useWorld } from "../use-world.ts";
-import { kinds, startWorld } from "../world.ts";
 
 const world = useWorld(startWorld);
 

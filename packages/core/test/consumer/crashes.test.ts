@@ -1,10 +1,10 @@
 import { processBatch } from "@todoke/core/consumer/process";
 import type { Recorder } from "@todoke/core/recording/record";
 import { type Call, transactItems } from "@todoke/local/faults/wire";
+import { message, order } from "@todoke/testing/domain";
+import { useWorld } from "@todoke/testing/use-world";
+import { kinds, startWorld } from "@todoke/testing/world";
 import { expect, test } from "vitest";
-import { message, order } from "../domain.ts";
-import { useWorld } from "../use-world.ts";
-import { kinds, startWorld } from "../world.ts";
 
 const world = useWorld(startWorld);
 

@@ -2,11 +2,11 @@ import { defineEvent, unlessSuperseded } from "@todoke/core";
 import { processBatch } from "@todoke/core/consumer/process";
 import { createRegistry } from "@todoke/core/definition/event";
 import { jsonAnswer, transactItems } from "@todoke/local/faults/wire";
+import { message } from "@todoke/testing/domain";
+import { useWorld } from "@todoke/testing/use-world";
+import { startWorld } from "@todoke/testing/world";
 import { expect, onTestFinished, test } from "vitest";
 import * as z from "zod";
-import { message } from "../domain.ts";
-import { useWorld } from "../use-world.ts";
-import { startWorld } from "../world.ts";
 
 const world = useWorld(startWorld);
 

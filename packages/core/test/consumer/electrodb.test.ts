@@ -6,12 +6,12 @@ import {
   defineEvent,
   unlessSuperseded,
 } from "@todoke/core/definition/event";
+import { message } from "@todoke/testing/domain";
+import { startWorld } from "@todoke/testing/world";
 import { Entity, type EntityConfiguration, Service } from "electrodb";
 import fc from "fast-check";
 import { expect, onTestFinished, test } from "vitest";
 import * as z from "zod";
-import { message } from "../domain.ts";
-import { startWorld } from "../world.ts";
 
 const table = {
   fields: { hall: "string", seat: "string", byOwner: "string", byColor: "string" },

@@ -3,11 +3,11 @@ import { hash } from "node:crypto";
 import { join } from "node:path";
 import { DynamoDBDocumentClient, ScanCommand } from "@aws-sdk/lib-dynamodb";
 import { sendMessages, toMessage } from "@todoke/local/system/producer";
+import { app } from "@todoke/testing/app/app";
+import { startWhole } from "@todoke/testing/app/whole";
+import { rowsBehind } from "@todoke/testing/world";
 import { expect, onTestFinished, test } from "vitest";
-import { app } from "../../../local/test/app/app.ts";
-import { startWhole } from "../../../local/test/app/whole.ts";
 import { sentRow } from "../sweeper/rows.ts";
-import { rowsBehind } from "../world.ts";
 
 const DAY_SECONDS = 86_400;
 

@@ -1,7 +1,7 @@
+import { message, order } from "@todoke/testing/domain";
+import { useWorld } from "@todoke/testing/use-world";
+import { kinds, startWorld } from "@todoke/testing/world";
 import { expect, test } from "vitest";
-import { message, order } from "../domain.ts";
-import { useWorld } from "../use-world.ts";
-import { kinds, startWorld } from "../world.ts";
 
 const world = useWorld(() => startWorld({ fifo: true }));
 

@@ -7,11 +7,11 @@ import {
   unlessSuperseded,
   type WriteInput,
 } from "@todoke/core";
+import { startLoadWorld, summary } from "@todoke/testing/load-world";
+import { useWorld } from "@todoke/testing/use-world";
 import { Entity } from "electrodb";
 import { describe, expect, expectTypeOf, test } from "vitest";
 import * as z from "zod";
-import { useWorld } from "../use-world.ts";
-import { startLoadWorld, summary } from "./load-world.ts";
 
 const Season = new Entity(
   {

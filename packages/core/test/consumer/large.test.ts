@@ -2,10 +2,10 @@
 
 import type { CallListener } from "@todoke/local/faults/gateway";
 import { jsonAnswer, transactItems } from "@todoke/local/faults/wire";
+import { message, order } from "@todoke/testing/domain";
+import { useWorld } from "@todoke/testing/use-world";
+import { startWorld } from "@todoke/testing/world";
 import { expect, test } from "vitest";
-import { message, order } from "../domain.ts";
-import { useWorld } from "../use-world.ts";
-import { startWorld } from "../world.ts";
 
 const world = useWorld(startWorld);
 

@@ -1,11 +1,11 @@
 import { randomUUID } from "node:crypto";
 import { defineEvent, type LoadContext, NotYet } from "@todoke/core";
 import { dryRun } from "@todoke/core/consumer/dry-run";
+import { startLoadWorld, summary } from "@todoke/testing/load-world";
+import { queueRecord } from "@todoke/testing/queue-record";
+import { useWorld } from "@todoke/testing/use-world";
 import { describe, expect, test, vi } from "vitest";
 import * as z from "zod";
-import { queueRecord } from "../queue-record.ts";
-import { useWorld } from "../use-world.ts";
-import { startLoadWorld, summary } from "./load-world.ts";
 
 const world = useWorld(startLoadWorld);
 

@@ -1,10 +1,10 @@
 import { defineEvent } from "@todoke/core";
 import { sweep } from "@todoke/core/sweeper/sweep";
+import { now } from "@todoke/testing/domain";
+import { startLoadWorld, summary } from "@todoke/testing/load-world";
+import { useWorld } from "@todoke/testing/use-world";
 import { expect, expectTypeOf, test } from "vitest";
 import * as z from "zod";
-import { now } from "../domain.ts";
-import { useWorld } from "../use-world.ts";
-import { startLoadWorld, summary } from "./load-world.ts";
 
 const world = useWorld(startLoadWorld);
 

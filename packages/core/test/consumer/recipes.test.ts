@@ -12,12 +12,12 @@ import {
 } from "@todoke/core/definition/event";
 import { toPlain } from "@todoke/core/dynamodb/attribute-value";
 import type { QueueRecord } from "@todoke/core/messages/message";
+import { message } from "@todoke/testing/domain";
+import { type Consumer, loadRecipes } from "@todoke/testing/page-code";
+import { startWorld, type World } from "@todoke/testing/world";
 import { Entity } from "electrodb";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import * as z from "zod";
-import { type Consumer, loadRecipes } from "../../../tools/test/page-code.ts";
-import { message } from "../domain.ts";
-import { startWorld, type World } from "../world.ts";
 
 const Billing = {
   fields: { pk: "string", by_yen: "string" },

@@ -4,11 +4,11 @@ import { subscriberInbox } from "@todoke/core/dynamodb/tables";
 import { createRecorder } from "@todoke/core/recording/record";
 import { handleNotification } from "@todoke/core/subscriber/subscriber";
 import { jsonAnswer } from "@todoke/local/faults/wire";
+import { message, tables } from "@todoke/testing/domain";
+import { useWorld } from "@todoke/testing/use-world";
+import { startWorld } from "@todoke/testing/world";
 import { expect, test } from "vitest";
 import * as z from "zod";
-import { message, tables } from "../domain.ts";
-import { useWorld } from "../use-world.ts";
-import { startWorld } from "../world.ts";
 
 // An outcome is what the functions log, and what a dead letter or a signal stores as its error.
 

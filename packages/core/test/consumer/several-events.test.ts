@@ -1,10 +1,10 @@
 import { wasRecorded } from "@todoke/core/consumer/process";
 import { sweep } from "@todoke/core/sweeper/sweep";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
+import { counting, message, now, order, probing } from "@todoke/testing/domain";
+import { useWorld } from "@todoke/testing/use-world";
+import { startWorld } from "@todoke/testing/world";
 import { expect, test } from "vitest";
-import { counting, message, now, order, probing } from "../domain.ts";
-import { useWorld } from "../use-world.ts";
-import { startWorld } from "../world.ts";
 
 const world = useWorld(() => startWorld({ fifo: true }));
 

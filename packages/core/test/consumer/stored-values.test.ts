@@ -2,11 +2,11 @@ import { randomUUID } from "node:crypto";
 import { type AttributeValue, GetItemCommand, PutItemCommand } from "@aws-sdk/client-dynamodb";
 import { NumberValue } from "@aws-sdk/lib-dynamodb";
 import { defineEvent, type Get, type WriteInput } from "@todoke/core";
+import { startLoadWorld, summary } from "@todoke/testing/load-world";
+import { useWorld } from "@todoke/testing/use-world";
 import { Entity } from "electrodb";
 import { describe, expect, test } from "vitest";
 import * as z from "zod";
-import { useWorld } from "../use-world.ts";
-import { startLoadWorld, summary } from "./load-world.ts";
 
 const world = useWorld(() => startLoadWorld());
 const TableName = "Rows";

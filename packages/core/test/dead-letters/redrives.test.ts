@@ -4,10 +4,10 @@ import { type DeadLetterRow, withHistory } from "@todoke/core/dead-letters/row";
 import { readMessages, updateDeadLetters } from "@todoke/core/dead-letters/table";
 import { withLabel } from "@todoke/core/messages/attributes";
 import { sha256Hex } from "@todoke/core/messages/fingerprint";
+import { recordedAt as at, message, order, probing } from "@todoke/testing/domain";
+import { useWorld } from "@todoke/testing/use-world";
+import { startWorld } from "@todoke/testing/world";
 import { afterEach, expect, test } from "vitest";
-import { recordedAt as at, message, order, probing } from "../domain.ts";
-import { useWorld } from "../use-world.ts";
-import { startWorld } from "../world.ts";
 
 const world = useWorld(startWorld);
 afterEach(() => world.rows.clear("TodokeDeadLetters"));

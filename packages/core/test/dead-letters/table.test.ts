@@ -15,10 +15,10 @@ import {
   writesOf,
 } from "@todoke/core/dead-letters/table";
 import { transact } from "@todoke/core/dynamodb/transaction";
+import { recordedAt as at, ttlWhenSent as in30Days, now } from "@todoke/testing/domain";
+import { useWorld } from "@todoke/testing/use-world";
+import { startWorld } from "@todoke/testing/world";
 import { afterEach, expect, test } from "vitest";
-import { recordedAt as at, ttlWhenSent as in30Days, now } from "../domain.ts";
-import { useWorld } from "../use-world.ts";
-import { startWorld } from "../world.ts";
 
 const world = useWorld(startWorld);
 afterEach(() => world.rows.clear("TodokeDeadLetters", "Ops"));

@@ -1,8 +1,8 @@
 import { shardOf } from "@todoke/core/inbox/row";
+import { useWorld } from "@todoke/testing/use-world";
 import { expect, test } from "vitest";
 import { dueAt, pendingRow, pendingRows, sweptAt } from "../sweeper/rows.ts";
 import { startSweepWorld, fortyFiveSeconds as timeLeft } from "../sweeper/sweep-world.ts";
-import { useWorld } from "../use-world.ts";
 
 const world = useWorld(startSweepWorld);
 

@@ -1,10 +1,10 @@
 import { createRegistry, defineEvent } from "@todoke/core/definition/event";
 import { receiptKey } from "@todoke/core/inbox/receipt";
+import { counting, events, message, order, recordedAt, typeOf } from "@todoke/testing/domain";
+import { useWorld } from "@todoke/testing/use-world";
+import { kinds, startWorld } from "@todoke/testing/world";
 import { expect, test } from "vitest";
 import * as z from "zod";
-import { counting, events, message, order, recordedAt, typeOf } from "../domain.ts";
-import { useWorld } from "../use-world.ts";
-import { kinds, startWorld } from "../world.ts";
 
 /** The number of rows comes from the delivery, as if the definition had changed in between. */
 const wide = defineEvent({

@@ -1,8 +1,16 @@
 import type { TransactItem } from "@todoke/local/faults/wire";
+import {
+  counting,
+  dueAt,
+  message,
+  order,
+  probing,
+  recordedAt,
+  ttlWhenSent,
+} from "@todoke/testing/domain";
+import { useWorld } from "@todoke/testing/use-world";
+import { kinds, startWorld } from "@todoke/testing/world";
 import { describe, expect, test } from "vitest";
-import { counting, dueAt, message, order, probing, recordedAt, ttlWhenSent } from "../domain.ts";
-import { useWorld } from "../use-world.ts";
-import { kinds, startWorld } from "../world.ts";
 
 const times = <T>(count: number, value: T): T[] => Array.from({ length: count }, () => value);
 const ordersOf = (prefix: string, count: number) =>

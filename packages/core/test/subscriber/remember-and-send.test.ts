@@ -9,10 +9,10 @@ import {
   type SubscriberContext,
 } from "@todoke/core/subscriber/subscriber";
 import type { Call } from "@todoke/local/faults/wire";
+import { useWorld } from "@todoke/testing/use-world";
+import { startWorld } from "@todoke/testing/world";
 import { beforeEach, expect, expectTypeOf, test, vi } from "vitest";
 import * as z from "zod";
-import { useWorld } from "../use-world.ts";
-import { startWorld } from "../world.ts";
 
 const world = useWorld(() => startWorld({ tables: { Inbox: subscriberInbox } }));
 const time = { now: 1_779_235_200_000 };

@@ -14,11 +14,11 @@ import { deleteExpired } from "@todoke/local/engines/tables";
 import { bundleHandler } from "@todoke/local/lambda/bundle";
 import { handlerEnvironment } from "@todoke/local/lambda/environment";
 import { createWorker } from "@todoke/local/lambda/lambda";
+import { block } from "@todoke/testing/manual";
+import { useWorld } from "@todoke/testing/use-world";
+import { startWorld } from "@todoke/testing/world";
 import { Entity } from "electrodb";
 import { afterEach, expect, onTestFinished, test, vi } from "vitest";
-import { block } from "../../../tools/test/manual.ts";
-import { useWorld } from "../use-world.ts";
-import { startWorld } from "../world.ts";
 
 const tables = {
   Stock: { fields: { sku: "string" }, primaryIndex: { hashKey: "sku" } },

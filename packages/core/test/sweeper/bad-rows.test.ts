@@ -1,6 +1,6 @@
 import { NumberValue } from "@aws-sdk/lib-dynamodb";
+import { useWorld } from "@todoke/testing/use-world";
 import { describe, expect, test } from "vitest";
-import { useWorld } from "../use-world.ts";
 import { pendingRow, pendingRows, type Row, without } from "./rows.ts";
 import { startSweepWorld } from "./sweep-world.ts";
 

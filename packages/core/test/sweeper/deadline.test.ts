@@ -1,6 +1,6 @@
 import { pass } from "@todoke/local/faults/gateway";
+import { useWorld } from "@todoke/testing/use-world";
 import { expect, test } from "vitest";
-import { useWorld } from "../use-world.ts";
 import { pendingRows } from "./rows.ts";
 import { startSweepWorld } from "./sweep-world.ts";
 

@@ -1,8 +1,8 @@
 import { pass } from "@todoke/local/faults/gateway";
 import type { BatchEntry } from "@todoke/local/faults/wire";
 import { xmlAnswer } from "@todoke/local/faults/wire";
+import { useWorld } from "@todoke/testing/use-world";
 import { describe, expect, test } from "vitest";
-import { useWorld } from "../use-world.ts";
 import { pendingRow, pendingRows } from "./rows.ts";
 import { startSweepWorld } from "./sweep-world.ts";
 

@@ -1,5 +1,5 @@
+import { useWorld } from "@todoke/testing/use-world";
 import { describe, expect, test } from "vitest";
-import { useWorld } from "../use-world.ts";
 import { pendingRow, type Row } from "./rows.ts";
 import { startSweepWorld } from "./sweep-world.ts";
 import { publishes, startVictim } from "./victim.ts";

@@ -1,8 +1,8 @@
 // @module-tag slow
 
 import type { Call } from "@todoke/local/faults/wire";
+import { useWorld } from "@todoke/testing/use-world";
 import { describe, expect, test } from "vitest";
-import { useWorld } from "../use-world.ts";
 import { pendingRow, pendingRows } from "./rows.ts";
 import { startSweepWorld } from "./sweep-world.ts";
 import { publishes, startVictim } from "./victim.ts";

@@ -1,7 +1,7 @@
 import type { Clock, TimeLeft } from "@todoke/core/base/time";
 import { type Sweeper, type SweepReport, sweep } from "@todoke/core/sweeper/sweep";
 import { type Publishing, wirePublishing } from "@todoke/core/wiring/publishing";
-import { startWorld, strictClients } from "../world.ts";
+import { startWorld, strictClients } from "@todoke/testing/world";
 import { sweepTime } from "./rows.ts";
 import { tablesBehind } from "./table.ts";
 

@@ -1,6 +1,6 @@
 import { sweep } from "@todoke/core/sweeper/sweep";
+import { useWorld } from "@todoke/testing/use-world";
 import { describe, expect, test } from "vitest";
-import { useWorld } from "../use-world.ts";
 import { bodyOf, pendingRow, pendingRows, sentRow, sweptAt, ttlWhenSwept } from "./rows.ts";
 import { startSweepWorld } from "./sweep-world.ts";
 

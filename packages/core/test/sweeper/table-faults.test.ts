@@ -1,6 +1,6 @@
 import type { Fault } from "@todoke/local/faults/faults";
+import { useWorld } from "@todoke/testing/use-world";
 import { describe, expect, test } from "vitest";
-import { useWorld } from "../use-world.ts";
 import { pendingRow, pendingRows } from "./rows.ts";
 import { startSweepWorld } from "./sweep-world.ts";
 

@@ -1,7 +1,7 @@
 import { BatchWriteCommand, PutCommand, UpdateCommand } from "@aws-sdk/lib-dynamodb";
 import { inBatches } from "@todoke/core/base/batches";
+import type { Rows } from "@todoke/testing/world";
 import pMap from "p-map";
-import type { Rows } from "../world.ts";
 import type { Row } from "./rows.ts";
 
 const EVENTS = "ProcessedEvents";

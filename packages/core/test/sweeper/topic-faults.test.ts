@@ -1,8 +1,8 @@
 import { wirePublishing } from "@todoke/core/wiring/publishing";
 import { pass } from "@todoke/local/faults/gateway";
 import { escapeXml, xmlAnswer } from "@todoke/local/faults/wire";
+import { useWorld } from "@todoke/testing/use-world";
 import { describe, expect, test } from "vitest";
-import { useWorld } from "../use-world.ts";
 import { pendingRow, pendingRows } from "./rows.ts";
 import { startSweepWorld } from "./sweep-world.ts";
 

@@ -1,7 +1,7 @@
 import { sweep } from "@todoke/core/sweeper/sweep";
 import { pass } from "@todoke/local/faults/gateway";
+import { useWorld } from "@todoke/testing/use-world";
 import { expect, test } from "vitest";
-import { useWorld } from "../use-world.ts";
 import { pendingRow, pendingRows } from "./rows.ts";
 import { fortyFiveSeconds, startSweepWorld } from "./sweep-world.ts";
 

@@ -3,8 +3,8 @@ import { pass } from "@todoke/local/faults/gateway";
 import { type Call, publishEntries } from "@todoke/local/faults/wire";
 import { handlerEnvironment } from "@todoke/local/lambda/environment";
 import { createPool, createWorker } from "@todoke/local/lambda/lambda";
-import { cachedBundler } from "../../../local/test/app/bundles.ts";
-import { scratchDirectory } from "../../../local/test/engines/dynamodb-engines.ts";
+import { cachedBundler } from "@todoke/testing/app/bundles";
+import { scratchDirectory } from "@todoke/testing/dynamodb-engines";
 import { dueAt } from "./rows.ts";
 import type { SweepWorld } from "./sweep-world.ts";
 

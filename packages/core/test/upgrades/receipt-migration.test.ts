@@ -5,11 +5,11 @@ import { migrateReceipts } from "@todoke/core/upgrades/receipt-migration";
 import { createTables } from "@todoke/local/engines/tables";
 import { pass } from "@todoke/local/faults/gateway";
 import { jsonAnswer } from "@todoke/local/faults/wire";
+import { useWorld } from "@todoke/testing/use-world";
 import { expect, onTestFinished, test } from "vitest";
 import { pendingRow, type Row, recordedAt, sentRow } from "../sweeper/rows.ts";
 import { fortyFiveSeconds, startSweepWorld } from "../sweeper/sweep-world.ts";
 import { startVictim } from "../sweeper/victim.ts";
-import { useWorld } from "../use-world.ts";
 
 // The rows of rows.ts are as version 0.1 stored them: they have no receipt.
 

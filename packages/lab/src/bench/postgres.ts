@@ -1,8 +1,8 @@
 import { randomUUID } from "node:crypto";
 import { publishEntries } from "@todoke/local/faults/wire";
 import { createWorker, type Worker } from "@todoke/local/lambda/lambda";
-import { startRelay } from "@todoke/postgres/test/relay";
-import { startPostgres } from "@todoke/postgres/test/server";
+import { startRelay } from "@todoke/testing/postgres/relay";
+import { startPostgres } from "@todoke/testing/postgres/server";
 import { bundleProcesses } from "../bundles.ts";
 import { startServices } from "../services.ts";
 import {

@@ -4,7 +4,7 @@ import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import { batchGet } from "@todoke/core/dynamodb/get-items";
 import { type Call, publishEntries, recordsIn } from "@todoke/local/faults/wire";
 import { createWorker, type Worker } from "@todoke/local/lambda/lambda";
-import { startPostgres } from "@todoke/postgres/test/server";
+import { startPostgres } from "@todoke/testing/postgres/server";
 import type { Bundles } from "../bundles.ts";
 import { publishedBy, type Services, startServices } from "../services.ts";
 import type { OnExchange } from "./exchange.ts";

@@ -3,13 +3,13 @@ import { join } from "node:path";
 import { DescribeTableCommand, DescribeTimeToLiveCommand } from "@aws-sdk/client-dynamodb";
 import { GetCommand, PutCommand, ScanCommand } from "@aws-sdk/lib-dynamodb";
 import type { Tables } from "@todoke/core/dynamodb/tables";
+import { clientFor } from "@todoke/testing/dynamodb-engines";
+import { useWorld } from "@todoke/testing/use-world";
 import { beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
-import { useWorld } from "../../../core/test/use-world.ts";
 import { resolveDynamoDb, startDynamoDb } from "../../src/engines/dynamodb.ts";
 import { checkEngine } from "../../src/engines/engine-check.ts";
 import { createTables } from "../../src/engines/tables.ts";
 import { testDirectory } from "../system/command.ts";
-import { clientFor } from "./dynamodb-engines.ts";
 
 const tables = {
   Invoices: {

@@ -5,15 +5,15 @@ import {
   SendMessageCommand,
   SQSClient,
 } from "@aws-sdk/client-sqs";
+import { clientFor } from "@todoke/testing/dynamodb-engines";
+import { useWorld } from "@todoke/testing/use-world";
 import { expect, onTestFinished, test } from "vitest";
-import { useWorld } from "../../../core/test/use-world.ts";
 import { clientConfig } from "../../src/base/clients.ts";
 import { startAws } from "../../src/engines/aws.ts";
 import { checkEngine } from "../../src/engines/engine-check.ts";
 import { pass } from "../../src/faults/gateway.ts";
 import { errorAnswer, jsonAnswer } from "../../src/faults/wire.ts";
 import { start, stateDirectory } from "../system/command.ts";
-import { clientFor } from "./dynamodb-engines.ts";
 
 // A gateway simulates the user's own engine by removing features from a real one.
 

@@ -1,8 +1,8 @@
 import { BatchExecuteStatementCommand, TransactWriteItemsCommand } from "@aws-sdk/client-dynamodb";
 import { PublishBatchCommand } from "@aws-sdk/client-sns";
 import { SendMessageBatchCommand } from "@aws-sdk/client-sqs";
+import { useWorld } from "@todoke/testing/use-world";
 import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { useWorld } from "../../../core/test/use-world.ts";
 import { type Clients, createClients } from "../../src/base/clients.ts";
 import { startAws } from "../../src/engines/aws.ts";
 import { createTables } from "../../src/engines/tables.ts";

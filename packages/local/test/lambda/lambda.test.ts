@@ -1,12 +1,12 @@
 import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { scratchDirectory } from "@todoke/testing/dynamodb-engines";
 import { stop } from "esbuild";
 import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { findProcess } from "../../src/base/own-process.ts";
 import { bundleHandler } from "../../src/lambda/bundle.ts";
 import { createPool, createWorker, type WorkerOptions } from "../../src/lambda/lambda.ts";
-import { scratchDirectory } from "../engines/dynamodb-engines.ts";
 
 // Handlers in real processes. Each is a module of its own, written here.
 

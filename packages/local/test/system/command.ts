@@ -1,10 +1,10 @@
 import { spawnSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
+import { scratchDirectory } from "@todoke/testing/dynamodb-engines";
+import { root } from "@todoke/testing/root";
 import { onTestFinished } from "vitest";
-import { root } from "../../../tools/test/root.ts";
 import { spawnOwn } from "../../src/base/own-process.ts";
-import { scratchDirectory } from "../engines/dynamodb-engines.ts";
 
 /** A command in its own process group, as if run in a terminal. */
 export type Command = ReturnType<typeof launch>;
@@ -17,7 +17,7 @@ export function npm(words: string, state: string): Command {
 
 /** Runs what `npm start` runs, but without npm, with cached bundles, and without building the page. */
 export function start(flags: string, state: string, env?: NodeJS.ProcessEnv): Command {
-  const program = join(import.meta.dirname, "../app/start.ts");
+  const program = join(import.meta.dirname, "start.ts");
   const args = [program, ...flags.split(" ").filter(Boolean), "--state", state];
   return launch(process.execPath, args, state, env);
 }

@@ -1,4 +1,6 @@
 import { setTimeout as wait } from "node:timers/promises";
+import { giftsApp } from "@todoke/testing/app/app";
+import { startWhole } from "@todoke/testing/app/whole";
 import { expect, onTestFinished, test, vi } from "vitest";
 import type { App } from "../../src/base/app.ts";
 import { parseFlags } from "../../src/commands/flags.ts";
@@ -7,8 +9,6 @@ import { formatSummary } from "../../src/commands/summary.ts";
 import { pass } from "../../src/faults/gateway.ts";
 import { jsonAnswer } from "../../src/faults/wire.ts";
 import { toMessage } from "../../src/system/producer.ts";
-import { giftsApp } from "../app/app.ts";
-import { startWhole } from "../app/whole.ts";
 
 async function start(app: App = giftsApp) {
   const { system, stop } = await startWhole({ app, concurrency: 1 });

@@ -1,6 +1,8 @@
 import { writeFileSync } from "node:fs";
 import { TransactWriteItemsCommand } from "@aws-sdk/client-dynamodb";
 import { PurgeQueueCommand } from "@aws-sdk/client-sqs";
+import { app } from "@todoke/testing/app/app";
+import { startWhole } from "@todoke/testing/app/whole";
 import { domain } from "@todoke/tools/domain";
 import { expect, onTestFinished, test } from "vitest";
 import type { Message } from "../../src/base/app.ts";
@@ -11,8 +13,6 @@ import { pass } from "../../src/faults/gateway.ts";
 import { jsonAnswer } from "../../src/faults/wire.ts";
 import { keepLedger, writesDeadLetters } from "../../src/system/ledger.ts";
 import { sendMessages, toMessage } from "../../src/system/producer.ts";
-import { app } from "../app/app.ts";
-import { startWhole } from "../app/whole.ts";
 import { type Command, npm, start, stateDirectory } from "./command.ts";
 
 const demo = (number: number) => domain.demo.message(number, 1_800_000_000_000, () => 0.5);

@@ -1,10 +1,10 @@
 // @module-tag slow
 import { SendMessageCommand } from "@aws-sdk/client-sqs";
 import type { Overview } from "@todoke/api/contract";
+import { messagesOf, useFaultyApp } from "@todoke/testing/app/faulty-app";
+import { startWhole } from "@todoke/testing/app/whole";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { seededRandom } from "../../../lab/src/explore/random.ts";
-import { messagesOf, useFaultyApp } from "../app/faulty-app.ts";
-import { startWhole } from "../app/whole.ts";
 
 // Real processes exit, hang and fail to start. The clock skips the time for which they would do so.
 

@@ -1,9 +1,9 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { app } from "@todoke/testing/app/app";
+import { startWhole } from "@todoke/testing/app/whole";
 import { expect, onTestFinished, test } from "vitest";
 import { sendMessages, toMessage } from "../../src/system/producer.ts";
-import { app } from "../app/app.ts";
-import { startWhole } from "../app/whole.ts";
 
 test("saved code handles the next event, and a syntax error keeps the previous code", async () => {
   const folder = mkdtempSync(join(import.meta.dirname, ".reload-"));

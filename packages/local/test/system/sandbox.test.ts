@@ -1,6 +1,6 @@
+import { startWhole } from "@todoke/testing/app/whole";
+import { useWorld } from "@todoke/testing/use-world";
 import { expect, test } from "vitest";
-import { useWorld } from "../../../core/test/use-world.ts";
-import { startWhole } from "../app/whole.ts";
 
 const whole = useWorld(() => startWhole({ auth: "token" }));
 

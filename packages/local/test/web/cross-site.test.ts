@@ -1,7 +1,7 @@
 import { request } from "node:http";
+import { startWhole } from "@todoke/testing/app/whole";
+import { useWorld } from "@todoke/testing/use-world";
 import { describe, expect, test } from "vitest";
-import { useWorld } from "../../../core/test/use-world.ts";
-import { startWhole } from "../app/whole.ts";
 
 const whole = useWorld(startWhole);
 

@@ -2,10 +2,10 @@
 import { TransactionCanceledException } from "@aws-sdk/client-dynamodb";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
 import { wirePublishing } from "@todoke/core/wiring/publishing";
+import { now } from "@todoke/testing/domain";
+import { queueRecord } from "@todoke/testing/queue-record";
 import type pg from "pg";
 import { expect } from "vitest";
-import { now } from "../../../core/test/domain.ts";
-import { queueRecord } from "../../../core/test/queue-record.ts";
 import type { SqlWorld } from "../world.ts";
 import type { Event, State } from "./model.ts";
 import { purses } from "./purses.ts";

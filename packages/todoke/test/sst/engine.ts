@@ -6,7 +6,7 @@ import { appendFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } fr
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import { text } from "node:stream/consumers";
-import { account, type Resource, region } from "./deploy.ts";
+import { account, type Resource, region } from "@todoke/testing/iam/resource";
 import { refusalToRemove, removedFrom, updatedInputs } from "./replacement.ts";
 
 const PULUMI = "@pulumi/pulumi";

@@ -22,8 +22,9 @@ import {
   TagQueueCommand,
 } from "@aws-sdk/client-sqs";
 import type { Clients } from "@todoke/local/base/clients";
-import type { Deployment, Resource } from "./deploy.ts";
-import { toDocument } from "./iam.ts";
+import { toDocument } from "@todoke/testing/iam/iam";
+import type { Resource } from "@todoke/testing/iam/resource";
+import type { Deployment } from "./deploy.ts";
 
 type Inputs = Resource["inputs"];
 

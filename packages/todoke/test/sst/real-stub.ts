@@ -9,7 +9,8 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { promisify } from "node:util";
 import { killOwn, spawnOwn } from "@todoke/local/base/own-process";
-import { region, repository } from "./deploy.ts";
+import { region } from "@todoke/testing/iam/resource";
+import { repository } from "./deploy.ts";
 
 const platform = join(repository, ".sst/platform");
 

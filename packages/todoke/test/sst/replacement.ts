@@ -1,6 +1,6 @@
 // What Pulumi does with a resource that the previous deploy has made.
 import { isDeepStrictEqual } from "node:util";
-import type { Resource } from "./deploy.ts";
+import type { Resource } from "@todoke/testing/iam/resource";
 
 /**
  * The inputs that have `ForceNew` in the Terraform provider, on which Pulumi's is built. Those for

@@ -11,7 +11,7 @@ import { createFunctionClients } from "@todoke/local/base/clients";
 import { toRecord } from "@todoke/local/lambda/event-source";
 import { sendMessages, toMessage } from "@todoke/local/system/producer";
 import { expect } from "vitest";
-import { startWorld } from "../../core/test/world.ts";
+import { startWorld } from "./world.ts";
 
 /** Starts the API and a consumer on real engines behind the gateway, with a token for each role. */
 export async function startApiWorld({ fifo = false } = {}) {

@@ -1,10 +1,10 @@
 import { join } from "node:path";
-import { createLocalIam } from "../../../todoke/test/sst/local-iam.ts";
-import { type CallListener, pass } from "../../src/faults/gateway.ts";
-import { startDemo } from "../../src/system/producer.ts";
-import { type SystemSettings, startSystem } from "../../src/system/system.ts";
-import { startWeb, type WebOptions } from "../../src/web/web.ts";
-import { scratchDirectory } from "../engines/dynamodb-engines.ts";
+import { type CallListener, pass } from "@todoke/local/faults/gateway";
+import { startDemo } from "@todoke/local/system/producer";
+import { type SystemSettings, startSystem } from "@todoke/local/system/system";
+import { startWeb, type WebOptions } from "@todoke/local/web/web";
+import { scratchDirectory } from "../dynamodb-engines.ts";
+import { createLocalIam } from "../iam/local-iam.ts";
 import { app } from "./app.ts";
 import { cachedBundler } from "./bundles.ts";
 

@@ -10,9 +10,9 @@ import {
   subscriberInboxActions,
   subscriberStatements,
   sweeperStatements,
-} from "../../src/sst/statements.ts";
-import { account, region } from "./deploy.ts";
+} from "../../../todoke/src/sst/statements.ts";
 import { createIam, type Described } from "./iam.ts";
+import { account, region } from "./resource.ts";
 
 /** The callers that are functions. The name of the function comes first. */
 const FUNCTION = /^(consumer|sweeper|api|subscriber)\b/;

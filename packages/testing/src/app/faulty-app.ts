@@ -1,10 +1,10 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import type { App } from "@todoke/local/base/app";
+import { sendMessages, toMessage } from "@todoke/local/system/producer";
+import type { System } from "@todoke/local/system/system";
 import { afterAll } from "vitest";
-import type { App } from "../../src/base/app.ts";
-import { sendMessages, toMessage } from "../../src/system/producer.ts";
-import type { System } from "../../src/system/system.ts";
 import { app } from "./app.ts";
 
 /** The functions of faulty.ts for one test file: a consumer and the subscriber Mailer. */

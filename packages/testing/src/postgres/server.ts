@@ -7,9 +7,9 @@ import { delimiter, join } from "node:path";
 import { promisify } from "node:util";
 import { spawnOwn } from "@todoke/local/base/own-process";
 import { type EmbeddedPostgres, startPglite } from "@todoke/local/engines/pglite";
+import { notificationsTable } from "@todoke/postgres/notifications";
+import { receiptsTable } from "@todoke/postgres/receipts";
 import { Pool } from "pg";
-import { notificationsTable } from "../src/notifications.ts";
-import { receiptsTable } from "../src/receipts.ts";
 
 export interface TestPostgres extends EmbeddedPostgres {
   /** False for PGlite, which runs one transaction at a time and has no timeouts or passwords. */

@@ -1,8 +1,8 @@
 import { runSimulation } from "@cloud-copilot/iam-simulate";
 import { type CallListener, pass } from "@todoke/local/faults/gateway";
 import { errorAnswer, type Service } from "@todoke/local/faults/wire";
-import { account, type Resource, region } from "./deploy.ts";
 import { keyActionsOf, type Need, neededBy } from "./needs.ts";
+import { account, type Resource, region } from "./resource.ts";
 
 /** Decides the calls of a deployment's functions by its policies. A caller is a function's name. */
 export interface Iam {

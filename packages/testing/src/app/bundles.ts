@@ -1,10 +1,10 @@
 import { hash, randomUUID } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { root } from "../../../tools/test/root.ts";
-import { buildVersion } from "../../src/build-version.ts";
-import type { Bundle } from "../../src/lambda/bundle.ts";
-import { bundleFunctions } from "../../src/lambda/functions.ts";
+import { buildVersion } from "@todoke/local/build-version";
+import type { Bundle } from "@todoke/local/lambda/bundle";
+import { bundleFunctions } from "@todoke/local/lambda/functions";
+import { root } from "../root.ts";
 
 const cache = join(root, "node_modules/.cache/bundles");
 const cacheFile = (module: string) => join(cache, hash("sha256", module));
@@ -17,7 +17,7 @@ const isShared = (module: string) =>
 /** Bundles a shared function once for all tests, and again when a source or a dependency changes. */
 export const cachedBundler: typeof bundleFunctions = async (modules, outDirectory) => {
   const version = buildVersion(root);
-  // The version does not cover the sources in test folders.
+  // The version does not cover the sources of this package.
   const stampOf = ({ sources }: Bundle) => hash("sha256", [version, ...sources.map(read)].join());
   const bundles: Record<string, Bundle> = {};
   const missing: Record<string, string> = {};

@@ -1,6 +1,6 @@
-import type { JsonObject } from "../src/base/json.ts";
-import type { QueueAttribute } from "../src/messages/attributes.ts";
-import type { QueueRecord } from "../src/messages/message.ts";
+import type { JsonObject } from "@todoke/core/base/json";
+import type { QueueAttribute } from "@todoke/core/messages/attributes";
+import type { QueueRecord } from "@todoke/core/messages/message";
 
 export interface RecordOptions {
   readonly messageId?: string;

@@ -6,7 +6,7 @@ import { SHARD_COUNT } from "@todoke/core/dead-letters/items";
 import { type Failure, storeFailures } from "@todoke/core/dead-letters/store";
 import { toItem } from "@todoke/core/dynamodb/attribute-value";
 import { shardOf } from "@todoke/core/inbox/row";
-import { order } from "../../core/test/domain.ts";
+import { order } from "./domain.ts";
 
 // Writes many rows directly, which is much faster than sending their messages.
 

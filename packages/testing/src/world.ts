@@ -33,9 +33,9 @@ import { createTables } from "@todoke/local/engines/tables";
 import { createFaults } from "@todoke/local/faults/faults";
 import { startGateway } from "@todoke/local/faults/gateway";
 import { type BatchEntry, publishEntries } from "@todoke/local/faults/wire";
-import { createLocalIam } from "../../todoke/test/sst/local-iam.ts";
 import { watchAcknowledged } from "./acknowledged.ts";
 import * as testDomain from "./domain.ts";
+import { createLocalIam } from "./iam/local-iam.ts";
 
 export type World = Awaited<ReturnType<typeof startWorld>>;
 

@@ -1,7 +1,7 @@
 // Which permissions AWS asks for when it gets a call.
 // https://docs.aws.amazon.com/service-authorization/latest/reference/reference_policies_actions-resources-contextkeys.html
 import { type Call, recordsIn, transactItems } from "@todoke/local/faults/wire";
-import { account, region } from "./deploy.ts";
+import { account, region } from "./resource.ts";
 
 export interface Need {
   readonly action: string;

@@ -2,7 +2,7 @@ import { exec } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { root } from "../../tools/test/root.ts";
+import { root } from "./root.ts";
 
 export const PNPM = `npx --yes ${/pnpm@[\d.]+/.exec(readFileSync(join(root, "packages/tools/src/run.mjs"), "utf8"))}`;
 /** Several threads would each check the same types, and other tests need the cores. */

@@ -2,7 +2,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { DynamoDBClient } from "@aws-sdk/client-dynamodb";
-import { clientConfig } from "../../src/base/clients.ts";
+import { clientConfig } from "@todoke/local/base/clients";
 
 export const clientFor = (endpoint: string) => new DynamoDBClient(clientConfig(endpoint));
 

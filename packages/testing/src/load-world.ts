@@ -2,9 +2,9 @@ import { randomUUID } from "node:crypto";
 import type { Outcome } from "@todoke/core/consumer/process";
 import { createRegistry, type EventType } from "@todoke/core/definition/event";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
-import { now } from "../domain.ts";
-import { queueRecord, type RecordOptions } from "../queue-record.ts";
-import { startWorld, type WorldOptions } from "../world.ts";
+import { now } from "./domain.ts";
+import { queueRecord, type RecordOptions } from "./queue-record.ts";
+import { startWorld, type WorldOptions } from "./world.ts";
 
 const tables = {
   Rows: { fields: { pk: "string" }, primaryIndex: { hashKey: "pk" } },

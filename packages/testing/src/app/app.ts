@@ -1,11 +1,14 @@
 import { join } from "node:path";
+import type { App } from "@todoke/local/base/app";
 import { domain } from "@todoke/tools/domain";
-import { order, tables } from "../../../core/test/domain.ts";
-import type { App } from "../../src/base/app.ts";
+import { order, tables } from "../domain.ts";
+
+/** The path of a file with handlers in this folder. */
+export const appFile = (name: string): string => join(import.meta.dirname, name);
 
 /** The tests' own app, so that they do not depend on the repository's domain. */
 export const app = {
-  consumer: { module: join(import.meta.dirname, "consumer.ts") },
+  consumer: { module: appFile("consumer.ts") },
   sweeper: domain.sweeper,
   subscribers: {},
   tables,
@@ -18,7 +21,7 @@ export const app = {
   },
 } satisfies App;
 
-const gifts = join(import.meta.dirname, "gifts.ts");
+const gifts = appFile("gifts.ts");
 
 /** Its events use `load` and `NotYet`, and most have no notification. */
 export const giftsApp = {

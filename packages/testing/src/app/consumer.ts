@@ -1,4 +1,4 @@
 import { createConsumer } from "@todoke/functions/create-consumer";
-import { events, typeOf } from "../../../core/test/domain.ts";
+import { events, typeOf } from "../domain.ts";
 
 export const handler = createConsumer({ events, typeOf });
