@@ -1,5 +1,6 @@
-import { AsyncLocalStorage } from "node:async_hooks";
 import type { Socket } from "node:net";
+import type { Warn } from "@todoke/core/diagnostics/warnings";
+import { trackSqlCallers } from "@todoke/core/hooks/sql-caller";
 import type { SqlError } from "./failure.ts";
 import type { Gate } from "./gate.ts";
 
@@ -8,7 +9,7 @@ export interface Attempt {
   /** The open connections of the app's client. All its attempts share this set. */
   readonly sockets: Set<Socket>;
   readonly gate: Gate;
-  readonly warn: (text: string) => void;
+  readonly warn: Warn;
   /** The client's own function for transactions has returned. The connection is no longer ours. */
   hasReturned?: true;
   /** Todoke has closed the connection, because the function waited for a second one. */
@@ -29,9 +30,11 @@ export interface ObservedConnection {
   readonly release: () => void;
 }
 
-/** Tells pools and sockets which transaction uses them, through the layers of any client. */
-export const scope = new AsyncLocalStorage<{
+/** The code that uses a pool or opens a socket. */
+interface Caller {
   readonly attempt: Attempt;
   /** Whether the caller is the app's function, and not the client that begins the transaction. */
   readonly inApp: boolean;
-}>();
+}
+
+export const { runAs, currentCaller } = trackSqlCallers<Caller>();

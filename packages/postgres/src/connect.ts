@@ -1,5 +1,5 @@
 import type { Socket } from "node:net";
-import { type Attempt, scope } from "./attempt.ts";
+import { type Attempt, runAs } from "./attempt.ts";
 import type { Database, TransactionRequest, Work } from "./database.ts";
 import type { Failure } from "./failure.ts";
 import { Gate } from "./gate.ts";
@@ -56,7 +56,7 @@ async function runInTime<Tx>(transaction: Transaction<Tx>): Promise<Failure | un
   const timeout = Promise.withResolvers<"timeout">();
   const timer = setTimeout(timeout.resolve, milliseconds, "timeout");
   const abandoned = Promise.withResolvers<void>();
-  const running = scope.run({ attempt, inApp: false }, () => run(transaction, abandoned.promise));
+  const running = runAs({ attempt, inApp: false }, () => run(transaction, abandoned.promise));
   const result = await Promise.race([running, timeout.promise]);
   clearTimeout(timer);
   const wasWriting = attempt.phase === "write";

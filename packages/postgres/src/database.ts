@@ -1,3 +1,4 @@
+import type { Warn } from "@todoke/core/diagnostics/warnings";
 import type { Failure } from "./failure.ts";
 import type { Notifications } from "./notifications.ts";
 import type { Receipt } from "./receipts.ts";
@@ -15,7 +16,7 @@ export interface TransactionRequest {
   readonly receipt: Receipt | undefined;
   readonly milliseconds: number;
   readonly isolationLevel?: IsolationLevel | undefined;
-  readonly warn?: ((text: string) => void) | undefined;
+  readonly warn?: Warn | undefined;
 }
 
 /**

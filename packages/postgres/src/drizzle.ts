@@ -1,7 +1,6 @@
-import { scope } from "./attempt.ts";
+import { currentCaller } from "./attempt.ts";
 import { connect } from "./connect.ts";
 import { type Gate, intercept, watchBuilders } from "./gate.ts";
-import { warnings } from "./messages.ts";
 import { gateClient } from "./pg-client.ts";
 import { guardPool } from "./pool.ts";
 import { gateSql, stopAfterDisconnect } from "./postgres-js.ts";
@@ -52,9 +51,9 @@ export function transaction<Tx extends DrizzleTransaction, Result = unknown>(
     gate: gateTransaction,
     needsOwnCommit: isPostgresJs,
     warning: isSingleClient
-      ? warnings.singleClient
+      ? { code: "single_client" }
       : "send" in client
-        ? warnings.unsupported
+        ? { code: "unsupported_driver" }
         : undefined,
     port: [client.options?.port].flat()[0],
   });
@@ -76,7 +75,7 @@ function gateTransaction(tx: DrizzleTransaction, gate: Gate): DrizzleTransaction
     configurable: true,
     // Todoke's statements and Drizzle's COMMIT use the same session.
     get() {
-      const caller = scope.getStore();
+      const caller = currentCaller();
       return caller?.attempt.gate === gate && !caller.inApp ? client : gated;
     },
   });

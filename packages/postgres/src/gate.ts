@@ -1,7 +1,8 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { DefinitionFault } from "@todoke/core/base/errors";
+import type { Warn } from "@todoke/core/diagnostics/warnings";
 import { ABORTED, findSqlError, type SqlError } from "./failure.ts";
-import { mistakes, warnings } from "./messages.ts";
+import { mistakes } from "./messages.ts";
 import { readEffects } from "./sql-text.ts";
 
 /** Every query that the app's function sends through `tx` passes the gate of its transaction. */
@@ -12,7 +13,7 @@ export class Gate {
   /** The error that aborted the transaction, or the last one that a savepoint took back. */
   lastError: SqlError | undefined;
 
-  readonly #warn: (text: string) => void;
+  readonly #warn: Warn;
   readonly #running = new Set<Promise<unknown>>();
   /** Errors that fail the event although the function does not throw them. */
   readonly #faults: unknown[] = [];
@@ -20,7 +21,7 @@ export class Gate {
   #hasSent = false;
   #unsentWrites = 0;
 
-  constructor(warn: (text: string) => void) {
+  constructor(warn: Warn) {
     this.#warn = warn;
   }
 
@@ -35,8 +36,8 @@ export class Gate {
 
   /** @throws DefinitionFault if the query must not be sent */
   admit(text: string, values?: readonly unknown[]): void {
-    if (this.#state === "returned") this.#warn(warnings.notAwaited);
-    if (this.#state === "finished") this.#warn(warnings.late);
+    if (this.#state === "returned") this.#warn({ code: "sql_not_awaited" });
+    if (this.#state === "finished") this.#warn({ code: "sql_late_query" });
     if (this.isClosed) throw new DefinitionFault(mistakes.late);
     const { endsTransaction, writes, settings, temporaryTables } = readEffects(text, values);
     if (endsTransaction) {
@@ -47,7 +48,7 @@ export class Gate {
     this.#unsentWrites = Math.max(0, this.#unsentWrites - writes);
     for (const table of temporaryTables) this.temporaryTables.add(table);
     for (const name of settings) {
-      if (name === undefined) this.#warn(warnings.unknownSetting);
+      if (name === undefined) this.#warn({ code: "sql_unknown_setting" });
       else this.settings.add(name);
     }
   }
@@ -77,7 +78,7 @@ export class Gate {
 
   /** Takes the error of a promise that the function has neither awaited nor caught. */
   noteUnhandled(error: unknown): void {
-    if (this.isClosed) this.#warn(warnings.failedLate);
+    if (this.isClosed) this.#warn({ code: "sql_failed_late" });
     else this.#faults.push(error);
   }
 
@@ -100,7 +101,7 @@ export class Gate {
       throw this.#faults.find((fault) => fault instanceof DefinitionFault) ?? error;
     }
     if (!this.isClosed) this.#state = "returned";
-    if (this.#running.size > 0) this.#warn(warnings.notAwaited);
+    if (this.#running.size > 0) this.#warn({ code: "sql_not_awaited" });
     do {
       await Promise.all(this.#running);
       // An answer can start the next query, and Node reports unhandled rejections before this turn.
@@ -121,10 +122,12 @@ export class Gate {
   /** Call it after the commit. */
   warnOfSuspiciousCode(): void {
     if (this.#state !== "finished") return;
-    if (!this.#hasSent) this.#warn(warnings.noStatement);
-    else if (this.#unsentWrites > 0) this.#warn(warnings.unsentWrite);
-    if (/^(40|55P03|57014)/.test(this.lastError?.code ?? "")) this.#warn(warnings.caughtTimeout);
-    if (this.settings.size + this.temporaryTables.size > 0) this.#warn(warnings.sessionState);
+    if (!this.#hasSent) this.#warn({ code: "sql_no_statement" });
+    else if (this.#unsentWrites > 0) this.#warn({ code: "sql_unsent_write" });
+    if (/^(40|55P03|57014)/.test(this.lastError?.code ?? ""))
+      this.#warn({ code: "sql_caught_timeout" });
+    if (this.settings.size + this.temporaryTables.size > 0)
+      this.#warn({ code: "sql_session_state" });
   }
 }
 

@@ -1,7 +1,6 @@
 import { CompiledQuery, type Kysely, type Transaction } from "kysely";
 import { connect } from "./connect.ts";
 import { type Gate, intercept, watchBuilders } from "./gate.ts";
-import { warnings } from "./messages.ts";
 import { type SqlTransaction, sqlWrite, type TransactionOptions } from "./write.ts";
 
 /**
@@ -34,7 +33,7 @@ export function transaction<Tables, Result = unknown>(
       gateExecutor(copy.getExecutor(), gate);
       return watchWrites(copy, gate);
     },
-    warning: warnings.unguarded,
+    warning: { code: "pool_not_guarded" },
   });
   return sqlWrite(database, writeRows, options);
 }

@@ -1,7 +1,7 @@
 import { Socket } from "node:net";
 import { DefinitionFault } from "@todoke/core/base/errors";
 import type { Pool, PoolClient } from "pg";
-import { type Attempt, type ObservedConnection, scope } from "./attempt.ts";
+import { type Attempt, currentCaller, type ObservedConnection } from "./attempt.ts";
 import { ABORTED, type SqlError } from "./failure.ts";
 import { mistakes } from "./messages.ts";
 import { addSocket } from "./sockets.ts";
@@ -32,10 +32,10 @@ export function guardPool<Given extends Pool>(pool: Given): Given {
   const connect: Pool["connect"] = pool.connect.bind(pool);
   return Object.assign(pool, {
     connect(callback?: Parameters<Pool["connect"]>[0]) {
-      const { attempt, inApp } = scope.getStore() ?? {};
+      const { attempt, inApp } = currentCaller() ?? {};
       if (inApp && attempt?.phase === "write" && attempt.connection && attempt.pool === pool) {
         // The function may catch the error.
-        attempt.warn(mistakes.outside);
+        attempt.warn({ code: "sql_outside_transaction" });
         throw new DefinitionFault(mistakes.outside);
       }
       if (callback) return connect(callback);

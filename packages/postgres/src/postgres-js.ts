@@ -1,7 +1,7 @@
 // What `todoke/postgres` and Drizzle on postgres.js have in common.
 import { readFileSync } from "node:fs";
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { scope } from "./attempt.ts";
+import { currentCaller } from "./attempt.ts";
 import { type Gate, intercept } from "./gate.ts";
 import { isWrite } from "./sql-text.ts";
 
@@ -12,7 +12,7 @@ import { isWrite } from "./sql-text.ts";
 export function stopAfterDisconnect<Tx, Result>(
   body: (tx: Tx) => Promise<Result>,
 ): (tx: Tx) => Promise<Result> {
-  const attempt = scope.getStore()?.attempt;
+  const attempt = currentCaller()?.attempt;
   return (tx) =>
     body(tx).catch(async (error: unknown) => {
       // A socket reports its error first, and closes in a later turn of the event loop.

@@ -1,6 +1,5 @@
 import { connect } from "./connect.ts";
 import type { Gate } from "./gate.ts";
-import { warnings } from "./messages.ts";
 import { isWrite } from "./sql-text.ts";
 import { type SqlTransaction, sqlWrite, type TransactionOptions } from "./write.ts";
 
@@ -38,7 +37,7 @@ export function transaction<Tx extends PrismaTransaction, Result = unknown>(
       }, TIMEOUTS),
     query: async (tx, text) => [await tx.$queryRawUnsafe(text)].flat(),
     gate: gateMethods,
-    warning: warnings.unguarded,
+    warning: { code: "pool_not_guarded" },
   });
   return sqlWrite(database, writeRows, options);
 }

@@ -1,16 +1,17 @@
 // After a failover, a connection can stay open without ever answering. In a pool of one it would
 // block the function instance for minutes. Most clients cannot close a single connection, but all
 // of them reconnect when its socket closes. Node reports each new socket on a diagnostics channel.
-import { subscribe } from "node:diagnostics_channel";
+
 import type { Socket } from "node:net";
-import { scope } from "./attempt.ts";
+import { onNewSocket } from "@todoke/core/hooks/sql-caller";
+import { currentCaller } from "./attempt.ts";
 
 /** Sockets that were opened outside a transaction, for example by a query at start-up. */
 const others = new Set<Socket>();
 
-subscribe("net.client.socket", (message) => {
-  const caller = scope.getStore();
-  addSocket(caller && !caller.inApp ? caller.attempt.sockets : others, Object(message).socket);
+onNewSocket((socket) => {
+  const caller = currentCaller();
+  addSocket(caller && !caller.inApp ? caller.attempt.sockets : others, socket);
 });
 
 /** Also forgets closed sockets. A listener could not: postgres.js removes all of them for TLS. */

@@ -1,8 +1,9 @@
 import type { Socket } from "node:net";
 import { setTimeout as delay } from "node:timers/promises";
 import { DefinitionFault, NotYet } from "@todoke/core/base/errors";
-import { catchBackgroundErrors } from "@todoke/core/diagnostics/background";
-import { type Attempt, scope } from "./attempt.ts";
+import type { Warning } from "@todoke/core/diagnostics/warnings";
+import { catchBackgroundErrors } from "@todoke/core/hooks/background-errors";
+import { type Attempt, runAs } from "./attempt.ts";
 import type { IsolationLevel, TransactionRequest, Work, WriteRows } from "./database.ts";
 import {
   ABORTED,
@@ -16,7 +17,7 @@ import {
   sqlFailure,
 } from "./failure.ts";
 import type { Gate } from "./gate.ts";
-import { mistakes, warnings } from "./messages.ts";
+import { mistakes } from "./messages.ts";
 import { notificationsIn } from "./notifications.ts";
 import { firstValue, insertReceipt, isStillOpen, type Start, updateDigest } from "./receipts.ts";
 import { restoreSession, withOriginalAccess } from "./session.ts";
@@ -38,7 +39,7 @@ export interface Driver<Tx> {
    */
   readonly needsOwnCommit?: boolean;
   /** Given for each transaction that does not come from a guarded pool. */
-  readonly warning?: string | undefined;
+  readonly warning?: Warning | undefined;
 }
 
 export interface Transaction<Tx> {
@@ -170,7 +171,7 @@ async function write<Tx>(
   enter("write", attempt);
   // transaction() pairs each function with the database of the client that it is typed for.
   const call = () => writeRows(driver.gate(tx, gate) as never);
-  const writing = scope.run({ attempt, inApp: true }, () =>
+  const writing = runAs({ attempt, inApp: true }, () =>
     gate.run(() => catchBackgroundErrors(call, (error) => gate.noteUnhandled(error))),
   );
   if (connection) return writing;
@@ -185,7 +186,7 @@ async function write<Tx>(
     throw new Rollback(mistake(mistakes.blocked));
   }
   const result = await writing;
-  if (countUsed() > 1) attempt.warn(warnings.secondConnection);
+  if (countUsed() > 1) attempt.warn({ code: "sql_second_connection" });
   return result;
 }
 

@@ -1,9 +1,8 @@
 import { DefinitionFault } from "@todoke/core/base/errors";
 import type { BusinessWrite } from "@todoke/core/definition/event";
-import { unusedTransactions } from "@todoke/core/recording/sql";
-import { scope } from "./attempt.ts";
+import { noteTransactionBuilt } from "@todoke/core/hooks/unused-transactions";
+import { currentCaller } from "./attempt.ts";
 import { type Database, ISOLATION_LEVELS, type IsolationLevel } from "./database.ts";
-import { warnings } from "./messages.ts";
 import { createSqlRecorder, type PostgresWrite } from "./recorder.ts";
 
 /** What `transaction()` returns. Nothing runs until `write` returns it or `once` receives it. */
@@ -30,8 +29,9 @@ export function sqlWrite<Result>(
 ): SqlTransaction<Awaited<Result>> {
   if (isolationLevel !== undefined && !ISOLATION_LEVELS.includes(isolationLevel))
     throw new DefinitionFault(`isolationLevel must be one of: ${ISOLATION_LEVELS.join(", ")}`);
-  const caller = scope.getStore();
-  if (caller?.inApp && !caller.attempt.gate.isClosed) caller.attempt.warn(warnings.nested);
+  const caller = currentCaller();
+  if (caller?.inApp && !caller.attempt.gate.isClosed)
+    caller.attempt.warn({ code: "sql_nested_transaction" });
   const write: PostgresWrite = {
     database,
     writeRows,
@@ -41,6 +41,6 @@ export function sqlWrite<Result>(
       throw new DefinitionFault("transaction() is not a DynamoDB write. Return it unchanged");
     },
   };
-  unusedTransactions.getStore()?.add(write);
+  noteTransactionBuilt(write);
   return [write];
 }

@@ -3,7 +3,6 @@ import type { EmbeddedPostgres } from "@todoke/local/engines/pglite";
 import { hasRealPostgres } from "@todoke/testing/postgres/server";
 import { Client as PgClient } from "pg";
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
-import { warnings } from "../src/messages.ts";
 import { type Client, clients, openPrisma, type Query } from "./clients.ts";
 import { startPgBouncer, usesPgBouncer } from "./pgbouncer.ts";
 import {
@@ -58,7 +57,7 @@ describe.each(clients)("$name", ({ name, open, isGuarded, roundTrips }) => {
     const deliver = consumer((query) => query("set local shop.branch = 'kyoto'"));
     await deliver([marked()]);
     expect([...deliver.warnings]).toEqual(
-      name.includes("without guardPool") ? [warnings.unguarded] : [],
+      name.includes("without guardPool") ? ["pool_not_guarded"] : [],
     );
   });
 
@@ -280,12 +279,12 @@ for (const isPooled of [false, true]) {
         (query) => void sends(ADD, ADD, ADD)(query),
       );
       expect([results, await world.balance()]).toEqual([["sent"], 3]);
-      expect(warned).toContain(warnings.notAwaited);
+      expect(warned).toContain("sql_not_awaited");
     });
 
     test.each([
-      ["commit", "select 1", "sent", warnings.late],
-      ["rollback", "select 1 / 0", "write_refused", warnings.failedLate],
+      ["commit", "select 1", "sent", "sql_late_query"],
+      ["rollback", "select 1 / 0", "write_refused", "sql_failed_late"],
     ])("tx refuses a query after the %s, and warns", async (_, statement, result, warning) => {
       const [resume, tried] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
       const { results, warned } = await runEach(
@@ -365,7 +364,7 @@ for (const isPooled of [false, true]) {
     test("RESET ALL does not fail the event, and gets a warning", async () => {
       const { results, warned } = await runEach(client, sends(ADD, "reset all"));
       expect([results, await world.balance()]).toEqual([["sent"], 1]);
-      expect(warned).toContain(warnings.unknownSetting);
+      expect(warned).toContain("sql_unknown_setting");
     });
 
     test("a statement in finally does not hide the first error", async () => {
@@ -392,13 +391,13 @@ for (const isPooled of [false, true]) {
     });
 
     test("warns of a function that sends nothing, and of a write that is only built", async () => {
-      expect((await runEach(client, ignore)).warned).toContain(warnings.noStatement);
+      expect((await runEach(client, ignore)).warned).toContain("sql_no_statement");
       const { results, warned } = await runEach(client, (query, build) =>
         query("select 1").then(build),
       );
       expect(results).toEqual(["sent"]);
       // pg sends each query at once.
-      expect(warned).toContain(name === "pg" ? warnings.notAwaited : warnings.unsentWrite);
+      expect(warned).toContain(name === "pg" ? "sql_not_awaited" : "sql_unsent_write");
     });
 
     test("warns of a lock timeout that a savepoint has swallowed", async () => {
@@ -406,7 +405,7 @@ for (const isPooled of [false, true]) {
         sends("savepoint s", raise("55P03"))(query).catch(() => sends("rollback to s", ADD)(query)),
       );
       expect([results, await world.balance()]).toEqual([["sent"], 1]);
-      expect(warned).toContain(warnings.caughtTimeout);
+      expect(warned).toContain("sql_caught_timeout");
     });
   });
 }

@@ -12,7 +12,6 @@ import postgres3 from "postgres3";
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { transaction as withDrizzle } from "../src/drizzle.ts";
 import { transaction as withKysely } from "../src/kysely.ts";
-import { warnings } from "../src/messages.ts";
 import { transaction as withPg } from "../src/pg.ts";
 import { transaction as withPostgres } from "../src/postgres.ts";
 import { invoice, type SqlWorld, startSqlWorld, summary } from "./world.ts";
@@ -49,7 +48,7 @@ test("Kysely: a write in another schema that is never sent gets a warning", asyn
     }),
   );
   await deliver([invoice()]);
-  expect([...deliver.warnings]).toContain(warnings.unsentWrite);
+  expect([...deliver.warnings]).toContain("sql_unsent_write");
 });
 
 test("a driver without transactions is explained, and is no outage", async () => {
@@ -91,7 +90,7 @@ test("a client like the Data API's gets a warning, and its SQL errors are no out
     { kind: "sent" },
     { reason: "business_conflict", detail: expect.not.stringContaining("jiro") },
   ]);
-  expect([...deliver.warnings]).toEqual([warnings.unsupported]);
+  expect([...deliver.warnings]).toEqual(["unsupported_driver"]);
 });
 
 test("Drizzle on a single Client works, with a warning", async () => {
@@ -102,7 +101,7 @@ test("Drizzle on a single Client works, with a warning", async () => {
   const deliver = world.consumer(() => withDrizzle(db, (tx) => tx.execute(ADD)));
   await deliver([invoice(), invoice()]);
   await db.execute(ADD);
-  expect([await world.balance(), ...deliver.warnings]).toEqual([3, warnings.singleClient]);
+  expect([await world.balance(), ...deliver.warnings]).toEqual([3, "single_client"]);
 });
 
 test("Kysely without guardPool works, with a warning", async () => {
@@ -115,7 +114,7 @@ test("Kysely without guardPool works, with a warning", async () => {
     ),
   );
   await deliver([invoice()]);
-  expect([await world.balance(), ...deliver.warnings]).toEqual([2, warnings.unguarded]);
+  expect([await world.balance(), ...deliver.warnings]).toEqual([2, "pool_not_guarded"]);
 });
 
 test("pg: queries with callbacks are part of the transaction", async () => {
@@ -130,7 +129,7 @@ test("warns of a transaction() inside another", async () => {
   const add = () => withPg(pool, (tx) => tx.query(ADD));
   const deliver = world.consumer(() => withPg(pool, (tx) => tx.query(ADD).then(add)));
   await deliver([invoice()]);
-  expect([await world.balance(), ...deliver.warnings]).toEqual([1, warnings.nested]);
+  expect([await world.balance(), ...deliver.warnings]).toEqual([1, "sql_nested_transaction"]);
 });
 
 test("refuses an unknown isolation level", () => {
@@ -188,7 +187,7 @@ describe.each<[number, typeof postgres]>([
       withPostgres(sql, (tx) => [tx`select 1`, sql.unsafe(ADD)]),
     );
     await deliver([invoice()]);
-    expect([...deliver.warnings]).toEqual([warnings.secondConnection]);
+    expect([...deliver.warnings]).toEqual(["sql_second_connection"]);
   });
 });
 

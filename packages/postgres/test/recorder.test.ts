@@ -1,4 +1,5 @@
 import { processBatch } from "@todoke/core/consumer/process";
+import { warningText } from "@todoke/core/diagnostics/warnings";
 import { createRecorder } from "@todoke/core/recording/record";
 import { withSql } from "@todoke/core/recording/sql";
 import { handleNotification, type NoticeHandler } from "@todoke/core/subscriber/subscriber";
@@ -301,7 +302,7 @@ test.each(["deadlock_detected", "unique_violation"])(
 test("warns of a transaction() that write() does not return", async () => {
   const deliver = world.consumer((one) => client.pay(one).slice(1));
   await deliver([invoice()]);
-  expect([...deliver.warnings]).toEqual([expect.stringContaining("never ran")]);
+  expect([...deliver.warnings]).toEqual(["unused_transaction"]);
 });
 
 test("a COMMIT that passes by tx is reported with its event", async () => {
@@ -464,7 +465,7 @@ describe("a subscriber's once()", () => {
       name,
       recorder,
       clock: Date.now,
-      warn: (text) => warned.push(text),
+      warn: (warning) => warned.push(warningText(warning)),
     });
   }
   const pay: NoticeHandler = (_, { once }) => once(client.pay(invoice()));

@@ -7,6 +7,7 @@ import {
   defineEvent,
   type EventContext,
 } from "@todoke/core/definition/event";
+import type { Warning } from "@todoke/core/diagnostics/warnings";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
 import { startRelay } from "@todoke/testing/postgres/relay";
 import { startPostgres } from "@todoke/testing/postgres/server";
@@ -63,7 +64,7 @@ export async function startSqlWorld(options?: WorldOptions) {
       notify: ({ id }) => ({ body: { id } }),
     });
     const warnings = new Set<string>();
-    const warn = (text: string) => warnings.add(text);
+    const warn = (warning: Warning) => warnings.add(warning.code);
     const processor = wireConsumer({
       ...aws.host,
       ...inbox,

@@ -170,9 +170,9 @@ export async function tryConsumer<Event extends EventType>(
     const component = `tryEvent/${randomUUID()}`;
     const recorder = withSql(createRecorder(inbox), { ...inbox, component });
     const warnings: string[] = [];
-    const warn = createWarnings((warning) => {
-      warnings.push(warning);
-      process.stderr.write(`Todoke warning: ${warning}\n`);
+    const warn = createWarnings(({ text }) => {
+      warnings.push(text);
+      process.stderr.write(`Todoke warning: ${text}\n`);
     });
     const sizeLimit = async () => ({ maxBytes });
     const received = records.flatMap((one) =>

@@ -90,9 +90,9 @@ export async function trySubscriber<Events extends readonly EventType[]>(
   const errors: string[] = [];
   const sent: SentEvent[] = [];
   const warnings: string[] = [];
-  const warn = createWarnings((warning) => {
-    warnings.push(warning);
-    process.stderr.write(`Todoke warning: ${warning}\n`);
+  const warn = createWarnings(({ text }) => {
+    warnings.push(text);
+    process.stderr.write(`Todoke warning: ${text}\n`);
   });
   const tables = await startTestTables(options.tables ?? {});
   try {

@@ -1,4 +1,3 @@
-import { AsyncLocalStorage } from "node:async_hooks";
 import { isDeepStrictEqual } from "node:util";
 import { DefinitionFault, type Refusal } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
@@ -12,19 +11,15 @@ import {
   preflight,
 } from "../definition/notification.ts";
 import type { EventContext } from "../definition/options.ts";
-import { watchPromises } from "../diagnostics/background.ts";
+import { keepCatching } from "../hooks/background-errors.ts";
+import { watchPromises } from "../hooks/promises.ts";
+import { watchTransactions } from "../hooks/unused-transactions.ts";
 import { receivedAtOf, shardOf } from "../inbox/row.ts";
 import { allFields, type FieldReads, failedOnProxy, watchReads } from "../messages/field-reads.ts";
 import type { Fingerprinted } from "../messages/fingerprint.ts";
 import { receiveCount } from "../messages/message.ts";
 import type { NotRecorded, PreparedEvent } from "../recording/record.ts";
-import {
-  type SqlNotification,
-  type SqlWrite,
-  splitWrites,
-  UNUSED_TRANSACTION,
-  unusedTransactions,
-} from "../recording/sql.ts";
+import { type SqlNotification, type SqlWrite, splitWrites } from "../recording/sql.ts";
 import { copyOf } from "../values/copy.ts";
 import {
   type Delivery,
@@ -70,12 +65,9 @@ export function buildEvent(
     const built = build(type, identified, run, loaded);
     return built.kind === "refused" ? built : planTransaction(type, identified, built, run, again);
   });
-  if (hasStarted && content.kind === "prepared") warnerOf(run)(STARTED_WORK);
+  if (hasStarted && content.kind === "prepared") warnerOf(run)({ code: "started_work" });
   return content;
 }
-
-const STARTED_WORK =
-  "write() or notify() starts asynchronous work, such as go() or fetch(). It is outside the transaction, and runs again for each duplicate. Return writes, read in load(), and make other calls in a subscriber";
 
 /** The context for the app's functions. `reads` grows whenever they read another field of the message. */
 export function contextOf(
@@ -135,21 +127,21 @@ function build(
   if (notified.kind === "refused") return notified;
   const loadedOfWrite = copyOf(loaded?.value);
   const later = (result: unknown) => {
-    if (!isDeepStrictEqual(loadedOfWrite, loaded?.value)) warn(LOADED_CHANGED);
+    if (!isDeepStrictEqual(loadedOfWrite, loaded?.value)) warn({ code: "loaded_changed" });
     return notifyAfter ? toNotification(notifyAfter(result, ownContext())) : notified;
   };
   const isStored = notifyAfter !== undefined || usesLoaded;
 
   run.step = "write()";
   const unused = new Set<SqlWrite>();
-  const writes = unusedTransactions.run(unused, () =>
+  const writes = watchTransactions(unused, () =>
     splitWrites(write(ownContext(loadedOfWrite), warn), (error) => describe(error, run)),
   );
-  if (unused.size > 0) warn(UNUSED_TRANSACTION);
+  if (unused.size > 0) warn({ code: "unused_transaction" });
   const guards = loaded?.guards ?? [];
   if (writes.sql && guards.length > 0) throw new DefinitionFault(GET_WITH_SQL);
   if (!writes.sql && notifyAfter) throw new DefinitionFault(NOTIFY_AFTER_WITHOUT_SQL);
-  if (loaded && isSometimesSql(type, writes.sql !== undefined)) warn(SOMETIMES_SQL);
+  if (loaded && isSometimesSql(type, writes.sql !== undefined)) warn({ code: "sometimes_sql" });
   return {
     ...notified,
     kind: "built",
@@ -160,17 +152,11 @@ function build(
   };
 }
 
-const LOADED_CHANGED =
-  "The SQL function changes loaded, but the notification does not see that. Return the value from the function, and use notifyAfter";
-
 const GET_WITH_SQL =
   "A Postgres transaction cannot guard rows that get() has read from DynamoDB. Read inside transaction() instead, or write to DynamoDB";
 
 const NOTIFY_AFTER_WITHOUT_SQL =
   "notifyAfter needs a Postgres transaction(), and write() returned none. Always return one, or use notify";
-
-const SOMETIMES_SQL =
-  "write() returns a transaction() for some events and not for others. If that depends on loaded, a delivery after a crash can become a dead letter. Always return it, and decide inside it";
 
 const firstUsedSql = new WeakMap<EventType, boolean>();
 
@@ -206,7 +192,7 @@ function planTransaction(
   // A write that stores an object of the body reads its fields only while it is planned.
   const { event, plan } = reads.size === readCount ? first : planEvent();
   if ("reason" in plan) return refuse(plan.reason, plan.detail, run);
-  for (const text of plan.warnings) warn(text);
+  for (const warning of plan.warnings) warn(warning);
   // Before load(), the receipt was looked for.
   const redelivered = receiveCount(delivery.record) > 1 && load === undefined;
   const prepared = Object.assign(delivery.target ?? {}, { ...event, ...plan, redelivered });
@@ -230,8 +216,7 @@ function planTransaction(
     return refusal && toOutcome(refusal);
   };
   const sqlNotification: SqlNotification | undefined = notifyAfter && {
-    // Bound, so that background errors of the definition are caught as in its first run.
-    build: AsyncLocalStorage.bind(async (result: unknown) => {
+    build: keepCatching(async (result: unknown) => {
       const notified = tryNotifyAfter(() => notifyAfter(result), run);
       if (notified.kind === "refused") return toOutcome(notified);
       return (
@@ -243,8 +228,8 @@ function planTransaction(
     }),
     restore: (stored) => setNotification(JSON.parse(stored) ?? undefined),
   };
-  const rebuild = AsyncLocalStorage.bind(
-    (watches = watch): boolean => again(prepared, watches).kind === "prepared",
+  const rebuild = keepCatching(
+    (watches: boolean = watch): boolean => again(prepared, watches).kind === "prepared",
   );
   const rebuildAfter = (error: unknown): boolean => watch && failedOnProxy(error) && rebuild(false);
   const hooks = { warn, updateDigest, rebuild, rebuildAfter, notification: sqlNotification };

@@ -1,9 +1,9 @@
-import { AsyncLocalStorage } from "node:async_hooks";
 import { DefinitionFault, NotYet } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
 import type { EventType } from "../definition/event.ts";
 import { createGetter, type Getter, RowInvalid, RowUnread } from "../definition/get.ts";
 import type { ReadRow } from "../dynamodb/read-row.ts";
+import { keepCatching } from "../hooks/background-errors.ts";
 import { failedOnProxy } from "../messages/field-reads.ts";
 import type { NotRecorded } from "../recording/record.ts";
 import { buildEvent, contextOf, type Loaded } from "./build-event.ts";
@@ -29,8 +29,7 @@ export function toUnloaded(type: EventType, identified: Identified, run: Run): U
   return {
     kind: "unloaded",
     event: { eventId, eventType: type.type, mismatch: compare(new Map(), true).mismatch },
-    // Bound, so that background errors of the definition are caught as in prepare().
-    load: AsyncLocalStorage.bind(async (readRow: ReadRow, timeoutMilliseconds: number) => {
+    load: keepCatching(async (readRow: ReadRow, timeoutMilliseconds: number) => {
       const loading = { type, identified, readRow, timeoutMilliseconds };
       const { guards, result } = await decide(loading, { ...run, step: "load()" });
       // An event that uses get() cannot have a transaction.

@@ -4,7 +4,7 @@ import { describe, expect, test } from "vitest";
 import * as z from "zod";
 import { type App, eventOf, resultsOf } from "../../test/receive.ts";
 import { unlessSuperseded } from "../definition/business-write.ts";
-import { createWarnings } from "../diagnostics/warnings.ts";
+import { createWarnings, warningText } from "../diagnostics/warnings.ts";
 import { sha256Hex } from "../messages/fingerprint.ts";
 
 const event = { type: "t", data: { n: 1 } };
@@ -107,7 +107,7 @@ test.each([null, undefined, Number.NaN, {}])("the text of %s is not an event id"
 describe("warnings", () => {
   function warningsOf(app: App): string[] {
     const warnings: string[] = [];
-    const warn = createWarnings((text) => warnings.push(text));
+    const warn = createWarnings(({ text }) => warnings.push(text));
     eventOf({ ...app, warn }, event);
     eventOf({ ...app, warn }, event);
     return warnings;
@@ -174,9 +174,9 @@ describe("warnings", () => {
 
   test("split() deletes a message of a registered type", () => {
     const warnings: string[] = [];
-    expect(resultsOf({ split: () => [], warn: (text) => warnings.push(text) }, event)).toEqual([
-      "ignored",
-    ]);
+    expect(
+      resultsOf({ split: () => [], warn: (warning) => warnings.push(warningText(warning)) }, event),
+    ).toEqual(["ignored"]);
     expect(warnings).toEqual([expect.stringContaining("empty array")]);
   });
 });

@@ -83,10 +83,7 @@ function findType(run: Run): EventType | EventContent {
   const isIgnored: unknown =
     typeof ignore === "function" && ignore(unwrapped.payload, unwrapped.message);
   if (isIgnored === true) return { kind: "ignored", why: "ignore() returned true" };
-  if (isIgnored)
-    run.warn?.(
-      "ignore() returned a promise or another value that is not a boolean. Only true ignores an event",
-    );
+  if (isIgnored) run.warn?.({ code: "ignore_not_boolean" });
   run.step = "overrideType()";
   const chosen = overrideType?.(unwrapped.payload, unwrapped.message);
   run.reading = acceptedUndecoded(unwrapped, chosen, registry) ?? unwrapped;
@@ -139,9 +136,7 @@ function unknownType(type: string | undefined, isStated: boolean, registry: Regi
 function identify(type: EventType, run: Run): Identified | RefusedEvent {
   const warn = warnerOf(run);
   if (type.unknownKeys?.length) {
-    warn(
-      `The definition has keys that Todoke does not use: ${type.unknownKeys.join(", ")}. Check their spelling`,
-    );
+    warn({ code: "unknown_definition_keys", keys: type.unknownKeys.join(", ") });
   }
   const { payload, message } = run.reading;
   run.step = "the schema or eventId()";
@@ -158,6 +153,8 @@ function identify(type: EventType, run: Run): Identified | RefusedEvent {
   if (hashed.kind === "fault") return refuse("invalid_text", hashed.detail, run);
   run.compare = comparerOf(type, run, hashed.sha256, identity);
 
-  if (run.warn) for (const text of identityWarnings(type, run, eventId, identity)) warn(text);
+  if (run.warn) {
+    for (const warning of identityWarnings(type, run, eventId, identity)) warn(warning);
+  }
   return { ...read, eventId, compare: run.compare };
 }

@@ -1,7 +1,7 @@
 import { escapeForQueue, parseJson } from "../base/json.ts";
 import type { EventInMessage } from "../dead-letters/send.ts";
-import { catchBackgroundErrors } from "../diagnostics/background.ts";
 import { definitionErrorText } from "../diagnostics/redact.ts";
+import { catchBackgroundErrors } from "../hooks/background-errors.ts";
 import { type QueueRecord, type Split, setupMessage, unwrap } from "../messages/message.ts";
 import { prepareEvent } from "./prepare-event.ts";
 import type { EventContent, Preparing } from "./run.ts";
@@ -25,7 +25,7 @@ export function prepare(record: QueueRecord, now: number, preparing: Preparing):
     () => prepareEvents(record, now, preparing),
     (error) => {
       const cause = definitionErrorText(error, parseJson(record.body) ?? record.body);
-      preparing.warn?.(`Asynchronous work of a schema or definition failed: ${cause}`);
+      preparing.warn?.({ code: "background_work_failed", cause });
     },
   );
 }
@@ -62,10 +62,7 @@ const checkedSplit =
     const elements = registry.split?.(payload, message);
     const type = registry.find(message.type ?? "");
     if (type && Array.isArray(elements) && elements.length === 0) {
-      warn?.(
-        "split() returned an empty array for a message of this type, so it is deleted. Return undefined for messages that are not batches",
-        type,
-      );
+      warn?.({ code: "empty_split" }, type);
     }
     return elements;
   };

@@ -8,6 +8,7 @@ import {
   mayHaveDeadLetter,
 } from "../dead-letters/send.ts";
 import { withoutRefusedValues } from "../diagnostics/redact.ts";
+import type { Warning } from "../diagnostics/warnings.ts";
 import { type InboxRow, receivedAtOf } from "../inbox/row.ts";
 import { type QueueRecord, receiveCount } from "../messages/message.ts";
 import { before, isFifo, messageGroupOf } from "../messages/message-group.ts";
@@ -41,7 +42,7 @@ export type Outcome =
   /** An earlier delivery recorded it. This one published it and marked it as sent. */
   | { readonly kind: "published-only" }
   /** A duplicate. Nothing was written or published. */
-  | { readonly kind: "skipped"; readonly warning?: string }
+  | { readonly kind: "skipped"; readonly warning?: Warning }
   /** A later event was applied first (`unlessSuperseded`). Nothing was written or published. */
   | { readonly kind: "superseded" }
   | ({ readonly kind: "dead-lettered" } & Refusal)

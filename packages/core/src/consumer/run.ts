@@ -98,8 +98,8 @@ export interface Identified extends Extract<ReadPayload, { kind: "read" }> {
 /** Each warning names the event's definition. */
 export const warnerOf =
   (run: Run): Warn =>
-  (text) =>
-    run.warn?.(text, run.type);
+  (warning) =>
+    run.warn?.(warning, run.type);
 
 export function comparerOf(
   type: EventType,

@@ -1,6 +1,7 @@
 import type { Json } from "../base/json.ts";
 import { limits } from "../base/limits.ts";
 import { lineFault, utf8Bytes } from "../base/text.ts";
+import type { Warning } from "../diagnostics/warnings.ts";
 
 /** An integer becomes its digits. Other numbers are refused, because they may have been rounded. */
 export function toEventId(id: Json | undefined): string {
@@ -27,10 +28,7 @@ export function eventIdFault(eventId: string): string | undefined {
   return fault === undefined ? undefined : `The event id ${fault}`;
 }
 
-export function eventIdWarning(eventId: string): string | undefined {
+export function eventIdWarning(eventId: string): Warning | undefined {
   const found = PLACEHOLDER.exec(eventId)?.[0];
-  return (
-    found &&
-    `An event id contains "${found}". If a part of it is missing, different events get one id and are skipped. Check each part in eventId()`
-  );
+  return found ? { code: "placeholder_in_id", found } : undefined;
 }

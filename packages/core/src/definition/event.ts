@@ -155,7 +155,7 @@ export function defineEvent<
         write(context, warn) {
           const own = load || notifyAfter ? copyOf(value) : value;
           const writes = write ? write(own, context as never) : [];
-          if (writes === undefined) warn?.(NO_RETURN);
+          if (writes === undefined) warn?.({ code: "write_returned_nothing" });
           return toBusinessWrites(writes ?? []);
         },
       };
@@ -175,9 +175,6 @@ function assertNotifyIsIntended(
     `The definition has no notify, and keys that Todoke does not use: ${unknownKeys.join(", ")}. Correct or remove them`,
   );
 }
-
-const NO_RETURN =
-  "write() returned nothing, so no row is written. Return the writes, or an empty array";
 
 /** If a transform throws, zod's Standard Schema returns a promise. Its own method throws the error. */
 function rethrowZodError(schema: StandardSchemaV1, payload: Json): void {

@@ -221,9 +221,7 @@ function ofEntity(entity: ReadableEntity, key: unknown, warn: Warn): Request {
         guard.declared.add(field);
         noteRounding(field, guard, warn);
         if (type !== "any" && numbersOf(field, guard).some(isBigint)) {
-          warn(
-            `${table}.${field} holds an integer beyond 2^53. get() returns a bigint, although the entity's type says number. Give the attribute the type any, or read the row with a schema`,
-          );
+          warn({ code: "get_returns_bigint", table, attribute: field });
         }
       }
       return entity.parse({ Item: toPlain(row) }).data;
@@ -240,8 +238,7 @@ function ofTable(
 ): Request {
   if (!isJsonObject(key) || !schema?.["~standard"]) throw new DefinitionFault(USAGE);
   const { wrapNumbers = false, ...unknown } = options ?? {};
-  for (const name of Object.keys(unknown))
-    warn(`get() has the option ${name}, which Todoke does not use. Its only option is wrapNumbers`);
+  for (const name of Object.keys(unknown)) warn({ code: "unknown_get_option", name });
   return {
     table,
     key: toItem(key, table),
@@ -252,9 +249,7 @@ function ofTable(
       });
       const result = await schema["~standard"].validate(watched.row);
       if (!watched.addNamesBehindCopy(schema)) {
-        warn(
-          `The schema of a get() on ${table} names no attribute, so one that the row lacks is not guarded. Name each attribute that you use in an object schema`,
-        );
+        warn({ code: "schema_names_nothing", table });
       }
       if (result.issues) {
         // describeIssues only names the types of values.
@@ -274,9 +269,7 @@ function noteRounding(name: string, guard: OpenGuard, warn: Warn): void {
   const value = guard.stored?.[name];
   if (value === undefined || !numbersOf(name, guard).some(isRounded)) return;
   guard.rounded[name] = value;
-  warn(
-    `${guard.table}.${name} holds a number with more digits than JavaScript has, and get() has rounded it. A decision or a calculation can be wrong. Read it with a schema and the option wrapNumbers`,
-  );
+  warn({ code: "get_rounds_number", table: guard.table, attribute: name });
 }
 
 function numbersOf(name: string, { stored }: Guard): readonly string[] {

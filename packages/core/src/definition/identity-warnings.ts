@@ -1,4 +1,6 @@
 import { type Json, stringifyJson } from "../base/json.ts";
+import type { Warning } from "../diagnostics/warnings.ts";
+import { waitOneMillisecond } from "../hooks/pause.ts";
 import type { Reading } from "../messages/message.ts";
 import { kindOf, opaqueName, partialLoss } from "../values/plain-data.ts";
 import type { EventType, Registry } from "./event.ts";
@@ -10,17 +12,20 @@ export function identityWarnings(
   { registry, reading }: { readonly registry: Registry; readonly reading: Reading },
   eventId: string,
   identity: Json | undefined,
-): string[] {
-  const uncompared = type.hasIdentity && uncomparedKind(identity);
-  return [
+): Warning[] {
+  const ofIdentity = type.hasIdentity ? identityWarning(identity) : undefined;
+  const isUnstable = isFirstEvent(type, registry) && hasUnstableId(type, reading);
+  const warnings: (Warning | undefined)[] = [
     eventIdWarning(eventId),
-    uncompared &&
-      `identity() returned ${uncompared}. That is equal for all events, so an event with the same id and other content is skipped. Return the fields to compare, as plain values`,
-    type.hasIdentity && !uncompared && partlyCompared(identity),
-    isFirstEvent(type, registry) &&
-      hasUnstableId(type, reading) &&
-      "eventId() returns another id each time, so each redelivery is written again. Return the producer's id, and do not generate one",
-  ].filter((text) => typeof text === "string");
+    ofIdentity,
+    isUnstable ? { code: "unstable_id" } : undefined,
+  ];
+  return warnings.filter((warning) => warning !== undefined);
+}
+
+function identityWarning(identity: Json | undefined): Warning | undefined {
+  const what = uncomparedKind(identity);
+  return what ? { code: "identity_not_compared", what } : partlyCompared(identity);
 }
 
 function uncomparedKind(identity: Json | undefined): string | undefined {
@@ -32,20 +37,19 @@ function uncomparedKind(identity: Json | undefined): string | undefined {
 }
 
 /** The fingerprint has only an object's own fields. Those of bytes are all their content. */
-function partlyCompared(identity: Json | undefined): string | undefined {
-  const loss = firstOf(identity, (part) =>
-    kindOf(part) === "bytes" ? undefined : partialLoss(part),
+function partlyCompared(identity: Json | undefined): Warning | undefined {
+  return firstOf(identity, (part) =>
+    kindOf(part) === "bytes" ? undefined : partialLoss(part, "A value that identity() returned"),
   );
-  return loss && `A value that identity() returned ${loss}`;
 }
 
-/** @returns the first text that `describe` returns for a part of the identity */
-function firstOf(identity: Json | undefined, describe: (part: unknown) => string | undefined) {
-  let text: string | undefined;
+/** @returns the first result that `check` returns for a part of the identity */
+function firstOf<Found>(identity: Json | undefined, check: (part: unknown) => Found | undefined) {
+  let found: Found | undefined;
   stringifyJson(identity, ({ original }) => {
-    text ??= describe(original);
+    found ??= check(original);
   });
-  return text;
+  return found;
 }
 
 const checkedTypes = new WeakMap<Registry, Set<EventType>>();
@@ -67,7 +71,7 @@ function hasUnstableId(type: EventType, { payload, message }: Reading): boolean 
   try {
     const first = readId();
     // Waits for the next millisecond, to notice Date.now() in the id.
-    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1);
+    waitOneMillisecond();
     return readId() !== first;
   } catch {
     return false;

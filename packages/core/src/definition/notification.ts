@@ -2,7 +2,7 @@ import { DefinitionFault, type Refusal } from "../base/errors.ts";
 import { codePoint, lineFault, printable, textFault, utf8Bytes } from "../base/text.ts";
 import type { Warn } from "../diagnostics/warnings.ts";
 import { type ChangeOf, toJsonText } from "../values/json-text.ts";
-import { checkOwnFields, isReadAsBigint, READ_AS_BIGINT } from "../values/plain-data.ts";
+import { checkOwnFields, isReadAsBigint } from "../values/plain-data.ts";
 
 /** What `notify()` returns. */
 export interface NotificationContent {
@@ -49,14 +49,12 @@ export function buildNotification(
   }
   // As from `condition && { … }`. It has no content to lose.
   if (content !== undefined && content !== null && !content) {
-    warn?.("notify() returned no object. A notification with only id and type is still published");
+    warn?.({ code: "notify_returned_no_object" });
   } else assertHasFields(content, "its result");
   const { subject, body, attributes, ...unknown } = content;
   if (Object.keys(unknown).length > 0) {
     const keys = printable(Object.keys(unknown).join(", "), 100);
-    warn?.(
-      `notify() returned keys that are not published: ${keys}. Use subject, body or attributes`,
-    );
+    warn?.({ code: "unknown_notification_keys", keys });
   }
   if (subject !== undefined && typeof subject !== "string") {
     throw new DefinitionFault("subject is not a text. Convert it, or leave it out");
@@ -81,22 +79,17 @@ function bodyText(event: EventName, body: unknown, warn: Warn | undefined): stri
   // `condition && { … }` gives no body.
   const given = body || {};
   assertHasFields(given, "body");
-  if (body === 0)
-    warn?.("body is the number 0, which is not published. Put it into a field of body");
+  if (body === 0) warn?.({ code: "body_is_zero" });
   const fields: Record<string, unknown> = { ...given };
   if (Array.isArray(given) || ArrayBuffer.isView(given)) {
-    warn?.(
-      'body is an array, and is published as an object with the keys "0", "1" and so on. Put it into a field of body',
-    );
+    warn?.({ code: "body_is_array" });
   } else if (typeof Object.getPrototypeOf(given)?.toJSON === "function") {
-    warn?.(
-      "body is published with its own fields, and its toJSON() is not used. Call it in notify()",
-    );
+    warn?.({ code: "body_has_to_json" });
   } else checkOwnFields(given, "body", warn);
   for (const [name, value] of Object.entries(names)) {
     const own = fields[name] ?? value;
     if (typeof own === "object" || String(own) !== value) {
-      warn?.(`body has its own ${name}, which Todoke overwrites. Rename that field`);
+      warn?.({ code: "body_field_overwritten", name });
     }
   }
   return toJsonText({ ...names, ...fields, ...names }, "body", warn, numberChange);
@@ -107,10 +100,10 @@ const numberChange: ChangeOf = ({ value, original }) => {
   // With the app's own BigInt.prototype.toJSON, `value` is a number or a text.
   if (typeof original === "bigint") {
     return typeof value === "bigint" && Number.isSafeInteger(Number(value))
-      ? "is a bigint below 2^53, which a subscriber gets as a number. Convert it with String() or Number()"
+      ? { code: "small_bigint" }
       : undefined;
   }
-  return isReadAsBigint(value) ? READ_AS_BIGINT : undefined;
+  return isReadAsBigint(value) ? { code: "number_read_as_bigint" } : undefined;
 };
 
 const MAX_SUBJECT_LENGTH = 100;

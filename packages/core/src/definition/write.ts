@@ -1,7 +1,7 @@
 import type { TransactWriteItem } from "@aws-sdk/client-dynamodb";
 import { DefinitionFault } from "../base/errors.ts";
 import { isJsonObject } from "../base/json.ts";
-import type { Warn } from "../diagnostics/warnings.ts";
+import { type Warn, type Warning, warningText } from "../diagnostics/warnings.ts";
 import { type Item, itemBytes, toItem, toSet, toValue } from "../dynamodb/attribute-value.ts";
 import { rowIdOf } from "../dynamodb/row-id.ts";
 import type { TableKeys } from "../dynamodb/tables.ts";
@@ -72,9 +72,7 @@ function actionOf(params: Params, business: BusinessWrite, warn: Warn | undefine
   if (other !== undefined) {
     throw new DefinitionFault(`A write has ${other}. Use an item with Update or ConditionCheck`);
   }
-  warn?.(
-    `Parameters with only a key are sent as a delete from ${params.TableName}. State the action: use an item with Delete or ConditionCheck`,
-  );
+  warn?.({ code: "implicit_delete", table: params.TableName });
   return "Delete";
 }
 
@@ -92,33 +90,31 @@ const COMMON_FIELD =
   /^(TableName|ConditionExpression|ExpressionAttribute(Names|Values)|Return\w+)$/;
 
 function checkFields(action: Action, params: Params, warn: Warn | undefined): void {
-  const name = `The ${action} on ${params.TableName}`;
+  const table = params.TableName;
   const required: readonly string[] = REQUIRED_FIELDS[action];
   const isItem = params[ACTION] !== undefined;
   for (const [field, value] of Object.entries(params)) {
     if (value === undefined || required.includes(field) || COMMON_FIELD.test(field)) continue;
-    const text = `${name} has the field ${field}, which is not sent. Correct or remove it`;
+    const unknown: Warning = { code: "unknown_write_field", action, table, field };
     // Hand-made params() with such a field are in use, so they only get a warning.
-    if (isItem) throw new DefinitionFault(text);
-    warn?.(text);
+    if (isItem) throw new DefinitionFault(warningText(unknown));
+    warn?.(unknown);
   }
   const missing = REQUIRED_FIELDS[action].find((field) => params[field] === undefined);
   if (missing !== undefined) {
     const advice = missing === "ConditionExpression" ? "Add it, or add where()" : "Add it";
-    throw new DefinitionFault(`${name} has no ${missing}. ${advice}`);
+    throw new DefinitionFault(`The ${action} on ${table} has no ${missing}. ${advice}`);
   }
   if (params[SUPERSEDABLE] && params.ConditionExpression === undefined) {
-    warn?.(
-      `${name} is in unlessSuperseded() but has no condition, so an older event overwrites a newer one. Add a condition`,
-    );
+    warn?.({ code: "superseded_without_condition", action, table });
   }
   if (!isItem) return;
-  const marshalled = `${name} has values in DynamoDB's own format, with S or N. Use plain values`;
+  const marshalled: Warning = { code: "marshalled_values", action, table };
   // A key is never a map. Any other value may be a map with such a field.
-  if (isMarshalled(params.Item ?? params.Key)) throw new DefinitionFault(marshalled);
+  if (isMarshalled(params.Item ?? params.Key)) throw new DefinitionFault(warningText(marshalled));
   if (!isMarshalled(params.ExpressionAttributeValues)) return;
   // The condition would always fail, and each event would be superseded permanently.
-  if (params[SUPERSEDABLE]) throw new DefinitionFault(marshalled);
+  if (params[SUPERSEDABLE]) throw new DefinitionFault(warningText(marshalled));
   warn?.(marshalled);
 }
 

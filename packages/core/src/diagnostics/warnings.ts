@@ -1,7 +1,26 @@
 import { sourceLocation } from "./source-location.ts";
+import { WARNING_TEXTS } from "./warning-table.ts";
 
-/** Reports code that is suspicious but may be intended. docs/warnings.md lists the cases. */
-export type Warn = (text: string) => void;
+export type WarningCode = keyof typeof WARNING_TEXTS;
+
+/** A code and the variable parts of its text, such as `{ code: "implicit_delete", table: "Orders" }`. */
+export type Warning = {
+  [Code in WarningCode]: { readonly code: Code } & PartsOf<Code>;
+}[WarningCode];
+
+type PartsOf<Code extends WarningCode> = (typeof WARNING_TEXTS)[Code] extends (
+  parts: infer Parts,
+) => string
+  ? Parts
+  : never;
+
+/** Reports code that is suspicious but may be intended. */
+export type Warn = (warning: Warning) => void;
+
+export function warningText(warning: Warning): string {
+  // The type `Warning` pairs each code with the parts that its text needs.
+  return WARNING_TEXTS[warning.code](warning as never);
+}
 
 /** The definition or handler that a warning is about. */
 export interface WarningSource {
@@ -9,19 +28,29 @@ export interface WarningSource {
   readonly definedAt?: Error | undefined;
 }
 
-export type Warnings = (text: string, source?: WarningSource) => void;
+export type Warnings = (warning: Warning, source?: WarningSource) => void;
+
+export interface ReportedWarning {
+  readonly code: WarningCode;
+  /** With the event type, and the file and line of its definition. */
+  readonly text: string;
+}
 
 /** A text can name keys that come from payloads, so their number needs a limit. */
 const MAX_WARNINGS_PER_TYPE = 20;
 
 /** Passes each warning on once, with its event type, file and line. */
-export function createWarnings(report: Warn): Warnings {
+export function createWarnings(report: (warning: ReportedWarning) => void): Warnings {
   const byType = new Map<string | undefined, Set<string>>();
-  return (text, source) => {
+  return (warning, source) => {
+    const text = warningText(warning);
     const seen = byType.get(source?.type) ?? new Set();
     if (seen.has(text) || seen.size >= MAX_WARNINGS_PER_TYPE) return;
     byType.set(source?.type, seen.add(text));
     const location = sourceLocation(source?.definedAt);
-    report(`${source ? `${source.type}: ` : ""}${text}${location ? ` (at ${location})` : ""}`);
+    report({
+      code: warning.code,
+      text: `${source ? `${source.type}: ` : ""}${text}${location ? ` (at ${location})` : ""}`,
+    });
   };
 }

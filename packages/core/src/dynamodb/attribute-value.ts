@@ -7,13 +7,7 @@ import { limits } from "../base/limits.ts";
 import { utf8Bytes } from "../base/text.ts";
 import { shownKey } from "../diagnostics/payload-values.ts";
 import type { Warn } from "../diagnostics/warnings.ts";
-import {
-  checkOwnFields,
-  classOf,
-  isReadAsBigint,
-  kindOf,
-  READ_AS_BIGINT,
-} from "../values/plain-data.ts";
+import { checkOwnFields, classOf, isReadAsBigint, kindOf } from "../values/plain-data.ts";
 
 export type Item = Record<string, AttributeValue>;
 
@@ -40,7 +34,7 @@ export function toItem(values: object, place: string, warn?: Warn, depth = 0): I
 export function toValue(value: unknown, place: string, warn?: Warn, depth = 0): AttributeValue {
   if (typeof value === "string") return { S: value };
   if (typeof value === "boolean") return { BOOL: value };
-  if (warn && isReadAsBigint(value)) withoutIndexes(warn)(`${place} ${READ_AS_BIGINT}`);
+  if (warn && isReadAsBigint(value)) withoutIndexes(warn)({ code: "number_read_as_bigint", place });
   if (Number.isFinite(value)) return { N: String(value) };
   if (typeof value === "bigint" || isNumberValue(value)) return asExact({ N: String(value) });
   if (value === null) return { NULL: true };
@@ -56,14 +50,14 @@ export function toValue(value: unknown, place: string, warn?: Warn, depth = 0): 
     checkOwnFields(value, place, report);
     const elements = value.filter((one) => one !== undefined);
     if (elements.length < value.length) {
-      report?.(`${place} holds undefined, which is left out, so later elements move up. Use null`);
+      report?.({ code: "undefined_in_list", place });
     }
     return { L: elements.map((one, index) => toValue(one, `${place}.${index}`, warn, depth + 1)) };
   }
   if (value instanceof Set) return toSet([...value], place, warn);
   if (value instanceof Map) {
     if ([...value.keys()].some((key) => typeof key !== "string")) {
-      report?.(`${place} is a Map whose keys are stored as texts. Convert them with String()`);
+      report?.({ code: "map_keys_as_texts", place });
     }
     return { M: toItem(Object.fromEntries(value), place, warn, depth + 1) };
   }
@@ -88,8 +82,12 @@ export function toValue(value: unknown, place: string, warn?: Warn, depth = 0): 
 /** A long list would otherwise use up the warnings of its event type. */
 const withoutIndexes =
   (warn: Warn): Warn =>
-  (text) =>
-    warn(text.replace(/\.\d+(?=[. ])/g, "[]"));
+  (warning) =>
+    warn(
+      "place" in warning
+        ? { ...warning, place: warning.place.replace(/\.\d+(?=[. ]|$)/g, "[]") }
+        : warning,
+    );
 
 const exactValues = new WeakSet<AttributeValue>();
 
@@ -129,7 +127,7 @@ export function toSet(values: readonly unknown[], place: string, warn?: Warn): A
     );
   }
   if (values.some((one) => typeof one === "string") && values.some(isNumber)) {
-    warn?.(`${place} is a set of texts and numbers. All get the type of the first. Use one type`);
+    warn?.({ code: "mixed_set", place });
   }
   if (typeof first === "string") return { SS: values.map(String) };
   if (isNumber(first)) {

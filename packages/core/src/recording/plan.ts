@@ -5,6 +5,7 @@ import type { BusinessWrite } from "../definition/business-write.ts";
 import { type Guard, type GuardedWrite, withGuards } from "../definition/guard.ts";
 import { keepDigits } from "../definition/keep-digits.ts";
 import { fromBusinessWrite, toWrite, type Write } from "../definition/write.ts";
+import type { Warning } from "../diagnostics/warnings.ts";
 import type { TableKeys } from "../dynamodb/tables.ts";
 import type { NewRow } from "../inbox/entity.ts";
 import { receiptOf } from "../inbox/receipt.ts";
@@ -19,7 +20,7 @@ export interface Plan {
   /** The inbox row never expires. */
   readonly keep: boolean;
   /** About the business writes. */
-  readonly warnings: readonly string[];
+  readonly warnings: readonly Warning[];
 }
 
 export interface PlanOptions {
@@ -45,10 +46,10 @@ export function planWrites(
   { tableName, tableKeys, retentionDays = limits.defaultRetentionDays }: PlanOptions,
   guards: readonly Guard[] = [],
 ): Plan | Refusal {
-  const warnings: string[] = [];
-  const warn = (text: string) => warnings.push(text);
+  const warnings: Warning[] = [];
+  const warn = (warning: Warning) => warnings.push(warning);
   const own = businessWrites.map((write) => fromBusinessWrite(write, tableKeys, warn));
-  if (own.some((write) => isKeyedByTime(write, row))) warn(KEYED_BY_TIME);
+  if (own.some((write) => isKeyedByTime(write, row))) warn({ code: "keyed_by_time" });
   const business = withGuards(own, guards).map(keepDigits);
   const ttl = Math.floor(Date.parse(row.recorded_at) / 1_000) + daysToSeconds(retentionDays);
   const wrote = business.flatMap(({ table, key, item }) =>
@@ -81,9 +82,6 @@ function isKeyedByTime({ key = {} }: Write, { recorded_at, event_id }: NewRow): 
   if (!text.includes(recorded_at.toLowerCase())) return false;
   return !text.replace(recorded_at.toLowerCase(), "").includes(event_id.toLowerCase());
 }
-
-const KEYED_BY_TIME =
-  "A row's key has recordedAt but not the event id. Events can have the same recordedAt, and then write the same row. Add eventId to the key";
 
 const IS_NEW = "attribute_not_exists(event_id)";
 

@@ -1,5 +1,6 @@
 import { expect, test, vi } from "vitest";
-import { type SqlWrite, splitWrites, unusedTransactions, withSql } from "./sql.ts";
+import { watchTransactions } from "../hooks/unused-transactions.ts";
+import { type SqlWrite, splitWrites, withSql } from "./sql.ts";
 
 const postgres = {
   record: vi.fn(),
@@ -11,7 +12,7 @@ const timeLeft = () => 30_000;
 
 test("a transaction is never combined with other writes, and counts as used", () => {
   const unused = new Set([write]);
-  expect(unusedTransactions.run(unused, () => splitWrites([write], String))).toMatchObject({
+  expect(watchTransactions(unused, () => splitWrites([write], String))).toMatchObject({
     business: [],
     sql: { write },
   });

@@ -1,10 +1,11 @@
 // All that core knows about Postgres. The implementation is in @todoke/postgres and arrives with
 // the value that transaction() returns, so apps without Postgres do not bundle it.
 
-import { AsyncLocalStorage } from "node:async_hooks";
 import { DefinitionFault } from "../base/errors.ts";
 import type { TimeLeft } from "../base/time.ts";
 import type { BusinessWrite } from "../definition/business-write.ts";
+import type { Warn } from "../diagnostics/warnings.ts";
+import { noteTransactionUsed } from "../hooks/unused-transactions.ts";
 import type { NotRecorded, Recordable, Recorder, RecorderOptions } from "./record.ts";
 
 /** The single write that `transaction()` returns. */
@@ -20,8 +21,7 @@ export interface SqlEvent extends Recordable {
     readonly describeError: (error: unknown) => string;
     /** Sets the event's digest: to the stored one, or to what the transaction's function has read. */
     readonly updateDigest?: (stored?: string) => void;
-    /** Reports suspicious code. The text must hold no payload: each text is logged only once. */
-    readonly warn?: (text: string) => void;
+    readonly warn?: Warn;
     /**
      * Call it after a rollback, with what the transaction's function threw. If Todoke's watching of
      * `message.body` caused the error, it replaces the event's `sql`.
@@ -75,12 +75,6 @@ export interface SqlRecorder extends Pick<Recorder, "record"> {
   deleteOldNotifications(timeLeft: TimeLeft): Promise<string | undefined>;
 }
 
-/** The transactions that the running `write()` or handler has built and not yet handed to Todoke. */
-export const unusedTransactions = new AsyncLocalStorage<Set<SqlWrite>>();
-
-export const UNUSED_TRANSACTION =
-  "A transaction() was built but never ran, so it wrote nothing. Return it from write(), or pass it to once()";
-
 /**
  * Separates what `write()` returned into DynamoDB writes and the `sql` of a {@link SqlEvent}.
  *
@@ -92,7 +86,7 @@ export function splitWrites(
 ): { readonly business: readonly BusinessWrite[] } & Pick<SqlEvent, "sql"> {
   const write = writes.find((one): one is SqlWrite => "createSqlRecorder" in Object(one));
   if (write === undefined) return { business: writes };
-  unusedTransactions.getStore()?.delete(write);
+  noteTransactionUsed(write);
   if (writes.length === 1) return { business: [], sql: { write, describeError } };
   throw new DefinitionFault(
     "transaction() cannot commit together with other writes. Return only the transaction",

@@ -1,6 +1,7 @@
 import type { Refusal } from "../base/errors.ts";
 import { hasChanged } from "../definition/guard.ts";
 import type { Write } from "../definition/write.ts";
+import type { Warning } from "../diagnostics/warnings.ts";
 import type { Item } from "../dynamodb/attribute-value.ts";
 import type { Contention, Reason } from "../dynamodb/transaction.ts";
 import { type Receipt, readReceipt } from "../inbox/receipt.ts";
@@ -25,7 +26,7 @@ export type FinalVerdict =
   /** An earlier delivery recorded it. */
   | { readonly kind: "duplicate"; readonly stored: InboxRow }
   /** It needs no publishing: its inbox row has expired, or a copy in this batch was recorded. */
-  | { readonly kind: "already-applied"; readonly warning?: string }
+  | { readonly kind: "already-applied"; readonly warning?: Warning }
   /** The condition of an `unlessSuperseded` write failed: a later event was applied first. */
   | { readonly kind: "superseded" }
   | ({ readonly kind: "refused" } & Refusal);

@@ -9,7 +9,7 @@ import { messageBytes, type QueueMessage } from "../messages/attributes.ts";
 import { fingerprint, sha256Hex, withoutTracing } from "../messages/fingerprint.ts";
 import { unwrap } from "../messages/message.ts";
 import { toJsonText } from "../values/json-text.ts";
-import { isReadAsBigint, partialLoss, READ_AS_BIGINT } from "../values/plain-data.ts";
+import { isReadAsBigint, partialLoss } from "../values/plain-data.ts";
 
 /** One value for all payloads of a call, or a function that returns it for each. */
 type PerPayload<Payload, Value> = Value | ((payload: Payload) => Value);
@@ -78,9 +78,7 @@ export function toOutgoingEvents<Payload>(
   }
   const unknown = Object.keys(options ?? {}).filter((name) => !OPTIONS.includes(name));
   if (unknown.length > 0) {
-    warn?.(
-      `send() has options that Todoke does not use: ${printable(unknown.join(", "), 100)}. Use envelope, attributes, group or to`,
-    );
+    warn?.({ code: "unknown_send_options", names: printable(unknown.join(", "), 100) });
   }
   const all: readonly Payload[] = Array.isArray(payloads) ? payloads : [payloads];
   const contentById = new Map<string, string>();
@@ -168,7 +166,7 @@ function toMessage(
   warn: Warn | undefined,
 ): QueueMessage {
   const json = toJsonText(data, `the payload of ${type}`, warn, ({ value }) =>
-    isReadAsBigint(value) ? READ_AS_BIGINT : undefined,
+    isReadAsBigint(value) ? { code: "number_read_as_bigint" } : undefined,
   );
   if (json === undefined) throw new SendRefused("It is undefined or a function");
   // Only CloudEvents can have a payload that is not an object.
@@ -177,8 +175,8 @@ function toMessage(
     throw new SendRefused("The envelope must be an object without type and data");
   }
   for (const [name, value] of Object.entries({ envelope, attributes })) {
-    const loss = partialLoss(value);
-    if (loss !== undefined) warn?.(`The option ${name} of send() ${loss}`);
+    const loss = partialLoss(value, `The option ${name} of send()`);
+    if (loss !== undefined) warn?.(loss);
   }
   const head = toJsonText({ ...cloudEvents, ...envelope, type }, "the envelope", warn);
   const body = escapeForQueue(`${head.slice(0, -1)},"data":${json}}`);

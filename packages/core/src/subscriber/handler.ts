@@ -1,10 +1,10 @@
-import { AsyncLocalStorage } from "node:async_hooks";
 import { setImmediate } from "node:timers/promises";
 import { errorText, NotYet } from "../base/errors.ts";
 import type { WriteInput } from "../definition/business-write.ts";
-import { catchBackgroundErrors } from "../diagnostics/background.ts";
 import { sourceLocation } from "../diagnostics/source-location.ts";
-import type { Warn } from "../diagnostics/warnings.ts";
+import { type Warn, type Warning, warningText } from "../diagnostics/warnings.ts";
+import { catchBackgroundErrors } from "../hooks/background-errors.ts";
+import { isInsideRemember, runInsideRemember } from "../hooks/inside-remember.ts";
 import { type Send, SendFailed } from "../sending/send.ts";
 import { CalledTwice, type Remember, ResultNotStored, ResultRefused } from "./remember.ts";
 
@@ -16,8 +16,6 @@ export interface Steps {
   readonly remember: Remember;
   readonly send: Send;
 }
-
-const insideRemember = new AsyncLocalStorage<Steps>();
 
 /**
  * Runs a handler, and keeps its steps in order: `remember` and `send` end before `once` starts, and
@@ -41,9 +39,9 @@ export async function runHandler(
   let hasFailedStep = false;
   let hasStepBeforeReceipt = false;
 
-  const refuse = (text: string): never => {
-    warn(text);
-    throw new Error(text);
+  const refuse = (warning: Warning): never => {
+    warn(warning);
+    throw new Error(warningText(warning));
   };
 
   /** @param isFinal whether an error prevents the receipt even if the handler catches it */
@@ -53,12 +51,11 @@ export async function runHandler(
     isFinal: (error: unknown) => boolean = () => false,
   ): Promise<Result> {
     if (phase === "over") {
-      const nothing = name === "once" ? "wrote nothing" : "did nothing";
-      refuse(`${name}() was called after the handler had returned, and ${nothing}. Await it`);
+      refuse(name === "once" ? { code: "once_after_return" } : { code: "step_after_return", name });
     }
     if (errors.length > 0) throw errors[0];
     if (name !== "once" && commits > 0) {
-      refuse(`${name}() was called after once(), and did nothing. Call once() last`);
+      refuse({ code: "step_after_once", name });
     }
     const call = step();
     const ended = call
@@ -86,7 +83,7 @@ export async function runHandler(
     remember: (call) =>
       track(
         "remember",
-        () => insideRemember.run(steps, () => steps.remember(call)),
+        () => runInsideRemember(steps, () => steps.remember(call)),
         (error) => error instanceof ResultNotStored || error instanceof CalledTwice,
       ),
     send: (...args) =>
@@ -98,8 +95,8 @@ export async function runHandler(
     once: (writes) =>
       track("once", async () => {
         // It would wait for itself until the timeout.
-        if (insideRemember.getStore() === steps) {
-          refuse("once() was called inside remember(), and wrote nothing. Call it afterwards");
+        if (isInsideRemember(steps)) {
+          refuse({ code: "once_inside_remember" });
         }
         // Lets steps start that stand behind it in one `Promise.all`.
         await undefined;
@@ -114,18 +111,16 @@ export async function runHandler(
   };
   const onError = (error: unknown) => {
     if (phase !== "over") errors.push(error);
-    else warn(`Work that the handler did not await has failed: ${describe(error)}`);
+    else warn({ code: "handler_work_failed", cause: describe(error) });
   };
   const result = await catchBackgroundErrors(async () => handler(tracked), onError).catch(onError);
   if (result instanceof NotYet) onError(result);
-  if (commits === 0 && looksLikeWrites(result)) warn(WRITES_RETURNED);
+  if (commits === 0 && looksLikeWrites(result)) warn({ code: "handler_returned_writes" });
   phase = "returned";
   if (all.size > 0 || hasStepBeforeReceipt || hasFailedStep) await waitFor(all);
   phase = "over";
   if (errors.length > 0) throw errors[0];
 }
-
-const WRITES_RETURNED = "The handler returned writes, which are not run. Pass them to once()";
 
 const looksLikeWrites = (result: unknown): boolean =>
   [result].flat().some((one) => {

@@ -141,6 +141,6 @@ const bigintChange: ChangeOf = ({ value, original }) => {
   if (typeof value === "bigint") throw new ContentLost("It", "a BigInt");
   // The app has defined BigInt.prototype.toJSON.
   return typeof original === "bigint" && typeof value === "number" && !Number.isSafeInteger(value)
-    ? "is a bigint, and is rounded. Convert it with String()"
+    ? { code: "bigint_rounded" }
     : undefined;
 };

@@ -7,16 +7,11 @@ import { toBusinessWrites, type WriteInput } from "../definition/business-write.
 import type { EventType } from "../definition/event.ts";
 import { fromBusinessWrite } from "../definition/write.ts";
 import { withoutPayload } from "../diagnostics/payload-values.ts";
-import type { Warn, Warnings } from "../diagnostics/warnings.ts";
+import { type Warn, type Warning, type Warnings, warningText } from "../diagnostics/warnings.ts";
+import { watchTransactions } from "../hooks/unused-transactions.ts";
 import { type PlanOptions, repeatedRowFault } from "../recording/plan.ts";
 import type { Recorder, RecordOutcome } from "../recording/record.ts";
-import {
-  type SqlEvent,
-  type SqlWrite,
-  splitWrites,
-  UNUSED_TRANSACTION,
-  unusedTransactions,
-} from "../recording/sql.ts";
+import { type SqlEvent, type SqlWrite, splitWrites } from "../recording/sql.ts";
 import { type OutgoingEvent, SendRefused, toOutgoingEvents } from "../sending/outgoing-event.ts";
 import type { Send } from "../sending/send.ts";
 import { claimNotification, type Inbox } from "./claim.ts";
@@ -114,7 +109,7 @@ export { WriteRefused };
 
 export type SubscriberOutcome =
   /** `warning`: the handler failed after `once` had committed. */
-  | { readonly kind: "done"; readonly warning?: string }
+  | { readonly kind: "done"; readonly warning?: Warning }
   /** An earlier delivery handled it. */
   | { readonly kind: "skipped" }
   /** It must be redelivered: the handler threw, another process has claimed it, or AWS failed. */
@@ -171,7 +166,7 @@ export async function handleNotification(
   if (claim.kind === "done") return { kind: "skipped" };
   if (claim.kind === "claimed-elsewhere") return { kind: "given-back", error: CLAIMED_ELSEWHERE };
 
-  const warn: Warn = (text) => subscriber.warn?.(text, { type: notification.eventType });
+  const warn: Warn = (warning) => subscriber.warn?.(warning, { type: notification.eventType });
   let hasReceipt = false;
   /** An error of `once` that a retry or a deploy can fix. */
   let retryError: Error | undefined;
@@ -211,10 +206,9 @@ export async function handleNotification(
       throw retryError;
     }
     if (outcome?.kind === "duplicate") {
-      const text =
-        "once() wrote nothing: it was called before, or another delivery took over. Pass all writes to one call";
-      warn(text);
-      throw new Error(text);
+      const warning: Warning = { code: "once_repeated" };
+      warn(warning);
+      throw new Error(warningText(warning));
     }
     hasReceipt ||= outcome?.kind === "recorded";
   };
@@ -234,7 +228,7 @@ export async function handleNotification(
   const idempotencyUuid = idempotencyUuidOf(idempotencyKey);
   try {
     const unused = new Set<SqlWrite>();
-    await unusedTransactions.run(unused, () =>
+    await watchTransactions(unused, () =>
       runHandler(
         (steps) => handler(notification, { idempotencyKey, idempotencyUuid, ...steps }),
         { once, remember, send },
@@ -242,15 +236,14 @@ export async function handleNotification(
         describe,
       ),
     );
-    if (unused.size > 0) warn(UNUSED_TRANSACTION);
+    if (unused.size > 0) warn({ code: "unused_transaction" });
     // The handler has caught the error. A receipt would now lose the rows.
     if (!hasReceipt && retryError) throw retryError;
     if (!hasReceipt) await claim.writeReceipt();
     return { kind: "done" };
   } catch (error) {
     if (hasReceipt) {
-      const warning = `The handler failed after once() had committed, and is not called again. Await all other work, then call once(). ${describe(error)}`;
-      return { kind: "done", warning };
+      return { kind: "done", warning: { code: "failed_after_once", cause: describe(error) } };
     }
     // If this fails too, the claim expires by itself.
     await claim.release(unstored()).catch(() => undefined);

@@ -1,4 +1,5 @@
 import type { Write } from "../definition/write.ts";
+import type { Warning } from "../diagnostics/warnings.ts";
 import type { Item } from "../dynamodb/attribute-value.ts";
 
 /**
@@ -11,11 +12,11 @@ import type { Item } from "../dynamodb/attribute-value.ts";
 export function appliedWithoutReceipt(
   eventId: string,
   failed: readonly { readonly write: Write; readonly stored: Item | undefined }[],
-): string | undefined {
+): Warning | undefined {
   const proof = failed.find(
     ({ write, stored }) =>
       write.item.Put && (stored?.event_id?.S === eventId || stored?.eventId?.S === eventId),
   );
   if (proof === undefined) return undefined;
-  return `Skipped without a receipt, because a row of ${proof.write.table} already holds this event's id. If that row was imported, the event's other rows and its notification are missing. See docs/warnings.md`;
+  return { code: "skipped_without_receipt", table: proof.write.table };
 }

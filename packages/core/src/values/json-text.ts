@@ -3,11 +3,15 @@ import { types } from "node:util";
 import { type JsonEntry, stringifyJson } from "../base/json.ts";
 import { printable } from "../base/text.ts";
 import { shownKey } from "../diagnostics/payload-values.ts";
-import type { Warn } from "../diagnostics/warnings.ts";
-import { BYTES_AS_OBJECT, checkOwnFields, kindOf } from "./plain-data.ts";
+import type { Warn, Warning } from "../diagnostics/warnings.ts";
+import { checkOwnFields, kindOf } from "./plain-data.ts";
 
-/** @returns how a value changes, as a sentence without its subject; undefined if it does not */
-export type ChangeOf = (entry: JsonEntry) => string | undefined;
+/** The warning about a value, without the value's place. */
+type Change = WithoutPlace<Warning>;
+type WithoutPlace<One> = One extends { place: string } ? Omit<One, "place"> : never;
+
+/** @returns how a value changes, or undefined if it does not */
+export type ChangeOf = (entry: JsonEntry) => Change | undefined;
 
 /**
  * Writes a value of the app as JSON, and warns of each part that does not arrive as it is. A value
@@ -25,7 +29,7 @@ export const toJsonText = (
 ): string =>
   stringifyJson(value, (entry) => {
     const change = changeOf(entry) ?? readersChange?.(entry);
-    if (change !== undefined) warn?.(`${placeOf(entry, name)} ${change}`);
+    if (change !== undefined) warn?.({ ...change, place: placeOf(entry, name) });
     // JSON writes `new Number(1)` as 1.
     if (kindOf(entry.value) === "primitive" || types.isBoxedPrimitive(entry.value)) return;
     checkOwnFields(entry.value, placeOf(entry, name), warn);
@@ -38,15 +42,15 @@ function placeOf({ key, isElement }: JsonEntry, name: string): string {
 }
 
 const changeOf: ChangeOf = ({ value, original, isElement }) => {
-  if (typeof value === "function") return "is a function, and is left out. Call it";
-  if (typeof value === "symbol") return "is a symbol, and is left out. Use a text";
-  if (value === undefined && isElement) return "is undefined, and is sent as null. Remove it";
-  if (typeof value === "number" && !Number.isFinite(value)) return sentAsNull(String(value));
-  if (value === null && kindOf(original) === "date") return sentAsNull("Invalid Date");
+  if (typeof value === "function") return { code: "function_left_out" };
+  if (typeof value === "symbol") return { code: "symbol_left_out" };
+  if (value === undefined && isElement) return { code: "undefined_as_null" };
+  if (typeof value === "number" && !Number.isFinite(value))
+    return { code: "invalid_as_null", what: String(value) };
+  if (value === null && kindOf(original) === "date")
+    return { code: "invalid_as_null", what: "Invalid Date" };
   // A Buffer's toJSON() returns a plain object, which checkOwnFields() accepts.
-  if (kindOf(original) === "bytes" && kindOf(value) === "object") return BYTES_AS_OBJECT;
+  if (kindOf(original) === "bytes" && kindOf(value) === "object")
+    return { code: "bytes_as_object" };
   return undefined;
 };
-
-const sentAsNull = (what: string): string =>
-  `is ${what}, and is sent as null. Check how it is calculated`;

@@ -2,7 +2,7 @@
 import { types } from "node:util";
 import { DefinitionFault } from "../base/errors.ts";
 import { printable } from "../base/text.ts";
-import type { Warn } from "../diagnostics/warnings.ts";
+import type { Warn, Warning } from "../diagnostics/warnings.ts";
 
 /**
  * `primitive` includes functions. `object` is an object without a class. A subclass of `Array`, `Date`,
@@ -51,8 +51,8 @@ export class ContentLost extends DefinitionFault {
 export function checkOwnFields(value: unknown, place: string, warn?: Warn): void {
   const what = opaqueName(value);
   if (what !== undefined) throw new ContentLost(place, what);
-  const loss = warn && partialLoss(value);
-  if (loss) warn(`${place} ${loss}`);
+  const loss = warn && partialLoss(value, place);
+  if (loss) warn(loss);
 }
 
 /** @returns e.g. `a Set`, if the value keeps all of its content outside its own fields */
@@ -70,20 +70,16 @@ export function opaqueName(value: unknown): string | undefined {
     : undefined;
 }
 
-/** @returns what a value loses if only its own fields are kept, as a sentence without its subject */
-export function partialLoss(value: unknown): string | undefined {
+/** @returns a warning if the value loses a part when only its own fields are kept */
+export function partialLoss(value: unknown, place: string): Warning | undefined {
   const kind = kindOf(value);
   if (kind === "primitive") return undefined;
-  if (Array.isArray(value)) return hasNamedField(value) ? ARRAY_WITH_FIELDS : undefined;
-  if (kind === "bytes") return BYTES_AS_OBJECT;
-  if (kind !== "object") {
-    return `is an instance of ${classOf(value)}. Only its own fields are kept, without getters and private fields. Convert it to a plain object, a number or a text`;
-  }
+  if (Array.isArray(value))
+    return hasNamedField(value) ? { code: "array_with_fields", place } : undefined;
+  if (kind === "bytes") return { code: "bytes_as_object", place };
+  if (kind !== "object") return { code: "class_instance", place, name: classOf(value) };
   const hidden = types.isProxy(value) ? undefined : hiddenField(Object(value));
-  return (
-    hidden &&
-    `has the field "${printable(hidden, 50)}", which is not enumerable and is left out. Copy the fields that you need into a new object`
-  );
+  return hidden ? { code: "hidden_field", place, field: printable(hidden, 50) } : undefined;
 }
 
 export const classOf = (instance: unknown): string =>
@@ -93,18 +89,9 @@ export const classOf = (instance: unknown): string =>
 const hasNamedField = (array: readonly unknown[]): boolean =>
   !types.isProxy(array) && /\D/.test(Object.keys(array).at(-1) ?? "");
 
-const ARRAY_WITH_FIELDS =
-  "is an array with named fields, which are left out. Copy its elements into a new array";
-
 /** JavaScript prints 2 ** 60 as 1152921504606847000. From 1e21 on it has an exponent, and stays a number. */
 export const isReadAsBigint = (value: unknown): boolean =>
   typeof value === "number" && Math.abs(value) >= 2 ** 53 && Math.abs(value) < 1e21;
-
-export const READ_AS_BIGINT =
-  "is a number beyond 2^53, which is read as a bigint. It may be rounded already. Use a bigint or a text";
-
-export const BYTES_AS_OBJECT =
-  "is bytes, which become an object of numbers. Convert them to a text, such as base64";
 
 /** A hidden method is no content. */
 const hiddenField = (object: object): string | undefined =>

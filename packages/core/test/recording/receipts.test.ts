@@ -66,7 +66,7 @@ test("an event with neither inbox row nor receipt is skipped with a warning if i
   await world.rows.putOrder({ order_id: "ancient", event_id: "ancient" });
   expect((await world.process([message(order("ancient"))])).events[0]?.outcome).toEqual({
     kind: "skipped",
-    warning: expect.stringContaining("a row of Orders already holds this event's id"),
+    warning: { code: "skipped_without_receipt", table: "Orders" },
   });
   expect(world.asked).toEqual([]);
 });

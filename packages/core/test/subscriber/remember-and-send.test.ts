@@ -209,9 +209,7 @@ test("a second remember() makes no call, and the first is still stored", async (
 test("a handler that returns NotYet is retried, and one that returns writes gets a warning", async () => {
   expect(await deliver(() => new NotYet("No user"))).toEqual(failed(/No user/));
   expect(await deliver(() => [{ Put: { TableName: "Orders", Item: {} } }])).toEqual(done);
-  expect(warn.mock.calls).toEqual([
-    [expect.stringContaining("Pass them to once()"), expect.anything()],
-  ]);
+  expect(warn.mock.calls).toEqual([[{ code: "handler_returned_writes" }, expect.anything()]]);
 });
 
 test("once() inside remember() is refused instead of waiting for itself", async () => {
@@ -285,7 +283,7 @@ test.each<[string, (context: SubscriberContext) => unknown]>([
 ])("%s() after once() does nothing, and says so", async (name, step) => {
   const outcome = await deliver((context) => context.once([]).then(() => step(context)));
   expect(outcome).toHaveProperty(
-    "warning",
+    "warning.cause",
     expect.stringContaining(`${name}() was called after once()`),
   );
   expect([...buy.mock.calls, ...sendEvents.mock.calls]).toEqual([]);

@@ -182,7 +182,7 @@ test("an error after once() is reported, and promises no retry", async () => {
   });
   expect(outcome).toEqual({
     kind: "done",
-    warning: expect.stringMatching(/is not called again.*no paper/),
+    warning: { code: "failed_after_once", cause: expect.stringContaining("no paper") },
   });
 });
 
@@ -193,7 +193,7 @@ test("once() writes nothing after another delivery has taken over", async () => 
     await reserve("jar")(...given);
   });
   expect(outcome).toEqual({ kind: "given-back", error: expect.stringContaining("took over") });
-  expect(warn).toHaveBeenCalledWith(expect.stringContaining("took over"), { type: "order.placed" });
+  expect(warn).toHaveBeenCalledWith({ code: "once_repeated" }, { type: "order.placed" });
   expect(await pieces("jar")).toBe(-1);
 });
 
@@ -205,8 +205,8 @@ test("once() after the end of the handler is refused with warnings", async () =>
   );
   ended.resolve();
   await expect
-    .poll(() => warn.mock.calls.join())
-    .toMatch(/had returned.*did not await.*had returned/);
+    .poll(() => warn.mock.calls.map(([{ code }]) => code))
+    .toEqual(["once_after_return", "handler_work_failed"]);
   expect(await pieces("urn")).toBeUndefined();
 });
 

@@ -5,7 +5,7 @@ import {
   type EventType,
   type RegistryOptions,
 } from "@todoke/core/definition/event";
-import { endProcess, mayBeBroken } from "@todoke/core/diagnostics/background";
+import { endProcess, mayBeBroken } from "@todoke/core/hooks/background-errors";
 import { assertTextBodies, receiveCount } from "@todoke/core/messages/message";
 import { createNoNotificationFlag } from "@todoke/core/telemetry/no-notification";
 import {
@@ -108,7 +108,7 @@ export function createConsumer({ events, ...options }: ConsumerOptions): Consume
       saveSignals(failuresOf(result), timeLeft),
       counts.no_notification && flagNoNotification(timeLeft),
     ]);
-    if (error) consumer.warn?.(`Old rows of todoke_notifications were not deleted. ${error}`);
+    if (error) consumer.warn?.({ code: "old_notifications_not_deleted", cause: error });
     reportBatch(result, context.awsRequestId, performance.now() - begun);
     if (wasSuspect && result.events.some(mayBeFaultOfProcess)) await endProcess();
     return {

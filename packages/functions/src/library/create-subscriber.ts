@@ -2,7 +2,7 @@ import { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import { limits } from "@todoke/core/base/limits";
 import { sleep, type TimeLeft } from "@todoke/core/base/time";
 import type { EventType } from "@todoke/core/definition/event";
-import { endProcess, mayBeBroken } from "@todoke/core/diagnostics/background";
+import { endProcess, mayBeBroken } from "@todoke/core/hooks/background-errors";
 import { assertTextBodies } from "@todoke/core/messages/message";
 import { messageGroupOf } from "@todoke/core/messages/message-group";
 import { createRecorder } from "@todoke/core/recording/record";
@@ -32,7 +32,7 @@ import type {
   SQSRecord,
 } from "aws-lambda";
 import pMap from "p-map";
-import { log, logWarnings } from "./log.ts";
+import { detailFields, log, logWarnings } from "./log.ts";
 import { optional, reachBusinessTables, reachQueue, reachTable } from "./reach.ts";
 import { sendToComponent } from "./send.ts";
 import { component, ownQueueUrl, subscriberOpsTable, tableKeys } from "./settings.ts";
@@ -99,7 +99,7 @@ export function createSubscriber<Events extends readonly EventType[]>({
     log(name, kind === "given-back" || "warning" in outcome ? "WARN" : "INFO", kind, {
       outcome: kind,
       ...names,
-      ...details,
+      ...detailFields(details),
     });
     return outcome;
   };

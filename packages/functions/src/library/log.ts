@@ -1,5 +1,11 @@
 import { version } from "@todoke/core/base/version";
-import { createWarnings, type Warnings } from "@todoke/core/diagnostics/warnings";
+import {
+  createWarnings,
+  type ReportedWarning,
+  type Warning,
+  type Warnings,
+  warningText,
+} from "@todoke/core/diagnostics/warnings";
 
 // Lines have the fields of Powertools' logger and obey its level variables. The library itself is
 // not used: it adds to every cold start, and it writes each line with a system call of its own.
@@ -41,6 +47,18 @@ export function log(...line: Parameters<typeof logLine>): void {
   process.stdout.write(logLine(...line));
 }
 
+const warningFields = ({ code, text }: ReportedWarning) => ({ warning: text, warning_code: code });
+
+/** The fields of an event's log line, from the details of its outcome. */
+export function detailFields(details: {
+  readonly warning?: Warning;
+  readonly [name: string]: unknown;
+}): object {
+  const { warning } = details;
+  if (warning === undefined) return details;
+  return { ...details, ...warningFields({ code: warning.code, text: warningText(warning) }) };
+}
+
 /** Logs each warning once in a function instance. */
 export const logWarnings = (service: string): Warnings =>
-  createWarnings((warning) => log(service, "WARN", "warning", { warning }));
+  createWarnings((warning) => log(service, "WARN", "warning", warningFields(warning)));

@@ -7,7 +7,7 @@ import type { Counts } from "@todoke/core/telemetry/counters";
 import { areMetricsOff, metrics } from "@todoke/core/telemetry/metrics";
 import type { BatchProgress } from "@todoke/core/telemetry/progress";
 import type { ConsumerFailure } from "@todoke/core/telemetry/signals";
-import { log, logLine, passingFields } from "./log.ts";
+import { detailFields, log, logLine, passingFields } from "./log.ts";
 import { links } from "./wiring.ts";
 
 /**
@@ -133,7 +133,7 @@ export function reportBatch(result: BatchResult, requestId: string, milliseconds
       kind,
       {
         outcome: kind,
-        ...details,
+        ...detailFields(details),
         event_id: eventId,
         event_type: eventType,
         message_id: messageId,

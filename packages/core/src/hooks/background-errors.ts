@@ -1,7 +1,6 @@
 // Work that an app's code starts and does not wait for: promises and timers.
 import { AsyncLocalStorage } from "node:async_hooks";
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { promiseHooks } from "node:v8";
 
 type OnError = (error: unknown) => void;
 
@@ -18,6 +17,14 @@ export function catchBackgroundErrors<Result>(run: () => Result, onError: OnErro
   owner ??= interceptErrors();
   return owner.run(onError, run);
 }
+
+/**
+ * For a function that is created inside {@link catchBackgroundErrors} and called later, such as the
+ * one that runs `load()`. Its background errors go to the same `onError`, wherever it is called.
+ */
+export const keepCatching = <Args extends unknown[], Result>(
+  later: (...args: Args) => Result,
+): ((...args: Args) => Result) => AsyncLocalStorage.bind(later);
 
 /**
  * A listener would not be enough: Lambda's runtime has its own, which exits. Errors of all other
@@ -64,18 +71,3 @@ export async function endProcess(): Promise<void> {
 
 const RESTART =
   "Todoke restarts this instance: a delivery has failed after an uncaught exception in the app's code, which an earlier log line shows. If that came from a connection, listen for its error event, and connect again";
-
-/** Runs synchronous code, and says whether it has started asynchronous work. */
-export function watchPromises<Result>(run: () => Result): [result: Result, hasStarted: boolean] {
-  let hasStarted = false;
-  const stop = promiseHooks.onInit((promise) => {
-    // A query fragment of postgres.js is a subclass of Promise, and starts nothing.
-    hasStarted ||= Object.getPrototypeOf(promise) === Promise.prototype;
-  });
-  try {
-    const result = run();
-    return [result, hasStarted];
-  } finally {
-    stop();
-  }
-}

@@ -1,0 +1,10 @@
+// once() waits for each remember() of its handler. Inside one, it would wait for itself.
+import { AsyncLocalStorage } from "node:async_hooks";
+
+const storage = new AsyncLocalStorage<object>();
+
+/** @param owner stands for one run of a handler */
+export const runInsideRemember = <Result>(owner: object, run: () => Result): Result =>
+  storage.run(owner, run);
+
+export const isInsideRemember = (owner: object): boolean => storage.getStore() === owner;
