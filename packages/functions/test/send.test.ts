@@ -72,6 +72,7 @@ test("the option to chooses the component, and an unknown option is logged", asy
   expect(JSON.parse(stdout)).toMatchObject({
     level: "WARN",
     warning: expect.stringContaining("does not use: delaySeconds"),
+    warning_code: "unknown_send_options",
   });
 });
 

@@ -129,7 +129,7 @@ describe("tryEvent", { timeout: 60_000 }, () => {
       { pk: "tea", guests: new Set(["Ito"]) },
       { pk: "all", cups: 1 },
     ]);
-    expect(stderr).toHaveBeenCalledWith(`Todoke warning: ${warnings[0]}\n`);
+    expect(stderr).toHaveBeenCalledWith(`Todoke warning: ${warnings[0]} [body_is_array]\n`);
     expect(warnings).toEqual([
       expect.stringMatching(/^served: body is an array.*try-event.test.ts:\d+\)$/),
     ]);

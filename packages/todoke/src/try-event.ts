@@ -170,9 +170,9 @@ export async function tryConsumer<Event extends EventType>(
     const component = `tryEvent/${randomUUID()}`;
     const recorder = withSql(createRecorder(inbox), { ...inbox, component });
     const warnings: string[] = [];
-    const warn = createWarnings(({ text }) => {
+    const warn = createWarnings(({ code, text }) => {
       warnings.push(text);
-      process.stderr.write(`Todoke warning: ${text}\n`);
+      process.stderr.write(`Todoke warning: ${text} [${code}]\n`);
     });
     const sizeLimit = async () => ({ maxBytes });
     const received = records.flatMap((one) =>

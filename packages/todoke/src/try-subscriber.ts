@@ -90,9 +90,9 @@ export async function trySubscriber<Events extends readonly EventType[]>(
   const errors: string[] = [];
   const sent: SentEvent[] = [];
   const warnings: string[] = [];
-  const warn = createWarnings(({ text }) => {
+  const warn = createWarnings(({ code, text }) => {
     warnings.push(text);
-    process.stderr.write(`Todoke warning: ${text}\n`);
+    process.stderr.write(`Todoke warning: ${text} [${code}]\n`);
   });
   const tables = await startTestTables(options.tables ?? {});
   try {

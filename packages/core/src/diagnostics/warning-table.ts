@@ -1,4 +1,9 @@
-// Each warning: its code and its text. A text must hold no payload, because it is logged.
+// Each warning: its code, its text, and in its doc comment what the manual adds. As comments, these
+// notes stay out of the functions' bundles. After a change, renew docs/warnings.md:
+//
+//   npm test -- warning-table.test --update
+//
+// Users filter their logs by the codes, so never rename one. A text must hold no payload.
 
 /** The variable parts of a text. */
 type Parts<Name extends string> = Readonly<Record<Name, string>>;
@@ -6,20 +11,39 @@ type Parts<Name extends string> = Readonly<Record<Name, string>>;
 export const WORKING_DRIVER = "Use a `Pool` of `pg` with the database's connection string";
 
 const definitions = {
+  /**
+   * For example `writes`. Without `notify` the event is refused, because the key may be a
+   * misspelled `notify`.
+   */
   unknown_definition_keys: ({ keys }: Parts<"keys">) =>
     `The definition has keys that Todoke does not use: ${keys}. Check their spelling`,
+  /**
+   * For `undefined`, `null`, `NaN`, `Invalid Date` and texts such as `[object Object]`. See [ids
+   * for common producers](events.md#ids-for-common-producers).
+   */
   placeholder_in_id: ({ found }: Parts<"found">) =>
     `An event id contains "${found}". If a part of it is missing, different events get one id and are skipped. Check each part in eventId()`,
+  /** Only a type's first event is tested. */
   unstable_id: () =>
     "eventId() returns another id each time, so each redelivery is written again. Return the producer's id, and do not generate one",
+  /**
+   * For null, nothing, only missing fields, and a promise, `Date`, `Set` or `Map`. See [retries
+   * that differ](events.md#retries-that-differ).
+   */
   identity_not_compared: ({ what }: Parts<"what">) =>
     `identity() returned ${what}. That is equal for all events, so an event with the same id and other content is skipped. Return the fields to compare, as plain values`,
+  /** Only for a registered type. See [batches](events.md#types-batches-and-unwanted-events). */
   empty_split: () =>
     "split() returned an empty array for a message of this type, so it is deleted. Return undefined for messages that are not batches",
   ignore_not_boolean: () =>
     "ignore() returned a promise or another value that is not a boolean. Only true ignores an event",
+  /** See [`load`](handlers.md) and [subscribers](subscribers.md). */
   started_work: () =>
     "write() or notify() starts asynchronous work, such as go() or fetch(). It is outside the transaction, and runs again for each duplicate. Return writes, read in load(), and make other calls in a subscriber",
+  /**
+   * The event's result does not change, and the process continues. Make such calls in
+   * [`load`](handlers.md) or in a [subscriber](subscribers.md).
+   */
   background_work_failed: ({ cause }: Parts<"cause">) =>
     `Asynchronous work of a schema or definition failed: ${cause}`,
 };
@@ -27,38 +51,54 @@ const definitions = {
 const writes = {
   write_returned_nothing: () =>
     "write() returned nothing, so no row is written. Return the writes, or an empty array",
+  /** For hand-made `params()`. See [without ElectroDB](events.md#without-electrodb). */
   implicit_delete: ({ table }: Parts<"table">) =>
     `Parameters with only a key are sent as a delete from ${table}. State the action: use an item with Delete or ConditionCheck`,
+  /** For hand-made `params()`. An item with such a field is refused. */
   unknown_write_field: ({ action, table, field }: Parts<"action" | "table" | "field">) =>
     `The ${action} on ${table} has the field ${field}, which is not sent. Correct or remove it`,
+  /**
+   * For an item's expression values, which are sent as maps. In `unlessSuperseded` they are
+   * refused.
+   */
   marshalled_values: ({ action, table }: Parts<"action" | "table">) =>
     `The ${action} on ${table} has values in DynamoDB's own format, with S or N. Use plain values`,
+  /** See [events that arrive out of order](events.md#events-that-arrive-out-of-order). */
   superseded_without_condition: ({ action, table }: Parts<"action" | "table">) =>
     `The ${action} on ${table} is in unlessSuperseded() but has no condition, so an older event overwrites a newer one. Add a condition`,
+  /** Events of a batch have the same `recordedAt`. */
   keyed_by_time: () =>
     "A row's key has recordedAt but not the event id. Events can have the same recordedAt, and then write the same row. Add eventId to the key",
+  /** See [below](#skipped-without-a-receipt). */
   skipped_without_receipt: ({ table }: Parts<"table">) =>
     `Skipped without a receipt, because a row of ${table} already holds this event's id. If that row was imported, the event's other rows and its notification are missing. See docs/warnings.md`,
 };
 
 const reads = {
+  /** For example with `go()`. Other side effects are not noticed. */
   load_writes: () =>
     "load() writes to DynamoDB. That is outside the transaction, and is repeated each time that load() runs. Return the writes from write()",
+  /** See [what is guarded](handlers.md#what-is-guarded). */
   load_reads_unguarded: () =>
     "load() reads a row with its own client and does not use get(). That row is not guarded, so a concurrent change can be lost. Use get() for each row that events change",
+  /** For example `z.record`. See [what is guarded](handlers.md#what-is-guarded). */
   schema_names_nothing: ({ table }: Parts<"table">) =>
     `The schema of a get() on ${table} names no attribute, so one that the row lacks is not guarded. Name each attribute that you use in an object schema`,
   unknown_get_option: ({ name }: Parts<"name">) =>
     `get() has the option ${name}, which Todoke does not use. Its only option is wrapNumbers`,
+  /** See [numbers with many digits](handlers.md#numbers-with-many-digits). */
   get_rounds_number: ({ table, attribute }: Parts<"table" | "attribute">) =>
     `${table}.${attribute} holds a number with more digits than JavaScript has, and get() has rounded it. A decision or a calculation can be wrong. Read it with a schema and the option wrapNumbers`,
+  /** ElectroDB refuses that bigint in a write. */
   get_returns_bigint: ({ table, attribute }: Parts<"table" | "attribute">) =>
     `${table}.${attribute} holds an integer beyond 2^53. get() returns a bigint, although the entity's type says number. Give the attribute the type any, or read the row with a schema`,
 };
 
 const notifications = {
+  /** For example `false`. Return null to publish nothing. */
   notify_returned_no_object: () =>
     "notify() returned no object. A notification with only id and type is still published",
+  /** For example `message`. Put the content in `body`. */
   unknown_notification_keys: ({ keys }: Parts<"keys">) =>
     `notify() returned keys that are not published: ${keys}. Use subject, body or attributes`,
   body_is_zero: () => "body is the number 0, which is not published. Put it into a field of body",
@@ -66,11 +106,13 @@ const notifications = {
     'body is an array, and is published as an object with the keys "0", "1" and so on. Put it into a field of body',
   body_has_to_json: () =>
     "body is published with its own fields, and its toJSON() is not used. Call it in notify()",
+  /** For `event_id` and `event_type`. */
   body_field_overwritten: ({ name }: Parts<"name">) =>
     `body has its own ${name}, which Todoke overwrites. Rename that field`,
 };
 
 const values = {
+  /** Also for a result of `identity`. Only its own fields are compared. */
   class_instance: ({ place, name }: Parts<"place" | "name">) =>
     `${place} is an instance of ${name}. Only its own fields are kept, without getters and private fields. Convert it to a plain object, a number or a text`,
   hidden_field: ({ place, field }: Parts<"place" | "field">) =>
@@ -83,6 +125,7 @@ const values = {
     `${place} is a set of texts and numbers. All get the type of the first. Use one type`,
   map_keys_as_texts: ({ place }: Parts<"place">) =>
     `${place} is a Map whose keys are stored as texts. Convert them with String()`,
+  /** For `NaN`, `Infinity` and an invalid date. */
   invalid_as_null: ({ place, what }: Parts<"place" | "what">) =>
     `${place} is ${what}, and is sent as null. Check how it is calculated`,
   function_left_out: ({ place }: Parts<"place">) =>
@@ -93,31 +136,46 @@ const values = {
     `${place} holds undefined, which is left out, so later elements move up. Use null`,
   undefined_as_null: ({ place }: Parts<"place">) =>
     `${place} is undefined, and is sent as null. Remove it`,
+  /** In a row, a notification or a payload of `send`. */
   number_read_as_bigint: ({ place }: Parts<"place">) =>
     `${place} is a number beyond 2^53, which is read as a bigint. It may be rounded already. Use a bigint or a text`,
+  /** Only in a notification. */
   small_bigint: ({ place }: Parts<"place">) =>
     `${place} is a bigint below 2^53, which a subscriber gets as a number. Convert it with String() or Number()`,
+  /** Only in `remember`, if the app's `BigInt.prototype.toJSON` returns a number. */
   bigint_rounded: ({ place }: Parts<"place">) =>
     `${place} is a bigint, and is rounded. Convert it with String()`,
 };
 
 const subscribers = {
+  /** The rows are written. This is logged for each event. */
   failed_after_once: ({ cause }: Parts<"cause">) =>
     `The handler failed after once() had committed, and is not called again. Await all other work, then call once(). ${cause}`,
+  /** The call throws. */
   once_repeated: () =>
     "once() wrote nothing: it was called before, or another delivery took over. Pass all writes to one call",
+  /** The call throws. */
   once_after_return: () =>
     "once() was called after the handler had returned, and wrote nothing. Await it",
+  /** The call throws. */
   once_inside_remember: () =>
     "once() was called inside remember(), and wrote nothing. Call it afterwards",
+  /** For `remember` and `send`. The call throws. */
   step_after_once: ({ name }: Parts<"name">) =>
     `${name}() was called after once(), and did nothing. Call once() last`,
+  /** For `remember` and `send`. The call throws. */
   step_after_return: ({ name }: Parts<"name">) =>
     `${name}() was called after the handler had returned, and did nothing. Await it`,
+  /** The notification is done, and is not retried. */
   handler_returned_writes: () =>
     "The handler returned writes, which are not run. Pass them to once()",
+  /**
+   * It failed after `once` had begun, or after the handler had returned, so it is not retried. An
+   * earlier failure is. Await it.
+   */
   handler_work_failed: ({ cause }: Parts<"cause">) =>
     `Work that the handler did not await has failed: ${cause}`,
+  /** Also outside a subscriber. */
   unknown_send_options: ({ names }: Parts<"names">) =>
     `send() has options that Todoke does not use: ${names}. Use envelope, attributes, group or to`,
 };
@@ -125,18 +183,26 @@ const subscribers = {
 const postgres = {
   unused_transaction: () =>
     "A transaction() was built but never ran, so it wrote nothing. Return it from write(), or pass it to once()",
+  /** See [publish the result of a transaction](handlers.md#publish-the-result-of-a-transaction). */
   sometimes_sql: () =>
     "write() returns a transaction() for some events and not for others. If that depends on loaded, a delivery after a crash can become a dead letter. Always return it, and decide inside it",
+  /** See [`notifyAfter`](handlers.md#publish-the-result-of-a-transaction). */
   loaded_changed: () =>
     "The SQL function changes loaded, but the notification does not see that. Return the value from the function, and use notifyAfter",
+  /**
+   * On a [guarded pool](postgres.md#guardpool). The query throws. It is also a warning, because
+   * the function may catch that error.
+   */
   sql_outside_transaction: () =>
     "The function uses `db` instead of `tx`. That query would run outside the transaction. Use `tx` for every query, also in extensions of the client",
   sql_no_statement: () =>
     "The SQL function sent no statement through `tx`, and the event counts as applied. If it should write, use `tx` and await each query. With Kysely, also call .execute()",
+  /** An unsent `SELECT` is not noticed. */
   sql_unsent_write: () =>
     "The SQL function built a write that it never sent. Await each query. With Kysely, also call .execute()",
   sql_not_awaited: () =>
     "The SQL function returned before its queries had finished. Todoke waited for them, but refuses a query that starts later. Await each query, and use for…of instead of forEach",
+  /** The event stays recorded. */
   sql_late_query: () =>
     "The SQL function used `tx` after its transaction had ended. The query was refused, so its rows are missing. Await each query",
   sql_failed_late: () =>
@@ -149,14 +215,18 @@ const postgres = {
     "The SQL function caught a timeout or a conflict, and committed without that statement. Catch only the error code that you expect",
   sql_session_state: () =>
     "The SQL function changes a setting or creates a temporary table for the whole session. Todoke undoes that after each event if it can. Use SET LOCAL and ON COMMIT DROP",
+  /** For `RESET ALL`, and a setting with a computed name. */
   sql_unknown_setting: () =>
     "The SQL function changes settings of the session that Todoke cannot restore. Later events can see the change. Use SET LOCAL",
+  /** For Kysely and Prisma. See [`guardPool`](postgres.md#guardpool). */
   pool_not_guarded: () =>
     "The client's pool is not guarded, so a query can write outside the transaction, and each retry repeats it. Wrap the `Pool` in guardPool() before you give it to the client",
   single_client: () =>
     `Drizzle has a single Client, which cannot reconnect. After a lost connection, events wait until Lambda replaces this instance. ${WORKING_DRIVER}`,
+  /** For example the RDS Data API. */
   unsupported_driver: () =>
     `Todoke does not support this driver, and cannot check its queries or limit their time. ${WORKING_DRIVER}`,
+  /** No event is affected. A later batch tries again. */
   old_notifications_not_deleted: ({ cause }: Parts<"cause">) =>
     `Old rows of todoke_notifications were not deleted. ${cause}`,
 };

@@ -97,13 +97,13 @@ const MAX_WARNINGS = 100;
 /** Prints each warning once. Every function instance logs it. */
 export function printWarnings(logFile: string): (warning: LoggedWarning) => void {
   const printed = new Set<string>();
-  return ({ service, event_type, event_id, warning }) => {
+  return ({ service, event_type, event_id, warning, warning_code }) => {
     const key = `${service} ${event_type} ${warning}`;
     if (printed.has(key) || printed.size > MAX_WARNINGS) return;
     printed.add(key);
     if (printed.size > MAX_WARNINGS) return print(`More warnings are in ${logFile}`);
     const subscriber = service !== "consumer" && `subscriber ${service}`;
     const parts = ["Warning", subscriber, event_id && `${event_type} ${event_id}`, warning];
-    printLogged(parts.filter(Boolean).join(": "));
+    printLogged(parts.filter(Boolean).join(": ") + (warning_code ? ` [${warning_code}]` : ""));
   };
 }

@@ -26,6 +26,8 @@ export interface EventOutcome {
 /** A warning about the app's code, or about one event. */
 export interface LoggedWarning extends Pick<EventOutcome, "service" | "event_id" | "event_type"> {
   readonly warning: string;
+  /** See docs/warnings.md. A line of the app's own code has none. */
+  readonly warning_code?: string;
 }
 
 const LEVELS = ["TRACE", "DEBUG", "INFO", "WARN", "ERROR", "FATAL"];
