@@ -1,4 +1,4 @@
-import { placeOfError } from "@todoke/core/dead-letters/text";
+import { placeOfError, withoutLineNumber } from "@todoke/core/upgrades/stored-errors";
 import { deployBefore } from "../activity/deploys.ts";
 import type * as c from "../contract.ts";
 import type { CountSuccesses, Span } from "./traffic.ts";
@@ -49,7 +49,7 @@ const spanOf = ({ first_at, last_at }: Group): Span => ({
 /** A deploy can move a `throw` to another line, and its failures to another group. */
 function mayBeSameThrow(a: Group, b: Group): boolean {
   const fileOf = ({ reason, error = "" }: Group) =>
-    (placeOfError(reason, error) ?? error).replace(/:\d+\)$/, ")");
+    withoutLineNumber(placeOfError(reason, error) ?? error);
   return a.event_type === b.event_type && a.reason === b.reason && fileOf(a) === fileOf(b);
 }
 

@@ -1,3 +1,4 @@
+import { functionAndClassOf } from "@todoke/core/upgrades/stored-errors";
 import type { GroupCounter } from "@todoke/core/dead-letters/items";
 import type { DeadLetterKind } from "@todoke/core/dead-letters/row";
 import { normalizeError } from "@todoke/core/dead-letters/text";
@@ -13,9 +14,6 @@ import { queryRows, readCounters, sumOf } from "./query.ts";
 import { successCounter } from "./traffic.ts";
 
 const ONGOING_MILLISECONDS = 5 * 60_000;
-
-/** An error can quote the payload. Viewers get only the function that threw and the error's class. */
-export const SAFE_ERROR = /^[\w ]+\(\) (failed|threw):?( ([A-Z][a-z]+)*Error\b)?/;
 
 const earliest = (counters: readonly GroupCounter[]): GroupCounter =>
   counters.reduce((a, b) => (a.first.at <= b.first.at ? a : b));
@@ -75,7 +73,8 @@ export async function readGroups(
       ),
     ]);
     return completed.map((group) => {
-      if (!isOperator) return { ...group, error: group.error?.match(SAFE_ERROR)?.[0] };
+      // An error can quote the payload, which viewers must not see.
+      if (!isOperator) return { ...group, error: functionAndClassOf(group.error) };
       const example = examples.get(group.id);
       return example ? { ...group, example, error: normalizeError(group.reason, example) } : group;
     });

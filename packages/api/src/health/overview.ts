@@ -1,3 +1,4 @@
+import { functionAndClassOf } from "@todoke/core/upgrades/stored-errors";
 import { GetItemCommand } from "@aws-sdk/client-dynamodb";
 import { limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
@@ -10,7 +11,7 @@ import type { HealthContext, ScheduleContext } from "../base/context.ts";
 import { within } from "../base/deadline.ts";
 import { type Caller, errorFor, may } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
-import { countDeadLetters, SAFE_ERROR, urgentGroups } from "../dead-letters/groups.ts";
+import { countDeadLetters, urgentGroups } from "../dead-letters/groups.ts";
 import { logUrl } from "../lookup/event-detail.ts";
 import { readBacklog } from "./backlog.ts";
 import { causesOf } from "./causes.ts";
@@ -130,7 +131,7 @@ function errorOf({ code, source, error }: c.Cause, caller: Caller): string | und
   // The app's own text can hold payload.
   if (code === "not_yet") return may(caller, "operator") ? error : undefined;
   if (code === "load_failing")
-    return may(caller, "operator") ? error : error?.match(SAFE_ERROR)?.[0];
+    return may(caller, "operator") ? error : functionAndClassOf(error);
   const isOfApp = source === "consumer" || source === "postgres";
   return isOfApp && error !== undefined ? appErrorFor(caller, error) : errorFor(caller, error);
 }

@@ -1,3 +1,4 @@
+import { classOfError } from "@todoke/core/upgrades/stored-errors";
 import { deliveryOf } from "@todoke/core/subscriber/delivery";
 import { type ProgressReport, SUBSCRIBER_PROGRESS } from "@todoke/core/telemetry/progress";
 import {
@@ -22,8 +23,7 @@ import type { Watch } from "./watch.ts";
 export const appErrorFor = (caller: Caller, error: string): string =>
   may(caller, "operator")
     ? error
-    : (/^(Postgres( [0-9A-Z]{5})?|[A-Z][A-Za-z.]*(Error|Exception|Refused))\b/.exec(error)?.[0] ??
-      "Error");
+    : classOfError(error);
 
 export interface Subscribers {
   readonly items: c.Subscriber[];

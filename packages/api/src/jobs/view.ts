@@ -1,5 +1,5 @@
 import { findDeadLetters } from "@todoke/core/dead-letters/copy-ids";
-import { withoutAdvice } from "@todoke/core/dead-letters/text";
+import { withoutAdvice } from "@todoke/core/upgrades/stored-errors";
 import { mayHaveGuessedId } from "@todoke/core/upgrades/queued-dead-letters";
 import pMap from "p-map";
 import { countRows, listNewest } from "../activity/activity.ts";

@@ -1,3 +1,4 @@
+import { placeOfError } from "../upgrades/stored-errors.ts";
 import { gunzipSync, gzipSync } from "node:zlib";
 import type { TransactWriteItem } from "@aws-sdk/client-dynamodb";
 import { daysToSeconds, limits } from "../base/limits.ts";
@@ -13,7 +14,7 @@ import {
   rowTtl,
   type StoredBody,
 } from "./row.ts";
-import { foldText, placeOfError, searchableText } from "./text.ts";
+import { foldText, searchableText } from "./text.ts";
 
 // The items of dead letters, and the writes that follow from a change of a row.
 //

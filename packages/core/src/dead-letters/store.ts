@@ -1,3 +1,4 @@
+import { placeOfError } from "../upgrades/stored-errors.ts";
 import { printable } from "../base/text.ts";
 import { isoTime, type TimeLeft } from "../base/time.ts";
 import type { QueueMessage } from "../messages/attributes.ts";
@@ -11,7 +12,7 @@ import {
   withResult,
 } from "./row.ts";
 import { type DeadLetterTable, type Decide, updateDeadLetters } from "./table.ts";
-import { guessEventId, normalizeError, placeOfError, usableId } from "./text.ts";
+import { guessEventId, normalizeError, usableId } from "./text.ts";
 
 /** One failure of a message. The first creates the row; the failure of a redrive updates it. */
 export interface Failure {

@@ -1,5 +1,6 @@
+import { placeOfError } from "../upgrades/stored-errors.ts";
 import { expect, test } from "vitest";
-import { guessEventId, normalizeError, placeOfError, searchableText } from "./text.ts";
+import { guessEventId, normalizeError, searchableText } from "./text.ts";
 
 test.each([
   [

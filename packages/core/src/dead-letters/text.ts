@@ -1,3 +1,4 @@
+import { hasAdvice, withoutAdvice } from "../upgrades/stored-errors.ts";
 import { isJsonObject, type Json, parseJson } from "../base/json.ts";
 import { limits } from "../base/limits.ts";
 import { lineFault, printable, utf8Bytes } from "../base/text.ts";
@@ -5,14 +6,6 @@ import type { QueueMessage } from "../messages/attributes.ts";
 import { unwrap } from "../messages/message.ts";
 
 // The texts by which dead letters are grouped and found.
-
-/** In the errors of these reasons, the first sentence is the cause and the rest is advice. */
-const hasAdvice = (reason: string): boolean =>
-  reason === "unknown_type" || reason === "payload_mismatch";
-
-/** An error as it was, but without advice that the dashboard gives in its own words. */
-export const withoutAdvice = (reason: string, detail: string): string =>
-  hasAdvice(reason) ? detail.replace(/[.;] .*/, "") : detail;
 
 /** An error without the ids and numbers of one event, so that one cause has one text. */
 export function normalizeError(reason: string, detail: string): string {
@@ -30,26 +23,6 @@ export function normalizeError(reason: string, detail: string): string {
     .replace(/#([.,:]#)+/g, "#");
   // The same mistake in three lines of an order is one cause.
   return printable([...new Set(withoutValues.split("; "))].join("; "), 300);
-}
-
-const THROWN_REASONS = ["definition_failed", "not_yet", "subscriber_failed"];
-/** `notify() failed: TypeError: `. The error of a subscriber or of SQL starts with its class. */
-const THROWER = /^(?:[^:]*\(\) failed: )?[A-Za-z_$][\w$.]*(?=: )/;
-const LOCATION = / \((?:at )?([^()]+)\)$/;
-
-/**
- * Names the `throw` that an error came from. Its message is left out: it can hold any text, such as
- * a customer's name.
- *
- * @returns e.g. `notify() failed: TypeError (at src/events.ts:12)`; undefined if the app's code did
- *   not throw the error, or its location is unknown
- */
-export function placeOfError(reason: string, detail = ""): string | undefined {
-  const location = LOCATION.exec(detail)?.[1] ?? "";
-  if (!THROWN_REASONS.includes(reason) || !/\.[cm]?[jt]sx?(:\d+)?$/.test(location))
-    return undefined;
-  const thrower = reason === "not_yet" ? "NotYet" : THROWER.exec(detail)?.[0];
-  return thrower && `${thrower} (at ${location})`;
 }
 
 /** The form in which texts are compared: lower case, and `１２３` as `123`. */

@@ -176,7 +176,7 @@ const SES_TEST: NoEvent = { kind: "ignored", why: "SES test message" };
  * Recognises JSON that AWS sends when a subscription is set up. An app may have a definition for
  * it, so this is asked only after an event was refused.
  */
-export function setupMessage({ body }: Message): NoEvent | undefined {
+export function setupMessage({ body }: Pick<Message, "body">): NoEvent | undefined {
   if (body.notificationType === "AmazonSnsSubscriptionSucceeded") return SES_TEST;
   if (body.Type !== "SubscriptionConfirmation" || typeof body.SubscribeURL !== "string") {
     return undefined;

@@ -118,9 +118,10 @@ export type SubscriberOutcome =
       readonly error: string;
       /** Another transaction wrote one of its rows at the same time. That is part of normal work. */
       readonly conflict?: true;
+      /** Another process has claimed it, so this copy waits. That is no failure of the subscriber. */
+      readonly claimed?: true;
     };
 
-/** The `error` of a copy that has to wait. It is not a failure of the subscriber. */
 export const CLAIMED_ELSEWHERE = "Another copy of this notification is being handled";
 
 /** The receipt is one item of the transaction. */
@@ -164,7 +165,7 @@ export async function handleNotification(
   );
   if (typeof claim === "string") return { kind: "given-back", error: claim };
   if (claim.kind === "done") return { kind: "skipped" };
-  if (claim.kind === "claimed-elsewhere") return { kind: "given-back", error: CLAIMED_ELSEWHERE };
+  if (claim.kind === "claimed-elsewhere") return { kind: "given-back", error: CLAIMED_ELSEWHERE, claimed: true };
 
   const warn: Warn = (warning) => subscriber.warn?.(warning, { type: notification.eventType });
   let hasReceipt = false;

@@ -26,6 +26,10 @@ export interface Probe {
   readonly remember?: boolean | undefined;
 }
 
+/**
+ * `todoke check` looks for this text, so never change it. Deployed functions of released versions
+ * throw it, and an app's wrapper may keep nothing of an error but its text.
+ */
 export const PROBE_REACHED = "A probe of todoke check reached this handler";
 
 /** SQS gives every message a UUID, so a producer cannot send a probe. */

@@ -31,11 +31,7 @@ export class ContentLost extends DefinitionFault {
   /** For example `a Set` or `a promise`. */
   readonly what: string;
 
-  constructor(place: string, what: string) {
-    const advice =
-      what === "a promise"
-        ? "Await it. Where await is not allowed, as in write() and notify(), remove async"
-        : "Convert it to a plain object, an array or a text";
+  constructor(place: string, what: string, advice = "Convert it to a plain object, an array or a text") {
     super(`${place} is ${what}, and its content would be lost. ${advice}`);
     this.what = what;
   }
@@ -50,10 +46,12 @@ export class ContentLost extends DefinitionFault {
  */
 export function checkOwnFields(value: unknown, place: string, warn?: Warn): void {
   const what = opaqueName(value);
-  if (what !== undefined) throw new ContentLost(place, what);
+  if (what !== undefined) throw new ContentLost(place, what, kindOf(value) === "promise" ? AWAIT_IT : undefined);
   const loss = warn && partialLoss(value, place);
   if (loss) warn(loss);
 }
+
+const AWAIT_IT = "Await it. Where await is not allowed, as in write() and notify(), remove async";
 
 /** @returns e.g. `a Set`, if the value keeps all of its content outside its own fields */
 export function opaqueName(value: unknown): string | undefined {

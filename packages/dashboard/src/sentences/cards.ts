@@ -1,5 +1,7 @@
 // The overview's problems in words. The page shows them, and the sweeper function sends them as alerts.
+
 import type { Cause, DeadLetterGroup, Overview } from "@todoke/api/contract";
+import { throwerOf } from "../upgrades/stored-errors.ts";
 import type { Format } from "./format.ts";
 import { adviceOf, titleOfReason } from "./reasons.ts";
 
@@ -282,7 +284,7 @@ function describeGroup(group: DeadLetterGroup, format: Format): Wording {
       : cards.failed(count, type);
   };
   // "notify() threw TypeError" says more than the title of its reason.
-  const why = error?.match(/^\w+\(\) \w+:? \w*Error/)?.[0] ?? titleOfReason(group.reason, format);
+  const why = throwerOf(error) ?? titleOfReason(group.reason, format);
   const shown = group.example ?? error;
   return {
     title: titleOf(),

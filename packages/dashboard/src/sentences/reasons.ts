@@ -1,4 +1,5 @@
 import type { DeadLetterGroup } from "@todoke/api/contract";
+import { isUnconfirmedSubscription } from "../upgrades/stored-errors.ts";
 import type { Format } from "./format.ts";
 
 export type Advised = Pick<DeadLetterGroup, "reason" | "error" | "quiet_since_deploy_at">;
@@ -15,7 +16,7 @@ export function adviceOf(
   format: Format,
 ): string {
   const words = format.t().deadLetters;
-  if (error?.startsWith("SNS subscription is not confirmed")) return words.unconfirmed;
+  if (isUnconfirmedSubscription(error)) return words.unconfirmed;
   if (quiet_since_deploy_at) return words.redriveNow(format.moment(quiet_since_deploy_at));
   const texts = textsOf(reason, format);
   return texts ? `${texts.means} ${texts.action}` : "";

@@ -9,7 +9,6 @@ import { createRecorder } from "@todoke/core/recording/record";
 import { withSql } from "@todoke/core/recording/sql";
 import { deliveryOf } from "@todoke/core/subscriber/delivery";
 import {
-  CLAIMED_ELSEWHERE,
   type HandlerContext,
   handleNotification,
   type NotificationHandler,
@@ -138,7 +137,7 @@ export function createSubscriber<Events extends readonly EventType[]>({
         const outcome = await budget.spend(() => handle(record, timeLeft));
         if (outcome.kind !== "given-back") continue;
         const { messageId, eventSourceARN: queueArn } = record;
-        if (outcome.error !== CLAIMED_ELSEWHERE) failures.push({ ...outcome, messageId, queueArn });
+        if (!outcome.claimed) failures.push({ ...outcome, messageId, queueArn });
         failed.push(record);
         // The rest of a FIFO group must not overtake it.
         retried.push(...group.slice(index));

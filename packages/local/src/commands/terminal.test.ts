@@ -1,13 +1,15 @@
+import { InitFailed } from "../lambda/lambda.ts";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { printFailures, printProblems } from "./terminal.ts";
 
-test("an event that waits is not printed as a failure, and a changed row is not printed", () => {
+test("an event that waits is not printed as a failure, and routine retries are not printed", () => {
   const write = vi.spyOn(process.stderr, "write").mockReturnValue(true);
   onTestFinished(() => write.mockRestore());
   const print = printFailures("functions.log");
   const retry = { service: "consumer", outcome: "given-back", message_id: "1", receive_count: 1 };
   const gift = { ...retry, event_type: "gift.received", event_id: "G-1" };
   print({ ...gift, why: "row_changed", error: "A row was changed" });
+  print({ ...gift, service: "mailer", claimed: true, error: "Another copy has it" });
   print({ ...gift, why: "not_yet", error: "The season does not exist" });
   expect(write.mock.calls).toEqual([
     [expect.stringContaining("Waiting gift.received G-1: The season does not exist")],
@@ -17,7 +19,16 @@ test("an event that waits is not printed as a failure, and a changed row is not 
 test("a function that cannot start is printed once, and again after a reload", () => {
   const write = vi.spyOn(process.stderr, "write").mockReturnValue(true);
   onTestFinished(() => write.mockRestore());
-  const failed = (number: number) => `InitFailed: consumer-${number} cannot start`;
-  [failed(1), failed(2), "Reloaded", failed(3), failed(4)].forEach(printProblems());
+  const cause = { errorType: "Error", errorMessage: "No key", stackTrace: [] };
+  const print = printProblems();
+  const fail = (number: number) => {
+    const error = new InitFailed(`consumer-${number}`, cause);
+    print(String(error), error);
+  };
+  fail(1);
+  fail(2);
+  print("Reloaded");
+  fail(3);
+  fail(4);
   expect(write).toHaveBeenCalledTimes(3);
 });

@@ -1,4 +1,4 @@
-import { CLAIMED_ELSEWHERE } from "@todoke/core/subscriber/subscriber";
+import { InitFailed } from "../lambda/lambda.ts";
 import type { Message } from "@todoke/functions/alerts/message";
 import type { EventOutcome, LoggedWarning } from "../lambda/function-log.ts";
 
@@ -35,11 +35,11 @@ const MAX_FAILURES = 20;
 const WINDOW_MILLISECONDS = 30_000;
 
 /** Prints a problem of a function's start once in 30 seconds. Lambda tries that many times a minute. */
-export function printProblems(): (problem: string) => void {
+export function printProblems(): (problem: string, error?: unknown) => void {
   const printedAt = new Map<string, number>();
-  return (problem) => {
+  return (problem, error) => {
     // A deploy can bring the same error back, and the user must see that.
-    if (!problem.startsWith("InitFailed")) printedAt.clear();
+    if (!(error instanceof InitFailed)) printedAt.clear();
     else {
       // Each attempt has a process with another number.
       const key = problem.replace(/-\d+/g, "");
@@ -57,13 +57,13 @@ export function printProblems(): (problem: string) => void {
 export function printFailures(logFile: string): (outcome: EventOutcome) => void {
   const printed = new Set<string>();
   let windowStart = 0;
-  return ({ service, outcome, event_id, event_type, reason, detail, why, error }) => {
+  return ({ service, outcome, event_id, event_type, reason, detail, why, error, claimed }) => {
     const isDeadLetter = outcome === "dead-lettered";
     // Waiting for another process is routine.
     const isFailure =
       why !== "row_changed" &&
       error &&
-      error !== CLAIMED_ELSEWHERE &&
+      !claimed &&
       !error.includes("TransactionConflict");
     if (!isDeadLetter && !(outcome === "given-back" && isFailure)) return;
     if (Date.now() - windowStart > WINDOW_MILLISECONDS) {

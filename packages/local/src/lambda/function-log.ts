@@ -20,6 +20,8 @@ export interface EventOutcome {
   /** Why the event is retried, or left to the sweeper. */
   readonly why?: string;
   readonly error?: string;
+  /** Another process of the subscriber is handling this notification. */
+  readonly claimed?: boolean;
   readonly warning?: string;
 }
 

@@ -269,7 +269,7 @@ export interface PoolOptions {
   readonly spare?: number;
   /** Creates an environment that is not started yet. */
   readonly create: () => Worker;
-  readonly onProblem?: (problem: string) => void;
+  readonly onProblem?: (problem: string, error?: unknown) => void;
 }
 
 /** The execution environments of one function, started and stopped with demand. */
@@ -346,7 +346,7 @@ export function createPool({ size, spare = 0, create, onProblem = () => {} }: Po
       } catch (error) {
         if (stopping.signal.aborted) break;
         if (error instanceof StartInterrupted) continue;
-        onProblem(String(error));
+        onProblem(String(error), error);
         for (const invocation of invocations) invocation.abort(error);
         const pause = backoffMilliseconds(RETRY, failures, Math.random);
         await wait(pause, undefined, { signal: stopping.signal }).catch(() => {});

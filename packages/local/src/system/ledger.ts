@@ -4,7 +4,6 @@ import { sleep } from "@todoke/core/base/time";
 import type { DeadLetterKind } from "@todoke/core/dead-letters/row";
 import { batchGet } from "@todoke/core/dynamodb/get-items";
 import { isReceiptKey, receiptKey } from "@todoke/core/inbox/receipt";
-import { CLAIMED_ELSEWHERE } from "@todoke/core/subscriber/subscriber";
 import { pass } from "../faults/gateway.ts";
 import {
   type Call,
@@ -214,7 +213,7 @@ function watchDeliveries(system: System) {
     if (who === "subscriber" && (outcome === "done" || outcome === "skipped")) {
       seen.handled.add(`${service} ${line.event_id}`);
     }
-    if (error === CLAIMED_ELSEWHERE) seen.claimSeenAt = performance.now();
+    if (line.claimed) seen.claimSeenAt = performance.now();
     if (messages.has(message_id)) addOutcome(messages, line);
     if (who === "consumer" && (isRetry(line) || retries.has(message_id))) addOutcome(retries, line);
   });

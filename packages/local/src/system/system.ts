@@ -59,7 +59,7 @@ export interface SystemSettings {
   /** Tests pass one that reuses bundles. @default bundleFunctions */
   readonly bundler?: typeof bundleFunctions | undefined;
   /** Receives lines for the user's terminal. */
-  readonly onProblem: (problem: string) => void;
+  readonly onProblem: (problem: string, error?: unknown) => void;
 }
 
 /** All of Todoke, running on this machine. */

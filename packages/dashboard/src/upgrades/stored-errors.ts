@@ -1,0 +1,9 @@
+// A dead letter stores its error only as a text, in every released version. So the page can only
+// tell these cases by their wording. If a message gets new words, keep the old pattern.
+
+export const isUnconfirmedSubscription = (error: string | undefined): boolean =>
+  error?.startsWith("SNS subscription is not confirmed") ?? false;
+
+/** @returns e.g. `notify() failed: TypeError`, if a function of the app has thrown */
+export const throwerOf = (error: string | undefined): string | undefined =>
+  error?.match(/^\w+\(\) \w+:? \w*Error/)?.[0];
