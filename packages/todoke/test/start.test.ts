@@ -139,7 +139,9 @@ describe("the first start", () => {
 
   test("prints a warning once, with its file and line", () => {
     expect(first.stderr.match(/^Warning: .*/gm)).toEqual([
-      expect.stringMatching(/priced: .* not published: title.*\(at src\/events.ts:7\) \[unknown_notification_keys\]$/),
+      expect.stringMatching(
+        /priced: .* not published: title.*\(at src\/events.ts:7\) \[unknown_notification_keys\]$/,
+      ),
     ]);
   });
 

@@ -8,7 +8,8 @@ const orders = {
   core: "base hooks diagnostics values dynamodb messages definition inbox upgrades recording publishing telemetry dead-letters consumer sweeper sending subscriber wiring",
   api: "contract base activity events dead-letters jobs erasing lookup health scheduled http",
   local: "base faults engines lambda system web commands",
-  dashboard: "words upgrades sentences styles settings api text state elements forms frame rows pages",
+  dashboard:
+    "words upgrades sentences styles settings api text state elements forms frame rows pages",
 };
 
 test.each(Object.entries(orders))("imports in %s point one way", (name, order) => {

@@ -1,7 +1,7 @@
-import { functionAndClassOf } from "@todoke/core/upgrades/stored-errors";
 import type { GroupCounter } from "@todoke/core/dead-letters/items";
 import type { DeadLetterKind } from "@todoke/core/dead-letters/row";
 import { normalizeError } from "@todoke/core/dead-letters/text";
+import { functionAndClassOf } from "@todoke/core/upgrades/stored-errors";
 import pMap from "p-map";
 import { listDeploys } from "../activity/deploys.ts";
 import type { Cache } from "../base/cache.ts";

@@ -1,9 +1,9 @@
-import { functionAndClassOf } from "@todoke/core/upgrades/stored-errors";
 import { GetItemCommand } from "@aws-sdk/client-dynamodb";
 import { limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
 import { toItem, toPlain } from "@todoke/core/dynamodb/attribute-value";
 import { FLAGS_KEY, type SweepRun } from "@todoke/core/sweeper/runs";
+import { functionAndClassOf } from "@todoke/core/upgrades/stored-errors";
 import { listNewest } from "../activity/activity.ts";
 import { recordDeploy } from "../activity/deploys.ts";
 import { type Cache, noCache } from "../base/cache.ts";
@@ -130,8 +130,7 @@ export async function readOverview(
 function errorOf({ code, source, error }: c.Cause, caller: Caller): string | undefined {
   // The app's own text can hold payload.
   if (code === "not_yet") return may(caller, "operator") ? error : undefined;
-  if (code === "load_failing")
-    return may(caller, "operator") ? error : functionAndClassOf(error);
+  if (code === "load_failing") return may(caller, "operator") ? error : functionAndClassOf(error);
   const isOfApp = source === "consumer" || source === "postgres";
   return isOfApp && error !== undefined ? appErrorFor(caller, error) : errorFor(caller, error);
 }

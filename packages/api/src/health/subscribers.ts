@@ -1,4 +1,3 @@
-import { classOfError } from "@todoke/core/upgrades/stored-errors";
 import { deliveryOf } from "@todoke/core/subscriber/delivery";
 import { type ProgressReport, SUBSCRIBER_PROGRESS } from "@todoke/core/telemetry/progress";
 import {
@@ -6,6 +5,7 @@ import {
   SUBSCRIBER_SIGNAL,
   signalLifeMilliseconds,
 } from "@todoke/core/telemetry/signals";
+import { classOfError } from "@todoke/core/upgrades/stored-errors";
 import { listNewest } from "../activity/activity.ts";
 import { noCache } from "../base/cache.ts";
 import type { HealthContext } from "../base/context.ts";
@@ -21,9 +21,7 @@ import type { Watch } from "./watch.ts";
 
 /** An error of the app's own code can quote a payload, so viewers get only its class. */
 export const appErrorFor = (caller: Caller, error: string): string =>
-  may(caller, "operator")
-    ? error
-    : classOfError(error);
+  may(caller, "operator") ? error : classOfError(error);
 
 export interface Subscribers {
   readonly items: c.Subscriber[];

@@ -1,6 +1,6 @@
 import { findDeadLetters } from "@todoke/core/dead-letters/copy-ids";
-import { withoutAdvice } from "@todoke/core/upgrades/stored-errors";
 import { mayHaveGuessedId } from "@todoke/core/upgrades/queued-dead-letters";
+import { withoutAdvice } from "@todoke/core/upgrades/stored-errors";
 import pMap from "p-map";
 import { countRows, listNewest } from "../activity/activity.ts";
 import type { OperationsContext } from "../base/context.ts";

@@ -1,10 +1,10 @@
-import { placeOfError } from "../upgrades/stored-errors.ts";
 import { gunzipSync, gzipSync } from "node:zlib";
 import type { TransactWriteItem } from "@aws-sdk/client-dynamodb";
 import { daysToSeconds, limits } from "../base/limits.ts";
 import { type Item, toItem } from "../dynamodb/attribute-value.ts";
 import type { QueueMessage } from "../messages/attributes.ts";
 import { sha256Hex } from "../messages/fingerprint.ts";
+import { placeOfError } from "../upgrades/stored-errors.ts";
 import {
   bodyTtl,
   type DeadLetterKind,

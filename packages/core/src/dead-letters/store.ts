@@ -1,8 +1,8 @@
-import { placeOfError } from "../upgrades/stored-errors.ts";
 import { printable } from "../base/text.ts";
 import { isoTime, type TimeLeft } from "../base/time.ts";
 import type { QueueMessage } from "../messages/attributes.ts";
 import { sha256Hex } from "../messages/fingerprint.ts";
+import { placeOfError } from "../upgrades/stored-errors.ts";
 import { packMessage, searchColumns } from "./items.ts";
 import {
   type DeadLetterKind,

@@ -1,5 +1,5 @@
-import { placeOfError } from "../upgrades/stored-errors.ts";
 import { expect, test } from "vitest";
+import { placeOfError } from "../upgrades/stored-errors.ts";
 import { guessEventId, normalizeError, searchableText } from "./text.ts";
 
 test.each([

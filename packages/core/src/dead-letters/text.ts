@@ -1,9 +1,9 @@
-import { hasAdvice, withoutAdvice } from "../upgrades/stored-errors.ts";
 import { isJsonObject, type Json, parseJson } from "../base/json.ts";
 import { limits } from "../base/limits.ts";
 import { lineFault, printable, utf8Bytes } from "../base/text.ts";
 import type { QueueMessage } from "../messages/attributes.ts";
 import { unwrap } from "../messages/message.ts";
+import { hasAdvice, withoutAdvice } from "../upgrades/stored-errors.ts";
 
 // The texts by which dead letters are grouped and found.
 

@@ -29,3 +29,15 @@ test("no error of a definition ends the process", { timeout: 60_000 }, () => {
 test("an unhandled error of other code still ends it", { timeout: 60_000 }, () => {
   expect(run("deliver({}); Promise.resolve().then(fail);").status).toBe(128);
 });
+
+test("an app's listeners miss the errors of a definition, except for the monitor", {
+  timeout: 60_000,
+}, () => {
+  const { status, stdout } = run(`
+    process.on("uncaughtExceptionMonitor", (error) => console.log("monitor: " + error.message));
+    for (const name of ["unhandledRejection", "uncaughtException"]) process.prependListener(name, () => console.log("tracker"));
+    deliver({ write() { Promise.reject(new Error("rejected")); setTimeout(fail); return []; } });`);
+  expect(status).toBe(0);
+  expect(stdout).toMatch(/definition failed: Error: rejected/);
+  expect(stdout.match(/^(monitor|tracker).*/gm)).toEqual(["monitor: too late"]);
+});

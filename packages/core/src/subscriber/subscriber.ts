@@ -165,7 +165,8 @@ export async function handleNotification(
   );
   if (typeof claim === "string") return { kind: "given-back", error: claim };
   if (claim.kind === "done") return { kind: "skipped" };
-  if (claim.kind === "claimed-elsewhere") return { kind: "given-back", error: CLAIMED_ELSEWHERE, claimed: true };
+  if (claim.kind === "claimed-elsewhere")
+    return { kind: "given-back", error: CLAIMED_ELSEWHERE, claimed: true };
 
   const warn: Warn = (warning) => subscriber.warn?.(warning, { type: notification.eventType });
   let hasReceipt = false;

@@ -36,7 +36,8 @@ export const functionAndClassOf = (error: string | undefined): string | undefine
 
 /** Reduces an error to its class, such as `TypeError` or `Postgres 23505`. */
 export const classOfError = (error: string): string =>
-  /^(Postgres( [0-9A-Z]{5})?|[A-Z][A-Za-z.]*(Error|Exception|Refused))\b/.exec(error)?.[0] ?? "Error";
+  /^(Postgres( [0-9A-Z]{5})?|[A-Z][A-Za-z.]*(Error|Exception|Refused))\b/.exec(error)?.[0] ??
+  "Error";
 
 /** A deploy can move a `throw` to another line. */
 export const withoutLineNumber = (error: string): string => error.replace(/:\d+\)$/, ")");

@@ -31,7 +31,11 @@ export class ContentLost extends DefinitionFault {
   /** For example `a Set` or `a promise`. */
   readonly what: string;
 
-  constructor(place: string, what: string, advice = "Convert it to a plain object, an array or a text") {
+  constructor(
+    place: string,
+    what: string,
+    advice = "Convert it to a plain object, an array or a text",
+  ) {
     super(`${place} is ${what}, and its content would be lost. ${advice}`);
     this.what = what;
   }
@@ -46,7 +50,8 @@ export class ContentLost extends DefinitionFault {
  */
 export function checkOwnFields(value: unknown, place: string, warn?: Warn): void {
   const what = opaqueName(value);
-  if (what !== undefined) throw new ContentLost(place, what, kindOf(value) === "promise" ? AWAIT_IT : undefined);
+  if (what !== undefined)
+    throw new ContentLost(place, what, kindOf(value) === "promise" ? AWAIT_IT : undefined);
   const loss = warn && partialLoss(value, place);
   if (loss) warn(loss);
 }

@@ -75,7 +75,11 @@ test("a copy waits during the call, and the result survives a crash", async () =
   const stored = Promise.withResolvers<void>();
   void deliver(async ({ remember }) => {
     await remember(async () => {
-      expect(await deliver(buy)).toEqual({ kind: "given-back", error: CLAIMED_ELSEWHERE, claimed: true });
+      expect(await deliver(buy)).toEqual({
+        kind: "given-back",
+        error: CLAIMED_ELSEWHERE,
+        claimed: true,
+      });
       return buy();
     }).then(() => stored.resolve(), stored.reject);
     await new Promise(ignore);
@@ -225,7 +229,11 @@ test("an old claim with a TTL is respected, and then loses its TTL", async () =>
     ttl: { N: "1900000000" },
   };
   await world.direct.send(new PutItemCommand({ TableName: "Inbox", Item }));
-  expect(await deliver(ignore)).toEqual({ kind: "given-back", error: CLAIMED_ELSEWHERE, claimed: true });
+  expect(await deliver(ignore)).toEqual({
+    kind: "given-back",
+    error: CLAIMED_ELSEWHERE,
+    claimed: true,
+  });
   time.now += 6;
   await deliver(ignore);
   expect(await item()).toEqual({

@@ -287,7 +287,8 @@ test("a notification is handled again after the handler threw or the process die
     .toHaveProperty("claimed_until", time.now + 10_000);
   expect(await deliver("A-2", reserve("cup"))).toEqual({
     kind: "given-back",
-    error: CLAIMED_ELSEWHERE, claimed: true,
+    error: CLAIMED_ELSEWHERE,
+    claimed: true,
   });
   time.now += 10_001;
   expect(await deliver("A-2", reserve("cup"))).toEqual({ kind: "done" });

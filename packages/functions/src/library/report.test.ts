@@ -50,7 +50,11 @@ const invalid = { kind: "dead-lettered", reason: "not_json", detail: "because" }
 
 test("an event's warning is logged as a text and a code", () => {
   const warning = { code: "skipped_without_receipt", table: "Orders" } as const;
-  reportBatch({ events: [resultOf({ kind: "skipped", warning }, 0)], failedMessageIds: [] }, "r-1", 5);
+  reportBatch(
+    { events: [resultOf({ kind: "skipped", warning }, 0)], failedMessageIds: [] },
+    "r-1",
+    5,
+  );
   expect(linesWritten().log).toMatchObject([
     {
       level: "WARN",

@@ -1,5 +1,5 @@
-import { InitFailed } from "../lambda/lambda.ts";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { InitFailed } from "../lambda/lambda.ts";
 import { printFailures, printProblems } from "./terminal.ts";
 
 test("an event that waits is not printed as a failure, and routine retries are not printed", () => {

@@ -1,6 +1,6 @@
-import { InitFailed } from "../lambda/lambda.ts";
 import type { Message } from "@todoke/functions/alerts/message";
 import type { EventOutcome, LoggedWarning } from "../lambda/function-log.ts";
+import { InitFailed } from "../lambda/lambda.ts";
 
 const CLEAR_LINE = "\r\u001b[2K";
 
@@ -61,10 +61,7 @@ export function printFailures(logFile: string): (outcome: EventOutcome) => void 
     const isDeadLetter = outcome === "dead-lettered";
     // Waiting for another process is routine.
     const isFailure =
-      why !== "row_changed" &&
-      error &&
-      !claimed &&
-      !error.includes("TransactionConflict");
+      why !== "row_changed" && error && !claimed && !error.includes("TransactionConflict");
     if (!isDeadLetter && !(outcome === "given-back" && isFailure)) return;
     if (Date.now() - windowStart > WINDOW_MILLISECONDS) {
       printed.clear();

@@ -6,7 +6,12 @@ import { stop } from "esbuild";
 import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { findProcess } from "../../src/base/own-process.ts";
 import { bundleHandler } from "../../src/lambda/bundle.ts";
-import { InitFailed, createPool, createWorker, type WorkerOptions } from "../../src/lambda/lambda.ts";
+import {
+  createPool,
+  createWorker,
+  InitFailed,
+  type WorkerOptions,
+} from "../../src/lambda/lambda.ts";
 
 // Handlers in real processes. Each is a module of its own, written here.
 
@@ -221,7 +226,9 @@ describe("a pool", () => {
       kind: "returned",
       value: "now",
     });
-    expect(onProblem.mock.calls).toEqual([[expect.stringContaining("Error: not yet"), expect.any(InitFailed)]]);
+    expect(onProblem.mock.calls).toEqual([
+      [expect.stringContaining("Error: not yet"), expect.any(InitFailed)],
+    ]);
     await pool.stop();
     await expect(pool.acquire()).rejects.toThrow("The pool was stopped");
   });
