@@ -1,9 +1,10 @@
 import { paginateQuery, QueryCommand } from "@aws-sdk/client-dynamodb";
-import { daysToSeconds, limits } from "@todoke/core/base/limits";
 import { printable } from "@todoke/core/base/text";
 import { isoTime } from "@todoke/core/base/time";
 import { type Item, toItem, toPlain } from "@todoke/core/dynamodb/attribute-value";
-import type { InboxRow } from "@todoke/core/inbox/row";
+import type { AuditColumns } from "@todoke/core/ops/columns";
+import { kinds, type OpsKind } from "@todoke/core/ops/kinds";
+import { opsQuery, opsTtl, queryOpsRows } from "@todoke/core/ops/store";
 import type { OperationsContext } from "../base/context.ts";
 import type { PageRequest } from "../base/cursor.ts";
 import { newId, readItems } from "../base/items.ts";
@@ -26,24 +27,15 @@ export type AuditAction =
   | "sweeper.resume";
 
 /**
- * An audit row in Ops. Each manual action has one of kind `audit`, which Activity lists. A job's
- * rows for single events have the kind `job <id>`. The index `by_event` finds both.
+ * An audit row with its key and TTL. Each manual action has one, which Activity lists. A job's
+ * results for single events are audit rows too. The index `by_event` finds both.
  */
-export interface Entry {
+export interface Entry extends AuditColumns {
   readonly kind: string;
   /** Sorts by time. */
   readonly id: string;
-  readonly at: string;
   readonly action: AuditAction;
-  readonly actor: string;
-  readonly reason?: string | undefined;
-  readonly event_id?: string | undefined;
-  readonly job_id?: string | undefined;
-  /** The id of what was erased. An event has only `event_id`. */
-  readonly target?: string | undefined;
-  /** Columns of the event's row that the action has overwritten. Never a payload. */
-  readonly before?: Partial<InboxRow> | undefined;
-  readonly ttl: number;
+  readonly ttl: number | undefined;
 }
 
 /** The caller and the reason of a manual action. */
@@ -61,50 +53,29 @@ export function entryOf(
   more: Partial<Entry> = {},
 ): Entry {
   const now = context.clock();
+  const row = kinds.audit.row(newId(context));
   return {
-    kind: "audit",
-    id: newId(context),
+    kind: row.kind,
+    id: row.id,
     at: isoTime(now),
     action,
     actor: printable(name, 200),
     reason: printable(reason, 500),
-    ttl: Math.floor(now / 1_000) + daysToSeconds(limits.auditTtlDays),
+    ttl: opsTtl(row, now),
     ...more,
   };
 }
 
-export const kindQuery = (kind: string, { tables }: OperationsContext) => ({
-  TableName: tables.Ops,
-  KeyConditionExpression: "kind = :kind",
-  ExpressionAttributeValues: { ":kind": { S: kind } },
-  ConsistentRead: true,
-});
-
 /** Lists Ops rows of one kind, newest first. The cursor is the id of the last row. */
-export async function listNewest<Row>(
-  kind: string,
+export const listNewest = <Columns>(
+  kind: OpsKind<Columns>,
   { limit, cursor }: PageRequest,
   context: OperationsContext,
-): Promise<{ readonly rows: readonly Row[]; readonly next_cursor: string | undefined }> {
-  const { Items = [], LastEvaluatedKey } = await context.dynamodb.send(
-    new QueryCommand({
-      ...kindQuery(kind, context),
-      ScanIndexForward: false,
-      Limit: limit,
-      ExclusiveStartKey:
-        cursor === undefined ? undefined : { kind: { S: kind }, id: { S: cursor } },
-    }),
-  );
-  const rows = Items.map((item) => {
-    const { kind: _, ttl, ...row } = toPlain(item);
-    return row as Row; // All rows of one kind have the same shape.
-  });
-  return { rows, next_cursor: LastEvaluatedKey?.id?.S };
-}
+) => queryOpsRows(kind, context, { limit, cursor, isDescending: true });
 
 /** Counts the Ops rows of one kind exactly. It reads them all: 128 read units for each megabyte. */
-export async function countRows(kind: string, context: OperationsContext): Promise<number> {
-  const query = { ...kindQuery(kind, context), ConsistentRead: false, Select: "COUNT" } as const;
+export async function countRows(kind: OpsKind, context: OperationsContext): Promise<number> {
+  const query = { ...opsQuery(kind, context), ConsistentRead: false, Select: "COUNT" } as const;
   const pages = paginateQuery({ client: context.dynamodb }, query);
   let total = 0;
   for await (const { Count = 0 } of pages) total += Count;
@@ -138,7 +109,7 @@ export async function listActivity(
   jobsOf: (ids: readonly string[]) => Promise<ReadonlyMap<string, c.Job>>,
   context: OperationsContext,
 ): Promise<c.ActivityPage> {
-  const { rows, next_cursor } = await listNewest<Entry>("audit", page, context);
+  const { rows, next_cursor } = await listNewest(kinds.audit, page, context);
   const jobs = await jobsOf(rows.flatMap(({ job_id }) => job_id ?? []));
   const items = rows.map(
     ({ id, at, action, actor, reason = "", event_id, target, job_id = "" }) => {
@@ -146,6 +117,6 @@ export async function listActivity(
     },
   );
   if (page.cursor !== undefined) return { items, next_cursor };
-  const total = next_cursor === undefined ? items.length : await countRows("audit", context);
+  const total = next_cursor === undefined ? items.length : await countRows(kinds.audit, context);
   return { items, next_cursor, total };
 }

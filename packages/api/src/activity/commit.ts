@@ -1,16 +1,17 @@
 import type { TransactWriteItem } from "@aws-sdk/client-dynamodb";
-import { daysToSeconds, limits } from "@todoke/core/base/limits";
+import { limits } from "@todoke/core/base/limits";
 import { backoffMilliseconds, type TimeLeft } from "@todoke/core/base/time";
-import { toItem } from "@todoke/core/dynamodb/attribute-value";
+import { type Item, toItem } from "@todoke/core/dynamodb/attribute-value";
 import { transact } from "@todoke/core/dynamodb/transaction";
 import { sha256Hex } from "@todoke/core/messages/fingerprint";
+import { kinds } from "@todoke/core/ops/kinds";
+import { opsItem } from "@todoke/core/ops/store";
 import type { OperationsContext } from "../base/context.ts";
 import { ApiProblem } from "../base/problem.ts";
 import type { Entry } from "./activity.ts";
 
 const CONTENTION = { baseMilliseconds: 40, capMilliseconds: 400 };
 const MAX_ATTEMPTS = 5;
-const REQUEST_TTL_DAYS = 7;
 
 /** A manual action: its audit row and its effect. */
 export interface Act {
@@ -33,16 +34,15 @@ export async function commit(
   context: OperationsContext,
 ): Promise<void> {
   const { entry, effects = [], key } = act;
-  const put = (row: object): TransactWriteItem => ({
-    Put: {
-      TableName: context.tables.Ops,
-      Item: toItem({ ...row }, "Ops"),
-      ConditionExpression: "attribute_not_exists(id)",
-    },
+  const put = (Item: Item): TransactWriteItem => ({
+    Put: { TableName: context.tables.Ops, Item, ConditionExpression: "attribute_not_exists(id)" },
   });
-  const ttl = Math.floor(context.clock() / 1_000) + daysToSeconds(REQUEST_TTL_DAYS);
-  const request = { kind: "request", id: sha256Hex(JSON.stringify([entry.actor, key])), ttl };
-  const items = [put(entry), ...(key === undefined ? [] : [put(request)]), ...effects];
+  const request = kinds.request.row(sha256Hex(JSON.stringify([entry.actor, key])));
+  const items = [
+    put(toItem(entry, "Ops")),
+    ...(key === undefined ? [] : [put(opsItem(request, {}, context.clock()))]),
+    ...effects,
+  ];
   for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
     if (attempt > 0) await context.sleep(backoffMilliseconds(CONTENTION, attempt, context.random));
     if (timeLeft() < limits.stopStartingMilliseconds) break;

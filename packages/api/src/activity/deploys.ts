@@ -1,14 +1,12 @@
-import { PutItemCommand } from "@aws-sdk/client-dynamodb";
 import { GetFunctionConfigurationCommand } from "@aws-sdk/client-lambda";
-import { daysToSeconds, limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
-import { toItem } from "@todoke/core/dynamodb/attribute-value";
+import { kinds } from "@todoke/core/ops/kinds";
+import { opsItem, putOpsItem } from "@todoke/core/ops/store";
 import { type Cache, noCache } from "../base/cache.ts";
 import type { OperationsContext } from "../base/context.ts";
 import type * as c from "../contract.ts";
 import { listNewest } from "./activity.ts";
 
-const KIND = "deploy";
 const TIMEOUT_MILLISECONDS = 3_000;
 
 /**
@@ -21,7 +19,7 @@ export const CONTROL_PLANE_MILLISECONDS = 20_000;
 
 /** The consumer's last 200 recorded deploys, newest first. */
 export async function listDeploys(context: OperationsContext): Promise<c.Deploy[]> {
-  const { rows } = await listNewest<c.Deploy>(KIND, { limit: 200 }, context);
+  const { rows } = await listNewest(kinds.deploy, { limit: 200 }, context);
   return rows.map(({ at, code_sha256 }) => ({ at, code_sha256 }));
 }
 
@@ -40,7 +38,7 @@ export async function recordDeploy(
   context: OperationsContext,
   cache: Cache = noCache,
 ): Promise<c.Deploy[]> {
-  const { consumer, dynamodb, tables, clock } = context;
+  const { consumer, clock } = context;
   const abort = () => ({ abortSignal: AbortSignal.timeout(TIMEOUT_MILLISECONDS) });
   const [deploys, current] = await Promise.all([
     listDeploys(context),
@@ -59,9 +57,8 @@ export async function recordDeploy(
   const at = isoTime(Date.parse(current.LastModified));
   if (deploys.some((deploy) => deploy.at === at)) return deploys;
   const deploy = { at, code_sha256: current.CodeSha256 ?? "" };
-  const ttl = Math.floor(clock() / 1_000) + daysToSeconds(limits.auditTtlDays);
-  const Item = toItem({ kind: KIND, id: at, ...deploy, ttl }, "Ops");
+  const item = opsItem(kinds.deploy.row(at), deploy, clock());
   // If the write fails, the next call repeats it.
-  await dynamodb.send(new PutItemCommand({ TableName: tables.Ops, Item }), abort()).catch(() => {});
+  await putOpsItem(item, context, abort()).catch(() => {});
   return [deploy, ...deploys];
 }

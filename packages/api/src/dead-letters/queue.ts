@@ -7,7 +7,6 @@ import type { DeadLetterKind, DeadLetterRow } from "@todoke/core/dead-letters/ro
 import { toCopy } from "@todoke/core/dead-letters/send";
 import { storeFailures } from "@todoke/core/dead-letters/store";
 import { readDeadLetters, readMessages } from "@todoke/core/dead-letters/table";
-import { toItem } from "@todoke/core/dynamodb/attribute-value";
 import type { OperationsContext } from "../base/context.ts";
 import { listSubscriptions, type Subscription } from "../base/subscriptions.ts";
 import { groupOf, receiveAll } from "./receive-all.ts";
@@ -18,10 +17,6 @@ import { type OwnMessage, readDeadLetterMessages, readUndeliveredMessages } from
 
 export const queueUrlOf = (kind: DeadLetterKind, { queues }: OperationsContext) =>
   kind === "dead_letter" ? queues.deadLetters : queues.undelivered;
-
-/** The item in Ops that says when the sweeper must read the queue again. */
-export const lastReadKey = (kind: DeadLetterKind) =>
-  toItem({ kind: "flag", id: `import ${kind}` }, "Ops");
 
 /** If a queue has a dead-letter queue itself, our receives would push the app's messages out of it. */
 export async function mayReceive(

@@ -2,14 +2,14 @@ import type { Message } from "@aws-sdk/client-sqs";
 import { rowOf } from "@todoke/core/dead-letters/send";
 import type { Failure } from "@todoke/core/dead-letters/store";
 import { readDeadLetters } from "@todoke/core/dead-letters/table";
-import { toItem } from "@todoke/core/dynamodb/attribute-value";
 import {
   producersAttributes,
   readLabel,
   toQueueAttributes,
 } from "@todoke/core/messages/attributes";
+import { kinds } from "@todoke/core/ops/kinds";
+import { opsKey } from "@todoke/core/ops/store";
 import { readNotification } from "@todoke/core/subscriber/subscriber";
-import { subscriberFailureKey } from "@todoke/core/telemetry/signals";
 import { isLabelWithoutRow } from "@todoke/core/upgrades/queued-dead-letters";
 import type { OperationsContext } from "../base/context.ts";
 import { readItems } from "../base/items.ts";
@@ -110,7 +110,7 @@ export async function readUndeliveredMessages(
   subscriptions: readonly Subscription[],
   context: OperationsContext,
 ): Promise<OwnMessage[]> {
-  const keyOf = ({ MessageId = "" }: Message) => toItem(subscriberFailureKey(MessageId), "Ops");
+  const keyOf = ({ MessageId = "" }: Message) => opsKey(kinds.subscriberFailure.row(MessageId));
   const [notes, rows] = await Promise.all([
     readItems(context, context.tables.Ops, messages.map(keyOf)),
     readNamedRows(messages, context),

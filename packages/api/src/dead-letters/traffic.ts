@@ -1,6 +1,7 @@
 import { QueryCommand } from "@aws-sdk/client-dynamodb";
 import { isoTime } from "@todoke/core/base/time";
-import { toItem } from "@todoke/core/dynamodb/attribute-value";
+import { kinds, MINUTE_CHART_DAYS } from "@todoke/core/ops/kinds";
+import { opsRangeQuery } from "@todoke/core/ops/store";
 import { addTo, STEPS, type Step, type Sums } from "@todoke/core/telemetry/counters";
 import { histogramOf, sizeOf } from "@todoke/core/telemetry/latency";
 import type { Cache } from "../base/cache.ts";
@@ -27,7 +28,7 @@ export type CountSuccesses = (
 const HOUR_MILLISECONDS = STEPS.hour.milliseconds;
 /** A longer or older span is read from the rows of hours. */
 const MINUTES_UP_TO_MILLISECONDS = 2 * HOUR_MILLISECONDS;
-const MINUTES_KEPT_MILLISECONDS = (STEPS.minute.ttlDays - 1) * 24 * HOUR_MILLISECONDS;
+const MINUTES_KEPT_MILLISECONDS = (MINUTE_CHART_DAYS - 1) * 24 * HOUR_MILLISECONDS;
 /** One query reads at most this many rows. There is one per period and event type. */
 const MAX_ROWS = 500;
 /** A busy process saves its counts on a later invocation, usually within this time. */
@@ -67,12 +68,7 @@ async function readTraffic(step: Step, { from, to }: Span, context: OperationsCo
   const periodOf = (time: number) => isoTime(time).slice(0, idLength);
   const { Items = [], LastEvaluatedKey } = await context.dynamodb.send(
     new QueryCommand({
-      TableName: context.tables.Ops,
-      KeyConditionExpression: "kind = :kind AND id BETWEEN :from AND :to",
-      ExpressionAttributeValues: toItem(
-        { ":kind": step, ":from": periodOf(from), ":to": `${periodOf(to)}~` },
-        "query",
-      ),
+      ...opsRangeQuery(kinds[step], periodOf(from), periodOf(to), context),
       Limit: MAX_ROWS,
     }),
   );

@@ -8,9 +8,10 @@ import {
   withHistory,
 } from "@todoke/core/dead-letters/row";
 import { readMessages, writesOf } from "@todoke/core/dead-letters/table";
-import { type Item, toItem } from "@todoke/core/dynamodb/attribute-value";
+import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import type { QueueMessage } from "@todoke/core/messages/attributes";
-import { subscriberFailureKey } from "@todoke/core/telemetry/signals";
+import { kinds } from "@todoke/core/ops/kinds";
+import { opsKey } from "@todoke/core/ops/store";
 import { readItems } from "../base/items.ts";
 import * as c from "../contract.ts";
 import { queryRows } from "../dead-letters/query.ts";
@@ -142,11 +143,12 @@ function erased(row: DeadLetterRow, entry: HistoryEntry): DeadLetterRow {
 
 /** Its results in jobs, and the errors that its subscriber has reported. At most 43. */
 function noteKeysOf(row: DeadLetterRow): Item[] {
-  const jobs = [...row.history, { job_id: row.job?.id, at: row.job?.at }];
-  return [
-    ...jobs.flatMap(({ job_id, at }) =>
-      job_id === undefined ? [] : { kind: `job ${job_id}`, id: `${at} ${row.position}` },
-    ),
-    ...[row.source_message_id, row.last_message_id].filter(Boolean).map(subscriberFailureKey),
-  ].map((key) => toItem(key, "Ops"));
+  const jobs = [...row.history, ...(row.job ? [{ job_id: row.job.id, at: row.job.at }] : [])];
+  const results = jobs.flatMap(({ job_id, at }) =>
+    job_id === undefined ? [] : kinds.jobResult(job_id).row(at, row.position),
+  );
+  const failures = [row.source_message_id, row.last_message_id]
+    .filter(Boolean)
+    .map((id) => kinds.subscriberFailure.row(id));
+  return [...results, ...failures].map(opsKey);
 }

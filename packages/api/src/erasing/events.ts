@@ -1,7 +1,8 @@
 import type { TransactWriteItem } from "@aws-sdk/client-dynamodb";
 import { toItem } from "@todoke/core/dynamodb/attribute-value";
 import { type InboxRow, readRow } from "@todoke/core/inbox/row";
-import { NO_NOTIFICATION_FLAG } from "@todoke/core/telemetry/no-notification";
+import { flags } from "@todoke/core/ops/kinds";
+import { opsKey } from "@todoke/core/ops/store";
 import pMap from "p-map";
 import * as c from "../contract.ts";
 import {
@@ -91,7 +92,7 @@ export const planEvent: PlanErasure = async ({ item, entry }, context) => {
     ExpressionAttributeValues: toItem(values, "row"),
   };
   const flag: TransactWriteItem = {
-    Put: { TableName: context.tables.Ops, Item: NO_NOTIFICATION_FLAG },
+    Put: { TableName: context.tables.Ops, Item: opsKey(flags.noNotification) },
   };
   return isPending
     ? {

@@ -1,5 +1,6 @@
 import { ScanCommand, type TransactWriteItem } from "@aws-sdk/client-dynamodb";
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
+import { opsKey } from "@todoke/core/ops/store";
 import { mayHaveGuessedId } from "@todoke/core/upgrades/queued-dead-letters";
 import type { OperationsContext } from "../base/context.ts";
 import { readItems } from "../base/items.ts";
@@ -49,7 +50,7 @@ const idOf = ({ kind, id }: Item): string => writePair(kind?.S ?? "", id?.S ?? "
 
 function keyOf(noteId: string): Item {
   const [kind, id] = readPair(noteId);
-  return { kind: { S: kind }, id: { S: id } };
+  return opsKey({ kind, id });
 }
 
 /** Erases only the texts that hold the value. The rest of an audit row never changes. */

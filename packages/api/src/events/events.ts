@@ -5,7 +5,8 @@ import { isoTime } from "@todoke/core/base/time";
 import { type Item, toItem } from "@todoke/core/dynamodb/attribute-value";
 import { isReceiptKey, readReceipt, receiptKey } from "@todoke/core/inbox/receipt";
 import { allShards, type InboxRow, readRow, stoppedPartition } from "@todoke/core/inbox/row";
-import { NO_NOTIFICATION_FLAG } from "@todoke/core/telemetry/no-notification";
+import { flags } from "@todoke/core/ops/kinds";
+import { opsKey } from "@todoke/core/ops/store";
 import pMap from "p-map";
 import * as z from "zod";
 import type { OperationsContext } from "../base/context.ts";
@@ -216,7 +217,7 @@ export async function countStep(
   const isAllSent =
     state === "sent" &&
     Object.values(conditions).every((one) => one === undefined) &&
-    (await readItems(context, context.tables.Ops, [NO_NOTIFICATION_FLAG])).length === 0;
+    (await readItems(context, context.tables.Ops, [opsKey(flags.noNotification)])).length === 0;
   const usesIndexOnly = isAllSent || indexFor(filter).isExact;
   const countShard = async (position: ShardPosition) => {
     if (usesIndexOnly) {

@@ -3,9 +3,6 @@ import type { OperationsContext } from "../base/context.ts";
 import type * as c from "../contract.ts";
 import { readCounters } from "../dead-letters/query.ts";
 
-/** The row in Ops with the reported problems. It has an `error` while an alert cannot be sent. */
-export const ALERTS_KEY = { kind: "flag", id: "alerts" } as const;
-
 /** The ids of all open groups, including those for which the overview has no room. */
 export async function openGroupIds(
   { groups }: c.Overview,

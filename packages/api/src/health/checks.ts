@@ -1,7 +1,7 @@
 import { GetItemCommand } from "@aws-sdk/client-dynamodb";
 import { GetTopicAttributesCommand } from "@aws-sdk/client-sns";
-import { toItem } from "@todoke/core/dynamodb/attribute-value";
-import { FLAGS_KEY } from "@todoke/core/sweeper/runs";
+import { flags } from "@todoke/core/ops/kinds";
+import { opsKey } from "@todoke/core/ops/store";
 import type { ScheduleContext } from "../base/context.ts";
 import { within } from "../base/deadline.ts";
 import type * as c from "../contract.ts";
@@ -79,7 +79,7 @@ const WARNING_SECONDS = 30;
 
 /** Compares the machine's clock, which the sandbox does not move, with DynamoDB's `Date` header. */
 async function clock({ dynamodb, tables }: ScheduleContext): Promise<Result> {
-  const get = new GetItemCommand({ TableName: tables.Ops, Key: toItem(FLAGS_KEY, "Ops") });
+  const get = new GetItemCommand({ TableName: tables.Ops, Key: opsKey(flags.sweeper) });
   let sentAt = Number.NaN;
   get.middlewareStack.add(
     (next) => async (args) => {

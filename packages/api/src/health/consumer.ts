@@ -1,15 +1,13 @@
-import {
-  ConditionalCheckFailedException,
-  GetItemCommand,
-  UpdateItemCommand,
-} from "@aws-sdk/client-dynamodb";
+import { ConditionalCheckFailedException, UpdateItemCommand } from "@aws-sdk/client-dynamodb";
 import {
   GetEventSourceMappingCommand,
   UpdateEventSourceMappingCommand,
 } from "@aws-sdk/client-lambda";
 import { errorText } from "@todoke/core/base/errors";
 import { abortBefore, type TimeLeft } from "@todoke/core/base/time";
-import { toItem, toPlain } from "@todoke/core/dynamodb/attribute-value";
+import type { ConsumerPause } from "@todoke/core/ops/columns";
+import { flags } from "@todoke/core/ops/kinds";
+import { getOpsRow, opsItem, opsKey } from "@todoke/core/ops/store";
 import { type Actor, entryOf } from "../activity/activity.ts";
 import { commit } from "../activity/commit.ts";
 import { CONTROL_PLANE_MILLISECONDS } from "../activity/deploys.ts";
@@ -23,21 +21,6 @@ import type * as c from "../contract.ts";
 // Pausing the consumer disables its event source mapping. A call to Lambda cannot be part of a
 // transaction, so the request is committed with its audit row first and applied afterwards. If the
 // API dies in between, or Lambda refuses, the sweeper function applies it.
-
-const KEY = { kind: "flag", id: "consumer" } as const;
-
-/** The last request to pause or resume. */
-interface PauseRequest {
-  readonly audit_id: string;
-  readonly paused: boolean;
-  readonly by: string;
-  readonly at: string;
-  readonly reason: string;
-  /** Lambda accepted it. From then on the mapping's state counts, even if it is changed by hand. */
-  readonly applied: boolean;
-  /** Why Lambda refused it last. */
-  readonly error?: string;
-}
 
 /**
  * Pauses or resumes the consumer. Batches that are being processed are completed.
@@ -53,8 +36,9 @@ export async function setConsumerPaused(
   const consumer = linkedConsumer(context);
   const entry = entryOf(paused ? "consumer.pause" : "consumer.resume", by, context);
   const { id: audit_id, actor, at, reason = "" } = entry;
-  const request: PauseRequest = { audit_id, paused, by: actor, at, reason, applied: false };
-  const Put = { TableName: context.tables.Ops, Item: toItem({ ...KEY, ...request }, "Ops") };
+  const request: ConsumerPause = { audit_id, paused, by: actor, at, reason, applied: false };
+  const Item = opsItem(flags.consumerPause, request, context.clock());
+  const Put = { TableName: context.tables.Ops, Item };
   await commit({ entry, effects: [{ Put }], key: by.key }, timeLeft, context);
   // The request is stored, so a failure here only delays it.
   await apply(request, consumer, timeLeft, context).catch(() => {});
@@ -62,7 +46,7 @@ export async function setConsumerPaused(
 
 /** @returns Lambda's error, if it refused */
 async function apply(
-  request: PauseRequest,
+  request: ConsumerPause,
   consumer: ConsumerFunction,
   timeLeft: TimeLeft,
   context: OperationsContext,
@@ -75,7 +59,7 @@ async function apply(
   try {
     const save = new UpdateItemCommand({
       TableName: context.tables.Ops,
-      Key: toItem(KEY, "Ops"),
+      Key: opsKey(flags.consumerPause),
       ConditionExpression: "audit_id = :request",
       ...setColumns({ applied: error === undefined, error }, { ":request": request.audit_id }),
     });
@@ -132,11 +116,7 @@ export async function readConsumer(
   return { state, resumed_at: pause ? undefined : request?.at };
 }
 
-async function readRequest({ dynamodb, tables }: OperationsContext) {
-  const get = { TableName: tables.Ops, Key: toItem(KEY, "Ops"), ConsistentRead: true };
-  const { Item } = await dynamodb.send(new GetItemCommand(get));
-  return Item && (toPlain(Item) as unknown as PauseRequest); // Only this file writes the row.
-}
+const readRequest = (context: OperationsContext) => getOpsRow(flags.consumerPause, context);
 
 function linkedConsumer({ consumer }: OperationsContext): ConsumerFunction {
   if (consumer === undefined) throw new ApiProblem("not_found");

@@ -1,8 +1,8 @@
 import { paginateQuery, QueryCommand } from "@aws-sdk/client-dynamodb";
 import { inBatches } from "@todoke/core/base/batches";
 import { isoTime } from "@todoke/core/base/time";
-import { toItem, toPlain } from "@todoke/core/dynamodb/attribute-value";
-import type { SweepRun } from "@todoke/core/sweeper/runs";
+import { kinds, type OpsKind } from "@todoke/core/ops/kinds";
+import { opsRangeQuery, readOpsItem } from "@todoke/core/ops/store";
 import {
   addTo,
   type CounterName,
@@ -17,7 +17,7 @@ import { listDeploys } from "../activity/deploys.ts";
 import type { OperationsContext } from "../base/context.ts";
 import { ApiProblem } from "../base/problem.ts";
 import type * as c from "../contract.ts";
-import { WAITING, type WaitingSample, waitingByPeriod } from "./waiting.ts";
+import { waitingByPeriod } from "./waiting.ts";
 
 const HOUR_MILLISECONDS = 3_600_000;
 const MOST_POINTS = 2_000;
@@ -46,7 +46,7 @@ export async function readMetrics(
   const [{ finishedAt, ...figures }, runs, samples, deploys] = await Promise.all([
     readFigures(step, from, to, context),
     readRuns(range, context),
-    readOfRuns<WaitingSample>(WAITING, range, context),
+    readOfRuns(kinds.waiting, range, context),
     listDeploys(context),
   ]);
   const inRange = deploys.filter(({ at }) => at >= range.from && at <= range.to);
@@ -58,13 +58,6 @@ export async function readMetrics(
   return { ...range, step, ...figures, runs, waiting, deploys: inRange };
 }
 
-/** The Ops rows between two times. An id is a time and a suffix, and `~` sorts after every suffix. */
-const rangeQuery = (kind: string, from: string, to: string, { tables }: OperationsContext) => ({
-  TableName: tables.Ops,
-  KeyConditionExpression: "kind = :kind AND id BETWEEN :from AND :to",
-  ExpressionAttributeValues: toItem({ ":kind": kind, ":from": from, ":to": `${to}~` }, "query"),
-});
-
 /** A day of runs, which fits one page of a query. */
 const RUNS = 1_500;
 const RUN_POINTS = 300;
@@ -75,20 +68,19 @@ interface Range {
 }
 
 /** The rows of a kind that the sweeper writes once in a run, oldest first. */
-async function readOfRuns<Row>(
-  kind: string,
+async function readOfRuns<Columns>(
+  kind: OpsKind<Columns>,
   { from, to }: Range,
   context: OperationsContext,
-): Promise<Row[]> {
+): Promise<Columns[]> {
   const { Items = [] } = await context.dynamodb.send(
     new QueryCommand({
-      ...rangeQuery(kind, from, to, context),
+      ...opsRangeQuery(kind, from, to, context),
       ScanIndexForward: false,
       Limit: RUNS,
     }),
   );
-  // All rows of one kind have the same shape.
-  return Items.map((item) => toPlain(item) as Row).toReversed();
+  return Items.map((item) => readOpsItem(kind, item)).toReversed();
 }
 
 /**
@@ -96,7 +88,7 @@ async function readOfRuns<Row>(
  * so that no peak is missing from the chart.
  */
 async function readRuns(range: Range, context: OperationsContext): Promise<c.Metrics["runs"]> {
-  const runs = await readOfRuns<SweepRun>("run", range, context);
+  const runs = await readOfRuns(kinds.run, range, context);
   const measured = runs.filter(({ status }) => status !== "paused");
   const maxEntries = Math.max(1, Math.ceil(measured.length / RUN_POINTS));
   return inBatches(measured, { maxEntries }).map((batch) => ({
@@ -124,7 +116,7 @@ export async function readFigures(
 > {
   const { idLength, milliseconds } = STEPS[step];
   const periodOf = (time: number) => isoTime(time).slice(0, idLength);
-  const query = rangeQuery(step, periodOf(from), periodOf(to), context);
+  const query = opsRangeQuery(kinds[step], periodOf(from), periodOf(to), context);
   const total: Sums = new Map();
   const byPeriod = new Map<string, Sums>();
   const byType = new Map<string, Sums>();

@@ -1,8 +1,9 @@
 import { DeleteItemCommand } from "@aws-sdk/client-dynamodb";
 import { isoTime } from "@todoke/core/base/time";
+import { kinds } from "@todoke/core/ops/kinds";
+import { opsKey, type Stored } from "@todoke/core/ops/store";
 import type { SweepRun } from "@todoke/core/sweeper/runs";
 import {
-  CONSUMER_SIGNAL,
   type ConsumerFailure,
   SIGNAL_LIFE_MILLISECONDS,
   type Signal,
@@ -22,7 +23,7 @@ export interface Outage {
   readonly event_types?: string[] | undefined;
 }
 
-type ConsumerSignal = Signal & ConsumerFailure;
+type ConsumerSignal = Stored<Signal & ConsumerFailure>;
 
 /** Events of one type are retried because of their definition. Other events are not affected. */
 export type DefinitionSignal = ConsumerSignal & { readonly dependency: "load" | "not_yet" };
@@ -68,7 +69,7 @@ export async function readOutages(
   const now = context.clock();
   const hasPending = backlog.pending.count > 0;
   const [{ rows: signals }, { rows }] = await Promise.all([
-    listNewest<ConsumerSignal>(CONSUMER_SIGNAL, { limit: 200 }, context),
+    listNewest(kinds.consumerSignal, { limit: 200 }, context),
     hasMessages || hasPending ? listRows({}, { limit: 50 }, now, context) : { rows: [] },
   ]);
   const lastSentAt = latest([
@@ -121,10 +122,10 @@ const merge = (a: Outage, b: Outage): Outage => ({
 });
 
 /** The next outage then has its own `since`. The condition keeps a failure that was just written. */
-function deleteSignal({ id, failed_at }: Signal, { dynamodb, tables }: OperationsContext) {
+function deleteSignal({ id, failed_at }: ConsumerSignal, { dynamodb, tables }: OperationsContext) {
   const command = new DeleteItemCommand({
     TableName: tables.Ops,
-    Key: { kind: { S: CONSUMER_SIGNAL }, id: { S: id } },
+    Key: opsKey({ kind: kinds.consumerSignal.kind, id }),
     ConditionExpression: "failed_at = :seen",
     ExpressionAttributeValues: { ":seen": { S: failed_at } },
   });

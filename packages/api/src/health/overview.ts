@@ -1,8 +1,8 @@
-import { GetItemCommand } from "@aws-sdk/client-dynamodb";
 import { limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
-import { toItem, toPlain } from "@todoke/core/dynamodb/attribute-value";
-import { FLAGS_KEY, type SweepRun } from "@todoke/core/sweeper/runs";
+import { flags, kinds } from "@todoke/core/ops/kinds";
+import { getOpsRow } from "@todoke/core/ops/store";
+import { pauseOf, type SweepRun } from "@todoke/core/sweeper/runs";
 import { functionAndClassOf } from "@todoke/core/upgrades/stored-errors";
 import { listNewest } from "../activity/activity.ts";
 import { recordDeploy } from "../activity/deploys.ts";
@@ -21,7 +21,6 @@ import { judgeConsumer, judgePublishing, readWork } from "./pipeline.ts";
 import type { Prober } from "./prober.ts";
 import { readQueueState } from "./samples.ts";
 import { appErrorFor, countNewUndelivered, readSubscribers } from "./subscribers.ts";
-import { NO_END_TIME } from "./sweeper.ts";
 import type { Watcher } from "./watch.ts";
 
 const READ_TIMEOUT_MILLISECONDS = 8_000;
@@ -139,8 +138,8 @@ async function readTables(caller: Caller, cache: Cache, context: HealthContext) 
   const [backlog, sweeper, runs, hours, dead_letters, failed, undelivered] = await Promise.all([
     readBacklog(cache, context),
     readSweeper(caller, context),
-    listNewest<SweepRun>("run", { limit: 3 }, context),
-    listNewest("hour", { limit: 1 }, context),
+    listNewest(kinds.run, { limit: 3 }, context),
+    listNewest(kinds.hour, { limit: 1 }, context),
     countDeadLetters(context),
     urgentGroups({ kind: "dead_letter", limit: GROUPS }, caller, cache, context),
     urgentGroups({ kind: "undelivered", limit: GROUPS }, caller, cache, context),
@@ -164,15 +163,13 @@ const wasKilled = (run: SweepRun, now: number): boolean =>
 
 /** The sweeper's state, from its last runs and its pause. */
 export async function readSweeper(caller: Caller, context: ScheduleContext): Promise<c.Sweeper> {
-  const { dynamodb, tables, clock, settings } = context;
-  const Key = toItem(FLAGS_KEY, "Ops");
-  const get = new GetItemCommand({ TableName: tables.Ops, Key, ConsistentRead: true });
-  const [{ Item }, { rows }] = await Promise.all([
-    dynamodb.send(get),
-    listNewest<SweepRun>("run", { limit: 2 }, context),
+  const { clock, settings } = context;
+  const [stored, { rows }] = await Promise.all([
+    getOpsRow(flags.sweeper, context),
+    listNewest(kinds.run, { limit: 2 }, context),
   ]);
   const now = clock();
-  const pause = pauseIn(Item ? toPlain(Item) : {}, now);
+  const pause = pauseOf(stored, now);
   const [last, before] = rows;
   const interval = settings.sweepIntervalSeconds * 1_000;
   const startedAt = Date.parse(last?.started_at ?? "");
@@ -199,12 +196,4 @@ export async function readSweeper(caller: Caller, context: ScheduleContext): Pro
     interval_seconds: settings.sweepIntervalSeconds,
     max_attempts: limits.maxAttempts,
   };
-}
-
-function pauseIn(flags: Readonly<Record<string, unknown>>, now: number): c.Pause | undefined {
-  const { paused, paused_by = "", paused_at = "", paused_reason = "" } = flags;
-  const until = String(flags.paused_until ?? NO_END_TIME);
-  if (paused !== true || until <= isoTime(now)) return undefined;
-  const pause = { by: String(paused_by), at: String(paused_at), reason: String(paused_reason) };
-  return until === NO_END_TIME ? pause : { ...pause, until };
 }

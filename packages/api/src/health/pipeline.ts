@@ -1,11 +1,10 @@
 // The progress of the consumer and of the publishing. subscribers.ts has that of the subscribers.
 import { limits } from "@todoke/core/base/limits";
-import { toItem, toPlain } from "@todoke/core/dynamodb/attribute-value";
-import { CONSUMER_PROGRESS, type ProgressReport } from "@todoke/core/telemetry/progress";
+import { flags, type OpsRow } from "@todoke/core/ops/kinds";
+import { opsKey, readOpsItem } from "@todoke/core/ops/store";
 import type { HealthContext } from "../base/context.ts";
 import { readItems } from "../base/items.ts";
 import type * as c from "../contract.ts";
-import { ALERTS_KEY } from "./alerts.ts";
 import { readFigures } from "./metrics.ts";
 import type { Outages } from "./outages.ts";
 import { type QueueState, queueLimits, queueSample } from "./samples.ts";
@@ -18,16 +17,13 @@ export async function readWork(context: HealthContext) {
   const now = context.clock();
   const [{ points, finishedAt }, items] = await Promise.all([
     readFigures("minute", now - MEMORY_MILLISECONDS, now, context),
-    readItems(
-      context,
-      context.tables.Ops,
-      [CONSUMER_PROGRESS, ALERTS_KEY].map((key) => toItem(key, "Ops")),
-    ),
+    readItems(context, context.tables.Ops, [flags.consumerProgress, flags.alerts].map(opsKey)),
   ]);
-  const [item, alerts] = [CONSUMER_PROGRESS, ALERTS_KEY].map((key) =>
-    items.find(({ id }) => id?.S === key.id),
-  );
-  const retries: Partial<ProgressReport> = item ? toPlain(item) : {};
+  const read = <Columns>(flag: OpsRow<Columns>) => {
+    const item = items.find(({ id }) => id?.S === flag.id);
+    return item && readOpsItem(flag, item);
+  };
+  const retries = read(flags.consumerProgress);
   const sum = (...names: readonly Exclude<keyof c.Figures, `p${number}_ms`>[]) =>
     points
       .slice(-2)
@@ -35,8 +31,8 @@ export async function readWork(context: HealthContext) {
   const minutes = 1 + (now % 60_000) / 60_000;
   const recorded = sum("recorded", "duplicates", "superseded");
   return {
-    report: { ...retries, finished_at: Math.max(finishedAt, retries.finished_at ?? 0) },
-    alertError: alerts?.error?.S,
+    report: { ...retries, finished_at: Math.max(finishedAt, retries?.finished_at ?? 0) },
+    alertError: read(flags.alerts)?.error,
     recorded,
     refused: sum("given_back"),
     perMinute: {

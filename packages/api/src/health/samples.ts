@@ -1,7 +1,7 @@
 // What the rule in progress.ts needs to know about a queue and the function that reads it.
 import { behindSeconds, limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
-import type { ProgressReport } from "@todoke/core/telemetry/progress";
+import type { ProgressColumns } from "@todoke/core/ops/columns";
 import { signalLifeMilliseconds } from "@todoke/core/telemetry/signals";
 import type { HealthContext } from "../base/context.ts";
 import { countMessages } from "../base/queues.ts";
@@ -28,7 +28,7 @@ export const queueLimits = (timeoutSeconds: number, retrySeconds: number): Limit
 /** @param now epoch milliseconds */
 export function queueSample(
   { waiting, delayed, in_flight, oldest, visibilitySeconds }: QueueState,
-  report: Omit<ProgressReport, "id">,
+  report: ProgressColumns,
   now: number,
 ): Sample {
   const isCurrent = (at = 0) => now - at < signalLifeMilliseconds(visibilitySeconds);

@@ -1,10 +1,8 @@
+import type { ProgressColumns } from "@todoke/core/ops/columns";
+import { flags, kinds, type OpsKind } from "@todoke/core/ops/kinds";
+import { opsKey, readOpsItem } from "@todoke/core/ops/store";
 import { deliveryOf } from "@todoke/core/subscriber/delivery";
-import { type ProgressReport, SUBSCRIBER_PROGRESS } from "@todoke/core/telemetry/progress";
-import {
-  type Signal,
-  SUBSCRIBER_SIGNAL,
-  signalLifeMilliseconds,
-} from "@todoke/core/telemetry/signals";
+import { type Signal, signalLifeMilliseconds } from "@todoke/core/telemetry/signals";
 import { classOfError } from "@todoke/core/upgrades/stored-errors";
 import { listNewest } from "../activity/activity.ts";
 import { noCache } from "../base/cache.ts";
@@ -35,21 +33,21 @@ export async function readSubscribers(
   opening: Promise<Watch>,
   context: HealthContext,
 ): Promise<Subscribers> {
-  const all = <Row>(kind: string) =>
-    listNewest<Row>(kind, { limit: 200 }, context).then(({ rows }) => rows);
+  const all = <Columns>(kind: OpsKind<Columns>) =>
+    listNewest(kind, { limit: 200 }, context).then(({ rows }) => rows);
   const [watch, subscriptions, signals, reports, inboxes, groups] = await Promise.all([
     opening,
     listSubscriptions(context),
-    all<Signal>(SUBSCRIBER_SIGNAL),
-    all<ProgressReport>(SUBSCRIBER_PROGRESS),
-    all<{ readonly id: string }>("subscriber_inbox"),
+    all(kinds.subscriberSignal),
+    all(kinds.subscriberProgress),
+    all(kinds.subscriberInbox),
     readGroups("undelivered", caller, noCache, context),
   ]);
 
   function judge(
     { endpoint, timeoutSeconds }: Subscription,
     queue: QueueState | undefined,
-    report: ProgressReport | undefined,
+    report: ProgressColumns | undefined,
   ): c.Progress {
     if (queue === undefined) return { state: "unknown" };
     const delivery = deliveryOf({ timeoutSeconds });
@@ -119,7 +117,7 @@ export async function readSubscribers(
 /** A failure is over when the last retry has succeeded, or no retry has failed for too long. */
 function lasts(
   { failed_at, retry_seconds }: Signal,
-  report: ProgressReport | undefined,
+  report: ProgressColumns | undefined,
   now: number,
 ): boolean {
   const failedAt = Date.parse(failed_at);
@@ -133,7 +131,7 @@ export async function countNewUndelivered(context: HealthContext): Promise<numbe
   if (queues.undelivered === undefined) return 0;
   const { waiting } = await countMessages(queues.undelivered, context);
   if (waiting === 0) return 0;
-  const key = { kind: { S: "flag" }, id: { S: "import undelivered" } };
-  const [lastImport] = await readItems(context, context.tables.Ops, [key]);
-  return Math.max(0, waiting - Number(lastImport?.left?.N ?? 0));
+  const flag = flags.lastImport("undelivered");
+  const [item = {}] = await readItems(context, context.tables.Ops, [opsKey(flag)]);
+  return Math.max(0, waiting - (readOpsItem(flag, item).left ?? 0));
 }

@@ -1,14 +1,14 @@
 import type { TransactWriteItem } from "@aws-sdk/client-dynamodb";
 import type { TimeLeft } from "@todoke/core/base/time";
-import { toItem } from "@todoke/core/dynamodb/attribute-value";
-import { FLAGS_KEY, type SweepRun } from "@todoke/core/sweeper/runs";
+import type { SweeperColumns } from "@todoke/core/ops/columns";
+import { flags } from "@todoke/core/ops/kinds";
+import { opsKey } from "@todoke/core/ops/store";
+import { NO_END_TIME, type SweepRun } from "@todoke/core/sweeper/runs";
 import { sweep } from "@todoke/core/sweeper/sweep";
 import { type Actor, entryOf } from "../activity/activity.ts";
 import { commit } from "../activity/commit.ts";
 import type { ApiContext, OperationsContext } from "../base/context.ts";
 import { setColumns } from "../base/items.ts";
-
-export const NO_END_TIME = "9999-12-31T23:59:59.999Z";
 
 /**
  * Pauses or resumes the sweeper. A run in progress is not interrupted.
@@ -26,7 +26,7 @@ export async function setPause(
     Update: {
       TableName: context.tables.Ops,
       // Sweeper runs write to this row too, so update only these columns.
-      Key: toItem(FLAGS_KEY, "Ops"),
+      Key: opsKey(flags.sweeper),
       ...setColumns({
         paused: pause !== undefined,
         paused_by: entry.actor,
@@ -34,7 +34,7 @@ export async function setPause(
         paused_reason: entry.reason,
         // Always set, so that the end time of an earlier pause cannot end this one.
         paused_until: pause?.until ?? NO_END_TIME,
-      }),
+      } satisfies SweeperColumns),
     },
   };
   await commit({ entry, effects: [effect], key: by.key }, timeLeft, context);

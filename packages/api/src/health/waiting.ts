@@ -1,19 +1,16 @@
 // How much waited in the pipeline over time. The sweeper takes one sample in each run.
-import { PutItemCommand } from "@aws-sdk/client-dynamodb";
-import { daysToSeconds } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
-import { toItem } from "@todoke/core/dynamodb/attribute-value";
-import { STEPS } from "@todoke/core/telemetry/counters";
+import { kinds } from "@todoke/core/ops/kinds";
+import { opsItem, putOpsItem } from "@todoke/core/ops/store";
 import type { OperationsContext } from "../base/context.ts";
 import type * as c from "../contract.ts";
 
-export const WAITING = "waiting";
-export type WaitingSample = c.Metrics["waiting"][number];
+type WaitingSample = c.Metrics["waiting"][number];
 
 /** A sample in which nothing waits is not stored. */
 export async function saveWaiting(
   { pipeline, subscribers = [] }: c.Overview,
-  { dynamodb, tables, clock }: OperationsContext,
+  context: OperationsContext,
 ): Promise<void> {
   const counts = {
     consumer: pipeline.consumer.waiting ?? 0,
@@ -21,10 +18,9 @@ export async function saveWaiting(
     subscribers: subscribers.reduce((sum, { progress }) => sum + (progress?.waiting ?? 0), 0),
   };
   if (!Object.values(counts).some(Boolean)) return;
-  const at = isoTime(clock());
-  const ttl = Math.floor(clock() / 1_000) + daysToSeconds(STEPS.minute.ttlDays);
-  const Item = toItem({ kind: WAITING, id: at, at, ...counts, ttl }, "Ops");
-  await dynamodb.send(new PutItemCommand({ TableName: tables.Ops, Item }), {
+  const now = context.clock();
+  const at = isoTime(now);
+  await putOpsItem(opsItem(kinds.waiting.row(at), { at, ...counts }, now), context, {
     abortSignal: AbortSignal.timeout(1_000),
   });
 }

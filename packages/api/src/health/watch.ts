@@ -1,10 +1,8 @@
-import { GetItemCommand, PutItemCommand } from "@aws-sdk/client-dynamodb";
-import { toItem } from "@todoke/core/dynamodb/attribute-value";
+import { flags } from "@todoke/core/ops/kinds";
+import { getOpsRow, opsItem, putOpsItem } from "@todoke/core/ops/store";
 import type { OperationsContext } from "../base/context.ts";
 import type * as c from "../contract.ts";
 import { judge, type Limits, type Memory, observe, type Sample } from "./progress.ts";
-
-const KEY = { kind: "flag", id: "watch" } as const;
 
 /** The consumer's progress is read this far back. An older memory could have missed some. */
 export const MEMORY_MILLISECONDS = 5 * 60_000;
@@ -30,13 +28,12 @@ export type Watcher = () => Promise<Watch>;
  * @param savesIdle the sweeper also saves the samples of an idle pipeline, for the rates
  */
 export function createWatcher(context: OperationsContext, { savesIdle = false } = {}): Watcher {
-  const { dynamodb, tables, clock } = context;
+  const { clock } = context;
   /** It is the only memory while DynamoDB refuses writes. */
   let own: Memories = {};
   return async () => {
-    const get = { TableName: tables.Ops, Key: toItem(KEY, "Ops"), ConsistentRead: true };
-    const { Item } = await dynamodb.send(new GetItemCommand(get));
-    const stored: Memories = JSON.parse(Item?.stages?.S ?? "{}");
+    const flag = await getOpsRow(flags.watch, context);
+    const stored: Memories = JSON.parse(flag?.stages ?? "{}");
     const now = clock();
     const memories: Record<string, Memory> = {};
     for (const [stage, memory] of [...Object.entries(own), ...Object.entries(stored)]) {
@@ -55,11 +52,9 @@ export function createWatcher(context: OperationsContext, { savesIdle = false } 
       async save() {
         own = memories;
         if (!hasNews) return;
-        const Item = toItem({ ...KEY, stages: JSON.stringify(memories) }, "Ops");
+        const item = opsItem(flags.watch, { stages: JSON.stringify(memories) }, now);
         const abortSignal = AbortSignal.timeout(TIMEOUT_MILLISECONDS);
-        await dynamodb
-          .send(new PutItemCommand({ TableName: tables.Ops, Item }), { abortSignal })
-          .catch(() => {});
+        await putOpsItem(item, context, { abortSignal }).catch(() => {});
       },
     };
   };

@@ -3,7 +3,9 @@ import { errorText } from "@todoke/core/base/errors";
 import { printable } from "@todoke/core/base/text";
 import { isoTime, type TimeLeft } from "@todoke/core/base/time";
 import { readCopyIds } from "@todoke/core/dead-letters/copy-ids";
-import { toItem, toPlain } from "@todoke/core/dynamodb/attribute-value";
+import { toPlain } from "@todoke/core/dynamodb/attribute-value";
+import { kinds } from "@todoke/core/ops/kinds";
+import { opsItem, opsKey } from "@todoke/core/ops/store";
 import { type Actor, type Entry, entryOf } from "../activity/activity.ts";
 import { commit } from "../activity/commit.ts";
 import type { OperationsContext } from "../base/context.ts";
@@ -55,28 +57,25 @@ export async function createJob(
 export async function newJobWrites(
   id: string,
   request: c.JobBody,
-  { at, actor, reason, ttl }: Entry,
+  { at, actor, reason }: Entry,
   context: OperationsContext,
 ): Promise<TransactWriteItem[]> {
   const { action, rate_per_second } = request;
   const job = {
-    kind: "job",
-    id,
     action,
     actor,
     reason,
     rate_per_second,
-    ttl,
     state: "running",
     created_at: at,
     progress_at: at,
     outcomes: [],
     total: await totalOf(request, context),
   };
-  // The request can hold 5,000 ids. In a row of its own, it is not rewritten with each progress.
-  const puts = [job, { kind: "choice", id, ...request, ttl }].map((row) => ({
-    Put: { TableName: context.tables.Ops, Item: toItem(row, "Ops") },
-  }));
+  const puts = [
+    opsItem(kinds.job.row(id), job, Date.parse(at)),
+    opsItem(kinds.jobRequest.row(id), request, Date.parse(at)),
+  ].map((Item) => ({ Put: { TableName: context.tables.Ops, Item } }));
   return [...puts, changeOpenJobs("ADD", id, context)];
 }
 
@@ -131,7 +130,7 @@ export async function runJob(
   if (worker === undefined) return;
   const release = (error?: string) => worker.save({ error, lease_until: isoTime(context.clock()) });
   try {
-    const key = toItem({ kind: "choice", id }, "Ops");
+    const key = opsKey(kinds.jobRequest.row(id));
     const [item = {}] = await readItems(context, context.tables.Ops, [key]);
     const request = toPlain(item) as c.JobBody; // As `newJobWrites` has written it.
     const state =

@@ -3,8 +3,9 @@ import { isoTime } from "@todoke/core/base/time";
 import { findDeadLetters } from "@todoke/core/dead-letters/copy-ids";
 import { outcomeWrites, type Report, resultItem } from "@todoke/core/dead-letters/items";
 import type { DeadLetterRow, JobResult } from "@todoke/core/dead-letters/row";
-import { toItem } from "@todoke/core/dynamodb/attribute-value";
 import { transact } from "@todoke/core/dynamodb/transaction";
+import { kinds } from "@todoke/core/ops/kinds";
+import { opsKey } from "@todoke/core/ops/store";
 import { readItems } from "../base/items.ts";
 import type * as c from "../contract.ts";
 import { isListed, queryRows, sumOf } from "../dead-letters/query.ts";
@@ -100,23 +101,24 @@ async function report(
   const { id, action, actor } = job;
   const TableName = context.tables.Ops;
   const at = isoTime(context.clock());
+  const results = kinds.jobResult(id);
   const reports = missed.map(({ message_id, row }): Report => {
     // `~` sorts after the times with which the other results begin.
-    const key = `~ ${row?.position ?? message_id}`;
+    const place = results.row("~", row?.position ?? message_id);
     const result = { id, action, actor, at, ...outcomeOf(row, request) };
     // A guessed id is payload, and erasing the dead letter would not find this result.
-    return { key, message_id, row: row?.event_id_guessed ? undefined : row, job: result };
+    return { place, message_id, row: row?.event_id_guessed ? undefined : row, job: result };
   });
-  const distinct = [...new Map(reports.map((one) => [one.key, one])).values()];
-  const keys = distinct.map(({ key }) => toItem({ kind: `job ${id}`, id: key }, "Ops"));
+  const distinct = [...new Map(reports.map((one) => [one.place.id, one])).values()];
+  const keys = distinct.map(({ place }) => opsKey(place));
   const stored = new Set((await readItems(context, TableName, keys)).map((item) => item.id?.S));
-  const fresh = distinct.filter(({ key }) => !stored.has(key));
+  const fresh = distinct.filter(({ place }) => !stored.has(place.id));
   for (const batch of inBatches(fresh, { maxEntries: RESULTS_PER_TRANSACTION })) {
     if (timeLeft() < STEP_MILLISECONDS) return false;
     const ConditionExpression = "attribute_not_exists(id)";
     const writes = [
       ...batch.map((one) => ({
-        Put: { TableName, Item: resultItem(one, TableName), ConditionExpression },
+        Put: { TableName, Item: resultItem(one), ConditionExpression },
       })),
       ...outcomeWrites({ added: batch.map((one) => one.job) }, 0, TableName),
     ];

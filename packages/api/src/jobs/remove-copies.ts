@@ -1,15 +1,11 @@
 import { UpdateItemCommand } from "@aws-sdk/client-dynamodb";
 import type { DeadLetterKind } from "@todoke/core/dead-letters/row";
+import { flags } from "@todoke/core/ops/kinds";
+import { opsKey } from "@todoke/core/ops/store";
 import { setColumns } from "../base/items.ts";
 import { countMessages } from "../base/queues.ts";
 import { sumOf } from "../dead-letters/query.ts";
-import {
-  type Found,
-  lastReadKey,
-  mayReceive,
-  queueUrlOf,
-  readQueue,
-} from "../dead-letters/queue.ts";
+import { type Found, mayReceive, queueUrlOf, readQueue } from "../dead-letters/queue.ts";
 import { readOutcomes } from "./rows.ts";
 import type { Worker } from "./worker.ts";
 
@@ -44,7 +40,7 @@ async function removeFrom(kind: DeadLetterKind, { job, context, timeLeft }: Work
   const { removed } = await readQueue(queue, timeLeft, context);
   // The sweeper must not take these copies for ones that the app has taken.
   const left = waiting + in_flight - removed.length;
-  const target = { TableName: context.tables.Ops, Key: lastReadKey(kind) };
+  const target = { TableName: context.tables.Ops, Key: opsKey(flags.lastImport(kind)) };
   await context.dynamodb.send(
     new UpdateItemCommand({ ...target, ...setColumns({ left, next_at: 0 }) }),
   );

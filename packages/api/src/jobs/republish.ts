@@ -1,8 +1,9 @@
 import { UpdateItemCommand } from "@aws-sdk/client-dynamodb";
 import { isoTime } from "@todoke/core/base/time";
-import { toItem } from "@todoke/core/dynamodb/attribute-value";
 import type { InboxRow } from "@todoke/core/inbox/row";
-import { entryOf } from "../activity/activity.ts";
+import { kinds } from "@todoke/core/ops/kinds";
+import { opsKey, opsTtl } from "@todoke/core/ops/store";
+import { type Entry, entryOf } from "../activity/activity.ts";
 import { setColumns } from "../base/items.ts";
 import { ApiProblem } from "../base/problem.ts";
 import type * as c from "../contract.ts";
@@ -87,9 +88,13 @@ async function republishOne(
 ): Promise<c.JobOutcome> {
   const by = { name: job.actor, reason: job.reason, force };
   // Written in the transaction of the republish. After a crash, the sweeper publishes the event.
-  const result: ResultRow = {
-    ...entryOf(job.action, by, context),
-    kind: `job ${job.id}`,
+  const entry = entryOf(job.action, by, context);
+  const row = kinds.jobResult(job.id).row(entry.id);
+  const result: Entry & ResultRow = {
+    ...entry,
+    kind: row.kind,
+    id: row.id,
+    ttl: opsTtl(row, Date.parse(entry.at)),
     job_id: job.id,
     event_id,
     reason: undefined,
@@ -106,7 +111,7 @@ async function republishOne(
   await context.dynamodb.send(
     new UpdateItemCommand({
       TableName: context.tables.Ops,
-      Key: toItem({ kind, id }, "Ops"),
+      Key: opsKey(row),
       ...setColumns({ ...columns, outcome }),
     }),
   );

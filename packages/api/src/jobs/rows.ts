@@ -1,36 +1,24 @@
-import { QueryCommand, type TransactWriteItem } from "@aws-sdk/client-dynamodb";
-import { type Item, toItem, toPlain } from "@todoke/core/dynamodb/attribute-value";
-import { type Entry, kindQuery } from "../activity/activity.ts";
+import type { TransactWriteItem } from "@aws-sdk/client-dynamodb";
+import type { Item } from "@todoke/core/dynamodb/attribute-value";
+import type { JobColumns, JobResultColumns } from "@todoke/core/ops/columns";
+import { flags, kinds } from "@todoke/core/ops/kinds";
+import { opsKey, opsQuery, queryOpsRows, readOpsItem } from "@todoke/core/ops/store";
 import type { OperationsContext } from "../base/context.ts";
 import type * as c from "../contract.ts";
 import { queryAll, sumOf } from "../dead-letters/query.ts";
 
-// A job in Ops, by kind: `job` is its state, `choice` its request, `job ID` one result per event.
-// Jobs on dead letters also have counters, `outcomes ID`: see core's dead-letters/items.ts.
+// A job has four kinds of row in Ops: `job`, `jobRequest`, `jobResult` and `jobOutcome`.
 
-export interface JobRow extends c.Job {
-  /** Where the next worker continues. */
-  readonly cursor?: string | undefined;
-  /** How far the search has come for dead letters that others took first. */
-  readonly missed?: {
-    readonly list: number;
-    readonly read: number;
-    readonly cursor?: string | undefined;
-  };
-  readonly progress_at: string;
-  /** Until then, no other worker takes the job. */
-  readonly lease_until?: string | undefined;
+/** The stored columns, with the API's unions in place of texts. */
+export interface JobRow extends c.Job, Omit<JobColumns, keyof c.Job> {}
+
+export interface ResultRow extends JobResultColumns {
+  readonly id: string;
+  readonly outcome: c.JobOutcome;
 }
 
-export interface ResultRow extends Entry, Omit<c.JobResult, keyof Entry> {
-  readonly event_id_guessed?: boolean;
-}
-
-export const jobKey = (id: string): Item => ({ kind: { S: "job" }, id: { S: id } });
+export const jobKey = (id: string): Item => opsKey(kinds.job.row(id));
 export const IS_OPEN = "attribute_not_exists(ended_at)";
-
-/** One row holds the ids of all unfinished jobs, so that a minute without jobs costs one read. */
-export const OPEN_JOBS_KEY = toItem({ kind: "flag", id: "jobs" }, "Ops");
 
 export const changeOpenJobs = (
   verb: "ADD" | "DELETE",
@@ -39,7 +27,7 @@ export const changeOpenJobs = (
 ): TransactWriteItem => ({
   Update: {
     TableName: tables.Ops,
-    Key: OPEN_JOBS_KEY,
+    Key: opsKey(flags.openJobs),
     UpdateExpression: `${verb} #open :job`,
     ExpressionAttributeNames: { "#open": "open" },
     ExpressionAttributeValues: { ":job": { SS: [id] } },
@@ -47,7 +35,7 @@ export const changeOpenJobs = (
 });
 
 // Only `newJobWrites` and the worker write these items.
-export const toJobRow = (item: Item): JobRow => toPlain(item) as unknown as JobRow;
+export const toJobRow = (item: Item): JobRow => readOpsItem(kinds.job, item) as JobRow;
 
 /** A job's results in order. Without a limit: as many as one query returns. */
 export async function readResults(
@@ -55,18 +43,14 @@ export async function readResults(
   { limit, cursor }: { readonly limit?: number; readonly cursor?: string | undefined },
   context: OperationsContext,
 ): Promise<{ rows: ResultRow[]; next_cursor: string | undefined }> {
-  const kind = `job ${id}`;
-  const { Items = [], LastEvaluatedKey } = await context.dynamodb.send(
-    new QueryCommand({
-      ...kindQuery(kind, context),
-      // One more shows whether there is a next page.
-      Limit: limit && limit + 1,
-      ExclusiveStartKey: cursor ? toItem({ kind, id: cursor }, "Ops") : undefined,
-    }),
-  );
-  // Only results have this kind.
-  const rows = Items.slice(0, limit).map((item) => toPlain(item) as unknown as ResultRow);
-  const hasMore = LastEvaluatedKey !== undefined || rows.length < Items.length;
+  const page = await queryOpsRows(kinds.jobResult(id), context, {
+    // One more shows whether there is a next page.
+    limit: limit && limit + 1,
+    cursor: cursor || undefined,
+  });
+  // Only jobs write results, and only with the API's outcomes.
+  const rows = page.rows.slice(0, limit) as ResultRow[];
+  const hasMore = page.next_cursor !== undefined || rows.length < page.rows.length;
   return { rows, next_cursor: hasMore ? rows.at(-1)?.id : undefined };
 }
 
@@ -85,9 +69,10 @@ export function mergeOutcomes(outcomes: Outcomes): Outcomes {
 /** A job's current outcomes. Those of a redrive change even after its end: the consumer writes them. */
 export async function readOutcomes(job: JobRow, context: OperationsContext): Promise<Outcomes> {
   if (job.action === "event.republish") return job.outcomes;
-  const { items } = await queryAll(kindQuery(`outcomes ${job.id}`, context), context);
+  const kind = kinds.jobOutcome(job.id);
+  const { items } = await queryAll(opsQuery(kind, context), context);
   // Only `jobWrites` writes these items.
-  const counted = items.map((item) => toPlain(item) as Outcomes[number]);
+  const counted = items.map((item) => readOpsItem(kind, item) as Outcomes[number]);
   // Version 0.1 counted on the job's row.
   return mergeOutcomes([...job.outcomes, ...counted]);
 }

@@ -1,4 +1,5 @@
 import { findDeadLetters } from "@todoke/core/dead-letters/copy-ids";
+import { kinds } from "@todoke/core/ops/kinds";
 import { mayHaveGuessedId } from "@todoke/core/upgrades/queued-dead-letters";
 import { withoutAdvice } from "@todoke/core/upgrades/stored-errors";
 import pMap from "p-map";
@@ -76,10 +77,11 @@ export async function listJobs(
   context: OperationsContext,
 ): Promise<c.JobPage> {
   const [{ rows, next_cursor }, total] = await Promise.all([
-    listNewest<JobRow>("job", page, context),
-    page.cursor ? undefined : countRows("job", context),
+    listNewest(kinds.job, page, context),
+    page.cursor ? undefined : countRows(kinds.job, context),
   ]);
-  return { items: await toJobs(rows, caller, context), total, next_cursor };
+  // Only `newJobWrites` and the worker write these rows.
+  return { items: await toJobs(rows as JobRow[], caller, context), total, next_cursor };
 }
 
 export async function listResults(

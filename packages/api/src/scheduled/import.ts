@@ -1,15 +1,15 @@
-import { PutItemCommand } from "@aws-sdk/client-dynamodb";
 import { errorText } from "@todoke/core/base/errors";
 import { isoTime, type TimeLeft } from "@todoke/core/base/time";
 import { applyWaitingResults } from "@todoke/core/dead-letters/resolve";
 import type { DeadLetterKind } from "@todoke/core/dead-letters/row";
-import { toItem, toPlain } from "@todoke/core/dynamodb/attribute-value";
-import * as z from "zod";
+import type { LastImport } from "@todoke/core/ops/columns";
+import { flags } from "@todoke/core/ops/kinds";
+import { opsItem, opsKey, putOpsItem, readOpsItem } from "@todoke/core/ops/store";
 import type { OperationsContext } from "../base/context.ts";
 import { readItems } from "../base/items.ts";
 import { countMessages } from "../base/queues.ts";
 import { readCounters, sumOf } from "../dead-letters/query.ts";
-import { lastReadKey, mayReceive, queueUrlOf, readQueue } from "../dead-letters/queue.ts";
+import { mayReceive, queueUrlOf, readQueue } from "../dead-letters/queue.ts";
 import { resolveTaken } from "./taken-copies.ts";
 
 const MINUTE = 60_000;
@@ -28,20 +28,6 @@ const TAKEN_MILLISECONDS = REREAD_MILLISECONDS + 5 * MINUTE;
 
 /** The end of the sweeper's time is not used for reading. */
 const RESERVE_MILLISECONDS = 5_000;
-
-/** The queue as the sweeper has last left it. */
-const LastRead = z.object({
-  /** Its messages. */
-  left: z.number().default(0),
-  /** Its messages less the open rows. A new dead letter with its copy does not change this. */
-  surplus: z.number().optional(),
-  /** The messages that other readers had hidden. */
-  in_flight: z.number().optional(),
-  /** Epoch milliseconds, as the next. */
-  next_at: z.number().default(0),
-  /** When another program has last taken messages out. */
-  taken_at: z.number().default(0),
-});
 
 export interface QueueReport {
   /** Undefined if the rows could not be counted. */
@@ -109,13 +95,12 @@ async function importQueue(
   context: OperationsContext,
 ): Promise<boolean> {
   const { kind, depth, in_flight, open } = queue;
-  const { dynamodb, tables, clock } = context;
-  const [item = {}] = await readItems(context, tables.Ops, [lastReadKey(kind)]);
-  const last = LastRead.parse(toPlain(item));
-  const save = (change: Partial<typeof last>) => {
-    const Item = { ...toItem({ ...last, ...change }, "Ops"), ...lastReadKey(kind) };
-    return dynamodb.send(new PutItemCommand({ TableName: tables.Ops, Item }));
-  };
+  const { tables, clock } = context;
+  const flag = flags.lastImport(kind);
+  const [item = {}] = await readItems(context, tables.Ops, [opsKey(flag)]);
+  const last = { left: 0, next_at: 0, taken_at: 0, ...readOpsItem(flag, item) };
+  const save = (change: LastImport) =>
+    putOpsItem(opsItem(flag, { ...last, ...change }, clock()), context);
   const isUnchanged = last.surplus === depth - open && last.in_flight === in_flight;
   if (isUnchanged && clock() < last.next_at) {
     if (last.left !== depth) await save({ left: depth });

@@ -1,9 +1,9 @@
-import { GetItemCommand } from "@aws-sdk/client-dynamodb";
 import { errorText } from "@todoke/core/base/errors";
 import type { TimeLeft } from "@todoke/core/base/time";
+import { flags } from "@todoke/core/ops/kinds";
+import { getOpsRow } from "@todoke/core/ops/store";
 import type { OperationsContext } from "../base/context.ts";
 import { runJob } from "../jobs/jobs.ts";
-import { OPEN_JOBS_KEY } from "../jobs/rows.ts";
 
 /**
  * Continues all unfinished jobs, each for its share of the time. Two calls at once are harmless.
@@ -15,10 +15,8 @@ export async function runJobs(
   timeLeft: TimeLeft,
 ): Promise<string | undefined> {
   try {
-    const { Item } = await context.dynamodb.send(
-      new GetItemCommand({ TableName: context.tables.Ops, Key: OPEN_JOBS_KEY }),
-    );
-    const open = (Item?.open?.SS ?? []).toSorted();
+    const flag = await getOpsRow(flags.openJobs, context, { isConsistent: false });
+    const open = [...(flag?.open ?? [])].toSorted();
     for (const [index, id] of open.entries()) {
       const end = timeLeft() - timeLeft() / (open.length - index);
       await runJob(id, () => timeLeft() - end, context);

@@ -1,10 +1,19 @@
-import { DeleteItemCommand, PutItemCommand } from "@aws-sdk/client-dynamodb";
+import { PutItemCommand } from "@aws-sdk/client-dynamodb";
 import pMap from "p-map";
-import { daysToSeconds, limits } from "../base/limits.ts";
+import { limits } from "../base/limits.ts";
 import { abortBefore, type Clock, type TimeLeft } from "../base/time.ts";
 import { batchGet, type TableClient } from "../dynamodb/get-items.ts";
 import { type QueueRecord, receiveCount } from "../messages/message.ts";
 import { messageGroupOf } from "../messages/message-group.ts";
+import { kinds } from "../ops/kinds.ts";
+import {
+  deleteOpsRow,
+  opsItem,
+  opsKey,
+  opsTableOf,
+  putOpsItem,
+  readOpsItem,
+} from "../ops/store.ts";
 
 /**
  * Processes a batch so that a message which crashes the process cannot block the others.
@@ -91,51 +100,39 @@ export interface Crashes {
   ): Promise<void>;
 }
 
-const KIND = { S: "crash" };
-const PROGRESS_KIND = { S: "crash_progress" };
-
 export function createCrashes(ops: TableClient, clock: Clock): Crashes {
   const { dynamodb, tableName } = ops;
+  const table = opsTableOf(dynamodb, tableName);
   const abort = (timeLeft: TimeLeft) => ({ abortSignal: abortBefore(timeLeft, 1_000) });
   const each = async <T>(all: Iterable<T>, act: (one: T) => Promise<unknown>) => {
     await pMap(all, (one) => act(one).catch(() => undefined), { concurrency: limits.concurrency });
   };
-  const expiry = () => ({
-    N: String(Math.floor(clock() / 1_000) + daysToSeconds(limits.queueRetentionDays)),
-  });
   const markInProgress: Crashes["markInProgress"] = (messages, timeLeft) =>
     each(messages, ([id, crashes]) => {
-      const Item = {
-        kind: KIND,
-        id: { S: id },
-        crashes: { N: String(crashes + 1) },
-        ttl: expiry(),
-      };
-      return dynamodb.send(new PutItemCommand({ TableName: tableName, Item }), abort(timeLeft));
+      const item = opsItem(kinds.crash.row(id), { crashes: crashes + 1 }, clock());
+      return putOpsItem(item, table, abort(timeLeft));
     });
   return {
     async countCrashes(messageIds, timeLeft) {
-      const keys = messageIds.map((id) => ({ kind: KIND, id: { S: id } }));
+      const keys = messageIds.map((id) => opsKey(kinds.crash.row(id)));
       const options = { abort: () => abort(timeLeft).abortSignal };
       const items = await batchGet(ops, keys, options).catch(() => []);
-      return new Map(items.map(({ id, crashes }) => [id?.S ?? "", Number(crashes?.N ?? 0)]));
+      const rows = items.map((item) => readOpsItem(kinds.crash, item));
+      return new Map(rows.map(({ id, crashes }) => [id, crashes]));
     },
     markInProgress,
     async restartAfterProgress(messageId, finishedEvents, timeLeft) {
-      const finished = { N: String(finishedEvents) };
+      const row = kinds.crashProgress.row(messageId);
       const ifMore = new PutItemCommand({
         TableName: tableName,
-        Item: { kind: PROGRESS_KIND, id: { S: messageId }, finished, ttl: expiry() },
+        Item: opsItem(row, { finished: finishedEvents }, clock()),
         ConditionExpression: "attribute_not_exists(finished) OR finished < :finished",
-        ExpressionAttributeValues: { ":finished": finished },
+        ExpressionAttributeValues: { ":finished": { N: String(finishedEvents) } },
       });
       const hasProgress = await dynamodb.send(ifMore, abort(timeLeft)).then(Boolean, () => false);
       if (hasProgress) await markInProgress(new Map([[messageId, 0]]), timeLeft);
     },
     clear: (messageIds, timeLeft) =>
-      each(messageIds, (id) => {
-        const Key = { kind: KIND, id: { S: id } };
-        return dynamodb.send(new DeleteItemCommand({ TableName: tableName, Key }), abort(timeLeft));
-      }),
+      each(messageIds, (id) => deleteOpsRow(kinds.crash.row(id), table, abort(timeLeft))),
   };
 }

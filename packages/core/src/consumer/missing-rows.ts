@@ -1,11 +1,11 @@
-import { PutItemCommand } from "@aws-sdk/client-dynamodb";
 import pMap from "p-map";
-import { daysToSeconds, limits } from "../base/limits.ts";
+import { limits } from "../base/limits.ts";
 import { abortBefore, type Clock, type TimeLeft } from "../base/time.ts";
 import type { EventInMessage } from "../dead-letters/send.ts";
-import { toItem } from "../dynamodb/attribute-value.ts";
 import { batchGet, type TableClient } from "../dynamodb/get-items.ts";
 import { sha256Hex } from "../messages/fingerprint.ts";
+import { kinds } from "../ops/kinds.ts";
+import { opsItem, opsKey, opsTableOf, putOpsItem, readOpsItem } from "../ops/store.ts";
 
 /**
  * How often an event found a row missing or threw `NotYet`, stored in the Ops table. SQS's receive count
@@ -35,33 +35,32 @@ interface Wait {
 const NOT_COUNTED: Wait = { receives: 0, seconds: 0 };
 
 /** Each event of a message has its own count: on FIFO, the second is first tried when the first is done. */
-function keyOf({ event: { record, body, occurrence }, reason }: Waiting) {
-  const element = occurrence === undefined ? "" : ` ${occurrence} ${sha256Hex(body)}`;
-  const kind = reason === "row_missing" ? "missing_row" : reason;
-  return { kind: { S: kind }, id: { S: record.messageId + element } };
+function rowOf({ event: { record, body, occurrence }, reason }: Waiting) {
+  const kind = reason === "row_missing" ? kinds.missingRow : kinds.notYet;
+  const element = occurrence === undefined ? undefined : { occurrence, hash: sha256Hex(body) };
+  return kind.row(record.messageId, element);
 }
 
 export function createMissingRows(ops: TableClient, clock: Clock): MissingRows {
-  const { dynamodb, tableName: TableName } = ops;
+  const table = opsTableOf(ops.dynamodb, ops.tableName);
   return {
     async count(waiting, timeLeft) {
-      const keys = waiting.map(keyOf);
+      const rows = waiting.map(rowOf);
       const now = clock();
-      const ttl = Math.floor(now / 1_000) + daysToSeconds(limits.queueRetentionDays);
       const abort = () => abortBefore(timeLeft, limits.publishReserveMilliseconds);
-      const items = await batchGet(ops, keys, { abort }).catch(() => undefined);
-      if (items === undefined) return keys.map(() => NOT_COUNTED);
+      const items = await batchGet(ops, rows.map(opsKey), { abort }).catch(() => undefined);
+      if (items === undefined) return rows.map(() => NOT_COUNTED);
       const earlier = new Map(items.map((item) => [`${item.kind?.S} ${item.id?.S}`, item]));
 
-      async function countOne(key: ReturnType<typeof keyOf>): Promise<Wait> {
-        const stored = earlier.get(`${key.kind.S} ${key.id.S}`);
-        const receives = Number(stored?.receives?.N ?? 0) + 1;
-        const since = Number(stored?.since?.N ?? now);
-        const Item = { ...key, ...toItem({ receives, since, ttl }, TableName) };
-        await dynamodb.send(new PutItemCommand({ TableName, Item }), { abortSignal: abort() });
+      async function countOne(row: ReturnType<typeof rowOf>): Promise<Wait> {
+        const item = earlier.get(`${row.kind} ${row.id}`);
+        const stored = item && readOpsItem(row, item);
+        const receives = (stored?.receives ?? 0) + 1;
+        const since = stored?.since ?? now;
+        await putOpsItem(opsItem(row, { receives, since }, now), table, { abortSignal: abort() });
         return { receives, seconds: Math.max(0, now - since) / 1_000 };
       }
-      return pMap(keys, (key) => countOne(key).catch(() => NOT_COUNTED), {
+      return pMap(rows, (row) => countOne(row).catch(() => NOT_COUNTED), {
         concurrency: limits.concurrency,
       });
     },

@@ -1,8 +1,9 @@
-import { PutItemCommand } from "@aws-sdk/client-dynamodb";
-import { daysToSeconds, limits } from "../base/limits.ts";
+import { limits } from "../base/limits.ts";
 import { abortBefore, type Clock, type TimeLeft } from "../base/time.ts";
 import type { TableClient } from "../dynamodb/get-items.ts";
 import { shareReads } from "../dynamodb/read-row.ts";
+import { kinds } from "../ops/kinds.ts";
+import { opsItem, opsKey, opsTableOf, putOpsItem } from "../ops/store.ts";
 
 /**
  * The loaded events that were about to commit in Postgres, stored in the Ops table.
@@ -21,17 +22,16 @@ export interface SqlCommits {
 }
 
 export function createSqlCommits(ops: TableClient, clock: Clock, timeLeft: TimeLeft): SqlCommits {
-  const { dynamodb, tableName: TableName } = ops;
+  const table = opsTableOf(ops.dynamodb, ops.tableName);
   const readRow = shareReads(ops, timeLeft);
-  // The id is in the partition key, so that many events do not share one partition.
-  const keyOf = (eventId: string) => ({ kind: { S: `sql_commit ${eventId}` }, id: { S: "-" } });
   return {
     add(eventId) {
-      const ttl = Math.floor(clock() / 1_000) + daysToSeconds(limits.defaultRetentionDays);
-      const Item = { ...keyOf(eventId), ttl: { N: String(ttl) } };
       const abortSignal = abortBefore(timeLeft, limits.publishReserveMilliseconds);
-      return dynamodb.send(new PutItemCommand({ TableName, Item }), { abortSignal });
+      return putOpsItem(opsItem(kinds.sqlCommit(eventId), {}, clock()), table, { abortSignal });
     },
-    has: async (eventId) => (await readRow(TableName, keyOf(eventId))) !== undefined,
+    async has(eventId) {
+      const key = opsKey(kinds.sqlCommit(eventId));
+      return (await readRow(ops.tableName, key)) !== undefined;
+    },
   };
 }

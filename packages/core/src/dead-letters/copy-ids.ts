@@ -1,16 +1,13 @@
-import { PutItemCommand } from "@aws-sdk/client-dynamodb";
 import pMap from "p-map";
-import { daysToSeconds, limits } from "../base/limits.ts";
+import { limits } from "../base/limits.ts";
 import { abortBefore, type TimeLeft } from "../base/time.ts";
-import { toItem } from "../dynamodb/attribute-value.ts";
 import { batchGet } from "../dynamodb/get-items.ts";
+import { kinds } from "../ops/kinds.ts";
+import { opsItem, opsKey, putOpsItem } from "../ops/store.ts";
 import type { DeadLetterRow } from "./row.ts";
 import { type DeadLetterTable, readDeadLetters } from "./table.ts";
 
 // SQS gives a copy an id of its own. An item in Ops leads from that id to the row.
-
-// The id is in the partition key, so that many dead letters do not share one partition.
-const keyOf = (copyId: string) => toItem({ kind: `copy ${copyId}`, id: "-" }, "Ops");
 
 /** Pairs of a copy's `MessageId` and the id of its row. */
 type CopyIds = Iterable<readonly [copyId: string, rowId: string]>;
@@ -19,15 +16,14 @@ type CopyIds = Iterable<readonly [copyId: string, rowId: string]>;
 export async function saveCopyIds(
   ids: CopyIds,
   timeLeft: TimeLeft,
-  { dynamodb, tables, clock }: DeadLetterTable,
+  table: DeadLetterTable,
 ): Promise<void> {
-  const ttl = Math.floor(clock() / 1_000) + daysToSeconds(limits.auditTtlDays);
+  const now = table.clock();
   await pMap(
     ids,
     ([copy_id, row_id]) => {
-      const Item = { ...keyOf(copy_id), ...toItem({ copy_id, row_id, ttl }, "Ops") };
-      const abortSignal = abortBefore(timeLeft, 1_000);
-      return dynamodb.send(new PutItemCommand({ TableName: tables.Ops, Item }), { abortSignal });
+      const item = opsItem(kinds.copy(copy_id), { copy_id, row_id }, now);
+      return putOpsItem(item, table, { abortSignal: abortBefore(timeLeft, 1_000) });
     },
     { concurrency: limits.concurrency },
   );
@@ -38,7 +34,8 @@ export async function readCopyIds(
   ids: readonly string[],
   table: DeadLetterTable,
 ): Promise<Map<string, string>> {
-  const items = await batchGet({ ...table, tableName: table.tables.Ops }, ids.map(keyOf));
+  const keys = ids.map((id) => opsKey(kinds.copy(id)));
+  const items = await batchGet({ ...table, tableName: table.tables.Ops }, keys);
   return new Map(items.map(({ copy_id, row_id }) => [copy_id?.S ?? "", row_id?.S ?? ""]));
 }
 

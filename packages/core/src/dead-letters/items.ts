@@ -1,9 +1,11 @@
 import { gunzipSync, gzipSync } from "node:zlib";
 import type { TransactWriteItem } from "@aws-sdk/client-dynamodb";
-import { daysToSeconds, limits } from "../base/limits.ts";
 import { type Item, toItem } from "../dynamodb/attribute-value.ts";
 import type { QueueMessage } from "../messages/attributes.ts";
 import { sha256Hex } from "../messages/fingerprint.ts";
+import type { JobResultColumns } from "../ops/columns.ts";
+import { kinds, type OpsRow } from "../ops/kinds.ts";
+import { opsItem, opsKey, opsTtl } from "../ops/store.ts";
 import { placeOfError } from "../upgrades/stored-errors.ts";
 import {
   bodyTtl,
@@ -23,8 +25,8 @@ import { foldText, searchableText } from "./text.ts";
 //   message ID      body HASH N    one chunk of its message (an item holds 400 KB, a message 1 MiB)
 //   groups KIND     GROUP SHARD    how many of one group are open
 //
-// Ops holds a job's results (kind `job ID`) and their counts (kind `outcomes ID`). One transaction
-// writes all of these, so lists, groups and jobs always have the same figures.
+// Ops holds a job's results and their counts. One transaction writes all of these, so lists,
+// groups and jobs always have the same figures.
 
 /** Spreads the writes to indexes and counters. Stored rows depend on it: never lower it. */
 export const SHARD_COUNT = 8;
@@ -220,29 +222,24 @@ export function counterWrites(
 
 /** A job's result for one dead letter, as Ops stores it. */
 export interface Report {
-  /** The sort key among the job's results. */
-  readonly key: string;
+  /** Its place among the job's results. */
+  readonly place: OpsRow<JobResultColumns>;
   readonly job: JobResult;
   readonly message_id: string;
   readonly row?: DeadLetterRow | undefined;
 }
 
-const ttlOf = ({ at }: JobResult): number =>
-  Math.floor(Date.parse(at) / 1_000) + daysToSeconds(limits.auditTtlDays);
-
-export function resultItem({ key, job, message_id, row }: Report, TableName: string): Item {
-  const result = {
-    ...job,
-    kind: `job ${job.id}`,
-    id: key,
-    job_id: job.id,
-    ttl: ttlOf(job),
+export function resultItem({ place, job, message_id, row }: Report): Item {
+  const { id: job_id, ...result } = job;
+  const columns = {
+    ...result,
+    job_id,
     message_id,
     event_id: row?.event_id,
     event_id_guessed: row?.event_id_guessed,
     error: job.outcome === "came_back" ? row?.error : undefined,
   };
-  return toItem(result, TableName);
+  return opsItem(place, columns, Date.parse(job.at));
 }
 
 /** Adds results to the counts of their jobs, and takes `replaced` ones away. */
@@ -260,9 +257,9 @@ export function outcomeWrites(
   for (const job of replaced) count(job, -1);
   return Array.from(counts.values(), ({ job, delta }) => {
     const { id, outcome, detail } = job;
-    const Key = { kind: { S: `outcomes ${id}` }, id: { S: `${shard} ${outcome} ${detail ?? ""}` } };
-    const update = addToCount(delta, { outcome, detail, ttl: ttlOf(job) });
-    return { Update: { TableName, Key, ...update } };
+    const row = kinds.jobOutcome(id).row(shard, outcome, detail);
+    const update = addToCount(delta, { outcome, detail, ttl: opsTtl(row, Date.parse(job.at)) });
+    return { Update: { TableName, Key: opsKey(row), ...update } };
   });
 }
 
@@ -276,7 +273,8 @@ export function jobWrites(
   const replaced: JobResult[] = [];
   const report = (job: JobResult, row: DeadLetterRow) => {
     const message_id = job.copy_id ?? row.message_id;
-    reports.push({ key: `${job.at} ${row.position}`, job, message_id, row });
+    const place = kinds.jobResult(job.id).row(job.at, row.position);
+    reports.push({ place, job, message_id, row });
   };
   for (const { before, after } of changes) {
     const earlier = before?.job;
@@ -290,7 +288,7 @@ export function jobWrites(
     }
   }
   return [
-    ...reports.map((one) => ({ Put: { TableName, Item: resultItem(one, TableName) } })),
+    ...reports.map((one) => ({ Put: { TableName, Item: resultItem(one) } })),
     ...outcomeWrites({ added: reports.map(({ job }) => job), replaced }, shard, TableName),
   ];
 }

@@ -1,32 +1,20 @@
-import { DeleteItemCommand, PutItemCommand, QueryCommand } from "@aws-sdk/client-dynamodb";
 import pMap from "p-map";
-import { daysToSeconds, limits } from "../base/limits.ts";
+import { limits } from "../base/limits.ts";
 import { abortBefore, type TimeLeft } from "../base/time.ts";
-import { toItem, toPlain } from "../dynamodb/attribute-value.ts";
+import type { RedriveResultColumns } from "../ops/columns.ts";
+import { kinds } from "../ops/kinds.ts";
+import { deleteOpsRow, opsItem, putOpsItem, queryOpsRows } from "../ops/store.ts";
 import { isDenied } from "../upgrades/old-role.ts";
 import { bodiesOf } from "./items.ts";
 import { closed, currentBody, type DeadLetterRow, type Resolution, withResult } from "./row.ts";
 import { type DeadLetterTable, type Decide, updateDeadLetters } from "./table.ts";
 
 /** What became of a redriven dead letter that the consumer has finished. */
-export interface RedriveResult {
-  readonly row_id: string;
-  /** SHA-256 of the body that was processed. */
-  readonly hash: string;
+export interface RedriveResult extends RedriveResultColumns {
   readonly action: Resolution;
-  readonly at: string;
-  /** Undefined if the app has redriven it with SQS. */
-  readonly job_id?: string | undefined;
-  readonly event_count?: number;
-  /** Set if the message held one event. */
-  readonly event_id?: string | undefined;
 }
 
-/** Results wait in Ops under this kind if the consumer's role may not use the table of dead letters. */
-const KIND = "redrive_result";
-
-const keyOf = ({ row_id, at, hash }: RedriveResult) =>
-  toItem({ kind: KIND, id: `${at} ${row_id} ${hash}` }, "Ops");
+const opsRowOf = ({ at, row_id, hash }: RedriveResult) => kinds.redriveResult.row(at, row_id, hash);
 
 /**
  * Resolves the dead letters of these results. Doing so twice changes nothing.
@@ -67,12 +55,9 @@ export async function reportResults(
   timeLeft: TimeLeft,
   table: DeadLetterTable,
 ): Promise<void> {
-  const { dynamodb, tables, clock } = table;
   const save = (result: RedriveResult) => {
-    const ttl = Math.floor(clock() / 1_000) + daysToSeconds(limits.queueRetentionDays);
-    const Item = { ...keyOf(result), ...toItem({ result, ttl }, "Ops") };
-    const abortSignal = abortBefore(timeLeft, 1_000);
-    return dynamodb.send(new PutItemCommand({ TableName: tables.Ops, Item }), { abortSignal });
+    const item = opsItem(opsRowOf(result), { result }, table.clock());
+    return putOpsItem(item, table, { abortSignal: abortBefore(timeLeft, 1_000) });
   };
   try {
     await resolveDeadLetters(results, timeLeft, table);
@@ -97,21 +82,13 @@ export async function applyWaitingResults(
   timeLeft: TimeLeft,
   table: DeadLetterTable,
 ): Promise<void> {
-  const { dynamodb, tables } = table;
-  const { Items = [], LastEvaluatedKey } = await dynamodb.send(
-    new QueryCommand({
-      TableName: tables.Ops,
-      KeyConditionExpression: "kind = :kind",
-      ExpressionAttributeValues: { ":kind": { S: KIND } },
-      ConsistentRead: true,
-      Limit: WAITING_PER_QUERY,
-    }),
-  );
-  // Only `reportResults` writes these items.
-  const results = Items.map((item) => toPlain(item).result as RedriveResult);
+  const { rows, next_cursor } = await queryOpsRows(kinds.redriveResult, table, {
+    limit: WAITING_PER_QUERY,
+  });
+  // Only `reportResults` writes these rows, so each action is a resolution.
+  const results = rows.map(({ result }) => result as RedriveResult);
   await resolveDeadLetters(results, timeLeft, table);
-  const remove = (result: RedriveResult) =>
-    dynamodb.send(new DeleteItemCommand({ TableName: tables.Ops, Key: keyOf(result) }));
+  const remove = (result: RedriveResult) => deleteOpsRow(opsRowOf(result), table);
   await pMap(results, remove, { concurrency: limits.concurrency });
-  if (LastEvaluatedKey !== undefined) await applyWaitingResults(timeLeft, table);
+  if (next_cursor !== undefined) await applyWaitingResults(timeLeft, table);
 }

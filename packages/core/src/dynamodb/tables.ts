@@ -49,10 +49,7 @@ export const ownTables = {
     },
     ttl: "ttl",
   },
-  /**
-   * Operational data by `kind`, such as sweeper runs, audit rows, counters and flags. `by_event`
-   * finds the audit rows of one event.
-   */
+  /** Operational data: see ops/kinds.ts. `by_event` finds the audit rows of one event. */
   Ops: {
     fields: { kind: "string", id: "string", event_id: "string" },
     primaryIndex: { hashKey: "kind", rangeKey: "id" },

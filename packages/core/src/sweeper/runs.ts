@@ -1,52 +1,17 @@
 import {
-  type AttributeValue,
   ConditionalCheckFailedException,
   type DynamoDBClient,
-  GetItemCommand,
-  PutItemCommand,
   UpdateItemCommand,
 } from "@aws-sdk/client-dynamodb";
-import { marshall } from "@aws-sdk/util-dynamodb";
-import { daysToSeconds, limits } from "../base/limits.ts";
+import { limits } from "../base/limits.ts";
 import { abortBefore, type Clock, isoTime, type TimeLeft } from "../base/time.ts";
 import type { InboxRow } from "../inbox/row.ts";
+import type { SweeperColumns, SweepRun } from "../ops/columns.ts";
+import { flags, kinds } from "../ops/kinds.ts";
+import { getOpsRow, opsItem, opsKey, opsTableOf, putOpsItem } from "../ops/store.ts";
 import type { DueKey } from "../publishing/backlog.ts";
 
-/** One run of the sweeper, as it is stored in Ops. All counts are numbers of rows. */
-export interface SweepRun {
-  /** The start in ISO 8601 and a random suffix, so ids sort by time. */
-  readonly id: string;
-  readonly trigger: "schedule" | "operator";
-  /** `running` with an old `started_at`: the run was killed, and these are its counts so far. */
-  readonly status: "running" | SweepEnd;
-  readonly started_at: string;
-  readonly duration_ms: number;
-  /** Due rows that were read. */
-  readonly scanned: number;
-  readonly claimed: number;
-  readonly sent: number;
-  /** Attempts that failed. These rows are retried. */
-  readonly failed: number;
-  /** Rows that this run stopped. */
-  readonly parked: number;
-  /** Due rows that are left. It is a lower bound if there was no time to count them. */
-  readonly remaining: number;
-  /** Age in seconds of the oldest row that this run leaves pending; 0 when it leaves none. */
-  readonly oldest_pending_seconds: number;
-  /** All rows that are stopped at the end of the run. Missing if they were not counted. */
-  readonly parked_now?: number;
-  /** Why the run ended early, or the last error of a row. */
-  readonly error?: string;
-}
-
-/**
- * - `done`: every due row was tried.
- * - `out_of_time`: the next run continues.
- * - `topic_fault`: nothing can be published.
- * - `paused`: an operator paused the sweeper.
- * - `failed`: a table did not answer.
- */
-export type SweepEnd = "done" | "out_of_time" | "topic_fault" | "paused" | "failed";
+export type { SweepEnd, SweepRun } from "../ops/columns.ts";
 
 export interface SweeperFlags {
   readonly paused: boolean;
@@ -67,23 +32,27 @@ export interface SweepRuns {
   write(run: SweepRun, timeLeft: TimeLeft, now: number): Promise<void>;
 }
 
-export const FLAGS_KEY = { kind: "flag", id: "sweeper" } as const;
 const RESERVE_MILLISECONDS = 500;
 
 export function createSweepRuns(dynamodb: DynamoDBClient, tableName: string): SweepRuns {
   const abort = (timeLeft: TimeLeft) => ({
     abortSignal: abortBefore(timeLeft, RESERVE_MILLISECONDS),
   });
-  const flags = { TableName: tableName, Key: marshall(FLAGS_KEY) };
+  const table = opsTableOf(dynamodb, tableName);
+  const target = { TableName: tableName, Key: opsKey(flags.sweeper) };
   return {
     async readFlags(timeLeft, now) {
-      const read = new GetItemCommand({ ...flags, ConsistentRead: true });
-      return toFlags((await dynamodb.send(read, abort(timeLeft))).Item, now);
+      const stored = await getOpsRow(flags.sweeper, table, abort(timeLeft));
+      return {
+        paused: pauseOf(stored, now) !== undefined,
+        mayHaveStopped: stored?.may_have_parked === true,
+        stoppedNotedAt: stored?.parked_noted_at,
+      };
     },
 
     async setStoppedFlag(timeLeft, now) {
       const update = new UpdateItemCommand({
-        ...flags,
+        ...target,
         UpdateExpression: "SET may_have_parked = :true, parked_noted_at = :now",
         ExpressionAttributeValues: { ":true": { BOOL: true }, ":now": { S: isoTime(now) } },
       });
@@ -93,7 +62,7 @@ export function createSweepRuns(dynamodb: DynamoDBClient, tableName: string): Sw
     async clearStoppedFlag({ stoppedNotedAt }, timeLeft) {
       const seen = stoppedNotedAt === undefined ? {} : { ":seen": { S: stoppedNotedAt } };
       const update = new UpdateItemCommand({
-        ...flags,
+        ...target,
         UpdateExpression: "SET may_have_parked = :false",
         ConditionExpression:
           stoppedNotedAt === undefined
@@ -105,20 +74,27 @@ export function createSweepRuns(dynamodb: DynamoDBClient, tableName: string): Sw
     },
 
     async write(run, timeLeft, now) {
-      const ttl = Math.floor(now / 1_000) + daysToSeconds(limits.sweepRunTtlDays);
-      const Item = marshall({ kind: "run", ...run, ttl }, { removeUndefinedValues: true });
-      await dynamodb.send(new PutItemCommand({ TableName: tableName, Item }), abort(timeLeft));
+      await putOpsItem(opsItem(kinds.run.row(run.id), run, now), table, abort(timeLeft));
     },
   };
 }
 
-const toFlags = (item: Record<string, AttributeValue> | undefined, now: number): SweeperFlags => ({
-  // A pause can have an end time.
-  paused:
-    item?.paused?.BOOL === true && !(item.paused_until?.S && item.paused_until.S <= isoTime(now)),
-  mayHaveStopped: item?.may_have_parked?.BOOL === true,
-  stoppedNotedAt: item?.parked_noted_at?.S,
-});
+/** The `paused_until` of a pause that only an operator ends. */
+export const NO_END_TIME = "9999-12-31T23:59:59.999Z";
+
+/**
+ * The sweeper obeys this, and the API shows it.
+ *
+ * @param now epoch milliseconds
+ * @returns undefined if the sweeper is not paused, or its pause has ended
+ */
+export function pauseOf(stored: SweeperColumns | undefined, now: number) {
+  if (stored?.paused !== true) return undefined;
+  const { paused_by: by = "", paused_at: at = "", paused_reason: reason = "" } = stored;
+  const until = stored.paused_until || NO_END_TIME;
+  if (until <= isoTime(now)) return undefined;
+  return until === NO_END_TIME ? { by, at, reason } : { by, at, reason, until };
+}
 
 function ignoreNewerFlag(error: unknown): void {
   if (!(error instanceof ConditionalCheckFailedException)) throw error;

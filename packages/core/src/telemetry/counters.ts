@@ -1,8 +1,10 @@
 import { type DynamoDBClient, UpdateItemCommand } from "@aws-sdk/client-dynamodb";
 import { inBatches } from "../base/batches.ts";
 import { errorText } from "../base/errors.ts";
-import { daysToSeconds, limits } from "../base/limits.ts";
+import { limits } from "../base/limits.ts";
 import { type Clock, isoTime, type TimeLeft } from "../base/time.ts";
+import { kinds, type OpsRow } from "../ops/kinds.ts";
+import { opsKey, opsTtl } from "../ops/store.ts";
 import { bucketOf } from "./latency.ts";
 
 /** The columns of a counter row, and the series of the charts. */
@@ -62,13 +64,13 @@ export interface CountersOptions {
 }
 
 /**
- * A counter row's `kind` is its step. Its `id` is the period (`2026-05-20T17:23`, `2026-05-20T17`),
- * followed by `#` and an event type if it holds that type's latencies. The other counts belong to
- * the whole period: they are added to any one of its rows, which saves a write.
+ * The two kinds of counter row. A period has one row for each event type, with that type's latencies.
+ * The other counts belong to the whole period: they are added to any one of its rows, which saves a
+ * write. `idLength` is the length of the period, with which a row's id begins.
  */
 export const STEPS = {
-  minute: { idLength: 16, milliseconds: 60_000, ttlDays: 8 },
-  hour: { idLength: 13, milliseconds: 3_600_000, ttlDays: limits.auditTtlDays },
+  minute: { idLength: 16, milliseconds: 60_000 },
+  hour: { idLength: 13, milliseconds: 3_600_000 },
 } as const;
 export type Step = keyof typeof STEPS;
 
@@ -102,8 +104,7 @@ interface Minute {
 }
 
 interface Update {
-  readonly step: Step;
-  readonly id: string;
+  readonly row: OpsRow;
   readonly counts: readonly (readonly [string, number])[];
   /** 0 if there was no progress. */
   readonly finishedAt: number;
@@ -196,13 +197,12 @@ function updatesOf([start, { counts, latencies, finishedAt }]: readonly [
   number,
   Minute,
 ]): Update[] {
-  const typed = [...latencies].map(([type, sums]) => ({ suffix: `#${type.slice(0, 200)}`, sums }));
-  const rows = [...typed, { suffix: typed[0]?.suffix ?? "", sums: counts }];
+  const typed = [...latencies].map(([eventType, sums]) => ({ eventType, sums }));
+  const rows = [...typed, { eventType: typed[0]?.eventType, sums: counts }];
   return (["minute", "hour"] as const).flatMap((step) => {
     const period = isoTime(start).slice(0, STEPS[step].idLength);
-    return rows.map(({ suffix, sums }) => ({
-      step,
-      id: period + suffix,
+    return rows.map(({ eventType, sums }) => ({
+      row: kinds[step].row(period, eventType),
       counts: [...sums],
       finishedAt: step === "minute" ? finishedAt : 0,
     }));
@@ -211,16 +211,15 @@ function updatesOf([start, { counts, latencies, finishedAt }]: readonly [
 
 /** As few updates per row as DynamoDB accepts. */
 function merge(updates: readonly Update[]): Update[] {
-  const rows = new Map<string, { step: Step; sums: Sums; finishedAt: number }>();
-  for (const { step, id, counts, finishedAt } of updates) {
-    const row = rows.get(id);
-    const sums = addTo(row?.sums ?? new Map(), counts);
-    rows.set(id, { step, sums, finishedAt: Math.max(finishedAt, row?.finishedAt ?? 0) });
+  const rows = new Map<string, { row: OpsRow; sums: Sums; finishedAt: number }>();
+  for (const { row, counts, finishedAt } of updates) {
+    const earlier = rows.get(row.id);
+    const sums = addTo(earlier?.sums ?? new Map(), counts);
+    rows.set(row.id, { row, sums, finishedAt: Math.max(finishedAt, earlier?.finishedAt ?? 0) });
   }
-  return [...rows].flatMap(([id, { step, sums, finishedAt }]) =>
+  return [...rows.values()].flatMap(({ row, sums, finishedAt }) =>
     inBatches([...sums], { maxEntries: COLUMNS_PER_UPDATE }).map((counts) => ({
-      step,
-      id,
+      row,
       counts,
       finishedAt,
     })),
@@ -228,15 +227,15 @@ function merge(updates: readonly Update[]): Update[] {
 }
 
 async function write(
-  { step, id, counts, finishedAt }: Update,
+  { row, counts, finishedAt }: Update,
   { dynamodb, tableName, clock }: CountersOptions,
 ) {
-  const ttl = Math.floor(clock() / 1_000) + daysToSeconds(STEPS[step].ttlDays);
+  const ttl = opsTtl(row, clock());
   const progress = finishedAt > 0 ? [[FINISHED_AT, finishedAt] as const] : [];
   const set = progress.map(([name]) => `, ${name} = :${name}`).join("");
   const update = new UpdateItemCommand({
     TableName: tableName,
-    Key: { kind: { S: step }, id: { S: id } },
+    Key: opsKey(row),
     UpdateExpression: `ADD ${counts.map(([name]) => `${name} :${name}`).join(", ")} SET #ttl = :ttl${set}`,
     ExpressionAttributeNames: { "#ttl": "ttl" },
     ExpressionAttributeValues: Object.fromEntries(

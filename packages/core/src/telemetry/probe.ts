@@ -1,11 +1,12 @@
 import {
   type DynamoDBClient,
-  GetItemCommand,
   TransactionCanceledException,
   TransactWriteItemsCommand,
   UpdateItemCommand,
 } from "@aws-sdk/client-dynamodb";
 import { errorText } from "../base/errors.ts";
+import { flags } from "../ops/kinds.ts";
+import { getOpsRow, opsKey, opsTableOf } from "../ops/store.ts";
 
 // The API invokes the consumer with a probe to learn what no signal can say: that the consumer
 // cannot start, that DynamoDB refuses every write, or that an outage is over before SQS retries.
@@ -72,18 +73,15 @@ export function readProbe(event: unknown): Probe | undefined {
   return first?.messageId === PROBE_MESSAGE_ID ? Object(first.todokeProbe) : undefined;
 }
 
-const FLAG_KEY = { kind: { S: "flag" }, id: { S: "probe" } };
-
 /**
  * Whether the consumer's wrapper needs a record. It is stored in Ops, because each probe that the
  * wrapper rejects counts for the alarm ConsumerErrors. It never throws.
  */
 export const needsRecord = (dynamodb: DynamoDBClient, opsTable: string): Promise<boolean> =>
-  dynamodb
-    .send(new GetItemCommand({ TableName: opsTable, Key: FLAG_KEY, ConsistentRead: true }), {
-      abortSignal: AbortSignal.timeout(PROBE_TIMEOUT_MILLISECONDS),
-    })
-    .then(({ Item }) => Item?.needs_record?.BOOL === true)
+  getOpsRow(flags.probe, opsTableOf(dynamodb, opsTable), {
+    abortSignal: AbortSignal.timeout(PROBE_TIMEOUT_MILLISECONDS),
+  })
+    .then((flag) => flag?.needs_record === true)
     .catch(() => false);
 
 /** It never throws: the next probe finds it out again. */
@@ -94,7 +92,7 @@ export async function saveNeedsRecord(
 ): Promise<void> {
   const update = new UpdateItemCommand({
     TableName: opsTable,
-    Key: FLAG_KEY,
+    Key: opsKey(flags.probe),
     UpdateExpression: "SET needs_record = :value",
     ExpressionAttributeValues: { ":value": { BOOL: isNeeded } },
   });

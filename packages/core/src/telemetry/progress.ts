@@ -1,34 +1,14 @@
 import { UpdateItemCommand } from "@aws-sdk/client-dynamodb";
 import { behindSeconds } from "../base/limits.ts";
 import type { TimeLeft } from "../base/time.ts";
-import { toItem } from "../dynamodb/attribute-value.ts";
 import { type QueueRecord, receiveCount } from "../messages/message.ts";
+import type { ProgressColumns } from "../ops/columns.ts";
+import type { OpsRow } from "../ops/kinds.ts";
+import { opsKey } from "../ops/store.ts";
 import type { SignalTable } from "./signals.ts";
 
 // A function that reads a queue reports its progress in one row of Ops. A function that crashes,
 // hangs or is not invoked reports nothing, and the overview concludes that from the missing report.
-
-/** Only for batches with retries. The counters have the time of the last ordinary batch. */
-export const CONSUMER_PROGRESS = { kind: "flag", id: "consumer progress" } as const;
-/** IAM lets subscribers write only the kinds that begin with `subscriber `. */
-export const SUBSCRIBER_PROGRESS = "subscriber progress";
-
-/** Times are epoch milliseconds. Each is the last time that it happened. */
-export interface ProgressReport {
-  /** Of a subscriber: its queue's ARN. */
-  readonly id: string;
-  /** A subscriber's finished messages. Those of the last seconds before a pause can be missing. */
-  readonly finished?: number;
-  readonly finished_at?: number;
-  /** The function returned a message to the queue. */
-  readonly retried_at?: number;
-  /** A message was finished that had been delivered before. */
-  readonly recovered_at?: number;
-  /** A message failed although it had waited too long already. It is removed when one finishes. */
-  readonly overdue_at?: number;
-  /** When that message was sent. */
-  readonly overdue_sent_at?: number;
-}
 
 export interface BatchProgress {
   readonly finished: readonly QueueRecord[];
@@ -48,7 +28,7 @@ export function createProgressReporter({ dynamodb, tableName, clock }: SignalTab
   let last = { at: 0, columns: "" };
   let unsaved = 0;
   return async (
-    key: { readonly kind: string; readonly id: string },
+    row: OpsRow<ProgressColumns>,
     batch: BatchProgress,
     timeLeft: TimeLeft,
   ): Promise<void> => {
@@ -64,7 +44,7 @@ export function createProgressReporter({ dynamodb, tableName, clock }: SignalTab
     unsaved = 0;
     const update = new UpdateItemCommand({
       TableName: tableName,
-      Key: toItem(key, "Ops"),
+      Key: opsKey(row),
       UpdateExpression: [
         `SET ${names.map((name) => `${name} = :${name}`).join(", ")}`,
         "ADD finished :finished",
@@ -86,7 +66,7 @@ function changesOf({ finished, failed, postponed = [], retrySeconds }: BatchProg
       .filter((sentAt) => now - sentAt > behindSeconds(retrySeconds) * 1_000);
   const recovered = finished.filter((record) => receiveCount(record) > 1);
   const failing = overdue(failed);
-  const set: Omit<ProgressReport, "id"> = {
+  const set: ProgressColumns = {
     ...(finished.length + postponed.length > 0 && { finished_at: now }),
     ...(failed.length + postponed.length > 0 && { retried_at: now }),
     ...(recovered.length > 0 && { recovered_at: now }),

@@ -1,7 +1,5 @@
 import {
   BatchWriteItemCommand,
-  GetItemCommand,
-  PutItemCommand,
   QueryCommand,
   ScanCommand,
   UpdateItemCommand,
@@ -22,6 +20,8 @@ import { type Item, toItem } from "../dynamodb/attribute-value.ts";
 import { getItems, type TableClient } from "../dynamodb/get-items.ts";
 import { getReceipts, receiptOf } from "../inbox/receipt.ts";
 import { allShards, readRow } from "../inbox/row.ts";
+import { kinds } from "../ops/kinds.ts";
+import { getOpsRow, opsItem, opsTableOf, putOpsItem, queryOpsRows } from "../ops/store.ts";
 
 /** All tables are given by their deployed names. */
 export interface MigrationOptions extends Omit<TableClient, "tableName"> {
@@ -87,6 +87,7 @@ const BACKOFF = { baseMilliseconds: 100, capMilliseconds: 1_000 };
 const CONCURRENCY = { concurrency: limits.concurrency };
 
 const hasTime = ({ timeLeft }: Run): boolean => timeLeft() > 2 * limits.stopStartingMilliseconds;
+const opsOf = ({ dynamodb, ops }: Run) => opsTableOf(dynamodb, ops);
 const abort = ({ timeLeft }: Run) => ({ abortSignal: abortBefore(timeLeft, 1_000) });
 
 /** A stretch of one shard of the `timeline` index. Times are ISO 8601. */
@@ -157,13 +158,9 @@ async function addMissingReceipts(eventIds: readonly string[], run: Run): Promis
 
 /** The component's `subscribe()` deploys one such item for each subscriber. */
 async function listSubscriberInboxes(run: Run): Promise<readonly string[]> {
-  const query = new QueryCommand({
-    TableName: run.ops,
-    KeyConditionExpression: "kind = :kind",
-    ExpressionAttributeValues: { ":kind": { S: "subscriber_inbox" } },
-  });
-  const { Items = [] } = await run.dynamodb.send(query, abort(run));
-  return Items.flatMap((item) => item.id?.S ?? []);
+  const options = { isConsistent: false, ...abort(run) };
+  const { rows } = await queryOpsRows(kinds.subscriberInbox, opsOf(run), options);
+  return rows.map(({ id }) => id);
 }
 
 async function migrateSubscriberInbox(TableName: string, run: Run): Promise<void> {
@@ -210,14 +207,12 @@ async function continuePass<Cursor>(
   run: Run,
   pass: Pass<Cursor>,
 ): Promise<void> {
-  // The key has the table's name, so a restored inbox gets a first pass of its own.
-  const Key = { kind: { S: "migration" }, id: { S: `receipts/${table}` } };
-  const read = new GetItemCommand({ TableName: run.ops, Key, ConsistentRead: true });
-  const { Item: saved } = await run.dynamodb.send(read, abort(run));
-  let startedAt = saved && Number(saved.started_at?.N);
-  let cursors: readonly Cursor[] = JSON.parse(saved?.cursors?.S ?? "[]");
+  const row = kinds.migration.row(table);
+  const saved = await getOpsRow(row, opsOf(run), abort(run));
+  let startedAt = saved?.started_at;
+  let cursors: readonly Cursor[] = JSON.parse(saved?.cursors ?? "[]");
   while (hasTime(run)) {
-    if (cursors.length === 0) {
+    if (startedAt === undefined || cursors.length === 0) {
       const now = run.clock();
       if (startedAt !== undefined && now < startedAt + intervalMilliseconds) return;
       cursors = pass.start(now, startedAt);
@@ -225,11 +220,7 @@ async function continuePass<Cursor>(
     }
     const next = await pMap(cursors.slice(0, limits.shardCount), pass.step, CONCURRENCY);
     cursors = [...next.filter((one) => one !== undefined), ...cursors.slice(limits.shardCount)];
-    const Item = {
-      ...Key,
-      started_at: { N: String(startedAt) },
-      cursors: { S: JSON.stringify(cursors) },
-    };
-    await run.dynamodb.send(new PutItemCommand({ TableName: run.ops, Item }), abort(run));
+    const progress = { started_at: startedAt, cursors: JSON.stringify(cursors) };
+    await putOpsItem(opsItem(row, progress, run.clock()), opsOf(run), abort(run));
   }
 }

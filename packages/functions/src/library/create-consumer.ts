@@ -7,6 +7,7 @@ import {
 } from "@todoke/core/definition/event";
 import { endProcess, mayBeBroken } from "@todoke/core/hooks/background-errors";
 import { assertTextBodies, receiveCount } from "@todoke/core/messages/message";
+import { flags } from "@todoke/core/ops/kinds";
 import { createNoNotificationFlag } from "@todoke/core/telemetry/no-notification";
 import {
   type ProbeAnswer,
@@ -14,7 +15,7 @@ import {
   readProbe,
   saveNeedsRecord,
 } from "@todoke/core/telemetry/probe";
-import { CONSUMER_PROGRESS, createProgressReporter } from "@todoke/core/telemetry/progress";
+import { createProgressReporter } from "@todoke/core/telemetry/progress";
 import { createConsumerSignals } from "@todoke/core/telemetry/signals";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
 import type { Context, SQSEvent, SQSHandler } from "aws-lambda";
@@ -104,7 +105,7 @@ export function createConsumer({ events, ...options }: ConsumerOptions): Consume
     const [error] = await Promise.all([
       consumer.deleteOldNotifications(timeLeft),
       addCounts(counts, batch, timeLeft),
-      hasRetries && reportProgress(CONSUMER_PROGRESS, progress, timeLeft),
+      hasRetries && reportProgress(flags.consumerProgress, progress, timeLeft),
       saveSignals(failuresOf(result), timeLeft),
       counts.no_notification && flagNoNotification(timeLeft),
     ]);

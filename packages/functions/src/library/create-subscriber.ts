@@ -5,6 +5,7 @@ import type { EventType } from "@todoke/core/definition/event";
 import { endProcess, mayBeBroken } from "@todoke/core/hooks/background-errors";
 import { assertTextBodies } from "@todoke/core/messages/message";
 import { messageGroupOf } from "@todoke/core/messages/message-group";
+import { kinds } from "@todoke/core/ops/kinds";
 import { createRecorder } from "@todoke/core/recording/record";
 import { withSql } from "@todoke/core/recording/sql";
 import { deliveryOf } from "@todoke/core/subscriber/delivery";
@@ -20,7 +21,7 @@ import {
 } from "@todoke/core/subscriber/subscriber";
 import { createTimeBudget } from "@todoke/core/subscriber/time-budget";
 import { PROBE_REACHED, type Probe, type Reach, readProbe } from "@todoke/core/telemetry/probe";
-import { createProgressReporter, SUBSCRIBER_PROGRESS } from "@todoke/core/telemetry/progress";
+import { createProgressReporter } from "@todoke/core/telemetry/progress";
 import { type SubscriberFailure, saveSubscriberFailures } from "@todoke/core/telemetry/signals";
 import type {
   Context,
@@ -150,12 +151,12 @@ export function createSubscriber<Events extends readonly EventType[]>({
     // delivery, and a notification behind them would become undelivered without one try.
     await pMap(groups.values(), handleInOrder, { concurrency: limits.batchSize });
     if (ops && reportProgress && messages[0]) {
-      const key = { kind: SUBSCRIBER_PROGRESS, id: messages[0].eventSourceARN };
+      const row = kinds.subscriberProgress.row(messages[0].eventSourceARN);
       const finished = messages.filter((record) => !retried.includes(record));
       const progress = { finished, failed, postponed, retrySeconds: visibilitySeconds };
       await Promise.all([
         saveSubscriberFailures(failures, timeLeft, ops, visibilitySeconds),
-        reportProgress(key, progress, timeLeft),
+        reportProgress(row, progress, timeLeft),
       ]);
     }
     if (wasSuspect && failures.length > 0) await endProcess();

@@ -1,4 +1,6 @@
 import { ownTables, subscriberInbox } from "@todoke/core/dynamodb/tables";
+import { kinds } from "@todoke/core/ops/kinds";
+import { opsKey } from "@todoke/core/ops/store";
 import { tables } from "../things.ts";
 import type { Row } from "./expression.ts";
 import { Postgres } from "./postgres.ts";
@@ -164,7 +166,7 @@ export class State {
       this.deadLetterQueue.send(message, START - movedBySqs.length + index);
     }
     // `subscribe()` deploys this item, through which the migration finds the subscriber's inbox.
-    const subscriber = { kind: { S: "subscriber_inbox" }, id: { S: "SubscriberInbox" } };
+    const subscriber = opsKey(kinds.subscriberInbox.row("SubscriberInbox"));
     this.store.set("Ops", "subscriber_inbox|SubscriberInbox", subscriber, START);
     for (const row of INITIAL_THINGS) this.store.set("Things", row.id?.S ?? "", row, START);
   }

@@ -1,13 +1,10 @@
-import {
-  DeleteItemCommand,
-  DeleteTableCommand,
-  PutItemCommand,
-  QueryCommand,
-} from "@aws-sdk/client-dynamodb";
+import { DeleteTableCommand } from "@aws-sdk/client-dynamodb";
 import { PurgeQueueCommand } from "@aws-sdk/client-sqs";
 import { limits } from "@todoke/core/base/limits";
 import { sleep } from "@todoke/core/base/time";
 import { ownTables, subscriberInbox, type Tables } from "@todoke/core/dynamodb/tables";
+import { kinds } from "@todoke/core/ops/kinds";
+import { deleteOpsRow, opsKey, opsTableOf, putOpsItem, queryOpsRows } from "@todoke/core/ops/store";
 import { deliveryOf } from "@todoke/core/subscriber/delivery";
 import { migrateReceipts } from "@todoke/core/upgrades/receipt-migration";
 import type { App } from "../base/app.ts";
@@ -278,21 +275,13 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
 
 /** A deploy writes and deletes the same items. The sweeper and `todoke check` find subscribers by them. */
 async function registerSubscriberInboxes({ clients }: LocalAws, names: readonly string[]) {
-  const kind = { S: "subscriber_inbox" };
-  const { Items = [] } = await clients.dynamodb.send(
-    new QueryCommand({
-      TableName: "Ops",
-      KeyConditionExpression: "kind = :kind",
-      ExpressionAttributeValues: { ":kind": kind },
-    }),
-  );
-  for (const Key of Items.filter(({ id }) => !names.some((name) => inboxOf(name) === id?.S))) {
-    await clients.dynamodb.send(new DeleteItemCommand({ TableName: "Ops", Key }));
+  const table = opsTableOf(clients.dynamodb, "Ops");
+  const inboxes = names.map(inboxOf);
+  const { rows } = await queryOpsRows(kinds.subscriberInbox, table);
+  for (const { id } of rows) {
+    if (!inboxes.includes(id)) await deleteOpsRow(kinds.subscriberInbox.row(id), table);
   }
-  for (const name of names) {
-    const Item = { kind, id: { S: inboxOf(name) } };
-    await clients.dynamodb.send(new PutItemCommand({ TableName: "Ops", Item }));
-  }
+  for (const inbox of inboxes) await putOpsItem(opsKey(kinds.subscriberInbox.row(inbox)), table);
 }
 
 async function expire({ clients: { dynamodb }, clock, tables }: System): Promise<number> {

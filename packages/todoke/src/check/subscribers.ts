@@ -1,7 +1,8 @@
-import { QueryCommand } from "@aws-sdk/client-dynamodb";
 import { GetSubscriptionAttributesCommand, type SNSClient } from "@aws-sdk/client-sns";
 import { ListQueueTagsCommand } from "@aws-sdk/client-sqs";
 import { listSubscriptions, type Subscription } from "@todoke/api/base/subscriptions";
+import { kinds } from "@todoke/core/ops/kinds";
+import { opsTableOf, queryOpsRows } from "@todoke/core/ops/store";
 import type { Clients } from "./clients.ts";
 import { type Findings, failure, isMissing, ok, REDEPLOY, warning } from "./finding.ts";
 import { queueName } from "./queues.ts";
@@ -22,13 +23,7 @@ export async function findSubscribers(
   { ops, topic, queue, deadLetterQueue }: Component,
   { dynamodb, sns, sqs }: Clients,
 ): Promise<Subscriber[]> {
-  const query = new QueryCommand({
-    TableName: ops,
-    KeyConditionExpression: "kind = :kind",
-    ExpressionAttributeValues: { ":kind": { S: "subscriber_inbox" } },
-    ConsistentRead: true,
-  });
-  const { Items = [] } = await dynamodb.send(query);
+  const { rows } = await queryOpsRows(kinds.subscriberInbox, opsTableOf(dynamodb, ops));
   const queues = { events: queue, deadLetters: deadLetterQueue };
   const tables = { Ops: ops };
   const all = await listSubscriptions({
@@ -39,8 +34,7 @@ export async function findSubscribers(
     tables,
     clock: Date.now,
   });
-  const subscribers = Items.map(({ id }): Subscriber => {
-    const inbox = id?.S ?? "";
+  const subscribers = rows.map(({ id: inbox }): Subscriber => {
     const found = all.find((one) => one.inbox === inbox);
     return {
       inbox,

@@ -1,5 +1,6 @@
 import { limits } from "@todoke/core/base/limits";
 import { ownTables, subscriberInbox } from "@todoke/core/dynamodb/tables";
+import { kinds } from "@todoke/core/ops/kinds";
 import type { AlertSettings } from "@todoke/functions/alerts/settings";
 import { type Alarms, createAlarms } from "./alarms.ts";
 import type {
@@ -417,7 +418,7 @@ export class Todoke extends $util.ComponentResource {
       { resourceArn: inbox.arn, policy: subscriberInboxPolicy(inbox, sweeperRole, apiRole) },
       child,
     );
-    const item = $jsonStringify({ kind: { S: "subscriber_inbox" }, id: { S: inbox.name } });
+    const item = $jsonStringify({ kind: { S: kinds.subscriberInbox.kind }, id: { S: inbox.name } });
     new aws.dynamodb.TableItem(
       `${name}InboxItem`,
       { tableName: ops.name, ...ownTables.Ops.primaryIndex, item },

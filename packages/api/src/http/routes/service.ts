@@ -1,7 +1,6 @@
-import { GetItemCommand } from "@aws-sdk/client-dynamodb";
 import { OpenAPIHono } from "@hono/zod-openapi";
-import { toItem } from "@todoke/core/dynamodb/attribute-value";
-import { FLAGS_KEY } from "@todoke/core/sweeper/runs";
+import { flags } from "@todoke/core/ops/kinds";
+import { getOpsRow } from "@todoke/core/ops/store";
 import type { ApiContext } from "../../base/context.ts";
 import * as c from "../../contract.ts";
 import type { Env } from "../middleware.ts";
@@ -15,8 +14,7 @@ export const serviceRoutes = (context: ApiContext) =>
     .openapi(
       route("get", "/readyz", "public", "Check that DynamoDB answers", c.Health),
       async (http) => {
-        const get = { TableName: context.tables.Ops, Key: toItem(FLAGS_KEY, "Ops") };
-        await context.dynamodb.send(new GetItemCommand(get));
+        await getOpsRow(flags.sweeper, context, { isConsistent: false });
         return http.json({ status: "ok" } as const, 200);
       },
     )

@@ -1,5 +1,5 @@
 import { OpenAPIHono } from "@hono/zod-openapi";
-import type { SweepRun } from "@todoke/core/sweeper/runs";
+import { kinds } from "@todoke/core/ops/kinds";
 import { countRows, listNewest } from "../../activity/activity.ts";
 import type { ApiContext } from "../../base/context.ts";
 import { errorFor } from "../../contract/caller.ts";
@@ -13,7 +13,7 @@ export const sweeperRoutes = (context: ApiContext) =>
   new OpenAPIHono<Env>()
     .openapi(
       route("get", "/sweeper/run-count", "viewer", "Count sweeper runs", c.Count),
-      async (http) => http.json({ count: await countRows("run", context), capped: false }, 200),
+      async (http) => http.json({ count: await countRows(kinds.run, context), capped: false }, 200),
     )
     .openapi(
       route("get", "/sweeper", "viewer", "Get the sweeper's status", c.Sweeper),
@@ -25,7 +25,7 @@ export const sweeperRoutes = (context: ApiContext) =>
       }),
       async (http) => {
         const page = http.req.valid("query");
-        const { rows, next_cursor } = await listNewest<SweepRun>("run", page, context);
+        const { rows, next_cursor } = await listNewest(kinds.run, page, context);
         const items = rows.map(({ error, ...run }) => {
           const shown = errorFor(http.var.caller, error);
           return { ...run, ...(shown && { error: shown }) };

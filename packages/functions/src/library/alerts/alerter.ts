@@ -1,14 +1,11 @@
-import {
-  ConditionalCheckFailedException,
-  GetItemCommand,
-  PutItemCommand,
-} from "@aws-sdk/client-dynamodb";
+import { ConditionalCheckFailedException, PutItemCommand } from "@aws-sdk/client-dynamodb";
 import type { OperationsContext } from "@todoke/api/base/context";
 import type { Overview } from "@todoke/api/contract";
-import { ALERTS_KEY, openGroupIds } from "@todoke/api/health/alerts";
+import { openGroupIds } from "@todoke/api/health/alerts";
 import { errorText } from "@todoke/core/base/errors";
 import type { TimeLeft } from "@todoke/core/base/time";
-import { toItem } from "@todoke/core/dynamodb/attribute-value";
+import { flags } from "@todoke/core/ops/kinds";
+import { getOpsRow, opsItem } from "@todoke/core/ops/store";
 import { cardsOf } from "@todoke/dashboard/sentences/cards";
 import { SLACK_TIMEOUT_MILLISECONDS } from "../slack-webhook.ts";
 import type { Deliver } from "./deliver.ts";
@@ -16,14 +13,11 @@ import { formatOf, messageOf } from "./message.ts";
 import { type Problems, planAlerts, withSent } from "./plan.ts";
 import type { AlertSettings } from "./settings.ts";
 
-/** The row in Ops. */
-interface Stored {
-  /** Each write adds one. */
+/** The flag `alerts` in Ops, with its problems parsed. */
+interface AlertState {
   readonly version: number;
   readonly problems: Problems;
-  /** A run is sending until then, in epoch milliseconds. */
   readonly busyUntil: number;
-  /** Why an alert is still waiting. */
   readonly error?: string | undefined;
 }
 
@@ -45,29 +39,23 @@ export function createAlerter(
   const format = formatOf(settings, clock);
   const abort = () => ({ abortSignal: AbortSignal.timeout(TIMEOUT_MILLISECONDS) });
   /** What DynamoDB has refused to store. That outage needs an alert too, and only one. */
-  let unsaved: Stored | undefined;
+  let unsaved: AlertState | undefined;
 
-  async function read(): Promise<Stored> {
-    const get = { TableName: tables.Ops, Key: toItem(ALERTS_KEY, "Ops"), ConsistentRead: true };
-    const { Item } = await dynamodb.send(new GetItemCommand(get), abort());
-    const version = Number(Item?.version?.N ?? 0);
+  async function read(): Promise<AlertState> {
+    const flag = await getOpsRow(flags.alerts, context, abort());
+    const version = flag?.version ?? 0;
     if (unsaved?.version === version) return unsaved;
-    const problems: Problems = JSON.parse(Item?.problems?.S ?? "{}");
-    return {
-      version,
-      problems,
-      busyUntil: Number(Item?.busy_until?.N ?? 0),
-      error: Item?.error?.S,
-    };
+    const problems: Problems = JSON.parse(flag?.problems ?? "{}");
+    return { version, problems, busyUntil: flag?.busy_until ?? 0, error: flag?.error };
   }
 
   /** @returns the version that is now stored; undefined if another run has written meanwhile */
-  async function write(next: Stored): Promise<number | undefined> {
+  async function write(next: AlertState): Promise<number | undefined> {
     const { version, problems, busyUntil: busy_until, error } = next;
     const row = { version: version + 1, problems: JSON.stringify(problems), busy_until };
     const put = new PutItemCommand({
       TableName: tables.Ops,
-      Item: toItem({ ...ALERTS_KEY, ...row, ...(error && { error }) }, "Ops"),
+      Item: opsItem(flags.alerts, { ...row, ...(error && { error }) }, clock()),
       ConditionExpression: "attribute_not_exists(version) OR version = :seen",
       ExpressionAttributeValues: { ":seen": { N: String(version) } },
     });

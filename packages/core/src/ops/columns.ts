@@ -1,0 +1,204 @@
+// The columns of the kinds that have too many to stand in kinds.ts. Times are ISO 8601, unless a
+// comment says otherwise. Where the API or the dead letters define the values, a column is a string.
+import type { InboxRow } from "../inbox/row.ts";
+
+/**
+ * What the consumer needs. `dead_letters` is their table and their queue. `load` is what an app's
+ * `load()` calls, and `not_yet` is what an event waits for.
+ */
+export type Dependency = "dynamodb" | "postgres" | "dead_letters" | "sns" | "load" | "not_yet";
+
+export interface Signal {
+  readonly since: string;
+  readonly failed_at: string;
+  readonly error: string;
+  /** Failed attempts since `since`. The consumer counts only those that it writes. */
+  readonly failures: number;
+  /** Of a subscriber: the time between its attempts. */
+  readonly retry_seconds?: number | undefined;
+}
+
+export interface ConsumerFailure {
+  readonly dependency: Dependency;
+  /** Event types can write to different tables, so each has its own signal. */
+  readonly event_type?: string | undefined;
+  readonly error: string;
+}
+
+/** Times are epoch milliseconds. Each is the last time that it happened. */
+export interface ProgressColumns {
+  /** A subscriber's finished messages. Those of the last seconds before a pause can be missing. */
+  readonly finished?: number;
+  readonly finished_at?: number;
+  /** The function returned a message to the queue. */
+  readonly retried_at?: number;
+  /** A message was finished that had been delivered before. */
+  readonly recovered_at?: number;
+  /** A message failed although it had waited too long already. It is removed when one finishes. */
+  readonly overdue_at?: number;
+  /** When that message was sent. */
+  readonly overdue_sent_at?: number;
+}
+
+/**
+ * One column for each name in `counterNames` and each bucket of latencies. A minute also has
+ * `finished_at`: the consumer's last progress, in epoch milliseconds.
+ */
+export type CounterColumns = Readonly<Record<string, number>>;
+
+/** What became of a redriven dead letter. */
+export interface RedriveResultColumns {
+  readonly row_id: string;
+  /** SHA-256 of the body that was processed. */
+  readonly hash: string;
+  readonly action: string;
+  readonly at: string;
+  /** Undefined if the app has redriven it with SQS. */
+  readonly job_id?: string | undefined;
+  readonly event_count?: number;
+  /** Set if the message held one event. */
+  readonly event_id?: string | undefined;
+}
+
+/** One run of the sweeper. All counts are numbers of rows. */
+export interface SweepRun {
+  /** The start in ISO 8601 and a random suffix, so ids sort by time. */
+  readonly id: string;
+  readonly trigger: "schedule" | "operator";
+  /** `running` with an old `started_at`: the run was killed, and these are its counts so far. */
+  readonly status: "running" | SweepEnd;
+  readonly started_at: string;
+  readonly duration_ms: number;
+  /** Due rows that were read. */
+  readonly scanned: number;
+  readonly claimed: number;
+  readonly sent: number;
+  /** Attempts that failed. These rows are retried. */
+  readonly failed: number;
+  /** Rows that this run stopped. */
+  readonly parked: number;
+  /** Due rows that are left. It is a lower bound if there was no time to count them. */
+  readonly remaining: number;
+  /** Age in seconds of the oldest row that this run leaves pending; 0 when it leaves none. */
+  readonly oldest_pending_seconds: number;
+  /** All rows that are stopped at the end of the run. Missing if they were not counted. */
+  readonly parked_now?: number;
+  /** Why the run ended early, or the last error of a row. */
+  readonly error?: string;
+}
+
+/**
+ * - `done`: every due row was tried.
+ * - `out_of_time`: the next run continues.
+ * - `topic_fault`: nothing can be published.
+ * - `paused`: an operator paused the sweeper.
+ * - `failed`: a table did not answer.
+ */
+export type SweepEnd = "done" | "out_of_time" | "topic_fault" | "paused" | "failed";
+
+/** An operator writes the pause, and the sweeper writes the rest. */
+export interface SweeperColumns {
+  readonly paused?: boolean;
+  readonly paused_by?: string;
+  readonly paused_at?: string;
+  readonly paused_reason?: string | undefined;
+  readonly paused_until?: string;
+  /** A row was stopped after the last count that found none. */
+  readonly may_have_parked?: boolean;
+  /** When `may_have_parked` was last set. */
+  readonly parked_noted_at?: string;
+}
+
+/** A queue of dead letters, as the sweeper has last left it. */
+export interface LastImport {
+  /** Its messages. */
+  readonly left?: number;
+  /** Its messages less the open rows. A new dead letter with its copy does not change this. */
+  readonly surplus?: number;
+  /** The messages that other readers had hidden. */
+  readonly in_flight?: number;
+  /** When the sweeper must read it again, in epoch milliseconds. */
+  readonly next_at?: number;
+  /** When another program has last taken messages out, in epoch milliseconds. */
+  readonly taken_at?: number;
+}
+
+export interface AlertsColumns {
+  /** Each write adds one. */
+  readonly version: number;
+  /** The reported problems, as JSON. */
+  readonly problems: string;
+  /** A run is sending until then, in epoch milliseconds. */
+  readonly busy_until: number;
+  /** Why an alert is still waiting. */
+  readonly error?: string;
+}
+
+/** The last request to pause or resume the consumer. */
+export interface ConsumerPause {
+  readonly audit_id: string;
+  readonly paused: boolean;
+  readonly by: string;
+  readonly at: string;
+  readonly reason: string;
+  /** Lambda accepted it. From then on the mapping's state counts, even if it is changed by hand. */
+  readonly applied: boolean;
+  /** Why Lambda refused it last. */
+  readonly error?: string;
+}
+
+/** A manual action. */
+export interface AuditColumns {
+  readonly at: string;
+  readonly action: string;
+  readonly actor: string;
+  readonly reason?: string | undefined;
+  readonly event_id?: string | undefined;
+  readonly job_id?: string | undefined;
+  /** The id of what was erased. An event has only `event_id`. */
+  readonly target?: string | undefined;
+  /** Columns of the event's row that the action has overwritten. Never a payload. */
+  readonly before?: Partial<InboxRow> | undefined;
+}
+
+/** An action on many events or dead letters. */
+export interface JobColumns {
+  readonly action: string;
+  readonly actor: string;
+  readonly reason?: string | undefined;
+  readonly rate_per_second: number;
+  readonly state: string;
+  readonly created_at: string;
+  readonly progress_at: string;
+  readonly ended_at?: string | undefined;
+  readonly total?: number | undefined;
+  /** Of a job on events. A job on dead letters counts in rows of `jobOutcome`. */
+  readonly outcomes: readonly { outcome: string; detail?: string | undefined; count: number }[];
+  readonly error?: string | undefined;
+  /** Where the next worker continues. */
+  readonly cursor?: string | undefined;
+  /** How far the search has come for dead letters that others took first. */
+  readonly missed?: {
+    readonly list: number;
+    readonly read: number;
+    readonly cursor?: string | undefined;
+  };
+  /** Until then, no other worker takes the job. */
+  readonly lease_until?: string | undefined;
+}
+
+/** What a job did with one event or dead letter. It is that event's audit row too. */
+export interface JobResultColumns extends AuditColumns {
+  readonly outcome: string;
+  readonly detail?: string | undefined;
+  /** With `conflict`: the job that has the result. */
+  readonly other_job_id?: string | undefined;
+  /** Of the dead letter, as the request named it. */
+  readonly message_id?: string | undefined;
+  /** Set if the request named the dead letter by the id of a copy. */
+  readonly copy_id?: string | undefined;
+  /** `event_id` was taken from the body, so it is payload. */
+  readonly event_id_guessed?: boolean | undefined;
+  /** With `came_back`. */
+  readonly error?: string | undefined;
+}

@@ -1,0 +1,131 @@
+import { globSync, readFileSync } from "node:fs";
+import { resolve } from "node:path";
+import { expect, test } from "vitest";
+import { flags, kinds, type OpsRow } from "./kinds.ts";
+import { opsItem, readOpsItem } from "./store.ts";
+
+const root = resolve(import.meta.dirname, "../../../..");
+const read = (path: string) => readFileSync(resolve(root, path), "utf8");
+
+const NOW = 1_800_000_000_999;
+const TTL = {
+  7: "1800604800",
+  8: "1800691200",
+  14: "1801209600",
+  15: "1801296000",
+  30: "1802592000",
+  400: "1834560000",
+};
+
+type Expected = readonly [row: OpsRow, kind: string, id: string, days?: keyof typeof TTL];
+
+// Released versions have stored these keys. The compiler asks for a line for each new kind.
+const expected: Record<keyof typeof kinds | keyof typeof flags, Expected> = {
+  crash: [kinds.crash.row("MESSAGE"), "crash", "MESSAGE", 14],
+  crashProgress: [kinds.crashProgress.row("MESSAGE"), "crash_progress", "MESSAGE", 14],
+  missingRow: [kinds.missingRow.row("MESSAGE"), "missing_row", "MESSAGE", 14],
+  notYet: [kinds.notYet.row("MESSAGE"), "not_yet", "MESSAGE", 14],
+  sqlCommit: [kinds.sqlCommit("EVENT"), "sql_commit EVENT", "-", 30],
+  consumerSignal: [
+    kinds.consumerSignal.row("SERVICE", "TYPE"),
+    "consumer signal",
+    "SERVICE TYPE",
+    15,
+  ],
+  subscriberSignal: [kinds.subscriberSignal.row("QUEUE"), "subscriber signal", "QUEUE", 15],
+  subscriberFailure: [kinds.subscriberFailure.row("MESSAGE"), "subscriber failure", "MESSAGE", 15],
+  subscriberProgress: [kinds.subscriberProgress.row("QUEUE"), "subscriber progress", "QUEUE"],
+  subscriberInbox: [kinds.subscriberInbox.row("TABLE"), "subscriber_inbox", "TABLE"],
+  copy: [kinds.copy("MESSAGE"), "copy MESSAGE", "-", 400],
+  redriveResult: [
+    kinds.redriveResult.row("TIME", "ROW", "HASH"),
+    "redrive_result",
+    "TIME ROW HASH",
+    14,
+  ],
+  run: [kinds.run.row("TIME"), "run", "TIME", 30],
+  migration: [kinds.migration.row("TABLE"), "migration", "receipts/TABLE"],
+  minute: [kinds.minute.row("MINUTE", "TYPE"), "minute", "MINUTE#TYPE", 8],
+  hour: [kinds.hour.row("HOUR", "TYPE"), "hour", "HOUR#TYPE", 400],
+  waiting: [kinds.waiting.row("TIME"), "waiting", "TIME", 8],
+  deploy: [kinds.deploy.row("TIME"), "deploy", "TIME", 400],
+  audit: [kinds.audit.row("TIME"), "audit", "TIME", 400],
+  request: [kinds.request.row("HASH"), "request", "HASH", 7],
+  job: [kinds.job.row("JOB"), "job", "JOB", 400],
+  jobRequest: [kinds.jobRequest.row("JOB"), "choice", "JOB", 400],
+  jobResult: [kinds.jobResult("JOB").row("TIME", "POSITION"), "job JOB", "TIME POSITION", 400],
+  jobOutcome: [
+    kinds.jobOutcome("JOB").row(0, "OUTCOME", "DETAIL"),
+    "outcomes JOB",
+    "0 OUTCOME DETAIL",
+    400,
+  ],
+  sweeper: [flags.sweeper, "flag", "sweeper"],
+  consumerPause: [flags.consumerPause, "flag", "consumer"],
+  consumerProgress: [flags.consumerProgress, "flag", "consumer progress"],
+  probe: [flags.probe, "flag", "probe"],
+  noNotification: [flags.noNotification, "flag", "no notification"],
+  openJobs: [flags.openJobs, "flag", "jobs"],
+  watch: [flags.watch, "flag", "watch"],
+  alerts: [flags.alerts, "flag", "alerts"],
+  lastImport: [flags.lastImport("dead_letter"), "flag", "import dead_letter"],
+};
+
+test.each(Object.entries(expected))("%s keeps its key and TTL", (_, [row, kind, id, days]) => {
+  const ttl = days && { ttl: { N: TTL[days] } };
+  expect(opsItem({ ...row, columns: {} }, {}, NOW)).toStrictEqual({
+    kind: { S: kind },
+    id: { S: id },
+    ...ttl,
+  });
+});
+
+test.each([
+  [kinds.missingRow.row("m", { occurrence: 0, hash: "h" }), "m 0 h"],
+  [kinds.notYet.row("m", { occurrence: 2, hash: "h" }), "m 2 h"],
+  [kinds.consumerSignal.row("sns", undefined), "sns "],
+  [kinds.minute.row("2026-05-20T17:23"), "2026-05-20T17:23"],
+  [kinds.hour.row("2026-05-20T17", "x".repeat(201)), `2026-05-20T17#${"x".repeat(200)}`],
+  [kinds.jobResult("j").row("t"), "t"],
+  [kinds.jobOutcome("j").row(7, "moved", undefined), "7 moved "],
+  [flags.lastImport("undelivered"), "import undelivered"],
+])("the other forms of an id stay the same: %#", (row, id) => {
+  expect(row.id).toBe(id);
+});
+
+test("a row is read with its columns and id, and without its kind and TTL", () => {
+  const item = opsItem(kinds.crash.row("m"), { crashes: 2 }, NOW);
+  expect(item.crashes).toEqual({ N: "2" });
+  expect(readOpsItem(kinds.crash, item)).toEqual({ id: "m", crashes: 2 });
+});
+
+test("docs/limits.md lists each kind with its key and lifetime", () => {
+  const section = read("docs/limits.md").split("## Rows in the Ops table")[1] ?? "";
+  const listed = section.match(/^\| `.+?` \| `.+?` \| .+? \|/gm);
+  const declared = Object.values(expected).map(
+    ([{ kind, id, days }]) => `| \`${kind}\` | \`${id}\` | ${days ?? "no limit"} |`,
+  );
+  expect(listed).toEqual(declared);
+});
+
+test("no other source file spells a key of Ops", () => {
+  const words = Object.values(expected).map(([{ kind }]) => kind.replace(/ [A-Z]+$/, ""));
+  const spellings = [
+    // A key in DynamoDB's form, also of a kind that is not declared.
+    /\bkind"?: \{ S: ["`]/,
+    // A plain key. Many unions have a `kind` too, so this needs a declared word.
+    new RegExp(`\\bkind: ["\`](${words.join("|")})("|\`| \\$\\{)[^{}]*(\\}[^{}]*)?\\bid\\b`),
+    // Only Ops has the partition key `kind`.
+    /KeyConditionExpression: ["`]#?kind\b/,
+  ];
+  const files = globSync("packages/*/src/**/*.ts", {
+    cwd: root,
+    exclude: ["**/*.test.ts", "packages/core/src/ops/**"],
+  });
+  expect(files.length).toBeGreaterThan(100);
+  const found = files.flatMap((file) => {
+    const source = read(file);
+    return spellings.flatMap((one) => source.match(one)?.[0].concat(` in ${file}`) ?? []);
+  });
+  expect(found).toEqual([]);
+});

@@ -1,0 +1,266 @@
+// Every kind of row in the Ops table, with its key, its lifetime and its columns. No other file
+// spells a key. store.ts reads and writes the rows.
+//
+// To add a kind, declare it here, and list it in kinds.test.ts and docs/limits.md. Stored rows depend
+// on the keys, so never change one.
+import { limits } from "../base/limits.ts";
+import type {
+  AlertsColumns,
+  AuditColumns,
+  ConsumerFailure,
+  ConsumerPause,
+  CounterColumns,
+  JobColumns,
+  JobResultColumns,
+  LastImport,
+  ProgressColumns,
+  RedriveResultColumns,
+  Signal,
+  SweeperColumns,
+  SweepRun,
+} from "./columns.ts";
+
+/** The rows with one partition key. */
+export interface OpsKind<Columns = unknown> {
+  /** The partition key. */
+  readonly kind: string;
+  /** How long a row is kept. Without it, the row has no TTL. */
+  readonly days?: number;
+  /** Only its type is used. */
+  readonly columns: Columns | undefined;
+}
+
+/** The place of one row. */
+export interface OpsRow<Columns = unknown> extends OpsKind<Columns> {
+  /** The sort key. */
+  readonly id: string;
+}
+
+const columns = <Columns>(): Columns | undefined => undefined;
+type NoColumns = Record<never, never>;
+
+/** A kind with many rows. Its `row()` takes the arguments of `id`. */
+function many<Columns, Parts extends unknown[]>({
+  id,
+  ...kind
+}: OpsKind<Columns> & { readonly id: (...parts: Parts) => string }) {
+  return { ...kind, row: (...parts: Parts): OpsRow<Columns> => ({ ...kind, id: id(...parts) }) };
+}
+
+/** @param element tells apart the events of a message that has several */
+const eventInMessage = (messageId: string, element?: { occurrence: number; hash: string }) =>
+  element ? `${messageId} ${element.occurrence} ${element.hash}` : messageId;
+
+/** @param period such as `2026-05-20T17:23` for a minute, and `2026-05-20T17` for an hour */
+const periodAndType = (period: string, eventType?: string) =>
+  eventType === undefined ? period : `${period}#${eventType.slice(0, 200)}`;
+
+/** The overview can still show why a message failed when its queue is about to delete it. */
+const SIGNAL_DAYS = limits.queueRetentionDays + 1;
+export const MINUTE_CHART_DAYS = 8;
+
+/** Times in keys are ISO 8601. A `timeId` begins with such a time, so its rows sort by time. */
+export const kinds = {
+  // The consumer
+
+  /** How often a process crashed while it handled a message. */
+  crash: many({
+    kind: "crash",
+    id: (messageId: string) => messageId,
+    days: limits.queueRetentionDays,
+    columns: columns<{ crashes: number }>(),
+  }),
+  /** How many events of such a message are finished. */
+  crashProgress: many({
+    kind: "crash_progress",
+    id: (messageId: string) => messageId,
+    days: limits.queueRetentionDays,
+    columns: columns<{ finished: number }>(),
+  }),
+  /** How often an event found a row missing. `since` is the first time, in epoch milliseconds. */
+  missingRow: many({
+    kind: "missing_row",
+    id: eventInMessage,
+    days: limits.queueRetentionDays,
+    columns: columns<{ receives: number; since: number }>(),
+  }),
+  /** The same for an event that threw `NotYet`. */
+  notYet: many({
+    kind: "not_yet",
+    id: eventInMessage,
+    days: limits.queueRetentionDays,
+    columns: columns<{ receives: number; since: number }>(),
+  }),
+  /** A loaded event was about to commit in Postgres. Each has its own partition, to spread writes. */
+  sqlCommit: (eventId: string) => ({
+    kind: `sql_commit ${eventId}`,
+    id: "-",
+    days: limits.defaultRetentionDays,
+    columns: columns<NoColumns>(),
+  }),
+  /** What failed last, and since when. */
+  consumerSignal: many({
+    kind: "consumer signal",
+    id: (dependency: string, eventType = "") => `${dependency} ${eventType}`,
+    days: SIGNAL_DAYS,
+    columns: columns<Signal & ConsumerFailure>(),
+  }),
+
+  // Subscribers. IAM lets them write only the kinds that begin with `subscriber `.
+
+  /** What failed last, and since when. */
+  subscriberSignal: many({
+    kind: "subscriber signal",
+    id: (queueArn: string) => queueArn,
+    days: SIGNAL_DAYS,
+    columns: columns<Signal>(),
+  }),
+  /** Why one message failed. SQS keeps the id when it moves the message to another queue. */
+  subscriberFailure: many({
+    kind: "subscriber failure",
+    id: (messageId: string) => messageId,
+    days: SIGNAL_DAYS,
+    columns: columns<Signal & { queue_arn: string }>(),
+  }),
+  subscriberProgress: many({
+    kind: "subscriber progress",
+    id: (queueArn: string) => queueArn,
+    columns: columns<ProgressColumns>(),
+  }),
+  /** A deploy writes one for each subscriber. */
+  subscriberInbox: many({
+    kind: "subscriber_inbox",
+    id: (tableName: string) => tableName,
+    columns: columns<NoColumns>(),
+  }),
+
+  // Dead letters
+
+  /** Leads from the id that SQS gave a copy to its dead letter. Each has its own partition. */
+  copy: (copyId: string) => ({
+    kind: `copy ${copyId}`,
+    id: "-",
+    days: limits.auditTtlDays,
+    columns: columns<{ copy_id: string; row_id: string }>(),
+  }),
+  /** Waits for the sweeper, because the consumer's role may not use the table of dead letters. */
+  redriveResult: many({
+    kind: "redrive_result",
+    id: (at: string, rowId: string, bodyHash: string) => `${at} ${rowId} ${bodyHash}`,
+    days: limits.queueRetentionDays,
+    columns: columns<{ result: RedriveResultColumns }>(),
+  }),
+
+  // The sweeper
+
+  run: many({
+    kind: "run",
+    id: (timeId: string) => timeId,
+    days: limits.sweepRunTtlDays,
+    columns: columns<SweepRun>(),
+  }),
+  /**
+   * How far the migration of receipts has come in an inbox. A restored inbox has another name, and so
+   * gets a first pass of its own. `started_at` is epoch milliseconds, and `cursors` is JSON.
+   */
+  migration: many({
+    kind: "migration",
+    id: (tableName: string) => `receipts/${tableName}`,
+    columns: columns<{ started_at: number; cursors: string }>(),
+  }),
+
+  // Charts
+
+  minute: many({
+    kind: "minute",
+    id: periodAndType,
+    days: MINUTE_CHART_DAYS,
+    columns: columns<CounterColumns>(),
+  }),
+  hour: many({
+    kind: "hour",
+    id: periodAndType,
+    days: limits.auditTtlDays,
+    columns: columns<CounterColumns>(),
+  }),
+  /** How much waited in the pipeline at one run of the sweeper. */
+  waiting: many({
+    kind: "waiting",
+    id: (at: string) => at,
+    days: MINUTE_CHART_DAYS,
+    columns: columns<{ at: string; consumer: number; publishing: number; subscribers: number }>(),
+  }),
+  /** The consumer's code or configuration changed. */
+  deploy: many({
+    kind: "deploy",
+    id: (at: string) => at,
+    days: limits.auditTtlDays,
+    columns: columns<{ at: string; code_sha256: string }>(),
+  }),
+
+  // Manual actions
+
+  audit: many({
+    kind: "audit",
+    id: (timeId: string) => timeId,
+    days: limits.auditTtlDays,
+    columns: columns<AuditColumns>(),
+  }),
+  /** A caller has used an idempotency key. */
+  request: many({
+    kind: "request",
+    id: (hashOfCallerAndKey: string) => hashOfCallerAndKey,
+    days: 7,
+    columns: columns<NoColumns>(),
+  }),
+  job: many({
+    kind: "job",
+    id: (jobId: string) => jobId,
+    days: limits.auditTtlDays,
+    columns: columns<JobColumns>(),
+  }),
+  /** The API's `JobBody`. It can hold 5,000 ids. Here it is not rewritten with each progress. */
+  jobRequest: many({
+    kind: "choice",
+    id: (jobId: string) => jobId,
+    days: limits.auditTtlDays,
+    columns: columns<{ action: string }>(),
+  }),
+  /** One for each event or dead letter of a job. */
+  jobResult: (jobId: string) =>
+    many({
+      kind: `job ${jobId}`,
+      // For an event: a `timeId`. For a dead letter: when the job took it, and its position.
+      id: (at: string, position?: string) => (position === undefined ? at : `${at} ${position}`),
+      days: limits.auditTtlDays,
+      columns: columns<JobResultColumns>(),
+    }),
+  /** The results of a job on dead letters, counted by outcome. */
+  jobOutcome: (jobId: string) =>
+    many({
+      kind: `outcomes ${jobId}`,
+      id: (shard: number, outcome: string, detail = "") => `${shard} ${outcome} ${detail}`,
+      days: limits.auditTtlDays,
+      columns: columns<{ outcome: string; detail?: string | undefined; count: number }>(),
+    }),
+};
+
+const flag = <Columns>(id: string): OpsRow<Columns> => ({ kind: "flag", id, columns: undefined });
+
+/** Single rows that never expire. */
+export const flags = {
+  sweeper: flag<SweeperColumns>("sweeper"),
+  consumerPause: flag<ConsumerPause>("consumer"),
+  /** Only for batches with retries. The counters have the time of the last ordinary batch. */
+  consumerProgress: flag<ProgressColumns>("consumer progress"),
+  /** Whether the consumer's wrapper rejects a probe without a record. */
+  probe: flag<{ needs_record: boolean }>("probe"),
+  /** It exists once the app has recorded an event without a notification. */
+  noNotification: flag<NoColumns>("no notification"),
+  /** The ids of all unfinished jobs, so that a minute without jobs costs one read. */
+  openJobs: flag<{ open?: ReadonlySet<string> }>("jobs"),
+  /** The latest samples of the pipeline, as JSON. */
+  watch: flag<{ stages: string }>("watch"),
+  alerts: flag<AlertsColumns>("alerts"),
+  lastImport: (queue: "dead_letter" | "undelivered") => flag<LastImport>(`import ${queue}`),
+};

@@ -1,0 +1,123 @@
+// Reads and writes the rows that kinds.ts declares. A caller with a condition or an update builds
+// its own command, and takes the key and the TTL from here.
+import {
+  DeleteItemCommand,
+  type DynamoDBClient,
+  GetItemCommand,
+  PutItemCommand,
+  QueryCommand,
+} from "@aws-sdk/client-dynamodb";
+import { daysToSeconds } from "../base/limits.ts";
+import { type Item, toItem, toPlain } from "../dynamodb/attribute-value.ts";
+import type { OpsKind, OpsRow } from "./kinds.ts";
+
+export interface OpsTable {
+  readonly dynamodb: DynamoDBClient;
+  /** The deployed name. */
+  readonly tables: { readonly Ops: string };
+}
+
+export const opsTableOf = (dynamodb: DynamoDBClient, name: string): OpsTable => ({
+  dynamodb,
+  tables: { Ops: name },
+});
+
+/** A row as it is read: its columns and its sort key. */
+export type Stored<Columns> = Columns & { readonly id: string };
+
+interface CallOptions {
+  readonly abortSignal?: AbortSignal;
+}
+
+export const opsKey = ({ kind, id }: Pick<OpsRow, "kind" | "id">): Item => ({
+  kind: { S: kind },
+  id: { S: id },
+});
+
+/**
+ * @param now epoch milliseconds, from which the lifetime counts
+ * @returns epoch seconds, or undefined for a kind that never expires
+ */
+export const opsTtl = ({ days }: OpsKind, now: number): number | undefined =>
+  days === undefined ? undefined : Math.floor(now / 1_000) + daysToSeconds(days);
+
+/** A whole row with its key and TTL. Undefined columns are left out. @param now see {@link opsTtl} */
+export const opsItem = <Columns extends object>(
+  row: OpsRow<Columns>,
+  columns: NoInfer<Columns>,
+  now: number,
+): Item => toItem({ ...columns, kind: row.kind, id: row.id, ttl: opsTtl(row, now) }, "Ops");
+
+/** @param _kind the kind that the item was read from. It gives the result its type. */
+export function readOpsItem<Columns>(_kind: OpsKind<Columns>, item: Item): Stored<Columns> {
+  const { kind, ttl, ...columns } = item;
+  // Only Todoke writes to Ops, and all rows of a kind have its columns.
+  return toPlain(columns) as Stored<Columns>;
+}
+
+/** The input of a query for all rows of a kind, in the order of their ids. */
+export const opsQuery = ({ kind }: OpsKind, { tables }: OpsTable) => ({
+  TableName: tables.Ops,
+  KeyConditionExpression: "kind = :kind",
+  ExpressionAttributeValues: { ":kind": { S: kind } },
+  ConsistentRead: true,
+});
+
+/**
+ * The input of a query for the rows between two times, both included. It is eventually consistent.
+ * An id is a time and a suffix, and `~` sorts after every suffix.
+ */
+export const opsRangeQuery = ({ kind }: OpsKind, from: string, to: string, table: OpsTable) => ({
+  TableName: table.tables.Ops,
+  KeyConditionExpression: "kind = :kind AND id BETWEEN :from AND :to",
+  ExpressionAttributeValues: { ":kind": { S: kind }, ":from": { S: from }, ":to": { S: `${to}~` } },
+});
+
+// Each of these makes one call, and throws the error of DynamoDB.
+
+/** GetItem. It is strongly consistent by default. */
+export async function getOpsRow<Columns>(
+  row: OpsRow<Columns>,
+  { dynamodb, tables }: OpsTable,
+  { isConsistent = true, ...options }: CallOptions & { readonly isConsistent?: boolean } = {},
+): Promise<Stored<Columns> | undefined> {
+  const get = { TableName: tables.Ops, Key: opsKey(row), ConsistentRead: isConsistent };
+  const { Item } = await dynamodb.send(new GetItemCommand(get), options);
+  return Item && readOpsItem(row, Item);
+}
+
+/** PutItem. @param Item from {@link opsItem} */
+export const putOpsItem = (Item: Item, { dynamodb, tables }: OpsTable, options?: CallOptions) =>
+  dynamodb.send(new PutItemCommand({ TableName: tables.Ops, Item }), options);
+
+/** DeleteItem. */
+export const deleteOpsRow = (row: OpsRow, { dynamodb, tables }: OpsTable, options?: CallOptions) =>
+  dynamodb.send(new DeleteItemCommand({ TableName: tables.Ops, Key: opsKey(row) }), options);
+
+interface PageOptions extends CallOptions {
+  /** @default as many as one query returns */
+  readonly limit?: number | undefined;
+  /** The id after which the page begins. */
+  readonly cursor?: string | undefined;
+  readonly isDescending?: boolean;
+  /** @default true */
+  readonly isConsistent?: boolean;
+}
+
+/** Query: one page of a kind's rows, in the order of their ids. */
+export async function queryOpsRows<Columns>(
+  kind: OpsKind<Columns>,
+  table: OpsTable,
+  { limit, cursor, isDescending = false, isConsistent = true, ...options }: PageOptions = {},
+): Promise<{ readonly rows: Stored<Columns>[]; readonly next_cursor: string | undefined }> {
+  const query = new QueryCommand({
+    ...opsQuery(kind, table),
+    ConsistentRead: isConsistent,
+    ScanIndexForward: !isDescending,
+    Limit: limit,
+    ExclusiveStartKey: cursor === undefined ? undefined : opsKey({ kind: kind.kind, id: cursor }),
+  });
+  const { Items = [], LastEvaluatedKey } = await table.dynamodb.send(query, options);
+  const rows = Items.map((item) => readOpsItem(kind, item));
+  return { rows, next_cursor: LastEvaluatedKey?.id?.S };
+}
