@@ -1,4 +1,5 @@
 import type { Message } from "@aws-sdk/client-sqs";
+import type { DeadLetterRow } from "@todoke/core/dead-letters/row";
 import { rowOf } from "@todoke/core/dead-letters/send";
 import type { Failure } from "@todoke/core/dead-letters/store";
 import { readDeadLetters } from "@todoke/core/dead-letters/table";
@@ -49,47 +50,88 @@ const readNamedRows = (messages: readonly Message[], context: OperationsContext)
     context,
   );
 
+/**
+ * What a message of this component in the dead-letter queue can be.
+ *
+ * - `isMoved`, `isCopy`: see {@link OwnMessage}.
+ * - `rowFrom`: its row is the one that the label names, or the one for its body. As in the consumer,
+ *   a body that was edited gets a row of its own.
+ * - `sourceFrom`: the message that failed is the one that the label names, or this one.
+ */
+const CASES = {
+  /** SQS gave up on an event. */
+  moved: { isMoved: true, isCopy: false, rowFrom: "body", sourceFrom: "message" },
+  /** The app redrove a `without_row` before the sweeper had read it, and SQS gave up on it. */
+  moved_without_row: { isMoved: true, isCopy: false, rowFrom: "label", sourceFrom: "message" },
+  /** Version 0.1 sent it. */
+  old_version: { isMoved: false, isCopy: false, rowFrom: "body", sourceFrom: "message" },
+  /** The consumer may not write to the table, and has left the row to the sweeper. */
+  without_row: { isMoved: false, isCopy: false, rowFrom: "label", sourceFrom: "label" },
+  /** Its row has this failure. */
+  copy: { isMoved: false, isCopy: true, rowFrom: "label", sourceFrom: "label" },
+  /** It names a row, but has another body, or a failure that the consumer could not store. */
+  new_failure: { isMoved: false, isCopy: false, rowFrom: "body", sourceFrom: "label" },
+} as const;
+
+/**
+ * The first line that matches decides.
+ *
+ * @param row the row that the label names
+ * @param rowIdOfBody the row that the message's body belongs to
+ * @returns `foreign` for a message of the app or of another component
+ */
+export function caseOf(
+  message: Message,
+  row: Pick<DeadLetterRow, "message_id" | "failed_at" | "history"> | undefined,
+  rowIdOfBody: string,
+  { queues, tables }: Pick<OperationsContext, "queues" | "tables">,
+): keyof typeof CASES | "foreign" {
+  const label = labelOf(message);
+  const movedFrom = message.Attributes?.DeadLetterQueueSourceArn?.split(":").at(-1);
+  const isLeftToSweeper = label?.store_in === tables.TodokeDeadLetters;
+
+  if (movedFrom !== undefined) {
+    if (movedFrom !== queues.events.split("/").at(-1)) return "foreign";
+    return isLeftToSweeper && !row ? "moved_without_row" : "moved";
+  }
+  // In a queue that the app supplied, only proof makes a message ours.
+  if (label === undefined) return queues.deadLettersSupplied ? "foreign" : "moved";
+  // A label that names an unknown row is from another component.
+  if (!row && !isLeftToSweeper && !isLabelWithoutRow(label)) return "foreign";
+  // A job sent it to the event queue, so only SQS can have put it here.
+  if (label.job_id !== undefined && !isLeftToSweeper) return "moved";
+  if (isLabelWithoutRow(label)) return "old_version";
+  if (!row) return "without_row";
+  // The sweeper stores a failure after its message was sent. An older row has an earlier failure.
+  const wasSentBeforeRow = Number(message.Attributes?.SentTimestamp) < Date.parse(row.failed_at);
+  if (isLeftToSweeper && !wasSentBeforeRow) return "new_failure";
+  // A row keeps only its latest correction, and a copy may hold an earlier one.
+  if (row.history.some(({ action }) => action === "corrected")) return "copy";
+  return rowIdOfBody === row.message_id ? "copy" : "new_failure";
+}
+
 /** Picks this component's messages from those of the dead-letter queue. */
 export async function readDeadLetterMessages(
   messages: readonly Message[],
   context: OperationsContext,
 ): Promise<OwnMessage[]> {
-  const { events, deadLettersSupplied = false } = context.queues;
   const rows = await readNamedRows(messages, context);
   return messages.flatMap((message): OwnMessage[] => {
     const label = labelOf(message);
-    const row = rows.get(label?.message_id ?? "");
-    const movedFrom = message.Attributes?.DeadLetterQueueSourceArn?.split(":").at(-1);
-    if (movedFrom !== undefined && movedFrom !== events.split("/").at(-1)) return [];
-    // A label that names an unknown row is from another component. In a queue that the app
-    // supplied, only proof makes a message ours.
-    const needsRow = label?.store_in === context.tables.TodokeDeadLetters;
-    const isFromOldVersion = label !== undefined && isLabelWithoutRow(label);
-    const isOurs = row !== undefined || movedFrom !== undefined || needsRow || isFromOldVersion;
-    if (!isOurs && (deadLettersSupplied || label !== undefined)) return [];
-
     const common = commonFields(message);
     const record = { ...toQueueMessage(message), messageId: common.id };
-    const { reason, detail } = record.messageAttributes;
-    const isRedrive = label?.job_id !== undefined && !needsRow;
-    const isMoved = movedFrom !== undefined || label === undefined || isRedrive;
-    const at = arrivalOf(message, isMoved, context);
-    // As in the consumer: a body that was edited gets a row of its own.
     const place = rowOf({ record, body: record.body }, rows);
-    // A row keeps only its latest correction, and a copy may hold an earlier one.
-    const mayBeReplaced = row?.history.some(({ action }) => action === "corrected");
-    const isCopy =
-      row !== undefined &&
-      !isMoved &&
-      (place.id === row.message_id || mayBeReplaced === true) &&
-      (!needsRow || at < Date.parse(row.failed_at));
+    const name = caseOf(message, rows.get(label?.message_id ?? ""), place.id, context);
+    if (name === "foreign") return [];
+
+    const { isMoved, isCopy, rowFrom, sourceFrom } = CASES[name];
+    const { reason, detail } = record.messageAttributes;
     const failure: Failure = {
       ...common,
       ...place,
-      at,
-      ...((isCopy || (needsRow && !row)) && { id: label?.message_id ?? place.id }),
-      // A copy stands for the failure that its label names.
-      ...(!isMoved && !isFromOldVersion && { sourceMessageId: label.source_message_id }),
+      ...(rowFrom === "label" && { id: label?.message_id ?? place.id }),
+      ...(sourceFrom === "label" && label && { sourceMessageId: label.source_message_id }),
+      at: arrivalOf(message, isMoved, context),
       kind: "dead_letter",
       reason: (!isMoved && reason?.stringValue) || "too_many_receives",
       detail: isMoved ? undefined : detail?.stringValue,
