@@ -5,6 +5,7 @@ import { INBOX_TAG, SUBSCRIBER_TAG } from "@todoke/api/base/subscriptions";
 import type { ContentHit, EraseItem } from "@todoke/api/contract";
 import { ownTables, subscriberInbox } from "@todoke/core/dynamodb/tables";
 import { createRecorder } from "@todoke/core/recording/record";
+import { withSql } from "@todoke/core/recording/sql";
 import { handleNotification, type SubscriberContext } from "@todoke/core/subscriber/subscriber";
 import { createTables } from "@todoke/local/engines/tables";
 import { expect } from "vitest";
@@ -88,7 +89,11 @@ export async function startErasingWorld({ fifo = false } = {}) {
         { eventId, eventType: "order.placed", subject: undefined, body: {} },
         (_, context) => handler(context),
         () => 10_000,
-        { ...inbox, name: "mailer", recorder: createRecorder(inbox) },
+        {
+          ...inbox,
+          name: "mailer",
+          recorder: withSql(createRecorder(inbox), { ...inbox, component: "test" }),
+        },
       );
     },
   };

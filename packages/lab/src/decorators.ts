@@ -4,11 +4,11 @@ import {
   UpdateItemCommand,
 } from "@aws-sdk/client-dynamodb";
 import { daysToSeconds } from "@todoke/core/base/limits";
-import type { TimeLeft } from "@todoke/core/base/time";
 import type { NewRow } from "@todoke/core/inbox/entity";
 import { isReceiptKey } from "@todoke/core/inbox/receipt";
-import type { Recorder, RecordOutcome, RecordOutcomes } from "@todoke/core/recording/record";
-import type { SqlEvent } from "@todoke/core/recording/sql";
+import type { SlotOutcome } from "@todoke/core/recording/order";
+import type { PreparedEvent } from "@todoke/core/recording/prepared-event";
+import type { Recorder } from "@todoke/core/recording/record";
 import type { Decorators, System } from "./wiring.ts";
 
 // Building blocks for planted bugs, and for the explorer's model of version 0.1.
@@ -53,25 +53,13 @@ export const inDays = (days: number, { clock }: System) => ({
   N: String(Math.floor(clock() / 1_000) + daysToSeconds(days)),
 });
 
-/** Records changed events, and returns their outcomes under the original events. */
-async function recordChanged(
-  recorder: Recorder,
-  groups: readonly (readonly SqlEvent[])[],
-  timeLeft: TimeLeft,
-  change: (event: SqlEvent) => SqlEvent,
-): Promise<RecordOutcomes> {
-  const changed = groups.map((group) => group.map(change));
-  const outcomes = await recorder.record(changed, timeLeft);
-  const inOrder = changed.flat().map((event) => outcomes.get(event));
-  return new Map(
-    groups.flat().flatMap((event, index) => (inOrder[index] ? [[event, inOrder[index]]] : [])),
-  );
-}
-
-/** Changes each event before it is recorded. */
-export const mapEvents = (change: (event: SqlEvent) => SqlEvent): Decorators => ({
-  sqlRecorder: (real) => ({
-    record: (groups, timeLeft) => recordChanged(real, groups, timeLeft, change),
+/** Changes each event before it is recorded in DynamoDB. */
+export const mapEvents = (change: (event: PreparedEvent) => PreparedEvent): Decorators => ({
+  recorder: (real) => ({
+    record(groups, timeLeft) {
+      for (const slot of groups.flat()) slot.prepared = change(slot.prepared);
+      return real.record(groups, timeLeft);
+    },
   }),
 });
 
@@ -80,15 +68,18 @@ export const mapNewRows = (change: (row: NewRow) => Partial<NewRow>): Decorators
   recorder: (real) => ({ plan: (row, ...rest) => real.plan({ ...row, ...change(row) }, ...rest) }),
 });
 
-/** Changes the outcomes of recording. */
-export const mapOutcomes = (change: (outcome: RecordOutcome) => RecordOutcome): Decorators => ({
-  sqlRecorder: (real) => ({
-    async record(groups, timeLeft) {
-      const outcomes = [...(await real.record(groups, timeLeft))];
-      return new Map(outcomes.map(([event, outcome]) => [event, change(outcome)]));
-    },
-  }),
-});
+/** Changes the outcomes that DynamoDB and Postgres give. */
+export function mapOutcomes(change: (outcome: SlotOutcome) => SlotOutcome): Decorators {
+  const changing =
+    (step: Recorder["record"]): Recorder["record"] =>
+    async (groups, timeLeft) => {
+      await step(groups, timeLeft);
+      for (const slot of groups.flat()) slot.outcome &&= change(slot.outcome);
+    };
+  return {
+    recorder: (real) => ({ record: changing(real.record), commitSql: changing(real.commitSql) }),
+  };
+}
 
 export const withoutReceipts = mapEvents(({ receipt: _, ...event }) => ({
   ...event,

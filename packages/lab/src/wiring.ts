@@ -4,7 +4,7 @@ import type { SQSClient } from "@aws-sdk/client-sqs";
 import type { OperationsContext } from "@todoke/api/base/context";
 import type { Clock, Random, Sleep, TimeLeft } from "@todoke/core/base/time";
 import type { Crashes } from "@todoke/core/consumer/crashes";
-import type { BatchResult } from "@todoke/core/consumer/process";
+import type { BatchResult } from "@todoke/core/consumer/result";
 import type { Registry } from "@todoke/core/definition/event";
 import { localTableNames } from "@todoke/core/dynamodb/tables";
 import type { QueueRecord } from "@todoke/core/messages/message";
@@ -32,10 +32,7 @@ export interface Ports {
 
 /** The interfaces that a decorator can wrap. */
 export interface Components extends Pick<Ports, "dynamodb" | "sqs"> {
-  /** Records in DynamoDB. */
-  readonly recorder: Recorder;
-  /** Commits in Postgres, then calls `recorder`. */
-  readonly sqlRecorder: Recorder & SqlRecorder;
+  readonly recorder: Recorder & SqlRecorder;
   readonly topic: Topic;
   readonly backlog: Backlog;
   readonly crashes: Crashes;

@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { sleep } from "@todoke/core/base/time";
-import type { Outcome } from "@todoke/core/consumer/process";
+import type { Outcome } from "@todoke/core/consumer/result";
 import {
   type BusinessWrite,
   createRegistry,

@@ -3,7 +3,7 @@ import type { ApiContext, LogLine } from "@todoke/api/base/context";
 import { type Role, roles } from "@todoke/api/contract";
 import { createAccess, createToken } from "@todoke/api/http/access";
 import { createApi } from "@todoke/api/http/app";
-import type { BatchResult } from "@todoke/core/consumer/process";
+import type { BatchResult } from "@todoke/core/consumer/result";
 import type { QueueRecord } from "@todoke/core/messages/message";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
 import { wirePublishing } from "@todoke/core/wiring/publishing";

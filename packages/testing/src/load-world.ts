@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import type { Outcome } from "@todoke/core/consumer/process";
+import type { Outcome } from "@todoke/core/consumer/result";
 import { createRegistry, type EventType } from "@todoke/core/definition/event";
 import { warningText } from "@todoke/core/diagnostics/warnings";
 import { wireConsumer } from "@todoke/core/wiring/consumer";

@@ -15,7 +15,7 @@ import {
   paginateScan,
 } from "@aws-sdk/lib-dynamodb";
 import type { TimeLeft } from "@todoke/core/base/time";
-import type { BatchResult } from "@todoke/core/consumer/process";
+import type { BatchResult } from "@todoke/core/consumer/result";
 import type { Registry } from "@todoke/core/definition/event";
 import { localTableNames, ownTables, type Tables } from "@todoke/core/dynamodb/tables";
 import {

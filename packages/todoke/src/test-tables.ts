@@ -3,10 +3,12 @@ import {
   GetItemCommand,
   TransactWriteItemsCommand,
 } from "@aws-sdk/client-dynamodb";
+import type { TimeLeft } from "@todoke/core/base/time";
 import { toBusinessWrites, type WriteInput } from "@todoke/core/definition/business-write";
 import { fromBusinessWrite, toWrite, type Write } from "@todoke/core/definition/write";
 import { isNumberValue, toItem, toUnrounded } from "@todoke/core/dynamodb/attribute-value";
 import type { Table, TableKeys, Tables } from "@todoke/core/dynamodb/tables";
+import type { Groups, PreparedSlot } from "@todoke/core/recording/order";
 import type { Recorder } from "@todoke/core/recording/record";
 import { clientConfig } from "@todoke/local/base/clients";
 import { resolveDynamoDb, startDynamoDb } from "@todoke/local/engines/dynamodb";
@@ -27,7 +29,7 @@ export interface TestTables {
   readonly tableKeys: TableKeys;
   seed(rows: readonly WriteInput[]): Promise<void>;
   /** Creates the inbox. The returned recorder creates each table that it writes, and adds to {@link rows}. */
-  prepareRecorder(recorder: Recorder): Promise<Recorder>;
+  prepareRecorder<Given extends Recorder>(recorder: Given): Promise<Given>;
   rows(): Promise<readonly Row[]>;
   stop(): Promise<void>;
 }
@@ -91,8 +93,8 @@ export async function startTestTables(declared: Tables): Promise<TestTables> {
       await createTablesFor([toWrite({ TableName: INBOX, Item: { event_id: "" } }, ["event_id"])]);
       return {
         ...recorder,
-        async record(groups, timeLeft) {
-          const writes = groups.flat().flatMap((event) => event.writes);
+        async record(groups: Groups<PreparedSlot>, timeLeft: TimeLeft) {
+          const writes = groups.flat().flatMap(({ prepared }) => prepared.writes);
           await createTablesFor(writes);
           written.push(...writes.filter(({ table }) => table !== INBOX));
           return recorder.record(groups, timeLeft);

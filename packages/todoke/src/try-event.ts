@@ -4,9 +4,11 @@ import { isJsonObject, stringifyJson } from "@todoke/core/base/json";
 import { limits } from "@todoke/core/base/limits";
 import { utf8Bytes } from "@todoke/core/base/text";
 import { sleep } from "@todoke/core/base/time";
-import { checkTopicLimit, type EventContent, prepare } from "@todoke/core/consumer/prepare";
-import { type Recording, recordInRounds } from "@todoke/core/consumer/rounds";
-import type { Unloaded } from "@todoke/core/consumer/run";
+import type { ReceivedEvent, Unloaded } from "@todoke/core/consumer/content";
+import { toEntry } from "@todoke/core/consumer/entry";
+import { type LoopContext, recordAll } from "@todoke/core/consumer/loop";
+import { prepare } from "@todoke/core/consumer/prepare";
+import { checkTopicLimit } from "@todoke/core/consumer/topic-limit";
 import type { WriteInput } from "@todoke/core/definition/business-write";
 import {
   createRegistry,
@@ -17,6 +19,7 @@ import { messageAttributes } from "@todoke/core/definition/notification";
 import { createWarnings, type Warnings } from "@todoke/core/diagnostics/warnings";
 import type { Tables } from "@todoke/core/dynamodb/tables";
 import type { QueueRecord } from "@todoke/core/messages/message";
+import type { RecordOutcome } from "@todoke/core/recording/outcome";
 import { createRecorder } from "@todoke/core/recording/record";
 import { withSql } from "@todoke/core/recording/sql";
 import { INBOX, type Row, startTestTables } from "./test-tables.ts";
@@ -178,10 +181,10 @@ export async function tryConsumer<Event extends EventType>(
     const received = records.flatMap((one) =>
       prepare(one, clock(), { registry, recorder, warn, sizeLimit }),
     );
-    const recording = { ...inbox, recorder: await tables.prepareRecorder(recorder) };
+    const context = { ...inbox, recorder: await tables.prepareRecorder(recorder) };
     const tried: AnyTried[] = [];
-    for (const { content } of await checkTopicLimit(received, sizeLimit)) {
-      tried.push(await record(content, { ...recording, timeLeft: startTimer() }, warn, tried));
+    for (const one of await checkTopicLimit(received, sizeLimit)) {
+      tried.push(await record(one, { ...context, timeLeft: startTimer() }, warn, tried));
     }
     // A notification is null only for a definition whose type says so.
     const events = tried as TriedEvent<NotificationOf<Event>>[];
@@ -210,8 +213,8 @@ const readingMissingTables = (content: Unloaded): Unloaded => ({
 });
 
 async function record(
-  content: EventContent,
-  recording: Recording,
+  received: ReceivedEvent,
+  context: LoopContext,
   warn: Warnings,
   earlier: readonly AnyTried[],
 ): Promise<AnyTried> {
@@ -222,6 +225,7 @@ async function record(
   });
   const earlierWith = (id: string | undefined) =>
     earlier.filter((one) => "eventId" in one).find(({ eventId }) => eventId === id);
+  const { content } = received;
   if (content.kind === "ignored") return { outcome: "ignored" };
   if (content.kind === "refused") {
     const { identified } = content;
@@ -229,25 +233,27 @@ async function record(
     const found =
       first &&
       identified &&
-      (await recording.recorder.findDuplicates([identified], recording.timeLeft)).get(identified);
+      (await context.recorder.findDuplicates([identified], context.timeLeft))[0];
     if (!found || found.kind === "given-back" || found.kind === "refused") return refused(content);
     return { ...first, outcome: found.kind === "superseded" ? "superseded" : "duplicate" };
   }
-  if (content.kind === "retry") throw new Error(content.error);
+  if (content.kind === "given-back") throw new Error(content.error);
 
   const { eventId, eventType } = content.event;
   const valid = content.kind === "unloaded" ? readingMissingTables(content) : content;
-  const result = (await recordInRounds([[valid]], recording)).get(valid);
-  const outcome = result?.kind === "not-recorded" ? result.outcome : result;
-  if (outcome?.kind === "given-back" && outcome.why === "not_yet")
+  const entry = toEntry({ ...received, content: valid });
+  await recordAll([[entry]], context, async () => undefined);
+  // Nothing stores a dead letter here, and a valid event is not ignored.
+  const outcome = entry.outcome as RecordOutcome;
+  if (outcome.kind === "given-back" && outcome.why === "not_yet")
     return refused({ reason: "not_yet", detail: outcome.error ?? "" });
-  if (outcome === undefined || outcome.kind === "given-back") {
-    throw new Error(`The consumer would retry event ${eventId}: ${outcome?.error ?? outcome?.why}`);
+  if (outcome.kind === "given-back") {
+    throw new Error(`The consumer would retry event ${eventId}: ${outcome.error ?? outcome.why}`);
   }
   if (outcome.kind === "refused") return refused(outcome);
   if ("warning" in outcome && outcome.warning) warn(outcome.warning, { type: eventType });
   // A duplicate is not loaded, and its SQL function does not run. So it builds no notification.
-  const built = result?.event?.notification;
+  const built = entry.prepared?.notification;
   const notification = built
     ? { ...built, attributes: messageAttributes(content.event, built) }
     : (earlierWith(eventId)?.notification ?? null);

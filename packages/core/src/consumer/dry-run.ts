@@ -3,7 +3,6 @@ import type { Clock, TimeLeft } from "../base/time.ts";
 import { type RowReading, shareReads } from "../dynamodb/read-row.ts";
 import type { QueueMessage } from "../messages/attributes.ts";
 import type { Recorder } from "../recording/record.ts";
-import type { IdentifiedEvent } from "../recording/verdict.ts";
 import { type Preparing, prepare } from "./prepare.ts";
 
 /** The API invokes the consumer with this to check a corrected dead letter. */
@@ -78,8 +77,9 @@ async function areRecorded(
   );
   const valid = byMessage.flat().filter((event) => event !== undefined);
   const found = await consumer.recorder.findDuplicates(valid, timeLeft);
-  const isRecorded = (event: IdentifiedEvent | undefined) => {
-    const kind = event && found.get(event)?.kind;
+  const kinds = new Map(valid.map((event, index) => [event, found[index]?.kind]));
+  const isRecorded = (event: (typeof valid)[number] | undefined) => {
+    const kind = event && kinds.get(event);
     return kind === "duplicate" || kind === "already-applied" || kind === "superseded";
   };
   return byMessage.map((events) => events.length > 0 && events.every(isRecorded));

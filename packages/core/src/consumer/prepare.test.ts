@@ -5,7 +5,7 @@ import * as z from "zod";
 import { type App, eventOf, receive, resultsOf } from "../../test/receive.ts";
 import { sha256Hex } from "../messages/fingerprint.ts";
 import type { Message } from "../messages/message.ts";
-import { checkTopicLimit } from "./prepare.ts";
+import { checkTopicLimit } from "./topic-limit.ts";
 
 const reading = (read: (message: Message) => unknown): App => ({
   notify: (_, { message }) => ({ body: { read: read(message) } }),
@@ -88,7 +88,7 @@ describe("a second event with the same id", () => {
     [({ body }) => ({ ...body }), many, { ...many, id: 0 }, false],
   ])(
     "is compared by what an SQL callback read of the first (%#)",
-    (read, one, other, isMismatch) => {
+    async (read, one, other, isMismatch) => {
       let callback = (): unknown => undefined;
       const app: App = {
         write: (_, { message }) => {
@@ -96,9 +96,9 @@ describe("a second event with the same id", () => {
           return [{ params: () => ({}), createSqlRecorder: undefined }];
         },
       };
-      const first = eventOf(app, around(one));
+      const { sql } = eventOf(app, around(one));
       callback();
-      Object(first).sql.updateDigest();
+      const first = Object(await sql?.finish?.(undefined)).event;
       expect(first.writes[0]).toHaveProperty("item.Put.Item.digest.S", first.digest);
       expect(eventOf(app, around(other)).mismatch(first) !== undefined).toBe(isMismatch);
     },
@@ -247,7 +247,7 @@ test.each([
   [2_001, { maxBytes: 2_000 }, "refused"],
   [300_000, { maxBytes: 1_048_576 }, "prepared"],
   [2_000, { maxBytes: 262_144, error: "down" }, "prepared"],
-  [300_000, { maxBytes: 262_144, error: "down" }, "retry"],
+  [300_000, { maxBytes: 262_144, error: "down" }, "given-back"],
 ])("a notification of %i bytes, with the topic's limit %j: %s", async (bytes, limit, kind) => {
   // The attributes event_id and event_type take 34 bytes.
   const received = receive({ notify: () => ({ body: "x".repeat(bytes - 34) }) }, around({}));

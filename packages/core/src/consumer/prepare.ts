@@ -1,18 +1,34 @@
+// From an SQS message to its events: unwrap, find each one's definition, validate it and name it.
 import { escapeForQueue, parseJson } from "../base/json.ts";
-import type { EventInMessage } from "../dead-letters/send.ts";
+import type { EventType } from "../definition/event.ts";
+import { eventIdFault, toEventId } from "../definition/event-id.ts";
+import { identityWarnings } from "../definition/identity-warnings.ts";
 import { definitionErrorText } from "../diagnostics/redact.ts";
 import { catchBackgroundErrors } from "../hooks/background-errors.ts";
-import { type QueueRecord, type Split, setupMessage, unwrap } from "../messages/message.ts";
-import { prepareEvent } from "./prepare-event.ts";
-import type { EventContent, Preparing } from "./run.ts";
-import { type SizeLimit, topicOutcome } from "./topic-limit.ts";
+import { failedOnProxy } from "../messages/field-reads.ts";
+import { fingerprint, withoutTracing } from "../messages/fingerprint.ts";
+import {
+  type QueueRecord,
+  type Split,
+  setupMessage,
+  type UnwrappedEvent,
+  unwrap,
+} from "../messages/message.ts";
+import type { EventContent, ReceivedEvent, RefusedEvent } from "./content.ts";
+import { decide, decideLater } from "./decide.ts";
+import {
+  comparerOf,
+  type Identified,
+  type Preparing,
+  type Run,
+  type RunInput,
+  refuse,
+  refuseAfter,
+  warnerOf,
+} from "./definition-run.ts";
+import { findType } from "./find-type.ts";
 
 export type { EventContent, Preparing };
-
-/** One event of a message, or a message that holds no event. */
-export interface ReceivedEvent extends EventInMessage {
-  readonly content: EventContent;
-}
 
 /**
  * Runs the definition on each event of a message, and refuses the events that can never succeed.
@@ -22,7 +38,7 @@ export interface ReceivedEvent extends EventInMessage {
  */
 export function prepare(record: QueueRecord, now: number, preparing: Preparing): ReceivedEvent[] {
   return catchBackgroundErrors(
-    () => prepareEvents(record, now, preparing),
+    () => prepareMessage(record, now, preparing),
     (error) => {
       const cause = definitionErrorText(error, parseJson(record.body) ?? record.body);
       preparing.warn?.({ code: "background_work_failed", cause });
@@ -30,23 +46,32 @@ export function prepare(record: QueueRecord, now: number, preparing: Preparing):
   );
 }
 
-function prepareEvents(record: QueueRecord, now: number, preparing: Preparing): ReceivedEvent[] {
-  const read = () =>
+// The message
+
+function prepareMessage(record: QueueRecord, now: number, preparing: Preparing): ReceivedEvent[] {
+  const parse = () =>
     unwrap(record, { ...preparing.registry, split: checkedSplit(preparing), warn: preparing.warn });
-  const unwrapped = read();
-  if (unwrapped.kind !== "events") return [{ record, body: record.body, content: unwrapped }];
-  const events = unwrapped.events.map((event, position) => {
-    const reread = () => {
-      const again = read();
-      return (again.kind === "events" && again.events[position]) || event;
+  const message = parse();
+  if (message.kind !== "events") return [{ record, body: record.body, content: message }];
+  const events = message.events.map((unwrapped, position) => {
+    const parseAgain = () => {
+      const fresh = parse();
+      return (fresh.kind === "events" && fresh.events[position]) || unwrapped;
     };
-    const content = prepareEvent(event, { record, position, now, reread }, preparing);
+    const arrival = { record, position, now };
+    const input = { ...preparing, unwrapped, arrival, watchesMessage: true, parseAgain };
+    const content = prepareEvent(input);
+    // S3's test event, for example, fits no definition. It is ignored, and makes no dead letter.
     const isUnidentified = content.kind === "refused" && content.eventId === undefined;
-    const setup = isUnidentified ? setupMessage(event.message) : undefined;
-    return { record, body: event.text, content: setup ?? content };
+    const setup = isUnidentified ? setupMessage(unwrapped.message) : undefined;
+    return { record, body: unwrapped.text, content: setup ?? content };
   });
-  const others = unwrapped.others.map(({ text, ...content }) => ({ record, body: text, content }));
-  const all = [...events, ...others];
+  const others = message.others.map(({ text, ...content }) => ({ record, body: text, content }));
+  return numberElements([...events, ...others]);
+}
+
+/** Each element of an array can become a dead letter of its own, also if two have the same text. */
+function numberElements(all: ReceivedEvent[]): ReceivedEvent[] {
   if (all.length === 1) return all;
   const counts = new Map<string, number>();
   return all.map((event) => {
@@ -67,20 +92,77 @@ const checkedSplit =
     return elements;
   };
 
-/** Refuses the prepared events whose notifications are too large for the topic. */
-export const checkTopicLimit = (
-  received: readonly ReceivedEvent[],
-  sizeLimit: SizeLimit,
-): Promise<readonly ReceivedEvent[]> =>
-  Promise.all(
-    received.map(async (one): Promise<ReceivedEvent> => {
-      if (one.content.kind !== "prepared") return one;
-      const { event } = one.content;
-      const { eventId, eventType } = event;
-      const outcome = await topicOutcome(event, sizeLimit);
-      if (outcome === undefined) return one;
-      return outcome.kind === "refused"
-        ? { ...one, content: { ...outcome, eventId, eventType, identified: event } }
-        : { ...one, content: { kind: "retry", eventId, eventType, error: outcome.error } };
-    }),
-  );
+// One event
+
+interface Input extends RunInput {
+  /** Gives the event as it was sent, after the app's code may have changed `unwrapped`. */
+  readonly parseAgain: () => UnwrappedEvent;
+}
+
+/** Some producers send `data` as a JSON text. If the definition refuses that text, it gets the value. */
+function prepareEvent(input: Input): EventContent {
+  const { unwrapped } = input;
+  const asSent = trySteps(input);
+  if (unwrapped.parsed === undefined || !isUnread(asSent)) return asSent;
+  const parsed = trySteps({ ...input, unwrapped: { ...unwrapped, ...unwrapped.parsed } });
+  if (!isUnread(parsed) || parsed.detail === asSent.detail) return parsed;
+  const detail = `With data parsed as JSON: ${parsed.detail}. As sent: ${asSent.detail}`;
+  return { ...asSent, detail, identified: asSent.identified ?? parsed.identified };
+}
+
+/** The type is known, but the schema or `eventId()` failed. */
+const isUnread = (content: EventContent): content is RefusedEvent =>
+  content.kind === "refused" && content.eventType !== undefined && content.eventId === undefined;
+
+/** Takes one event through all steps. Each can refuse it, and so does an exception of the app. */
+function trySteps(input: Input): EventContent {
+  const run: Run = { ...input, step: "ignore()", reading: input.unwrapped };
+  try {
+    // 1. Find its definition.
+    const type = findType(run);
+    if (!("read" in type)) return type;
+    run.type = type;
+
+    // 2. Validate it and name it.
+    const identified = identify(type, run);
+    if (identified.kind === "refused") return identified;
+
+    // 3. Build its notification and its writes. With load(), the loop does that in the event's turn.
+    if (identified.load) return decideLater(identified, run);
+    return decide(identified, run, (watchesMessage) =>
+      prepareEvent({ ...input, unwrapped: input.parseAgain(), watchesMessage }),
+    );
+  } catch (error) {
+    // The definition has passed message.body to structuredClone, for example. That is our fault.
+    if (input.watchesMessage && failedOnProxy(error))
+      return trySteps({ ...input, watchesMessage: false });
+    return refuseAfter(error, run);
+  }
+}
+
+/** Runs the schema, `eventId()` and `identity()`. */
+function identify(type: EventType, run: Run): Identified | RefusedEvent {
+  const warn = warnerOf(run);
+  if (type.unknownKeys?.length) {
+    warn({ code: "unknown_definition_keys", keys: type.unknownKeys.join(", ") });
+  }
+  const { payload, message } = run.reading;
+  run.step = "the schema or eventId()";
+  const read = type.read(payload, message);
+  if (read.kind === "invalid") return refuse("schema_failed", read.detail, run);
+  const eventId = toEventId(read.eventId);
+  const idFault = eventIdFault(eventId);
+  if (idFault !== undefined) return refuse("invalid_event_id", idFault, run);
+  run.eventId = eventId;
+
+  run.step = "identity()";
+  const identity = type.hasIdentity ? read.identity() : withoutTracing(read.identity());
+  const hashed = fingerprint(identity);
+  if (hashed.kind === "fault") return refuse("invalid_text", hashed.detail, run);
+  run.compare = comparerOf(type, run, hashed.sha256, identity);
+
+  if (run.warn) {
+    for (const warning of identityWarnings(type, run, eventId, identity)) warn(warning);
+  }
+  return { ...read, type, eventId, compare: run.compare };
+}

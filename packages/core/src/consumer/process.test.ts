@@ -7,11 +7,12 @@ import { pendingRow, without } from "../../test/sweeper/rows.ts";
 import { toItem } from "../dynamodb/attribute-value.ts";
 import { readRow } from "../inbox/row.ts";
 import { planWrites } from "../recording/plan.ts";
-import { processBatch, wasRecorded } from "./process.ts";
+import { processBatch } from "./process.ts";
+import { wasRecorded } from "./result.ts";
 
 interface Given extends RecordOptions {
   /** The outcomes of each step, in order. Later ones succeed. */
-  record?: object[];
+  record?: (object | undefined)[];
   lookUp?: object[];
   publish?: object[];
   stored?: (object | undefined)[];
@@ -21,19 +22,23 @@ interface Given extends RecordOptions {
 async function process(bodies: object[], given: Given = {}) {
   const calls: string[] = [];
   const step =
-    (name: string, answers: object[] = [], usual?: object) =>
+    (name: string, answers: (object | undefined)[] = [], usual?: object) =>
     async (groups: { eventId: string }[]) => {
       const events = groups.flat();
       if (events.length > 0) calls.push(`${name} ${events.map(({ eventId }) => eventId).join("")}`);
-      return new Map(events.map((event) => [event, answers.shift() ?? usual]));
+      return new Map(events.map((event) => [event, answers.length > 0 ? answers.shift() : usual]));
     };
+  const record = step("record", given.record, { kind: "recorded" });
+  const lookUp = step("look up", given.lookUp);
   const processor = {
     registry,
     clock: () => 0,
     recorder: {
       plan: (row: never, writes: never) => planWrites(row, writes, false, { tableName: "Inbox" }),
-      record: step("record", given.record, { kind: "recorded" }),
-      findDuplicates: step("look up", given.lookUp),
+      async record(groups: never) {
+        for (const [slot, outcome] of await record(groups)) Object.assign(slot, { outcome });
+      },
+      findDuplicates: async (events: never) => [...(await lookUp(events)).values()],
     },
     publisher: {
       publish: step("publish", given.publish, { kind: "sent" }),
@@ -117,8 +122,7 @@ test("in a group, a dead letter is stored before any later event continues", asy
 });
 
 test("a group continues behind a refusal when its dead letter is stored", async () => {
-  const behind = { kind: "given-back", why: "behind_a_failure" };
-  expect(await process([a, b, c], { groupId, record: [recorded, missing, behind] })).toBe(
+  expect(await process([a, b, c], { groupId, record: [recorded, missing, undefined] })).toBe(
     "record abc, refuse b, record c, publish ac: +sent dead-lettered +sent; retry none",
   );
 });

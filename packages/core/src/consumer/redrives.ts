@@ -7,7 +7,7 @@ import { isReference, originalMessage, readLabel, withLabel } from "../messages/
 import { sha256Hex } from "../messages/fingerprint.ts";
 import type { QueueRecord } from "../messages/message.ts";
 import { isDenied } from "../upgrades/old-role.ts";
-import { type BatchResult, type EventResult, wasRecorded } from "./process.ts";
+import { type BatchResult, type EventResult, wasRecorded } from "./result.ts";
 
 const rowIdOf = (record: QueueRecord): string | undefined =>
   readLabel(record.messageAttributes)?.message_id;

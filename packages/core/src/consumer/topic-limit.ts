@@ -1,8 +1,9 @@
-import type { Refusal } from "../base/errors.ts";
 import type { TimeLeft } from "../base/time.ts";
 import { notificationBytes, sizeRefusal } from "../definition/notification.ts";
 import type { Topic } from "../publishing/topic.ts";
-import type { PreparedEvent } from "../recording/record.ts";
+import { type Refused, type Retry, refused, retry } from "../recording/outcome.ts";
+import type { PreparedEvent } from "../recording/prepared-event.ts";
+import type { ReceivedEvent } from "./content.ts";
 
 /** Reads the topic's `MaximumMessageSize`. */
 export type SizeLimit = () => ReturnType<Topic["sizeLimit"]>;
@@ -19,21 +20,34 @@ export function askOnce(topic: Pick<Topic, "sizeLimit">, timeLeft: TimeLeft): Si
 /** The lowest `MaximumMessageSize` that a topic can have. */
 const FITS_ANY_TOPIC_BYTES = 1_024;
 
-type TopicOutcome =
-  | ({ readonly kind: "refused" } & Refusal)
-  | { readonly kind: "given-back"; readonly why: "unavailable"; readonly error: string };
-
 /** @returns undefined if the event's notification fits the topic. A small one needs no call to SNS. */
 export async function topicOutcome(
   event: PreparedEvent,
   sizeLimit: SizeLimit | undefined,
-): Promise<TopicOutcome | undefined> {
+): Promise<Refused | Retry | undefined> {
   const bytes = event.notification ? notificationBytes(event, event.notification) : 0;
   if (bytes <= FITS_ANY_TOPIC_BYTES || sizeLimit === undefined) return undefined;
   const { maxBytes, error } = await sizeLimit();
   const refusal = sizeRefusal(bytes, maxBytes);
   if (refusal === undefined) return undefined;
-  return error === undefined
-    ? { kind: "refused", ...refusal }
-    : { kind: "given-back", why: "unavailable", error };
+  // If SNS did not answer, `maxBytes` is only a guess. An outage must not make a dead letter.
+  return error === undefined ? refused(refusal) : retry("unavailable", error);
 }
+
+/** Refuses the prepared events whose notifications are too large for the topic. */
+export const checkTopicLimit = (
+  received: readonly ReceivedEvent[],
+  sizeLimit: SizeLimit,
+): Promise<readonly ReceivedEvent[]> =>
+  Promise.all(
+    received.map(async (one): Promise<ReceivedEvent> => {
+      if (one.content.kind !== "prepared") return one;
+      const { event } = one.content;
+      const { eventId, eventType } = event;
+      const outcome = await topicOutcome(event, sizeLimit);
+      if (outcome === undefined) return one;
+      return outcome.kind === "refused"
+        ? { ...one, content: { ...outcome, eventId, eventType, identified: event } }
+        : { ...one, content: { ...outcome, eventId, eventType } };
+    }),
+  );

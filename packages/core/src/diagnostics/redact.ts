@@ -21,10 +21,6 @@ export function definitionErrorText(error: unknown, payload: Json, definedAt?: E
   return location === undefined ? text : `${text} (at ${location})`;
 }
 
-/** DynamoDB quotes some values that it refuses. Other refusals are Todoke's words, or already redacted. */
-export const withoutRefusedValues = (detail: string, messageBody: string): string =>
-  /^(DynamoDB|\w+Exception): /.test(detail) ? withoutPayload(detail, messageBody) : detail;
-
 /** Describes why a schema refuses a payload. At most 10 issues. */
 export function describeIssues(issues: readonly StandardSchemaV1.Issue[], payload: Json): string {
   const sentences = issues.slice(0, MAX_ISSUES).map((issue) => sentenceOf(issue, payload));

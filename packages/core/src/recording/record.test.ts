@@ -7,26 +7,34 @@ import {
 } from "@aws-sdk/client-dynamodb";
 import { expect, test } from "vitest";
 import { toWrite } from "../definition/write.ts";
-import { createRecorder, type Recordable } from "./record.ts";
+import { next, toSlot } from "./order.ts";
+import type { PreparedEvent } from "./prepared-event.ts";
+import { createRecorder } from "./record.ts";
 
 /** Its writes are the inbox row, the receipt and the given rows. */
 const event = (
   eventId: string,
   { rows = [eventId], bytes = 1, supersedable = false, ...changes }: Changes = {},
-): Recordable => ({
-  ...{ eventId, eventType: "t", fingerprint: "", receipt: "included", redelivered: false },
+): PreparedEvent => ({
+  eventId,
+  eventType: "t",
+  fingerprint: "",
+  receipt: "included",
+  redelivered: false,
   mismatch: () => undefined,
   writes: [eventId, `receipt ${eventId}`, ...rows.map((row) => `row ${row}`)].map((event_id) => ({
     ...toWrite({ TableName: "T", Item: { event_id } }, ["event_id"]),
-    ...{ bytes, supersedable },
+    bytes,
+    supersedable,
   })),
   ...changes,
 });
-type Changes = Partial<Recordable & { rows: string[]; bytes: number; supersedable: boolean }>;
+type Changes = Partial<PreparedEvent & { rows: string[]; bytes: number; supersedable: boolean }>;
 
 const cancel = (...reasons: (string | CancellationReason)[]) =>
   new TransactionCanceledException({
-    ...{ message: "", $metadata: {} },
+    message: "",
+    $metadata: {},
     CancellationReasons: reasons.map((Code) => (typeof Code === "string" ? { Code } : Code)),
   });
 const error = (name: string) => Object.assign(new Error(), { name });
@@ -37,7 +45,7 @@ const EXISTS = { Code: FAILED, Item: {} };
  * @param answers to the first calls; later ones succeed
  * @returns the outcomes, and a log of each pause and of the events in each transaction
  */
-async function record(groups: Recordable[][], answers: object[] = [], timeLeft = 30_000) {
+async function record(groups: PreparedEvent[][], answers: object[] = [], timeLeft = 30_000) {
   const log: (string | number)[] = [];
   const send = async ({ input }: { input: TransactWriteItemsInput }) => {
     const keys = input.TransactItems?.map(({ Put }) => Put?.Item?.event_id?.S ?? "");
@@ -53,8 +61,9 @@ async function record(groups: Recordable[][], answers: object[] = [], timeLeft =
     sleep,
     random: () => 1,
   });
-  const found = await recorder.record(groups, () => timeLeft);
-  const outcomes = groups.flat().map((one) => Object(found.get(one)));
+  const slots = groups.map((group) => group.map(toSlot));
+  while (next(slots).length > 0) await recorder.record(next(slots), () => timeLeft);
+  const outcomes = slots.flat().map(({ outcome }) => Object(outcome ?? { kind: "open" }));
   return {
     log,
     outcomes: outcomes.map(
@@ -130,10 +139,7 @@ test.each([
   ["when events are tried singly", event("b"), [error("ValidationException"), error("Timeout")]],
   ["after a conflict", event("b"), [cancel(CONFLICT), error("Timeout")]],
 ])("no event overtakes a failure in its group %s", async (_, second, answers) => {
-  expect((await record([[event("a"), second]], answers)).outcomes).toEqual([
-    "unavailable",
-    "behind_a_failure",
-  ]);
+  expect((await record([[event("a"), second]], answers)).outcomes).toEqual(["unavailable", "open"]);
 });
 
 test("an outage costs one call, and not one for each event", async () => {

@@ -1,69 +1,28 @@
+// Commits prepared events in DynamoDB: inbox row, receipt and business rows in one transaction.
 import pMap from "p-map";
-import { errorText, type Refusal, type RetryReason } from "../base/errors.ts";
+import type { Refusal } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
 import { type Backoff, backoffMilliseconds, type TimeLeft } from "../base/time.ts";
 import type { BusinessWrite } from "../definition/business-write.ts";
 import type { Guard } from "../definition/guard.ts";
-import type { Notification } from "../definition/notification.ts";
 import type { TableClient } from "../dynamodb/get-items.ts";
 import { type Contention, type Reason, transact } from "../dynamodb/transaction.ts";
 import type { NewRow } from "../inbox/entity.ts";
-import { putSupersededReceipt, readReceipt, receiptKey } from "../inbox/receipt.ts";
-import { readRow } from "../inbox/row.ts";
-import { before } from "../messages/message-group.ts";
-import { getInboxItems } from "../upgrades/old-role.ts";
-import { bytesOf, type Plan, type PlanOptions, planWrites } from "./plan.ts";
+import { putSupersededReceipt } from "../inbox/receipt.ts";
+import { findDuplicates } from "./duplicates.ts";
 import {
-  copyVerdict,
-  duplicateVerdict,
-  expiredVerdict,
-  type FinalVerdict,
-  type IdentifiedEvent,
-  type PlannedEvent,
-  verdictOf,
-} from "./verdict.ts";
-
-/** Writes that are committed together, at most once per event id. */
-export interface Recordable extends PlannedEvent {
-  readonly eventType: string;
-  readonly fingerprint: string;
-  readonly digest?: string;
-  /** Probably a duplicate. It shares no transaction with new events, because it would cancel it. */
-  readonly redelivered: boolean;
-}
-
-/** An event that the consumer can record and then publish. */
-export interface PreparedEvent extends Recordable, Pick<Plan, "keep"> {
-  /** Undefined if it has none. With `notifyAfter`, it is set when the SQL function has run. */
-  readonly notification: Notification | undefined;
-}
-
-/** Events that keep their order. On a standard queue, each event is a group of its own. */
-export type MessageGroup = readonly Recordable[];
-
-export type RecordOutcome =
-  /** This call committed its writes. */
-  { readonly kind: "recorded" } | NotRecorded;
-
-export type NotRecorded =
-  | FinalVerdict
-  /** It is not known to be recorded. SQS must redeliver it. */
-  | {
-      readonly kind: "given-back";
-      readonly why: RetryReason;
-      readonly error?: string;
-      /** Set for `not_yet`: how long it may wait in all. */
-      readonly waitSeconds?: number;
-    };
-
-/**
- * Whether the later events of the message group must wait. After a refusal they wait until its dead
- * letter is stored: otherwise a redelivery would try it again, and could apply it after them.
- */
-export const stopsGroup = (outcome: RecordOutcome | undefined): boolean =>
-  outcome?.kind === "given-back" || outcome?.kind === "refused";
-
-export type RecordOutcomes = ReadonlyMap<Recordable, RecordOutcome>;
+  type Groups,
+  independent,
+  isOpen,
+  next,
+  oneByOne,
+  type PreparedSlot,
+  settle,
+} from "./order.ts";
+import { type NotRecorded, type RecordOutcome, retry, retryAfterError } from "./outcome.ts";
+import { bytesOf, type Plan, type PlanOptions, planWrites } from "./plan.ts";
+import type { IdentifiedEvent, PreparedEvent } from "./prepared-event.ts";
+import { copyVerdict, duplicateVerdict, refusedByDynamoDb, verdictOf } from "./verdict.ts";
 
 export interface Recorder {
   /** @see planWrites */
@@ -74,193 +33,125 @@ export interface Recorder {
     guards?: readonly Guard[],
   ): Plan | Refusal;
   /**
-   * Records events, as many in one transaction as fit: ten events cost one round trip.
+   * Commits the events that can be committed at the same time, as many in one transaction as fit: ten
+   * events cost one round trip. It settles at least one slot, and never throws. Call it again with
+   * the slots that stay open, such as the second of two events that write one row.
    *
-   * If DynamoDB cancels a transaction, nothing was written. The cancellation reasons identify the
-   * failing events, and the others are retried without them. Events with the same id or row are
-   * tried one after another. In a message group, the events after one that {@link stopsGroup} are
-   * not recorded: their outcome is `behind_a_failure`.
-   *
-   * @returns one outcome for each event; it never throws
+   * @param groups a result of {@link next}
    */
-  record(groups: readonly MessageGroup[], timeLeft: TimeLeft): Promise<RecordOutcomes>;
-  /**
-   * Finds the events whose id is already recorded or superseded. It writes nothing. An event with other
-   * content is `refused`.
-   *
-   * @returns an outcome for each of them, or `given-back` for all if DynamoDB fails; it never throws
-   */
+  record(groups: Groups<PreparedSlot>, timeLeft: TimeLeft): Promise<void>;
+  /** @see findDuplicates */
   findDuplicates(
     events: readonly IdentifiedEvent[],
     timeLeft: TimeLeft,
-  ): Promise<Found<IdentifiedEvent>>;
+  ): Promise<readonly (NotRecorded | undefined)[]>;
 }
-
-type Found<Event> = ReadonlyMap<Event, NotRecorded>;
 
 export interface RecorderOptions extends TableClient, PlanOptions {}
 
-export const createRecorder = (options: RecorderOptions): Recorder => ({
-  plan: (row, business, keep, guards) => planWrites(row, business, keep, options, guards),
-  record: (groups, timeLeft) => record(groups, { inbox: options, timeLeft, outcomes: new Map() }),
-  findDuplicates: (events, timeLeft) => lookUp(events, { inbox: options, timeLeft }),
-});
-
-interface Reading {
-  readonly inbox: TableClient;
-  readonly timeLeft: TimeLeft;
+export function createRecorder(inbox: RecorderOptions): Recorder {
+  const seen = new WeakSet<PreparedEvent>();
+  return {
+    plan: (row, business, keep, guards) => planWrites(row, business, keep, inbox, guards),
+    record: (groups, timeLeft) => record(groups, { inbox, timeLeft, seen }),
+    findDuplicates: (events, timeLeft) => findDuplicates(events, timeLeft, inbox),
+  };
 }
 
-/** The state of one call of `record`. */
-interface Recording extends Reading {
-  readonly outcomes: Map<Recordable, RecordOutcome>;
+interface Context {
+  readonly inbox: TableClient;
+  readonly timeLeft: TimeLeft;
+  /** The events that an earlier call of `record` has got. */
+  readonly seen: WeakSet<PreparedEvent>;
 }
 
 const CONCURRENCY = { concurrency: limits.concurrency };
 
-async function record(
-  groups: readonly MessageGroup[],
-  recording: Recording,
-): Promise<RecordOutcomes> {
-  const { outcomes, timeLeft } = recording;
-  const events = groups.flat();
-  await lookUpReceipts(events, recording);
-
-  // A long message may need several deliveries. Each needs time to store the dead letters that it found.
-  const reserve = () =>
-    outcomes.values().some(({ kind }) => kind === "refused")
-      ? limits.publishReserveMilliseconds
-      : 0;
-  let waiting = unsettled(groups, recording);
-  while (waiting.length > 0 && timeLeft() >= limits.stopStartingMilliseconds + reserve()) {
-    await pMap(
-      packTransactions(waiting),
-      (transaction) => commit(transaction, recording),
-      CONCURRENCY,
-    );
-    settleCopies(waiting.flat(), recording);
-    waiting = unsettled(waiting, recording);
-  }
-  settle(waiting.flat(), { kind: "given-back", why: "out_of_time" }, recording);
-  const blocked = events.filter((event) => !outcomes.has(event));
-  settle(blocked, { kind: "given-back", why: "behind_a_failure" }, recording);
-  return outcomes;
+async function record(groups: Groups<PreparedSlot>, context: Context): Promise<void> {
+  await lookUpReceipts(groups.flat(), context);
+  const open = next(groups);
+  if (context.timeLeft() < limits.stopStartingMilliseconds)
+    return settle(open.flat(), retry("out_of_time"));
+  await pMap(packTransactions(open), (transaction) => commit(transaction, context), CONCURRENCY);
+  settleCopies(open.flat());
 }
-
-function settle(
-  events: readonly Recordable[],
-  outcome: RecordOutcome,
-  { outcomes }: Recording,
-): void {
-  for (const event of events) outcomes.set(event, outcome);
-}
-
-/** Saves the transaction of each event whose id another event has just recorded or found. */
-function settleCopies(events: readonly Recordable[], { outcomes }: Recording): void {
-  for (const copies of Map.groupBy(events, ({ eventId }) => eventId).values()) {
-    const tried = copies.find((event) => outcomes.has(event));
-    if (tried === undefined) continue;
-    const outcome = outcomes.get(tried);
-    for (const copy of copies.filter((event) => !outcomes.has(event))) {
-      if (outcome?.kind === "recorded") outcomes.set(copy, copyVerdict(copy, tried));
-      if (outcome?.kind === "duplicate") outcomes.set(copy, duplicateVerdict(copy, outcome.stored));
-    }
-  }
-}
-
-/** The events that have no outcome yet and do not follow a failure or a refusal in their group. */
-const unsettled = (groups: readonly MessageGroup[], { outcomes }: Recording): MessageGroup[] =>
-  groups
-    .map((group) => before(group, (event) => stopsGroup(outcomes.get(event))))
-    .map((group) => group.filter((event) => !outcomes.has(event)))
-    .filter((group) => group.length > 0);
 
 /**
- * Finds duplicates by reading, in the two cases where the transaction is not enough:
+ * Usually the transaction itself finds a duplicate. Two cases need a read before it:
  *
  * - The transaction has no room for the receipt, so it cannot check for one.
  * - A large batch is redelivered. If its events write the same row, each duplicate would take a
  *   transaction, and each delivery could run out of time before it reaches the unrecorded events.
  */
-async function lookUpReceipts(all: readonly Recordable[], recording: Recording): Promise<void> {
-  const isLarge = all.length > limits.transactionItems;
-  const events = all.filter(
-    (event) => event.receipt === "no-room" || (isLarge && event.redelivered),
+async function lookUpReceipts(
+  slots: readonly PreparedSlot[],
+  { inbox, timeLeft, seen }: Context,
+): Promise<void> {
+  const unseen = slots.filter(({ prepared }) => !seen.has(prepared));
+  for (const { prepared } of unseen) seen.add(prepared);
+  const isLarge = unseen.length > limits.transactionItems;
+  const doubtful = unseen.filter(
+    ({ prepared }) => prepared.receipt === "no-room" || (isLarge && prepared.redelivered),
   );
-  for (const found of await lookUp(events, recording)) recording.outcomes.set(...found);
+  const found = await findDuplicates(eventsOf(doubtful), timeLeft, inbox);
+  for (const [index, slot] of doubtful.entries()) slot.outcome = found[index];
 }
 
-/** @returns an outcome for each event whose id is known */
-async function lookUp<Event extends IdentifiedEvent>(
-  events: readonly Event[],
-  { inbox, timeLeft }: Reading,
-): Promise<Found<Event>> {
-  const found = new Map<Event, NotRecorded>();
-  if (events.length === 0) return found;
-  const ids = events.map(({ eventId }) => eventId);
-  try {
-    const items = await getInboxItems(inbox, [...ids, ...ids.map(receiptKey)], timeLeft);
-    // One call is not one moment. An event that was recorded during it can look expired.
-    const withoutRow = ids.filter((id) => items.has(receiptKey(id)) && !items.has(id));
-    const lateRows = await getInboxItems(inbox, withoutRow, timeLeft);
-    for (const event of events) {
-      const row = items.get(event.eventId) ?? lateRows.get(event.eventId);
-      const receipt = items.get(receiptKey(event.eventId));
-      if (row) found.set(event, duplicateVerdict(event, readRow(row)));
-      else if (receipt) found.set(event, expiredVerdict(event, readReceipt(receipt)));
+const eventsOf = (slots: readonly PreparedSlot[]) => slots.map(({ prepared }) => prepared);
+
+/** Saves the transaction of each event whose id another event has just recorded or found. */
+function settleCopies(slots: readonly PreparedSlot[]): void {
+  for (const copies of Map.groupBy(slots, ({ eventId }) => eventId).values()) {
+    const tried = copies.find((slot) => !isOpen(slot));
+    if (tried?.outcome === undefined) continue;
+    for (const copy of copies.filter(isOpen)) {
+      if (tried.outcome.kind === "recorded")
+        copy.outcome = copyVerdict(copy.prepared, tried.prepared);
+      if (tried.outcome.kind === "duplicate")
+        copy.outcome = duplicateVerdict(copy.prepared, tried.outcome.stored);
     }
-  } catch (error) {
-    for (const event of events) found.set(event, unavailable(errorText(error)));
   }
-  return found;
 }
 
-const unavailable = (error: string): NotRecorded => ({
-  kind: "given-back",
-  why: "unavailable",
-  error,
-});
+// Packing
+
+/** Transactions, each a list of groups, and the room that is left in the last one. */
+interface Packing {
+  readonly transactions: (readonly PreparedSlot[])[][];
+  freeItems: number;
+  freeBytes: number;
+}
 
 /**
- * Takes from the start of each group the events that can be committed in parallel: no two write the
- * same row, and the events of one group are in one transaction.
- *
- * @returns the transactions, each a list of groups
+ * The transactions run in parallel, and any of them can fail. So a group is never spread over two:
+ * the events that do not fit stay open.
  */
-function packTransactions(groups: readonly MessageGroup[]): MessageGroup[][] {
+function packTransactions(groups: Groups<PreparedSlot>): Groups<PreparedSlot>[] {
   const empty = (): Packing => ({ transactions: [], freeItems: 0, freeBytes: 0 });
   const [fresh, redelivered] = [empty(), empty()];
-  const reservedRows = new Set<string>();
-  for (const group of groups) {
-    const packing = group.some((event) => event.redelivered) ? redelivered : fresh;
-    const taken: Recordable[] = [];
-    for (const event of group) {
-      const mustWait = event.writes.some(({ rowId }) => reservedRows.has(rowId));
-      // A waiting event reserves its rows too: a later event may change a row that it creates.
-      for (const { rowId } of event.writes) reservedRows.add(rowId);
-      if (mustWait) break;
-      const bytes = bytesOf(event.writes);
-      if (packing.freeItems < event.writes.length || packing.freeBytes < bytes) {
+  const starts = independent(groups, ({ prepared }) => prepared.writes.map(({ rowId }) => rowId));
+  for (const [index, group] of groups.entries()) {
+    const packing = group.some(({ prepared }) => prepared.redelivered) ? redelivered : fresh;
+    const taken: PreparedSlot[] = [];
+    for (const slot of starts[index] ?? []) {
+      const { writes } = slot.prepared;
+      const bytes = bytesOf(writes);
+      if (packing.freeItems < writes.length || packing.freeBytes < bytes) {
         if (taken.length > 0) break;
         packing.transactions.push([]);
         packing.freeItems = limits.transactionItems;
         packing.freeBytes = limits.transactionBytes;
       }
-      packing.freeItems -= event.writes.length;
+      packing.freeItems -= writes.length;
       packing.freeBytes -= bytes;
-      taken.push(event);
+      taken.push(slot);
     }
     if (taken.length > 0) packing.transactions.at(-1)?.push(taken);
   }
   return [...fresh.transactions, ...redelivered.transactions];
 }
 
-/** Transactions, and the room that is left in the last one. */
-interface Packing {
-  readonly transactions: MessageGroup[][];
-  freeItems: number;
-  freeBytes: number;
-}
+// One transaction
 
 /** A conflicting transaction ends within tens of milliseconds. Throttling lasts longer. */
 const BACKOFF: Readonly<Record<Contention["why"], Backoff>> = {
@@ -269,112 +160,110 @@ const BACKOFF: Readonly<Record<Contention["why"], Backoff>> = {
   unavailable: { baseMilliseconds: 100, capMilliseconds: 3_000 },
 };
 
-interface Retry extends Contention {
-  readonly attempt: number;
+/** An event has met a conflict or throttling, `count` times in a row. */
+interface Contended extends Contention {
+  readonly count: number;
 }
 
-/** @param retry set when one event is retried alone after a conflict or throttling */
+/** @param contended set if this is one event, which is tried again after a pause */
 async function commit(
-  groups: readonly MessageGroup[],
-  recording: Recording,
-  retry?: Retry,
+  groups: Groups<PreparedSlot>,
+  context: Context,
+  contended?: Contended,
 ): Promise<void> {
-  const { inbox, timeLeft } = recording;
-  const events = groups.flat();
-  if (events.length === 0) return;
-  const settleAll = (outcome: RecordOutcome) => settle(events, outcome, recording);
-  if (retry)
-    await inbox.sleep(backoffMilliseconds(BACKOFF[retry.why], retry.attempt, inbox.random));
-  const reserve = retry ? limits.publishReserveMilliseconds : 0;
-  if (timeLeft() < limits.stopStartingMilliseconds + reserve) {
-    return settleAll({
-      kind: "given-back",
-      why: retry?.why ?? "out_of_time",
-      ...(retry && { error: retry.error }),
-    });
-  }
-  const items = events.flatMap((event) => event.writes.map(({ item }) => item));
+  const { inbox, timeLeft } = context;
+  const slots = groups.flat();
+  if (slots.length === 0) return;
+  if (contended)
+    await inbox.sleep(backoffMilliseconds(BACKOFF[contended.why], contended.count, inbox.random));
+  // A busy row must not take the time in which the other events of the batch are published.
+  const reserve = contended ? limits.publishReserveMilliseconds : 0;
+  if (timeLeft() < limits.stopStartingMilliseconds + reserve)
+    return settle(slots, retry(contended?.why ?? "out_of_time", contended?.error));
+
+  const events = eventsOf(slots);
+  const items = events.flatMap(({ writes }) => writes.map(({ item }) => item));
   const result = await transact(inbox.dynamodb, items, timeLeft);
   switch (result.kind) {
     case "committed":
-      return settleAll({ kind: "recorded" });
+      return settle(slots, { kind: "recorded" });
     case "unavailable":
-      return settleAll(unavailable(result.error));
-    // These two errors name no item. Single transactions find the event that causes them.
-    case "inaccessible":
-      if (events.length > 1) return commitOneByOne(groups, recording);
-      return settleAll(
-        unavailable(
-          `${result.error}. Check that these exist, and that yours are in tables: ${tablesOf(events)}`,
-        ),
-      );
-    case "invalid": {
-      if (events.length > 1) return commitOneByOne(groups, recording);
-      // DynamoDB has checked no condition, so its id may be known. A subscriber's claim rules that out.
-      const unclaimed = events.filter(({ receipt }) => receipt);
-      const [known] = (await lookUp(unclaimed, recording)).values();
-      return settleAll(known ?? { kind: "refused", reason: "write_refused", detail: result.error });
-    }
+      return settle(slots, retry("unavailable", result.error));
     case "cancelled":
-      return retryCancelled(groups, result.reasons, (retry?.attempt ?? 0) + 1, recording);
+      return afterCancellation(groups, result.reasons, (contended?.count ?? 0) + 1, context);
+    // These two errors name no item. Single transactions find the event that causes them.
+    case "inaccessible": {
+      if (slots.length > 1) return commitSingly(groups, context);
+      const advice = `Check that these exist, and that yours are in tables: ${tablesOf(events)}`;
+      return settle(slots, retry("unavailable", `${result.error}. ${advice}`));
+    }
+    case "invalid": {
+      if (slots.length > 1) return commitSingly(groups, context);
+      // DynamoDB has checked no condition. So the event may be a duplicate, whose write has become
+      // invalid with a later deploy. A subscriber needs no lookup: its claim shows that the id is new.
+      const unclaimed = events.filter(({ receipt }) => receipt);
+      const [known] = await findDuplicates(unclaimed, timeLeft, inbox);
+      return settle(slots, known ?? refusedByDynamoDb(result.error));
+    }
   }
 }
 
-const tablesOf = (events: readonly Recordable[]): string =>
+const tablesOf = (events: readonly PreparedEvent[]): string =>
   [...new Set(events.flatMap(({ writes }) => writes.map(({ table }) => table)))].join(", ");
 
-/** Settles what the reasons decide, commits the unaffected events together, then the rest singly. */
-async function retryCancelled(
-  groups: readonly MessageGroup[],
+/**
+ * Nothing was written, and DynamoDB gives a reason for each item. This settles what the reasons decide,
+ * commits the unaffected events together, and then the contended ones singly.
+ */
+async function afterCancellation(
+  groups: Groups<PreparedSlot>,
   reasons: readonly Reason[],
-  attempt: number,
-  recording: Recording,
+  count: number,
+  context: Context,
 ): Promise<void> {
-  const retries = new Map<Recordable, Retry>();
-  const superseded: Recordable[] = [];
+  const contended = new Map<PreparedSlot, Contended>();
+  const superseded: PreparedSlot[] = [];
   const unread = [...reasons];
-  for (const event of groups.flat()) {
-    const verdict = verdictOf(event, unread.splice(0, event.writes.length));
-    if (verdict.kind === "contended") retries.set(event, { ...verdict, attempt });
-    else if (verdict.kind === "newly-superseded") superseded.push(event);
-    else if (verdict.kind !== "unaffected") recording.outcomes.set(event, verdict);
+  for (const slot of groups.flat()) {
+    const verdict = verdictOf(slot.prepared, unread.splice(0, slot.prepared.writes.length));
+    if (verdict.kind === "contended") contended.set(slot, { ...verdict, count });
+    else if (verdict.kind === "newly-superseded") superseded.push(slot);
+    else if (verdict.kind !== "unaffected") settle([slot], verdict);
   }
   await pMap(
     superseded,
-    async (event) => recording.outcomes.set(event, await supersede(event, recording)),
+    async (slot) => settle([slot], await supersede(slot.prepared, context)),
     CONCURRENCY,
   );
-  const unaffected = unsettled(groups, recording).map((group) =>
-    before(group, (event) => retries.has(event)),
-  );
-  await commit(unaffected, recording);
-  await commitOneByOne(unsettled(groups, recording), recording, retries);
+  const unaffected = next(groups, (slot) => !contended.has(slot));
+  await commit(unaffected, context);
+  await commitSingly(next(groups), context, contended);
 }
 
-async function supersede(event: Recordable, reading: Reading): Promise<RecordOutcome> {
+/** A superseded event gets a receipt too. Otherwise a copy could be applied after the row is deleted. */
+async function supersede(
+  event: PreparedEvent,
+  { inbox, timeLeft }: Context,
+): Promise<RecordOutcome> {
   const row = event.writes[0]?.item.Put?.Item ?? {};
   try {
-    if (await putSupersededReceipt(reading.inbox, row, reading.timeLeft))
-      return { kind: "superseded" };
+    if (await putSupersededReceipt(inbox, row, timeLeft)) return { kind: "superseded" };
   } catch (error) {
-    return unavailable(errorText(error));
+    return retryAfterError(error);
   }
-  return (
-    (await lookUp([event], reading)).get(event) ??
-    unavailable("DynamoDB did not return the receipt")
-  );
+  // Another consumer has written a receipt meanwhile.
+  const [known] = await findDuplicates([event], timeLeft, inbox);
+  return known ?? retry("unavailable", "DynamoDB did not return the receipt");
 }
 
-async function commitOneByOne(
-  groups: readonly MessageGroup[],
-  recording: Recording,
-  retries?: ReadonlyMap<Recordable, Retry>,
+/** The groups share no row, so they run in parallel. */
+async function commitSingly(
+  groups: Groups<PreparedSlot>,
+  context: Context,
+  contended?: ReadonlyMap<PreparedSlot, Contended>,
 ): Promise<void> {
-  const commitInOrder = async (group: MessageGroup) => {
-    for (const event of group) {
-      await commit([[event]], recording, retries?.get(event));
-      if (stopsGroup(recording.outcomes.get(event))) return;
-    }
+  const commitGroup = async (group: readonly PreparedSlot[]) => {
+    for (const slot of oneByOne([group])) await commit([[slot]], context, contended?.get(slot));
   };
-  await pMap(groups, commitInOrder, CONCURRENCY);
+  await pMap(groups, commitGroup, CONCURRENCY);
 }

@@ -1,35 +1,15 @@
-import type { Refusal } from "../base/errors.ts";
 import { hasChanged } from "../definition/guard.ts";
 import type { Write } from "../definition/write.ts";
-import type { Warning } from "../diagnostics/warnings.ts";
 import type { Item } from "../dynamodb/attribute-value.ts";
 import type { Contention, Reason } from "../dynamodb/transaction.ts";
 import { type Receipt, readReceipt } from "../inbox/receipt.ts";
 import { type InboxRow, readRow } from "../inbox/row.ts";
-import type { Fingerprinted, StoredContent } from "../messages/fingerprint.ts";
+import type { StoredContent } from "../messages/fingerprint.ts";
 import { appliedWithoutReceipt } from "../upgrades/without-receipt.ts";
-import type { Plan } from "./plan.ts";
+import type { FinalVerdict, Refused } from "./outcome.ts";
+import type { IdentifiedEvent, PreparedEvent } from "./prepared-event.ts";
 
-/** An event that can be compared with what is stored under its id. */
-export interface IdentifiedEvent extends Pick<Fingerprinted, "mismatch"> {
-  readonly eventId: string;
-}
-
-/** An event with its writes. */
-export interface PlannedEvent extends IdentifiedEvent, Pick<Plan, "writes"> {
-  /** Left out by subscribers: their inbox row is their receipt. */
-  readonly receipt?: Plan["receipt"];
-}
-
-/** Why an event is not recorded now. Repeating the transaction would not change it. */
-export type FinalVerdict =
-  /** An earlier delivery recorded it. */
-  | { readonly kind: "duplicate"; readonly stored: InboxRow }
-  /** It needs no publishing: its inbox row has expired, or a copy in this batch was recorded. */
-  | { readonly kind: "already-applied"; readonly warning?: Warning }
-  /** The condition of an `unlessSuperseded` write failed: a later event was applied first. */
-  | { readonly kind: "superseded" }
-  | ({ readonly kind: "refused" } & Refusal);
+type PlannedEvent = Pick<PreparedEvent, "eventId" | "mismatch" | "writes" | "receipt">;
 
 export type Verdict =
   | FinalVerdict
@@ -65,7 +45,7 @@ export function verdictOf(event: PlannedEvent, reasons: readonly Reason[]): Verd
   if (stale) return stale;
 
   const invalid = reasons.find((reason) => reason.kind === "invalid");
-  if (invalid) return { kind: "refused", reason: "write_refused", detail: invalid.error };
+  if (invalid) return refusedByDynamoDb(invalid.error);
   const failed = reasons.flatMap((reason, index) => {
     const write = event.writes[index];
     return write && reason.kind === "condition-failed" ? [{ write, stored: reason.item }] : [];
@@ -73,6 +53,13 @@ export function verdictOf(event: PlannedEvent, reasons: readonly Reason[]): Verd
   if (failed.length > 0) return businessVerdict(event, failed);
   return reasons.find((reason) => reason.kind === "contended") ?? { kind: "unaffected" };
 }
+
+export const refusedByDynamoDb = (detail: string): Refused => ({
+  kind: "refused",
+  reason: "write_refused",
+  detail,
+  quotesValues: true,
+});
 
 /** A row that the event has read with `get` is no longer the same. It must be loaded again. */
 export const ROW_CHANGED = {

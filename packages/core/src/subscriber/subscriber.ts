@@ -9,9 +9,11 @@ import { fromBusinessWrite } from "../definition/write.ts";
 import { withoutPayload } from "../diagnostics/payload-values.ts";
 import { type Warn, type Warning, type Warnings, warningText } from "../diagnostics/warnings.ts";
 import { watchTransactions } from "../hooks/unused-transactions.ts";
+import { isOpen, needsSql, type SlotOutcome, toSlot } from "../recording/order.ts";
 import { type PlanOptions, repeatedRowFault } from "../recording/plan.ts";
-import type { Recorder, RecordOutcome } from "../recording/record.ts";
-import { type SqlEvent, type SqlWrite, splitWrites } from "../recording/sql.ts";
+import type { PreparedEvent } from "../recording/prepared-event.ts";
+import type { Recorder } from "../recording/record.ts";
+import { type SqlRecorder, type SqlWrite, splitWrites } from "../recording/sql.ts";
 import { type OutgoingEvent, SendRefused, toOutgoingEvents } from "../sending/outgoing-event.ts";
 import type { Send } from "../sending/send.ts";
 import { claimNotification, type Inbox } from "./claim.ts";
@@ -134,7 +136,7 @@ const NO_TIME_FOR_ONCE =
 export interface Subscriber extends PlanOptions, Inbox {
   /** Part of each key, so that two subscribers can share a table. */
   readonly name: string;
-  readonly recorder: Pick<Recorder, "record">;
+  readonly recorder: Pick<Recorder, "record"> & Pick<SqlRecorder, "commitSql">;
   readonly sleep: Sleep;
   /** Delivers the events of `send`. @param to the option of that name */
   readonly sendEvents?: (
@@ -174,15 +176,21 @@ export async function handleNotification(
   let retryError: Error | undefined;
   let isConflict = false;
   const once: Once = async (writes) => {
-    const { business, sql } = splitWrites(toBusinessWrites(writes), errorText);
+    const { business, sqlWrite } = splitWrites(toBusinessWrites(writes));
     if (business.length > MAX_WRITES) {
       retryError = new RangeError(
         `once() got ${business.length} writes, and wrote nothing. The limit is ${MAX_WRITES}. Use send() to split the work into several events`,
       );
       throw retryError;
     }
-    const event: Omit<SqlEvent, "eventId"> = {
-      ...(sql && { sql: { ...sql, warn, hasChangedInput: watchChanges(notification.body) } }),
+    const sql = sqlWrite && {
+      write: sqlWrite,
+      describeError: errorText,
+      warn,
+      hasChangedInput: watchChanges(notification.body),
+    };
+    const event: Omit<PreparedEvent, "eventId"> = {
+      ...(sql && { sql }),
       eventType: notification.eventType,
       // All notifications of an event are identical, so only the type can differ.
       fingerprint: "",
@@ -259,15 +267,17 @@ export async function handleNotification(
 
 /** Uses the first key that no other type has taken. The writes run at most once. */
 async function recordUnderFreeKey(
-  withoutKey: Omit<SqlEvent, "eventId">,
+  withoutKey: Omit<PreparedEvent, "eventId">,
   keys: readonly string[],
   timeLeft: TimeLeft,
   { recorder }: Subscriber,
-): Promise<RecordOutcome | undefined> {
-  let outcome: RecordOutcome | undefined;
+): Promise<SlotOutcome | undefined> {
+  let outcome: SlotOutcome | undefined;
   for (const eventId of keys) {
-    const event = { ...withoutKey, eventId };
-    outcome = (await recorder.record([[event]], timeLeft)).get(event);
+    const slot = toSlot({ ...withoutKey, eventId });
+    while (isOpen(slot) && needsSql(slot)) await recorder.commitSql([[slot]], timeLeft);
+    if (isOpen(slot)) await recorder.record([[slot]], timeLeft);
+    outcome = slot.outcome;
     if (outcome?.kind !== "refused" || outcome.reason !== "payload_mismatch") break;
   }
   return outcome;

@@ -1,8 +1,9 @@
 import type { TimeLeft } from "../base/time.ts";
 import { createCrashes } from "../consumer/crashes.ts";
 import { createMissingRows } from "../consumer/missing-rows.ts";
-import { type BatchResult, type Processor, processBatch } from "../consumer/process.ts";
+import { type Processor, processBatch } from "../consumer/process.ts";
 import { trackRedrives } from "../consumer/redrives.ts";
+import type { BatchResult } from "../consumer/result.ts";
 import { createSqlCommits } from "../consumer/sql-commits.ts";
 import { createDeadLetters, type LazySqs } from "../dead-letters/send.ts";
 import type { QueueRecord } from "../messages/message.ts";
@@ -19,25 +20,22 @@ export interface ConsumerHost
   readonly queues: { readonly deadLetters: string };
 }
 
-export interface Consumer extends Processor, Omit<SqlRecorder, "record"> {
+export interface Consumer extends Processor, Omit<SqlRecorder, "commitSql"> {
   process(records: readonly QueueRecord[], timeLeft: TimeLeft): Promise<BatchResult>;
 }
-
-/** `sqlRecorder` commits in Postgres, then calls `recorder`, which records in DynamoDB. */
-type ComponentName = "recorder" | "sqlRecorder" | "crashes";
 
 /** Builds one instance of the consumer. */
 export function wireConsumer(
   host: ConsumerHost,
-  decorate: Decorate<ComponentName> = (_, real) => real,
+  decorate: Decorate<"recorder" | "crashes"> = (_, real) => real,
 ): Consumer {
   const { sqs, queues, tables, clock } = host;
   const inbox = { ...host, tableName: tables.ProcessedEvents };
   const ops = { ...host, tableName: tables.Ops };
-  const recorder = withSql(decorate("recorder", createRecorder(inbox)), inbox);
+  const recorder = decorate("recorder", withSql(createRecorder(inbox), inbox));
   const consumer: Consumer = {
     ...host,
-    recorder: decorate("sqlRecorder", recorder),
+    recorder,
     recheckDatabases: recorder.recheckDatabases,
     deleteOldNotifications: recorder.deleteOldNotifications,
     deadLetters: createDeadLetters(sqs, queues.deadLetters, host),

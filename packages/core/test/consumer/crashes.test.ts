@@ -1,5 +1,4 @@
-import { processBatch } from "@todoke/core/consumer/process";
-import type { Recorder } from "@todoke/core/recording/record";
+import { type Processor, processBatch } from "@todoke/core/consumer/process";
 import { type Call, transactItems } from "@todoke/local/faults/wire";
 import { message, order } from "@todoke/testing/domain";
 import { useWorld } from "@todoke/testing/use-world";
@@ -17,7 +16,7 @@ class Killed extends Error {}
  * @returns how many invocations were killed
  */
 async function deliver(ids: readonly string[], crashing: string): Promise<number> {
-  const recorder: Recorder = {
+  const recorder: Processor["recorder"] = {
     ...world.processor.recorder,
     record(groups, timeLeft) {
       if (groups.flat().some(({ eventId }) => eventId === crashing)) throw new Killed();
@@ -88,7 +87,7 @@ test.each([
 ])("a long message that crashes %s", async (name, recordable, kills, deadLetters) => {
   const ids = Array.from({ length: 12 }, (_, index) => `long-${recordable}-${index}`);
   let done = 0;
-  const recorder: Recorder = {
+  const recorder: Processor["recorder"] = {
     ...world.processor.recorder,
     async record(groups, timeLeft) {
       if (done === ids.length) return world.processor.recorder.record(groups, timeLeft);

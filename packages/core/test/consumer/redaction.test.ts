@@ -2,6 +2,7 @@ import { processBatch } from "@todoke/core/consumer/process";
 import { createRegistry, defineEvent } from "@todoke/core/definition/event";
 import { subscriberInbox } from "@todoke/core/dynamodb/tables";
 import { createRecorder } from "@todoke/core/recording/record";
+import { withSql } from "@todoke/core/recording/sql";
 import { handleNotification } from "@todoke/core/subscriber/subscriber";
 import { jsonAnswer } from "@todoke/local/faults/wire";
 import { message, tables } from "@todoke/testing/domain";
@@ -63,7 +64,11 @@ test("a subscriber's error has no value of the notification, but keeps the event
       throw new Error(`order-77: 田中 and SATO have no mailbox hanako%40example.com`);
     },
     () => 10_000,
-    { ...inbox, name: "mail", recorder: createRecorder(inbox) },
+    {
+      ...inbox,
+      name: "mail",
+      recorder: withSql(createRecorder(inbox), { ...inbox, component: "test" }),
+    },
   );
   expect(outcome).toEqual({
     kind: "given-back",

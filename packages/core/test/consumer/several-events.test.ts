@@ -1,4 +1,4 @@
-import { wasRecorded } from "@todoke/core/consumer/process";
+import { wasRecorded } from "@todoke/core/consumer/result";
 import { sweep } from "@todoke/core/sweeper/sweep";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
 import { counting, message, now, order, probing } from "@todoke/testing/domain";

@@ -1,5 +1,5 @@
-import type { Outcome } from "@todoke/core/consumer/process";
 import { trackRedrives } from "@todoke/core/consumer/redrives";
+import type { Outcome } from "@todoke/core/consumer/result";
 import { type DeadLetterRow, withHistory } from "@todoke/core/dead-letters/row";
 import { readMessages, updateDeadLetters } from "@todoke/core/dead-letters/table";
 import { withLabel } from "@todoke/core/messages/attributes";

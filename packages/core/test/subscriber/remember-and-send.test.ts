@@ -3,6 +3,7 @@ import { PutItemCommand } from "@aws-sdk/client-dynamodb";
 import { defineEvent, NotYet } from "@todoke/core";
 import { subscriberInbox } from "@todoke/core/dynamodb/tables";
 import { createRecorder } from "@todoke/core/recording/record";
+import { withSql } from "@todoke/core/recording/sql";
 import {
   CLAIMED_ELSEWHERE,
   handleNotification,
@@ -39,7 +40,13 @@ function deliver(handler: (context: SubscriberContext) => unknown, dynamodb = wo
     { eventId, eventType: "order.paid", subject: undefined, body: {} },
     async (_, context) => handler(context),
     () => 10_000,
-    { ...inbox, name: "ship", recorder: createRecorder(inbox), sendEvents, warn },
+    {
+      ...inbox,
+      name: "ship",
+      recorder: withSql(createRecorder(inbox), { ...inbox, component: "test" }),
+      sendEvents,
+      warn,
+    },
   );
 }
 

@@ -1,8 +1,10 @@
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { unlessSuperseded } from "@todoke/core";
+import type { PreparedSlot } from "@todoke/core/recording/order";
+import { retry } from "@todoke/core/recording/outcome";
 import { createRecorder } from "@todoke/core/recording/record";
-import { type SqlEvent, withSql } from "@todoke/core/recording/sql";
+import { withSql } from "@todoke/core/recording/sql";
 import {
   CLAIMED_ELSEWHERE,
   handleNotification,
@@ -221,13 +223,13 @@ test("a notification whose write is superseded gets its receipt", async () => {
 test("once() passes a transaction to Postgres, and says whether it has changed the body", async () => {
   const changed: unknown[] = [];
   const outcome = await deliver("sql", ({ body }, { once }) => {
-    const record = async ([[event]]: [[SqlEvent]]) => {
-      changed.push(event.sql?.hasChangedInput?.());
+    const commitSql = async ([[slot]]: [[PreparedSlot]]) => {
+      changed.push(slot.prepared.sql?.hasChangedInput?.());
       Object(body).used = true;
-      changed.push(event.sql?.hasChangedInput?.());
-      return new Map([[event, { kind: "given-back", why: "unavailable", error: "no server" }]]);
+      changed.push(slot.prepared.sql?.hasChangedInput?.());
+      slot.outcome = retry("unavailable", "no server");
     };
-    const transaction = { params: () => ({}), createSqlRecorder: () => ({ record }) };
+    const transaction = { params: () => ({}), createSqlRecorder: () => ({ commitSql }) };
     return once([transaction]);
   });
   expect(outcome).toEqual({ kind: "given-back", error: expect.stringContaining("no server") });

@@ -1,5 +1,5 @@
 import { dryRun, isDryRun } from "@todoke/core/consumer/dry-run";
-import type { EventResult } from "@todoke/core/consumer/process";
+import type { EventResult } from "@todoke/core/consumer/result";
 import {
   createRegistry,
   type EventType,

@@ -1,4 +1,4 @@
-import type { EventResult, Outcome } from "@todoke/core/consumer/process";
+import type { EventResult, Outcome } from "@todoke/core/consumer/result";
 import type { SweepRun } from "@todoke/core/sweeper/runs";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import {

@@ -1,6 +1,6 @@
 import type { Overview } from "@todoke/api/contract";
 import { limits } from "@todoke/core/base/limits";
-import { type BatchResult, type Outcome, wasRecorded } from "@todoke/core/consumer/process";
+import { type BatchResult, type Outcome, wasRecorded } from "@todoke/core/consumer/result";
 import type { QueueRecord } from "@todoke/core/messages/message";
 import type { SweepReport } from "@todoke/core/sweeper/sweep";
 import type { Counts } from "@todoke/core/telemetry/counters";
@@ -77,8 +77,7 @@ export const failuresOf = ({ events }: BatchResult): ConsumerFailure[] =>
     if (why === "load_failed") return { dependency: "load", event_type: eventType, error };
     if (why === "not_yet") return { dependency: "not_yet", event_type: eventType, error };
     if (why !== "throttled" && why !== "unavailable") return [];
-    const dependency = error.startsWith("Postgres") ? "postgres" : "dynamodb";
-    return { dependency, event_type: eventType, error };
+    return { dependency: outcome.dependency ?? "dynamodb", event_type: eventType, error };
   });
 
 /** What a batch says about the consumer's progress. */
@@ -134,6 +133,7 @@ export function reportBatch(result: BatchResult, requestId: string, milliseconds
       {
         outcome: kind,
         ...detailFields(details),
+        dependency: undefined,
         event_id: eventId,
         event_type: eventType,
         message_id: messageId,

@@ -7,7 +7,7 @@ import { importQueues } from "@todoke/api/scheduled/import";
 import { runJobs } from "@todoke/api/scheduled/jobs";
 import { isJsonObject } from "@todoke/core/base/json";
 import { limits } from "@todoke/core/base/limits";
-import type { EventResult } from "@todoke/core/consumer/process";
+import type { EventResult } from "@todoke/core/consumer/result";
 import type { EventType, Registry } from "@todoke/core/definition/event";
 import type { NotificationContent } from "@todoke/core/definition/notification";
 import { toQueueAttributes } from "@todoke/core/messages/attributes";
@@ -34,9 +34,11 @@ export const CRASHING = "crashing";
 
 /** What version 0.1 stored: no receipt, no digest, and a TTL in subscribers' inboxes. */
 const VERSION_0_1: Decorators = {
-  ...withoutReceipts,
   ...withSubscriberTtl,
-  recorder: (real) => ({ plan: ({ digest: _, ...row }, ...rest) => real.plan(row, ...rest) }),
+  recorder: (real, system) => ({
+    ...withoutReceipts.recorder?.(real, system),
+    plan: ({ digest: _, ...row }, ...rest) => real.plan(row, ...rest),
+  }),
 };
 
 /** These definitions can crash the process, and add its version to each notification. */
@@ -99,7 +101,7 @@ export async function startConsumer(
     if (process.isCrashing) return;
     world.log(process.name, () => result.events.map(describeResult).join(", "));
     checkBatch(world.judge, process, messages, result);
-    await system.sqlRecorder.deleteOldNotifications(system.timeLeft);
+    await system.recorder.deleteOldNotifications(system.timeLeft);
     const done = messages.map(({ id }) => id).filter((id) => !result.failedMessageIds.includes(id));
     // If the deletion fails, SQS redelivers the messages.
     await world.call(process, "acknowledge", done).catch(() => undefined);

@@ -1,5 +1,4 @@
-import type { RecordOutcome } from "@todoke/core/recording/record";
-import type { SqlEvent } from "@todoke/core/recording/sql";
+import { settle } from "@todoke/core/recording/order";
 import type { Database } from "@todoke/postgres/database";
 import type { Notifications } from "@todoke/postgres/notifications";
 import type { Receipt } from "@todoke/postgres/receipts";
@@ -11,18 +10,19 @@ import { type Bug, bug } from "./bug.ts";
 const onDatabase = (
   wrap: (real: Database, system: System) => Database["transact"],
 ): Decorators => ({
-  sqlRecorder: (real, system) => {
+  recorder: (real, system) => {
     let database: Database | undefined;
     return {
-      record(groups: readonly (readonly SqlEvent[])[], timeLeft) {
-        // In place: `notifyAfter` changes the event later, and a copy would miss that.
-        for (const { sql } of groups.flat()) {
-          if (sql === undefined) continue;
+      commitSql(groups, timeLeft) {
+        for (const { prepared } of groups.flat()) {
           // `transaction()` creates every SQL write.
-          database ??= { transact: wrap((sql.write as PostgresWrite).database, system()) };
-          Object.assign(sql.write, { database });
+          const write = prepared.sql?.write as PostgresWrite | undefined;
+          if (write === undefined) continue;
+          database ??= { transact: wrap(write.database, system()) };
+          // In place, so that the attempts that follow from this one have the same database.
+          Object.assign(write, { database });
         }
-        return real.record(groups, timeLeft);
+        return real.commitSql(groups, timeLeft);
       },
     };
   },
@@ -46,27 +46,28 @@ const onNotifications = (change: (real: Notifications) => Partial<Notifications>
       ),
   );
 
-/** The ids of the receipts that each invocation found in Postgres. */
-const foundBy = new WeakMap<System, Set<string>>();
+/** Takes each event whose receipt Postgres has for a finished one. */
+const skipExisting: Decorators = {
+  recorder(real, system) {
+    const found = new Set<string | undefined>();
+    const noting = mapExisting((existing) => {
+      if (existing) found.add(existing.eventId);
+      return existing;
+    });
+    return {
+      ...noting.recorder?.(real, system),
+      async record(groups, timeLeft) {
+        const skipped = groups.flat().filter(({ eventId }) => found.has(eventId));
+        settle(skipped, { kind: "already-applied" });
+        await real.record(groups, timeLeft);
+      },
+    };
+  },
+};
 
 export const postgresBugs: readonly Bug[] = [
   // After a crash between the two commits, only Postgres knows the event. It must still be published.
-  bug("skips every event whose Postgres receipt exists", "no loss", "postgres", {
-    ...mapExisting((existing, system) => {
-      if (existing) foundBy.set(system, new Set(foundBy.get(system)).add(existing.eventId));
-      return existing;
-    }),
-    recorder: (real, system) => ({
-      async record(groups, timeLeft) {
-        const fresh = groups.map((group) =>
-          group.filter(({ eventId }) => !foundBy.get(system())?.has(eventId)),
-        );
-        const outcomes = await real.record(fresh, timeLeft);
-        const skipped: RecordOutcome = { kind: "already-applied" };
-        return new Map(groups.flat().map((event) => [event, outcomes.get(event) ?? skipped]));
-      },
-    }),
-  }),
+  bug("skips every event whose Postgres receipt exists", "no loss", "postgres", skipExisting),
   bug(
     "writes to Postgres although the receipt exists",
     "one effect",
@@ -82,10 +83,11 @@ export const postgresBugs: readonly Bug[] = [
     ),
   ),
   bug("records in DynamoDB before Postgres commits", "atomic", "postgres", {
-    sqlRecorder: (real, system) => ({
-      async record(...given) {
-        await system().recorder.record(...given);
-        return real.record(...given);
+    recorder: (real) => ({
+      async commitSql(groups, timeLeft) {
+        const copies = groups.map((group) => group.map((slot) => ({ ...slot })));
+        await real.record(copies, timeLeft);
+        return real.commitSql(groups, timeLeft);
       },
     }),
   }),
@@ -94,14 +96,15 @@ export const postgresBugs: readonly Bug[] = [
     "identical notifications",
     "generated number",
     {
-      sqlRecorder: (real) => ({
-        record(groups: readonly (readonly SqlEvent[])[], timeLeft) {
-          for (const { sql } of groups.flat()) {
-            const notification = sql?.notification;
+      recorder: (real) => ({
+        async commitSql(groups, timeLeft) {
+          for (const slot of groups.flat()) {
+            const { sql } = slot.prepared;
             // The function does not run again, so there is no result.
-            if (notification) notification.restore = () => void notification.build(0);
+            const built = sql?.storesNotification && (await sql.finish?.(0));
+            if (built) slot.prepared = { ...slot.prepared, sql: { ...sql, resume: () => built } };
           }
-          return real.record(groups, timeLeft);
+          return real.commitSql(groups, timeLeft);
         },
       }),
     },

@@ -26,7 +26,12 @@ export const recordingBugs: readonly Bug[] = [
       async record(groups, timeLeft) {
         const entries = groups
           .flat()
-          .map((event) => ({ notification: { body: "" }, ...event, groupId: undefined }));
+          .map(({ prepared: { eventId, eventType, notification = { body: "" } } }) => ({
+            eventId,
+            eventType,
+            notification,
+            groupId: undefined,
+          }));
         await system().topic.publish(entries, timeLeft);
         return real.record(groups, timeLeft);
       },
@@ -75,7 +80,7 @@ export const recordingBugs: readonly Bug[] = [
     recorder: (real) => ({
       record: (groups, timeLeft) =>
         real.record(
-          groups.flat().map((event) => [event]),
+          groups.flat().map((slot) => [slot]),
           timeLeft,
         ),
     }),

@@ -1,5 +1,5 @@
 // Delivers messages to the real consumer until its queue is empty, with faults in the first deliveries.
-import { TransactionCanceledException } from "@aws-sdk/client-dynamodb";
+import { TransactionCanceledException, type TransactWriteItem } from "@aws-sdk/client-dynamodb";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
 import { wirePublishing } from "@todoke/core/wiring/publishing";
 import { now } from "@todoke/testing/domain";
@@ -65,8 +65,17 @@ async function deliver(
 ): Promise<readonly string[]> {
   const used = { loads: 0, calls: 0, sleep: 0 };
   let hasCrashed = false;
+  const recordedIds = new Set<unknown>();
+  const loadedDuplicates: string[] = [];
+  const onLoad = (eventId: string) => {
+    used.loads += 1;
+    if (recordedIds.has(eventId)) loadedDuplicates.push(eventId);
+  };
   const withFaults = <Client extends object>(client: Client): Client => {
-    async function send(command: { input: { TransactItems?: unknown[] } }, options: object) {
+    async function send(
+      command: { input: { TransactItems?: TransactWriteItem[] } },
+      options: object,
+    ) {
       const fault = faults.calls?.[used.calls];
       used.calls += 1;
       hasCrashed ||= fault === "crash";
@@ -76,6 +85,8 @@ async function deliver(
       if (fault === "conflict" && command.input.TransactItems)
         throw conflict(command.input.TransactItems);
       const answer = await Object(client).send(command, options);
+      for (const { TableName, Item } of putsOf(command.input.TransactItems))
+        if (TableName === "ProcessedEvents") recordedIds.add(Item?.event_id?.S);
       if (fault === "lose answer") throw new Error("The answer was lost");
       return answer;
     }
@@ -87,7 +98,7 @@ async function deliver(
       dynamodb: withFaults(aws.host.dynamodb),
       sns: withFaults(aws.host.sns),
       sqs: withFaults(aws.host.sqs),
-      registry: purses(pool, () => used.loads++),
+      registry: purses(pool, onLoad),
       clock: () => now + delivery * 200_000,
       async sleep(milliseconds: number) {
         used.sleep += milliseconds;
@@ -110,10 +121,13 @@ async function deliver(
   relay.plan(/(?!)/, "disconnect");
 
   const eventCount = batch.flatMap(({ events }) => events).length;
+  expect(loadedDuplicates, "events that were loaded after a copy was recorded").toEqual([]);
   expect(used.loads, "loads").toBeLessThanOrEqual(LOADS_PER_EVENT * eventCount);
   expect(used.calls, "calls").toBeLessThanOrEqual(CALLS_PER_EVENT * eventCount);
   return hasCrashed ? batch.map(({ id }) => id) : result.failedMessageIds;
 }
+
+const putsOf = (items: TransactWriteItem[] = []) => items.flatMap(({ Put }) => Put ?? []);
 
 /** Another transaction holds the last item. */
 const conflict = (items: readonly unknown[]) =>

@@ -231,3 +231,12 @@ test("an event sees a row that an earlier one of its batch creates at its second
   const run = { messages: story("stamp, stamp, reward"), batchSize: 10, faults: [] };
   expect((await deliverAll(world, pool, run)).notifications).toEqual(["e2 earned"]);
 });
+
+test("a copy that waited for another database is not loaded when the first is recorded", async () => {
+  const messages = story("sqlLoaded 2, sqlLoaded 2").map(({ events }) => ({
+    events: events.map((event) => ({ ...event, id: "same" })),
+  }));
+  expect(await deliverAll(world, pool, { messages, batchSize: 10, faults: [] })).toMatchObject({
+    notifications: ["same 2"],
+  });
+});

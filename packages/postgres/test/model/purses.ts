@@ -148,7 +148,7 @@ const inPostgres = (pool: pg.Pool) => [
   }),
 ];
 
-export function purses(pool: pg.Pool, onLoad: () => void) {
+export function purses(pool: pg.Pool, onLoad: (eventId: string) => void) {
   const counted = [...withConditions, ...withLoad, ...inPostgres(pool)].map((type) => ({
     ...type,
     read(...given: Parameters<typeof type.read>) {
@@ -158,7 +158,7 @@ export function purses(pool: pg.Pool, onLoad: () => void) {
       return {
         ...read,
         load(context: Parameters<typeof load>[0]) {
-          onLoad();
+          onLoad(String(read.eventId));
           return load(context);
         },
       };

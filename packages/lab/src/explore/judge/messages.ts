@@ -1,4 +1,4 @@
-import type { BatchResult } from "@todoke/core/consumer/process";
+import type { BatchResult } from "@todoke/core/consumer/result";
 import type { Message, SentEvent } from "../queue.ts";
 import type { Process } from "../state.ts";
 import { mayLackNeeded } from "./decisions.ts";

@@ -1,0 +1,42 @@
+// What a message holds, as prepare() finds it.
+import type { Refusal } from "../base/errors.ts";
+import type { EventInMessage } from "../dead-letters/send.ts";
+import type { Guard } from "../definition/guard.ts";
+import type { EventName } from "../definition/notification.ts";
+import type { ReadRow } from "../dynamodb/read-row.ts";
+import type { NotRecorded, Retry } from "../recording/outcome.ts";
+import type { IdentifiedEvent, Prepared } from "../recording/prepared-event.ts";
+
+/** One event of a message, or a message that holds no event. */
+export interface ReceivedEvent extends EventInMessage {
+  readonly content: EventContent;
+}
+
+export type EventContent =
+  | Prepared
+  | Unloaded
+  | RefusedEvent
+  | { readonly kind: "ignored"; readonly why: string }
+  /** SNS is down, so it is unknown whether the notification fits the topic. */
+  | (Retry & EventName);
+
+/** A valid event whose definition has `load`. Its writes and its notification are not known yet. */
+export interface Unloaded {
+  readonly kind: "unloaded";
+  readonly event: EventName & IdentifiedEvent;
+  /** Runs `load()`, `notify()` and `write()`. It never throws. */
+  load(readRow: ReadRow, timeoutMilliseconds: number): Promise<Decision>;
+}
+
+/** What one run of `load()` has led to. */
+export interface Decision {
+  /** The rows that it is based on. */
+  readonly guards: readonly Guard[];
+  readonly result: Prepared | NotRecorded;
+}
+
+export interface RefusedEvent extends Partial<EventName>, Refusal {
+  readonly kind: "refused";
+  /** Set if an earlier version of the definition may have recorded it. It is then a duplicate. */
+  readonly identified?: IdentifiedEvent | undefined;
+}

@@ -1,0 +1,245 @@
+// From a valid event to a prepared one: runs the app's load(), notify() and write(), in this order.
+import { isDeepStrictEqual } from "node:util";
+import { DefinitionFault, NotYet } from "../base/errors.ts";
+import type { BusinessWrite } from "../definition/business-write.ts";
+import { createGetter, RowInvalid, RowUnread } from "../definition/get.ts";
+import type { Guard } from "../definition/guard.ts";
+import {
+  buildNotification,
+  type Notification,
+  type NotificationContent,
+  preflight,
+} from "../definition/notification.ts";
+import type { EventContext } from "../definition/options.ts";
+import type { ReadRow } from "../dynamodb/read-row.ts";
+import { keepCatching } from "../hooks/background-errors.ts";
+import { watchPromises } from "../hooks/promises.ts";
+import { watchTransactions } from "../hooks/unused-transactions.ts";
+import { newRow } from "../inbox/new-row.ts";
+import { type FieldReads, failedOnProxy } from "../messages/field-reads.ts";
+import { receiveCount } from "../messages/message.ts";
+import { type NotRecorded, refused, retry } from "../recording/outcome.ts";
+import type { Prepared } from "../recording/prepared-event.ts";
+import { type SqlWrite, splitWrites } from "../recording/sql.ts";
+import { copyOf } from "../values/copy.ts";
+import type { Decision, EventContent, RefusedEvent, Unloaded } from "./content.ts";
+import {
+  contextOf,
+  describe,
+  type Identified,
+  type Run,
+  refuse,
+  refuseAfter,
+  warnerOf,
+} from "./definition-run.ts";
+import { checkEarlierCommit, checkSqlUse, type Notified, withSqlPart } from "./sql-part.ts";
+import { topicOutcome } from "./topic-limit.ts";
+import { LoadFailed, OutOfTime, watchLoad } from "./watch-load.ts";
+
+// load()
+
+/** The result of `load()`, and what it has read of rows and of the message. */
+interface Loaded {
+  readonly value: unknown;
+  readonly guards: readonly Guard[];
+  readonly reads: FieldReads;
+}
+
+/** For a definition with `load`. The loop calls it in the event's turn, and again if its rows change. */
+export function decideLater(identified: Identified, run: Run): Unloaded {
+  const { eventId, type, compare } = identified;
+  return {
+    kind: "unloaded",
+    event: { eventId, eventType: type.type, mismatch: compare(new Map(), true).mismatch },
+    load: keepCatching(async (readRow: ReadRow, timeoutMilliseconds: number) => {
+      const decision = await loadAndDecide(identified, run, readRow, timeoutMilliseconds);
+      return checkEarlierCommit(eventId, decision, run);
+    }),
+  };
+}
+
+async function loadAndDecide(
+  identified: Identified,
+  earlier: Run,
+  readRow: ReadRow,
+  timeoutMilliseconds: number,
+): Promise<Decision> {
+  const run: Run = { ...earlier, step: "load()" };
+  // It remembers each row that load() reads. Those guards become conditions of the transaction.
+  const getter = createGetter(readRow, warnerOf(run));
+  const decision = (result: Decision["result"]) => ({ guards: getter.guards(), result });
+  try {
+    const { context, reads } = contextOf(identified.eventId, run);
+    const value = await watchLoad(
+      (signal) => identified.load?.({ ...context, get: getter.get, signal }),
+      { getter, timeoutMilliseconds, warn: warnerOf(run) },
+    );
+    const content = decideWith({ value, guards: getter.guards(), reads }, identified, run);
+    if (content.kind === "refused") return decision(refused(content));
+    return decision((await topicOutcome(content.event, run.sizeLimit)) ?? content);
+  } catch (error) {
+    const cause = error instanceof LoadFailed ? error.cause : error;
+    if (!run.watchesMessage || !failedOnProxy(cause))
+      return decision(outcomeOfError(error, cause, run));
+    const unwatched = { ...run, watchesMessage: false };
+    return loadAndDecide(identified, unwatched, readRow, timeoutMilliseconds);
+  }
+}
+
+/** A further attempt in Postgres uses the same `loaded`. It does not call `load()` again. */
+function decideWith(loaded: Loaded, identified: Identified, run: Run): Prepared | RefusedEvent {
+  const decideAgain = (watchesMessage: boolean) => {
+    const nextRun = { ...run, watchesMessage };
+    try {
+      return decideWith(loaded, identified, nextRun);
+    } catch (error) {
+      return refuseAfter(error, nextRun);
+    }
+  };
+  return decide(identified, run, decideAgain, loaded);
+}
+
+/**
+ * `load()` calls other services, so its errors are retried: the next try may work. An error of
+ * `notify()` or `write()`, and a mistake in the code of `load()`, would be the same each time.
+ */
+function outcomeOfError(error: unknown, cause: unknown, run: Run): NotRecorded {
+  if (cause instanceof NotYet)
+    return { ...retry("not_yet", describe(cause, run)), waitSeconds: cause.waitSeconds };
+  if (error instanceof OutOfTime) return retry("out_of_time");
+  if (error instanceof RowUnread) return retry("unavailable", error.message);
+  const isTransient = error instanceof LoadFailed && !(cause instanceof DefinitionFault);
+  if (isTransient || cause instanceof RowInvalid)
+    return retry("load_failed", `load() failed: ${describe(cause, run)}`);
+  return refused(refuseAfter(cause, run));
+}
+
+// notify() and write()
+
+/**
+ * Runs `notify()` and `write()`, and plans the transaction: inbox row, receipt and business rows.
+ *
+ * @param decideAgain makes the next attempt, if a SQL function must run a second time
+ * @throws what the app's code throws. `run.step` names the function.
+ */
+export function decide(
+  identified: Identified,
+  run: Run,
+  decideAgain: (watchesMessage: boolean) => EventContent,
+  loaded?: Loaded,
+): Prepared | RefusedEvent {
+  const [content, hasStartedWork] = watchPromises((): Prepared | RefusedEvent => {
+    const built = build(identified, run, loaded);
+    if (built.kind === "refused") return built;
+    const { sqlWrite, notification, notifyAfter, reads } = built;
+    const plan = plannerOf(built, identified, run);
+    const readCount = reads.size;
+    const hasReadMore = () => reads.size > readCount;
+    let first = plan(notification);
+    // A write may store a whole object of message.body. Its fields are read only when the write is
+    // planned, and by then the inbox row has its digest without them. So it is planned once more.
+    if (hasReadMore()) first = plan(notification);
+    if (first.kind === "refused") return refuse(first.reason, first.detail, run);
+    for (const warning of first.warnings) warnerOf(run)(warning);
+    if (sqlWrite === undefined) return { kind: "prepared", event: first.event };
+    const parts = { sqlWrite, notifyAfter, plan, hasReadMore, decideAgain };
+    return withSqlPart(first.event, parts, identified, run);
+  });
+  if (hasStartedWork && content.kind === "prepared") warnerOf(run)({ code: "started_work" });
+  return content;
+}
+
+interface Built extends Omit<Loaded, "value"> {
+  readonly kind: "built";
+  readonly notification: Notification | undefined;
+  readonly business: readonly BusinessWrite[];
+  readonly sqlWrite: SqlWrite | undefined;
+  /** Set if the payload alone does not determine the notification. It gets the SQL function's result. */
+  readonly notifyAfter: ((result: unknown) => Notified | RefusedEvent) | undefined;
+}
+
+function build(identified: Identified, run: Run, loaded: Loaded | undefined): Built | RefusedEvent {
+  const { eventId, type, notify, notifyAfter, write } = identified;
+  const warn = warnerOf(run);
+  const { context, reads } = contextOf(eventId, run, loaded?.reads);
+  let hasUsedLoaded = false;
+  // Each function gets its own copy of `loaded`, so a change by notify() cannot reach write().
+  const contextWith = (value: unknown): EventContext => {
+    if (loaded === undefined) return context;
+    return Object.defineProperty({ ...context }, "loaded", {
+      enumerable: true,
+      get() {
+        hasUsedLoaded = true;
+        return value;
+      },
+    });
+  };
+  const toNotification = (content: NotificationContent | null): Notified | RefusedEvent => {
+    const eventName = { eventId, eventType: type.type };
+    const notification = content === null ? undefined : buildNotification(eventName, content, warn);
+    const refusal = notification && preflight(eventName, notification);
+    return refusal
+      ? refuse(refusal.reason, refusal.detail, run)
+      : { kind: "notified", notification };
+  };
+
+  run.step = "notify()";
+  const notified = toNotification(notify(contextWith(copyOf(loaded?.value))));
+  if (notified.kind === "refused") return notified;
+  const dependsOnRows = notifyAfter !== undefined || hasUsedLoaded;
+
+  run.step = "write()";
+  const loadedOfWrite = copyOf(loaded?.value);
+  const unused = new Set<SqlWrite>();
+  const { business, sqlWrite } = watchTransactions(unused, () =>
+    splitWrites(write(contextWith(loadedOfWrite), warn)),
+  );
+  if (unused.size > 0) warn({ code: "unused_transaction" });
+  const guards = loaded?.guards ?? [];
+  checkSqlUse(sqlWrite, guards, identified, warn);
+
+  const afterSql = (result: unknown) => {
+    if (!isDeepStrictEqual(loadedOfWrite, loaded?.value)) warn({ code: "loaded_changed" });
+    if (notifyAfter === undefined) return notified;
+    return toNotification(notifyAfter(result, contextWith(copyOf(loaded?.value))));
+  };
+  return {
+    kind: "built",
+    notification: notified.notification,
+    business,
+    sqlWrite,
+    notifyAfter: dependsOnRows ? afterSql : undefined,
+    guards,
+    reads,
+  };
+}
+
+// The transaction
+
+/**
+ * @returns a function that plans the event with a notification. The inbox row gets the digest of the
+ *   fields that the app has read by then, unless a stored digest is given.
+ */
+function plannerOf(
+  { business, sqlWrite, guards, reads }: Built,
+  { eventId, type, compare, load }: Identified,
+  { reading, arrival, recorder }: Run,
+) {
+  // The SQL function has not run yet. And load() may read other fields when it sees other rows.
+  const readsLater = sqlWrite !== undefined || load !== undefined;
+  // An event with load() is looked up before it is loaded, so it is not a likely duplicate.
+  const redelivered = receiveCount(arrival.record) > 1 && load === undefined;
+  return (notification: Notification | undefined, storedDigest?: string) => {
+    const content = compare(reads, readsLater);
+    const event = { eventId, notification, ...content, digest: storedDigest ?? content.digest };
+    const row = newRow(event, reading.message.envelope, arrival);
+    const plan = recorder.plan(row, business, type.keepForever, guards);
+    if ("reason" in plan) return refused(plan);
+    const { warnings, ...transaction } = plan;
+    return {
+      kind: "prepared",
+      event: { ...event, ...transaction, redelivered },
+      warnings,
+    } as const;
+  };
+}

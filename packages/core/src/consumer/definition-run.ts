@@ -1,0 +1,145 @@
+// One run of the app's definition on one event: what it needs, and how its failure is reported.
+import { type DeadLetterReason, WriteRefused } from "../base/errors.ts";
+import type { Json } from "../base/json.ts";
+import { isoTime } from "../base/time.ts";
+import type { EventType, ReadPayload, Registry } from "../definition/event.ts";
+import { eventIdFault, toEventId } from "../definition/event-id.ts";
+import type { EventContext } from "../definition/options.ts";
+import { definitionErrorText } from "../diagnostics/redact.ts";
+import type { Warn, Warnings } from "../diagnostics/warnings.ts";
+import type { Arrival } from "../inbox/new-row.ts";
+import { allFields, type FieldReads, watchReads } from "../messages/field-reads.ts";
+import { type Fingerprinted, fingerprinted, payloadFingerprints } from "../messages/fingerprint.ts";
+import type { Reading, UnwrappedEvent } from "../messages/message.ts";
+import type { IdentifiedEvent } from "../recording/prepared-event.ts";
+import type { Recorder } from "../recording/record.ts";
+import type { RefusedEvent } from "./content.ts";
+import type { SqlCommits } from "./sql-commits.ts";
+import type { SizeLimit } from "./topic-limit.ts";
+
+/** What all events of a batch share. */
+export interface Preparing {
+  readonly registry: Registry;
+  readonly recorder: Pick<Recorder, "plan">;
+  readonly warn?: Warnings;
+  /** For notifications that are built after a `load()` or a SQL function. */
+  readonly sizeLimit?: SizeLimit;
+  readonly sqlCommits?: SqlCommits | undefined;
+}
+
+export interface RunInput extends Preparing {
+  readonly unwrapped: UnwrappedEvent;
+  readonly arrival: Arrival;
+  /**
+   * The definition gets `message.body` as a proxy, which notes the fields that it reads. Only those
+   * are compared with a later copy. If false, it gets the plain body, and all its fields count.
+   */
+  readonly watchesMessage: boolean;
+}
+
+/** The steps add what they find, so that a refusal can report it. */
+export interface Run extends RunInput {
+  /** The function of the app that is running, in case it throws. */
+  step: string;
+  reading: Reading;
+  type?: EventType;
+  eventId?: string;
+  compare?: Compare;
+}
+
+/** @param readsLater the definition may read more fields than `reads`, in code that has not run yet */
+type Compare = (reads: FieldReads, readsLater: boolean) => Fingerprinted;
+
+/** A valid payload, with its id and with the definition's functions for it. */
+export interface Identified extends Extract<ReadPayload, { kind: "read" }> {
+  readonly type: EventType;
+  readonly eventId: string;
+  readonly compare: Compare;
+}
+
+/** The context for the app's functions. `reads` grows whenever they read another field of the message. */
+export function contextOf(
+  eventId: string,
+  { reading, arrival, watchesMessage }: Run,
+  earlier?: FieldReads,
+): { readonly context: EventContext; readonly reads: FieldReads } {
+  const reads: FieldReads = watchesMessage ? (earlier ?? new Map()) : allFields(reading);
+  const message = watchesMessage ? watchReads(reading, reads) : reading.message;
+  return { context: { eventId, recordedAt: isoTime(arrival.now), message }, reads };
+}
+
+export function comparerOf(
+  type: EventType,
+  { unwrapped, reading }: Run,
+  sha256: string,
+  identity?: Json,
+): Compare {
+  const { type: eventType, aliases = [], hasIdentity = false } = type;
+  const readings = [unwrapped, unwrapped.undecoded, unwrapped.parsed].filter(
+    (one) => one !== undefined,
+  );
+  const content = {
+    eventType,
+    aliases,
+    hasIdentity,
+    reading,
+    fingerprint: sha256,
+    // They are hashed now, because write() may change the payload before a comparison needs them.
+    payloadFingerprints: payloadFingerprints(readings, [eventType, ...aliases], identity),
+    json: unwrapped.json,
+  };
+  return (reads, readsLater) => fingerprinted({ ...content, reads, readsLater });
+}
+
+// Reporting
+
+/** Each warning names the event's definition. */
+export const warnerOf =
+  (run: Run): Warn =>
+  (warning) =>
+    run.warn?.(warning, run.type);
+
+/** The text of an error of the app, without the values of the event. */
+export function describe(error: unknown, { unwrapped, type }: Run): string {
+  const { type: _, ...body } = unwrapped.message.body;
+  const { event_type: __, ...attributes } = unwrapped.message.attributes;
+  return definitionErrorText(error, [unwrapped.payload, body, attributes], type?.definedAt);
+}
+
+/**
+ * For an exception of the app's synchronous code. That code gets the same input on each delivery, so a
+ * retry would fail again. The event becomes a dead letter at once.
+ */
+export const refuseAfter = (error: unknown, run: Run): RefusedEvent =>
+  refuse(
+    error instanceof WriteRefused ? "write_refused" : "definition_failed",
+    `${run.step} failed: ${describe(error, run)}`,
+    run,
+  );
+
+export const refuse = (reason: DeadLetterReason, detail: string, run: Run): RefusedEvent => ({
+  kind: "refused",
+  reason,
+  detail,
+  ...(run.eventId !== undefined && { eventId: run.eventId }),
+  ...(run.type && { eventType: run.type.type, identified: identifyRefused(run.type, run) }),
+});
+
+/**
+ * After a deploy with a stricter schema, the copy of a recorded event is invalid. It must be skipped, so
+ * its id is taken from the unchecked payload. A wrong id does no harm: the content must match too.
+ */
+function identifyRefused(type: EventType, run: Run): IdentifiedEvent | undefined {
+  const { payload, message } = run.reading;
+  try {
+    const eventId = run.eventId ?? toEventId(type.uncheckedId?.(payload, message));
+    if (eventIdFault(eventId) !== undefined) return undefined;
+    const { mismatch } = (run.compare ?? comparerOf(type, run, ""))(new Map(), true);
+    return {
+      eventId,
+      mismatch: (stored) => (stored.fingerprint ? mismatch(stored) : "Nothing can be compared"),
+    };
+  } catch {
+    return undefined;
+  }
+}

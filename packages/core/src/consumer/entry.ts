@@ -1,0 +1,130 @@
+// One event on its way through a batch.
+import { isoTime } from "../base/time.ts";
+import type { Guard } from "../definition/guard.ts";
+import { type InboxRow, receivedAtOf } from "../inbox/row.ts";
+import type { PendingNotification } from "../publishing/publisher.ts";
+import { beforeFailure, type Groups, type Slot, type SlotOutcome } from "../recording/order.ts";
+import { refused, retry } from "../recording/outcome.ts";
+import type { Decision, EventContent, ReceivedEvent } from "./content.ts";
+import type { Outcome } from "./result.ts";
+
+/** The consumer's slot. The steps of a batch fill it in. */
+export interface Entry extends Slot, ReceivedEvent {
+  eventId: string | undefined;
+  readonly eventType: string | undefined;
+
+  /** Missing before `load()`, and after a row of the last decision has changed. */
+  decision: Decision | undefined;
+  /** The rows of the decision that was dropped last. The next one will probably use the same. */
+  earlierRowIds: readonly string[];
+  /** A lookup has shown that its id is not recorded. */
+  isNew: boolean;
+  /** What each of its refused decisions had read. */
+  refusedWith: readonly (readonly Guard[])[];
+  /** How often another process has changed its rows. */
+  reloads: number;
+
+  /** Set if it had a notification to publish. */
+  published: Outcome | undefined;
+}
+
+export function toEntry(received: ReceivedEvent): Entry {
+  const { content } = received;
+  const name =
+    content.kind === "ignored" ? undefined : "event" in content ? content.event : content;
+  return {
+    ...received,
+    eventId: name?.eventId,
+    eventType: name?.eventType,
+    prepared: undefined,
+    isSqlDone: false,
+    outcome: outcomeOf(content),
+    decision: content.kind === "prepared" ? { guards: [], result: content } : undefined,
+    earlierRowIds: [],
+    isNew: false,
+    refusedWith: [],
+    reloads: 0,
+    published: undefined,
+  };
+}
+
+function outcomeOf(content: EventContent): SlotOutcome | undefined {
+  switch (content.kind) {
+    case "prepared":
+    case "unloaded":
+      return undefined;
+    case "ignored":
+      return content;
+    case "given-back":
+      return retry(content.why, content.error);
+    case "refused":
+      return content.identified ? { ...refused(content), kind: "invalid" } : refused(content);
+  }
+}
+
+/**
+ * Each group is redelivered from its first failure on, including later events that succeeded: on FIFO,
+ * SQS must not delete a message while an earlier one of its group remains.
+ */
+export function messageIdsToRetry(groups: Groups<Entry>): ReadonlySet<string> {
+  const retried = groups.flatMap((group) => group.slice(beforeFailure(group).length));
+  return new Set(retried.map(({ record }) => record.messageId));
+}
+
+/** A recorded event whose notification is not sent yet. */
+export interface Pending {
+  readonly notification: PendingNotification;
+  /** This delivery recorded it. */
+  readonly recorded: boolean;
+  /** The sweeper can find and publish it. That may be false for a row that another program wrote. */
+  readonly sweepable: boolean;
+}
+
+/**
+ * @param now epoch milliseconds: the `recorded_at` of the batch
+ * @returns undefined if the entry has nothing to publish
+ */
+export function pendingOf(entry: Entry, now: number): Pending | undefined {
+  const { outcome, prepared, record } = entry;
+  if (outcome?.kind === "duplicate") return stillPending(outcome.stored, entry);
+  if (outcome?.kind !== "recorded" || prepared?.notification === undefined) return undefined;
+  const notification: PendingNotification = {
+    eventId: prepared.eventId,
+    eventType: prepared.eventType,
+    notification: prepared.notification,
+    groupId: record.attributes.MessageGroupId,
+    receivedAt: receivedAtOf(record),
+    recordedAt: isoTime(now),
+    attempts: 1,
+    keep: prepared.keep ?? false,
+    sentBy: "consumer",
+  };
+  return { notification, recorded: true, sweepable: true };
+}
+
+/**
+ * An earlier delivery has recorded the event and died. Its stored notification is published: a deploy
+ * may have changed `notify()` since, and all copies must have the same bytes. Only a row of another
+ * program has none. It gets the one that was just built.
+ */
+function stillPending(stored: InboxRow, { prepared, record }: Entry): Pending | undefined {
+  const { notification = prepared?.notification, event_type: eventType = prepared?.eventType } =
+    stored;
+  if (stored.status === "sent" || notification === undefined || eventType === undefined)
+    return undefined;
+  return {
+    notification: {
+      eventId: stored.event_id,
+      eventType,
+      notification,
+      groupId: record.attributes.MessageGroupId,
+      receivedAt: stored.source.received_at,
+      recordedAt: stored.recorded_at,
+      attempts: stored.attempts + 1,
+      keep: stored.keep,
+      sentBy: "redelivery",
+    },
+    recorded: false,
+    sweepable: stored.notification !== undefined && stored.pending_shard !== undefined,
+  };
+}

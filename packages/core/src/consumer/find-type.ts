@@ -1,0 +1,67 @@
+import { printable } from "../base/text.ts";
+import type { EventType, Registry } from "../definition/event.ts";
+import { toEventId } from "../definition/event-id.ts";
+import type { Reading, UnwrappedEvent } from "../messages/message.ts";
+import { kindOf } from "../values/plain-data.ts";
+import type { EventContent } from "./content.ts";
+import { type Run, refuse } from "./definition-run.ts";
+
+/**
+ * Runs `ignore()`, `overrideType()` and `typeOf()`, and sets `run.reading`.
+ *
+ * @returns the event's definition, or why it has none
+ * @throws what these functions throw
+ */
+export function findType(run: Run): EventType | EventContent {
+  const { registry, unwrapped } = run;
+  const { ignore = [], overrideType, typeOf } = registry;
+  const isIgnored: unknown =
+    typeof ignore === "function" && ignore(unwrapped.payload, unwrapped.message);
+  if (isIgnored === true) return { kind: "ignored", why: "ignore() returned true" };
+  if (isIgnored) run.warn?.({ code: "ignore_not_boolean" });
+  run.step = "overrideType()";
+  const chosen = overrideType?.(unwrapped.payload, unwrapped.message);
+  run.reading = acceptedUndecoded(unwrapped, chosen, registry) ?? unwrapped;
+  const { payload, message } = run.reading;
+  run.step = "typeOf()";
+  const name = chosen ?? message.type ?? typeOf?.(payload, message);
+  if (name !== undefined && typeof ignore !== "function" && ignore.includes(name)) {
+    return { kind: "ignored", why: name };
+  }
+  return (
+    registry.find(name ?? "") ??
+    refuse("unknown_type", unknownType(name, name === message.type, registry), run)
+  );
+}
+
+/** A definition whose schema accepts the undecoded text gets that text, as in version 0.1. */
+function acceptedUndecoded(
+  { undecoded }: UnwrappedEvent,
+  chosenType: string | undefined,
+  registry: Registry,
+): Reading | undefined {
+  if (undecoded === undefined) return undefined;
+  const { payload, message } = undecoded;
+  if (chosenType !== undefined && message.envelope !== "cloudevents") return undefined;
+  try {
+    const name = chosenType ?? message.type ?? registry.typeOf?.(payload, message);
+    const read = registry.find(name ?? "")?.read(payload, message);
+    return read?.kind === "read" && toEventId(read.eventId) !== "" ? undecoded : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+function unknownType(type: string | undefined, isStated: boolean, registry: Registry): string {
+  const registered = `Registered types: ${registry.types.join(", ") || "none"}`;
+  if (kindOf(type) === "promise")
+    return "typeOf() or overrideType() is asynchronous. Make it synchronous";
+  if (typeof type !== "string") {
+    const cause = registry.typeOf ? "typeOf() returned none" : "the consumer has no typeOf()";
+    return `The message states no event type, and ${cause}. Return its type from typeOf(). ${registered}`;
+  }
+  const advice = isStated
+    ? "If that value is not the event type, return the type from overrideType()."
+    : "The type came from typeOf() or overrideType().";
+  return `"${printable(type, 100)}" is not registered. Add it to events or to ignore. ${advice} ${registered}`;
+}

@@ -1,0 +1,255 @@
+// The loop that records a batch. It asks recording/order.ts which events may go on.
+import { limits } from "../base/limits.ts";
+import { backoffMilliseconds, type TimeLeft } from "../base/time.ts";
+import { type Guard, hasChanged } from "../definition/guard.ts";
+import { type RowReading, shareReads } from "../dynamodb/read-row.ts";
+import {
+  before,
+  type Groups,
+  independent,
+  isOpen,
+  isPrepared,
+  needsSql,
+  next,
+  settle,
+} from "../recording/order.ts";
+import { retry } from "../recording/outcome.ts";
+import type { Recorder } from "../recording/record.ts";
+import type { SqlRecorder } from "../recording/sql.ts";
+import { ROW_CHANGED } from "../recording/verdict.ts";
+import type { Entry } from "./entry.ts";
+
+export interface LoopContext extends RowReading {
+  readonly recorder: Omit<Recorder, "plan"> & Pick<SqlRecorder, "commitSql">;
+  readonly timeLeft: TimeLeft;
+}
+
+/** With less time left, nothing new starts, so that the recorded events can still be published. */
+const RESERVE_MILLISECONDS = limits.stopStartingMilliseconds + limits.publishReserveMilliseconds;
+
+/**
+ * Gives each entry an outcome. It never throws.
+ *
+ * An event takes up to three steps: it is prepared, committed in Postgres, and recorded in DynamoDB.
+ * Each turn runs the last of these steps for which events are ready. So what has started is finished
+ * first, and a `load()` sees what the events before it have written.
+ *
+ * @param storeDeadLetters stores those that hold a group back, so that the group can go on
+ */
+export async function recordAll(
+  groups: Groups<Entry>,
+  context: LoopContext,
+  storeDeadLetters: () => Promise<void>,
+): Promise<void> {
+  const { recorder, timeLeft } = context;
+  const entries = groups.flat();
+  await storeDeadLetters();
+  for (;;) {
+    const unsettled = entries.filter(isOpen);
+    const open = next(groups);
+    const prepared = next(open, isPrepared);
+    const ready = next(prepared, (entry) => !needsSql(entry));
+    if (ready.length > 0) {
+      await recorder.record(ready, timeLeft);
+      // A long message may need several deliveries. Each needs time to store its dead letters.
+      if (timeLeft() < RESERVE_MILLISECONDS && entries.some(isRefusedByDatabase))
+        settle(next(ready).flat(), retry("out_of_time"));
+    } else if (prepared.length > 0) {
+      await recorder.commitSql(prepared, timeLeft);
+    } else if (open.length > 0) {
+      await prepareNext(open, context);
+    } else {
+      // Each group has ended, has failed, or waits behind a refusal.
+      await storeDeadLetters();
+      const resumed = next(groups);
+      if (resumed.length === 0) break;
+      if (timeLeft() <= RESERVE_MILLISECONDS) stopForTime(resumed);
+    }
+    dropStaleDecisions(unsettled);
+  }
+  settle(entries.filter(isOpen), retry("behind_a_failure"));
+  // If a busy row has used up the time, the operator needs to know that cause.
+  settle(entries.filter(isLateAfterReloads), ROW_CHANGED);
+}
+
+const isRefusedByDatabase = ({ prepared, outcome }: Entry): boolean =>
+  prepared !== undefined && outcome?.kind === "refused";
+
+const isLateAfterReloads = ({ outcome, reloads }: Entry): boolean =>
+  reloads > 0 && outcome?.kind === "given-back" && outcome.why === "out_of_time";
+
+/** The rest of each group is then behind a failure. */
+function stopForTime(groups: Groups<Entry>): void {
+  const firsts = groups.flatMap((group) => group.slice(0, 1));
+  settle(firsts, retry("out_of_time"));
+}
+
+// Preparing: whose turn it is, and load()
+
+/** Limits the calls of `load()` that run at once. */
+const GROUPS_AT_ONCE = 50;
+const RELOAD_BACKOFF = { baseMilliseconds: 10, capMilliseconds: 400 };
+
+const hasLoad = ({ content }: Entry): boolean => content.kind === "unloaded";
+
+/** Lets the next events go on to the databases, or settles them. Without `load()`, all go at once. */
+async function prepareNext(open: Groups<Entry>, context: LoopContext): Promise<void> {
+  const withLoad = open.flat().filter(hasLoad);
+  if (withLoad.length === 0) return applyDecisions(open.flat());
+  await pauseAfterConflict(withLoad, context);
+  if (context.timeLeft() <= RESERVE_MILLISECONDS) return stopForTime(open);
+
+  // 1. A duplicate is not loaded: it would see its own rows, and could throw or fetch again.
+  await lookUp(
+    withLoad.filter(({ isNew }) => !isNew),
+    context,
+  );
+
+  // 2. An event with load() goes alone in its group. It must see the rows of the events before it.
+  // And it may be loaded again, so the events after it must not be in its transaction.
+  const starts = next(
+    open,
+    (entry, first) => entry === first || !(hasLoad(entry) || hasLoad(first)),
+  ).slice(0, GROUPS_AT_ONCE);
+  await load(independent(starts, rowIdsOf).flat(), context);
+
+  // 3. Only now is it known which of them share a row.
+  const turn = inBatchOrder(starts).flat();
+
+  // 4. A load() may have failed because another consumer recorded a copy meanwhile. So look again.
+  await lookUp(
+    turn.filter(({ decision }) => decision?.result.kind !== "prepared"),
+    context,
+  );
+  applyDecisions(turn.filter(isOpen));
+}
+
+function applyDecisions(entries: readonly Entry[]): void {
+  for (const entry of entries) {
+    const result = entry.decision?.result;
+    if (result?.kind === "prepared") entry.prepared ??= result.event;
+    else entry.outcome = result;
+  }
+}
+
+/** Two consumers have changed one row. If both loaded it again at once, they would collide again. */
+async function pauseAfterConflict(
+  entries: readonly Entry[],
+  { sleep, random }: LoopContext,
+): Promise<void> {
+  const reloads = Math.max(0, ...entries.map((entry) => (entry.decision ? 0 : entry.reloads)));
+  if (reloads > 0) await sleep(backoffMilliseconds(RELOAD_BACKOFF, reloads, random));
+}
+
+/** Settles the entries whose ids are recorded. */
+async function lookUp(
+  entries: readonly Entry[],
+  { recorder, timeLeft }: LoopContext,
+): Promise<void> {
+  if (entries.length === 0) return;
+  // Only entries with load() come here, and each has an event.
+  const events = entries.flatMap(({ content }) => ("event" in content ? content.event : []));
+  const found = await recorder.findDuplicates(events, timeLeft);
+  for (const [index, entry] of entries.entries()) {
+    const outcome = found[index];
+    // Another program's pending row has no notification. The event is loaded to build one.
+    const needsNotification =
+      outcome?.kind === "duplicate" &&
+      outcome.stored.status === "pending" &&
+      !outcome.stored.notification;
+    if (outcome && !needsNotification) entry.outcome = outcome;
+    else entry.isNew = true;
+  }
+}
+
+/** The calls of `get()` of all these events share one BatchGetItem. */
+async function load(entries: readonly Entry[], context: LoopContext): Promise<void> {
+  const { timeLeft } = context;
+  const readRow = shareReads(context, timeLeft);
+  const time = Math.min(limits.loadTimeoutMilliseconds, timeLeft() - RESERVE_MILLISECONDS);
+  await Promise.all(
+    entries.map(async (entry) => {
+      if (entry.content.kind === "unloaded")
+        entry.decision ??= await entry.content.load(readRow, Math.max(1, time));
+    }),
+  );
+}
+
+/** The rows that an event reads or writes, as far as they are known. */
+function rowIdsOf({ decision, earlierRowIds }: Entry): readonly string[] {
+  if (decision === undefined) return earlierRowIds;
+  const writes = decision.result.kind === "prepared" ? decision.result.event.writes : [];
+  return [...decision.guards, ...writes].map(({ rowId }) => rowId);
+}
+
+/**
+ * The decided, independent events, up to the first group that must wait. That group's event is loaded
+ * again, and may then write any row. For example, a second order takes the next number, and creates the
+ * row that a third event looks for.
+ *
+ * While another process changes an event's rows, later groups do not wait for it. It could use up all
+ * the time, and two processes have no common order anyway.
+ */
+function inBatchOrder(groups: Groups<Entry>): Groups<Entry> {
+  const decided = independent(groups, rowIdsOf).map((group) =>
+    before(group, ({ decision }) => !decision),
+  );
+  const isContended = groups.flat().some(({ reloads }) => reloads > 0);
+  return isContended ? decided : before(decided, (group) => group.length === 0);
+}
+
+// After each turn: which events must be loaded again
+
+/** @param entries all that had no outcome before the turn, also those that could not take it */
+function dropStaleDecisions(entries: readonly Entry[]): void {
+  if (!entries.some(hasLoad)) return;
+  for (const entry of entries) {
+    const { outcome, decision, refusedWith } = entry;
+    const guards = decision?.guards ?? [];
+    if (outcome?.kind === "given-back" && outcome.why === "row_changed") {
+      entry.reloads += 1;
+      loadAgain(entry);
+    } else if (outcome?.kind === "refused" && mayBeMisread(guards, refusedWith)) {
+      entry.refusedWith = [...refusedWith, guards];
+      loadAgain(entry);
+    }
+  }
+
+  // The events that still wait were looked up and loaded before this turn.
+  const settled = entries.filter((entry) => !isOpen(entry));
+  const settledIds = new Set(settled.map(({ eventId }) => eventId));
+  const writtenRowIds = new Set(settled.flatMap(rowIdsWrittenBy));
+  for (const entry of entries.filter(isOpen)) {
+    if (settledIds.has(entry.eventId)) entry.isNew = false;
+    if (entry.decision?.guards.some(({ rowId }) => writtenRowIds.has(rowId))) loadAgain(entry);
+  }
+}
+
+function loadAgain(entry: Entry): void {
+  entry.earlierRowIds = rowIdsOf(entry);
+  entry.decision = undefined;
+  entry.prepared = undefined;
+  entry.outcome = undefined;
+}
+
+function rowIdsWrittenBy({ outcome, prepared }: Entry): string[] {
+  if (outcome?.kind !== "recorded" || prepared === undefined) return [];
+  return prepared.writes.flatMap(({ item, rowId }) => (item.ConditionCheck ? [] : rowId));
+}
+
+/**
+ * Several rows are not read at one moment. A load that reads two accounts during a transfer can miss
+ * the money in both, and refuse a valid event. So a refusal counts only if the load before it has
+ * seen the same in the rows that both have read. A busy row never looks the same twice, so the number
+ * of loads is limited too.
+ */
+function mayBeMisread(guards: readonly Guard[], earlier: Entry["refusedWith"]): boolean {
+  if (guards.length < 2 || earlier.length + 1 >= limits.maxRefusedLoads) return false;
+  const last = earlier.at(-1);
+  return (
+    last === undefined ||
+    guards.some((guard) =>
+      last.some(({ rowId, stored }) => rowId === guard.rowId && hasChanged(guard, stored)),
+    )
+  );
+}

@@ -1,0 +1,174 @@
+// What becomes of an event that is refused: a duplicate after all, a wait, or a dead letter.
+import { errorText, type Refusal } from "../base/errors.ts";
+import { limits } from "../base/limits.ts";
+import type { TimeLeft } from "../base/time.ts";
+import { type DeadLetter, type DeadLetters, mayHaveDeadLetter } from "../dead-letters/send.ts";
+import { withoutPayload } from "../diagnostics/payload-values.ts";
+import { isFifo } from "../messages/message-group.ts";
+import { beforeFailure, type Groups, isOpen, settle } from "../recording/order.ts";
+import { refused, retry } from "../recording/outcome.ts";
+import type { Recorder } from "../recording/record.ts";
+import { type Entry, messageIdsToRetry, pendingOf } from "./entry.ts";
+import type { MissingRows } from "./missing-rows.ts";
+
+interface Context {
+  readonly recorder: Pick<Recorder, "findDuplicates">;
+  readonly deadLetters: DeadLetters;
+  readonly missingRows: MissingRows;
+  readonly timeLeft: TimeLeft;
+  /** Epoch milliseconds. */
+  readonly now: number;
+}
+
+/**
+ * A dead letter stays one when its message is redelivered. For example, a payment is refused, a
+ * deposit after it is recorded, and both are redelivered because SNS is down. Tried again, the
+ * payment would succeed: after the deposit, and with an open dead letter.
+ */
+export async function keepEarlierRefusals(
+  entries: readonly Entry[],
+  { deadLetters, timeLeft }: Context,
+): Promise<void> {
+  const redelivered = entries.filter(mayHaveDeadLetter);
+  if (redelivered.length === 0) return;
+  try {
+    const refusals = await deadLetters.find(redelivered, timeLeft);
+    for (const [index, entry] of redelivered.entries()) {
+      const refusal = refusals[index];
+      if (refusal) entry.outcome = { ...refusal, kind: "dead-letter", isSent: false };
+    }
+  } catch (cause) {
+    // Any of them may be a dead letter, so none is tried.
+    const error = `Dead letters could not be read: ${errorText(cause)}`;
+    settle(redelivered.filter(isOpen), retry("unavailable", error));
+  }
+}
+
+/**
+ * Today's definition can refuse the copy of an event that yesterday's has recorded. That copy is a
+ * duplicate, and no dead letter. An invalid event behind an open one with its id stays undecided: call
+ * this again after recording.
+ */
+export async function decideInvalid(entries: readonly Entry[], context: Context): Promise<void> {
+  const openIds = new Set<string | undefined>();
+  const invalid = entries.flatMap((entry) => {
+    const { content, outcome } = entry;
+    if (isOpen(entry)) openIds.add(entry.eventId);
+    if (outcome?.kind !== "invalid" || content.kind !== "refused" || !content.identified) return [];
+    const event = content.identified;
+    return openIds.has(event.eventId) ? [] : { entry, event, refusal: refused(outcome) };
+  });
+  if (invalid.length === 0) return;
+  const events = invalid.map(({ event }) => event);
+  const found = await context.recorder.findDuplicates(events, context.timeLeft);
+  for (const [index, { entry, event, refusal }] of invalid.entries()) {
+    const outcome = found[index];
+    entry.outcome = outcome;
+    // If the id has other content, this is no duplicate. And another program's pending row has no
+    // notification, which an invalid event cannot supply. In both cases it keeps its own reason.
+    const isPending = outcome?.kind === "duplicate" && outcome.stored.status !== "sent";
+    if (!outcome || outcome.kind === "refused" || (isPending && !pendingOf(entry, context.now)))
+      entry.outcome = refusal;
+    else entry.eventId = event.eventId;
+  }
+}
+
+/**
+ * Decides whether an event that needs another one waits longer, or becomes a dead letter. Each gets
+ * three tries, also if an outage has taken its time.
+ */
+export async function countWaits(entries: readonly Entry[], context: Context): Promise<void> {
+  const waiting = entries.flatMap((entry) => {
+    const need = needOf(entry);
+    return need ? { ...need, event: entry } : [];
+  });
+  if (waiting.length === 0) return;
+  const waits = await context.missingRows.count(waiting, context.timeLeft);
+  for (const [index, { event, reason, detail, waitSeconds }] of waiting.entries()) {
+    const { receives = 0, seconds = 0 } = waits[index] ?? {};
+    const isOver = receives >= limits.missingRowMaxReceives && seconds >= waitSeconds;
+    event.outcome = isOver ? refused({ reason, detail }) : retry(reason, detail);
+  }
+}
+
+function needOf({ outcome, record }: Entry) {
+  if (outcome?.kind === "given-back" && outcome.why === "not_yet") {
+    const { why: reason, error: detail = "", waitSeconds = 0 } = outcome;
+    return { reason, detail, waitSeconds };
+  }
+  // On a standard queue, the event that creates a missing row may still be on its way.
+  if (outcome?.kind === "refused" && outcome.reason === "row_missing" && !isFifo(record))
+    return { reason: outcome.reason, detail: outcome.detail, waitSeconds: 0 };
+  return undefined;
+}
+
+// Dead letters
+
+const isUnstored = ({ outcome }: Entry): boolean => outcome?.kind === "refused";
+
+const isUnsent = (entry: Entry): boolean =>
+  isUnstored(entry) || (entry.outcome?.kind === "dead-letter" && !entry.outcome.isSent);
+
+/**
+ * Stores the refusals of FIFO groups that have later events to record or to publish. If that fails,
+ * the refused event is redelivered, and those events must not have overtaken it.
+ */
+export function storeBlockingRefusals(groups: Groups<Entry>, context: Context): Promise<void> {
+  const blocking = groups.map(beforeFailure).flatMap((group) => {
+    if (!group.some(isUnstored)) return [];
+    const last = group.findLastIndex((entry) => isOpen(entry) || pendingOf(entry, context.now));
+    return group.slice(0, last + 1).filter(isUnstored);
+  });
+  return sendDeadLetters(blocking, context);
+}
+
+/**
+ * A refusal in a message that SQS redelivers anyway gets only its row, which the next delivery finds.
+ * The copy for the dead-letter queue waits for the last delivery. Otherwise each would send one.
+ */
+export async function storeOtherRefusals(groups: Groups<Entry>, context: Context): Promise<void> {
+  const retried = messageIdsToRetry(groups);
+  const isFinal = (entry: Entry) => isUnsent(entry) && !retried.has(entry.record.messageId);
+  await sendDeadLetters(groups.flat().filter(isFinal), context);
+  const left = groups.flatMap(beforeFailure).filter(isUnstored).flatMap(deadLetterOf);
+  if (left.length > 0) await context.deadLetters.store(left, context.timeLeft);
+}
+
+/** An event whose dead letter could not be stored is redelivered. */
+async function sendDeadLetters(
+  entries: readonly Entry[],
+  { deadLetters, timeLeft }: Context,
+): Promise<void> {
+  const all = entries.flatMap((entry) =>
+    deadLetterOf(entry).map((deadLetter) => ({ entry, deadLetter })),
+  );
+  if (all.length === 0) return;
+  const outcomes = await deadLetters.send(
+    all.map(({ deadLetter }) => deadLetter),
+    timeLeft,
+  );
+  for (const [index, { entry, deadLetter }] of all.entries()) {
+    const { reason, detail } = deadLetter;
+    const outcome = outcomes[index];
+    const error = outcome?.kind === "unsent" ? outcome.error : "not stored";
+    entry.outcome =
+      outcome?.kind === "sent"
+        ? { kind: "dead-letter", reason, detail, isSent: true }
+        : retry("not_dead_lettered", `${reason}; ${error}`);
+  }
+}
+
+function deadLetterOf(entry: Entry): DeadLetter[] {
+  const { record, body, occurrence, eventId, eventType } = entry;
+  const refusal = refusalOf(entry);
+  if (refusal === undefined) return [];
+  const place = { record, body, ...(occurrence !== undefined && { occurrence }) };
+  return [{ ...place, eventId, eventType, reason: refusal.reason, detail: refusal.detail }];
+}
+
+function refusalOf({ outcome, record }: Entry): Refusal | undefined {
+  if (outcome?.kind === "dead-letter") return outcome;
+  if (outcome?.kind !== "refused") return undefined;
+  const { reason, detail, quotesValues } = outcome;
+  return { reason, detail: quotesValues ? withoutPayload(detail, record.body) : detail };
+}

@@ -1,0 +1,52 @@
+// What the consumer reports about a batch, for SQS, logs and metrics. It holds no payload.
+import type { Refusal, RetryReason } from "../base/errors.ts";
+import type { Warning } from "../diagnostics/warnings.ts";
+
+export interface BatchResult {
+  /** One per event, in the order of the messages. */
+  readonly events: readonly EventResult[];
+  /** The messages that SQS must redeliver. */
+  readonly failedMessageIds: readonly string[];
+}
+
+export interface EventResult {
+  readonly messageId: string;
+  readonly receiveCount: number;
+  readonly eventId: string | undefined;
+  readonly eventType: string | undefined;
+  readonly outcome: Outcome;
+}
+
+/** The result of one delivery of an event, as it is logged. Only `given-back` causes a redelivery. */
+export type Outcome =
+  /** This delivery recorded it, published it and marked it as sent. */
+  | { readonly kind: "sent" }
+  /** This delivery recorded it. It has no notification. */
+  | { readonly kind: "recorded" }
+  /** An earlier delivery recorded it. This one published it and marked it as sent. */
+  | { readonly kind: "published-only" }
+  /** A duplicate. Nothing was written or published. */
+  | { readonly kind: "skipped"; readonly warning?: Warning }
+  /** A later event was applied first (`unlessSuperseded`). Nothing was written or published. */
+  | { readonly kind: "superseded" }
+  | ({ readonly kind: "dead-lettered" } & Refusal)
+  /** It is recorded but not sent. The sweeper publishes it. */
+  | ({ readonly kind: "left-pending" } & Unfinished)
+  /** SQS redelivers it. If it is already recorded, the next delivery only publishes it. */
+  | ({ readonly kind: "given-back" } & Unfinished)
+  | { readonly kind: "ignored"; readonly why: string };
+
+interface Unfinished {
+  readonly why: RetryReason;
+  /** This delivery recorded it. */
+  readonly recorded: boolean;
+  readonly error?: string;
+  /** Set if Postgres is what is `unavailable`. It is for the overview, and is not logged. */
+  readonly dependency?: "postgres";
+}
+
+/** Whether this delivery recorded the event. */
+export const wasRecorded = (outcome: Outcome): boolean =>
+  outcome.kind === "sent" ||
+  outcome.kind === "recorded" ||
+  ("recorded" in outcome && outcome.recorded);

@@ -1,0 +1,153 @@
+// What differs for an event whose write() returns a transaction(). Its function runs later, in
+// Postgres, and only then are its notification and its digest final.
+import { DefinitionFault } from "../base/errors.ts";
+import type { EventType } from "../definition/event.ts";
+import type { Guard } from "../definition/guard.ts";
+import type { Notification } from "../definition/notification.ts";
+import type { Warn } from "../diagnostics/warnings.ts";
+import { keepCatching } from "../hooks/background-errors.ts";
+import { type NotRecorded, type Refused, refused, retryAfterError } from "../recording/outcome.ts";
+import type { Prepared, PreparedEvent, SqlPart, SqlResult } from "../recording/prepared-event.ts";
+import type { SqlWrite } from "../recording/sql.ts";
+import type { Decision, EventContent, RefusedEvent } from "./content.ts";
+import { describe, type Identified, type Run, refuseAfter, warnerOf } from "./definition-run.ts";
+import { topicOutcome } from "./topic-limit.ts";
+
+export interface Notified {
+  readonly kind: "notified";
+  readonly notification: Notification | undefined;
+}
+
+/** What `decide` has built. */
+interface Parts {
+  readonly sqlWrite: SqlWrite;
+  readonly notifyAfter: ((result: unknown) => Notified | RefusedEvent) | undefined;
+  plan(notification: Notification | undefined, storedDigest?: string): Prepared | Refused;
+  /** Whether the app has read more fields of the message since `write()` returned. */
+  hasReadMore(): boolean;
+  decideAgain(watchesMessage: boolean): EventContent;
+}
+
+/** @param first the event as it is planned before its function runs */
+export function withSqlPart(
+  first: PreparedEvent,
+  { sqlWrite, notifyAfter, plan, hasReadMore, decideAgain }: Parts,
+  { eventId, load }: Identified,
+  run: Run,
+): Prepared {
+  const toPrepared = (event: PreparedEvent): Prepared => ({
+    kind: "prepared",
+    event: { ...event, sql },
+  });
+
+  /** A longer digest alone never refuses an event. Its rows may be committed already. */
+  function withDigest(stored?: string): Prepared {
+    if (stored === undefined && !hasReadMore()) return toPrepared(first);
+    const planned = plan(first.notification, stored);
+    return toPrepared(planned.kind === "prepared" ? planned.event : first);
+  }
+
+  function withNotification(notification: Notification | undefined, storedDigest?: string) {
+    const planned = plan(notification, storedDigest);
+    return planned.kind === "prepared" ? toPrepared(planned.event) : planned;
+  }
+
+  async function finish(result: unknown): Promise<SqlResult> {
+    if (notifyAfter === undefined) return withDigest();
+    let notified: Notified | RefusedEvent;
+    try {
+      notified = notifyAfter(result);
+    } catch (cause) {
+      return { ...refused(refuseAfter(cause, { ...run, step: "notifyAfter()" })), cause };
+    }
+    if (notified.kind === "refused") return refused(notified);
+    const finished = withNotification(notified.notification);
+    if (finished.kind === "refused") return finished;
+    const tooLarge = await topicOutcome(finished.event, run.sizeLimit);
+    if (tooLarge) return tooLarge;
+    // Without load(), write() sees only the payload. Each delivery then returns the transaction
+    // again, and finds the stored notification through it. With load(), see checkEarlierCommit.
+    if (load === undefined || run.sqlCommits === undefined) return finished;
+    return run.sqlCommits.add(eventId).then(() => finished, retryAfterError);
+  }
+
+  const sql: SqlPart = {
+    write: sqlWrite,
+    describeError: (error) => describe(error, run),
+    warn: warnerOf(run),
+    storesNotification: notifyAfter !== undefined,
+    watchesMessage: run.watchesMessage,
+    finish: keepCatching(finish),
+    resume: ({ digest, notification }) =>
+      notification === undefined
+        ? withDigest(digest)
+        : withNotification(notification ?? undefined, digest),
+    nextAttempt: keepCatching((options?: { readonly watchesMessage: false }) => {
+      const content = decideAgain(options?.watchesMessage ?? run.watchesMessage);
+      return content.kind === "prepared" ? content.event : undefined;
+    }),
+  };
+  return toPrepared(first);
+}
+
+// Mistakes in the definition
+
+/** @throws DefinitionFault if what `write()` returned does not fit the rest of the definition */
+export function checkSqlUse(
+  sqlWrite: SqlWrite | undefined,
+  guards: readonly Guard[],
+  { type, load, notifyAfter }: Identified,
+  warn: Warn,
+): void {
+  const usesSql = sqlWrite !== undefined;
+  if (usesSql && guards.length > 0) throw new DefinitionFault(GET_WITH_SQL);
+  if (!usesSql && notifyAfter) throw new DefinitionFault(NOTIFY_AFTER_WITHOUT_SQL);
+  if (load === undefined) return;
+  if (!firstUsedSql.has(type)) firstUsedSql.set(type, usesSql);
+  if (firstUsedSql.get(type) !== usesSql) warn({ code: "sometimes_sql" });
+}
+
+const firstUsedSql = new WeakMap<EventType, boolean>();
+
+const GET_WITH_SQL =
+  "A Postgres transaction cannot guard rows that get() has read from DynamoDB. Read inside transaction() instead, or write to DynamoDB";
+
+const NOTIFY_AFTER_WITHOUT_SQL =
+  "notifyAfter needs a Postgres transaction(), and write() returned none. Always return one, or use notify";
+
+/**
+ * A delivery commits in Postgres and dies. The next one loads the event again, and sees those rows: the
+ * seat is taken. So it refuses the event, or `write()` returns no transaction. Then nothing leads to the
+ * stored notification. The note that `finish` has left shows this case.
+ */
+export async function checkEarlierCommit(
+  eventId: string,
+  { guards, result }: Decision,
+  { sqlCommits }: Run,
+): Promise<Decision> {
+  const decision = (checked: Decision["result"]) => ({ guards, result: checked });
+  // An event that uses get() cannot have a transaction. And a plain retry decides nothing yet.
+  const isRetried = result.kind === "given-back" && result.why !== "not_yet";
+  if (guards.length > 0 || isRetried || (result.kind === "prepared" && result.event.sql))
+    return decision(result);
+  try {
+    if (!(await sqlCommits?.has(eventId))) return decision(result);
+  } catch (error) {
+    return decision(retryAfterError(error));
+  }
+  if (result.kind === "refused")
+    return decision({ ...result, detail: MAY_BE_COMMITTED + result.detail });
+  if (result.kind === "given-back")
+    return decision({ ...result, error: MAY_BE_COMMITTED + result.error });
+  return decision(SQL_LEFT_OUT);
+}
+
+const MAY_BE_COMMITTED =
+  "An earlier delivery has probably committed its rows in Postgres, so do not discard it. Decide inside transaction(), then redrive. ";
+
+const SQL_LEFT_OUT: NotRecorded = {
+  kind: "refused",
+  reason: "definition_failed",
+  detail:
+    "write() returned no transaction(), but it did for an earlier delivery, whose rows may be committed. Always return it, and decide inside it. Then redrive: the committed notification is published",
+};

@@ -1,0 +1,95 @@
+// Watches a call of the app's load(): its time, and mistakes that would silently give a wrong decision.
+import { assertNotReturned, DefinitionFault, NotYet } from "../base/errors.ts";
+import { limits } from "../base/limits.ts";
+import { type Getter, RowUnread } from "../definition/get.ts";
+import type { Warn } from "../diagnostics/warnings.ts";
+import { watchDynamoDbCalls } from "../hooks/dynamodb-calls.ts";
+import { watchTransactions } from "../hooks/unused-transactions.ts";
+import type { SqlWrite } from "../recording/sql.ts";
+
+/** Its `cause` is an error of `load()` itself, and not of `notify()` or `write()`. */
+export class LoadFailed extends Error {}
+
+/** The invocation had less time left than `load()` may take. */
+export class OutOfTime extends Error {}
+
+interface Watch {
+  readonly getter: Getter;
+  readonly timeoutMilliseconds: number;
+  readonly warn: Warn;
+}
+
+/**
+ * @returns what `load` returns
+ * @throws LoadFailed, OutOfTime, or the error of a `get()`
+ */
+export async function watchLoad(
+  load: (signal: AbortSignal) => unknown,
+  { getter, timeoutMilliseconds, warn }: Watch,
+): Promise<unknown> {
+  const controller = new AbortController();
+  const timeout = Promise.withResolvers<never>();
+  const timer = setTimeout(() => {
+    const error = timeoutError(timeoutMilliseconds, getter);
+    timeout.reject(error);
+    controller.abort(error);
+  }, timeoutMilliseconds);
+  const call = async () => {
+    try {
+      return await findMistakes(() => load(controller.signal), getter, warn);
+    } catch (cause) {
+      throw new LoadFailed("", { cause });
+    } finally {
+      // This throws if a get() has failed. The app may have caught that error, and taken an outage
+      // for a missing row. So it replaces the result, and any error that it has caused.
+      await getter.close();
+    }
+  };
+  try {
+    return await Promise.race([timeout.promise, call()]);
+  } finally {
+    clearTimeout(timer);
+  }
+}
+
+function timeoutError(milliseconds: number, getter: Getter): Error {
+  if (milliseconds < limits.loadTimeoutMilliseconds) return new OutOfTime();
+  const text = `did not finish within ${milliseconds / 1_000} s`;
+  return getter.isReading()
+    ? new RowUnread(`DynamoDB did not answer a get(), so load() ${text}`)
+    : new LoadFailed("", { cause: `It ${text}` });
+}
+
+/** @throws DefinitionFault for a mistake, or what `load` throws */
+async function findMistakes(load: () => unknown, getter: Getter, warn: Warn): Promise<unknown> {
+  const operations = new Set<string>();
+  const transactions = new Set<SqlWrite>();
+  try {
+    const value = await watchTransactions(transactions, () => watchDynamoDbCalls(operations, load));
+    assertNotReturned(value);
+    if (!getter.isAwaited()) throw new DefinitionFault(NOT_AWAITED);
+    if (transactions.size > 0) throw new DefinitionFault(TRANSACTION);
+    // get() also calls BatchGetItem, which looks like a read with the app's own client. So this
+    // warning is possible only for a load() that has not used get().
+    if (getter.guards().length === 0 && !operations.isDisjointFrom(READS))
+      warn({ code: "load_reads_unguarded" });
+    return value;
+  } catch (error) {
+    throw error === NotYet ? new DefinitionFault(CLASS_THROWN) : error;
+  } finally {
+    if (!operations.isDisjointFrom(WRITES)) warn({ code: "load_writes" });
+  }
+}
+
+const READS = new Set(["GetItem", "BatchGetItem"]);
+const WRITES = new Set([
+  "PutItem",
+  "UpdateItem",
+  "DeleteItem",
+  "BatchWriteItem",
+  "TransactWriteItems",
+]);
+
+const NOT_AWAITED = "It did not await a get(). Await each one, and use for…of instead of forEach";
+const TRANSACTION = "It builds a transaction(), which does not run there. Return it from write()";
+const CLASS_THROWN = "It threw the class NotYet. Use throw new NotYet, with a text";

@@ -1,0 +1,55 @@
+import { errorText, type Refusal, type RetryReason } from "../base/errors.ts";
+import type { Warning } from "../diagnostics/warnings.ts";
+import type { InboxRow } from "../inbox/row.ts";
+
+/** How recording has ended for one event, in one delivery. */
+export type RecordOutcome =
+  /** This delivery committed its writes. */
+  { readonly kind: "recorded" } | NotRecorded;
+
+export type NotRecorded = FinalVerdict | Retry;
+
+/** Why an event is not recorded now. Repeating the transaction would not change it. */
+export type FinalVerdict =
+  /** An earlier delivery recorded it. */
+  | { readonly kind: "duplicate"; readonly stored: InboxRow }
+  /** It needs no publishing: its inbox row has expired, or a copy in this batch was recorded. */
+  | { readonly kind: "already-applied"; readonly warning?: Warning }
+  /** The condition of an `unlessSuperseded` write failed: a later event was applied first. */
+  | { readonly kind: "superseded" }
+  | Refused;
+
+/** It cannot succeed as it is, and must become a dead letter. */
+export interface Refused extends Refusal {
+  readonly kind: "refused";
+  /** `detail` is DynamoDB's text, which can quote values. Remove them before it is stored or logged. */
+  readonly quotesValues?: true;
+}
+
+/** SQS must redeliver the event. It may be recorded all the same, if an answer was lost. */
+export interface Retry {
+  /** Users' log queries depend on this name. */
+  readonly kind: "given-back";
+  readonly why: RetryReason;
+  readonly error?: string;
+  /** Set if Postgres is what is `unavailable`. */
+  readonly dependency?: "postgres";
+  /** Set for `not_yet`: how long the event may wait in all. */
+  readonly waitSeconds?: number;
+}
+
+export const retry = (why: RetryReason, error?: string): Retry => ({
+  kind: "given-back",
+  why,
+  ...(error !== undefined && { error }),
+});
+
+/** @param error what the AWS SDK has thrown */
+export const retryAfterError = (error: unknown): Retry => retry("unavailable", errorText(error));
+
+/** Takes only the reason and the detail. Other fields of the argument must not reach the log. */
+export const refused = ({ reason, detail }: Refusal): Refused => ({
+  kind: "refused",
+  reason,
+  detail,
+});
