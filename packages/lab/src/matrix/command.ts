@@ -2,6 +2,7 @@ import { rmSync, writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join, matchesGlob } from "node:path";
 import { UsageError } from "@todoke/local/base/usage-error";
+import { hasRealPostgres } from "@todoke/testing/postgres/server";
 import pMap from "p-map";
 import { bundleProcesses } from "../bundles.ts";
 import { columns, intoFolder, print, readFlags } from "../cli.ts";
@@ -108,7 +109,13 @@ export async function runMatrix(
     }
   };
   const groups = Map.groupBy(chosen, ({ system, fifo }) => `${system.key} ${fifo}`);
-  await pMap(groups.values(), runGroup, { concurrency: availableParallelism() + 1 });
+  // PGlite runs in this process, and blocks it for seconds when it starts. The calls of other
+  // deployments would time out meanwhile, so a deployment with PGlite runs alone.
+  const { alone = [], together = [] } = Object.groupBy(groups.values(), ([first]) =>
+    first?.system.usesPostgres && !hasRealPostgres ? "alone" : "together",
+  );
+  await pMap(together, runGroup, { concurrency: availableParallelism() + 1 });
+  for (const group of alone) await runGroup(group);
   rmSync(bundleFolder, { recursive: true });
   const seconds = Math.round((performance.now() - begun) / 1_000);
   const all = chosen.flatMap((cell) => results.get(cell) ?? []);
