@@ -1,23 +1,9 @@
+// How each kind of test runs. packages/tools/src/tests/parts.ts says which command runs it.
 import { ownTables } from "@todoke/core/dynamodb/tables";
 import { tables } from "@todoke/domain/tables";
+import { totalsReporter } from "@todoke/tools/tests/totals";
 import { defineConfig } from "vitest/config";
-import { BaseSequencer, type Reporter, type TestSpecification } from "vitest/node";
-
-/** Ends the output with one line of totals. */
-export const closingLine: Reporter = {
-  onTestRunEnd(modules, errors) {
-    const tests = modules.flatMap((module) => [...module.children.allTests()]);
-    const having = (state: string) => tests.filter((test) => test.result().state === state).length;
-    // A file that fails to load has no failed tests.
-    const broken = modules.filter((module) => module.errors().length > 0).length + errors.length;
-    const skipped = having("skipped") > 0 ? `, ${having("skipped")} skipped` : "";
-    if (having("passed") + having("failed") + broken === 0)
-      process.stdout.write("\nNo test ran. Check the path, and the title after -t.\n");
-    process.stdout.write(
-      `\n${having("passed")} passed, ${having("failed") + broken} failed${skipped}\n`,
-    );
-  },
-};
+import { BaseSequencer, type TestSpecification } from "vitest/node";
 
 /** The links that modules read when they load. No service runs at these addresses. */
 const resources = {
@@ -48,7 +34,7 @@ class LongFirst extends BaseSequencer {
       // These wait for SST's components, which are installed meanwhile.
       /todoke\/test\//,
       /lab\/test\//,
-      /(postgres|orders)\/test\/|test\/system\/|(kills|large)\.test/,
+      /(postgres|orders)\/test\/|test\/system\/|(alerts|kills|large)\.test/,
       /\/test\//,
       /./,
     ];
@@ -65,7 +51,6 @@ const shared = { ...native, isolate: false };
 
 export const real = {
   expect: { poll: { timeout: 20_000, interval: 100 } },
-  tags: [{ name: "slow", description: "npm run test:quick skips it." }],
   // SST, esbuild and tsc are Go programs. With more memory they collect garbage less often.
   env: { GOGC: "400" },
   // The same for Node. All cores are busy, so more threads would only add work.
@@ -76,7 +61,7 @@ export const real = {
 
 export default defineConfig({
   test: {
-    reporters: ["default", closingLine],
+    reporters: ["default", totalsReporter],
     // Twice the cores of a small machine, because tests spend much of their time waiting.
     maxWorkers: 4,
     sequence: { sequencer: LongFirst },

@@ -9,9 +9,22 @@ permissions:
   contents: read
 
 jobs:
-  ci:
+  check:
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: 15
+    container: node:24-bookworm
+    steps:
+      - uses: actions/checkout@v5
+      - run: npm run check
+
+  test:
+    strategy:
+      fail-fast: false
+      matrix:
+        # The parts of packages/tools/src/tests/parts.ts.
+        part: [quick, system, long, lab, postgres, browser, deploy]
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
     # .ci/run installs Debian's packages as root. --init reaps the processes that tests kill.
     container:
       image: node:24-bookworm
@@ -21,4 +34,12 @@ jobs:
         with:
           # A test builds an earlier release from the history.
           fetch-depth: 0
-      - run: .ci/run
+      - run: .ci/run ${{ matrix.part }}
+
+  # One result for a branch rule to require. GitHub counts a skipped job as passed, so it always runs.
+  ci:
+    needs: [check, test]
+    if: always()
+    runs-on: ubuntu-latest
+    steps:
+      - run: test "${{ needs.check.result }} ${{ needs.test.result }}" = "success success"

@@ -1,4 +1,3 @@
-// @module-tag slow
 import { DeleteTableCommand } from "@aws-sdk/client-dynamodb";
 import { isoTime } from "@todoke/core/base/time";
 import { ownTables } from "@todoke/core/dynamodb/tables";

@@ -1,4 +1,3 @@
-// @module-tag slow
 import { LambdaClient, UpdateEventSourceMappingCommand } from "@aws-sdk/client-lambda";
 import { readConsumer, setConsumerPaused } from "@todoke/api/health/consumer";
 import { createAccess } from "@todoke/api/http/access";

@@ -1,4 +1,3 @@
-// @module-tag slow
 import { GetItemCommand, ScanCommand } from "@aws-sdk/client-dynamodb";
 import {
   ChangeMessageVisibilityCommand,

@@ -30,7 +30,7 @@ async function leavePending(body: object): Promise<void> {
   world.asked.length = 0;
 }
 
-test("after an erase, none of Todoke's tables holds the value", { tags: ["slow"] }, async () => {
+test("after an erase, none of Todoke's tables holds the value", async () => {
   // Events: in the body, the subject, an attribute, a business key, and an error.
   await world.process(hers("A-1"), order("other"), order("other-2", { currency: "yen" }));
   await world.process(probing({ id: "A-2", subject: EMAIL }), probing({ id: "A-3", city: EMAIL }));
@@ -279,27 +279,6 @@ test("a reason with the value is refused, and a note changes only if it holds th
   expect((await world.get("/activity")).items).toMatchObject([{ reason: "a test" }]);
 });
 
-test("an erase that is cut off at any call is finished by the same request", {
-  tags: ["slow"],
-}, async () => {
-  for (let point = 0, isCut = true; isCut; point++) {
-    await world.reset();
-    await world.process(hers(`K-${point}`), { id: EMAIL });
-    await world.job("dead_letters.discard", { reason: "schema_failed" });
-    const hits = await world.search(EMAIL);
-    // As for a killed process: the call at this point takes effect, and no later one does.
-    let answers = 0;
-    const remove = world.gateway.onCall(({ caller, phase }) => {
-      if (caller === "api" && phase === "response") answers += 1;
-      return { kind: caller === "api" && answers > point ? "dropConnection" : "pass" };
-    });
-    isCut = (await world.requestErase(hits, { value: EMAIL }).finally(remove)).status !== 200;
-    await world.erase(hits, { value: EMAIL });
-    expect(await holding(EMAIL), `point ${point}`).toEqual([]);
-    expect(await world.erasures(), `point ${point}`).toHaveLength(2);
-  }
-});
-
 test("the search finds a body that has expired, until DynamoDB has deleted it", async () => {
   await world.process(hers("D-9", { currency: "yen" }));
   await world.job("dead_letters.discard", { message_ids: [await idOf("D-9")] });
@@ -318,19 +297,6 @@ test("an address in the base64 of a link is found and erased", async () => {
   expect(hits).toMatchObject([{ kind: "event", id: "L-1" }]);
   await world.erase(hits);
   expect(await holding(token)).toEqual([]);
-});
-
-test("the search reads on until the last row", { tags: ["slow"] }, async () => {
-  const numbers = Array.from({ length: 1_700 }, (_, index) => index);
-  const rows = numbers.map((index) => sentRow(`S-${index}`, EMAIL));
-  const notes = numbers.map((id) => ({ kind: "audit", id: `${id}`, reason: EMAIL.padEnd(700) }));
-  await putRows(world.direct, "ProcessedEvents", rows);
-  await putRows(world.direct, "Ops", notes);
-  await putFailures(
-    world.direct,
-    numbers.slice(0, 210).map((index) => failure(`F-${index}`, EMAIL)),
-  );
-  expect(await world.search(EMAIL)).toHaveLength(1_700 + 1_700 + 210);
 });
 
 describe("on FIFO", () => {

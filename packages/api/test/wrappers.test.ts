@@ -1,4 +1,3 @@
-// @module-tag slow
 import { createProber } from "@todoke/api/health/prober";
 import { sendMessages, toMessage } from "@todoke/local/system/producer";
 import { createOperationsContext } from "@todoke/local/web/web";

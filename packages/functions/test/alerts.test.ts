@@ -1,4 +1,3 @@
-// @module-tag slow
 import { createServer, type ServerResponse } from "node:http";
 import { json } from "node:stream/consumers";
 import { close, listen } from "@todoke/local/base/server";

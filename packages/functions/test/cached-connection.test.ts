@@ -1,4 +1,3 @@
-// @module-tag slow
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { createServer, type Socket } from "node:net";

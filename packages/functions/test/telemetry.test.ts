@@ -1,4 +1,3 @@
-// @module-tag slow
 import { join } from "node:path";
 import { readFigures } from "@todoke/api/health/metrics";
 import { pass } from "@todoke/local/faults/gateway";

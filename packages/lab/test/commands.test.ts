@@ -1,37 +1,7 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { loadBatches, warmBatches } from "../src/bench/warm.ts";
-import { run, SLOW } from "./run.ts";
-
-function temporaryFolder(): string {
-  const folder = mkdtempSync(join(tmpdir(), "todoke-test-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  return folder;
-}
-
-test(
-  "killed processes lose and duplicate nothing, with DynamoDB and with Postgres",
-  SLOW,
-  async () => {
-    const folder = join(temporaryFolder(), "report");
-    const { status, output } = await run("lab", "report", "--quick", "--output", folder);
-    expect(output).toContain("B-marker-first            1 → 1      0 → 0      0 → 0");
-    expect(output).toContain("G-side-effect-outside-db  0 → 1      0 → 1      1 → 2");
-    expect(output).toContain("Todoke kept its guarantees in every cell.");
-    // The last three columns: the pattern writes no event twice, Powertools and no protection one each.
-    expect(output).toMatch(
-      /after the DynamoDB write .* 0 · 0 · 0 · 0 {2}of 4 +0 · 1 · 0 · 0 {2}of 4 +0 · 1 · 0 · 0/,
-    );
-    expect(status).toBe(0);
-    expect(readdirSync(folder).toSorted()).toEqual(["boundaries", "matrix", "report.html"]);
-    const page = readFileSync(join(folder, "report.html"), "utf8");
-    expect(page).toContain('id="todoke-sql/standard/after-sql-commit/killed"');
-    expect(page).toContain("SQL COMMIT (answer lost)");
-    expect(page).toContain("クラッシュテストの結果");
-  },
-);
+import { run, SLOW, temporaryFolder } from "./run.ts";
 
 test.each([
   [

@@ -1,5 +1,3 @@
-// @module-tag slow
-
 import { scratchDirectory } from "@todoke/testing/dynamodb-engines";
 import { page } from "@todoke/testing/manual";
 import { expect, onTestFinished, test } from "vitest";

@@ -1,4 +1,6 @@
 import { once } from "node:events";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { spawnOwn } from "@todoke/local/base/own-process";
 import { onTestFinished } from "vitest";
@@ -16,6 +18,12 @@ export async function run(script: "lab" | "bench", ...args: readonly string[]) {
   }
   const [status] = await once(child, "close");
   return { status, output };
+}
+
+export function temporaryFolder(): string {
+  const folder = mkdtempSync(join(tmpdir(), "todoke-test-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  return folder;
 }
 
 /** For tests that take up to a minute on an idle machine. */

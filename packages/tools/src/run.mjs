@@ -26,8 +26,9 @@ const commands = {
   bench: [["packages/lab/src/bench.ts"]],
   "page-times": [["packages/dashboard/test/page-times.ts"]],
   bundle: [["packages/tools/src/bundle.ts"]],
-  test: [["node_modules/vitest/vitest.mjs", "run"]],
-  "test:quick": [["node_modules/vitest/vitest.mjs", "run", "-c", "packages/tools/vitest.quick.ts"]],
+  test: [["packages/tools/src/tests/command.ts"]],
+  "test:all": [["packages/tools/src/tests/command.ts", "--part", "all"]],
+  "test:quick": [["packages/tools/src/tests/command.ts", "--part", "quick"]],
   "test:mutations": [["packages/tools/src/mutations/command.ts"]],
   format: [["node_modules/@biomejs/biome/bin/biome", "check", "--write"]],
   check: [

@@ -2,6 +2,7 @@ import { existsSync, globSync, readFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { root } from "@todoke/testing/root";
 import { describe, expect, test } from "vitest";
+import { defaultParts, filesOf } from "../src/tests/parts.ts";
 
 const read = (path: string): string => readFileSync(resolve(root, path), "utf8");
 const pages = globSync(["*.md", "docs/**/*.md", "packages/*/*.md"], { cwd: root });
@@ -18,6 +19,16 @@ test("docs/guarantees.md names tests that exist", () => {
   expect(named.length).toBeGreaterThanOrEqual(14);
   const missing = named.filter(([, path = "", words = ""]) => !read(path).includes(words));
   expect(missing.map(([text]) => text)).toEqual([]);
+});
+
+test("each guarantee names a test that `npm test` runs", () => {
+  const files = defaultParts.flatMap(filesOf);
+  const rows = read("docs/guarantees.md").match(/^\| \*\*.+/gm) ?? [];
+  expect(rows.length).toBeGreaterThanOrEqual(18);
+  const without = rows.filter(
+    (row) => !all(row, /\]\(\.\.\/([^)]+)\): \*/g).some((file) => files.includes(file)),
+  );
+  expect(without).toEqual([]);
 });
 
 test("every link leads to a file, and to a heading if it names one", () => {

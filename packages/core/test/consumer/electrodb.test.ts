@@ -99,9 +99,7 @@ function build(Seat: Seat, { method, key, values, change, condition }: Operation
   return changes[change]().where(where);
 }
 
-test("random writes give the same rows and refusals as plain ElectroDB", {
-  tags: "slow",
-}, async () => {
+test("random writes give the same rows and refusals as plain ElectroDB", async () => {
   const world = await startWorld({ tables: { WithTodoke: table, Plain: table } });
   onTestFinished(world.stop);
   const client = DynamoDBDocumentClient.from(world.direct);

@@ -1,4 +1,3 @@
-// @module-tag slow
 import { hash } from "node:crypto";
 import { join } from "node:path";
 import { DynamoDBDocumentClient, ScanCommand } from "@aws-sdk/lib-dynamodb";

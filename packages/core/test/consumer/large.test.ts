@@ -1,5 +1,3 @@
-// @module-tag slow
-
 import type { CallListener } from "@todoke/local/faults/gateway";
 import { jsonAnswer, transactItems } from "@todoke/local/faults/wire";
 import { message, order } from "@todoke/testing/domain";

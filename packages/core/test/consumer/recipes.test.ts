@@ -236,9 +236,7 @@ test("each element of an array is an event", async () => {
   expect(await deliver(mail, input("several-in-one"))).toEqual(["sent", "sent"]);
 });
 
-test("one invalid event of 1,001 blocks no other, and a redelivery repeats none", {
-  tags: "slow",
-}, async () => {
+test("one invalid event of 1,001 blocks no other, and a redelivery repeats none", async () => {
   const body = [{}, ...Array.from({ length: 1_000 }, (_, n) => ({ sg_event_id: `m-${n}` }))];
   const all = (outcome: string) => ["schema_failed", ...Array(1_000).fill(outcome)];
   expect(await deliver(mail, [message(body)])).toEqual(all("sent"));

@@ -345,9 +345,7 @@ test("reads a notification with SNS's envelope or raw, and refuses other message
   expect(readNotification("", { ...attributes, event_id: "5%" })?.eventId).toBe("5%");
 });
 
-test("the subscriber of the docs counts an invoice once, and keeps the order of a FIFO group", {
-  tags: "slow",
-}, async () => {
+test("the subscriber of the docs counts an invoice once, and keeps the order of a FIFO group", async () => {
   const folder = await mkdtemp(join(import.meta.dirname, ".page-"));
   onTestFinished(() => rm(folder, { recursive: true }));
   const entry = join(folder, "statistics.ts");

@@ -46,7 +46,7 @@ test("what SNS acknowledged is marked, even near the deadline", async () => {
   expect(await pending()).toEqual([]);
 });
 
-test("a long run saves its progress at most every five seconds", { tags: "slow" }, async () => {
+test("a long run saves its progress at most every five seconds", async () => {
   await world.tables.put(pendingRows(1_000, "slow-"));
   const notes: { readonly status: string; readonly sent: number; readonly after: number }[] = [];
   const end = world.gateway.onCall(({ phase, operation, parsed }) => {

@@ -167,7 +167,7 @@ test("a run whose time is over leaves the order as it is", async () => {
   expect(publishedOf("long")).toEqual(upTo(6).map((n) => `long-${n}`));
 });
 
-test("a row that crashes every sweeper blocks only its own group", { tags: "slow" }, async () => {
+test("a row that crashes every sweeper blocks only its own group", async () => {
   await world.tables.put([
     ...inOrder("crashing", [1, 2]),
     ...inOrder("a", [1, 2]),

@@ -1,5 +1,3 @@
-// @module-tag slow
-
 import type { Call } from "@todoke/local/faults/wire";
 import { useWorld } from "@todoke/testing/use-world";
 import { describe, expect, test } from "vitest";

@@ -30,9 +30,7 @@ describe("a sweep that finds nothing", () => {
     expect(await world.tables.runs()).toEqual([{ kind: "run", ...run, ttl: 1_781_827_320 }]);
   });
 
-  test("reads no sent row: 2,000 of them add nothing to the cost of 10 pending ones", {
-    tags: "slow",
-  }, async () => {
+  test("reads no sent row: 2,000 of them add nothing to the cost of 10 pending ones", async () => {
     const sent = Array.from({ length: 2_000 }, (_, index) => sentRow(`old-${index}`));
     await world.tables.put(sent);
     await world.run();

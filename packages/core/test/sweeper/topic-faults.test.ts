@@ -112,9 +112,7 @@ test("an outage in the middle ends the run, and the next run sends the rest", as
   expect(new Set(Object.values(world.published.counts()))).toEqual(new Set([1]));
 });
 
-test("the rest of a long backlog is counted, though it was never read", {
-  tags: "slow",
-}, async () => {
+test("the rest of a long backlog is counted, though it was never read", async () => {
   // One shard: 1,000 keys are a page, and 50 more than that.
   const rows = Array.from({ length: 1_050 }, (_, index) =>
     pendingRow(`long-${index}`, { pending_shard: "07" }),

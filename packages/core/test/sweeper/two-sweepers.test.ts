@@ -13,9 +13,7 @@ const sweepAs = (caller: string, clock = () => world.now) =>
 
 const timesPublished = () => Object.values(world.published.counts());
 
-test("two sweepers at once publish 1,000 rows, and none of them twice", {
-  tags: "slow",
-}, async () => {
+test("two sweepers at once publish 1,000 rows, and none of them twice", async () => {
   await world.tables.put(pendingRows(1_000, "shared-"));
   const [one, other] = await Promise.all([sweepAs("one"), sweepAs("other")]);
   expect(one.run.sent + other.run.sent).toBe(1_000);

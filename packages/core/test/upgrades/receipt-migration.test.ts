@@ -78,9 +78,7 @@ test("no row is skipped if DynamoDB fails or leaves items unprocessed", async ()
   expect(await receipts()).toHaveLength(1);
 });
 
-test("the sweeper function finishes the migration although it is paused and killed", {
-  tags: "slow",
-}, async () => {
+test("the sweeper function finishes the migration although it is paused and killed", async () => {
   await world.tables.putOps({ kind: "flag", id: "sweeper", paused: true });
   await world.tables.put(manyRows(250));
   const victim = await startVictim(world, ({ body }) => body.includes("receipt"));

@@ -1,4 +1,3 @@
-// @module-tag slow
 import { SendMessageCommand } from "@aws-sdk/client-sqs";
 import type { Overview } from "@todoke/api/contract";
 import { messagesOf, useFaultyApp } from "@todoke/testing/app/faulty-app";

@@ -89,7 +89,8 @@ async function forAll(all: fc.Arbitrary<Run>, check: (run: Run, observed: Observ
   });
   await fc.assert(property, {
     seed: Number(process.env.TODOKE_TEST_SEED ?? 1),
-    numRuns: Number(process.env.TODOKE_TEST_RUNS ?? 40),
+    // `npm test` uses PGlite, and has time for only a part of the runs.
+    numRuns: Number(process.env.TODOKE_TEST_RUNS ?? (world.postgres.isReal ? 40 : 10)),
     unbiased: true,
     endOnFailure: true,
   });

@@ -16,7 +16,7 @@ const SOURCE = "packages/core/src";
 /** The code that the guarantees depend on. */
 const DEFAULT_PATHS = [
   ...["recording", "inbox/receipt.ts", "dynamodb/transaction.ts", "dynamodb/get-items.ts"],
-  ...["consumer/process.ts", "consumer/crashes.ts", "consumer/redrives.ts"],
+  ...["consumer", "definition/get.ts", "definition/guard.ts", "sending"],
   ...["messages/fingerprint.ts", "messages/message-group.ts"],
   ...["publishing", "sweeper", "subscriber", "upgrades/receipt-migration.ts"],
   ...["items", "row", "send", "store", "table"].map((name) => `dead-letters/${name}.ts`),
@@ -74,7 +74,7 @@ async function runStryker(patterns: readonly string[]): Promise<Result[]> {
     ignorers: ["messages"],
     checkers: ["sample"],
     testRunner: "vitest",
-    vitest: { configFile: "packages/tools/vitest.quick.ts", pool: "forks" },
+    vitest: { configFile: "packages/tools/vitest.mutations.ts", pool: "forks" },
     concurrency: availableParallelism(),
     // A timeout counts as found, so a busy machine must not cause one.
     timeoutMS: 60_000,

@@ -1,12 +1,11 @@
-// For `npm run test:quick` and `npm run test:mutations`.
+// For `npm run test:mutations`. Vite's runner loads the sources, because Stryker needs that.
 
 import { basename, dirname, resolve } from "node:path";
 import { defineConfig } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
-import { closingLine, links, real } from "../../vitest.config.ts";
+import { links, real } from "../../vitest.config.ts";
 import core from "../core/package.json" with { type: "json" };
-
-const root = resolve(import.meta.dirname, "../..");
+import { filesOf, root } from "./src/tests/parts.ts";
 
 /** A mutation's run ends at the first failure, so the tests closest to the changed file go first. */
 class NearestFirst extends BaseSequencer {
@@ -43,15 +42,11 @@ export default defineConfig({
   test: {
     ...real,
     root,
-    include: [
-      "packages/{core,api,functions,local,postgres,orders,tools}/src/**/*.test.ts",
-      "packages/{core,api,functions,tools}/test/**/*.test.ts",
-    ],
-    tags: [{ name: "slow", skip: true }],
+    // The tests of the other packages need a configuration of their own.
+    include: filesOf("quick").filter((file) => !/^packages\/(dashboard|lab|todoke)\//.test(file)),
     env: links,
     isolate: false,
     maxWorkers: 3,
     sequence: { sequencer: NearestFirst },
-    reporters: ["default", closingLine],
   },
 });

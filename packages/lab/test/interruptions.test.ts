@@ -1,0 +1,59 @@
+import { expect, test } from "vitest";
+import { type ScenarioKind, type ScenarioName, scenarios } from "../src/explore/scenarios.ts";
+import { searchAll, shorten } from "../src/explore/search.ts";
+import type { Action, ProcessKind } from "../src/explore/state.ts";
+import { prepareSimulation, World } from "../src/explore/world.ts";
+
+prepareSimulation();
+
+/** The compiler demands a sample of each kind. `npm run lab -- explore` interrupts all scenarios. */
+const SAMPLE: { [Kind in ScenarioKind]: [ScenarioName<Kind>, ...ScenarioName<Kind>[]] } = {
+  recording: ["one counter", "fifo", "crashing message"],
+  publishing: ["two sweepers", "two operators", "paused sweeper", "stopped event"],
+  deadLetters: ["dead letters", "discarded", "continued job", "redriven on FIFO"],
+  receipts: ["upgrade", "subscriber", "subscriber upgrade"],
+  postgres: ["postgres", "postgres, sent again"],
+  decisions: ["tickets in two consumers"],
+  results: ["generated number", "label"],
+  producers: ["several events"],
+};
+const interrupted = Object.values(SAMPLE).flat();
+
+test.each(interrupted)(
+  "every guarantee holds after any one crash or failed call: %s",
+  async (name) => {
+    const { found } = await searchAll(scenarios[name], 1, {});
+    expect(found && (await shorten(found))).toBeUndefined();
+  },
+);
+
+test("those scenarios give work to each kind of process, and have each action of an operator", async () => {
+  const seen: Record<string, boolean> = {};
+  for (const scenario of interrupted.map((name) => scenarios[name])) {
+    const world = new World(scenario, {});
+    for (const turn of scenario.turns) {
+      await turn(world);
+      await world.finish();
+    }
+    // One call may only find that there is no work.
+    const busy = world.processes.filter(({ answered }) => answered > 1);
+    for (const { kind } of [...busy, ...world.judge.actions.values()]) seen[kind] = true;
+  }
+  // The compiler demands a new kind here.
+  expect(seen).toEqual({
+    consumer: true,
+    subscriber: true,
+    sweeper: true,
+    jobs: true,
+    import: true,
+    migration: true,
+    operator: true,
+    republish: true,
+    unpark: true,
+    pause: true,
+    resume: true,
+    redrive: true,
+    discard: true,
+    restore: true,
+  } satisfies Record<ProcessKind | Action["kind"], true>);
+});

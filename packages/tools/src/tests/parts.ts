@@ -1,0 +1,110 @@
+// Which command runs which test file. Nothing else selects tests.
+import { globSync } from "node:fs";
+import { matchesGlob, resolve } from "node:path";
+
+export const root = resolve(import.meta.dirname, "../../../..");
+
+export interface Part {
+  /** For the list of what a run left out. */
+  readonly content: string;
+  /** Patterns in `packages/`. If several parts match a file, it belongs to the last of them. */
+  readonly files: readonly string[];
+  /** It takes no file from another part. It runs its files a second time. */
+  readonly repeats?: true;
+  /** Without this, its tests use an installed Postgres server if there is one. */
+  readonly usesPglite?: true;
+}
+
+export const parts = {
+  // `npm run test:mutations` runs these for each mutation, so they must stay fast.
+  quick: {
+    content: "unit tests, and core and the API on local engines",
+    files: ["**"],
+    usesPglite: true,
+  },
+  system: {
+    content: "real processes that are killed, and embedded Postgres",
+    files: [
+      "{lab,local,orders,postgres}/test/**",
+      "api/test/consumer.test.ts",
+      "core/test/consumer/electrodb.test.ts",
+      "core/test/consumer/expiry.test.ts",
+      "functions/test/telemetry.test.ts",
+    ],
+    usesPglite: true,
+  },
+  // A file belongs here if it downloads something, or if `npm test` has no time for it.
+  long: {
+    content: "large inputs, many kills, `npm start`, and each Postgres client",
+    files: [
+      "api/test/backlog.test.ts",
+      "api/test/dead-letter-kills.test.ts",
+      "api/test/erasing-long.test.ts",
+      "api/test/wrappers.test.ts",
+      "core/test/consumer/large.test.ts",
+      "core/test/sweeper/kills.test.ts",
+      "functions/test/alerts.test.ts",
+      "functions/test/cached-connection.test.ts",
+      "local/test/engines/external.test.ts",
+      "local/test/system/once-waiting.test.ts",
+      "local/test/system/once.test.ts",
+      "local/test/system/progress.test.ts",
+      "local/test/system/reload.test.ts",
+      "local/test/system/start-and-stop.test.ts",
+      "orders/test/getting-started.test.ts",
+      "postgres/test/batch-independence.test.ts",
+      "postgres/test/clients.test.ts",
+      "postgres/test/drivers.test.ts",
+      "postgres/test/large.test.ts",
+      "postgres/test/notifications.test.ts",
+      "postgres/test/overview.test.ts",
+      "postgres/test/recover.test.ts",
+    ],
+    usesPglite: true,
+  },
+  lab: {
+    content: "the explorer's search for faults, the soak test and the benchmarks",
+    files: [
+      "lab/test/commands.test.ts",
+      "lab/test/costs.test.ts",
+      "lab/test/interruptions.test.ts",
+      "lab/test/store.test.ts",
+    ],
+  },
+  postgres: {
+    content: "the Postgres tests again, on an installed server and PgBouncer",
+    files: ["postgres/test/**", "lab/test/kills.test.ts"],
+    repeats: true,
+  },
+  browser: { content: "the dashboard in Chromium", files: ["dashboard/test/**"] },
+  deploy: {
+    content: "installs of the package, `sst deploy` and `npx todoke`",
+    files: ["todoke/test/**"],
+  },
+} satisfies Record<string, Part>;
+
+export type PartName = keyof typeof parts;
+
+// Object.keys() forgets the type of the keys.
+export const partNames = Object.keys(parts) as PartName[];
+
+/** The parts of `npm test`. They download nothing, and need no browser and no Postgres server. */
+export const defaultParts: readonly PartName[] = ["quick", "system"];
+
+export const partOf = (name: PartName): Part => parts[name];
+
+/** All test files, by their path from the root. */
+export const testFiles = (): string[] =>
+  globSync("packages/*/{src,test}/**/*.test.*", { cwd: root })
+    .map((file) => file.replaceAll("\\", "/"))
+    .sort();
+
+export function filesOf(name: PartName): string[] {
+  const matches = (part: PartName, file: string) =>
+    partOf(part).files.some((pattern) => matchesGlob(file, `packages/${pattern}`));
+  const ownerOf = (file: string) =>
+    partNames.findLast((part) => !partOf(part).repeats && matches(part, file));
+  return testFiles().filter((file) =>
+    partOf(name).repeats ? matches(name, file) : ownerOf(file) === name,
+  );
+}

@@ -1,0 +1,38 @@
+import { expect, test } from "vitest";
+import { testFiles } from "./parts.ts";
+import { plan } from "./plan.ts";
+
+const filesIn = (...given: string[]) => plan(given).runs.flatMap(({ args }) => args);
+const model = "packages/postgres/test/model/model.test.ts";
+
+test("without arguments, one run uses PGlite, and the other parts are named", () => {
+  expect(plan([])).toMatchObject({
+    runs: [{ args: expect.arrayContaining([model]), usesPglite: true }],
+    leftOut: ["long", "lab", "postgres", "browser", "deploy"],
+  });
+});
+
+test("a title after -t is not taken for a path", () => {
+  expect(filesIn("-t", "sweeper")).toEqual([...filesIn(), "-t", "sweeper"]);
+});
+
+test("a path runs once, whichever part it is in", () => {
+  const args = ["packages/dashboard", "-t", "a title"];
+  expect(plan(args)).toEqual({ runs: [{ args, usesPglite: false }], leftOut: [] });
+});
+
+test("all is every file, and the rest is all that `npm test` leaves out", () => {
+  expect(new Set(filesIn("--part", "all"))).toEqual(new Set(testFiles()));
+  expect([...filesIn(), ...filesIn("--part=rest")].sort()).toEqual(filesIn("--part=all").sort());
+});
+
+test("with all parts, a Postgres test runs on PGlite and on a server", () => {
+  expect(plan(["--part", "all", "./packages/postgres/test/model"]).runs).toEqual([
+    { args: [model], usesPglite: true },
+    { args: [model], usesPglite: false },
+  ]);
+});
+
+test.each([[["--part"]], [["--part", "slow"]]])("%j is refused with the names", (given) => {
+  expect(() => plan(given)).toThrow("--part takes one of: quick, system,");
+});

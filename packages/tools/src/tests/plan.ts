@@ -1,0 +1,70 @@
+// Turns the arguments of `npm test` into runs of Vitest.
+import { relative, resolve } from "node:path";
+import { UsageError } from "@todoke/local/base/usage-error";
+import { parseCLI } from "vitest/node";
+import { defaultParts, filesOf, type PartName, partNames, partOf, root } from "./parts.ts";
+
+export interface Run {
+  /** For Vitest. */
+  readonly args: readonly string[];
+  readonly usesPglite: boolean;
+}
+
+export interface Plan {
+  readonly runs: readonly Run[];
+  /** Empty if the user gave a path. */
+  readonly leftOut: readonly PartName[];
+}
+
+/** What `--part` accepts. */
+const choices = new Map<string, readonly PartName[]>([
+  ...partNames.map((name) => [name, [name]] as const),
+  ["all", partNames],
+  ["rest", partNames.filter((name) => !defaultParts.includes(name))],
+]);
+
+/**
+ * @param given paths, `--part NAME`, and flags of Vitest
+ * @throws UsageError for an unknown part
+ */
+export function plan(given: readonly string[]): Plan {
+  const { named, args } = takeParts(given);
+  const { filter: paths } = parseCLI(["vitest", "run", ...args]);
+  // A path alone runs once, whichever parts it is in.
+  if (named.length === 0 && paths.length > 0) {
+    return { runs: [{ args, usesPglite: false }], leftOut: [] };
+  }
+
+  const chosen = named.length > 0 ? named : defaultParts;
+  const flags = args.filter((arg) => !paths.includes(arg));
+  const isWanted = (file: string) =>
+    paths.length === 0 || paths.some((path) => file.includes(fromRoot(path)));
+  // Parts share a run where they can, so that no core waits for the last file of a part.
+  const runs = [true, false].flatMap((usesPglite) => {
+    const files = partNames
+      .filter((name) => chosen.includes(name) && (partOf(name).usesPglite ?? false) === usesPglite)
+      .flatMap(filesOf)
+      .filter(isWanted);
+    return files.length > 0 ? [{ args: [...files, ...flags], usesPglite }] : [];
+  });
+  const leftOut = paths.length > 0 ? [] : partNames.filter((name) => !chosen.includes(name));
+  return { runs, leftOut };
+}
+
+const fromRoot = (path: string) => relative(root, resolve(root, path)).replaceAll("\\", "/");
+
+function takeParts(given: readonly string[]): { named: PartName[]; args: string[] } {
+  const named: PartName[] = [];
+  const args: string[] = [];
+  const left = given.flatMap((arg) => (arg.startsWith("--part=") ? arg.split("=") : arg));
+  for (let arg = left.shift(); arg !== undefined; arg = left.shift()) {
+    if (arg !== "--part") {
+      args.push(arg);
+      continue;
+    }
+    const names = choices.get(left.shift() ?? "");
+    if (!names) throw new UsageError(`--part takes one of: ${[...choices.keys()].join(", ")}.`);
+    named.push(...names);
+  }
+  return { named, args };
+}

@@ -1,0 +1,38 @@
+import { execFileSync } from "node:child_process";
+import { readFileSync } from "node:fs";
+import { join, matchesGlob, relative } from "node:path";
+import { expect, test } from "vitest";
+import { filesOf, partNames, partOf, root, testFiles } from "../src/tests/parts.ts";
+
+const read = (file: string) => readFileSync(join(root, file), "utf8");
+
+test("each test file is in a part, and Vitest finds it once", () => {
+  const list = ["node_modules/vitest/vitest.mjs", "list", "--filesOnly", "--json"];
+  const found: { file: string }[] = JSON.parse(
+    execFileSync(process.execPath, list, { cwd: root, encoding: "utf8" }),
+  );
+  const files = found.map(({ file }) => relative(root, file).replaceAll("\\", "/")).sort();
+  expect(files).toEqual(testFiles());
+  const owned = partNames.filter((name) => !partOf(name).repeats).flatMap(filesOf);
+  expect(owned.sort()).toEqual(files);
+});
+
+// Otherwise a slow file that is renamed would move into `npm test` unnoticed.
+test("each pattern of a part matches a file", () => {
+  const files = testFiles();
+  const unused = partNames
+    .flatMap((name) => partOf(name).files)
+    .filter((pattern) => !files.some((file) => matchesGlob(file, `packages/${pattern}`)));
+  expect(unused).toEqual([]);
+});
+
+test("the GitHub workflow has a job for each part", () => {
+  const workflow = read(".github/workflows/ci.yml");
+  expect(workflow).toContain(`part: [${partNames.join(", ")}]\n`);
+  expect(workflow).toContain("- run: .ci/run ${{ matrix.part }}\n");
+  expect(workflow).toContain("- run: npm run check\n");
+});
+
+test("CONTRIBUTING.md lists each part", () => {
+  expect(read("CONTRIBUTING.md").match(/(?<=^\| `)\w+(?=` \|)/gm)).toEqual(partNames);
+});
