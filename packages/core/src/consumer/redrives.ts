@@ -65,7 +65,10 @@ function resultOf(record: QueueRecord, batch: BatchResult, at: string): RedriveR
   if (label?.message_id === undefined) return [];
   const events = batch.events.filter(({ messageId }) => messageId === record.messageId);
   return {
-    ...{ row_id: label.message_id, job_id: label.job_id, action: resolutionOf(events), at },
+    row_id: label.message_id,
+    job_id: label.job_id,
+    action: resolutionOf(events),
+    at,
     hash: sha256Hex(originalMessage(record).body),
     event_count: events.length,
     event_id: events.length === 1 ? events[0]?.eventId : undefined,
