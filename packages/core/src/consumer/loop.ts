@@ -44,6 +44,9 @@ export async function recordAll(
   const { recorder, timeLeft } = context;
   const entries = groups.flat();
   await storeDeadLetters();
+  // Without load(), no decision depends on an earlier event. So all are prepared at once.
+  const valid = entries.filter(isOpen);
+  if (!valid.some(hasLoad)) applyDecisions(valid);
   for (;;) {
     const unsettled = entries.filter(isOpen);
     const open = next(groups);
@@ -92,10 +95,9 @@ const RELOAD_BACKOFF = { baseMilliseconds: 10, capMilliseconds: 400 };
 
 const hasLoad = ({ content }: Entry): boolean => content.kind === "unloaded";
 
-/** Lets the next events go on to the databases, or settles them. Without `load()`, all go at once. */
+/** Lets the next events go on to the databases, or settles them. */
 async function prepareNext(open: Groups<Entry>, context: LoopContext): Promise<void> {
   const withLoad = open.flat().filter(hasLoad);
-  if (withLoad.length === 0) return applyDecisions(open.flat());
   await pauseAfterConflict(withLoad, context);
   if (context.timeLeft() <= RESERVE_MILLISECONDS) return stopForTime(open);
 
