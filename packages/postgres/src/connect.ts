@@ -1,7 +1,7 @@
 import type { Socket } from "node:net";
 import { type Attempt, runAs } from "./attempt.ts";
 import type { Database, TransactionRequest, Work } from "./database.ts";
-import type { Failure } from "./failure.ts";
+import type { TransactionFailure } from "./failure.ts";
 import { Gate } from "./gate.ts";
 import { ACCESS_SETTINGS } from "./session.ts";
 import { closeSockets, watchSockets } from "./sockets.ts";
@@ -21,13 +21,13 @@ function createDatabase<Tx>(driver: Driver<Tx>): Database {
   const sockets = new Set<Socket>();
   const settingNames = new Set(ACCESS_SETTINGS);
   // No promise yet: this runs inside write(), where a new promise causes a warning.
-  let last: Promise<Failure | undefined> | undefined;
+  let last: Promise<TransactionFailure | undefined> | undefined;
 
   async function start(
     given: TransactionRequest,
     work: Work,
     deadline: number,
-  ): Promise<Failure | undefined> {
+  ): Promise<TransactionFailure | undefined> {
     const request = { ...given, milliseconds: deadline - performance.now() };
     if (request.milliseconds < given.milliseconds / 2) return BUSY;
     const warn = request.warn ?? (() => undefined);
@@ -44,13 +44,18 @@ function createDatabase<Tx>(driver: Driver<Tx>): Database {
   };
 }
 
-const BUSY: Failure = { kind: "conflict", error: "Postgres is busy with earlier transactions" };
+const BUSY: TransactionFailure = {
+  kind: "conflict",
+  error: "Postgres is busy with earlier transactions",
+};
 
 /**
  * A COMMIT that is already on its way may still succeed after the timeout. That is safe: the retry
  * waits for the lock on the receipt, and then finds it.
  */
-async function runInTime<Tx>(transaction: Transaction<Tx>): Promise<Failure | undefined> {
+async function runInTime<Tx>(
+  transaction: Transaction<Tx>,
+): Promise<TransactionFailure | undefined> {
   const { attempt, listSockets } = transaction;
   const { milliseconds } = transaction.request;
   const timeout = Promise.withResolvers<"timeout">();

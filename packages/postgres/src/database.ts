@@ -1,7 +1,7 @@
 import type { Warn } from "@todoke/core/diagnostics/warnings";
-import type { Failure } from "./failure.ts";
+import type { TransactionFailure } from "./failure.ts";
 import type { Notifications } from "./notifications.ts";
-import type { Receipt } from "./receipts.ts";
+import type { SqlReceipt } from "./receipts.ts";
 
 /** The app's function. Only its own {@link Database} knows the type of `tx`. */
 export type WriteRows = (tx: never) => unknown;
@@ -13,7 +13,7 @@ export type IsolationLevel = (typeof ISOLATION_LEVELS)[number];
 export interface TransactionRequest {
   readonly component: string;
   /** Without it, the transaction only tests the database. */
-  readonly receipt: Receipt | undefined;
+  readonly receipt: SqlReceipt | undefined;
   readonly milliseconds: number;
   readonly isolationLevel?: IsolationLevel | undefined;
   readonly warn?: Warn | undefined;
@@ -25,7 +25,7 @@ export interface TransactionRequest {
  * @returns a new digest for the receipt, if the function has read more of its message
  */
 export type Work = (
-  existing: Receipt | undefined,
+  existing: SqlReceipt | undefined,
   run: (writeRows: WriteRows) => Promise<unknown>,
   notifications: Notifications,
 ) => Promise<string | undefined>;
@@ -38,5 +38,5 @@ export interface Database {
    *
    * @returns undefined if the server has confirmed the commit
    */
-  transact(request: TransactionRequest, work: Work): Promise<Failure | undefined>;
+  transact(request: TransactionRequest, work: Work): Promise<TransactionFailure | undefined>;
 }

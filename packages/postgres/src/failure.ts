@@ -2,7 +2,7 @@ import { type DeadLetterReason, DefinitionFault, errorText } from "@todoke/core/
 import { mistakes } from "./messages.ts";
 
 /** Why a transaction did not commit, or may not have committed. */
-export type Failure =
+export type TransactionFailure =
   /** Another transaction is in the way. A retry after a short pause can succeed. */
   | { readonly kind: "conflict"; readonly error: string }
   /** Todoke has rolled back for its own reasons. The next transaction can start at once. */
@@ -56,7 +56,7 @@ export function findSqlError(error: unknown): SqlError | undefined {
 }
 
 /** @see https://www.postgresql.org/docs/current/errcodes-appendix.html */
-export function sqlFailure({ code, message }: SqlError): Failure {
+export function sqlFailure({ code, message }: SqlError): TransactionFailure {
   // Data exceptions quote the value, which the definition may have derived from the payload.
   const text = code.startsWith("22") ? message.replace(/".*"|(?<=: ).*/s, "…") : message;
   const error = `Postgres ${code}: ${text}`;
@@ -80,7 +80,7 @@ const PREPARED =
   "A pooler in transaction mode may not keep prepared statements. " +
   "With postgres.js, set `prepare: false`. With other clients, give queries no name";
 
-export const mistake = (text: string): Failure => ({
+export const mistake = (text: string): TransactionFailure => ({
   kind: "refused",
   reason: "definition_failed",
   error: new DefinitionFault(text),
@@ -91,7 +91,7 @@ const NO_TRANSACTIONS =
   /no transactions support|transactions are not supported|support (interactive )?transactions/i;
 
 /** For an error before the app's function has started. */
-export function beginFailure(error: unknown): Failure {
+export function beginFailure(error: unknown): TransactionFailure {
   const sqlError = findSqlError(error);
   if (sqlError === undefined) {
     if (errorText(error).includes("getSQL is not a function")) return mistake(mistakes.oldDrizzle);
@@ -113,7 +113,7 @@ const NOTIFICATIONS_MISSING =
   "Postgres 42P01: the table todoke_notifications does not exist, so events of this type wait in the queue. " +
   "Add the output of `npx todoke sql notifications` to your migrations and run them.";
 
-export const connectionFailure = (error: unknown): Failure => ({
+export const connectionFailure = (error: unknown): TransactionFailure => ({
   kind: "unavailable",
   reconnect: true,
   error: `Postgres connection failed: ${lastLine(errorText(causesOf(error).findLast((one) => one instanceof Error)))}`,
@@ -130,7 +130,7 @@ export const isConnectionError = (error: unknown): boolean =>
   );
 
 /** For an error of the app's function that did not come from the server or the connection. */
-export function definitionFailure(error: unknown): Failure {
+export function definitionFailure(error: unknown): TransactionFailure {
   const { name, code, params, cause, message } = Object(error);
   const fault = causesOf(error).find((one) => one instanceof DefinitionFault);
   // Prisma's messages show the query's arguments before the last line. Drizzle's list them.

@@ -11,7 +11,7 @@ create table if not exists todoke_receipts (
 );
 `;
 
-export interface Receipt {
+export interface SqlReceipt {
   readonly eventId: string;
   readonly eventType: string;
   readonly fingerprint: string;
@@ -31,7 +31,7 @@ export interface Start {
    * Also missing if another transaction committed the receipt during the statement. The statement
    * cannot see that row, but a retry can.
    */
-  readonly existing: Receipt | null;
+  readonly existing: SqlReceipt | null;
 }
 
 /** Above the second after which Postgres detects a deadlock. */
@@ -45,7 +45,7 @@ const LOCK_MILLISECONDS = 1_500;
  */
 export function insertReceipt(
   component: string,
-  receipt: Receipt | undefined,
+  receipt: SqlReceipt | undefined,
   milliseconds: number,
   settingNames: Iterable<string>,
 ): string {

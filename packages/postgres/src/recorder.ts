@@ -27,10 +27,10 @@ import type {
 import type { Recorder } from "@todoke/core/recording/record";
 import type { SqlOptions, SqlRecorder, SqlWrite } from "@todoke/core/recording/sql";
 import type { Database, IsolationLevel, Work, WriteRows } from "./database.ts";
-import type { Failure } from "./failure.ts";
+import type { TransactionFailure } from "./failure.ts";
 import type { Notifications } from "./notifications.ts";
 import { type Cleaner, createCleaner } from "./old-notifications.ts";
-import type { Receipt } from "./receipts.ts";
+import type { SqlReceipt } from "./receipts.ts";
 
 export interface PostgresWrite extends SqlWrite {
   readonly database: Database;
@@ -245,7 +245,7 @@ function stopWatching(slot: PreparedSlot, error: unknown): boolean {
 
 interface Failed {
   readonly kind: "failed";
-  readonly failure: Failure;
+  readonly failure: TransactionFailure;
   /** The database has answered the first statement. */
   readonly hasBegun: boolean;
 }
@@ -307,7 +307,7 @@ async function transact(
 /** Continues with what an earlier delivery has committed. */
 async function takeOver(
   event: SqlEvent,
-  existing: Receipt,
+  existing: SqlReceipt,
   notifications: Notifications,
 ): Promise<Prepared | NotRecorded> {
   const detail = event.mismatch(existing);

@@ -10,11 +10,11 @@ import {
   beginFailure,
   connectionFailure,
   definitionFailure,
-  type Failure,
   findSqlError,
   isConnectionError,
   mistake,
   sqlFailure,
+  type TransactionFailure,
 } from "./failure.ts";
 import type { Gate } from "./gate.ts";
 import { mistakes } from "./messages.ts";
@@ -53,15 +53,18 @@ export interface Transaction<Tx> {
 }
 
 /** The function changed a setting whose old value was not read. The next transaction reads it. */
-const NEW_SETTINGS: Failure = { kind: "repeat", error: "Postgres has a new setting" };
-const OVERLAP: Failure = { kind: "conflict", error: "Postgres is applying a copy of this event" };
+const NEW_SETTINGS: TransactionFailure = { kind: "repeat", error: "Postgres has a new setting" };
+const OVERLAP: TransactionFailure = {
+  kind: "conflict",
+  error: "Postgres is applying a copy of this event",
+};
 const PING = "select 1 as answer";
 
 /** Rolls the transaction back for a reason that is already known. */
 class Rollback extends Error {
-  readonly failure: Failure;
+  readonly failure: TransactionFailure;
 
-  constructor(failure: Failure) {
+  constructor(failure: TransactionFailure) {
     super("Roll back");
     this.failure = failure;
   }
@@ -74,10 +77,10 @@ class Rollback extends Error {
 export async function run<Tx>(
   transaction: Transaction<Tx>,
   abandoned: Promise<void>,
-): Promise<Failure | undefined> {
+): Promise<TransactionFailure | undefined> {
   const { driver, attempt, request } = transaction;
   // Kept here, because a client throws the error of its ROLLBACK instead if that fails too.
-  let failure: Failure | undefined;
+  let failure: TransactionFailure | undefined;
   let hasCommitted = false;
   try {
     await driver.transaction(async (tx) => {
@@ -191,7 +194,7 @@ async function write<Tx>(
 }
 
 /** For an error of Todoke's statements, or of the client's BEGIN and COMMIT. */
-function ownFailure(error: unknown, attempt: Attempt): Failure {
+function ownFailure(error: unknown, attempt: Attempt): TransactionFailure {
   if (attempt.isBlocked) return mistake(mistakes.blocked);
   // Deferred constraints fail at COMMIT.
   const sqlError = attempt.phase === "commit" && findSqlError(error);
@@ -204,7 +207,7 @@ async function writeFailure<Tx>(
   error: unknown,
   tx: Tx,
   transaction: Transaction<Tx>,
-): Promise<Failure> {
+): Promise<TransactionFailure> {
   const { attempt } = transaction;
   // The function may have caught an SQL error first, such as a missing foreign key.
   if (error instanceof NotYet) return definitionFailure(error);
@@ -224,13 +227,13 @@ async function writeFailure<Tx>(
   }
 }
 
-function hiddenFailure({ connection, gate }: Attempt): Failure | undefined {
+function hiddenFailure({ connection, gate }: Attempt): TransactionFailure | undefined {
   const hidden = connection?.lastError ?? gate.lastError;
   return hidden && sqlFailure(hidden);
 }
 
 /** The function has hidden an SQL error. If that error was transient, the event is still retried. */
-function caughtFailure(attempt: Attempt, text = mistakes.caught): Failure {
+function caughtFailure(attempt: Attempt, text = mistakes.caught): TransactionFailure {
   const failure = hiddenFailure(attempt);
   return failure && failure.kind !== "refused" ? failure : mistake(text);
 }

@@ -30,7 +30,7 @@ export type AuditAction =
  * An audit row with its key and TTL. Each manual action has one, which Activity lists. A job's
  * results for single events are audit rows too. The index `by_event` finds both.
  */
-export interface Entry extends AuditColumns {
+export interface AuditRow extends AuditColumns {
   readonly kind: string;
   /** Sorts by time. */
   readonly id: string;
@@ -50,8 +50,8 @@ export function entryOf(
   action: AuditAction,
   { name, reason }: Actor,
   context: Pick<OperationsContext, "clock" | "random">,
-  more: Partial<Entry> = {},
-): Entry {
+  more: Partial<AuditRow> = {},
+): AuditRow {
   const now = context.clock();
   const row = kinds.audit.row(newId(context));
   return {
@@ -86,7 +86,7 @@ export async function countRows(kind: OpsKind, context: OperationsContext): Prom
 export async function entriesOfEvent(
   eventId: string,
   context: OperationsContext,
-): Promise<Entry[]> {
+): Promise<AuditRow[]> {
   const { Items = [] } = await context.dynamodb.send(
     new QueryCommand({
       TableName: context.tables.Ops,
@@ -100,7 +100,7 @@ export async function entriesOfEvent(
   const keys = Items.flatMap(({ kind, id }): Item[] => (kind && id ? [{ kind, id }] : []));
   const entries = await readItems(context, context.tables.Ops, keys);
   // In Ops, only audit rows have an `event_id`.
-  return entries.map((item) => toPlain(item) as unknown as Entry);
+  return entries.map((item) => toPlain(item) as unknown as AuditRow);
 }
 
 /** Lists manual actions, newest first, with the current state of their jobs. */

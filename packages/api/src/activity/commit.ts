@@ -8,14 +8,14 @@ import { kinds } from "@todoke/core/ops/kinds";
 import { opsItem } from "@todoke/core/ops/store";
 import type { OperationsContext } from "../base/context.ts";
 import { ApiProblem } from "../base/problem.ts";
-import type { Entry } from "./activity.ts";
+import type { AuditRow } from "./activity.ts";
 
 const CONTENTION = { baseMilliseconds: 40, capMilliseconds: 400 };
 const MAX_ATTEMPTS = 5;
 
 /** A manual action: its audit row and its effect. */
 export interface Act {
-  readonly entry: Entry;
+  readonly entry: AuditRow;
   /** Conditional writes. Omitted if the effect is outside DynamoDB. */
   readonly effects?: readonly TransactWriteItem[];
   /** The idempotency key. A second action by the same caller with this key does nothing. */

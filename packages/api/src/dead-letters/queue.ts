@@ -40,11 +40,11 @@ export interface QueueToRead {
   /** Whether long FIFO groups are read to their end. See {@link sendToEnd}. */
   readonly readsLongGroups: boolean;
   /** True ends the reading early. */
-  isDone?(found: Found): boolean;
+  isDone?(found: QueueFindings): boolean;
 }
 
 /** What a reading has found so far. */
-export interface Found {
+export interface QueueFindings {
   /** The ids of the rows that it has created. */
   readonly created: Set<string>;
   /** The ids of the rows whose copy is in the queue. */
@@ -75,8 +75,13 @@ export async function readQueue(
   { kind, url, depth, readsLongGroups, isDone }: QueueToRead,
   timeLeft: TimeLeft,
   context: OperationsContext,
-): Promise<Found & { readonly isComplete: boolean }> {
-  const found: Found = { created: new Set(), copied: new Set(), removed: [], sent: new Set() };
+): Promise<QueueFindings & { readonly isComplete: boolean }> {
+  const found: QueueFindings = {
+    created: new Set(),
+    copied: new Set(),
+    removed: [],
+    sent: new Set(),
+  };
   const longGroups = new Set<string | undefined>();
   let subscriptions: Promise<Subscription[]> | undefined;
 
@@ -113,7 +118,7 @@ export async function readQueue(
 /** Stores the failures that are new, and the ids under which the API finds the messages. */
 async function storeRows(
   own: readonly OwnMessage[],
-  { created }: Found,
+  { created }: QueueFindings,
   timeLeft: TimeLeft,
   context: OperationsContext,
 ): Promise<Copy[]> {

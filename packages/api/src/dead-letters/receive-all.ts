@@ -16,7 +16,7 @@ const HIDDEN_SECONDS = 60;
 /** The time that it takes to make one message visible again: 80 in a round trip of 20 ms. */
 const RELEASE_MILLISECONDS = 0.25;
 
-export interface Reading {
+export interface ReceiveOptions {
   readonly url: string;
   /** How many messages the queue probably holds. */
   readonly depth: number;
@@ -36,7 +36,7 @@ export const groupOf = ({ Attributes }: Message): string | undefined => Attribut
  * @returns whether the queue had no more messages to give
  */
 export async function receiveAll(
-  { url: QueueUrl, depth, handle, isDone }: Reading,
+  { url: QueueUrl, depth, handle, isDone }: ReceiveOptions,
   timeLeft: TimeLeft,
   { sqs }: OperationsContext,
 ): Promise<boolean> {

@@ -1,6 +1,6 @@
 import type { TransactWriteItem } from "@aws-sdk/client-dynamodb";
 import type { TimeLeft } from "@todoke/core/base/time";
-import type { Entry } from "../activity/activity.ts";
+import type { AuditRow } from "../activity/activity.ts";
 import type { OperationsContext } from "../base/context.ts";
 import type * as c from "../contract.ts";
 import type { Find } from "./find.ts";
@@ -19,13 +19,13 @@ export interface Erasure {
   /** Finds the request's value. Without a value it finds nothing. */
   readonly find: Find;
   /** The audit row. A plan adds what it knows about the item. */
-  readonly entry: Entry;
+  readonly entry: AuditRow;
   readonly timeLeft: TimeLeft;
 }
 
 /** One transaction. Its conditions fail if the item has changed since it was read. */
-export interface Plan {
-  readonly entry: Entry;
+export interface ErasePlan {
+  readonly entry: AuditRow;
   readonly effects: readonly TransactWriteItem[];
 }
 
@@ -33,7 +33,7 @@ export interface Plan {
 export type PlanErasure = (
   erasure: Erasure,
   context: OperationsContext,
-) => Promise<Plan | Exclude<c.EraseOutcome, "erased">>;
+) => Promise<ErasePlan | Exclude<c.EraseOutcome, "erased">>;
 
 /** What stands in place of an erased text. */
 export const ERASED = "…";

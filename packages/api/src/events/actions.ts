@@ -3,7 +3,7 @@ import { isoTime, type TimeLeft } from "@todoke/core/base/time";
 import { toWrite } from "@todoke/core/definition/write";
 import { Inbox } from "@todoke/core/inbox/entity";
 import { type InboxRow, readRow, shardOf } from "@todoke/core/inbox/row";
-import { type Actor, type Entry, entryOf } from "../activity/activity.ts";
+import { type Actor, type AuditRow, entryOf } from "../activity/activity.ts";
 import { commit } from "../activity/commit.ts";
 import type { OperationsContext } from "../base/context.ts";
 import { ApiProblem } from "../base/problem.ts";
@@ -27,7 +27,7 @@ export async function republish(
   by: Actor & { readonly force: boolean },
   timeLeft: TimeLeft,
   context: OperationsContext,
-  more: Partial<Entry> = {},
+  more: Partial<AuditRow> = {},
 ): Promise<c.Republished> {
   const item = await getRow(eventId, context);
   if (item === undefined) throw new ApiProblem("not_found");

@@ -21,7 +21,7 @@ import { reportMissed } from "./missed.ts";
 import { removeCopies } from "./remove-copies.ts";
 import { hasQueued, readOutcomes } from "./rows.ts";
 import {
-  type Action,
+  type DeadLetterAction,
   type DeadLetterRequest,
   filterOf,
   type Rows,
@@ -65,7 +65,7 @@ function kindsOf({ action, letters }: DeadLetterRequest) {
   return deadLetterKinds.filter((kind) => kind === (SCOPES[action].kind ?? kind));
 }
 
-async function actionOf(action: Action, { context }: Worker) {
+async function actionOf(action: DeadLetterAction, { context }: Worker) {
   switch (action) {
     case "dead_letters.redrive":
       return redrive;

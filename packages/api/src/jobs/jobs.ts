@@ -6,7 +6,7 @@ import { readCopyIds } from "@todoke/core/dead-letters/copy-ids";
 import { toPlain } from "@todoke/core/dynamodb/attribute-value";
 import { kinds } from "@todoke/core/ops/kinds";
 import { opsItem, opsKey } from "@todoke/core/ops/store";
-import { type Actor, type Entry, entryOf } from "../activity/activity.ts";
+import { type Actor, type AuditRow, entryOf } from "../activity/activity.ts";
 import { commit } from "../activity/commit.ts";
 import type { OperationsContext } from "../base/context.ts";
 import { newId, readItems, setColumns } from "../base/items.ts";
@@ -57,7 +57,7 @@ export async function createJob(
 export async function newJobWrites(
   id: string,
   request: c.JobBody,
-  { at, actor, reason }: Entry,
+  { at, actor, reason }: AuditRow,
   context: OperationsContext,
 ): Promise<TransactWriteItem[]> {
   const { action, rate_per_second } = request;

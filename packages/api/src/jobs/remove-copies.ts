@@ -5,7 +5,7 @@ import { opsKey } from "@todoke/core/ops/store";
 import { setColumns } from "../base/items.ts";
 import { countMessages } from "../base/queues.ts";
 import { sumOf } from "../dead-letters/query.ts";
-import { type Found, mayReceive, queueUrlOf, readQueue } from "../dead-letters/queue.ts";
+import { mayReceive, type QueueFindings, queueUrlOf, readQueue } from "../dead-letters/queue.ts";
 import { readOutcomes } from "./rows.ts";
 import type { Worker } from "./worker.ts";
 
@@ -33,7 +33,7 @@ async function removeFrom(kind: DeadLetterKind, { job, context, timeLeft }: Work
   const wanted = sumOf(outcomes);
   if (waiting === 0 || wanted === 0) return;
   const end = context.clock() + READ_MILLISECONDS;
-  const isDone = ({ removed }: Found) =>
+  const isDone = ({ removed }: QueueFindings) =>
     context.clock() > end || removed.filter((row) => row.job?.id === job.id).length >= wanted;
   const readsLongGroups = in_flight === 0 && waiting <= LONG_GROUPS_MAX_DEPTH;
   const queue = { kind, url, depth: waiting, readsLongGroups, isDone };

@@ -3,7 +3,7 @@ import { isoTime } from "@todoke/core/base/time";
 import type { InboxRow } from "@todoke/core/inbox/row";
 import { kinds } from "@todoke/core/ops/kinds";
 import { opsKey, opsTtl } from "@todoke/core/ops/store";
-import { type Entry, entryOf } from "../activity/activity.ts";
+import { type AuditRow, entryOf } from "../activity/activity.ts";
 import { setColumns } from "../base/items.ts";
 import { ApiProblem } from "../base/problem.ts";
 import type * as c from "../contract.ts";
@@ -90,7 +90,7 @@ async function republishOne(
   // Written in the transaction of the republish. After a crash, the sweeper publishes the event.
   const entry = entryOf(job.action, by, context);
   const row = kinds.jobResult(job.id).row(entry.id);
-  const result: Entry & ResultRow = {
+  const result: AuditRow & ResultRow = {
     ...entry,
     kind: row.kind,
     id: row.id,

@@ -8,19 +8,22 @@ import type { Worker } from "./worker.ts";
 // Which dead letters a job works on.
 
 export type DeadLetterRequest = Exclude<c.JobBody, { action: "event.republish" }>;
-export type Action = DeadLetterRequest["action"];
+export type DeadLetterAction = DeadLetterRequest["action"];
 /** `copy_id` is set if the request named the dead letter by the id of a copy. */
 export type Rows = readonly (DeadLetterRow & Pick<JobResult, "copy_id">)[];
 
 /** The kind and the status that each action applies to. */
-export const SCOPES: Record<Action, Pick<Filter, "status"> & Partial<Pick<Filter, "kind">>> = {
+export const SCOPES: Record<
+  DeadLetterAction,
+  Pick<Filter, "status"> & Partial<Pick<Filter, "kind">>
+> = {
   "dead_letters.redrive": { status: "open", kind: "dead_letter" },
   "undelivered.resend": { status: "open", kind: "undelivered" },
   "dead_letters.discard": { status: "open" },
   "dead_letters.restore": { status: "discarded" },
 };
 
-export const filterOf = (action: Action, filter: c.DeadLetterFilter): Filter => ({
+export const filterOf = (action: DeadLetterAction, filter: c.DeadLetterFilter): Filter => ({
   ...filter,
   kind: filter.kind ?? "dead_letter",
   ...SCOPES[action],

@@ -9,7 +9,7 @@ import {
 } from "@todoke/core/dynamodb/attribute-value";
 import { type InboxRow, readRow, type WrittenRow } from "@todoke/core/inbox/row";
 import pMap from "p-map";
-import { type Entry, entriesOfEvent } from "../activity/activity.ts";
+import { type AuditRow, entriesOfEvent } from "../activity/activity.ts";
 import { answerBytes } from "../base/answer-size.ts";
 import type { ApiContext, HealthContext } from "../base/context.ts";
 import { ApiProblem } from "../base/problem.ts";
@@ -160,7 +160,7 @@ export function logUrl(
  */
 function timelineOf(
   row: InboxRow | undefined,
-  entries: readonly Entry[],
+  entries: readonly AuditRow[],
   caller: Caller,
 ): c.Step[] {
   // A job also has a row for an event that it skipped. That row has overwritten nothing.

@@ -43,7 +43,7 @@ export class SendFailed extends Error {
   }
 }
 
-export interface Sender {
+export interface QueueSender {
   readonly sqs: SQSClient;
   readonly queueUrl: string;
   readonly sleep: Sleep;
@@ -63,7 +63,7 @@ const RETRY = { baseMilliseconds: 200, capMilliseconds: 1_000 };
 export async function sendEvents(
   events: readonly OutgoingEvent[],
   timeLeft: TimeLeft,
-  { sqs, queueUrl, sleep, random }: Sender,
+  { sqs, queueUrl, sleep, random }: QueueSender,
 ): Promise<void> {
   const fifo = queueUrl.endsWith(".fifo");
   const messages = events.map((event, index) => ({

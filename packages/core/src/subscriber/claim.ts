@@ -17,7 +17,7 @@ export interface Inbox {
 }
 
 /** The right to handle one notification. Each of its writes fails if another delivery took over. */
-export interface Claim {
+export interface NotificationClaim {
   readonly kind: "claimed";
   readonly key: string;
   /** The item, for messages to an operator. */
@@ -32,7 +32,8 @@ export interface Claim {
   release(remembered?: string): Promise<unknown>;
 }
 
-type ClaimOutcome = Claim | { readonly kind: "done" } | { readonly kind: "claimed-elsewhere" };
+type ClaimOutcome =
+  NotificationClaim | { readonly kind: "done" } | { readonly kind: "claimed-elsewhere" };
 
 /**
  * Claims a notification until Lambda would end this invocation.

@@ -7,7 +7,7 @@ export interface DeliveryOptions {
   readonly maxAttempts?: number | undefined;
 }
 
-export interface Delivery {
+export interface DeliverySettings {
   readonly timeoutSeconds: number;
   readonly visibilitySeconds: number;
   readonly batchSize: number;
@@ -24,7 +24,7 @@ const MAX_TIMEOUT_SECONDS = 15 * 60;
 /** A moved message keeps its age. The last day is for the sweeper, which stores it as a row. */
 const MAX_RETRY_SECONDS = daysToSeconds(limits.queueRetentionDays - 1);
 
-export function deliveryOf({ timeoutSeconds, maxAttempts }: DeliveryOptions): Delivery {
+export function deliveryOf({ timeoutSeconds, maxAttempts }: DeliveryOptions): DeliverySettings {
   const seconds = timeoutSeconds ?? limits.consumerTimeoutSeconds;
   return {
     timeoutSeconds: seconds,

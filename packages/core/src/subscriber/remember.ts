@@ -6,7 +6,7 @@ import { backoffMilliseconds, type Random, type Sleep, type TimeLeft } from "../
 import type { Warn } from "../diagnostics/warnings.ts";
 import { type ChangeOf, toJsonText } from "../values/json-text.ts";
 import { ContentLost } from "../values/plain-data.ts";
-import type { Claim } from "./claim.ts";
+import type { NotificationClaim } from "./claim.ts";
 
 /**
  * A value after a round trip through JSON: a date becomes a string, and methods are left out. The
@@ -59,7 +59,7 @@ const RETRY = { baseMilliseconds: 100, capMilliseconds: 1_000 };
 
 /** The `remember` of one delivery. */
 export function createMemory(
-  claim: Claim,
+  claim: NotificationClaim,
   timeLeft: TimeLeft,
   { sleep, random }: { readonly sleep: Sleep; readonly random: Random },
   warn: Warn,

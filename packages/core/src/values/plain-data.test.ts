@@ -10,7 +10,7 @@ import { fromBusinessWrite } from "../definition/write.ts";
 import { type Warn, warningText } from "../diagnostics/warnings.ts";
 import { toUnrounded } from "../dynamodb/attribute-value.ts";
 import { toOutgoingEvents } from "../sending/outgoing-event.ts";
-import type { Claim } from "../subscriber/claim.ts";
+import type { NotificationClaim } from "../subscriber/claim.ts";
 import { createMemory } from "../subscriber/remember.ts";
 import { readNotification } from "../subscriber/subscriber.ts";
 import { copyOf } from "./copy.ts";
@@ -174,7 +174,10 @@ const boundaries: [name: string, Cross, Forms][] = [
     "remember",
     (value, warn) => {
       // `remember` uses only these fields of a claim.
-      const claim = { remembered: undefined, store: async () => {} } as unknown as Claim;
+      const claim = {
+        remembered: undefined,
+        store: async () => {},
+      } as unknown as NotificationClaim;
       const time = { sleep: async () => {}, random: Math.random };
       return createMemory(claim, () => 30_000, time, warn).remember(() => value);
     },

@@ -86,7 +86,10 @@ export function createSubscriber<Events extends readonly EventType[]>({
   const ops = subscriberOpsTable && { ...inbox, tableName: subscriberOpsTable };
   const reportProgress = ops && createProgressReporter(ops);
 
-  const handle = async (record: Delivery, timeLeft: TimeLeft): Promise<SubscriberOutcome> => {
+  const handle = async (
+    record: NotificationRecord,
+    timeLeft: TimeLeft,
+  ): Promise<SubscriberOutcome> => {
     const notification = notificationOf(record);
     let outcome = NOT_FROM_TODOKE;
     if (notification) {
@@ -110,7 +113,7 @@ export function createSubscriber<Events extends readonly EventType[]>({
     if (probe) return { batchItemFailures: [], reach: await reachAll(probe, dynamodb, tableName) };
     const timeLeft = () => context.getRemainingTimeInMillis();
     const wasSuspect = mayBeBroken();
-    const records: readonly Delivery[] = event.Records;
+    const records: readonly NotificationRecord[] = event.Records;
     assertTextBodies(records.map((one) => ("Sns" in one ? one.Sns.Message : one.body)));
     for (const record of records.filter((one) => "Sns" in one)) {
       const outcome = await handle(record, timeLeft);
@@ -204,14 +207,14 @@ export function handlerOf(on: Handler | object, eventType: string): Handler | un
   return Object.hasOwn(handlers, eventType) ? handlers[eventType] : undefined;
 }
 
-type Delivery = SQSRecord | SNSEventRecord;
+type NotificationRecord = SQSRecord | SNSEventRecord;
 
 const NOT_FROM_TODOKE: SubscriberOutcome = {
   kind: "given-back",
   error: "The message has no event_id or event_type attribute, so Todoke did not publish it",
 };
 
-function notificationOf(record: Delivery): ReceivedNotification | undefined {
+function notificationOf(record: NotificationRecord): ReceivedNotification | undefined {
   if ("Sns" in record) {
     const { Message, MessageAttributes, Subject } = record.Sns;
     const values = Object.entries(MessageAttributes).map(([key, { Value }]) => [key, Value]);

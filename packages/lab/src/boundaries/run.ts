@@ -9,7 +9,7 @@ import { createTables } from "@todoke/local/engines/tables";
 import { createFaults } from "@todoke/local/faults/faults";
 import { startGateway } from "@todoke/local/faults/gateway";
 import type { Translated } from "../cli.ts";
-import type { Delivery, Outcome, Point, Strategy, WorkerReport } from "./worker.ts";
+import type { Point, Strategy, WorkerInput, WorkerOutcome, WorkerReport } from "./worker.ts";
 
 /** Rows of `processed`, sum of `effects`, and lines written outside the database. */
 export type Counts = readonly [processed: number, effects: number, outside: number];
@@ -53,7 +53,7 @@ export interface CaseRecord {
 /** A database engine. It creates an empty database for each case. */
 export interface Backend {
   create(name: string): Promise<{
-    readonly database: Delivery["database"];
+    readonly database: WorkerInput["database"];
     /** Reads through a connection that no worker uses. */
     counts(): Promise<readonly [processed: number, effects: number]>;
   }>;
@@ -91,12 +91,12 @@ export async function play(one: Case, backend: Backend, folder: string): Promise
   return { name, counts: observed, ends };
 }
 
-function startWorker(delivery: Delivery): Worker {
+function startWorker(input: WorkerInput): Worker {
   const script = join(import.meta.dirname, "worker.ts");
-  const child = spawnOwn(process.execPath, [script, JSON.stringify(delivery)], {
+  const child = spawnOwn(process.execPath, [script, JSON.stringify(input)], {
     stdio: ["ignore", "ignore", "pipe", "ipc"],
   });
-  let outcome: Outcome | undefined;
+  let outcome: WorkerOutcome | undefined;
   let stderr = "";
   const paused = Promise.withResolvers<Point>();
   child.stderr?.on("data", (text) => {

@@ -10,7 +10,7 @@ export type Point = "after-receipt" | "after-effect" | "before-commit" | "after-
 /** How a worker tries to prevent a second effect. */
 export type Strategy = "no-dedup" | "receipt-first" | "effect-first" | "atomic";
 
-export type Outcome =
+export type WorkerOutcome =
   /** This worker committed the effect. */
   | "applied"
   /** The receipt already existed. Nothing was written. */
@@ -18,7 +18,7 @@ export type Outcome =
   /** Another worker holds the rows. The event may or may not be a duplicate: retry. */
   | "busy";
 
-export interface Delivery {
+export interface WorkerInput {
   readonly strategy: Strategy;
   /** The worker waits here until it is resumed or killed. */
   readonly pauseAt?: Point | undefined;
@@ -31,7 +31,7 @@ export interface Delivery {
 
 export type WorkerReport =
   | { readonly kind: "reached"; readonly point: Point }
-  | { readonly kind: "ended"; readonly outcome: Outcome };
+  | { readonly kind: "ended"; readonly outcome: WorkerOutcome };
 
 /** The fixed input of the article: the same for every case and every delivery. */
 const EVENT = { id: "demo-event-001", amount: 1 };
@@ -42,11 +42,11 @@ interface Database {
   addReceipt(): Promise<boolean>;
   addEffect(): Promise<void>;
   /** Writes receipt and effect in one transaction. */
-  addBoth(beforeCommit: () => Promise<void>): Promise<Outcome>;
+  addBoth(beforeCommit: () => Promise<void>): Promise<WorkerOutcome>;
 }
 
-async function deliver(delivery: Delivery): Promise<Outcome> {
-  const { strategy, pauseAt, outside, database: where } = delivery;
+async function deliver(input: WorkerInput): Promise<WorkerOutcome> {
+  const { strategy, pauseAt, outside, database: where } = input;
   const database =
     where.kind === "sqlite" ? sqlite(where.file) : await dynamodb(where.endpoint, where.prefix);
   const pause = async (point: Point) => {
@@ -182,7 +182,7 @@ const report = (message: WorkerReport): void => void process.send?.(message);
 
 // Exit when the parent process dies.
 process.on("disconnect", () => process.exit());
-// run.ts passes a `Delivery`.
-const outcome = await deliver(JSON.parse(process.argv[2] ?? "") as Delivery);
+// run.ts passes a `WorkerInput`.
+const outcome = await deliver(JSON.parse(process.argv[2] ?? "") as WorkerInput);
 report({ kind: "ended", outcome });
 process.disconnect?.();

@@ -7,7 +7,7 @@ import {
   sqlFailure,
 } from "@todoke/postgres/failure";
 import type { Notifications } from "@todoke/postgres/notifications";
-import type { Receipt } from "@todoke/postgres/receipts";
+import type { SqlReceipt } from "@todoke/postgres/receipts";
 import type { Payment, Tx } from "../domain.ts";
 
 /** A payment to this account violates a check constraint. */
@@ -17,14 +17,14 @@ export const CLOSED_ACCOUNT = "closed";
 export interface Transaction {
   /** When the server ends the transaction if its client has disappeared, in epoch milliseconds. */
   readonly until: number;
-  readonly receipts: Receipt[];
+  readonly receipts: SqlReceipt[];
   readonly payments: (Payment & { readonly number: number })[];
   /** Its changes to `todoke_notifications`, by event id. Undefined deletes the row. */
   readonly notifications: Map<string, string | undefined>;
 }
 
 type Sql =
-  | { readonly verb: "insert receipt"; readonly receipt: Receipt }
+  | { readonly verb: "insert receipt"; readonly receipt: SqlReceipt }
   | { readonly verb: "insert payment"; readonly payment: Payment }
   | { readonly verb: "insert notification"; readonly eventId: string; readonly text: string }
   | { readonly verb: "select notification" | "select payment"; readonly eventId: string }
@@ -48,7 +48,7 @@ const OLD_MILLISECONDS = 3_600_000;
 
 /** A Postgres server with transactions and row locks. Every wait for a lock times out. */
 export class Postgres {
-  readonly #receipts = new Map<string, Receipt>();
+  readonly #receipts = new Map<string, SqlReceipt>();
   readonly #notifications = new Map<string, { readonly text: string; readonly at: number }>();
   readonly #paid = new Set<string>();
   readonly #locks = new Map<string, Transaction>();
@@ -137,7 +137,7 @@ export const simulatedDatabase = (
     };
     try {
       const existing =
-        receipt && (await send<Receipt | undefined>({ verb: "insert receipt", receipt }));
+        receipt && (await send<SqlReceipt | undefined>({ verb: "insert receipt", receipt }));
       // The lab pairs this database only with functions that take a `Tx`.
       await work(existing, async (writeRows) => writeRows(tx as never), notifications);
       await send({ verb: "commit" });

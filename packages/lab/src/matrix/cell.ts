@@ -4,7 +4,7 @@ import { describeViolation, violationsOf } from "../guarantees.ts";
 import type { Deployment, ProcessName } from "./deployment.ts";
 import type { Exchange } from "./exchange.ts";
 import { type Cell, type Task, tasks } from "./points.ts";
-import { ANSWER, Run, type TimelineEntry } from "./run.ts";
+import { ANSWER, CellRun, type TimelineEntry } from "./run.ts";
 import { isSqlRow } from "./systems.ts";
 
 /** Numbers of events. An event with three notifications counts once in `publishedTwice`. */
@@ -54,7 +54,7 @@ const hasValidEvents = ({ point: { task } }: Cell): boolean =>
 
 /** Interrupts a process at the cell's point, lets the system recover, and counts the events. */
 export async function runCell(cell: Cell, deployment: Deployment): Promise<CellResult> {
-  using run = new Run(cell, deployment);
+  using run = new CellRun(cell, deployment);
   await prepare(run);
   const isReached = await interrupt(run);
   await drain(run);
@@ -68,7 +68,7 @@ export async function runCell(cell: Cell, deployment: Deployment): Promise<CellR
 }
 
 /** Creates the work that the cell interrupts. */
-async function prepare(run: Run): Promise<void> {
+async function prepare(run: CellRun): Promise<void> {
   const { task, step } = run.cell.point;
   const isMovedBySqs = FINAL_STATUS[task] === "resolved";
   await run.send(isMovedBySqs ? "deadLetters" : "events", hasValidEvents(run.cell) ? 1 : "invalid");
@@ -104,7 +104,7 @@ function matcherOf({ system, point: { step, phase, nth } }: Cell): (exchange: Ex
 }
 
 /** @returns whether the process reached the point */
-async function interrupt(run: Run): Promise<boolean> {
+async function interrupt(run: CellRun): Promise<boolean> {
   const { fault, point } = run.cell;
   const { task, step } = point;
   const { actor } = tasks[task];
@@ -148,7 +148,7 @@ async function interrupt(run: Run): Promise<boolean> {
 }
 
 /** Without further faults, the consumer, the sweeper and an operator work until nothing is left. */
-async function drain(run: Run): Promise<void> {
+async function drain(run: CellRun): Promise<void> {
   const { cell, deployment, ids } = run;
   const { messaging } = deployment;
   const finalStatus = FINAL_STATUS[cell.point.task];
@@ -176,18 +176,18 @@ async function drain(run: Run): Promise<void> {
   }
 }
 
-async function deliverAll(run: Run): Promise<void> {
+async function deliverAll(run: CellRun): Promise<void> {
   if (await run.deliver()) await deliverAll(run);
 }
 
 /** A redrive in the sweeper function waits for the consumer's results, so both run at once. */
-async function sweepAndDeliver(run: Run): Promise<void> {
+async function sweepAndDeliver(run: CellRun): Promise<void> {
   const swept = run.invoke("sweeper-1").then(() => true);
   while (!(await Promise.race([swept, sleep(200, false)]))) await deliverAll(run);
 }
 
 /** Subscribers get each notification again. Todoke gets each event again after its inbox row has expired. */
-async function sendAgain(run: Run): Promise<void> {
+async function sendAgain(run: CellRun): Promise<void> {
   const { cell, deployment, ids } = run;
   if (!cell.system.isSubscriber) {
     if (!cell.system.isTodoke || !hasValidEvents(cell)) return;
@@ -203,7 +203,7 @@ async function sendAgain(run: Run): Promise<void> {
   await deliverAll(run);
 }
 
-async function count(run: Run): Promise<Counts> {
+async function count(run: CellRun): Promise<Counts> {
   const { cell, deployment, ids } = run;
   const counters = await deployment.counters(ids);
   const deadLetters = Map.groupBy(await run.deadLetters(), ({ event_id }) => event_id?.S);

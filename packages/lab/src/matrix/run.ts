@@ -29,7 +29,7 @@ export const ANSWER = "answer to SQS";
 let cellNumber = 0;
 
 /** The actions of one cell on its deployment, and their timeline. */
-export class Run {
+export class CellRun {
   readonly cell: Cell;
   readonly deployment: Deployment;
   readonly ids: readonly string[];

@@ -1,7 +1,7 @@
 import { settle } from "@todoke/core/recording/order";
 import type { Database } from "@todoke/postgres/database";
 import type { Notifications } from "@todoke/postgres/notifications";
-import type { Receipt } from "@todoke/postgres/receipts";
+import type { SqlReceipt } from "@todoke/postgres/receipts";
 import type { PostgresWrite } from "@todoke/postgres/recorder";
 import type { Decorators, System } from "../wiring.ts";
 import { type Bug, bug } from "./bug.ts";
@@ -28,7 +28,7 @@ const onDatabase = (
   },
 });
 
-type Found = Receipt | undefined;
+type Found = SqlReceipt | undefined;
 
 /** Changes which receipt the recorder sees as existing. */
 const mapExisting = (change: (existing: Found, system: System) => Found) =>

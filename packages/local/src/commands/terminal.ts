@@ -1,4 +1,4 @@
-import type { Message } from "@todoke/functions/alerts/message";
+import type { AlertMessage } from "@todoke/functions/alerts/message";
 import type { EventOutcome, LoggedWarning } from "../lambda/function-log.ts";
 import { InitFailed } from "../lambda/lambda.ts";
 
@@ -86,7 +86,7 @@ const printLogged = (text: string): void => print(text.replace(/\p{Cc}+/gu, " ")
 /** @param url the dashboard's */
 export const printAlerts =
   (url: string) =>
-  ({ heading, lines, path }: Message): void =>
+  ({ heading, lines, path }: AlertMessage): void =>
     print([`Alert (not sent): ${heading}`, ...lines, new URL(path, url).href].join("\n  "));
 
 const MAX_WARNINGS = 100;

@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { isJsonObject } from "@todoke/core/base/json";
-import { type CallerFilter, includesCaller, pass, type Verdict } from "./gateway.ts";
+import { type CallerFilter, type GatewayVerdict, includesCaller, pass } from "./gateway.ts";
 import {
   type Answer,
   type BatchEntry,
@@ -94,7 +94,7 @@ export function createFaults({ random }: { readonly random: () => number }) {
   const active = new Set<{ readonly rule: Rule; hits: number }>();
   return {
     /** To be given to `gateway.onCall`, after the observers that should see refused calls too. */
-    listener: (call: Call): Verdict => {
+    listener: (call: Call): GatewayVerdict => {
       for (const entry of active) {
         const { rule } = entry;
         if (entry.hits >= (rule.times ?? Infinity) || !concerns(rule, call)) continue;
@@ -132,7 +132,7 @@ const concerns = (rule: Rule, call: Call): boolean =>
   (rule.match?.(call) ?? true);
 
 /** @returns undefined when this fault cannot happen to this call, or not in this phase */
-function happen(fault: Fault, call: Call): Verdict | undefined {
+function happen(fault: Fault, call: Call): GatewayVerdict | undefined {
   if (call.phase === "response") {
     return fault.kind === "drop-response" ? { kind: "dropConnection" } : undefined;
   }
@@ -168,7 +168,7 @@ function cancel(
   call: Call,
   code: CancellationCode,
   choose: ItemChoice = ({ index }) => index === 0,
-): Verdict | undefined {
+): GatewayVerdict | undefined {
   const blamed = transactItems(call).map(choose);
   return blamed.includes(true) ? { kind: "answer", answer: cancelled(blamed, code) } : undefined;
 }
@@ -182,7 +182,7 @@ type Chosen<Kind extends Fault["kind"]> = Extract<Fault, { kind: Kind }>;
 function failSendEntries(
   call: RequestCall,
   fault: Chosen<"fail-entries"> & EntryFailure,
-): Verdict | undefined {
+): GatewayVerdict | undefined {
   if (call.operation !== "SendMessageBatch") return undefined;
   const entries = recordsIn(call.parsed.Entries);
   const failed = entries.filter((entry) => fault.entries(sendEntry(entry)));
@@ -214,7 +214,10 @@ function sendEntry({ Id, MessageBody, MessageAttributes }: Readonly<Record<strin
 }
 
 /** Keeps the order, because responses are matched to statements by position. */
-function failStatements(call: RequestCall, fault: Chosen<"fail-statements">): Verdict | undefined {
+function failStatements(
+  call: RequestCall,
+  fault: Chosen<"fail-statements">,
+): GatewayVerdict | undefined {
   if (call.operation !== "BatchExecuteStatement") return undefined;
   const statements = recordsIn(call.parsed.Statements);
   const blamed = statements.map(({ Statement, Parameters }, index) =>
@@ -243,7 +246,7 @@ function withoutFailed(
   others: readonly unknown[],
   failed: number,
   merge: (answer: Record<string, unknown>) => Record<string, unknown>,
-): Verdict | undefined {
+): GatewayVerdict | undefined {
   if (failed === 0) return undefined;
   if (others.length === 0) return { kind: "answer", answer: jsonAnswer(200, merge({})) };
   return {
@@ -261,7 +264,7 @@ function withoutFailed(
 function failPublishEntries(
   call: RequestCall,
   { entries: choose, code, message, senderFault }: Chosen<"fail-entries"> & EntryFailure,
-): Verdict | undefined {
+): GatewayVerdict | undefined {
   const all = entryFields(call);
   const failed = all.filter((fields) => choose(entryOf(fields)));
   if (failed.length === 0) return undefined;

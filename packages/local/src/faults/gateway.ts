@@ -30,7 +30,7 @@ import {
  * - `delay`: continue after some milliseconds.
  * - `change` (request phase only): send this body instead, and map the engine's answer.
  */
-export type Verdict =
+export type GatewayVerdict =
   | { readonly kind: "pass" }
   | { readonly kind: "dropConnection" }
   | { readonly kind: "answer"; readonly answer: Answer }
@@ -41,9 +41,9 @@ export type Verdict =
       readonly mapAnswer: (answer: Answer) => Answer;
     };
 
-export const pass: Verdict = { kind: "pass" };
+export const pass: GatewayVerdict = { kind: "pass" };
 
-export type CallListener = (call: Call) => Verdict | Promise<Verdict>;
+export type CallListener = (call: Call) => GatewayVerdict | Promise<GatewayVerdict>;
 
 /** One caller's name, or a test for names. */
 export type CallerFilter = string | ((caller: string) => boolean);
@@ -75,7 +75,7 @@ export async function startGateway(options: GatewayOptions) {
   const ask = asStrictAsAws(askEngines(options.engines, agent), options.partiql ?? "documented");
 
   /** A listener that throws is a mistake in a test; the system under test must not notice it. */
-  const consult = async (listener: CallListener, call: Call): Promise<Verdict> => {
+  const consult = async (listener: CallListener, call: Call): Promise<GatewayVerdict> => {
     const verdict = await Promise.try(listener, call).catch((error: unknown) => {
       listenerErrors.push(error);
       return pass;
@@ -108,7 +108,7 @@ export async function startGateway(options: GatewayOptions) {
       status: engineAnswer.status,
       responseBody: engineAnswer.body,
     } as const;
-    let decision: Verdict | undefined;
+    let decision: GatewayVerdict | undefined;
     // Every listener runs, whatever the earlier ones decided, so that the ledger misses no write.
     for (const listener of listeners) {
       const verdict = await consult(listener, seen);

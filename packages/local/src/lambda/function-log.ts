@@ -1,6 +1,6 @@
 import { createWriteStream } from "node:fs";
 import { isJsonObject, parseJson } from "@todoke/core/base/json";
-import type { Message } from "@todoke/functions/alerts/message";
+import type { AlertMessage } from "@todoke/functions/alerts/message";
 
 /** What happened to one event of a message: a log line of the consumer or of a subscriber. */
 export interface EventOutcome {
@@ -59,7 +59,7 @@ export function openFunctionLog(path: string) {
   const file = createWriteStream(path);
   const listeners = new Set<(outcome: EventOutcome) => void>();
   const warningListeners: ((warning: LoggedWarning) => void)[] = [];
-  const alertListeners: ((alert: Message) => void)[] = [];
+  const alertListeners: ((alert: AlertMessage) => void)[] = [];
   return {
     write(line: string) {
       file.write(`${line}\n`);
@@ -68,7 +68,7 @@ export function openFunctionLog(path: string) {
       if (isWarning(parsed)) for (const listener of warningListeners) listener(parsed);
       if (isAlert(parsed)) for (const listener of alertListeners) listener(parsed.alert);
     },
-    onAlert: (listener: (alert: Message) => void) => alertListeners.push(listener),
+    onAlert: (listener: (alert: AlertMessage) => void) => alertListeners.push(listener),
     onWarning: (listener: (warning: LoggedWarning) => void) => warningListeners.push(listener),
     /** @returns a function that removes the listener */
     onOutcome(listener: (outcome: EventOutcome) => void): () => void {
@@ -83,7 +83,7 @@ export function openFunctionLog(path: string) {
 const isOutcome = (line: unknown): line is EventOutcome =>
   isJsonObject(line) && typeof line.service === "string" && typeof line.outcome === "string";
 
-const isAlert = (line: unknown): line is { readonly alert: Message } =>
+const isAlert = (line: unknown): line is { readonly alert: AlertMessage } =>
   isJsonObject(line) && line.service === "sweeper" && isJsonObject(line.alert);
 
 const isWarning = (line: unknown): line is LoggedWarning =>

@@ -17,9 +17,9 @@ import {
   checkMetrics,
   checkPublisher,
   checkTimeout,
-  type Reading,
+  type QueueReader,
   readFunction,
-  readReading,
+  readQueueReader,
 } from "./functions.ts";
 import { checkAlarms, checkDashboard } from "./monitoring.ts";
 import { type Probed, probeFunction } from "./probes.ts";
@@ -29,13 +29,16 @@ import {
   checkSubscriberQueue,
   readQueue,
 } from "./queues.ts";
-import type { Component } from "./stage.ts";
+import type { DeployedComponent } from "./stage.ts";
 import { checkSubscription, findSubscribers, type Subscriber } from "./subscribers.ts";
 import { describeCheck } from "./system.ts";
 import { checkTable } from "./tables.ts";
 
 /** Runs all checks of one component. They are listed along the path of an event. */
-export async function checkComponent(component: Component, clients: Clients): Promise<Checked[]> {
+export async function checkComponent(
+  component: DeployedComponent,
+  clients: Clients,
+): Promise<Checked[]> {
   const { dynamodb, sqs, sns, lambda } = clients;
   const { deadLetterQueue, undelivered, topic, api, url } = component;
   const all = await Promise.all([
@@ -67,18 +70,18 @@ export async function checkComponent(component: Component, clients: Clients): Pr
   return all.flat();
 }
 
-function checkConsumer(component: Component, clients: Clients): Promise<Checked[]> {
+function checkConsumer(component: DeployedComponent, clients: Clients): Promise<Checked[]> {
   const { dynamodb, sqs, lambda } = clients;
   const { consumer, deadLetterQueue, topic, ops } = component;
   const queue = readQueue(component.queue, sqs);
-  const reading = queue.then((found) => readReading(found, lambda));
+  const queueReader = queue.then((found) => readQueueReader(found, lambda));
   const probe = async () => {
     const withRecord = await needsRecord(dynamodb, ops);
-    return probeReader(consumer, await reading.catch(() => undefined), { withRecord }, clients);
+    return probeReader(consumer, await queueReader.catch(() => undefined), { withRecord }, clients);
   };
   return Promise.all([
     check("queue", "events", async () => checkEventQueue(await queue, deadLetterQueue, topic)),
-    check("mapping", "consumer", async () => checkMapping(await reading, consumer)),
+    check("mapping", "consumer", async () => checkMapping(await queueReader, consumer)),
     check("function", "consumer", () =>
       together(
         checkConcurrency(consumer, lambda),
@@ -96,19 +99,19 @@ function checkConsumer(component: Component, clients: Clients): Promise<Checked[
 /** Under `sst dev`, the relay in front of the function must work too. */
 async function probeReader(
   name: string,
-  reading: Reading | undefined,
+  queueReader: QueueReader | undefined,
   options: Parameters<typeof probeFunction>[1],
   { lambda }: Clients,
 ): Promise<Probed> {
   const probed = await probeFunction(name, options, lambda);
-  const mapped = reading?.mapped?.FunctionName;
-  const hasRelay = reading?.functionName === name && mapped !== undefined && mapped !== name;
+  const mapped = queueReader?.mapped?.FunctionName;
+  const hasRelay = queueReader?.functionName === name && mapped !== undefined && mapped !== name;
   return probed.answer && hasRelay ? probeFunction(mapped, options, lambda) : probed;
 }
 
 /** The sweeper also runs the checks of the System page. Unlike the API, it always exists. */
 async function checkSweeper(
-  { sweeper, alarmTopic }: Component,
+  { sweeper, alarmTopic }: DeployedComponent,
   { lambda }: Clients,
 ): Promise<Checked[]> {
   const settings = readFunction(sweeper, lambda);
@@ -131,7 +134,10 @@ async function checkSweeper(
   return [own, ...checks.map((one) => ({ id: one.id, ...describeCheck(one, deployedAt) }))];
 }
 
-async function checkSubscribers(component: Component, clients: Clients): Promise<Checked[]> {
+async function checkSubscribers(
+  component: DeployedComponent,
+  clients: Clients,
+): Promise<Checked[]> {
   try {
     const subscribers = await findSubscribers(component, clients);
     const all = subscribers.map((one) => checkSubscriber(one, component, clients));
@@ -144,7 +150,7 @@ async function checkSubscribers(component: Component, clients: Clients): Promise
 
 async function checkSubscriber(
   { inbox, subscription }: Subscriber,
-  { undelivered, topic }: Component,
+  { undelivered, topic }: DeployedComponent,
   clients: Clients,
 ): Promise<Checked[]> {
   if (subscription === undefined) {
@@ -156,15 +162,15 @@ async function checkSubscriber(
   const { queueUrl } = subscription;
   const subject = `subscriber ${subscription.name}`;
   const queue = readQueue(queueUrl, sqs);
-  const reading = queue.then((found) => readReading(found, lambda));
+  const queueReader = queue.then((found) => readQueueReader(found, lambda));
   // No row of this table expires, so it needs no TTL.
   const { ttl, ...table } = subscriberInbox;
   return Promise.all([
     check("subscription", subject, () => checkSubscription(subscription, undelivered, sns)),
     check("queue", subject, async () => checkSubscriberQueue(await queue, undelivered, topic)),
-    check("mapping", subject, async () => checkMapping(await reading)),
+    check("mapping", subject, async () => checkMapping(await queueReader)),
     check("function", subject, async () => {
-      const found = await reading;
+      const found = await queueReader;
       const name = found.functionName;
       if (name === undefined) return [failure("No function reads its queue.", REDEPLOY)];
       return together(

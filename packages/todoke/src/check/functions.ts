@@ -18,7 +18,7 @@ export const readFunction = (
   lambda.send(new GetFunctionConfigurationCommand({ FunctionName }));
 
 /** How Lambda reads a queue. */
-export interface Reading {
+export interface QueueReader {
   readonly queue: Queue;
   /** There should be one. The enabled ones are first. */
   readonly mappings: readonly EventSourceMappingConfiguration[];
@@ -31,7 +31,7 @@ export interface Reading {
 const isEnabled = ({ State = "" }: EventSourceMappingConfiguration) =>
   !["Disabling", "Disabled", "Deleting"].includes(State);
 
-export async function readReading(queue: Queue, lambda: LambdaClient): Promise<Reading> {
+export async function readQueueReader(queue: Queue, lambda: LambdaClient): Promise<QueueReader> {
   const { EventSourceMappings = [] } = await lambda.send(
     new ListEventSourceMappingsCommand({ EventSourceArn: queue.arn }),
   );
@@ -46,7 +46,7 @@ export async function readReading(queue: Queue, lambda: LambdaClient): Promise<R
 
 /** @param expected the name of the function that should read the queue, if it is known */
 export function checkMapping(
-  { queue, mappings, mapped, functionName }: Reading,
+  { queue, mappings, mapped, functionName }: QueueReader,
   expected?: string,
 ): Findings {
   const [mapping] = mappings;

@@ -7,7 +7,7 @@ import { UsageError } from "@todoke/local/base/usage-error";
 import { runSst } from "../sst-cli.ts";
 
 /** A component's link. Queues are URLs, topics are ARNs, and the others are deployed names. */
-export interface Component {
+export interface DeployedComponent {
   readonly name: string;
   readonly queue: string;
   readonly deadLetterQueue: string;
@@ -24,7 +24,7 @@ export interface Component {
 }
 
 export interface Stage {
-  readonly components: readonly Component[];
+  readonly components: readonly DeployedComponent[];
   /** `AWS_*`: the credentials, and any endpoints. */
   readonly variables: Variables;
 }
@@ -36,13 +36,15 @@ export interface Stage {
  */
 export function findStage(stage: string, stateDirectory: string): Stage {
   const variables = stage === "local" ? localVariables(stateDirectory) : stageVariables(stage);
-  const components = Object.entries(variables).flatMap(([variable, value]): Component | [] => {
-    if (!variable.startsWith("SST_RESOURCE_") || !value.includes(COMPONENT_TYPE)) return [];
-    const link = JSON.parse(value);
-    // The link of a component with a parent has another name, and holds the component's.
-    const name = link.name ?? variable.replace("SST_RESOURCE_", "");
-    return String(link.type).endsWith(COMPONENT_TYPE) ? { ...link, name } : [];
-  });
+  const components = Object.entries(variables).flatMap(
+    ([variable, value]): DeployedComponent | [] => {
+      if (!variable.startsWith("SST_RESOURCE_") || !value.includes(COMPONENT_TYPE)) return [];
+      const link = JSON.parse(value);
+      // The link of a component with a parent has another name, and holds the component's.
+      const name = link.name ?? variable.replace("SST_RESOURCE_", "");
+      return String(link.type).endsWith(COMPONENT_TYPE) ? { ...link, name } : [];
+    },
+  );
   if (components.length === 0) {
     throw new UsageError(
       `The stage ${stage} has no Todoke component. Check its name, or deploy it: npx sst deploy --stage ${stage}`,

@@ -6,7 +6,7 @@ import { opsTableOf, queryOpsRows } from "@todoke/core/ops/store";
 import type { Clients } from "./clients.ts";
 import { type Findings, failure, isMissing, ok, REDEPLOY, warning } from "./finding.ts";
 import { queueName } from "./queues.ts";
-import type { Component } from "./stage.ts";
+import type { DeployedComponent } from "./stage.ts";
 
 /** What `subscribe` has made. */
 export interface Subscriber {
@@ -20,7 +20,7 @@ export interface Subscriber {
  * whose subscription was deleted, and it may also serve other components.
  */
 export async function findSubscribers(
-  { ops, topic, queue, deadLetterQueue }: Component,
+  { ops, topic, queue, deadLetterQueue }: DeployedComponent,
   { dynamodb, sns, sqs }: Clients,
 ): Promise<Subscriber[]> {
   const { rows } = await queryOpsRows(kinds.subscriberInbox, opsTableOf(dynamodb, ops));

@@ -21,7 +21,7 @@ export interface Search {
   readonly subscriber: { readonly name: string; readonly inbox: string } | undefined;
 }
 
-export interface Findings {
+export interface LostEventReport {
   /** Oldest first. */
   readonly lost: readonly LostEvent[];
   /** How many events have a receipt in both databases. */
@@ -45,7 +45,7 @@ interface Period {
  *
  * @throws UsageError if the databases have no event in common, or a given type has no event
  */
-export async function findLost(search: Search): Promise<Findings> {
+export async function findLost(search: Search): Promise<LostEventReport> {
   const { postgres, inbox, subscriber } = search;
   const component = subscriber ? `${search.component}/subscribers` : search.component;
   const table = subscriber?.inbox ?? inbox;

@@ -2,7 +2,11 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { limits } from "@todoke/core/base/limits";
-import { type Delivery, deliveryOf, readDeliveryOptions } from "@todoke/core/subscriber/delivery";
+import {
+  type DeliverySettings,
+  deliveryOf,
+  readDeliveryOptions,
+} from "@todoke/core/subscriber/delivery";
 import { alertsFault } from "@todoke/functions/alerts/settings";
 import { findHandler } from "../handler.ts";
 import type { ReaderArgs, TodokeArgs, TodokeSubscriberArgs } from "./args.ts";
@@ -76,7 +80,7 @@ export function checkHandler(name: string, { handler, bundle }: ReaderArgs): voi
   if (typeof found === "string") throw new VisibleError(`${name}: ${found}`);
 }
 
-export function checkSubscriber(name: string, args: TodokeSubscriberArgs): Delivery {
+export function checkSubscriber(name: string, args: TodokeSubscriberArgs): DeliverySettings {
   checkNotBoth(name, "inbox", args);
   const options = readDeliveryOptions(args);
   if (typeof options === "string") throw new VisibleError(`${name}: ${options}`);

@@ -1,9 +1,9 @@
 import { PublishCommand, type SNSClient } from "@aws-sdk/client-sns";
 import { escapeForSlack, postToWebhook, SLACK_TIMEOUT_MILLISECONDS } from "../slack-webhook.ts";
-import type { Message } from "./message.ts";
+import type { AlertMessage } from "./message.ts";
 
 /** @throws Error if the message may not have arrived. Its text holds no secret. */
-export type Deliver = (message: Message, link: string | undefined) => Promise<void>;
+export type Deliver = (message: AlertMessage, link: string | undefined) => Promise<void>;
 
 /** @see https://docs.slack.dev/reference/block-kit/composition-objects/text-object */
 export const toSlack =

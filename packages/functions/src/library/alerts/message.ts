@@ -8,7 +8,7 @@ import type { Alert } from "./plan.ts";
 import type { AlertSettings } from "./settings.ts";
 
 /** Plain text. It can hold names and reasons that users wrote. */
-export interface Message {
+export interface AlertMessage {
   /** One line. */
   readonly heading: string;
   readonly lines: readonly string[];
@@ -35,7 +35,7 @@ const LINE_CHARACTERS = 500;
 const oneLine = (text: string): string =>
   printable(text.replace(/[\p{Zl}\p{Zp}\p{Bidi_Control}]+/gu, " "), LINE_CHARACTERS).trim();
 
-export function messageOf(alert: Alert, settings: AlertSettings, format: Format): Message {
+export function messageOf(alert: Alert, settings: AlertSettings, format: Format): AlertMessage {
   const { state, alerts } = format.t().overview;
   const zone = alerts.zone(zoneOf(settings));
   const message = (sentence: string, lines: readonly (string | undefined)[], path: string) => ({
