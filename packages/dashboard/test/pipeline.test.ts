@@ -5,7 +5,7 @@ import { beforeAll, expect, onTestFinished, test } from "vitest";
 import { act, appWithMailer, order, recorded, send, system, useSystem } from "./system.ts";
 import { heading, type Looks, open, says, textOf, updatesTo, useBrowser } from "./visit.ts";
 
-// The API's tests show when a stage has which state. Most tests here give the page its answer.
+// The API's tests show when a part has which state. Most tests here give the page its answer.
 
 useSystem({ app: appWithMailer });
 useBrowser();
@@ -68,7 +68,7 @@ async function openWith(change: Partial<Overview>, looks?: Looks): Promise<Page>
 }
 
 const picture = (page: Page): Locator => page.locator(".pipeline");
-const stage = (page: Page, name: string): Locator =>
+const part = (page: Page, name: string): Locator =>
   picture(page).getByRole("link", { name: new RegExp(`^${name}`) });
 const stuck = (page: Page): Locator => picture(page).getByRole("link", { name: /Stuck here/ });
 
@@ -83,7 +83,7 @@ async function expectOnFirstScreen(element: Locator): Promise<void> {
   expect(Number(box?.y) + Number(box?.height)).toBeLessThan(Number(bar?.y));
 }
 
-test("each stage has its state, what waits and its rate, and leads to its page", async () => {
+test("each part has its state, what waits and its rate, and leads to its page", async () => {
   const mail = subscriber("ops@example.com", undefined, { protocol: "email", state: "unknown" });
   const subscribers = [subscriber("Warehouse", idle), mail, subscriber("Mailer", flowing)];
   const page = await openWith({ subscribers: [...subscribers, subscriber("another-app")] });
@@ -136,7 +136,7 @@ test("a consumer that is stalled without an error is not marked with one", async
   ]);
 });
 
-test("a stage that has a problem but makes progress has a mark", async () => {
+test("a part that has a problem but makes progress has a mark", async () => {
   const page = await openWith({
     causes: [
       cause("not_recording", { source: "dynamodb" }),
@@ -228,7 +228,7 @@ test("the Subscribers page has stalled ones first, and says OK only if progress 
       subscriber("Warehouse", stalled),
     ],
   });
-  await stage(page, "Warehouse").click();
+  await part(page, "Warehouse").click();
   const items = page.locator(".findings").getByRole("listitem");
   await says(items, "Protocol");
   expect(await textsOf(items)).toEqual(

@@ -337,12 +337,12 @@ for (const isPooled of [false, true]) {
     test.each(["", "on commit drop"])(
       "independent of the batch: a temporary table %s",
       async (clause) => {
-        const stage = sends(
+        const fill = sends(
           `create temp table if not exists lines (yen int) ${clause}`,
           "insert into lines values (7)",
           note("sum(yen) from lines"),
         );
-        await runEach(client, stage, stage);
+        await runEach(client, fill, fill);
         expect(await notes()).toEqual(["7", "7"]);
       },
     );

@@ -36,7 +36,7 @@ export const causesOf = (facts: Facts): c.Cause[] =>
     ...alerting(facts),
   ].toSorted((a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity));
 
-/** An error of a stage that makes progress needs no action: it is retried. */
+/** An error in a part of the pipeline that makes progress needs no action: it is retried. */
 const severityOf = ({ state }: c.Progress): c.Cause["severity"] =>
   state === "stalled" ? "critical" : state === "behind" ? "warning" : "info";
 

@@ -79,10 +79,10 @@ export function judgePublishing(
   // What a consumer has not even tried, the next run of the sweeper publishes.
   const nextSweepSeconds =
     limits.sweepGraceSeconds + settings.sweepIntervalSeconds + limits.sweeperTimeoutSeconds;
-  const stageLimits = {
+  const partLimits = {
     timeoutSeconds: isRefused ? limits.consumerTimeoutSeconds : nextSweepSeconds,
     behindSeconds: limits.pendingBehindSeconds,
     batchSize: limits.batchSize,
   };
-  return watch.judge("publishing", sample, stageLimits, perMinute.sent);
+  return watch.judge("publishing", sample, partLimits, perMinute.sent);
 }

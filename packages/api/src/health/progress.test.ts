@@ -22,7 +22,7 @@ interface Message {
   receives: number;
 }
 
-function createStage({ pollSeconds = 5, concurrency = 1_000, isSilent = false } = {}) {
+function createPart({ pollSeconds = 5, concurrency = 1_000, isSilent = false } = {}) {
   let messages: Message[] = [];
   let running: { endsAt: number; batch: Message[]; mode: Mode }[] = [];
   const ages: { at: number; ageSeconds: number; knownAt: number }[] = [];
@@ -111,7 +111,7 @@ test.each([
   for (const seed of SEEDS) {
     const random = seededRandom(seed);
     const pick = <T>(all: readonly T[]) => all[Math.floor(random() * all.length)] as T;
-    const { step, truth } = createStage({ pollSeconds });
+    const { step, truth } = createPart({ pollSeconds });
     for (let phase = 0; phase < 8; phase++) {
       const mode = pick<Mode>(random() < 0.5 ? FAULTS : ["healthy", "slow"]);
       const everySeconds = pick([1, 2, 50, Infinity]);
@@ -139,7 +139,7 @@ test.each([
 test.each([5, 60])("what works is never stalled, with a sample every %i seconds", (pollSeconds) => {
   for (const seed of SEEDS) {
     const random = seededRandom(seed);
-    const { step } = createStage({ pollSeconds, concurrency: seed % 2 ? 2 : 1_000 });
+    const { step } = createPart({ pollSeconds, concurrency: seed % 2 ? 2 : 1_000 });
     const mode = seed % 3 ? "healthy" : "slow";
     const share = [0.003, 0.02, 0.5][Math.floor(random() * 3)] ?? 0;
     const failsAt = mode === "slow" ? -1 : Math.floor(random() * 600);
@@ -152,26 +152,26 @@ test.each([5, 60])("what works is never stalled, with a sample every %i seconds"
 });
 
 test("a message that crashes its batch is no stall once another has finished", () => {
-  const { step, run } = createStage();
+  const { step, run } = createPart();
   step("healthy", 10, "exits");
   expect(run(380, "healthy", 20)).toEqual(["flowing"]);
   expect(run(500, "healthy")).toEqual(["flowing", "behind"]);
 });
 
 test("one message that keeps failing is behind after two retries, also when SQS hides its age", () => {
-  const { step, run } = createStage();
+  const { step, run } = createPart();
   step("healthy", 1, "throws");
   expect(run(3_000, "healthy", 10)).toEqual(["flowing", "behind"]);
 });
 
 test("a backlog that shrinks too slowly is behind, without a change of state in between", () => {
-  const { step, run } = createStage({ concurrency: 1 });
+  const { step, run } = createPart({ concurrency: 1 });
   step("slow", 400);
   expect(run(1_400, "slow")).toEqual(["flowing", "flowing slowly", "behind", "flowing", "idle"]);
 });
 
 test("a function that crashes on half of its messages is slow, and then behind", () => {
-  const { step } = createStage();
+  const { step } = createPart();
   const states = Array.from({ length: 700 }, (_, second) =>
     step("healthy", 1, second % 2 ? "exits" : undefined),
   );
@@ -179,7 +179,7 @@ test("a function that crashes on half of its messages is slow, and then behind",
 });
 
 test("a stall ends with progress, not with the fix", () => {
-  const { step, run } = createStage();
+  const { step, run } = createPart();
   run(10, "healthy", 1);
   run(60, "healthy");
   step("exits", 30);
@@ -189,25 +189,25 @@ test("a stall ends with progress, not with the fix", () => {
 });
 
 test("a function that has never reported is unknown until the queue's age shows the stall", () => {
-  expect(createStage({ isSilent: true }).run(300, "cannot start", 1)).toEqual([
+  expect(createPart({ isSilent: true }).run(300, "cannot start", 1)).toEqual([
     "flowing",
     "unknown",
     "stalled",
   ]);
-  expect(createStage({ isSilent: true, pollSeconds: 60 }).run(900, "slow", 1)).not.toContain(
+  expect(createPart({ isSilent: true, pollSeconds: 60 }).run(900, "slow", 1)).not.toContain(
     "stalled",
   );
 });
 
 test("a backlog whose trigger is disabled is stalled, although no more arrives", () => {
-  const { step, run } = createStage({ concurrency: 1 });
+  const { step, run } = createPart({ concurrency: 1 });
   step("healthy", 400);
   run(12, "healthy");
   expect(run(45, "disabled").at(-1)).toBe("stalled");
 });
 
 test("a few messages that crash after the last progress are a stall once their age is known", () => {
-  const { step, run } = createStage({ pollSeconds: 60 });
+  const { step, run } = createPart({ pollSeconds: 60 });
   step("healthy", 1);
   run(10, "healthy");
   step("exits", 3);
@@ -215,14 +215,14 @@ test("a few messages that crash after the last progress are a stall once their a
 });
 
 test("many messages that fail with an error are no stall if others have finished after them", () => {
-  const { step, run } = createStage({ pollSeconds: 60 });
+  const { step, run } = createPart({ pollSeconds: 60 });
   step("throws", 50);
   step("healthy", 1);
   expect(run(180, "healthy")).toEqual(["flowing"]);
 });
 
 test("after a fix, messages that still wait for their retry are no new stall", () => {
-  const { step, run } = createStage();
+  const { step, run } = createPart();
   step("exits", 100);
   run(60, "exits");
   step("healthy", 1);
@@ -230,18 +230,18 @@ test("after a fix, messages that still wait for their retry are no new stall", (
 });
 
 test("CloudWatch's old age does not count after the queue has been empty", () => {
-  const { step, run } = createStage();
+  const { step, run } = createPart();
   step("disabled", 5);
   run(700, "disabled");
   run(10, "healthy");
   expect(run(100, "slow", 10)).toEqual(["flowing"]);
 });
 
-test("a stalled stage has no rate from before its stall", () => {
-  const stage = queueLimits(TIMEOUT, RETRY);
+test("a stalled part has no rate from before its stall", () => {
+  const part = queueLimits(TIMEOUT, RETRY);
   const sample = { waiting: 50, taken: 0, finishedAt: 1, isRetrying: false, oldest: undefined };
-  const memory = observe(observe(undefined, sample, stage, 1_000), sample, stage, 41_000);
-  expect(judge(memory, sample, stage, 37)).toMatchObject({
+  const memory = observe(observe(undefined, sample, part, 1_000), sample, part, 41_000);
+  expect(judge(memory, sample, part, 37)).toMatchObject({
     state: "stalled",
     finished_per_minute: 0,
   });

@@ -5,27 +5,27 @@ import { isoTime } from "@todoke/core/base/time";
 import type { OldestMessage } from "../base/context.ts";
 import type * as c from "../contract.ts";
 
-/** What is known about one stage of the pipeline at one moment. */
+/** What is known about one part of the pipeline at one moment. */
 export interface Sample {
   /** All unfinished work that may be processed now. */
   readonly waiting: number;
-  /** The part of it that is being processed, or waits for a retry. */
+  /** How much of it is being processed, or waits for a retry. */
   readonly taken: number;
   /** When work was last finished, if that is known. */
   readonly finishedAt: number | undefined;
   /** A count of finished work that only grows. Without it, the caller knows the rate. */
   readonly finished?: number | undefined;
-  /** The stage has reported that it retries some of its work. */
+  /** The part has reported that it retries some of its work. */
   readonly isRetrying: boolean;
   readonly oldest: OldestMessage | undefined;
-  /** Work that has failed again after the stage's limit: when it arrived, and when it last failed. */
+  /** Work that has failed again after the part's limit: when it arrived, and when it last failed. */
   readonly overdue?: { readonly at: number; readonly failedAt: number } | undefined;
   /** The function may be one that reports no progress. A shorter queue then counts as progress. */
   readonly mayBeSilent?: boolean | undefined;
 }
 
 export interface Limits {
-  /** The longest time that a working stage needs to finish something. */
+  /** The longest time that a working part needs to finish something. */
   readonly timeoutSeconds: number;
   /** The threshold of its alarm. */
   readonly behindSeconds: number;
@@ -76,7 +76,7 @@ export function observe(
   // Nothing has overtaken work that arrived after the last progress.
   if (oldest && oldest.at > finishedAt) overtaken = 0;
   overtaken = Math.min(overtaken, waiting);
-  // One message that fails with an error shows that the stage runs.
+  // One message that fails with an error shows that the part runs.
   const isStuck = waiting > Math.max(overtaken, isRetrying ? 1 : 0);
 
   const since = (earlier: number | undefined) => (hasProgressed ? now : (earlier ?? now));
@@ -97,7 +97,7 @@ export function observe(
 }
 
 /**
- * The state of a stage.
+ * The state of a part.
  *
  * @param memory with this sample observed
  * @param finishedPerMinute for a sample without `finished`

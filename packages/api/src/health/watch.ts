@@ -12,8 +12,8 @@ type Memories = Readonly<Record<string, Memory>>;
 
 /** The samples of one request or one run. */
 export interface Watch {
-  /** @param stage any name that stays the same */
-  judge(stage: string, sample: Sample, limits: Limits, finishedPerMinute?: number): c.Progress;
+  /** @param part any name that stays the same */
+  judge(part: string, sample: Sample, limits: Limits, finishedPerMinute?: number): c.Progress;
   /** It never throws. */
   save(): Promise<void>;
 }
@@ -36,17 +36,17 @@ export function createWatcher(context: OperationsContext, { savesIdle = false } 
     const stored: Memories = JSON.parse(flag?.stages ?? "{}");
     const now = clock();
     const memories: Record<string, Memory> = {};
-    for (const [stage, memory] of [...Object.entries(own), ...Object.entries(stored)]) {
+    for (const [part, memory] of [...Object.entries(own), ...Object.entries(stored)]) {
       // A reset of the sandbox moves the clock back.
       const isCurrent = now - memory.at < MEMORY_MILLISECONDS && memory.at - now < 5_000;
-      if (isCurrent && memory.at >= (memories[stage]?.at ?? 0)) memories[stage] = memory;
+      if (isCurrent && memory.at >= (memories[part]?.at ?? 0)) memories[part] = memory;
     }
     let hasNews = savesIdle;
     return {
-      judge(stage, sample, limits, finishedPerMinute) {
-        const memory = observe(memories[stage], sample, limits, clock());
-        hasNews ||= sample.waiting > 0 || Boolean(stored[stage]?.waiting);
-        memories[stage] = memory;
+      judge(part, sample, limits, finishedPerMinute) {
+        const memory = observe(memories[part], sample, limits, clock());
+        hasNews ||= sample.waiting > 0 || Boolean(stored[part]?.waiting);
+        memories[part] = memory;
         return judge(memory, sample, limits, finishedPerMinute);
       },
       async save() {

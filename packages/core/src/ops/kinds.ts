@@ -259,7 +259,7 @@ export const flags = {
   noNotification: flag<NoColumns>("no notification"),
   /** The ids of all unfinished jobs, so that a minute without jobs costs one read. */
   openJobs: flag<{ open?: ReadonlySet<string> }>("jobs"),
-  /** The latest samples of the pipeline, as JSON. */
+  /** The latest sample of each part of the pipeline, as JSON. `stages` does not mean SST's stages. */
   watch: flag<{ stages: string }>("watch"),
   alerts: flag<AlertsColumns>("alerts"),
   lastImport: (queue: "dead_letter" | "undelivered") => flag<LastImport>(`import ${queue}`),

@@ -51,7 +51,7 @@ export const progressTones = {
   missing: "bad",
 } as const;
 
-/** The state of a stage of the pipeline. */
+/** The state of a part of the pipeline. */
 export function ProgressPill(props: { state: Progress["state"] | "missing" }): JSX.Element {
   return <Pill tone={progressTones[props.state]}>{t().pipeline.states[props.state]}</Pill>;
 }

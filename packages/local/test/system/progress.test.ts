@@ -17,8 +17,8 @@ const FAULTS = [
   ["mailer", "throws"],
   ["publishing", "refused"],
 ] as const;
-type Stage = (typeof FAULTS)[number][0];
-const STAGES = ["consumer", "publishing", "mailer"] as const;
+type Part = (typeof FAULTS)[number][0];
+const PARTS = ["consumer", "publishing", "mailer"] as const;
 
 const SEED = 1;
 
@@ -33,36 +33,36 @@ test("after each random fault and recovery, the overview says what really happen
   onTestFinished(stop);
   const get = async (path: string) =>
     Object(await (await fetch(`${web.url}/api/v1${path}`)).json());
-  const faults = new Map<Stage, string>();
+  const faults = new Map<Part, string>();
 
-  async function change(stage: Stage, fault: string): Promise<void> {
-    if (fault) faults.set(stage, fault);
-    else faults.delete(stage);
-    if (stage === "publishing") {
+  async function change(part: Part, fault: string): Promise<void> {
+    if (fault) faults.set(part, fault);
+    else faults.delete(part);
+    if (part === "publishing") {
       if (!fault) return system.faults.clear();
       const refusal = { kind: "fail-entries", entries: () => true } as const;
       return void system.faults.add({ operation: "PublishBatch", fault: refusal });
     }
     // Lambda's API is not told, so the API cannot know of it.
-    const trigger = stage === "consumer" ? system.consumer : system.subscribers.Mailer;
+    const trigger = part === "consumer" ? system.consumer : system.subscribers.Mailer;
     if (fault === "disabled") return trigger?.pause();
-    await setFault(system, stage, fault);
+    await setFault(system, part, fault);
     trigger?.resume();
   }
 
-  const waitingIn = async (stage: Stage): Promise<number> =>
-    stage === "publishing"
+  const waitingIn = async (part: Part): Promise<number> =>
+    part === "publishing"
       ? (await get("/event-count?state=pending")).count
-      : messagesOf(system, stage);
+      : messagesOf(system, part);
 
-  /** Waits until each stage that works has done its work. */
+  /** Waits until each part that works has done its work. */
   async function settle(): Promise<void> {
-    for (const stage of STAGES.filter((one) => !faults.has(one))) {
-      if (stage === "publishing" && (await waitingIn(stage)) > 0) {
+    for (const part of PARTS.filter((one) => !faults.has(one))) {
+      if (part === "publishing" && (await waitingIn(part)) > 0) {
         system.clock.advance(61_000);
         await system.sweeper.run();
       }
-      await vi.waitFor(async () => expect(await waitingIn(stage)).toBe(0), {
+      await vi.waitFor(async () => expect(await waitingIn(part)).toBe(0), {
         timeout: 60_000,
         interval: 200,
       });
@@ -83,17 +83,17 @@ test("after each random fault and recovery, the overview says what really happen
       publishing: "not_announcing",
       mailer: "subscriber_stalled",
     };
-    for (const stage of STAGES) {
-      const isStalled = faults.has(stage) && (await waitingIn(stage)) > 0;
-      const { state } = { ...pipeline, mailer }[stage] ?? {};
-      const where = `${stage} after ${step}, with ${JSON.stringify([...faults])}`;
+    for (const part of PARTS) {
+      const isStalled = faults.has(part) && (await waitingIn(part)) > 0;
+      const { state } = { ...pipeline, mailer }[part] ?? {};
+      const where = `${part} after ${step}, with ${JSON.stringify([...faults])}`;
       expect(state, where).toMatch(isStalled ? /^stalled$/ : /^(idle|flowing)$/);
       if (isStalled)
         expect(
           causes.map(({ code }) => code),
           where,
-        ).toContain(codes[stage]);
-      if (isStalled) stalled.add(`${stage} ${faults.get(stage)}`);
+        ).toContain(codes[part]);
+      if (isStalled) stalled.add(`${part} ${faults.get(part)}`);
     }
     // Crashes leave dead letters, and the sweeper runs only when this test needs it.
     const others = causes.filter(({ code }) => !/^(dead_letters|sweeper_)/.test(code));
@@ -104,15 +104,15 @@ test("after each random fault and recovery, the overview says what really happen
   const random = seededRandom(SEED);
   const shuffled = FAULTS.map((fault) => ({ fault, at: random() })).toSorted((a, b) => a.at - b.at);
   await compare("the start");
-  for (const [stage, fault] of shuffled.map((one) => one.fault)) {
+  for (const [part, fault] of shuffled.map((one) => one.fault)) {
     // Events must reach the new fault. Faults after it in the pipeline may stay.
     for (const broken of [...faults.keys()]) {
-      if (STAGES.indexOf(broken) > STAGES.indexOf(stage) && random() < 0.7) continue;
+      if (PARTS.indexOf(broken) > PARTS.indexOf(part) && random() < 0.7) continue;
       await change(broken, "");
       await compare(`the recovery of ${broken}`);
     }
-    await change(stage, fault);
-    await compare(`${stage} ${fault}`);
+    await change(part, fault);
+    await compare(`${part} ${fault}`);
   }
   for (const broken of [...faults.keys()]) await change(broken, "");
   await compare("the last recovery");
@@ -123,8 +123,8 @@ test("a subscriber has its own timeout, and a delayed message is no work yet", a
   const subscribers = { Mailer: { ...app.subscribers.Mailer, timeoutSeconds: 240 } };
   const { system, web, stop } = await startWhole({ app: { ...app, subscribers }, onProblem() {} });
   onTestFinished(stop);
-  const drained = (stage: "consumer" | "mailer") =>
-    expect.poll(() => messagesOf(system, stage), { timeout: 30_000 }).toBe(0);
+  const drained = (part: "consumer" | "mailer") =>
+    expect.poll(() => messagesOf(system, part), { timeout: 30_000 }).toBe(0);
   await sendOrders(system, 1);
   await drained("consumer");
   await drained("mailer");

@@ -3,7 +3,7 @@ import { createMemo, Index, type JSX, Show } from "solid-js";
 import { Icon } from "../../elements/icon.tsx";
 import { ProgressPill, progressTones } from "../../elements/pill.tsx";
 import { number, t } from "../../text/text.ts";
-import { asUnknown, hasProblem, type Mark, type Stage, stagesOf } from "./pipeline-stages.ts";
+import { asUnknown, hasProblem, type Mark, type Part, partsOf } from "./pipeline-parts.ts";
 
 /** With more subscribers than this, those without a problem are folded into one row. */
 const SUBSCRIBER_ROWS = 3;
@@ -11,33 +11,33 @@ const SUBSCRIBER_ROWS = 3;
 /** The way of an event from the queue to each subscriber, and where events are stuck. */
 export function Pipeline(props: { overview: Overview | undefined; isOld: boolean }): JSX.Element {
   const words = () => t().pipeline;
-  const lastKnown = createMemo(() => stagesOf(props.overview));
+  const lastKnown = createMemo(() => partsOf(props.overview));
   // The page computes `isOld` every second.
   const isOld = createMemo(() => props.isOld);
-  const stages = createMemo(() => (isOld() ? asUnknown(lastKnown()) : lastKnown()));
+  const parts = createMemo(() => (isOld() ? asUnknown(lastKnown()) : lastKnown()));
   const rows = createMemo(() => {
     const { subscribers } = lastKnown();
     const rows = Math.max(SUBSCRIBER_ROWS - 1, subscribers.filter(hasProblem).length);
     // Folding one subscriber would save no room.
     return subscribers.length > rows + 1 ? rows : subscribers.length;
   });
-  const folded = () => stages().subscribers.slice(rows());
+  const folded = () => parts().subscribers.slice(rows());
   const foldedStates = () =>
     (["unknown", "flowing", "idle"] as const)
       .flatMap((state) => {
-        const { length } = folded().filter((stage) => stage.state === state);
+        const { length } = folded().filter((part) => part.state === state);
         return length > 0 ? words().inState(number(length), words().states[state]) : [];
       })
       .join(" · ");
   const hasNone = () => props.overview?.subscribers?.length === 0 && rows() === 0;
   return (
     <section class="pipeline" aria-label={words().title}>
-      <ol class="stages">
-        <Index each={stages().main}>{(stage) => <StageItem stage={stage()} />}</Index>
+      <ol class="parts">
+        <Index each={parts().main}>{(part) => <PartItem part={part()} />}</Index>
       </ol>
       <ul class="branches" aria-label={t().subscribers.title}>
-        <Index each={stages().subscribers.slice(0, rows())}>
-          {(stage) => <StageItem stage={stage()} />}
+        <Index each={parts().subscribers.slice(0, rows())}>
+          {(part) => <PartItem part={part()} />}
         </Index>
         <Show when={folded().length > 0}>
           <li class="branch-note">
@@ -47,16 +47,15 @@ export function Pipeline(props: { overview: Overview | undefined; isOld: boolean
                 <span class="quiet">{foldedStates()}</span>
               </summary>
               <ul>
-                <Index each={folded()}>{(stage) => <StageItem stage={stage()} />}</Index>
+                <Index each={folded()}>{(part) => <PartItem part={part()} />}</Index>
               </ul>
             </details>
           </li>
         </Show>
-        <Show when={stages().others.count > 0}>
+        <Show when={parts().others.count > 0}>
           <li class="branch-note">
             <a href="/subscribers">
-              {words().others(number(stages().others.count))}{" "}
-              <MarkText mark={stages().others.mark} />
+              {words().others(number(parts().others.count))} <MarkText mark={parts().others.mark} />
             </a>
           </li>
         </Show>
@@ -70,26 +69,25 @@ export function Pipeline(props: { overview: Overview | undefined; isOld: boolean
   );
 }
 
-function StageItem(props: { stage: Stage }): JSX.Element {
-  const state = () => props.stage.state;
+function PartItem(props: { part: Part }): JSX.Element {
+  const state = () => props.part.state;
   return (
     <li
-      class={`stage stage-${state()} tone-${progressTones[state()]}`}
-      classList={{ "stage-stuck": props.stage.isStuck }}
+      class={`part part-${state()} tone-${progressTones[state()]}`}
+      classList={{ "part-stuck": props.part.isStuck }}
     >
-      <a href={props.stage.href}>
-        <span class="stage-name">
-          <Icon name={props.stage.icon} />
-          <span>{props.stage.name}</span>
+      <a href={props.part.href}>
+        <span class="part-name">
+          <Icon name={props.part.icon} />
+          <span>{props.part.name}</span>
         </span>{" "}
         <ProgressPill state={state()} />{" "}
-        <span class="stage-figures">
-          <span class="stage-waiting">{props.stage.waiting}</span>{" "}
-          <span>{props.stage.inFlight}</span> <span>{props.stage.rate}</span>{" "}
-          <MarkText mark={props.stage.mark} />
+        <span class="part-figures">
+          <span class="part-waiting">{props.part.waiting}</span> <span>{props.part.inFlight}</span>{" "}
+          <span>{props.part.rate}</span> <MarkText mark={props.part.mark} />
         </span>{" "}
-        <Show when={props.stage.isStuck}>
-          <strong class="stage-flag">{t().pipeline.stuck}</strong>
+        <Show when={props.part.isStuck}>
+          <strong class="part-flag">{t().pipeline.stuck}</strong>
         </Show>
       </a>
     </li>
@@ -106,7 +104,7 @@ function MarkText(props: { mark: Mark | undefined }): JSX.Element {
   return (
     <Show when={props.mark}>
       {(mark) => (
-        <span class={`stage-mark tone-${markLooks[mark().severity].tone}`}>
+        <span class={`part-mark tone-${markLooks[mark().severity].tone}`}>
           <Icon name={markLooks[mark().severity].icon} size={13} />
           {t().pipeline.marks[mark().kind]}
         </span>

@@ -78,7 +78,7 @@ export function withSent(problems: Problems, alert: Alert): Problems {
   return alert.kind === "problem" ? { ...others, [alert.subject]: alert.reported } : others;
 }
 
-/** One stage is one problem, also if its explanation changes. @returns undefined for no alert */
+/** One part of the pipeline is one problem, also if its explanation changes. @returns undefined for no alert */
 function subjectOf({ cause, group }: Card): string | undefined {
   switch (cause.code) {
     case "not_recording":
@@ -114,7 +114,7 @@ function subjectOf({ cause, group }: Card): string | undefined {
   }
 }
 
-/** A stage's problem is over when it makes progress, not when its error is gone. */
+/** The problem of a part is over when that part makes progress, not when its error is gone. */
 function isOver(subject: string, { overview, openGroups }: Seen): boolean {
   const { pipeline, subscribers, unanswered } = overview;
   const works = ({ state }: Progress) => state === "idle" || state === "flowing";

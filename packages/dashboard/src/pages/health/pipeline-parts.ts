@@ -3,13 +3,13 @@ import type { IconName } from "../../elements/icon.tsx";
 import { countText, number, t } from "../../text/text.ts";
 
 /** One box of the pipeline picture. */
-export interface Stage {
+export interface Part {
   readonly name: string;
   readonly icon: IconName;
   readonly href: string;
   /** `missing`: a subscriber whose subscription is gone. */
   readonly state: Progress["state"] | "missing";
-  /** Events get no further than this. A stage before it is stalled too, but is not the cause. */
+  /** Events get no further than this. A part before it is stalled too, but is not the cause. */
   readonly isStuck: boolean;
   readonly waiting?: string | undefined;
   readonly inFlight?: string | undefined;
@@ -17,17 +17,17 @@ export interface Stage {
   readonly mark?: Mark | undefined;
 }
 
-/** A problem that a stage's state does not show. Its card has the details. */
+/** A problem that a part's state does not show. Its card has the details. */
 export interface Mark {
   readonly kind: keyof ReturnType<typeof t>["pipeline"]["marks"];
   readonly severity: Cause["severity"];
 }
 
-export interface Stages {
+export interface Parts {
   /** Queue, consumer, database and topic. */
-  readonly main: readonly Stage[];
+  readonly main: readonly Part[];
   /** Those with a problem first. */
-  readonly subscribers: readonly Stage[];
+  readonly subscribers: readonly Part[];
   /** Subscriptions that report no progress, such as mail or another app's queue. */
   readonly others: { readonly count: number; readonly mark?: Mark | undefined };
 }
@@ -74,7 +74,7 @@ function placeOf({ code, source }: Cause, { subscribers = [] }: Overview): Place
 function markOf(causes: readonly Cause[]): Mark | undefined {
   return causes.flatMap(({ code, severity, source, error }) => {
     const [, kind] = places[code];
-    // Without a source or an error, these only say that the stage is stalled or behind.
+    // Without a source or an error, these only say that the part is stalled or behind.
     const isSilent = (code === "not_recording" || code === "not_announcing") && !source && !error;
     return kind && !isSilent ? [{ kind, severity }] : [];
   })[0];
@@ -88,11 +88,11 @@ const figure = (text: (count: string) => string, value: number | undefined): str
 
 const UNKNOWN = { state: "unknown", isStuck: false } as const;
 
-/** What the picture shows. Without an overview, the main stages are unknown. */
-export function stagesOf(overview: Overview | undefined): Stages {
+/** What the picture shows. Without an overview, the main parts are unknown. */
+export function partsOf(overview: Overview | undefined): Parts {
   const { queue, consumer, database, topic } = t().pipeline;
-  const known = overview && mainStagesOf(overview);
-  const main: Stage[] = [
+  const known = overview && mainPartsOf(overview);
+  const main: Part[] = [
     { name: queue, icon: "queue", href: "/events", ...(known?.queue ?? UNKNOWN) },
     { name: consumer, icon: "function", href: "/system", ...(known?.consumer ?? UNKNOWN) },
     { name: database, icon: "database", href: "/events", ...(known?.database ?? UNKNOWN) },
@@ -112,9 +112,9 @@ export function stagesOf(overview: Overview | undefined): Stages {
   };
 }
 
-/** The same stages in the same order, without anything that may no longer be true. */
-export function asUnknown({ main, subscribers, others }: Stages): Stages {
-  const forget = ({ name, icon, href }: Stage): Stage => ({ name, icon, href, ...UNKNOWN });
+/** The same parts in the same order, without anything that may no longer be true. */
+export function asUnknown({ main, subscribers, others }: Parts): Parts {
+  const forget = ({ name, icon, href }: Part): Part => ({ name, icon, href, ...UNKNOWN });
   return {
     main: main.map(forget),
     subscribers: subscribers.map(forget),
@@ -122,9 +122,9 @@ export function asUnknown({ main, subscribers, others }: Stages): Stages {
   };
 }
 
-type Status = Omit<Stage, "name" | "icon" | "href">;
+type Status = Omit<Part, "name" | "icon" | "href">;
 
-function mainStagesOf(
+function mainPartsOf(
   overview: Overview,
 ): Record<"queue" | "consumer" | "database" | "topic", Status> {
   const words = t().pipeline;
@@ -174,14 +174,14 @@ function mainStagesOf(
 const RANKS = { stalled: 0, missing: 1, behind: 2, unknown: 4, flowing: 5, idle: 5 } as const;
 const MARKED = 3;
 
-const rankOf = ({ state, mark }: Stage): number => Math.min(RANKS[state], mark ? MARKED : Infinity);
+const rankOf = ({ state, mark }: Part): number => Math.min(RANKS[state], mark ? MARKED : Infinity);
 
-export const hasProblem = (stage: Stage): boolean => rankOf(stage) <= MARKED;
+export const hasProblem = (part: Part): boolean => rankOf(part) <= MARKED;
 
-function subscribersOf({ subscribers = [], causes }: Overview): Stage[] {
+function subscribersOf({ subscribers = [], causes }: Overview): Part[] {
   const words = t().pipeline;
   const link = { icon: "function", href: "/subscribers" } as const;
-  const monitored = subscribers.flatMap((one): Stage[] => {
+  const monitored = subscribers.flatMap((one): Part[] => {
     const { name, progress } = one;
     if (progress === undefined) return [];
     const status: Status = {
@@ -196,7 +196,7 @@ function subscribersOf({ subscribers = [], causes }: Overview): Stage[] {
   const missing = causes
     .filter(({ code }) => code === "subscriber_missing")
     .map(
-      ({ subscriber: name = "" }): Stage => ({ ...link, name, state: "missing", isStuck: false }),
+      ({ subscriber: name = "" }): Part => ({ ...link, name, state: "missing", isStuck: false }),
     );
   return [...monitored, ...missing].toSorted(
     (a, b) => rankOf(a) - rankOf(b) || a.name.localeCompare(b.name),
