@@ -20,7 +20,8 @@ export function connect<Tx>(client: object, driver: Driver<Tx>): Database {
 function createDatabase<Tx>(driver: Driver<Tx>): Database {
   const sockets = new Set<Socket>();
   const settingNames = new Set(ACCESS_SETTINGS);
-  // No promise yet: this runs inside write(), where a new promise causes a warning.
+  // It does not start as Promise.resolve(). The first transaction() runs this inside the app's
+  // write(), where Todoke takes a new promise for work that is not awaited, and warns.
   let last: Promise<TransactionFailure | undefined> | undefined;
 
   async function start(
@@ -29,6 +30,8 @@ function createDatabase<Tx>(driver: Driver<Tx>): Database {
     deadline: number,
   ): Promise<TransactionFailure | undefined> {
     const request = { ...given, milliseconds: deadline - performance.now() };
+    // It has waited more than half of its time for earlier transactions. If it started now, it
+    // could time out, and look like an outage or a slow function.
     if (request.milliseconds < given.milliseconds / 2) return BUSY;
     const warn = request.warn ?? (() => undefined);
     const attempt: Attempt = { sockets, phase: "begin", gate: new Gate(warn), warn };
@@ -70,7 +73,8 @@ async function runInTime<Tx>(
   if (result === "timeout") await closeSockets(listSockets(), "The transaction has timed out");
   else if (result?.kind === "unavailable" && result.reconnect)
     await closeSockets(listSockets(), result.error);
-  // A function that never ends would keep its place in the client's pool.
+  // After a timeout the app's function may never end, and the client would keep its connection out
+  // of the pool. This lets the client's transaction end without it.
   abandoned.resolve();
   attempt.connection?.release();
   if (result !== "timeout") return result;

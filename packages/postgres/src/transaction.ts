@@ -52,7 +52,11 @@ export interface Transaction<Tx> {
   readonly listSockets: () => readonly Socket[];
 }
 
-/** The function changed a setting whose old value was not read. The next transaction reads it. */
+/**
+ * The function has changed a setting, which must be restored before the next event. Its old value
+ * is unknown, because the first statement reads only `settingNames`. So the name is added there,
+ * and the transaction is rolled back and repeated.
+ */
 const NEW_SETTINGS: TransactionFailure = { kind: "repeat", error: "Postgres has a new setting" };
 const OVERLAP: TransactionFailure = {
   kind: "conflict",
@@ -79,7 +83,8 @@ export async function run<Tx>(
   abandoned: Promise<void>,
 ): Promise<TransactionFailure | undefined> {
   const { driver, attempt, request } = transaction;
-  // Kept here, because a client throws the error of its ROLLBACK instead if that fails too.
+  // The first error is kept here. If the client's ROLLBACK fails too, as on a lost connection, the
+  // client throws that second error instead.
   let failure: TransactionFailure | undefined;
   let hasCommitted = false;
   try {
@@ -118,6 +123,8 @@ async function runSteps<Tx>(
   const start = firstValue<Start>(
     await query(insertReceipt(component, receipt, milliseconds, settingNames)),
   );
+  // Another transaction committed this receipt while the insert waited for it. The statement could
+  // neither insert the row nor see it. A retry sees it.
   if (receipt && !start.isNew && !start.existing) throw new Rollback(OVERLAP);
   const afterFunction = (text: string) => withOriginalAccess(query, start.settings, text);
   const digest = await Promise.race([
@@ -140,8 +147,9 @@ async function runSteps<Tx>(
   if (receipt && digest) await afterFunction(updateDigest(component, receipt.eventId, digest));
   await restoreSession(query, start.settings, gate);
 
-  // COMMIT of an aborted transaction rolls back without an error, and clients hide that. A guarded
-  // pool shows the answer. Otherwise a statement just before COMMIT must succeed.
+  // If the function has caught an SQL error, the transaction is aborted. Postgres then answers
+  // COMMIT with ROLLBACK, not with an error, and clients report a success. With a guarded pool,
+  // run() sees that answer. Otherwise one more statement runs first, which fails if aborted.
   if (connection && !connection.lastError) return;
   const rows = await query(
     isStillOpen(start) + (driver.needsOwnCommit ? "; commit and chain" : ""),
@@ -183,7 +191,9 @@ async function write<Tx>(
   const countUsed = driver.port ? countUsedSockets(sockets, driver.port) : () => 0;
   if (await isBlocked(writing, tx, transaction)) {
     gate.close();
-    // Its query runs as soon as the connection is free, so every retry would repeat that write.
+    // The function waits for a query through `db`, which waits for this transaction's connection.
+    // That query runs outside the transaction as soon as the connection is free. So the event is
+    // refused: each retry would repeat that write.
     attempt.isBlocked = true;
     await closeSockets(listSockets(), mistakes.blocked);
     throw new Rollback(mistake(mistakes.blocked));
@@ -209,7 +219,8 @@ async function writeFailure<Tx>(
   transaction: Transaction<Tx>,
 ): Promise<TransactionFailure> {
   const { attempt } = transaction;
-  // The function may have caught an SQL error first, such as a missing foreign key.
+  // NotYet is checked first. The function may catch an SQL error, such as a missing foreign key,
+  // and throw NotYet instead. The transaction is then aborted, but the event must wait.
   if (error instanceof NotYet) return definitionFailure(error);
   const sqlError = findSqlError(error);
   if (sqlError && sqlError.code !== ABORTED) return sqlFailure(sqlError);
@@ -242,8 +253,11 @@ const SILENCES_MILLISECONDS = [3_000, 2_000];
 const ANSWER_MILLISECONDS = 300;
 
 /**
- * Whether the function sends nothing for five seconds although its connection is free. Behind a
- * slow statement or during an outage, the test query gets no quick answer.
+ * Whether the function waits for a second connection that it will never get. It has used `db`
+ * instead of `tx`, and this transaction holds the pool's only connection.
+ *
+ * The sign is that it sends nothing for five seconds, while a test query on `tx` is answered at
+ * once. Behind a slow statement or during an outage, that query gets no quick answer.
  */
 async function isBlocked<Tx>(
   writing: Promise<unknown>,

@@ -40,8 +40,9 @@ export async function withQuarantine<
   const crashesOf = ({ messageId }: QueueRecord) => counts.get(messageId) ?? 0;
   const mostCrashes = (some: readonly QueueRecord[]) => Math.max(0, ...some.map(crashesOf));
   const processCounted = async (some: readonly QueueRecord[]) => {
-    // The count of a dead letter is not cleared. Another message may crash this process before SQS
-    // deletes this one, and it would then cause all its crashes again.
+    // This message now becomes a dead letter, and keeps its count. A later message of the batch may
+    // crash the process before SQS deletes this one. With a cleared count, its redelivery would be
+    // parsed again, and cause all its crashes again.
     const crashCount = mostCrashes(some);
     if (crashCount >= limits.maxCrashes) return process(some, crashCount);
     const suspects = new Map(some.filter(isSuspect).map((one) => [one.messageId, crashesOf(one)]));
@@ -83,15 +84,20 @@ export interface Crashes {
     timeLeft: TimeLeft,
   ): Promise<ReadonlyMap<string, number>>;
   /**
-   * Counts a crash in advance; `clear` removes it. A count that could not be read restarts at one,
-   * because that message is processed with others, and any of them may cause the crash.
+   * A process that dies cannot report it. So this adds one crash before the work, and `clear`
+   * removes the count after it.
+   *
+   * If the count could not be read, it restarts at one. The message is then processed with others,
+   * and one of those may cause the crash.
    *
    * @param messages the crashes so far, by message id
    */
   markInProgress(messages: ReadonlyMap<string, number>, timeLeft: TimeLeft): Promise<void>;
   clear(messageIds: readonly string[], timeLeft: TimeLeft): Promise<void>;
   /**
-   * Restarts the count of a message in progress, if more of its events are finished than at the last call.
+   * Sets the count back to one, if more events of the message are finished than at the last call. A
+   * long array may meet a crash in each delivery, and still record more events each time. Without
+   * this, it would become a dead letter when it is half applied.
    */
   restartAfterProgress(
     messageId: string,

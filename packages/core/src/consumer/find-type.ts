@@ -34,7 +34,13 @@ export function findType(run: Run): EventType | EventContent {
   );
 }
 
-/** A definition whose schema accepts the undecoded text gets that text, as in version 0.1. */
+/**
+ * Todoke decodes some payloads, such as a CloudEvent's `data_base64`. Version 0.1 did not, so an
+ * app's schema may expect the text and decode it itself. The undecoded form is therefore tried
+ * first.
+ *
+ * @returns that form, if the schema accepts it and `eventId()` finds an id in it
+ */
 function acceptedUndecoded(
   { undecoded }: UnwrappedEvent,
   chosenType: string | undefined,

@@ -8,8 +8,11 @@ import { kinds } from "../ops/kinds.ts";
 import { opsItem, opsKey, opsTableOf, putOpsItem, readOpsItem } from "../ops/store.ts";
 
 /**
- * How often an event found a row missing or threw `NotYet`, stored in the Ops table. SQS's receive count
- * and time cannot tell: an outage raises them too, and afterwards the waiting events arrive in any order.
+ * How often an event found a row missing or threw `NotYet`, stored in the Ops table.
+ *
+ * SQS's receive count and the message's age cannot tell. Suppose that an order and its payment wait
+ * during an outage. Afterwards both have many receives, and the payment may arrive first. It would
+ * become a dead letter on its first real try.
  */
 export interface MissingRows {
   /**
@@ -34,7 +37,10 @@ interface Wait {
 
 const NOT_COUNTED: Wait = { receives: 0, seconds: 0 };
 
-/** Each event of a message has its own count: on FIFO, the second is first tried when the first is done. */
+/**
+ * Each event of a message has its own count. On FIFO, the second event is not tried while the first
+ * waits. With one count for both, the first would use up the tries of the second.
+ */
 function rowOf({ event: { record, body, occurrence }, reason }: Waiting) {
   const kind = reason === "row_missing" ? kinds.missingRow : kinds.notYet;
   const element = occurrence === undefined ? undefined : { occurrence, hash: sha256Hex(body) };

@@ -39,7 +39,8 @@ export async function trackRedrives(
     await reportResults(results, timeLeft, table);
     return result;
   } catch {
-    // The whole batch: on FIFO no message may be deleted before an earlier one of its group.
+    // SQS redelivers the whole batch, not only the redrives. On FIFO, it would otherwise delete a
+    // later message of a group while the redrive before it stays in the queue.
     return { ...result, failedMessageIds: records.map(({ messageId }) => messageId) };
   }
 }
@@ -50,7 +51,8 @@ async function withStoredBody(record: QueueRecord, table: DeadLetterTable): Prom
   if (label?.stored_body === undefined || label.message_id === undefined) return record;
   if (!isReference(record.body, label)) return record;
   const rows = await readDeadLetters([label.message_id], table).catch((error: unknown) => {
-    // Without the permission, the reference fails as a dead letter and does not block the batch.
+    // An app's own role may have no access to the table. A retry would not change that, and would
+    // fail the whole batch each time. So the reference stays, and becomes a dead letter.
     if (!isDenied(error)) throw error;
   });
   const row = rows?.get(label.message_id);

@@ -6,18 +6,23 @@ import { kinds } from "../ops/kinds.ts";
 import { opsItem, opsKey, opsTableOf, putOpsItem } from "../ops/store.ts";
 
 /**
- * The loaded events that were about to commit in Postgres, stored in the Ops table.
+ * A note in the Ops table for each event with `load` that is about to commit a stored notification
+ * in Postgres.
  *
- * Until DynamoDB has such an event, another delivery loads it again and sees its committed rows. If
- * `write()` then returns no transaction, nothing leads to the stored notification, and the event
- * would be recorded with a wrong one. This note turns that into a dead letter.
+ * A delivery commits in Postgres, and dies before it writes the inbox row. The next one loads the
+ * event again, and sees the committed rows. If `write()` then returns no transaction, Todoke does
+ * not ask Postgres, and would record the event with a wrong notification. With the note, the event
+ * becomes a dead letter instead.
  *
  * Both methods throw the error of DynamoDB.
  */
 export interface SqlCommits {
   /** Call it before COMMIT. */
   add(eventId: string): Promise<unknown>;
-  /** Call it after `load()`. If that has seen the rows, the note exists too. */
+  /**
+   * Call it after `load()`. The note is written before COMMIT, so it exists if `load()` has seen
+   * the committed rows. Before `load()`, it could miss another consumer's commit.
+   */
   has(eventId: string): Promise<boolean>;
 }
 

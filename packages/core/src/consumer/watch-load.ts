@@ -10,7 +10,7 @@ import type { SqlWrite } from "../recording/sql.ts";
 /** Its `cause` is an error of `load()` itself, and not of `notify()` or `write()`. */
 export class LoadFailed extends Error {}
 
-/** The invocation had less time left than `load()` may take. */
+/** `load()` was aborted early, because the invocation was about to end. That is not its fault. */
 export class OutOfTime extends Error {}
 
 interface Watch {
@@ -40,8 +40,9 @@ export async function watchLoad(
     } catch (cause) {
       throw new LoadFailed("", { cause });
     } finally {
-      // This throws if a get() has failed. The app may have caught that error, and taken an outage
-      // for a missing row. So it replaces the result, and any error that it has caused.
+      // A get() fails during an outage. The app catches the error, and goes on as if the row were
+      // missing. So close() throws that error again, in place of what load() has returned or
+      // thrown.
       await getter.close();
     }
   };

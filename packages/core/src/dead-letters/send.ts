@@ -46,10 +46,14 @@ export interface DeadLetters {
   /** Stores only the rows, for a message that will be delivered again. It never throws. */
   store(deadLetters: readonly DeadLetter[], timeLeft: TimeLeft): Promise<void>;
   /**
-   * Finds the dead letters that earlier deliveries of these events' messages have stored. That includes
-   * those of a message's elements from before the whole message became a dead letter and was redriven.
+   * Finds the dead letters that earlier deliveries of these events' messages have stored.
    *
-   * @returns a refusal or undefined for each event; nothing if the consumer's role may not read the table
+   * One element of an array can become a dead letter, and later the whole message too. When an
+   * operator redrives the message, this finds the element's row. Otherwise the element could be
+   * applied while its own dead letter is open.
+   *
+   * @returns a refusal or undefined for each event; nothing if the consumer's role may not read the
+   *   table
    * @throws any other error of DynamoDB
    */
   find(
@@ -97,7 +101,8 @@ export function createDeadLetters(
           const rowId = copies[index]?.label.message_id;
           return outcome.kind === "sent" && rowId ? [[outcome.messageId, rowId] as const] : [];
         });
-        // Later events of the batch need their time. The sweeper saves the ids that are missing.
+        // Saving the ids must not take the time in which the batch is published. If it fails, the
+        // sweeper saves them later.
         const shortly = () => timeLeft() - limits.publishReserveMilliseconds;
         await saveCopyIds(ids, shortly, table).catch(() => undefined);
         return outcomes;
@@ -137,7 +142,11 @@ export const mayHaveDeadLetter = (event: EventInMessage): boolean =>
 const redrivenWhole = ({ record, occurrence }: EventInMessage): string | undefined =>
   occurrence === undefined ? undefined : readLabel(record.messageAttributes)?.message_id;
 
-/** False for the row that the event's message redrives, until that redrive has failed too. */
+/**
+ * Whether the row refuses this event. A redrive has a new SQS message id, and must be tried
+ * although its row is open. When it fails, the row gets that id, and then refuses its redeliveries.
+ * An element's own row always refuses a redrive of the whole message.
+ */
 function belongsTo(row: DeadLetterRow, event: EventInMessage): boolean {
   const whole = redrivenWhole(event);
   if (whole !== undefined && whole !== row.message_id) return true;
@@ -164,7 +173,9 @@ export function rowOf(
   const parent = redriven.get(label?.message_id ?? "");
   // The id is the same for each delivery and each redrive, so that there is exactly one row.
   const base = parent?.message_id ?? record.messageId;
-  // A row keeps only its latest correction, and a job may have queued an earlier one.
+  // An operator corrects a dead letter twice, while the first correction is still in the queue. The
+  // row keeps only the second. If the first then fails, its body is unknown, but it belongs to this
+  // row and must not become a second dead letter.
   const mayBeReplaced =
     label?.job_id !== undefined && parent?.history.some(({ action }) => action === "corrected");
   const isWhole =
@@ -172,7 +183,9 @@ export function rowOf(
     bodiesOf(parent).some((stored) => stored.hash === hash) ||
     (message.body === whole.body && (parent === undefined || mayBeReplaced));
   if (isWhole && occurrence === 0) return { id: base, message };
-  // Equal elements get a row each, also if they come from the corrections of two other elements.
+  // An element's id is the message's id and a hash of its body. Two cases would share an id: equal
+  // elements of one array, and two elements that were corrected to the same body. So their hash
+  // also has the occurrence and the id of the redriven row.
   const [root, parentSuffix] = base.split(".");
   const suffix =
     occurrence === 0 && !parentSuffix ? hash : sha256Hex(`${base} ${occurrence} ${hash}`);

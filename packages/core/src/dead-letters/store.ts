@@ -50,7 +50,7 @@ export function storeFailures(
 ): Promise<Map<string, DeadLetterRow>> {
   const byId = Map.groupBy(failures.entries(), ([, { id }]) => id);
   const decide: Decide = (row, id, shard) => {
-    // Two redrives of one row can be in one batch.
+    // Two redrives of one row can fail in one batch. The row takes the first failure that is new.
     const found = byId.get(id)?.find(([, one]) => row === undefined || isNewFailure(row, one));
     if (found === undefined) return undefined;
     const [index, failure] = found;
@@ -59,7 +59,11 @@ export function storeFailures(
   return updateDeadLetters([...byId.keys()], decide, timeLeft, table);
 }
 
-/** False for a redelivery, and for a redrive that a later action has replaced. */
+/**
+ * False if the row has this failure already, because SQS has redelivered the message. Also false if
+ * an operator has discarded the row or redriven it again while this redrive was in the queue: the
+ * old failure must not become the result of the new action.
+ */
 function isNewFailure(row: DeadLetterRow, { jobId, sourceMessageId }: Failure): boolean {
   if (row.status !== "open") return false;
   if (jobId !== undefined) return row.job?.id === jobId && row.job.outcome === "moved";
@@ -77,7 +81,8 @@ function newRow(failure: Failure, index: number, shard: number) {
     status: "open",
     shard,
     revision: 0,
-    // The index keeps the order of a FIFO batch, whose failures have the same time.
+    // The failures of one batch have the same time. Their place in the batch sorts them, so a FIFO
+    // group is redriven in its order.
     position: `${columns.failed_at} ${String(index).padStart(5, "0")} ${id}`,
     ...columns,
     event_id: knownId ?? guessEventId(message),

@@ -75,12 +75,16 @@ export interface Getter {
   /** The rows that were read so far. */
   readonly guards: () => readonly Guard[];
   readonly isReading: () => boolean;
-  /** False if a `get` still runs, or if nothing has waited for one. A promise is always truthy. */
+  /**
+   * False if a `get` still runs, or if nothing has waited for one. Without `await`, `if (get(…))`
+   * is true also for a missing row.
+   */
   readonly isAwaited: () => boolean;
   /**
    * Waits for the reads that have started, and refuses later ones.
    *
-   * @throws the first error of a `get`, even if `load()` has caught it. The row would look missing.
+   * @throws the first error of a `get`, even if `load()` has caught it. Otherwise `load()` could
+   *   take an outage for a missing row, and no guard would check that.
    */
   close(): Promise<void>;
 }
@@ -111,7 +115,10 @@ interface OpenGuard extends Guard {
   readonly rounded: Item;
 }
 
-/** `await` calls `then` only on a subclass. */
+/**
+ * Notes whether the app has awaited a `get`. Replacing `then` on a plain promise would not show
+ * that: `await` skips it there, and calls it only on a subclass.
+ */
 class WatchedPromise<Value> extends Promise<Value> {
   isAwaited = false;
 
@@ -252,7 +259,7 @@ function ofTable(
         warn({ code: "schema_names_nothing", table });
       }
       if (result.issues) {
-        // describeIssues only names the types of values.
+        // This text is logged. describeIssues names the types of the row's values, not the values.
         const issues = describeIssues(result.issues, Object(row));
         throw new RowInvalid(`A row of ${table} does not match the schema of get(): ${issues}`);
       }

@@ -19,8 +19,9 @@ export interface Guard {
   /** Undefined if there was no row. */
   readonly stored: Item | undefined;
   /**
-   * The attributes of the row's entity or schema. A condition cannot say "no other attribute", so
-   * these are the ones that must still be missing if they were missing.
+   * The attributes of the row's entity or schema. `load()` may see no `closed_at`, and another
+   * event then adds it. A condition cannot say "no new attribute", so the guard names each of these
+   * that was missing, and checks that it still is.
    */
   readonly declared: ReadonlySet<string>;
   /** The attributes of `stored` in which the app got a rounded number. */
@@ -52,7 +53,10 @@ export function withGuards(writes: readonly Write[], guards: readonly Guard[]): 
   return [...guarded, ...[...unused].map((guard) => addGuard(checkOf(guard), guard))];
 }
 
-/** A put may not know its key attributes. The guard does. */
+/**
+ * A put has only an item. If its table's key is unknown, its `rowId` is not made from that key. So
+ * the item is compared by the key attributes that `get` has used.
+ */
 function isSameRow({ table, item, rowId }: Write, guard: Guard): boolean {
   const put = item.Put?.Item;
   return (put ? rowIdOf(table, put, Object.keys(guard.key)) : rowId) === guard.rowId;

@@ -9,8 +9,8 @@ export interface NotificationContent {
   /** One line. If it is longer than 100 characters, it is shortened at a word boundary. */
   readonly subject?: string;
   /**
-   * An object is sent as JSON after `event_id` and `event_type`; a string is sent as it is.
-   * Keep it small: it is stored in the row, whose size is paid for three times.
+   * An object is sent as JSON after `event_id` and `event_type`; a string is sent as it is. Keep it
+   * small: it is stored in the inbox row, which costs three write units per KB.
    */
   readonly body?: object | string;
   /**
@@ -47,7 +47,8 @@ export function buildNotification(
       "It returned a list, but an event has one notification. Put the list into a field of body",
     );
   }
-  // As from `condition && { … }`. It has no content to lose.
+  // `notify: () => condition && { … }` returns false, 0 or "". No content is lost, so the event
+  // gets the default notification and a warning.
   if (content !== undefined && content !== null && !content) {
     warn?.({ code: "notify_returned_no_object" });
   } else assertHasFields(content, "its result");
@@ -95,7 +96,10 @@ function bodyText(event: EventName, body: unknown, warn: Warn | undefined): stri
   return toJsonText({ ...names, ...fields, ...names }, "body", warn, numberChange);
 }
 
-/** JSON has one type of number, so a subscriber chooses between number and bigint by size. */
+/**
+ * Finds the numbers that change their type on the way. JSON has one type of number, so a subscriber
+ * reads a large integer as a bigint and a small one as a number, whatever it was.
+ */
 const numberChange: ChangeOf = ({ value, original }) => {
   // With the app's own BigInt.prototype.toJSON, `value` is a number or a text.
   if (typeof original === "bigint") {
@@ -152,8 +156,9 @@ export function notificationBytes(event: EventName, notification: Notification):
 }
 
 /**
- * Says why SNS would refuse a notification, before anything is written. Once the row is
- * committed, a refused notification could only be stopped. {@link sizeRefusal} checks the topic's limit.
+ * Says why SNS would refuse a notification, before anything is written. The event can then become a
+ * dead letter. After the commit it would be applied, with a notification that can never be
+ * published. {@link sizeRefusal} checks the topic's limit.
  *
  * @returns undefined if SNS accepts it
  * @see https://docs.aws.amazon.com/sns/latest/api/API_Publish.html

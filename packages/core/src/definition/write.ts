@@ -96,7 +96,8 @@ function checkFields(action: Action, params: Params, warn: Warn | undefined): vo
   for (const [field, value] of Object.entries(params)) {
     if (value === undefined || required.includes(field) || COMMON_FIELD.test(field)) continue;
     const unknown: Warning = { code: "unknown_write_field", action, table, field };
-    // Hand-made params() with such a field are in use, so they only get a warning.
+    // An item such as `{ Put: … }` is refused. Released versions accept an app's own params() with
+    // such a field, so those only get a warning.
     if (isItem) throw new DefinitionFault(warningText(unknown));
     warn?.(unknown);
   }
@@ -110,10 +111,12 @@ function checkFields(action: Action, params: Params, warn: Warn | undefined): vo
   }
   if (!isItem) return;
   const marshalled: Warning = { code: "marshalled_values", action, table };
-  // A key is never a map. Any other value may be a map with such a field.
+  // The app has written { S: "a" } where "a" belongs. In a key or a whole item that is always a
+  // mistake, because a key is never a map. An expression's value may really be such a map.
   if (isMarshalled(params.Item ?? params.Key)) throw new DefinitionFault(warningText(marshalled));
   if (!isMarshalled(params.ExpressionAttributeValues)) return;
-  // The condition would always fail, and each event would be superseded permanently.
+  // With marshalled values the condition would always fail. In unlessSuperseded(), each event would
+  // then get a receipt as superseded, and could not be applied after the fix.
   if (params[SUPERSEDABLE]) throw new DefinitionFault(warningText(marshalled));
   warn?.(marshalled);
 }

@@ -66,7 +66,11 @@ export function watchReads({ message, payloadField }: Reading, reads: FieldReads
   };
 }
 
-/** Every read that a definition could make and that would find a value, to this depth. */
+/**
+ * Reads every field of the message, down to this depth. It stands in for `load()` or a SQL
+ * function, which do not run for a duplicate: the fields that they read from the first copy are
+ * looked up in the result.
+ */
 export function possibleReads(reading: Reading, maxDepth: number): FieldReads {
   const reads: FieldReads = new Map();
   const visit = (value: unknown, depth: number) => {

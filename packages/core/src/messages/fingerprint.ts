@@ -34,7 +34,10 @@ interface Content {
   readonly json: string;
   readonly reading: Reading;
   readonly reads: FieldReads;
-  /** `reads` is incomplete: the definition failed, or has a SQL function, which no duplicate runs. */
+  /**
+   * `reads` is incomplete. The definition has failed, or has a `load()` or a SQL function. Those
+   * may read more fields, and do not run for a duplicate.
+   */
   readonly readsLater: boolean;
 }
 
@@ -60,7 +63,9 @@ export function fingerprinted(content: Content): Fingerprinted {
       if (stored.fingerprint === undefined) return undefined;
       const isSame = stored.fingerprint === content.fingerprint;
       if (hasIdentity ? isSame : storedText === text) return undefined;
-      // An identity can equal the payload. Two identities are still compared only with each other.
+      // The first copy may be from before the definition had an identity, so the payload's
+      // fingerprints count too. But not if the stored one is of an identity: that can equal the
+      // payload, and an event whose identity has one more field would pass as a duplicate.
       const others = hasIdentity && rest.includes(OF_IDENTITY) ? [] : content.payloadFingerprints;
       if (!isSame && !others.includes(stored.fingerprint)) {
         return differs(hasIdentity ? "what identity() returns" : "its payload");
@@ -73,7 +78,10 @@ export function fingerprinted(content: Content): Fingerprinted {
   };
 }
 
-/** In a digest: the fingerprint is of `identity()`. Version 0.2 reads it as a missing field. */
+/**
+ * In a digest, it says that the fingerprint is of `identity()`. It has the form of a field without
+ * a value, so version 0.2 can still compare such a digest after a rollback.
+ */
 const OF_IDENTITY = "identity:";
 
 /** Tracing libraries add these to each send. */
@@ -145,9 +153,11 @@ function hasFields(reading: Reading, stored: readonly string[]): boolean {
 }
 
 /**
- * Compares the fields that were read both times. A definition reads the same fields of two messages
- * up to and including the first one that differs. So if all shared fields agree, the others come
- * from a change of the definition.
+ * Compares only the fields that were read from both messages.
+ *
+ * A definition may read `action`, and then other fields for each action. If the messages differ, it
+ * has read the first differing field from both, so that is found. If all shared fields agree, a
+ * deploy has changed what the definition reads, and the event is still a duplicate.
  */
 function fieldsAgree(stored: readonly string[], own: readonly string[]): boolean {
   if ([...stored, ...own].some((field) => pathOf(field) === ALL_FIELDS)) {

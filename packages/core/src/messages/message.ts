@@ -60,7 +60,7 @@ export interface Message {
   readonly body: JsonObject;
 }
 
-/** A payload with its envelope. */
+/** One way to read an event: its payload and its envelope. An encoded payload has two. */
 export interface Reading {
   readonly message: Message;
   readonly payload: Json;
@@ -74,9 +74,15 @@ export interface UnwrappedEvent extends Reading {
   readonly text: string;
   /** The event's own JSON, without SNS's envelope, which differs on each send. */
   readonly json: string;
-  /** Set if the payload was decoded from a text. Definitions that accept this reading get it. */
+  /**
+   * Set if the payload was decoded, as from `data_base64`: the event before that. A definition
+   * whose schema accepts this form gets it.
+   */
   readonly undecoded?: Reading;
-  /** Set if `data` is a JSON text. Definitions that refuse the text get this reading. */
+  /**
+   * Set if `data` is a JSON text: the event with that text parsed. A definition gets it only after
+   * its schema has refused the text.
+   */
   readonly parsed?: Reading;
 }
 

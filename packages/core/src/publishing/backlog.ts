@@ -97,8 +97,11 @@ export interface Backlog {
    */
   load(keys: readonly DueKey[], timeLeft: TimeLeft): Promise<readonly InboxRow[]>;
   /**
-   * Claims rows that are unchanged since they were read. It removes `last_error`, so an attempt
-   * that leaves none has crashed. `condition-failed`: another process has claimed or sent the row.
+   * Claims rows that are unchanged since they were read. `condition-failed`: another process has
+   * claimed or sent the row.
+   *
+   * It removes `last_error`, and a failed attempt stores a new one. So a row that is due again
+   * without an error may have crashed the run that claimed it.
    */
   claim(claims: readonly Claim[], timeLeft: TimeLeft): Promise<readonly Change[]>;
   /** Undoes claims and stores the error. The attempt does not count. */

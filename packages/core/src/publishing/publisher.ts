@@ -67,8 +67,8 @@ export const createPublisher = ({
       groups.flat().map((one) => [one, { kind: "behind" }]),
     );
     const acknowledged = new Map<PendingNotification, string>();
-    // Each round takes one notification per group. A request can fail in part, so two of one group in
-    // the same request could change their order.
+    // Each round takes one notification per group. SNS can refuse one entry of a request and accept
+    // the next. If both were of one group, the second would reach subscribers before the first.
     let active = groups.filter((group) => group.length > 0);
     for (let position = 0; active.length > 0; position++) {
       const round = active.flatMap((group) => group[position] ?? []);

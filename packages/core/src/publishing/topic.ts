@@ -105,7 +105,8 @@ export function createTopic(sns: SNSClient, topicArn: string, clock: Clock = Dat
         return batch.map(() => ({ kind: "unknown", error: errorText(error) }));
       if (batch.length === 1)
         return [{ kind: "refused", error: errorText(error), permanent: true }];
-      // The limit also applies to the sum of a request. Once it is known, later requests fit.
+      // The topic's size limit also applies to a whole request, and this one was over it. Read the
+      // limit now, so that later calls pack their requests to fit.
       if (errorName(error).startsWith("BatchRequestTooLong")) await sizeLimit(timeLeft);
       const middle = Math.ceil(batch.length / 2);
       const first = await request(batch.slice(0, middle), timeLeft);

@@ -15,7 +15,10 @@ import { ENTITY_COLUMNS } from "../inbox/row.ts";
 export interface Plan {
   /** The inbox row, then the receipt if it is included, then the business writes and the guards. */
   readonly writes: readonly GuardedWrite[];
-  /** `no-room`: the business writes fill the transaction, so the inbox row is kept instead. */
+  /**
+   * `no-room`: the business writes fill the transaction, and the receipt is left out. The inbox row
+   * then never expires, because nothing else would stop a late duplicate.
+   */
   readonly receipt: "included" | "no-room";
   /** The inbox row never expires. */
   readonly keep: boolean;
@@ -73,7 +76,10 @@ export function planWrites(
   return transactionFault(plan.writes) ?? plan;
 }
 
-/** ElectroDB lowercases keys by default. */
+/**
+ * Whether the key holds `recordedAt` but not the event id. All events of a batch have the same
+ * time, so they could write the same row. It ignores case, because ElectroDB lowercases keys.
+ */
 function isKeyedByTime({ key = {} }: Write, { recorded_at, event_id }: NewRow): boolean {
   const text = Object.values(key)
     .filter((value) => typeof value === "string")
@@ -85,7 +91,10 @@ function isKeyedByTime({ key = {} }: Write, { recorded_at, event_id }: NewRow): 
 
 const IS_NEW = "attribute_not_exists(event_id)";
 
-/** Room for the columns that an inbox row gets later. Without it, the row could not be marked. */
+/**
+ * Marking an inbox row as sent adds columns. A row just below DynamoDB's size limit could be
+ * recorded but never marked, so this much stays free.
+ */
 const INBOX_GROWTH_BYTES = 2_048;
 
 export const bytesOf = (writes: readonly GuardedWrite[]): number =>

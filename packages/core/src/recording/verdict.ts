@@ -13,7 +13,7 @@ type PlannedEvent = Pick<PreparedEvent, "eventId" | "mismatch" | "writes" | "rec
 
 export type Verdict =
   | FinalVerdict
-  /** It is superseded, and has no receipt that says so. */
+  /** An `unlessSuperseded` condition failed. The caller must still store a receipt that says so. */
   | { readonly kind: "newly-superseded" }
   | typeof ROW_CHANGED
   /** It can succeed after a pause. */
@@ -33,14 +33,17 @@ export function verdictOf(event: PlannedEvent, reasons: readonly Reason[]): Verd
   if (inbox?.kind === "condition-failed") {
     return inbox.item ? duplicateVerdict(event, readRow(inbox.item)) : ITEM_NOT_RETURNED;
   }
-  // The row may exist and be pending. The other reasons cannot tell.
+  // DynamoDB has not checked the inbox row, so try again. Going on could find the receipt and take
+  // the row for expired, although it may exist and still need publishing.
   if (inbox?.kind === "contended") return inbox;
   if (receipt?.kind === "condition-failed") {
     return receipt.item ? expiredVerdict(event, readReceipt(receipt.item)) : ITEM_NOT_RETURNED;
   }
   if (receipt?.kind === "contended") return receipt;
 
-  // Its writes were decided from the rows that it read. If those are old, no other reason counts.
+  // Changed rows come before the app's own conditions. A write that was built from an old balance
+  // may fail its condition too. That must not make a dead letter: the next load() may build another
+  // write.
   const stale = guardVerdict(event, reasons);
   if (stale) return stale;
 
@@ -75,7 +78,8 @@ function guardVerdict({ writes }: PlannedEvent, reasons: readonly Reason[]): Ver
     const reason = guard && reasons[index];
     if (reason?.kind === "contended") unchecked = reason;
     if (guard === undefined || reason?.kind !== "condition-failed") continue;
-    // The guard and the app's own condition fail alike. The stored row tells which one it was.
+    // A joined write has one condition: the app's own AND the guard. DynamoDB does not say which
+    // half failed, so the row that it returns is compared with the one that load() has read.
     if (!guard.isJoined || hasChanged(guard, reason.item)) return ROW_CHANGED;
   }
   return unchecked;

@@ -36,7 +36,8 @@ export interface ConsumerOptions extends RegistryOptions {
  * should not declare it either: Lambda's Node 24 refuses a handler with three parameters.
  */
 type ConsumerHandler = {
-  // A method, whose parameters are compared loosely: a wrapper's `SQSHandler` has this type too.
+  // TypeScript compares the parameters of a method loosely. So an app can also assign a wrapped
+  // handler, whose type is `SQSHandler`, to a variable of this type.
   handle(
     event: SQSEvent,
     context: Context,
@@ -72,7 +73,8 @@ export function createConsumer({ events, ...options }: ConsumerOptions): Consume
     // The default test event of Lambda's console has no records.
     if (!Array.isArray(event?.Records)) throw new NotFromQueue();
     assertTextBodies(event.Records.map(({ body }) => body));
-    // `Resource` throws for a missing link, and its message says what to do.
+    // The function is not linked to the component, so `links` holds stand-ins. Reading the missing
+    // link from `Resource` throws SST's own error, which says what to do.
     if (links !== Resource) throw new Error(`Not linked: ${Resource.ProcessedEvents.name}`);
     const begun = performance.now();
     const probe = readProbe(event);
@@ -88,10 +90,12 @@ export function createConsumer({ events, ...options }: ConsumerOptions): Consume
       const answer: ProbeAnswer = { dynamodb: table, postgres, reach };
       return { batchItemFailures: [], ...answer };
     }
+    // An uncaught exception in an earlier invocation may have broken a client of the app. If this
+    // batch fails too, the process ends below, and Lambda starts a new one.
     const wasSuspect = mayBeBroken();
     const [result] = await Promise.all([
       consumer.process(event.Records, timeLeft),
-      // What earlier invocations have left unsaved.
+      // Saves the counts that earlier invocations have left in memory.
       counters.flushIfDue(timeLeft),
     ]);
     const counts = countBatch(result);
