@@ -164,7 +164,10 @@ async function lookUp(
   }
 }
 
-/** The calls of `get()` of all these events share one BatchGetItem. */
+/**
+ * Runs `loadAndDecide` for each event: `decideLater` in decide.ts has put it into `content.load`.
+ * The calls of `get()` of all these events share one BatchGetItem.
+ */
 async function load(entries: readonly Entry[], context: LoopContext): Promise<void> {
   const { timeLeft } = context;
   const readRow = shareReads(context, timeLeft);

@@ -133,7 +133,8 @@ function trySteps(input: Input): EventContent {
       prepareEvent({ ...input, unwrapped: input.parseAgain(), watchesMessage }),
     );
   } catch (error) {
-    // The definition has passed message.body to structuredClone, for example. That is our fault.
+    // message.body is a proxy that notes which fields are read, and structuredClone refuses a
+    // proxy. The definition is not wrong, so it runs again with the plain body.
     if (input.watchesMessage && failedOnProxy(error))
       return trySteps({ ...input, watchesMessage: false });
     return refuseAfter(error, run);

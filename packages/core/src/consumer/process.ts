@@ -79,7 +79,8 @@ async function processTogether(
   records: readonly QueueRecord[],
   batch: Batch,
 ): Promise<BatchResult> {
-  // 1. Unwrap the envelopes, parse each event, and build its writes and its notification.
+  // 1. Unwrap the envelopes and validate each event. Without load(), also build its writes and its
+  // notification. An event that has a dead letter from an earlier delivery keeps it.
   const received = records.flatMap((record) => read(record, batch));
   const entries = (await checkTopicLimit(received, batch.sizeLimit)).map(toEntry);
   const groups = [...Map.groupBy(entries, (one) => messageGroupOf(one.record) ?? one).values()];
@@ -117,8 +118,9 @@ function read(record: QueueRecord, batch: Batch): ReceivedEvent[] {
 }
 
 /**
- * A long message meets more crashes than a short one. While each delivery finishes some of its events,
- * it is not their cause. As a dead letter it would be half applied, and its group would go on.
+ * A message with many events runs longer, so it meets more crashes. If each delivery finishes some
+ * of its events, the message is not the cause, and its count restarts. Otherwise it would become a
+ * dead letter when it is half applied, and its group would go on without the rest.
  */
 async function noteProgress(entries: readonly Entry[], batch: Batch): Promise<void> {
   const [first, second] = entries;

@@ -128,6 +128,8 @@ interface Packing {
  */
 function packTransactions(groups: Groups<PreparedSlot>): Groups<PreparedSlot>[] {
   const empty = (): Packing => ({ transactions: [], freeItems: 0, freeBytes: 0 });
+  // A redelivered event is probably a duplicate, which cancels its whole transaction. So new events
+  // get transactions of their own.
   const [fresh, redelivered] = [empty(), empty()];
   const starts = independent(groups, ({ prepared }) => prepared.writes.map(({ rowId }) => rowId));
   for (const [index, group] of groups.entries()) {
