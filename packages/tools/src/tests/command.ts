@@ -39,6 +39,9 @@ async function runVitest({ args, usesPglite }: Run): Promise<Totals | undefined>
 
   if (isInterrupted) process.exit(130);
   if (stop.signal.aborted) process.exit(143);
+  if (totals?.passed === 0 && totals.failed === 0) {
+    console.log("No test ran. Check the path, and the title after -t.");
+  }
   if (status === 0) return totals;
   // Vitest can fail outside every test, as when a setup throws. The last line must show that too.
   return { passed: 0, skipped: 0, ...totals, failed: totals?.failed || 1 };
@@ -57,8 +60,6 @@ function printEnd(results: readonly Totals[], leftOut: readonly PartName[]): voi
       `Skipped: ${sum("skipped")}. They need a tool such as a Postgres server, or do not match -t.`,
     );
   }
-  if (sum("passed") + sum("failed") === 0)
-    console.log("No test ran. Check the path, and the title after -t.");
   console.log(`${sum("passed")} passed, ${sum("failed")} failed`);
 }
 
