@@ -66,13 +66,14 @@ interface Instance {
   readonly started: WeakSet<Slot>;
   /** The errors of each slot's conflicts. */
   readonly conflicts: WeakMap<Slot, readonly string[]>;
+  /** For each slot whose database another event of its batch has found down: that event's error. */
+  readonly outages: WeakMap<Slot, string>;
 }
 
 /** One call of `commitSql`. */
 interface Step extends Instance {
   readonly timeLeft: TimeLeft;
-  /** The error of each database that is down. Its other events do not try it again. */
-  readonly outages: Map<Database, string>;
+  readonly groups: Groups<PreparedSlot>;
 }
 
 export function createSqlRecorder(inbox: Instance["inbox"], options: SqlOptions): SqlRecorder {
@@ -84,10 +85,10 @@ export function createSqlRecorder(inbox: Instance["inbox"], options: SqlOptions)
     lookedUp: new WeakSet(),
     started: new WeakSet(),
     conflicts: new WeakMap(),
+    outages: new WeakMap(),
   };
   return {
-    commitSql: (groups, timeLeft) =>
-      commitSql(groups, { ...instance, timeLeft, outages: new Map() }),
+    commitSql: (groups, timeLeft) => commitSql({ ...instance, groups, timeLeft }),
     deleteOldNotifications: instance.cleaner.run,
     async recheckDatabases(timeLeft) {
       if (instance.unavailable.size === 0) return undefined;
@@ -103,7 +104,8 @@ export function createSqlRecorder(inbox: Instance["inbox"], options: SqlOptions)
   };
 }
 
-async function commitSql(groups: Groups<PreparedSlot>, step: Step): Promise<void> {
+async function commitSql(step: Step): Promise<void> {
+  const { groups } = step;
   const unknown = groups.flat().filter((slot) => needsSql(slot) && !step.lookedUp.has(slot));
   if (unknown.length > 0) return lookUp(unknown, step);
 
@@ -169,8 +171,8 @@ async function commitEvent(slot: PreparedSlot, step: Step): Promise<void> {
       timeLeft() - limits.publishReserveMilliseconds,
       limits.callTimeoutMilliseconds,
     );
-    if (outages.has(database) || milliseconds < MIN_TRANSACTION_MILLISECONDS) {
-      const error = outages.get(database) ?? errors.at(-1);
+    if (outages.has(slot) || milliseconds < MIN_TRANSACTION_MILLISECONDS) {
+      const error = outages.get(slot) ?? errors.at(-1);
       return end(error ? waitForPostgres(error) : retry("out_of_time"));
     }
     if (started.has(slot) && sql.hasChangedInput?.())
@@ -201,7 +203,7 @@ async function commitEvent(slot: PreparedSlot, step: Step): Promise<void> {
         errors.push(failure.error);
         if (errors.length < FAILURES_OF_AN_OUTAGE && timeLeft() > MIN_RETRY_MILLISECONDS) continue;
         // One function that always loses its connection must not make the other events wait.
-        if (!hasBegun) outages.set(database, failure.error);
+        if (!hasBegun) noteOutage(database, failure.error, step);
         return end(waitForPostgres(failure.error));
       case "refused": {
         const { reason, error } = failure;
@@ -218,6 +220,12 @@ async function commitEvent(slot: PreparedSlot, step: Step): Promise<void> {
       }
     }
   }
+}
+
+/** The other events for that database do not try it: each would wait for its timeout. */
+function noteOutage(database: Database, error: string, { groups, outages }: Step): void {
+  for (const slot of groups.flat())
+    if (slot.prepared.sql?.write.database === database) outages.set(slot, error);
 }
 
 const waitForPostgres = (error: string): NotRecorded => ({

@@ -9,9 +9,11 @@ import { drizzle } from "drizzle-orm/node-postgres";
 import { Client as PgClient, Pool } from "pg";
 import postgres from "postgres";
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
+import type { Database } from "../src/database.ts";
 import { transaction as withDrizzle } from "../src/drizzle.ts";
 import { transaction as withPg } from "../src/pg.ts";
 import { transaction as withPostgres } from "../src/postgres.ts";
+import { sqlWrite } from "../src/write.ts";
 import { type Client, openPg } from "./clients.ts";
 import {
   type Invoice,
@@ -133,6 +135,25 @@ describe("two databases", () => {
     world.relay.disconnectAll();
     const outcomes = await world.consumer(write)([invoice(), invoice({ note: "dynamodb" })]);
     expect(summary(outcomes)).toEqual(["unavailable", "sent"]);
+  });
+
+  test("a database that is down is tried twice in a batch, however many events it has", async () => {
+    let tries = 0;
+    const down: Database = {
+      async transact() {
+        tries += 1;
+        return { kind: "unavailable", error: "No answer" };
+      },
+    };
+    const deliver = world.consumer((one) => (one.note ? sqlWrite(down, () => 0) : write(one)));
+    // One step commits at most 50 events.
+    const batch = Array.from({ length: 60 }, (_, index) =>
+      invoice({ note: index % 59 ? "" : "x" }),
+    );
+    const outcomes = await deliver(batch);
+    const waiting = { why: "unavailable", error: "No answer", dependency: "postgres" };
+    expect(outcomes.filter(({ kind }) => kind !== "sent")).toMatchObject([waiting, waiting]);
+    expect(tries).toBe(2);
   });
 
   test("FIFO: nothing overtakes a waiting event, in either database", async () => {

@@ -46,7 +46,7 @@ interface Loaded {
 }
 
 /** For a definition with `load`. The loop calls it in the event's turn, and again if its rows change. */
-export function decideLater(identified: Identified, run: Run): Unloaded {
+export function toUnloaded(identified: Identified, run: Run): Unloaded {
   const { eventId, type, compare } = identified;
   return {
     kind: "unloaded",
@@ -74,7 +74,7 @@ async function loadAndDecide(
       (signal) => identified.load?.({ ...context, get: getter.get, signal }),
       { getter, timeoutMilliseconds, warn: warnerOf(run) },
     );
-    const content = decideWith({ value, guards: getter.guards(), reads }, identified, run);
+    const content = decideFromLoaded({ value, guards: getter.guards(), reads }, identified, run);
     if (content.kind === "refused") return decision(refused(content));
     return decision((await topicOutcome(content.event, run.sizeLimit)) ?? content);
   } catch (error) {
@@ -87,11 +87,15 @@ async function loadAndDecide(
 }
 
 /** A further attempt in Postgres uses the same `loaded`. It does not call `load()` again. */
-function decideWith(loaded: Loaded, identified: Identified, run: Run): Prepared | RefusedEvent {
+function decideFromLoaded(
+  loaded: Loaded,
+  identified: Identified,
+  run: Run,
+): Prepared | RefusedEvent {
   const decideAgain = (watchesMessage: boolean) => {
     const nextRun = { ...run, watchesMessage };
     try {
-      return decideWith(loaded, identified, nextRun);
+      return decideFromLoaded(loaded, identified, nextRun);
     } catch (error) {
       return refuseAfter(error, nextRun);
     }

@@ -15,7 +15,7 @@ import type { IdentifiedEvent } from "../recording/prepared-event.ts";
 import type { Recorder } from "../recording/record.ts";
 import type { RefusedEvent } from "./content.ts";
 import type { SqlCommits } from "./sql-commits.ts";
-import type { SizeLimit } from "./topic-limit.ts";
+import type { ReadSizeLimit } from "./topic-limit.ts";
 
 /** What all events of a batch share. */
 export interface Preparing {
@@ -23,7 +23,7 @@ export interface Preparing {
   readonly recorder: Pick<Recorder, "plan">;
   readonly warn?: Warnings;
   /** For notifications that are built after a `load()` or a SQL function. */
-  readonly sizeLimit?: SizeLimit;
+  readonly sizeLimit?: ReadSizeLimit;
   readonly sqlCommits?: SqlCommits | undefined;
 }
 

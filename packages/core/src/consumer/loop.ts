@@ -6,11 +6,14 @@ import { type RowReading, shareReads } from "../dynamodb/read-row.ts";
 import {
   before,
   type Groups,
+  inBatchOrder,
   independent,
   isOpen,
   isPrepared,
   needsSql,
   next,
+  nextToPrepare,
+  orderOf,
   settle,
 } from "../recording/order.ts";
 import { retry } from "../recording/outcome.ts";
@@ -47,36 +50,34 @@ export async function recordAll(
   // Without load(), no decision depends on an earlier event. So all are prepared at once.
   const valid = entries.filter(isOpen);
   if (!valid.some(hasLoad)) applyDecisions(valid);
+  const order = orderOf(groups);
+  let hasRefusal = false;
   for (;;) {
     const unsettled = entries.filter(isOpen);
-    const open = next(groups);
+    const open = order.next();
     const prepared = next(open, isPrepared);
     const ready = next(prepared, (entry) => !needsSql(entry));
-    if (ready.length > 0) {
-      await recorder.record(ready, timeLeft);
-      // A long message may need several deliveries. Each needs time to store its dead letters.
-      if (timeLeft() < RESERVE_MILLISECONDS && entries.some(isRefusedByDatabase))
-        settle(next(ready).flat(), retry("out_of_time"));
-    } else if (prepared.length > 0) {
-      await recorder.commitSql(prepared, timeLeft);
-    } else if (open.length > 0) {
-      await prepareNext(open, context);
-    } else {
+    // A long message may need several deliveries. Each needs time for the dead letters that it found.
+    const isLate = hasRefusal && timeLeft() <= RESERVE_MILLISECONDS;
+    const late = isLate ? next(open, ({ isSqlDone }) => !isSqlDone) : [];
+
+    if (late.length > 0) stopForTime(late);
+    else if (ready.length > 0) await recorder.record(ready, timeLeft);
+    else if (prepared.length > 0) await recorder.commitSql(prepared, timeLeft);
+    else if (open.length > 0) await loadNext(open, context);
+    else {
       // Each group has ended, has failed, or waits behind a refusal.
       await storeDeadLetters();
-      const resumed = next(groups);
-      if (resumed.length === 0) break;
-      if (timeLeft() <= RESERVE_MILLISECONDS) stopForTime(resumed);
+      if (order.next().length === 0) break;
     }
+
     dropStaleDecisions(unsettled);
+    hasRefusal ||= unsettled.some(({ outcome }) => outcome?.kind === "refused");
   }
   settle(entries.filter(isOpen), retry("behind_a_failure"));
   // If a busy row has used up the time, the operator needs to know that cause.
   settle(entries.filter(isLateAfterReloads), ROW_CHANGED);
 }
-
-const isRefusedByDatabase = ({ prepared, outcome }: Entry): boolean =>
-  prepared !== undefined && outcome?.kind === "refused";
 
 const isLateAfterReloads = ({ outcome, reloads }: Entry): boolean =>
   reloads > 0 && outcome?.kind === "given-back" && outcome.why === "out_of_time";
@@ -87,7 +88,7 @@ function stopForTime(groups: Groups<Entry>): void {
   settle(firsts, retry("out_of_time"));
 }
 
-// Preparing: whose turn it is, and load()
+// In a batch with load(): whose turn it is
 
 /** Limits the calls of `load()` that run at once. */
 const GROUPS_AT_ONCE = 50;
@@ -96,7 +97,7 @@ const RELOAD_BACKOFF = { baseMilliseconds: 10, capMilliseconds: 400 };
 const hasLoad = ({ content }: Entry): boolean => content.kind === "unloaded";
 
 /** Lets the next events go on to the databases, or settles them. */
-async function prepareNext(open: Groups<Entry>, context: LoopContext): Promise<void> {
+async function loadNext(open: Groups<Entry>, context: LoopContext): Promise<void> {
   const withLoad = open.flat().filter(hasLoad);
   await pauseAfterConflict(withLoad, context);
   if (context.timeLeft() <= RESERVE_MILLISECONDS) return stopForTime(open);
@@ -107,16 +108,16 @@ async function prepareNext(open: Groups<Entry>, context: LoopContext): Promise<v
     context,
   );
 
-  // 2. An event with load() goes alone in its group. It must see the rows of the events before it.
-  // And it may be loaded again, so the events after it must not be in its transaction.
-  const starts = next(
-    open,
-    (entry, first) => entry === first || !(hasLoad(entry) || hasLoad(first)),
-  ).slice(0, GROUPS_AT_ONCE);
+  // 2. Load the events that share no known row with an earlier one.
+  const starts = nextToPrepare(open, hasLoad).slice(0, GROUPS_AT_ONCE);
   await load(independent(starts, rowIdsOf).flat(), context);
 
-  // 3. Only now is it known which of them share a row.
-  const turn = inBatchOrder(starts).flat();
+  // 3. Only now are their rows known. Of two events with the same row, the second waits.
+  const decided = independent(starts, rowIdsOf).map((group) =>
+    before(group, ({ decision }) => !decision),
+  );
+  const isContended = starts.some((group) => group.some(({ reloads }) => reloads > 0));
+  const turn = inBatchOrder(decided, isContended).flat();
 
   // 4. A load() may have failed because another consumer recorded a copy meanwhile. So look again.
   await lookUp(
@@ -165,7 +166,7 @@ async function lookUp(
 }
 
 /**
- * Runs `loadAndDecide` for each event: `decideLater` in decide.ts has put it into `content.load`.
+ * Runs `loadAndDecide` for each event: `toUnloaded` in decide.ts has put it into `content.load`.
  * The calls of `get()` of all these events share one BatchGetItem.
  */
 async function load(entries: readonly Entry[], context: LoopContext): Promise<void> {
@@ -185,22 +186,6 @@ function rowIdsOf({ decision, earlierRowIds }: Entry): readonly string[] {
   if (decision === undefined) return earlierRowIds;
   const writes = decision.result.kind === "prepared" ? decision.result.event.writes : [];
   return [...decision.guards, ...writes].map(({ rowId }) => rowId);
-}
-
-/**
- * The decided, independent events, up to the first group that must wait. That group's event is loaded
- * again, and may then write any row. For example, a second order takes the next number, and creates the
- * row that a third event looks for.
- *
- * While another process changes an event's rows, later groups do not wait for it. It could use up all
- * the time, and two processes have no common order anyway.
- */
-function inBatchOrder(groups: Groups<Entry>): Groups<Entry> {
-  const decided = independent(groups, rowIdsOf).map((group) =>
-    before(group, ({ decision }) => !decision),
-  );
-  const isContended = groups.flat().some(({ reloads }) => reloads > 0);
-  return isContended ? decided : before(decided, (group) => group.length === 0);
 }
 
 // After each turn: which events must be loaded again
@@ -230,6 +215,7 @@ function dropStaleDecisions(entries: readonly Entry[]): void {
   }
 }
 
+/** Only an event that has used get() comes here. It has no SQL transaction that could have run. */
 function loadAgain(entry: Entry): void {
   entry.earlierRowIds = rowIdsOf(entry);
   entry.decision = undefined;

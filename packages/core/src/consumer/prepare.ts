@@ -15,7 +15,7 @@ import {
   unwrap,
 } from "../messages/message.ts";
 import type { EventContent, ReceivedEvent, RefusedEvent } from "./content.ts";
-import { decide, decideLater } from "./decide.ts";
+import { decide, toUnloaded } from "./decide.ts";
 import {
   comparerOf,
   type Identified,
@@ -128,7 +128,7 @@ function trySteps(input: Input): EventContent {
     if (identified.kind === "refused") return identified;
 
     // 3. Build its notification and its writes. With load(), the loop does that in the event's turn.
-    if (identified.load) return decideLater(identified, run);
+    if (identified.load) return toUnloaded(identified, run);
     return decide(identified, run, (watchesMessage) =>
       prepareEvent({ ...input, unwrapped: input.parseAgain(), watchesMessage }),
     );

@@ -16,6 +16,8 @@ interface Given extends RecordOptions {
   lookUp?: object[];
   publish?: object[];
   stored?: (object | undefined)[];
+  /** After so many calls, only the time for publishing is left. */
+  callsInTime?: number;
 }
 
 /** @returns the calls in order, then the outcomes; `+` marks one that recorded its event */
@@ -59,7 +61,7 @@ async function process(bodies: object[], given: Given = {}) {
   const records = bodies.map((body, index) => message(body, { ...given, messageId: `m${index}` }));
   const { events, failedMessageIds } = await processBatch(
     records,
-    () => 30_000,
+    () => (calls.length < (given.callsInTime ?? Infinity) ? 30_000 : 7_000),
     processor as never,
   );
   const outcomes = events.map(
@@ -124,6 +126,16 @@ test("in a group, a dead letter is stored before any later event continues", asy
 test("a group continues behind a refusal when its dead letter is stored", async () => {
   expect(await process([a, b, c], { groupId, record: [recorded, missing, undefined] })).toBe(
     "record abc, refuse b, record c, publish ac: +sent dead-lettered +sent; retry none",
+  );
+});
+
+test("after a refusal, no event is started in the time that publishing needs", async () => {
+  const record = [missing, undefined, undefined, recorded, undefined];
+  expect(await process([a, b, c], { groupId, record, callsInTime: 3 })).toBe(
+    "record abc, refuse a, record bc, publish b: dead-lettered +sent out_of_time; retry m2",
+  );
+  expect(await process([a, b], { record: [recorded, undefined], callsInTime: 1 })).toContain(
+    "record ab, record b,",
   );
 });
 

@@ -15,14 +15,14 @@ import type { MissingRows } from "./missing-rows.ts";
 import { type Preparing, prepare } from "./prepare.ts";
 import {
   countWaits,
-  decideInvalid,
   keepEarlierRefusals,
+  lookUpInvalid,
   storeBlockingRefusals,
   storeOtherRefusals,
 } from "./refusals.ts";
 import type { BatchResult, EventResult, Outcome } from "./result.ts";
 import type { SqlCommits } from "./sql-commits.ts";
-import { askOnce, checkTopicLimit, type SizeLimit } from "./topic-limit.ts";
+import { askOnce, checkTopicLimit, type ReadSizeLimit } from "./topic-limit.ts";
 
 export interface Processor extends Preparing, Omit<LoopContext, "timeLeft"> {
   readonly recorder: Recorder & LoopContext["recorder"];
@@ -40,7 +40,7 @@ interface Batch extends Processor {
   readonly crashCount: number;
   /** Epoch milliseconds: the `recorded_at` of all its events. */
   readonly now: number;
-  readonly sizeLimit: SizeLimit;
+  readonly sizeLimit: ReadSizeLimit;
 }
 
 /**
@@ -86,12 +86,13 @@ async function processTogether(
   const groups = [...Map.groupBy(entries, (one) => messageGroupOf(one.record) ?? one).values()];
   await keepEarlierRefusals(entries, batch);
   if (batch.crashCount > 0) await noteProgress(entries, batch);
-  await decideInvalid(entries, batch);
+  await lookUpInvalid(entries, batch);
 
   // 2. Record inbox rows, receipts and business rows: one TransactWriteItems. Before that, events
   // with load() are looked up and loaded: one BatchGetItem each.
   await recordAll(groups, batch, () => storeBlockingRefusals(groups, batch));
-  await decideInvalid(entries, batch);
+  // Some refusals are certain only now: that of an invalid copy, and that of an event whose wait is over.
+  await lookUpInvalid(entries, batch);
   skipPendingCopies(entries, batch);
   await countWaits(entries, batch);
   await storeBlockingRefusals(groups, batch);

@@ -49,7 +49,7 @@ export async function keepEarlierRefusals(
  * duplicate, and no dead letter. An invalid event behind an open one with its id stays undecided: call
  * this again after recording.
  */
-export async function decideInvalid(entries: readonly Entry[], context: Context): Promise<void> {
+export async function lookUpInvalid(entries: readonly Entry[], context: Context): Promise<void> {
   const openIds = new Set<string | undefined>();
   const invalid = entries.flatMap((entry) => {
     const { content, outcome } = entry;
@@ -63,13 +63,16 @@ export async function decideInvalid(entries: readonly Entry[], context: Context)
   const found = await context.recorder.findDuplicates(events, context.timeLeft);
   for (const [index, { entry, event, refusal }] of invalid.entries()) {
     const outcome = found[index];
-    entry.outcome = outcome;
     // If the id has other content, this is no duplicate. And another program's pending row has no
     // notification, which an invalid event cannot supply. In both cases it keeps its own reason.
     const isPending = outcome?.kind === "duplicate" && outcome.stored.status !== "sent";
-    if (!outcome || outcome.kind === "refused" || (isPending && !pendingOf(entry, context.now)))
+    const cannotPublish = isPending && !pendingOf({ ...entry, outcome }, context.now);
+    if (outcome === undefined || outcome.kind === "refused" || cannotPublish) {
       entry.outcome = refusal;
-    else entry.eventId = event.eventId;
+    } else {
+      entry.outcome = outcome;
+      entry.eventId = event.eventId;
+    }
   }
 }
 

@@ -6,11 +6,11 @@ import type { PreparedEvent } from "../recording/prepared-event.ts";
 import type { ReceivedEvent } from "./content.ts";
 
 /** Reads the topic's `MaximumMessageSize`. */
-export type SizeLimit = () => ReturnType<Topic["sizeLimit"]>;
+export type ReadSizeLimit = () => ReturnType<Topic["sizeLimit"]>;
 
 /** All events of a batch share one answer. */
-export function askOnce(topic: Pick<Topic, "sizeLimit">, timeLeft: TimeLeft): SizeLimit {
-  let answer: ReturnType<SizeLimit> | undefined;
+export function askOnce(topic: Pick<Topic, "sizeLimit">, timeLeft: TimeLeft): ReadSizeLimit {
+  let answer: ReturnType<ReadSizeLimit> | undefined;
   return () => {
     answer ??= topic.sizeLimit(timeLeft);
     return answer;
@@ -23,7 +23,7 @@ const FITS_ANY_TOPIC_BYTES = 1_024;
 /** @returns undefined if the event's notification fits the topic. A small one needs no call to SNS. */
 export async function topicOutcome(
   event: PreparedEvent,
-  sizeLimit: SizeLimit | undefined,
+  sizeLimit: ReadSizeLimit | undefined,
 ): Promise<Refused | Retry | undefined> {
   const bytes = event.notification ? notificationBytes(event, event.notification) : 0;
   if (bytes <= FITS_ANY_TOPIC_BYTES || sizeLimit === undefined) return undefined;
@@ -37,7 +37,7 @@ export async function topicOutcome(
 /** Refuses the prepared events whose notifications are too large for the topic. */
 export const checkTopicLimit = (
   received: readonly ReceivedEvent[],
-  sizeLimit: SizeLimit,
+  sizeLimit: ReadSizeLimit,
 ): Promise<readonly ReceivedEvent[]> =>
   Promise.all(
     received.map(async (one): Promise<ReceivedEvent> => {

@@ -5,6 +5,7 @@ import {
   independent,
   next,
   oneByOne,
+  orderOf,
   type Slot,
   type SlotOutcome,
 } from "./order.ts";
@@ -60,9 +61,14 @@ test.each([
   ["also if a later one may be committed", "a1:pg | a2:failed", ""],
   ["but not after NotYet", "a1:pg:notYet | a2", "a2"],
   ["or after a failed load()", "a1:unloaded:failed | a2:pg", "a2"],
-  ["or after a refusal", "a1:pg:refused | a2", "a2"],
+  ["a copy for Postgres waits for one that is not loaded", "a1:unloaded | a2:pg", "a1"],
+  ["also if that is behind a refusal", "b:refused a1:unloaded | a2:pg", ""],
+  ["but not if it is behind a failure", "b:notYet a1:unloaded | a2:pg", "a2"],
+  ["nor after a refusal of the first", "a1:pg:refused | a2", "a2"],
 ])("next: %s", (_, given, expected) => {
-  expect(show(next(batch(given), ({ words }) => !words.includes("busy")))).toBe(expected);
+  expect(show(next(orderOf(batch(given)).next(), ({ words }) => !words.includes("busy")))).toBe(
+    expected,
+  );
 });
 
 test.each([

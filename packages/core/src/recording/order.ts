@@ -1,8 +1,9 @@
-// Which events of a batch may take their next step. All rules about order are in this file:
+// Which events of a batch may take their next step. These are the rules for recording:
 //
 // 1. In a message group, no event overtakes another one, and none passes a failure.
 // 2. No event overtakes an earlier one with its id, or with one of its rows.
 // 3. Two events with one id never write to two databases.
+// 4. An event with load() sees the rows of the events before it.
 import type { Refusal } from "../base/errors.ts";
 import type { RecordOutcome } from "./outcome.ts";
 import type { PreparedEvent } from "./prepared-event.ts";
@@ -65,9 +66,34 @@ const holdsBack = (slot: Slot): boolean => hasFailed(slot) || slot.outcome?.kind
 export const beforeFailure = <Member extends Slot>(group: readonly Member[]): readonly Member[] =>
   before(group, hasFailed);
 
+/** The order of one batch. */
+export interface Order<Member> {
+  /** The open events that nothing holds back: the first ones of each group. */
+  next(): Groups<Member>;
+}
+
+export function orderOf<Member extends Slot>(groups: Groups<Member>): Order<Member> {
+  const byId = Map.groupBy(groups.flat(), ({ eventId }) => eventId);
+  const repeated = [...byId.values()].filter((copies) => copies.length > 1);
+  const groupOf = new Map<Slot, readonly Slot[]>(
+    groups.flatMap((group) => group.map((slot) => [slot, group])),
+  );
+  const isBehindFailure = (slot: Slot) => !beforeFailure(groupOf.get(slot) ?? []).includes(slot);
+  return {
+    next() {
+      const waiting = new Set(
+        repeated.flatMap((copies) => waitingForAnotherDatabase(copies, isBehindFailure)),
+      );
+      if (waiting.size === 0) return next(groups);
+      return next(groups.map((group) => before(group, (slot) => waiting.has(slot))));
+    },
+  };
+}
+
 /**
  * The open events that may take a step now: the first ones of each group.
  *
+ * @param groups what {@link Order.next} has returned, or a part of it
  * @param isReady whether an event can take this step. If not, the rest of its group waits with it, and
  *   so do later events with the same ids. `first` is the first open event of the group.
  * @returns only groups that have such events
@@ -84,32 +110,45 @@ export function next(
   groups: Groups<Slot>,
   isReady: (slot: Slot, first: Slot) => boolean = () => true,
 ): Groups<Slot> {
-  const waiting = waitingForAnotherDatabase(groups.flat());
+  // Plain loops: 2,000 events on one row take 2,000 turns, and each turn calls this several times.
+  const result: Slot[][] = [];
   const idsLeft = new Set<Slot["eventId"]>();
-  return groups.flatMap((group) => {
-    const open = before(group, (slot) => holdsBack(slot) || waiting.has(slot)).filter(isOpen);
-    const [first] = open;
-    if (first === undefined) return [];
-    const taken = before(open, (slot) => idsLeft.has(slot.eventId) || !isReady(slot, first));
-    for (const { eventId } of open.slice(taken.length)) idsLeft.add(eventId);
-    return taken.length > 0 ? [taken] : [];
-  });
+  for (const group of groups) {
+    const taken: Slot[] = [];
+    let isWaiting = false;
+    for (const slot of group) {
+      if (holdsBack(slot)) break;
+      if (!isOpen(slot)) continue;
+      isWaiting ||= idsLeft.has(slot.eventId) || !isReady(slot, taken[0] ?? slot);
+      if (!isWaiting) taken.push(slot);
+      else if (group === groups.at(-1)) break;
+      else idsLeft.add(slot.eventId);
+    }
+    if (taken.length > 0) result.push(taken);
+  }
+  return result;
 }
 
 /**
  * A receipt in Postgres stops a copy only in that database. If a second event with the same id writes
  * to DynamoDB or to another Postgres, only the inbox row of the first can stop it. So it waits until the
  * first has an outcome. If that is a retry, it waits for the redelivery: the first may be committed.
+ *
+ * @param copies the slots of one id, in the order of the batch
  */
-function waitingForAnotherDatabase(slots: readonly Slot[]): ReadonlySet<Slot> {
-  const databasesById = new Map<Slot["eventId"], Set<object | undefined>>();
-  const waiting = new Set<Slot>();
-  for (const slot of [...slots.filter(mayBeCommitted), ...slots.filter(isOpen)]) {
-    const databases = databasesById.get(slot.eventId) ?? new Set();
-    databasesById.set(slot.eventId, databases.add(slot.prepared?.sql?.write.database));
-    if (databases.size > 1) waiting.add(slot);
-  }
-  return waiting;
+function waitingForAnotherDatabase(
+  copies: readonly Slot[],
+  isBehindFailure: (slot: Slot) => boolean,
+): Slot[] {
+  const unfinished = [...copies.filter(mayBeCommitted), ...copies.filter(isOpen)];
+  if (!unfinished.some(({ prepared }) => prepared?.sql)) return [];
+  const databases = new Set<object | undefined>();
+  return unfinished.filter((slot) => {
+    // An event that is not prepared yet may write anywhere, so it counts as one for DynamoDB. But
+    // behind a failure it never gets its turn, and must not hold back a copy in another group.
+    if (slot.prepared || !isBehindFailure(slot)) databases.add(slot.prepared?.sql?.write.database);
+    return databases.size > 1;
+  });
 }
 
 /** After `NotYet` the transaction was rolled back. After any other retry, the answer may be lost. */
@@ -136,6 +175,31 @@ export function independent<Member extends Slot>(
     }),
   );
 }
+
+/**
+ * The events that may be prepared together. One with `load()` goes alone in its group. It must see the
+ * rows of the events before it. And it may be loaded again, so those after it must not share its
+ * transaction.
+ */
+export const nextToPrepare = <Member extends Slot>(
+  groups: Groups<Member>,
+  hasLoad: (slot: Member) => boolean,
+): Groups<Member> =>
+  next(groups, (slot, first) => slot === first || !(hasLoad(slot) || hasLoad(first)));
+
+/**
+ * Of the groups in a batch with `load()`, those before the first one that must wait. That group's event
+ * is loaded again, and may then write any row. For example, a second order takes the next number, and
+ * creates the row that a third event looks for.
+ *
+ * @param groups a result of {@link independent}
+ * @param isContended another process is changing an event's rows. Later groups then do not wait: that
+ *   event could use up all the time, and two processes have no common order anyway.
+ */
+export const inBatchOrder = <Member>(
+  groups: Groups<Member>,
+  isContended: boolean,
+): Groups<Member> => (isContended ? groups : before(groups, (group) => group.length === 0));
 
 /**
  * For a step that takes events singly. It reads each slot after the caller has handled it, and skips

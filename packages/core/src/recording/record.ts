@@ -101,15 +101,14 @@ const eventsOf = (slots: readonly PreparedSlot[]) => slots.map(({ prepared }) =>
 
 /** Saves the transaction of each event whose id another event has just recorded or found. */
 function settleCopies(slots: readonly PreparedSlot[]): void {
-  for (const copies of Map.groupBy(slots, ({ eventId }) => eventId).values()) {
-    const tried = copies.find((slot) => !isOpen(slot));
-    if (tried?.outcome === undefined) continue;
-    for (const copy of copies.filter(isOpen)) {
-      if (tried.outcome.kind === "recorded")
-        copy.outcome = copyVerdict(copy.prepared, tried.prepared);
-      if (tried.outcome.kind === "duplicate")
-        copy.outcome = duplicateVerdict(copy.prepared, tried.outcome.stored);
-    }
+  const settled = slots.filter((slot) => !isOpen(slot));
+  const byId = Map.groupBy(settled, ({ eventId }) => eventId);
+  for (const copy of slots) {
+    const tried = isOpen(copy) ? byId.get(copy.eventId)?.[0] : undefined;
+    if (tried?.outcome?.kind === "recorded")
+      copy.outcome = copyVerdict(copy.prepared, tried.prepared);
+    if (tried?.outcome?.kind === "duplicate")
+      copy.outcome = duplicateVerdict(copy.prepared, tried.outcome.stored);
   }
 }
 
