@@ -3,6 +3,7 @@ import { inSns } from "@todoke/testing/queue-record";
 import { describe, expect, test } from "vitest";
 import * as z from "zod";
 import { type App, eventOf, resultsOf } from "../../test/receive.ts";
+import { NotYet } from "../base/errors.ts";
 import { unlessSuperseded } from "../definition/business-write.ts";
 import { createWarnings, warningText } from "../diagnostics/warnings.ts";
 import { sha256Hex } from "../messages/fingerprint.ts";
@@ -12,10 +13,14 @@ const event = { type: "t", data: { n: 1 } };
 const notifying = (content: unknown): object => ({ notify: () => content });
 const writing = (...writes: unknown[]): object => ({ write: () => writes });
 const storing = (value: unknown) => writing({ Put: { TableName: "T", Item: { pk: "a", value } } });
+function notYet() {
+  throw new NotYet("No invoice");
+}
 const row = { TableName: "T", Key: { pk: "a" } };
 
 test.each<[string, object]>([
   ["its result is a promise", { notify: async () => ({}) }],
+  ["Throw it in load()", { write: notYet }],
   ["It returned a list", notifying([{ body: "a" }, { body: "b" }])],
   ["its result is a string", notifying("paid")],
   ["its result is undefined", notifying(undefined)],

@@ -1,5 +1,5 @@
 // One run of the app's definition on one event: what it needs, and how its failure is reported.
-import { type DeadLetterReason, WriteRefused } from "../base/errors.ts";
+import { type DeadLetterReason, NotYet, WriteRefused } from "../base/errors.ts";
 import type { Json } from "../base/json.ts";
 import { isoTime } from "../base/time.ts";
 import type { EventType, ReadPayload, Registry } from "../definition/event.ts";
@@ -113,9 +113,11 @@ export function describe(error: unknown, { unwrapped, type }: Run): string {
 export const refuseAfter = (error: unknown, run: Run): RefusedEvent =>
   refuse(
     error instanceof WriteRefused ? "write_refused" : "definition_failed",
-    `${run.step} failed: ${describe(error, run)}`,
+    `${run.step} failed: ${error instanceof NotYet ? CANNOT_WAIT : ""}${describe(error, run)}`,
     run,
   );
+
+const CANNOT_WAIT = "NotYet has no effect here. Throw it in load() or in a SQL function. ";
 
 export const refuse = (reason: DeadLetterReason, detail: string, run: Run): RefusedEvent => ({
   kind: "refused",
