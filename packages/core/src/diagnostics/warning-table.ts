@@ -37,7 +37,10 @@ const definitions = {
     "split() returned an empty array for a message of this type, so it is deleted. Return undefined for messages that are not batches",
   ignore_not_boolean: () =>
     "ignore() returned a promise or another value that is not a boolean. Only true ignores an event",
-  /** See [`load`](handlers.md) and [subscribers](subscribers.md). */
+  /**
+   * Only promises are noticed, and none in `notifyAfter`. See [`load`](handlers.md) and
+   * [subscribers](subscribers.md).
+   */
   started_work: () =>
     "write() or notify() starts asynchronous work, such as go() or fetch(). It is outside the transaction, and runs again for each duplicate. Return writes, read in load(), and make other calls in a subscriber",
   /**
@@ -75,7 +78,7 @@ const writes = {
 };
 
 const reads = {
-  /** For example with `go()`. Other side effects are not noticed. */
+  /** For example with `go()`. Other side effects, such as a write to Postgres, are not noticed. */
   load_writes: () =>
     "load() writes to DynamoDB. That is outside the transaction, and is repeated each time that load() runs. Return the writes from write()",
   /** See [what is guarded](handlers.md#what-is-guarded). */
@@ -209,6 +212,7 @@ const postgres = {
     "A promise of the SQL function failed after its transaction had ended. Await each promise",
   sql_nested_transaction: () =>
     "The SQL function calls transaction() again. The inner function never runs. Pass `tx` to it instead",
+  /** Only with postgres.js. Other clients need a [guarded pool](postgres.md#guardpool). */
   sql_second_connection: () =>
     "A second connection was used while the SQL function ran. A write through `db` is outside the transaction, so each retry repeats it. Use `tx` for every query",
   sql_caught_timeout: () =>
