@@ -250,3 +250,12 @@ test.each([[[Promise.resolve(event), event]], [[undefined, undefined]]])(
     ]);
   },
 );
+
+test("if data is a JSON text and neither form is valid, the dead letter has both causes", () => {
+  const app = { schema: z.object({ n: z.number() }) };
+  expect(resultsOf(app, { type: "t", data: '{"n":"one"}' })).toEqual([
+    expect.stringMatching(
+      /With data parsed as JSON: n: .* got a string. As sent: n: .* got nothing/,
+    ),
+  ]);
+});

@@ -56,6 +56,7 @@ async function process(bodies: object[], given: Given = {}) {
       countCrashes: async () => new Map([["m0", 1]]),
       markInProgress: vi.fn(),
       clear: vi.fn(),
+      restartAfterProgress: async (_: string, count: number) => calls.push(`finished ${count}`),
     },
   };
   const records = bodies.map((body, index) => message(body, { ...given, messageId: `m${index}` }));
@@ -160,4 +161,9 @@ test.each<[string, object, Given]>([
   expect(await process([first, b], { groupId, ...given })).toContain(
     ": unavailable behind_a_failure; retry m0,m1",
   );
+});
+
+test("after a crash, the recorded events and the dead letters of a message count as progress", async () => {
+  const given = { receiveCount: 3, stored: [missing], lookUp: [pending()] };
+  expect(await process([[a, b, c]], given)).toMatch(/^look up bc, finished 2,/);
 });

@@ -1,6 +1,8 @@
 import { expect, test } from "vitest";
 import { eventOf } from "../../test/receive.ts";
+import { retry } from "../recording/outcome.ts";
 import type { PreparedEvent, SqlResult } from "../recording/prepared-event.ts";
+import { checkEarlierCommit } from "./sql-part.ts";
 
 /** Its SQL function changes the payload, reads a field of the message, and gives the notification. */
 function prepareSqlEvent() {
@@ -38,4 +40,44 @@ test("a prepared event never changes: each later state of it is a new value", as
 
   expect(runSql(first.sql?.nextAttempt?.())).toBe("pay 2");
   expect(JSON.stringify(first)).toBe(before);
+});
+
+test("a notification that does not fit the inbox row is refused", async () => {
+  const first = prepareSqlEvent();
+  const body = "x".repeat(410_000);
+  expect(await first.sql?.finish?.(body)).toMatchObject({ reason: "notification_too_large" });
+  expect(first.sql?.resume?.({ digest: "", notification: { body } })).toMatchObject({
+    reason: "row_too_large",
+  });
+});
+
+const withoutSql = { kind: "prepared", event: {} };
+const withSql = { kind: "prepared", event: { sql: {} } };
+const mayBeCommitted = expect.stringMatching(/^An earlier delivery has probably committed.*taken$/);
+
+test.each([
+  [withoutSql, { kind: "refused", reason: "definition_failed" }],
+  [{ kind: "refused", detail: "taken" }, { detail: mayBeCommitted }],
+  [retry("not_yet", "taken"), { why: "not_yet", error: mayBeCommitted }],
+  [retry("load_failed", "taken"), { why: "load_failed", error: "taken" }],
+  [withSql, withSql],
+])("after an earlier commit in Postgres, a decision is checked (%#)", async (result, checked) => {
+  const check = async (has: () => Promise<boolean>) =>
+    (
+      await checkEarlierCommit(
+        "e",
+        { guards: [], result } as never,
+        { sqlCommits: { has } } as never,
+      )
+    ).result;
+  expect(await check(async () => true)).toMatchObject(checked);
+  expect(await check(async () => false)).toBe(result);
+});
+
+test("if the note of an earlier commit cannot be read, the event is retried", async () => {
+  const run = { sqlCommits: { has: () => Promise.reject(new Error("Down")) } };
+  const decision = { guards: [], result: withoutSql };
+  expect((await checkEarlierCommit("e", decision as never, run as never)).result).toEqual(
+    retry("unavailable", "Error: Down"),
+  );
 });

@@ -34,3 +34,19 @@ test.each([
 ])("a write is refused only if its guard is known to hold: %#", (written, read, verdict) => {
   expect(verdictOf(event, [none, written, read])).toMatchObject(verdict);
 });
+
+test.each([
+  ["included", "newly-superseded"],
+  [undefined, "superseded"],
+] as const)(
+  "a superseded event needs a receipt, unless it is a subscriber's: %s",
+  (receipt, kind) => {
+    const writes = [put("inbox"), put("receipt"), { ...put("written"), supersedable: true }];
+    const verdict = verdictOf({ ...event, writes, ...(receipt && { receipt }) }, [
+      none,
+      none,
+      failed,
+    ]);
+    expect(verdict).toEqual({ kind });
+  },
+);

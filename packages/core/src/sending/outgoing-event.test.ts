@@ -89,3 +89,17 @@ test("a refusal has the index of each refused payload", () => {
   );
   expect(refusalOf({})).toThrow(expect.objectContaining({ indexes: [0] }));
 });
+
+test("only an unknown option is reported, and none fails a send without warnings", () => {
+  const warnings: object[] = [];
+  const options = { envelope: {}, attributes: {}, group: "g", to: "Billing", delay: 5 };
+  toOutgoingEvents(paid, { id: "a" }, options, (warning) => warnings.push(warning));
+  expect(warnings).toEqual([{ code: "unknown_send_options", names: "delay" }]);
+  expect(toOutgoingEvents(paid, { id: "a" }, options)).toHaveLength(1);
+});
+
+test.each([undefined, null])("a group that is %s is no group of the app", (group) => {
+  expect(toOutgoingEvents(paid, { id: "a" }, { group } as never)).toMatchObject([
+    { group: "a", hasOwnGroup: false },
+  ]);
+});

@@ -103,3 +103,13 @@ test("a standard queue gets the group of the option, and its events do not wait 
   );
   expect(groups).toEqual([["a", "a", "b"], [undefined]]);
 });
+
+test("it pauses only before a retry", async () => {
+  const queue = await startQueue(false);
+  const sleep = vi.spyOn(queue.sender, "sleep");
+  await queue.send(["a1"]);
+  expect(sleep).not.toHaveBeenCalled();
+  queue.refuse("a2", 1);
+  await queue.send(["a2"]);
+  expect(sleep).toHaveBeenCalledOnce();
+});
