@@ -1,5 +1,6 @@
 // The columns of the kinds that have too many to stand in kinds.ts. Times are ISO 8601, unless a
 // comment says otherwise. Where the API or the dead letters define the values, a column is a string.
+import type { RetryReason } from "../base/errors.ts";
 import type { InboxRow } from "../inbox/row.ts";
 
 /**
@@ -7,6 +8,47 @@ import type { InboxRow } from "../inbox/row.ts";
  * `load()` calls, and `not_yet` is what an event waits for.
  */
 export type Dependency = "dynamodb" | "postgres" | "dead_letters" | "sns" | "load" | "not_yet";
+
+/** An event, or a subscriber's notification, that SQS will deliver again. It never holds the body. */
+export interface RetryColumns {
+  readonly message_id: string;
+  /** Missing if the message was not read, or if its event has no valid id. */
+  readonly event_id?: string | undefined;
+  readonly event_type?: string | undefined;
+  /** Only on a FIFO queue. The later messages of this group wait too. */
+  readonly message_group_id?: string | undefined;
+  /**
+   * Of the last attempt. Only a subscriber has `handler_failed`, and `claimed`: another process is
+   * handling a copy.
+   */
+  readonly reason: RetryReason | "handler_failed" | "claimed";
+  /** Set if Postgres is what is `unavailable`. */
+  readonly dependency?: "postgres" | undefined;
+  /** The last error, without the event's values. An attempt that has no error keeps it. */
+  readonly error?: string | undefined;
+  /** The text of `NotYet`, as the app wrote it. It can hold personal data: it is only for operators. */
+  readonly waits_for?: string | undefined;
+  /** SQS's receives of the message. */
+  readonly attempts: number;
+  /** When SQS got the message. */
+  readonly sent_at?: string | undefined;
+  /** The first attempt that wrote this row. */
+  readonly first_at: string;
+  /** Since when each attempt has failed. Missing while the event waits, or does not get its turn. */
+  readonly failing_since?: string | undefined;
+  readonly last_at: string;
+  /** When SQS can deliver it again. */
+  readonly next_at: string;
+  /** It becomes a dead letter, or undelivered, at about this time if nothing changes. */
+  readonly deadline: string;
+  /** The row counts only until then, unless another attempt renews it. */
+  readonly expires_at: string;
+  /** Only the consumer counts how often an event has waited: see consumer/waits.ts. */
+  readonly waits?: number | undefined;
+  /** The first of those waits, and the last. */
+  readonly waiting_since?: string | undefined;
+  readonly waited_at?: string | undefined;
+}
 
 export interface Signal {
   readonly since: string;

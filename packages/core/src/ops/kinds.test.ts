@@ -21,6 +21,7 @@ type Expected = readonly [row: OpsRow, kind: string, id: string, days?: keyof ty
 
 // Released versions have stored these keys. The compiler asks for a line for each new kind.
 const expected: Record<keyof typeof kinds | keyof typeof flags, Expected> = {
+  retry: [kinds.retry("consumer", 0).row("MESSAGE"), "retry 0", "MESSAGE", 15],
   crash: [kinds.crash.row("MESSAGE"), "crash", "MESSAGE", 14],
   crashProgress: [kinds.crashProgress.row("MESSAGE"), "crash_progress", "MESSAGE", 14],
   missingRow: [kinds.missingRow.row("MESSAGE"), "missing_row", "MESSAGE", 14],
@@ -91,6 +92,11 @@ test.each([
   [flags.lastImport("undelivered"), "import undelivered"],
 ])("the other forms of an id stay the same: %#", (row, id) => {
   expect(row.id).toBe(id);
+});
+
+test("a subscriber's retries have a kind that its role may write", () => {
+  const reader = { queueArn: "arn:aws:sqs:us-east-1:000000000000:mail.fifo" };
+  expect(kinds.retry(reader, 3).kind).toBe("subscriber retry mail.fifo 3");
 });
 
 test("a row is read with its columns and id, and without its kind and TTL", () => {

@@ -15,6 +15,7 @@ import type {
   LastImport,
   ProgressColumns,
   RedriveResultColumns,
+  RetryColumns,
   Signal,
   SweeperColumns,
   SweepRun,
@@ -48,8 +49,13 @@ function many<Columns, Parts extends unknown[]>({
 }
 
 /** @param element tells apart the events of a message that has several */
-const eventInMessage = (messageId: string, element?: { occurrence: number; hash: string }) =>
-  element ? `${messageId} ${element.occurrence} ${element.hash}` : messageId;
+export const eventInMessage = (
+  messageId: string,
+  element?: { occurrence: number; hash: string },
+) => (element ? `${messageId} ${element.occurrence} ${element.hash}` : messageId);
+
+/** The function that reads a queue: the consumer, or the subscriber of the queue with this ARN. */
+export type QueueReader = "consumer" | { readonly queueArn: string };
 
 /** @param period such as `2026-05-20T17:23` for a minute, and `2026-05-20T17` for an hour */
 const periodAndType = (period: string, eventType?: string) =>
@@ -61,6 +67,21 @@ export const MINUTE_CHART_DAYS = 8;
 
 /** Times in keys are ISO 8601. A `timeId` begins with such a time, so its rows sort by time. */
 export const kinds = {
+  /**
+   * An event that SQS will deliver again. retrying/rows.ts chooses the shard. IAM lets a subscriber
+   * write only the kinds that begin with `subscriber `.
+   */
+  retry: (reader: QueueReader, shard: number) =>
+    many({
+      kind:
+        reader === "consumer"
+          ? `retry ${shard}`
+          : `subscriber retry ${reader.queueArn.split(":").at(-1)} ${shard}`,
+      id: (eventInMessage: string) => eventInMessage,
+      days: SIGNAL_DAYS,
+      columns: columns<RetryColumns>(),
+    }),
+
   // The consumer
 
   /** How often a process crashed while it handled a message. */

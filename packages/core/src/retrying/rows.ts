@@ -1,0 +1,143 @@
+// One row in Ops for each event that SQS will deliver again. The dashboard lists them, and they
+// explain the overview's states. An event is retried also if its row cannot be written.
+import { type DynamoDBClient, UpdateItemCommand } from "@aws-sdk/client-dynamodb";
+import pMap from "p-map";
+import { limits } from "../base/limits.ts";
+import { printable } from "../base/text.ts";
+import { abortBefore, type Clock, isoTime, type TimeLeft } from "../base/time.ts";
+import { toItem } from "../dynamodb/attribute-value.ts";
+import { sha256Hex } from "../messages/fingerprint.ts";
+import type { RetryColumns } from "../ops/columns.ts";
+import { kinds, type OpsKind, type OpsRow, type QueueReader } from "../ops/kinds.ts";
+import { deleteOpsRow, opsKey, opsTableOf, opsTtl } from "../ops/store.ts";
+
+/** One partition takes 1,000 writes a second. Stored rows depend on this number. */
+const SHARDS = 4;
+
+/** The partitions with the rows of one reader. Query each of them. */
+export const retryKinds = (reader: QueueReader): OpsKind<RetryColumns>[] =>
+  Array.from({ length: SHARDS }, (_, shard) => kinds.retry(reader, shard));
+
+/** @param id the message's id, or `eventInMessage` for one of its several events */
+export const retryRow = (reader: QueueReader, id: string): OpsRow<RetryColumns> =>
+  kinds.retry(reader, Number.parseInt(sha256Hex(id).slice(0, 2), 16) % SHARDS).row(id);
+
+/**
+ * Whether the event is still retried. No attempt deletes the row if its queue is purged, or if SQS
+ * gives up on the message.
+ *
+ * @param now epoch milliseconds
+ */
+export const isCurrent = ({ expires_at }: Pick<RetryColumns, "expires_at">, now: number): boolean =>
+  expires_at > isoTime(now);
+
+/** The app, or Todoke, waits for another event on purpose. Nothing has failed. */
+export const isWait = (reason: RetryColumns["reason"]): boolean =>
+  reason === "not_yet" || reason === "row_missing";
+
+/** The event did not get its turn, so the attempt says nothing about it. */
+export const isUntried = (reason: RetryColumns["reason"]): boolean =>
+  reason === "behind_a_failure" || reason === "claimed";
+
+/** What one attempt writes. */
+export interface RetryUpdate {
+  readonly row: OpsRow<RetryColumns>;
+  readonly columns: Omit<RetryColumns, "first_at" | "failing_since">;
+}
+
+/** Neither method throws. */
+export interface RetryRows {
+  save(updates: readonly RetryUpdate[], timeLeft: TimeLeft): Promise<void>;
+  remove(rows: readonly OpsRow[], timeLeft: TimeLeft): Promise<void>;
+}
+
+export interface RetryTable {
+  readonly dynamodb: DynamoDBClient;
+  /** The deployed name of Ops. */
+  readonly tableName: string;
+  readonly clock: Clock;
+}
+
+/** In a large outage, the rows must not take the table's capacity, or much of the function's time. */
+const WRITES_PER_MINUTE = 3_000;
+const TIMEOUT_MILLISECONDS = 2_000;
+/** The function needs this time to answer. */
+const RESERVE_MILLISECONDS = 500;
+
+/** For one instance of a function. */
+export function createRetryRows({ dynamodb, tableName, clock }: RetryTable): RetryRows {
+  const table = opsTableOf(dynamodb, tableName);
+  let budget = { minute: 0, writes: 0 };
+  const mayWrite = ({ columns }: RetryUpdate): boolean => {
+    const minute = Math.floor(clock() / 60_000);
+    budget = { minute, writes: minute === budget.minute ? budget.writes + 1 : 1 };
+    // Without its count, a wait would never end.
+    return budget.writes <= WRITES_PER_MINUTE || columns.waits !== undefined;
+  };
+  return {
+    save: (updates, timeLeft) =>
+      writeEach(updates.filter(mayWrite), timeLeft, (update, abortSignal) =>
+        dynamodb.send(toCommand(update, tableName), { abortSignal }),
+      ),
+    remove: (rows, timeLeft) =>
+      writeEach(rows, timeLeft, (row, abortSignal) => deleteOpsRow(row, table, { abortSignal })),
+  };
+}
+
+/** After one failure it starts no more writes: DynamoDB is probably why the events have failed. */
+async function writeEach<One>(
+  all: readonly One[],
+  timeLeft: TimeLeft,
+  write: (one: One, abortSignal: AbortSignal) => Promise<unknown>,
+): Promise<void> {
+  let hasFailed = false;
+  const callTime = () => Math.min(timeLeft() - RESERVE_MILLISECONDS, TIMEOUT_MILLISECONDS);
+  const writeOne = async (one: One) => {
+    if (hasFailed || callTime() <= 0) return;
+    await write(one, abortBefore(callTime, 0)).catch(() => {
+      hasFailed = true;
+    });
+  };
+  await pMap(all, writeOne, { concurrency: limits.batchSize });
+}
+
+/**
+ * An update and not a put, because columns outlive an attempt. A wait keeps its count through an
+ * outage, and a subscriber's last error is still known if its last attempt only meets a claim.
+ */
+function toCommand({ row, columns }: RetryUpdate, TableName: string): UpdateItemCommand {
+  const { reason, error, waits_for, event_type, last_at } = columns;
+  const given = Object.entries({
+    ...columns,
+    // Notifications come from a topic, to which any program may have published.
+    event_id: isKey(columns.event_id) ? columns.event_id : undefined,
+    event_type: event_type && printable(event_type, 200),
+    error: error && printable(error, 500),
+    waits_for: waits_for && printable(waits_for, 200),
+    ttl: opsTtl(row, Date.parse(last_at)),
+  }).filter(([, value]) => value !== undefined);
+  const isFailure = !isWait(reason) && !isUntried(reason);
+  const set = [
+    ...given.map(([name]) => `#${name} = :${name}`),
+    "first_at = if_not_exists(first_at, :last_at)",
+    ...(isFailure ? ["failing_since = if_not_exists(failing_since, :last_at)"] : []),
+  ];
+  const remove = [
+    ...(isFailure ? [] : ["failing_since"]),
+    ...(waits_for === undefined ? ["waits_for"] : []),
+    ...(columns.dependency === undefined ? ["dependency"] : []),
+  ];
+  return new UpdateItemCommand({
+    TableName,
+    Key: opsKey(row),
+    UpdateExpression: `SET ${set.join(", ")}${remove.length > 0 ? ` REMOVE ${remove.join(", ")}` : ""}`,
+    ExpressionAttributeNames: Object.fromEntries(given.map(([name]) => [`#${name}`, name])),
+    ExpressionAttributeValues: toItem(
+      Object.fromEntries(given.map(([name, value]) => [`:${name}`, value])),
+      "Ops",
+    ),
+  });
+}
+
+/** The event's id is the key of an index, so DynamoDB refuses the row if it is empty or too long. */
+const isKey = (text = ""): boolean => text !== "" && Buffer.byteLength(text) <= limits.eventIdBytes;
