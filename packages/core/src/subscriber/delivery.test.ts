@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { deliveryOf, readDeliveryOptions } from "./delivery.ts";
+import { deliveryOf, hasQuickRetries, readDeliveryOptions } from "./delivery.ts";
 
 function deliveryFor(args: object) {
   const options = readDeliveryOptions(args);
@@ -28,4 +28,21 @@ test.each([0, 1_001, 2.5, "3", null])("maxAttempts %j is refused", (maxAttempts)
 
 test("attempts that outlast the message are refused", () => {
   expect(deliveryFor({ timeout: "15 minutes", maxAttempts: 208 })).toMatch(/14 days.*207 or less/);
+});
+
+test.each([
+  [{}, undefined, 200, true],
+  [{ timeoutSeconds: 900 }, true, 100, true],
+  [{}, true, 99, false],
+  [{ maxAttempts: 1_000 }, true, 1_000, false],
+  [{}, false, 200, false],
+  [{ quickRetries: false }, true, 200, false],
+  [{ quickRetries: true, maxAttempts: 3 }, false, 3, true],
+])("%j, with %s on the component and %d receives, has quick retries: %s", (...row) => {
+  const [options, ofComponent, receives, expected] = row;
+  expect(hasQuickRetries(options, ofComponent, receives)).toBe(expected);
+});
+
+test.each(["false", 0, null, {}])("quickRetries %j is refused", (quickRetries) => {
+  expect(deliveryFor({ quickRetries })).toMatch(/^quickRetries is .*Use true or false/);
 });

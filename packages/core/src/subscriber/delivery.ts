@@ -5,6 +5,7 @@ import { daysToSeconds, limits } from "../base/limits.ts";
 export interface DeliveryOptions {
   readonly timeoutSeconds?: number | undefined;
   readonly maxAttempts?: number | undefined;
+  readonly quickRetries?: boolean | undefined;
 }
 
 export interface DeliverySettings {
@@ -37,6 +38,26 @@ export function deliveryOf({ timeoutSeconds, maxAttempts }: DeliveryOptions): De
 }
 
 /**
+ * Quick retries use up four attempts in about a minute. So a subscriber whose attempts the app has
+ * limited gets them only if it asks for them: it would otherwise give up noticeably earlier.
+ *
+ * @param ofComponent the component's `quickRetries`
+ * @param receives what its queue allows, which a transform can change
+ */
+export const hasQuickRetries = (
+  { quickRetries, maxAttempts }: DeliveryOptions,
+  ofComponent = true,
+  receives = DEFAULT_ATTEMPTS,
+): boolean =>
+  quickRetries ?? (ofComponent && maxAttempts === undefined && receives >= limits.minReceives);
+
+/** For the component and for `subscribe`. @returns an error message, unless the argument is valid */
+export const quickRetriesFault = (value: unknown): string | undefined =>
+  value === undefined || typeof value === "boolean"
+    ? undefined
+    : `quickRetries is ${show(value)}. Use true or false.`;
+
+/**
  * Checks the arguments of `subscribe`. They are unknown, because SST runs a configuration without
  * checking its types.
  *
@@ -45,6 +66,7 @@ export function deliveryOf({ timeoutSeconds, maxAttempts }: DeliveryOptions): De
 export function readDeliveryOptions(args: {
   readonly timeout?: unknown;
   readonly maxAttempts?: unknown;
+  readonly quickRetries?: unknown;
 }): DeliveryOptions | string {
   const { timeout, maxAttempts } = args;
   const timeoutSeconds = timeout === undefined ? undefined : toSeconds(timeout);
@@ -57,7 +79,10 @@ export function readDeliveryOptions(args: {
   if (maxAttempts !== undefined && !isWholeBetween(maxAttempts, 1, limits.maxReceives)) {
     return `maxAttempts is ${show(maxAttempts)}. Use a whole number from 1 to ${limits.maxReceives}.`;
   }
-  const options = { timeoutSeconds, maxAttempts };
+  const fault = quickRetriesFault(args.quickRetries);
+  if (fault) return fault;
+  const quickRetries = typeof args.quickRetries === "boolean" ? args.quickRetries : undefined;
+  const options = { timeoutSeconds, maxAttempts, quickRetries };
   const delivery = deliveryOf(options);
   const most = Math.floor(MAX_RETRY_SECONDS / delivery.visibilitySeconds);
   if (delivery.maxAttempts <= most) return options;

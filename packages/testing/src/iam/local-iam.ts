@@ -51,7 +51,7 @@ export async function createLocalIam(messaging: Messaging, tables: Tables) {
     sweeper: [...sweeperStatements(own, operated), onInboxes("sweeper")],
     api: [...apiStatements(own, operated, business), onInboxes("api")],
     subscriber: [
-      ...subscriberStatements(inboxes, own.ops, own.queue),
+      ...subscriberStatements({ ...own, inbox: inboxes }),
       ...subscriberQueues.flatMap((queue) => readerStatements(queue, business)),
     ],
   };

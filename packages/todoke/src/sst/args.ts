@@ -107,6 +107,14 @@ export interface TodokeArgs {
    */
   maximumConcurrency?: number;
   /**
+   * Retry a failed event after about 2, 5, 15 and 45 seconds, and then at the queue's visibility
+   * timeout. With `false`, every retry waits for that timeout. That is then also the default of each
+   * subscriber.
+   *
+   * @default `true`
+   */
+  quickRetries?: boolean;
+  /**
    * The dashboard and its API. With `false`, neither is deployed.
    *
    * Access needs a token. The secret `OpsTokens` holds their hashes and is read at each deploy.
@@ -267,8 +275,8 @@ export interface TodokeSubscriberArgs extends ReaderArgs {
   tables?: readonly sst.aws.Dynamo[];
   /**
    * The time for one notification, from 10 seconds to 15 minutes. Include ten seconds for Todoke's
-   * own writes. Each notification then has its own invocation, and a failed one is retried after
-   * six times this time, plus 20 seconds.
+   * own writes. Each notification then has its own invocation. Apart from `quickRetries`, a failed
+   * one is retried after six times this time, plus 20 seconds.
    *
    * @default 30 seconds for a batch of up to ten notifications.
    * @example
@@ -285,6 +293,14 @@ export interface TodokeSubscriberArgs extends ReaderArgs {
    * @default `200`
    */
   maxAttempts?: number;
+  /**
+   * Retry a failed notification after about 2, 5, 15 and 45 seconds, and then at the usual pause.
+   * Each of these retries uses an attempt.
+   *
+   * @default `true`, unless `maxAttempts` is set, a transform allows fewer than 100 receives, or the
+   * component has `quickRetries: false`.
+   */
+  quickRetries?: boolean;
   /**
    * The maximum number of functions that run at once, at least 2.
    *

@@ -3,8 +3,8 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { limits } from "@todoke/core/base/limits";
 import {
-  type DeliverySettings,
-  deliveryOf,
+  type DeliveryOptions,
+  quickRetriesFault,
   readDeliveryOptions,
 } from "@todoke/core/subscriber/delivery";
 import { alertsFault } from "@todoke/functions/alerts/settings";
@@ -31,7 +31,8 @@ export function checkArgs(name: string, args: TodokeArgs): void {
       `${name}: retentionDays is ${retentionDays}. Use a whole number of days, at least 1.`,
     );
   }
-  const fault = args.alerts && alertsFault(args.alerts, typeOf);
+  const fault =
+    quickRetriesFault(args.quickRetries) ?? (args.alerts && alertsFault(args.alerts, typeOf));
   if (fault) throw new VisibleError(`${name}: ${fault}`);
   for (const key of ["queue", "deadLetterQueue", "topic", "inbox"] as const) {
     checkNotBoth(name, key, args);
@@ -80,11 +81,11 @@ export function checkHandler(name: string, { handler, bundle }: ReaderArgs): voi
   if (typeof found === "string") throw new VisibleError(`${name}: ${found}`);
 }
 
-export function checkSubscriber(name: string, args: TodokeSubscriberArgs): DeliverySettings {
+export function checkSubscriber(name: string, args: TodokeSubscriberArgs): DeliveryOptions {
   checkNotBoth(name, "inbox", args);
   const options = readDeliveryOptions(args);
   if (typeof options === "string") throw new VisibleError(`${name}: ${options}`);
-  return deliveryOf(options);
+  return options;
 }
 
 /**

@@ -7,6 +7,7 @@ import {
   type Resources,
   readerStatements,
   type Statement,
+  type SubscriberResources,
   subscriberInboxActions,
   subscriberStatements,
   sweeperStatements,
@@ -90,13 +91,14 @@ export const consumerPermissions = (own: Components): Permissions =>
   resourcesOf(own).apply(consumerStatements);
 
 export const subscriberPermissions = (
-  inbox: sst.aws.Dynamo,
-  ops: sst.aws.Dynamo,
-  events: sst.aws.Queue,
+  used: Pick<Components, keyof SubscriberResources>,
 ): Permissions =>
-  $output({ inbox: targetOf(inbox), ops: targetOf(ops), events: targetOf(events) }).apply((all) =>
-    subscriberStatements(all.inbox, all.ops, all.events),
-  );
+  $output({
+    inbox: targetOf(used.inbox),
+    ops: targetOf(used.ops),
+    queue: targetOf(used.queue),
+    undelivered: targetOf(used.undelivered),
+  }).apply(subscriberStatements);
 
 export const sweeperPermissions = (
   own: Components,

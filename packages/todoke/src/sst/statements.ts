@@ -72,7 +72,10 @@ export const readerStatements = (queue: Target, tables: readonly Target[]): Stat
       ...tables,
     ),
     dynamodb(["Query"], ...tables.map(indexesOf)),
-    sqs(["ReceiveMessage", "DeleteMessage", "GetQueueAttributes"], queue),
+    sqs(
+      ["ReceiveMessage", "DeleteMessage", "GetQueueAttributes", "ChangeMessageVisibility"],
+      queue,
+    ),
   ]);
 
 export const consumerStatements = (own: Resources): Statement[] =>
@@ -83,13 +86,22 @@ export const consumerStatements = (own: Resources): Statement[] =>
     sns(["Publish", "GetTopicAttributes"], own.topic),
   ]);
 
-export const subscriberStatements = (inbox: Target, ops: Target, events: Target): Statement[] =>
+/** The subscriber's own inbox. The others are the component's. */
+export type SubscriberResources = Pick<Resources, "inbox" | "ops" | "queue" | "undelivered">;
+
+export const subscriberStatements = ({
+  inbox,
+  ops,
+  queue,
+  undelivered,
+}: SubscriberResources): Statement[] =>
   toStatements([
-    sqs(["SendMessage"], events),
+    // For `send`, and for `GiveUp`.
+    sqs(["SendMessage"], queue, undelivered),
     dynamodb(["PutItem", "UpdateItem"], inbox),
-    // A subscriber reports its failures there. It cannot change audit rows or flags.
+    // A subscriber reports its progress and its retries there. It cannot change audit rows or flags.
     {
-      ...dynamodb(["UpdateItem"], ops),
+      ...dynamodb(["UpdateItem", "DeleteItem"], ops),
       conditions: [
         {
           test: "ForAllValues:StringLike",

@@ -1,6 +1,7 @@
 import { limits } from "@todoke/core/base/limits";
 import { ownTables, subscriberInbox } from "@todoke/core/dynamodb/tables";
 import { kinds } from "@todoke/core/ops/kinds";
+import { deliveryOf, hasQuickRetries } from "@todoke/core/subscriber/delivery";
 import type { AlertSettings } from "@todoke/functions/alerts/settings";
 import { type Alarms, createAlarms } from "./alarms.ts";
 import type {
@@ -30,6 +31,7 @@ import {
   sweeperPermissions,
 } from "./permissions.ts";
 import { createReader, type Reader } from "./reader.ts";
+import { retriesOf } from "./retries.ts";
 import { checkRoute } from "./routes.ts";
 import { createQueue, createTable, createTopic } from "./storage.ts";
 import { transformFunction } from "./transform.ts";
@@ -115,6 +117,7 @@ export class Todoke extends $util.ComponentResource {
 
   /** Part of a receipt's key in Postgres. It has no stage, so it also fits a copied database. */
   private readonly component: string;
+  private readonly quickRetries: boolean;
   /** Undefined without `onCall`. */
   private readonly alarms: Alarms | undefined;
   private readonly undeliveredPolicy: aws.sqs.QueuePolicy;
@@ -128,7 +131,7 @@ export class Todoke extends $util.ComponentResource {
     const { fifo = false, tables = [], dashboard = {}, onCall = [], retentionDays } = args;
     const component = `${$app.name}/${name}`;
     const child = { parent: this };
-    const { transform = {}, alerts } = args;
+    const { transform = {}, alerts, quickRetries = true } = args;
     const subscriptions = this.subscriptions;
     const hasOnCall = !Array.isArray(onCall) || onCall.length > 0;
 
@@ -201,6 +204,7 @@ export class Todoke extends $util.ComponentResource {
     const sweeper = createSweeper();
 
     this.component = component;
+    this.quickRetries = quickRetries;
     this.undeliveredPolicy = undeliveredPolicy;
     this.queue = queue;
     this.deadLetterQueue = deadLetterQueue;
@@ -231,7 +235,11 @@ export class Todoke extends $util.ComponentResource {
           queue,
           reader: args.consumer,
           tables,
-          variables: { ...variables, TODOKE_COMPONENT: component },
+          variables: {
+            ...variables,
+            TODOKE_COMPONENT: component,
+            TODOKE_RETRIES: retriesOf(queue, () => quickRetries),
+          },
           permissions: consumerPermissions(resources),
           maximumConcurrency: args.maximumConcurrency,
           timeoutSeconds: limits.consumerTimeoutSeconds,
@@ -362,9 +370,18 @@ export class Todoke extends $util.ComponentResource {
    * ```
    */
   subscribe(name: string, args: TodokeSubscriberArgs): sst.aws.Function {
-    const { tables = [], maximumConcurrency, timeout, maxAttempts, inbox: given, ...rest } = args;
+    const {
+      tables = [],
+      maximumConcurrency,
+      timeout,
+      maxAttempts,
+      quickRetries,
+      inbox: given,
+      ...rest
+    } = args;
     const { queue: queueTransform, inbox: inboxTransform, ...transform } = args.transform ?? {};
-    const delivery = checkSubscriber(name, args);
+    const options = checkSubscriber(name, args);
+    const delivery = deliveryOf(options);
     const child = { parent: this };
     const { ops, undelivered, sweeper, api } = this.nodes;
     // Not a child of this component, so that SST declares it in `Resource`.
@@ -435,8 +452,15 @@ export class Todoke extends $util.ComponentResource {
         queue,
         reader: { ...rest, transform },
         tables,
-        variables: { ...links, TODOKE_COMPONENT: this.component, TODOKE_QUEUE_URL: this.queue.url },
-        permissions: subscriberPermissions(inbox, ops, this.queue),
+        variables: {
+          ...links,
+          TODOKE_COMPONENT: this.component,
+          TODOKE_QUEUE_URL: this.queue.url,
+          TODOKE_RETRIES: retriesOf(queue, (receives) =>
+            hasQuickRetries(options, this.quickRetries, receives),
+          ),
+        },
+        permissions: subscriberPermissions({ inbox, ops, queue: this.queue, undelivered }),
         maximumConcurrency,
         timeoutSeconds: delivery.timeoutSeconds,
         batchSize: delivery.batchSize,
