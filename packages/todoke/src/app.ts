@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import type { Table } from "@todoke/core/dynamodb/tables";
-import { readDeliveryOptions } from "@todoke/core/subscriber/delivery";
+import { quickRetriesFault, readDeliveryOptions } from "@todoke/core/subscriber/delivery";
 import { alertsFault } from "@todoke/functions/alerts/settings";
 import { COMPONENT_TYPE } from "@todoke/functions/linked-queue";
 import { type App, type AppFunction, identityOf } from "@todoke/local/base/app";
@@ -65,13 +65,15 @@ function toApp(
   { app, links, functionTransforms }: Configuration,
 ): App {
   const { args, subscribers } = component;
-  const { retentionDays, alerts } = args;
+  const { retentionDays, quickRetries, alerts } = args;
   if (retentionDays !== undefined && !(Number.isInteger(retentionDays) && retentionDays >= 1)) {
     throw new UsageError(
       `${component.name}: retentionDays is ${retentionDays}. Use a whole number of days, at least 1.`,
     );
   }
-  const fault = alerts && alertsFault(alerts, (resource) => links.get(resource)?.type);
+  const fault =
+    quickRetriesFault(quickRetries) ??
+    (alerts && alertsFault(alerts, (resource) => links.get(resource)?.type));
   if (fault) throw new UsageError(`${component.name}: ${fault}`);
   const tables: Record<string, Table> = {};
   const toFunction = (
@@ -130,6 +132,7 @@ function toApp(
     tables,
     fifo: args.fifo === true,
     retentionDays,
+    quickRetries,
     alerts: alerts && { language: alerts.language, timeZone: alerts.timeZone },
   };
 }

@@ -39,6 +39,7 @@ export interface Component {
     readonly tables?: readonly unknown[];
     readonly fifo?: boolean;
     readonly retentionDays?: number;
+    readonly quickRetries?: boolean;
     readonly alerts?: AlertWording;
     readonly transform?: { readonly consumer?: unknown };
   };
@@ -54,6 +55,7 @@ export interface FunctionArgs {
   readonly tables?: readonly unknown[];
   readonly timeout?: unknown;
   readonly maxAttempts?: unknown;
+  readonly quickRetries?: unknown;
 }
 
 /**

@@ -46,6 +46,7 @@ export async function* costs({
     fresh: true,
     fifo: false,
     concurrency: 1,
+    quickRetries: false,
     redeliverySeconds: 1,
     sweepIntervalSeconds: 3_600,
     onProblem: (problem) => void process.stderr.write(`${problem}\n`),

@@ -17,6 +17,8 @@ export interface App {
   readonly fifo?: boolean | undefined;
   /** How long the inbox row of a sent event is kept. @default 30 */
   readonly retentionDays?: number | undefined;
+  /** The component's `quickRetries`. @default true */
+  readonly quickRetries?: boolean | undefined;
   /** With it, the sweeper logs alerts. It never sends them. */
   readonly alerts?: AlertWording | undefined;
   /** Without it, events come only from users and files. */
@@ -69,6 +71,8 @@ export interface AppFunction {
   readonly timeoutSeconds?: number | undefined;
   /** A subscriber's `maxAttempts`. @default 200 */
   readonly maxAttempts?: number | undefined;
+  /** A subscriber's `quickRetries`. @default as in a deploy */
+  readonly quickRetries?: boolean | undefined;
 }
 
 export interface Message {

@@ -132,6 +132,7 @@ async function start(app: App, flags: Flags, bundler: Program["bundler"]): Promi
     port: flags.once ? flags.port : (flags.port ?? PORT),
     bundler,
     concurrency: 4,
+    quickRetries: !flags.once,
     redeliverySeconds: 1,
     sweepIntervalSeconds: flags.once ? 3 : 30,
     watch: !flags.once,

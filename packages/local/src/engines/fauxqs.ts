@@ -16,7 +16,7 @@ import type { BuildAppOptions } from "fauxqs";
 
 type Stores = NonNullable<BuildAppOptions["stores"]>;
 type SqsStore = Stores["sqsStore"];
-type SqsQueue = ReturnType<SqsStore["createQueue"]>;
+export type SqsQueue = ReturnType<SqsStore["createQueue"]>;
 type PersistenceManager = NonNullable<SqsStore["persistence"]>;
 /** Without its private members. */
 type Persistence = Pick<PersistenceManager, keyof PersistenceManager>;
@@ -46,6 +46,7 @@ export async function openStores(
       else keepGroups(queue);
       correctArrivals(queue, md5OfMessageAttributes);
       countExpiredAsVisible(queue);
+      rememberChangedVisibility(queue);
       return queue;
     }
   }
@@ -150,6 +151,22 @@ function countExpiredAsVisible(queue: SqsQueue): void {
   queue.getAllAttributes = (names) => {
     queue.processTimers();
     return getAllAttributes(names);
+  };
+}
+
+/** By the entry of one receive in `inflightMessages`. */
+const changedVisibility = new WeakMap<object, number>();
+
+/** @returns the seconds of the latest ChangeMessageVisibility since this receive */
+export const changedVisibilityOf = (held: object): number | undefined =>
+  changedVisibility.get(held);
+
+function rememberChangedVisibility(queue: SqsQueue): void {
+  const changeVisibility = queue.changeVisibility.bind(queue);
+  queue.changeVisibility = (receiptHandle, seconds) => {
+    const held = queue.inflightMessages.get(receiptHandle);
+    if (held) changedVisibility.set(held, seconds);
+    changeVisibility(receiptHandle, seconds);
   };
 }
 

@@ -23,6 +23,7 @@ import { type DeliveryOptions, deliveryOf } from "@todoke/core/subscriber/delive
 import { buildApp } from "fauxqs";
 import { type Clients, createClients, localRegion } from "../base/clients.ts";
 import { addSourceQueues, openStores, withSentMessages } from "./fauxqs.ts";
+import { hiddenMessage, hiddenMessages, shortenDelays } from "./hidden-messages.ts";
 
 export interface MessagingOptions {
   /** FIFO variants of all queues and the topic: a FIFO topic can only feed a FIFO queue. */
@@ -79,6 +80,11 @@ export async function startMessaging(options: MessagingOptions) {
   const address = await app.listen({ port: 0, host: "127.0.0.1" });
   const messagesIn = ({ name }: Pick<Queue, "name">) =>
     stores.sqsStore.inspectQueue(name)?.messages ?? { ready: [], delayed: [], inflight: [] };
+  const engineQueue = ({ name }: Queue) => {
+    const found = stores.sqsStore.getQueueByName(name);
+    if (found === undefined) throw new Error(`The queue ${name} does not exist`);
+    return found;
+  };
   const clients = createClients(address);
   const messaging = await createResources(clients, options)
     .catch(async (error: unknown) => {
@@ -112,6 +118,11 @@ export async function startMessaging(options: MessagingOptions) {
         inflight: stillInflight,
       };
     },
+    hiddenIn: (queue: Queue) => hiddenMessages(engineQueue(queue)),
+    findHidden: (queue: Queue, receiptHandle: string) =>
+      hiddenMessage(engineQueue(queue), receiptHandle),
+    shortenDelays: (queue: Queue, milliseconds: number) =>
+      shortenDelays(engineQueue(queue), milliseconds),
     /** When the oldest message was sent, in epoch milliseconds. On AWS, CloudWatch reports its age. */
     oldestIn(queue: Pick<Queue, "name">): number | undefined {
       const { ready, delayed, inflight } = messagesIn(queue);

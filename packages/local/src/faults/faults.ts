@@ -38,7 +38,8 @@ type ItemChoice = (item: TransactItem) => boolean;
  *   the chosen items, by default the first one.
  * - `transaction-conflict`: TransactWriteItems is cancelled, with TransactionConflict at the
  *   chosen items, by default the first one.
- * - `fail-entries`: chosen entries of PublishBatch or SendMessageBatch fail; the others are done.
+ * - `fail-entries`: chosen entries of PublishBatch, SendMessageBatch or
+ *   ChangeMessageVisibilityBatch fail; the others are done.
  * - `fail-statements`: the same for BatchExecuteStatement.
  */
 export type Fault =
@@ -157,7 +158,7 @@ function happen(fault: Fault, call: Call): GatewayVerdict | undefined {
       const failure = { ...internal, senderFault: false, ...fault };
       return call.operation === "PublishBatch"
         ? failPublishEntries(call, failure)
-        : failSendEntries(call, failure);
+        : failQueueEntries(call, failure);
     }
     case "fail-statements":
       return failStatements(call, fault);
@@ -179,13 +180,14 @@ function cancel(
 
 type Chosen<Kind extends Fault["kind"]> = Extract<Fault, { kind: Kind }>;
 
-function failSendEntries(
+function failQueueEntries(
   call: RequestCall,
   fault: Chosen<"fail-entries"> & EntryFailure,
 ): GatewayVerdict | undefined {
-  if (call.operation !== "SendMessageBatch") return undefined;
+  if (!["SendMessageBatch", "ChangeMessageVisibilityBatch"].includes(call.operation))
+    return undefined;
   const entries = recordsIn(call.parsed.Entries);
-  const failed = entries.filter((entry) => fault.entries(sendEntry(entry)));
+  const failed = entries.filter((entry) => fault.entries(queueEntry(entry)));
   const Failed = failed.map(({ Id }) => ({
     Id,
     Code: fault.code,
@@ -200,7 +202,11 @@ function failSendEntries(
   }));
 }
 
-function sendEntry({ Id, MessageBody, MessageAttributes }: Readonly<Record<string, unknown>>) {
+function queueEntry({
+  Id,
+  MessageBody = "",
+  MessageAttributes,
+}: Readonly<Record<string, unknown>>) {
   const all = isJsonObject(MessageAttributes) ? Object.entries(MessageAttributes) : [];
   const attributes = all.map(([name, value]) => [
     name,

@@ -97,7 +97,7 @@ export function transactItems(call: Pick<Call, "operation" | "parsed">): readonl
   });
 }
 
-/** One entry of PublishBatch or SendMessageBatch. */
+/** One entry of a batch for SNS or SQS. A change of visibility has no message. */
 export interface BatchEntry {
   readonly id: string;
   readonly message: string;

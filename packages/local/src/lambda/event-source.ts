@@ -42,7 +42,9 @@ export interface EventSourceOptions extends BatchHooks {
    * which is too long for local work.
    * @default as on AWS
    */
-  readonly redeliverySeconds?: number;
+  readonly redeliverySeconds?: number | undefined;
+  /** Whether the function has changed the message's visibility. That pause is then kept. */
+  readonly hasOwnPause?: ((record: LambdaRecord) => boolean) | undefined;
   /**
    * Failed messages are redelivered only after this has resolved. Other batches continue meanwhile.
    *
@@ -82,7 +84,8 @@ export function startEventSource(options: EventSourceOptions) {
   const { sqs, queueUrl, queueArn, batchSize, batchWindowSeconds, pool, onProblem } = options;
   const stopping = new AbortController();
   const stopped = new Promise((resolve) => stopping.signal.addEventListener("abort", resolve));
-  const batches = new Set<Promise<void>>();
+  /** The running batches, and their messages. */
+  const batches = new Map<Promise<void>, readonly LambdaRecord[]>();
   /** Messages that did not fit the last batch. They start the next one. */
   let held: LambdaRecord[] = [];
   let paused = options.startPaused ? Promise.withResolvers<void>() : undefined;
@@ -147,14 +150,15 @@ export function startEventSource(options: EventSourceOptions) {
     if (options.beforeRedelivery === undefined) return redeliver(left, options);
     // Not awaited: two failed batches would wait for each other.
     void options
-      .beforeRedelivery(outcome, () => Promise.all(batches))
+      .beforeRedelivery(outcome, () => Promise.all(batches.keys()))
       // The messages must return in any case.
       .catch(() => undefined)
       .then(() => (stopping.signal.aborted ? undefined : redeliver(left, options)));
   };
 
   const deliver = async (): Promise<void> => {
-    while (batches.size >= pool.size && !isEnding()) await Promise.race([...batches, stopped]);
+    while (batches.size >= pool.size && !isEnding())
+      await Promise.race([...batches.keys(), stopped]);
     const records = await gather();
     if (records.length === 0) return;
     const batch = run(records)
@@ -162,7 +166,7 @@ export function startEventSource(options: EventSourceOptions) {
         if (!stopping.signal.aborted) onProblem(`A batch failed and will be redelivered: ${error}`);
       })
       .finally(() => batches.delete(batch));
-    batches.add(batch);
+    batches.set(batch, records);
   };
 
   const poll = async (): Promise<void> => {
@@ -187,13 +191,16 @@ export function startEventSource(options: EventSourceOptions) {
     get underWay() {
       return batches.size;
     },
+    /** @returns the end of the running batch that has this message, if there is one */
+    batchOf: (handle: string): Promise<void> | undefined =>
+      [...batches].find(([, records]) => records.some((one) => one.receiptHandle === handle))?.[0],
     /** Resolves when nothing more is received, and no batch is running. */
     async pause() {
       paused ??= Promise.withResolvers();
       await delivering?.catch(() => {});
       // SQS redelivers them after the visibility timeout.
       held = [];
-      while (batches.size > 0) await Promise.all(batches);
+      while (batches.size > 0) await Promise.all(batches.keys());
     },
     resume() {
       paused?.resolve();
@@ -204,13 +211,16 @@ export function startEventSource(options: EventSourceOptions) {
       stopping.abort(new Error("The event source was stopped"));
       paused?.resolve();
       await polling;
-      await Promise.race([Promise.all(batches), wait(3_000, undefined, { ref: false })]);
+      await Promise.race([Promise.all(batches.keys()), wait(3_000, undefined, { ref: false })]);
       await pool.stop();
     },
   };
 }
 
-type Settings = Pick<EventSourceOptions, "sqs" | "queueUrl" | "redeliverySeconds" | "onProblem">;
+type Settings = Pick<
+  EventSourceOptions,
+  "sqs" | "queueUrl" | "redeliverySeconds" | "hasOwnPause" | "onProblem"
+>;
 
 /** Invokes the handler with a batch, and deletes the messages that succeeded. */
 export async function runBatch(
@@ -235,7 +245,8 @@ async function invokeAndDelete(batch: BatchUnderWay, options: BatchHooks & Setti
 async function redeliver(left: readonly LambdaRecord[], options: Settings): Promise<void> {
   const { sqs, queueUrl: QueueUrl, redeliverySeconds: VisibilityTimeout } = options;
   if (VisibilityTimeout === undefined) return;
-  for (const slice of inBatches(left, { maxEntries: 10 })) {
+  const others = left.filter((record) => !options.hasOwnPause?.(record));
+  for (const slice of inBatches(others, { maxEntries: 10 })) {
     const Entries = toEntries(slice).map((entry) => ({ ...entry, VisibilityTimeout }));
     // If this fails, they are only redelivered later.
     await sqs

@@ -1,6 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { dirname, relative, resolve } from "node:path";
 import { ownTables, subscriberInbox, type Tables } from "@todoke/core/dynamodb/tables";
+import { formatRetryPolicy, type RetryPolicy } from "@todoke/core/retrying/policy";
 import type { AlertSettings } from "@todoke/functions/alerts/settings";
 import { stop as stopBundler } from "esbuild";
 import { type App, type AppFunction, defaultIdentity } from "../base/app.ts";
@@ -50,7 +51,13 @@ export function createFunctions(options: FunctionsOptions) {
   };
   if (bundles.consumer) lambdaApi.deployed(bundles.consumer.file);
   return {
-    createProcess(functionName: string, name: string, timeoutSeconds: number): Worker {
+    /** @param retries of the queue that the function reads */
+    createProcess(
+      functionName: string,
+      name: string,
+      timeoutSeconds: number,
+      retries?: RetryPolicy,
+    ): Worker {
       const definition = definitions.get(functionName);
       const bundle = bundles[functionName];
       if (!definition || !bundle) throw new Error(`The app has no function ${functionName}`);
@@ -72,6 +79,7 @@ export function createFunctions(options: FunctionsOptions) {
             SST_RESOURCE_TodokeOps: JSON.stringify({ name: "Ops" }),
             TODOKE_QUEUE_URL: aws.messaging.events.url,
           }),
+          ...(retries && { TODOKE_RETRIES: formatRetryPolicy(retries) }),
           ...(definition.linksComponent && componentLink(aws.messaging, app)),
           // Saves a third of the time of each later start.
           NODE_COMPILE_CACHE: resolve(options.bundleDirectory, "compiled"),

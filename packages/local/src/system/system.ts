@@ -5,6 +5,7 @@ import { sleep } from "@todoke/core/base/time";
 import { ownTables, subscriberInbox, type Tables } from "@todoke/core/dynamodb/tables";
 import { kinds } from "@todoke/core/ops/kinds";
 import { deleteOpsRow, opsKey, opsTableOf, putOpsItem, queryOpsRows } from "@todoke/core/ops/store";
+import type { RetryPolicy } from "@todoke/core/retrying/policy";
 import { deliveryOf } from "@todoke/core/subscriber/delivery";
 import { migrateReceipts } from "@todoke/core/upgrades/receipt-migration";
 import type { App } from "../base/app.ts";
@@ -31,10 +32,11 @@ import {
 } from "../lambda/functions.ts";
 import { createPool } from "../lambda/lambda.ts";
 import { type LambdaApi, type LocalFunction, startLambdaApi } from "../lambda/lambda-api.ts";
+import { consumerRetries, type Pauses, passTime, subscriberRetries } from "../lambda/retries.ts";
 import { type LocalSweeper, startSweeper } from "../lambda/sweeper.ts";
 import { collectNotifications, type Notifications } from "./notifications.ts";
 
-export interface SystemSettings {
+export interface SystemSettings extends Pauses {
   readonly app: App;
   readonly stateDirectory: string;
   /** Deletes what earlier runs stored in the state folder. */
@@ -46,8 +48,6 @@ export interface SystemSettings {
   readonly port?: number | undefined;
   /** The number of batches that a function processes at once, each in its own process. */
   readonly concurrency: number;
-  /** The delay before a message that failed, or whose process died, is delivered again. */
-  readonly redeliverySeconds: number;
   readonly sweepIntervalSeconds: number;
   /** A shell command that runs the app's Postgres migrations before the functions start. */
   readonly migrate?: string | undefined;
@@ -66,6 +66,8 @@ export interface System extends LocalAws, Pick<FunctionLog, "onOutcome" | "onWar
   /** Every table. Its name is its link name. */
   readonly tables: Tables;
   readonly clock: MovedClock;
+  /** Advances `clock`, and ends the pauses and delays of messages that this time covers. */
+  moveClock(seconds: number): void;
   readonly consumer: EventSource;
   readonly lambdaApi: LambdaApi;
   readonly cloudWatch: CloudWatch;
@@ -174,21 +176,23 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
     onLog: log.write,
   });
 
+  const readers: QueueReader[] = [];
   const subscribeToQueue = async (
     name: string,
     queue: Queue,
     { timeoutSeconds, batchSize }: { timeoutSeconds: number; batchSize: number },
+    retries: RetryPolicy,
     beforeRedelivery?: EventSourceOptions["beforeRedelivery"],
   ) => {
     let processes = 0;
     const create = () => {
       processes += 1;
-      return functions.createProcess(name, `${name}-${processes}`, timeoutSeconds);
+      return functions.createProcess(name, `${name}-${processes}`, timeoutSeconds, retries);
     };
     const pool = own(createPool({ size: settings.concurrency, spare: 1, create, onProblem }));
     deployed.push({ name, timeoutSeconds, pool, queueArn: queue.arn });
     if (name === "consumer") await pool.warm();
-    return own(
+    const source = own(
       startEventSource({
         sqs: clients.sqs,
         queueUrl: queue.url,
@@ -196,6 +200,9 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
         batchSize,
         batchWindowSeconds: limits.batchWindowSeconds,
         redeliverySeconds: settings.redeliverySeconds,
+        hasOwnPause: ({ receiptHandle }) =>
+          retries.isQuick &&
+          messaging.findHidden(queue, receiptHandle)?.changedSeconds() !== undefined,
         beforeRedelivery,
         aheadMilliseconds: () => clock.aheadMilliseconds,
         startPaused: name === "consumer" && lambdaApi.isPaused,
@@ -203,6 +210,8 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
         onProblem,
       }),
     );
+    readers.push({ queue, source, retries });
+    return source;
   };
   const subscribers: Record<string, EventSource> = {};
   for (const [name, queue] of Object.entries(messaging.subscriberQueues)) {
@@ -212,6 +221,7 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
       subscriberFunction(name),
       queue,
       deliveryOf(app.subscribers[name] ?? {}),
+      subscriberRetries(name, app, settings),
       // A copy must not return, and use up an attempt, while the same claim still stops it.
       ({ kind }, runningHaveEnded) =>
         kind === "returned"
@@ -219,10 +229,15 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
           : releaseOrphanedClaims(clients.dynamodb, inboxOf(name), runningHaveEnded),
     );
   }
-  const consumer = await subscribeToQueue("consumer", messaging.events, {
-    timeoutSeconds: limits.consumerTimeoutSeconds,
-    batchSize: limits.batchSize,
-  });
+  const consumer = await subscribeToQueue(
+    "consumer",
+    messaging.events,
+    {
+      timeoutSeconds: limits.consumerTimeoutSeconds,
+      batchSize: limits.batchSize,
+    },
+    consumerRetries(app, settings),
+  );
   const sweeper = own(
     startSweeper(settings.sweepIntervalSeconds, {
       create: () => functions.createProcess("sweeper", "sweeper", limits.sweeperTimeoutSeconds),
@@ -248,6 +263,10 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
     state,
     tables,
     clock,
+    moveClock(seconds) {
+      clock.advance(seconds * 1_000);
+      for (const reader of readers) shortenWaits(aws, reader, seconds);
+    },
     notifications,
     consumer,
     subscribers,
@@ -271,6 +290,27 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
     stop: () => messaging.withShortPolls(running.disposeAsync()),
   };
   return system;
+}
+
+interface QueueReader {
+  readonly queue: Queue;
+  readonly source: EventSource;
+  readonly retries: RetryPolicy;
+}
+
+function shortenWaits(
+  { messaging }: LocalAws,
+  { queue, source, retries }: QueueReader,
+  seconds: number,
+): void {
+  messaging.shortenDelays(queue, seconds * 1_000);
+  for (const message of messaging.hiddenIn(queue)) {
+    // A running function keeps its message. It still has the old time, so the move also covers the
+    // pause that it will set.
+    const running = source.batchOf(message.receiptHandle);
+    if (running) void running.then(() => passTime(message, seconds, retries));
+    else passTime(message, seconds, retries);
+  }
 }
 
 /** A deploy writes and deletes the same items. The sweeper and `todoke check` find subscribers by them. */

@@ -57,7 +57,7 @@ export function createSandbox(
       await sendMessages(clients.sqs, messaging.events.url, bodies.map(toMessage));
     },
     async moveClock(seconds) {
-      clock.advance(seconds * 1_000);
+      system.moveClock(seconds);
       // Without a run, the sweeper would look late.
       await Promise.race([system.sweeper.run().catch(() => {}), wait(5_000)]);
       const rows_deleted = await system.expire();

@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import { type CallListener, pass } from "@todoke/local/faults/gateway";
+import type { Pauses } from "@todoke/local/lambda/retries";
 import { startDemo } from "@todoke/local/system/producer";
 import { type SystemSettings, startSystem } from "@todoke/local/system/system";
 import { startWeb, type WebOptions } from "@todoke/local/web/web";
@@ -8,8 +9,12 @@ import { createLocalIam } from "../iam/local-iam.ts";
 import { app } from "./app.ts";
 import { cachedBundler } from "./bundles.ts";
 
+/** For `startWhole`: the quick pauses, and then the visibility timeout. `moveClock` ends them. */
+export const awsPauses: Pauses = { quickRetries: true, redeliverySeconds: undefined };
+
 /**
  * Starts the tests' app with page and API, as `npm start` does, but without continuous demo events.
+ * By default, every retry comes after one second.
  *
  * @param options.page by default the page is never built
  */
@@ -28,6 +33,7 @@ export async function startWhole({
     fresh: true,
     fifo: false,
     concurrency: 2,
+    quickRetries: false,
     redeliverySeconds: 1,
     sweepIntervalSeconds: 60,
     onProblem: (problem) => void process.stderr.write(`${problem}\n`),

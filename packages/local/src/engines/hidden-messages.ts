@@ -1,0 +1,39 @@
+// What SQS's API cannot do, and the local system needs: to see and to shorten the waits of messages.
+import { changedVisibilityOf, type SqsQueue } from "./fauxqs.ts";
+
+/** A message that was received, and is neither deleted nor visible again. */
+export interface HiddenMessage {
+  readonly receiptHandle: string;
+  /** The latest ChangeMessageVisibility since that receive, if there was one. */
+  changedSeconds(): number | undefined;
+  /** Makes it visible earlier. */
+  shorten(milliseconds: number): void;
+  /** Raises its receive count to this number, unless it is higher. */
+  countReceives(receives: number): void;
+}
+
+export function hiddenMessage(queue: SqsQueue, receiptHandle: string): HiddenMessage | undefined {
+  const held = queue.inflightMessages.get(receiptHandle);
+  if (held === undefined) return undefined;
+  const { message } = held;
+  return {
+    receiptHandle,
+    changedSeconds: () => changedVisibilityOf(held),
+    shorten(milliseconds) {
+      held.visibilityDeadline -= milliseconds;
+    },
+    countReceives(receives) {
+      message.approximateReceiveCount = Math.max(message.approximateReceiveCount, receives);
+    },
+  };
+}
+
+export const hiddenMessages = (queue: SqsQueue): HiddenMessage[] =>
+  [...queue.inflightMessages.keys()].flatMap((handle) => hiddenMessage(queue, handle) ?? []);
+
+/** Of messages that were sent with `DelaySeconds`. Only standard queues have them. */
+export function shortenDelays({ delayedMessages }: SqsQueue, milliseconds: number): void {
+  for (const message of delayedMessages) {
+    if (message.delayUntil !== undefined) message.delayUntil -= milliseconds;
+  }
+}

@@ -1,0 +1,49 @@
+// When the local system delivers a failed message again.
+import { limits } from "@todoke/core/base/limits";
+import { QUICK_PAUSES_SECONDS, type RetryPolicy } from "@todoke/core/retrying/policy";
+import { deliveryOf, hasQuickRetries } from "@todoke/core/subscriber/delivery";
+import type { App } from "../base/app.ts";
+import type { HiddenMessage } from "../engines/hidden-messages.ts";
+
+export interface Pauses {
+  /** With `false`, no function has quick retries. With `true`, those that have them on AWS. */
+  readonly quickRetries: boolean;
+  /**
+   * Every other pause of a message that failed, or whose process died. Undefined: as on AWS, until
+   * the queue's visibility timeout ends.
+   */
+  readonly redeliverySeconds: number | undefined;
+}
+
+export const consumerRetries = (app: App, pauses: Pauses): RetryPolicy => ({
+  isQuick: pauses.quickRetries && (app.quickRetries ?? true),
+  pauseSeconds: pauses.redeliverySeconds ?? limits.visibilitySeconds,
+  maxAttempts: limits.maxReceives,
+});
+
+export function subscriberRetries(name: string, app: App, pauses: Pauses): RetryPolicy {
+  const options = app.subscribers[name] ?? {};
+  const { visibilitySeconds, maxAttempts } = deliveryOf(options);
+  return {
+    isQuick: pauses.quickRetries && hasQuickRetries(options, app.quickRetries),
+    pauseSeconds: pauses.redeliverySeconds ?? visibilitySeconds,
+    maxAttempts,
+  };
+}
+
+const ALL_QUICK_SECONDS = QUICK_PAUSES_SECONDS.reduce((sum, seconds) => sum + seconds);
+
+/**
+ * Lets time pass for a message that waits for its retry.
+ *
+ * If the time covers all quick pauses, their receives count as made. Otherwise an event that has
+ * waited for hours by the moved clock would still have its pauses of 15 and 45 seconds ahead.
+ */
+export function passTime(message: HiddenMessage, seconds: number, policy: RetryPolicy): void {
+  const { isQuick, pauseSeconds, maxAttempts } = policy;
+  message.shorten(seconds * 1_000);
+  const isInQuickPause = isQuick && (message.changedSeconds() ?? pauseSeconds) !== pauseSeconds;
+  if (!isInQuickPause || seconds < ALL_QUICK_SECONDS) return;
+  // The function still gets the last attempt.
+  message.countReceives(Math.min(QUICK_PAUSES_SECONDS.length, maxAttempts - 1));
+}
