@@ -1,13 +1,14 @@
-import { paginateQuery, QueryCommand } from "@aws-sdk/client-dynamodb";
+import { paginateQuery } from "@aws-sdk/client-dynamodb";
 import { printable } from "@todoke/core/base/text";
 import { isoTime } from "@todoke/core/base/time";
-import { type Item, toItem, toPlain } from "@todoke/core/dynamodb/attribute-value";
+import { toPlain } from "@todoke/core/dynamodb/attribute-value";
 import type { AuditColumns } from "@todoke/core/ops/columns";
 import { kinds, type OpsKind } from "@todoke/core/ops/kinds";
 import { opsQuery, opsTtl, queryOpsRows } from "@todoke/core/ops/store";
 import type { OperationsContext } from "../base/context.ts";
 import type { PageRequest } from "../base/cursor.ts";
-import { newId, readItems } from "../base/items.ts";
+import { readOpsItemsOfEvent } from "../base/event-index.ts";
+import { newId } from "../base/items.ts";
 import type * as c from "../contract.ts";
 
 export type AuditAction =
@@ -87,19 +88,8 @@ export async function entriesOfEvent(
   eventId: string,
   context: OperationsContext,
 ): Promise<AuditRow[]> {
-  const { Items = [] } = await context.dynamodb.send(
-    new QueryCommand({
-      TableName: context.tables.Ops,
-      IndexName: "by_event",
-      KeyConditionExpression: "event_id = :event",
-      ExpressionAttributeValues: toItem({ ":event": eventId }, "query"),
-      ScanIndexForward: false,
-      Limit: 50,
-    }),
-  );
-  const keys = Items.flatMap(({ kind, id }): Item[] => (kind && id ? [{ kind, id }] : []));
-  const entries = await readItems(context, context.tables.Ops, keys);
-  // In Ops, only audit rows have an `event_id`.
+  const entries = await readOpsItemsOfEvent(eventId, "audit", context);
+  // Only `entryOf` and jobs write these rows.
   return entries.map((item) => toPlain(item) as unknown as AuditRow);
 }
 

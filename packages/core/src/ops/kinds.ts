@@ -266,6 +266,9 @@ export const kinds = {
     }),
 };
 
+/** Whether a partition key is one of `kinds.retry`. */
+export const isRetryKind = (kind = ""): boolean => /^(subscriber )?retry /.test(kind);
+
 const flag = <Columns>(id: string): OpsRow<Columns> => ({ kind: "flag", id, columns: undefined });
 
 /** Single rows that never expire. */
