@@ -11,7 +11,7 @@ const Value = z
 const Kind = z
   .enum(["event", "dead_letter", "undelivered", "note", "remembered"])
   .describe(
-    "`note`: a reason, an error or a guessed id in Activity, a job or a failure report. `remembered`: a result of a subscriber's `remember`.",
+    "`note`: a reason, an error or a guessed id in Activity, a job or a failure report, or the texts of a retrying event. `remembered`: a result of a subscriber's `remember`.",
   );
 
 const name = { kind: Kind, id: z.string().min(1).max(4_000) };
@@ -26,9 +26,9 @@ export const ContentHit = z
     ...name,
     revision: Whole.optional().describe("Of a dead letter or an undelivered notification."),
     state: z
-      .enum(["finished", "unfinished", "queued", "erased"])
+      .enum(["finished", "unfinished", "queued", "retrying", "erased"])
       .describe(
-        "`unfinished`: pending or open, so erasing needs `force`. `queued`: being redriven, so it cannot be erased yet. `erased`: only its event id is left.",
+        "`unfinished`: pending or open, so erasing needs `force`. `queued`: being redriven, so it cannot be erased yet. `retrying`: it can be erased, but its message may still be in SQS, and the next attempt then stores the text again. `erased`: only its event id is left.",
       ),
     event_id: z.string().optional(),
     at: Instant.optional(),

@@ -12,6 +12,8 @@ import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import type { QueueMessage } from "@todoke/core/messages/attributes";
 import { kinds } from "@todoke/core/ops/kinds";
 import { opsKey } from "@todoke/core/ops/store";
+import type { OperationsContext } from "../base/context.ts";
+import { readOpsItemsOfEvent } from "../base/event-index.ts";
 import { readItems } from "../base/items.ts";
 import * as c from "../contract.ts";
 import { queryRows } from "../dead-letters/query.ts";
@@ -90,13 +92,14 @@ export const planDeadLetter: PlanErasure = async ({ item, entry, timeLeft }, con
 
   const { at, actor, reason } = entry;
   const after = erased(row, { at, action: "erased", actor, reason });
-  const [writes, notes] = await Promise.all([
+  const [writes, ...notes] = await Promise.all([
     writesOf([{ before: row, after }], timeLeft, context),
     readItems(context, context.tables.Ops, noteKeysOf(row)),
+    readRetryRows(row, context),
   ]);
   return {
     entry: { ...entry, event_id: after.event_id, target: row.message_id },
-    effects: [...writes, ...notes.flatMap((note) => noteWrites(note, () => true, context))],
+    effects: [...writes, ...notes.flat().flatMap((note) => noteWrites(note, () => true, context))],
   };
 };
 
@@ -151,4 +154,12 @@ function noteKeysOf(row: DeadLetterRow): Item[] {
     .filter(Boolean)
     .map((id) => kinds.subscriberFailure.row(id));
   return [...results, ...failures].map(opsKey);
+}
+
+/** A retry row stays stored if SQS has given up on its message, or if its removal has failed. */
+async function readRetryRows(row: DeadLetterRow, context: OperationsContext): Promise<Item[]> {
+  if (row.event_id === undefined) return [];
+  const items = await readOpsItemsOfEvent(row.event_id, "retry", context);
+  const messageIds = [row.source_message_id, row.last_message_id];
+  return items.filter(({ message_id }) => messageIds.includes(message_id?.S ?? ""));
 }

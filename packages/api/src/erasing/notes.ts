@@ -1,5 +1,6 @@
 import { ScanCommand, type TransactWriteItem } from "@aws-sdk/client-dynamodb";
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
+import { isRetryKind } from "@todoke/core/ops/kinds";
 import { opsKey } from "@todoke/core/ops/store";
 import { mayHaveGuessedId } from "@todoke/core/upgrades/queued-dead-letters";
 import type { OperationsContext } from "../base/context.ts";
@@ -9,23 +10,31 @@ import { readPair, writePair } from "./pair.ts";
 import { ERASED, type PlanErasure, type SearchStep } from "./place.ts";
 
 // A note is a free text in Ops: an operator's reason, an error, or an id that was guessed from a
-// body. Audit rows, jobs, their results and signals have them. No index leads to them.
+// body. Audit rows, jobs, their results, signals and retry rows have them. No index leads to them.
+
+type Path = readonly [column: string] | readonly [column: string, field: string];
 
 interface Text {
-  /** The column, and in a map the field. */
-  readonly path: readonly string[];
+  readonly path: Path;
   readonly text: string;
 }
 
-function textsOf({ reason, error, before, event_id, event_id_guessed, ...row }: Item): Text[] {
-  const isGuessed =
-    event_id_guessed?.BOOL ?? mayHaveGuessedId(row.message_id?.S, row.outcome?.S ?? "");
-  return [
-    { path: ["reason"], text: reason?.S },
-    { path: ["error"], text: error?.S },
-    { path: ["before", "last_error"], text: before?.M?.last_error?.S },
-    { path: ["event_id"], text: isGuessed ? event_id?.S : undefined },
-  ].flatMap(({ path, text }) => (text && text !== ERASED ? { path, text } : []));
+function textsOf(row: Item): Text[] {
+  const paths = isRetryKind(row.kind?.S) ? RETRY_PATHS : pathsOf(row);
+  return paths.flatMap((path) => {
+    const [column, field] = path;
+    const text = field === undefined ? row[column]?.S : row[column]?.M?.[field]?.S;
+    return text && text !== ERASED ? { path, text } : [];
+  });
+}
+
+/** The `reason` of a retry row is a code of ours, and its event id is never guessed. */
+const RETRY_PATHS: readonly Path[] = [["error"], ["waits_for"], ["message_group_id"]];
+
+function pathsOf({ event_id_guessed, message_id, outcome }: Item): Path[] {
+  const paths: Path[] = [["reason"], ["error"], ["before", "last_error"]];
+  const isGuessed = event_id_guessed?.BOOL ?? mayHaveGuessedId(message_id?.S, outcome?.S ?? "");
+  return isGuessed ? [...paths, ["event_id"]] : paths;
 }
 
 /** Reads one megabyte of Ops. */
@@ -40,8 +49,12 @@ export const searchNotes: SearchStep = async (find, cursor, { dynamodb, tables }
   const items = Items.flatMap((item): c.ContentHit | [] => {
     const excerpt = find(...textsOf(item).map(({ text }) => text));
     if (excerpt === undefined) return [];
-    const at = (item.at ?? item.created_at ?? item.failed_at)?.S;
-    return { kind: "note", id: idOf(item), at, excerpt, state: "finished", in_event_id: false };
+    const at = (item.at ?? item.created_at ?? item.failed_at ?? item.last_at)?.S;
+    const hit = { kind: "note", id: idOf(item), at, excerpt } as const;
+    if (!isRetryKind(item.kind?.S)) return { ...hit, state: "finished", in_event_id: false };
+    // Also if the row has expired: the messages of a paused consumer are still in SQS.
+    const event_id = item.event_id?.S;
+    return { ...hit, state: "retrying", event_id, in_event_id: find(event_id) !== undefined };
   });
   return { items, next_cursor: LastEvaluatedKey && idOf(LastEvaluatedKey) };
 };
@@ -73,11 +86,16 @@ export function noteWrites(
   if (texts.length === 0) return [];
   const names = texts.flatMap(({ path }) => path);
   const paths = texts.map(({ path }) => path.map((name) => `#${name}`).join("."));
-  // The id is the key of an index, so it is removed and not replaced.
-  const replaced = paths.filter((path) => path !== "#event_id").map((path) => `${path} = :erased`);
+  // These are not replaced, because rows with the same id or group belong together.
+  const removed: string[] = paths.filter(
+    (path) => path === "#event_id" || path === "#message_group_id",
+  );
+  const replaced = paths
+    .filter((path) => !removed.includes(path))
+    .map((path) => `${path} = :erased`);
   const clauses = [
     ...(replaced.length > 0 ? [`SET ${replaced.join(", ")}`] : []),
-    ...(paths.includes("#event_id") ? ["REMOVE #event_id"] : []),
+    ...(removed.length > 0 ? [`REMOVE ${removed.join(", ")}`] : []),
   ];
   const Update = {
     TableName: tables.Ops,

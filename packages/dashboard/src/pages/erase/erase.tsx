@@ -60,7 +60,7 @@ export function ErasePage(): JSX.Element {
 
 const keyOf = ({ kind, id }: ContentHit): string => `${kind} ${id}`;
 const isErasable = ({ state }: ContentHit): boolean =>
-  state === "finished" || state === "unfinished";
+  state === "finished" || state === "unfinished" || state === "retrying";
 
 function Results(props: { value: string; onErased: () => void }): JSX.Element {
   const words = () => t().erase;
@@ -151,6 +151,7 @@ const tones: Record<ContentHit["state"], Tone> = {
   finished: "good",
   unfinished: "warn",
   queued: "calm",
+  retrying: "warn",
   erased: "idle",
 };
 
@@ -190,6 +191,9 @@ function Hit(props: {
           </Show>
         </p>
         <p class="mono small">{excerpt}</p>
+        <Show when={state === "retrying"}>
+          <p class="small">{words().storedAgain}</p>
+        </Show>
         <Show when={in_event_id}>
           <p class="small">{words().inEventId}</p>
         </Show>

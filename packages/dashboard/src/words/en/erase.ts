@@ -33,8 +33,11 @@ export const words = {
       finished: "Finished",
       unfinished: "Not finished",
       queued: "Being redriven: search again later",
+      retrying: "Retrying",
       erased: "Erased",
     },
+    storedAgain:
+      "Its message may still be in SQS. The next attempt then stores this text again, so search again when the event is finished.",
     inEventId: "The event id holds the value. The id cannot be erased.",
     selectFinished: (count: string) => `Select ${count} finished`,
     selectFirst: "Select what to erase.",

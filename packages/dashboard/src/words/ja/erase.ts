@@ -33,8 +33,11 @@ export const words: typeof english.words = {
       finished: "完了",
       unfinished: "未完了",
       queued: "再処理中（後で再検索してください）",
+      retrying: "再試行中",
       erased: "消去済み",
     },
+    storedAgain:
+      "メッセージが SQS に残っていると、次の試行でこの内容が再び保存されます。処理が終わってから再検索してください。",
     inEventId: "イベント ID にこの値が含まれています。イベント ID は消去できません。",
     selectFinished: (count) => `完了済みの ${count} 件を選択`,
     selectFirst: "消去する項目を選択してください。",
