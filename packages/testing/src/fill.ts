@@ -2,10 +2,14 @@ import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { BatchWriteItemCommand, type DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import { inBatches } from "@todoke/core/base/batches";
+import { isoTime } from "@todoke/core/base/time";
 import { SHARD_COUNT } from "@todoke/core/dead-letters/items";
 import { type Failure, storeFailures } from "@todoke/core/dead-letters/store";
 import { toItem } from "@todoke/core/dynamodb/attribute-value";
 import { shardOf } from "@todoke/core/inbox/row";
+import type { RetryColumns } from "@todoke/core/ops/columns";
+import type { QueueReader } from "@todoke/core/ops/kinds";
+import { createRetryRows, type RetryUpdate, retryRow } from "@todoke/core/retrying/rows";
 import { order } from "./domain.ts";
 
 // Writes many rows directly, which is much faster than sending their messages.
@@ -89,5 +93,39 @@ export async function putFailures(dynamodb: DynamoDBClient, failures: Failure[])
     // The batches use the shards in turn, so every run has the same counters and partitions.
     const random = () => (index % SHARD_COUNT) / SHARD_COUNT;
     await storeFailures(batch, () => 60_000, { dynamodb, tables, clock: Date.now, sleep, random });
+  }
+}
+
+/** What an attempt at an order writes if `load` fails. The row counts for ten minutes. */
+export function retry(
+  event_id: string,
+  changes: Partial<RetryColumns> = {},
+  { reader = "consumer", at = Date.now() }: { reader?: QueueReader; at?: number } = {},
+): RetryUpdate {
+  const columns: RetryUpdate["columns"] = {
+    message_id: randomUUID(),
+    event_id,
+    event_type: "order.placed",
+    reason: "load_failed",
+    error: "load() failed: TypeError: The price API answered 503 (at src/events.ts:12)",
+    attempts: 1,
+    sent_at: isoTime(at),
+    last_at: isoTime(at),
+    next_at: isoTime(at + 200_000),
+    deadline: isoTime(at + 86_400_000),
+    expires_at: isoTime(at + 600_000),
+    ...changes,
+  };
+  return { row: retryRow(reader, columns.message_id), columns };
+}
+
+/** Writes them as the consumer and the subscribers do. */
+export async function putRetries(dynamodb: DynamoDBClient, retries: readonly RetryUpdate[]) {
+  // One instance writes only so many rows in a minute.
+  for (const batch of inBatches(retries, { maxEntries: 1_000 })) {
+    await createRetryRows({ dynamodb, tableName: "Ops", clock: Date.now }).save(
+      batch,
+      () => 60_000,
+    );
   }
 }

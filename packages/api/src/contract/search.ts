@@ -2,6 +2,7 @@ import { z } from "@hono/zod-openapi";
 import { EventId, Instant, nextCursor, PageQuery, Whole } from "./common.ts";
 import { DeadLetter } from "./dead-letters.ts";
 import { Event, Receipt } from "./events.ts";
+import { RetryingEvent } from "./retrying.ts";
 
 export const SearchQuery = z.object({ text: z.string().trim().pipe(EventId) });
 
@@ -16,8 +17,9 @@ export const Found = z
       .array(DeadLetter)
       .describe("Open dead letters and undelivered notifications with this event id."),
     closed_letters: z.array(DeadLetter).describe("Those that are resolved or discarded."),
+    retrying: z.array(RetryingEvent).describe("Retrying events with this event id."),
     waiting: Whole.optional().describe(
-      "Messages in the event queue, which cannot be searched. Absent if SQS is unavailable.",
+      "Messages in the event queue, which cannot be searched unless they are retrying. Absent if SQS is unavailable.",
     ),
     since: Instant.optional().describe("Beginnings of ids were compared only back to this time."),
   })

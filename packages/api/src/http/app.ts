@@ -6,6 +6,7 @@ import { activityRoutes } from "./routes/activity.ts";
 import { deadLetterRoutes } from "./routes/dead-letters.ts";
 import { erasingRoutes } from "./routes/erasing.ts";
 import { eventsRoutes } from "./routes/events.ts";
+import { retryingRoutes } from "./routes/retrying.ts";
 import { sandboxRoutes } from "./routes/sandbox.ts";
 import { searchRoutes } from "./routes/search.ts";
 import { serviceRoutes } from "./routes/service.ts";
@@ -22,6 +23,7 @@ export function createApi(context: ApiContext) {
     .route("/", statusRoutes(context))
     .route("/", searchRoutes(context))
     .route("/", eventsRoutes(context))
+    .route("/", retryingRoutes(context))
     .route("/", deadLetterRoutes(context))
     .route("/", erasingRoutes(context))
     .route("/", sweeperRoutes(context))

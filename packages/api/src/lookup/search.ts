@@ -19,6 +19,7 @@ import {
   toEvent,
   writeProgress,
 } from "../events/events.ts";
+import { retriesOfEvent } from "../retrying/of-event.ts";
 import { searchTerms } from "./search-terms.ts";
 
 // Search has no index of its own, which every event would pay for. `lookUp` answers at once from
@@ -35,12 +36,13 @@ export async function lookUp(
 ): Promise<c.Found> {
   const terms = searchTerms(text);
   const isOperator = may(caller, "operator");
-  const [byPrefix, writers, deadLetters, queue] = await Promise.all([
+  const [byPrefix, writers, deadLetters, retrying, queue] = await Promise.all([
     idsBeginningWith(terms, context),
     isOperator ? writersOf(terms, context) : [],
     Promise.all(
       terms.map((id) => deadLettersOfEvent(id, caller, context, { bodies: id === text })),
     ),
+    Promise.all(terms.map((id) => retriesOfEvent(id, caller, context))),
     // The hits are still useful while SQS is unavailable.
     countMessages(context.queues.events, context).catch(() => undefined),
   ]);
@@ -55,6 +57,7 @@ export async function lookUp(
     expired: receipts.filter(({ event_id }) => !rows.has(event_id)),
     letters: deadLetters.flat().filter(({ status }) => status === "open"),
     closed_letters: deadLetters.flat().filter(({ status }) => status !== "open"),
+    retrying: retrying.flat(),
     waiting: queue && queue.waiting + queue.in_flight,
     since: byPrefix.since,
   };

@@ -1,5 +1,6 @@
 import { runChecks } from "@todoke/api/health/checks";
 import { watchConsumer } from "@todoke/api/scheduled/consumer";
+import { createRetryCleaner } from "@todoke/api/scheduled/expired-retries";
 import { importQueues } from "@todoke/api/scheduled/import";
 import { runJobs } from "@todoke/api/scheduled/jobs";
 import { limits } from "@todoke/core/base/limits";
@@ -12,6 +13,9 @@ import { operations } from "./operations.ts";
 import { reachAsOperator } from "./reach-component.ts";
 import { reportDeadLetters, reportJobs, reportSweep } from "./report.ts";
 import { watchPipeline } from "./watching.ts";
+
+const settings = { sweepIntervalSeconds: limits.sweepIntervalSeconds };
+const cleanRetries = createRetryCleaner({ ...operations, settings });
 
 /**
  * Runs every minute and publishes pending notifications. The other periodic tasks run in parallel,
@@ -27,7 +31,12 @@ export const handler: Handler<unknown> = async (event, context) => {
   // None of these throws.
   const tasks = Promise.all([
     runJobs(operations, timeLeft).then(reportJobs),
-    importQueues(operations, timeLeft).then(reportDeadLetters),
+    importQueues(operations, timeLeft).then(async (report) => {
+      reportDeadLetters(report);
+      // After the import, which reads the errors of undelivered notifications from these rows.
+      const error = await cleanRetries(timeLeft);
+      if (error) log("sweeper", "WARN", "retry rows not removed", { error });
+    }),
     watchConsumer(operations, timeLeft).then(reportJobs),
     watchPipeline(timeLeft),
     migrateReceipts(migration, timeLeft).then(({ written, error }) => {
@@ -47,7 +56,6 @@ export const handler: Handler<unknown> = async (event, context) => {
 
 /** For `todoke check`. It runs the checks of the System page here, because a stage may have no API. */
 async function answerProbe() {
-  const settings = { sweepIntervalSeconds: limits.sweepIntervalSeconds };
   const [reach, checks] = await Promise.all([
     reachAsOperator(),
     runChecks({ ...operations, settings }),

@@ -1,0 +1,100 @@
+import { z } from "@hono/zod-openapi";
+import { EventId, Instant, nextCursor, PageQuery, Whole } from "./common.ts";
+
+export const RetryReason = z
+  .enum([
+    "not_yet",
+    "row_missing",
+    "behind_a_failure",
+    "load_failed",
+    "handler_failed",
+    "claimed",
+    "row_changed",
+    "transaction_conflict",
+    "throttled",
+    "unavailable",
+    "out_of_time",
+    "not_published",
+    "not_marked",
+    "not_dead_lettered",
+  ])
+  .describe("Why the last attempt did not finish the event.");
+export type RetryReason = z.infer<typeof RetryReason>;
+
+const Reader = z
+  .string()
+  .max(300)
+  .regex(/^(consumer|subscriber:.+)$/, "must be consumer or subscriber:NAME")
+  .describe("The function that reads the queue: `consumer`, or `subscriber:NAME`.");
+
+export const RetryingEvent = z
+  .object({
+    id: z.string().describe("Of this row. Two copies of an event have two rows."),
+    reader: Reader,
+    message_id: z.string().describe("SQS's id of the message."),
+    event_id: z.string().optional().describe("Absent if the attempt did not get to read it."),
+    event_type: z.string().optional(),
+    reason: RetryReason,
+    dependency: z.literal("postgres").optional().describe("Postgres is what is `unavailable`."),
+    error: z.string().optional().describe("The last error. Viewers get only its class."),
+    waits_for: z.string().optional().describe("The text of `NotYet`. For operators."),
+    attempts: Whole.describe("SQS's receives of the message."),
+    first_at: Instant.describe("The first attempt that is known."),
+    last_at: Instant,
+    next_at: Instant.describe("From then on, SQS can deliver it again."),
+    deadline: Instant.describe("At about this time it becomes a dead letter, or undelivered."),
+    message_group_id: z.string().optional().describe("On a FIFO queue. For operators."),
+    holds_group: z
+      .boolean()
+      .describe("The later messages of its FIFO group wait until it is finished."),
+    behind_event_id: z
+      .string()
+      .optional()
+      .describe("With `behind_a_failure`, in the list: the event that holds back its FIFO group."),
+  })
+  .openapi("RetryingEvent");
+export type RetryingEvent = z.infer<typeof RetryingEvent>;
+
+export const RetryingEvents = z.object({ items: z.array(RetryingEvent) }).openapi("RetryingEvents");
+
+export const RetryingQuery = PageQuery.extend({
+  reader: Reader.optional(),
+  reason: RetryReason.optional(),
+  type: z.string().min(1).max(1_000).optional(),
+  group: z.string().min(1).max(1_000).optional().describe("A message group. For operators."),
+  text: z
+    .string()
+    .trim()
+    .pipe(EventId)
+    .optional()
+    .describe("A part of the event id. Case, character width and a label are ignored."),
+});
+export type RetryingQuery = z.infer<typeof RetryingQuery>;
+
+export const RetryingQueue = z
+  .object({
+    reader: Reader,
+    retrying: Whole.describe("Its retrying events, whatever the other filters are."),
+    capped: z.boolean().describe("It has more rows than one request reads, so events are missing."),
+    waiting: Whole.optional().describe("Messages that wait for delivery. Absent if SQS fails."),
+    in_flight: Whole.optional().describe("Being processed, or waiting for a retry."),
+    has_unlisted: z
+      .boolean()
+      .describe("Clearly more messages are in flight than events are listed."),
+  })
+  .openapi("RetryingQueue");
+export type RetryingQueue = z.infer<typeof RetryingQueue>;
+
+export const RetryingPage = z
+  .object({
+    items: z.array(RetryingEvent).describe("The longest wait first."),
+    total: Whole.describe("Of all pages. It is a lower bound if a queue is `capped`."),
+    next_cursor: nextCursor,
+    scanned: Whole.describe("The rows that this request has read."),
+    queues: z.array(RetryingQueue),
+    subscribers_unknown: z
+      .boolean()
+      .describe("SNS or SQS did not name the subscribers, so their events are missing."),
+  })
+  .openapi("RetryingPage");
+export type RetryingPage = z.infer<typeof RetryingPage>;

@@ -1,0 +1,35 @@
+import { OpenAPIHono, z } from "@hono/zod-openapi";
+import type { ApiContext } from "../../base/context.ts";
+import * as c from "../../contract.ts";
+import { searchTerms } from "../../lookup/search-terms.ts";
+import { listRetrying } from "../../retrying/list.ts";
+import { retriesOfEvent } from "../../retrying/of-event.ts";
+import type { Env } from "../middleware.ts";
+import { route } from "../route.ts";
+
+export const retryingRoutes = (context: ApiContext) =>
+  new OpenAPIHono<Env>()
+    .openapi(
+      route("get", "/retrying", "viewer", "List retrying events", c.RetryingPage, {
+        query: c.RetryingQuery,
+      }),
+      async (http) => {
+        const { text, ...filter } = http.req.valid("query");
+        const terms = text === undefined ? undefined : searchTerms(text);
+        return http.json(await listRetrying({ ...filter, terms }, http.var.caller, context), 200);
+      },
+    )
+    .openapi(
+      route(
+        "get",
+        "/events/{event_id}/retrying",
+        "viewer",
+        "Say where an event is retrying",
+        c.RetryingEvents,
+        { params: z.object({ event_id: c.EventId }) },
+      ),
+      async (http) => {
+        const { event_id } = http.req.valid("param");
+        return http.json({ items: await retriesOfEvent(event_id, http.var.caller, context) }, 200);
+      },
+    );

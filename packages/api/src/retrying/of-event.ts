@@ -1,0 +1,30 @@
+import { readOpsItem } from "@todoke/core/ops/store";
+import { isCurrent, retryKinds } from "@todoke/core/retrying/rows";
+import type { OperationsContext } from "../base/context.ts";
+import { readOpsItemsOfEvent } from "../base/event-index.ts";
+import type { Caller } from "../contract/caller.ts";
+import type * as c from "../contract.ts";
+import { consumerOf, listSubscribers } from "./readers.ts";
+import { toRetryingEvent } from "./view.ts";
+
+/**
+ * Where one event is retrying, the consumer first. It reads an index, so the length of the list does
+ * not matter. Subscribers are missing while SNS does not answer.
+ */
+export async function retriesOfEvent(
+  eventId: string,
+  caller: Caller,
+  context: OperationsContext,
+): Promise<c.RetryingEvent[]> {
+  const items = await readOpsItemsOfEvent(eventId, "retry", context);
+  if (items.length === 0) return [];
+  const readers = [consumerOf(context), ...((await listSubscribers(context)) ?? [])];
+  return readers.flatMap((reader) =>
+    retryKinds(reader.key)
+      .flatMap((kind) =>
+        items.filter((item) => item.kind?.S === kind.kind).map((item) => readOpsItem(kind, item)),
+      )
+      .filter((row) => isCurrent(row, context.clock()))
+      .map((row) => toRetryingEvent(row, reader, caller)),
+  );
+}

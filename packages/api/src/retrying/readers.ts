@@ -1,0 +1,34 @@
+import type { QueueReader } from "@todoke/core/ops/kinds";
+import type { OperationsContext } from "../base/context.ts";
+import { within } from "../base/deadline.ts";
+import { listSubscriptions } from "../base/subscriptions.ts";
+
+/** The consumer or a subscriber, with its queue. */
+export interface Reader {
+  /** `consumer`, or `subscriber:NAME`. */
+  readonly name: string;
+  readonly key: QueueReader;
+  readonly queueUrl: string;
+}
+
+/** The list is needed most during an outage, so it does not wait long for SNS or SQS. */
+export const OPTIONAL_READ_MILLISECONDS = 3_000;
+
+export const consumerOf = ({ queues }: OperationsContext): Reader => ({
+  name: "consumer",
+  key: "consumer",
+  queueUrl: queues.events,
+});
+
+/**
+ * Only the subscribers that `subscribe` has made can write rows.
+ *
+ * @returns undefined if SNS or SQS does not answer
+ */
+export async function listSubscribers(context: OperationsContext): Promise<Reader[] | undefined> {
+  const listing = within(OPTIONAL_READ_MILLISECONDS, "SNS", listSubscriptions(context));
+  const subscriptions = await listing.catch(() => undefined);
+  return subscriptions?.flatMap(({ own, name, endpoint, queueUrl }) =>
+    own && queueUrl ? { name: `subscriber:${name}`, key: { queueArn: endpoint }, queueUrl } : [],
+  );
+}

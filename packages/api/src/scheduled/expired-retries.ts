@@ -1,0 +1,119 @@
+import { DeleteItemCommand, QueryCommand } from "@aws-sdk/client-dynamodb";
+import { errorName, errorText } from "@todoke/core/base/errors";
+import { limits } from "@todoke/core/base/limits";
+import { isoTime, type TimeLeft } from "@todoke/core/base/time";
+import type { Item } from "@todoke/core/dynamodb/attribute-value";
+import type { OpsKind } from "@todoke/core/ops/kinds";
+import { opsKey, opsQuery } from "@todoke/core/ops/store";
+import { retryKinds } from "@todoke/core/retrying/rows";
+import pMap from "p-map";
+import type { HealthContext } from "../base/context.ts";
+import { countMessages } from "../base/queues.ts";
+import { countNewUndelivered } from "../health/subscribers.ts";
+import { consumerOf, listSubscribers, type Reader } from "../retrying/readers.ts";
+
+// No attempt removes the retry rows of a purged queue. They would stay until their TTL, and the list
+// and the overview would read them again and again.
+
+const MINUTE = 60_000;
+/** Between the end of one pass through all rows and the start of the next. */
+const PAUSE_MILLISECONDS = 15 * MINUTE;
+/** Longer than SQS's counts are late, and than an undelivered notification waits for its import. */
+const GRACE_MILLISECONDS = 20 * MINUTE;
+/** Of one partition, in one run. */
+const ROWS_PER_STEP = 500;
+/** The end of the sweeper's time is not used. */
+const RESERVE_MILLISECONDS = 15_000;
+
+/** Where a pass continues in one partition. */
+interface Position {
+  readonly reader: Reader;
+  readonly kind: OpsKind;
+  readonly after?: Item | undefined;
+}
+
+/**
+ * Its progress is only in memory. A new process starts a new pass, and two at once are harmless.
+ *
+ * @returns a step for each run of the sweeper. It returns the error, if there was one, and never throws.
+ */
+export function createRetryCleaner(context: HealthContext) {
+  let positions: readonly Position[] = [];
+  let lastStepAt = Number.NEGATIVE_INFINITY;
+
+  async function step(timeLeft: TimeLeft): Promise<void> {
+    const unfinished = positions;
+    // A reset of the sandbox moves the clock back.
+    const isDue = Math.abs(context.clock() - lastStepAt) >= PAUSE_MILLISECONDS;
+    if (unfinished.length === 0 && !isDue) return;
+    // After an error, the pass is over.
+    positions = [];
+    lastStepAt = context.clock();
+    const from = unfinished.length > 0 ? unfinished : await startPass(context);
+    const next = await pMap(from, (one) => cleanPage(one, timeLeft, context), { concurrency: 4 });
+    positions = next.flat();
+  }
+  return (timeLeft: TimeLeft): Promise<string | undefined> =>
+    step(timeLeft).then(
+      () => undefined,
+      (error: unknown) => errorText(error),
+    );
+}
+
+async function startPass(context: HealthContext): Promise<Position[]> {
+  const readers = [consumerOf(context), ...((await listSubscribers(context)) ?? [])];
+  return readers.flatMap((reader) => retryKinds(reader.key).map((kind) => ({ reader, kind })));
+}
+
+/** @returns where the next step continues, or nothing at the end of the partition */
+async function cleanPage(
+  position: Position,
+  timeLeft: TimeLeft,
+  context: HealthContext,
+): Promise<Position[]> {
+  const { reader, kind, after } = position;
+  const isLate = () => timeLeft() < RESERVE_MILLISECONDS;
+  if (isLate()) return [position];
+  const all = opsQuery(kind, context);
+  const before = { ":before": { S: isoTime(context.clock() - GRACE_MILLISECONDS) } };
+  const { Items = [], LastEvaluatedKey } = await context.dynamodb.send(
+    new QueryCommand({
+      ...all,
+      ConsistentRead: false,
+      ProjectionExpression: "id, waits",
+      FilterExpression: "expires_at < :before",
+      ExpressionAttributeValues: { ...all.ExpressionAttributeValues, ...before },
+      Limit: ROWS_PER_STEP,
+      ExclusiveStartKey: after,
+    }),
+  );
+  // Rows also expire during a pause or an outage, while their messages are still in SQS. An event
+  // would then begin its wait again, and an undelivered notification would lose its error.
+  const mayBeNeeded = ({ waits }: Item) => waits !== undefined || reader.key !== "consumer";
+  const keepsNeeded = Items.some(mayBeNeeded) && (await hasMessages(reader, context));
+  const unneeded = Items.filter((item) => !(keepsNeeded && mayBeNeeded(item)));
+
+  async function remove({ id }: Item): Promise<void> {
+    if (isLate()) return;
+    const command = new DeleteItemCommand({
+      TableName: context.tables.Ops,
+      Key: opsKey({ kind: kind.kind, id: id?.S ?? "" }),
+      // An attempt may have renewed it since the query.
+      ConditionExpression: "expires_at < :before",
+      ExpressionAttributeValues: before,
+    });
+    await context.dynamodb.send(command).catch((error: unknown) => {
+      if (errorName(error) !== "ConditionalCheckFailedException") throw error;
+    });
+  }
+  await pMap(unneeded, remove, { concurrency: limits.concurrency });
+  if (isLate()) return [position];
+  return LastEvaluatedKey ? [{ ...position, after: LastEvaluatedKey }] : [];
+}
+
+/** The subscriber's queue is counted first, because SQS moves a message from there to the other. */
+async function hasMessages({ key, queueUrl }: Reader, context: HealthContext) {
+  const { waiting, in_flight } = await countMessages(queueUrl, context);
+  if (waiting + in_flight > 0) return true;
+  return key !== "consumer" && (await countNewUndelivered(context)) > 0;
+}
