@@ -39,8 +39,9 @@ export const metrics = {
     /** 1 if an open one is from the last 15 minutes, or a message could not be read. Otherwise 0. */
     newDeadLetters: "NewDeadLetters",
     newUndelivered: "NewUndelivered",
-    /** 1 while the overview says so, and otherwise not written. Has a third dimension, `subscriber`. */
+    /** These two are 1 while the overview says so, and otherwise not written. They have a third dimension, `subscriber`. */
     subscriberStalled: "SubscriberStalled",
+    subscriberBehind: "SubscriberBehind",
   },
 } as const;
 

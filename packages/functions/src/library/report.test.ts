@@ -7,7 +7,7 @@ import {
   progressOf,
   reportBatch,
   reportDeadLetters,
-  reportStalls,
+  reportSubscribers,
   reportSweep,
 } from "./report.ts";
 
@@ -99,9 +99,12 @@ test("waiting on purpose is progress, and a dead letter after crashes is none", 
   });
 });
 
-test("only a stalled subscriber has the metric of its alarm", () => {
-  const subscribers = ["stalled", "behind"].map((state) => ({ name: state, progress: { state } }));
-  reportStalls(Object({ subscribers }));
+test("only a subscriber that is stalled or behind has the metric of an alarm", () => {
+  const subscribers = ["stalled", "behind", "flowing"].map((state) => ({
+    name: state,
+    progress: { state },
+  }));
+  reportSubscribers(Object({ subscribers }));
   const Dimensions = [["service", "inbox", "subscriber"]];
   expect(linesWritten().metrics).toMatchObject([
     {
@@ -110,6 +113,7 @@ test("only a stalled subscriber has the metric of its alarm", () => {
       SubscriberStalled: 1,
       _aws: { CloudWatchMetrics: [{ Dimensions }] },
     },
+    { subscriber: "behind", SubscriberBehind: 1 },
   ]);
 });
 

@@ -206,10 +206,13 @@ export function reportDeadLetters(report: {
 }
 
 /** A metric costs money only while it is written, so a subscriber that works has none. */
-export function reportStalls({ subscribers = [] }: Overview): void {
+export function reportSubscribers({ subscribers = [] }: Overview): void {
+  const names = metrics.sweeper;
   for (const { name: subscriber, progress } of subscribers) {
-    if (progress?.state !== "stalled") continue;
-    const values = { [metrics.sweeper.subscriberStalled]: 1 };
+    const values = {
+      [names.subscriberStalled]: progress?.state === "stalled" ? 1 : undefined,
+      [names.subscriberBehind]: progress?.state === "behind" ? 1 : undefined,
+    };
     process.stdout.write(metricLine("sweeper", values, { subscriber }));
   }
 }

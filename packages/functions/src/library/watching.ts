@@ -10,7 +10,7 @@ import type { AlertSettings } from "./alerts/settings.ts";
 import { log } from "./log.ts";
 import { operations } from "./operations.ts";
 import { createQueueAge } from "./queue-age.ts";
-import { reportStalls } from "./report.ts";
+import { reportSubscribers } from "./report.ts";
 
 const { TODOKE_ALERTS } = process.env;
 const settings: AlertSettings | undefined = TODOKE_ALERTS ? JSON.parse(TODOKE_ALERTS) : undefined;
@@ -37,7 +37,7 @@ const alert = settings && createAlerter(settings, deliver, operations);
 export async function watchPipeline(timeLeft: TimeLeft): Promise<void> {
   const watch = async () => {
     const overview = await readOverview();
-    reportStalls(overview);
+    reportSubscribers(overview);
     const error = await alert?.(overview, timeLeft);
     if (error !== undefined) log("sweeper", "WARN", "alert not sent", { error });
   };

@@ -22,7 +22,11 @@ interface Settings {
 afterAll(() => void vi.unstubAllGlobals());
 
 /** @param retrySeconds the visibility timeout of the event queue, and of the subscriber's */
-function settingsOf(alarm: string, retrySeconds: number = limits.visibilitySeconds): Settings {
+function settingsOf(
+  alarm: string,
+  retrySeconds: number = limits.visibilitySeconds,
+  hasQuickRetries = true,
+): Settings {
   const created: Settings[] = [];
   const output = (value: unknown) => ({ apply: (map: (one: unknown) => unknown) => map(value) });
   class MetricAlarm {
@@ -41,7 +45,7 @@ function settingsOf(alarm: string, retrySeconds: number = limits.visibilitySecon
     url: "https://events.example.com",
     nodes: { inbox: {}, consumer: {} },
   });
-  createAlarms("C", component, Object({})).watchSubscriber(
+  createAlarms("C", component, Object({}), hasQuickRetries).watchSubscriber(
     "Mail",
     Object({ function: {}, queue, retrySeconds }),
   );
@@ -112,12 +116,14 @@ describe.each([200, 920, 5_420])("one message that fails every %i seconds", (sec
 
 test("the alarms have the dashboard's URL, and the limits of its overview", () => {
   expect(settingsOf("Parked").alarmDescription).toContain("Dashboard: https://events.example.com ");
-  const alarms = [
-    settingsOf("QueueAge"),
-    settingsOf("OldestPending"),
-    settingsOf("SubscriberBehind-Mail", 920),
-  ];
-  expect(alarms.map(({ threshold }) => threshold)).toEqual([400, 300, 1_840]);
+  const alarms = [settingsOf("QueueAge"), settingsOf("OldestPending")];
+  expect(alarms.map(({ threshold }) => threshold)).toEqual([400, 300]);
+  expect(settingsOf("SubscriberBehind-Mail")).toMatchObject({ metricName: "SubscriberBehind" });
+});
+
+test("KeepsFailing allows four more receives for the quick retries", () => {
+  const alarms = [true, false].map((isQuick) => settingsOf("KeepsFailing", 200, isQuick));
+  expect(alarms.map(({ threshold }) => threshold)).toEqual([14, 10]);
 });
 
 test("OldestPending fires once for an event that the sweeper reads every 12.5 minutes", () => {

@@ -1,4 +1,5 @@
 import { behindSeconds, limits } from "@todoke/core/base/limits";
+import { QUICK_PAUSES_SECONDS } from "@todoke/core/retrying/policy";
 import { metrics } from "@todoke/core/telemetry/metrics";
 
 /** The resources of the component that the alarms watch. */
@@ -43,11 +44,16 @@ interface WatchedSubscriber {
   readonly retrySeconds: number;
 }
 
-/** Makes the alarms of a component, and a CloudWatch dashboard with what each of them watches. */
+/**
+ * Makes the alarms of a component, and a CloudWatch dashboard with what each of them watches.
+ *
+ * @param hasQuickRetries of the consumer
+ */
 export function createAlarms(
   name: string,
   todoke: Watched,
   onCall: readonly string[] | sst.aws.SnsTopic,
+  hasQuickRetries = true,
 ): Alarms {
   const within = { parent: todoke };
   const topic = "length" in onCall ? createTopic(onCall) : onCall;
@@ -77,7 +83,9 @@ export function createAlarms(
     );
     return { title: alarm, arn };
   };
-  const arns = Object.entries(alarmsOf(todoke)).map(([title, alarm]) => createAlarm(title, alarm));
+  const arns = Object.entries(alarmsOf(todoke, hasQuickRetries)).map(([title, alarm]) =>
+    createAlarm(title, alarm),
+  );
 
   // https://docs.aws.amazon.com/AmazonCloudWatch/latest/APIReference/CloudWatch-Dashboard-Body-Structure.html
   const widgets = arns.map(({ title, arn }) => ({
@@ -132,53 +140,43 @@ const chainStopped = ({ name }: sst.aws.Function, retrySeconds: $util.Input<numb
   missingData: "notBreaching",
 });
 
-/** The same limit as for the overview's `behind`. */
-const queueAge = ({ nodes }: sst.aws.Queue, retrySeconds: number): Omit<Alarm, "description"> => ({
-  statistic: "Maximum",
-  periodSeconds: 60,
-  // SQS stops reporting metrics for a queue that has been empty for six hours.
-  missingData: "notBreaching",
-  rings: { above: behindSeconds(retrySeconds) },
-  metric: {
-    namespace: "AWS/SQS",
-    metricName: "ApproximateAgeOfOldestMessage",
-    dimensions: { QueueName: nodes.queue.name },
-  },
-});
-
 function subscriberAlarmsOf(
   name: string,
   subscriber: WatchedSubscriber,
   { nodes }: Watched,
 ): Record<string, Alarm> {
+  // The sweeper reports the overview's verdict. SQS's metrics cannot tell a stall from one failing
+  // message, and the queue's age leaves out the messages that keep failing.
+  const verdict = (metricName: string): Omit<Alarm, "description"> => ({
+    metric: {
+      namespace: metrics.namespace,
+      metricName,
+      dimensions: { service: "sweeper", inbox: nodes.inbox.name, subscriber: name },
+    },
+    statistic: "Maximum",
+    periodSeconds: 60,
+    // The sweeper can skip a run.
+    periods: 3,
+    rings: { above: 0 },
+    missingData: "notBreaching",
+  });
   return {
     ChainStopped: chainStopped(subscriber.function, subscriber.retrySeconds),
-    // The sweeper reports the overview's verdict. SQS's metrics cannot tell a stall from one failing message.
     SubscriberStalled: {
+      ...verdict(metrics.sweeper.subscriberStalled),
       description:
         "Notifications wait for a subscriber, and it has finished none for longer than its timeout. They stay in its queue. Read its last log lines, and run todoke check.",
-      metric: {
-        namespace: metrics.namespace,
-        metricName: metrics.sweeper.subscriberStalled,
-        dimensions: { service: "sweeper", inbox: nodes.inbox.name, subscriber: name },
-      },
-      statistic: "Maximum",
-      periodSeconds: 60,
-      // The sweeper can skip a run.
-      periods: 3,
-      rings: { above: 0 },
-      missingData: "notBreaching",
     },
     SubscriberBehind: {
-      ...queueAge(subscriber.queue, subscriber.retrySeconds),
+      ...verdict(metrics.sweeper.subscriberBehind),
       description:
-        "The oldest notification in a subscriber's queue has waited longer than two retries take. Open Subscribers in the dashboard, and check the subscriber's errors and its maximumConcurrency.",
+        "A subscriber's queue keeps growing, or a notification has waited or failed for longer than two retries take. Open the dashboard, and check the subscriber's errors and its maximumConcurrency.",
     },
   };
 }
 
 /** The keys are the headings in docs/operations.md. */
-function alarmsOf({ queue, nodes }: Watched): Record<string, Alarm> {
+function alarmsOf({ queue, nodes }: Watched, hasQuickRetries: boolean): Record<string, Alarm> {
   const { consumer, api, inbox } = nodes;
   // A queue that the app supplied can have a longer one than ours.
   const retrySeconds = queue.nodes.queue.visibilityTimeoutSeconds.apply(
@@ -213,20 +211,31 @@ function alarmsOf({ queue, nodes }: Watched): Record<string, Alarm> {
         "Dead letters are still open. They do not expire. Redrive, correct or discard them in the dashboard.",
       metric: counted("sweeper", metrics.sweeper.openDeadLetters),
     },
+    // SQS's own metric, and not the overview's verdict: it also works while the sweeper is down.
     QueueAge: {
-      ...queueAge(queue, limits.visibilitySeconds),
+      statistic: "Maximum",
+      periodSeconds: 60,
+      // SQS stops reporting metrics for a queue that has been empty for six hours.
+      missingData: "notBreaching",
+      rings: { above: behindSeconds(limits.visibilitySeconds) },
+      metric: {
+        namespace: "AWS/SQS",
+        metricName: "ApproximateAgeOfOldestMessage",
+        dimensions: { QueueName: queue.nodes.queue.name },
+      },
       description:
         "The oldest message in the event queue is more than 400 seconds old. SQS deletes messages after 14 days. Check whether the consumer is paused, throttled or at its maximumConcurrency.",
     },
-    // QueueAge misses these: SQS leaves messages with more than three receives out of the age.
+    // QueueAge misses these: a standard queue leaves a message out of its age from the third receive.
     // https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/sqs-available-cloudwatch-metrics.html
     KeepsFailing: {
       statistic: "Maximum",
       ...spanningRetries(60, retrySeconds),
       missingData: "notBreaching",
-      rings: { above: 10 },
+      // Ten pauses of 200 seconds. The quick ones come before them.
+      rings: { above: 10 + (hasQuickRetries ? QUICK_PAUSES_SECONDS.length : 0) },
       description:
-        "A message was received more than ten times, which takes half an hour. After two days SQS makes it a dead letter. The dashboard's overview names the cause.",
+        "A message has been retried for more than half an hour. After two days SQS makes it a dead letter. The dashboard's overview names the cause.",
       metric: counted("consumer", metrics.consumer.mostReceives),
     },
     ConsumerErrors: {
