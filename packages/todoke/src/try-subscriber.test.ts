@@ -41,6 +41,16 @@ test("returns rows, sent events and the error of each failed delivery", async ()
   expect(buy).toHaveBeenCalledTimes(1);
 });
 
+test("a sent event has its delay", async () => {
+  const handler = createSubscriber({
+    name: "reminder",
+    inbox: "ReminderInbox",
+    on: (_, { send }) => send(bought, { label: "L-2" }, { delaySeconds: 60 }),
+  });
+  const { sent } = await trySubscriber(handler, notification);
+  expect(sent).toMatchObject([{ eventId: "L-2", delaySeconds: 60 }]);
+});
+
 test("takes the options of a subscriber", async () => {
   const result = await trySubscriber(
     { name: "mail", on: ({ body }) => Promise.reject(new Error(`no stamp for ${body}`)) },

@@ -46,6 +46,8 @@ export interface SentEvent {
   readonly eventType: string;
   /** After JSON, as the consumer's schema gets it. */
   readonly payload: unknown;
+  /** Only if `send` got this option. */
+  readonly delaySeconds?: number;
 }
 
 export interface SubscriberTrial {
@@ -106,8 +108,14 @@ export async function trySubscriber<Events extends readonly EventType[]>(
           const unsent = events.map(({ eventId }, index) => ({ index, eventId, error }));
           throw new SendFailed(unsent, events.length);
         }
-        for (const { eventId, eventType, payload } of events)
-          sent.push({ eventId, eventType, payload });
+        for (const { eventId, eventType, payload, delaySeconds } of events) {
+          sent.push({
+            eventId,
+            eventType,
+            payload,
+            ...(delaySeconds !== undefined && { delaySeconds }),
+          });
+        }
       };
       // A test has its own timeout, so this time never runs out.
       const timeLeft = () => limits.consumerTimeoutSeconds * 1_000;

@@ -10,6 +10,8 @@ export interface OutgoingMessage extends QueueMessage {
   readonly groupId: string | undefined;
   /** A FIFO queue drops a second message with this id within five minutes. */
   readonly deduplicationId: string;
+  /** Not for a FIFO queue. @default the queue's own delay */
+  readonly delaySeconds?: number | undefined;
 }
 
 export type SendOutcome =
@@ -36,13 +38,16 @@ export async function sendToQueue(
     if (timeLeft() < limits.stopStartingMilliseconds) {
       return batch.map(() => unsent("No time was left"));
     }
-    const Entries = batch.map(({ body, messageAttributes, groupId, deduplicationId }, index) => ({
-      Id: String(index),
-      MessageBody: body,
-      MessageAttributes: toSdkAttributes(messageAttributes),
-      MessageGroupId: groupId ?? (fifo ? deduplicationId : undefined),
-      MessageDeduplicationId: fifo ? deduplicationId : undefined,
-    }));
+    const Entries = batch.map(
+      ({ body, messageAttributes, groupId, deduplicationId, delaySeconds }, index) => ({
+        Id: String(index),
+        MessageBody: body,
+        MessageAttributes: toSdkAttributes(messageAttributes),
+        MessageGroupId: groupId ?? (fifo ? deduplicationId : undefined),
+        MessageDeduplicationId: fifo ? deduplicationId : undefined,
+        DelaySeconds: delaySeconds,
+      }),
+    );
     try {
       const { Successful = [], Failed = [] } = await sqs.send(
         new SendMessageBatchCommand({ QueueUrl, Entries }),

@@ -65,6 +65,10 @@ test.each<[RegExp, unknown, SendOptions?]>([
   [/attribute "empty"/, valid, { attributes: { empty: "" } }],
   [/11 attributes/, valid, { attributes: eleven }],
   [/group must be/, valid, { group: "" }],
+  [/delaySeconds is 901. SQS accepts a whole number from 0 to 900/, valid, { delaySeconds: 901 }],
+  [/delaySeconds is -1/, valid, { delaySeconds: -1 }],
+  [/delaySeconds is 1.5/, valid, { delaySeconds: () => 1.5 }],
+  [/delaySeconds is not a number/, valid, { delaySeconds: JSON.parse('"5"') }],
 ])("refuses with %s", (why, payloads, options) => {
   expect(() => toOutgoingEvents(paid, payloads, options)).toThrow(why);
 });
@@ -92,7 +96,14 @@ test("a refusal has the index of each refused payload", () => {
 
 test("only an unknown option is reported, and none fails a send without warnings", () => {
   const warnings: object[] = [];
-  const options = { envelope: {}, attributes: {}, group: "g", to: "Billing", delay: 5 };
+  const options = {
+    envelope: {},
+    attributes: {},
+    group: "g",
+    to: "Billing",
+    delaySeconds: 0,
+    delay: 5,
+  };
   toOutgoingEvents(paid, { id: "a" }, options, (warning) => warnings.push(warning));
   expect(warnings).toEqual([{ code: "unknown_send_options", names: "delay" }]);
   expect(toOutgoingEvents(paid, { id: "a" }, options)).toHaveLength(1);

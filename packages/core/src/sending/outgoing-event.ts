@@ -26,6 +26,13 @@ export interface SendOptions<Payload = unknown> {
    * @default on FIFO the event id, so that no event waits for another; otherwise none
    */
   readonly group?: PerPayload<Payload, string>;
+  /**
+   * How long SQS hides the event from the consumer: a whole number from 0 to 900. A FIFO queue
+   * cannot delay single events, so there it is refused.
+   *
+   * @default the queue's own delay, which is none unless you have set one
+   */
+  readonly delaySeconds?: PerPayload<Payload, number> | undefined;
   /** The name of a linked component. Needed only to choose between several. */
   readonly to?: string;
 }
@@ -40,6 +47,7 @@ export interface OutgoingEvent extends QueueMessage {
   readonly group: string;
   /** The group comes from the option, and is not the default. */
   readonly hasOwnGroup: boolean;
+  readonly delaySeconds: number | undefined;
 }
 
 /** A payload would become a dead letter, or SQS would refuse it. No event of the call was sent. */
@@ -58,6 +66,7 @@ const OPTIONS: readonly string[] = [
   "envelope",
   "attributes",
   "group",
+  "delaySeconds",
   "to",
 ] satisfies (keyof SendOptions)[];
 
@@ -113,7 +122,7 @@ function toOutgoingEvent<Payload>(
   options: SendOptions<Payload>,
   warn: Warn | undefined,
 ): OutgoingEvent & { readonly content: string } {
-  const { envelope = {}, attributes = {}, group } = options;
+  const { envelope = {}, attributes = {}, group, delaySeconds } = options;
   const message = toMessage(
     definition.type,
     data,
@@ -154,6 +163,7 @@ function toOutgoingEvent<Payload>(
     payload: event.payload,
     group: toGroup(typeof group === "function" ? group(data) : (group ?? eventId)),
     hasOwnGroup: group !== undefined && group !== null,
+    delaySeconds: toDelay(typeof delaySeconds === "function" ? delaySeconds(data) : delaySeconds),
     content: content.sha256,
   };
 }
@@ -209,4 +219,16 @@ function toGroup(group: unknown): string {
     throw new SendRefused("Its group must be a text that is not empty");
   }
   return /^[!-~]{1,128}$/.test(group) ? group : sha256Hex(group);
+}
+
+/** https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/sqs-message-timers.html */
+const MAX_DELAY_SECONDS = 900;
+
+function toDelay(seconds: unknown): number | undefined {
+  if (seconds === undefined || seconds === null) return undefined;
+  const isWhole = typeof seconds === "number" && Number.isInteger(seconds);
+  if (isWhole && seconds >= 0 && seconds <= MAX_DELAY_SECONDS) return seconds;
+  throw new SendRefused(
+    `Its delaySeconds is ${typeof seconds === "number" ? seconds : "not a number"}. SQS accepts a whole number from 0 to ${MAX_DELAY_SECONDS}`,
+  );
 }

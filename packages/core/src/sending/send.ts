@@ -3,7 +3,7 @@ import type { SQSClient } from "@aws-sdk/client-sqs";
 import { backoffMilliseconds, type Random, type Sleep, type TimeLeft } from "../base/time.ts";
 import type { EventType } from "../definition/event.ts";
 import { sendToQueue } from "../messages/queue.ts";
-import type { OutgoingEvent, SendOptions } from "./outgoing-event.ts";
+import { type OutgoingEvent, type SendOptions, SendRefused } from "./outgoing-event.ts";
 
 /** An array is always several payloads, so a payload that is an array must be in another. */
 type Payloads<Payload> = Exclude<Payload, readonly unknown[]> | readonly Payload[];
@@ -12,7 +12,7 @@ type Payloads<Payload> = Exclude<Payload, readonly unknown[]> | readonly Payload
  * Sends one event, or several of one type, to the component's queue. It first checks every payload
  * as the consumer will: as JSON, with the definition's schema and `eventId`.
  *
- * @throws SendRefused if a payload is invalid. Nothing was sent.
+ * @throws SendRefused if a payload or an option is invalid. Nothing was sent.
  * @throws SendFailed if SQS did not accept some events. Sending all of them again is safe.
  */
 export type Send = <Payload>(
@@ -58,6 +58,7 @@ const RETRY = { baseMilliseconds: 200, capMilliseconds: 1_000 };
  * Sends the events in batches, and retries those that SQS did not acknowledge. On a FIFO queue, no
  * event is sent before the earlier ones of its group were accepted.
  *
+ * @throws SendRefused for a delay on a FIFO queue
  * @throws SendFailed
  */
 export async function sendEvents(
@@ -66,6 +67,11 @@ export async function sendEvents(
   { sqs, queueUrl, sleep, random }: QueueSender,
 ): Promise<void> {
   const fifo = queueUrl.endsWith(".fifo");
+  if (fifo && events.some(({ delaySeconds }) => delaySeconds !== undefined)) {
+    throw new SendRefused(
+      "SQS cannot delay single events on a FIFO queue, so nothing was sent. Remove the option delaySeconds",
+    );
+  }
   const messages = events.map((event, index) => ({
     ...event,
     index,

@@ -1,6 +1,6 @@
 import { ReceiveMessageCommand } from "@aws-sdk/client-sqs";
 import { defineEvent } from "@todoke/core";
-import { toOutgoingEvents } from "@todoke/core/sending/outgoing-event";
+import { SendRefused, toOutgoingEvents } from "@todoke/core/sending/outgoing-event";
 import { sendEvents } from "@todoke/core/sending/send";
 import { createClients } from "@todoke/local/base/clients";
 import { startMessaging } from "@todoke/local/engines/messaging";
@@ -35,6 +35,7 @@ async function startQueue(fifo: boolean) {
     faults,
     sender,
     requests: () => gateway.counts().SendMessageBatch,
+    inspect: () => messaging.inspect(events),
     count: () => messaging.inspect(events).ready,
     /** The first letter of an id is its group. */
     send(ids: readonly string[], note = "") {
@@ -112,4 +113,17 @@ test("it pauses only before a retry", async () => {
   queue.refuse("a2", 1);
   await queue.send(["a2"]);
   expect(sleep).toHaveBeenCalledOnce();
+});
+
+test("each event has its own delay, and a FIFO queue gets none of a call with delays", async () => {
+  const delaySeconds = ({ id }: { id: string }) => (id === "later" ? 900 : 0);
+  const events = toOutgoingEvents(named, [{ id: "now" }, { id: "later" }], { delaySeconds });
+  const standard = await startQueue(false);
+  await sendEvents(events, () => 30_000, standard.sender);
+  expect(standard.inspect()).toMatchObject({ ready: 1, delayed: 1 });
+  expect(await standard.received()).toEqual(["now"]);
+
+  const fifo = await startQueue(true);
+  await expect(sendEvents(events, () => 30_000, fifo.sender)).rejects.toThrow(SendRefused);
+  expect(fifo.requests()).toBeUndefined();
 });

@@ -11,7 +11,7 @@ const warn = logWarnings("send");
  * Sends one event, or several of one type, to the component that this function links. It first
  * checks every payload as the consumer will: as JSON, with the definition's schema and `eventId`.
  *
- * @throws SendRefused if a payload is invalid, or no component is linked. Nothing was sent.
+ * @throws SendRefused if a payload or an option is invalid, or no component is linked. Nothing was sent.
  * @throws SendFailed if SQS did not accept some events. Sending all of them again is safe.
  * @example
  * await send(invoicePaid, { invoiceId: "I-1", customerId: "C-7", yen: 500 });

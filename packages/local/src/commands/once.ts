@@ -118,10 +118,20 @@ function readQueues({ system, ledger }: Watch) {
   const subscribers = Object.entries({ "of the local system": notifications, ...subscriberQueues })
     .map(([name, queue]) => ({ name, left: messagesIn(system, queue) }))
     .filter(({ left }) => left > 0);
-  // A message with many events makes progress long before it leaves the queue.
-  const state = JSON.stringify([queued, subscribers, system.killed, ledger.finished]);
+  // A message with many events makes progress long before it leaves the queue. So does one whose
+  // delay is running.
+  const state = JSON.stringify([
+    queued,
+    subscribers,
+    system.killed,
+    ledger.finished,
+    delaySecondsLeft(system),
+  ]);
   return { queued, subscribers, state, isConsuming: queued + system.consumer.underWay > 0 };
 }
+
+const delaySecondsLeft = ({ messaging }: System): number =>
+  Math.max(0, Math.ceil((messaging.delayedUntil(messaging.events) - Date.now()) / 1_000));
 
 /** Also ends without progress: what the events wait for may be a dead letter that needs a redrive. */
 async function waitForConsumer(watch: Watch): Promise<void> {
@@ -189,7 +199,9 @@ function describeQueue(queued: number, { system, ledger }: Watch): string {
   const waiting = ledger.retries.filter(({ why }) => why === "not_yet").length;
   const notYet = waiting > 0 ? `, ${waiting} waiting with NotYet` : "";
   const killed = system.killed > 0 ? `, ${system.killed} processes killed` : "";
-  return `${queued} messages in the queue${notYet}${killed}`;
+  const seconds = delaySecondsLeft(system);
+  const delayed = seconds > 0 ? `, the last delay ends in ${seconds} s` : "";
+  return `${queued} messages in the queue${notYet}${delayed}${killed}`;
 }
 
 const MAX_EXAMPLES = 5;

@@ -123,6 +123,9 @@ export async function startMessaging(options: MessagingOptions) {
       hiddenMessage(engineQueue(queue), receiptHandle),
     shortenDelays: (queue: Queue, milliseconds: number) =>
       shortenDelays(engineQueue(queue), milliseconds),
+    /** When the last delayed message becomes visible, in epoch milliseconds. 0 without one. */
+    delayedUntil: (queue: Queue): number =>
+      messagesIn(queue).delayed.reduce((last, { delayUntil = 0 }) => Math.max(last, delayUntil), 0),
     /** When the oldest message was sent, in epoch milliseconds. On AWS, CloudWatch reports its age. */
     oldestIn(queue: Pick<Queue, "name">): number | undefined {
       const { ready, delayed, inflight } = messagesIn(queue);
