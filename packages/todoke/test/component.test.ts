@@ -181,11 +181,17 @@ test("settings that would hide a site or lose messages are refused", async () =>
         $util.log.info(error.message);
       }
     }
+    try {
+      new Todoke("Quick", { consumer, quickRetries: "no" });
+    } catch (error) {
+      $util.log.info(error.message);
+    }
     new Todoke("Invoices", { consumer, dashboard: { router: { instance: router } } });
     new sst.aws.StaticSite("Site", { path: "site", router: { instance: router } });`,
   );
   expect(succeeded).toBe(false);
   expect(said).toContain("Both: transform.topic has no effect");
+  expect(said).toContain('Quick: quickRetries is "no". Use true or false.');
   const faults = [
     " needs either",
     ".slack is not a secret",
@@ -218,6 +224,37 @@ test("a function with provisioned concurrency gets the messages on that version"
   );
   const cold = find(resources, "lambda/function:Function", "ColdFunction").id;
   expect(invoked.toSorted()).toEqual([...provisioned, cold].toSorted());
+});
+
+test("each function is told the retries of its own queue", async () => {
+  const { resources, said, succeeded } = await deploy(
+    "retries",
+    `const handler = consumer;
+    const deadLetterQueue = new sst.aws.Queue("Letters");
+    const dlq = { queue: deadLetterQueue.arn, retry: 150 };
+    const queue = new sst.aws.Queue("Mine", { visibilityTimeout: "5 minutes", dlq });
+    const quick = new Todoke("Quick", { consumer, dashboard: false, queue, deadLetterQueue });
+    quick.subscribe("Slow", { handler, timeout: "1 minute" });
+    quick.subscribe("Limited", { handler, maxAttempts: 500 });
+    const redrivePolicy = JSON.stringify({ deadLetterTargetArn: "a", maxReceiveCount: "5" });
+    quick.subscribe("Changed", { handler, transform: { queue: { redrivePolicy, visibilityTimeoutSeconds: 90 } } });
+    const plain = new Todoke("Plain", { consumer, dashboard: false, quickRetries: false });
+    plain.subscribe("Follows", { handler });
+    plain.subscribe("Asks", { handler, maxAttempts: 9, quickRetries: true });`,
+  );
+  expect(succeeded, said).toBe(true);
+  const retries = ofType(resources, "lambda/function:Function")
+    .map(({ name, inputs }) => [name, inputs.environment.variables.TODOKE_RETRIES])
+    .filter(([, value]) => value);
+  expect(Object.fromEntries(retries)).toEqual({
+    QuickConsumerFunction: "300,150,quick",
+    SlowFunction: "380,200,quick",
+    LimitedFunction: "200,500,plain",
+    ChangedFunction: "90,5,plain",
+    PlainConsumerFunction: "200,1000,plain",
+    FollowsFunction: "200,200,plain",
+    AsksFunction: "200,9,quick",
+  });
 });
 
 test("alerts are not published to the subscribers", async () => {

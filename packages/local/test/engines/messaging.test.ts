@@ -1,5 +1,6 @@
 import { PublishCommand } from "@aws-sdk/client-sns";
 import {
+  ChangeMessageVisibilityBatchCommand,
   ChangeMessageVisibilityCommand,
   type Message,
   ReceiveMessageCommand,
@@ -108,6 +109,28 @@ test("a FIFO queue returns several messages of a group in order, also on redeliv
   expect(await receive(messaging.events)).toEqual([]);
   for (const message of all) await show(messaging.events, message);
   expect(ofA(await receive(messaging.events))).toEqual(["a1", "a2", "a3", "a4"]);
+});
+
+test("a FIFO group stays blocked while any of its messages is hidden", async () => {
+  const { messaging, clients, send, receive } = await start({ fifo: true, maxReceives: 9 });
+  const { events } = messaging;
+  for (const body of ["a1", "a2", "a3"]) await send(events, body, "a");
+  const seconds = [20, 5, 25];
+  const Entries = (await receive(events)).map(({ ReceiptHandle }, index) => ({
+    Id: String(index),
+    ReceiptHandle,
+    VisibilityTimeout: seconds[index],
+  }));
+  await clients.sqs.send(
+    new ChangeMessageVisibilityBatchCommand({ QueueUrl: events.url, Entries }),
+  );
+  const after = async (passed: number) => {
+    for (const message of messaging.hiddenIn(events)) message.shorten(passed * 1_000);
+    return bodies(await receive(events));
+  };
+  expect(await after(5)).toEqual([]);
+  expect(await after(15)).toEqual([]);
+  expect(await after(5)).toEqual(["a1", "a2", "a3"]);
 });
 
 test("a standard queue delivers the group of a message, and holds back none", async () => {

@@ -1,6 +1,10 @@
 import { BatchExecuteStatementCommand, TransactWriteItemsCommand } from "@aws-sdk/client-dynamodb";
 import { PublishBatchCommand } from "@aws-sdk/client-sns";
-import { SendMessageBatchCommand } from "@aws-sdk/client-sqs";
+import {
+  ChangeMessageVisibilityBatchCommand,
+  ReceiveMessageCommand,
+  SendMessageBatchCommand,
+} from "@aws-sdk/client-sqs";
 import { useWorld } from "@todoke/testing/use-world";
 import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { type Clients, createClients } from "../../src/base/clients.ts";
@@ -120,6 +124,26 @@ describe("a batch with a failed entry", () => {
       ["0", "2"],
       ["1"],
     ]);
+  });
+
+  test("processes the other entries: ChangeMessageVisibilityBatch", async () => {
+    const queue = aws.messaging.undelivered;
+    const QueueUrl = queue.url;
+    const sent = ["0", "1"].map((Id) => ({ Id, MessageBody: Id }));
+    await clients.sqs.send(new SendMessageBatchCommand({ QueueUrl, Entries: sent }));
+    const receive = new ReceiveMessageCommand({ QueueUrl, MaxNumberOfMessages: 2 });
+    const { Messages = [] } = await clients.sqs.send(receive);
+    const Entries = Messages.map(({ Body, ReceiptHandle }) => ({
+      Id: Body,
+      ReceiptHandle,
+      VisibilityTimeout: 0,
+    }));
+    aws.faults.add({ fault: { kind: "fail-entries", entries: ({ id }) => id === "1" } });
+    const answer = await clients.sqs.send(
+      new ChangeMessageVisibilityBatchCommand({ QueueUrl, Entries }),
+    );
+    expect(answer).toMatchObject({ Successful: [{ Id: "0" }], Failed: [{ Id: "1" }] });
+    expect(aws.messaging.inspect(queue)).toMatchObject({ ready: 1, inflight: 1 });
   });
 
   test("processes the other entries: BatchExecuteStatement, each answer at its place", async () => {
