@@ -88,6 +88,8 @@ export async function runOnce(
   system.faults.clear();
   await redriveEnded(system, progress);
   await waitUntilQuiet(watch);
+  // SQS has only moved its message to a queue. The sweeper stores it as a dead letter.
+  if (system.hasStoppedChain) await system.sweeper.run();
   const seconds = Math.round((performance.now() - started) / 10) / 100;
   return {
     sent: all.length,

@@ -45,6 +45,7 @@ export async function openStores(
       if (queue.isFifo()) handOutWholeGroups(queue);
       else keepGroups(queue);
       correctArrivals(queue, md5OfMessageAttributes);
+      keepTraceHeaders(queue);
       countExpiredAsVisible(queue);
       rememberChangedVisibility(queue);
       return queue;
@@ -145,6 +146,26 @@ function keepGroups(queue: SqsQueue): void {
   };
 }
 
+/** The header `X-Amzn-Trace-Id` of the running request. */
+export const requestTrace = new AsyncLocalStorage<string | undefined>();
+
+/** By message. They do not survive a restart. */
+const traceHeaders = new WeakMap<object, string>();
+
+/**
+ * SQS stores the trace header of the request that sent or published a message. Lambda finds loops by it.
+ *
+ * @see https://docs.aws.amazon.com/lambda/latest/dg/invocation-recursion.html
+ */
+function keepTraceHeaders(queue: SqsQueue): void {
+  const enqueue = queue.enqueue.bind(queue);
+  queue.enqueue = (message) => {
+    const header = requestTrace.getStore();
+    if (header) traceHeaders.set(message, header);
+    enqueue(message);
+  };
+}
+
 /** fauxqs ends visibility timeouts only on a receive, so its counts would stay behind. */
 function countExpiredAsVisible(queue: SqsQueue): void {
   const getAllAttributes = queue.getAllAttributes.bind(queue);
@@ -171,23 +192,27 @@ function rememberChangedVisibility(queue: SqsQueue): void {
 }
 
 /**
- * Adds `DeadLetterQueueSourceArn` to the messages of a ReceiveMessage answer. Only it shows that SQS
- * has moved a message, and from which queue.
+ * Adds two attributes to the messages of a ReceiveMessage answer: `AWSTraceHeader`, and
+ * `DeadLetterQueueSourceArn`. Only that one shows that SQS has moved a message, and from which queue.
  *
  * @see https://docs.aws.amazon.com/AWSSimpleQueueService/latest/APIReference/API_ReceiveMessage.html
  */
-export function addSourceQueues(
+export function addSystemAttributes(
   { sqsStore }: Stores,
   request: ReceiveMessageRequest,
   { Messages = [] }: ReceiveMessageResult,
 ): void {
   const { QueueUrl = "", AttributeNames = [], MessageSystemAttributeNames = [] } = request;
   const names = [...AttributeNames, ...MessageSystemAttributeNames];
-  if (!names.includes("All") && !names.includes("DeadLetterQueueSourceArn")) return;
+  const isWanted = (name: string) => names.some((one) => one === "All" || one === name);
   for (const message of Messages) {
     const held = sqsStore.getQueue(QueueUrl)?.inflightMessages.get(message.ReceiptHandle ?? "");
-    const arn = held?.message.deadLetterSourceArn;
-    if (arn) message.Attributes = { ...message.Attributes, DeadLetterQueueSourceArn: arn };
+    const added = Object.entries({
+      AWSTraceHeader: held && traceHeaders.get(held.message),
+      DeadLetterQueueSourceArn: held?.message.deadLetterSourceArn,
+    }).filter(([name, value]) => value && isWanted(name));
+    if (added.length > 0)
+      message.Attributes = { ...message.Attributes, ...Object.fromEntries(added) };
   }
 }
 

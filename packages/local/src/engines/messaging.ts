@@ -22,7 +22,7 @@ import { daysToSeconds, limits } from "@todoke/core/base/limits";
 import { type DeliveryOptions, deliveryOf } from "@todoke/core/subscriber/delivery";
 import { buildApp } from "fauxqs";
 import { type Clients, createClients, localRegion } from "../base/clients.ts";
-import { addSourceQueues, openStores, withSentMessages } from "./fauxqs.ts";
+import { addSystemAttributes, openStores, requestTrace, withSentMessages } from "./fauxqs.ts";
 import { hiddenMessage, hiddenMessages, shortenDelays } from "./hidden-messages.ts";
 
 export interface MessagingOptions {
@@ -69,11 +69,13 @@ export async function startMessaging(options: MessagingOptions) {
   app.addHook("onRequest", async ({ headers }, reply) => {
     if (isCrossSite(headers)) await reply.code(403).send();
   });
-  app.addHook("preHandler", ({ body }, _, done) => withSentMessages(body, done));
+  app.addHook("preHandler", ({ headers, body }, _, done) =>
+    requestTrace.run(headers["x-amzn-trace-id"]?.toString(), () => withSentMessages(body, done)),
+  );
   app.addHook("preSerialization", async ({ headers, body }, _, answer: ReceiveMessageResult) => {
     // The header says which request the body is.
     const isReceive = headers["x-amz-target"] === "AmazonSQS.ReceiveMessage";
-    if (isReceive) addSourceQueues(stores, body as ReceiveMessageRequest, answer);
+    if (isReceive) addSystemAttributes(stores, body as ReceiveMessageRequest, answer);
     return answer;
   });
   app.addHook("onClose", async () => stores.close());

@@ -8,6 +8,7 @@ import {
 } from "@aws-sdk/client-sqs";
 import { inBatches } from "@todoke/core/base/batches";
 import { backoffMilliseconds } from "@todoke/core/base/time";
+import { type Chain, chainOf, isTooLong, traceHeaderOf, withSameChain } from "./chains.ts";
 import type { InvocationOutcome, Pool, Worker } from "./lambda.ts";
 
 /** A message as a handler gets it. */
@@ -17,6 +18,7 @@ export type LambdaRecord = ReturnType<typeof toRecord>;
 export interface BatchUnderWay {
   readonly records: readonly LambdaRecord[];
   readonly worker: Worker;
+  readonly traceHeader?: string | undefined;
 }
 
 /** For injecting crashes. */
@@ -53,6 +55,12 @@ export interface EventSourceOptions extends BatchHooks {
   readonly beforeRedelivery?:
     | ((outcome: InvocationOutcome, runningHaveEnded: () => Promise<unknown>) => Promise<unknown>)
     | undefined;
+  /** With it, a chain of events that keeps invoking this function is stopped, as on Lambda. */
+  readonly chains?: {
+    readonly functionName: string;
+    /** The function does not get these messages. They stay in the queue. */
+    readonly onStopped: (records: readonly LambdaRecord[], chain: Chain) => void;
+  };
   /** How far the functions' clock is ahead of SQS's. It is added to `SentTimestamp`. */
   readonly aheadMilliseconds?: () => number;
   /** Receives nothing until `resume`. @default false */
@@ -141,19 +149,45 @@ export function startEventSource(options: EventSourceOptions) {
     return [...batch, ...received];
   };
 
-  const run = async (records: readonly LambdaRecord[]): Promise<void> => {
+  /** @returns the messages that did not succeed */
+  const invoke = async (records: readonly LambdaRecord[], traceHeader?: string) => {
     const worker = await pool.acquire(stopping.signal);
-    const { outcome, left } = await invokeAndDelete({ records, worker }, options).finally(() =>
-      pool.release(worker),
-    );
-    if (left.length === 0) return;
-    if (options.beforeRedelivery === undefined) return redeliver(left, options);
-    // Not awaited: two failed batches would wait for each other.
-    void options
-      .beforeRedelivery(outcome, () => Promise.all(batches.keys()))
-      // The messages must return in any case.
-      .catch(() => undefined)
-      .then(() => (stopping.signal.aborted ? undefined : redeliver(left, options)));
+    const { outcome, left } = await invokeAndDelete(
+      { records, worker, traceHeader },
+      options,
+    ).finally(() => pool.release(worker));
+    if (left.length === 0 || options.beforeRedelivery === undefined) await redeliver(left, options);
+    else {
+      // Not awaited: two failed batches would wait for each other.
+      void options
+        .beforeRedelivery(outcome, () => Promise.all(batches.keys()))
+        // The messages must return in any case.
+        .catch(() => undefined)
+        .then(() => (stopping.signal.aborted ? undefined : redeliver(left, options)));
+    }
+    return left;
+  };
+
+  /** One invocation, unless the messages come from chains of different lengths. */
+  const run = async (records: readonly LambdaRecord[]): Promise<void> => {
+    const { chains } = options;
+    const [first] = records;
+    if (first === undefined) return;
+    if (chains === undefined) return void (await invoke(records));
+    const isFifo = queueArn.endsWith(".fifo");
+    const together = withSameChain(records, isFifo);
+    const chain = chainOf(first);
+    let left = together;
+    if (isTooLong(chain, chains.functionName)) {
+      chains.onStopped(together, chain);
+      await redeliver(together, options);
+    } else left = await invoke(together, traceHeaderOf(chain, chains.functionName));
+
+    const heldBack = new Set(isFifo ? left.map(({ attributes }) => attributes.MessageGroupId) : []);
+    const isHeldBack = ({ attributes }: LambdaRecord) => heldBack.has(attributes.MessageGroupId);
+    const others = records.filter((record) => !together.includes(record));
+    await redeliver(others.filter(isHeldBack), options);
+    await run(others.filter((record) => !isHeldBack(record)));
   };
 
   const deliver = async (): Promise<void> => {
@@ -232,8 +266,8 @@ export async function runBatch(
 
 /** @returns `left`: the messages that did not succeed */
 async function invokeAndDelete(batch: BatchUnderWay, options: BatchHooks & Settings) {
-  const { records, worker } = batch;
-  const outcome = await worker.invoke({ Records: records });
+  const { records, worker, traceHeader } = batch;
+  const outcome = await worker.invoke({ Records: records }, traceHeader);
   const isDiscarded = (await options.onAnswer?.({ ...batch, outcome })) === "discard";
   const ids = records.map(({ messageId }) => messageId);
   const done = new Set(isDiscarded ? [] : readOutcome(outcome, ids));

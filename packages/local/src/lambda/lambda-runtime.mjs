@@ -90,8 +90,10 @@ function refusesCallbacks() {
 }
 
 /** `deadline`: when the parent will kill this process, by the machine's clock. */
-async function invoke({ requestId, event, deadline, aheadMilliseconds: ahead }) {
+async function invoke({ requestId, event, traceHeader, deadline, aheadMilliseconds: ahead }) {
   aheadMilliseconds = ahead;
+  if (traceHeader === undefined) delete process.env._X_AMZN_TRACE_ID;
+  else process.env._X_AMZN_TRACE_ID = traceHeader;
   const before = process.cpuUsage();
   const outcome = await attempt(event, contextOf(requestId, deadline));
   const used = process.cpuUsage(before);

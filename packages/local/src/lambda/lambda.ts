@@ -82,9 +82,10 @@ export interface Worker {
   /**
    * Runs the handler once. `timed-out` and `crashed` are returned only after the process has ended,
    * so that it cannot overlap with a redelivery.
+   * @param traceHeader the function finds it in `_X_AMZN_TRACE_ID`
    * @throws Error if an invocation is already in progress
    */
-  invoke(event: unknown): Promise<InvocationOutcome>;
+  invoke(event: unknown, traceHeader?: string): Promise<InvocationOutcome>;
   /** Sends SIGKILL. A current invocation ends as `crashed`, even if it has just answered. */
   kill(): void;
   /** Asks the process to exit, kills it after one second, and resolves when it has ended. */
@@ -164,7 +165,7 @@ export function createWorker(options: WorkerOptions): Worker {
         clearTimeout(timer);
       }
     },
-    async invoke(event) {
+    async invoke(event, traceHeader) {
       if (current) throw new Error("An execution environment runs one invocation at a time");
       if (ending !== undefined || child === undefined) return { kind: "crashed" };
       current = Promise.withResolvers();
@@ -178,7 +179,7 @@ export function createWorker(options: WorkerOptions): Worker {
       const deadline = Date.now() + timeoutMilliseconds;
       const ahead = aheadMilliseconds();
       // Sending fails if the process has just died. The "exit" handler reports that.
-      child.send({ requestId, event, deadline, aheadMilliseconds: ahead }, () => {});
+      child.send({ requestId, event, traceHeader, deadline, aheadMilliseconds: ahead }, () => {});
       try {
         return await current.promise;
       } finally {

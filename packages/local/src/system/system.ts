@@ -35,6 +35,7 @@ import { type LambdaApi, type LocalFunction, startLambdaApi } from "../lambda/la
 import { consumerRetries, type Pauses, passTime, subscriberRetries } from "../lambda/retries.ts";
 import { type LocalSweeper, startSweeper } from "../lambda/sweeper.ts";
 import { collectNotifications, type Notifications } from "./notifications.ts";
+import { watchStoppedChains } from "./stopped-chains.ts";
 
 export interface SystemSettings extends Pauses {
   readonly app: App;
@@ -80,6 +81,8 @@ export interface System extends LocalAws, Pick<FunctionLog, "onOutcome" | "onWar
   /** Sends SIGKILL to the process that has this caller name at the gateway. */
   kill(caller: string): void;
   readonly killed: number;
+  /** Whether a chain of events was stopped as a loop. */
+  readonly hasStoppedChain: boolean;
   /** Adds a line to `functions.log`. */
   log(line: string): void;
   /** Deletes expired rows, as DynamoDB's TTL does. @returns the number of rows */
@@ -177,6 +180,7 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
   });
 
   const readers: QueueReader[] = [];
+  const stoppedChains = watchStoppedChains(onProblem);
   const subscribeToQueue = async (
     name: string,
     queue: Queue,
@@ -204,6 +208,15 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
           retries.isQuick &&
           messaging.findHidden(queue, receiptHandle)?.changedSeconds() !== undefined,
         beforeRedelivery,
+        chains: {
+          functionName: name,
+          onStopped(records, chain) {
+            const messages = records.flatMap(
+              ({ receiptHandle }) => messaging.findHidden(queue, receiptHandle) ?? [],
+            );
+            stoppedChains.stop(messages, retries.maxAttempts, name, chain);
+          },
+        },
         aheadMilliseconds: () => clock.aheadMilliseconds,
         startPaused: name === "consumer" && lambdaApi.isPaused,
         pool,
@@ -284,6 +297,9 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
     },
     get killed() {
       return killed;
+    },
+    get hasStoppedChain() {
+      return stoppedChains.hasAny;
     },
     expire: () => expire(system),
     reset: () => reset(system, functions.killAll),

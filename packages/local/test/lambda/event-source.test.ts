@@ -1,5 +1,6 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { SendMessageCommand } from "@aws-sdk/client-sqs";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { createClients } from "../../src/base/clients.ts";
 import { startMessaging } from "../../src/engines/messaging.ts";
@@ -69,6 +70,21 @@ async function serve(
       const messages = bodies.map((body) => ({ body, group: body.charAt(0) }));
       return sendMessages(sqs, messaging.events.url, messages);
     },
+    /** As a function does whose chain has invoked the consumer this often. */
+    sendInChain(MessageBody: string, invocations: number) {
+      const command = new SendMessageCommand({
+        QueueUrl: messaging.events.url,
+        MessageBody,
+        ...(fifo && { MessageGroupId: MessageBody.charAt(0), MessageDeduplicationId: MessageBody }),
+      });
+      const addHeader = <Args extends { request: unknown }>(args: Args) => {
+        Object(args.request).headers["x-amzn-trace-id"] = `Lineage=consumer:${invocations}`;
+        return args;
+      };
+      command.middlewareStack.add((next) => (args) => next(addHeader(args)), { step: "build" });
+      return sqs.send(command);
+    },
+    resume: poller.resume,
     drained: () =>
       expect
         .poll(() => messaging.inspect(messaging.events))
@@ -122,6 +138,23 @@ test("a FIFO group keeps its order through failures, and blocks no other group",
     [...new Set(bodies().toReversed())].toReversed().filter((one) => one.startsWith(group));
   expect(done("a")).toEqual(["a1", "a2", "a3", "a4"]);
   expect(done("b")).toEqual(["b1", "b2"]);
+});
+
+test("chains of different lengths get their own invocations, and keep the order of a FIFO group", async () => {
+  const chains = { functionName: "consumer", onStopped: () => {} };
+  const queue = await serve(FAIL_FIRST_TIME, { fifo: true, startPaused: true, chains });
+  for (const [body, invocations] of [
+    ["a1", 1],
+    ["a2!", 2],
+    ["a3", 1],
+    ["b1", 1],
+  ] as const) {
+    await queue.sendInChain(body, invocations);
+  }
+  queue.resume();
+  await queue.drained();
+  const bodies = queue.batches.map((batch) => batch.map(([body]) => body).join());
+  expect(bodies.filter((one) => one !== "b1")).toEqual(["a1", "a2!", "a2!", "a3"]);
 });
 
 test("a batch waits for its window, and closes at once when it is full", async () => {

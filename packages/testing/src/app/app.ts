@@ -29,3 +29,12 @@ export const giftsApp = {
   consumer: { module: gifts, export: "consumer" },
   subscribers: { Opener: { module: gifts, export: "opener", timeoutSeconds: 900 } },
 } satisfies App;
+
+const steps = appFile("steps.ts");
+
+/** Its subscriber answers each event with the next one. */
+export const stepsApp = {
+  ...app,
+  consumer: { module: steps, export: "consumer" },
+  subscribers: { Stepper: { module: steps, export: "stepper" } },
+} satisfies App;

@@ -46,6 +46,7 @@ export const parts = {
       "functions/test/alerts.test.ts",
       "functions/test/cached-connection.test.ts",
       "local/test/engines/external.test.ts",
+      "local/test/system/chains.test.ts",
       "local/test/system/once-waiting.test.ts",
       "local/test/system/once.test.ts",
       "local/test/system/progress.test.ts",

@@ -1,0 +1,38 @@
+import type { HiddenMessage } from "../engines/hidden-messages.ts";
+import { type Chain, MAX_INVOCATIONS } from "../lambda/chains.ts";
+
+const REPEAT_MILLISECONDS = 30_000;
+
+/** What happens to the messages at which a chain of events was stopped. */
+export function watchStoppedChains(onProblem: (problem: string) => void) {
+  const reportedAt = new Map<string, number>();
+  return {
+    get hasAny() {
+      return reportedAt.size > 0;
+    },
+    /**
+     * On AWS, Lambda drops every receive of such a message until SQS gives up on it, which can take two
+     * days. No receive can have another result, so here they all count as made.
+     */
+    stop(
+      messages: readonly HiddenMessage[],
+      maxAttempts: number,
+      functionName: string,
+      chain: Chain,
+    ) {
+      for (const message of messages) message.countReceives(maxAttempts);
+      const problem = explain(functionName, chain);
+      if (Date.now() - (reportedAt.get(problem) ?? 0) < REPEAT_MILLISECONDS) return;
+      reportedAt.set(problem, Date.now());
+      onProblem(problem);
+    },
+  };
+}
+
+function explain(functionName: string, chain: Chain): string {
+  const inWords = (name: string) => `the ${name.replace("-", " ")}`;
+  const others = [...chain.keys()].filter((name) => name !== functionName).toSorted();
+  const through = others.length > 0 ? `, through ${others.map(inWords).join(" and ")}` : "";
+  const result = functionName === "consumer" ? "a dead letter (too_many_receives)" : "undelivered";
+  return `Stopped a chain of events that has invoked ${inWords(functionName)} ${MAX_INVOCATIONS} times${through}. Lambda stops it too, because it looks like a loop. Its next message becomes ${result}. Find the send() that leads back to itself.`;
+}

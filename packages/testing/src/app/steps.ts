@@ -1,0 +1,32 @@
+import { defineEvent } from "@todoke/core";
+import { createConsumer } from "@todoke/functions/create-consumer";
+import { createSubscriber } from "@todoke/functions/create-subscriber";
+import * as z from "zod";
+
+// An app whose subscriber answers each event with the next one, until the number `last`.
+
+const stepMade = defineEvent({
+  type: "step.made",
+  schema: z.object({
+    chain: z.string(),
+    number: z.number().default(1),
+    last: z.number().optional(),
+    delaySeconds: z.number().optional(),
+  }),
+  eventId: ({ chain, number }) => `${chain}-${number}`,
+  notify: (step) => ({ body: { step } }),
+});
+
+export const consumer = createConsumer({ events: [stepMade] });
+
+export const stepper = createSubscriber<[typeof stepMade]>({
+  name: "stepper",
+  inbox: "StepperInbox",
+  on: {
+    "step.made": async ({ body: { step } }, { send }) => {
+      if (step.number === step.last) return;
+      const options = { group: step.chain, delaySeconds: step.delaySeconds };
+      await send(stepMade, { ...step, number: step.number + 1 }, options);
+    },
+  },
+});
