@@ -219,7 +219,7 @@ export class Todoke extends $util.ComponentResource {
       sweeper,
       api,
     };
-    this.alarms = hasOnCall ? createAlarms(name, this, onCall) : undefined;
+    this.alarms = hasOnCall ? createAlarms(name, this, onCall, quickRetries) : undefined;
     this.alarmTopic = this.alarms?.topic;
     this.registerOutputs({ _hint: this.url });
     // `todoke check` finds components with `sst shell`, which leaves out those that have a parent.
