@@ -1,6 +1,6 @@
 // What event definitions import. The functions import the other modules of core directly.
 
-export { NotYet } from "./base/errors.ts";
+export { GiveUp, NotYet } from "./base/errors.ts";
 export {
   type BusinessWrite,
   check,
@@ -21,6 +21,7 @@ export type {
   LoadContext,
   LoadedContext,
 } from "./definition/options.ts";
+export type { FailedEvent, OnError } from "./diagnostics/on-error.ts";
 export type { Table, Tables } from "./dynamodb/tables.ts";
 export type { DecodeContext } from "./messages/decode.ts";
 export type { Message } from "./messages/message.ts";

@@ -1,8 +1,19 @@
-import { type DeadLetterReason, DefinitionFault, errorText } from "@todoke/core/base/errors";
+import {
+  type DeadLetterReason,
+  DefinitionFault,
+  errorText,
+  GiveUp,
+  type Thrown,
+} from "@todoke/core/base/errors";
 import { mistakes } from "./messages.ts";
 
 /** Why a transaction did not commit, or may not have committed. */
-export type TransactionFailure =
+export type TransactionFailure = Failure & {
+  /** Set if the app's function has thrown. */
+  readonly thrown?: Thrown;
+};
+
+type Failure =
   /** Another transaction is in the way. A retry after a short pause can succeed. */
   | { readonly kind: "conflict"; readonly error: string }
   /** Todoke has rolled back for its own reasons. The next transaction can start at once. */
@@ -131,6 +142,7 @@ export const isConnectionError = (error: unknown): boolean =>
 
 /** For an error of the app's function that did not come from the server or the connection. */
 export function definitionFailure(error: unknown): TransactionFailure {
+  if (error instanceof GiveUp) return { kind: "refused", reason: "given_up", error };
   const { name, code, params, cause, message } = Object(error);
   const fault = causesOf(error).find((one) => one instanceof DefinitionFault);
   // Prisma's messages show the query's arguments before the last line. Drizzle's list them.

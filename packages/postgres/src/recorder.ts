@@ -17,7 +17,12 @@ import {
   type Slot,
   settle,
 } from "@todoke/core/recording/order";
-import { type NotRecorded, retry, retryAfterError } from "@todoke/core/recording/outcome";
+import {
+  type NotRecorded,
+  type Retry,
+  retry,
+  retryAfterError,
+} from "@todoke/core/recording/outcome";
 import type {
   Prepared,
   PreparedEvent,
@@ -185,12 +190,12 @@ async function commitEvent(slot: PreparedSlot, step: Step): Promise<void> {
       return;
     }
     if (result.kind !== "failed") {
-      const { cause, ...outcome } = result;
-      if (stopWatching(slot, cause)) continue;
-      return end(outcome);
+      if (result.kind === "refused" && stopWatching(slot, result.thrown?.error)) continue;
+      return end(result);
     }
 
     const { failure, hasBegun } = result;
+    const { thrown } = failure;
     switch (failure.kind) {
       case "repeat":
         continue;
@@ -198,7 +203,7 @@ async function commitEvent(slot: PreparedSlot, step: Step): Promise<void> {
         conflicts.set(slot, [...earlier, sql.describeError(failure.error)]);
         return;
       case "waiting":
-        return end(waitForPostgres(sql.describeError(failure.error)));
+        return end({ ...waitForPostgres(sql.describeError(failure.error)), thrown });
       case "unavailable":
         errors.push(failure.error);
         if (errors.length < FAILURES_OF_AN_OUTAGE && timeLeft() > MIN_RETRY_MILLISECONDS) continue;
@@ -209,11 +214,15 @@ async function commitEvent(slot: PreparedSlot, step: Step): Promise<void> {
         const { reason, error } = failure;
         if (error instanceof NotYet) {
           const { waitSeconds } = error;
-          return end({ ...retry("not_yet", sql.describeError(error)), waitSeconds });
+          return end({
+            ...retry("not_yet", sql.describeError(error)),
+            waitSeconds,
+            thrown: { error },
+          });
         }
         if (reason === "definition_failed" && stopWatching(slot, error)) continue;
         if (reason !== "business_conflict" || !mayBeRace || sql.hasChangedInput?.())
-          return end({ kind: "refused", reason, detail: sql.describeError(error) });
+          return end({ kind: "refused", reason, detail: sql.describeError(error), thrown });
         // Another transaction may have created the row after the function looked for it. A second
         // run would find that row, so a unique violation counts only the second time.
         mayBeRace = false;
@@ -228,7 +237,7 @@ function noteOutage(database: Database, error: string, { groups, outages }: Step
     if (slot.prepared.sql?.write.database === database) outages.set(slot, error);
 }
 
-const waitForPostgres = (error: string): NotRecorded => ({
+const waitForPostgres = (error: string): Retry => ({
   ...retry("unavailable", error),
   dependency: "postgres",
 });

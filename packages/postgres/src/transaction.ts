@@ -1,6 +1,6 @@
 import type { Socket } from "node:net";
 import { setTimeout as delay } from "node:timers/promises";
-import { DefinitionFault, NotYet } from "@todoke/core/base/errors";
+import { DefinitionFault, isMeantToBeThrown } from "@todoke/core/base/errors";
 import type { Warning } from "@todoke/core/diagnostics/warnings";
 import { catchBackgroundErrors } from "@todoke/core/hooks/background-errors";
 import { type Attempt, runAs } from "./attempt.ts";
@@ -94,7 +94,8 @@ export async function run<Tx>(
         hasCommitted = driver.needsOwnCommit ?? false;
       } catch (error) {
         if (error instanceof Rollback) failure = error.failure;
-        else if (attempt.phase === "write") failure = await writeFailure(error, tx, transaction);
+        else if (attempt.phase === "write")
+          failure = { ...(await writeFailure(error, tx, transaction)), thrown: { error } };
         else failure = ownFailure(error, attempt);
         throw error;
       }
@@ -220,8 +221,9 @@ async function writeFailure<Tx>(
 ): Promise<TransactionFailure> {
   const { attempt } = transaction;
   // NotYet is checked first. The function may catch an SQL error, such as a missing foreign key,
-  // and throw NotYet instead. The transaction is then aborted, but the event must wait.
-  if (error instanceof NotYet) return definitionFailure(error);
+  // and throw NotYet instead. The transaction is then aborted, but the event must wait. The same
+  // holds for GiveUp.
+  if (isMeantToBeThrown(error)) return definitionFailure(error);
   const sqlError = findSqlError(error);
   if (sqlError && sqlError.code !== ABORTED) return sqlFailure(sqlError);
   // A statement in `finally` or `catch` has replaced the first error.

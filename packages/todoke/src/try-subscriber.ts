@@ -51,8 +51,10 @@ export interface SentEvent {
 }
 
 export interface SubscriberTrial {
-  /** Of the last delivery. After `failed`, SQS would deliver again. */
+  /** Of the last delivery. After `failed`, SQS would deliver again, unless `givenUp` is set. */
   readonly outcome: "done" | "skipped" | "failed";
+  /** The last delivery threw `GiveUp`, so the notification would be undelivered. */
+  readonly givenUp?: true;
   /** One for each delivery that failed. */
   readonly errors: readonly string[];
   /** All DynamoDB rows afterwards, in the order of `once()`. Untouched given rows come last. */
@@ -101,6 +103,7 @@ export async function trySubscriber<Events extends readonly EventType[]>(
     await tables.seed(options.rows ?? []);
     const inbox = await createInbox(tables);
     let outcome: SubscriberTrial["outcome"] = "failed";
+    let givenUp = false;
     for (let delivery = 1; delivery <= deliveries; delivery += 1) {
       const sendEvents: Subscriber["sendEvents"] = async (events) => {
         if (delivery <= sendFailures && events.length > 0) {
@@ -125,11 +128,19 @@ export async function trySubscriber<Events extends readonly EventType[]>(
         warn,
         sendEvents,
       });
-      outcome = result.kind === "given-back" ? "failed" : result.kind;
-      if (result.kind === "given-back") errors.push(result.error);
+      outcome = "error" in result ? "failed" : result.kind;
+      givenUp = result.kind === "given-up";
+      if ("error" in result) errors.push(result.error);
       if (result.kind === "done" && result.warning) warn(result.warning);
     }
-    return { outcome, errors, rows: await tables.rows(), sent, warnings };
+    return {
+      outcome,
+      ...(givenUp && { givenUp }),
+      errors,
+      rows: await tables.rows(),
+      sent,
+      warnings,
+    };
   } finally {
     await tables.stop();
   }

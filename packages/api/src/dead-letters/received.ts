@@ -8,8 +8,9 @@ import {
   readLabel,
   toQueueAttributes,
 } from "@todoke/core/messages/attributes";
-import { kinds } from "@todoke/core/ops/kinds";
+import { kinds, type OpsRow } from "@todoke/core/ops/kinds";
 import { opsKey } from "@todoke/core/ops/store";
+import { retryRow } from "@todoke/core/retrying/rows";
 import { readNotification } from "@todoke/core/subscriber/subscriber";
 import { isLabelWithoutRow } from "@todoke/core/upgrades/queued-dead-letters";
 import type { OperationsContext } from "../base/context.ts";
@@ -24,6 +25,8 @@ export interface OwnMessage {
   readonly isCopy: boolean;
   /** SQS has moved it here. */
   readonly isMoved: boolean;
+  /** Of a notification that SQS has given up on. Remove it when the failure is stored. */
+  readonly retryRow?: OpsRow | undefined;
 }
 
 const toQueueMessage = ({ Body = "", MessageAttributes = {} }: Message) => ({
@@ -152,28 +155,29 @@ export async function readUndeliveredMessages(
   subscriptions: readonly Subscription[],
   context: OperationsContext,
 ): Promise<OwnMessage[]> {
-  const keyOf = ({ MessageId = "" }: Message) => opsKey(kinds.subscriberFailure.row(MessageId));
-  const [notes, rows] = await Promise.all([
-    readItems(context, context.tables.Ops, messages.map(keyOf)),
+  const [attempts, rows] = await Promise.all([
+    readLastAttempts(messages, subscriptions, context),
     readNamedRows(messages, context),
   ]);
   return messages.map((message) => {
     const { body, messageAttributes } = toQueueMessage(message);
     const attributes = Object.entries(producersAttributes(messageAttributes));
     const texts = Object.fromEntries(attributes.map(([name, one]) => [name, one.stringValue]));
-    const note = notes.find(({ id }) => id?.S === keyOf(message).id?.S);
-    // SQS names the queue from which it moved a message. Without one, SNS has put it here, and its
-    // envelope names the subscription.
-    const queueArn = message.Attributes?.DeadLetterQueueSourceArn ?? note?.queue_arn?.S;
-    const isMoved = queueArn !== undefined;
+    const attempt = attempts.get(message);
+    const label = labelOf(message);
+    // SQS names the queue from which it moved a message, and a subscriber names the one in which it
+    // gave up. Otherwise SNS has put the message here, and its envelope names the subscription.
+    const movedFrom = message.Attributes?.DeadLetterQueueSourceArn ?? attempt?.queueArn;
+    const isMoved = movedFrom !== undefined;
+    const queueArn = movedFrom ?? label?.given_up_in;
     const subscriptionArn = /"UnsubscribeURL"\s*:\s*"[^"]*SubscriptionArn=([^"&]+)/.exec(body)?.[1];
     const subscription = subscriptions.find((one) =>
-      isMoved ? one.endpoint === queueArn : one.subscriptionArn === subscriptionArn,
+      queueArn ? one.endpoint === queueArn : one.subscriptionArn === subscriptionArn,
     );
-    const error = isMoved ? "" : [texts.ErrorCode, texts.ErrorMessage].filter(Boolean).join(": ");
+    const error = queueArn ? "" : [texts.ErrorCode, texts.ErrorMessage].filter(Boolean).join(": ");
     const notification = readNotification(body, texts);
     const original = attributes.filter(([name]) => !error || !FAILURE_ATTRIBUTE.test(name));
-    const row = isMoved ? undefined : rows.get(labelOf(message)?.message_id ?? "");
+    const row = isMoved ? undefined : rows.get(label?.message_id ?? "");
     const isCopy = row?.kind === "undelivered";
     const failure: Failure = {
       ...commonFields(message),
@@ -181,12 +185,55 @@ export async function readUndeliveredMessages(
       kind: "undelivered",
       message: { body, messageAttributes: Object.fromEntries(original) },
       reason: isMoved ? "subscriber_failed" : "delivery_failed",
-      detail: error || note?.error?.S,
+      detail: error || attempt?.error,
+      // A subscriber that dies after it has sent its copy sends a second one. Both have this id.
+      ...(!isMoved &&
+        label?.given_up_in && {
+          id: label.source_message_id,
+          sourceMessageId: label.source_message_id,
+          reason: "subscriber_gave_up",
+          detail: messageAttributes.detail?.stringValue,
+        }),
       subscriber: subscription?.name ?? queueArn?.split(":").at(-1),
       eventId: notification?.eventId,
       eventType: notification?.eventType,
       at: arrivalOf(message, isMoved, context),
     };
-    return { message, failure, isCopy, isMoved };
+    return { message, failure, isCopy, isMoved, retryRow: attempt?.row };
   });
+}
+
+interface LastAttempt {
+  readonly row: OpsRow;
+  readonly queueArn: string | undefined;
+  readonly error: string | undefined;
+}
+
+/** SQS keeps the id when it moves a message, so the subscriber's retry row has its last error. */
+async function readLastAttempts(
+  messages: readonly Message[],
+  subscriptions: readonly Subscription[],
+  context: OperationsContext,
+): Promise<ReadonlyMap<Message, LastAttempt>> {
+  const ownQueues = subscriptions.filter(({ own }) => own).map(({ endpoint }) => endpoint);
+  const places = messages.flatMap((message) => {
+    const { MessageId = "", Attributes = {} } = message;
+    const source = Attributes.DeadLetterQueueSourceArn;
+    const retries = (source ? [source] : ownQueues).map((queueArn) => ({
+      message,
+      queueArn,
+      row: retryRow({ queueArn }, MessageId),
+    }));
+    // Versions up to 0.3 have a note instead. A retry row is newer, so it comes last and wins.
+    return [{ message, queueArn: source, row: kinds.subscriberFailure.row(MessageId) }, ...retries];
+  });
+  const keys = places.map(({ row }) => opsKey(row));
+  const items = await readItems(context, context.tables.Ops, keys);
+  const attempts = new Map<Message, LastAttempt>();
+  for (const { message, queueArn, row } of places) {
+    const item = items.find(({ kind, id }) => kind?.S === row.kind && id?.S === row.id);
+    const error = item?.error?.S ?? attempts.get(message)?.error;
+    if (item) attempts.set(message, { row, queueArn: queueArn ?? item.queue_arn?.S, error });
+  }
+  return attempts;
 }

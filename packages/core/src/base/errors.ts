@@ -23,6 +23,7 @@ export const deadLetterReasons = [
   "ended_process",
   "not_yet",
   "notification_missing",
+  "given_up",
 ] as const;
 
 export type DeadLetterReason = (typeof deadLetterReasons)[number];
@@ -31,6 +32,12 @@ export type DeadLetterReason = (typeof deadLetterReasons)[number];
 export interface Refusal {
   readonly reason: DeadLetterReason;
   readonly detail: string;
+  readonly thrown?: Thrown | undefined;
+}
+
+/** What the app's code has thrown. It can quote the payload, so it is never logged or stored as it is. */
+export interface Thrown {
+  readonly error: unknown;
 }
 
 /** Why SQS must redeliver an event. */
@@ -61,7 +68,8 @@ export class WriteRefused extends Error {
 /**
  * Throw it in `load` or in a SQL function if the event needs something that has not arrived. SQS
  * redelivers the event. After `waitSeconds` it becomes a dead letter with this text. On a FIFO
- * queue, the rest of its message group waits too.
+ * queue, the rest of its message group waits too. In a subscriber, the notification waits until
+ * its attempts are used up.
  *
  * @example
  * load: async ({ invoiceId }, { get }) => {
@@ -79,9 +87,26 @@ export class NotYet extends Error {
   }
 }
 
-/** @throws DefinitionFault if the app has returned a `NotYet`. Its event would be recorded at once. */
+/**
+ * Throw it for an error that no retry can fix, such as the answer 400. In `load` the event becomes
+ * a dead letter at once, and in a subscriber the notification becomes undelivered. An operator can
+ * send both again.
+ *
+ * @example
+ * if (response.status === 400) throw new GiveUp("The address service refused the address");
+ */
+export class GiveUp extends Error {
+  override readonly name = "GiveUp";
+}
+
+/** The app may return these by mistake, instead of throwing them. */
+export const isMeantToBeThrown = (result: unknown): result is NotYet | GiveUp =>
+  result instanceof NotYet || result instanceof GiveUp;
+
+/** @throws DefinitionFault for a returned `NotYet` or `GiveUp`. Its event would be recorded at once. */
 export function assertNotReturned(result: unknown): void {
-  if (result instanceof NotYet) throw new DefinitionFault("It returned NotYet. Throw it instead");
+  if (isMeantToBeThrown(result))
+    throw new DefinitionFault(`It returned ${result.name}. Throw it instead`);
 }
 
 /** The name of an error, as AWS's SDK sets it, for logs and decisions. Unknown means transient. */

@@ -34,7 +34,8 @@ export const limits = {
 
   /**
    * On a standard queue, an event can arrive before the event that creates its row. It is retried,
-   * and becomes a dead letter when this many receives have found the row missing.
+   * and becomes a dead letter when this many receives have found the row missing. Quick retries are
+   * not counted.
    */
   missingRowMaxReceives: 3,
 

@@ -1,6 +1,6 @@
 // From a valid event to a prepared one: runs the app's load(), notify() and write(), in this order.
 import { isDeepStrictEqual } from "node:util";
-import { DefinitionFault, NotYet } from "../base/errors.ts";
+import { DefinitionFault, GiveUp, NotYet } from "../base/errors.ts";
 import type { BusinessWrite } from "../definition/business-write.ts";
 import { createGetter, RowInvalid, RowUnread } from "../definition/get.ts";
 import type { Guard } from "../definition/guard.ts";
@@ -105,16 +105,17 @@ function decideFromLoaded(
 
 /**
  * `load()` calls other services, so its errors are retried: the next try may work. An error of
- * `notify()` or `write()`, and a mistake in the code of `load()`, would be the same each time.
+ * `notify()` or `write()`, `GiveUp`, and a mistake in the code of `load()` would be the same each time.
  */
 function outcomeOfError(error: unknown, cause: unknown, run: Run): NotRecorded {
+  const thrown = { error: cause };
   if (cause instanceof NotYet)
-    return { ...retry("not_yet", describe(cause, run)), waitSeconds: cause.waitSeconds };
+    return { ...retry("not_yet", describe(cause, run)), waitSeconds: cause.waitSeconds, thrown };
   if (error instanceof OutOfTime) return retry("out_of_time");
   if (error instanceof RowUnread) return retry("unavailable", error.message);
-  const isTransient = error instanceof LoadFailed && !(cause instanceof DefinitionFault);
-  if (isTransient || cause instanceof RowInvalid)
-    return retry("load_failed", `load() failed: ${describe(cause, run)}`);
+  const isFinal = cause instanceof DefinitionFault || cause instanceof GiveUp;
+  if ((error instanceof LoadFailed && !isFinal) || cause instanceof RowInvalid)
+    return { ...retry("load_failed", `load() failed: ${describe(cause, run)}`), thrown };
   return refused(refuseAfter(cause, run));
 }
 

@@ -1,5 +1,5 @@
 // One run of the app's definition on one event: what it needs, and how its failure is reported.
-import { type DeadLetterReason, NotYet, WriteRefused } from "../base/errors.ts";
+import { type DeadLetterReason, GiveUp, NotYet, WriteRefused } from "../base/errors.ts";
 import type { Json } from "../base/json.ts";
 import { isoTime } from "../base/time.ts";
 import type { EventType, ReadPayload, Registry } from "../definition/event.ts";
@@ -110,12 +110,15 @@ export function describe(error: unknown, { unwrapped, type }: Run): string {
  * For an exception of the app's synchronous code. That code gets the same input on each delivery, so a
  * retry would fail again. The event becomes a dead letter at once.
  */
-export const refuseAfter = (error: unknown, run: Run): RefusedEvent =>
-  refuse(
-    error instanceof WriteRefused ? "write_refused" : "definition_failed",
-    `${run.step} failed: ${error instanceof NotYet ? CANNOT_WAIT : ""}${describe(error, run)}`,
-    run,
-  );
+export function refuseAfter(error: unknown, run: Run): RefusedEvent {
+  const detail = `${run.step} failed: ${error instanceof NotYet ? CANNOT_WAIT : ""}${describe(error, run)}`;
+  return { ...refuse(reasonOf(error), detail, run), thrown: { error } };
+}
+
+function reasonOf(error: unknown): DeadLetterReason {
+  if (error instanceof GiveUp) return "given_up";
+  return error instanceof WriteRefused ? "write_refused" : "definition_failed";
+}
 
 const CANNOT_WAIT = "NotYet has no effect here. Throw it in load() or in a SQL function. ";
 

@@ -1,4 +1,5 @@
 // One event on its way through a batch.
+import type { Thrown } from "../base/errors.ts";
 import { isoTime } from "../base/time.ts";
 import type { Guard } from "../definition/guard.ts";
 import { type InboxRow, receivedAtOf } from "../inbox/row.ts";
@@ -7,6 +8,7 @@ import { beforeFailure, type Groups, type Slot, type SlotOutcome } from "../reco
 import { refused, retry } from "../recording/outcome.ts";
 import type { Decision, EventContent, ReceivedEvent } from "./content.ts";
 import type { Outcome } from "./result.ts";
+import type { Wait } from "./waits.ts";
 
 /** The consumer's slot. The steps of a batch fill it in. */
 export interface Entry extends Slot, ReceivedEvent {
@@ -24,6 +26,8 @@ export interface Entry extends Slot, ReceivedEvent {
   /** How often another process has changed its rows. */
   reloads: number;
 
+  /** Set if it waits for another event, and that wait could be counted. */
+  wait: Wait | undefined;
   /** Set if it had a notification to publish. */
   published: Outcome | undefined;
 }
@@ -44,6 +48,7 @@ export function toEntry(received: ReceivedEvent): Entry {
     isNew: false,
     refusedWith: [],
     reloads: 0,
+    wait: undefined,
     published: undefined,
   };
 }
@@ -128,3 +133,7 @@ function stillPending(stored: InboxRow, { prepared, record }: Entry): Pending | 
     sweepable: stored.notification !== undefined && stored.pending_shard !== undefined,
   };
 }
+
+/** The app's error that has led to the entry's outcome. */
+export const thrownBy = ({ outcome }: Entry): Thrown | undefined =>
+  outcome && "thrown" in outcome ? outcome.thrown : undefined;

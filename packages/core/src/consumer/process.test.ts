@@ -51,7 +51,7 @@ async function process(bodies: object[], given: Given = {}) {
       store: step("store"),
       find: async () => given.stored ?? [],
     },
-    missingRows: { count: async () => [{ receives: 2, seconds: 0 }] },
+    waits: { count: async () => [{ isOver: false }] },
     crashes: {
       countCrashes: async () => new Map([["m0", 1]]),
       markInProgress: vi.fn(),

@@ -9,9 +9,15 @@ import { beforeFailure, type Groups, isOpen, settle } from "../recording/order.t
 import type { Recorder } from "../recording/record.ts";
 import type { ReceivedEvent } from "./content.ts";
 import { type Crashes, withQuarantine } from "./crashes.ts";
-import { type Entry, messageIdsToRetry, type Pending, pendingOf, toEntry } from "./entry.ts";
+import {
+  type Entry,
+  messageIdsToRetry,
+  type Pending,
+  pendingOf,
+  thrownBy,
+  toEntry,
+} from "./entry.ts";
 import { type LoopContext, recordAll } from "./loop.ts";
-import type { MissingRows } from "./missing-rows.ts";
 import { type Preparing, prepare } from "./prepare.ts";
 import {
   countWaits,
@@ -23,13 +29,14 @@ import {
 import type { BatchResult, EventResult, Outcome } from "./result.ts";
 import type { SqlCommits } from "./sql-commits.ts";
 import { askOnce, checkTopicLimit, type ReadSizeLimit } from "./topic-limit.ts";
+import { retryIdOf, type Waits } from "./waits.ts";
 
 export interface Processor extends Preparing, Omit<LoopContext, "timeLeft"> {
   readonly recorder: Recorder & LoopContext["recorder"];
   readonly publisher: Publisher;
   readonly deadLetters: DeadLetters;
   readonly crashes: Crashes;
-  readonly missingRows: MissingRows;
+  readonly waits: Waits;
   readonly openSqlCommits?: (timeLeft: TimeLeft) => SqlCommits;
   readonly clock: Clock;
 }
@@ -192,13 +199,23 @@ function afterPublishing(
 
 const BEHIND: Outcome = { kind: "given-back", why: "behind_a_failure", recorded: false };
 
-const toResult = (entry: Entry): EventResult => ({
-  messageId: entry.record.messageId,
-  receiveCount: receiveCount(entry.record),
-  eventId: entry.eventId,
-  eventType: entry.eventType,
-  outcome: entry.published ?? unpublishedOutcome(entry),
-});
+function toResult(entry: Entry): EventResult {
+  const { record, eventId, eventType, occurrence, wait } = entry;
+  const outcome = entry.published ?? unpublishedOutcome(entry);
+  const thrown = thrownBy(entry);
+  // An ordinary first delivery has no retry row, so it does not pay for the hash.
+  const mayHaveRow = outcome.kind === "given-back" || receiveCount(record) > 1;
+  return {
+    messageId: record.messageId,
+    receiveCount: receiveCount(record),
+    eventId,
+    eventType,
+    outcome,
+    ...(occurrence !== undefined && mayHaveRow && { retryId: retryIdOf(entry) }),
+    ...(wait && { wait }),
+    ...(thrown && { thrown, isRefused: entry.outcome?.kind !== "given-back" }),
+  };
+}
 
 function unpublishedOutcome({ outcome }: Entry): Outcome {
   switch (outcome?.kind) {
@@ -210,8 +227,11 @@ function unpublishedOutcome({ outcome }: Entry): Outcome {
       return { kind: "skipped" };
     case "already-applied":
       return { ...outcome, kind: "skipped" };
-    case "given-back":
-      return { ...outcome, recorded: false };
+    case "given-back": {
+      // An outcome is logged, and the app's error can quote the payload.
+      const { thrown, ...loggable } = outcome;
+      return { ...loggable, recorded: false };
+    }
     case "dead-letter": {
       const { reason, detail, isSent } = outcome;
       return isSent ? { kind: "dead-lettered", reason, detail } : BEHIND;

@@ -1,6 +1,5 @@
 // What becomes of an event that is refused: a duplicate after all, a wait, or a dead letter.
 import { errorText, type Refusal } from "../base/errors.ts";
-import { limits } from "../base/limits.ts";
 import type { TimeLeft } from "../base/time.ts";
 import { type DeadLetter, type DeadLetters, mayHaveDeadLetter } from "../dead-letters/send.ts";
 import { withoutPayload } from "../diagnostics/payload-values.ts";
@@ -8,13 +7,13 @@ import { isFifo } from "../messages/message-group.ts";
 import { beforeFailure, type Groups, isOpen, settle } from "../recording/order.ts";
 import { refused, retry } from "../recording/outcome.ts";
 import type { Recorder } from "../recording/record.ts";
-import { type Entry, messageIdsToRetry, pendingOf } from "./entry.ts";
-import type { MissingRows } from "./missing-rows.ts";
+import { type Entry, messageIdsToRetry, pendingOf, thrownBy } from "./entry.ts";
+import type { Waits } from "./waits.ts";
 
 interface Context {
   readonly recorder: Pick<Recorder, "findDuplicates">;
   readonly deadLetters: DeadLetters;
-  readonly missingRows: MissingRows;
+  readonly waits: Waits;
   readonly timeLeft: TimeLeft;
   /** Epoch milliseconds. */
   readonly now: number;
@@ -76,32 +75,35 @@ export async function lookUpInvalid(entries: readonly Entry[], context: Context)
   }
 }
 
-/**
- * Decides whether an event that needs another one waits longer, or becomes a dead letter. Each gets
- * three tries, also if an outage has taken its time.
- */
+/** Decides whether an event that needs another one waits longer, or becomes a dead letter. */
 export async function countWaits(entries: readonly Entry[], context: Context): Promise<void> {
   const waiting = entries.flatMap((entry) => {
     const need = needOf(entry);
     return need ? { ...need, event: entry } : [];
   });
   if (waiting.length === 0) return;
-  const waits = await context.missingRows.count(waiting, context.timeLeft);
-  for (const [index, { event, reason, detail, waitSeconds }] of waiting.entries()) {
-    const { receives = 0, seconds = 0 } = waits[index] ?? {};
-    const isOver = receives >= limits.missingRowMaxReceives && seconds >= waitSeconds;
-    event.outcome = isOver ? refused({ reason, detail }) : retry(reason, detail);
+  const waits = await context.waits.count(waiting, context.now, context.timeLeft);
+  for (const [index, { event, reason, detail, thrown }] of waiting.entries()) {
+    event.wait = waits[index];
+    event.outcome = event.wait?.isOver
+      ? refused({ reason, detail, thrown })
+      : { ...retry(reason, detail), thrown };
   }
 }
 
 function needOf({ outcome, record }: Entry) {
   if (outcome?.kind === "given-back" && outcome.why === "not_yet") {
-    const { why: reason, error: detail = "", waitSeconds = 0 } = outcome;
-    return { reason, detail, waitSeconds };
+    const { why: reason, error: detail = "", waitSeconds = 0, thrown } = outcome;
+    return { reason, detail, waitSeconds, thrown };
   }
   // On a standard queue, the event that creates a missing row may still be on its way.
   if (outcome?.kind === "refused" && outcome.reason === "row_missing" && !isFifo(record))
-    return { reason: outcome.reason, detail: outcome.detail, waitSeconds: 0 };
+    return {
+      reason: outcome.reason,
+      detail: outcome.detail,
+      waitSeconds: 0,
+      thrown: outcome.thrown,
+    };
   return undefined;
 }
 
@@ -152,12 +154,13 @@ async function sendDeadLetters(
   );
   for (const [index, { entry, deadLetter }] of all.entries()) {
     const { reason, detail } = deadLetter;
+    const thrown = thrownBy(entry);
     const outcome = outcomes[index];
     const error = outcome?.kind === "unsent" ? outcome.error : "not stored";
     entry.outcome =
       outcome?.kind === "sent"
-        ? { kind: "dead-letter", reason, detail, isSent: true }
-        : retry("not_dead_lettered", `${reason}; ${error}`);
+        ? { kind: "dead-letter", reason, detail, thrown, isSent: true }
+        : { ...retry("not_dead_lettered", `${reason}; ${error}`), thrown };
   }
 }
 

@@ -1,6 +1,7 @@
-// What the consumer reports about a batch, for SQS, logs and metrics. It holds no payload.
-import type { Refusal, RetryReason } from "../base/errors.ts";
+// What the consumer reports about a batch, for SQS, logs and metrics. Only `thrown` can hold payload.
+import type { Refusal, RetryReason, Thrown } from "../base/errors.ts";
 import type { Warning } from "../diagnostics/warnings.ts";
+import type { Wait } from "./waits.ts";
 
 export interface BatchResult {
   /** One per event, in the order of the messages. */
@@ -15,6 +16,13 @@ export interface EventResult {
   readonly eventId: string | undefined;
   readonly eventType: string | undefined;
   readonly outcome: Outcome;
+  /** The id of its retry row, if that is not the message's id. */
+  readonly retryId?: string;
+  readonly wait?: Wait;
+  /** The app's error, for `onError`. */
+  readonly thrown?: Thrown;
+  /** With `thrown`: the error makes it a dead letter, also if its message is delivered again. */
+  readonly isRefused?: boolean;
 }
 
 /** The result of one delivery of an event, as it is logged. Only `given-back` causes a redelivery. */
@@ -29,7 +37,7 @@ export type Outcome =
   | { readonly kind: "skipped"; readonly warning?: Warning }
   /** A later event was applied first (`unlessSuperseded`). Nothing was written or published. */
   | { readonly kind: "superseded" }
-  | ({ readonly kind: "dead-lettered" } & Refusal)
+  | ({ readonly kind: "dead-lettered" } & Pick<Refusal, "reason" | "detail">)
   /** It is recorded but not sent. The sweeper publishes it. */
   | ({ readonly kind: "left-pending" } & Unfinished)
   /** SQS redelivers it. If it is already recorded, the next delivery only publishes it. */

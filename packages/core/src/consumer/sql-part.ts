@@ -57,8 +57,8 @@ export function withSqlPart(
     let notified: Notified | RefusedEvent;
     try {
       notified = notifyAfter(result);
-    } catch (cause) {
-      return { ...refused(refuseAfter(cause, { ...run, step: "notifyAfter()" })), cause };
+    } catch (error) {
+      return refused(refuseAfter(error, { ...run, step: "notifyAfter()" }));
     }
     if (notified.kind === "refused") return refused(notified);
     const finished = withNotification(notified.notification);

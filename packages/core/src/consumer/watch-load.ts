@@ -1,5 +1,5 @@
 // Watches a call of the app's load(): its time, and mistakes that would silently give a wrong decision.
-import { assertNotReturned, DefinitionFault, NotYet } from "../base/errors.ts";
+import { assertNotReturned, DefinitionFault, GiveUp, NotYet } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
 import { type Getter, RowUnread } from "../definition/get.ts";
 import type { Warn } from "../diagnostics/warnings.ts";
@@ -76,7 +76,9 @@ async function findMistakes(load: () => unknown, getter: Getter, warn: Warn): Pr
       warn({ code: "load_reads_unguarded" });
     return value;
   } catch (error) {
-    throw error === NotYet ? new DefinitionFault(CLASS_THROWN) : error;
+    const name = error === NotYet ? "NotYet" : error === GiveUp && "GiveUp";
+    if (!name) throw error;
+    throw new DefinitionFault(`It threw the class ${name}. Use throw new ${name}, with a text`);
   } finally {
     if (!operations.isDisjointFrom(WRITES)) warn({ code: "load_writes" });
   }
@@ -93,4 +95,3 @@ const WRITES = new Set([
 
 const NOT_AWAITED = "It did not await a get(). Await each one, and use for…of instead of forEach";
 const TRANSACTION = "It builds a transaction(), which does not run there. Return it from write()";
-const CLASS_THROWN = "It threw the class NotYet. Use throw new NotYet, with a text";

@@ -1,4 +1,3 @@
-import type { SQSClient } from "@aws-sdk/client-sqs";
 import { deadLetterReasons, errorText, type Refusal } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
 import type { TimeLeft } from "../base/time.ts";
@@ -7,6 +6,7 @@ import { isReference, originalMessage, readLabel } from "../messages/attributes.
 import { sha256Hex } from "../messages/fingerprint.ts";
 import { type QueueRecord, receiveCount } from "../messages/message.ts";
 import type { SendOutcome } from "../messages/queue.ts";
+import { type LazySqs, loadSqs } from "../retrying/client.ts";
 import { isDenied } from "../upgrades/old-role.ts";
 import { saveCopyIds } from "./copy-ids.ts";
 import { bodiesOf } from "./items.ts";
@@ -62,9 +62,6 @@ export interface DeadLetters {
   ): Promise<readonly (Refusal | undefined)[]>;
 }
 
-/** A client, or a function that loads it when the first dead letter occurs. */
-export type LazySqs = SQSClient | (() => Promise<SQSClient>);
-
 export function createDeadLetters(
   sqs: LazySqs,
   queueUrl: string,
@@ -95,7 +92,7 @@ export function createDeadLetters(
     async send(deadLetters, timeLeft) {
       try {
         const copies = await storeAndCopy(deadLetters, timeLeft);
-        const client = typeof sqs === "function" ? await sqs() : sqs;
+        const { client } = await loadSqs(sqs);
         const outcomes = await sendLabelled(client, queueUrl, copies, timeLeft);
         const ids = outcomes.flatMap((outcome, index) => {
           const rowId = copies[index]?.label.message_id;

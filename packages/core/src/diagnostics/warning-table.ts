@@ -183,6 +183,21 @@ const subscribers = {
     `send() has options that Todoke does not use: ${names}. Use envelope, attributes, group, delaySeconds or to`,
 };
 
+const retries = {
+  /** For a function with its own `role`. See [retries](retries.md#quick-retries). */
+  quick_retry_denied: () =>
+    "The function may not change the visibility of its messages, so each retry waits for the queue's visibility timeout. Allow sqs:ChangeMessageVisibility on its queue, or set quickRetries to false",
+  /** See [`GiveUp`](retries.md#give-up). */
+  give_up_failed: ({ cause }: Parts<"cause">) =>
+    `The handler threw GiveUp, but the notification could not be moved to the undelivered queue, so it is retried. ${cause}`,
+  /** No event is affected. See [`onError`](retries.md#report-errors). */
+  on_error_failed: ({ cause }: Parts<"cause">) =>
+    `onError failed, so an error may not have been reported: ${cause}`,
+  /** No event is affected. */
+  on_error_slow: () =>
+    "onError did not finish in time, so an error may not have been reported. It has at most three seconds",
+};
+
 const postgres = {
   unused_transaction: () =>
     "A transaction() was built but never ran, so it wrote nothing. Return it from write(), or pass it to once()",
@@ -242,5 +257,6 @@ export const WARNING_TEXTS = {
   ...notifications,
   ...values,
   ...subscribers,
+  ...retries,
   ...postgres,
 };

@@ -1,8 +1,6 @@
 import type { BatchGetItemCommand } from "@aws-sdk/client-dynamodb";
-import { queueRecord } from "@todoke/testing/queue-record";
 import { expect, test } from "vitest";
 import { createCrashes } from "../consumer/crashes.ts";
-import { createMissingRows } from "../consumer/missing-rows.ts";
 import { batchGet, getItems, KeysUnread } from "./get-items.ts";
 
 /** A table whose answers hold these numbers of items. Later answers are complete. */
@@ -46,13 +44,8 @@ test("a request is strongly consistent, and has at most 100 different keys", asy
   });
 });
 
-test("an unprocessed key does not restart the count of crashes or of missing rows", async () => {
+test("an unprocessed key does not restart the count of crashes", async () => {
   expect(await createCrashes(answering(0), Date.now).countCrashes(["m"], timeLeft)).toEqual(
     new Map([["m", 2]]),
   );
-  const event = { record: queueRecord("", { messageId: "m" }), body: "" };
-  const missingRows = createMissingRows(answering(0), Date.now);
-  expect(await missingRows.count([{ event, reason: "row_missing" }], timeLeft)).toMatchObject([
-    { receives: 3 },
-  ]);
 });

@@ -51,7 +51,7 @@ export function decodeBody(
     // A parser's error may quote the decoded payload, which is not known here.
     const cause = definitionErrorText(error, [text, attributes]);
     const detail = error instanceof SyntaxError ? cause.replace(/".*"/s, '"…"') : cause;
-    return { reason: "definition_failed", detail: `decode() failed: ${detail}` };
+    return { reason: "definition_failed", detail: `decode() failed: ${detail}`, thrown: { error } };
   }
 }
 

@@ -19,6 +19,8 @@ import { type Decode, decodeBody } from "./decode.ts";
 /** The fields that Todoke uses of an SQS message, as Lambda delivers it. */
 export interface QueueRecord {
   readonly messageId: string;
+  /** Only a message that SQS has delivered has one. */
+  readonly receiptHandle?: string | undefined;
   readonly body: string;
   readonly eventSourceARN: string;
   readonly attributes: {
@@ -264,7 +266,8 @@ function splitEvent(event: UnwrappedEvent, { split, warn }: Readers): Unwrapped 
     return unwrapArray(elements, message.attributes, text, warn);
   } catch (error) {
     const cause = definitionErrorText(error, [payload, message.body, message.attributes]);
-    return refuse("definition_failed", `split() failed: ${cause}`);
+    const detail = `split() failed: ${cause}`;
+    return { kind: "refused", reason: "definition_failed", detail, thrown: { error } };
   }
 }
 

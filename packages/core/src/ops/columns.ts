@@ -10,7 +10,7 @@ import type { InboxRow } from "../inbox/row.ts";
 export type Dependency = "dynamodb" | "postgres" | "dead_letters" | "sns" | "load" | "not_yet";
 
 /** An event, or a subscriber's notification, that SQS will deliver again. It never holds the body. */
-export interface RetryColumns {
+export interface RetryColumns extends Partial<WaitColumns> {
   readonly message_id: string;
   /** Missing if the message was not read, or if its event has no valid id. */
   readonly event_id?: string | undefined;
@@ -43,11 +43,16 @@ export interface RetryColumns {
   readonly deadline: string;
   /** The row counts only until then, unless another attempt renews it. */
   readonly expires_at: string;
-  /** Only the consumer counts how often an event has waited: see consumer/waits.ts. */
-  readonly waits?: number | undefined;
-  /** The first of those waits, and the last. */
-  readonly waiting_since?: string | undefined;
-  readonly waited_at?: string | undefined;
+}
+
+/** How long an event has waited for another one. Only the consumer counts it: see consumer/waits.ts. */
+export interface WaitColumns {
+  readonly wait_reason: "row_missing" | "not_yet";
+  /** The tries that count. */
+  readonly waits: number;
+  /** The first of them, and the last. */
+  readonly waiting_since: string;
+  readonly waited_at: string;
 }
 
 export interface Signal {

@@ -1,7 +1,7 @@
 import { globSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { expect, test } from "vitest";
-import { flags, kinds, type OpsRow } from "./kinds.ts";
+import { eventInMessage, flags, kinds, type OpsRow } from "./kinds.ts";
 import { opsItem, readOpsItem } from "./store.ts";
 
 const root = resolve(import.meta.dirname, "../../../..");
@@ -82,8 +82,8 @@ test.each(Object.entries(expected))("%s keeps its key and TTL", (_, [row, kind, 
 });
 
 test.each([
-  [kinds.missingRow.row("m", { occurrence: 0, hash: "h" }), "m 0 h"],
-  [kinds.notYet.row("m", { occurrence: 2, hash: "h" }), "m 2 h"],
+  [kinds.missingRow.row(eventInMessage("m", { occurrence: 0, hash: "h" })), "m 0 h"],
+  [kinds.notYet.row(eventInMessage("m", { occurrence: 2, hash: "h" })), "m 2 h"],
   [kinds.consumerSignal.row("sns", undefined), "sns "],
   [kinds.minute.row("2026-05-20T17:23"), "2026-05-20T17:23"],
   [kinds.hour.row("2026-05-20T17", "x".repeat(201)), `2026-05-20T17#${"x".repeat(200)}`],

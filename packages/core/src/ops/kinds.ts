@@ -98,17 +98,20 @@ export const kinds = {
     days: limits.queueRetentionDays,
     columns: columns<{ finished: number }>(),
   }),
-  /** How often an event found a row missing. `since` is the first time, in epoch milliseconds. */
+  /**
+   * How often an event found a row missing. `since` is the first time, in epoch milliseconds. Only
+   * versions up to 0.3 write it.
+   */
   missingRow: many({
     kind: "missing_row",
-    id: eventInMessage,
+    id: (eventInMessage: string) => eventInMessage,
     days: limits.queueRetentionDays,
     columns: columns<{ receives: number; since: number }>(),
   }),
   /** The same for an event that threw `NotYet`. */
   notYet: many({
     kind: "not_yet",
-    id: eventInMessage,
+    id: (eventInMessage: string) => eventInMessage,
     days: limits.queueRetentionDays,
     columns: columns<{ receives: number; since: number }>(),
   }),

@@ -1,4 +1,4 @@
-import { errorText, type Refusal, type RetryReason } from "../base/errors.ts";
+import { errorText, type Refusal, type RetryReason, type Thrown } from "../base/errors.ts";
 import type { Warning } from "../diagnostics/warnings.ts";
 import type { InboxRow } from "../inbox/row.ts";
 
@@ -36,6 +36,7 @@ export interface Retry {
   readonly dependency?: "postgres";
   /** Set for `not_yet`: how long the event may wait in all. */
   readonly waitSeconds?: number;
+  readonly thrown?: Thrown | undefined;
 }
 
 export const retry = (why: RetryReason, error?: string): Retry => ({
@@ -47,9 +48,10 @@ export const retry = (why: RetryReason, error?: string): Retry => ({
 /** @param error what the AWS SDK has thrown */
 export const retryAfterError = (error: unknown): Retry => retry("unavailable", errorText(error));
 
-/** Takes only the reason and the detail. Other fields of the argument must not reach the log. */
-export const refused = ({ reason, detail }: Refusal): Refused => ({
+/** Takes only the fields of a refusal. Others must not reach the log. */
+export const refused = ({ reason, detail, thrown }: Refusal): Refused => ({
   kind: "refused",
   reason,
   detail,
+  ...(thrown && { thrown }),
 });

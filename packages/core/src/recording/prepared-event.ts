@@ -78,5 +78,4 @@ export interface Prepared {
   readonly event: PreparedEvent;
 }
 
-/** `cause` is what `notifyAfter` has thrown. It may quote the payload. */
-export type SqlResult = Prepared | (NotRecorded & { readonly cause?: unknown });
+export type SqlResult = Prepared | NotRecorded;

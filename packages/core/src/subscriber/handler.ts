@@ -1,5 +1,5 @@
 import { setImmediate } from "node:timers/promises";
-import { errorText, NotYet } from "../base/errors.ts";
+import { errorText, isMeantToBeThrown } from "../base/errors.ts";
 import type { WriteInput } from "../definition/business-write.ts";
 import { sourceLocation } from "../diagnostics/source-location.ts";
 import { type Warn, type Warning, warningText } from "../diagnostics/warnings.ts";
@@ -114,7 +114,7 @@ export async function runHandler(
     else warn({ code: "handler_work_failed", cause: describe(error) });
   };
   const result = await catchBackgroundErrors(async () => handler(tracked), onError).catch(onError);
-  if (result instanceof NotYet) onError(result);
+  if (isMeantToBeThrown(result)) onError(result);
   if (commits === 0 && looksLikeWrites(result)) warn({ code: "handler_returned_writes" });
   phase = "returned";
   if (all.size > 0 || hasStepBeforeReceipt || hasFailedStep) await waitFor(all);

@@ -1,5 +1,5 @@
 import { inspect } from "node:util";
-import { errorText, WriteRefused } from "../base/errors.ts";
+import { errorText, GiveUp, NotYet, type Thrown, WriteRefused } from "../base/errors.ts";
 import { isJsonObject, type Json, parseStructure } from "../base/json.ts";
 import { limits } from "../base/limits.ts";
 import type { Sleep, TimeLeft } from "../base/time.ts";
@@ -9,7 +9,9 @@ import { fromBusinessWrite } from "../definition/write.ts";
 import { withoutPayload } from "../diagnostics/payload-values.ts";
 import { type Warn, type Warning, type Warnings, warningText } from "../diagnostics/warnings.ts";
 import { watchTransactions } from "../hooks/unused-transactions.ts";
+import type { RetryColumns } from "../ops/columns.ts";
 import { isOpen, needsSql, type SlotOutcome, toSlot } from "../recording/order.ts";
+import type { Retry } from "../recording/outcome.ts";
 import { type PlanOptions, repeatedRowFault } from "../recording/plan.ts";
 import type { PreparedEvent } from "../recording/prepared-event.ts";
 import type { Recorder } from "../recording/record.ts";
@@ -109,20 +111,26 @@ export type {
 
 export { WriteRefused };
 
+/** All but `thrown` is logged. */
 export type SubscriberOutcome =
   /** `warning`: the handler failed after `once` had committed. */
-  | { readonly kind: "done"; readonly warning?: Warning }
-  /** An earlier delivery handled it. */
-  | { readonly kind: "skipped" }
-  /** It must be redelivered: the handler threw, another process has claimed it, or AWS failed. */
-  | {
-      readonly kind: "given-back";
-      readonly error: string;
-      /** Another transaction wrote one of its rows at the same time. That is part of normal work. */
-      readonly conflict?: true;
-      /** Another process has claimed it, so this copy waits. That is no failure of the subscriber. */
-      readonly claimed?: true;
-    };
+  (
+    | { readonly kind: "done"; readonly warning?: Warning }
+    /** An earlier delivery handled it. */
+    | { readonly kind: "skipped" }
+    /** The handler threw `GiveUp`. Its message must be moved to the undelivered queue. */
+    | { readonly kind: "given-up"; readonly error: string }
+    /** It must be redelivered: the handler threw, another process has claimed it, or AWS failed. */
+    | {
+        readonly kind: "given-back";
+        readonly why: RetryColumns["reason"];
+        readonly error: string;
+        /** Another transaction wrote one of its rows at the same time. That is part of normal work. */
+        readonly conflict?: true;
+        /** Another process has claimed it, so this copy waits. That is no failure of the subscriber. */
+        readonly claimed?: true;
+      }
+  ) & { readonly thrown?: Thrown | undefined };
 
 export const CLAIMED_ELSEWHERE = "Another copy of this notification is being handled";
 
@@ -165,16 +173,17 @@ export async function handleNotification(
   const claim = await claimNotification(subscriber.name, notification, timeLeft, subscriber).catch(
     errorText,
   );
-  if (typeof claim === "string") return { kind: "given-back", error: claim };
+  if (typeof claim === "string") return { kind: "given-back", why: "unavailable", error: claim };
   if (claim.kind === "done") return { kind: "skipped" };
   if (claim.kind === "claimed-elsewhere")
-    return { kind: "given-back", error: CLAIMED_ELSEWHERE, claimed: true };
+    return { kind: "given-back", why: "claimed", error: CLAIMED_ELSEWHERE, claimed: true };
 
   const warn: Warn = (warning) => subscriber.warn?.(warning, { type: notification.eventType });
   let hasReceipt = false;
   /** An error of `once` that a retry or a deploy can fix. */
   let retryError: Error | undefined;
-  let isConflict = false;
+  /** Set if a database has asked for that retry. */
+  let onceRetry: Retry | undefined;
   const once: Once = async (writes) => {
     const { business, sqlWrite } = splitWrites(toBusinessWrites(writes));
     if (business.length > MAX_WRITES) {
@@ -207,12 +216,14 @@ export async function handleNotification(
     // Postgres chooses its own key. After a restore, the inbox can have given this event the other one.
     const keys = sql ? subscriberKeys(subscriber.name, notification) : [claim.key];
     const outcome = await recordUnderFreeKey(event, keys, timeLeft, subscriber);
-    if (outcome?.kind === "refused") throw new WriteRefused(outcome.detail);
+    if (outcome?.kind === "refused")
+      throw outcome.reason === "given_up"
+        ? outcome.thrown?.error
+        : new WriteRefused(outcome.detail);
     if (outcome?.kind === "given-back") {
-      retryError = new Error(
-        outcome.error ?? (outcome.why === "out_of_time" ? NO_TIME_FOR_ONCE : outcome.why),
-      );
-      isConflict = outcome.why === "transaction_conflict";
+      const { why, error = why === "out_of_time" ? NO_TIME_FOR_ONCE : why, thrown } = outcome;
+      retryError = thrown?.error instanceof NotYet ? thrown.error : new Error(error);
+      onceRetry = outcome;
       throw retryError;
     }
     if (outcome?.kind === "duplicate") {
@@ -252,15 +263,23 @@ export async function handleNotification(
     if (!hasReceipt) await claim.writeReceipt();
     return { kind: "done" };
   } catch (error) {
+    const thrown = { error };
     if (hasReceipt) {
-      return { kind: "done", warning: { code: "failed_after_once", cause: describe(error) } };
+      const warning: Warning = { code: "failed_after_once", cause: describe(error) };
+      return { kind: "done", warning, thrown };
     }
     // If this fails too, the claim expires by itself.
     await claim.release(unstored()).catch(() => undefined);
+    // A handler may turn every error into GiveUp. An outage in once() is still retried.
+    if (error instanceof GiveUp && !retryError)
+      return { kind: "given-up", error: describe(error), thrown };
+    const why = onceRetry?.why ?? (error instanceof NotYet ? "not_yet" : "handler_failed");
     return {
       kind: "given-back",
+      why,
       error: describe(error),
-      ...(isConflict ? { conflict: true } : {}),
+      thrown,
+      ...(why === "transaction_conflict" && { conflict: true }),
     };
   }
 }

@@ -10,7 +10,13 @@ export const hasAdvice = (reason: string): boolean =>
 export const withoutAdvice = (reason: string, detail: string): string =>
   hasAdvice(reason) ? detail.replace(/[.;] .*/, "") : detail;
 
-const THROWN_REASONS = ["definition_failed", "not_yet", "subscriber_failed"];
+const THROWN_REASONS = [
+  "definition_failed",
+  "not_yet",
+  "subscriber_failed",
+  "given_up",
+  "subscriber_gave_up",
+];
 /** `notify() failed: TypeError: `. The error of a subscriber or of SQL starts with its class. */
 const THROWER = /^(?:[^:]*\(\) failed: )?[A-Za-z_$][\w$.]*(?=: )/;
 const LOCATION = / \((?:at )?([^()]+)\)$/;

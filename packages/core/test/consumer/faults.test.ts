@@ -179,7 +179,7 @@ describe("when the time is short", () => {
   const shortAfter = (operation?: string) => () =>
     operation === undefined || world.gateway.counts()[operation] ? 2_999 : 60_000;
 
-  test("from the start, no call is made and every message is redelivered", async () => {
+  test("from the start, only retry rows are written and every message is redelivered", async () => {
     const batch = [first("short-1"), message("not JSON", { messageId: "bad" })];
     const result = await world.process(batch, shortAfter());
     expect(result.failedMessageIds).toEqual(["short-1", "bad"]);
@@ -187,7 +187,7 @@ describe("when the time is short", () => {
       redelivered("out_of_time", false),
       redelivered("not_dead_lettered", false),
     ]);
-    expect(world.gateway.counts()).toEqual({});
+    expect(world.gateway.counts()).toEqual({ UpdateItem: 2 });
   });
 
   test("after recording, nothing is published and the rows stay pending", async () => {

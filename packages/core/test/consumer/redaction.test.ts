@@ -70,8 +70,9 @@ test("a subscriber's error has no value of the notification, but keeps the event
       recorder: withSql(createRecorder(inbox), { ...inbox, component: "test" }),
     },
   );
-  expect(outcome).toEqual({
+  expect({ ...outcome, thrown: undefined }).toEqual({
     kind: "given-back",
+    why: "handler_failed",
     error: expect.stringMatching(/^Error: order-77: … and … have no mailbox … \(/),
   });
 });

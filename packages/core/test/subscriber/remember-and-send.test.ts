@@ -47,7 +47,7 @@ function deliver(handler: (context: SubscriberContext) => unknown, dynamodb = wo
       sendEvents,
       warn,
     },
-  );
+  ).then((outcome) => ({ ...outcome, why: undefined, thrown: undefined }));
 }
 
 const item = () => world.rows.get("Inbox", { event_id: `ship/${eventId}` });

@@ -56,7 +56,11 @@ function deliver(eventId: string, handler: NotificationHandler, eventType = "ord
     recorder: withSql(createRecorder(inbox), inbox),
     clock: () => time.now,
   };
-  return handleNotification(notification, handler, () => 10_000, options);
+  return handleNotification(notification, handler, () => 10_000, options).then((outcome) => ({
+    ...outcome,
+    why: undefined,
+    thrown: undefined,
+  }));
 }
 
 const pieces = async (sku: string) => (await world.rows.get("Stock", { sku }))?.pieces;

@@ -5,9 +5,16 @@ import {
   type EventType,
   type RegistryOptions,
 } from "@todoke/core/definition/event";
+import {
+  type AppError,
+  assertOnError,
+  type OnError,
+  reportErrors,
+} from "@todoke/core/diagnostics/on-error";
 import { endProcess, mayBeBroken } from "@todoke/core/hooks/background-errors";
 import { assertTextBodies, receiveCount } from "@todoke/core/messages/message";
 import { flags } from "@todoke/core/ops/kinds";
+import { DEFAULT_RETRY_POLICY } from "@todoke/core/retrying/policy";
 import { createNoNotificationFlag } from "@todoke/core/telemetry/no-notification";
 import {
   type ProbeAnswer,
@@ -24,11 +31,13 @@ import { createBatchCounter } from "./counting.ts";
 import { logWarnings } from "./log.ts";
 import { reachAsConsumer } from "./reach-component.ts";
 import { countBatch, failuresOf, progressOf, reportBatch } from "./report.ts";
-import { component, tableKeys } from "./settings.ts";
+import { component, retryPolicy, tableKeys } from "./settings.ts";
 import { links, publishing } from "./wiring.ts";
 
 export interface ConsumerOptions extends RegistryOptions {
   readonly events: readonly EventType[];
+  /** Gets the errors of `load`, `write` and the app's other functions, for Sentry and the like. */
+  readonly onError?: OnError | undefined;
 }
 
 /**
@@ -50,12 +59,14 @@ type ConsumerHandler = {
  *
  * @throws TypeError if a type is defined twice, or is both defined and ignored
  */
-export function createConsumer({ events, ...options }: ConsumerOptions): ConsumerHandler {
+export function createConsumer({ events, onError, ...options }: ConsumerOptions): ConsumerHandler {
+  assertOnError(onError);
   const { dynamodb, tables, counters } = publishing;
   const consumer = wireConsumer({
     ...publishing,
-    // The consumer needs SQS only for dead letters, so a cold start does not load its client.
+    // The consumer needs SQS only for dead letters and retries, so a cold start does not load its client.
     sqs: async () => (await import("./sqs.ts")).sqs,
+    retryPolicy,
     queues: { deadLetters: links.DeadLetterQueue.url },
     registry: createRegistry(events, options),
     component,
@@ -112,6 +123,7 @@ export function createConsumer({ events, ...options }: ConsumerOptions): Consume
       hasRetries && reportProgress(flags.consumerProgress, progress, timeLeft),
       saveSignals(failuresOf(result), timeLeft),
       counts.no_notification && flagNoNotification(timeLeft),
+      reportErrors(result.events.flatMap(appErrorOf), onError, timeLeft, consumer.warn),
     ]);
     if (error) consumer.warn?.({ code: "old_notifications_not_deleted", cause: error });
     reportBatch(result, context.awsRequestId, performance.now() - begun);
@@ -120,6 +132,14 @@ export function createConsumer({ events, ...options }: ConsumerOptions): Consume
       batchItemFailures: result.failedMessageIds.map((itemIdentifier) => ({ itemIdentifier })),
     };
   };
+}
+
+function appErrorOf(event: EventResult): AppError | [] {
+  const { thrown, eventId, eventType, isRefused, receiveCount: attempt } = event;
+  const { maxAttempts } = retryPolicy ?? DEFAULT_RETRY_POLICY;
+  return thrown
+    ? { thrown, eventId, eventType, willRetry: !isRefused && attempt < maxAttempts }
+    : [];
 }
 
 /** A broken client of the app makes `load()` fail, or the function of a transaction. */

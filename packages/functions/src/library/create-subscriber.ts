@@ -2,13 +2,21 @@ import { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import { limits } from "@todoke/core/base/limits";
 import { sleep, type TimeLeft } from "@todoke/core/base/time";
 import type { EventType } from "@todoke/core/definition/event";
+import {
+  type AppError,
+  assertOnError,
+  type OnError,
+  reportErrors,
+} from "@todoke/core/diagnostics/on-error";
 import { endProcess, mayBeBroken } from "@todoke/core/hooks/background-errors";
-import { assertTextBodies } from "@todoke/core/messages/message";
-import { messageGroupOf } from "@todoke/core/messages/message-group";
+import { assertTextBodies, receiveCount } from "@todoke/core/messages/message";
 import { kinds } from "@todoke/core/ops/kinds";
 import { createRecorder } from "@todoke/core/recording/record";
 import { withSql } from "@todoke/core/recording/sql";
+import { retryLater } from "@todoke/core/retrying/retry-later";
+import { createRetryRows } from "@todoke/core/retrying/rows";
 import { deliveryOf } from "@todoke/core/subscriber/delivery";
+import { moveToUndelivered } from "@todoke/core/subscriber/give-up";
 import {
   type HandlerContext,
   handleNotification,
@@ -19,10 +27,9 @@ import {
   type Subscriber,
   type SubscriberOutcome,
 } from "@todoke/core/subscriber/subscriber";
-import { createTimeBudget } from "@todoke/core/subscriber/time-budget";
 import { PROBE_REACHED, type Probe, type Reach, readProbe } from "@todoke/core/telemetry/probe";
 import { createProgressReporter } from "@todoke/core/telemetry/progress";
-import { type SubscriberFailure, saveSubscriberFailures } from "@todoke/core/telemetry/signals";
+import { saveSubscriberFailures } from "@todoke/core/telemetry/signals";
 import type {
   Context,
   SNSEvent,
@@ -31,11 +38,11 @@ import type {
   SQSEvent,
   SQSRecord,
 } from "aws-lambda";
-import pMap from "p-map";
 import { detailFields, log, logWarnings } from "./log.ts";
 import { optional, reachBusinessTables, reachQueue, reachTable } from "./reach.ts";
 import { sendToComponent } from "./send.ts";
-import { component, ownQueueUrl, subscriberOpsTable, tableKeys } from "./settings.ts";
+import { component, ownQueueUrl, retryPolicy, subscriberOpsTable, tableKeys } from "./settings.ts";
+import { type Delivery, endOfBatch, type Handled, handleBatch } from "./subscriber-batch.ts";
 
 export interface SubscriberOptions<Events extends readonly EventType[]> {
   /** Part of the key of each receipt. If you change it, earlier events are no longer recognised. */
@@ -44,6 +51,8 @@ export interface SubscriberOptions<Events extends readonly EventType[]> {
   readonly inbox: string;
   /** One handler for all events, or one per event type. Types without a handler are skipped. */
   readonly on: Handler | NotificationHandlers<Events, HandlerContext>;
+  /** Gets the errors of the handlers, for Sentry and the like. */
+  readonly onError?: OnError | undefined;
 }
 
 type Handler = NotificationHandler<unknown, HandlerContext>;
@@ -66,46 +75,126 @@ export function createSubscriber<Events extends readonly EventType[]>({
   name,
   inbox: tableName,
   on,
+  onError,
 }: SubscriberOptions<Events>): (
   event: SQSEvent | SNSEvent,
   context: Context,
   /** Never called. A wrapper may pass it on. */
   callback?: unknown,
 ) => Promise<SQSBatchResponse> {
+  assertOnError(onError);
   const dynamodb = new DynamoDBClient();
+  const warn = logWarnings(name);
   const inbox = { dynamodb, tableName, tableKeys, sleep, random: Math.random, clock: Date.now };
   const sql = { ...inbox, component: `${component}/subscribers`, claimed: true };
   const subscriber: Subscriber = {
     ...inbox,
     name,
     recorder: withSql(createRecorder(inbox), sql),
-    warn: logWarnings(name),
+    warn,
     sendEvents: (events, timeLeft, to) => sendToComponent(events, timeLeft, to, ownQueueUrl),
   };
 
   const ops = subscriberOpsTable && { ...inbox, tableName: subscriberOpsTable };
   const reportProgress = ops && createProgressReporter(ops);
+  const retryRows = ops ? createRetryRows(ops) : undefined;
 
-  const handle = async (
-    record: NotificationRecord,
+  /** @param moveAway after `GiveUp`; it returns why it has failed */
+  async function handle(
+    notification: ReceivedNotification | undefined,
     timeLeft: TimeLeft,
-  ): Promise<SubscriberOutcome> => {
-    const notification = notificationOf(record);
+    moveAway: (error: string) => Promise<string | undefined>,
+  ): Promise<SubscriberOutcome> {
     let outcome = NOT_FROM_TODOKE;
     if (notification) {
       const handler = handlerOf(on, notification.eventType);
       if (handler === undefined) return { kind: "skipped" };
       outcome = await handleNotification(notification, handler, timeLeft, subscriber);
     }
-    const { kind, ...details } = outcome;
-    const names = { event_id: notification?.eventId, event_type: notification?.eventType };
-    log(name, kind === "given-back" || "warning" in outcome ? "WARN" : "INFO", kind, {
-      outcome: kind,
-      ...names,
-      ...detailFields(details),
-    });
+    if (outcome.kind === "given-up") {
+      const cause = await moveAway(outcome.error);
+      if (cause !== undefined) {
+        warn({ code: "give_up_failed", cause });
+        outcome = { ...outcome, kind: "given-back", why: "handler_failed" };
+      }
+    }
+    logOutcome(name, notification, outcome);
     return outcome;
-  };
+  }
+
+  /** For a function that is subscribed to the topic directly. */
+  async function handleFromTopic(record: SNSEventRecord, timeLeft: TimeLeft, wasSuspect: boolean) {
+    const notification = notificationOf(record);
+    const outcome = await handle(notification, timeLeft, async () => "The function has no queue");
+    const errors = appErrorsOf(notification, outcome, outcome.kind === "given-back");
+    await reportErrors(errors, onError, timeLeft, warn);
+    if (outcome.kind !== "given-back") return;
+    if (wasSuspect) await endProcess();
+    // SNS invokes asynchronously. Lambda retries twice, but only after an exception.
+    throw new Error(outcome.error);
+  }
+
+  /** @returns the messages that SQS must deliver again */
+  async function handleFromQueue(
+    records: readonly SQSRecord[],
+    timeLeft: TimeLeft,
+    wasSuspect: boolean,
+  ) {
+    const receivedAt = Date.now();
+    // The function is not told its timeout, but nearly all of it is left here.
+    const { visibilitySeconds } = deliveryOf({ timeoutSeconds: Math.ceil(timeLeft() / 1_000) });
+    // A queue that the app has made may allow few receives, which quick retries would use up.
+    const policy = retryPolicy ?? {
+      isQuick: false,
+      pauseSeconds: visibilitySeconds,
+      maxAttempts: limits.maxReceives,
+    };
+    const deliveries = records.map((record) => ({ record, notification: notificationOf(record) }));
+    const handled = await handleBatch(deliveries, timeLeft, ({ record, notification }: Delivery) =>
+      handle(notification, timeLeft, (error) => moveToUndelivered(record, error, timeLeft, sqs)),
+    );
+    for (const { notification, outcome } of handled)
+      if (isPostponed(outcome)) logOutcome(name, notification, outcome);
+
+    const end = endOfBatch(handled, receivedAt);
+    const errors = handled.flatMap(({ record, notification, outcome }) => {
+      const willRetry = outcome.kind === "given-back" && receiveCount(record) < policy.maxAttempts;
+      return appErrorsOf(notification, outcome, willRetry);
+    });
+    await Promise.all([
+      retryLater(end, timeLeft, { ...inbox, sqs, retryPolicy: policy, retryRows, warn }),
+      reportErrors(errors, onError, timeLeft, warn),
+      reportToOverview(handled, visibilitySeconds, timeLeft),
+    ]);
+    if (wasSuspect && end.retrying.some(({ error }) => error !== undefined)) await endProcess();
+    return end.failed;
+  }
+
+  async function reportToOverview(
+    handled: readonly Handled[],
+    retrySeconds: number,
+    timeLeft: TimeLeft,
+  ): Promise<void> {
+    if (!ops || !reportProgress || !handled[0]) return;
+    const queueArn = handled[0].record.eventSourceARN;
+    const recordsWith = (test: (outcome: Handled["outcome"]) => boolean) =>
+      handled.filter(({ outcome }) => test(outcome)).map(({ record }) => record);
+    const progress = {
+      finished: recordsWith(({ kind }) => kind !== "given-back"),
+      failed: recordsWith((one) => one.kind === "given-back" && one.error !== undefined),
+      postponed: recordsWith(isPostponed),
+      retrySeconds,
+    };
+    const failures = handled.flatMap(({ record: { messageId }, outcome }) =>
+      outcome.kind === "given-back" && outcome.error !== undefined && !outcome.claimed
+        ? { ...outcome, messageId, queueArn }
+        : [],
+    );
+    await Promise.all([
+      saveSubscriberFailures(failures, timeLeft, ops, retrySeconds),
+      reportProgress(kinds.subscriberProgress.row(queueArn), progress, timeLeft),
+    ]);
+  }
 
   const lambdaHandler = async (event: SQSEvent | SNSEvent, context: Context) => {
     const probe = readProbe(event);
@@ -115,70 +204,45 @@ export function createSubscriber<Events extends readonly EventType[]>({
     const wasSuspect = mayBeBroken();
     const records: readonly NotificationRecord[] = event.Records;
     assertTextBodies(records.map((one) => ("Sns" in one ? one.Sns.Message : one.body)));
-    for (const record of records.filter((one) => "Sns" in one)) {
-      const outcome = await handle(record, timeLeft);
-      if (outcome.kind !== "given-back") continue;
-      if (wasSuspect) await endProcess();
-      // SNS invokes asynchronously. Lambda retries twice, but only after an exception.
-      throw new Error(outcome.error);
-    }
-
-    // The function is not told its timeout, but nearly all of it is left here.
-    const { visibilitySeconds } = deliveryOf({ timeoutSeconds: Math.ceil(timeLeft() / 1_000) });
-    const budget = createTimeBudget(timeLeft);
-    const retried: SQSRecord[] = [];
-    const failed: SQSRecord[] = [];
-    const postponed: SQSRecord[] = [];
-    const failures: SubscriberFailure[] = [];
-    const handleInOrder = async (group: readonly SQSRecord[]) => {
-      for (const [index, record] of group.entries()) {
-        if (!budget.hasTimeForNext()) {
-          logPostponed(name, record);
-          postponed.push(record);
-          retried.push(...group.slice(index));
-          return;
-        }
-        const outcome = await budget.spend(() => handle(record, timeLeft));
-        if (outcome.kind !== "given-back") continue;
-        const { messageId, eventSourceARN: queueArn } = record;
-        if (!outcome.claimed) failures.push({ ...outcome, messageId, queueArn });
-        failed.push(record);
-        // The rest of a FIFO group must not overtake it.
-        retried.push(...group.slice(index));
-        return;
-      }
-    };
+    for (const record of records.filter((one) => "Sns" in one))
+      await handleFromTopic(record, timeLeft, wasSuspect);
     const messages = records.filter((one) => "messageId" in one);
-    const groups = Map.groupBy(messages, (record) => messageGroupOf(record) ?? record);
-    // All groups of a batch start at once. Otherwise slow failures could use up the time in each
-    // delivery, and a notification behind them would become undelivered without one try.
-    await pMap(groups.values(), handleInOrder, { concurrency: limits.batchSize });
-    if (ops && reportProgress && messages[0]) {
-      const row = kinds.subscriberProgress.row(messages[0].eventSourceARN);
-      const finished = messages.filter((record) => !retried.includes(record));
-      const progress = { finished, failed, postponed, retrySeconds: visibilitySeconds };
-      await Promise.all([
-        saveSubscriberFailures(failures, timeLeft, ops, visibilitySeconds),
-        reportProgress(row, progress, timeLeft),
-      ]);
-    }
-    if (wasSuspect && failures.length > 0) await endProcess();
-    return { batchItemFailures: retried.map(({ messageId }) => ({ itemIdentifier: messageId })) };
+    const failed = await handleFromQueue(messages, timeLeft, wasSuspect);
+    return { batchItemFailures: failed.map(({ messageId }) => ({ itemIdentifier: messageId })) };
   };
   optionsOfHandlers.set(lambdaHandler, { name, on });
   return lambdaHandler;
 }
 
-/** It is no failure of the subscriber, so the line has no `error`. */
-function logPostponed(service: string, record: SQSRecord): void {
-  const notification = notificationOf(record);
-  log(service, "INFO", "given-back", {
-    outcome: "given-back",
+/** A subscriber needs SQS only after a failure, so a cold start does not load its client. */
+const sqs = async () => (await import("./sqs.ts")).sqs;
+
+/** The batch had no time left to call the handler. */
+const isPostponed = (outcome: Handled["outcome"]): boolean =>
+  outcome.kind === "given-back" && outcome.why === "out_of_time" && outcome.error === undefined;
+
+function logOutcome(
+  service: string,
+  notification: ReceivedNotification | undefined,
+  outcome: Handled["outcome"],
+): void {
+  const { kind, thrown, ...details } = outcome;
+  log(service, "error" in details || "warning" in details ? "WARN" : "INFO", kind, {
+    outcome: kind,
     event_id: notification?.eventId,
     event_type: notification?.eventType,
-    why: "out_of_time",
+    ...detailFields(details),
   });
 }
+
+const appErrorsOf = (
+  notification: ReceivedNotification | undefined,
+  { thrown }: Handled["outcome"],
+  willRetry: boolean,
+): AppError[] =>
+  thrown && notification
+    ? [{ thrown, eventId: notification.eventId, eventType: notification.eventType, willRetry }]
+    : [];
 
 /** Answers `todoke check`. */
 function reachAll({ queueUrl }: Probe, dynamodb: DynamoDBClient, inbox: string): Promise<Reach[]> {
@@ -211,6 +275,7 @@ type NotificationRecord = SQSRecord | SNSEventRecord;
 
 const NOT_FROM_TODOKE: SubscriberOutcome = {
   kind: "given-back",
+  why: "handler_failed",
   error: "The message has no event_id or event_type attribute, so Todoke did not publish it",
 };
 

@@ -1,4 +1,5 @@
 import type { TableKeys } from "@todoke/core/dynamodb/tables";
+import { parseRetryPolicy } from "@todoke/core/retrying/policy";
 
 // Settings that the SST component, or the local system, passes to the functions as variables.
 
@@ -21,3 +22,6 @@ export const ownQueueUrl = TODOKE_QUEUE_URL || undefined;
 export const subscriberOpsTable: string | undefined = JSON.parse(
   process.env.SST_RESOURCE_TodokeOps || "{}",
 ).name;
+
+/** How SQS retries the messages of this function. A subscriber that `subscribe()` has not made has none. */
+export const retryPolicy = parseRetryPolicy(process.env.TODOKE_RETRIES);

@@ -97,6 +97,11 @@ const reasons: Reasons = {
     action:
       "Discard it if subscribers do not need it. Otherwise deploy the definition with a `notify` that uses only the payload, then redrive. The rows are not written again.",
   },
+  given_up: {
+    title: "Given up by the app",
+    means: "The app threw `GiveUp`, so it is not retried automatically. The error says why.",
+    action: "Fix the cause, then redrive. Or correct the body, or discard it.",
+  },
   write_refused: {
     title: "Write refused",
     means: "The database refused the write as invalid. The error says why.",
@@ -120,6 +125,11 @@ const undeliveredReasons: Reasons = {
     means:
       "The subscriber failed on each attempt, so SQS moved the notification. It is not retried automatically.",
     action: "Fix the subscriber, then send it again.",
+  },
+  subscriber_gave_up: {
+    title: "The subscriber gave up",
+    means: "The subscriber threw `GiveUp`, so it is not retried automatically. The error says why.",
+    action: "Fix the cause, then send it again. Discard it if it is not needed.",
   },
   delivery_failed: {
     title: "SNS could not deliver",

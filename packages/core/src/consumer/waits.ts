@@ -1,0 +1,112 @@
+// How long an event has waited for another one: it threw `NotYet`, or found a row missing.
+//
+// SQS's receive count and the message's age cannot tell. Suppose that an order and its payment wait
+// during an outage. Afterwards both have many receives, and the payment may arrive first. It would
+// become a dead letter on its first real try. So the waits are counted in the event's retry row.
+import { limits } from "../base/limits.ts";
+import { abortBefore, isoTime, type TimeLeft } from "../base/time.ts";
+import type { EventInMessage } from "../dead-letters/send.ts";
+import { batchGet, type TableClient } from "../dynamodb/get-items.ts";
+import { sha256Hex } from "../messages/fingerprint.ts";
+import type { WaitColumns } from "../ops/columns.ts";
+import { eventInMessage, kinds, type OpsRow } from "../ops/kinds.ts";
+import { opsKey, readOpsItem } from "../ops/store.ts";
+import type { RetryPolicy } from "../retrying/policy.ts";
+import { retryRow } from "../retrying/rows.ts";
+
+export interface Waiting {
+  readonly event: EventInMessage;
+  readonly reason: WaitColumns["wait_reason"];
+  /** How long it may wait in all. */
+  readonly waitSeconds: number;
+}
+
+export interface Wait {
+  /** With this delivery. `retryLater` stores them at the end of the batch. */
+  readonly columns: WaitColumns;
+  readonly isOver: boolean;
+  /** About when it will be over, in epoch milliseconds. */
+  readonly endsAt: number;
+}
+
+export interface Waits {
+  /**
+   * Adds this delivery to the stored waits. It writes nothing, and never throws.
+   *
+   * @param now epoch milliseconds
+   * @returns a wait for each event, in the order given. Nothing if Ops does not answer.
+   */
+  count(waiting: readonly Waiting[], now: number, timeLeft: TimeLeft): Promise<readonly Wait[]>;
+}
+
+/**
+ * Each event of a message has its own row. On FIFO, the second event is not tried while the first
+ * waits. With one count for both, the first would use up the tries of the second.
+ */
+export const retryIdOf = ({ record, body, occurrence }: EventInMessage): string =>
+  eventInMessage(
+    record.messageId,
+    occurrence === undefined ? undefined : { occurrence, hash: sha256Hex(body) },
+  );
+
+export function createWaits(ops: TableClient, policy: RetryPolicy): Waits {
+  return {
+    async count(waiting, now, timeLeft) {
+      const places = waiting.map((one) => ({ one, ...rowsOf(one) }));
+      const keys = places.flatMap(({ row, oldRow }) => [row, oldRow].map(opsKey));
+      const abort = () => abortBefore(timeLeft, limits.publishReserveMilliseconds);
+      const items = await batchGet(ops, keys, { abort }).catch(() => undefined);
+      if (items === undefined) return [];
+      const byKey = new Map(items.map((item) => [`${item.kind?.S} ${item.id?.S}`, item]));
+      const read = <Columns>(row: OpsRow<Columns>) => {
+        const item = byKey.get(`${row.kind} ${row.id}`);
+        return item && readOpsItem(row, item);
+      };
+      return places.map(({ one, row, oldRow }) => {
+        const [stored, old] = [read(row), read(oldRow)];
+        // An event that has waited for an hour with `NotYet` still gets its tries for a missing row.
+        if (stored?.wait_reason === one.reason) return addWait(stored, one, now, policy);
+        const since = old && isoTime(old.since ?? now);
+        const earlier = { waits: old?.receives, waiting_since: since, waited_at: since };
+        return addWait(earlier, one, now, policy);
+      });
+    },
+  };
+}
+
+/** `oldRow` is where versions up to 0.3 have counted. */
+function rowsOf({ event, reason }: Waiting) {
+  const id = retryIdOf(event);
+  const oldKind = reason === "row_missing" ? kinds.missingRow : kinds.notYet;
+  return { row: retryRow("consumer", id), oldRow: oldKind.row(id) };
+}
+
+type Earlier = { readonly [Name in keyof WaitColumns]?: WaitColumns[Name] | undefined };
+
+/**
+ * A wait is over after its time and three tries, also if an outage has taken the time. Quick retries
+ * are not among the three: those would be used up after seven seconds.
+ */
+function addWait(
+  earlier: Earlier,
+  { reason, waitSeconds }: Waiting,
+  now: number,
+  { isQuick, pauseSeconds }: RetryPolicy,
+): Wait {
+  const pause = pauseSeconds * 1_000;
+  const { waiting_since = isoTime(now), waited_at: lastAt } = earlier;
+  // A pause starts at the receive, and one delivery can reach this point sooner than another.
+  const isQuickRetry = isQuick && lastAt !== undefined && now - Date.parse(lastAt) < 0.75 * pause;
+  const waits = (earlier.waits ?? 0) + (isQuickRetry ? 0 : 1);
+  const waited_at = isQuickRetry ? lastAt : isoTime(now);
+  const triesLeft = Math.max(0, limits.missingRowMaxReceives - waits);
+  const waitedSeconds = Math.max(0, now - Date.parse(waiting_since)) / 1_000;
+  return {
+    columns: { wait_reason: reason, waits, waiting_since, waited_at },
+    isOver: triesLeft === 0 && waitedSeconds >= waitSeconds,
+    endsAt: Math.max(
+      Date.parse(waiting_since) + waitSeconds * 1_000,
+      Date.parse(waited_at) + triesLeft * pause,
+    ),
+  };
+}

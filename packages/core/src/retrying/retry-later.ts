@@ -1,0 +1,92 @@
+// The end of a batch with failures, for the consumer and for subscribers: the failed messages get
+// their pause, each retrying event gets its row, and the rows of finished events are removed.
+import { NotYet, type Thrown } from "../base/errors.ts";
+import { type Clock, isoTime, type TimeLeft } from "../base/time.ts";
+import { type QueueRecord, receiveCount } from "../messages/message.ts";
+import { messageGroupOf } from "../messages/message-group.ts";
+import type { RetryColumns, WaitColumns } from "../ops/columns.ts";
+import type { OpsRow } from "../ops/kinds.ts";
+import { type Pausing, shortenPauses } from "./pauses.ts";
+import { laterPausesSeconds, type RetryPolicy } from "./policy.ts";
+import { isWait, type RetryRows, type RetryUpdate } from "./rows.ts";
+
+/** An event that this delivery has not finished. */
+export interface RetryingEvent extends Pick<RetryColumns, "reason" | "dependency" | "error"> {
+  readonly row: OpsRow<RetryColumns>;
+  readonly record: QueueRecord;
+  readonly eventId: string | undefined;
+  readonly eventType: string | undefined;
+  readonly thrown?: Thrown | undefined;
+  /** Set if the consumer has counted a wait. `endsAt` is epoch milliseconds. */
+  readonly wait?: { readonly columns: WaitColumns; readonly endsAt: number } | undefined;
+}
+
+export interface EndOfBatch {
+  /** Epoch milliseconds. SQS counts an unchanged pause from the receive. */
+  readonly receivedAt: number;
+  /** The messages that SQS must deliver again, in their order. */
+  readonly failed: readonly QueueRecord[];
+  readonly retrying: readonly RetryingEvent[];
+  /** Of events that an earlier delivery may have left retrying. */
+  readonly finishedRows: readonly OpsRow[];
+}
+
+export interface Retrying extends Pausing {
+  /** Undefined for a subscriber that has no link to Ops. */
+  readonly retryRows: RetryRows | undefined;
+  readonly clock: Clock;
+}
+
+/** It never throws, and changes no result. An ordinary batch makes no call. */
+export async function retryLater(
+  { receivedAt, failed, retrying, finishedRows }: EndOfBatch,
+  timeLeft: TimeLeft,
+  context: Retrying,
+): Promise<void> {
+  const { retryRows, retryPolicy, clock } = context;
+  const pauseAndSave = async () => {
+    // First, because a row must say when its event really returns.
+    const pauses = await shortenPauses(failed, timeLeft, context);
+    const now = clock();
+    const updates = retrying.map((event) => {
+      const seconds = pauses.get(event.record.messageId);
+      const unchangedAt = Math.max(now, receivedAt + retryPolicy.pauseSeconds * 1_000);
+      const nextAt = seconds === undefined ? unchangedAt : now + seconds * 1_000;
+      return toUpdate(event, now, nextAt, retryPolicy);
+    });
+    await retryRows?.save(updates, timeLeft);
+  };
+  await Promise.all([pauseAndSave(), retryRows?.remove(finishedRows, timeLeft)]);
+}
+
+function toUpdate(
+  { row, record, reason, thrown, wait, ...event }: RetryingEvent,
+  now: number,
+  nextAt: number,
+  policy: RetryPolicy,
+): RetryUpdate {
+  const attempts = receiveCount(record) || 1;
+  const sentAt = Number(record.attributes.SentTimestamp);
+  const movedAt = nextAt + laterPausesSeconds(attempts, policy) * 1_000;
+  const endsSooner = wait !== undefined && isWait(reason) && wait.endsAt < movedAt;
+  // The next attempt can start late, and can take the function's timeout: a sixth of the pause.
+  const graceSeconds = 60 + policy.pauseSeconds / 2;
+  const columns = {
+    message_id: record.messageId,
+    event_id: event.eventId,
+    event_type: event.eventType,
+    message_group_id: messageGroupOf(record),
+    reason,
+    dependency: event.dependency,
+    error: event.error,
+    waits_for: thrown?.error instanceof NotYet ? String(thrown.error.message) : undefined,
+    attempts,
+    sent_at: sentAt > 0 ? isoTime(sentAt) : undefined,
+    last_at: isoTime(now),
+    next_at: isoTime(nextAt),
+    deadline: isoTime(endsSooner ? Math.max(wait.endsAt, nextAt) : movedAt),
+    expires_at: isoTime(nextAt + graceSeconds * 1_000),
+    ...wait?.columns,
+  };
+  return { row, columns };
+}

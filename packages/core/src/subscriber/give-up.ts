@@ -1,0 +1,47 @@
+// After `GiveUp`, a subscriber moves its message to where SQS would move it after the last attempt.
+import { errorText } from "../base/errors.ts";
+import { isJsonObject, parseJson } from "../base/json.ts";
+import { abortBefore, type TimeLeft } from "../base/time.ts";
+import { originalMessage, withLabel } from "../messages/attributes.ts";
+import type { QueueRecord } from "../messages/message.ts";
+import { messageGroupOf } from "../messages/message-group.ts";
+import { sendToQueue } from "../messages/queue.ts";
+import { type LazySqs, loadSqs, queueUrlOf } from "../retrying/client.ts";
+
+/**
+ * Sends a copy to the dead-letter queue of the message's queue. The sweeper stores it as undelivered.
+ * If the process dies before SQS deletes the message, the next delivery sends a second copy. Both
+ * name the same message, so they become one row.
+ *
+ * @param error the text of `GiveUp`, without the notification's values
+ * @returns undefined if SQS has accepted the copy, or else why not. The message must then be retried.
+ */
+export async function moveToUndelivered(
+  record: QueueRecord,
+  error: string,
+  timeLeft: TimeLeft,
+  sqs: LazySqs,
+): Promise<string | undefined> {
+  try {
+    const { client, commands } = await loadSqs(sqs);
+    const read = new commands.GetQueueAttributesCommand({
+      QueueUrl: queueUrlOf(record.eventSourceARN),
+      AttributeNames: ["RedrivePolicy"],
+    });
+    const { Attributes } = await client.send(read, { abortSignal: abortBefore(timeLeft, 1_000) });
+    const policy = parseJson(Attributes?.RedrivePolicy ?? "");
+    const target = isJsonObject(policy) ? policy.deadLetterTargetArn : undefined;
+    if (typeof target !== "string") return "Its queue has no dead-letter queue";
+
+    const label = { source_message_id: record.messageId, given_up_in: record.eventSourceARN };
+    const copy = {
+      ...withLabel(originalMessage(record), label, { reason: "subscriber_gave_up", detail: error }),
+      groupId: messageGroupOf(record),
+      deduplicationId: record.messageId,
+    };
+    const [outcome] = await sendToQueue(client, queueUrlOf(target), [copy], timeLeft);
+    return outcome?.kind === "sent" ? undefined : (outcome?.error ?? "SQS gave no result");
+  } catch (thrown) {
+    return errorText(thrown);
+  }
+}
