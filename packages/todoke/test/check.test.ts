@@ -51,6 +51,7 @@ const whole = useWorld(() =>
     app: { ...app, consumer: breakable("consumer"), subscribers: { Mailer: breakable("mailer") } },
     page: Promise.resolve(folder),
     concurrency: 1,
+    quickRetries: true,
     sweepIntervalSeconds: 3_600,
     onProblem: () => {},
   }),
@@ -228,6 +229,16 @@ describe("functions", () => {
     async (caller, service, call, name, result) => {
       answerTo(caller, call, denial(service), name);
       await finds(new RegExp(`^${result} function ${caller}.*: It cannot use the \\w+ ${name}\\.`));
+    },
+  );
+
+  test.each(["consumer", "subscriber"])(
+    "the role of the %s cannot shorten a pause",
+    async (caller) => {
+      answerTo(caller, "ChangeMessageVisibilityBatch", denial("sqs"));
+      await finds(
+        new RegExp(`^warning function ${caller}.*: It cannot use quick retries on the queue`),
+      );
     },
   );
 

@@ -1,7 +1,7 @@
 import { type DynamoDBClient, UpdateItemCommand } from "@aws-sdk/client-dynamodb";
 import { errorName, errorText } from "@todoke/core/base/errors";
 import { PROBE_EVENT_ID, type Reach } from "@todoke/core/telemetry/probe";
-import { tableKeys } from "./settings.ts";
+import { retryPolicy, tableKeys } from "./settings.ts";
 
 // For `todoke check`: calls that need the same permission and network as real work, and cannot have
 // an effect. A write has a condition that is never true, and a batch has no entries.
@@ -57,15 +57,26 @@ export const reachBusinessTables = (
 export async function reachQueue(QueueUrl: string, use: "send" | "take"): Promise<Reach> {
   // Loaded here, so that a cold start does not load the SQS client.
   const { sqs } = await import("./sqs.ts");
-  const { DeleteMessageBatchCommand, SendMessageBatchCommand } = await import(
-    "@aws-sdk/client-sqs"
-  );
+  const {
+    ChangeMessageVisibilityBatchCommand,
+    DeleteMessageBatchCommand,
+    SendMessageBatchCommand,
+  } = await import("@aws-sdk/client-sqs");
   const input = { QueueUrl, Entries: [] };
-  return reach(`the queue ${QueueUrl.split("/").at(-1)}`, (options) =>
-    use === "send"
-      ? sqs.send(new SendMessageBatchCommand(input), options)
-      : sqs.send(new DeleteMessageBatchCommand(input), options),
-  );
+  const queue = `the queue ${QueueUrl.split("/").at(-1)}`;
+  if (use === "send")
+    return reach(queue, (options) => sqs.send(new SendMessageBatchCommand(input), options));
+  // At the same time, because the function has time for one call that gets no answer.
+  const [taking, pausing] = await Promise.all([
+    reach(queue, (options) => sqs.send(new DeleteMessageBatchCommand(input), options)),
+    retryPolicy?.isQuick &&
+      optional(
+        reach(`quick retries on ${queue}`, (options) =>
+          sqs.send(new ChangeMessageVisibilityBatchCommand(input), options),
+        ),
+      ),
+  ]);
+  return taking.error === undefined && pausing ? pausing : taking;
 }
 
 /** For a resource that the function can work without. */
