@@ -51,6 +51,7 @@ export const parts = {
       "local/test/system/once.test.ts",
       "local/test/system/progress.test.ts",
       "local/test/system/reload.test.ts",
+      "local/test/system/retries.test.ts",
       "local/test/system/start-and-stop.test.ts",
       "orders/test/getting-started.test.ts",
       "postgres/test/batch-independence.test.ts",

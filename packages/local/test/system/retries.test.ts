@@ -1,0 +1,80 @@
+import { opsTableOf, queryOpsRows } from "@todoke/core/ops/store";
+import { retryKinds } from "@todoke/core/retrying/rows";
+import { giftsApp } from "@todoke/testing/app/app";
+import { startWhole } from "@todoke/testing/app/whole";
+import { expect, onTestFinished, test } from "vitest";
+import type { App } from "../../src/base/app.ts";
+import { consumerRetries, subscriberRetries } from "../../src/lambda/retries.ts";
+import { sendMessages, toMessage } from "../../src/system/producer.ts";
+
+/** As in `npm start`. */
+const pauses = { quickRetries: true, redeliverySeconds: 1 };
+
+test("a function gets the retries of a deploy, with the local pause", () => {
+  const { Opener } = giftsApp.subscribers;
+  const app: App = { ...giftsApp, subscribers: { Opener, Few: { ...Opener, maxAttempts: 3 } } };
+  const all = (...given: Parameters<typeof consumerRetries>) =>
+    [
+      consumerRetries(...given),
+      subscriberRetries("Opener", ...given),
+      subscriberRetries("Few", ...given),
+    ].map((policy) => Object.values(policy).join(" "));
+  expect(all(app, pauses)).toEqual(["true 1 1000", "true 1 200", "false 1 3"]);
+  const plain = ["false 1 1000", "false 1 200", "false 1 3"];
+  expect(all({ ...app, quickRetries: false }, pauses)).toEqual(plain);
+  expect(all(app, { ...pauses, quickRetries: false })).toEqual(plain);
+  expect(all(app, { ...pauses, redeliverySeconds: undefined })).toEqual([
+    "true 200 1000",
+    "true 5420 200",
+    "false 5420 3",
+  ]);
+});
+
+test("a quick pause is kept, the moved clock ends it, and later pauses are the local one", async () => {
+  const { system, stop } = await startWhole({ ...pauses, app: { ...giftsApp, subscribers: {} } });
+  onTestFinished(stop);
+  const { clients, messaging, consumer } = system;
+  const receives: number[] = [];
+  system.onOutcome(({ receive_count }) => receives.push(receive_count));
+  /** In seconds: what SQS was told, and what the event's row says. */
+  async function pauseAfter(receive: number) {
+    await expect.poll(() => receives.at(-1), { interval: 10 }).toBeGreaterThanOrEqual(receive);
+    await messaging.withShortPolls(consumer.pause());
+    const ops = opsTableOf(clients.dynamodb, "Ops");
+    const shards = await Promise.all(retryKinds("consumer").map((kind) => queryOpsRows(kind, ops)));
+    const [row] = shards.flatMap(({ rows }) => rows);
+    const stated = (Date.parse(row?.next_at ?? "") - Date.parse(row?.last_at ?? "")) / 1_000;
+    return { real: messaging.hiddenIn(messaging.events)[0]?.changedSeconds(), stated };
+  }
+  const move = (seconds: number) => {
+    system.moveClock(seconds);
+    consumer.resume();
+  };
+
+  const gift = { type: "gift.received", data: { id: "gift-1", season: "spring" } };
+  await sendMessages(clients.sqs, messaging.events.url, [toMessage(JSON.stringify(gift))]);
+  expect(await pauseAfter(1)).toEqual({ real: 2, stated: 2 });
+  move(2);
+  const second = await pauseAfter(2);
+  expect(second.real).toBeGreaterThanOrEqual(4);
+  expect(second.stated).toBe(second.real);
+
+  system.moveClock(120);
+  expect(messaging.inspect(messaging.events)).toMatchObject({ ready: 1, inflight: 0 });
+  consumer.resume();
+  const later = await pauseAfter(3);
+  expect(receives.slice(0, 3)).toEqual([1, 2, 5]);
+  expect(later.stated).toBeLessThanOrEqual(1);
+});
+
+test("a moved clock does not give the message of a running function to another", async () => {
+  const { system, stop } = await startWhole({ ...pauses, app: giftsApp });
+  onTestFinished(stop);
+  const { clients, messaging, subscribers } = system;
+  const season = { type: "season.planned", data: { id: "spring", milliseconds: 60_000 } };
+  await sendMessages(clients.sqs, messaging.events.url, [toMessage(JSON.stringify(season))]);
+  await expect.poll(() => subscribers.Opener?.underWay).toBe(1);
+  system.moveClock(86_400);
+  const counts = Object.values(messaging.subscriberQueues).map(messaging.inspect);
+  expect(counts).toMatchObject([{ ready: 0, inflight: 1 }]);
+});
