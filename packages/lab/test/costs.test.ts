@@ -10,7 +10,7 @@ test("the manual has the calls, units and dollars that `npm run bench -- --only 
   const rows = tables.flatMap(({ figures }) =>
     figures.map((row) => `| ${Object.values(row).join(" | ")} |`),
   );
-  expect(rows).toHaveLength(9);
+  expect(rows).toHaveLength(13);
   const manual = page("scale.md").split("\n");
   expect(
     rows.filter((row) => !manual.includes(row)),

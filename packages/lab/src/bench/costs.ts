@@ -1,20 +1,13 @@
-import { createRequire } from "node:module";
-import { join } from "node:path";
 import { limits } from "@todoke/core/base/limits";
 import { metrics } from "@todoke/core/telemetry/metrics";
-import { pass } from "@todoke/local/faults/gateway";
-import { recordsIn } from "@todoke/local/faults/wire";
-import { type System, startSystem } from "@todoke/local/system/system";
 import { startWeb } from "@todoke/local/web/web";
-import { tables } from "../things.ts";
+import { count, invoked, nothing, rowOf, SECONDS, startCounted, tableOf } from "./counting.ts";
 import { type BenchSettings, counterMessage, type ResultTable } from "./measure.ts";
+import { outageCosts } from "./outage.ts";
 import { POLLS } from "./polls.ts";
-import { dollarsOf, monthlyPrices, type Usage } from "./prices.ts";
+import { monthlyPrices } from "./prices.ts";
 
 const MINUTES_A_MONTH = 730 * 60;
-
-/** Lambda's time cannot be counted on this machine. These are estimates. */
-const SECONDS = { sweep: 0.3, request: 0.1, single: 0.03, batch: 0.05 };
 
 /**
  * Lambda keeps five long polls of 20 seconds open on an empty queue, and may reduce them to two.
@@ -25,32 +18,12 @@ const EMPTY_RECEIVES_A_MINUTE = 15;
 /** Of a component with a dashboard. The runbook has a section for each. */
 export const ALARMS = 12;
 
-type Counted = Required<Pick<Usage, "readUnits" | "writeUnits" | "sqsCalls" | "snsCalls">> & {
-  calls: number;
-};
-
 /** Counts calls and capacity units on the local system, and multiplies them by AWS's prices. */
 export async function* costs({
   folder,
 }: Pick<BenchSettings, "folder">): AsyncIterable<ResultTable> {
   await using cleanup = new AsyncDisposableStack();
-  const system = await startSystem({
-    app: {
-      consumer: { module: join(import.meta.dirname, "../contestants/todoke.ts") },
-      sweeper: { module: createRequire(import.meta.url).resolve("@todoke/functions/sweeper") },
-      subscribers: {},
-      tables,
-    },
-    stateDirectory: join(folder, "state"),
-    engineCacheDirectory: join(folder, "engines"),
-    fresh: true,
-    fifo: false,
-    concurrency: 1,
-    quickRetries: false,
-    redeliverySeconds: 1,
-    sweepIntervalSeconds: 3_600,
-    onProblem: (problem) => void process.stderr.write(`${problem}\n`),
-  });
+  const system = await startCounted("todoke", folder);
   cleanup.defer(system.stop);
   const page = new Promise<string>(() => {});
   const web = await startWeb({ system, demo: undefined, auth: "none", ports: [0], page });
@@ -78,6 +51,8 @@ export async function* costs({
   const single = await perMillion("one event", 1, SECONDS.single);
   const batch = await perMillion("ten events", limits.batchSize, SECONDS.batch);
   yield tableOf("one invocation", "dollars per million events", [batch, single]);
+
+  yield await outageCosts(folder);
 
   // A list reads more until its page is full.
   await consume(100);
@@ -113,8 +88,8 @@ export async function* costs({
     figures: [
       monthly(
         "the sweeper's metrics",
-        // Without SubscriberStalled, which is written only during a stall.
-        Object.keys(metrics.sweeper).length - 1,
+        // Without SubscriberStalled and SubscriberBehind, which are written only in those states.
+        Object.keys(metrics.sweeper).length - 2,
         monthlyPrices.customMetric,
       ),
       // Recorded and MostReceives. The others are written only when their case occurs.
@@ -124,61 +99,3 @@ export async function* costs({
     ],
   };
 }
-
-/** Lambda adds two log lines of its own to each invocation. */
-const invoked = (invocations: number, seconds: number, logLines: number): Usage => ({
-  invocations,
-  lambdaSeconds: invocations * seconds,
-  logLines: invocations * (logLines + 2),
-});
-
-const nothing = (): Counted => ({
-  calls: 0,
-  readUnits: 0,
-  writeUnits: 0,
-  sqsCalls: 0,
-  snsCalls: 0,
-});
-
-/** Adds the calls of `work` to `total`. The DynamoDB engine reports the units, as AWS does. */
-async function count(
-  { gateway }: System,
-  work: () => Promise<unknown>,
-  times = 1,
-  total = nothing(),
-): Promise<Counted> {
-  const stop = gateway.onCall((call) => {
-    // The local system's own calls stand in for Lambda's pollers.
-    if (!/^(api|sweeper|consumer-\d+)$/.test(call.caller)) return pass;
-    if (call.phase === "request") {
-      total.calls += times;
-      if (call.service === "dynamodb") {
-        const body = JSON.stringify({ ...call.parsed, ReturnConsumedCapacity: "TOTAL" });
-        return { kind: "change", body: Buffer.from(body), mapAnswer: (answer) => answer };
-      }
-      total[`${call.service}Calls`] += times;
-    } else if (call.service === "dynamodb") {
-      const unit = /Get|Query|Scan/.test(call.operation) ? "readUnits" : "writeUnits";
-      const consumed = recordsIn(
-        [JSON.parse(call.responseBody.toString()).ConsumedCapacity].flat(),
-      );
-      for (const { CapacityUnits } of consumed) total[unit] += times * Number(CapacityUnits);
-    }
-    return pass;
-  });
-  await work().finally(stop);
-  return total;
-}
-
-/** @param others what the gateway cannot see */
-function rowOf(name: string, counted: Counted, times: number, others: Usage) {
-  const { calls, readUnits, writeUnits } = counted;
-  const dollars = (times * (dollarsOf(counted) + dollarsOf(others))).toFixed(2);
-  return { name, calls, readUnits, writeUnits, dollars };
-}
-
-const tableOf = (title: string, dollars: string, figures: ResultTable["figures"]): ResultTable => ({
-  title,
-  headings: ["calls", "read units", "write units", dollars],
-  figures,
-});

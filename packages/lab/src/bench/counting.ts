@@ -1,0 +1,100 @@
+// Counts calls and capacity units on the local system, for the tables of costs.
+import { createRequire } from "node:module";
+import { join } from "node:path";
+import { pass } from "@todoke/local/faults/gateway";
+import { type Call, recordsIn } from "@todoke/local/faults/wire";
+import { type System, startSystem } from "@todoke/local/system/system";
+import { tables } from "../things.ts";
+import type { ResultTable } from "./measure.ts";
+import { dollarsOf, type Usage } from "./prices.ts";
+
+/** Lambda's time cannot be counted on this machine. These are estimates. */
+export const SECONDS = { sweep: 0.3, request: 0.1, single: 0.03, batch: 0.05 };
+
+type Counted = Required<Pick<Usage, "readUnits" | "writeUnits" | "sqsCalls" | "snsCalls">> & {
+  calls: number;
+};
+
+/** @param contestant the consumer's file in `contestants/` */
+export function startCounted(contestant: string, folder: string): Promise<System> {
+  return startSystem({
+    app: {
+      consumer: { module: join(import.meta.dirname, `../contestants/${contestant}.ts`) },
+      sweeper: { module: createRequire(import.meta.url).resolve("@todoke/functions/sweeper") },
+      subscribers: {},
+      tables,
+    },
+    stateDirectory: join(folder, contestant),
+    engineCacheDirectory: join(folder, "engines"),
+    fresh: true,
+    fifo: false,
+    concurrency: 1,
+    quickRetries: true,
+    redeliverySeconds: undefined,
+    sweepIntervalSeconds: 3_600,
+    onProblem: (problem) => void process.stderr.write(`${problem}\n`),
+  });
+}
+
+/** Lambda adds two log lines of its own to each invocation. */
+export const invoked = (invocations: number, seconds: number, logLines: number): Usage => ({
+  invocations,
+  lambdaSeconds: invocations * seconds,
+  logLines: invocations * (logLines + 2),
+});
+
+export const nothing = (): Counted => ({
+  calls: 0,
+  readUnits: 0,
+  writeUnits: 0,
+  sqsCalls: 0,
+  snsCalls: 0,
+});
+
+/** Adds the calls of `work` to `total`. The DynamoDB engine reports the units, as AWS does. */
+export async function count(
+  { gateway }: System,
+  work: () => Promise<unknown>,
+  times = 1,
+  total = nothing(),
+  isLeftOut: (call: Call) => boolean = () => false,
+): Promise<Counted> {
+  const stop = gateway.onCall((call) => {
+    // The local system's own calls stand in for Lambda's pollers.
+    if (!/^(api|sweeper|consumer-\d+)$/.test(call.caller) || isLeftOut(call)) return pass;
+    if (call.phase === "request") {
+      total.calls += times;
+      if (call.service === "dynamodb") {
+        const body = JSON.stringify({ ...call.parsed, ReturnConsumedCapacity: "TOTAL" });
+        return { kind: "change", body: Buffer.from(body), mapAnswer: (answer) => answer };
+      }
+      total[`${call.service}Calls`] += times;
+    } else if (call.service === "dynamodb") {
+      const unit = /Get|Query|Scan/.test(call.operation) ? "readUnits" : "writeUnits";
+      const consumed = recordsIn(
+        [JSON.parse(call.responseBody.toString()).ConsumedCapacity].flat(),
+      );
+      for (const { CapacityUnits } of consumed) total[unit] += times * Number(CapacityUnits);
+    }
+    return pass;
+  });
+  await work().finally(stop);
+  return total;
+}
+
+/** @param others what the gateway cannot see */
+export function rowOf(name: string, counted: Counted, times: number, others: Usage) {
+  const { calls, readUnits, writeUnits } = counted;
+  const dollars = (times * (dollarsOf(counted) + dollarsOf(others))).toFixed(2);
+  return { name, calls, readUnits, writeUnits, dollars };
+}
+
+export const tableOf = (
+  title: string,
+  dollars: string,
+  figures: ResultTable["figures"],
+): ResultTable => ({
+  title,
+  headings: ["calls", "read units", "write units", dollars],
+  figures,
+});

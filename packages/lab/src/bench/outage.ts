@@ -1,0 +1,73 @@
+import { PurgeQueueCommand, ReceiveMessageCommand } from "@aws-sdk/client-sqs";
+import { limits } from "@todoke/core/base/limits";
+import { kinds } from "@todoke/core/ops/kinds";
+import { QUICK_PAUSES_SECONDS } from "@todoke/core/retrying/policy";
+import { retryKinds } from "@todoke/core/retrying/rows";
+import type { Call } from "@todoke/local/faults/wire";
+import { toRecord } from "@todoke/local/lambda/event-source";
+import { sendMessages, toMessage } from "@todoke/local/system/producer";
+import type { System } from "@todoke/local/system/system";
+import { count, invoked, nothing, rowOf, SECONDS, startCounted, tableOf } from "./counting.ts";
+import { counterMessage, type ResultTable } from "./measure.ts";
+
+const EVENTS = 10_000;
+
+/** Counts the attempts of events whose `load` keeps failing. */
+export async function outageCosts(folder: string): Promise<ResultTable> {
+  await using cleanup = new AsyncDisposableStack();
+  const system = await startCounted("bench-outage-todoke", folder);
+  cleanup.defer(system.stop);
+  const { clients, messaging } = system;
+  // The attempts are made here, so that each batch has the same messages.
+  await messaging.withShortPolls(system.consumer.pause());
+
+  const rows = [];
+  for (const [name, size, seconds] of [
+    ["one event", 1, SECONDS.single],
+    ["ten events", limits.batchSize, SECONDS.batch],
+  ] as const) {
+    const bodies = Array.from(
+      { length: size },
+      (_, index) => counterMessage(`${size}-${index}`).body,
+    );
+    await sendMessages(clients.sqs, messaging.events.url, bodies.map(toMessage));
+    const phase = async (title: string, attempts: number) => {
+      const total = nothing();
+      for (let made = 0; made < attempts; made += 1) {
+        await count(system, () => attempt(system), 1, total, isOfProcess);
+      }
+      // Each attempt is also one receive.
+      const others = { ...invoked(attempts, seconds, size + 1), sqsCalls: attempts };
+      return rowOf(`${name}: ${title}`, total, EVENTS / size, others);
+    };
+    const quick = QUICK_PAUSES_SECONDS.length;
+    const anHour = 3_600 / limits.visibilitySeconds;
+    rows.push(await phase(`the first ${quick} attempts`, quick));
+    rows.push(await phase(`${anHour} attempts in each hour`, anHour));
+    await clients.sqs.send(new PurgeQueueCommand({ QueueUrl: messaging.events.url }));
+  }
+  return tableOf("an outage", "dollars for 10,000 events", rows);
+}
+
+/** Ends the pauses, and delivers all messages as one batch. */
+async function attempt({ clients, messaging, consumer }: System): Promise<void> {
+  const { events } = messaging;
+  for (const message of messaging.hiddenIn(events))
+    message.shorten(limits.visibilitySeconds * 1_000);
+  const { Messages = [] } = await clients.sqs.send(
+    new ReceiveMessageCommand({
+      QueueUrl: events.url,
+      MaxNumberOfMessages: limits.batchSize,
+      MessageSystemAttributeNames: ["All"],
+    }),
+  );
+  const Records = Messages.map((message) => toRecord(message, events.arn));
+  const outcome = await consumer.pool.invoke({ Records });
+  if (outcome.kind !== "returned") throw new Error(`The consumer ${outcome.kind}`);
+}
+
+const OF_ONE_EVENT = [kinds.crash, ...retryKinds("consumer")].map(({ kind }) => kind);
+
+/** The dashboard's counters and signals. A process writes them by time, not for each event. */
+const isOfProcess = ({ parsed }: Call): boolean =>
+  parsed.TableName === "Ops" && !OF_ONE_EVENT.includes(Object(parsed.Key ?? parsed.Item).kind?.S);

@@ -1,0 +1,16 @@
+import { defineEvent } from "@todoke/core/definition/event";
+import { createConsumer } from "@todoke/functions/create-consumer";
+import { counterSchema } from "./counter-schema.ts";
+
+// DynamoDB works, so each attempt pays for all of its calls. It does not charge for those it refuses.
+const counterRaised = defineEvent({
+  type: "counter.raised",
+  schema: counterSchema,
+  eventId: ({ id }) => id,
+  load: async () => {
+    throw new Error("The price API answered 503");
+  },
+  write: () => [],
+});
+
+export const handler = createConsumer({ events: [counterRaised] });
