@@ -17,6 +17,7 @@ import { SearchPage } from "./pages/events/search.tsx";
 import { OverviewPage } from "./pages/health/overview.tsx";
 import { SweeperPage } from "./pages/health/sweeper.tsx";
 import { SystemPage } from "./pages/health/system.tsx";
+import { RetryingPage } from "./pages/retrying/retrying.tsx";
 import { SandboxPage } from "./pages/sandbox/sandbox.tsx";
 import { settings } from "./settings/settings.ts";
 import { loadWords, t } from "./text/text.ts";
@@ -26,6 +27,7 @@ import "./styles/elements.css";
 import "./styles/frame.css";
 import "./styles/pages.css";
 import "./styles/dead-letters.css";
+import "./styles/retrying.css";
 import "./styles/status.css";
 import "./styles/charts.css";
 import "./styles/pipeline.css";
@@ -39,6 +41,7 @@ function App() {
         <Route path="/" component={OverviewPage} />
         <Route path="/events" component={EventsPage} />
         <Route path="/events/:id" component={EventPage} />
+        <Route path="/retrying" component={RetryingPage} />
         <Route path="/search" component={SearchPage} />
         <Route path="/dead-letters" component={DeadLettersPage} />
         <Route path="/dead-letters/:id" component={DeadLetterPage} />

@@ -1,7 +1,7 @@
 import { cpus } from "node:os";
 import { resolve } from "node:path";
 import { startWhole } from "@todoke/testing/app/whole";
-import { failure, putFailures, putRows, sentRow } from "@todoke/testing/fill";
+import { failure, putFailures, putRetries, putRows, retry, sentRow } from "@todoke/testing/fill";
 import { buildPage } from "@todoke/tools/build-page";
 import { chromium } from "playwright-core";
 import { findChromium, noBrowser } from "./chromium.ts";
@@ -9,6 +9,7 @@ import { findChromium, noBrowser } from "./chromium.ts";
 // `npm run page-times`: fills a local system and prints how long each page takes to show its data.
 
 const ROWS = 20_000;
+const RETRYING = 10_000;
 const LOADS = 3;
 const GOAL_MILLISECONDS = 1_000;
 
@@ -54,25 +55,49 @@ const job = await fetch(`${web.url}/api/v1/jobs`, {
 const jobId = String(Object(await job.json()).id);
 
 /** A page is useful when it shows `useful`. Some go on reading until they show `complete`. */
-const pages: readonly (readonly [name: string, path: string, useful: RegExp, complete?: RegExp])[] =
-  [
-    ["Overview", "/", /20,000/],
-    ["Events", "/events", /29999/, /20,000 events/],
-    ["Events of one type", "/events?event_type=order.placed", /29999/, /20,000 events/],
-    ["Event", "/events/10532", /Sent by consumer/],
-    ["Dead letters: groups and list", "/dead-letters", /4,000.*69\d\d\d/],
-    ["Dead letter", `/dead-letters/${failures[0]?.id}`, /K-1000/],
-    ["Search: event id", "/search?text=10532", /Sent by consumer/],
-    ["Search: order 10532", "/search?text=order+10532", /in total/, /Search complete/],
-    ["Search: dead letter's id", "/search?text=50532", /in total/, /Search complete/],
-    ["Search: customer's number", "/search?text=K-1234", /in total/, /Search complete/],
-    ["Subscribers", "/subscribers", /Protocol|no subscribers/],
-    ["Sweeper", "/sweeper", /Missed runs/],
-    ["Activity", "/activity", /Page times/],
-    ["Job", `/jobs/${jobId}`, /10001/],
-    ["System", "/system", /No TTL on pending rows/],
-    ["Sandbox", "/sandbox", /29999/],
-  ];
+type Timed = readonly [name: string, path: string, useful: RegExp, complete?: RegExp];
+
+const pages: readonly Timed[] = [
+  ["Overview", "/", /20,000/],
+  ["Events", "/events", /29999/, /20,000 events/],
+  ["Events of one type", "/events?event_type=order.placed", /29999/, /20,000 events/],
+  ["Event", "/events/10532", /Sent by consumer/],
+  ["Dead letters: groups and list", "/dead-letters", /4,000.*69\d\d\d/],
+  ["Dead letter", `/dead-letters/${failures[0]?.id}`, /K-1000/],
+  ["Search: event id", "/search?text=10532", /Sent by consumer/],
+  ["Search: order 10532", "/search?text=order+10532", /in total/, /Search complete/],
+  ["Search: dead letter's id", "/search?text=50532", /in total/, /Search complete/],
+  ["Search: customer's number", "/search?text=K-1234", /in total/, /Search complete/],
+  ["Subscribers", "/subscribers", /Protocol|no subscribers/],
+  ["Sweeper", "/sweeper", /Missed runs/],
+  ["Activity", "/activity", /Page times/],
+  ["Job", `/jobs/${jobId}`, /10001/],
+  ["System", "/system", /No TTL on pending rows/],
+  ["Sandbox", "/sandbox", /29999/],
+];
+
+const pagesWithRetries: readonly Timed[] = [
+  ["With retries: Overview", "/", /20,000/],
+  ["With retries: Retrying", "/retrying", /10,000 events.*80000/],
+  ["With retries: one reason", "/retrying?reason=not_yet", /5,000 events.*80001/],
+  ["With retries: Event", "/events/80532", /not recorded yet/],
+  ["With retries: search for an id", "/search?text=80532", /in total.*80532/],
+  ["With retries: search for a part of an id", "/search?text=8053", /in total.*80532/],
+];
+
+/** They count for an hour, although no attempt renews them. */
+function putRetrying(): Promise<void> {
+  const expires_at = new Date(Date.now() + 3_600_000).toISOString();
+  const waits = { reason: "not_yet", waits_for: "The invoice does not exist" } as const;
+  const retries = Array.from({ length: RETRYING }, (_, index) =>
+    retry(
+      String(80_000 + index),
+      { expires_at, ...(index % 2 === 1 && waits) },
+      { at: Date.now() - (RETRYING - index) * 10 },
+    ),
+  );
+  return putRetries(system.clients.dynamodb, retries);
+}
 
 const browser = await chromium.launch({ executablePath });
 running.defer(() => browser.close());
@@ -94,7 +119,7 @@ async function load(path: string, texts: readonly RegExp[]): Promise<number[]> {
 print(`Median of ${LOADS} loads in milliseconds, on ${cpus().length} × ${cpus()[0]?.model}\n`);
 print("| page | useful | complete |\n| --- | ---: | ---: |");
 const slow: string[] = [];
-for (const [name, path, useful, complete] of pages) {
+async function measure([name, path, useful, complete]: Timed): Promise<void> {
   const loads: number[][] = [];
   while (loads.length < LOADS)
     loads.push(await load(path, complete ? [useful, complete] : [useful]));
@@ -106,6 +131,9 @@ for (const [name, path, useful, complete] of pages) {
   print(`| ${name} | ${median(0)} | ${complete ? median(1) : ""} |`);
   if (median(0) > GOAL_MILLISECONDS) slow.push(name);
 }
+for (const page of pages) await measure(page);
+await putRetrying();
+for (const page of pagesWithRetries) await measure(page);
 print(
   slow.length === 0
     ? "\nEvery page is useful within one second."

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
-import { putFailures, undelivered } from "@todoke/testing/fill";
+import { putFailures, putRetries, retry, undelivered } from "@todoke/testing/fill";
 import axe, { type ElementContext, type Result, type RunOptions } from "axe-core";
 import type { Page, Route } from "playwright-core";
 import { beforeAll, expect, inject, test, vi } from "vitest";
@@ -14,17 +14,22 @@ useBrowser();
 
 const paths = [
   ...["/", "/events", "/events/sent-1", "/dead-letters", "/sweeper", "/activity", "/system"],
-  "/personal-data",
+  ...["/personal-data", "/retrying", "/retrying?type=none", "/events/unsent-1"],
   ...["/subscribers", "/dead-letters?kind=undelivered", "/sandbox", "/search?text=sent"],
 ];
 
-/** Events in each state, dead letters, an undelivered notification, an action and a job. */
+/** Events in each state, retries, dead letters, an undelivered notification, an action and a job. */
 beforeAll(async () => {
   await send([order("sent-1"), order("sent-2"), order("wrong", { currency: "yen" })]);
   await recorded(2, "sent");
   await act("POST", "/events/sent-1/republish", { reason: "Lost somewhere", force: true });
   await send([order("sent-1", { freight: 1 })]);
   await putFailures(system.clients.dynamodb, [undelivered("sent-2")]);
+  const inGroup = { message_group_id: "K-0815", expires_at: "2999-01-01T00:00:00.000Z" };
+  await putRetries(system.clients.dynamodb, [
+    retry("unsent-1", inGroup),
+    retry("unsent-2", { ...inGroup, reason: "behind_a_failure", error: undefined }),
+  ]);
   await vi.waitUntil(async () => (await act("GET", "/dead-letters")).count === 2, 20_000);
   const { items } = await act("GET", "/dead-letters/list");
   const events = { event_ids: ["sent-1"] };

@@ -1,7 +1,7 @@
 import { setTimeout as wait } from "node:timers/promises";
 import { isoTime } from "@todoke/core/base/time";
 import { pass } from "@todoke/local/faults/gateway";
-import { failure, putFailures, putRows, sentRow } from "@todoke/testing/fill";
+import { failure, putFailures, putRetries, putRows, retry, sentRow } from "@todoke/testing/fill";
 import type { Page, Request } from "playwright-core";
 import { expect, test } from "vitest";
 import { POLLS } from "../../lab/src/bench/polls.ts";
@@ -135,6 +135,17 @@ test("a filter that matches nothing reads the table once, and then polls its fir
   expect(asked.filter((path) => path.includes("never.sent"))).toEqual([
     "/events?event_type=never.sent",
   ]);
+});
+
+test("the list of retrying events waits five seconds per thousand rows", async () => {
+  const expires_at = "2999-01-01T00:00:00.000Z";
+  const retries = Array.from({ length: 3_000 }, (_, index) => retry(`r-${index}`, { expires_at }));
+  await putRetries(system.clients.dynamodb, retries);
+  // The filter matches none, and the API still reads them all.
+  const { skip } = await watch("/retrying?type=never.sent", "No event matches");
+  await skip(600_000);
+  expect((await skip(14_000)).asked.join()).not.toContain("/retrying");
+  expect((await skip(2_000)).asked.join()).toContain("/retrying");
 });
 
 test("a search is not repeated", async () => {

@@ -9,6 +9,7 @@ import { number, t } from "../text/text.ts";
 export const places = [
   { id: "overview", path: "/", key: "o" },
   { id: "events", path: "/events", key: "e" },
+  { id: "retrying", path: "/retrying", key: "r" },
   { id: "letters", path: "/dead-letters", key: "d" },
   { id: "subscribers", path: "/subscribers", key: "u" },
   { id: "sweeper", path: "/sweeper", key: "s" },

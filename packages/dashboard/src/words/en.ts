@@ -3,6 +3,7 @@ import * as deadLetters from "./en/dead-letters.ts";
 import * as erase from "./en/erase.ts";
 import * as events from "./en/events.ts";
 import * as pipeline from "./en/pipeline.ts";
+import * as retrying from "./en/retrying.ts";
 import * as sandbox from "./en/sandbox.ts";
 import * as status from "./en/status.ts";
 import * as sweeper from "./en/sweeper.ts";
@@ -21,6 +22,7 @@ export const words = {
   ...status.words,
   ...pipeline.words,
   ...events.words,
+  ...retrying.words,
   ...deadLetters.words,
   ...erase.words,
   ...sweeper.words,

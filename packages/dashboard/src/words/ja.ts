@@ -4,6 +4,7 @@ import * as deadLetters from "./ja/dead-letters.ts";
 import * as erase from "./ja/erase.ts";
 import * as events from "./ja/events.ts";
 import * as pipeline from "./ja/pipeline.ts";
+import * as retrying from "./ja/retrying.ts";
 import * as sandbox from "./ja/sandbox.ts";
 import * as status from "./ja/status.ts";
 import * as sweeper from "./ja/sweeper.ts";
@@ -22,6 +23,7 @@ export const words: typeof english = {
   ...status.words,
   ...pipeline.words,
   ...events.words,
+  ...retrying.words,
   ...deadLetters.words,
   ...erase.words,
   ...sweeper.words,

@@ -5,13 +5,14 @@ import type {
   EventDetail,
   EventPayload,
   EventState,
+  RetryingEvent,
 } from "@todoke/api/contract";
 import { createSignal, For, type JSX, Match, Show, Switch } from "solid-js";
 import { api, ask, now, Refused, until } from "../../api/client.ts";
 import { createPolled } from "../../api/live.ts";
 import { Button } from "../../elements/button.tsx";
 import { Icon } from "../../elements/icon.tsx";
-import { Empty, Loaded } from "../../elements/loaded.tsx";
+import { Empty, Loaded, Skeleton } from "../../elements/loaded.tsx";
 import { Fact, Facts, Panel } from "../../elements/panel.tsx";
 import { Pill, StatePill } from "../../elements/pill.tsx";
 import { CodeBlock, Copy, Id, Moment } from "../../elements/values.tsx";
@@ -20,6 +21,7 @@ import { Checkbox } from "../../forms/fields.tsx";
 import { cameFrom } from "../../frame/frame.tsx";
 import { PageHead } from "../../frame/page-head.tsx";
 import { DeadLetterTable } from "../../rows/dead-letter-table.tsx";
+import { RetryingTable } from "../../rows/retrying-table.tsx";
 import { createShortcuts } from "../../state/keyboard.ts";
 import { has } from "../../state/session.ts";
 import { duration, moment, relative, t } from "../../text/text.ts";
@@ -39,6 +41,10 @@ function OneEvent(props: { id: string }): JSX.Element {
   const detail = createPolled(`event ${props.id}`, (signal) =>
     ask(api.events[":event_id"].$get({ param, query: { include: "receipt" } }, until(signal))),
   );
+  const retrying = createPolled(`retries of ${props.id}`, (signal) =>
+    ask(api.events[":event_id"].retrying.$get({ param }, until(signal))),
+  );
+  const retries = () => retrying.data?.items ?? [];
   const event = () => detail.data?.event;
   const publishable = () =>
     event()?.state === "no_notification" || event()?.erased_at ? undefined : event();
@@ -92,9 +98,25 @@ function OneEvent(props: { id: string }): JSX.Element {
           </Show>
         }
       />
-      <Show when={!isMissing()} fallback={<Missing id={props.id} />}>
-        <Loaded of={detail}>{(known) => <Details detail={known()} />}</Loaded>
-      </Show>
+      <Switch>
+        <Match when={!isMissing()}>
+          <Retries events={retries()} />
+          <Loaded of={detail}>{(known) => <Details detail={known()} retries={retries()} />}</Loaded>
+        </Match>
+        <Match when={retries().some(({ reader }) => reader === "consumer")}>
+          <Empty kind="nothing" title={t().retrying.notRecorded}>
+            <p>{t().retrying.notRecordedBody}</p>
+          </Empty>
+          <Retries events={retries()} />
+        </Match>
+        <Match when={retrying.data || retrying.error}>
+          <Missing id={props.id} />
+          <Retries events={retries()} />
+        </Match>
+        <Match when={true}>
+          <Skeleton />
+        </Match>
+      </Switch>
       <Switch>
         <Match when={acting() === "republish" && event()}>
           {(known) => <RepublishDialog event={known()} onClose={close} />}
@@ -145,7 +167,17 @@ function Missing(props: { id: string }): JSX.Element {
   );
 }
 
-function Details(props: { detail: EventDetail }): JSX.Element {
+function Retries(props: { events: readonly RetryingEvent[] }): JSX.Element {
+  return (
+    <Show when={props.events.length > 0}>
+      <Panel flush title={t().frame.places.retrying}>
+        <RetryingTable events={props.events} />
+      </Panel>
+    </Show>
+  );
+}
+
+function Details(props: { detail: EventDetail; retries: readonly RetryingEvent[] }): JSX.Element {
   const event = () => props.detail.event;
   return (
     <div class="columns">
@@ -154,7 +186,7 @@ function Details(props: { detail: EventDetail }): JSX.Element {
           <Show when={!event()}>
             <p class="quiet">{t().event.expiredBody}</p>
           </Show>
-          <Timeline detail={props.detail} />
+          <Timeline detail={props.detail} retries={props.retries} />
         </Panel>
         <Show when={props.detail.dead_letters.length > 0}>
           <Panel flush title={t().search.deadLetters}>

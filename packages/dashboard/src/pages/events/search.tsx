@@ -21,6 +21,7 @@ import { EventLink, Id } from "../../elements/values.tsx";
 import { PageHead } from "../../frame/page-head.tsx";
 import { DeadLetterTable } from "../../rows/dead-letter-table.tsx";
 import { csvColumns, EventColumns, EventRow } from "../../rows/event-row.tsx";
+import { RetryingTable } from "../../rows/retrying-table.tsx";
 import { createRowKeys } from "../../state/keyboard.ts";
 import { has } from "../../state/session.ts";
 import { countText, fullMoment, number, t } from "../../text/text.ts";
@@ -81,7 +82,7 @@ function distinct<Item>(items: readonly Item[], idOf: (item: Item) => string): I
   return [...Map.groupBy(items, idOf).values()].flatMap((same) => same.slice(0, 1));
 }
 
-/** Shows the hits of the lookup at once, and adds those of the two searches as they arrive. */
+/** Shows the hits of the lookup at once, and adds those of the other searches as they arrive. */
 function Results(props: { text: string; found: Found }): JSX.Element {
   const words = () => t().search;
   const { text } = props;
@@ -91,6 +92,12 @@ function Results(props: { text: string; found: Found }): JSX.Element {
   const inDeadLetters = createSteps((cursor, signal) =>
     ask(api.search["dead-letters"].$get({ query: { text, cursor } }, until(signal))),
   );
+  const inRetrying = createSteps(async (_, signal) => {
+    const query = { text, limit: ROWS_AT_ONCE };
+    // One page is enough. The Retrying page has the others.
+    const { items, total } = await ask(api.retrying.$get({ query }, until(signal)));
+    return { items, total, next_cursor: undefined };
+  });
   // Only the progress bar needs the count, so it must not delay the first hits.
   const hasBegun = createMemo(() => inEvents.answers().length > 0);
   const eventCount = createMemo(() =>
@@ -118,8 +125,15 @@ function Results(props: { text: string; found: Found }): JSX.Element {
       ({ message_id }) => message_id,
     ),
   );
+  const retrying = createMemo(() =>
+    distinct(
+      [...props.found.retrying, ...inRetrying.answers().flatMap(({ items }) => items)],
+      ({ id }) => id,
+    ),
+  );
+  const retryingTotal = () => Math.max(retrying().length, inRetrying.answers()[0]?.total ?? 0);
 
-  const searches = [inEvents, inDeadLetters];
+  const searches = [inEvents, inDeadLetters, inRetrying];
   const isDone = () => searches.every(({ state }) => state() === "done");
   const isPaused = () => searches.some(({ state }) => state() === "paused");
   const resume = () => {
@@ -134,7 +148,8 @@ function Results(props: { text: string; found: Found }): JSX.Element {
       ? counted.count + (inDeadLetters.answers()[0]?.total ?? 0)
       : undefined;
   };
-  const isEmpty = () => events().length + deadLetters().length + props.found.expired.length === 0;
+  const isEmpty = () =>
+    [events(), retrying(), deadLetters(), props.found.expired].every(({ length }) => length === 0);
   const emptyTitle = () => {
     // A viewer's search cannot tell whether the event has arrived: it may be in a dead letter's body.
     if (!has("operator")) return words().bodiesNotSearched;
@@ -174,7 +189,7 @@ function Results(props: { text: string; found: Found }): JSX.Element {
       </div>
       <Show when={isPaused()}>
         <Show
-          when={inEvents.error() ?? inDeadLetters.error()}
+          when={inEvents.error() ?? inDeadLetters.error() ?? inRetrying.error()}
           fallback={
             <p>
               <Button onPress={resume}>{words().more}</Button>
@@ -205,6 +220,22 @@ function Results(props: { text: string; found: Found }): JSX.Element {
           </p>
         )}
       </For>
+      <Show when={retrying().length > 0}>
+        <Panel
+          flush
+          title={t().frame.places.retrying}
+          note={t().common.total(
+            countText({ count: retryingTotal(), capped: inRetrying.state() !== "done" }),
+          )}
+          actions={
+            <a class="small" href={`/retrying?${new URLSearchParams({ text })}`}>
+              {t().retrying.showAll}
+            </a>
+          }
+        >
+          <RetryingTable events={retrying()} />
+        </Panel>
+      </Show>
       <Hits
         title={t().frame.places.events}
         items={events()}

@@ -1,4 +1,4 @@
-import type { Delivery, EventDetail, Step } from "@todoke/api/contract";
+import type { Delivery, EventDetail, RetryingEvent, Step } from "@todoke/api/contract";
 import { For, type JSX, Show } from "solid-js";
 import { api, ask, now, until } from "../../api/client.ts";
 import { createPolled } from "../../api/live.ts";
@@ -6,11 +6,15 @@ import { Icon, type IconName } from "../../elements/icon.tsx";
 import { ProblemNote } from "../../elements/loaded.tsx";
 import { Moment } from "../../elements/values.tsx";
 import { deadLetterPath } from "../../rows/dead-letter-table.tsx";
+import { hasFailed, retryReasonText } from "../../rows/retrying-table.tsx";
 import { number, t } from "../../text/text.ts";
 import { JobLink } from "../activity/jobs.tsx";
 
 /** One event from the event queue to each subscriber, and then its expiry. */
-export function Timeline(props: { detail: EventDetail }): JSX.Element {
+export function Timeline(props: {
+  detail: EventDetail;
+  retries: readonly RetryingEvent[];
+}): JSX.Element {
   const steps = () => props.detail.timeline;
   const wasSent = () => !props.detail.event || steps().some(({ kind }) => kind === "sent");
   return (
@@ -19,7 +23,7 @@ export function Timeline(props: { detail: EventDetail }): JSX.Element {
         {(step) => <StepItem step={step} />}
       </For>
       <Show when={wasSent()}>
-        <Deliveries eventId={props.detail.event_id} />
+        <Deliveries eventId={props.detail.event_id} retries={props.retries} />
       </Show>
       <Show when={steps().find(({ kind }) => kind === "expires")}>
         {(step) => <StepItem step={step()} />}
@@ -37,8 +41,29 @@ const deliveryTones: Readonly<Record<Delivery["state"], StepView["tone"]>> = {
   untracked: "idle",
 };
 
+/** The inbox cannot tell a failure from a wait on purpose, and a retry row can. */
+function describeDelivery(
+  { subscriber, state }: Delivery,
+  retries: readonly RetryingEvent[],
+): StepView {
+  const retry = retries.find(({ reader }) => reader === `subscriber:${subscriber}`);
+  if (retry && ["failed", "not_seen", "untracked"].includes(state)) {
+    const title = t().retrying.atSubscriber(subscriber);
+    const tone = hasFailed(retry) ? "warn" : "accent";
+    return { icon: "subscribers", tone, title, note: retryReasonText(retry) };
+  }
+  const words = t().event;
+  const title = words.delivery[state](subscriber);
+  return {
+    icon: "subscribers",
+    tone: deliveryTones[state],
+    title,
+    note: words.deliveryNote[state],
+  };
+}
+
 /** A request of its own, so that the rest of the page works while SNS is unavailable. */
-function Deliveries(props: { eventId: string }): JSX.Element {
+function Deliveries(props: { eventId: string; retries: readonly RetryingEvent[] }): JSX.Element {
   const words = () => t().event;
   const param = { event_id: encodeURIComponent(props.eventId) };
   const deliveries = createPolled(`deliveries ${props.eventId}`, (signal) =>
@@ -49,10 +74,7 @@ function Deliveries(props: { eventId: string }): JSX.Element {
       <For each={deliveries.data?.items}>
         {(delivery) => (
           <Item
-            icon="subscribers"
-            tone={deliveryTones[delivery.state]}
-            title={words().delivery[delivery.state](delivery.subscriber)}
-            note={words().deliveryNote[delivery.state]}
+            {...describeDelivery(delivery, props.retries)}
             at={delivery.at}
             error={delivery.detail}
           >

@@ -81,6 +81,7 @@ export const words = {
     places: {
       overview: "Overview",
       events: "Events",
+      retrying: "Retrying",
       letters: "Dead letters",
       subscribers: "Subscribers",
       sweeper: "Sweeper",

@@ -68,7 +68,7 @@ export const words = {
       `Search complete: ${of(events, "event")}, ${of(deadLetters, "dead letter")} searched.`,
     more: "Continue searching",
     waiting: (messages: string) =>
-      `${of(messages, "message is", "messages are")} still waiting in the event queue and cannot be searched. Your event may be there.`,
+      `${of(messages, "message is", "messages are")} still waiting in the event queue. Search finds only those that are retrying, so your event may be there.`,
     queueEmpty: "No message is waiting in the event queue.",
     queueUnknown: "SQS is unavailable, so the number of waiting messages is unknown.",
     idsOnly: "Viewers search only ids. Operators also search business keys and contents.",

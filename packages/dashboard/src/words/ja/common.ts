@@ -84,6 +84,7 @@ export const words: typeof english = {
     places: {
       overview: "概要",
       events: "イベント",
+      retrying: "再試行中",
       letters: "デッドレター",
       subscribers: "サブスクライバー",
       sweeper: "スイーパー",

@@ -67,7 +67,7 @@ export const words: typeof english = {
       `検索完了（対象：イベント ${events} 件、デッドレター ${deadLetters} 件）`,
     more: "続きを検索",
     waiting: (messages) =>
-      `イベントキューで ${messages} 件が処理待ちです。キュー内は検索できないため、その中に含まれている可能性があります。`,
+      `イベントキューで ${messages} 件が処理待ちです。キュー内は再試行中のものしか検索できないため、その中に含まれている可能性があります。`,
     queueEmpty: "イベントキューに処理待ちのメッセージはありません。",
     queueUnknown: "SQS に接続できないため、処理待ちの件数は不明です。",
     idsOnly:

@@ -1,0 +1,93 @@
+import type { Overview, RetryingPage, RetryingQueue } from "@todoke/api/contract";
+import { For, type JSX, Show } from "solid-js";
+import { Empty } from "../../elements/loaded.tsx";
+import { readerName } from "../../rows/retrying-table.tsx";
+import { overview } from "../../state/session.ts";
+import { number, t } from "../../text/text.ts";
+
+// The list has only what attempts have written. What it lacks shows in SQS's counts and in the overview.
+
+/** Says why events may be missing. */
+export function Gaps(props: { page: RetryingPage }): JSX.Element {
+  const gaps = () => [
+    ...props.page.queues.flatMap((queue) => gapsOf(queue, overview.data)),
+    ...(props.page.subscribers_unknown ? [t().retrying.gaps.subscribers] : []),
+  ];
+  return (
+    <Show when={gaps().length > 0}>
+      <div class="caution retrying-gaps" role="note">
+        <strong>{t().retrying.incomplete}</strong>
+        <ul>
+          <For each={gaps()}>{(gap) => <li>{gap}</li>}</For>
+        </ul>
+      </div>
+    </Show>
+  );
+}
+
+function gapsOf(queue: RetryingQueue, known: Overview | undefined): string[] {
+  const { gaps } = t().retrying;
+  const name = readerName(queue.reader);
+  const isConsumer = queue.reader === "consumer";
+  const causes = isConsumer ? (known?.causes ?? []) : [];
+  const progress = isConsumer
+    ? known?.pipeline.consumer
+    : known?.subscribers?.find((one) => one.name === name)?.progress;
+  const isPaused = causes.some(({ code }) => code === "consumer_paused");
+  // A stall is no gap if the list has every message that is in flight.
+  const isStalled =
+    progress?.state === "stalled" &&
+    !isPaused &&
+    queue.retrying < Math.max(1, queue.in_flight ?? 0);
+  return [
+    causes.some(({ source }) => source === "dynamodb") && gaps.dynamodb,
+    isPaused && gaps.paused,
+    isStalled && gaps.stalled(name),
+    queue.capped && gaps.capped(name),
+    queue.has_unlisted && gaps.unlisted(name, number(queue.in_flight ?? 0), number(queue.retrying)),
+  ].filter((gap) => gap !== false);
+}
+
+/** An empty list is good news only if the queues are empty too. */
+export function NoRetries(props: { page: RetryingPage }): JSX.Element {
+  const words = () => t().retrying;
+  const counts = () =>
+    props.page.queues.flatMap(({ reader, waiting, in_flight }) => {
+      const name = readerName(reader);
+      if (waiting === undefined || in_flight === undefined) return words().queueUnknown(name);
+      const messages = waiting + in_flight;
+      return messages === 0 ? [] : words().inQueue(name, number(messages), number(in_flight));
+    });
+  const title = () => {
+    const { queues, subscribers_unknown } = props.page;
+    // Without a queue, the filter names no subscriber that exists.
+    const isFiltered = queues.some(({ retrying }) => retrying > 0) || queues.length === 0;
+    if (isFiltered && !subscribers_unknown) return t().events.empty.noMatch;
+    return counts().length > 0 || subscribers_unknown ? words().noneListed : undefined;
+  };
+  return (
+    <Show
+      when={title()}
+      fallback={
+        <Empty kind="good" title={words().nothing}>
+          <p>{words().queuesEmpty}</p>
+        </Empty>
+      }
+    >
+      {(known) => (
+        <Empty
+          kind="noMatch"
+          title={known()}
+          action={
+            <a class="button" href="/">
+              {words().toOverview}
+            </a>
+          }
+        >
+          <For each={counts()}>{(count) => <p>{count}</p>}</For>
+          <p>{words().whenListed}</p>
+        </Empty>
+      )}
+    </Show>
+  );
+}

@@ -1,0 +1,222 @@
+import { useLocation, useSearchParams } from "@solidjs/router";
+import type { RetryingPage as Answer, RetryingEvent, RetryReason } from "@todoke/api/contract";
+import { createEffect, createMemo, createSignal, type JSX, Show } from "solid-js";
+import { api, ask, until } from "../../api/client.ts";
+import { createList, secondsForCounting } from "../../api/live.ts";
+import { Button } from "../../elements/button.tsx";
+import { ExportButton } from "../../elements/export.tsx";
+import { ListError, Skeleton } from "../../elements/loaded.tsx";
+import { More } from "../../elements/table.tsx";
+import { Select, TextField } from "../../forms/fields.tsx";
+import { PageHead } from "../../frame/page-head.tsx";
+import { RetryingTable, readerName } from "../../rows/retrying-table.tsx";
+import { createRowKeys } from "../../state/keyboard.ts";
+import { has, me, overview } from "../../state/session.ts";
+import { countText, number, t } from "../../text/text.ts";
+import { Gaps, NoRetries } from "./gaps.tsx";
+
+// Object.keys() forgets the type of the keys.
+const reasons = () => Object.keys(t().retrying.reasons) as RetryReason[];
+
+function readFilter(search: string) {
+  const parameters = new URLSearchParams(search);
+  const get = (name: string) => parameters.get(name) || undefined;
+  return {
+    reader: get("reader"),
+    reason: reasons().find((reason) => reason === get("reason")),
+    type: get("type"),
+    group: get("group"),
+    text: get("text")?.trim() || undefined,
+  };
+}
+type Filter = ReturnType<typeof readFilter>;
+
+const load = (filter: Filter, limit: number, cursor: string | undefined, signal: AbortSignal) =>
+  ask(api.retrying.$get({ query: { ...filter, cursor, limit } }, until(signal)));
+
+const csvColumns = [
+  "event_id",
+  "event_type",
+  "reader",
+  "reason",
+  "waits_for",
+  "error",
+  "attempts",
+  "first_at",
+  "next_at",
+  "deadline",
+  "message_group_id",
+  "behind_event_id",
+  "message_id",
+] as const;
+
+/** The events that SQS will deliver again, to the consumer or to a subscriber. */
+export function RetryingPage(): JSX.Element {
+  const route = useLocation();
+  // While the router leaves this page, the query string is already that of the next one.
+  const search = createMemo<string>(
+    (before) => (route.pathname === "/retrying" ? route.search : before),
+    "",
+  );
+  const filter = createMemo(() => readFilter(search()));
+  const [listed, setListed] = createSignal<{ filter: Filter; page: Answer }>();
+  const firstPage = () => (listed()?.filter === filter() ? listed()?.page : undefined);
+  const totalText = ({ total, queues }: Answer) => {
+    const capped = queues.some((queue) => queue.capped);
+    return t().events.total(countText({ count: total, capped }), total);
+  };
+  createRowKeys();
+  return (
+    <>
+      <PageHead
+        title={t().frame.places.retrying}
+        beside={
+          <Show when={firstPage()}>{(page) => <span class="quiet">{totalText(page())}</span>}</Show>
+        }
+        actions={
+          // Keyed: changing the filter cancels a running export.
+          <Show keyed when={filter()}>
+            {(current) => (
+              <ExportButton
+                name="retrying"
+                columns={csvColumns}
+                load={(cursor, signal) => load(current, 200, cursor, signal)}
+              />
+            )}
+          </Show>
+        }
+      />
+      <Filters filter={filter()} />
+      <Show when={firstPage()}>{(page) => <Gaps page={page()} />}</Show>
+      <Show keyed when={filter()}>
+        {(current) => (
+          <Matches
+            filter={current}
+            firstPage={firstPage()}
+            onListed={(page) => setListed({ filter: current, page })}
+          />
+        )}
+      </Show>
+    </>
+  );
+}
+
+function Filters(props: { filter: Filter }): JSX.Element {
+  const [, set] = useSearchParams();
+  const words = () => t().retrying;
+  const all = () => ({ value: "", label: t().events.filters.all });
+  const readers = () => {
+    // Only a subscriber that `subscribe` has made has a progress.
+    const own = (overview.data?.subscribers ?? []).filter(({ progress }) => progress);
+    const names = own.map(({ name }) => `subscriber:${name}`);
+    return [...new Set(["consumer", ...names, props.filter.reader ?? "consumer"])];
+  };
+  return (
+    <section class="panel more-filters retrying-filters" aria-label={t().events.filters.label}>
+      <Select
+        label={words().reader}
+        value={props.filter.reader ?? ""}
+        options={[all(), ...readers().map((value) => ({ value, label: readerName(value) }))]}
+        onChange={(reader) => set({ reader })}
+      />
+      <Select
+        label={words().columns.reason}
+        value={props.filter.reason ?? ""}
+        options={[all(), ...reasons().map((value) => ({ value, label: words().reasons[value] }))]}
+        onChange={(reason) => set({ reason })}
+      />
+      <TextField
+        label={t().events.columns.event_type}
+        value={props.filter.type ?? ""}
+        onChange={(type) => set({ type: type.trim() })}
+      />
+      <TextField
+        label={words().idPart}
+        value={props.filter.text ?? ""}
+        onChange={(text) => set({ text: text.trim() })}
+      />
+      <Show when={props.filter.group || (me.data?.fifo && has("operator"))}>
+        <TextField
+          label={words().group}
+          value={props.filter.group ?? ""}
+          onChange={(group) => set({ group: group.trim() })}
+        />
+      </Show>
+      <Show when={Object.values(props.filter).some(Boolean)}>
+        <a class="button button-quiet" href="/retrying">
+          {t().events.filters.clear}
+        </a>
+      </Show>
+    </section>
+  );
+}
+
+const PAGE_ROWS = 50;
+/** A request reads all rows. They are small, so ten cost as much as one row of another list. */
+const ROWS_PER_COUNTED_ROW = 10;
+
+function Matches(props: {
+  filter: Filter;
+  firstPage: Answer | undefined;
+  onListed: (firstPage: Answer) => void;
+}): JSX.Element {
+  const { filter } = props; // Constant: another value creates the component again.
+  const { list, more, show, reload } = createList<RetryingEvent>(
+    `retrying ${JSON.stringify(filter)}`,
+    async (cursor, signal) => {
+      const page = await load(filter, PAGE_ROWS, cursor, signal);
+      if (cursor === undefined) props.onListed(page);
+      return page;
+    },
+    ({ id }) => id,
+    {
+      drains: true,
+      everySeconds: () =>
+        secondsForCounting((props.firstPage?.scanned ?? 0) / ROWS_PER_COUNTED_ROW),
+      seen: () => {
+        const rows = [...document.querySelectorAll("[data-row]")];
+        return rows.findIndex((row) => row.getBoundingClientRect().bottom > 0);
+      },
+    },
+  );
+  /** New events are at the end. While the list has a next page, they come with that. */
+  const fresh = () =>
+    list.next === undefined ? (list.total ?? 0) - list.items.length + list.gone.length : 0;
+  // No row is left that a click could mean.
+  createEffect(() => list.items.length > 0 && list.gone.length === list.items.length && show());
+  return (
+    <>
+      <ListError list={list} onRetry={reload} />
+      <Show
+        when={list.items.length > 0}
+        fallback={
+          <Show
+            when={list.loaded && props.firstPage}
+            fallback={list.error ? undefined : <Skeleton lines={8} />}
+          >
+            {(page) => <NoRetries page={page()} />}
+          </Show>
+        }
+      >
+        <div class="panel">
+          <div class="fresh" role="status">
+            <Show when={fresh() > 0 || list.gone.length > 0}>
+              <Button icon="refresh" look="main" small onPress={() => void show()}>
+                {fresh() > 0
+                  ? t().events.fresh(number(fresh()))
+                  : t().events.gone(number(list.gone.length))}
+              </Button>
+            </Show>
+          </div>
+          <RetryingTable events={list.items} gone={list.gone} />
+          <More
+            more={list.next !== undefined}
+            busy={list.loading}
+            onMore={() => void more()}
+            end={t().retrying.legend}
+          />
+        </div>
+      </Show>
+    </>
+  );
+}

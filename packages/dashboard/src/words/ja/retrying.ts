@@ -1,0 +1,68 @@
+import type * as english from "../en/retrying.ts";
+
+export const words: typeof english.words = {
+  retrying: {
+    reasons: {
+      not_yet: "意図的に待機中（NotYet）",
+      row_missing: "必要な行の作成待ち",
+      behind_a_failure: "先行イベントの完了待ち",
+      claimed: "同じ通知を別プロセスが処理中",
+      load_failed: "load() が失敗",
+      handler_failed: "ハンドラーが失敗",
+      row_changed: "読んだ行の変更が続いている",
+      transaction_conflict: "同じ行への書き込みが競合",
+      throttled: "データベースがスロットリング中",
+      unavailable: "データベースに接続できない",
+      out_of_time: "関数の実行時間が不足",
+      not_published: "記録済みだが未送信",
+      not_marked: "送信済みの記録に失敗",
+      not_dead_lettered: "デッドレターの保存に失敗",
+    },
+    postgres: "Postgres に接続できない",
+    consumer: "コンシューマー",
+    columns: {
+      event: "イベント",
+      reason: "待っている理由",
+      attempts: "試行回数",
+      next: "次の試行",
+      deadline: "期限",
+    },
+    reader: "処理する関数",
+    since: (at) => `初回 ${at}`,
+    group: "メッセージグループ",
+    unread: "メッセージ",
+    dueNow: "配信待ち",
+    holdsGroup: "同じグループの後続が待機中",
+    behind: "先行イベント",
+    legend:
+      "待ち時間の長い順です。期限を過ぎるとデッドレター（サブスクライバーでは未配信）になります。",
+    nothing: "再試行中のイベントはありません",
+    queuesEmpty: "キューに処理待ちのメッセージはありません。",
+    noneListed: "一覧に載っているイベントはありません",
+    whenListed:
+      "イベントは、試行が失敗するか待機を選んだ時点で一覧に載ります。関数がクラッシュした、タイムアウトした、実行されていない、または DynamoDB が書き込みを拒否した場合は載りません。",
+    inQueue: (reader, messages, inFlight) =>
+      `${reader}：キューに ${messages} 件あり、うち ${inFlight} 件が処理中または再試行待ちです。`,
+    queueUnknown: (reader) => `${reader}：SQS からメッセージ数を取得できません。`,
+    toOverview: "概要を開く",
+    incomplete: "一覧に載っていないイベントがある可能性があります",
+    gaps: {
+      dynamodb:
+        "DynamoDB がコンシューマーの書き込みを拒否しているため、再試行の情報を保存できていない可能性があります。",
+      stalled: (reader) =>
+        `${reader}：処理が止まっています。クラッシュやタイムアウトで終わった試行は一覧に載りません。`,
+      paused:
+        "コンシューマーは一時停止中です。そのイベントは一覧から消え、再開すると再び表示されます。",
+      capped: (reader) =>
+        `${reader}：件数が多いため、一部だけを読み込みました。ID 全体で検索すれば、どのイベントも見つかります。`,
+      unlisted: (reader, inFlight, listed) =>
+        `${reader}：SQS では ${inFlight} 件が処理中または再試行待ちですが、一覧には ${listed} 件しかありません。残りは処理中か、試行の情報が保存されていません。`,
+      subscribers: "SNS または SQS が応答しないため、サブスクライバーの分は表示できません。",
+    },
+    notRecorded: "このイベントはまだ記録されていません",
+    notRecordedBody: "再試行中です。メッセージは SQS にあり、再び配信されます。",
+    atSubscriber: (name) => `${name} が再試行中`,
+    showAll: "すべて表示",
+    idPart: "ID の一部",
+  },
+};
