@@ -12,6 +12,7 @@ import type { Backlog } from "@todoke/core/publishing/backlog";
 import type { Topic } from "@todoke/core/publishing/topic";
 import type { Recorder } from "@todoke/core/recording/record";
 import type { SqlRecorder } from "@todoke/core/recording/sql";
+import type { RetryPolicy } from "@todoke/core/retrying/policy";
 import { sendEvents } from "@todoke/core/sending/send";
 import type { Subscriber } from "@todoke/core/subscriber/subscriber";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
@@ -27,6 +28,8 @@ export interface Ports {
   readonly random: Random;
   readonly timeLeft: TimeLeft;
   readonly topicArn: string;
+  /** @default no quick retries */
+  readonly retryPolicy?: RetryPolicy;
   readonly queues: OperationsContext["queues"];
 }
 

@@ -23,7 +23,7 @@ import { type Decorators, type System, subscriberOf, wire } from "../wiring.ts";
 import { checkAnswer } from "./judge/audit.ts";
 import { checkBatch } from "./judge/messages.ts";
 import { labelEventId } from "./judge/subscriber.ts";
-import type { Message } from "./queue.ts";
+import { type Message, receiptHandleOf } from "./queue.ts";
 import type { Action, Process, ProcessKind, ProcessOptions } from "./state.ts";
 import type { World } from "./world.ts";
 
@@ -212,6 +212,7 @@ async function act(action: Action, system: System): Promise<string> {
 
 const toRecord = (message: Message, fifo: boolean): QueueRecord => ({
   messageId: message.id,
+  receiptHandle: receiptHandleOf(message),
   body: message.body,
   eventSourceARN: `arn:aws:sqs:ap-northeast-1:000000000000:events${fifo ? ".fifo" : ""}`,
   attributes: {

@@ -74,6 +74,14 @@ export function callSqs(judge: Judge, command: unknown, by: Process, response: R
       Code ? { Code } : { MessageId: send(judge, entry, target) },
     );
   }
+  if (command instanceof ChangeMessageVisibilityBatchCommand) {
+    const target = by.kind === "consumer" ? queue : deadLetterQueue;
+    return answerEach(command.input.Entries, response, (entry, Code) => {
+      const message = Code ? undefined : target.held(entry.ReceiptHandle);
+      if (message) message.visibleAt = now + (entry.VisibilityTimeout ?? 0) * 1_000;
+      return Code ? { Code } : {};
+    });
+  }
   // Lambda receives from the event queue, so all other calls are about the dead-letter queue.
   if (command instanceof GetQueueAttributesCommand) {
     const visible = deadLetterQueue.visible(now).length;
@@ -99,17 +107,6 @@ export function callSqs(judge: Judge, command: unknown, by: Process, response: R
       }
       return {};
     });
-  }
-  if (command instanceof ChangeMessageVisibilityBatchCommand) {
-    return answerEach(
-      command.input.Entries,
-      response,
-      ({ ReceiptHandle, VisibilityTimeout = 0 }) => {
-        const message = deadLetterQueue.held(ReceiptHandle);
-        if (message) message.visibleAt = now + VisibilityTimeout * 1_000;
-        return {};
-      },
-    );
   }
   throw new TypeError("This SQS call is not simulated");
 }

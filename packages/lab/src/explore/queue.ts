@@ -104,7 +104,7 @@ export class Queue {
   }
 }
 
-const receiptHandleOf = ({ id, receives }: Message): string => `${id}#${receives}`;
+export const receiptHandleOf = ({ id, receives }: Message): string => `${id}#${receives}`;
 
 /** The message as ReceiveMessage returns it. */
 export const toReceived = (message: Message): Received => ({

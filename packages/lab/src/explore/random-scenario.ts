@@ -31,6 +31,7 @@ import {
   leasesEnd,
   notify,
   outage,
+  quickPausesEnd,
   recovery,
   rowsBecomeDue,
   type Scenario,
@@ -90,7 +91,15 @@ function randomTurns(
       return [pick(random, startImport, startJobs, startMigration, notify(options()))];
     if (chance < 0.96)
       return [
-        pick(random, rowsBecomeDue, rowsBecomeDue, leasesEnd, visibilityEnds, visibilityEnds),
+        pick(
+          random,
+          rowsBecomeDue,
+          rowsBecomeDue,
+          leasesEnd,
+          quickPausesEnd,
+          visibilityEnds,
+          visibilityEnds,
+        ),
       ];
     isUpgrading = false;
     return [daysPass(35), sendAgain];

@@ -31,6 +31,7 @@ import {
   notify,
   operate,
   outage,
+  quickPausesEnd,
   recovery,
   rowsBecomeDue,
   type Scenario,
@@ -299,6 +300,24 @@ const decisions = {
     fifo: true,
     messages: messages(drawn("e1", { needs: "e2" }), created("e2")),
     turns: repeat(3, deliver(), visibilityEnds),
+  },
+  // The retry can start while the delivery that has shortened its pause is still running.
+  "quick retries": {
+    messages: messages(drawn("e1", { needs: "e2" }), created("e2")),
+    turns: [deliverFirst(), quickPausesEnd, deliver(), quickPausesEnd, deliver()],
+  },
+  "quick retries on FIFO": {
+    fifo: true,
+    messages: messages(created("e1"), created("e2")),
+    turns: [
+      outage("sns"),
+      deliver(),
+      quickPausesEnd,
+      deliver(),
+      recovery,
+      quickPausesEnd,
+      deliver(),
+    ],
   },
   "no notification": {
     messages: messages(visited("e1"), created("e2")),

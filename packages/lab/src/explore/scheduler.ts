@@ -8,7 +8,7 @@ import {
   TransactWriteItemsCommand,
 } from "@aws-sdk/client-dynamodb";
 import { PublishBatchCommand } from "@aws-sdk/client-sns";
-import { SendMessageBatchCommand } from "@aws-sdk/client-sqs";
+import { ChangeMessageVisibilityBatchCommand, SendMessageBatchCommand } from "@aws-sdk/client-sqs";
 import { type Call, NORMAL, NOT_ARRIVED, type Response } from "./state.ts";
 import type { Scenario, Turn } from "./turns.ts";
 import type { World } from "./world.ts";
@@ -155,6 +155,10 @@ function entryFaultsOf({
     return [Object.values(command.input.RequestItems ?? {})[0], "Unprocessed"];
   if (command instanceof PublishBatchCommand)
     return [command.input.PublishBatchRequestEntries, "InternalError", "InvalidParameter"];
-  if (command instanceof SendMessageBatchCommand) return [command.input.Entries, "InternalError"];
+  if (
+    command instanceof SendMessageBatchCommand ||
+    command instanceof ChangeMessageVisibilityBatchCommand
+  )
+    return [command.input.Entries, "InternalError"];
   return [[]];
 }

@@ -84,6 +84,7 @@ export const wait =
 
 export const rowsBecomeDue = wait(limits.sweepGraceSeconds + 1, "pending rows become due");
 export const leasesEnd = wait(limits.sweepLeaseSeconds * 1.25 + 1, "leases end");
+export const quickPausesEnd = wait(7, "the first quick pauses end");
 export const visibilityEnds = wait(limits.visibilitySeconds + 1, "visibility timeouts end");
 
 export const outage =

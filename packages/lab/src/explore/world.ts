@@ -1,5 +1,6 @@
 import { setImmediate } from "node:timers/promises";
 import { limits } from "@todoke/core/base/limits";
+import { DEFAULT_RETRY_POLICY } from "@todoke/core/retrying/policy";
 import type { Database } from "@todoke/postgres/database";
 import type { Decorators, Ports } from "../wiring.ts";
 import { describeAnswer, describeCall } from "./describe.ts";
@@ -246,6 +247,7 @@ export class World extends State {
       // One generator per process, so that its numbers do not depend on the interleaving.
       random: seededRandom(digest(process.name)),
       topicArn: `arn:aws:sns:ap-northeast-1:000000000000:topic${this.queue.fifo ? ".fifo" : ""}`,
+      retryPolicy: { ...DEFAULT_RETRY_POLICY, isQuick: true },
       queues: { events: this.queue.url, deadLetters: this.deadLetterQueue.url },
     };
   }

@@ -1,5 +1,6 @@
 // Delivers messages to the real consumer until its queue is empty, with faults in the first deliveries.
 import { TransactionCanceledException, type TransactWriteItem } from "@aws-sdk/client-dynamodb";
+import type { BatchResult } from "@todoke/core/consumer/result";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
 import { wirePublishing } from "@todoke/core/wiring/publishing";
 import { now } from "@todoke/testing/domain";
@@ -99,6 +100,7 @@ async function deliver(
       sns: withFaults(aws.host.sns),
       sqs: withFaults(aws.host.sqs),
       registry: purses(pool, onLoad),
+      retryPolicy: { isQuick: true, pauseSeconds: 200, maxAttempts: 1_000 },
       clock: () => now + delivery * 200_000,
       async sleep(milliseconds: number) {
         used.sleep += milliseconds;
@@ -124,7 +126,35 @@ async function deliver(
   expect(loadedDuplicates, "events that were loaded after a copy was recorded").toEqual([]);
   expect(used.loads, "loads").toBeLessThanOrEqual(LOADS_PER_EVENT * eventCount);
   expect(used.calls, "calls").toBeLessThanOrEqual(CALLS_PER_EVENT * eventCount);
+  const hasFaults = Object.keys(faults.calls ?? {}).length > 0 || faults.down?.length;
+  if (!hasFaults) await checkRetryRows(aws, batch, result, delivery);
   return hasCrashed ? batch.map(({ id }) => id) : result.failedMessageIds;
+}
+
+/** Each event that has failed or waits has a row from this delivery, and a finished message has none. */
+async function checkRetryRows(
+  { rows }: SqlWorld["aws"],
+  batch: readonly (Message & { readonly id: string })[],
+  { events, failedMessageIds }: BatchResult,
+  delivery: number,
+): Promise<void> {
+  const all = (await rows.all("Ops")).filter(({ kind }) => /^retry/.test(`${kind}`));
+  const written = all
+    .filter(({ last_at }) => Date.parse(`${last_at}`) === now + delivery * 200_000)
+    .filter(({ reason }) => reason !== "behind_a_failure")
+    .map(({ message_id, event_id, reason }) => `${message_id} ${event_id} ${reason}`);
+  const retrying = events.flatMap(({ messageId, eventId, outcome }) =>
+    outcome.kind === "given-back" && outcome.why !== "behind_a_failure"
+      ? `${messageId} ${eventId} ${outcome.why}`
+      : [],
+  );
+  expect(written.sort(), "retry rows").toEqual(retrying.sort());
+  // The row of an array's event stays until it expires if a copy has finished that event.
+  const finished = batch.filter(
+    ({ id, events }) => events.length === 1 && !failedMessageIds.includes(id),
+  );
+  const left = all.filter(({ message_id }) => finished.some(({ id }) => id === message_id));
+  expect(left, "retry rows of finished messages").toEqual([]);
 }
 
 const putsOf = (items: TransactWriteItem[] = []) => items.flatMap(({ Put }) => Put ?? []);

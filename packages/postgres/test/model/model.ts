@@ -50,8 +50,7 @@ const rules = {
     return { write: { [`${purse}/stamps`]: count, [`${purse}/stamp-${count}`]: 1 } };
   },
   reward: (rows, purse) => ({ publish: `${purse}/stamp-2` in rows ? "earned" : "none" }),
-  draw: (rows, purse, coins) =>
-    at(rows, purse) < coins ? "definition_failed" : { publish: "won" },
+  draw: (rows, purse, coins) => (at(rows, purse) < coins ? "given_up" : { publish: "won" }),
 
   // Postgres
   sqlDeposit(rows, purse, coins) {
@@ -63,7 +62,8 @@ const rules = {
     const left = at(rows, `sql/${purse}`) - coins;
     return left < 0 ? "write_refused" : { write: { [`sql/${purse}`]: left } };
   },
-  sqlLoaded: (_, purse, coins) => ({ write: { [`sql/${purse}`]: coins }, publish: coins }),
+  sqlLoaded: (_, purse, coins) =>
+    coins === 4 ? "given_up" : { write: { [`sql/${purse}`]: coins }, publish: coins },
 } satisfies Record<string, Rule>;
 
 const at = (rows: State["rows"], key: string): number => rows[key] ?? 0;

@@ -1,6 +1,6 @@
 // The definitions whose behaviour `model.ts` describes.
 import { randomUUID } from "node:crypto";
-import { defineEvent, type Get, NotYet, unlessSuperseded } from "@todoke/core";
+import { defineEvent, type Get, GiveUp, NotYet, unlessSuperseded } from "@todoke/core";
 import { createRegistry } from "@todoke/core/definition/event";
 import type pg from "pg";
 import { z } from "zod";
@@ -108,11 +108,10 @@ const withLoad = [
   defineEvent({
     ...common,
     type: "draw",
-    async load({ purse }, { get }) {
+    async load({ purse, coins }, { get }) {
       await coinsOf(get, randomUUID());
-      return (await coinsOf(get, purse)) ?? 0;
+      if (((await coinsOf(get, purse)) ?? 0) < coins) throw new GiveUp("Too few coins");
     },
-    write: ({ coins }, { loaded }) => (loaded < coins ? fail() : []),
     notify: () => publish("won"),
   }),
 ];
@@ -143,7 +142,10 @@ const inPostgres = (pool: pg.Pool) => [
     type: "sqlLoaded",
     load: async ({ coins }) => coins,
     write: ({ purse }, { loaded }) =>
-      transaction(pool, (tx) => tx.query(`${UPSERT} $2`, [purse, loaded])),
+      transaction(pool, async (tx) => {
+        await tx.query(`${UPSERT} $2`, [purse, loaded]);
+        if (loaded === 4) throw new GiveUp("Too many coins");
+      }),
     notify: (_, { loaded }) => publish(loaded),
   }),
 ];

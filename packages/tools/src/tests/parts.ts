@@ -45,6 +45,7 @@ export const parts = {
       "core/test/sweeper/kills.test.ts",
       "functions/test/alerts.test.ts",
       "functions/test/cached-connection.test.ts",
+      "functions/test/retries.test.ts",
       "local/test/engines/external.test.ts",
       "local/test/system/chains.test.ts",
       "local/test/system/once-waiting.test.ts",

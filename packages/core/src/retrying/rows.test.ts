@@ -1,0 +1,58 @@
+import { setTimeout as wait } from "node:timers/promises";
+import { expect, test, vi } from "vitest";
+import { createRetryRows, retryKinds, retryRow } from "./rows.ts";
+
+const time = "2026-05-20T00:00:00.000Z";
+const updates = (count: number, more = {}) =>
+  Array.from({ length: count }, (_, index) => ({
+    row: retryRow("consumer", `m${index}`),
+    columns: {
+      message_id: `m${index}`,
+      reason: "unavailable" as const,
+      attempts: 1,
+      last_at: time,
+      next_at: time,
+      deadline: time,
+      expires_at: time,
+      ...more,
+    },
+  }));
+
+function start(send = vi.fn(async (_: { input: object }) => ({})), clock = () => 0) {
+  const rows = createRetryRows({ dynamodb: { send } as never, tableName: "Ops", clock });
+  return { send, rows };
+}
+const timeLeft = () => 30_000;
+
+test("an instance writes 3,000 rows a minute, and after that only counted waits", async () => {
+  let now = 0;
+  const { send, rows } = start(undefined, () => now);
+  await rows.save([...updates(3_100), ...updates(5, { waits: 1 })], timeLeft);
+  expect(send).toHaveBeenCalledTimes(3_005);
+  now = 60_000;
+  await rows.save(updates(1), timeLeft);
+  expect(send).toHaveBeenCalledTimes(3_006);
+});
+
+test("no write starts after one has failed, or in the last half second", async () => {
+  const { send, rows } = start(
+    vi.fn(() => wait(5).then(() => Promise.reject(new Error("throttled")))),
+  );
+  await rows.save(updates(100), timeLeft);
+  expect(send).toHaveBeenCalledTimes(10);
+  await rows.remove([retryRow("consumer", "m")], () => 500);
+  expect(send).toHaveBeenCalledTimes(10);
+});
+
+test.each(["", "x".repeat(1_025)])("an id that no index takes is left out", async (event_id) => {
+  const { send, rows } = start();
+  await rows.save(updates(1, { event_id }), timeLeft);
+  expect(JSON.stringify(send.mock.calls[0]?.[0].input)).not.toContain("event_id");
+});
+
+test("rows are spread over all partitions that the API reads, and keep their place", () => {
+  const used = new Set(updates(100).map(({ row }) => row.kind));
+  expect([...used].sort()).toEqual(retryKinds("consumer").map(({ kind }) => kind));
+  // The SHA-256 of "abc" begins with 0xba.
+  expect(retryRow("consumer", "abc").kind).toBe("retry 2");
+});

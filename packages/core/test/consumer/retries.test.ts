@@ -1,0 +1,390 @@
+import { randomUUID } from "node:crypto";
+import { ReceiveMessageCommand, SendMessageCommand } from "@aws-sdk/client-sqs";
+import { defineEvent, GiveUp, NotYet } from "@todoke/core";
+import { createRegistry } from "@todoke/core/definition/event";
+import type { QueueRecord } from "@todoke/core/messages/message";
+import { wireConsumer } from "@todoke/core/wiring/consumer";
+import { createClients } from "@todoke/local/base/clients";
+import { toRecord } from "@todoke/local/lambda/event-source";
+import { now } from "@todoke/testing/domain";
+import { startLoadWorld, summary } from "@todoke/testing/load-world";
+import { queueRecord, type RecordOptions } from "@todoke/testing/queue-record";
+import { useWorld } from "@todoke/testing/use-world";
+import { beforeEach, describe, expect, test, vi } from "vitest";
+import * as z from "zod";
+
+// Its topic and its dead-letter queue accept messages with and without a group.
+const world = useWorld(() => startLoadWorld({ fifo: true }));
+
+/** What `load` does for an id. Without an entry it succeeds. */
+const plans = new Map<string, () => unknown>();
+const fail = () => {
+  throw new Error("503 for Yamada");
+};
+const wait = (waitSeconds?: number) => () => {
+  throw new NotYet("Yamada has no account", waitSeconds === undefined ? {} : { waitSeconds });
+};
+const NEEDS_ROW = "needs a row";
+
+const asked = defineEvent({
+  type: "asked",
+  schema: z.object({ id: z.string(), name: z.string() }),
+  eventId: ({ id }) => id,
+  load: async ({ id }) => plans.get(id)?.(),
+  write: ({ id }, { loaded }) => [
+    loaded === NEEDS_ROW
+      ? {
+          Update: {
+            TableName: "Rows",
+            Key: { pk: "missing" },
+            UpdateExpression: "REMOVE note",
+            ConditionExpression: "attribute_exists(pk)",
+          },
+        }
+      : { Put: { TableName: "Rows", Item: { pk: id } } },
+  ],
+});
+
+/** The entries of each ChangeMessageVisibilityBatch, as `MESSAGE SECONDS`. */
+let changes: string[] = [];
+/** SQS refuses to change these messages. */
+let unchangeable: string[] = [];
+const warn = vi.fn();
+beforeEach(async () => {
+  plans.clear();
+  warn.mockClear();
+  changes = [];
+  unchangeable = [];
+  await world.rows.clear("ProcessedEvents", "Ops", "TodokeDeadLetters");
+});
+
+async function changeVisibility(command: { input: { Entries: Record<string, unknown>[] } }) {
+  const { Entries } = command.input;
+  changes.push(...Entries.map((one) => `${one.ReceiptHandle} ${one.VisibilityTimeout}`));
+  const isRefused = (one: Record<string, unknown>) => unchangeable.includes(`${one.ReceiptHandle}`);
+  return {
+    Successful: Entries.filter((one) => !isRefused(one)),
+    Failed: Entries.filter(isRefused),
+  };
+}
+
+function startConsumer({ isQuick = true, change = changeVisibility, random = 0.5 } = {}) {
+  const send = (command: never, options: never) =>
+    Object(command).constructor.name.startsWith("ChangeMessage")
+      ? change(command)
+      : world.host.sqs.send(command, options);
+  const consumer = wireConsumer({
+    ...world.host,
+    sqs: Object.create(world.host.sqs, { send: { value: send } }),
+    registry: createRegistry([asked]),
+    clock: () => world.time.now,
+    random: () => random,
+    retryPolicy: { isQuick, pauseSeconds: 200, maxAttempts: 1_000 },
+    warn,
+  });
+  return async (...records: QueueRecord[]) => {
+    const { events } = await consumer.process(records, () => 30_000);
+    return summary(events.map(({ outcome }) => outcome));
+  };
+}
+
+const bodyOf = (id: string) => ({ type: "asked", data: { id, name: "Yamada" } });
+const message = (id: string, options: RecordOptions = {}, body: object = bodyOf(id)) => ({
+  ...queueRecord(body, { messageId: `m-${id}`, ...options }),
+  receiptHandle: `m-${id}`,
+});
+const at = (seconds: number) => new Date(now + seconds * 1_000).toISOString();
+const retryRows = async () =>
+  (await world.rows.all("Ops"))
+    .filter(({ kind }) => /^retry \d$/.test(`${kind}`))
+    .toSorted((a, b) => `${a.event_id}`.localeCompare(`${b.event_id}`));
+
+const deadLetters = async () =>
+  (await world.rows.all("TodokeDeadLetters")).filter(({ sk }) => sk === "row");
+
+/**
+ * Delivers one message as SQS would, until it is finished.
+ *
+ * @param before is called with the seconds since the first attempt
+ * @returns those seconds for each attempt, and the last outcome
+ */
+async function follow(deliver = startConsumer(), before: (seconds: number) => void = () => {}) {
+  const seconds: number[] = [];
+  for (let receiveCount = 1; receiveCount < 40; receiveCount++) {
+    seconds.push((world.time.now - now) / 1_000);
+    before(seconds.at(-1) ?? 0);
+    changes = [];
+    const [outcome] = await deliver(message("a", { receiveCount }));
+    const isDead = (await deadLetters()).length > 0;
+    if (outcome === "recorded" || isDead) return { seconds, outcome };
+    world.time.now += Number(changes[0]?.split(" ")[1] ?? 200) * 1_000;
+  }
+  throw new Error("It never ends");
+}
+
+describe("pauses", () => {
+  test("a failed event is retried after 2, 5, 15 and 45 seconds, and then less often", async () => {
+    const failsUntil = (seconds: number) => (seconds < 400 ? plans.set("a", fail) : plans.clear());
+    expect(await follow(startConsumer(), failsUntil)).toEqual({
+      seconds: [0, 2, 7, 22, 67, 267, 467],
+      outcome: "recorded",
+    });
+    expect(await retryRows()).toEqual([]);
+  });
+
+  test.each([
+    [0, "m-a 36"],
+    [0.999, "m-a 54"],
+  ])("the pause varies by a fifth", async (random, change) => {
+    plans.set("a", fail);
+    await startConsumer({ random })(message("a", { receiveCount: 4 }));
+    expect(changes).toEqual([change]);
+  });
+
+  test("a real queue delivers the message again early", async () => {
+    const { sqs } = createClients(world.messaging.address);
+    const { url: QueueUrl, arn } = world.messaging.events;
+    const MessageBody = JSON.stringify(bodyOf("a"));
+    const ids = { MessageGroupId: "g", MessageDeduplicationId: randomUUID() };
+    await sqs.send(new SendMessageCommand({ QueueUrl, MessageBody, ...ids }));
+    const receive = async (WaitTimeSeconds: number) => {
+      const input = { QueueUrl, WaitTimeSeconds, MessageSystemAttributeNames: ["All" as const] };
+      const { Messages = [] } = await sqs.send(new ReceiveMessageCommand(input));
+      return Messages.map((one) => toRecord(one, arn) as unknown as QueueRecord);
+    };
+    plans.set("a", fail);
+    const change = (command: never) => world.host.sqs.send(command, { abortSignal: signal() });
+    await startConsumer({ change: change as never })(...(await receive(1)));
+    // The queue's own pause is 30 seconds.
+    expect(await receive(15)).toMatchObject([{ attributes: { ApproximateReceiveCount: "2" } }]);
+    sqs.destroy();
+  });
+  const signal = () => AbortSignal.timeout(5_000);
+
+  test("an ordinary batch changes no visibility, and writes no row", async () => {
+    world.gateway.resetCounts();
+    expect(await startConsumer()(message("a"), message("b"))).toEqual(["recorded", "recorded"]);
+    expect(world.gateway.counts()).toEqual({ BatchGetItem: 2, TransactWriteItems: 1 });
+    expect(changes).toEqual([]);
+  });
+
+  test("without quick retries, the event has its row and waits 200 seconds", async () => {
+    plans.set("a", fail);
+    await startConsumer({ isQuick: false })(message("a"));
+    expect(changes).toEqual([]);
+    expect(await retryRows()).toMatchObject([{ next_at: at(200), deadline: at(200_000) }]);
+  });
+
+  test("if SQS refuses one entry, only that row says 200 seconds", async () => {
+    plans.set("a", fail).set("b", fail);
+    unchangeable = ["m-a"];
+    await startConsumer()(message("a"), message("b"), message("c"));
+    expect(changes).toEqual(["m-a 2", "m-b 2"]);
+    expect(await retryRows()).toMatchObject([{ next_at: at(200) }, { next_at: at(2) }]);
+  });
+
+  test("on FIFO, the messages behind a failure get its pause, and the whole group counts", async () => {
+    plans.set("b", fail).set("x", fail);
+    unchangeable = ["m-y"];
+    const [first, second] = [{ groupId: "first" }, { groupId: "second" }];
+    await startConsumer()(
+      message("a", { ...first, receiveCount: 2 }),
+      message("b", { ...first, receiveCount: 2 }),
+      message("c", first),
+      message("x", second),
+      message("y", second),
+    );
+    expect(changes).toEqual(["m-b 5", "m-c 5", "m-x 2", "m-y 2"]);
+    expect(await retryRows()).toMatchObject([
+      { event_id: "b", reason: "load_failed", message_group_id: "first", next_at: at(5) },
+      { event_id: "c", reason: "behind_a_failure", message_group_id: "first", next_at: at(5) },
+      { event_id: "x", next_at: at(200) },
+      { event_id: "y", next_at: at(200) },
+    ]);
+  });
+
+  test("a role that may not change the visibility gets a warning, and waits 200 seconds", async () => {
+    plans.set("a", fail);
+    const change = () => Promise.reject(Object.assign(new Error(), { name: "AccessDenied" }));
+    expect(await startConsumer({ change })(message("a"))).toEqual(["load_failed"]);
+    expect(warn.mock.calls).toEqual([[{ code: "quick_retry_denied" }]]);
+    expect(await retryRows()).toMatchObject([{ next_at: at(200) }]);
+  });
+
+  test("while DynamoDB is down, events are retried quickly without rows", async () => {
+    world.faults.add({ service: "dynamodb", fault: { kind: "refuse" } });
+    expect(await startConsumer()(message("a"))).toEqual(["unavailable"]);
+    expect(changes).toEqual(["m-a 2"]);
+    expect(await retryRows()).toEqual([]);
+  });
+});
+
+describe("rows", () => {
+  test("a row says what has failed and when it is tried again, without the event's values", async () => {
+    plans.set("a", fail);
+    const deliver = startConsumer();
+    await deliver(message("a"));
+    world.time.now += 2_000;
+    await deliver(message("a", { receiveCount: 2 }));
+    expect(await retryRows()).toEqual([
+      {
+        kind: expect.any(String),
+        id: "m-a",
+        message_id: "m-a",
+        event_id: "a",
+        event_type: "asked",
+        reason: "load_failed",
+        error: expect.stringMatching(/^load\(\) failed: Error: 503 for … \(at /),
+        attempts: 2,
+        first_at: at(0),
+        failing_since: at(0),
+        last_at: at(2),
+        next_at: at(7),
+        expires_at: at(167),
+        // 15 and 45 seconds, and 996 pauses of 200.
+        deadline: at(199_267),
+        ttl: now / 1_000 + 2 + 15 * 86_400,
+      },
+    ]);
+  });
+
+  test("only `waits_for` has the text of NotYet, and a failure has its own start", async () => {
+    const deliver = startConsumer();
+    plans.set("a", wait());
+    await deliver(message("a"));
+    const [waiting] = await retryRows();
+    expect(waiting).toMatchObject({ waits_for: "Yamada has no account", deadline: at(3_600) });
+    expect(JSON.stringify({ ...waiting, waits_for: "" })).not.toMatch(/Yamada|failing_since/);
+
+    world.time.now += 400_000;
+    plans.set("a", fail);
+    await deliver(message("a", { receiveCount: 2 }));
+    const [failing] = await retryRows();
+    expect(failing).toMatchObject({ first_at: at(0), failing_since: at(400), waits: 1 });
+    expect(failing).not.toHaveProperty("waits_for");
+  });
+
+  test.each([Number.NaN, Number.POSITIVE_INFINITY, 1e15])(
+    "with waitSeconds %d, the deadline is that of SQS",
+    async (seconds) => {
+      plans.set("a", wait(seconds));
+      await startConsumer()(message("a"));
+      expect(await retryRows()).toMatchObject([{ deadline: at(199_267) }]);
+    },
+  );
+
+  test("each event of an array has its own row, which is removed once", async () => {
+    const deliver = startConsumer();
+    const array = (receiveCount: number) =>
+      message("array", { receiveCount }, ["a", "b", "c"].map(bodyOf));
+    plans.set("a", fail).set("b", wait());
+    await deliver(array(1));
+    expect(await retryRows()).toMatchObject([{ event_id: "a" }, { event_id: "b" }]);
+    plans.delete("a");
+    world.gateway.resetCounts();
+    await deliver(array(2));
+    expect(await retryRows()).toMatchObject([{ event_id: "b", attempts: 2 }]);
+    expect(world.gateway.counts()).toMatchObject({ DeleteItem: 1 });
+  });
+
+  test("a row is removed if another copy has finished the event", async () => {
+    const deliver = startConsumer();
+    plans.set("a", fail);
+    await deliver(message("a"));
+    plans.clear();
+    await deliver(message("a", { messageId: "copy" }));
+    expect(await deliver(message("a", { receiveCount: 2 }))).toEqual(["skipped"]);
+    expect(await retryRows()).toEqual([]);
+  });
+});
+
+describe("no wait ends sooner because of quick retries", () => {
+  test.each([
+    ["a missing row", () => NEEDS_ROW, "row_missing", 467],
+    ["NotYet for ten seconds", wait(10), "not_yet", 467],
+    ["NotYet for an hour", wait(), "not_yet", 3_667],
+  ])("%s", async (_, plan, outcome, endsAt) => {
+    plans.set("a", plan);
+    const followed = await follow();
+    expect([followed.outcome, followed.seconds.at(-1)]).toEqual([outcome, endsAt]);
+    expect(await retryRows()).toEqual([]);
+  });
+
+  test.each([
+    ["are off", { isQuick: false }],
+    ["are refused", { change: () => Promise.reject(new Error()) }],
+  ])("if they %s, a missing row has three tries", async (_, options) => {
+    plans.set("a", () => NEEDS_ROW);
+    const deliver = startConsumer(options);
+    expect(await follow(deliver)).toEqual({ seconds: [0, 200, 400], outcome: "row_missing" });
+  });
+
+  test("after an outage, an event that had only quick tries before it gets two more", async () => {
+    const plan = (seconds: number) =>
+      plans.set("a", seconds > 30 && seconds < 1_000 ? fail : () => NEEDS_ROW);
+    expect((await follow(startConsumer(), plan)).seconds.slice(-3)).toEqual([867, 1_067, 1_267]);
+  });
+
+  test("after a long NotYet, a missing row still gets its three tries", async () => {
+    const plan = (seconds: number) => plans.set("a", seconds < 1_000 ? wait() : () => NEEDS_ROW);
+    expect((await follow(startConsumer(), plan)).seconds.at(-1)).toBe(1_467);
+  });
+
+  test("a wait that version 0.3 has counted goes on", async () => {
+    await world.rows.put("Ops", {
+      kind: "not_yet",
+      id: "m-a",
+      receives: 9,
+      since: now - 3_590_000,
+    });
+    plans.set("a", wait());
+    expect(await follow()).toEqual({ seconds: [0, 2, 7, 22], outcome: "not_yet" });
+  });
+
+  test("if its row cannot be read, the event waits, and the count does not start again", async () => {
+    const deliver = startConsumer();
+    plans.set("a", wait(10));
+    await deliver(message("a"));
+    world.time.now += 400_000;
+    const match = ({ parsed }: { parsed: object }) => JSON.stringify(parsed).includes('"not_yet"');
+    world.faults.add({ operation: "BatchGetItem", match, fault: { kind: "refuse" } });
+    expect(await deliver(message("a", { receiveCount: 2 }))).toEqual(["not_yet"]);
+    expect(await retryRows()).toMatchObject([{ attempts: 2, waits: 1, waiting_since: at(0) }]);
+  });
+});
+
+describe("GiveUp", () => {
+  test("in load, the event is a dead letter at once, and its group goes on", async () => {
+    plans.set("a", () => {
+      throw new GiveUp("400 for Yamada");
+    });
+    const records = ["a", "b"].map((id) => message(id, { groupId: "g" }));
+    expect(await startConsumer()(...records)).toEqual(["given_up", "recorded"]);
+    expect(await deadLetters()).toMatchObject([
+      { event_id: "a", detail: expect.stringMatching(/^load\(\) failed: GiveUp: 400 for … \(at /) },
+    ]);
+    expect([changes, await retryRows()]).toEqual([[], []]);
+  });
+
+  test.each([
+    ["returned", () => new GiveUp("400"), "It returned GiveUp. Throw it instead"],
+    ["thrown as a class", () => Promise.reject(GiveUp), "It threw the class GiveUp"],
+  ])("if it is %s, the dead letter says so", async (_, plan, text) => {
+    plans.set("a", plan);
+    expect(await startConsumer()(message("a"))).toEqual(["definition_failed"]);
+    expect(await deadLetters()).toMatchObject([{ detail: expect.stringContaining(text) }]);
+  });
+
+  test("an outage in get() is retried, although load turns it into GiveUp", async () => {
+    const careless = defineEvent({
+      type: "careless",
+      schema: z.object({ id: z.string() }),
+      eventId: ({ id }) => id,
+      load: (_, { get }) =>
+        get("Rows", { pk: "x" }, z.object({})).catch(() => Promise.reject(new GiveUp("no"))),
+    });
+    const match = ({ parsed }: { parsed: object }) => JSON.stringify(parsed).includes('"Rows"');
+    world.faults.add({ match, fault: { kind: "refuse" } });
+    expect(summary(await world.consumer([careless])([{ id: "a" }]))).toEqual(["unavailable"]);
+  });
+});

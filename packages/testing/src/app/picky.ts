@@ -1,0 +1,56 @@
+import { appendFileSync, existsSync } from "node:fs";
+import { join } from "node:path";
+import { defineEvent, GiveUp, type OnError } from "@todoke/core";
+import { createConsumer } from "@todoke/functions/create-consumer";
+import { createSubscriber } from "@todoke/functions/create-subscriber";
+import * as z from "zod";
+
+// An event's id says which function fails on it and how, until the file `fixed` exists in `FOLDER`.
+
+const folder = process.env.FOLDER ?? "";
+const attempts = new Map<string, number>();
+
+function work(name: string, eventId: string): void {
+  const attempt = (attempts.get(eventId) ?? 0) + 1;
+  attempts.set(eventId, attempt);
+  if (existsSync(join(folder, "fixed"))) return;
+  if (eventId === `${name} gives up`) throw new GiveUp("400 for Yamada");
+  if (eventId === `${name} fails`) throw new RangeError("503 for Yamada");
+  if (eventId === `${name} fails once` && attempt === 1) throw new RangeError("503 for Yamada");
+}
+
+/** It writes a line to `errors`, and then fails in each way that it can. */
+const onError: OnError = (error, { eventId, eventType, willRetry }) => {
+  appendFileSync(join(folder, "errors"), `${eventId}, ${eventType}, ${error}, ${willRetry}\n`);
+  void Promise.reject(error);
+  throw error;
+};
+
+export const consumer = createConsumer({
+  typeOf: () => "asked",
+  onError,
+  events: [
+    defineEvent({
+      type: "asked",
+      schema: z.object({ id: z.string(), name: z.string() }),
+      eventId: ({ id }) => id,
+      load: async ({ id }) => work("load", id),
+      notify({ id, name }) {
+        work("notify", id);
+        return { body: { name } };
+      },
+    }),
+  ],
+});
+
+export const mailer = createSubscriber({
+  name: "mailer",
+  inbox: "MailerInbox",
+  onError,
+  on: async ({ eventId }, { once }) => {
+    work("mailer", eventId);
+    const Key = { order_id: eventId };
+    const count = { UpdateExpression: "ADD mails :one", ExpressionAttributeValues: { ":one": 1 } };
+    await once([{ Update: { TableName: "Orders", Key, ...count } }]);
+  },
+});
