@@ -1,3 +1,4 @@
+import { GiveUp, NotYet } from "@todoke/core/base/errors";
 import { processBatch } from "@todoke/core/consumer/process";
 import { warningText } from "@todoke/core/diagnostics/warnings";
 import { createRecorder } from "@todoke/core/recording/record";
@@ -482,6 +483,21 @@ describe("a subscriber's once()", () => {
     expect(await world.balance()).toBe(100);
     await Promise.all(["a", "b", "c"].map((name) => notify(name, "INV-1", pay)));
     expect(await world.balance()).toBe(400);
+  });
+
+  test.each([
+    [new GiveUp("No account"), { kind: "given-up" }],
+    [new NotYet("No account"), { kind: "given-back", why: "not_yet" }],
+  ])("passes on %s from the function, and writes nothing", async (error, outcome) => {
+    const work = client.run(async (query) => {
+      await query("update balances set yen = 7 where id = 'taro'");
+      throw error;
+    });
+    expect(await notify("picky", error.name, (_, { once }) => once(work))).toMatchObject({
+      ...outcome,
+      thrown: { error },
+    });
+    expect(await world.balance()).toBe(0);
   });
 
   test("does not run a function again on a body that it has changed", async () => {

@@ -1,3 +1,4 @@
+import { GiveUp } from "@todoke/core/base/errors";
 import { expect, test, vi } from "vitest";
 import * as z from "zod";
 import { defineEvent, type NotificationHandlers } from "./index.ts";
@@ -49,6 +50,15 @@ test("a sent event has its delay", async () => {
   });
   const { sent } = await trySubscriber(handler, notification);
   expect(sent).toMatchObject([{ eventId: "L-2", delaySeconds: 60 }]);
+});
+
+test("says that a handler has given up", async () => {
+  const on = () => Promise.reject(new GiveUp("400"));
+  expect(await trySubscriber({ name: "mail", on }, notification)).toMatchObject({
+    outcome: "failed",
+    givenUp: true,
+    errors: [expect.stringMatching(/^GiveUp: 400/)],
+  });
 });
 
 test("takes the options of a subscriber", async () => {

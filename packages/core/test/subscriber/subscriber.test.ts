@@ -1,6 +1,6 @@
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { unlessSuperseded } from "@todoke/core";
+import { GiveUp, unlessSuperseded } from "@todoke/core";
 import type { PreparedSlot } from "@todoke/core/recording/order";
 import { retry } from "@todoke/core/recording/outcome";
 import { createRecorder } from "@todoke/core/recording/record";
@@ -238,6 +238,19 @@ test("once() passes a transaction to Postgres, and says whether it has changed t
   });
   expect(outcome).toEqual({ kind: "given-back", error: expect.stringContaining("no server") });
   expect(changed).toEqual([false, true]);
+});
+
+test("GiveUp does not hide an outage of once(), and a later delivery can still succeed", async () => {
+  const giveUp = () => Promise.reject(new GiveUp("no tin"));
+  const careless: NotificationHandler = (...given) => reserve("can")(...given).catch(giveUp);
+  world.faults.add({ operation: "TransactWriteItems", fault: { kind: "unavailable" } });
+  expect(await deliver("given up", careless)).toMatchObject({ kind: "given-back" });
+  world.faults.clear();
+  expect(await deliver("given up", giveUp)).toMatchObject({ kind: "given-up" });
+  const returnsIt = async () => new GiveUp("no tin");
+  expect(await deliver("given up", returnsIt)).toMatchObject({ kind: "given-up" });
+  expect(await deliver("given up", careless)).toEqual({ kind: "done" });
+  expect(await pieces("can")).toBe(-1);
 });
 
 test("a handler is not called without a claim", async () => {
