@@ -84,6 +84,8 @@ function startConsumer({ isQuick = true, change = changeVisibility, random = 0.5
   });
   return async (...records: QueueRecord[]) => {
     const { events } = await consumer.process(records, () => 30_000);
+    // Outcomes are logged.
+    for (const { outcome } of events) expect(outcome).not.toHaveProperty("thrown");
     return summary(events.map(({ outcome }) => outcome));
   };
 }
