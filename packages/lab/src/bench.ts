@@ -2,6 +2,7 @@ import { coldStarts } from "./bench/cold.ts";
 import { costs } from "./bench/costs.ts";
 import type { Benchmark, ResultTable } from "./bench/measure.ts";
 import { postgresBatches } from "./bench/postgres.ts";
+import { recovery } from "./bench/recovery.ts";
 import { loadBatches, warmBatches, warmSingleEvents } from "./bench/warm.ts";
 import { columns, enter, intoFolder, oneOf, readFlags, whole } from "./cli.ts";
 
@@ -10,6 +11,7 @@ const benchmarks: Readonly<Record<string, Benchmark>> = {
   load: loadBatches,
   cold: coldStarts,
   postgres: postgresBatches,
+  recovery,
   costs,
 };
 
@@ -24,6 +26,7 @@ const choices: Readonly<Record<string, Benchmark>> = {
 
 const usage = `Compares the time, calls and memory that Todoke and its alternatives need for the same work.
 "costs" counts the calls of a stage, and multiplies them by the prices of AWS.
+"recovery" measures how long events wait after a short outage, once, with the pauses of AWS.
 "single" measures only single events: in a running process, and at a cold start.
 
   npm run bench
@@ -49,7 +52,7 @@ await enter(async (args) => {
   const batches = whole("--batches", flags.batches);
   const latencyMilliseconds = whole("--latency", flags.latency);
   return intoFolder(undefined, async (folder) => {
-    if (only !== "costs") {
+    if (only !== "costs" && only !== "recovery") {
       process.stdout.write(
         `${latencyMilliseconds} ms added to every call. Medians of ${rounds} interleaved rounds.\n` +
           "The two writes of Todoke's dashboard counters are counted only in the tables of costs.\n",

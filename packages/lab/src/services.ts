@@ -33,9 +33,9 @@ const TABLES = {
   Idempotency: { fields: { id: "string" }, primaryIndex: { hashKey: "id" }, ttl: "expiration" },
 } as const;
 
-export async function startServices(fifo = false): Promise<Services> {
+export async function startServices(fifo = false, visibilitySeconds = 300): Promise<Services> {
   await using cleanup = new AsyncDisposableStack();
-  const aws = await startAws({ fifo, visibilitySeconds: 300, maxReceives: 1_000 });
+  const aws = await startAws({ fifo, visibilitySeconds, maxReceives: 1_000 });
   cleanup.defer(aws.stop);
   const { messaging, gateway, faults } = aws;
   const [store, queues] = [createClients(aws.dynamodb.url), createClients(messaging.address)];

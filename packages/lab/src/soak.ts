@@ -3,6 +3,7 @@ import { SendMessageBatchCommand } from "@aws-sdk/client-sqs";
 import { daysToSeconds, limits } from "@todoke/core/base/limits";
 import type { Random } from "@todoke/core/base/time";
 import { ownTables } from "@todoke/core/dynamodb/tables";
+import { DEFAULT_RETRY_POLICY, formatRetryPolicy } from "@todoke/core/retrying/policy";
 import { deleteExpired } from "@todoke/local/engines/tables";
 import { createFaults, type Rule } from "@todoke/local/faults/faults";
 import { startEventSource } from "@todoke/local/lambda/event-source";
@@ -58,6 +59,11 @@ const MAX_WAITING = 100;
 const sweeperAheadMilliseconds = (fifo: boolean) =>
   fifo ? (limits.sweepGraceSeconds - 5) * 1_000 : 90_000;
 const ROUNDS = 20;
+/**
+ * The consumer changes the visibility of failed messages, and those calls meet faults too. The event
+ * source then shortens each pause to a second: longer ones would leave the workers idle.
+ */
+const RETRIES = { ...DEFAULT_RETRY_POLICY, isQuick: true, pauseSeconds: 1 };
 
 /** Runs one system with faults, lets it recover, and checks the guarantees. */
 async function soak(
@@ -78,7 +84,10 @@ async function soak(
       const worker = createWorker({
         name,
         bundle: bundles.get(kind === "consumer" ? "todoke-soak" : kind) ?? "",
-        environment: services.environmentFor(name),
+        environment: {
+          ...services.environmentFor(name),
+          TODOKE_RETRIES: formatRetryPolicy(RETRIES),
+        },
         timeoutMilliseconds: kind === "consumer" ? 30_000 : 50_000,
         aheadMilliseconds: () => (kind === "sweeper" ? aheadMilliseconds : 0),
       });
@@ -95,7 +104,7 @@ async function soak(
     queueArn: messaging.events.arn,
     batchSize: 10,
     batchWindowSeconds: 0,
-    redeliverySeconds: 1,
+    redeliverySeconds: RETRIES.pauseSeconds,
     pool: consumers,
     onProblem: () => {},
   });

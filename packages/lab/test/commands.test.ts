@@ -1,5 +1,6 @@
 import { tmpdir } from "node:os";
 import { expect, test } from "vitest";
+import { recovery } from "../src/bench/recovery.ts";
 import { loadBatches, warmBatches } from "../src/bench/warm.ts";
 import { run, SLOW, temporaryFolder } from "./run.ts";
 
@@ -67,6 +68,13 @@ test("the bench counts five calls for ten events that read, and one without a no
     [23, 40],
     [1, 3],
   ]);
+});
+
+// The pattern by hand would take more than three minutes.
+test("the bench follows each event of a short outage until Todoke has published it", async () => {
+  const settings = { rounds: 1, batches: 1, latencyMilliseconds: 0, folder: temporaryFolder() };
+  const [table] = await Array.fromAsync(recovery(settings, ["todoke"]));
+  expect(table?.figures).toMatchObject([{ name: "Todoke", events: 5 }]);
 });
 
 test.each([
