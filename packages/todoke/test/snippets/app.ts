@@ -1,13 +1,14 @@
 /** The app that the snippets are pasted into. If a new snippet needs a name, add it to `names.ts`. */
 export const app = {
   "names.ts": `
+    import * as Sentry from "@sentry/aws-serverless";
     import type { NodePgDatabase } from "drizzle-orm/node-postgres";
     import { Entity } from "electrodb";
     import { Kysely, PostgresDialect } from "kysely";
     import { Pool } from "pg";
     import type { Sql } from "postgres";
     import { Resource } from "sst";
-    import { check, createConsumer, defineEvent, NotYet, unlessSuperseded } from "todoke";
+    import { check, createConsumer, defineEvent, GiveUp, NotYet, unlessSuperseded } from "todoke";
     import type { ConsumerOptions, EventOptions, NotificationContent } from "todoke";
     import { transaction } from "todoke/drizzle";
     import { guardPool } from "todoke/kysely";
@@ -37,7 +38,7 @@ export const app = {
       attributes: { customerId: { type: "string" }, name: { type: "string" }, renamedAt: { type: "string" } },
       indexes: { byId: { pk: { field: "pk", composite: ["customerId"] } } },
     });
-    declare const note: string | undefined, handler: string;
+    declare const note: string | undefined, handler: string, response: Response;
     declare const eventId: string, eventType: string, body: { yen: number }, copies: number;
 
     // The examples give this name to the component and to a table.
@@ -59,6 +60,14 @@ export const app = {
   `,
   // postgres.test.ts installs drizzle-kit, and runs it with the page's configuration.
   "drizzle-kit.d.ts": `declare module "drizzle-kit";`,
+  // Sentry is not installed. These are the parts of its types that the examples use.
+  "sentry.d.ts": `
+    declare module "@sentry/aws-serverless" {
+      type Tag = string | number | boolean | null | undefined;
+      export function captureException(error: unknown, context?: { tags?: Record<string, Tag> }): string;
+      export function flush(timeout?: number): Promise<boolean>;
+    }
+  `,
   "links.d.ts": `
     import "sst";
     declare module "sst" {
