@@ -84,10 +84,12 @@ async function secondsAfterFault(
   fault.remove();
   const endedAt = performance.now();
   const seconds = () => (performance.now() - endedAt) / 1_000;
-  return Promise.all(
+  // Without `await`, the engines would be stopped before the events are delivered again.
+  return await Promise.all(
     ids.map(async (id) => {
       while (!published.includes(id)) {
-        if (seconds() > 2 * limits.visibilitySeconds) throw new Error(`${name} has lost ${id}`);
+        if (seconds() > 2 * limits.visibilitySeconds)
+          throw new Error(`${name} has not published ${id}`);
         await wait(20);
       }
       return seconds();
