@@ -63,7 +63,7 @@ async function runScript(script: string, setUp = "") {
 test("the option to chooses the component, and an unknown option is logged", async () => {
   const { stdout, received } = await runScript(`
     await send(booked, { id: "F-1" }, { to: "Flights" });
-    await send(booked, { id: "H-1" }, { to: "Hotels", delaySeconds: 5 });
+    await send(booked, { id: "H-1" }, { to: "Hotels", priority: 5 });
   `);
   expect(received).toEqual([
     { queue: "flights.fifo", body: '{"type":"booked","data":{"id":"F-1"}}' },
@@ -71,7 +71,7 @@ test("the option to chooses the component, and an unknown option is logged", asy
   ]);
   expect(JSON.parse(stdout)).toMatchObject({
     level: "WARN",
-    warning: expect.stringContaining("does not use: delaySeconds"),
+    warning: expect.stringContaining("does not use: priority"),
     warning_code: "unknown_send_options",
   });
 });
