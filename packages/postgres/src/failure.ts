@@ -2,7 +2,6 @@ import {
   type DeadLetterReason,
   DefinitionFault,
   errorText,
-  GiveUp,
   type Thrown,
 } from "@todoke/core/base/errors";
 import { mistakes } from "./messages.ts";
@@ -142,7 +141,6 @@ export const isConnectionError = (error: unknown): boolean =>
 
 /** For an error of the app's function that did not come from the server or the connection. */
 export function definitionFailure(error: unknown): TransactionFailure {
-  if (error instanceof GiveUp) return { kind: "refused", reason: "given_up", error };
   const { name, code, params, cause, message } = Object(error);
   const fault = causesOf(error).find((one) => one instanceof DefinitionFault);
   // Prisma's messages show the query's arguments before the last line. Drizzle's list them.

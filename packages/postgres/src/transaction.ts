@@ -1,6 +1,6 @@
 import type { Socket } from "node:net";
 import { setTimeout as delay } from "node:timers/promises";
-import { DefinitionFault, isMeantToBeThrown } from "@todoke/core/base/errors";
+import { DefinitionFault, GiveUp, NotYet } from "@todoke/core/base/errors";
 import type { Warning } from "@todoke/core/diagnostics/warnings";
 import { catchBackgroundErrors } from "@todoke/core/hooks/background-errors";
 import { type Attempt, runAs } from "./attempt.ts";
@@ -213,17 +213,28 @@ function ownFailure(error: unknown, attempt: Attempt): TransactionFailure {
   return sqlError.code === ABORTED ? caughtFailure(attempt) : sqlFailure(sqlError);
 }
 
-/** An error without a code comes from the app's code or from a lost connection. A query tells which. */
 async function writeFailure<Tx>(
   error: unknown,
   tx: Tx,
   transaction: Transaction<Tx>,
 ): Promise<TransactionFailure> {
-  const { attempt } = transaction;
   // NotYet is checked first. The function may catch an SQL error, such as a missing foreign key,
-  // and throw NotYet instead. The transaction is then aborted, but the event must wait. The same
-  // holds for GiveUp.
-  if (isMeantToBeThrown(error)) return definitionFailure(error);
+  // and throw NotYet instead. The transaction is then aborted, but the event must wait.
+  if (error instanceof NotYet) return definitionFailure(error);
+  const failure = await findCause(error, tx, transaction);
+  // The function may turn every error into GiveUp. A deadlock or an outage is still retried.
+  return error instanceof GiveUp && failure.kind === "refused"
+    ? { kind: "refused", reason: "given_up", error }
+    : failure;
+}
+
+/** An error without a code comes from the app's code or from a lost connection. A query tells which. */
+async function findCause<Tx>(
+  error: unknown,
+  tx: Tx,
+  transaction: Transaction<Tx>,
+): Promise<TransactionFailure> {
+  const { attempt } = transaction;
   const sqlError = findSqlError(error);
   if (sqlError && sqlError.code !== ABORTED) return sqlFailure(sqlError);
   // A statement in `finally` or `catch` has replaced the first error.

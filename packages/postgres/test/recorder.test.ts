@@ -500,6 +500,25 @@ describe("a subscriber's once()", () => {
     expect(await world.balance()).toBe(0);
   });
 
+  test.each([
+    ["query_canceled", "given-back"],
+    ["check_violation", "given-up"],
+  ])("if the function turns %s into GiveUp, it is %s", async (code, kind) => {
+    const work = client.run(async (query) => {
+      await query(`do $$ begin raise ${code}; end $$`).catch(() => {
+        throw new GiveUp("Bad row");
+      });
+    });
+    expect(await notify("careless", code, (_, { once }) => once(work))).toMatchObject({ kind });
+  });
+
+  test("keeps the function's own error as the cause", async () => {
+    const cause = new TypeError("mine");
+    const work = client.run(() => Promise.reject(cause));
+    const { thrown } = await notify("faulty", "INV-1", (_, { once }) => once(work));
+    expect(Object(thrown?.error).cause).toBe(cause);
+  });
+
   test("does not run a function again on a body that it has changed", async () => {
     const statements = ["do $$ begin raise deadlock_detected; end $$"];
     const handler: NoticeHandler = ({ body }, { once }) => {

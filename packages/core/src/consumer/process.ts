@@ -111,7 +111,9 @@ async function processTogether(
   await storeOtherRefusals(groups, batch);
 
   // 5. Tell SQS which messages to redeliver.
-  return { events: entries.map(toResult), failedMessageIds: [...messageIdsToRetry(groups)] };
+  const hadTheirTurn = new Set(groups.flatMap(beforeFailure));
+  const events = entries.map((entry) => toResult(entry, hadTheirTurn.has(entry)));
+  return { events, failedMessageIds: [...messageIdsToRetry(groups)] };
 }
 
 // Step 1: read
@@ -199,7 +201,8 @@ function afterPublishing(
 
 const BEHIND: Outcome = { kind: "given-back", why: "behind_a_failure", recorded: false };
 
-function toResult(entry: Entry): EventResult {
+/** @param hadItsTurn a refusal behind a failure of its group is not stored, so the event is tried again */
+function toResult(entry: Entry, hadItsTurn: boolean): EventResult {
   const { record, eventId, eventType, occurrence, wait } = entry;
   const outcome = entry.published ?? unpublishedOutcome(entry);
   const thrown = thrownBy(entry);
@@ -213,7 +216,7 @@ function toResult(entry: Entry): EventResult {
     outcome,
     ...(occurrence !== undefined && mayHaveRow && { retryId: retryIdOf(entry) }),
     ...(wait && { wait }),
-    ...(thrown && { thrown, isRefused: entry.outcome?.kind !== "given-back" }),
+    ...(thrown && { thrown, isRefused: hadItsTurn }),
   };
 }
 

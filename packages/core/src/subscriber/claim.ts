@@ -6,6 +6,7 @@ import {
 } from "@aws-sdk/client-dynamodb";
 import { abortBefore, type Clock, type Random, type TimeLeft } from "../base/time.ts";
 import { toWrite, type Write } from "../definition/write.ts";
+import type { Item } from "../dynamodb/attribute-value.ts";
 import { type EventName, isOfType, subscriberKeys } from "./key.ts";
 
 export interface Inbox {
@@ -24,10 +25,13 @@ export interface NotificationClaim {
   readonly place: string;
   /** What an earlier delivery has stored. */
   readonly remembered: string | undefined;
+  /** The SQS messages that were moved to the undelivered queue after `GiveUp`. */
+  readonly givenUp: readonly string[];
   /** For the transaction of `once`. */
   readonly receipt: Write;
   writeReceipt(): Promise<unknown>;
   store(remembered: string): Promise<unknown>;
+  addGivenUp(messageId: string): Promise<unknown>;
   /** Lets the next delivery start at once. */
   release(remembered?: string): Promise<unknown>;
 }
@@ -91,16 +95,16 @@ async function claimItem(
       ExpressionAttributeNames: { "#ttl": "ttl" },
     },
   );
-  let remembered: string | undefined;
+  let item: Item | undefined;
   try {
-    remembered = (await update(take, "ALL_NEW")).Attributes?.remembered?.S;
+    item = (await update(take, "ALL_NEW")).Attributes;
   } catch (error) {
     if (!(error instanceof ConditionalCheckFailedException)) throw error;
     if (error.Item && !isOfType(error.Item, eventType)) return undefined;
     if (error.Item?.done_at) return { kind: "done" };
     // If the answer is lost, the SDK sends the request again, and that finds the first one's claim.
     if (error.Item?.claim?.S !== claim) return { kind: "claimed-elsewhere" };
-    remembered = error.Item.remembered?.S;
+    item = error.Item;
   }
 
   // Without `claimed_until`, the condition of every later claim fails.
@@ -111,7 +115,8 @@ async function claimItem(
     kind: "claimed",
     key,
     place: `the item "${key}" in the table ${tableName}`,
-    remembered,
+    remembered: item?.remembered?.S,
+    givenUp: item?.given_up?.SS ?? [],
     receipt,
     writeReceipt: () =>
       update(receipt).catch((error) => {
@@ -120,6 +125,7 @@ async function claimItem(
         if (!isDone) throw error;
       }),
     store: (text) => update(change("SET remembered = :text", { ":text": text })),
+    addGivenUp: (id) => update(change("ADD given_up :ids", { ":ids": new Set([id]) })),
     release: (text) =>
       update(
         text === undefined

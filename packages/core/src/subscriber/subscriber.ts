@@ -18,7 +18,7 @@ import type { Recorder } from "../recording/record.ts";
 import { type SqlRecorder, type SqlWrite, splitWrites } from "../recording/sql.ts";
 import { type OutgoingEvent, SendRefused, toOutgoingEvents } from "../sending/outgoing-event.ts";
 import type { Send } from "../sending/send.ts";
-import { claimNotification, type Inbox } from "./claim.ts";
+import { claimNotification, type Inbox, type NotificationClaim } from "./claim.ts";
 import { describeError, type Once, runHandler } from "./handler.ts";
 import { idempotencyUuidOf } from "./idempotency-uuid.ts";
 import { subscriberKeys } from "./key.ts";
@@ -118,7 +118,7 @@ export type SubscriberOutcome =
     | { readonly kind: "done"; readonly warning?: Warning }
     /** An earlier delivery handled it. */
     | { readonly kind: "skipped" }
-    /** The handler threw `GiveUp`. Its message must be moved to the undelivered queue. */
+    /** The handler threw `GiveUp`, and the message is now in the undelivered queue. */
     | { readonly kind: "given-up"; readonly error: string }
     /** It must be redelivered: the handler threw, another process has claimed it, or AWS failed. */
     | {
@@ -155,6 +155,13 @@ export interface Subscriber extends PlanOptions, Inbox {
   readonly warn?: Warnings;
 }
 
+/** The message that has brought a notification. */
+export interface Carrier {
+  readonly messageId: string;
+  /** @returns why it could not be moved to the undelivered queue, if it could not */
+  moveToUndelivered(error: string): Promise<string | undefined>;
+}
+
 /**
  * Claims a notification, calls the handler, and turns the claim into a permanent receipt.
  *
@@ -162,6 +169,7 @@ export interface Subscriber extends PlanOptions, Inbox {
  * happen exactly once. Other side effects (email, HTTP) are repeated if the handler or the process
  * fails between the side effect and the receipt. With `remember`, only until its result is stored.
  *
+ * @param carrier without it, `GiveUp` moves nothing
  * @returns the outcome; it never throws
  */
 export async function handleNotification(
@@ -169,6 +177,7 @@ export async function handleNotification(
   handler: NotificationHandler<unknown, HandlerContext>,
   timeLeft: TimeLeft,
   subscriber: Subscriber,
+  carrier?: Carrier,
 ): Promise<SubscriberOutcome> {
   const claim = await claimNotification(subscriber.name, notification, timeLeft, subscriber).catch(
     errorText,
@@ -177,6 +186,12 @@ export async function handleNotification(
   if (claim.kind === "done") return { kind: "skipped" };
   if (claim.kind === "claimed-elsewhere")
     return { kind: "given-back", why: "claimed", error: CLAIMED_ELSEWHERE, claimed: true };
+  // The message was given up, a later one of its FIFO group was handled, and the process died. Tried
+  // again, it could now succeed: out of order, and while it is listed as undelivered.
+  if (carrier && claim.givenUp.includes(carrier.messageId)) {
+    await claim.release().catch(() => undefined);
+    return { kind: "skipped" };
+  }
 
   const warn: Warn = (warning) => subscriber.warn?.(warning, { type: notification.eventType });
   let hasReceipt = false;
@@ -216,13 +231,16 @@ export async function handleNotification(
     // Postgres chooses its own key. After a restore, the inbox can have given this event the other one.
     const keys = sql ? subscriberKeys(subscriber.name, notification) : [claim.key];
     const outcome = await recordUnderFreeKey(event, keys, timeLeft, subscriber);
+    // What a SQL function has thrown.
+    const thrown = outcome && "thrown" in outcome ? outcome.thrown : undefined;
+    const options = thrown && { cause: thrown.error };
     if (outcome?.kind === "refused")
       throw outcome.reason === "given_up"
-        ? outcome.thrown?.error
-        : new WriteRefused(outcome.detail);
+        ? thrown?.error
+        : new WriteRefused(outcome.detail, options);
     if (outcome?.kind === "given-back") {
-      const { why, error = why === "out_of_time" ? NO_TIME_FOR_ONCE : why, thrown } = outcome;
-      retryError = thrown?.error instanceof NotYet ? thrown.error : new Error(error);
+      const { why, error = why === "out_of_time" ? NO_TIME_FOR_ONCE : why } = outcome;
+      retryError = thrown?.error instanceof NotYet ? thrown.error : new Error(error, options);
       onceRetry = outcome;
       throw retryError;
     }
@@ -268,11 +286,14 @@ export async function handleNotification(
       const warning: Warning = { code: "failed_after_once", cause: describe(error) };
       return { kind: "done", warning, thrown };
     }
+    // A handler may turn every error into GiveUp. An outage in once() is still retried.
+    const isGivenUp =
+      error instanceof GiveUp &&
+      !retryError &&
+      (await giveUp(describe(error), claim, carrier, warn));
     // If this fails too, the claim expires by itself.
     await claim.release(unstored()).catch(() => undefined);
-    // A handler may turn every error into GiveUp. An outage in once() is still retried.
-    if (error instanceof GiveUp && !retryError)
-      return { kind: "given-up", error: describe(error), thrown };
+    if (isGivenUp) return { kind: "given-up", error: describe(error), thrown };
     const why = onceRetry?.why ?? (error instanceof NotYet ? "not_yet" : "handler_failed");
     return {
       kind: "given-back",
@@ -282,6 +303,20 @@ export async function handleNotification(
       ...(why === "transaction_conflict" && { conflict: true }),
     };
   }
+}
+
+/** @returns false if the notification must be retried instead */
+async function giveUp(
+  error: string,
+  claim: NotificationClaim,
+  carrier: Carrier | undefined,
+  warn: Warn,
+): Promise<boolean> {
+  if (carrier === undefined) return true;
+  const cause = await carrier.moveToUndelivered(error);
+  if (cause === undefined) return claim.addGivenUp(carrier.messageId).then(Boolean, () => false);
+  warn({ code: "give_up_failed", cause });
+  return false;
 }
 
 /** Uses the first key that no other type has taken. The writes run at most once. */

@@ -355,6 +355,23 @@ describe("no wait ends sooner because of quick retries", () => {
   });
 });
 
+test("on FIFO, the app's error is final only when the event has had its turn", async () => {
+  const faulty = defineEvent({
+    type: "faulty",
+    schema: z.object({ id: z.string() }),
+    eventId: ({ id }) => id,
+    write: fail,
+  });
+  const { processor } = world.consumer([asked, faulty]);
+  const options = { groupId: "g" };
+  const records = [message("a", options), message("b", options, { type: "faulty", id: "b" })];
+  const second = async () => (await processor.process(records, () => 30_000)).events[1];
+  plans.set("a", wait());
+  expect(await second()).toMatchObject({ thrown: {}, isRefused: false });
+  plans.clear();
+  expect(await second()).toMatchObject({ thrown: {}, isRefused: true });
+});
+
 describe("GiveUp", () => {
   test("in load, the event is a dead letter at once, and its group goes on", async () => {
     plans.set("a", () => {

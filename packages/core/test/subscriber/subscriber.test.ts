@@ -6,6 +6,7 @@ import { retry } from "@todoke/core/recording/outcome";
 import { createRecorder } from "@todoke/core/recording/record";
 import { withSql } from "@todoke/core/recording/sql";
 import {
+  type Carrier,
   CLAIMED_ELSEWHERE,
   handleNotification,
   type NotificationHandler,
@@ -46,7 +47,12 @@ afterEach(() => warn.mockClear());
 const time = { now: 1_779_235_200_000 };
 
 /** One delivery to a subscriber that may run for 10 seconds. */
-function deliver(eventId: string, handler: NotificationHandler, eventType = "order.placed") {
+function deliver(
+  eventId: string,
+  handler: NotificationHandler,
+  eventType = "order.placed",
+  carrier?: Carrier,
+) {
   const inbox = { ...world.host, tableName: "StockInbox", random: Math.random };
   const notification = { eventId, eventType, subject: undefined, body: {} };
   const options = {
@@ -56,11 +62,13 @@ function deliver(eventId: string, handler: NotificationHandler, eventType = "ord
     recorder: withSql(createRecorder(inbox), inbox),
     clock: () => time.now,
   };
-  return handleNotification(notification, handler, () => 10_000, options).then((outcome) => ({
-    ...outcome,
-    why: undefined,
-    thrown: undefined,
-  }));
+  return handleNotification(notification, handler, () => 10_000, options, carrier).then(
+    (outcome) => ({
+      ...outcome,
+      why: undefined,
+      thrown: undefined,
+    }),
+  );
 }
 
 const pieces = async (sku: string) => (await world.rows.get("Stock", { sku }))?.pieces;
@@ -251,6 +259,19 @@ test("GiveUp does not hide an outage of once(), and a later delivery can still s
   expect(await deliver("given up", returnsIt)).toMatchObject({ kind: "given-up" });
   expect(await deliver("given up", careless)).toEqual({ kind: "done" });
   expect(await pieces("can")).toBe(-1);
+});
+
+test("a message that was given up is not handled at its redelivery, but when it is sent again", async () => {
+  const moveToUndelivered = vi.fn(async () => undefined);
+  const inMessage = (messageId: string, handler: NotificationHandler) =>
+    deliver("moved", handler, undefined, { messageId, moveToUndelivered });
+  const giveUp = () => Promise.reject(new GiveUp("no urn"));
+  for (const id of ["first", "copy"])
+    expect(await inMessage(id, giveUp)).toMatchObject({ kind: "given-up" });
+  expect(await inMessage("first", reserve("urn"))).toEqual({ kind: "skipped" });
+  expect(await pieces("urn")).toBeUndefined();
+  expect(await inMessage("sent again", reserve("urn"))).toEqual({ kind: "done" });
+  expect(moveToUndelivered).toHaveBeenCalledTimes(2);
 });
 
 test("a handler is not called without a claim", async () => {

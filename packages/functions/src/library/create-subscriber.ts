@@ -18,6 +18,7 @@ import { createRetryRows } from "@todoke/core/retrying/rows";
 import { deliveryOf } from "@todoke/core/subscriber/delivery";
 import { moveToUndelivered } from "@todoke/core/subscriber/give-up";
 import {
+  type Carrier,
   type HandlerContext,
   handleNotification,
   type NotificationHandler,
@@ -99,24 +100,16 @@ export function createSubscriber<Events extends readonly EventType[]>({
   const reportProgress = ops && createProgressReporter(ops);
   const retryRows = ops ? createRetryRows(ops) : undefined;
 
-  /** @param moveAway after `GiveUp`; it returns why it has failed */
   async function handle(
     notification: ReceivedNotification | undefined,
     timeLeft: TimeLeft,
-    moveAway: (error: string) => Promise<string | undefined>,
+    carrier: Carrier,
   ): Promise<SubscriberOutcome> {
     let outcome = NOT_FROM_TODOKE;
     if (notification) {
       const handler = handlerOf(on, notification.eventType);
       if (handler === undefined) return { kind: "skipped" };
-      outcome = await handleNotification(notification, handler, timeLeft, subscriber);
-    }
-    if (outcome.kind === "given-up") {
-      const cause = await moveAway(outcome.error);
-      if (cause !== undefined) {
-        warn({ code: "give_up_failed", cause });
-        outcome = { ...outcome, kind: "given-back", why: "handler_failed" };
-      }
+      outcome = await handleNotification(notification, handler, timeLeft, subscriber, carrier);
     }
     logOutcome(name, notification, outcome);
     return outcome;
@@ -125,7 +118,10 @@ export function createSubscriber<Events extends readonly EventType[]>({
   /** For a function that is subscribed to the topic directly. */
   async function handleFromTopic(record: SNSEventRecord, timeLeft: TimeLeft, wasSuspect: boolean) {
     const notification = notificationOf(record);
-    const outcome = await handle(notification, timeLeft, async () => "The function has no queue");
+    const outcome = await handle(notification, timeLeft, {
+      messageId: record.Sns.MessageId,
+      moveToUndelivered: async () => "The function has no queue",
+    });
     const errors = appErrorsOf(notification, outcome, outcome.kind === "given-back");
     await reportErrors(errors, onError, timeLeft, warn);
     if (outcome.kind !== "given-back") return;
@@ -151,7 +147,10 @@ export function createSubscriber<Events extends readonly EventType[]>({
     };
     const deliveries = records.map((record) => ({ record, notification: notificationOf(record) }));
     const handled = await handleBatch(deliveries, timeLeft, ({ record, notification }: Delivery) =>
-      handle(notification, timeLeft, (error) => moveToUndelivered(record, error, timeLeft, sqs)),
+      handle(notification, timeLeft, {
+        messageId: record.messageId,
+        moveToUndelivered: (error) => moveToUndelivered(record, error, timeLeft, sqs),
+      }),
     );
     for (const { notification, outcome } of handled)
       if (isPostponed(outcome)) logOutcome(name, notification, outcome);
