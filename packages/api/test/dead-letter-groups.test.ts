@@ -19,7 +19,8 @@ function startDay() {
   const put = (...rows: Record<string, unknown>[]) => putRows(world.owner.dynamodb, "Ops", rows);
   return {
     time,
-    deploy: (minute: number) => put({ kind: "deploy", id: time(minute), at: time(minute) }),
+    deploy: (minute: number, code_sha256 = `code of ${minute}`) =>
+      put({ kind: "deploy", id: time(minute), at: time(minute), code_sha256 }),
     /** Counts orders as the consumer does. Call it once per hour. */
     succeed(minute: number, sent: number, recorded = sent) {
       const row = (kind: string, length: number) => {

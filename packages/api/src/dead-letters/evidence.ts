@@ -1,4 +1,8 @@
-import { placeOfError, withoutLineNumber } from "@todoke/core/upgrades/stored-errors";
+import {
+  placeOfError,
+  unknownTypeOf,
+  withoutLineNumber,
+} from "@todoke/core/upgrades/stored-errors";
 import { deployBefore } from "../activity/deploys.ts";
 import type * as c from "../contract.ts";
 import type { CountSuccesses, Span } from "./traffic.ts";
@@ -53,9 +57,13 @@ function mayBeSameThrow(a: Group, b: Group): boolean {
   return a.event_type === b.event_type && a.reason === b.reason && fileOf(a) === fileOf(b);
 }
 
-/** The first deploy after a time, unless the failures may continue in another group. */
+/** The first deploy of new code after a time, unless the failures may continue in another group. */
 function deployAfter(time: number, group: Group, { groups, deploys }: Surroundings) {
-  const at = deploys.findLast((deploy) => Date.parse(deploy.at) > time)?.at;
+  // New settings, or a restart of the local system, leave the code as it failed.
+  const failedCode = deploys.find((deploy) => Date.parse(deploy.at) <= time)?.code_sha256;
+  const at = deploys.findLast(
+    (deploy) => Date.parse(deploy.at) > time && deploy.code_sha256 !== failedCode,
+  )?.at;
   if (at === undefined || at <= group.first_at || !dependsOnCode(group)) return undefined;
   return groups.some((one) => one.first_at > at && mayBeSameThrow(one, group)) ? undefined : at;
 }
@@ -68,13 +76,27 @@ export const withLaterDeploy = (group: Group, surroundings: Surroundings): Group
   withQuietSince(group, deployAfter(spanOf(group).to, group, surroundings));
 
 /** Adds what needs the counters: `out_of`, `deployed_at`, and a fix that took seconds to roll out. */
-export async function withTraffic(group: Group, surroundings: Surroundings): Promise<Group> {
-  const out_of = await countHandled(group, surroundings);
+export async function withTraffic(stored: Group, surroundings: Surroundings): Promise<Group> {
+  const event_type = stored.event_type ?? (await removedType(stored, surroundings));
+  const group = { ...stored, event_type };
+  // Every event of an unknown type fails. Successes beside them were those of the old code.
+  const out_of =
+    group.reason === "unknown_type" ? undefined : await countHandled(group, surroundings);
   const [deployed_at, quietSince] = await Promise.all([
     likelyDeploy({ ...group, out_of }, surroundings),
     group.quiet_since_deploy_at ?? rolledOutFix(group, surroundings),
   ]);
   return withQuietSince({ ...group, out_of, deployed_at }, quietSince);
+}
+
+/** An unknown type can be any text. It is shown to viewers and in alerts only if the app has recorded it. */
+async function removedType(group: Group, { countSuccesses }: Surroundings) {
+  const type = unknownTypeOf(group.reason, group.error);
+  if (type === undefined) return undefined;
+  const to = spanOf(group).from;
+  return (await countSuccesses(type, { from: to - DAY_MILLISECONDS, to }, "outer"))
+    ? type
+    : undefined;
 }
 
 async function countHandled(group: Group, { groups, countSuccesses }: Surroundings) {

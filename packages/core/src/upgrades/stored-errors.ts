@@ -10,6 +10,10 @@ export const hasAdvice = (reason: string): boolean =>
 export const withoutAdvice = (reason: string, detail: string): string =>
   hasAdvice(reason) ? detail.replace(/[.;] .*/, "") : detail;
 
+/** The type that a message stated, from the error of `unknown_type`. It is any text that a producer sent. */
+export const unknownTypeOf = (reason: string, detail = ""): string | undefined =>
+  reason === "unknown_type" ? /^"([^"]+)" is not registered/.exec(detail)?.[1] : undefined;
+
 const THROWN_REASONS = [
   "definition_failed",
   "not_yet",
