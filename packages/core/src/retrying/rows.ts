@@ -69,10 +69,11 @@ export function createRetryRows({ dynamodb, tableName, clock }: RetryTable): Ret
   const table = opsTableOf(dynamodb, tableName);
   let budget = { minute: 0, writes: 0 };
   const mayWrite = ({ columns }: RetryUpdate): boolean => {
+    // Without its count, a wait would never end. Without its row, the overview would take it for a stall.
+    if (isWait(columns.reason) || columns.waits !== undefined) return true;
     const minute = Math.floor(clock() / 60_000);
     budget = { minute, writes: minute === budget.minute ? budget.writes + 1 : 1 };
-    // Without its count, a wait would never end.
-    return budget.writes <= WRITES_PER_MINUTE || columns.waits !== undefined;
+    return budget.writes <= WRITES_PER_MINUTE;
   };
   return {
     save: (updates, timeLeft) =>
