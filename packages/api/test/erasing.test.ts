@@ -1,7 +1,6 @@
 import { readFileSync } from "node:fs";
 import { SendMessageCommand } from "@aws-sdk/client-sqs";
 import { receiptKey } from "@todoke/core/inbox/receipt";
-import { saveSubscriberFailures } from "@todoke/core/telemetry/signals";
 import { order, probing } from "@todoke/testing/domain";
 import { failure, putFailures, putRows, sentRow, undelivered } from "@todoke/testing/fill";
 import { useWorld } from "@todoke/testing/use-world";
@@ -71,15 +70,13 @@ test("after an erase, none of Todoke's tables holds the value", async () => {
     thrown("D-7", "taro@example.com"),
     notification,
   ]);
-  await saveSubscriberFailures(
-    [notification.id, "handled-later"].map((messageId) => ({
-      messageId,
-      queueArn: "mailer",
-      error: EMAIL,
-    })),
-    () => 10_000,
-    { ...world.owner, tableName: "Ops" },
-  );
+  // As a subscriber of version 0.3 writes them.
+  const note = (id: string) => ({ kind: "subscriber failure", id, error: EMAIL });
+  await putRows(world.owner.dynamodb, "Ops", [
+    note(notification.id),
+    note("handled-later"),
+    { kind: "subscriber signal", id: "mailer", error: EMAIL },
+  ]);
   await world.deliver("A-1", async ({ remember }) => {
     await remember(() => ({ to: EMAIL }));
     throw new Error("The mailbox is full");

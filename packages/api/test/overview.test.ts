@@ -1,10 +1,12 @@
 import { PutItemCommand } from "@aws-sdk/client-dynamodb";
 import { SubscribeCommand } from "@aws-sdk/client-sns";
-import { PurgeQueueCommand } from "@aws-sdk/client-sqs";
+import { PurgeQueueCommand, TagQueueCommand } from "@aws-sdk/client-sqs";
+import { SUBSCRIBER_TAG } from "@todoke/api/base/subscriptions";
 import { isoTime } from "@todoke/core/base/time";
 import { toItem } from "@todoke/core/dynamodb/attribute-value";
-import { createConsumerSignals, saveSubscriberFailures } from "@todoke/core/telemetry/signals";
-import { failuresOf } from "@todoke/functions/report";
+import type { RetryColumns } from "@todoke/core/ops/columns";
+import type { QueueReader } from "@todoke/core/ops/kinds";
+import { createRetryRows, retryRow } from "@todoke/core/retrying/rows";
 import { startApiWorld } from "@todoke/testing/api-world";
 import { counting, order } from "@todoke/testing/domain";
 import { useWorld } from "@todoke/testing/use-world";
@@ -42,16 +44,34 @@ test("there are no problems before and after the first event", async () => {
   ]);
 });
 
-const ops = () => ({ ...world.context, tableName: "Ops" });
+/** Writes the row of one attempt, as its function does. */
+async function retry(
+  reader: QueueReader,
+  message_id: string,
+  columns: Pick<RetryColumns, "reason"> & Partial<RetryColumns>,
+  pauseSeconds = 200,
+): Promise<void> {
+  const after = (seconds: number) => isoTime(world.clock() + seconds * 1_000);
+  const times = {
+    last_at: after(0),
+    next_at: after(pauseSeconds),
+    expires_at: after(pauseSeconds + 60),
+    deadline: after(86_400),
+  };
+  const update = {
+    row: retryRow(reader, message_id),
+    columns: { message_id, attempts: 1, ...times, ...columns },
+  };
+  await createRetryRows({ ...world.owner, tableName: "Ops" }).save([update], () => 10_000);
+}
 
 async function failToRecord(id: string): Promise<void> {
   const fault = world.faults.add({
     operation: "TransactWriteItems",
     fault: { kind: "unavailable" },
   });
-  const failures = failuresOf({ events: await world.process(order(id)), failedMessageIds: [] });
+  await world.process(order(id));
   fault.remove();
-  await createConsumerSignals(ops())(failures, () => 10_000);
 }
 
 test("a failure to record lasts until an event of the same type is recorded", async () => {
@@ -84,28 +104,27 @@ test("a failing load and waiting events are named by type, and are not an outage
   minutes(5);
   await sweep();
   await overview();
-  minutes(1);
+  minutes(2);
   await progress(false);
   expect(await causes()).toEqual(["critical not_recording"]);
   await progress(true);
   expect(await causes()).toEqual([]);
 
-  const signal = createConsumerSignals(ops());
-  const waits = { event_type: "gift.received", error: "Yamada has no season" };
-  await signal([{ dependency: "not_yet", ...waits }], () => 10_000);
+  const waits = { event_type: "gift.received", waits_for: "Yamada has no season" };
+  await retry("consumer", "waits", { reason: "not_yet", ...waits });
   expect(await causes()).toEqual(["info not_yet"]);
 
   const fails = { event_type: "order.placed", error: "load() failed: TypeError: no Yamada" };
-  await signal([{ dependency: "load", ...fails }], () => 10_000);
+  await retry("consumer", "fails", { reason: "load_failed", ...fails });
   // Another event of the type succeeds. The failed one still waits for its retry.
   minutes(0.5);
   await world.process(order("loads-well"));
   expect((await world.get("/overview")).causes).toMatchObject([
-    { code: "not_yet", event_types: ["gift.received"], error: waits.error },
     { code: "load_failing", severity: "info", event_types: ["order.placed"], error: fails.error },
+    { code: "not_yet", event_types: ["gift.received"], error: waits.waits_for },
   ]);
   const errors = (await overview()).causes.map(({ error }: Record<string, string>) => error);
-  expect(errors).toEqual([undefined, "load() failed: TypeError"]);
+  expect(errors).toEqual(["load() failed: TypeError", undefined]);
 
   minutes(4);
   await sweep();
@@ -182,11 +201,15 @@ test("every subscriber is listed, and viewers see neither its address nor its er
   await sns.send(
     new SubscribeCommand({ TopicArn, Protocol: "email", Endpoint: "hanako@example.jp" }),
   );
+  const QueueUrl = world.messaging.notifications.url;
+  await world.owner.sqs.send(new TagQueueCommand({ QueueUrl, Tags: { [SUBSCRIBER_TAG]: "Mail" } }));
+  // The tags are cached for a minute.
+  minutes(1);
   // A subscriber is failing only while its queue has a message.
   await world.process(order("waiting"));
   const queueArn = world.messaging.notifications.arn;
-  const failure = { messageId: "m-1", queueArn, error: "TypeError: no address for Yamada" };
-  await saveSubscriberFailures([failure], () => 10_000, ops());
+  const failure = { reason: "handler_failed", error: "TypeError: no address for Yamada" } as const;
+  await retry({ queueArn }, "m-1", failure);
   expect((await world.get("/subscribers")).items).toMatchObject([
     { name: "ha…@example.jp", protocol: "email" },
     { state: "failing", failing: { failures: 1, error: failure.error } },
@@ -200,16 +223,18 @@ test("every subscriber is listed, and viewers see neither its address nor its er
 
 test("a subscriber with a long timeout stays failing between its attempts", async () => {
   await world.process(order("slow"));
-  const failure = { messageId: "m-2", queueArn: world.messaging.notifications.arn, error: "Error" };
+  const reader = { queueArn: world.messaging.notifications.arn };
+  const fail = (attempts: number) =>
+    retry(reader, "m-2", { reason: "handler_failed", error: "Error", attempts }, 1_100);
   const failing = async () =>
     (await world.get("/subscribers")).items.find(
       ({ protocol }: { protocol: string }) => protocol === "sqs",
     ).failing;
   minutes(30);
-  await saveSubscriberFailures([failure], () => 10_000, ops(), 1_100);
+  await fail(1);
   minutes(18);
   expect(await failing()).toMatchObject({ failures: 1 });
-  await saveSubscriberFailures([failure], () => 10_000, ops(), 1_100);
+  await fail(2);
   expect(await failing()).toMatchObject({ failures: 2 });
   minutes(20);
   expect(await failing()).toBeUndefined();

@@ -24,6 +24,8 @@ const nothing: Figures = {
   dead_lettered: 0,
   ignored: 0,
   given_back: 0,
+  failed_dynamodb: 0,
+  failed_postgres: 0,
   left_pending: 0,
   sent_consumer: 0,
   sent_redelivery: 0,

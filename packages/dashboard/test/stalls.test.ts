@@ -19,10 +19,10 @@ const healthy = /^No problems\.$/;
 const drained = (name: "consumer" | "mailer") =>
   vi.waitFor(() => expect(messagesOf(system, name)).toBe(0), { timeout: 60_000, interval: 200 });
 
-/** Lets the function's timeout pass between two samples. */
+/** Lets the function's timeout pass between two samples, and the minute that SQS's counts can be late. */
 async function passTimeout(): Promise<void> {
   await act("GET", "/overview");
-  system.clock.advance(35_000);
+  system.clock.advance(95_000);
 }
 
 test("a subscriber whose module throws is stalled, until it has finished something", async () => {

@@ -89,7 +89,7 @@ test("a stalled subscriber is one alert, and its recovery another, while no page
     "RangeError",
     "The notifications stay in the subscriber's queue and are retried. On FIFO, their message groups wait too. Check its log.",
     expect.stringMatching(/^Began at .* · Times in UTC$/),
-    "https://events.example.com/subscribers",
+    "https://events.example.com/retrying?reader=subscriber%3AMailer",
   ]);
   await setFault(system, "mailer", "");
   await drained("mailer");

@@ -28,7 +28,7 @@ export const Progress = z
     state: z
       .enum(["idle", "flowing", "behind", "stalled", "unknown"])
       .describe(
-        "`behind`: work has waited longer than its alarm allows. `stalled`: work waits, and none was finished for longer than the timeout. `unknown`: figures are missing.",
+        "`behind`: work has waited or failed longer than its alarm allows, or the backlog keeps growing. `stalled`: work waits, and none was finished for longer than the timeout. `unknown`: figures are missing.",
       ),
     slow: z
       .boolean()
@@ -37,6 +37,15 @@ export const Progress = z
         "It is flowing, but more than a batch waits, the oldest for longer than the timeout, and no error explains that.",
       ),
     waiting: Whole.optional().describe("Unfinished work, including what is being processed."),
+    backlog: Whole.optional().describe("The part of `waiting` that does not wait on purpose."),
+    retrying: Whole.optional().describe("Events that wait for a retry. About 12,000 are counted."),
+    caught_up: z
+      .boolean()
+      .optional()
+      .describe("The backlog is one batch at most, or what is finished within the timeout."),
+    growing_since: Instant.optional().describe(
+      "The backlog has kept growing, and half is not gone.",
+    ),
     oldest_at: Instant.optional().describe("The oldest work has waited at least since then."),
     since: Instant.optional().describe("Of a stall."),
     finished_at: Instant.optional().describe("The last known progress."),
@@ -105,6 +114,7 @@ export const Cause = z
       "subscriber_stalled",
       "subscriber_missing",
       "alerts_failing",
+      "all_ignored",
     ]),
     severity: z
       .enum(["critical", "warning", "info"])
@@ -123,6 +133,13 @@ export const Cause = z
       .optional()
       .describe("Those that were seen to fail or to wait."),
     subscriber: z.string().optional(),
+    reason: z.string().optional().describe("The most common reason of its retrying events."),
+    count: Whole.optional().describe("How many events are retried for this cause."),
+    event_id: z.string().optional().describe("For `not_yet`: the event that has waited longest."),
+    message_group_id: z.string().optional().describe("The FIFO group that this event holds back."),
+    failed_minutes: Whole.optional().describe(
+      "Of a fault that recurs: in how many of the last ten minutes `source` failed at times.",
+    ),
     seconds_left: Whole.optional().describe("An estimate, for `catching_up`."),
   })
   .openapi("Cause");
@@ -132,7 +149,15 @@ export const Overview = z
   .object({
     causes: z.array(Cause).describe("The most urgent first."),
     pipeline: z
-      .object({ consumer: Progress, publishing: Progress, recorded_per_minute: Whole })
+      .object({
+        consumer: Progress,
+        publishing: Progress,
+        recorded_per_minute: Whole,
+        ignored_per_minute: Whole.optional(),
+        last_event_at: Instant.optional().describe(
+          "When the consumer last had an event, to the minute.",
+        ),
+      })
       .describe("Each of `subscribers` has its own `progress`."),
     unanswered: z
       .array(z.enum(["SQS", "SNS", "Lambda"]))
@@ -184,6 +209,10 @@ const Figures = z.object({
   dead_lettered: Whole,
   ignored: Whole,
   given_back: Whole.describe("Attempts that did not record the event. SQS retries them."),
+  failed_dynamodb: Whole.describe(
+    "Those of `given_back` that DynamoDB throttled or did not answer.",
+  ),
+  failed_postgres: Whole.describe("The same for Postgres."),
   left_pending: Whole.describe("Recorded, and left for the sweeper to publish."),
   sent_consumer: Whole,
   sent_redelivery: Whole,

@@ -1,16 +1,31 @@
-// The states of progress.ts decide whether there is a problem. Errors and pauses explain it.
+// The states of progress.ts decide whether there is a problem. Retrying events, outages and
+// pauses explain it.
 import { limits } from "@todoke/core/base/limits";
 import type { SweepRun } from "@todoke/core/sweeper/runs";
 import type * as c from "../contract.ts";
-import type { Outage, Outages } from "./outages.ts";
+import { type Outage, type Outages, type Recurring, sourceOf } from "./outages.ts";
 import type { Probed } from "./prober.ts";
+import {
+  describeBehind,
+  describeWaits,
+  errorsOf,
+  isBehindBesides,
+  type Reader,
+  severityOfFailures,
+} from "./reader.ts";
+import { type Failure, failingOf, failuresOf } from "./retries.ts";
 
 /** Everything that the overview has read. */
 export interface Facts extends Outages, Omit<c.Overview, "causes" | "unanswered" | "is_new"> {
   /** Epoch milliseconds. */
   readonly now: number;
   readonly probed: Probed;
-  readonly isFifo: boolean;
+  readonly consumerReader: Reader;
+  /** By the subscriber's name. */
+  readonly subscriberReaders: ReadonlyMap<string, Reader>;
+  readonly recurring: readonly Recurring[];
+  /** The deploy since which the consumer has ignored all events. */
+  readonly ignoresSince: string | undefined;
   /** Why the sweeper could not send an alert. */
   readonly alertError: string | undefined;
   /** Subscribers without a subscription. */
@@ -29,6 +44,8 @@ const SEVERITIES = ["critical", "warning", "info"];
 export const causesOf = (facts: Facts): c.Cause[] =>
   [
     ...recording(facts),
+    ...describeWaits(facts.consumerReader),
+    ...ignoring(facts),
     ...publishing(facts),
     ...subscribing(facts),
     ...sweeping(facts),
@@ -36,7 +53,6 @@ export const causesOf = (facts: Facts): c.Cause[] =>
     ...alerting(facts),
   ].toSorted((a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity));
 
-/** An error in a part of the pipeline that makes progress needs no action: it is retried. */
 const severityOf = ({ state }: c.Progress): c.Cause["severity"] =>
   state === "stalled" ? "critical" : state === "behind" ? "warning" : "info";
 
@@ -47,52 +63,96 @@ const secondsSince = (time: string | undefined, { now }: Facts): number =>
 const outageOf = (source: c.Source, { outages }: Facts): Outage | undefined =>
   outages.find((outage) => outage.source === source);
 
+const isUrgent = ({ severity }: Pick<c.Cause, "severity">): boolean => severity !== "info";
+
+/** A cause, and the failures that it is about. */
+interface Explained {
+  readonly cause: c.Cause;
+  readonly failures: readonly Failure[];
+}
+
 function recording(facts: Facts): c.Cause[] {
-  const { probed, event_queue: queue, pipeline } = facts;
-  const { state, since, oldest_at } = pipeline.consumer;
-  const severity = severityOf(pipeline.consumer);
-  const errors = facts.outages
-    .filter(({ source }) => source !== "sns")
-    .filter(({ source }) => source !== "dead_letters" || !outageOf("dynamodb", facts))
-    // A failed probe shows that no event can be recorded, also before one waits.
-    .map(
-      (outage): c.Cause => ({
-        code: "not_recording",
-        severity: probed.failing.has(outage.source) ? "critical" : severity,
-        ...outage,
-        // The first probe can come long after the stall has begun.
-        since: since !== undefined && since < outage.since ? since : outage.since,
-      }),
-    );
-  const definitions = facts.definitionSignals.map(
-    ({ dependency, event_type, since, failed_at, error }): c.Cause => {
-      const details = { since, failed_at, error, event_types: event_type ? [event_type] : [] };
-      return dependency === "load"
-        ? { code: "load_failing", severity, ...details }
-        : { code: "not_yet", severity: "info", ...details };
+  const { consumerReader: reader } = facts;
+  const outages = recordingOutages(facts);
+  const explained = [...outages, ...failingLoads(reader, outages.length > 0)];
+  const paused = pauses(facts);
+  const causes = [...explained.map(({ cause }) => cause), ...paused];
+  if (paused.length > 0 || causes.some(({ severity }) => severity === "critical")) return causes;
+  const reported = explained.flatMap(({ cause, failures }) => (isUrgent(cause) ? failures : []));
+  const { state, slow, oldest_at } = reader.progress;
+  if (state === "stalled" || isBehindBesides(reported, reader))
+    return [...causes, ...unexplained(facts, reported)];
+  if (slow && causes.length === 0)
+    return [{ code: "consumer_slow", severity: "info", since: oldest_at }];
+  return causes;
+}
+
+function recordingOutages(facts: Facts): Explained[] {
+  const { consumerReader: reader, probed, recurring } = facts;
+  const { state, since: stalledSince } = reader.progress;
+  const sources = new Set([...facts.outages, ...recurring].map(({ source }) => source));
+  sources.delete("sns");
+  if (outageOf("dynamodb", facts)) sources.delete("dead_letters");
+  return Array.from(sources, (source) => {
+    const outage = outageOf(source, facts);
+    const recurs = recurring.find((one) => one.source === source);
+    const failures = failuresOf(reader.rows).filter((row) => sourceOf(row) === source);
+    // A failed probe shows that no event can be recorded, also before one waits. The rows cannot
+    // show that an outage explains a stall: it can keep them from being written.
+    const isCritical = probed.failing.has(source) || (outage && state === "stalled");
+    const usual = recurs ? "warning" : severityOfFailures(failures, reader);
+    const cause: c.Cause = {
+      code: "not_recording",
+      severity: isCritical ? "critical" : usual,
+      ...outage,
+      ...recurs,
+      // The first probe can come long after the stall has begun.
+      since: [outage?.since, recurs?.since, stalledSince].toSorted()[0],
+    };
+    return { cause, failures };
+  });
+}
+
+/** @param hasOutage it explains a stall, and makes `load` fail too */
+function failingLoads(reader: Reader, hasOutage: boolean): Explained[] {
+  const all = failuresOf(reader.rows).filter(({ reason }) => reason === "load_failed");
+  const isStalledByLoad = !hasOutage && severityOfFailures(all, reader) === "critical";
+  const notStalled: Reader = { ...reader, progress: { ...reader.progress, state: "behind" } };
+  return Array.from(
+    Map.groupBy(all, ({ event_type }) => event_type),
+    ([type, failures]) => {
+      const cause: c.Cause = {
+        code: "load_failing",
+        severity: isStalledByLoad ? "critical" : severityOfFailures(failures, notStalled),
+        ...failingOf(failures),
+        count: failures.length,
+        event_types: type === undefined ? [] : [type],
+      };
+      return { cause, failures };
     },
   );
-  const explanations = [...errors, ...pauses(facts), ...definitions];
-  if (pipeline.consumer.slow && explanations.length === 0) {
-    return [{ code: "consumer_slow", severity, since: oldest_at }];
-  }
-  if (severity === "info" || explanations.some(({ code }) => code !== "not_yet"))
-    return explanations;
+}
 
-  // Messages that wait with NotYet get old on purpose.
-  if (state === "behind" && definitions.length > 0 && queue?.waiting === 0) return definitions;
+/** The consumer is stalled or behind, and no error says why. */
+function unexplained(facts: Facts, reported: readonly Failure[]): c.Cause[] {
+  const { consumerReader: reader, probed } = facts;
+  const { state, since } = reader.progress;
   if (state === "stalled" && secondsSince(facts.consumer?.resumed_at, facts) < RESUME_SECONDS) {
-    return [{ code: "consumer_paused", severity: "info" }, ...definitions];
+    return [{ code: "consumer_paused", severity: "info" }];
   }
   const recoveries = [...probed.recovered.values()];
   if (recoveries.some((at) => secondsSince(at, facts) < limits.visibilitySeconds)) {
-    return [{ code: "awaiting_retry", severity: "info" }, ...definitions];
+    return [{ code: "awaiting_retry", severity: "info" }];
   }
   // On a FIFO queue, an outage of SNS holds messages back too.
-  if (facts.isFifo && outageOf("sns", facts)) return definitions;
-  const code = state === "stalled" ? "not_recording" : "consumer_behind";
-  return [{ code, severity, since: since ?? oldest_at }, ...definitions];
+  if (reader.isFifo && outageOf("sns", facts)) return [];
+  return state === "stalled"
+    ? [{ code: "not_recording", severity: "critical", since }]
+    : [{ code: "consumer_behind", severity: "warning", ...describeBehind(reader, reported) }];
 }
+
+const ignoring = ({ ignoresSince: since }: Facts): c.Cause[] =>
+  since === undefined ? [] : [{ code: "all_ignored", severity: "warning", since }];
 
 function pauses({ consumer, probed }: Facts): c.Cause[] {
   const causes: c.Cause[] = [];
@@ -119,7 +179,7 @@ function publishing(facts: Facts): c.Cause[] {
     return [{ code: "not_announcing", severity: isHarmless ? "info" : urgent, ...outage }];
   }
   if (state !== "stalled" && state !== "behind") return [];
-  const isExplained = sweeping(facts).some(({ severity }) => severity !== "info");
+  const isExplained = sweeping(facts).some(isUrgent);
   if (isExplained || outageOf("dynamodb", facts)) return [];
 
   const [last, before] = runs.filter(({ status }) => status !== "running");
@@ -139,34 +199,38 @@ function publishing(facts: Facts): c.Cause[] {
     : [{ code: "catching_up", severity: "info", since, seconds_left: secondsToCatchUp(facts) }];
 }
 
-function subscribing({ subscribers = [], missing, probed }: Facts): c.Cause[] {
-  const causes = missing.map(
+function subscribing({ subscribers = [], subscriberReaders, missing, probed }: Facts): c.Cause[] {
+  const lost = missing.map(
     (subscriber): c.Cause => ({ code: "subscriber_missing", severity: "critical", subscriber }),
   );
-  for (const {
-    name: subscriber,
-    failing,
-    progress = { state: "unknown" as const },
-  } of subscribers) {
-    const severity = severityOf(progress);
-    const isFine = severity === "info" && !progress.slow;
-    if (!failing && (isFine || probed.isDevStopped)) continue;
-    const { state, since = progress.oldest_at } = progress;
-    const usual = failing
-      ? "subscriber_failing"
-      : progress.slow
-        ? "subscriber_slow"
-        : "subscriber_behind";
-    causes.push({
-      code: state === "stalled" ? "subscriber_stalled" : usual,
-      severity,
-      subscriber,
-      since: state === "stalled" ? since : (failing?.since ?? since),
-      failed_at: failing?.failed_at,
-      error: failing?.error,
-    });
+  const others = subscribers.flatMap(({ name: subscriber, failing }) => {
+    const reader = subscriberReaders.get(subscriber);
+    if (reader === undefined) return [];
+    const problems = probed.isDevStopped && !failing ? [] : subscriberProblems(reader, failing);
+    return [...problems, ...describeWaits(reader)].map((cause) => ({ ...cause, subscriber }));
+  });
+  return [...lost, ...others];
+}
+
+/** @param failing with the error that the caller may see */
+function subscriberProblems(reader: Reader, failing: c.Subscriber["failing"]): c.Cause[] {
+  const { state, since, slow, oldest_at } = reader.progress;
+  const errors = errorsOf(reader.rows);
+  const severity = severityOfFailures(errors, reader);
+  const details = { failed_at: failing?.failed_at, error: failing?.error };
+  if (state === "stalled" && severity === "critical")
+    return [{ code: "subscriber_stalled", severity, since, ...details }];
+  const causes: c.Cause[] = failing
+    ? [{ code: "subscriber_failing", severity, since: failing.since, ...details }]
+    : [];
+  const reported = severity === "info" ? [] : errors;
+  if (state === "stalled")
+    return [{ code: "subscriber_stalled", severity: "critical", since }, ...causes];
+  if (isBehindBesides(reported, reader)) {
+    const behind = describeBehind(reader, reported);
+    return [{ code: "subscriber_behind", severity: "warning", ...behind }, ...causes];
   }
-  return causes;
+  return slow ? [{ code: "subscriber_slow", severity: "info", since: oldest_at }] : causes;
 }
 
 /** Whole runs, at the speed of the last run that had enough work to measure it. */

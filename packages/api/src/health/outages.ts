@@ -1,49 +1,40 @@
-import { DeleteItemCommand } from "@aws-sdk/client-dynamodb";
 import { isoTime } from "@todoke/core/base/time";
+import type { InboxRow } from "@todoke/core/inbox/row";
 import { kinds } from "@todoke/core/ops/kinds";
-import { opsKey, type Stored } from "@todoke/core/ops/store";
+import { getOpsRow } from "@todoke/core/ops/store";
 import type { SweepRun } from "@todoke/core/sweeper/runs";
-import {
-  type ConsumerFailure,
-  SIGNAL_LIFE_MILLISECONDS,
-  type Signal,
-} from "@todoke/core/telemetry/signals";
-import { listNewest } from "../activity/activity.ts";
 import type { OperationsContext } from "../base/context.ts";
 import type * as c from "../contract.ts";
 import { listRows } from "../events/events.ts";
 import type { Probed } from "./prober.ts";
+import { type Failing, type Failure, failingOf } from "./retries.ts";
 
-/** A service that failed, and has not been seen to work since. Times are ISO 8601. */
-export interface Outage {
+/** A service that failed, and has not been seen to work since. */
+export interface Outage extends Failing {
   readonly source: c.Source;
-  readonly since: string;
-  readonly failed_at: string;
-  readonly error: string;
   readonly event_types?: string[] | undefined;
 }
 
-type ConsumerSignal = Stored<Signal & ConsumerFailure>;
-
-/** Events of one type are retried because of their definition. Other events are not affected. */
-export type DefinitionSignal = ConsumerSignal & { readonly dependency: "load" | "not_yet" };
-
-const isOfDefinition = (signal: ConsumerSignal): signal is DefinitionSignal =>
-  signal.dependency === "load" || signal.dependency === "not_yet";
-
 export interface Outages {
   readonly outages: readonly Outage[];
-  readonly definitionSignals: readonly DefinitionSignal[];
   /** It is read only while events wait. */
   readonly lastSentAt: string | undefined;
 }
 
 interface Evidence {
   readonly probed: Probed;
-  readonly hasMessages: boolean;
+  /** Of the consumer. */
+  readonly failures: readonly Failure[];
   readonly backlog: c.Overview["backlog"];
   /** Newest first. */
   readonly runs: readonly SweepRun[];
+}
+
+interface Stored {
+  /** The consumer's last failure to publish. */
+  readonly signal: Failing | undefined;
+  /** The newest inbox rows. The consumer does not report successes, so they are read there. */
+  readonly newest: readonly Partial<Pick<InboxRow, "event_type" | "recorded_at" | "sent_at">>[];
 }
 
 /** A success ends an outage only after this time without a failure: some calls pass in most outages. */
@@ -57,62 +48,76 @@ const latest = (times: readonly (string | undefined)[]): string | undefined =>
 
 const endOf = (run: SweepRun): string => isoTime(Date.parse(run.started_at) + run.duration_ms);
 
-/**
- * Finds the outages that still last. Failures come from signals, probes and sweeps. The consumer
- * does not report successes: they are read from the newest inbox rows.
- */
+/** The service that an event of the consumer waits for, if any. */
+export function sourceOf({ reason, dependency }: Failure): c.Source | undefined {
+  if (reason === "not_dead_lettered") return "dead_letters";
+  return reason === "throttled" || reason === "unavailable"
+    ? (dependency ?? "dynamodb")
+    : undefined;
+}
+
+/** It reads nothing while no event is pending and no service has failed. */
 export async function readOutages(
   evidence: Evidence,
   context: OperationsContext,
 ): Promise<Outages> {
-  const { probed, hasMessages, backlog, runs } = evidence;
   const now = context.clock();
-  const hasPending = backlog.pending.count > 0;
-  const [{ rows: signals }, { rows }] = await Promise.all([
-    listNewest(kinds.consumerSignal, { limit: 200 }, context),
-    hasMessages || hasPending ? listRows({}, { limit: 50 }, now, context) : { rows: [] },
+  const hasPending = evidence.backlog.pending.count > 0;
+  const [signal, { rows: newest }] = await Promise.all([
+    hasPending ? getOpsRow(kinds.consumerSignal.row("sns"), context) : undefined,
+    hasPending || evidence.failures.some(sourceOf)
+      ? listRows({}, { limit: 50 }, now, context)
+      : { rows: [] },
   ]);
+  return outagesOf(evidence, { signal, newest }, now);
+}
+
+/** Finds the outages that still last. Failures come from retrying events, probes and sweeps. */
+export function outagesOf(
+  { probed, failures, backlog, runs }: Evidence,
+  { signal, newest }: Stored,
+  now: number,
+): Outages {
   const lastSentAt = latest([
-    ...rows.map(({ sent_at }) => sent_at),
+    ...newest.map(({ sent_at }) => sent_at),
     ...runs.filter(({ sent }) => sent > 0).map(endOf),
   ]);
-  const isQuiet = (failedAt: string) => now - Date.parse(failedAt) > QUIET_MILLISECONDS;
-  const worksAgain = (failedAt: string, workedAt = "") => workedAt > failedAt && isQuiet(failedAt);
+  const worksAgain = (failedAt: string, workedAt = "") =>
+    workedAt > failedAt && now - Date.parse(failedAt) > QUIET_MILLISECONDS;
 
-  function lasts({ dependency, event_type, failed_at }: ConsumerSignal): boolean {
-    if (dependency === "sns") return hasPending && !worksAgain(failed_at, lastSentAt);
-    if (!hasMessages || now - Date.parse(failed_at) > SIGNAL_LIFE_MILLISECONDS) return false;
-    // These can concern a single event, so the success of another one proves nothing.
-    if (dependency === "load" || dependency === "not_yet") return true;
-    const recordedAt = rows.find((row) => row.event_type === event_type)?.recorded_at;
-    return !worksAgain(failed_at, latest([recordedAt, probed.recovered.get(dependency)]));
+  const found: Outage[] = Array.from(probed.failing, ([source, one]) => ({ source, ...one }));
+  for (const [source, ofSource] of Map.groupBy(failures, sourceOf)) {
+    if (source === undefined) continue;
+    // Event types can write to different tables, so only the same type shows a recovery.
+    for (const [type, ofType] of Map.groupBy(ofSource, ({ event_type }) => event_type)) {
+      const failing = failingOf(ofType);
+      // An event that could not become a dead letter can have any text as its type.
+      const event_types = type === undefined || source === "dead_letters" ? [] : [type];
+      const recordedAt = newest.find((row) => row.event_type === type)?.recorded_at;
+      if (worksAgain(failing.failed_at, latest([recordedAt, probed.recovered.get(source)])))
+        continue;
+      found.push({ source, ...failing, event_types });
+    }
   }
 
-  // An empty queue proves nothing at first, because SQS's counts can be a minute late.
-  const isCertain = ({ dependency, failed_at }: ConsumerSignal) =>
-    dependency === "sns" || hasMessages ? isQuiet(failed_at) : now - Date.parse(failed_at) > 60_000;
-  const ended = signals.filter((signal) => !lasts(signal) && isCertain(signal));
-  await Promise.allSettled(ended.map((signal) => deleteSignal(signal, context)));
-
-  const lasting = signals.filter(lasts);
-  const failures: Outage[] = [
-    ...lasting.flatMap(({ dependency: source, since, failed_at, error, event_type }) =>
-      source === "load" || source === "not_yet"
-        ? []
-        : { source, since, failed_at, error, event_types: event_type ? [event_type] : [] },
-    ),
-    ...Array.from(probed.failing, ([source, failure]) => ({ source, ...failure })),
-  ];
+  const { pending, oldest_at } = backlog;
+  // An older signal is about events that are no longer pending.
+  if (
+    signal &&
+    signal.failed_at >= (oldest_at ?? "") &&
+    !worksAgain(signal.failed_at, lastSentAt)
+  ) {
+    const { failed_at, error } = signal;
+    const since = latest([signal.since, oldest_at]) ?? failed_at;
+    found.push({ source: "sns", since, failed_at, error });
+  }
   const refused = runs.find(({ status }) => status === "topic_fault");
-  if (refused && hasPending && !worksAgain(endOf(refused), lastSentAt)) {
-    const since = backlog.oldest_at ?? refused.started_at;
-    failures.push({ source: "sns", since, failed_at: endOf(refused), error: refused.error ?? "" });
+  if (refused && pending.count > 0 && !worksAgain(endOf(refused), lastSentAt)) {
+    const since = oldest_at ?? refused.started_at;
+    found.push({ source: "sns", since, failed_at: endOf(refused), error: refused.error ?? "" });
   }
-  const outages = Array.from(Map.groupBy(failures, ({ source }) => source).values(), (same) =>
-    same.reduce(merge),
-  );
-  const definitionSignals = lasting.filter(isOfDefinition);
-  return { outages, definitionSignals, lastSentAt };
+  const bySource = Map.groupBy(found, ({ source }) => source);
+  return { outages: Array.from(bySource.values(), (same) => same.reduce(merge)), lastSentAt };
 }
 
 const merge = (a: Outage, b: Outage): Outage => ({
@@ -121,13 +126,35 @@ const merge = (a: Outage, b: Outage): Outage => ({
   event_types: [...(a.event_types ?? []), ...(b.event_types ?? [])],
 });
 
-/** The next outage then has its own `since`. The condition keeps a failure that was just written. */
-function deleteSignal({ id, failed_at }: ConsumerSignal, { dynamodb, tables }: OperationsContext) {
-  const command = new DeleteItemCommand({
-    TableName: tables.Ops,
-    Key: opsKey({ kind: kinds.consumerSignal.kind, id }),
-    ConditionExpression: "failed_at = :seen",
-    ExpressionAttributeValues: { ":seen": { S: failed_at } },
-  });
-  return dynamodb.send(command, { abortSignal: AbortSignal.timeout(1_000) });
+/** A database that fails again and again, each time too briefly for a stall. */
+export interface Recurring {
+  readonly source: c.Source;
+  readonly since: string;
+  readonly failed_minutes: number;
 }
+
+type Minute = Pick<c.Metrics["points"][number], "at" | "recorded" | `failed_${Database}`>;
+type Database = "dynamodb" | "postgres";
+
+/** Two outages begin and end in four minutes at most. */
+const RECURRING_MINUTES = 5;
+/** It is over after this many minutes without a failure, the current one included. */
+const CALM_MINUTES = 4;
+/** A busy pipeline has a few failed calls in every minute. */
+const RARE_ONE_IN = 100;
+
+/**
+ * A sample can miss each of the failures, and their rows are gone after seconds. The counters keep them.
+ *
+ * @param minutes the last ones, oldest first
+ */
+export const recurringOf = (minutes: readonly Minute[]): Recurring[] =>
+  (["dynamodb", "postgres"] as const).flatMap((source) => {
+    const failsAtTimes = (minute: Minute) =>
+      minute.recorded > 0 && minute[`failed_${source}`] * RARE_ONE_IN > minute.recorded;
+    const failed = minutes.filter(failsAtTimes);
+    const [first] = failed;
+    const lasts =
+      failed.length >= RECURRING_MINUTES && minutes.slice(-CALM_MINUTES).some(failsAtTimes);
+    return first && lasts ? { source, since: first.at, failed_minutes: failed.length } : [];
+  });

@@ -16,11 +16,13 @@ import { logUrl } from "../lookup/event-detail.ts";
 import { readBacklog } from "./backlog.ts";
 import { causesOf } from "./causes.ts";
 import { readConsumer } from "./consumer.ts";
-import { readOutages } from "./outages.ts";
-import { judgeConsumer, judgePublishing, readWork } from "./pipeline.ts";
+import { readOutages, recurringOf } from "./outages.ts";
+import { CONSUMER_LIMITS, judgeConsumer, judgePublishing, readWork } from "./pipeline.ts";
 import type { Prober } from "./prober.ts";
+import { failuresOf } from "./retries.ts";
 import { readQueueState } from "./samples.ts";
 import { appErrorFor, countNewUndelivered, readSubscribers } from "./subscribers.ts";
+import { readIgnoresSince, readLastEventAt } from "./traffic.ts";
 import type { Watcher } from "./watch.ts";
 
 const READ_TIMEOUT_MILLISECONDS = 8_000;
@@ -56,7 +58,7 @@ export async function readOverview(
   const opening = watcher();
   const [
     watch,
-    { runs, hasCounters, ...stored },
+    { runs, ...stored },
     work,
     queue,
     newUndelivered = 0,
@@ -67,9 +69,9 @@ export async function readOverview(
     required(opening),
     required(readTables(caller, counts === "cached" ? cache : noCache, context)),
     required(readWork(context)),
-    optional("SQS", readQueueState(context.queues.events, context)),
+    optional("SQS", readQueueState(context.queues.events, "consumer", cache, context)),
     optional("SQS", countNewUndelivered(context)),
-    optional("SNS", readSubscribers(caller, opening, context)),
+    optional("SNS", readSubscribers(caller, opening, cache, context)),
     context.consumer && optional("Lambda", readConsumer(caller, context, cache)),
     optional("Lambda", recordDeploy(context, cache)),
   ]);
@@ -80,7 +82,14 @@ export async function readOverview(
   const hasMessages = !queue || queue.waiting + queue.in_flight > 0;
   const probed = await probe({ hasMessages, deployedAt, isStalled: consuming.state === "stalled" });
   if (!probed.isKnown) unanswered.add("Lambda");
-  const outages = await required(readOutages({ probed, hasMessages, backlog, runs }, context));
+  const rows = queue?.retries.rows ?? [];
+  const [outages, lastEventAt, ignoresSince] = await required(
+    Promise.all([
+      readOutages({ probed, failures: failuresOf(rows), backlog, runs }, context),
+      readLastEventAt(work.minutes, context),
+      readIgnoresSince(work.minutes, deployedAt, cache, context),
+    ]),
+  );
   const publishing = judgePublishing(backlog, outages, work, watch, context);
   await watch.save();
 
@@ -92,6 +101,8 @@ export async function readOverview(
       consumer: consuming,
       publishing,
       recorded_per_minute: Math.ceil(work.perMinute.recorded),
+      ignored_per_minute: Math.ceil(work.perMinute.ignored),
+      last_event_at: lastEventAt,
     },
     event_queue: queue && {
       waiting: queue.waiting,
@@ -103,22 +114,29 @@ export async function readOverview(
     subscribers: subscribers?.items,
     consumer,
   };
-  const missing = subscribers?.missing ?? [];
-  const isFifo = context.queues.events.endsWith(".fifo");
   const causes = causesOf({
     ...state,
     ...outages,
     runs,
     probed,
-    missing,
-    isFifo,
+    missing: subscribers?.missing ?? [],
+    consumerReader: {
+      progress: consuming,
+      rows,
+      inFlight: queue?.in_flight ?? 0,
+      behindSeconds: CONSUMER_LIMITS.behindSeconds,
+      isFifo: context.queues.events.endsWith(".fifo"),
+    },
+    subscriberReaders: subscribers?.readers ?? new Map(),
+    recurring: recurringOf(work.minutes),
+    ignoresSince,
     alertError: work.alertError,
     now: context.clock(),
   });
   return {
     causes: causes.map((cause) => ({ ...cause, error: errorOf(cause, caller) })),
     unanswered: [...unanswered].toSorted(),
-    is_new: !hasCounters && !hasMessages && backlog.pending.count === 0,
+    is_new: lastEventAt === undefined && !hasMessages && backlog.pending.count === 0,
     ...state,
     backlog: { ...backlog, last_error: errorFor(caller, backlog.last_error) },
     deployed_at: deployedAt,
@@ -135,11 +153,10 @@ function errorOf({ code, source, error }: c.Cause, caller: Caller): string | und
 }
 
 async function readTables(caller: Caller, cache: Cache, context: HealthContext) {
-  const [backlog, sweeper, runs, hours, dead_letters, failed, undelivered] = await Promise.all([
+  const [backlog, sweeper, runs, dead_letters, failed, undelivered] = await Promise.all([
     readBacklog(cache, context),
     readSweeper(caller, context),
     listNewest(kinds.run, { limit: 3 }, context),
-    listNewest(kinds.hour, { limit: 1 }, context),
     countDeadLetters(context),
     urgentGroups({ kind: "dead_letter", limit: GROUPS }, caller, cache, context),
     urgentGroups({ kind: "undelivered", limit: GROUPS }, caller, cache, context),
@@ -148,7 +165,6 @@ async function readTables(caller: Caller, cache: Cache, context: HealthContext) 
     backlog,
     sweeper,
     runs: runs.rows,
-    hasCounters: hours.rows.length > 0,
     // From the same read as the groups, so that the cards and the tile agree.
     dead_letters: { ...dead_letters, count: failed.count },
     undelivered: undelivered.count,

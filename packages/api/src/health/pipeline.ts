@@ -8,7 +8,7 @@ import type * as c from "../contract.ts";
 import { readFigures } from "./metrics.ts";
 import type { Outages } from "./outages.ts";
 import { type QueueState, queueLimits, queueSample } from "./samples.ts";
-import { MEMORY_MILLISECONDS, type Watch } from "./watch.ts";
+import type { Watch } from "./watch.ts";
 
 type Work = Awaited<ReturnType<typeof readWork>>;
 
@@ -16,7 +16,7 @@ type Work = Awaited<ReturnType<typeof readWork>>;
 export async function readWork(context: HealthContext) {
   const now = context.clock();
   const [{ points, finishedAt }, items] = await Promise.all([
-    readFigures("minute", now - MEMORY_MILLISECONDS, now, context),
+    readFigures("minute", now - (limits.recentMinutes - 1) * 60_000, now, context),
     readItems(context, context.tables.Ops, [flags.consumerProgress, flags.alerts].map(opsKey)),
   ]);
   const read = <Columns>(flag: OpsRow<Columns>) => {
@@ -33,15 +33,20 @@ export async function readWork(context: HealthContext) {
   return {
     report: { ...retries, finished_at: Math.max(finishedAt, retries?.finished_at ?? 0) },
     alertError: read(flags.alerts)?.error,
+    /** The counters of the last minutes, oldest first. */
+    minutes: points,
     recorded,
     refused: sum("given_back"),
     perMinute: {
       finished: (recorded + sum("ignored", "dead_lettered")) / minutes,
       recorded: sum("recorded") / minutes,
+      ignored: sum("ignored") / minutes,
       sent: sum("sent_consumer", "sent_redelivery", "sent_sweeper", "sent_operator") / minutes,
     },
   };
 }
+
+export const CONSUMER_LIMITS = queueLimits(limits.consumerTimeoutSeconds, limits.visibilitySeconds);
 
 /** @param queue undefined if SQS did not answer */
 export function judgeConsumer(
@@ -51,12 +56,8 @@ export function judgeConsumer(
   { clock }: HealthContext,
 ): c.Progress {
   if (queue === undefined) return { state: "unknown" };
-  return watch.judge(
-    "consumer",
-    queueSample(queue, report, clock()),
-    queueLimits(limits.consumerTimeoutSeconds, limits.visibilitySeconds),
-    perMinute.finished,
-  );
+  const sample = queueSample(queue, report, CONSUMER_LIMITS, clock());
+  return watch.judge("consumer", sample, CONSUMER_LIMITS, perMinute.finished);
 }
 
 /** Pending events are its work. One that is not due yet is being published, or waits for a retry. */
@@ -73,7 +74,7 @@ export function judgePublishing(
     waiting: pending.count,
     taken: pending.count - stale.count,
     finishedAt: lastSentAt === undefined ? undefined : Date.parse(lastSentAt),
-    isRetrying: isRefused || last_error !== undefined,
+    isFailing: isRefused || last_error !== undefined,
     oldest: oldestAt ? { at: oldestAt, ageSeconds: (clock() - oldestAt) / 1_000 } : undefined,
   };
   // What a consumer has not even tried, the next run of the sweeper publishes.
@@ -83,6 +84,7 @@ export function judgePublishing(
     timeoutSeconds: isRefused ? limits.consumerTimeoutSeconds : nextSweepSeconds,
     behindSeconds: limits.pendingBehindSeconds,
     batchSize: limits.batchSize,
+    lateSeconds: 0,
   };
   return watch.judge("publishing", sample, partLimits, perMinute.sent);
 }

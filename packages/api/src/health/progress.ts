@@ -7,19 +7,29 @@ import type * as c from "../contract.ts";
 
 /** What is known about one part of the pipeline at one moment. */
 export interface Sample {
-  /** All unfinished work that may be processed now. */
+  /** All unfinished work, without delayed messages. */
   readonly waiting: number;
+  /** How much of it waits on purpose. The rest is the backlog, and only that decides the state. */
+  readonly onPurpose?: number | undefined;
   /** How much of it is being processed, or waits for a retry. */
   readonly taken: number;
+  /** How many events are known to wait for a retry. */
+  readonly retrying?: number | undefined;
   /** When work was last finished, if that is known. */
   readonly finishedAt: number | undefined;
   /** A count of finished work that only grows. Without it, the caller knows the rate. */
   readonly finished?: number | undefined;
-  /** The part has reported that it retries some of its work. */
-  readonly isRetrying: boolean;
+  /** Some of its work has failed, and is retried. */
+  readonly isFailing: boolean;
+  /** How much of that began to fail before the last progress. */
+  readonly failedEarlier?: number | undefined;
+  /** Since when several messages have failed, without progress. */
+  readonly failingSince?: number | undefined;
+  /** Since when some work has failed, if that is longer than the part's limit. */
+  readonly overdueSince?: number | undefined;
   readonly oldest: OldestMessage | undefined;
-  /** Work that has failed again after the part's limit: when it arrived, and when it last failed. */
-  readonly overdue?: { readonly at: number; readonly failedAt: number } | undefined;
+  /** The oldest message may be one that waits on purpose. */
+  readonly isAgeOfWait?: boolean | undefined;
   /** The function may be one that reports no progress. A shorter queue then counts as progress. */
   readonly mayBeSilent?: boolean | undefined;
 }
@@ -31,15 +41,18 @@ export interface Limits {
   readonly behindSeconds: number;
   /** How much work one crash holds back. */
   readonly batchSize: number;
+  /** How old its counts can be. */
+  readonly lateSeconds: number;
 }
 
 /** What earlier samples have shown. SQS has no current figure for how long messages have waited. */
 export interface Memory {
   readonly at: number;
+  /** The backlog, and the part of it that is taken. */
   readonly waiting: number;
   readonly taken: number;
   readonly finishedAt: number;
-  /** When nothing waited last. */
+  /** An age that was measured until then says nothing about this backlog. */
   readonly emptyAt: number;
   /** Work that waited for a retry while other work was finished. It says nothing about a stall. */
   readonly overtaken: number;
@@ -49,51 +62,94 @@ export interface Memory {
   readonly stuckSince?: number | undefined;
   /** One or two earlier samples, about a minute apart, for the rates. */
   readonly earlier: readonly { at: number; waiting: number; finished: number }[];
+  readonly pile?: Pile | undefined;
+}
+
+/** A backlog that is more than the part finishes within its timeout. */
+interface Pile {
+  readonly since: number;
+  /** How often it has grown clearly. It had the size `peak` at the last time, `roseAt`. */
+  readonly rises: number;
+  readonly peak: number;
+  readonly roseAt: number;
 }
 
 /** For the time between a message's arrival and the invocation, and for the report. */
 const SLACK_MILLISECONDS = 3_000;
 const RATE_MILLISECONDS = 55_000;
+/** One burst can look like two rises, because the counts are late. */
+const RISES = 3;
 
-/** Adds a sample to what is known. */
+/**
+ * Adds a sample to what is known.
+ *
+ * @param finishedPerMinute for a sample without `finished`
+ */
 export function observe(
   before: Memory | undefined,
   sample: Sample,
-  { batchSize }: Limits,
+  limits: Limits,
   now: number,
+  finishedPerMinute?: number,
 ): Memory {
-  const { waiting, taken, isRetrying, oldest } = sample;
+  const { onPurpose = 0, failedEarlier = 0, isFailing } = sample;
+  const waiting = Math.max(0, sample.waiting - onPurpose);
+  const taken = Math.max(0, sample.taken - onPurpose);
   const hasShrunk = sample.mayBeSilent && before !== undefined && waiting < before.waiting;
   const finishedAt = hasShrunk ? now : Math.max(sample.finishedAt ?? 0, before?.finishedAt ?? 0);
   const hasProgressed = finishedAt > (before?.finishedAt ?? 0);
+  const emptyAt = Math.max(
+    before?.emptyAt ?? 0,
+    waiting === 0 ? now : 0,
+    // The wait can go on until the next sample, and CloudWatch measures whole minutes.
+    sample.isAgeOfWait ? now + 2 * 60_000 : 0,
+  );
+  const oldest = oldestOf(sample, emptyAt);
 
   let overtaken = before?.overtaken ?? 0;
   if (hasProgressed) {
-    // Without reports, only what was taken before, or one batch that crashed since, can be retried.
-    const retried = isRetrying ? waiting : Math.min(taken, (before?.taken ?? 0) + batchSize);
+    // Without failures, only what was taken before, or one batch that crashed since, can be retried.
+    const retried = isFailing ? waiting : Math.min(taken, (before?.taken ?? 0) + limits.batchSize);
     overtaken = Math.max(overtaken, retried);
   }
   // Nothing has overtaken work that arrived after the last progress.
   if (oldest && oldest.at > finishedAt) overtaken = 0;
   overtaken = Math.min(overtaken, waiting);
   // One message that fails with an error shows that the part runs.
-  const isStuck = waiting > Math.max(overtaken, isRetrying ? 1 : 0);
+  const isStuck = waiting > Math.max(overtaken, failedEarlier, isFailing ? 1 : 0);
 
   const since = (earlier: number | undefined) => (hasProgressed ? now : (earlier ?? now));
-  const earlier = before?.earlier ?? [];
-  const isRecent = now - (earlier.at(-1)?.at ?? 0) < RATE_MILLISECONDS;
-  const point = { at: now, waiting, finished: sample.finished ?? 0 };
+  const points = before?.earlier ?? [];
+  const isRecent = now - (points.at(-1)?.at ?? 0) < RATE_MILLISECONDS;
+  const point = { at: now, waiting: sample.waiting, finished: sample.finished ?? 0 };
+  const earlier = isRecent ? points : [...points.slice(-1), point];
+  const rate = ratesOf({ at: now, earlier }, sample, finishedPerMinute).finished_per_minute ?? 0;
+  const isUsual = waiting <= Math.max(limits.batchSize, (rate * limits.timeoutSeconds) / 60);
   return {
     at: now,
     waiting,
     taken,
     finishedAt,
     overtaken,
-    emptyAt: waiting === 0 ? now : (before?.emptyAt ?? 0),
+    emptyAt,
     quietSince: waiting > 0 ? since(before?.quietSince) : undefined,
     stuckSince: isStuck ? since(before?.stuckSince) : undefined,
-    earlier: isRecent ? earlier : [...earlier.slice(-1), point],
+    earlier,
+    pile: isUsual ? undefined : pileOf(before?.pile, waiting, limits, now),
   };
+}
+
+/** Retries come in waves, so a growing queue also shrinks at times. Its rises count until half is gone. */
+function pileOf(before: Pile | undefined, waiting: number, limits: Limits, now: number): Pile {
+  if (before === undefined || waiting < before.peak / 2)
+    return { since: now, rises: 0, peak: waiting, roseAt: now };
+  const isDue = now - before.roseAt >= Math.max(RATE_MILLISECONDS, limits.timeoutSeconds * 1_000);
+  if (!isDue || waiting <= before.peak * 1.1) return before;
+  return { ...before, rises: before.rises + 1, peak: waiting, roseAt: now };
+}
+
+function oldestOf({ oldest }: Sample, emptyAt: number): OldestMessage | undefined {
+  return oldest && oldest.at + oldest.ageSeconds * 1_000 > emptyAt ? oldest : undefined;
 }
 
 /**
@@ -108,35 +164,40 @@ export function judge(
   limits: Limits,
   finishedPerMinute?: number,
 ): c.Progress {
-  const { at: now, waiting, finishedAt, emptyAt, quietSince = now } = memory;
-  // These describe the past if nothing has waited since.
-  const measuredAt = (sample.oldest?.at ?? 0) + (sample.oldest?.ageSeconds ?? 0) * 1_000;
-  const oldest = measuredAt > emptyAt ? sample.oldest : undefined;
-  const overdue = sample.overdue && sample.overdue.failedAt > emptyAt ? sample.overdue : undefined;
+  const { at: now, waiting, finishedAt, pile } = memory;
+  const { overdueSince } = sample;
+  const oldest = oldestOf(sample, memory.emptyAt);
   const stalledSince = stallOf(memory, { ...sample, oldest }, limits);
+  const { quietSince = now } = memory;
   const isQuiet = now - quietSince > limits.behindSeconds * 1_000;
-  const isBehind = isQuiet || overdue || (oldest?.ageSeconds ?? 0) > limits.behindSeconds;
+  const growingSince = pile && pile.rises >= RISES ? pile.since : undefined;
+  const isBehind =
+    isQuiet || overdueSince || growingSince || (oldest?.ageSeconds ?? 0) > limits.behindSeconds;
   const oldestAt = Math.min(
-    ...[oldest?.at, overdue?.at, isQuiet ? quietSince : stalledSince].map((at) => at ?? Infinity),
+    ...[oldest?.at, overdueSince, isQuiet ? quietSince : stalledSince].map((at) => at ?? Infinity),
   );
   const rates = ratesOf(memory, sample, finishedPerMinute);
   const stateOf = (): c.Progress["state"] => {
-    // A queue that is read at once is empty at most moments.
-    const hasWorked = rates.finished_per_minute || now - finishedAt < RATE_MILLISECONDS;
-    if (waiting === 0) return hasWorked ? "flowing" : "idle";
     // The queue of a silent function can also grow while it works. Only the age can tell.
     if (stalledSince !== undefined)
       return sample.mayBeSilent && !isOld(oldest, limits) ? "unknown" : "stalled";
-    return isBehind ? "behind" : "flowing";
+    if (isBehind) return "behind";
+    // A queue that is read at once is empty at most moments.
+    const hasWorked = rates.finished_per_minute || now - finishedAt < RATE_MILLISECONDS;
+    return waiting > 0 || hasWorked ? "flowing" : "idle";
   };
   const state = stateOf();
   // Some of its work may crash the function, which finishes the rest.
-  const isSlow = waiting > limits.batchSize && isOld(oldest, limits) && !sample.isRetrying;
+  const isSlow = waiting > limits.batchSize && isOld(oldest, limits) && !sample.isFailing;
   return {
     state,
     slow: (state === "flowing" && isSlow) || undefined,
-    waiting,
-    oldest_at: waiting > 0 && oldestAt < Infinity ? isoTime(oldestAt) : undefined,
+    waiting: sample.waiting,
+    backlog: waiting,
+    retrying: sample.retrying,
+    caught_up: pile === undefined,
+    growing_since: growingSince === undefined ? undefined : isoTime(growingSince),
+    oldest_at: oldestAt < Infinity ? isoTime(oldestAt) : undefined,
     since: state === "stalled" ? isoTime(stalledSince ?? now) : undefined,
     finished_at: finishedAt > 0 ? isoTime(finishedAt) : undefined,
     ...rates,
@@ -153,18 +214,20 @@ const isOld = (oldest: Sample["oldest"], limits: Limits): boolean =>
 /** @returns since when work has waited without progress, if that is longer than the timeout */
 function stallOf(
   { at: now, stuckSince, finishedAt }: Memory,
-  { oldest, isRetrying }: Sample,
+  { oldest, isFailing, failingSince = Infinity }: Sample,
   limits: Limits,
 ): number | undefined {
   if (stuckSince === undefined) return undefined;
   // The age shows a stall that began before the first sample.
-  if (oldest && isOld(oldest, limits) && oldest.at > finishedAt && !isRetrying)
+  if (oldest && isOld(oldest, limits) && oldest.at > finishedAt && !isFailing)
     return Math.min(oldest.at, stuckSince);
-  return now - stuckSince > limitOf(limits) ? stuckSince : undefined;
+  // After a burst, the counts still show work that is finished. The rows of failures are not late.
+  const certainSince = Math.min(finishedAt + limits.lateSeconds * 1_000, failingSince);
+  return now - Math.max(stuckSince, certainSince) > limitOf(limits) ? stuckSince : undefined;
 }
 
 function ratesOf(
-  { at, waiting, earlier: [from] }: Memory,
+  { at, earlier: [from] }: Pick<Memory, "at" | "earlier">,
   sample: Sample,
   finishedPerMinute: number | undefined,
 ): Pick<c.Progress, "finished_per_minute" | "arriving_per_minute"> {
@@ -176,6 +239,6 @@ function ratesOf(
   const whole = (rate: number) => Math.max(0, Math.ceil(rate));
   return {
     finished_per_minute: whole(finished),
-    arriving_per_minute: whole(finished + (waiting - from.waiting) / minutes),
+    arriving_per_minute: whole(finished + (sample.waiting - from.waiting) / minutes),
   };
 }

@@ -2,44 +2,105 @@
 import { behindSeconds, limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
 import type { ProgressColumns } from "@todoke/core/ops/columns";
-import { signalLifeMilliseconds } from "@todoke/core/telemetry/signals";
+import type { QueueReader } from "@todoke/core/ops/kinds";
+import type { Cache } from "../base/cache.ts";
 import type { HealthContext } from "../base/context.ts";
 import { countMessages } from "../base/queues.ts";
 import type { Limits, Sample } from "./progress.ts";
+import {
+  countMessagesOf,
+  failingOf,
+  failuresOf,
+  isOverdue,
+  NO_RETRIES,
+  type Retries,
+  readRetries,
+  waitsOf,
+} from "./retries.ts";
 
 export type QueueState = Awaited<ReturnType<typeof readQueueState>>;
 
-/** The age comes from CloudWatch, minutes late, so it is left out once the queue is empty. */
-export async function readQueueState(queueUrl: string, context: HealthContext) {
+/**
+ * An empty queue takes one call. Its age would describe the past, because CloudWatch is minutes
+ * late, and so would any rows.
+ *
+ * @param reader undefined for the queue of another app
+ */
+export async function readQueueState(
+  queueUrl: string,
+  reader: QueueReader | undefined,
+  cache: Cache,
+  context: HealthContext,
+) {
   const counts = await countMessages(queueUrl, context);
   const isEmpty = counts.waiting + counts.in_flight === 0;
-  const oldest = isEmpty
-    ? undefined
-    : await context.oldestMessage?.(queueUrl).catch(() => undefined);
-  return { ...counts, oldest, oldest_at: oldest && isoTime(oldest.at) };
+  const [oldest, retries] = await Promise.all([
+    isEmpty ? undefined : context.oldestMessage?.(queueUrl).catch(() => undefined),
+    // Without them, the messages look like any others that are not finished.
+    isEmpty || !reader ? NO_RETRIES : readRetries(reader, cache, context).catch(() => NO_RETRIES),
+  ]);
+  return { ...counts, oldest, oldest_at: oldest && isoTime(oldest.at), retries };
 }
 
 export const queueLimits = (timeoutSeconds: number, retrySeconds: number): Limits => ({
   timeoutSeconds,
   behindSeconds: behindSeconds(retrySeconds),
   batchSize: limits.batchSize,
+  // https://docs.aws.amazon.com/AWSSimpleQueueService/latest/APIReference/API_GetQueueAttributes.html
+  lateSeconds: 60,
 });
+
+/** A standard queue leaves a message out of its age from this receive. */
+const AGELESS_RECEIVES = 3;
+/** About as long as a first attempt takes. */
+const ATTEMPT_MILLISECONDS = 10_000;
 
 /** @param now epoch milliseconds */
 export function queueSample(
-  { waiting, delayed, in_flight, oldest, visibilitySeconds }: QueueState,
+  queue: QueueState,
   report: ProgressColumns,
+  { behindSeconds, lateSeconds }: Limits,
   now: number,
 ): Sample {
-  const isCurrent = (at = 0) => now - at < signalLifeMilliseconds(visibilitySeconds);
-  const { overdue_at: failedAt = 0, overdue_sent_at: at = 0 } = report;
+  const { delayed, in_flight, retries } = queue;
+  const visible = queue.waiting - delayed;
+  const waits = waitsOf(retries.rows);
+  const failures = failuresOf(retries.rows);
+  // SQS does not say which visible messages are behind a wait in their group. All are taken to be,
+  // unless the function has just been late for another group.
+  const holdsGroup =
+    waits.some((row) => row.message_group_id !== undefined) &&
+    now - (report.late_at ?? 0) > lateSeconds * 1_000;
+  const isInAge = waits.some(
+    ({ attempts, first_at }) =>
+      attempts < AGELESS_RECEIVES && now - Date.parse(first_at) > ATTEMPT_MILLISECONDS,
+  );
+  const overdue = failures.filter((row) => isOverdue(row, behindSeconds));
+  const finishedAt = isoTime(report.finished_at ?? 0);
+  const fresh = failures.filter(({ failing_since }) => failing_since > finishedAt);
   return {
-    // The producer has asked for the delay, and the age includes it.
-    waiting: waiting - delayed + in_flight,
-    oldest: delayed > 0 ? undefined : oldest,
+    // The producer has asked for the delay.
+    waiting: visible + in_flight,
+    onPurpose: countWaits(retries, in_flight, now) + (holdsGroup ? visible : 0),
     taken: in_flight,
+    retrying: retries.rows.length,
     finishedAt: report.finished_at,
-    isRetrying: isCurrent(report.retried_at),
-    overdue: isCurrent(failedAt) ? { at, failedAt } : undefined,
+    isFailing: failures.length > 0,
+    failedEarlier: countMessagesOf(failures) - countMessagesOf(fresh),
+    failingSince: countMessagesOf(fresh) > 1 ? Date.parse(failingOf(fresh).since) : undefined,
+    overdueSince: overdue.length > 0 ? Date.parse(failingOf(overdue).since) : undefined,
+    oldest: queue.oldest,
+    isAgeOfWait: delayed > 0 || holdsGroup || isInAge,
   };
+}
+
+/** How many of the messages in flight wait on purpose. */
+function countWaits({ rows, isCapped, readAt }: Retries, inFlight: number, now: number): number {
+  const waits = waitsOf(rows);
+  if (isCapped) return Math.round((inFlight * waits.length) / Math.max(1, rows.length));
+  // If waits keep arriving, some always have no row yet, or none in the cache. They would look like
+  // a stall. About as many have begun in the same time before the read.
+  const from = isoTime(readAt - (now - readAt) - ATTEMPT_MILLISECONDS);
+  const begun = waits.filter(({ first_at }) => first_at > from);
+  return countMessagesOf(waits) + countMessagesOf(begun);
 }

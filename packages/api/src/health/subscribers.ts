@@ -1,11 +1,9 @@
-import type { ProgressColumns } from "@todoke/core/ops/columns";
 import { flags, kinds, type OpsKind } from "@todoke/core/ops/kinds";
 import { opsKey, readOpsItem } from "@todoke/core/ops/store";
 import { deliveryOf } from "@todoke/core/subscriber/delivery";
-import { type Signal, signalLifeMilliseconds } from "@todoke/core/telemetry/signals";
 import { classOfError } from "@todoke/core/upgrades/stored-errors";
 import { listNewest } from "../activity/activity.ts";
-import { noCache } from "../base/cache.ts";
+import { type Cache, noCache } from "../base/cache.ts";
 import type { HealthContext } from "../base/context.ts";
 import { readItems } from "../base/items.ts";
 import { countMessages } from "../base/queues.ts";
@@ -14,6 +12,8 @@ import { type Caller, may } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
 import { readGroups } from "../dead-letters/groups.ts";
 import { sumOf } from "../dead-letters/query.ts";
+import { errorsOf, type Reader } from "./reader.ts";
+import { failingOf } from "./retries.ts";
 import { type QueueState, queueLimits, queueSample, readQueueState } from "./samples.ts";
 import type { Watch } from "./watch.ts";
 
@@ -25,73 +25,77 @@ export interface Subscribers {
   readonly items: c.Subscriber[];
   /** The names of those that `subscribe` has made, and whose subscription or queue is gone. */
   readonly missing: string[];
+  /** Those whose queue was read, by name. Their rows are not for viewers. */
+  readonly readers: ReadonlyMap<string, Reader>;
 }
 
 /** Every subscriber of the topic, with its progress, its failures and its undelivered notifications. */
 export async function readSubscribers(
   caller: Caller,
   opening: Promise<Watch>,
+  cache: Cache,
   context: HealthContext,
 ): Promise<Subscribers> {
   const all = <Columns>(kind: OpsKind<Columns>) =>
     listNewest(kind, { limit: 200 }, context).then(({ rows }) => rows);
-  const [watch, subscriptions, signals, reports, inboxes, groups] = await Promise.all([
+  const [watch, subscriptions, reports, inboxes, groups] = await Promise.all([
     opening,
     listSubscriptions(context),
-    all(kinds.subscriberSignal),
     all(kinds.subscriberProgress),
     all(kinds.subscriberInbox),
     readGroups("undelivered", caller, noCache, context),
   ]);
 
-  function judge(
-    { endpoint, timeoutSeconds }: Subscription,
-    queue: QueueState | undefined,
-    report: ProgressColumns | undefined,
-  ): c.Progress {
-    if (queue === undefined) return { state: "unknown" };
+  const readers = new Map<string, Reader>();
+
+  function judge({ name, endpoint, timeoutSeconds }: Subscription, queue: QueueState): c.Progress {
     const delivery = deliveryOf({ timeoutSeconds });
+    const partLimits = queueLimits(delivery.timeoutSeconds, delivery.visibilitySeconds);
+    const report = reports.find(({ id }) => id === endpoint);
+    const { rows } = queue.retries;
     const sample = {
-      ...queueSample(queue, report ?? {}, context.clock()),
+      ...queueSample(queue, report ?? {}, partLimits, context.clock()),
       finished: report?.finished,
       // It has never run, or its handler is not made with `createSubscriber`.
-      mayBeSilent: report === undefined,
+      mayBeSilent: report === undefined && rows.length === 0,
     };
-    return watch.judge(
-      endpoint,
-      sample,
-      queueLimits(delivery.timeoutSeconds, delivery.visibilitySeconds),
-    );
+    const progress = watch.judge(endpoint, sample, partLimits);
+    readers.set(name, {
+      progress,
+      rows,
+      inFlight: queue.in_flight,
+      behindSeconds: partLimits.behindSeconds,
+      isFifo: endpoint.endsWith(".fifo"),
+    });
+    return progress;
   }
 
   async function read(subscription: Subscription): Promise<c.Subscriber> {
     const { name, protocol, endpoint, subscriptionArn, queueUrl, own } = subscription;
+    const reader = own ? { queueArn: endpoint } : undefined;
     const queue =
       queueUrl === undefined
         ? undefined
-        : await readQueueState(queueUrl, context).catch(() => undefined);
+        : await readQueueState(queueUrl, reader, cache, context).catch(() => undefined);
     const waiting = queue && queue.waiting + queue.in_flight;
-    const report = reports.find(({ id }) => id === endpoint);
+    const judged: c.Progress = queue && own ? judge(subscription, queue) : { state: "unknown" };
     // Another app may read its queue once a day on purpose.
-    const progress = own ? judge(subscription, queue, report) : undefined;
-    // A failed message stays in the queue until it succeeds or SQS gives up on it.
-    const signal = signals.find(
-      (one) => one.id === endpoint && waiting !== 0 && lasts(one, report, context.clock()),
-    );
+    const progress = own ? judged : undefined;
+    const errors = errorsOf(queue?.retries.rows ?? []);
+    const failure = errors.length > 0 ? failingOf(errors) : undefined;
     const its = groups.all.filter(({ subscriber }) => subscriber === name);
     const undelivered = sumOf(its);
     const stateOf = (): c.Subscriber["state"] => {
       if (!subscriptionArn.startsWith("arn:")) return "unconfirmed";
-      if (signal || progress?.state === "stalled") return "failing";
+      if (failure || progress?.state === "stalled") return "failing";
       if (progress?.state === "behind") return "behind";
       if (undelivered > 0) return "undelivered";
       return queue && progress?.state !== "unknown" ? "ok" : "unknown";
     };
-    const failing = signal && {
-      since: signal.since,
-      failed_at: signal.failed_at,
-      failures: signal.failures,
-      error: appErrorFor(caller, signal.error),
+    const failing = failure && {
+      ...failure,
+      failures: errors.reduce((sum, { attempts }) => sum + attempts, 0),
+      error: appErrorFor(caller, failure.error),
     };
     return {
       name,
@@ -107,22 +111,12 @@ export async function readSubscribers(
   }
   return {
     items: await Promise.all(subscriptions.map(read)),
+    readers,
     missing: inboxes
       .filter(({ id }) => !subscriptions.some(({ inbox }) => inbox === id))
       // SST names the table APP-STAGE-NAMEInboxTable-SUFFIX.
       .map(({ id }) => /(\w+)Inbox(Table-\w+)?$/.exec(id)?.[1] ?? id),
   };
-}
-
-/** A failure is over when the last retry has succeeded, or no retry has failed for too long. */
-function lasts(
-  { failed_at, retry_seconds }: Signal,
-  report: ProgressColumns | undefined,
-  now: number,
-): boolean {
-  const failedAt = Date.parse(failed_at);
-  const hasRecovered = (report?.recovered_at ?? 0) > Math.max(failedAt, report?.retried_at ?? 0);
-  return !hasRecovered && now - failedAt < signalLifeMilliseconds(retry_seconds);
 }
 
 /** Undelivered notifications that have arrived since the sweeper last turned them into rows. */

@@ -4,8 +4,8 @@ import type { OperationsContext } from "../base/context.ts";
 import type * as c from "../contract.ts";
 import { judge, type Limits, type Memory, observe, type Sample } from "./progress.ts";
 
-/** The consumer's progress is read this far back. An older memory could have missed some. */
-export const MEMORY_MILLISECONDS = 5 * 60_000;
+/** An older memory could have missed some progress. */
+const MEMORY_MILLISECONDS = 5 * 60_000;
 const TIMEOUT_MILLISECONDS = 1_000;
 
 type Memories = Readonly<Record<string, Memory>>;
@@ -44,7 +44,7 @@ export function createWatcher(context: OperationsContext, { savesIdle = false } 
     let hasNews = savesIdle;
     return {
       judge(part, sample, limits, finishedPerMinute) {
-        const memory = observe(memories[part], sample, limits, clock());
+        const memory = observe(memories[part], sample, limits, clock(), finishedPerMinute);
         hasNews ||= sample.waiting > 0 || Boolean(stored[part]?.waiting);
         memories[part] = memory;
         return judge(memory, sample, limits, finishedPerMinute);

@@ -22,6 +22,9 @@ export const limits = {
    */
   visibilitySeconds: 6 * 30 + 20,
 
+  /** The overview reads the counters of this many minutes. Its sentences say "ten minutes". */
+  recentMinutes: 10,
+
   /**
    * Receives before SQS moves a message to the dead-letter queue: SQS's maximum, which lasts two
    * days. Invalid events are dead-lettered at once, and crashes are limited by {@link maxCrashes}.

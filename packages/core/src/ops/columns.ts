@@ -3,12 +3,6 @@
 import type { RetryReason } from "../base/errors.ts";
 import type { InboxRow } from "../inbox/row.ts";
 
-/**
- * What the consumer needs. `dead_letters` is their table and their queue. `load` is what an app's
- * `load()` calls, and `not_yet` is what an event waits for.
- */
-export type Dependency = "dynamodb" | "postgres" | "dead_letters" | "sns" | "load" | "not_yet";
-
 /** An event, or a subscriber's notification, that SQS will deliver again. It never holds the body. */
 export interface RetryColumns extends Partial<WaitColumns> {
   readonly message_id: string;
@@ -59,17 +53,6 @@ export interface Signal {
   readonly since: string;
   readonly failed_at: string;
   readonly error: string;
-  /** Failed attempts since `since`. The consumer counts only those that it writes. */
-  readonly failures: number;
-  /** Of a subscriber: the time between its attempts. */
-  readonly retry_seconds?: number | undefined;
-}
-
-export interface ConsumerFailure {
-  readonly dependency: Dependency;
-  /** Event types can write to different tables, so each has its own signal. */
-  readonly event_type?: string | undefined;
-  readonly error: string;
 }
 
 /** Times are epoch milliseconds. Each is the last time that it happened. */
@@ -77,14 +60,8 @@ export interface ProgressColumns {
   /** A subscriber's finished messages. Those of the last seconds before a pause can be missing. */
   readonly finished?: number;
   readonly finished_at?: number;
-  /** The function returned a message to the queue. */
-  readonly retried_at?: number;
-  /** A message was finished that had been delivered before. */
-  readonly recovered_at?: number;
-  /** A message failed although it had waited too long already. It is removed when one finishes. */
-  readonly overdue_at?: number;
-  /** When that message was sent. */
-  readonly overdue_sent_at?: number;
+  /** Only on a FIFO queue: it finished a message whose first attempt came too late. */
+  readonly late_at?: number;
 }
 
 /**

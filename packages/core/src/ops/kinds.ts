@@ -7,7 +7,6 @@ import { limits } from "../base/limits.ts";
 import type {
   AlertsColumns,
   AuditColumns,
-  ConsumerFailure,
   ConsumerPause,
   CounterColumns,
   JobColumns,
@@ -122,24 +121,18 @@ export const kinds = {
     days: limits.defaultRetentionDays,
     columns: columns<NoColumns>(),
   }),
-  /** What failed last, and since when. */
+  /** The last failure to publish, and since when. */
   consumerSignal: many({
     kind: "consumer signal",
-    id: (dependency: string, eventType = "") => `${dependency} ${eventType}`,
+    // Version 0.3 writes the same id, with its space.
+    id: (service: "sns") => `${service} `,
     days: SIGNAL_DAYS,
-    columns: columns<Signal & ConsumerFailure>(),
+    columns: columns<Signal>(),
   }),
 
   // Subscribers. IAM lets them write only the kinds that begin with `subscriber `.
 
-  /** What failed last, and since when. */
-  subscriberSignal: many({
-    kind: "subscriber signal",
-    id: (queueArn: string) => queueArn,
-    days: SIGNAL_DAYS,
-    columns: columns<Signal>(),
-  }),
-  /** Why one message failed. SQS keeps the id when it moves the message to another queue. */
+  /** Why one message failed. Only subscribers up to version 0.3 write it. */
   subscriberFailure: many({
     kind: "subscriber failure",
     id: (messageId: string) => messageId,

@@ -16,6 +16,8 @@ export const counterNames = [
   "ignored",
   "dead_lettered",
   "given_back",
+  "failed_dynamodb",
+  "failed_postgres",
   "left_pending",
   "sent_consumer",
   "sent_redelivery",

@@ -1,6 +1,6 @@
 // The overview's problems in words. The page shows them, and the sweeper function sends them as alerts.
 
-import type { Cause, DeadLetterGroup, Overview } from "@todoke/api/contract";
+import type { Cause, DeadLetterGroup, Overview, Progress } from "@todoke/api/contract";
 import { throwerOf } from "../upgrades/stored-errors.ts";
 import type { Format } from "./format.ts";
 import { adviceOf, titleOfReason } from "./reasons.ts";
@@ -25,29 +25,42 @@ type Wording = Pick<Card, "title" | "advice"> & Partial<Card>;
 
 /** The page with the details of each cause. In the order of their effect: what stops all events comes first. */
 export const causePlaces: Readonly<Record<Cause["code"], string>> = {
-  not_recording: "/events",
+  not_recording: "/retrying",
   consumer_paused: "/system",
   dev_not_running: "/",
-  awaiting_retry: "/events",
+  all_ignored: "/",
+  awaiting_retry: "/retrying",
   not_announcing: "/events?state=pending",
   subscriber_missing: "/",
   subscriber_stalled: "/subscribers",
-  consumer_behind: "/events",
+  consumer_behind: "/retrying",
   sweeper_failing: "/sweeper",
   sweeper_late: "/sweeper",
   sweeper_paused: "/sweeper",
   catching_up: "/events?state=pending",
   subscriber_behind: "/subscribers",
-  load_failing: "/events",
+  load_failing: "/retrying",
   subscriber_failing: "/subscribers",
   parked: "/events?state=parked",
   dead_letters: "/dead-letters",
   undelivered: "/subscribers",
   alerts_failing: "/",
-  consumer_slow: "/events",
+  consumer_slow: "/retrying",
   subscriber_slow: "/subscribers",
-  not_yet: "/events",
+  not_yet: "/retrying",
 };
+
+/** The list of the events that the consumer, or a subscriber, retries. */
+export function retryingPath(
+  subscriber: string | undefined,
+  filter: Readonly<Partial<Record<"reason" | "type" | "group", string | undefined>>> = {},
+): string {
+  const query = new URLSearchParams({
+    reader: subscriber ? `subscriber:${subscriber}` : "consumer",
+  });
+  for (const [name, value] of Object.entries(filter)) if (value) query.set(name, value);
+  return `/retrying?${query}`;
+}
 
 /** Without need of action, these concern only some events. */
 const OF_SOME_EVENTS: readonly Cause["code"][] = [
@@ -92,16 +105,22 @@ function describe(cause: Cause, overview: Overview, format: Format): Wording | W
   const queued = queue ? cards.queued(number(queue.waiting + queue.in_flight)) : "";
   const types = cause.event_types?.join(", ") ?? "";
   const subscriber = cause.subscriber ?? "";
-  const waiting = overview.subscribers?.find(({ name }) => name === subscriber)?.waiting ?? 0;
+  const its = overview.subscribers?.find(({ name }) => name === subscriber);
+  const waiting = its?.waiting ?? 0;
+  const progress = cause.subscriber ? its?.progress : overview.pipeline.consumer;
   const latest = cause.failed_at && cards.latest(relative(cause.failed_at, 1));
   const lastDeploy = deployed_at && cards.lastDeploy(moment(deployed_at));
-  // Events that are still queued are in no list. Only the log names them.
-  const toLog = log_url ? { button: buttons.log, href: log_url } : {};
+  const toRetrying = (filter?: Parameters<typeof retryingPath>[1]) => ({
+    button: buttons.retrying,
+    href: retryingPath(cause.subscriber, filter),
+  });
+  // Messages that crash the function, or that it has not received, are in no list. Only its log can name them.
+  const isListed = Boolean(progress?.retrying && (cause.error || cause.reason));
+  const unlisted = log_url ? { button: buttons.log, href: log_url } : toRetrying();
   const ofConsumer = {
     effect: queued,
     notes: [types, lastDeploy],
-    button: buttons.events,
-    ...toLog,
+    ...(isListed ? toRetrying({ reason: cause.reason }) : unlisted),
   };
   const ofSweeper = {
     effect: cards.notRetried(pending),
@@ -111,7 +130,7 @@ function describe(cause: Cause, overview: Overview, format: Format): Wording | W
   const ofSubscriber = {
     effect: cards.subscriberWaiting(number(waiting)),
     notes: [latest],
-    button: buttons.subscribers,
+    ...(isListed ? toRetrying({ reason: cause.reason }) : { button: buttons.subscribers }),
   };
   const outageTitle = (current: string, name: string) =>
     !cause.failed_at || format.now() - Date.parse(cause.failed_at) < CURRENT_MILLISECONDS
@@ -128,6 +147,15 @@ function describe(cause: Cause, overview: Overview, format: Format): Wording | W
           advice: cards.advice.stalled,
         };
       }
+      if (cause.failed_minutes) {
+        return {
+          ...ofConsumer,
+          ...toRetrying(),
+          title: cards.recurs(cards.sources[source]),
+          effect: cards.failedMinutes(number(cause.failed_minutes)) + queued,
+          advice: cards.advice[source],
+        };
+      }
       const title = outageTitle(cards.outages[source](since), cards.sources[source]);
       return { ...ofConsumer, title, advice: cards.advice[source] };
     }
@@ -135,8 +163,7 @@ function describe(cause: Cause, overview: Overview, format: Format): Wording | W
       return {
         ...ofConsumer,
         title: cards.consumerBehind(waited),
-        effect: queued + cards.oldestFrom(since),
-        advice: cards.advice.behind,
+        ...describeBehind(cards.sources.consumer, queued, cause, progress, format),
       };
     case "consumer_slow":
       return { ...ofConsumer, title: cards.consumerSlow(waited), advice: cards.advice.slow };
@@ -148,14 +175,28 @@ function describe(cause: Cause, overview: Overview, format: Format): Wording | W
         effect: queued,
         advice: cards.advice.load,
         notes: [lastDeploy],
-        ...toLog,
+        ...toRetrying({ reason: "load_failed", type: types }),
       };
-    case "not_yet":
+    case "not_yet": {
+      const { message_group_id: group, event_id = "", reason } = cause;
       return {
         title: cards.notYet(types),
-        advice: cards.advice.notYet,
-        notes: [cards.since(since), latest],
-        ...toLog,
+        effect: group === undefined ? "" : cards.holdsGroup(event_id, group),
+        advice:
+          reason === "row_missing"
+            ? cards.advice.rowMissing
+            : cause.subscriber
+              ? cards.advice.subscriberWaits
+              : cards.advice.notYet,
+        notes: [subscriber, cards.since(since), latest],
+        ...toRetrying({ reason, type: types }),
+      };
+    }
+    case "all_ignored":
+      return {
+        title: cards.allIgnored,
+        effect: cards.noneSinceDeploy(since),
+        advice: cards.advice.ignored,
       };
     case "not_announcing": {
       const later = sweeper.pause ? cards.sentAfterResume : cards.sentLater;
@@ -176,7 +217,7 @@ function describe(cause: Cause, overview: Overview, format: Format): Wording | W
         title: cards.recovered,
         effect: queued,
         advice: cards.advice.recovered,
-        button: buttons.events,
+        ...toRetrying(),
       };
     case "catching_up": {
       const left = duration(Math.ceil((cause.seconds_left ?? 0) / 60) * 60);
@@ -227,14 +268,44 @@ function describe(cause: Cause, overview: Overview, format: Format): Wording | W
       return {
         ...ofSubscriber,
         title: cards.behind(subscriber, waited),
-        effect: ofSubscriber.effect + cards.oldestFrom(since),
-        advice: cards.advice.behind,
+        ...describeBehind(subscriber, ofSubscriber.effect, cause, progress, format),
       };
     case "alerts_failing":
       return { title: cards.alertsFailing, advice: cards.advice.alerts };
     case "subscriber_missing":
       return { title: cards.missing(subscriber), advice: cards.advice.missing };
   }
+}
+
+/**
+ * It has a title only if the queue has grown.
+ *
+ * @param queued the sentence that says how much waits
+ */
+function describeBehind(
+  name: string,
+  queued: string,
+  { since = "", reason, count = 0 }: Cause,
+  progress: Progress | undefined,
+  { t, moment, number }: Format,
+): Partial<Wording> & Pick<Wording, "advice"> {
+  const { cards } = t().overview;
+  const {
+    growing_since,
+    arriving_per_minute: arriving = 0,
+    finished_per_minute: finished = 0,
+  } = progress ?? {};
+  const isHotRow = reason === "row_changed" || reason === "transaction_conflict";
+  const retried = isHotRow ? cards.conflicts(number(count)) : cards.retried(number(count));
+  const why = reason === undefined ? "" : retried;
+  const advice = isHotRow ? cards.advice.hotRow : cards.advice.behind;
+  if (growing_since === undefined)
+    return { effect: queued + (since && cards.oldestFrom(moment(since))) + why, advice };
+  return {
+    title: arriving < finished ? cards.shrinks(name) : cards.grows(name),
+    effect: queued + cards.rates(number(arriving), number(finished)) + why,
+    advice,
+  };
 }
 
 function describePause({ consumer }: Overview, { t, moment }: Format): Wording {

@@ -59,6 +59,13 @@ export function createFormat({ t, language, zone, now }: Reader) {
       .join(language() === "ja" ? "" : " ");
   }
 
+  /** "6 hours", rounded to its largest unit, for a sentence. */
+  function longDuration(seconds: number): string {
+    const [unit, size] = UNITS.find(([, size]) => seconds >= size) ?? ["second", 1];
+    const value = Math.max(0, Math.round(seconds / size));
+    return value.toLocaleString(language(), { style: "unit", unit, unitDisplay: "long" });
+  }
+
   /** "412 ms", "1.4 s", and from ten seconds as any other duration. */
   function milliseconds(value: number): string {
     if (value >= 10_000) return duration(value / 1_000);
@@ -131,6 +138,7 @@ export function createFormat({ t, language, zone, now }: Reader) {
     percent,
     countText,
     duration,
+    longDuration,
     milliseconds,
     clock,
     minute,

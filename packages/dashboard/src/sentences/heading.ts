@@ -15,6 +15,19 @@ export function headingOf(overview: Overview, cards: readonly Card[], format: Fo
   return overview.is_new ? state.nothingYet : state.healthy;
 }
 
+/** What a pipeline without problems does. It is known for this minute and the one before. */
+export function activityOf({ pipeline, event_queue }: Overview, format: Format): string {
+  const { activity } = format.t().overview;
+  const { consumer, publishing, recorded_per_minute, ignored_per_minute, last_event_at } = pipeline;
+  if (recorded_per_minute > 0)
+    return publishing.finished_per_minute ? activity.sending : activity.recording;
+  if (event_queue?.recorded) return activity.onlyKnown;
+  if (ignored_per_minute) return activity.ignoring;
+  if (consumer.waiting || consumer.finished_per_minute || last_event_at === undefined)
+    return activity.notRecording;
+  return activity.silent(format.longDuration((format.now() - Date.parse(last_event_at)) / 1_000));
+}
+
 function summary({ title }: Card, others: number, { t, number }: Format): string {
   const { state } = t().overview;
   return state.sentence(title) + (others > 0 ? state.more(number(others)) : "");

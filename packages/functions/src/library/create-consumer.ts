@@ -22,15 +22,15 @@ import {
   readProbe,
   saveNeedsRecord,
 } from "@todoke/core/telemetry/probe";
-import { createProgressReporter } from "@todoke/core/telemetry/progress";
-import { createConsumerSignals } from "@todoke/core/telemetry/signals";
+import { createProgressReporter, isLate } from "@todoke/core/telemetry/progress";
+import { createSnsSignal } from "@todoke/core/telemetry/signals";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
 import type { Context, SQSEvent, SQSHandler } from "aws-lambda";
 import { Resource } from "sst";
 import { createBatchCounter } from "./counting.ts";
 import { logWarnings } from "./log.ts";
 import { reachAsConsumer } from "./reach-component.ts";
-import { countBatch, failuresOf, progressOf, reportBatch } from "./report.ts";
+import { countBatch, progressOf, reportBatch, snsErrorOf } from "./report.ts";
 import { component, retryPolicy, tableKeys } from "./settings.ts";
 import { links, publishing } from "./wiring.ts";
 
@@ -73,7 +73,7 @@ export function createConsumer({ events, onError, ...options }: ConsumerOptions)
     tableKeys,
     warn: logWarnings("consumer"),
   });
-  const saveSignals = createConsumerSignals({ ...publishing, tableName: tables.Ops });
+  const saveSnsError = createSnsSignal({ ...publishing, tableName: tables.Ops });
   const reportProgress = createProgressReporter({ ...publishing, tableName: tables.Ops });
   const addCounts = createBatchCounter(publishing);
   const flagNoNotification = createNoNotificationFlag(dynamodb, tables.Ops);
@@ -117,11 +117,14 @@ export function createConsumer({ events, onError, ...options }: ConsumerOptions)
     };
     const hasRetries =
       result.failedMessageIds.length > 0 || event.Records.some((one) => receiveCount(one) > 1);
+    // The counters hold the progress of an ordinary batch.
+    const isUnusual = hasRetries || isLate(progress, publishing.clock());
+    const snsError = snsErrorOf(result);
     const [error] = await Promise.all([
       consumer.deleteOldNotifications(timeLeft),
       addCounts(counts, batch, timeLeft),
-      hasRetries && reportProgress(flags.consumerProgress, progress, timeLeft),
-      saveSignals(failuresOf(result), timeLeft),
+      isUnusual && reportProgress(flags.consumerProgress, progress, timeLeft),
+      snsError !== undefined && saveSnsError(snsError, timeLeft),
       counts.no_notification && flagNoNotification(timeLeft),
       reportErrors(result.events.flatMap(appErrorOf), onError, timeLeft, consumer.warn),
     ]);

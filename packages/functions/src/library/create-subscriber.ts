@@ -30,7 +30,6 @@ import {
 } from "@todoke/core/subscriber/subscriber";
 import { PROBE_REACHED, type Probe, type Reach, readProbe } from "@todoke/core/telemetry/probe";
 import { createProgressReporter } from "@todoke/core/telemetry/progress";
-import { saveSubscriberFailures } from "@todoke/core/telemetry/signals";
 import type {
   Context,
   SNSEvent,
@@ -97,7 +96,7 @@ export function createSubscriber<Events extends readonly EventType[]>({
   };
 
   const ops = subscriberOpsTable && { ...inbox, tableName: subscriberOpsTable };
-  const reportProgress = ops && createProgressReporter(ops);
+  const reportProgress = ops ? createProgressReporter(ops) : undefined;
   const retryRows = ops ? createRetryRows(ops) : undefined;
 
   async function handle(
@@ -160,39 +159,17 @@ export function createSubscriber<Events extends readonly EventType[]>({
       const willRetry = outcome.kind === "given-back" && receiveCount(record) < policy.maxAttempts;
       return appErrorsOf(notification, outcome, willRetry);
     });
+    const finished = handled.flatMap(({ record, outcome }) =>
+      outcome.kind === "given-back" ? [] : record,
+    );
+    const row = finished[0] && kinds.subscriberProgress.row(finished[0].eventSourceARN);
     await Promise.all([
       retryLater(end, timeLeft, { ...inbox, sqs, retryPolicy: policy, retryRows, warn }),
       reportErrors(errors, onError, timeLeft, warn),
-      reportToOverview(handled, visibilitySeconds, timeLeft),
+      row && reportProgress?.(row, { finished, retrySeconds: visibilitySeconds }, timeLeft),
     ]);
     if (wasSuspect && end.retrying.some(({ error }) => error !== undefined)) await endProcess();
     return end.failed;
-  }
-
-  async function reportToOverview(
-    handled: readonly Handled[],
-    retrySeconds: number,
-    timeLeft: TimeLeft,
-  ): Promise<void> {
-    if (!ops || !reportProgress || !handled[0]) return;
-    const queueArn = handled[0].record.eventSourceARN;
-    const recordsWith = (test: (outcome: Handled["outcome"]) => boolean) =>
-      handled.filter(({ outcome }) => test(outcome)).map(({ record }) => record);
-    const progress = {
-      finished: recordsWith(({ kind }) => kind !== "given-back"),
-      failed: recordsWith((one) => one.kind === "given-back" && one.error !== undefined),
-      postponed: recordsWith(isPostponed),
-      retrySeconds,
-    };
-    const failures = handled.flatMap(({ record: { messageId }, outcome }) =>
-      outcome.kind === "given-back" && outcome.error !== undefined && !outcome.claimed
-        ? { ...outcome, messageId, queueArn }
-        : [],
-    );
-    await Promise.all([
-      saveSubscriberFailures(failures, timeLeft, ops, retrySeconds),
-      reportProgress(kinds.subscriberProgress.row(queueArn), progress, timeLeft),
-    ]);
   }
 
   const lambdaHandler = async (event: SQSEvent | SNSEvent, context: Context) => {

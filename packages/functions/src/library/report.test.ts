@@ -3,12 +3,12 @@ import type { SweepRun } from "@todoke/core/sweeper/runs";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import {
   countBatch,
-  failuresOf,
   progressOf,
   reportBatch,
   reportDeadLetters,
   reportSubscribers,
   reportSweep,
+  snsErrorOf,
 } from "./report.ts";
 
 let written: string;
@@ -70,33 +70,41 @@ test("an event without a notification counts as recorded", () => {
   ).toMatchObject({ recorded: 1, no_notification: 1 });
 });
 
-test("a failing load and NotYet reach the overview, but only the failure counts for the alarm", () => {
+test("a failing load counts for the alarm, and NotYet does not", () => {
   const events = (["load_failed", "not_yet", "behind_a_failure"] as const).map((why, index) => ({
     ...resultOf({ kind: "given-back", why, recorded: false, error: "text" }, index),
     receiveCount: 10 + index,
   }));
   const result = { events, failedMessageIds: [] };
-  expect(failuresOf(result).map(({ dependency }) => dependency)).toEqual(["load", "not_yet"]);
   expect(countBatch(result).given_back).toBe(2);
   reportBatch(result, "r-1", 1);
   expect(linesWritten().metrics).toMatchObject([{ MostReceives: 10 }]);
 });
 
-test("waiting on purpose is progress, and a dead letter after crashes is none", () => {
+test("the failures of each database are counted, and the error of SNS is found", () => {
+  const failed = { kind: "given-back", recorded: false, error: "text" } as const;
+  const outcomes: Outcome[] = [
+    { ...failed, why: "throttled" },
+    { ...failed, why: "unavailable" },
+    { ...failed, why: "unavailable", dependency: "postgres" },
+    { ...failed, why: "load_failed" },
+    { kind: "left-pending", why: "not_published", recorded: true, error: "InternalError" },
+  ];
+  const result = { events: outcomes.map(resultOf), failedMessageIds: [] };
+  expect(countBatch(result)).toMatchObject({ failed_dynamodb: 2, failed_postgres: 1 });
+  expect(snsErrorOf(result)).toBe("InternalError");
+});
+
+test("neither a wait nor a dead letter after crashes is progress", () => {
   const retried = (["not_yet", "row_missing", "unavailable", "behind_a_failure"] as const).map(
     (why) => ({ kind: "given-back", why, recorded: false }) as const,
   );
   const events = [...retried, invalid, { ...invalid, reason: "ended_process" } as const].map(
     resultOf,
   );
-  const [m0, m1, m2, , m4] = events;
   const failedMessageIds = ["m-0", "m-1", "m-2", "m-3"];
   // Only the id of a record is read.
-  expect(progressOf({ events, failedMessageIds }, Object(events))).toMatchObject({
-    postponed: [m0, m1],
-    failed: [m2],
-    finished: [m4],
-  });
+  expect(progressOf({ events, failedMessageIds }, Object(events)).finished).toEqual([events[4]]);
 });
 
 test("only a subscriber that is stalled or behind has the metric of an alarm", () => {

@@ -6,7 +6,6 @@ import type { SweepReport } from "@todoke/core/sweeper/sweep";
 import type { Counts } from "@todoke/core/telemetry/counters";
 import { areMetricsOff, metrics } from "@todoke/core/telemetry/metrics";
 import type { BatchProgress } from "@todoke/core/telemetry/progress";
-import type { ConsumerFailure } from "@todoke/core/telemetry/signals";
 import { detailFields, log, logLine, passingFields } from "./log.ts";
 import { links } from "./wiring.ts";
 
@@ -52,6 +51,7 @@ const wasAcknowledged = (outcome: Outcome): boolean =>
 /** What one batch adds to the dashboard's counters, besides what `countingPublisher` has counted. */
 export function countBatch(result: BatchResult): Counts {
   const counts = countOutcomes(result);
+  const failed = result.events.map(({ outcome }) => failedDatabaseOf(outcome));
   return {
     recorded: result.events.filter(
       ({ outcome }) => wasRecorded(outcome) && !wasAcknowledged(outcome),
@@ -62,44 +62,41 @@ export function countBatch(result: BatchResult): Counts {
     ignored: counts.ignored ?? 0,
     dead_lettered: counts["dead-lettered"] ?? 0,
     given_back: counts.unrecorded ?? 0,
+    failed_dynamodb: failed.filter((database) => database === "dynamodb").length,
+    failed_postgres: failed.filter((database) => database === "postgres").length,
     left_pending: counts["left-pending"] ?? 0,
   };
 }
 
-/** What the overview shows: outages, and events that wait. Conflicts and missing rows are part of normal work. */
-export const failuresOf = ({ events }: BatchResult): ConsumerFailure[] =>
-  events.flatMap(({ outcome, eventType }): ConsumerFailure | [] => {
-    if (outcome.kind !== "given-back" && outcome.kind !== "left-pending") return [];
-    const { why, error = why } = outcome;
-    if (why === "not_published") return { dependency: "sns", error };
-    // The event's type is left out here: an unknown type is any text that a producer sent.
-    if (why === "not_dead_lettered") return { dependency: "dead_letters", error };
-    if (why === "load_failed") return { dependency: "load", event_type: eventType, error };
-    if (why === "not_yet") return { dependency: "not_yet", event_type: eventType, error };
-    if (why !== "throttled" && why !== "unavailable") return [];
-    return { dependency: outcome.dependency ?? "dynamodb", event_type: eventType, error };
-  });
+function failedDatabaseOf(outcome: Outcome): "dynamodb" | "postgres" | undefined {
+  if (outcome.kind !== "given-back") return undefined;
+  const { why, dependency = "dynamodb" } = outcome;
+  return why === "throttled" || why === "unavailable" ? dependency : undefined;
+}
+
+/** Why SNS did not take a notification of the batch, if that happened. */
+export function snsErrorOf({ events }: BatchResult): string | undefined {
+  for (const { outcome } of events) {
+    if (outcome.kind !== "given-back" && outcome.kind !== "left-pending") continue;
+    if (outcome.why === "not_published") return outcome.error ?? outcome.why;
+  }
+  return undefined;
+}
 
 /** What a batch says about the consumer's progress. */
 export function progressOf(
   { events, failedMessageIds }: BatchResult,
   records: readonly QueueRecord[],
 ): BatchProgress {
-  const byMessage = Map.groupBy(events, ({ messageId }) => messageId);
-  const kindOf = ({ messageId }: QueueRecord) => {
-    const reasons = (byMessage.get(messageId) ?? []).map(({ outcome }) =>
-      outcome.kind === "dead-lettered"
-        ? outcome.reason
-        : outcome.kind === "given-back" && outcome.why,
-    );
-    // A consumer that crashes on every message makes dead letters of them. That is no progress.
-    if (!failedMessageIds.includes(messageId))
-      return reasons.includes("ended_process") ? "neither" : "finished";
-    if (reasons.includes("not_yet") || reasons.includes("row_missing")) return "postponed";
-    return reasons.every((why) => why === "behind_a_failure") ? "neither" : "failed";
+  // A consumer that crashes on every message makes dead letters of them. That is no progress.
+  const crashed = events
+    .filter(({ outcome }) => outcome.kind === "dead-lettered" && outcome.reason === "ended_process")
+    .map(({ messageId }) => messageId);
+  const unfinished = new Set([...failedMessageIds, ...crashed]);
+  return {
+    finished: records.filter(({ messageId }) => !unfinished.has(messageId)),
+    retrySeconds: limits.visibilitySeconds,
   };
-  const { finished = [], failed = [], postponed = [] } = Object.groupBy(records, kindOf);
-  return { finished, failed, postponed, retrySeconds: limits.visibilitySeconds };
 }
 
 /** The messages that wait with `NotYet`, and those that wait behind another one. */

@@ -75,7 +75,7 @@ test("after each random fault and recovery, the overview says what really happen
     await sendOrders(system, 12);
     await settle();
     await get("/overview");
-    system.clock.advance(35_000);
+    system.clock.advance(95_000);
     const { pipeline, subscribers = [], causes }: Overview = await get("/overview");
     const mailer = subscribers.find(({ name }) => name === "Mailer")?.progress;
     const codes = {

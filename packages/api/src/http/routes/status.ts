@@ -35,7 +35,7 @@ export function statusRoutes(context: ApiContext) {
       route("get", "/subscribers", "viewer", "List the topic's subscribers", c.Subscribers),
       async (http) => {
         const watch = watcher();
-        const { items } = await readSubscribers(http.var.caller, watch, context);
+        const { items } = await readSubscribers(http.var.caller, watch, kept.cache, context);
         await (await watch).save();
         return http.json({ items, total: items.length }, 200);
       },

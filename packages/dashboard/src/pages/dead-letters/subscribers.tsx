@@ -9,6 +9,7 @@ import type { Tone } from "../../elements/pill.tsx";
 import { Moment } from "../../elements/values.tsx";
 import { PageHead } from "../../frame/page-head.tsx";
 import { reasonTitle } from "../../rows/dead-letter-table.tsx";
+import { retryingPath } from "../../sentences/cards.ts";
 import { overview } from "../../state/session.ts";
 import { number, relative, t } from "../../text/text.ts";
 import { ResendButton } from "./actions.tsx";
@@ -140,6 +141,13 @@ function SubscriberItem(props: { subscriber: Subscriber; countedAt: string }): J
           <Fact name={words().oldest}>
             <Moment at={one().progress?.oldest_at ?? one().oldest_at} as="age" />
           </Fact>
+        </Show>
+        <Show when={one().progress?.retrying}>
+          {(count) => (
+            <Fact name={t().overview.retrying}>
+              <a href={retryingPath(one().name)}>{number(count())}</a>
+            </Fact>
+          )}
         </Show>
         <Rate name={words().arriving} perMinute={one().progress?.arriving_per_minute} />
         <Rate name={words().finished} perMinute={one().progress?.finished_per_minute} />

@@ -7,7 +7,7 @@ import { Finding } from "../../elements/panel.tsx";
 import { PageHead } from "../../frame/page-head.tsx";
 import { WithCode } from "../../rows/dead-letter-table.tsx";
 import { type Card, cardsOf } from "../../sentences/cards.ts";
-import { headingOf } from "../../sentences/heading.ts";
+import { activityOf, headingOf } from "../../sentences/heading.ts";
 import { me, overview } from "../../state/session.ts";
 import { format, moment, t } from "../../text/text.ts";
 import { ConsumerSwitch } from "./consumer-switch.tsx";
@@ -46,7 +46,7 @@ export function OverviewPage(): JSX.Element {
       <Loaded of={overview}>
         {(known) => (
           <Show when={!known().is_new || cards().length > 0} fallback={<NothingYet />}>
-            <Show when={isOld()} fallback={isHealthy() && <p>{t().overview.healthy}</p>}>
+            <Show when={isOld()} fallback={isHealthy() && <p>{activityOf(known(), format)}</p>}>
               <p class="as-of">{t().overview.asOf(moment(answeredAt()))}</p>
             </Show>
             <Show when={cards().length > 0}>

@@ -1,5 +1,6 @@
 import type { Cause, Overview, Progress, Subscriber } from "@todoke/api/contract";
 import type { IconName } from "../../elements/icon.tsx";
+import { retryingPath } from "../../sentences/cards.ts";
 import { countText, number, t } from "../../text/text.ts";
 
 /** One box of the pipeline picture. */
@@ -15,6 +16,8 @@ export interface Part {
   readonly inFlight?: string | undefined;
   readonly rate?: string | undefined;
   readonly mark?: Mark | undefined;
+  /** A link of its own. */
+  readonly retrying?: { readonly text: string; readonly href: string } | undefined;
 }
 
 /** A problem that a part's state does not show. Its card has the details. */
@@ -43,7 +46,8 @@ const places: Readonly<Record<Cause["code"], readonly [Place, Mark["kind"]?]>> =
   dev_not_running: ["consumer", "notRunning"],
   awaiting_retry: ["consumer", "retrying"],
   load_failing: ["consumer", "errors"],
-  not_yet: ["consumer", "retrying"],
+  not_yet: ["consumer"],
+  all_ignored: ["consumer", "ignoring"],
   dead_letters: ["consumer", "deadLetters"],
   not_announcing: ["topic", "errors"],
   catching_up: ["topic", "catchingUp"],
@@ -63,7 +67,8 @@ const places: Readonly<Record<Cause["code"], readonly [Place, Mark["kind"]?]>> =
 const OF_SINGLE_EVENTS: readonly Cause["code"][] = ["dead_letters", "not_yet"];
 const DATABASES: readonly Cause["source"][] = ["dynamodb", "postgres", "dead_letters"];
 
-function placeOf({ code, source }: Cause, { subscribers = [] }: Overview): Place {
+function placeOf({ code, source, subscriber }: Cause, { subscribers = [] }: Overview): Place {
+  if (subscriber !== undefined) return "subscriber";
   if (code === "not_recording" && DATABASES.includes(source)) return "database";
   // Their subscriber is known only after the sweeper's next run.
   if (code === "undelivered" && !subscribers.some((one) => one.undelivered > 0)) return "topic";
@@ -85,6 +90,11 @@ const isAbout = (cause: Cause, { name, undelivered }: Subscriber): boolean =>
 
 const figure = (text: (count: string) => string, value: number | undefined): string | undefined =>
   value === undefined ? undefined : text(number(value));
+
+const retryingOf = ({ retrying }: Progress, subscriber?: string): Part["retrying"] =>
+  retrying
+    ? { text: t().pipeline.retrying(number(retrying)), href: retryingPath(subscriber) }
+    : undefined;
 
 const UNKNOWN = { state: "unknown", isStuck: false } as const;
 
@@ -153,6 +163,7 @@ function mainPartsOf(
       inFlight: figure(words.inFlight, overview.event_queue?.in_flight),
       rate: figure(words.finished, consumer.finished_per_minute),
       mark: markAt("consumer"),
+      retrying: retryingOf(consumer),
     },
     database: {
       state: isDatabaseStuck ? "stalled" : recording,
@@ -190,6 +201,7 @@ function subscribersOf({ subscribers = [], causes }: Overview): Part[] {
       waiting: figure(words.waiting, progress.waiting),
       rate: figure(words.finished, progress.finished_per_minute),
       mark: markOf(causes.filter((cause) => isAbout(cause, one))),
+      retrying: retryingOf(progress, name),
     };
     return [{ ...link, name, ...status }];
   });

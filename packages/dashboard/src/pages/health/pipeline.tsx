@@ -90,6 +90,13 @@ function PartItem(props: { part: Part }): JSX.Element {
           <strong class="part-flag">{t().pipeline.stuck}</strong>
         </Show>
       </a>
+      <Show when={props.part.retrying}>
+        {(retrying) => (
+          <div class="part-retrying">
+            <a href={retrying().href}>{retrying().text}</a>
+          </div>
+        )}
+      </Show>
     </li>
   );
 }

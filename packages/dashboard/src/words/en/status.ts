@@ -53,7 +53,14 @@ export const words = {
       wait: "No action needed yet. ",
       healthy: "No problems.",
     },
-    healthy: "Events are being recorded and sent.",
+    activity: {
+      sending: "Events are being recorded and sent.",
+      recording: "Events are being recorded. No notification is being sent.",
+      onlyKnown: "No event is being recorded: all are duplicates, or superseded.",
+      ignoring: "All events are ignored.",
+      notRecording: "No event is being recorded at the moment.",
+      silent: (time: string) => `No event for ${time}.`,
+    },
     asOf: (at: string) => `The figures below are from ${at}.`,
     approximate: "Charts are approximate. ",
     delays:
@@ -67,6 +74,7 @@ export const words = {
     retrying: "Retrying",
     buttons: {
       events: "Show the events",
+      retrying: "Show the retrying events",
       sweeper: "Open Sweeper",
       subscribers: "Open Subscribers",
       system: "Open System",
@@ -111,6 +119,13 @@ export const words = {
         load: "SQS retries these events, and other events continue. Check what load() reads or calls. If the error is a bug, deploy a fix.",
         notYet:
           "Their definition threw NotYet. SQS retries them, and they become dead letters when their waiting time is over. On a FIFO queue, their message group waits too.",
+        rowMissing: "It changes a row that does not exist yet. SQS retries it until its deadline.",
+        subscriberWaits:
+          "The subscriber threw NotYet. SQS retries these notifications, and they become undelivered when their waiting time is over.",
+        hotRow:
+          "Too many events change the same row. Spread them over more rows, or use FIFO with one message group for each row.",
+        ignored:
+          "Ignored messages are deleted. Check the consumer's `ignore`, or roll back. The producer must then send them again.",
         paused:
           "No event is recorded until it is resumed. SQS deletes messages after 14 days at most.",
         stopped: "SNS refused them repeatedly or permanently. Fix the cause, then republish.",
@@ -137,6 +152,22 @@ export const words = {
       slow: (name: string, time: string) => `Some notifications have waited ${time} for ${name}`,
       consumerStalled: "The consumer is stalled",
       consumerBehind: (time: string) => `The consumer is behind by ${time}`,
+      grows: (name: string) => `${name} is behind, and its queue grows`,
+      shrinks: (name: string) => `${name} is behind, and is catching up`,
+      rates: (arriving: string, finished: string) =>
+        `${arriving} new and ${finished} done a minute. `,
+      conflicts: (count: string) =>
+        `${of(count, "event is", "events are")} retried after a conflict on a row. `,
+      retried: (count: string) =>
+        `${of(count, "event has", "events have")} failed and will be retried. `,
+      recurs: (name: string) => `${name} fails again and again`,
+      failedMinutes: (count: string) =>
+        `The fault recurs: writes failed in ${count} of the last ten minutes. `,
+      holdsGroup: (event: string, group: string) =>
+        `Event ${event} holds back the message group ${group}. `,
+      allIgnored: "All events are ignored",
+      noneSinceDeploy: (at: string) =>
+        `Events were recorded until the deploy of ${at}, and none since. `,
       stalled: (name: string) => `${name} is stalled`,
       behind: (name: string, time: string) => `${name} is behind by ${time}`,
       missing: (name: string) => `${name} has lost its subscription`,

@@ -51,7 +51,15 @@ export const words: typeof english = {
       wait: "今のところ対応は不要です。",
       healthy: "問題はありません。",
     },
-    healthy: "イベントは正常に記録・送信されています。",
+    activity: {
+      sending: "イベントは正常に記録・送信されています。",
+      recording: "イベントは記録されています。送信中の通知はありません。",
+      onlyKnown:
+        "届いたイベントはすべて重複か、より新しいものが適用済みのため、記録されていません。",
+      ignoring: "すべてのイベントが無視されています。",
+      notRecording: "現在、記録されているイベントはありません。",
+      silent: (time) => `最後のイベントから ${time}経過しています。`,
+    },
     asOf: (at) => `以下は ${at} 時点の数値です。`,
     approximate: "グラフは概算です。",
     delays:
@@ -65,6 +73,7 @@ export const words: typeof english = {
     retrying: "再試行中",
     buttons: {
       events: "イベントを表示",
+      retrying: "再試行中のイベントを表示",
       sweeper: "スイーパーを開く",
       subscribers: "サブスクライバーを開く",
       system: "システムを開く",
@@ -110,6 +119,13 @@ export const words: typeof english = {
         load: "該当するイベントは SQS が再試行し、ほかのイベントの処理は続きます。load() の読み取り先や呼び出し先を確認し、不具合であれば修正をデプロイしてください。",
         notYet:
           "イベント定義が NotYet で待機を指示しました。SQS が再試行し、待機時間を過ぎるとデッドレターになります。FIFO キューでは、同じメッセージグループの後続も待機します。",
+        rowMissing: "更新対象の行がまだありません。期限まで SQS が再試行します。",
+        subscriberWaits:
+          "サブスクライバーが NotYet で待機を指示しました。SQS が再試行し、待機時間を過ぎると未配信になります。",
+        hotRow:
+          "同じ行に更新が集中しています。行を分散するか、FIFO キューで行ごとにメッセージグループを分けてください。",
+        ignored:
+          "無視されたメッセージは削除されます。コンシューマーの `ignore` を確認するかロールバックし、送信元から再送してください。",
         paused: "再開するまでイベントは記録されません。SQS の保持期間は最長 14 日です。",
         stopped: "SNS に拒否されたため、再試行を止めました。原因を修正してから再送してください。",
         undelivered: "自動では再送されません。サブスクライバーの復旧後に再送してください。",
@@ -135,6 +151,17 @@ export const words: typeof english = {
       slow: (name, time) => `一部の通知が ${name} の処理を ${time}待っています`,
       consumerStalled: "コンシューマーの処理が止まっています",
       consumerBehind: (time) => `コンシューマーの処理が ${time}遅れています`,
+      grows: (name) => `${name} の処理が追いつかず、キューが増え続けています`,
+      shrinks: (name) => `${name} の処理が遅れています（解消中）`,
+      rates: (arriving, finished) => `1 分あたり到着 ${arriving} 件、完了 ${finished} 件です。`,
+      conflicts: (count) => `${count} 件が行の競合で再試行中です。`,
+      retried: (count) => `${count} 件が失敗し、再試行中です。`,
+      recurs: (name) => `${name} の障害が繰り返し発生しています`,
+      failedMinutes: (count) => `直近 10 分のうち ${count} 分で書き込みが失敗しました。`,
+      holdsGroup: (event, group) =>
+        `イベント ${event} がメッセージグループ ${group} の後続を止めています。`,
+      allIgnored: "すべてのイベントが無視されています",
+      noneSinceDeploy: (at) => `${at} のデプロイ以降、1 件も記録されていません。`,
       stalled: (name) => `${name} の処理が止まっています`,
       behind: (name, time) => `${name} の処理が ${time}遅れています`,
       missing: (name) => `${name} のサブスクリプションがありません`,

@@ -7,8 +7,8 @@ import { type Problems, planAlerts, withSent } from "./plan.ts";
 const at = (minute: number) => new Date(minute * 60_000).toISOString();
 
 /** @returns a function for each run of the sweeper, which returns the alerts of that run */
-function createRuns() {
-  let problems: Problems = {};
+function createRuns(stored: Problems = {}) {
+  let problems = stored;
   return (change: object, hiddenGroups: readonly string[] = []): string[] => {
     // Only what the cards and the plan read.
     const overview = Object({
@@ -17,7 +17,10 @@ function createRuns() {
       groups: [],
       subscribers: [],
       sweeper: {},
-      pipeline: { consumer: { state: "flowing" }, publishing: { state: "idle" } },
+      pipeline: {
+        consumer: { state: "flowing", finished_at: at(1) },
+        publishing: { state: "idle" },
+      },
       backlog: { pending: { count: 0 } },
       ...change,
     }) as Overview;
@@ -72,6 +75,23 @@ test("a problem is not over without progress", () => {
   const waits = consumer("stalled", "awaiting_retry", "info");
   const runs = [stalled, stalled, waits, waits, consumer("unknown"), consumer("unknown")];
   expect(runs.flatMap((one) => run(one))).toEqual(["problem consumer"]);
+});
+
+test.each([
+  { subject: "consumer", cause: { code: "not_recording", source: "dynamodb" } },
+  { subject: "consumer", cause: { code: "load_failing", event_types: ["order.placed"] } },
+  { subject: "consumer", cause: { code: "consumer_behind" } },
+  { subject: "consumer", cause: { code: "consumer_paused" } },
+  { subject: "subscriber Mail", cause: { code: "subscriber_failing", subscriber: "Mail" } },
+  { subject: "subscriber Mail", cause: { code: "subscriber_missing", subscriber: "Mail" } },
+])("$cause.code, which version 0.3 has reported, gets only its end", ({ subject, cause }) => {
+  const severity = "warning";
+  const run = createRuns({
+    [subject]: { state: "reported", severity, title: "Of 0.3", href: "/", since: 0 },
+  });
+  const lasts = { causes: [{ ...cause, severity }] };
+  expect([lasts, lasts, lasts, lasts].flatMap((one) => run(one))).toEqual([]);
+  expect([run({}), run({}), run({})].flat()).toEqual([expect.stringMatching(`^over ${subject}`)]);
 });
 
 test("a group is over when it is resolved, not when others take its place on the overview", () => {

@@ -16,7 +16,10 @@ export interface Known {
   readonly lastAt?: number | undefined;
 }
 
-/** By subject, such as `consumer` or `subscriber Mail`. */
+/**
+ * By subject: a part, such as `consumer` or `subscriber Mail`, and for a problem other than a stall
+ * its name after `#`. Version 0.3 stored each problem under its part alone.
+ */
 export type Problems = Readonly<Record<string, Known>>;
 
 export type Alert = { readonly subject: string } & (
@@ -40,13 +43,12 @@ const PAUSE_MILLISECONDS = 3_600_000;
  *
  * @returns `problems` as they are while none of the alerts is sent
  */
-export function planAlerts(before: Problems, seen: Seen): { problems: Problems; alerts: Alert[] } {
+export function planAlerts(stored: Problems, seen: Seen): { problems: Problems; alerts: Alert[] } {
   const problems: Record<string, Known> = {};
   const alerts: Alert[] = [];
-  const urgent = seen.cards.filter(({ cause }) => cause.severity !== "info");
-  for (const [subject, cards] of Map.groupBy(urgent, subjectOf)) {
-    const card = cards.find(({ cause }) => cause.severity === "critical") ?? cards[0];
-    if (subject === undefined || card === undefined) continue;
+  const urgent = urgentCards(seen.cards);
+  const before = withContinued(stored, urgent);
+  for (const [subject, card] of urgent) {
     const { title, href, cause, group } = card;
     const known = before[subject];
     const lastAt = group && Date.parse(group.last_at);
@@ -65,12 +67,58 @@ export function planAlerts(before: Problems, seen: Seen): { problems: Problems; 
   }
   for (const [subject, known] of Object.entries(before)) {
     if (subject in problems || known.state === "seen") continue;
-    const hasEnded = isOver(subject, seen);
+    const others = [...urgent.keys()].filter((other) => partOf(other) === partOf(subject));
+    const hasOthers = others.length > 0 && others.every((other) => isReported(before[other]));
+    const hasEnded = isOver(subject, known, hasOthers, seen);
     problems[subject] = { ...known, isWorse: false, state: hasEnded ? "ending" : "reported" };
     if (hasEnded && known.state === "ending") alerts.push({ subject, kind: "over", known });
   }
   return { problems, alerts };
 }
+
+/** The most urgent card of each subject that needs action. */
+function urgentCards(cards: readonly Card[]): Map<string, Card> {
+  const urgent = new Map<string, Card>();
+  for (const severity of ["critical", "warning"]) {
+    for (const card of cards.filter(({ cause }) => cause.severity === severity)) {
+      const subject = subjectOf(card);
+      if (subject !== undefined && !urgent.has(subject)) urgent.set(subject, card);
+    }
+  }
+  return urgent;
+}
+
+const isReported = (known: Known | undefined): boolean =>
+  known !== undefined && known.state !== "seen";
+
+/**
+ * A problem is the same if only its explanation changes: a probe finds the error of a stall, or a
+ * stall leaves a backlog. It then gets the new subject, in place of a second alert.
+ */
+function withContinued(stored: Problems, urgent: ReadonlyMap<string, Card>): Problems {
+  const problems = new Map(Object.entries(stored));
+  for (const [subject, { cause }] of urgent) {
+    if (problems.get(subject)?.state !== "seen") continue;
+    const earlier = [...problems].find(
+      ([other, known]) =>
+        isReported(known) &&
+        !urgent.has(other) &&
+        partOf(other) === partOf(subject) &&
+        (isUnexplained(other) || isUnexplained(subject)) &&
+        (known.severity === "critical" || cause.severity !== "critical"),
+    );
+    if (earlier === undefined) continue;
+    problems.delete(earlier[0]);
+    problems.set(subject, earlier[1]);
+  }
+  return Object.fromEntries(problems);
+}
+
+const partOf = (subject: string): string =>
+  subject.startsWith("group ") ? subject : subject.replace(/#.*/s, "");
+
+const isUnexplained = (subject: string): boolean =>
+  [partOf(subject), `${partOf(subject)}#behind`].includes(subject);
 
 /** The problems after an alert was sent. */
 export function withSent(problems: Problems, alert: Alert): Problems {
@@ -78,27 +126,32 @@ export function withSent(problems: Problems, alert: Alert): Problems {
   return alert.kind === "problem" ? { ...others, [alert.subject]: alert.reported } : others;
 }
 
-/** One part of the pipeline is one problem, also if its explanation changes. @returns undefined for no alert */
+/** Each problem has its own, so that an open one hides no other. @returns undefined for no alert */
 function subjectOf({ cause, group }: Card): string | undefined {
+  const subscriber = `subscriber ${cause.subscriber}`;
   switch (cause.code) {
     case "not_recording":
+      return cause.source ? `consumer#${cause.source}` : "consumer";
     case "consumer_behind":
-    case "consumer_slow":
+      return "consumer#behind";
     case "consumer_paused":
     case "dev_not_running":
-    case "awaiting_retry":
+      return "consumer#paused";
     case "load_failing":
-    case "not_yet":
-      return "consumer";
+      return `consumer#load ${cause.event_types}`;
+    case "all_ignored":
+      return "ignored";
     case "not_announcing":
     case "catching_up":
       return "publishing";
     case "subscriber_stalled":
+      return subscriber;
     case "subscriber_behind":
-    case "subscriber_slow":
+      return `${subscriber}#behind`;
     case "subscriber_failing":
+      return `${subscriber}#failing`;
     case "subscriber_missing":
-      return `subscriber ${cause.subscriber}`;
+      return `${subscriber}#missing`;
     case "sweeper_failing":
     case "sweeper_paused":
       return "sweeper";
@@ -107,6 +160,12 @@ function subjectOf({ cause, group }: Card): string | undefined {
     case "dead_letters":
     case "undelivered":
       return group && `group ${group.id}`;
+    // These never need action.
+    case "consumer_slow":
+    case "subscriber_slow":
+    case "awaiting_retry":
+    case "not_yet":
+      return undefined;
     // The sweeper is running this, and an alert cannot report that alerts fail.
     case "sweeper_late":
     case "alerts_failing":
@@ -114,17 +173,30 @@ function subjectOf({ cause, group }: Card): string | undefined {
   }
 }
 
-/** The problem of a part is over when that part makes progress, not when its error is gone. */
-function isOver(subject: string, { overview, openGroups }: Seen): boolean {
-  const { pipeline, subscribers, unanswered } = overview;
-  const works = ({ state }: Progress) => state === "idle" || state === "flowing";
-  const [kind, name = ""] = subject.split(/ (.*)/s);
-  if (kind === "consumer") return works(pipeline.consumer) && !unanswered.includes("Lambda");
+/**
+ * A problem that the overview no longer shows is over only with evidence.
+ *
+ * @param hasOthers its part has other problems, and all of them are reported
+ */
+function isOver(subject: string, known: Known, hasOthers: boolean, seen: Seen): boolean {
+  const { pipeline, subscribers, unanswered } = seen.overview;
+  const works = ({ state, caught_up }: Progress) =>
+    state === "behind"
+      ? hasOthers
+      : (state === "idle" || state === "flowing") && caught_up !== false;
+  // A queue also gets empty if a broken function's messages become dead letters, or undelivered.
+  const needsProgress = known.severity === "critical" && !/#(paused|missing)$/.test(subject);
+  const hasRecovered = (progress: Progress) =>
+    works(progress) && (!needsProgress || Date.parse(progress.finished_at ?? "") > known.since);
+  const [kind, name = ""] = partOf(subject).split(/ (.*)/s);
+  if (kind === "consumer") return hasRecovered(pipeline.consumer) && !unanswered.includes("Lambda");
   if (kind === "publishing") return works(pipeline.publishing);
-  if (kind === "group") return !openGroups.has(name);
+  if (kind === "ignored") return pipeline.recorded_per_minute > 0;
+  if (kind === "group") return !seen.openGroups.has(name);
   if (kind !== "subscriber") return true;
   // A subscriber that the app has removed is in no list.
   return (
-    subscribers?.every((one) => one.name !== name || !one.progress || works(one.progress)) ?? false
+    subscribers?.every((one) => one.name !== name || !one.progress || hasRecovered(one.progress)) ??
+    false
   );
 }

@@ -1,0 +1,93 @@
+// What the retrying events of one function say about its state: which of them are the cause, and
+// which only wait. The consumer and the subscribers follow the same rules.
+import type * as c from "../contract.ts";
+import { type Failure, failuresOf, isOverdue, type Retry } from "./retries.ts";
+
+/** A function and its queue. */
+export interface Reader {
+  readonly progress: c.Progress;
+  readonly rows: readonly Retry[];
+  readonly inFlight: number;
+  readonly behindSeconds: number;
+  readonly isFifo: boolean;
+}
+
+/** An error needs no action while the function makes progress and the retries succeed in time. */
+export function severityOfFailures(some: readonly Failure[], reader: Reader): c.Cause["severity"] {
+  if (explainStall(some, reader)) return "critical";
+  const areOverdue = some.some((row) => isOverdue(row, reader.behindSeconds));
+  return areOverdue || explainGrowth(some, reader) ? "warning" : "info";
+}
+
+/** Not if they failed before the last progress, or if more messages were taken and left no row. */
+function explainStall(some: readonly Failure[], { progress, rows, inFlight }: Reader): boolean {
+  const fresh = some.filter(({ failing_since }) => failing_since > (progress.finished_at ?? ""));
+  return progress.state === "stalled" && fresh.length >= Math.max(1, inFlight - rows.length);
+}
+
+/** On a FIFO queue, one failure can hold back any number of messages. */
+function explainGrowth(some: readonly Failure[], { progress, isFifo }: Reader): boolean {
+  const { growing_since, backlog = 0 } = progress;
+  if (growing_since === undefined) return false;
+  return isFifo
+    ? some.some(({ failing_since }) => failing_since <= growing_since)
+    : some.length * 2 >= backlog;
+}
+
+/**
+ * Whether the function is behind for another reason than these failures.
+ *
+ * @param reported the failures that have an urgent cause of their own
+ */
+export const isBehindBesides = (reported: readonly Failure[], reader: Reader): boolean =>
+  reader.progress.state === "behind" &&
+  (reported.length === 0 ||
+    (reader.progress.growing_since !== undefined && !explainGrowth(reported, reader)));
+
+const typesOf = (rows: readonly Retry[]): string[] =>
+  [...new Set(rows.flatMap(({ event_type }) => event_type ?? []))].toSorted().slice(0, 5);
+
+/** The details of a function that is behind: since when, and the most common reason for a retry. */
+export function describeBehind({ progress, rows }: Reader, reported: readonly Failure[]) {
+  const known = new Set(reported);
+  const others = failuresOf(rows).filter((row) => !known.has(row));
+  const byReason = Map.groupBy(others, ({ reason }) => reason);
+  const [most = []] = [...byReason.values()].toSorted((a, b) => b.length - a.length);
+  return {
+    since: progress.growing_since ?? progress.oldest_at,
+    ...(most[0] && { reason: most[0].reason, count: most.length, event_types: typesOf(most) }),
+  };
+}
+
+/** One cause for each type that waits. A missing row is part of normal work, unless it holds a group back. */
+export function describeWaits({ rows }: Reader): c.Cause[] {
+  const waits = rows.filter(
+    ({ reason, message_group_id }) =>
+      reason === "not_yet" || (reason === "row_missing" && message_group_id !== undefined),
+  );
+  return Array.from(Map.groupBy(waits, ({ event_type }) => event_type).values(), (same) => {
+    const first = same.reduce((a, b) => (a.first_at <= b.first_at ? a : b));
+    return {
+      code: "not_yet",
+      severity: "info",
+      since: first.first_at,
+      failed_at: same.reduce((a, b) => (a.last_at >= b.last_at ? a : b)).last_at,
+      error: first.waits_for,
+      reason: first.reason,
+      count: same.length,
+      event_types: typesOf(same),
+      event_id: first.event_id,
+      message_group_id: first.message_group_id,
+    };
+  });
+}
+
+const CONFLICTS: readonly Retry["reason"][] = [
+  "transaction_conflict",
+  "row_changed",
+  "out_of_time",
+];
+
+/** A conflict, or a lack of time, is no error. */
+export const errorsOf = (rows: readonly Retry[]): Failure[] =>
+  failuresOf(rows).filter(({ reason }) => !CONFLICTS.includes(reason));

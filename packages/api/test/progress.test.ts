@@ -1,0 +1,237 @@
+import { expect, test, vi } from "vitest";
+import { seededRandom } from "../../lab/src/explore/random.ts";
+import { judge, observe } from "../src/health/progress.ts";
+import { queueLimits } from "../src/health/samples.ts";
+import { createModel, FAULTS, type Mode, RETRY, TIMEOUT } from "./pipeline-model.ts";
+
+// local/test/system/progress.test.ts does the same with real processes.
+
+/** For a longer search: `SEEDS=500 npm test -- packages/api/test/progress.test.ts`. */
+const SEEDS = Array.from({ length: Number(process.env.SEEDS ?? 12) }, (_, seed) => seed);
+
+vi.setConfig({ testTimeout: SEEDS.length * 5_000 });
+
+const WATCHERS = [
+  { watcher: "an open page", pollSeconds: 5, withinSeconds: 60 + TIMEOUT + 25 },
+  { watcher: "the sweeper alone", pollSeconds: 60, withinSeconds: 240 },
+];
+
+function createRandomModel(seed: number, pollSeconds: number, concurrency = 1_000) {
+  const random = seededRandom(seed);
+  const pick = <T>(all: readonly T[]) => all[Math.floor(random() * all.length)] as T;
+  const lateSeconds = pick([() => 0, () => 60, () => Math.floor(random() * 61)]);
+  const isQuick = random() < 0.7;
+  return { ...createModel({ pollSeconds, concurrency, isQuick, lateSeconds }), random, pick };
+}
+
+const isFault = (mode: Mode): boolean => FAULTS.some((fault) => fault === mode);
+
+test.each(WATCHERS)("random faults and recoveries, seen by $watcher", (watcher) => {
+  let stalls = 0;
+  for (const seed of SEEDS) {
+    const { step, send, release, truth, random, pick } = createRandomModel(
+      seed,
+      watcher.pollSeconds,
+    );
+    let busyAt = 0;
+    for (let phase = 0; phase < 8; phase++) {
+      const mode = pick<Mode>(random() < 0.5 ? FAULTS : ["healthy", "slow", "hot row", "recurs"]);
+      const everySeconds = pick([1, 2, 50, Infinity]);
+      const waitShare = pick([0, 0.02, 0.3]);
+      if (random() < 0.3) release("waits");
+      const begun = truth.now;
+      for (let left = 20 + Math.floor(random() * 300); left > 0; left--) {
+        if (random() < waitShare) send("waits");
+        const seen = step(mode, Number(left % everySeconds === 0));
+        const { now, finishedAt, oldestAt } = truth;
+        if (oldestAt < Infinity) busyAt = now;
+        if (seen === undefined) continue;
+        const { state, activity } = seen;
+        const fail = (what: string) =>
+          expect.fail(`${what}: seed ${seed}, phase ${phase}, ${mode} for ${now - begun} s`);
+        // Batches from before the fault can still finish.
+        const isLong = now - Math.max(begun, finishedAt) > watcher.withinSeconds;
+        if (isFault(mode) && everySeconds <= 2 && isLong) {
+          if (state !== "stalled") fail(state);
+          stalls += 1;
+        }
+        if (now - finishedAt <= TIMEOUT && state === "stalled") fail(state);
+        if (now - busyAt > 60 && !/idle|flowing/.test(state)) fail(state);
+        if (now - finishedAt > 120 && activity.includes("being recorded and sent")) fail(activity);
+      }
+    }
+  }
+  expect(stalls).toBeGreaterThan(3);
+});
+
+test.each([5, 60])(
+  "what works never needs action, with a sample every %i seconds",
+  (pollSeconds) => {
+    for (const seed of SEEDS) {
+      const { step, send, release, random, pick } = createRandomModel(seed, pollSeconds);
+      const mode = pick<Mode>(["healthy", "healthy", "slow"]);
+      const share = pick([0, 0.003, 0.02, 0.5]);
+      const waitShare = pick([0, 0.003, 0.3]);
+      for (let second = 0; second < 1_500; second++) {
+        if (random() < waitShare) send("waits");
+        if (random() < 0.001) release("waits");
+        const burst = random() < 0.003 ? 300 : 0;
+        const seen = step(mode, burst + Number(random() < share));
+        const urgent = seen?.causes.find(({ severity }) => severity !== "info");
+        if (urgent) expect.fail(`${urgent.code}: seed ${seed}, second ${second}`);
+      }
+    }
+  },
+);
+
+test.each(WATCHERS)("each fault has one alert and one end, seen by $watcher", ({ pollSeconds }) => {
+  for (const seed of SEEDS) {
+    const { step, send, random, pick } = createRandomModel(seed, pollSeconds);
+    const waitShare = pick([0, 0.002, 0.05]);
+    /** @returns the alerts of this time, and the last causes */
+    const pass = (minutes: number, mode: Mode, everySeconds: number) => {
+      const samples = Array.from({ length: minutes * 60 }, (_, second) => {
+        if (random() < waitShare) send("waits");
+        return step(mode, Number((second + 1) % everySeconds === 0)) ?? [];
+      }).flat();
+      const alerts = samples.flatMap((one) => one.alerts);
+      return { alerts, kinds: alerts.map(({ kind }) => kind), causes: samples.at(-1)?.causes };
+    };
+    // Another problem stays open the whole time.
+    const hasOpen = random() < 0.4;
+    if (hasOpen) send("throws");
+    expect(pass(11, "healthy", 5).kinds, `seed ${seed}`).toEqual(hasOpen ? ["problem"] : []);
+
+    for (let episode = 0; episode < 3; episode++) {
+      const mode = pick<Mode>([...FAULTS, "hot row", "recurs"]);
+      const where = `seed ${seed}, episode ${episode}, ${mode}`;
+      const during = pass(mode === "hot row" || mode === "recurs" ? 10 : 6, mode, 2);
+      expect(during.kinds, where).toEqual(["problem"]);
+      if (mode === "hot row")
+        expect(during.causes, where).toContainEqual(
+          expect.objectContaining({ reason: "row_changed" }),
+        );
+      expect(pass(12, "healthy", 5).kinds, where).toEqual(["over"]);
+      if (random() < 0.3) expect(pass(10, "healthy", Infinity).kinds, where).toEqual([]);
+    }
+  }
+});
+
+test("after a burst, late counts are no stall", () => {
+  const { step, run } = createModel({ concurrency: 5, lateSeconds: () => 60 });
+  step("healthy", 2_500);
+  expect(run(300, "healthy")).not.toContain("stalled");
+});
+
+test("a stall is not over while the function is then too slow", () => {
+  const { step } = createModel({ concurrency: 1, isQuick: true });
+  const alerts = Array.from({ length: 1_800 }, (_, second) =>
+    step(second < 240 ? "disabled" : "slow", 1),
+  ).flatMap((seen) => seen?.alerts ?? []);
+  expect(alerts.map(({ kind }) => kind)).toEqual(["problem"]);
+});
+
+test("an event that has waited for long needs no action when its load fails once", () => {
+  const { step, run } = createModel({ isQuick: true });
+  step("healthy", 1, "waits");
+  run(460, "healthy", 5);
+  run(20, "throws");
+  expect(run(600, "healthy", 5)).toEqual(["flowing"]);
+});
+
+test("a message that crashes its batch is no stall once another has finished", () => {
+  const { step, run } = createModel();
+  step("healthy", 10, "exits");
+  expect(run(380, "healthy", 20)).toEqual(["flowing"]);
+  expect(run(500, "healthy")).toEqual(["flowing", "behind"]);
+});
+
+test("one message that keeps failing is behind after two retries, also when SQS hides its age", () => {
+  const { step, run } = createModel();
+  step("healthy", 1, "throws");
+  expect(run(3_000, "healthy", 10)).toEqual(["flowing", "behind"]);
+});
+
+test("a backlog that shrinks too slowly is behind, without a change of state in between", () => {
+  const { step, run } = createModel({ concurrency: 1 });
+  step("slow", 400);
+  expect(run(1_400, "slow")).toEqual(["flowing", "flowing slowly", "behind", "flowing", "idle"]);
+});
+
+test("a function that crashes on half of its messages is behind, because its queue grows", () => {
+  const { step } = createModel();
+  const states = Array.from(
+    { length: 700 },
+    (_, second) => step("healthy", 1, second % 2 ? "exits" : undefined)?.state,
+  );
+  expect([...new Set(states.filter(Boolean))]).toEqual(["flowing", "behind"]);
+});
+
+test("a stall ends with progress, not with the fix", () => {
+  const { step, run } = createModel();
+  run(10, "healthy", 1);
+  run(70, "healthy");
+  step("exits", 30);
+  expect(run(60, "exits").at(-1)).toBe("stalled");
+  expect(run(130, "healthy")).toEqual(["stalled"]);
+  expect(run(20, "healthy")).toEqual(["stalled", "flowing"]);
+});
+
+test("a function that has never reported is unknown until the queue's age shows the stall", () => {
+  expect(createModel({ isSilent: true }).run(300, "cannot start", 1)).toEqual([
+    "flowing",
+    "unknown",
+    "stalled",
+  ]);
+  expect(createModel({ isSilent: true, pollSeconds: 60 }).run(900, "slow", 1)).not.toContain(
+    "stalled",
+  );
+});
+
+test("a backlog whose trigger is disabled is stalled, although no more arrives", () => {
+  const { step, run } = createModel({ concurrency: 1 });
+  step("healthy", 400);
+  run(12, "healthy");
+  expect(run(105, "disabled").at(-1)).toBe("stalled");
+});
+
+test("a few messages that crash after the last progress are a stall once their age is known", () => {
+  const { step, run } = createModel({ pollSeconds: 60 });
+  step("healthy", 1);
+  run(10, "healthy");
+  step("exits", 3);
+  expect(run(300, "exits")).toEqual(["flowing", "stalled"]);
+});
+
+test("many messages that fail with an error are no stall if others have finished after them", () => {
+  const { step, run } = createModel({ pollSeconds: 60 });
+  step("throws", 50);
+  step("healthy", 1);
+  expect(run(180, "healthy")).toEqual(["flowing"]);
+});
+
+test("after a fix, messages that still wait for their retry are no new stall", () => {
+  const { step, run } = createModel();
+  step("exits", 100);
+  run(60, "exits");
+  step("healthy", 1);
+  expect(run(120, "healthy")).toEqual(["flowing"]);
+});
+
+test("CloudWatch's old age does not count after the queue has been empty", () => {
+  const { step, run } = createModel();
+  step("disabled", 5);
+  run(700, "disabled");
+  run(10, "healthy");
+  expect(run(100, "slow", 10)).toEqual(["flowing"]);
+});
+
+test("a stalled part has no rate from before its stall", () => {
+  const part = queueLimits(TIMEOUT, RETRY);
+  const sample = { waiting: 50, taken: 0, finishedAt: 1, isFailing: false, oldest: undefined };
+  const memory = observe(observe(undefined, sample, part, 61_000), sample, part, 101_000);
+  expect(judge(memory, sample, part, 37)).toMatchObject({
+    state: "stalled",
+    finished_per_minute: 0,
+  });
+});
