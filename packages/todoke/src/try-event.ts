@@ -16,6 +16,7 @@ import {
   type RegistryOptions,
 } from "@todoke/core/definition/event";
 import { messageAttributes } from "@todoke/core/definition/notification";
+import type { OnError } from "@todoke/core/diagnostics/on-error";
 import { createWarnings, type Warnings } from "@todoke/core/diagnostics/warnings";
 import type { Tables } from "@todoke/core/dynamodb/tables";
 import type { QueueRecord } from "@todoke/core/messages/message";
@@ -156,7 +157,10 @@ export async function tryEvent<Event extends EventType>(
  * @param consumer the options of `createConsumer`
  */
 export async function tryConsumer<Event extends EventType>(
-  consumer: RegistryOptions & { readonly events: readonly Event[] },
+  consumer: RegistryOptions & {
+    readonly events: readonly Event[];
+    readonly onError?: OnError | undefined;
+  },
   messages: readonly TestMessage[],
   options: TryOptions = {},
 ): Promise<ConsumerTrial<NotificationOf<Event>>> {

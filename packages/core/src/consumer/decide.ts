@@ -1,6 +1,6 @@
 // From a valid event to a prepared one: runs the app's load(), notify() and write(), in this order.
 import { isDeepStrictEqual } from "node:util";
-import { DefinitionFault, GiveUp, NotYet } from "../base/errors.ts";
+import { assertNotReturned, DefinitionFault, GiveUp, NotYet } from "../base/errors.ts";
 import type { BusinessWrite } from "../definition/business-write.ts";
 import { createGetter, RowInvalid, RowUnread } from "../definition/get.ts";
 import type { Guard } from "../definition/guard.ts";
@@ -34,7 +34,7 @@ import {
 } from "./definition-run.ts";
 import { checkEarlierCommit, checkSqlUse, type Notified, withSqlPart } from "./sql-part.ts";
 import { topicOutcome } from "./topic-limit.ts";
-import { LoadFailed, OutOfTime, watchLoad } from "./watch-load.ts";
+import { LoadFailed, LoadTimedOut, OutOfTime, watchLoad } from "./watch-load.ts";
 
 // load()
 
@@ -108,7 +108,7 @@ function decideFromLoaded(
  * `notify()` or `write()`, `GiveUp`, and a mistake in the code of `load()` would be the same each time.
  */
 function outcomeOfError(error: unknown, cause: unknown, run: Run): NotRecorded {
-  const thrown = { error: cause };
+  const thrown = { error: error instanceof LoadTimedOut ? error : cause };
   if (cause instanceof NotYet)
     return { ...retry("not_yet", describe(cause, run)), waitSeconds: cause.waitSeconds, thrown };
   if (error instanceof OutOfTime) return retry("out_of_time");
@@ -189,7 +189,9 @@ function build(identified: Identified, run: Run, loaded: Loaded | undefined): Bu
   };
 
   run.step = "notify()";
-  const notified = toNotification(notify(contextWith(copyOf(loaded?.value))));
+  const content = notify(contextWith(copyOf(loaded?.value)));
+  assertNotReturned(content);
+  const notified = toNotification(content);
   if (notified.kind === "refused") return notified;
   const dependsOnRows = notifyAfter !== undefined || hasUsedLoaded;
 

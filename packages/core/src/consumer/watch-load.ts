@@ -10,6 +10,9 @@ import type { SqlWrite } from "../recording/sql.ts";
 /** Its `cause` is an error of `load()` itself, and not of `notify()` or `write()`. */
 export class LoadFailed extends Error {}
 
+/** The app has thrown nothing, so its `onError` gets this error. */
+export class LoadTimedOut extends LoadFailed {}
+
 /** `load()` was aborted early, because the invocation was about to end. That is not its fault. */
 export class OutOfTime extends Error {}
 
@@ -58,7 +61,7 @@ function timeoutError(milliseconds: number, getter: Getter): Error {
   const text = `did not finish within ${milliseconds / 1_000} s`;
   return getter.isReading()
     ? new RowUnread(`DynamoDB did not answer a get(), so load() ${text}`)
-    : new LoadFailed("", { cause: `It ${text}` });
+    : new LoadTimedOut(`load() ${text}`, { cause: `It ${text}` });
 }
 
 /** @throws DefinitionFault for a mistake, or what `load` throws */

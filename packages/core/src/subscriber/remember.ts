@@ -1,5 +1,5 @@
 import { ConditionalCheckFailedException } from "@aws-sdk/client-dynamodb";
-import { errorText } from "../base/errors.ts";
+import { errorText, isMeantToBeThrown } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
 import { printable, utf8Bytes } from "../base/text.ts";
 import { backoffMilliseconds, type Random, type Sleep, type TimeLeft } from "../base/time.ts";
@@ -100,7 +100,13 @@ export function createMemory(
       );
     }
     wasCalled = true;
-    const text = claim.remembered ?? encode(await call(), warn);
+    const callOnce = async () => {
+      const value = await call();
+      // Stored as the result, it would let the handler go on as if the call had succeeded.
+      if (isMeantToBeThrown(value)) throw value;
+      return encode(value, warn);
+    };
+    const text = claim.remembered ?? (await callOnce());
     result = text;
     if (claim.remembered === undefined) await store(text);
     // The first run also gets the copy, so that it behaves like a retry.

@@ -394,6 +394,18 @@ describe("GiveUp", () => {
     expect(await deadLetters()).toMatchObject([{ detail: expect.stringContaining(text) }]);
   });
 
+  test("if notify returns it, the event is not recorded", async () => {
+    const mistaken = defineEvent({
+      type: "mistaken",
+      schema: z.object({ id: z.string() }),
+      eventId: ({ id }) => id,
+      notify: () => new GiveUp("400") as never,
+    });
+    expect(await world.consumer([mistaken])([{ id: "a" }])).toMatchObject([
+      { detail: expect.stringContaining("It returned GiveUp") },
+    ]);
+  });
+
   test("an outage in get() is retried, although load turns it into GiveUp", async () => {
     const careless = defineEvent({
       type: "careless",

@@ -1,6 +1,6 @@
 import { setTimeout as wait } from "node:timers/promises";
 import { PutItemCommand } from "@aws-sdk/client-dynamodb";
-import { defineEvent, NotYet } from "@todoke/core";
+import { defineEvent, GiveUp, NotYet } from "@todoke/core";
 import { subscriberInbox } from "@todoke/core/dynamodb/tables";
 import { createRecorder } from "@todoke/core/recording/record";
 import { withSql } from "@todoke/core/recording/sql";
@@ -130,6 +130,12 @@ test("the first run also gets the JSON copy", async () => {
 test("undefined is a result", async () => {
   await deliver(({ remember }) => remember(ignore).then(() => Promise.reject(new Error("later"))));
   expect(await recalled()).toBeUndefined();
+});
+
+test("a call that returns GiveUp stores nothing", async () => {
+  const outcome = await deliver(({ remember }) => remember(async () => new GiveUp("400")));
+  expect(outcome).toMatchObject({ kind: "given-up" });
+  expect(await recalled()).toBe("label-1");
 });
 
 test("a call that throws stores nothing", async () => {

@@ -47,7 +47,7 @@ export function formatSummary(summary: Summary, logFile: string, command: string
     ],
     undelivered > 0 && [
       "undelivered",
-      `${counted(undelivered, "notification")}, after a subscriber's last attempt`,
+      `${counted(undelivered, "notification")}, after a subscriber's last attempt or GiveUp`,
     ],
     pending + parked > 0 && ["not published", `${pending} pending, ${parked} stopped`],
     skipped > 0 && ["duplicates", `${skipped} skipped`],
