@@ -111,7 +111,7 @@ test("a failing load and waiting events are named by type, and are not an outage
   expect(await causes()).toEqual([]);
 
   const waits = { event_type: "gift.received", waits_for: "Yamada has no season" };
-  await retry("consumer", "waits", { reason: "not_yet", ...waits });
+  await retry("consumer", "waits", { reason: "not_yet", message_group_id: "Yamada", ...waits });
   expect(await causes()).toEqual(["info not_yet"]);
 
   const fails = { event_type: "order.placed", error: "load() failed: TypeError: no Yamada" };
@@ -121,10 +121,16 @@ test("a failing load and waiting events are named by type, and are not an outage
   await world.process(order("loads-well"));
   expect((await world.get("/overview")).causes).toMatchObject([
     { code: "load_failing", severity: "info", event_types: ["order.placed"], error: fails.error },
-    { code: "not_yet", event_types: ["gift.received"], error: waits.waits_for },
+    {
+      code: "not_yet",
+      event_types: ["gift.received"],
+      error: waits.waits_for,
+      message_group_id: "Yamada",
+    },
   ]);
   const errors = (await overview()).causes.map(({ error }: Record<string, string>) => error);
   expect(errors).toEqual(["load() failed: TypeError", undefined]);
+  expect(JSON.stringify(await overview())).not.toContain("Yamada");
 
   minutes(4);
   await sweep();

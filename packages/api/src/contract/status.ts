@@ -136,7 +136,10 @@ export const Cause = z
     reason: z.string().optional().describe("The most common reason of its retrying events."),
     count: Whole.optional().describe("How many events are retried for this cause."),
     event_id: z.string().optional().describe("For `not_yet`: the event that has waited longest."),
-    message_group_id: z.string().optional().describe("The FIFO group that this event holds back."),
+    message_group_id: z
+      .string()
+      .optional()
+      .describe("The FIFO group that this event holds back, for operators."),
     failed_minutes: Whole.optional().describe(
       "Of a fault that recurs: in how many of the last ten minutes `source` failed at times.",
     ),

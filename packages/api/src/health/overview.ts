@@ -134,7 +134,12 @@ export async function readOverview(
     now: context.clock(),
   });
   return {
-    causes: causes.map((cause) => ({ ...cause, error: errorOf(cause, caller) })),
+    causes: causes.map((cause) => ({
+      ...cause,
+      error: errorOf(cause, caller),
+      // A group is often a customer's id.
+      message_group_id: may(caller, "operator") ? cause.message_group_id : undefined,
+    })),
     unanswered: [...unanswered].toSorted(),
     is_new: lastEventAt === undefined && !hasMessages && backlog.pending.count === 0,
     ...state,
