@@ -53,11 +53,17 @@ async function start(settings: object = {}) {
     slack,
     posts,
     ask,
-    /** Runs the sweeper as its schedule would. @returns the texts that Slack got */
-    async minutes(count: number): Promise<string[]> {
+    /**
+     * Runs the sweeper as its schedule would.
+     *
+     * @param meanwhile what must happen in each minute
+     * @returns the texts that Slack got
+     */
+    async minutes(count: number, meanwhile?: () => Promise<unknown>): Promise<string[]> {
       const before = posts.length;
       for (let run = 0; run < count; run++) {
         system.clock.advance(60_000);
+        await meanwhile?.();
         expect(await system.sweeper.run()).toMatchObject({ kind: "returned" });
       }
       return posts.slice(before).map(({ text }) => text);
@@ -71,14 +77,21 @@ async function start(settings: object = {}) {
 }
 
 test("a stalled subscriber is one alert, and its recovery another, while no page is open", async () => {
-  const { system, minutes, drained } = await start();
+  const { system, ask, minutes, drained } = await start();
   await setFault(system, "mailer", "throws");
   await sendOrders(system, 20);
   await drained("consumer");
-  const attempts = new Set<string | undefined>();
-  system.onOutcome(({ outcome, event_id }) => outcome === "given-back" && attempts.add(event_id));
-  await expect.poll(() => attempts.size, { timeout: 30_000 }).toBe(20);
-  const [alert = "", ...others] = await minutes(6);
+  // These minutes pass faster than SQS retries, so the rows would expire.
+  const countRetried = async (since: number) => {
+    const { items }: { items: { last_at: string }[] } = await ask("/retrying");
+    return items.filter(({ last_at }) => Date.parse(last_at) > since).length;
+  };
+  const allRetried = () => {
+    const since = system.clock.now() - 30_000;
+    return expect.poll(() => countRetried(since), { timeout: 30_000 }).toBe(20);
+  };
+  await allRetried();
+  const [alert = "", ...others] = await minutes(6, allRetried);
   expect(others).toEqual([]);
   expect(alert.split("\n")).toEqual([
     "[shop production Orders] Action needed. Mailer is stalled.",

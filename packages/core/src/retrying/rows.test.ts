@@ -24,10 +24,11 @@ function start(send = vi.fn(async (_: { input: object }) => ({})), clock = () =>
 }
 const timeLeft = () => 30_000;
 
-test("an instance writes 3,000 rows a minute, and after that only counted waits", async () => {
+test("an instance writes 3,000 rows a minute, and after that only waits", async () => {
   let now = 0;
   const { send, rows } = start(undefined, () => now);
-  await rows.save([...updates(3_100), ...updates(5, { waits: 1 })], timeLeft);
+  const waits = [...updates(2, { waits: 1 }), ...updates(3, { reason: "not_yet" })];
+  await rows.save([...updates(3_100), ...waits], timeLeft);
   expect(send).toHaveBeenCalledTimes(3_005);
   now = 60_000;
   await rows.save(updates(1), timeLeft);

@@ -142,6 +142,7 @@ test("a subscriber has its own timeout, and a delayed message is no work yet", a
   expect(await stalledAfter(0)).toEqual([]);
   expect(await stalledAfter(0)).toEqual([]);
   expect(await stalledAfter(180)).toEqual([]);
-  expect(await stalledAfter(70)).toEqual(["subscriber_stalled"]);
+  // Its timeout, and the minute that the counts can be late.
+  expect(await stalledAfter(130)).toEqual(["subscriber_stalled"]);
   await setFault(system, "mailer", "");
 });
