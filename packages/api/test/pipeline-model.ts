@@ -102,6 +102,7 @@ export function createModel(options: Options = {}) {
         reason,
         error: "Error",
         attempts: one.receives,
+        sent_at: iso(one.sentAt),
         first_at: one.row?.first_at ?? iso(now),
         failing_since: reason === "not_yet" ? undefined : (one.row?.failing_since ?? iso(now)),
         last_at: iso(now),

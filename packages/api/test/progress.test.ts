@@ -50,7 +50,9 @@ test.each(WATCHERS)("random faults and recoveries, seen by $watcher", (watcher) 
         const fail = (what: string) =>
           expect.fail(`${what}: seed ${seed}, phase ${phase}, ${mode} for ${now - begun} s`);
         // Batches from before the fault can still finish.
-        const isLong = now - Math.max(begun, finishedAt) > watcher.withinSeconds;
+        const quietSeconds = now - Math.max(begun, finishedAt);
+        // While waits keep arriving, some messages without a row are taken for waits.
+        const isLong = quietSeconds > watcher.withinSeconds + (waitShare > 0.1 ? 60 : 0);
         if (isFault(mode) && everySeconds <= 2 && isLong) {
           if (state !== "stalled") fail(state);
           stalls += 1;
@@ -137,6 +139,15 @@ test("an event that has waited for long needs no action when its load fails once
   run(460, "healthy", 5);
   run(20, "throws");
   expect(run(600, "healthy", 5)).toEqual(["flowing"]);
+});
+
+test("waits that keep arriving are no stall, also if each first attempt is slow", () => {
+  const { step } = createModel();
+  const states = Array.from({ length: 600 }, (_, second) =>
+    step("slow", Number(second % 3 === 0), "waits"),
+  );
+  // In the first minute, too few of them have a row.
+  expect(states.slice(60).map((seen) => seen?.state)).not.toContain("stalled");
 });
 
 test("a message that crashes its batch is no stall once another has finished", () => {

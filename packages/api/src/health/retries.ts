@@ -18,6 +18,7 @@ const COLUMNS = [
   "error",
   "waits_for",
   "attempts",
+  "sent_at",
   "first_at",
   "failing_since",
   "last_at",

@@ -14,6 +14,7 @@ import {
   isOverdue,
   NO_RETRIES,
   type Retries,
+  type Retry,
   readRetries,
   waitsOf,
 } from "./retries.ts";
@@ -59,7 +60,7 @@ const ATTEMPT_MILLISECONDS = 10_000;
 export function queueSample(
   queue: QueueState,
   report: ProgressColumns,
-  { behindSeconds, lateSeconds }: Limits,
+  { behindSeconds, lateSeconds, timeoutSeconds }: Limits,
   now: number,
 ): Sample {
   const { delayed, in_flight, retries } = queue;
@@ -81,7 +82,7 @@ export function queueSample(
   return {
     // The producer has asked for the delay.
     waiting: visible + in_flight,
-    onPurpose: countWaits(retries, in_flight, now) + (holdsGroup ? visible : 0),
+    onPurpose: countWaits(retries, in_flight, timeoutSeconds, now) + (holdsGroup ? visible : 0),
     taken: in_flight,
     retrying: retries.rows.length,
     finishedAt: report.finished_at,
@@ -95,12 +96,27 @@ export function queueSample(
 }
 
 /** How many of the messages in flight wait on purpose. */
-function countWaits({ rows, isCapped, readAt }: Retries, inFlight: number, now: number): number {
+function countWaits(
+  { rows, isCapped, readAt }: Retries,
+  inFlight: number,
+  timeoutSeconds: number,
+  now: number,
+): number {
   const waits = waitsOf(rows);
   if (isCapped) return Math.round((inFlight * waits.length) / Math.max(1, rows.length));
+  const attemptMilliseconds = Math.min(timeoutSeconds * 1_000, firstAttemptMilliseconds(waits));
   // If waits keep arriving, some always have no row yet, or none in the cache. They would look like
-  // a stall. About as many have begun in the same time before the read.
-  const from = isoTime(readAt - (now - readAt) - ATTEMPT_MILLISECONDS);
+  // a stall. About as many have begun in the same time before the read. Twice as long allows for chance.
+  const from = isoTime(readAt - (now - readAt) - ATTEMPT_MILLISECONDS - 2 * attemptMilliseconds);
   const begun = waits.filter(({ first_at }) => first_at > from);
   return countMessagesOf(waits) + countMessagesOf(begun);
+}
+
+/** How long the newest wait took to get its row. */
+function firstAttemptMilliseconds(waits: readonly Retry[]): number {
+  if (waits.length === 0) return 0;
+  const { first_at, sent_at = first_at } = waits.reduce((a, b) =>
+    a.first_at > b.first_at ? a : b,
+  );
+  return Math.max(0, Date.parse(first_at) - Date.parse(sent_at));
 }
