@@ -1,5 +1,6 @@
 import { cpus } from "node:os";
 import { resolve } from "node:path";
+import { SendMessageCommand } from "@aws-sdk/client-sqs";
 import { startWhole } from "@todoke/testing/app/whole";
 import { failure, putFailures, putRetries, putRows, retry, sentRow } from "@todoke/testing/fill";
 import { buildPage } from "@todoke/tools/build-page";
@@ -76,8 +77,11 @@ const pages: readonly Timed[] = [
   ["Sandbox", "/sandbox", /29999/],
 ];
 
+/** Its later loads use the rows that the first has read. */
+const FILLS_CACHE = "With retries: Overview";
+
 const pagesWithRetries: readonly Timed[] = [
-  ["With retries: Overview", "/", /20,000/],
+  [FILLS_CACHE, "/", /20,000/],
   ["With retries: Retrying", "/retrying", /10,000 events.*80000/],
   ["With retries: one reason", "/retrying?reason=not_yet", /5,000 events.*80001/],
   ["With retries: Event", "/events/80532", /not recorded yet/],
@@ -86,7 +90,10 @@ const pagesWithRetries: readonly Timed[] = [
 ];
 
 /** They count for an hour, although no attempt renews them. */
-function putRetrying(): Promise<void> {
+async function putRetrying(): Promise<void> {
+  // The overview reads no rows while the queue is empty.
+  const delayed = { QueueUrl: system.messaging.events.url, MessageBody: "{}", DelaySeconds: 900 };
+  await system.clients.sqs.send(new SendMessageCommand(delayed));
   const expires_at = new Date(Date.now() + 3_600_000).toISOString();
   const waits = { reason: "not_yet", waits_for: "The invoice does not exist" } as const;
   const retries = Array.from({ length: RETRYING }, (_, index) =>
@@ -129,6 +136,7 @@ async function measure([name, path, useful, complete]: Timed): Promise<void> {
         0,
     );
   print(`| ${name} | ${median(0)} | ${complete ? median(1) : ""} |`);
+  if (name === FILLS_CACHE) print(`| ${name}, first load | ${Math.round(loads[0]?.[0] ?? 0)} |  |`);
   if (median(0) > GOAL_MILLISECONDS) slow.push(name);
 }
 for (const page of pages) await measure(page);
