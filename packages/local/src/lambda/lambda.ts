@@ -270,6 +270,8 @@ export interface PoolOptions {
   readonly spare?: number;
   /** Creates an environment that is not started yet. */
   readonly create: () => Worker;
+  /** An idle environment is not stopped. @default false */
+  readonly staysWarm?: boolean;
   readonly onProblem?: (problem: string, error?: unknown) => void;
 }
 
@@ -287,10 +289,11 @@ const IDLE_MILLISECONDS = 5_000;
 
 const RETRY = { baseMilliseconds: 100, capMilliseconds: 5_000 };
 
-export function createPool({ size, spare = 0, create, onProblem = () => {} }: PoolOptions) {
+export function createPool(options: PoolOptions) {
+  const { size, spare = 0, staysWarm = false, create, onProblem = () => {} } = options;
   const stopping = new AbortController();
   const workers = new Set<Worker>();
-  const idle = new Map<Worker, NodeJS.Timeout>();
+  const idle = new Map<Worker, NodeJS.Timeout | undefined>();
   const waiting = new Set<(worker: Worker) => void>();
   /** Direct invocations that wait. As on Lambda, they fail if the function cannot start. */
   const invocations = new Set<AbortController>();
@@ -308,7 +311,7 @@ export function createPool({ size, spare = 0, create, onProblem = () => {} }: Po
         idle.delete(worker);
         void worker.stop();
       };
-      idle.set(worker, setTimeout(stopIdle, IDLE_MILLISECONDS).unref());
+      idle.set(worker, staysWarm ? undefined : setTimeout(stopIdle, IDLE_MILLISECONDS).unref());
     }
   };
 

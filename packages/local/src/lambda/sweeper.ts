@@ -5,7 +5,8 @@ export type LocalSweeper = ReturnType<typeof startSweeper>;
 
 /** The first run starts after one interval, as on AWS. */
 export function startSweeper(sweepIntervalSeconds: number, options: Omit<PoolOptions, "size">) {
-  const pool = createPool({ ...options, size: 1 });
+  // As on Lambda. While DynamoDB refuses writes, only this process remembers its samples and alerts.
+  const pool = createPool({ ...options, size: 1, staysWarm: true });
   let current: Promise<unknown> = Promise.resolve();
   let runs = 0;
   const run = () => {

@@ -12,6 +12,7 @@ import {
   InitFailed,
   type WorkerOptions,
 } from "../../src/lambda/lambda.ts";
+import { startSweeper } from "../../src/lambda/sweeper.ts";
 
 // Handlers in real processes. Each is a module of its own, written here.
 
@@ -210,6 +211,17 @@ describe("a pool", () => {
       await vi.advanceTimersByTimeAsync(500);
     }
     expect(other.hasEnded).toBe(true);
+  });
+
+  test("keeps the sweeper's environment from one run to the next", async () => {
+    const source = "let runs = 0; export const handler = async () => ++runs";
+    const sweeper = startSweeper(600, { create: () => workerOf(source).worker });
+    onTestFinished(sweeper.stop);
+    vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"], shouldAdvanceTime: true });
+    onTestFinished(() => void vi.useRealTimers());
+    await sweeper.run();
+    await vi.advanceTimersByTimeAsync(60_000);
+    expect(await sweeper.run()).toMatchObject({ kind: "returned", value: 2 });
   });
 
   test("retries a failed start while a caller waits", async () => {
