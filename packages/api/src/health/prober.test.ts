@@ -34,3 +34,23 @@ test("finds that `sst dev` has stopped on an idle stage, and waits for the stub 
   waiting.resolve({ batchItemFailures: [] });
   await expect.poll(() => isStoppedAfter(5)).toBe(false);
 });
+
+test("a failure after minutes without a probe does not get the start of an earlier one", async () => {
+  let now = 0;
+  const text = JSON.stringify({ dynamodb: { error: "TimeoutError" } });
+  const lambda = { send: async () => ({ Payload: { transformToString: () => text } }) };
+  const probe = createProber(
+    Object({
+      consumer: { lambda, name: "Consumer" },
+      dynamodb: { send: async () => ({}) },
+      tables: {},
+      clock: () => now,
+    }),
+  );
+  const sinceAt = async (minute: number) => {
+    now = minute * 60_000;
+    const { failing } = await probe({ hasMessages: true, deployedAt: "once" });
+    return Date.parse(failing.get("dynamodb")?.since ?? "") / 60_000;
+  };
+  expect([await sinceAt(1), await sinceAt(2), await sinceAt(5)]).toEqual([1, 1, 5]);
+});

@@ -11,6 +11,8 @@ import type * as c from "../contract.ts";
 /** Together with the page's polling, these stay below 30 seconds. */
 const HEALTHY_MILLISECONDS = 10_000;
 const FAILING_MILLISECONDS = 3_000;
+/** A stall is probed every minute. After a longer gap, a failure may be that of a new outage. */
+const GAP_MILLISECONDS = 150_000;
 /** Longer than the 10 seconds that Lambda allows for a start. */
 const TIMEOUT_MILLISECONDS = 12_000;
 
@@ -62,6 +64,7 @@ export function createProber({ consumer, clock, dynamodb, tables }: OperationsCo
   let running: Promise<void> | undefined;
 
   async function probe(target: ConsumerFunction, deployedAt: string | undefined): Promise<void> {
+    if (last && clock() - last.at > GAP_MILLISECONDS) probed = { ...probed, failing: new Map() };
     const attempt = async () => invoke(target, await needsRecord(dynamodb, tables.Ops));
     let results = await attempt();
     // A single failure can be one throttled call. `sendProbe` has repeated the consumer's own.
