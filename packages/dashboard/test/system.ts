@@ -17,14 +17,19 @@ export const appWithMailer = {
 export let system: System;
 export let web: Web;
 
-/** Starts a local system for this test file. By default, tests run the sweeper themselves. */
-export function useSystem(options: Parameters<typeof startWhole>[0] = {}): void {
-  beforeAll(async () => {
-    const page = Promise.resolve(inject("page"));
-    const whole = await startWhole({ page, sweepIntervalSeconds: 600, ...options });
-    ({ system, web } = whole);
-    return whole.stop;
-  });
+type Options = Parameters<typeof startWhole>[0];
+
+/** By default, tests run the sweeper themselves. @returns the function that stops the system */
+export async function startSystem(options: Options): Promise<() => Promise<void>> {
+  const page = Promise.resolve(inject("page"));
+  const whole = await startWhole({ page, sweepIntervalSeconds: 600, ...options });
+  ({ system, web } = whole);
+  return whole.stop;
+}
+
+/** Starts a local system for this test file. */
+export function useSystem(options: Options = {}): void {
+  beforeAll(() => startSystem(options));
 }
 
 /** Calls the API directly. */
