@@ -12,8 +12,9 @@ import { causesOf } from "../src/health/causes.ts";
 import { outagesOf, recurringOf } from "../src/health/outages.ts";
 import { NOT_PROBED } from "../src/health/prober.ts";
 import { judge, type Memory, observe } from "../src/health/progress.ts";
-import { failuresOf, type Retry } from "../src/health/retries.ts";
+import { failuresOf } from "../src/health/retries.ts";
 import { queueLimits, queueSample } from "../src/health/samples.ts";
+import type { Retry } from "../src/retrying/rows.ts";
 
 const START = 1_800_000_000;
 export const TIMEOUT = limits.consumerTimeoutSeconds;
@@ -97,6 +98,7 @@ export function createModel(options: Options = {}) {
       const pause = isQuick ? QUICK[one.receives - 1] : undefined;
       if (pause) one.visibleAt = now + pause;
       one.row = {
+        id: one.id,
         message_id: one.id,
         event_type: one.habit ?? "order",
         reason,
@@ -127,7 +129,7 @@ export function createModel(options: Options = {}) {
       visibilitySeconds: RETRY,
       oldest: !isEmpty && age?.ageSeconds ? age : undefined,
       oldest_at: undefined,
-      retries: { rows, isCapped: false, readAt: now },
+      retries: { rows, isCapped: false, storedCount: rows.length, readAt: now },
     };
     const part = queueLimits(TIMEOUT, RETRY);
     const report = isSilent ? {} : { finished_at: truth.finishedAt * 1_000 };

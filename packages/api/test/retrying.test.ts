@@ -132,14 +132,41 @@ describe("the list", () => {
     expect(await queue()).toMatchObject({ retrying: 20, in_flight: 60, has_unlisted: false });
   });
 
-  test("reads a bounded part of too many rows, and says so", async () => {
-    const { columns, row } = retry("large");
-    const large = { ...columns, first_at: columns.last_at, filler: "x".repeat(350_000) };
-    const rows = many(16, (index) => ({ ...large, kind: row.kind, id: `large-${index}` }));
-    await putRows(world.direct, "Ops", rows);
-    const { total, queues } = await world.get("/retrying?reader=consumer");
-    expect(queues[0].capped).toBe(true);
-    expect(total).toBeLessThan(16);
+  test("reads a bounded part of too many rows, and shares that read for a while", async () => {
+    const { columns, row } = retry("one");
+    const one = { ...columns, first_at: columns.last_at, kind: row.kind };
+    await putRows(
+      world.direct,
+      "Ops",
+      many(3_001, (index) => ({ ...one, id: `copy-${index}` })),
+    );
+    const first = await world.get("/retrying?reader=consumer");
+    expect(first).toMatchObject({ total: 3_000, queues: [{ capped: true }] });
+
+    const other = many(20, (index) => retry(`new-${index}`)).filter(
+      (it) => it.row.kind !== row.kind,
+    );
+    await save(...other);
+    expect(await listed("text=new-")).toEqual([]);
+    expect(
+      idsOf((await world.get(`/events/${other[0]?.columns.event_id}/retrying`)).items),
+    ).toHaveLength(1);
+    await world.pass(6_000);
+    expect(await listed("text=new-")).toHaveLength(other.length);
+  });
+
+  test("has the events of one batch in the order in which they were sent", async () => {
+    const sent = (id: string, order: number) =>
+      retry(id, { sent_at: isoTime(world.clock() - MINUTE + order) }, ago(0));
+    await save(sent("c", 1), sent("a", 2), sent("b", 3));
+    expect(await listed()).toEqual(["c", "a", "b"]);
+  });
+
+  test("leaves out an event after its last attempt, but not a wait at its deadline", async () => {
+    const deadline = isoTime(world.clock() - 1);
+    await save(inMailer("moved", { deadline }), retry("waits", { ...NOT_YET, deadline }));
+    expect(await listed()).toEqual(["waits"]);
+    expect((await world.get("/events/moved/retrying")).items).toEqual([]);
   });
 
   test("has the consumer's events while SNS and SQS are unavailable", async () => {

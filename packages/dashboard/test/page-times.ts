@@ -77,11 +77,12 @@ const pages: readonly Timed[] = [
   ["Sandbox", "/sandbox", /29999/],
 ];
 
-/** Its later loads use the rows that the first has read. */
-const FILLS_CACHE = "With retries: Overview";
+/** Their first load finds the cache empty. The later ones use the rows that it has read. */
+const FILL_CACHE = ["With retries: Overview", "With retries: Retrying"];
+const CACHE_SECONDS = 30;
 
 const pagesWithRetries: readonly Timed[] = [
-  [FILLS_CACHE, "/", /20,000/],
+  ["With retries: Overview", "/", /20,000/],
   ["With retries: Retrying", "/retrying", /10,000 events.*80000/],
   ["With retries: one reason", "/retrying?reason=not_yet", /5,000 events.*80001/],
   ["With retries: Event", "/events/80532", /not recorded yet/],
@@ -127,6 +128,7 @@ print(`Median of ${LOADS} loads in milliseconds, on ${cpus().length} × ${cpus()
 print("| page | useful | complete |\n| --- | ---: | ---: |");
 const slow: string[] = [];
 async function measure([name, path, useful, complete]: Timed): Promise<void> {
+  if (FILL_CACHE.includes(name)) system.moveClock(CACHE_SECONDS);
   const loads: number[][] = [];
   while (loads.length < LOADS)
     loads.push(await load(path, complete ? [useful, complete] : [useful]));
@@ -136,7 +138,8 @@ async function measure([name, path, useful, complete]: Timed): Promise<void> {
         0,
     );
   print(`| ${name} | ${median(0)} | ${complete ? median(1) : ""} |`);
-  if (name === FILLS_CACHE) print(`| ${name}, first load | ${Math.round(loads[0]?.[0] ?? 0)} |  |`);
+  if (FILL_CACHE.includes(name))
+    print(`| ${name}, first load | ${Math.round(loads[0]?.[0] ?? 0)} |  |`);
   if (median(0) > GOAL_MILLISECONDS) slow.push(name);
 }
 for (const page of pages) await measure(page);

@@ -90,7 +90,7 @@ export const RetryingPage = z
     items: z.array(RetryingEvent).describe("The longest wait first."),
     total: Whole.describe("Of all pages. It is a lower bound if a queue is `capped`."),
     next_cursor: nextCursor,
-    scanned: Whole.describe("The rows that this request has read."),
+    scanned: Whole.describe("The rows that were read for this answer."),
     queues: z.array(RetryingQueue),
     subscribers_unknown: z
       .boolean()

@@ -1,7 +1,8 @@
 // What the retrying events of one function say about its state: which of them are the cause, and
 // which only wait. The consumer and the subscribers follow the same rules.
 import type * as c from "../contract.ts";
-import { type Failure, failuresOf, isOverdue, type Retry } from "./retries.ts";
+import type { Retry } from "../retrying/rows.ts";
+import { type Failure, failuresOf, isOverdue } from "./retries.ts";
 
 /** A function and its queue. */
 export interface Reader {

@@ -6,18 +6,9 @@ import type { QueueReader } from "@todoke/core/ops/kinds";
 import type { Cache } from "../base/cache.ts";
 import type { HealthContext } from "../base/context.ts";
 import { countMessages } from "../base/queues.ts";
+import { NO_RETRIES, type Retries, type Retry, readRetries } from "../retrying/rows.ts";
 import type { Limits, Sample } from "./progress.ts";
-import {
-  countMessagesOf,
-  failingOf,
-  failuresOf,
-  isOverdue,
-  NO_RETRIES,
-  type Retries,
-  type Retry,
-  readRetries,
-  waitsOf,
-} from "./retries.ts";
+import { countMessagesOf, failingOf, failuresOf, isOverdue, waitsOf } from "./retries.ts";
 
 export type QueueState = Awaited<ReturnType<typeof readQueueState>>;
 

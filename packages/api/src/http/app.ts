@@ -1,4 +1,5 @@
 import { OpenAPIHono } from "@hono/zod-openapi";
+import { createCache } from "../base/cache.ts";
 import type { ApiContext } from "../base/context.ts";
 import { ApiProblem } from "../base/problem.ts";
 import { type Env, middleware, onError, problem } from "./middleware.ts";
@@ -18,12 +19,13 @@ export type Api = ReturnType<typeof createApi>;
 
 /** Creates the operations API. The host, Lambda or the local system, supplies `context`. */
 export function createApi(context: ApiContext) {
+  const cache = createCache(context.clock);
   const routes = new OpenAPIHono<Env>()
     .route("/", serviceRoutes(context))
-    .route("/", statusRoutes(context))
+    .route("/", statusRoutes(context, cache))
     .route("/", searchRoutes(context))
     .route("/", eventsRoutes(context))
-    .route("/", retryingRoutes(context))
+    .route("/", retryingRoutes(context, cache))
     .route("/", deadLetterRoutes(context))
     .route("/", erasingRoutes(context))
     .route("/", sweeperRoutes(context))

@@ -3,6 +3,7 @@ import { opsKey, readOpsItem } from "@todoke/core/ops/store";
 import { retryRow } from "@todoke/core/retrying/rows";
 import pMap from "p-map";
 import * as z from "zod";
+import type { Cache } from "../base/cache.ts";
 import type { OperationsContext } from "../base/context.ts";
 import { readCursor, writeCursor } from "../base/cursor.ts";
 import { within } from "../base/deadline.ts";
@@ -12,7 +13,7 @@ import { countMessages } from "../base/queues.ts";
 import { type Caller, may } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
 import { consumerOf, listSubscribers, OPTIONAL_READ_MILLISECONDS, type Reader } from "./readers.ts";
-import { readSummaries, type Summary } from "./summaries.ts";
+import { type Retry, readRetries } from "./rows.ts";
 import { holdsGroup, toRetryingEvent } from "./view.ts";
 
 export interface RetryingFilter extends Omit<c.RetryingQuery, "text"> {
@@ -34,11 +35,13 @@ const Cursor = z.object({ after: z.string() });
 /**
  * One page of the retrying events of the consumer and the subscribers, the longest wait first.
  *
+ * @param cache see {@link readRetries}
  * @throws ApiProblem `forbidden` if a viewer filters by group, which would test a guess about a payload
  */
 export async function listRetrying(
   filter: RetryingFilter,
   caller: Caller,
+  cache: Cache,
   context: OperationsContext,
 ): Promise<c.RetryingPage> {
   if (filter.group !== undefined && !may(caller, "operator")) {
@@ -49,7 +52,9 @@ export async function listRetrying(
   const readers = [consumerOf(context), ...(subscribers ?? [])].filter(
     ({ name }) => (filter.reader ?? name) === name,
   );
-  const parts = await pMap(readers, (one) => readQueue(one, filter, context), { concurrency: 8 });
+  const parts = await pMap(readers, (one) => readQueue(one, filter, cache, context), {
+    concurrency: 8,
+  });
   const matches = parts.flatMap((part) => part.matches);
   const rest = matches
     .filter(({ position }) => position > after)
@@ -66,36 +71,42 @@ export async function listRetrying(
   };
 }
 
-async function readQueue(reader: Reader, filter: RetryingFilter, context: OperationsContext) {
+async function readQueue(
+  reader: Reader,
+  filter: RetryingFilter,
+  cache: Cache,
+  context: OperationsContext,
+) {
   const counting = countMessages(reader.queueUrl, context);
-  const [{ rows, scanned, capped }, counts] = await Promise.all([
-    readSummaries(reader, context),
+  const [{ rows, storedCount, isCapped }, counts] = await Promise.all([
+    readRetries(reader.key, cache, context),
     within(OPTIONAL_READ_MILLISECONDS, "SQS", counting).catch(() => undefined),
   ]);
   const queue: c.RetryingQueue = {
     reader: reader.name,
     retrying: rows.length,
-    capped,
+    capped: isCapped,
     waiting: counts?.waiting,
     in_flight: counts?.in_flight,
-    has_unlisted: !capped && isClearlyMore(counts?.in_flight ?? 0, rows.length),
+    has_unlisted: !isCapped && isClearlyMore(counts?.in_flight ?? 0, rows.length),
   };
   const holders = new Map(rows.filter(holdsGroup).map((row) => [row.message_group_id, row]));
   const matches = rows.filter(matcherOf(filter)).map(
     (row): Match => ({
       reader,
       id: row.id,
-      position: `${row.first_at} ${reader.name} ${row.id}`,
+      // The messages of one batch have the same first attempt.
+      position: `${row.first_at} ${row.sent_at} ${reader.name} ${row.id}`,
       behind_event_id: holdsGroup(row) ? undefined : holders.get(row.message_group_id)?.event_id,
     }),
   );
-  return { queue, matches, scanned };
+  return { queue, matches, scanned: storedCount };
 }
 
 /** A few batches are always being processed, and SQS's counts can be a minute late. */
 const isClearlyMore = (inFlight: number, listed: number): boolean => inFlight > 1.1 * listed + 50;
 
-function matcherOf({ reason, type, group, terms }: RetryingFilter): (row: Summary) => boolean {
+function matcherOf({ reason, type, group, terms }: RetryingFilter): (row: Retry) => boolean {
   const parts = terms?.map(foldText);
   return (row) =>
     (reason === undefined || row.reason === reason) &&

@@ -1,10 +1,11 @@
 import { readOpsItem } from "@todoke/core/ops/store";
-import { isCurrent, retryKinds } from "@todoke/core/retrying/rows";
+import { retryKinds } from "@todoke/core/retrying/rows";
 import type { OperationsContext } from "../base/context.ts";
 import { readOpsItemsOfEvent } from "../base/event-index.ts";
 import type { Caller } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
 import { consumerOf, listSubscribers } from "./readers.ts";
+import { isRetrying } from "./rows.ts";
 import { toRetryingEvent } from "./view.ts";
 
 /**
@@ -24,7 +25,7 @@ export async function retriesOfEvent(
       .flatMap((kind) =>
         items.filter((item) => item.kind?.S === kind.kind).map((item) => readOpsItem(kind, item)),
       )
-      .filter((row) => isCurrent(row, context.clock()))
+      .filter((row) => isRetrying(row, context.clock()))
       .map((row) => toRetryingEvent(row, reader, caller)),
   );
 }

@@ -1,4 +1,5 @@
 import { OpenAPIHono, z } from "@hono/zod-openapi";
+import type { Cache } from "../../base/cache.ts";
 import type { ApiContext } from "../../base/context.ts";
 import * as c from "../../contract.ts";
 import { searchTerms } from "../../lookup/search-terms.ts";
@@ -7,7 +8,7 @@ import { retriesOfEvent } from "../../retrying/of-event.ts";
 import type { Env } from "../middleware.ts";
 import { route } from "../route.ts";
 
-export const retryingRoutes = (context: ApiContext) =>
+export const retryingRoutes = (context: ApiContext, cache: Cache) =>
   new OpenAPIHono<Env>()
     .openapi(
       route("get", "/retrying", "viewer", "List retrying events", c.RetryingPage, {
@@ -16,7 +17,10 @@ export const retryingRoutes = (context: ApiContext) =>
       async (http) => {
         const { text, ...filter } = http.req.valid("query");
         const terms = text === undefined ? undefined : searchTerms(text);
-        return http.json(await listRetrying({ ...filter, terms }, http.var.caller, context), 200);
+        return http.json(
+          await listRetrying({ ...filter, terms }, http.var.caller, cache, context),
+          200,
+        );
       },
     )
     .openapi(

@@ -1,7 +1,7 @@
 import { OpenAPIHono } from "@hono/zod-openapi";
 import { version } from "@todoke/core/base/version";
 import { listDeploys } from "../../activity/deploys.ts";
-import { createCache } from "../../base/cache.ts";
+import type { Cache } from "../../base/cache.ts";
 import type { ApiContext } from "../../base/context.ts";
 import * as c from "../../contract.ts";
 import { runChecks } from "../../health/checks.ts";
@@ -14,9 +14,9 @@ import { createWatcher } from "../../health/watch.ts";
 import type { Env } from "../middleware.ts";
 import { actorOf, route } from "../route.ts";
 
-export function statusRoutes(context: ApiContext) {
+export function statusRoutes(context: ApiContext, cache: Cache) {
   const watcher = createWatcher(context);
-  const kept = { probe: createProber(context), cache: createCache(context.clock), watcher };
+  const kept = { probe: createProber(context), cache, watcher };
   return new OpenAPIHono<Env>()
     .openapi(
       route("get", "/overview", "viewer", "List current problems by cause", c.Overview, {
