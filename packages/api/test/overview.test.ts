@@ -7,10 +7,15 @@ import { toItem } from "@todoke/core/dynamodb/attribute-value";
 import type { RetryColumns } from "@todoke/core/ops/columns";
 import type { QueueReader } from "@todoke/core/ops/kinds";
 import { createRetryRows, retryRow } from "@todoke/core/retrying/rows";
+import type { Counts } from "@todoke/core/telemetry/counters";
 import { startApiWorld } from "@todoke/testing/api-world";
 import { counting, order } from "@todoke/testing/domain";
 import { useWorld } from "@todoke/testing/use-world";
 import { expect, test } from "vitest";
+import { noCache } from "../src/base/cache.ts";
+import { readWork } from "../src/health/pipeline.ts";
+import { readIgnoresSince } from "../src/health/traffic.ts";
+import { readRetries } from "../src/retrying/rows.ts";
 
 const world = useWorld(startApiWorld);
 
@@ -281,4 +286,34 @@ test("counters add up over event types, a failed flush and rows of version 0.1",
     expect(body.latency_by_type[1].p50_ms / 372_800).toBeCloseTo(1, 1);
   }
   expect((await world.ask("GET /metrics?from=2020-01-01T00:00:00.000Z")).status).toBe(400);
+});
+
+test("a deploy does not ignore all events if the others fail or wait", async () => {
+  const { context } = world;
+  const count = async (counts: Counts) => {
+    context.counters.add(counts);
+    await context.counters.flushIfDue(() => 10_000);
+  };
+  minutes(70);
+  await count({ recorded: 50, ignored: 50 });
+  minutes(1);
+  await retry("consumer", "waited before", { reason: "not_yet" }, 3_600);
+  const deployedAt = isoTime(world.clock());
+  const ignoresSince = async () => {
+    const { rows } = await readRetries("consumer", noCache, context);
+    const evidence = { minutes: (await readWork(context)).minutes, rows, deployedAt };
+    return readIgnoresSince(evidence, noCache, context);
+  };
+  minutes(2);
+  await count({ ignored: 50 });
+  expect(await ignoresSince()).toBe(deployedAt);
+
+  await retry("consumer", "waits now", { reason: "not_yet" }, 0);
+  expect(await ignoresSince()).toBeUndefined();
+  minutes(2);
+  expect(await ignoresSince()).toBe(deployedAt);
+
+  // In an outage of DynamoDB, they have no rows.
+  await count({ given_back: 50 });
+  expect(await ignoresSince()).toBeUndefined();
 });

@@ -87,7 +87,7 @@ export async function readOverview(
     Promise.all([
       readOutages({ probed, failures: failuresOf(rows), backlog, runs }, context),
       readLastEventAt(work.minutes, context),
-      readIgnoresSince(work.minutes, deployedAt, cache, context),
+      readIgnoresSince({ minutes: work.minutes, rows, deployedAt }, cache, context),
     ]),
   );
   const publishing = judgePublishing(backlog, outages, work, watch, context);

@@ -6,6 +6,7 @@ import type { Cache } from "../base/cache.ts";
 import type { OperationsContext } from "../base/context.ts";
 import type * as c from "../contract.ts";
 import { listRows } from "../events/events.ts";
+import type { Retry } from "../retrying/rows.ts";
 import { readFigures } from "./metrics.ts";
 
 type Minutes = c.Metrics["points"];
@@ -40,16 +41,22 @@ export async function readLastEventAt(
   return hour && endOf(`${hour.id.slice(0, 13)}:00:00Z`, HOUR_MILLISECONDS);
 }
 
+interface Evidence {
+  /** The last ones, oldest first. */
+  readonly minutes: Minutes;
+  /** Of the consumer's retrying events. */
+  readonly rows: readonly Retry[];
+  readonly deployedAt: string | undefined;
+}
+
 /**
  * Finds a deploy that ignores the events which were recorded before it. SQS deletes ignored
  * messages, so they are lost. It reads nothing while events are recorded, or none is ignored.
  *
- * @param minutes the last ones, oldest first
  * @returns the time of that deploy
  */
 export async function readIgnoresSince(
-  minutes: Minutes,
-  deployedAt: string | undefined,
+  { minutes, rows, deployedAt }: Evidence,
   cache: Cache,
   context: OperationsContext,
 ): Promise<string | undefined> {
@@ -58,6 +65,11 @@ export async function readIgnoresSince(
   const after = minutes.filter(({ at }) => Date.parse(at) > deploy + ROLLOUT_MILLISECONDS);
   const ignored = after.reduce((sum, one) => sum + one.ignored, 0);
   if (ignored < MISSING_EVENTS || after.some((one) => handledIn(one) > 0)) return undefined;
+  // An event that fails or waits is not ignored. No counter has the waits, and an outage has no rows.
+  const hasRetries =
+    after.some((one) => one.given_back > 0) ||
+    rows.some(({ first_at }) => Date.parse(first_at) > deploy + ROLLOUT_MILLISECONDS);
+  if (hasRetries) return undefined;
   const share = await cache(
     `recorded share before ${deployedAt}`,
     async () => {
