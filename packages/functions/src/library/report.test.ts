@@ -81,6 +81,12 @@ test("a failing load counts for the alarm, and NotYet does not", () => {
   expect(linesWritten().metrics).toMatchObject([{ MostReceives: 10 }]);
 });
 
+test("an event that succeeds after a long wait does not count for the alarm", () => {
+  const events = [{ ...resultOf({ kind: "sent" }, 0), receiveCount: 40 }];
+  reportBatch({ events, failedMessageIds: [] }, "r-1", 1);
+  expect(linesWritten().metrics).toMatchObject([{ MostReceives: 1 }]);
+});
+
 test("the failures of each database are counted, and the error of SNS is found", () => {
   const failed = { kind: "given-back", recorded: false, error: "text" } as const;
   const outcomes: Outcome[] = [

@@ -140,7 +140,10 @@ export function reportBatch(result: BatchResult, requestId: string, milliseconds
       },
     );
     // An event that waits with NotYet is received often, and needs no alarm until its time is over.
-    if (!waiting.has(messageId)) mostReceives = Math.max(mostReceives, receiveCount);
+    // Nor does it when it succeeds, so a success counts as a first receive.
+    const hasFailed = outcome.kind === "given-back" || outcome.kind === "dead-lettered";
+    if (!waiting.has(messageId))
+      mostReceives = Math.max(mostReceives, hasFailed ? receiveCount : 1);
     if (outcome.kind === "dead-lettered") {
       reasons.set(outcome.reason, (reasons.get(outcome.reason) ?? 0) + 1);
     }
