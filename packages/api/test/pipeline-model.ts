@@ -225,7 +225,10 @@ export function createModel(options: Options = {}) {
       const sentAt = all.find(({ receives }) => receives < 3)?.sentAt ?? now;
       ages.push({ at: sentAt * 1_000, ageSeconds: now - sentAt, knownAt: now + 150 });
     }
-    truth.oldestAt = all.find(({ row }) => row?.reason !== "not_yet")?.sentAt ?? Infinity;
+    // A wait whose attempts crash is stuck like any other message, once its row has expired.
+    const time = iso(now);
+    const waits = ({ row }: Message) => row?.reason === "not_yet" && row.expires_at > time;
+    truth.oldestAt = all.find((one) => !waits(one))?.sentAt ?? Infinity;
     if (now % pollSeconds !== 0) return undefined;
     const overview = readOverview();
     const { state, slow } = overview.pipeline.consumer;

@@ -7,7 +7,9 @@ import { createModel, FAULTS, type Mode, RETRY, TIMEOUT } from "./pipeline-model
 // local/test/system/progress.test.ts does the same with real processes.
 
 /** For a longer search: `SEEDS=500 npm test -- packages/api/test/progress.test.ts`. */
-const SEEDS = Array.from({ length: Number(process.env.SEEDS ?? 12) }, (_, seed) => seed);
+const FIRST_SEEDS = Array.from({ length: Number(process.env.SEEDS ?? 12) }, (_, seed) => seed);
+/** In 79 and 94, slow waits look like a stall. In 145 and 400, waits can hide a stall. */
+const SEEDS = [...new Set([...FIRST_SEEDS, 79, 94, 145, 400])];
 
 vi.setConfig({ testTimeout: SEEDS.length * 5_000 });
 
@@ -19,9 +21,11 @@ const WATCHERS = [
 function createRandomModel(seed: number, pollSeconds: number, concurrency = 1_000) {
   const random = seededRandom(seed);
   const pick = <T>(all: readonly T[]) => all[Math.floor(random() * all.length)] as T;
-  const lateSeconds = pick([() => 0, () => 60, () => Math.floor(random() * 61)]);
+  const never = () => 0;
+  const lateSeconds = pick([never, () => 60, () => Math.floor(random() * 61)]);
   const isQuick = random() < 0.7;
-  return { ...createModel({ pollSeconds, concurrency, isQuick, lateSeconds }), random, pick };
+  const model = createModel({ pollSeconds, concurrency, isQuick, lateSeconds });
+  return { ...model, random, pick, areCountsLate: lateSeconds !== never };
 }
 
 const isFault = (mode: Mode): boolean => FAULTS.some((fault) => fault === mode);
@@ -29,7 +33,7 @@ const isFault = (mode: Mode): boolean => FAULTS.some((fault) => fault === mode);
 test.each(WATCHERS)("random faults and recoveries, seen by $watcher", (watcher) => {
   let stalls = 0;
   for (const seed of SEEDS) {
-    const { step, send, release, truth, random, pick } = createRandomModel(
+    const { step, send, release, truth, random, pick, areCountsLate } = createRandomModel(
       seed,
       watcher.pollSeconds,
     );
@@ -38,6 +42,10 @@ test.each(WATCHERS)("random faults and recoveries, seen by $watcher", (watcher) 
       const mode = pick<Mode>(random() < 0.5 ? FAULTS : ["healthy", "slow", "hot row", "recurs"]);
       const everySeconds = pick([1, 2, 50, Infinity]);
       const waitShare = pick([0, 0.02, 0.3]);
+      // Waits get rows while orders crash. A late count lacks the waits of the last minute, so as
+      // many orders look like waits. The sweeper's limit has room for that.
+      const hidesOrders = areCountsLate && waitShare > 0.1 && /exits|loops/.test(mode);
+      const hiddenSeconds = hidesOrders && watcher.pollSeconds < 60 ? 60 : 0;
       if (random() < 0.3) release("waits");
       const begun = truth.now;
       for (let left = 20 + Math.floor(random() * 300); left > 0; left--) {
@@ -51,8 +59,7 @@ test.each(WATCHERS)("random faults and recoveries, seen by $watcher", (watcher) 
           expect.fail(`${what}: seed ${seed}, phase ${phase}, ${mode} for ${now - begun} s`);
         // Batches from before the fault can still finish.
         const quietSeconds = now - Math.max(begun, finishedAt);
-        // While waits keep arriving, some messages without a row are taken for waits.
-        const isLong = quietSeconds > watcher.withinSeconds + (waitShare > 0.1 ? 60 : 0);
+        const isLong = quietSeconds > watcher.withinSeconds + hiddenSeconds;
         if (isFault(mode) && everySeconds <= 2 && isLong) {
           if (state !== "stalled") fail(state);
           stalls += 1;
@@ -146,8 +153,23 @@ test("waits that keep arriving are no stall, also if each first attempt is slow"
   const states = Array.from({ length: 600 }, (_, second) =>
     step("slow", Number(second % 3 === 0), "waits"),
   );
-  // In the first minute, too few of them have a row.
-  expect(states.slice(60).map((seen) => seen?.state)).not.toContain("stalled");
+  expect(states.map((seen) => seen?.state)).not.toContain("stalled");
+});
+
+test("orders that arrive during the slow first attempt of a wait have their own timeout", () => {
+  const { step, run } = createModel();
+  step("slow", 1, "waits");
+  run(20, "slow");
+  step("slow", 300);
+  expect(run(60, "slow")).toEqual(["flowing"]);
+});
+
+test("a stall is not over when its first message turns out to be a wait", () => {
+  const { step, run } = createModel();
+  step("disabled", 1, "waits");
+  run(10, "disabled");
+  expect(run(60, "disabled", 2).at(-1)).toBe("stalled");
+  expect(run(60, "exits", 2)).toEqual(["stalled"]);
 });
 
 test("a message that crashes its batch is no stall once another has finished", () => {

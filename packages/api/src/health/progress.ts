@@ -11,6 +11,10 @@ export interface Sample {
   readonly waiting: number;
   /** How much of it waits on purpose. The rest is the backlog, and only that decides the state. */
   readonly onPurpose?: number | undefined;
+  /** How much of that is only a guess, for waits that have no row yet. */
+  readonly guessed?: number | undefined;
+  /** How many waits were in their first attempt at a time, and got their row within the timeout. */
+  readonly countFirstAttempts?: ((at: number) => number) | undefined;
   /** How much of it is being processed, or waits for a retry. */
   readonly taken: number;
   /** How many events are known to wait for a retry. */
@@ -60,6 +64,8 @@ export interface Memory {
   readonly quietSince?: number | undefined;
   /** The same, for work that was not overtaken. */
   readonly stuckSince?: number | undefined;
+  /** How many messages may have been stuck at that time. */
+  readonly stuckCount?: number | undefined;
   /** One or two earlier samples, about a minute apart, for the rates. */
   readonly earlier: readonly { at: number; waiting: number; finished: number }[];
   readonly pile?: Pile | undefined;
@@ -116,9 +122,9 @@ export function observe(
   if (oldest && oldest.at > finishedAt) overtaken = 0;
   overtaken = Math.min(overtaken, waiting);
   // One message that fails with an error shows that the part runs.
-  const isStuck = waiting > Math.max(overtaken, failedEarlier, isFailing ? 1 : 0);
+  const stuck = waiting - Math.max(overtaken, failedEarlier, isFailing ? 1 : 0);
+  const withoutProgress = hasProgressed ? undefined : before;
 
-  const since = (earlier: number | undefined) => (hasProgressed ? now : (earlier ?? now));
   const points = before?.earlier ?? [];
   const isRecent = now - (points.at(-1)?.at ?? 0) < RATE_MILLISECONDS;
   const point = { at: now, waiting: sample.waiting, finished: sample.finished ?? 0 };
@@ -132,11 +138,27 @@ export function observe(
     finishedAt,
     overtaken,
     emptyAt,
-    quietSince: waiting > 0 ? since(before?.quietSince) : undefined,
-    stuckSince: isStuck ? since(before?.stuckSince) : undefined,
+    quietSince: waiting > 0 ? (withoutProgress?.quietSince ?? now) : undefined,
+    ...(stuck > 0 && stuckOf(withoutProgress, stuck, sample, now)),
     earlier,
     pile: isUsual ? undefined : pileOf(before?.pile, waiting, limits, now),
   };
+}
+
+/**
+ * A message looks stuck during its first attempt. If all that did have turned out to be waits, the
+ * time starts again: the messages that look stuck now are newer, and have their own timeout.
+ */
+function stuckOf(
+  before: Memory | undefined,
+  stuck: number,
+  { guessed = 0, countFirstAttempts = () => 0 }: Sample,
+  now: number,
+): Pick<Memory, "stuckSince" | "stuckCount"> {
+  const { stuckSince, stuckCount } = before ?? {};
+  const isNew =
+    stuckSince === undefined || countFirstAttempts(stuckSince) >= (stuckCount ?? Infinity);
+  return isNew ? { stuckSince: now, stuckCount: stuck + guessed } : { stuckSince, stuckCount };
 }
 
 /** Retries come in waves, so a growing queue also shrinks at times. Its rises count until half is gone. */
@@ -206,7 +228,9 @@ export function judge(
   };
 }
 
-const limitOf = ({ timeoutSeconds }: Limits): number => timeoutSeconds * 1_000 + SLACK_MILLISECONDS;
+/** After this many milliseconds, an attempt has ended and is reported. */
+export const limitOf = ({ timeoutSeconds }: Limits): number =>
+  timeoutSeconds * 1_000 + SLACK_MILLISECONDS;
 
 const isOld = (oldest: Sample["oldest"], limits: Limits): boolean =>
   (oldest?.ageSeconds ?? 0) * 1_000 > limitOf(limits);

@@ -7,7 +7,7 @@ import type { Cache } from "../base/cache.ts";
 import type { HealthContext } from "../base/context.ts";
 import { countMessages } from "../base/queues.ts";
 import { NO_RETRIES, type Retries, type Retry, readRetries } from "../retrying/rows.ts";
-import type { Limits, Sample } from "./progress.ts";
+import { type Limits, limitOf, type Sample } from "./progress.ts";
 import { countMessagesOf, failingOf, failuresOf, isOverdue, waitsOf } from "./retries.ts";
 
 export type QueueState = Awaited<ReturnType<typeof readQueueState>>;
@@ -51,9 +51,10 @@ const ATTEMPT_MILLISECONDS = 10_000;
 export function queueSample(
   queue: QueueState,
   report: ProgressColumns,
-  { behindSeconds, lateSeconds, timeoutSeconds }: Limits,
+  partLimits: Limits,
   now: number,
 ): Sample {
+  const { behindSeconds, lateSeconds, timeoutSeconds } = partLimits;
   const { delayed, in_flight, retries } = queue;
   const visible = queue.waiting - delayed;
   const waits = waitsOf(retries.rows);
@@ -70,10 +71,17 @@ export function queueSample(
   const overdue = failures.filter((row) => isOverdue(row, behindSeconds));
   const finishedAt = isoTime(report.finished_at ?? 0);
   const fresh = failures.filter(({ failing_since }) => failing_since > finishedAt);
+  const { known, guessed } = countWaits(retries, in_flight, timeoutSeconds, now);
   return {
     // The producer has asked for the delay.
     waiting: visible + in_flight,
-    onPurpose: countWaits(retries, in_flight, timeoutSeconds, now) + (holdsGroup ? visible : 0),
+    onPurpose: known + guessed + (holdsGroup ? visible : 0),
+    guessed,
+    countFirstAttempts: (at) => {
+      const [from, until] = [isoTime(at), isoTime(at + limitOf(partLimits))];
+      const ended = waits.filter(({ first_at }) => first_at > from && first_at <= until);
+      return countMessagesOf(ended.filter(({ sent_at = from }) => sent_at <= from));
+    },
     taken: in_flight,
     retrying: retries.rows.length,
     finishedAt: report.finished_at,
@@ -92,15 +100,16 @@ function countWaits(
   inFlight: number,
   timeoutSeconds: number,
   now: number,
-): number {
+): { known: number; guessed: number } {
   const waits = waitsOf(rows);
-  if (isCapped) return Math.round((inFlight * waits.length) / Math.max(1, rows.length));
+  if (isCapped)
+    return { known: Math.round((inFlight * waits.length) / Math.max(1, rows.length)), guessed: 0 };
   const attemptMilliseconds = Math.min(timeoutSeconds * 1_000, firstAttemptMilliseconds(waits));
   // If waits keep arriving, some always have no row yet, or none in the cache. They would look like
   // a stall. About as many have begun in the same time before the read. Twice as long allows for chance.
   const from = isoTime(readAt - (now - readAt) - ATTEMPT_MILLISECONDS - 2 * attemptMilliseconds);
   const begun = waits.filter(({ first_at }) => first_at > from);
-  return countMessagesOf(waits) + countMessagesOf(begun);
+  return { known: countMessagesOf(waits), guessed: countMessagesOf(begun) };
 }
 
 /** How long the newest wait took to get its row. */
