@@ -147,7 +147,7 @@ await putRetrying();
 for (const page of pagesWithRetries) await measure(page);
 print(
   slow.length === 0
-    ? "\nEvery page is useful within one second."
+    ? "\nEvery median is within one second."
     : `\nSlower than one second: ${slow.join(", ")}`,
 );
 process.exitCode = slow.length === 0 ? 0 : 1;
