@@ -1,6 +1,12 @@
 import { PutItemCommand } from "@aws-sdk/client-dynamodb";
+import { InvokeCommand } from "@aws-sdk/client-lambda";
 import { SubscribeCommand } from "@aws-sdk/client-sns";
-import { PurgeQueueCommand, TagQueueCommand } from "@aws-sdk/client-sqs";
+import {
+  PurgeQueueCommand,
+  ReceiveMessageCommand,
+  SendMessageCommand,
+  TagQueueCommand,
+} from "@aws-sdk/client-sqs";
 import { SUBSCRIBER_TAG } from "@todoke/api/base/subscriptions";
 import { isoTime } from "@todoke/core/base/time";
 import { toItem } from "@todoke/core/dynamodb/attribute-value";
@@ -16,6 +22,7 @@ import { noCache } from "../src/base/cache.ts";
 import { readWork } from "../src/health/pipeline.ts";
 import { readIgnoresSince } from "../src/health/traffic.ts";
 import { readRetries } from "../src/retrying/rows.ts";
+import { createScheduledOverview } from "../src/scheduled/overview.ts";
 
 const world = useWorld(startApiWorld);
 
@@ -316,4 +323,32 @@ test("a deploy does not ignore all events if the others fail or wait", async () 
   // In an outage of DynamoDB, they have no rows.
   await count({ given_back: 50 });
   expect(await ignoresSince()).toBeUndefined();
+});
+
+test("the sweeper finds an outage while all events only wait, and leaves an idle consumer alone", async () => {
+  let probes = 0;
+  const send = async (command: unknown) => {
+    if (!(command instanceof InvokeCommand)) throw new Error("Not needed here");
+    probes += 1;
+    const answer = { dynamodb: { error: "ThrottlingException" } };
+    return { Payload: { transformToString: () => JSON.stringify(answer) } };
+  };
+  const consumer = { name: "consumer", mapping: "mapping", lambda: Object({ send }) };
+  const read = createScheduledOverview({ ...world.context, consumer }, { probes: true });
+  const { sqs, queues } = world.owner;
+  const QueueUrl = queues.events;
+  await sqs.send(new PurgeQueueCommand({ QueueUrl }));
+  minutes(70);
+  await read();
+  expect(probes).toBe(0);
+
+  await sqs.send(new SendMessageCommand({ QueueUrl, MessageBody: "{}" }));
+  await sqs.send(new ReceiveMessageCommand({ QueueUrl }));
+  await retry("consumer", "only waits", { reason: "not_yet" }, 3_600);
+  minutes(2);
+  const { pipeline, causes } = await read();
+  expect(pipeline.consumer.state).toBe("idle");
+  expect(causes).toContainEqual(
+    expect.objectContaining({ code: "not_recording", source: "dynamodb", severity: "critical" }),
+  );
 });

@@ -80,7 +80,7 @@ export async function readOverview(
   const { backlog } = stored;
   const deployedAt = deploys?.[0]?.at;
   const hasMessages = !queue || queue.waiting + queue.in_flight > 0;
-  const probed = await probe({ hasMessages, deployedAt, isStalled: consuming.state === "stalled" });
+  const probed = await probe({ hasMessages, deployedAt, state: consuming.state });
   if (!probed.isKnown) unanswered.add("Lambda");
   const rows = queue?.retries.rows ?? [];
   const [outages, lastEventAt, ignoresSince] = await required(

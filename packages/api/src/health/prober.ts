@@ -44,7 +44,8 @@ export interface Probed {
 export type Prober = (now: {
   readonly hasMessages: boolean;
   readonly deployedAt: string | undefined;
-  readonly isStalled?: boolean;
+  /** Of the consumer. */
+  readonly state?: c.Progress["state"];
 }) => Promise<Probed>;
 
 export const NOT_PROBED: Probed = {

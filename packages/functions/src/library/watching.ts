@@ -29,7 +29,7 @@ const readOverview = createScheduledOverview(
     settings: { sweepIntervalSeconds: limits.sweepIntervalSeconds },
     oldestMessage: createQueueAge(),
   },
-  { explainsStalls: settings !== undefined },
+  { probes: settings !== undefined },
 );
 const alert = settings && createAlerter(settings, deliver, operations);
 
