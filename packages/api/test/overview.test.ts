@@ -352,3 +352,16 @@ test("the sweeper finds an outage while all events only wait, and leaves an idle
     expect.objectContaining({ code: "not_recording", source: "dynamodb", severity: "critical" }),
   );
 });
+
+test("a few failures count as a backlog while many waits keep arriving", async () => {
+  const { sqs, queues } = world.owner;
+  const QueueUrl = queues.events;
+  await sqs.send(new PurgeQueueCommand({ QueueUrl }));
+  minutes(70);
+  for (let index = 0; index < 8; index++) {
+    await sqs.send(new SendMessageCommand({ QueueUrl, MessageBody: "{}" }));
+    await sqs.send(new ReceiveMessageCommand({ QueueUrl }));
+    await retry("consumer", `mixed ${index}`, { reason: index < 3 ? "load_failed" : "not_yet" });
+  }
+  expect((await overview()).pipeline.consumer).toMatchObject({ waiting: 8, backlog: 3 });
+});

@@ -80,9 +80,10 @@ export async function readOverview(
   const { backlog } = stored;
   const deployedAt = deploys?.[0]?.at;
   const hasMessages = !queue || queue.waiting + queue.in_flight > 0;
-  const probed = await probe({ hasMessages, deployedAt, state: consuming.state });
-  if (!probed.isKnown) unanswered.add("Lambda");
   const rows = queue?.retries.rows ?? [];
+  const isHeldUp = consuming.state === "stalled" || rows.length > 0;
+  const probed = await probe({ hasMessages, deployedAt, isHeldUp });
+  if (!probed.isKnown) unanswered.add("Lambda");
   const [outages, lastEventAt, ignoresSince] = await required(
     Promise.all([
       readOutages({ probed, failures: failuresOf(rows), backlog, runs }, context),

@@ -44,8 +44,8 @@ export interface Probed {
 export type Prober = (now: {
   readonly hasMessages: boolean;
   readonly deployedAt: string | undefined;
-  /** Of the consumer. */
-  readonly state?: c.Progress["state"];
+  /** The consumer is stalled, or has retrying events. */
+  readonly isHeldUp?: boolean;
 }) => Promise<Probed>;
 
 export const NOT_PROBED: Probed = {

@@ -71,7 +71,10 @@ export function queueSample(
   const overdue = failures.filter((row) => isOverdue(row, behindSeconds));
   const finishedAt = isoTime(report.finished_at ?? 0);
   const fresh = failures.filter(({ failing_since }) => failing_since > finishedAt);
-  const { known, guessed } = countWaits(retries, in_flight, timeoutSeconds, now);
+  const { known, begun } = countWaits(retries, in_flight, timeoutSeconds, now);
+  // A message that is known to fail is no new wait. A few failures would vanish in the guess.
+  const withoutRow = visible + in_flight - known - countMessagesOf(failures);
+  const guessed = failures.length > 0 ? Math.min(begun, Math.max(0, withoutRow)) : begun;
   return {
     // The producer has asked for the delay.
     waiting: visible + in_flight,
@@ -100,16 +103,16 @@ function countWaits(
   inFlight: number,
   timeoutSeconds: number,
   now: number,
-): { known: number; guessed: number } {
+): { known: number; begun: number } {
   const waits = waitsOf(rows);
   if (isCapped)
-    return { known: Math.round((inFlight * waits.length) / Math.max(1, rows.length)), guessed: 0 };
+    return { known: Math.round((inFlight * waits.length) / Math.max(1, rows.length)), begun: 0 };
   const attemptMilliseconds = Math.min(timeoutSeconds * 1_000, firstAttemptMilliseconds(waits));
   // If waits keep arriving, some always have no row yet, or none in the cache. They would look like
   // a stall. About as many have begun in the same time before the read. Twice as long allows for chance.
   const from = isoTime(readAt - (now - readAt) - ATTEMPT_MILLISECONDS - 2 * attemptMilliseconds);
   const begun = waits.filter(({ first_at }) => first_at > from);
-  return { known: countMessagesOf(waits), guessed: countMessagesOf(begun) };
+  return { known: countMessagesOf(waits), begun: countMessagesOf(begun) };
 }
 
 /** How long the newest wait took to get its row. */

@@ -12,7 +12,8 @@ const VIEWER = { name: "sweeper", role: "viewer" } as const;
 /**
  * The overview for each run of the sweeper. Its samples let the rule find a stall while no page is open.
  *
- * @param probes a consumer that has messages and finishes none is probed, so that an alert can name the error
+ * @param probes a consumer that is stalled or has retrying events is probed. An alert can then name
+ *   the error. And if most events only wait, nothing else shows an outage.
  * @returns a function that throws if DynamoDB does not answer
  */
 export function createScheduledOverview(
@@ -22,11 +23,7 @@ export function createScheduledOverview(
   const prober = createProber(context);
   // Under `sst dev`, a probe waits long for a machine that may be off.
   const mayProbe = probes && !context.consumer?.live;
-  const probe: Prober = async (now) => {
-    // Events that wait on purpose write no rows. If there are no others, only a probe finds an outage.
-    const finishesNone = now.state === "stalled" || (now.state === "idle" && now.hasMessages);
-    return mayProbe && finishesNone ? prober(now) : NOT_PROBED;
-  };
+  const probe: Prober = async (now) => (mayProbe && now.isHeldUp ? prober(now) : NOT_PROBED);
   const watcher = createWatcher(context, { savesIdle: true });
   const kept = { probe, watcher, cache: createCache(context.clock) };
   return async () => {
