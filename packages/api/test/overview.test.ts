@@ -325,12 +325,13 @@ test("a deploy does not ignore all events if the others fail or wait", async () 
   expect(await ignoresSince()).toBeUndefined();
 });
 
-test("the sweeper finds an outage while all events only wait, and leaves an idle consumer alone", async () => {
+test("the sweeper finds an outage while all events only wait, and a crash after it", async () => {
   let probes = 0;
+  let error: string | undefined = "ThrottlingException";
   const send = async (command: unknown) => {
     if (!(command instanceof InvokeCommand)) throw new Error("Not needed here");
     probes += 1;
-    const answer = { dynamodb: { error: "ThrottlingException" } };
+    const answer = { dynamodb: { error } };
     return { Payload: { transformToString: () => JSON.stringify(answer) } };
   };
   const consumer = { name: "consumer", mapping: "mapping", lambda: Object({ send }) };
@@ -351,6 +352,18 @@ test("the sweeper finds an outage while all events only wait, and leaves an idle
   expect(causes).toContainEqual(
     expect.objectContaining({ code: "not_recording", source: "dynamodb", severity: "critical" }),
   );
+
+  error = undefined;
+  minutes(0.5);
+  await read();
+  minutes(1.5);
+  await sqs.send(new SendMessageCommand({ QueueUrl, MessageBody: "crashes" }));
+  await sqs.send(new ReceiveMessageCommand({ QueueUrl }));
+  await read();
+  minutes(1);
+  expect((await read()).causes.filter(({ code }) => /recording|retry/.test(code))).toEqual([
+    expect.objectContaining({ code: "not_recording", severity: "critical" }),
+  ]);
 });
 
 test("a few failures count as a backlog while many waits keep arriving", async () => {

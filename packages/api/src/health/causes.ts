@@ -36,6 +36,8 @@ export interface Facts extends Outages, Omit<c.Overview, "causes" | "unanswered"
 
 /** Lambda can take a minute to deliver again, and the first batch has its timeout. */
 const RESUME_SECONDS = 60 + limits.consumerTimeoutSeconds;
+/** SQS's counts can show a message this late. */
+const LATE_COUNT_MILLISECONDS = 60_000;
 const TRANSIENT =
   /Throttl|TooManyRequests|Unavailable|Internal|Timeout|Abort|ECONN|EPIPE|ENOTFOUND/i;
 const SEVERITIES = ["critical", "warning", "info"];
@@ -140,8 +142,11 @@ function unexplained(facts: Facts, reported: readonly Failure[]): c.Cause[] {
   if (state === "stalled" && secondsSince(facts.consumer?.resumed_at, facts) < RESUME_SECONDS) {
     return [{ code: "consumer_paused", severity: "info" }];
   }
-  const recoveries = [...probed.recovered.values()];
-  if (recoveries.some((at) => secondsSince(at, facts) < limits.visibilitySeconds)) {
+  // A stall that began well after the recovery is a new problem, such as a crash.
+  const explains = (at: string) =>
+    secondsSince(at, facts) < limits.visibilitySeconds &&
+    (since === undefined || Date.parse(since) - Date.parse(at) <= LATE_COUNT_MILLISECONDS);
+  if ([...probed.recovered.values()].some(explains)) {
     return [{ code: "awaiting_retry", severity: "info" }];
   }
   // On a FIFO queue, an outage of SNS holds messages back too.
