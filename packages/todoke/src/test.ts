@@ -1,6 +1,7 @@
 // `todoke/test`. Import it before the definitions: they read `Resource` while they load.
 import { Resource } from "sst";
 
+export { type SignedRequestOptions, signedRequest } from "./signed-request.ts";
 export {
   type ConsumerTrial,
   EventRefused,

@@ -2,6 +2,7 @@ import { printable } from "../base/text.ts";
 import type { EventType, Registry } from "../definition/event.ts";
 import { toEventId } from "../definition/event-id.ts";
 import type { Reading, UnwrappedEvent } from "../messages/message.ts";
+import { unreadableWebhookDetail } from "../messages/unreadable-webhook.ts";
 import { kindOf } from "../values/plain-data.ts";
 import type { EventContent } from "./content.ts";
 import { type Run, refuse } from "./definition-run.ts";
@@ -14,6 +15,9 @@ import { type Run, refuse } from "./definition-run.ts";
  */
 export function findType(run: Run): EventType | EventContent {
   const { registry, unwrapped } = run;
+  // Before the app's functions: `ignore` must not drop a signed request that was never read.
+  const unreadable = unreadableWebhookDetail(unwrapped);
+  if (unreadable !== undefined) return refuse("unreadable_envelope", unreadable, run);
   const { ignore = [], overrideType, typeOf } = registry;
   const isIgnored: unknown =
     typeof ignore === "function" && ignore(unwrapped.payload, unwrapped.message);
@@ -28,11 +32,19 @@ export function findType(run: Run): EventType | EventContent {
   if (name !== undefined && typeof ignore !== "function" && ignore.includes(name)) {
     return { kind: "ignored", why: name };
   }
-  return (
-    registry.find(name ?? "") ??
-    refuse("unknown_type", unknownType(name, name === message.type, registry), run)
-  );
+  const type = registry.find(name ?? "");
+  if (type) return type;
+  if (typeof name === "string" && Array.isArray(ignore) && hasWildcardFor(name, ignore)) {
+    return { kind: "ignored", why: printable(name, 100) };
+  }
+  return refuse("unknown_type", unknownType(name, name === message.type, registry), run);
 }
+
+/** `line.*` stands for every type that starts with `line.` and has no definition. */
+const hasWildcardFor = (type: string, ignore: readonly unknown[]): boolean =>
+  ignore.some(
+    (one) => typeof one === "string" && one.endsWith(".*") && type.startsWith(one.slice(0, -1)),
+  );
 
 /**
  * Todoke decodes some payloads, such as a CloudEvent's `data_base64`. Version 0.1 did not, so an

@@ -218,9 +218,10 @@ export interface RegistryOptions {
   readonly decode?: Decode | undefined;
   /**
    * Events that are counted and deleted, with no dead letter: a list of types, or a function.
+   * `line.*` stands for every type that starts with `line.` and has no definition.
    *
    * @example
-   * ignore: ["ping", "url_verification"]
+   * ignore: ["ping", "line.*"]
    */
   readonly ignore?: readonly string[] | ((payload: Json, message: Message) => boolean) | undefined;
 }

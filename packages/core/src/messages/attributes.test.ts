@@ -48,7 +48,7 @@ test("a body is compressed only if it leaves no room for the attributes", () => 
 
 test("a compressed body that cannot be read is kept as it is", () => {
   const messageAttributes = { content_encoding: stringAttribute("gzip+base64") };
-  const bomb = { body: gzipSync("x".repeat(LIMIT + 1)).toString("base64"), messageAttributes };
+  const bomb = { body: gzipSync("x".repeat(4 * LIMIT + 1)).toString("base64"), messageAttributes };
   expect(originalMessage(bomb)).toEqual(bomb);
 });
 

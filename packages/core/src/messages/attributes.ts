@@ -21,7 +21,7 @@ export interface QueueMessage {
   readonly messageAttributes: Attributes;
 }
 
-/** Marks a body that was compressed to make room for Todoke's attributes. */
+/** Marks a body that was compressed: to make room for Todoke's attributes, or by `webhook`. */
 export const ENCODING_ATTRIBUTE = "content_encoding";
 export const GZIP_BASE64 = "gzip+base64";
 
@@ -92,7 +92,7 @@ export function plainBody({ body, messageAttributes }: QueueMessage): string | u
   if (messageAttributes[ENCODING_ATTRIBUTE]?.stringValue !== GZIP_BASE64) return body;
   try {
     // Todoke compresses no longer body. The limit stops a zip bomb.
-    const limit = { maxOutputLength: limits.queueMessageBytes };
+    const limit = { maxOutputLength: limits.decodedBytes };
     return gunzipSync(Buffer.from(body, "base64"), limit).toString("utf8");
   } catch {
     return undefined;
@@ -157,7 +157,7 @@ export function fitWithLabel(
 ): QueueMessage {
   const plain = withLabel(message, label, cause);
   if (messageBytes(plain) <= maxBytes && !textFault(plain.body)) return plain;
-  // An element of a decoded message can be longer than `plainBody` reads.
+  // A decoded body can be longer than a consumer of version 0.3 decompresses.
   const isReadable = utf8Bytes(plain.body) <= limits.queueMessageBytes;
   if (isReadable && plain.messageAttributes[ENCODING_ATTRIBUTE] === undefined) {
     const compressed = {

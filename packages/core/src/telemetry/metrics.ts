@@ -1,8 +1,8 @@
 /**
  * The names of the CloudWatch metrics. The handlers emit them, and the alarms are built from them.
  *
- * Each has two dimensions: `service` (`consumer` or `sweeper`) and `inbox`, the name of the inbox
- * table, which is unique among the stages, apps and components of an account.
+ * Each has two dimensions: `service` (`consumer`, `sweeper` or `webhook`) and `inbox`, the name of
+ * the inbox table, which is unique among the stages, apps and components of an account.
  */
 export const metrics = {
   namespace: "Todoke",
@@ -42,6 +42,10 @@ export const metrics = {
     /** These two are 1 while the overview says so, and otherwise not written. They have a third dimension, `subscriber`. */
     subscriberStalled: "SubscriberStalled",
     subscriberBehind: "SubscriberBehind",
+  },
+  webhook: {
+    /** Requests with a wrong signature or time, or over 6 MiB. The app's own function writes it. */
+    refused: "WebhooksRefused",
   },
 } as const;
 

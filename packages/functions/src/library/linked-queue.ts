@@ -3,6 +3,15 @@ import { SendRefused } from "@todoke/core/sending/outgoing-event";
 /** The `type` of the component's link. Inside another component, SST puts the parent's before it. */
 export const COMPONENT_TYPE = "todoke.index.Todoke";
 
+const componentsOf = (links: object) =>
+  Object.entries(links).filter(([, link]) => String(link?.type).endsWith(COMPONENT_TYPE));
+
+/** @returns the inbox table of the component that {@link linkedQueueUrl} chooses, if it finds one */
+export function linkedInboxName(links: object, to: string | undefined): string | undefined {
+  const [chosen, other] = componentsOf(links).filter(([name]) => to === undefined || name === to);
+  return other ? undefined : chosen?.[1].inbox;
+}
+
 /**
  * Finds the event queue of a linked component.
  *
@@ -11,9 +20,7 @@ export const COMPONENT_TYPE = "todoke.index.Todoke";
  * @throws SendRefused
  */
 export function linkedQueueUrl(links: object, to: string | undefined): string {
-  const components = Object.entries(links).filter(([, link]) =>
-    String(link?.type).endsWith(COMPONENT_TYPE),
-  );
+  const components = componentsOf(links);
   const [chosen, other] = components.filter(([name]) => to === undefined || name === to);
   if (chosen && !other) return chosen[1].queue;
   const names = components.map(([name]) => name).join(", ");

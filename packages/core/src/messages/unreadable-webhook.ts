@@ -1,0 +1,16 @@
+import { isJsonObject } from "../base/json.ts";
+import { printable } from "../base/text.ts";
+import type { Reading } from "./message.ts";
+
+/**
+ * The type of the message that holds a signed request which is no event. The app's route may only
+ * send to the event queue, so the consumer makes the dead letter.
+ */
+export const UNREADABLE_WEBHOOK = "todoke.unreadable_webhook";
+
+/** @returns the detail of the dead letter, or undefined for any other message */
+export function unreadableWebhookDetail({ message, payload }: Reading): string | undefined {
+  if (message.type !== UNREADABLE_WEBHOOK) return undefined;
+  const why = isJsonObject(payload) ? payload.why : undefined;
+  return typeof why === "string" ? printable(why, 1_000) : "A webhook's request is unreadable";
+}

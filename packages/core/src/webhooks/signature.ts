@@ -1,0 +1,34 @@
+import { createHmac, timingSafeEqual } from "node:crypto";
+import type { Endpoint } from "./endpoint.ts";
+import type { Signed, WebhookProvider } from "./providers.ts";
+
+/** Stripe, Slack and Standard Webhooks all advise five minutes. */
+const TOLERANCE_SECONDS = 300;
+
+/** Signs the bytes as they were sent. Decoding them first could make two bodies equal. */
+export const signatureOf = (
+  { algorithm = "sha256", encoding }: WebhookProvider,
+  key: Uint8Array,
+  { prefix = "" }: Signed,
+  body: Uint8Array,
+): string => createHmac(algorithm, key).update(prefix).update(body).digest(encoding);
+
+/** Compares in constant time, so the time of an answer tells nothing about the right signature. */
+export function hasRightSignature(
+  { provider, keys }: Endpoint,
+  signed: Signed,
+  body: Uint8Array,
+): boolean {
+  const given = signed.signatures.map((signature) =>
+    Buffer.from(provider.encoding === "hex" ? signature.toLowerCase() : signature),
+  );
+  return keys.some((key) => {
+    const right = Buffer.from(signatureOf(provider, key, signed, body));
+    // The length is no secret, and timingSafeEqual() throws for another one.
+    return given.some((one) => one.length === right.length && timingSafeEqual(one, right));
+  });
+}
+
+/** @param now epoch milliseconds */
+export const hasRightTime = ({ seconds }: Signed, now: number): boolean =>
+  seconds === undefined || Math.abs(now / 1_000 - Number(seconds)) <= TOLERANCE_SECONDS;

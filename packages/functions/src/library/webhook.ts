@@ -1,0 +1,65 @@
+import { areMetricsOff, metrics } from "@todoke/core/telemetry/metrics";
+import { type EndpointOptions, toEndpoint } from "@todoke/core/webhooks/endpoint";
+import { type NotAccepted, receiveWebhook } from "@todoke/core/webhooks/receive";
+import { Resource } from "sst";
+import { linkedInboxName } from "./linked-queue.ts";
+import { log, passingFields } from "./log.ts";
+import { sendToComponent } from "./send.ts";
+
+export interface WebhookOptions extends EndpointOptions {
+  /** The name of a linked component. Needed only to choose between several. */
+  readonly to?: string;
+}
+
+/**
+ * Returns the handler of a signed webhook, for a route of your app. It verifies the request, and
+ * sends each event to the linked component with the id `NAME/ID` and the type `NAME.TYPE`.
+ *
+ * The handler answers 200 when SQS has the events, 401 to a wrong signature or time, 413 to a body
+ * over 6 MiB, and 503 if it could not send. A signed request that is no event becomes a dead letter.
+ *
+ * @param name part of each event's id, so do not change it later
+ * @throws TypeError if a secret is empty, or the provider is unknown
+ * @example
+ * const stripe = webhook("stripe", { secret: Resource.StripeSecret.value });
+ * app.post("/webhooks/stripe", (c) => stripe(c.req.raw));
+ */
+export function webhook(
+  name: string,
+  options: WebhookOptions,
+): (request: Request) => Promise<Response> {
+  const endpoint = toEndpoint(name, options);
+  const { to } = options;
+  return (request) =>
+    receiveWebhook(request, endpoint, {
+      clock: Date.now,
+      // The route's deadline is unknown. Each request to SQS still has its own timeout.
+      send: (events) => sendToComponent(events, () => Number.POSITIVE_INFINITY, to),
+      report: (notAccepted) => report(name, notAccepted, to),
+    });
+}
+
+function report(name: string, notAccepted: NotAccepted, to: string | undefined): void {
+  const fields = { webhook: name, ...notAccepted };
+  if (notAccepted.why === "not_sent") {
+    log("webhook", "ERROR", "not sent", fields);
+    return;
+  }
+  log("webhook", "WARN", "refused", fields);
+  // Scanners send no signature, and must not raise the alarm.
+  if (notAccepted.why !== "no_signature") countRefusal(linkedInboxName(Resource, to));
+}
+
+/** Writes a log line that CloudWatch turns into the metric of the component's alarm. */
+function countRefusal(inbox: string | undefined): void {
+  if (inbox === undefined || areMetricsOff(process.env)) return;
+  const Name = metrics.webhook.refused;
+  const metric = {
+    Namespace: metrics.namespace,
+    Dimensions: [["service", "inbox"]],
+    Metrics: [{ Name, Unit: "Count" }],
+  };
+  const _aws = { Timestamp: Date.now(), CloudWatchMetrics: [metric] };
+  const line = { _aws, service: "webhook", inbox, [Name]: 1, ...passingFields() };
+  process.stdout.write(`${JSON.stringify(line)}\n`);
+}
