@@ -26,19 +26,23 @@ import { runtimeOf } from "./runtime.ts";
  * @throws UsageError
  */
 export async function readApp(root: string, name: string | undefined, stage: string): Promise<App> {
+  const configuration = await readConfiguration(root, stage);
+  // Before the checks of the app, because the user needs the types to write a missing handler.
+  writeResourceTypes(root, configuration);
+  return toApp(root, name, stage, configuration);
+}
+
+/** @throws UsageError */
+export async function readConfiguration(root: string, stage: string): Promise<Configuration> {
   if (!existsSync(join(root, "sst.config.ts"))) {
     throw new UsageError(`There is no sst.config.ts in ${root}. Run this in your app's folder.`);
   }
-  const configuration = await runConfiguration(root, stage).catch((error: unknown) => {
+  return runConfiguration(root, stage).catch((error: unknown) => {
     throw new UsageError(
       `sst.config.ts cannot be run without AWS: ${messageOf(error)}\n` +
         `Put what fails behind \`if ($app.stage !== "${stage}")\`.`,
     );
   });
-  // Before the checks below, because the user needs the types to write a missing handler.
-  writeResourceTypes(root, configuration);
-  const component = choose(configuration.components, name);
-  return toApp(root, stage, component, configuration);
 }
 
 function choose(components: readonly Component[], name: string | undefined): Component {
@@ -58,12 +62,14 @@ function choose(components: readonly Component[], name: string | undefined): Com
   return component;
 }
 
-function toApp(
+/** @throws UsageError */
+export function toApp(
   root: string,
+  componentName: string | undefined,
   stage: string,
-  component: Component,
-  { app, links, functionTransforms }: Configuration,
+  { app, components, links, functionTransforms }: Configuration,
 ): App {
+  const component = choose(components, componentName);
   const { args, subscribers } = component;
   const { retentionDays, quickRetries, alerts } = args;
   if (retentionDays !== undefined && !(Number.isInteger(retentionDays) && retentionDays >= 1)) {

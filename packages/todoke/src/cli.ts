@@ -9,6 +9,11 @@ const usage = `Run your app on this machine, with its tables and the dashboard. 
   todoke start [COMPONENT]
   todoke start --help
 
+Run your own server or script against that system, with all links and secrets.
+
+  todoke exec -- COMMAND
+  todoke exec --help
+
 Check that a deployed stage works. It writes no business row and publishes nothing.
 
   todoke check --stage production
@@ -49,7 +54,12 @@ async function start(args: readonly string[]): Promise<void> {
 const [command, ...args] = process.argv.slice(2);
 try {
   if (command === "start") await start(args);
-  else if (command === "check") {
+  else if (command === "exec") {
+    needNode(24);
+    const { exec } = await import("./exec/command.ts");
+    // Code in sst.config.ts may have left a timer or a connection open.
+    process.exit(await exec(args));
+  } else if (command === "check") {
     needNode(22);
     const { checkCommand } = await import("./check/command.ts");
     process.exitCode = await checkCommand(args);

@@ -21,6 +21,14 @@ const LOCK = "lock";
 const ENVIRONMENT = "environment.json";
 /** The same variables, for `node --env-file`. */
 const ENV_FILE = "local.env";
+const DATABASE = "database.json";
+
+/** The Postgres database of a running system. It holds no password of the user's. */
+export type StoredDatabase =
+  | { readonly kind: "none" }
+  | { readonly kind: "embedded"; readonly url: string }
+  /** `address` is `HOST:PORT/DATABASE`. */
+  | { readonly kind: "named"; readonly address: string };
 
 /**
  * Locks a state folder for this process, replacing a stale lock. Only the current user can read the
@@ -44,6 +52,7 @@ export async function openState(directory: string, fresh: boolean) {
       throw new Error("it holds files that are not Todoke's, and --fresh would delete them");
     }
     writeFileSync(path(LOCK), `${process.pid}\n${findProcess(process.pid)?.started}`);
+    rmSync(path(DATABASE), { force: true });
     await stopOrphanedEngine(directory);
     if (fresh) for (const name of stored) rmSync(path(name), { recursive: true, force: true });
     // Marks the folder as Todoke's, even if the start fails before the queues exist.
@@ -68,6 +77,9 @@ export async function openState(directory: string, fresh: boolean) {
       const lines = Object.entries(variables).map(([name, value]) => `${name}='${value}'\n`);
       writeFileSync(path(ENV_FILE), lines.join(""));
     },
+    /** Call it after the migrations: `todoke exec` runs nothing before. */
+    rememberDatabase: (database: StoredDatabase) =>
+      writeFileSync(path(DATABASE), JSON.stringify(database)),
     /** Lets another run use the folder. */
     release: () => rmSync(path(LOCK), { force: true }),
   };
@@ -76,6 +88,13 @@ export async function openState(directory: string, fresh: boolean) {
 /** @returns the variables of the system that runs on this state folder, if one does */
 export function readEnvironment(directory: string): Variables | undefined {
   const file = join(directory, ENVIRONMENT);
+  if (lockOwner(directory) === undefined || !existsSync(file)) return undefined;
+  return JSON.parse(readFileSync(file, "utf8"));
+}
+
+/** @returns undefined if no system runs on this state folder, or it is still starting */
+export function readDatabase(directory: string): StoredDatabase | undefined {
+  const file = join(directory, DATABASE);
   if (lockOwner(directory) === undefined || !existsSync(file)) return undefined;
   return JSON.parse(readFileSync(file, "utf8"));
 }

@@ -4,6 +4,7 @@ import { delimiter, resolve } from "node:path";
 import { type App, type AppFunction, defaultIdentity } from "../base/app.ts";
 import { withLinkVariables } from "../base/links.ts";
 import { spawnOwn } from "../base/own-process.ts";
+import type { StoredDatabase, Variables } from "../base/state.ts";
 import { UsageError } from "../base/usage-error.ts";
 import { startPglite } from "./pglite.ts";
 
@@ -24,6 +25,7 @@ interface PostgresOptions {
 export interface LocalPostgres {
   /** The app, with the database in the links and variables of its functions. */
   readonly app: App;
+  readonly database: StoredDatabase;
   stop(): Promise<void>;
 }
 
@@ -37,7 +39,9 @@ export async function providePostgres(options: PostgresOptions): Promise<LocalPo
   const { app, files, directory, migrate, onProblem } = options;
   // Only the code behind transaction() contains this statement.
   const isUsed = files.some((file) => readFileSync(file).includes("insert into todoke_receipts"));
-  if (!isUsed && migrate === undefined) return { app, stop: async () => undefined };
+  if (!isUsed && migrate === undefined) {
+    return { app, database: { kind: "none" }, stop: async () => undefined };
+  }
 
   const functions = [app.consumer, ...Object.values(app.subscribers)];
   const named = functions.map(namedUrl).find(Boolean) ?? urlFromEnvironment();
@@ -48,10 +52,9 @@ export async function providePostgres(options: PostgresOptions): Promise<LocalPo
           `PGlite did not start: ${Object(error).message}. If ${directory} is damaged, start with --fresh.`,
         );
       });
-  const { host, pathname } = new URL(url);
   onProblem(
     named
-      ? `Postgres: using your database at ${host}${pathname}. --fresh does not delete its rows or receipts.`
+      ? `Postgres: using your database at ${addressOf(url)}. --fresh does not delete its rows or receipts.`
       : `Postgres: the app names no database, so an embedded PGlite runs at ${url}`,
   );
   const consumer = withDatabase(app.consumer, url);
@@ -74,7 +77,36 @@ export async function providePostgres(options: PostgresOptions): Promise<LocalPo
     name,
     withDatabase(one, url),
   ]);
-  return { app: { ...app, consumer, subscribers: Object.fromEntries(subscribers) }, stop };
+  return {
+    app: { ...app, consumer, subscribers: Object.fromEntries(subscribers) },
+    database: named ? { kind: "named", address: addressOf(url) } : { kind: "embedded", url },
+    stop,
+  };
+}
+
+function addressOf(url: string): string {
+  const { host, pathname } = new URL(url);
+  return host + pathname;
+}
+
+/**
+ * The URL of a running system's database, for another process. The state folder has no password,
+ * so this looks where `providePostgres` has looked.
+ *
+ * @returns without a database of the system, the Postgres URL of the shell, if it has one
+ * @throws UsageError if this process cannot find the system's database. An event that is sent in a
+ *   transaction of another database would look rolled back.
+ */
+export function findDatabaseUrl(database: StoredDatabase, app: App): string | undefined {
+  if (database.kind === "embedded") return database.url;
+  const ofShell = [process.env.DATABASE_URL].find(isPostgresUrl);
+  if (database.kind === "none") return ofShell;
+  const urls = [...[app.consumer, ...Object.values(app.subscribers)].map(namedUrl), ofShell];
+  const url = urls.find((one) => one && addressOf(one) === database.address);
+  if (url) return url;
+  throw new UsageError(
+    `The local system uses the Postgres database at ${database.address}, but this terminal does not name it. Set DATABASE_URL, or the secret with its URL, as in the terminal of todoke start, or put it in .env.`,
+  );
 }
 
 const isPostgresUrl = (value: unknown): value is string =>
@@ -111,7 +143,7 @@ export function databaseLink(type: string, args: DatabaseArgs, appName: string):
 type Link = Readonly<Record<string, string | number>>;
 
 /** By the name of their variable. */
-const linksOf = ({ environment = {} }: AppFunction): (readonly [string, Link])[] =>
+const linksOf = (environment: Variables = {}): (readonly [string, Link])[] =>
   Object.entries(environment)
     .filter(([name]) => name.startsWith("SST_RESOURCE_"))
     .map(([name, value]) => [name, JSON.parse(value)]);
@@ -120,7 +152,7 @@ const isDatabase = ({ type }: Link) => type === "sst.aws.Postgres" || type === "
 
 /** From a link with `dev`, or from a variable or secret that holds a Postgres URL. */
 function namedUrl(one: AppFunction): string | undefined {
-  const links = linksOf(one).map(([, link]) => link);
+  const links = linksOf(one.environment).map(([, link]) => link);
   const dev = links.find((link) => isDatabase(link) && link.host);
   if (dev === undefined) {
     return [
@@ -135,8 +167,13 @@ function namedUrl(one: AppFunction): string | undefined {
   return `postgres://${username}:${password}@${host}:${dev.port}/${database}`;
 }
 
-function withDatabase(one: AppFunction, fallback: string): AppFunction {
-  const url = namedUrl(one) ?? fallback;
+const withDatabase = (one: AppFunction, fallback: string): AppFunction => ({
+  ...one,
+  environment: connectTo(namedUrl(one) ?? fallback, one.environment),
+});
+
+/** Puts a database into `DATABASE_URL`, and into each link to a database that has no address. */
+export function connectTo(url: string, environment: Variables = {}): Variables {
   const { hostname, port, username, password, pathname } = new URL(url);
   const address = {
     host: hostname.replace(/^\[|\]$/g, ""),
@@ -145,13 +182,10 @@ function withDatabase(one: AppFunction, fallback: string): AppFunction {
     password: decodeURIComponent(password),
     database: decodeURIComponent(pathname.slice(1)),
   };
-  const links = linksOf(one)
+  const links = linksOf(environment)
     .filter(([, link]) => isDatabase(link))
     .map(([name, link]) => [name, JSON.stringify({ ...address, ...link })]);
-  return {
-    ...one,
-    environment: { ...one.environment, ...Object.fromEntries(links), DATABASE_URL: url },
-  };
+  return { ...environment, ...Object.fromEntries(links), DATABASE_URL: url };
 }
 
 /** @returns the exit status or the signal */

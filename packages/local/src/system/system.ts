@@ -166,6 +166,7 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
   const postgres = own(
     await providePostgres({ ...settings, files, directory: state.path("pglite") }),
   );
+  state.rememberDatabase(postgres.database);
   const functions = createFunctions({
     bundles,
     aws,

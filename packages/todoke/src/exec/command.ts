@@ -1,0 +1,79 @@
+import { existsSync } from "node:fs";
+import { dirname, join, resolve } from "node:path";
+import { parseArgs } from "node:util";
+import { messageOf, UsageError } from "@todoke/local/base/usage-error";
+import { runChild } from "./child.ts";
+import { localVariables, withoutAccount } from "./variables.ts";
+
+const usage = `Runs your own server or script against the local system of todoke start.
+
+  todoke exec -- COMMAND [ARGUMENTS]
+  todoke exec -- npm run dev
+
+The command gets every link and secret of sst.config.ts, and the local database.
+Its AWS clients all call the local endpoint, also for S3.
+
+Before the two dashes:
+  --state DIR   the folder of the running system (default .todoke/state)
+  --help        this text
+
+Exit status: that of the command; 2 if there is no running system, 127 if there is no such command.
+`;
+
+const EXAMPLE = "npx todoke exec -- npm run dev";
+
+/**
+ * `todoke exec -- COMMAND`
+ *
+ * @returns the exit status
+ * @throws UsageError
+ */
+export async function exec(args: readonly string[]): Promise<number> {
+  const dashes = args.includes("--") ? args.indexOf("--") : args.length;
+  const { state, help } = parseFlags(args.slice(0, dashes));
+  if (help) {
+    process.stdout.write(usage);
+    return 0;
+  }
+  const [command, ...commandArgs] = args.slice(dashes + 1);
+  if (!command) throw new UsageError(`Name a command after two dashes, such as: ${EXAMPLE}`);
+
+  const folders = foldersUpFrom(process.cwd());
+  // As with SST, the command may run in a package of the app.
+  const root = folders.find((folder) => existsSync(join(folder, "sst.config.ts")));
+  if (root === undefined) {
+    throw new UsageError(
+      `There is no sst.config.ts in ${process.cwd()}. Run this in your app's folder.`,
+    );
+  }
+  // Before the configuration loads the .env files: the command reads those by its own rules.
+  const shell = withoutAccount(process.env);
+  const stateDirectory = state === undefined ? join(root, ".todoke/state") : resolve(state);
+  const variables = {
+    ...shell,
+    ...(await inFolder(root, () => localVariables(root, stateDirectory))),
+  };
+  const programs = folders.map((folder) => join(folder, "node_modules/.bin"));
+  return runChild(command, commandArgs, variables, programs);
+}
+
+function parseFlags(args: string[]) {
+  const options = { state: { type: "string" }, help: { type: "boolean" } } as const;
+  try {
+    return parseArgs({ args, options }).values;
+  } catch (error) {
+    // Node's first sentence names the argument.
+    const [sentence] = messageOf(error).split(". ");
+    throw new UsageError(`${sentence}. Put two dashes before your command, such as: ${EXAMPLE}`);
+  }
+}
+
+const foldersUpFrom = (folder: string): string[] =>
+  dirname(folder) === folder ? [folder] : [folder, ...foldersUpFrom(dirname(folder))];
+
+/** `sst.config.ts` may read files by their path from the app's folder. */
+async function inFolder<Result>(folder: string, work: () => Promise<Result>): Promise<Result> {
+  const before = process.cwd();
+  process.chdir(folder);
+  return work().finally(() => process.chdir(before));
+}

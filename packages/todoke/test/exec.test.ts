@@ -1,0 +1,236 @@
+import { once } from "node:events";
+import { chmodSync, globSync, mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
+import { createServer } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { text } from "node:stream/consumers";
+import { spawnOwn } from "@todoke/local/base/own-process";
+import { listen } from "@todoke/local/base/server";
+import { writeInto } from "@todoke/testing/manual";
+import { beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
+import { installInto } from "./install.ts";
+
+// `todoke exec` of the packed file, beside a real `todoke start`.
+const app = mkdtempSync(join(tmpdir(), "todoke-exec-"));
+const write = (file: string, content: string) => writeInto(app, file, content);
+const SECRET = "whsec-only-in-the-shell";
+
+function todoke(args: readonly string[], variables: NodeJS.ProcessEnv = {}, folder = ".") {
+  const { DATABASE_URL, ...shell } = process.env;
+  return spawnOwn(process.execPath, [join(app, "node_modules/todoke/cli.js"), ...args], {
+    cwd: join(app, folder),
+    env: { ...shell, ...variables },
+  });
+}
+
+async function finished(child: ReturnType<typeof todoke>, input = "") {
+  child.stdin?.end(input);
+  const outputs = Promise.all([child.stdout, child.stderr].map((one) => one && text(one)));
+  const [[status], [stdout, stderr]] = await Promise.all([once(child, "close"), outputs]);
+  return { status, stdout: stdout ?? "", stderr: stderr ?? "" };
+}
+
+/** Runs a script through `exec`. @returns the JSON that it has printed */
+async function evaluate(script: string, variables?: NodeJS.ProcessEnv, flags: string[] = []) {
+  const command = ["node", "--input-type=module", "-e", `import { Resource } from "sst";${script}`];
+  const result = await finished(todoke(["exec", ...flags, "--", ...command], variables));
+  expect(result.status, result.stderr).toBe(0);
+  return JSON.parse(result.stdout);
+}
+
+/** @returns the function that stops the system */
+async function start(flags: readonly string[], variables?: NodeJS.ProcessEnv) {
+  const probe = createServer();
+  const port = await listen(probe);
+  await once(probe.close(), "close");
+  const system = todoke(["start", "Shop", "--port", String(port), ...flags], variables);
+  const ended = once(system, "exit");
+  let output = "";
+  for (const stream of [system.stdout, system.stderr]) {
+    stream?.on("data", (chunk) => {
+      output += chunk;
+    });
+  }
+  await vi.waitFor(() => expect(output).toContain("is running"), 100_000);
+  return async () => {
+    system.kill("SIGTERM");
+    await ended;
+  };
+}
+
+const filesWith = (secret: string) =>
+  globSync([".todoke/**/*", "*"], { cwd: app }).filter(
+    (file) => statSync(join(app, file)).isFile() && readFileSync(join(app, file)).includes(secret),
+  );
+
+const configuration = `export default $config({
+  app: () => ({ name: "shop", home: "aws", providers: { aws: { region: "eu-central-1" } } }),
+  async run() {
+    const { Todoke } = await import("todoke/sst");
+    const keys = { fields: { pk: "string" }, primaryIndex: { hashKey: "pk" } };
+    const shop = new Todoke("Shop", { consumer: "src/events.handler" });
+    new Todoke("Other", { consumer: "src/events.handler" });
+    new sst.aws.Nextjs("Site", { link: [
+      shop, new sst.Secret("Stripe"), new sst.Secret("Greeting"), new sst.aws.Bucket("Uploads"),
+      new sst.aws.Dynamo("Sessions", keys), new sst.aws.Dynamo("Ops", keys), new sst.aws.Postgres("Database"),
+      new sst.Linkable("Analytics", { properties: { url: "postgres://reader@127.0.0.1:1/analytics" } }),
+    ] });
+  },
+});`;
+
+const events = `import { createConsumer, defineEvent } from "todoke";
+import * as z from "zod";
+export const paid = defineEvent({
+  type: "paid", schema: z.object({ id: z.string() }), eventId: ({ id }) => id, notify: (body) => ({ body }),
+});
+export const handler = createConsumer({ events: [paid] });`;
+
+beforeAll(async () => {
+  await installInto(app, ["pg"]);
+  write("sst.config.ts", configuration);
+  write("src/events.ts", events);
+  write("src/paid.ts", events.replace(/export const handler.*/, ""));
+  write(".env.hanako", "SST_SECRET_Greeting=konnichiwa\nAWS_PROFILE=company\n");
+  return () => rmSync(app, { recursive: true, force: true });
+});
+
+test.each([
+  ["exec -- node -v", /^No local system is running in .* Run npx todoke start in another/],
+  ["exec node -v", /Put two dashes before your command, such as: npx todoke exec -- npm run dev/],
+  ["exec --", /^Name a command after two dashes/],
+  ["exec", /^Name a command after two dashes/],
+])("todoke %s says what to do", async (words, message) => {
+  expect(await finished(todoke(words.split(" ")))).toEqual({
+    status: 2,
+    stdout: "",
+    stderr: expect.stringMatching(message),
+  });
+});
+
+describe("beside a running system", () => {
+  beforeAll(
+    () => start(["--stage", "hanako", "--migrate", "node -v"], { SST_SECRET_Stripe: SECRET }),
+    120_000,
+  );
+
+  test("a script's send reaches the local consumer, whatever account the shell names", async () => {
+    const elsewhere = { type: "todoke.index.Todoke", queue: "http://127.0.0.1:1/production" };
+    const account = {
+      AWS_PROFILE: "production",
+      AWS_SESSION_TOKEN: "token",
+      AWS_ACCESS_KEY_ID: "real",
+      AWS_ENDPOINT_URL_SQS: "http://127.0.0.1:1",
+      AWS_USE_FIPS_ENDPOINT: "true",
+      AWS_IGNORE_CONFIGURED_ENDPOINT_URLS: "true",
+      SST_RESOURCE_Production: JSON.stringify(elsewhere),
+      SST_RESOURCES_JSON: JSON.stringify({ Shop: elsewhere }),
+      SST_KEY: "key",
+      SST_KEY_FILE: "resource.enc",
+    };
+    const variables = await evaluate(
+      `import { send } from "todoke/send";
+      import { paid } from "./src/paid.ts";
+      console.log(JSON.stringify(process.env));
+      // It must not reach AWS if this rule is ever broken.
+      if (process.env.AWS_IGNORE_CONFIGURED_ENDPOINT_URLS === "false") await send(paid, { id: "P-1" });`,
+      { ...account, AWS_BUCKET: "mine" },
+    );
+    expect(Object.entries(account).filter(([name, value]) => variables[name] === value)).toEqual(
+      [],
+    );
+    expect(variables).not.toHaveProperty("AWS_PROFILE");
+    expect(variables).toMatchObject({ AWS_BUCKET: "mine", AWS_REGION: "eu-central-1" });
+    const published = () => readFileSync(join(app, ".todoke/state/announcements.jsonl"), "utf8");
+    await expect.poll(published, { timeout: 30_000 }).toContain("P-1");
+  });
+
+  test("has the links and secrets that only the site uses, and stores no secret", async () => {
+    const links = await evaluate("console.log(JSON.stringify({ ...Resource }))", {
+      SST_SECRET_Stripe: SECRET,
+    });
+    expect(links).toMatchObject({
+      App: { name: "shop", stage: "hanako" },
+      Stripe: { value: SECRET },
+      Greeting: { value: "konnichiwa" },
+      Uploads: { name: "Uploads" },
+      Shop: { url: expect.stringMatching(/^http:\/\/localhost:/) },
+    });
+    expect(filesWith("konnichiwa")).toEqual([]);
+    expect(filesWith(SECRET)).toEqual([]);
+    expect(filesWith("SST_RESOURCE_Shop")).toContain(join(".todoke/state/local.env"));
+  });
+
+  test("the site's own tables exist, also one with the name of a table of Todoke", async () => {
+    const rows = await evaluate(`import { DynamoDB } from "@aws-sdk/client-dynamodb";
+      const dynamodb = new DynamoDB();
+      console.log(JSON.stringify(await Promise.all([Resource.Sessions, Resource.Ops].map(async ({ name }) => {
+        await dynamodb.putItem({ TableName: name, Item: { pk: { S: "a" } } });
+        return (await dynamodb.scan({ TableName: name })).Items;
+      }))));`);
+    expect(rows).toEqual([[{ pk: { S: "a" } }], [{ pk: { S: "a" } }]]);
+  });
+
+  test("the link and DATABASE_URL lead to the embedded database, and not to the shell's", async () => {
+    const rows = await evaluate(
+      `import pg from "pg";
+      const byLink = new pg.Pool({ ...Resource.Database, user: Resource.Database.username });
+      const byUrl = new pg.Pool({ connectionString: process.env.DATABASE_URL });
+      await byLink.query("create table sales as select 500 as yen");
+      console.log(JSON.stringify((await byUrl.query("select * from sales")).rows));
+      await Promise.all([byLink.end(), byUrl.end()]);`,
+      { DATABASE_URL: "postgres://me@127.0.0.1:1/other" },
+    );
+    expect(rows).toEqual([{ yen: 500 }]);
+  });
+
+  test("passes arguments, input and status, and finds the app's programs from a package", async () => {
+    write("node_modules/.bin/greet", '#!/bin/sh\nbasename "$PWD"; printf "%s|" "$@"; cat; exit 7');
+    chmodSync(join(app, "node_modules/.bin/greet"), 0o755);
+    const child = todoke(["exec", "--", "greet", "a b", "$HOME", "--", "--help"], {}, "src");
+    expect(await finished(child, "input")).toEqual({
+      status: 7,
+      stdout: "src\na b|$HOME|--|--help|input",
+      stderr: "",
+    });
+  });
+
+  test.each([
+    ["SIGINT", 9],
+    ["SIGTERM", 143],
+  ] as const)("passes %s on, and waits for the command", async (signal, status) => {
+    const script = `process.on("SIGINT", () => setTimeout(() => process.exit(9), 100));
+      console.log(process.pid); setTimeout(() => {}, 60_000);`;
+    const child = todoke(["exec", "--", "node", "-e", script]);
+    const [pid] = await once(child.stdout ?? child, "data");
+    child.kill(signal);
+    expect(await once(child, "exit")).toEqual([status, null]);
+    expect(() => process.kill(Number(pid), 0)).toThrow("ESRCH");
+  });
+
+  test.each([
+    ["nxet", 127, /^There is no command "nxet" in node_modules/],
+    ["./src/paid.ts", 126, /cannot be run: .* put node before it/],
+  ])("says why %s does not start", async (command, status, message) => {
+    expect(await finished(todoke(["exec", "--", command]))).toMatchObject({
+      status,
+      stderr: expect.stringMatching(message),
+    });
+  });
+});
+
+test("the user's own database must be the system's, and its password is not stored", async () => {
+  const DATABASE_URL = "postgres://me:open-sesame@127.0.0.1:1/shop";
+  const state = ["--state", ".todoke/own"];
+  onTestFinished(await start([...state, "--migrate", "node -v"], { DATABASE_URL }));
+  const script = "console.log(JSON.stringify(Resource.Database))";
+  expect(await evaluate(script, { DATABASE_URL }, state)).toMatchObject({
+    password: "open-sesame",
+    database: "shop",
+  });
+  expect(filesWith("open-sesame")).toEqual([]);
+  const other = { DATABASE_URL: `${DATABASE_URL}_test` };
+  expect(await finished(todoke(["exec", ...state, "--", "node", "-v"], other))).toMatchObject({
+    status: 2,
+    stderr: expect.stringMatching(/database at 127.0.0.1:1\/shop, but .* Set DATABASE_URL/),
+  });
+}, 120_000);
