@@ -84,6 +84,9 @@ catalogs:
     canonicalize:
       specifier: 5.1.0
       version: 5.1.0
+    csv-parse:
+      specifier: 7.0.3
+      version: 7.0.3
     diff:
       specifier: 10.0.1
       version: 10.0.1
@@ -685,6 +688,9 @@ importers:
       '@todoke/postgres':
         specifier: workspace:*
         version: link:../postgres
+      csv-parse:
+        specifier: 'catalog:'
+        version: 7.0.3
       tsdown:
         specifier: 'catalog:'
         version: 0.23.9(typescript@7.0.2)
@@ -1963,6 +1969,9 @@ packages:
 
   csstype@3.2.4:
     resolution: {integrity: sha512-PoKaoPzQapnEoqUSnHx1u6W6ku8CVEgKsnpmmzU3m1nwkidpPBQ8V/Zq2+bWNrsOKoKLwTGdbx6xF7BXP1zLVQ==}
+
+  csv-parse@7.0.3:
+    resolution: {integrity: sha512-YFd3QM/yo17vH91L1IOZuvl09zM0zEEtdfTcOCKWcMdM++MNaQSyp09slXyFCLaPXvHstQFx/xC8myiFHSMUvw==}
 
   data-urls@8.0.0:
     resolution: {integrity: sha512-JQUCCK+/CAGbGGx618PlFZMXH81Jtj7t73CHv9dd/zVWvxgGT2zLFRjnKb+Ng46GIwcy+f7f88qd4duqllK+WQ==}
@@ -4505,6 +4514,8 @@ snapshots:
   cookie@2.0.2: {}
 
   csstype@3.2.4: {}
+
+  csv-parse@7.0.3: {}
 
   data-urls@8.0.0:
     dependencies:

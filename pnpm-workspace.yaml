@@ -29,6 +29,7 @@ catalog:
   "@types/pg": 8.23.1
   axe-core: 4.14.1
   canonicalize: 5.1.0
+  csv-parse: 7.0.3
   diff: 10.0.1
   drizzle-orm: 0.45.4
   electrodb: 3.9.3

@@ -42,6 +42,7 @@ const BUNDLED = [
   "@hono/node-server",
   "@hono/zod-openapi",
   "canonicalize",
+  "csv-parse",
   "hono",
   "jose",
   "p-map",

@@ -33,6 +33,10 @@ Find events whose rows Postgres has lost, so that you can send them again.
 
   todoke recover --help
 
+Mark events that another program has applied, so that the consumer skips them.
+
+  todoke mark-applied --help
+
 Print the version of this build.
 
   todoke --version
@@ -63,6 +67,10 @@ try {
     needNode(22);
     const { checkCommand } = await import("./check/command.ts");
     process.exitCode = await checkCommand(args);
+  } else if (command === "mark-applied") {
+    needNode(22);
+    const { markApplied } = await import("./mark-applied/command.ts");
+    await markApplied(args);
   } else if (command === "recover") {
     const { recover } = await import("./recover/command.ts");
     process.exitCode = await recover(args);

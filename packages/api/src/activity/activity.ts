@@ -14,6 +14,7 @@ import type * as c from "../contract.ts";
 export type AuditAction =
   | "event.republish"
   | "event.unpark"
+  | "events.mark_applied"
   | "dead_letters.redrive"
   | "dead_letters.discard"
   | "dead_letters.correct"

@@ -17,6 +17,8 @@ export interface Receipt extends Pick<InboxRow, "event_id" | (typeof RECEIPT_COL
   readonly superseded?: true;
   /** The event was recorded without a notification. */
   readonly no_notification?: boolean | undefined;
+  /** Another program has applied the event. This is not stored: see {@link markedReceipt}. */
+  readonly marked?: true;
 }
 
 /** An event id cannot contain a tab, so no inbox row has such a key. */
@@ -36,6 +38,15 @@ export const receiptOf = (
   ...(row.no_notification && { no_notification: true }),
 });
 
+/**
+ * The receipt of an event that another program has applied. With no type and no fingerprint, any
+ * content is a duplicate. Only such a receipt has `no_notification` and no type.
+ *
+ * @param at when it is marked, in ISO 8601
+ */
+export const markedReceipt = (eventId: string, at: string): Record<string, unknown> =>
+  receiptOf({ event_id: eventId, recorded_at: at, no_notification: true });
+
 export function readReceipt(item: Item): Receipt {
   const { event_id: key, event_type, fingerprint, digest, recorded_at } = readRow(item);
   const receipt = {
@@ -46,6 +57,7 @@ export function readReceipt(item: Item): Receipt {
     recorded_at,
     ...(item.no_notification?.BOOL && { no_notification: true }),
   };
+  if (receipt.no_notification && event_type === undefined) return { ...receipt, marked: true };
   return item.superseded?.BOOL ? { ...receipt, superseded: true } : receipt;
 }
 

@@ -97,10 +97,13 @@ export const duplicateVerdict = (event: IdentifiedEvent, stored: InboxRow): Fina
   mismatchOf(event, { ...stored, eventType: stored.event_type }) ?? { kind: "duplicate", stored };
 
 /** For an event whose id has only a receipt. Pending rows never expire, so nothing is unsent. */
-export const expiredVerdict = (event: IdentifiedEvent, receipt: Receipt): FinalVerdict =>
-  mismatchOf(event, { ...receipt, eventType: receipt.event_type }) ?? {
-    kind: receipt.superseded ? "superseded" : "already-applied",
-  };
+export function expiredVerdict(event: IdentifiedEvent, receipt: Receipt): FinalVerdict {
+  // An invalid event is otherwise a duplicate only if its content matches. A marked id has no content,
+  // and the old handler may have accepted what today's schema refuses.
+  if (receipt.marked) return { kind: "already-applied" };
+  const mismatch = mismatchOf(event, { ...receipt, eventType: receipt.event_type });
+  return mismatch ?? { kind: receipt.superseded ? "superseded" : "already-applied" };
+}
 
 /** For an event whose id was just recorded by another event of its batch. */
 export const copyVerdict = (event: IdentifiedEvent, recorded: StoredContent): FinalVerdict =>

@@ -69,10 +69,15 @@ async function printMissing(args: string[]): Promise<0 | 1> {
   if (!old || !restored || others.length > 0) {
     throw new UsageError("todoke recover missing takes two tables: the old and the restored inbox");
   }
-  const ids = await findMissing(createClient(), old, restored);
+  const { ids, markedCount } = await findMissing(createClient(), old, restored);
   for (const id of ids) print(id);
   process.stderr.write(`${ids.length} missing\n`);
-  return ids.length > 0 ? 1 : 0;
+  if (markedCount > 0) {
+    process.stderr.write(
+      `${markedCount} marked ids are missing too. Before you resume the consumer, export the ids that your rows hold now, and run todoke mark-applied again\n`,
+    );
+  }
+  return ids.length + markedCount > 0 ? 1 : 0;
 }
 
 const findAll: Step = async (file, args, databases) => {

@@ -16,6 +16,14 @@ interface Receipt {
   readonly eventId: string;
   /** In epoch milliseconds. */
   readonly time: number;
+  readonly marked?: true | undefined;
+}
+
+export interface Missing {
+  /** The ids of the events that only the old table has a receipt for, oldest first. */
+  readonly ids: readonly string[];
+  /** How many marked ids are missing too. A resend would apply them, so they are not in `ids`. */
+  readonly markedCount: number;
 }
 
 /**
@@ -23,14 +31,13 @@ interface Receipt {
  * an old event can be redriven, or reach a subscriber, at any later time.
  *
  * @param old the inbox of a consumer or of a subscriber
- * @returns the ids of the events that only `old` has a receipt for, oldest first
  * @throws UsageError if the tables cannot be such a pair
  */
 export async function findMissing(
   dynamodb: DynamoDBClient,
   old: string,
   restored: string,
-): Promise<string[]> {
+): Promise<Missing> {
   // In the wrong order nothing would be missing.
   if (
     old === restored ||
@@ -47,15 +54,17 @@ export async function findMissing(
     const found = await getItems(copy, keys, () => 60_000);
     missing.push(...receipts.filter(({ key }) => asReceipt(found.get(key) ?? {}) === undefined));
   }
-  return [...new Set(missing.sort((a, b) => a.time - b.time).map(({ eventId }) => eventId))];
+  const recorded = missing.filter(({ marked }) => !marked).sort((a, b) => a.time - b.time);
+  const ids = [...new Set(recorded.map(({ eventId }) => eventId))];
+  return { ids, markedCount: missing.length - recorded.length };
 }
 
 /** @returns undefined for an inbox row, and for a subscriber's claim */
 function asReceipt(item: Item): Receipt | undefined {
   const key = item.event_id?.S ?? "";
   if (isReceiptKey(key)) {
-    const { event_id: eventId, recorded_at = "" } = readReceipt(item);
-    return { key, eventId, time: Date.parse(recorded_at) || 0 };
+    const { event_id: eventId, recorded_at = "", marked } = readReceipt(item);
+    return { key, eventId, time: Date.parse(recorded_at) || 0, marked };
   }
   const doneAt = item.done_at?.N;
   if (doneAt === undefined) return undefined;

@@ -59,6 +59,7 @@ export const parts = {
       "postgres/test/clients.test.ts",
       "postgres/test/drivers.test.ts",
       "postgres/test/large.test.ts",
+      "postgres/test/mark-applied.test.ts",
       "postgres/test/notifications.test.ts",
       "postgres/test/overview.test.ts",
       "postgres/test/recover.test.ts",

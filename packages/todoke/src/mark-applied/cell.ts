@@ -1,0 +1,23 @@
+/** The place of an id in a user's file, and its text. */
+export interface Cell {
+  /** Counts from 1. */
+  readonly line: number;
+  readonly text: string;
+}
+
+/** A mistake in the file. The message gives the cause and what to do. */
+export class LineFault extends Error {
+  readonly line: number;
+
+  constructor(line: number, message: string) {
+    super(message);
+    this.line = line;
+  }
+}
+
+/** For a message. A user's text can be long, or hold characters that a terminal would act on. */
+export const quoted = (text: string): string =>
+  JSON.stringify(text.length > 80 ? `${text.slice(0, 80)}…` : text).replace(
+    /[\p{Cc}\p{Cf}]/gu,
+    (character) => `\\u{${character.codePointAt(0)?.toString(16)}}`,
+  );

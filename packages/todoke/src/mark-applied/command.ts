@@ -1,0 +1,160 @@
+import { userInfo } from "node:os";
+import { basename } from "node:path";
+import { parseArgs } from "node:util";
+import { entryOf } from "@todoke/api/activity/activity";
+import { isoTime, sleep } from "@todoke/core/base/time";
+import { toItem } from "@todoke/core/dynamodb/attribute-value";
+import {
+  type IdState,
+  lookUpIds,
+  type Marking,
+  markIds,
+} from "@todoke/core/recording/mark-applied";
+import { messageOf, UsageError } from "@todoke/local/base/usage-error";
+import { createClients } from "../check/clients.ts";
+import { type DeployedComponent, findStage } from "../check/stage.ts";
+import { readText } from "./file.ts";
+import { type IdList, parseList } from "./list.ts";
+
+const usage = `Mark events that another program has applied. The consumer then skips them: it writes nothing and
+publishes nothing. This is permanent. The steps are in docs/procedures.md.
+Run it in the app's folder, with your AWS credentials. It can be repeated.
+
+  todoke mark-applied FILE --stage production --dry-run
+  todoke mark-applied FILE --stage production
+
+FILE has one id on each line, or is CSV, TSV, psql's output, JSON or JSON Lines. With -, it reads stdin.
+
+  --dry-run         show and look up the ids, and change nothing
+  --column NAME     the column or the JSON field with the ids
+  --prefix TEXT     put this before each id, for example stripe/
+  --exact           also accept ids that look damaged. Without --column, each whole line is an id
+  --encoding NAME   for example shift_jis (default: detected)
+  --component NAME  if the stage has several
+  --state DIR       with --stage local: the state folder of todoke start (default: .todoke/state)
+`;
+
+const FLAGS = {
+  stage: { type: "string" },
+  "dry-run": { type: "boolean" },
+  column: { type: "string" },
+  prefix: { type: "string" },
+  exact: { type: "boolean" },
+  encoding: { type: "string" },
+  component: { type: "string" },
+  state: { type: "string", default: ".todoke/state" },
+  help: { type: "boolean", short: "h" },
+} as const;
+
+const SHOWN_IDS = 5;
+
+const print = (line: string) => process.stdout.write(`${line}\n`);
+const note = (line: string) => process.stderr.write(`${line}\n`);
+
+/** `todoke mark-applied`. @throws UsageError, or an Error that says how to continue */
+export async function markApplied(args: readonly string[]): Promise<void> {
+  const { values, positionals } = parseArgs({
+    args: [...args],
+    options: FLAGS,
+    allowPositionals: true,
+  });
+  if (values.help) return void process.stdout.write(usage);
+  const [file, ...others] = positionals;
+  if (file === undefined || others.length > 0) {
+    throw new UsageError("todoke mark-applied takes one file with the ids, or - for stdin");
+  }
+  const { stage } = values;
+  if (!stage) throw new UsageError("The stage is missing. Add it, for example: --stage production");
+
+  // The whole list is checked before anything is written.
+  const name = file === "-" ? "stdin" : file;
+  const list = parseList(await readText(file, name, values.encoding, note), name, values);
+  printList(list, name);
+
+  const { components, variables } = findStage(stage, values.state);
+  const component = chooseComponent(components, values.component);
+  print(`Stage ${stage}, component ${component.name}, inbox ${component.inbox}`);
+  const { dynamodb, destroy } = createClients(variables, component.topic.split(":")[3] ?? "");
+  const at = isoTime(Date.now());
+  const inbox = { dynamodb, tableName: component.inbox, sleep, random: Math.random, at };
+  try {
+    const found = await lookUpIds(list.ids, {
+      ...inbox,
+      ...progress("Looked up", list.ids.length),
+    });
+    if (values["dry-run"]) return printTotals(found, "Nothing was changed.");
+
+    const open = idsIn(found, "new");
+    const audit = auditWrite(component, `${open.length} ids of ${basename(name)}`);
+    const marked = await markIds(open, audit, { ...inbox, ...progress("Marked", open.length) });
+    printTotals(new Map([...found, ...marked]), "The consumer skips them all.");
+  } catch (error) {
+    throw new Error(`It has not finished: ${messageOf(error)}\nFix the cause, and run it again.`);
+  } finally {
+    destroy();
+  }
+}
+
+function chooseComponent(components: readonly DeployedComponent[], name: string | undefined) {
+  const [found, ...others] = components.filter((one) => name === undefined || one.name === name);
+  if (found && others.length === 0) return found;
+  const names = components.map((one) => one.name).join(", ");
+  throw new UsageError(`Name one of the stage's components with --component: ${names}`);
+}
+
+function auditWrite({ ops }: DeployedComponent, reason: string) {
+  const actor = { name: `${userName()} (command line)`, reason };
+  const entry = entryOf("events.mark_applied", actor, { clock: Date.now, random: Math.random });
+  return { Put: { TableName: ops, Item: toItem(entry, ops) } };
+}
+
+function userName(): string {
+  try {
+    return userInfo().username;
+  } catch {
+    // A container's user may have no name.
+    return "unknown";
+  }
+}
+
+// Output
+
+function printList({ ids, repeats }: IdList, name: string): void {
+  // Many repeats can mean a wrong column, such as the customer's id.
+  const repeated = repeats > 0 ? `, and ${repeats} values that repeat one of them` : "";
+  print(`${name} has ${ids.length} ids${repeated}. eventId must return exactly these:`);
+  for (const id of ids.slice(0, SHOWN_IDS)) print(`  ${id}`);
+  if (ids.length > SHOWN_IDS + 1) print("  …");
+  if (ids.length > SHOWN_IDS) print(`  ${ids.at(-1)}`);
+}
+
+/** Prints at most one line a second, and the last one. Whole lines also suit the log of a CI job. */
+function progress(verb: string, total: number): Pick<Marking, "onProgress" | "onRetry"> {
+  let [done, printedAt] = [0, Date.now()];
+  function show(suffix: string): void {
+    if (done < total && Date.now() - printedAt < 1_000) return;
+    printedAt = Date.now();
+    note(`${verb} ${done} of ${total}${suffix}`);
+  }
+  return {
+    onProgress(count) {
+      done += count;
+      show("");
+    },
+    onRetry: (error) => show(`. Retrying after: ${error}`),
+  };
+}
+
+const idsIn = (states: ReadonlyMap<string, IdState>, wanted: IdState): string[] =>
+  [...states].flatMap(([id, state]) => (state === wanted ? id : []));
+
+function printTotals(states: ReadonlyMap<string, IdState>, result: string): void {
+  const added = idsIn(states, "new").length;
+  print(`${added} new, ${states.size - added} known. ${result}`);
+  const recorded = idsIn(states, "recorded");
+  if (recorded.length === 0) return;
+  print(
+    `The consumer has already handled ${recorded.length} of the known events. Check whether they were applied twice:`,
+  );
+  for (const id of recorded) print(`  ${id}`);
+}

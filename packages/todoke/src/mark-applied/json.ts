@@ -1,0 +1,91 @@
+// Finds the ids in JSON: an array, one value on each line, or the pages of an API's answer.
+import { isJsonObject, type Json, type JsonObject } from "@todoke/core/base/json";
+import { findJsonValues } from "@todoke/local/commands/json-values";
+import { type Cell, LineFault, quoted } from "./cell.ts";
+
+/**
+ * @param column a field of each object, or a path such as `data.id`
+ * @throws LineFault
+ */
+export function cellsOfJson(text: string, column: string | undefined): Cell[] {
+  const lineAt = lineCounter(text);
+  const spans = findJsonValues(text);
+  if ("cause" in spans) {
+    throw new LineFault(lineAt(spans.offset), `not valid JSON: ${spans.cause}. Fix the file`);
+  }
+  const values = spans.flatMap((span) =>
+    (span.elements ?? [span]).map(({ start, end }) => ({
+      line: lineAt(start),
+      value: parseWithDigits(text.slice(start, end)),
+      isTop: span.elements === undefined,
+    })),
+  );
+  return values.flatMap(({ line, value, isTop }, index) => {
+    const items = isTop ? itemsOfPage(value, column) : undefined;
+    if (items === undefined) return { line, text: idOf(value, column, line) };
+    const more = NEXT_PAGE.find((name) => fieldOf(value, name));
+    if (more !== undefined && index === values.length - 1) {
+      throw new LineFault(line, `the last page has ${more}, so ids are missing. Export all pages`);
+    }
+    return items.map((item) => ({ line, text: idOf(item, column, line) }));
+  });
+}
+
+/** Of DynamoDB, the AWS CLI and Stripe. */
+const NEXT_PAGE = ["LastEvaluatedKey", "NextToken", "has_more"];
+
+/** A number stays as it was written. As a value, 1.23E+15 would look like a valid id. */
+const parseWithDigits = (text: string): Json =>
+  JSON.parse(text, (_, value: unknown, context?: { source: string }) =>
+    typeof value === "number" ? context?.source : value,
+  );
+
+/** @returns the list in an object such as `{ "Items": [...], "Count": 2 }` */
+function itemsOfPage(value: Json, column: string | undefined): readonly Json[] | undefined {
+  if (!isJsonObject(value) || column === undefined) return undefined;
+  const list = PAGE_FIELDS.map((name) => value[name]).find(Array.isArray);
+  return fieldOf(value, column) === undefined ? list : undefined;
+}
+
+/** Not any array: an event that lacks its id must not be taken for a page of its order lines. */
+const PAGE_FIELDS = ["Items", "data", "events", "rows"];
+
+function idOf(value: Json, column: string | undefined, line: number): string {
+  if (column === undefined && isJsonObject(value)) {
+    throw new LineFault(
+      line,
+      `this object has ${namesOf(value)}. Name the field with the id: --column NAME`,
+    );
+  }
+  const field = column === undefined ? value : fieldOf(value, column);
+  if (field === undefined) {
+    const has = isJsonObject(value) ? `It has ${namesOf(value)}` : "It is not an object";
+    throw new LineFault(
+      line,
+      `a value has no field ${quoted(column ?? "")}. ${has}. Correct --column or the file`,
+    );
+  }
+  // DynamoDB writes a value as `{ "S": "text" }` or `{ "N": "1" }`.
+  const id = isJsonObject(field) ? (field.S ?? field.N) : field;
+  if (typeof id === "string") return id;
+  throw new LineFault(line, "the id is not a text or a number. Correct --column or the file");
+}
+
+function fieldOf(value: Json | undefined, path: string): Json | undefined {
+  if (!isJsonObject(value)) return undefined;
+  if (Object.hasOwn(value, path)) return value[path];
+  const [name = "", ...rest] = path.split(".");
+  return rest.length > 0 ? fieldOf(value[name], rest.join(".")) : undefined;
+}
+
+const namesOf = (object: JsonObject): string =>
+  Object.keys(object).map(quoted).join(", ") || "no fields";
+
+/** Gives the line of an offset. The offsets must rise, so that a long file is read only once. */
+function lineCounter(text: string): (offset: number) => number {
+  let [line, position] = [1, 0];
+  return (offset) => {
+    for (; position < offset; position++) if (text[position] === "\n") line += 1;
+    return line;
+  };
+}
