@@ -1,3 +1,4 @@
+import { markedReceipt } from "@todoke/core/inbox/receipt";
 import { putFailures, putRows, sentRow, undelivered } from "@todoke/testing/fill";
 import type { Page } from "playwright-core";
 import { expect, test } from "vitest";
@@ -82,6 +83,17 @@ test("a search for an expired event says when it was recorded", async () => {
   await act("POST", "/sandbox/clock", { seconds: 35 * 86_400 });
   const main = await search(await open("/system"), "#10532");
   await says(main, new RegExp(`10532 was recorded on .*${time}.* Its details have expired`));
+});
+
+test("an id that was marked as applied does not look recorded or expired", async () => {
+  await putRows(system.clients.dynamodb, "ProcessedEvents", [
+    markedReceipt("old-7", "2026-05-20T03:00:00.000Z"),
+  ]);
+  const main = await search(await open("/system"), "old-7");
+  await says(main, /old-7 was marked as applied on .*2026/);
+  await main.getByRole("link", { name: "old-7" }).click();
+  await says(main, /Marked as applied.*another program has applied.*Marked as applied/);
+  expect(await textOf(main)).not.toMatch(/Expired|Recorded|subscriber/);
 });
 
 test("first hits appear before the search ends, and it continues after an error", async () => {

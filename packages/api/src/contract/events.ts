@@ -60,10 +60,15 @@ export const EventCount = z
   .openapi("EventCount");
 export type EventCount = z.infer<typeof EventCount>;
 
-/** What is still known after an event's inbox row has expired. */
-export const Receipt = Event.pick({ event_id: true, event_type: true, recorded_at: true }).openapi(
-  "Receipt",
-);
+/** What is known of an event without an inbox row: the row has expired, or the id was marked. */
+export const Receipt = Event.pick({ event_id: true, event_type: true, recorded_at: true })
+  .extend({
+    marked: z
+      .boolean()
+      .optional()
+      .describe("`todoke mark-applied` stored it at `recorded_at`. It never had an inbox row."),
+  })
+  .openapi("Receipt");
 export type Receipt = z.infer<typeof Receipt>;
 
 export const RepublishBody = z

@@ -83,7 +83,12 @@ export async function readReceipts(
   return items
     .map(readReceipt)
     .filter(({ superseded }) => !superseded)
-    .map(({ event_id, event_type, recorded_at }) => ({ event_id, event_type, recorded_at }));
+    .map(({ event_id, event_type, recorded_at, marked }) => ({
+      event_id,
+      event_type,
+      recorded_at,
+      marked,
+    }));
 }
 
 // Lists

@@ -41,7 +41,8 @@ export async function viewEvent(
   const current = receipt ? await getRow(eventId, context) : item;
   if (current === undefined) {
     if (receipt === undefined && entries.length === 0) throw new ApiProblem("not_found");
-    const recorded: c.Step[] = receipt ? [{ kind: "recorded", at: receipt.recorded_at }] : [];
+    const recorded: c.Step[] =
+      receipt && !receipt.marked ? [{ kind: "recorded", at: receipt.recorded_at }] : [];
     return {
       ...common,
       receipt,

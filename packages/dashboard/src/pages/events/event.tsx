@@ -71,7 +71,14 @@ function OneEvent(props: { id: string }): JSX.Element {
         }
         beside={
           <Show when={detail.data}>
-            <Show when={event()} fallback={<Pill tone="idle">{t().event.expired}</Pill>}>
+            <Show
+              when={event()}
+              fallback={
+                <Pill tone="idle">
+                  {t().event[detail.data?.receipt?.marked ? "marked" : "expired"]}
+                </Pill>
+              }
+            >
               {(known) => <StatePill state={known().state} />}
             </Show>
           </Show>
@@ -184,7 +191,9 @@ function Details(props: { detail: EventDetail; retries: readonly RetryingEvent[]
       <div class="stack">
         <Panel title={t().event.timeline}>
           <Show when={!event()}>
-            <p class="quiet">{t().event.expiredBody}</p>
+            <p class="quiet">
+              {t().event[props.detail.receipt?.marked ? "markedBody" : "expiredBody"]}
+            </p>
           </Show>
           <Timeline detail={props.detail} retries={props.retries} />
         </Panel>

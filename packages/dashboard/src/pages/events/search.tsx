@@ -214,7 +214,7 @@ function Results(props: { text: string; found: Found }): JSX.Element {
         {(receipt) => (
           <p class="panel row">
             <EventLink whole id={receipt.event_id} />{" "}
-            {words().expired(
+            {words()[receipt.marked ? "marked" : "expired"](
               receipt.recorded_at ? fullMoment(receipt.recorded_at) : t().common.unknown,
             )}
           </p>

@@ -16,9 +16,19 @@ export function Timeline(props: {
   retries: readonly RetryingEvent[];
 }): JSX.Element {
   const steps = () => props.detail.timeline;
-  const wasSent = () => !props.detail.event || steps().some(({ kind }) => kind === "sent");
+  const isMarked = () => props.detail.receipt?.marked;
+  const wasSent = () =>
+    props.detail.event ? steps().some(({ kind }) => kind === "sent") : !isMarked();
   return (
     <ol class="timeline">
+      <Show when={isMarked()}>
+        <Item
+          icon="check"
+          tone="good"
+          title={t().event.marked}
+          at={props.detail.receipt?.recorded_at}
+        />
+      </Show>
       <For each={steps().filter(({ kind }) => kind !== "expires")}>
         {(step) => <StepItem step={step} />}
       </For>

@@ -3,6 +3,7 @@ import { of } from "./plural.ts";
 /** Labels in Activity, by the action of the audit row. */
 export const actions = {
   "event.republish": "Republished",
+  "events.mark_applied": "Marked events as applied",
   "event.unpark": "Restarted retries",
 };
 
@@ -81,6 +82,8 @@ export const words = {
       "A recorded event is found by its id, the key of a business row in DynamoDB, or a value in its notification. For an expired event, enter the whole id.",
     expired: (at: string) =>
       `was recorded on ${at}. Its details have expired. If it arrives again, it is skipped as a duplicate.`,
+    marked: (at: string) =>
+      `was marked as applied on ${at}. If it arrives, it is skipped as a duplicate.`,
     deadLetters: "Dead letters and undelivered notifications",
   },
   event: {
@@ -88,6 +91,9 @@ export const words = {
     expired: "Expired",
     expiredBody:
       "The details of this event have expired: DynamoDB deleted its inbox row. Its business rows are not affected.",
+    marked: "Marked as applied",
+    markedBody:
+      "This id was on a list of events that another program has applied. Todoke has written and published nothing for it. If it arrives, it is skipped as a duplicate.",
     missing: "This event is not recorded",
     missingBody: "It may still wait in the event queue, or have a different id.",
     searchIt: "Search everywhere for this id",

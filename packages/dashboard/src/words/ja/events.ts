@@ -2,6 +2,7 @@ import type { words as english } from "../en/events.ts";
 
 export const actions = {
   "event.republish": "再送",
+  "events.mark_applied": "イベントを適用済みとして登録",
   "event.unpark": "再試行を再開",
 };
 
@@ -81,6 +82,7 @@ export const words: typeof english = {
       "記録済みのイベントは、ID、業務データ（DynamoDB）のキー、通知に含まれる値で検索できます。期限切れのイベントは、ID 全体を入力してください。",
     expired: (at) =>
       `は ${at} に記録されました。詳細は有効期限が過ぎたため削除されています。再度届いても重複としてスキップされます。`,
+    marked: (at) => `は ${at} に適用済みとして登録されました。届いても重複としてスキップされます。`,
     deadLetters: "デッドレターと未配信の通知",
   },
   event: {
@@ -88,6 +90,9 @@ export const words: typeof english = {
     expired: "期限切れ",
     expiredBody:
       "有効期限が過ぎたため、このイベントの詳細（インボックスの行）は削除されました。業務データには影響ありません。",
+    marked: "適用済みとして登録",
+    markedBody:
+      "この ID は、別のプログラムが適用したイベントとして登録されています。Todoke は業務データの書き込みも通知の送信もしていません。届いても重複としてスキップされます。",
     missing: "このイベントは記録されていません",
     missingBody: "イベントキューで処理待ちになっているか、ID が異なる可能性があります。",
     searchIt: "この ID で全体を検索",
