@@ -21,6 +21,7 @@ const AS_NODE_20 = `
 const IMPORTS = `
   const { defineEvent } = await import("@todoke/core");
   const { send } = await import("@todoke/functions/send");
+  const { webhook } = await import("@todoke/functions/webhook");
   const schema = { "~standard": { validate: (value) => ({ value }) } };
   const booked = defineEvent({ type: "booked", schema, eventId: ({ id }) => id });
 `;
@@ -83,5 +84,23 @@ test("send needs nothing that Node 20 lacks, also for long numbers", async () =>
   );
   expect(received.map(({ body }) => body)).toEqual([
     '{"type":"booked","data":{"id":72057594037927937,"fare":0.30000000000000004}}',
+  ]);
+});
+
+test("webhook needs nothing that Node 20 lacks, also for long numbers", async () => {
+  const { stdout, received } = await runScript(
+    `const { createHmac } = await import("node:crypto");
+    const body = '{"events":[{"webhookEventId":"1","type":"paid","order":72057594037927937}]}';
+    const headers = { "x-line-signature": createHmac("sha256", "s").update(body).digest("base64") };
+    const request = new Request("http://127.0.0.1/", { method: "POST", body, headers });
+    process.stdout.write(String((await webhook("line", { secret: "s", to: "Flights" })(request)).status));`,
+    AS_NODE_20,
+  );
+  expect(stdout).toBe("200");
+  expect(received).toEqual([
+    {
+      queue: "flights.fifo",
+      body: '{"id":"line/1","type":"line.paid","data":{"webhookEventId":"1","type":"paid","order":72057594037927937}}',
+    },
   ]);
 });

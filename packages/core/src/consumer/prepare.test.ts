@@ -219,6 +219,26 @@ test.each<[string, App, object | string]>([
   expect(resultsOf(app, body)).toEqual(["ignored"]);
 });
 
+test("a wildcard ignores only the types that have its start and no definition", () => {
+  const kindOf = (type: string, ignore: string[]) =>
+    receive({ type: "line.message", aliases: ["line.text"], ignore }, { type })[0]?.content.kind;
+  const types = [
+    "line.follow",
+    "line.a.b",
+    "line.*",
+    "line.message",
+    "line.text",
+    "linear.x",
+    "line",
+  ];
+  expect(types.map((type) => kindOf(type, ["line.*"])).join(" ")).toBe(
+    "ignored ignored ignored prepared prepared refused refused",
+  );
+  // Any other star is part of an exact name.
+  expect(kindOf("line.follow", ["*", "line*", "line.f*", "line."])).toBe("refused");
+  expect(kindOf("*", ["*"])).toBe("ignored");
+});
+
 test("an app with a definition for SubscriptionConfirmation gets it", () => {
   const body = { Type: "SubscriptionConfirmation", SubscribeURL: "https://sns.example/" };
   expect(resultsOf({ typeOf: () => "t" }, body)).toEqual([JSON.stringify(body)]);

@@ -113,11 +113,15 @@ function toOutgoing(envelope: Envelope): OutgoingEvent | undefined {
   };
 }
 
+/** The dashboard gets a dead letter's body from Lambda: escaped twice, in an answer of 6 MB. */
+const MAX_SHOWN_BYTES = 5.5 * 1_024 * 1_024;
+
 function fitForQueue(body: string): QueueMessage | undefined {
   const bytes = utf8Bytes(body);
   if (bytes <= limits.queueMessageBytes) return { body, messageAttributes: {} };
   // The consumer decompresses no more.
   if (bytes > limits.decodedBytes) return undefined;
+  if (utf8Bytes(JSON.stringify(JSON.stringify(body))) > MAX_SHOWN_BYTES) return undefined;
   const compressed = {
     body: gzipSync(body).toString("base64"),
     messageAttributes: { [ENCODING_ATTRIBUTE]: { dataType: "String", stringValue: GZIP_BASE64 } },

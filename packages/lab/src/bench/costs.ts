@@ -16,7 +16,7 @@ const MINUTES_A_MONTH = 730 * 60;
 const EMPTY_RECEIVES_A_MINUTE = 15;
 
 /** Of a component with a dashboard. The runbook has a section for each. */
-export const ALARMS = 12;
+export const ALARMS = 13;
 
 /** Counts calls and capacity units on the local system, and multiplies them by AWS's prices. */
 export async function* costs({

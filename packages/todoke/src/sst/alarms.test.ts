@@ -126,6 +126,22 @@ test("KeepsFailing allows four more receives for the quick retries", () => {
   expect(alarms.map(({ threshold }) => threshold)).toEqual([14, 10]);
 });
 
+test("WebhooksRefused fires for one request, and once for retries within an hour", () => {
+  const settings = settingsOf("WebhooksRefused");
+  expect(settings).toMatchObject({
+    metricName: "WebhooksRefused",
+    dimensions: { service: "webhook" },
+  });
+  expect(statesOf(settings, [[4_000, 1]], DAY)).toEqual(["ALARM", "OK"]);
+  expect(
+    statesOf(
+      settings,
+      every(3_000, 10, () => 1),
+      DAY,
+    ),
+  ).toEqual(["ALARM", "OK"]);
+});
+
 test("OldestPending fires once for an event that the sweeper reads every 12.5 minutes", () => {
   const runs = every(60, 1_440, (run) => (run < 600 && run % 13 === 0 ? 60 * run : 0));
   expect(statesOf(settingsOf("OldestPending"), runs, DAY)).toEqual(["ALARM", "OK"]);

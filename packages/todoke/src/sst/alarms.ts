@@ -187,7 +187,7 @@ function alarmsOf({ queue, nodes }: Watched, hasQuickRetries: boolean): Record<s
     metricName,
     dimensions: { FunctionName: name },
   });
-  const counted = (service: "consumer" | "sweeper", metricName: string) => ({
+  const counted = (service: "consumer" | "sweeper" | "webhook", metricName: string) => ({
     namespace: metrics.namespace,
     metricName,
     dimensions: { service, inbox: inbox.name },
@@ -286,6 +286,18 @@ function alarmsOf({ queue, nodes }: Watched, hasQuickRetries: boolean): Record<s
       description:
         "Undelivered notifications are still open. They do not expire. Send them again or discard them in the dashboard.",
       metric: counted("sweeper", metrics.sweeper.openUndelivered),
+    },
+    WebhooksRefused: {
+      description:
+        "A webhook refused a request because of its signature, time or size. If the provider sent it, its event is not in the queue. Read the route's log, and check the secret.",
+      metric: counted("webhook", metrics.webhook.refused),
+      statistic: "Sum",
+      periodSeconds: 300,
+      // Providers retry after longer and longer pauses. Each retry must not fire it again.
+      periods: 12,
+      // A webhook may get one request a day, and a wrong secret refuses every one.
+      rings: { above: 0 },
+      missingData: "notBreaching",
     },
     ...(api && {
       // Single errors are shown on the page and need no alarm.

@@ -4,6 +4,7 @@ export const app = {
     import * as Sentry from "@sentry/aws-serverless";
     import type { NodePgDatabase } from "drizzle-orm/node-postgres";
     import { Entity } from "electrodb";
+    import type { Hono } from "hono";
     import { Kysely, PostgresDialect } from "kysely";
     import { Pool } from "pg";
     import type { Sql } from "postgres";
@@ -12,10 +13,10 @@ export const app = {
     import type { ConsumerOptions, EventOptions, NotificationContent } from "todoke";
     import { transaction } from "todoke/drizzle";
     import { guardPool } from "todoke/kysely";
-    import { send } from "todoke/send";
+    import { send, webhook } from "todoke/send";
     import { Todoke, type TodokeArgs, type TodokeDashboardArgs } from "todoke/sst";
     import { createSubscriber, notificationEvent } from "todoke/subscriber";
-    import { tryConsumer, tryEvent } from "todoke/test";
+    import { signedRequest, tryConsumer, tryEvent } from "todoke/test";
     import { expect, test } from "vitest";
     import * as z from "zod";
     import { Balance, Invoice, invoicePaid } from "./docs/events.md/src/events.ts";
@@ -39,6 +40,7 @@ export const app = {
       indexes: { byId: { pk: { field: "pk", composite: ["customerId"] } } },
     });
     declare const note: string | undefined, handler: string, response: Response;
+    declare const app: Hono, secret: string;
     declare const eventId: string, eventType: string, body: { yen: number }, copies: number;
 
     // The examples give this name to the component and to a table.
@@ -77,6 +79,7 @@ export const app = {
         ShippingInbox: { name: string };
         ModerationInbox: { name: string };
         StripeKey: { value: string };
+        StripeSecret: { value: string };
         CarrierUrl: { value: string };
         MailerUrl: { value: string };
         ModelUrl: { value: string };

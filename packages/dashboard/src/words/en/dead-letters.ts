@@ -19,7 +19,7 @@ const reasons: Reasons = {
   unreadable_envelope: {
     title: "Unreadable envelope",
     means:
-      "The envelope is damaged, the message holds more than 2,000 events, or the decoded body exceeds 4 MiB.",
+      "The envelope is damaged, the message holds more than 2,000 events, or the decoded body exceeds 4 MiB. Or a signed webhook request is unreadable or too large.",
     action: "Fix the producer, or correct the body.",
   },
   unknown_type: {
