@@ -15,7 +15,9 @@ const FOOTER = /^(\(\d+ ?\p{L}+\)|\d+ rows? in set.*)\s*$/u;
  * @throws LineFault
  */
 export function cellsOfTable(text: string, column: string | undefined): Cell[] {
-  const all = text.split("\n");
+  const all = withAsciiBorders(text).split("\n");
+  const record = all.findIndex((line) => line.startsWith("-[ RECORD"));
+  if (record >= 0) throw new LineFault(record + 1, "this is psql's expanded display. Use --csv");
   // They become empty lines, so that the other lines keep their numbers.
   const lines = all.map((line) => (RULE.test(line) || FOOTER.test(line) ? "" : line));
   const isPrinted = all.slice(0, HEADER_LINES).some((line) => RULE.test(line));
@@ -24,10 +26,10 @@ export function cellsOfTable(text: string, column: string | undefined): Cell[] {
     ? [{ delimiter: "|", quote: false }]
     : DELIMITERS.map((delimiter) => ({ delimiter }));
   const rows = isPrinted ? lines.map((line) => line.replace(/^\|(.*)\|\s*$/, "$1")) : lines;
-  if (column !== undefined) return cellsOfColumn(rows, column, formats);
-
   const first = rows.findIndex((line) => line.trim() !== "");
   if (first < 0) return [];
+  if (column !== undefined) return cellsOfColumn(rows, column, formats);
+
   const names = headersIn(rows, first, formats)[0]?.names ?? [];
   if (names.filter(Boolean).length > 1) {
     throw new LineFault(
@@ -40,6 +42,10 @@ export function cellsOfTable(text: string, column: string | undefined): Cell[] {
   if (hasHeader && names[0]) return cellsOfColumn(rows, names[0], formats);
   return cellsOfList(rows, formats[0] ?? {});
 }
+
+/** For psql's `linestyle unicode`. */
+const withAsciiBorders = (text: string): string =>
+  /^[┌├]?─{3}/m.test(text) ? text.replaceAll("│", "|").replace(/[─┌┬┐├┼┤└┴┘]/g, "-") : text;
 
 function cellsOfList(lines: readonly string[], format: Options): Cell[] {
   const cells = rowsOf(lines, 0, format).map(({ line, values: [text = "", ...others] }) => {
