@@ -215,22 +215,22 @@ test("it changes no stored item, and names the events that the consumer has hand
   ]);
 });
 
-test("what the consumer stores after the lookup is not overwritten", async () => {
+test.each([
+  { event_id: receiptKey("e1"), event_type: "paid", fingerprint: "f" },
+  { event_id: "e1", status: "sent", shard: "00", recorded_at: "2026" },
+])("an item that is stored after the lookup stays as it is: $event_id", async (item) => {
   await start();
-  exportIds(["e1", "e2", "e3"]);
-  const receipt = { event_id: receiptKey("e1"), event_type: "paid", fingerprint: "f" };
-  const row = { event_id: "e2", status: "sent", shard: "00", recorded_at: "2026" };
+  exportIds(["e1", "e2"]);
+  let isStored = false;
   aws.faults.add({
     operation: "TransactWriteItems",
-    times: 1,
+    match: () => !isStored,
     fault: { kind: "transaction-conflict" },
-    onHit: () => void Promise.all([receipt, row].map(aws.rows.putInbox)),
+    onHit: () => void aws.rows.putInbox(item).then(() => (isStored = true)),
   });
-  const delay = { kind: "delay", milliseconds: 500 } as const;
-  aws.faults.add({ operation: "TransactWriteItems", times: 1, fault: delay });
-  expect(await run(MARK)).toContain("1 new, 2 known");
-  expect(await aws.rows.inbox(receiptKey("e1"))).toEqual(receipt);
-  expect(await aws.rows.inbox(receiptKey("e2"))).toBeUndefined();
+  expect(await run(MARK)).toContain("1 new, 1 known");
+  const others = (await inboxItems()).filter(({ event_id }) => event_id !== receiptKey("e2"));
+  expect(others).toEqual([item]);
 });
 
 test("it continues after SIGKILL, and survives throttling and lost answers", async () => {
