@@ -200,7 +200,8 @@ function toMessage(
 const ATTRIBUTE_NAME = /^(?!aws\.|amazon\.)(?=.{1,256}$)[\w-]+(\.[\w-]+)*$/i;
 const MAX_ATTRIBUTES = 10;
 
-function toAttributes(attributes: Readonly<Record<string, string>>) {
+/** @throws SendRefused */
+export function toAttributes(attributes: Readonly<Record<string, unknown>>) {
   const entries = Object.entries(attributes).map(([name, stringValue]) => {
     const isValue = typeof stringValue === "string" && stringValue && !textFault(stringValue);
     if (isValue && ATTRIBUTE_NAME.test(name))

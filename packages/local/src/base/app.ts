@@ -1,5 +1,6 @@
 import type { Random } from "@todoke/core/base/time";
 import type { Tables } from "@todoke/core/dynamodb/tables";
+import type { QueueMessage } from "@todoke/core/messages/attributes";
 import type { AlertWording } from "@todoke/functions/alerts/settings";
 import { localRegion } from "./clients.ts";
 
@@ -77,6 +78,7 @@ export interface AppFunction {
 
 export interface Message {
   readonly body: string;
+  readonly messageAttributes?: QueueMessage["messageAttributes"];
   /** Its message group in a FIFO queue: letters, digits and punctuation. */
   readonly group: string;
 }

@@ -13,6 +13,8 @@ Todoke on this machine: SQS, the consumer, DynamoDB and SNS, without an AWS acco
 
 With --once:
   --input FILE            the messages: JSON lines, formatted objects, or one array
+  --with-attributes       each message of FILE is { "body": …, "attributes": { "NAME": "TEXT" } }
+  --rows TABLE=FILE       first store the rows of this JSON file in a DynamoDB table; can be repeated
   --encoding NAME         the encoding of FILE, such as shift_jis or euc-jp (default: detected)
   --deliveries N          send each message N times (default 1)
   --crash P               kill the consumer in each batch with probability P, 0 to 1 (default 0)
@@ -41,6 +43,8 @@ Exit status: 0 all guarantees kept, 1 not kept, 2 a problem in the command or th
 const options = {
   once: { type: "boolean", default: false },
   input: { type: "string" },
+  "with-attributes": { type: "boolean", default: false },
+  rows: { type: "string", multiple: true },
   encoding: { type: "string" },
   json: { type: "boolean", default: false },
   deliveries: { type: "string" },
@@ -59,7 +63,16 @@ const options = {
   help: { type: "boolean", default: false },
 } as const;
 
-const onlyOnce = ["input", "encoding", "json", "deliveries", "crash", "sns-down"] as const;
+const onlyOnce = [
+  "input",
+  "with-attributes",
+  "rows",
+  "encoding",
+  "json",
+  "deliveries",
+  "crash",
+  "sns-down",
+] as const;
 const onlyLive = ["dashboard-port", "auth"] as const;
 
 /** npm passes on only the flags after two dashes. */
@@ -79,6 +92,9 @@ export function parseFlags(args: readonly string[], command: string) {
         : `--${stray} works with --once only; add --once, or leave it out`,
     );
   }
+  if (values["with-attributes"] && values.input === undefined) {
+    throw new UsageError("--with-attributes describes the file of --input; add --input FILE");
+  }
   const { auth = "none" } = values;
   if (auth !== "none" && auth !== "token") {
     throw new UsageError(`--auth takes none or token, not "${auth}"`);
@@ -97,6 +113,8 @@ export function parseFlags(args: readonly string[], command: string) {
   const { once, input, encoding, stage, json, fifo, fresh, state, help } = values;
   return {
     ...({ once, input, encoding, stage, json, fifo, fresh, state, help, auth } as const),
+    withAttributes: values["with-attributes"],
+    rows: values.rows ?? [],
     migrate: values.migrate,
     noSubscribers: values["no-subscribers"],
     skipSubscribers: (values["skip-subscribers"] ?? [])

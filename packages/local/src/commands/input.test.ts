@@ -12,7 +12,13 @@ afterAll(() => rmSync(folder, { recursive: true }));
 function read(content: string | Buffer, encoding?: string, onNote = (_: string) => {}) {
   const file = join(folder, "in.json");
   writeFileSync(file, content);
-  return readInput(file, encoding, onNote);
+  return readInput(file, { encoding }, onNote).map(({ body }) => body);
+}
+
+function readWrapped(content: string) {
+  const file = join(folder, "in.json");
+  writeFileSync(file, content);
+  return readInput(file, { withAttributes: true }, () => {});
 }
 
 const a = '{"id":9007199254740993,"name":"𠮷田 \\"}],\\\\"}';
@@ -67,6 +73,49 @@ test.each([
   ["[]\n", " has no messages"],
 ])("names the line and the cause of invalid file %#", (content, message) => {
   expect(() => read(content)).toThrow(`in.json${message}`);
+});
+
+const wrapped = `{"attributes":{"shop":"京都"},"body":${a}}`;
+
+test("an entry with body and attributes is itself the body, unless the flag is given", () => {
+  const onNote = vi.fn();
+  expect(read(wrapped, undefined, onNote)).toEqual([wrapped]);
+  expect(onNote).toHaveBeenCalledWith(expect.stringContaining("add --with-attributes"));
+});
+
+test.each([
+  ["lines", (entries: string[]) => entries.join("\r\n")],
+  ["an array", (entries: string[]) => `[${entries.join(",\n")}]`],
+])("--with-attributes reads %s without changing a body", (_, save) => {
+  const entries = [wrapped, `{"body":[${b}],"attributes":null}`, '{"body":"id=7&note=\\"a\\""}'];
+  expect(readWrapped(save(entries))).toEqual([
+    {
+      body: a,
+      group: "all",
+      messageAttributes: { shop: { dataType: "String", stringValue: "京都" } },
+    },
+    { body: `[${b}]`, group: "all", messageAttributes: {} },
+    { body: 'id=7&note="a"', group: "all" },
+  ]);
+});
+
+const eleven = JSON.stringify(Object.fromEntries([..."abcdefghijk"].map((name) => [name, "x"])));
+
+test.each([
+  [b, 'the field "yen" is not expected. With --with-attributes'],
+  ['{"body":{},"headers":{}}', 'the field "headers" is not expected'],
+  ['{"body":{},"body":{}}', 'the field "body" is not expected'],
+  ['{"attributes":{}}', "there is no body"],
+  ['{"body":7}', "not a JSON object"],
+  ['{"body":""}', "the body is empty"],
+  ['{"body":"\\u0000"}', "the body is empty, or has a character"],
+  ['{"body":{},"attributes":["shop"]}', "the attributes are not an object"],
+  ['{"body":{},"attributes":{"shop":7}}', 'SQS refuses the attribute "shop"'],
+  ['{"body":{},"attributes":{"my shop":"a"}}', 'SQS refuses the attribute "my shop"'],
+  [`{"body":{},"attributes":${eleven}}`, "It has 11 attributes"],
+  [`{"body":{},"attributes":{"a":"${"x".repeat(1_048_576)}"}}`, "the message is larger than"],
+])("--with-attributes names the line and the cause of invalid entry %#", (entry, message) => {
+  expect(() => readWrapped(`${wrapped}\n${entry}`)).toThrow(`in.json:2: ${message}`);
 });
 
 test("agrees with JSON.parse on every change of one character", () => {

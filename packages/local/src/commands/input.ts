@@ -1,91 +1,106 @@
-import { readFileSync } from "node:fs";
+import { isJsonObject, parseJson } from "@todoke/core/base/json";
 import { limits } from "@todoke/core/base/limits";
-import { utf8Bytes } from "@todoke/core/base/text";
+import { printable, textFault } from "@todoke/core/base/text";
+import { messageBytes } from "@todoke/core/messages/attributes";
+import { toAttributes } from "@todoke/core/sending/outgoing-event";
+import type { Message } from "../base/app.ts";
 import { messageOf, UsageError } from "../base/usage-error.ts";
-import { findJsonValues } from "./json-values.ts";
+import { toMessage } from "../system/producer.ts";
+import { type JsonFile, parseJsonFile, readBytes } from "./json-file.ts";
+import type { Span } from "./json-values.ts";
+
+interface InputOptions {
+  /** By default it is detected. */
+  readonly encoding?: string | undefined;
+  /** Each entry is `{ body, attributes }`. It is never guessed, because a body can have any fields. */
+  readonly withAttributes?: boolean;
+}
 
 /**
- * Reads the message bodies of an `--input` file: JSON lines, formatted objects, or one array of
- * messages. Each body is the file's own text, so no number or escape changes.
+ * Reads the messages of an `--input` file. Each body is the file's own text, so no number or escape
+ * changes.
  *
- * @param encoding by default it is detected
- * @param onNote is called if the encoding was inferred from the text
+ * @param onNote gets advice that does not stop the run
  * @throws UsageError with the line and the cause. Nothing has been sent by then.
  */
 export function readInput(
   file: string,
-  encoding: string | undefined,
+  { encoding, withAttributes }: InputOptions,
   onNote: (note: string) => void,
-): readonly string[] {
-  const text = decode(file, encoding, onNote);
-  const invalid = (offset: number, cause: string) =>
-    new UsageError(`${file}:${lineAt(text, offset)}: ${cause}`);
-  const values = findJsonValues(text);
-  if ("cause" in values) {
-    const first = lineAt(text, values.valueStart);
-    const within = first < lineAt(text, values.offset) ? `, in the value from line ${first}` : "";
-    throw invalid(values.offset, `not valid JSON: ${values.cause}${within}. Fix the file.`);
-  }
-  const messages = (values.length === 1 && values[0]?.elements) || values;
-  if (messages.length === 0) {
+): readonly Message[] {
+  const json = parseJsonFile(file, readBytes("--input", file), encoding, onNote);
+  const { entries, invalid } = json;
+  if (entries.length === 0) {
     throw new UsageError(`${file} has no messages. Write one JSON object per line.`);
   }
-  return messages.map(({ start, end }) => {
-    const body = text.slice(start, end);
-    if (!/^[{[]/.test(body)) throw invalid(start, "not a JSON object. Fix or remove it.");
-    if (utf8Bytes(body) > limits.queueMessageBytes) {
-      throw invalid(start, "the message is larger than SQS's limit of 1 MiB. Shorten or split it.");
-    }
-    const refused = body.search(/[\u{fffe}\u{ffff}]/u);
-    if (refused >= 0) throw invalid(start + refused, "SQS refuses U+FFFE and U+FFFF. Remove it.");
-    return body;
+  if (!withAttributes && entries.some(looksWrapped)) {
+    onNote(
+      `Each entry of ${file} is sent whole, as a body. To send its attributes, add --with-attributes.`,
+    );
+  }
+  return entries.map((entry) => {
+    const message = withAttributes ? unwrap(entry, json) : toMessage(bodyAt(entry, json));
+    if (messageBytes({ messageAttributes: {}, ...message }) <= limits.queueMessageBytes)
+      return message;
+    throw invalid(
+      entry.start,
+      "the message is larger than SQS's limit of 1 MiB. Shorten or split it.",
+    );
   });
 }
 
-const lineAt = (text: string, offset: number): number =>
-  text.slice(0, offset).split(/\r\n?|\n/).length;
+const looksWrapped = ({ fields = [] }: Span): boolean =>
+  fields.length === 2 &&
+  fields
+    .map(({ name }) => name)
+    .toSorted()
+    .join() === "attributes,body";
 
-/** Never replaces a character: an event must arrive as it was written. */
-function decode(file: string, given: string | undefined, onNote: (note: string) => void): string {
-  const bytes = readBytes(file);
-  const encoding = given ?? unicodeEncodingOf(bytes);
-  const text = decodeStrictly(bytes, encoding);
-  if (text !== undefined) return text;
-  const lossy = new TextDecoder(encoding).decode(bytes);
-  // Many byte sequences are valid Shift_JIS. It is assumed only if the text has kana in Shift_JIS,
-  // and none in UTF-8, which would mean a damaged UTF-8 file.
-  const japanese = given === undefined ? decodeStrictly(bytes, "shift_jis") : undefined;
-  if (japanese && KANA.test(japanese) && !KANA.test(lossy)) {
-    onNote(`${file} is read as Shift_JIS. For another encoding, use --encoding NAME.`);
-    return japanese;
+function bodyAt({ start, end }: Span, { text, invalid }: JsonFile): string {
+  const body = text.slice(start, end);
+  if (!/^[{[]/.test(body)) throw invalid(start, "not a JSON object. Fix or remove it.");
+  const refused = body.search(/[\u{fffe}\u{ffff}]/u);
+  if (refused >= 0) throw invalid(start + refused, "SQS refuses U+FFFE and U+FFFF. Remove it.");
+  return body;
+}
+
+const SHAPE =
+  'With --with-attributes, write each message as { "body": …, "attributes": { "NAME": "TEXT" } }.';
+
+function unwrap({ start, fields = [] }: Span, json: JsonFile): Message {
+  const found = new Map<string, Span>();
+  for (const { name, value } of fields) {
+    // Skipping a field such as "headers" would test the message without its attributes.
+    if ((name !== "body" && name !== "attributes") || found.has(name)) {
+      throw json.invalid(
+        value.start,
+        `the field "${printable(name, 50)}" is not expected. ${SHAPE}`,
+      );
+    }
+    found.set(name, value);
   }
-  throw new UsageError(
-    `${file}:${lineAt(lossy, lossy.indexOf("\u{fffd}"))}: not valid ${encoding}. Save the file as UTF-8, or name its encoding: --encoding shift_jis, euc-jp or windows-1252.`,
-  );
+  const body = found.get("body");
+  if (body === undefined) throw json.invalid(start, `there is no body. ${SHAPE}`);
+  const attributes = found.get("attributes");
+  return {
+    ...toMessage(json.text[body.start] === '"' ? textAt(body, json) : bodyAt(body, json)),
+    ...(attributes && { messageAttributes: attributesAt(attributes, json) }),
+  };
 }
 
-const KANA = /[ぁ-ヶー]{2}/;
-
-/** By the byte order mark. Without one, by the zero byte of the first character, which is ASCII. */
-function unicodeEncodingOf([first, second]: Buffer): string {
-  if ((first === 0xff && second === 0xfe) || second === 0) return "UTF-16LE";
-  if ((first === 0xfe && second === 0xff) || first === 0) return "UTF-16BE";
-  return "UTF-8";
+/** A body that is given as a string need not be JSON: `decode` may read it. */
+function textAt({ start, end }: Span, { text, invalid }: JsonFile): string {
+  const body: string = JSON.parse(text.slice(start, end));
+  if (body !== "" && !textFault(body)) return body;
+  throw invalid(start, "the body is empty, or has a character that SQS refuses. Fix or remove it.");
 }
 
-function decodeStrictly(bytes: Buffer, encoding: string): string | undefined {
+function attributesAt({ start, end }: Span, { text, invalid }: JsonFile) {
+  const given = parseJson(text.slice(start, end)) ?? {};
+  if (!isJsonObject(given)) throw invalid(start, `the attributes are not an object. ${SHAPE}`);
   try {
-    return new TextDecoder(encoding, { fatal: true }).decode(bytes);
+    return toAttributes(given);
   } catch (error) {
-    if (!(error instanceof RangeError)) return undefined;
-    throw new UsageError(`--encoding takes a name such as shift_jis or euc-jp, not "${encoding}"`);
-  }
-}
-
-function readBytes(file: string): Buffer {
-  try {
-    return readFileSync(file);
-  } catch (error) {
-    throw new UsageError(`--input ${file} cannot be read: ${messageOf(error)}`);
+    throw invalid(start, `${messageOf(error)}.`);
   }
 }

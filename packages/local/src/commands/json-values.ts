@@ -6,6 +6,8 @@ export interface Span {
   end: number;
   /** Set for an array. */
   readonly elements?: Span[];
+  /** Set for an object at the top, or directly inside another value at the top. */
+  readonly fields?: { readonly name: string; readonly value: Span }[];
 }
 
 export interface JsonFault {
@@ -58,6 +60,7 @@ export function findJsonValues(text: string): readonly Span[] | JsonFault {
 
   for (;;) {
     const parent = open.at(-1);
+    let name = "";
     if (parent === undefined) {
       take(SEPARATOR);
       if (offset === text.length) return values;
@@ -71,7 +74,9 @@ export function findJsonValues(text: string): readonly Span[] | JsonFault {
       if (offset > parent.start + 1 && !takeMark(",")) return fault(`"," or "${closing}"`);
       take(SPACE);
       if (!parent.elements) {
+        const nameStart = offset;
         if (!takeString()) return fault(expectedOr("a name in double quotes"));
+        if (parent.fields) name = JSON.parse(text.slice(nameStart, offset));
         if (!takeMark(":")) return fault('":"');
         take(SPACE);
       }
@@ -80,10 +85,12 @@ export function findJsonValues(text: string): readonly Span[] | JsonFault {
       start: offset,
       end: offset,
       ...(text[offset] === "[" && { elements: [] }),
+      ...(text[offset] === "{" && open.length < 2 && { fields: [] }),
     };
     if (take(/[{[]/y)) open.push(span);
     else if (takeString() || take(SCALAR)) span.end = offset;
     else return fault(expectedOr("a value"));
     (parent ? parent.elements : values)?.push(span);
+    parent?.fields?.push({ name, value: span });
   }
 }

@@ -14,7 +14,7 @@ import {
   waitingEvents,
   writesDeadLetters,
 } from "../system/ledger.ts";
-import { sendMessages, toMessage, withCopies } from "../system/producer.ts";
+import { sendMessages, withCopies } from "../system/producer.ts";
 import type { System } from "../system/system.ts";
 import type { Flags } from "./flags.ts";
 import { readInput } from "./input.ts";
@@ -28,8 +28,8 @@ const DEMO_MESSAGES = 100;
  *
  * @throws UsageError if there is neither
  */
-export function messagesOf({ input, encoding }: Flags, { demo }: App): readonly Message[] {
-  if (input !== undefined) return readInput(input, encoding, print).map(toMessage);
+export function messagesOf(flags: Flags, { demo }: App): readonly Message[] {
+  if (flags.input !== undefined) return readInput(flags.input, flags, print);
   if (demo === undefined) {
     throw new UsageError(
       "There is nothing to send. Add --input FILE, with one JSON object per line.",

@@ -8,6 +8,7 @@ import { startDemo } from "../system/producer.ts";
 import { type System, type SystemSettings, startSystem } from "../system/system.ts";
 import { type Flags, parseFlags, usage } from "./flags.ts";
 import { messagesIn, messagesOf, runOnce, Stuck } from "./once.ts";
+import { readRows } from "./rows.ts";
 import { brokenGuarantees, formatSummary } from "./summary.ts";
 import {
   formatRows,
@@ -128,6 +129,7 @@ async function start(app: App, flags: Flags, bundler: Program["bundler"]): Promi
     engineCacheDirectory: resolve(".todoke/engines"),
     fresh: flags.fresh,
     migrate: flags.migrate,
+    rows: readRows(flags, app.tables, print),
     fifo: flags.fifo || app.fifo === true,
     port: flags.once ? flags.port : (flags.port ?? PORT),
     bundler,

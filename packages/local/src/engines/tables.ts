@@ -71,7 +71,7 @@ export async function createTables(
   }
 }
 
-const isRefusal = (error: unknown): error is Error =>
+export const isRefusal = (error: unknown): error is Error =>
   error instanceof DynamoDBServiceException && error.$fault === "client";
 
 async function describe(

@@ -4,7 +4,7 @@ import { SendMessageBatchCommand, type SQSClient } from "@aws-sdk/client-sqs";
 import type { SendBody, SentEvents } from "@todoke/api/contract";
 import { inBatches } from "@todoke/core/base/batches";
 import { limits } from "@todoke/core/base/limits";
-import { utf8Bytes } from "@todoke/core/base/text";
+import { messageBytes, toSdkAttributes } from "@todoke/core/messages/attributes";
 import type { Message } from "../base/app.ts";
 import type { System } from "./system.ts";
 
@@ -24,12 +24,13 @@ export async function sendMessages(
   const batches = inBatches(messages, {
     maxEntries: limits.queueBatchEntries,
     maxBytes: limits.queueMessageBytes,
-    bytesOf: ({ body }) => utf8Bytes(body),
+    bytesOf: (message) => messageBytes({ messageAttributes: {}, ...message }),
   });
   for (const batch of batches) {
-    const Entries = batch.map(({ body, group }, index) => ({
+    const Entries = batch.map(({ body, group, messageAttributes }, index) => ({
       Id: String(index),
       MessageBody: body,
+      MessageAttributes: messageAttributes && toSdkAttributes(messageAttributes),
       ...(fifo ? { MessageGroupId: group, MessageDeduplicationId: randomUUID() } : {}),
     }));
     const { Failed = [] } = await sqs.send(new SendMessageBatchCommand({ QueueUrl, Entries }));

@@ -15,6 +15,7 @@ import { type LocalAws, startAws } from "../engines/aws.ts";
 import { type CloudWatch, startCloudWatch } from "../engines/cloudwatch.ts";
 import type { Queue } from "../engines/messaging.ts";
 import { providePostgres } from "../engines/postgres.ts";
+import { type GivenRow, storeRows } from "../engines/rows.ts";
 import { createTables, deleteExpired } from "../engines/tables.ts";
 import { releaseOrphanedClaims } from "../lambda/claims.ts";
 import { componentLink, handlerEnvironment, inboxOf } from "../lambda/environment.ts";
@@ -52,6 +53,8 @@ export interface SystemSettings extends Pauses {
   readonly sweepIntervalSeconds: number;
   /** A shell command that runs the app's Postgres migrations before the functions start. */
   readonly migrate?: string | undefined;
+  /** Are stored before the functions start. */
+  readonly rows?: readonly GivenRow[];
   /** Reloads the functions when their sources change. @default false */
   readonly watch?: boolean;
   /** Tests pass one that reuses bundles. @default bundleFunctions */
@@ -131,6 +134,7 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
   );
   const { messaging, gateway, clients } = aws;
   await createTables(clients.dynamodb, tables, onProblem);
+  await storeRows(clients.dynamodb, tables, settings.rows ?? [], onProblem);
   await registerSubscriberInboxes(aws, subscriberNames);
   if (settings.fresh && aws.dynamodb.kind === "external") {
     onProblem(`--fresh does not delete tables in your own DynamoDB at ${aws.dynamodb.url}.`);
