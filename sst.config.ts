@@ -21,7 +21,13 @@ export default $config({
     await import("./infra/version.ts");
     const { events } = await import("./infra/events.ts");
     await import("./infra/subscribers.ts");
+    const { server } = await import("./infra/server.ts");
     if ($dev) await import("./infra/dev.ts");
-    return { dashboard: events.url, sendEventsTo: events.queue.url, subscribeTo: events.topic.arn };
+    return {
+      dashboard: events.url,
+      sendEventsTo: events.queue.url,
+      subscribeTo: events.topic.arn,
+      api: server.url,
+    };
   },
 });

@@ -42,6 +42,12 @@ export function demoMessage(number: number, now: number, random: Random): DemoMe
   return { body: JSON.stringify(order), group: customerId.slice(0, 5) };
 }
 
+/** The body of a made-up request of the shop's webhook. @param now epoch milliseconds */
+export const demoWebhook = (now: number) => ({
+  type: "order.paid",
+  data: { orderId: `DEMO-${now.toString(36)}`, yen: 4_950 },
+});
+
 /** Damages a message in a random way, so that it becomes a dead letter. */
 export function malformed({ body, group }: DemoMessage, random: Random): DemoMessage {
   const ways = [

@@ -1,3 +1,4 @@
+import { createDecipheriv } from "node:crypto";
 import { copyFileSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -81,7 +82,7 @@ describe("production", () => {
 
   test("grants single actions, in roles that only AWS services can assume", () => {
     const roles = ofType(production.resources, "iam/role:Role");
-    expect(roles).toHaveLength(5);
+    expect(roles).toHaveLength(6);
     for (const { name, inputs } of roles) {
       expect(JSON.stringify(inputs.assumeRolePolicy), name).not.toContain("AWS");
       for (const { actions, resources } of statementsOf(inputs)) {
@@ -92,10 +93,26 @@ describe("production", () => {
   });
 
   test("serves the dashboard only through CloudFront, without Lambda@Edge", () => {
-    const [url] = ofType(production.resources, "lambda/functionUrl:FunctionUrl");
+    const urls = ofType(production.resources, "lambda/functionUrl:FunctionUrl");
+    const url = urls.find(({ name }) => name.startsWith("EventsApi"));
     expect(url?.inputs).toMatchObject({ authorizationType: "AWS_IAM" });
     const [distribution] = ofType(production.resources, "cloudfront/distribution:Distribution");
     expect(distribution?.inputs.defaultCacheBehavior.lambdaFunctionAssociations).toEqual([]);
+  });
+
+  test("deploys the example's API before its secret is set, and gives that no value", () => {
+    expect(production.said).toContain("api: https://server");
+    // SST stores a function's links beside its bundle, encrypted.
+    const { inputs } = find(production.resources, "lambda/function:Function", "ServerFunction");
+    const { SST_KEY, SST_KEY_FILE } = inputs.environment.variables;
+    const file = readFileSync(join(app, ".sst/artifacts/Server-src", SST_KEY_FILE));
+    const decipher = createDecipheriv(
+      "aes-256-gcm",
+      Buffer.from(SST_KEY, "base64"),
+      Buffer.alloc(12),
+    );
+    const links = JSON.parse(String(decipher.update(file.subarray(0, -16))));
+    expect(links.ShopWebhookSecret.value).toBe("");
   });
 
   test("does not let CloudFront cache errors", () => {
@@ -123,7 +140,7 @@ describe("production", () => {
 
   test("reserves no concurrency, which a new account would refuse", () => {
     const functions = ofType(production.resources, "lambda/function:Function");
-    expect(functions).toHaveLength(4);
+    expect(functions).toHaveLength(5);
     for (const { inputs } of functions) {
       expect(inputs).not.toHaveProperty("reservedConcurrentExecutions");
     }
@@ -142,10 +159,14 @@ describe("a personal stage, as `sst dev` makes it", () => {
     expect(personal.said).toContain("dashboard: https://eventsapi");
   });
 
-  test("runs consumer and subscriber locally, with every credential provider", () => {
+  test("runs the app's functions locally, and those of Todoke with every credential provider", () => {
     const functions = personal.resources.filter(({ outputs }) => outputs._live);
-    expect(functions.map(({ name }) => name).sort()).toEqual(["EventsConsumer", "Subscriber"]);
-    for (const { outputs } of functions) {
+    expect(functions.map(({ name }) => name).sort()).toEqual([
+      "EventsConsumer",
+      "Server",
+      "Subscriber",
+    ]);
+    for (const { outputs } of functions.filter(({ name }) => name !== "Server")) {
       expect(outputs._live).toMatchObject({ properties: { esbuild: { external: [] } } });
     }
   });

@@ -12,7 +12,7 @@ process.chdir(join(import.meta.dirname, "../../.."));
 const { resolve } = createRequire(import.meta.url);
 const outDirectory = mkdtempSync(join(tmpdir(), "todoke-bundle-"));
 try {
-  const names = ["consumer", "sweeper", "subscriber", "api", "slack"];
+  const names = ["consumer", "sweeper", "subscriber", "api", "slack", "server"];
   const entries = names.map((name) => [name, resolve(`@todoke/functions/${name}`)]);
   const bundles = await bundleHandlers(Object.fromEntries(entries), { outDirectory });
   for (const [name, { bytes, inputs }] of Object.entries(bundles)) {

@@ -1,5 +1,5 @@
 import { createRequire } from "node:module";
-import { demoMessage, malformed } from "@todoke/domain/demo";
+import * as demo from "@todoke/domain/demo";
 import { tables } from "@todoke/domain/tables";
 import type { App } from "@todoke/local/base/app";
 
@@ -12,5 +12,13 @@ export const domain = {
   sweeper: own("sweeper"),
   subscribers: { Subscriber: own("subscriber") },
   tables,
-  demo: { message: demoMessage, malformed },
+  demo: { message: demo.demoMessage, malformed: demo.malformed },
 } satisfies App;
+
+interface DemoExports {
+  readonly demoMessage: unknown;
+  /** A domain need not have webhooks. */
+  readonly demoWebhook?: (now: number) => object;
+}
+
+export const { demoWebhook }: DemoExports = demo;

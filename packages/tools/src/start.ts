@@ -2,6 +2,7 @@ import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { type App, identityOf } from "@todoke/local/base/app";
 import { buildVersion } from "@todoke/local/build-version";
+import type { Program } from "@todoke/local/commands/run";
 
 const repository = resolve(import.meta.dirname, "../../..");
 
@@ -19,4 +20,6 @@ async function app(stage: string): Promise<App> {
 }
 
 const page = () => buildPage(resolve(".todoke/dashboard"));
-await run({ command: "npm start", app, page }, process.argv.slice(2));
+const server: Program["server"] = async (system, demo) =>
+  (await import("./server.ts")).startServer(system, demo);
+await run({ command: "npm start", app, page, server }, process.argv.slice(2));

@@ -4,7 +4,7 @@ import { version } from "@todoke/core/base/version";
 import { type App, defaultIdentity } from "../base/app.ts";
 import { UsageError } from "../base/usage-error.ts";
 import { waitingEvents } from "../system/ledger.ts";
-import { startDemo } from "../system/producer.ts";
+import { type Demo, startDemo } from "../system/producer.ts";
 import { type System, type SystemSettings, startSystem } from "../system/system.ts";
 import { type Flags, parseFlags, usage } from "./flags.ts";
 import { messagesIn, messagesOf, runOnce, Stuck } from "./once.ts";
@@ -59,6 +59,14 @@ export interface Program extends Pick<SystemSettings, "bundler"> {
   app(stage: string): Promise<App>;
   /** Resolves to the folder of the built page. */
   page(): Promise<string>;
+  /** Starts the app's own server, if this command runs it. `--once` does not. */
+  readonly server?: (system: System, demo: Demo | undefined) => Promise<AppServer>;
+}
+
+export interface AppServer {
+  /** Printed below the dashboard's URL. */
+  readonly rows: readonly Row[];
+  stop(): void;
 }
 
 /**
@@ -168,7 +176,8 @@ async function once(flags: Flags, app: App, { command, bundler }: Program): Prom
   return brokenGuarantees(summary).length === 0 ? 0 : 1;
 }
 
-async function live(flags: Flags, app: App, { page, bundler }: Program): Promise<number> {
+async function live(flags: Flags, app: App, program: Program): Promise<number> {
+  const { page, bundler } = program;
   system = await start({ ...app, alerts: app.alerts ?? {} }, flags, bundler);
   // Loaded late, because it doubles the load time and `--once` does not need it.
   const { startWeb } = await import("../web/web.ts");
@@ -184,9 +193,11 @@ async function live(flags: Flags, app: App, { page, bundler }: Program): Promise
   system.onAlert(printAlerts(web.url));
   // Its last run may be long ago, and the overview would report it as late.
   system.sweeper.run().catch(() => {});
+  const server = await program.server?.(system, demo);
   const rows: readonly Row[] = [
     ["Dashboard", web.url],
     ...Object.entries(web.tokens),
+    ...(server?.rows ?? [["Your server", "npx todoke exec -- COMMAND  runs it with all links"]]),
     [
       "AWS endpoint",
       `http://127.0.0.1:${gateway.port}  for SQS, SNS and DynamoDB; any credentials`,
@@ -220,6 +231,7 @@ async function live(flags: Flags, app: App, { page, bundler }: Program): Promise
     await wait(1_000, undefined, { signal: ending.signal }).catch(() => {});
   }
   process.stdout.write("\nStopping. Queued messages are kept for the next start.\n");
+  server?.stop();
   await demo?.stop();
   await web.stop();
   return 0;

@@ -1,5 +1,7 @@
+import { createHmac } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
+import { demoWebhook } from "@todoke/tools/domain";
 import { describe, expect, test } from "vitest";
 import { freeAddress } from "../../src/engines/dynamodb.ts";
 import { type Command, npm, start, stateDirectory } from "./command.ts";
@@ -30,6 +32,34 @@ describe("npm start leaves no process and no port behind", () => {
       await expect(fetch(`http://127.0.0.1:${one}`)).rejects.toThrow("fetch failed");
     }
   });
+});
+
+test("npm start runs the example's API, and shows the events of its webhook", async () => {
+  const [port, page] = [await freePort(), await freePort()];
+  const command = npm(`start --port ${port} --dashboard-port ${page}`, await stateDirectory());
+  await isUp(command);
+  const [, url = "", secret = ""] = /Webhook +(\S+) .* whsec_(\S+)/.exec(command.output()) ?? [];
+  const post = async (key: string) => {
+    const [id, seconds, body] = ["msg_1", Math.floor(Date.now() / 1_000), '{"type":"unknown"}'];
+    const hmac = createHmac("sha256", Buffer.from(key, "base64")).update(
+      `${id}.${seconds}.${body}`,
+    );
+    const headers = {
+      "webhook-id": id,
+      "webhook-timestamp": String(seconds),
+      "webhook-signature": `v1,${hmac.digest("base64")}`,
+    };
+    return (await fetch(url, { method: "POST", headers, body })).status;
+  };
+  expect([await post("b3RoZXI="), await post(secret)]).toEqual([401, 200]);
+  await expect.poll(command.output, { timeout: 60_000 }).toMatch(/Dead letter.*shop\.unknown/);
+  if (demoWebhook) {
+    const events = async () => (await fetch(`http://localhost:${page}/api/v1/events`)).text();
+    await expect.poll(events, { timeout: 60_000 }).toContain('"event_id":"shop/');
+  }
+  command.interrupt();
+  await command.ended();
+  await expect.poll(() => fetch(url).catch(() => "closed")).toBe("closed");
 });
 
 test("a problem that needs action is printed as an alert, with its link", async () => {
