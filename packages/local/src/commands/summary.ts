@@ -27,7 +27,7 @@ export function brokenGuarantees(summary: Summary): readonly string[] {
 export function formatSummary(summary: Summary, logFile: string, command: string): string {
   const { sent, recorded, writtenTwice, announced, announcements, handled, handledTwice } = summary;
   const { pending, parked, skipped, superseded, ignored, letters, redriven, crashes } = summary;
-  const { withoutNotification, sentBySubscribers, undelivered } = summary;
+  const { withoutNotification, sentBySubscribers, undelivered, rolledBack } = summary;
   const more = (count: number, what: string) => (count > 0 ? `; ${count} ${what}` : "");
   const list = (counts: Readonly<Record<string, number>>) =>
     Object.entries(counts)
@@ -53,6 +53,7 @@ export function formatSummary(summary: Summary, logFile: string, command: string
     skipped > 0 && ["duplicates", `${skipped} skipped`],
     superseded > 0 && ["superseded", `${counted(superseded, "event")}, by newer ones`],
     ignored > 0 && ["ignored", String(ignored)],
+    rolledBack > 0 && ["rolled back", `${counted(rolledBack, "message")}, sent without a commit`],
     ["dead letters", letters === 0 ? "0" : `${letters}: ${list(summary.deadLetters)}`],
     redriven > 0 && ["redriven", `${counted(redriven, "dead letter")}, after the crashes`],
     ["lost", String(summary.lost)],

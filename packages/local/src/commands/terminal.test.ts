@@ -16,6 +16,19 @@ test("an event that waits is not printed as a failure, and routine retries are n
   ]);
 });
 
+test("a rollback is printed in a plain line, and waiting for a commit is not", () => {
+  const write = vi.spyOn(process.stderr, "write").mockReturnValue(true);
+  onTestFinished(() => write.mockRestore());
+  const print = printFailures("functions.log");
+  const message = { service: "consumer", message_id: "1", receive_count: 1 };
+  const order = { ...message, event_type: "order.placed", event_id: "O-1" };
+  print({ ...order, outcome: "given-back", why: "not_committed" });
+  print({ ...order, outcome: "rolled-back" });
+  expect(write.mock.calls).toEqual([
+    [expect.stringContaining("Rolled back order.placed O-1: the transaction that sent it did not")],
+  ]);
+});
+
 test("a function that cannot start is printed once, and again after a reload", () => {
   const write = vi.spyOn(process.stderr, "write").mockReturnValue(true);
   onTestFinished(() => write.mockRestore());

@@ -50,8 +50,10 @@ export function printProblems(): (problem: string, error?: unknown) => void {
   };
 }
 
+const ROLLED_BACK = "the transaction that sent it did not commit, so it is not handled";
+
 /**
- * Prints the cause of dead letters and of retries, with the file and line that the
+ * Prints rollbacks, and the cause of dead letters and of retries with the file and line that the
  * function logged. Within 30 seconds each cause is printed once, and at most 20 causes in all.
  */
 export function printFailures(logFile: string): (outcome: EventOutcome) => void {
@@ -59,22 +61,23 @@ export function printFailures(logFile: string): (outcome: EventOutcome) => void 
   let windowStart = 0;
   return ({ service, outcome, event_id, event_type, reason, detail, why, error, claimed }) => {
     const isDeadLetter = outcome === "dead-lettered";
+    const isRolledBack = outcome === "rolled-back";
     // Waiting for another process is routine.
     const isFailure =
       why !== "row_changed" && error && !claimed && !error.includes("TransactionConflict");
-    if (!isDeadLetter && !(outcome === "given-back" && isFailure)) return;
+    if (!isDeadLetter && !isRolledBack && !(outcome === "given-back" && isFailure)) return;
     if (Date.now() - windowStart > WINDOW_MILLISECONDS) {
       printed.clear();
       windowStart = Date.now();
     }
-    const cause = [reason, detail ?? error].filter(Boolean).join(": ");
+    const cause = isRolledBack ? ROLLED_BACK : [reason, detail ?? error].filter(Boolean).join(": ");
     const key = `${service} ${event_type} ${cause}`;
     if (printed.has(key) || printed.size > MAX_FAILURES) return;
     printed.add(key);
     if (printed.size > MAX_FAILURES) return print(`More failures are in ${logFile}`);
     const who = service === "consumer" ? "The consumer" : `Subscriber ${service}`;
     const retry = why === "not_yet" ? "Waiting" : `${who} will retry`;
-    const what = isDeadLetter ? "Dead letter" : retry;
+    const what = isRolledBack ? "Rolled back" : isDeadLetter ? "Dead letter" : retry;
     const subject = [what, event_type, event_id].filter(Boolean).join(" ");
     printLogged(`${subject}: ${cause}`);
   };

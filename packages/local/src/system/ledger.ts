@@ -42,6 +42,8 @@ export interface Account {
   readonly superseded: number;
   /** Messages, or events of a message, that the consumer is set to ignore. */
   readonly ignored: number;
+  /** Messages that were sent in a Postgres transaction that did not commit. */
+  readonly rolledBack: number;
   /** Open dead letters by reason, most frequent first, and their total. */
   readonly deadLetters: Readonly<Record<string, number>>;
   readonly letters: number;
@@ -122,6 +124,7 @@ export function keepLedger(system: System) {
         skipped: having("skipped").length,
         superseded: idsHaving("superseded").difference(writes.recorded).size,
         ignored: having("ignored").length,
+        rolledBack: having("rolled-back").length,
         deadLetters: Object.fromEntries(reasons),
         letters: open.length,
         redriven: deliveries.redriven,
