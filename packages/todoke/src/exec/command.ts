@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { messageOf, UsageError } from "@todoke/local/base/usage-error";
-import { runChild } from "./child.ts";
+import { runChild } from "@todoke/local/commands/child";
 import { localVariables, withoutAccount } from "./variables.ts";
 
 const usage = `Runs your own server or script against the local system of todoke start.

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { constants } from "node:os";
 import { delimiter } from "node:path";
 import { isatty } from "node:tty";
-import { messageOf } from "@todoke/local/base/usage-error";
+import { messageOf } from "../base/usage-error.ts";
 
 /**
  * Runs a command with this process's input and output, and passes signals on to it.
