@@ -385,6 +385,9 @@ importers:
       '@todoke/domain':
         specifier: workspace:*
         version: link:../orders
+      '@todoke/postgres':
+        specifier: workspace:*
+        version: link:../postgres
       hono:
         specifier: 'catalog:'
         version: 4.13.27

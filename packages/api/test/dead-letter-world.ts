@@ -13,12 +13,12 @@ import { runJobs } from "@todoke/api/scheduled/jobs";
 import { dryRun } from "@todoke/core/consumer/dry-run";
 import { ownTables } from "@todoke/core/dynamodb/tables";
 import { deleteExpired } from "@todoke/local/engines/tables";
-import { startApiWorld } from "@todoke/testing/api-world";
+import { type ApiWorldOptions, startApiWorld } from "@todoke/testing/api-world";
 import { order } from "@todoke/testing/domain";
 
 /** The API's test world, with the steps that tests of dead letters share. */
-export async function startDeadLetterWorld({ fifo = false } = {}) {
-  const world = await startApiWorld({ fifo });
+export async function startDeadLetterWorld(options: ApiWorldOptions = {}) {
+  const world = await startApiWorld(options);
   const { context, messaging, time } = world;
   const { dynamodb, sqs } = world.owner;
   const list = async (query = ""): Promise<DeadLetter[]> =>

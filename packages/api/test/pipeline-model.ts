@@ -171,6 +171,7 @@ export function createModel(options: Options = {}) {
       subscriberReaders: new Map(),
       recurring: recurringOf(minutes.slice(-10)),
       ignoresSince: undefined,
+      rolledBackSince: undefined,
       alertError: undefined,
       missing: [],
     });

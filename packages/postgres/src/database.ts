@@ -9,10 +9,13 @@ export type WriteRows = (tx: never) => unknown;
 export const ISOLATION_LEVELS = ["read committed", "repeatable read", "serializable"] as const;
 export type IsolationLevel = (typeof ISOLATION_LEVELS)[number];
 
+/** Sends a statement of Todoke. @returns the rows */
+export type Query = (text: string) => PromiseLike<readonly unknown[]>;
+
 /** The transaction of one event. */
 export interface TransactionRequest {
   readonly component: string;
-  /** Without it, the transaction only tests the database. */
+  /** Without it, the transaction only reads, or tests the database. */
   readonly receipt: SqlReceipt | undefined;
   readonly milliseconds: number;
   readonly isolationLevel?: IsolationLevel | undefined;
@@ -28,6 +31,7 @@ export type Work = (
   existing: SqlReceipt | undefined,
   run: (writeRows: WriteRows) => Promise<unknown>,
   notifications: Notifications,
+  query: Query,
 ) => Promise<string | undefined>;
 
 /** Postgres as the recorder sees it. connect.ts implements it, and the lab simulates it. */

@@ -1,5 +1,7 @@
 import { currentCaller } from "./attempt.ts";
+import { type SenderDatabase, senderDatabase } from "./commits.ts";
 import { connect } from "./connect.ts";
+import type { Database } from "./database.ts";
 import { type Gate, intercept, watchBuilders } from "./gate.ts";
 import { gateClient } from "./pg-client.ts";
 import { guardPool } from "./pool.ts";
@@ -9,6 +11,10 @@ import { type SqlTransaction, sqlWrite, type TransactionOptions } from "./write.
 
 interface DrizzleTransaction {
   execute(text: string): PromiseLike<unknown>;
+}
+
+interface Drizzle<Tx> {
+  transaction(body: (tx: Tx) => Promise<void>): Promise<unknown>;
 }
 
 /**
@@ -23,17 +29,31 @@ interface DrizzleTransaction {
  *   }),
  */
 export function transaction<Tx extends DrizzleTransaction, Result = unknown>(
-  db: { transaction(body: (tx: Tx) => Promise<void>): Promise<unknown> },
+  db: Drizzle<Tx>,
   writeRows: (tx: Tx) => Result,
   options?: TransactionOptions,
 ): SqlTransaction<Awaited<Result>> {
+  return sqlWrite(databaseOf(db), writeRows, options);
+}
+
+/**
+ * For `createConsumer`: the database in whose transactions producers call `send` with `tx`.
+ *
+ * @example
+ * createConsumer({ events: [orderPlaced], database: database(db) });
+ */
+export function database<Tx extends DrizzleTransaction>(db: Drizzle<Tx>): SenderDatabase {
+  return senderDatabase(databaseOf(db));
+}
+
+function databaseOf<Tx extends DrizzleTransaction>(db: Drizzle<Tx>): Database {
   // withReplicas() wraps the database that takes the writes.
   const primary = Object(db).$primary ?? db;
   const client = Object(primary.$client);
   if ("idleCount" in client) guardPool(client);
   const isPostgresJs = "unsafe" in client;
   const isSingleClient = "connectionParameters" in client;
-  const database = connect<Tx>(db, {
+  return connect<Tx>(db, {
     transaction(body, isolationLevel) {
       // On a single Client, all transactions would share one session, and so one gate.
       const own = isSingleClient
@@ -57,7 +77,6 @@ export function transaction<Tx extends DrizzleTransaction, Result = unknown>(
         : undefined,
     port: [client.options?.port].flat()[0],
   });
-  return sqlWrite(database, writeRows, options);
 }
 
 /** All builders of a transaction, also nested and relational ones, use the client of its session. */

@@ -1,5 +1,7 @@
 import { CompiledQuery, type Kysely, type Transaction } from "kysely";
+import { type SenderDatabase, senderDatabase } from "./commits.ts";
 import { connect } from "./connect.ts";
+import type { Database } from "./database.ts";
 import { type Gate, intercept, watchBuilders } from "./gate.ts";
 import { type SqlTransaction, sqlWrite, type TransactionOptions } from "./write.ts";
 
@@ -19,7 +21,21 @@ export function transaction<Tables, Result = unknown>(
   writeRows: (tx: Transaction<Tables>) => Result,
   options?: TransactionOptions,
 ): SqlTransaction<Awaited<Result>> {
-  const database = connect<Transaction<Tables>>(db, {
+  return sqlWrite(databaseOf(db), writeRows, options);
+}
+
+/**
+ * For `createConsumer`: the database in whose transactions producers call `send` with `tx`.
+ *
+ * @example
+ * createConsumer({ events: [orderPlaced], database: database(db) });
+ */
+export function database<Tables>(db: Kysely<Tables>): SenderDatabase {
+  return senderDatabase(databaseOf(db));
+}
+
+function databaseOf<Tables>(db: Kysely<Tables>): Database {
+  return connect<Transaction<Tables>>(db, {
     transaction: (body, level) =>
       (level ? db.transaction().setIsolationLevel(level) : db.transaction()).execute(body),
     query: async (tx, text) =>
@@ -35,7 +51,6 @@ export function transaction<Tables, Result = unknown>(
     },
     warning: { code: "pool_not_guarded" },
   });
-  return sqlWrite(database, writeRows, options);
 }
 
 function watchWrites(tx: object, gate: Gate): object {

@@ -1,6 +1,8 @@
 import { DefinitionFault } from "@todoke/core/base/errors";
 import type { Pool, PoolClient } from "pg";
+import { type SenderDatabase, senderDatabase } from "./commits.ts";
 import { connect } from "./connect.ts";
+import type { Database } from "./database.ts";
 import { mistakes } from "./messages.ts";
 import { gateClient } from "./pg-client.ts";
 import { guardPool } from "./pool.ts";
@@ -28,13 +30,27 @@ export function transaction<Result = unknown>(
   writeRows: (tx: PoolClient) => Result,
   options?: TransactionOptions,
 ): SqlTransaction<Awaited<Result>> {
+  return sqlWrite(databaseOf(pool), writeRows, options);
+}
+
+/**
+ * For `createConsumer`: the database in whose transactions producers call `send` with `tx`.
+ *
+ * @example
+ * createConsumer({ events: [orderPlaced], database: database(pool) });
+ */
+export function database(pool: Pool): SenderDatabase {
+  return senderDatabase(databaseOf(pool));
+}
+
+function databaseOf(pool: Pool): Database {
   if (!("connect" in pool)) throw new DefinitionFault(mistakes.noTransactions);
   if (!("idleCount" in pool)) {
     throw new DefinitionFault(
       "A Client cannot reconnect. Pass new Pool({ max: 1 }) to transaction()",
     );
   }
-  const database = connect<Session>(guardPool(pool), {
+  return connect<Session>(guardPool(pool), {
     async transaction(body, level) {
       const client = await pool.connect();
       try {
@@ -59,5 +75,4 @@ export function transaction<Result = unknown>(
         },
       }),
   });
-  return sqlWrite(database, writeRows, options);
 }

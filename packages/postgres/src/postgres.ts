@@ -1,6 +1,8 @@
 import { DefinitionFault } from "@todoke/core/base/errors";
 import type { Sql, TransactionSql } from "postgres";
+import { type SenderDatabase, senderDatabase } from "./commits.ts";
 import { connect } from "./connect.ts";
+import type { Database } from "./database.ts";
 import { mistakes } from "./messages.ts";
 import { gateSql, stopAfterDisconnect } from "./postgres-js.ts";
 import { type SqlTransaction, sqlWrite, type TransactionOptions } from "./write.ts";
@@ -21,8 +23,22 @@ export function transaction<Types extends Record<string, unknown>, Result = unkn
   writeRows: (tx: TransactionSql<Types>) => Result,
   options?: TransactionOptions,
 ): SqlTransaction<Awaited<Result>> {
+  return sqlWrite(databaseOf(sql), writeRows, options);
+}
+
+/**
+ * For `createConsumer`: the database in whose transactions producers call `send` with `tx`.
+ *
+ * @example
+ * createConsumer({ events: [orderPlaced], database: database(sql) });
+ */
+export function database<Types extends Record<string, unknown>>(sql: Sql<Types>): SenderDatabase {
+  return senderDatabase(databaseOf(sql));
+}
+
+function databaseOf<Types extends Record<string, unknown>>(sql: Sql<Types>): Database {
   if (!("begin" in sql)) throw new DefinitionFault(mistakes.noTransactions);
-  const database = connect<TransactionSql<Types>>(sql, {
+  return connect<TransactionSql<Types>>(sql, {
     transaction: (body, level) =>
       sql.begin(level ? `isolation level ${level}` : "", stopAfterDisconnect(body)),
     query: (tx, text) => tx.unsafe(text),
@@ -30,5 +46,4 @@ export function transaction<Types extends Record<string, unknown>, Result = unkn
     needsOwnCommit: true,
     port: sql.options.port[0],
   });
-  return sqlWrite(database, writeRows, options);
 }

@@ -1,4 +1,6 @@
+import { type SenderDatabase, senderDatabase } from "./commits.ts";
 import { connect } from "./connect.ts";
+import type { Database } from "./database.ts";
 import type { Gate } from "./gate.ts";
 import { isWrite } from "./sql-text.ts";
 import { type SqlTransaction, sqlWrite, type TransactionOptions } from "./write.ts";
@@ -9,6 +11,10 @@ interface PrismaTransaction {
 
 /** Longer than Todoke's own timeout. Prisma's defaults of 2 and 5 seconds would end it earlier. */
 const TIMEOUTS = { maxWait: 15_000, timeout: 15_000 };
+
+interface Prisma<Tx> {
+  $transaction(body: (tx: Tx) => Promise<void>, options?: typeof TIMEOUTS): Promise<unknown>;
+}
 
 /**
  * Writes an event's rows to Postgres exactly once, with Prisma and its driver adapter for `pg`.
@@ -23,13 +29,25 @@ const TIMEOUTS = { maxWait: 15_000, timeout: 15_000 };
  *   }),
  */
 export function transaction<Tx extends PrismaTransaction, Result = unknown>(
-  prisma: {
-    $transaction(body: (tx: Tx) => Promise<void>, options?: typeof TIMEOUTS): Promise<unknown>;
-  },
+  prisma: Prisma<Tx>,
   writeRows: (tx: Tx) => Result,
   options?: TransactionOptions,
 ): SqlTransaction<Awaited<Result>> {
-  const database = connect<Tx>(prisma, {
+  return sqlWrite(databaseOf(prisma), writeRows, options);
+}
+
+/**
+ * For `createConsumer`: the database in whose transactions producers call `send` with `tx`.
+ *
+ * @example
+ * createConsumer({ events: [orderPlaced], database: database(prisma) });
+ */
+export function database<Tx extends PrismaTransaction>(prisma: Prisma<Tx>): SenderDatabase {
+  return senderDatabase(databaseOf(prisma));
+}
+
+function databaseOf<Tx extends PrismaTransaction>(prisma: Prisma<Tx>): Database {
+  return connect<Tx>(prisma, {
     transaction: (body, level) =>
       prisma.$transaction(async (tx) => {
         if (level) await tx.$queryRawUnsafe(`set transaction isolation level ${level}`);
@@ -39,7 +57,6 @@ export function transaction<Tx extends PrismaTransaction, Result = unknown>(
     gate: gateMethods,
     warning: { code: "pool_not_guarded" },
   });
-  return sqlWrite(database, writeRows, options);
 }
 
 /** A view of `tx`, or of one of its models, whose queries pass the gate. */

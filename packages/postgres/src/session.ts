@@ -1,9 +1,8 @@
 // Keeps the settings of the app's function away from Todoke's statements and from the next event.
 // RESET ALL would be simpler, but it would also remove what the app sets when it connects.
+import type { Query } from "./database.ts";
 import type { Gate } from "./gate.ts";
 import { firstValue, literal, type Settings } from "./receipts.ts";
-
-type Query = (text: string) => PromiseLike<readonly unknown[]>;
 
 /** They decide whether Todoke can reach its table. */
 export const ACCESS_SETTINGS = ["role", "search_path"];

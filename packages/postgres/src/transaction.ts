@@ -133,6 +133,7 @@ async function runSteps<Tx>(
       start.existing ?? undefined,
       (writeRows) => write(writeRows, tx, transaction),
       notificationsIn(component, query, afterFunction),
+      query,
     ),
     abandoned,
   ]);

@@ -20,11 +20,12 @@ import {
 import { Pool } from "pg";
 import postgres from "postgres";
 import postgres3 from "postgres3";
-import { transaction as withDrizzle } from "../src/drizzle.ts";
-import { transaction as withKysely } from "../src/kysely.ts";
-import { transaction as withPg } from "../src/pg.ts";
+import type { SenderDatabase } from "../src/commits.ts";
+import { database as drizzleDatabase, transaction as withDrizzle } from "../src/drizzle.ts";
+import { database as kyselyDatabase, transaction as withKysely } from "../src/kysely.ts";
+import { database as pgDatabase, transaction as withPg } from "../src/pg.ts";
 import { guardPool } from "../src/pool.ts";
-import { transaction as withPostgres } from "../src/postgres.ts";
+import { database as postgresDatabase, transaction as withPostgres } from "../src/postgres.ts";
 import type { SqlTransaction, TransactionOptions } from "../src/write.ts";
 import { installPrisma } from "./prisma.ts";
 import type { Invoice } from "./world.ts";
@@ -39,6 +40,11 @@ export interface Client {
     body: (query: Query, build: () => void) => unknown,
     options?: TransactionOptions,
   ): SqlTransaction;
+  /** A transaction of the app itself. It commits unless `body` throws. */
+  begin(body: (tx: object, query: Query) => Promise<unknown>): Promise<unknown>;
+  /** The pool, or `db`. */
+  readonly db: object;
+  readonly database: SenderDatabase;
   /** Uses `db` instead of `tx`. */
   outside: Query;
   end(): Promise<void>;
@@ -69,6 +75,21 @@ export function openPg(url: string): Client {
           ),
         options,
       ),
+    async begin(body) {
+      const client = await pool.connect();
+      try {
+        await client.query("begin");
+        await body(client, (statement) => client.query(statement));
+        await client.query("commit");
+      } catch (error) {
+        await client.query("rollback");
+        throw error;
+      } finally {
+        client.release();
+      }
+    },
+    db: pool,
+    database: pgDatabase(pool),
     outside: (statement) => pool.query(statement),
     end: () => pool.end(),
   };
@@ -93,6 +114,9 @@ function openPostgres(url: string, connect = postgres): Client {
           ),
         options,
       ),
+    begin: (body) => db.begin((tx) => body(tx, (statement) => tx.unsafe(statement))),
+    db,
+    database: postgresDatabase(db),
     outside: (statement) => db.unsafe(statement),
     end: () => db.end({ timeout: 0 }),
   };
@@ -124,6 +148,9 @@ function openDrizzle(db: PgDatabase<PgQueryResultHKT> & { $client: Pick<Client, 
           ),
         options,
       ),
+    begin: (body) => db.transaction((tx) => body(tx, (statement) => tx.execute(statement))),
+    db,
+    database: drizzleDatabase(db),
     outside: (statement) => db.execute(statement),
     end: () => db.$client.end(),
   };
@@ -157,6 +184,12 @@ function openKysely(url: string): Client {
           ),
         options,
       ),
+    begin: (body) =>
+      db
+        .transaction()
+        .execute((tx) => body(tx, (statement) => tx.executeQuery(CompiledQuery.raw(statement)))),
+    db,
+    database: kyselyDatabase(db),
     outside: (statement) => db.executeQuery(CompiledQuery.raw(statement)),
     end: () => db.destroy(),
   };

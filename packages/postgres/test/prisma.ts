@@ -32,7 +32,7 @@ const client = `import { PrismaPg } from "@prisma/adapter-pg";
 import { Pool, type PoolConfig } from "pg";
 import { guardPool } from "../../packages/postgres/src/pool.ts";
 import type { TransactionOptions } from "../../packages/postgres/src/write.ts";
-import { transaction } from "../../packages/postgres/src/prisma.ts";
+import { database, transaction } from "../../packages/postgres/src/prisma.ts";
 import { PrismaClient } from "./generated/client.ts";
 
 export function open(config: PoolConfig, isGuarded: boolean) {
@@ -60,6 +60,10 @@ export function open(config: PoolConfig, isGuarded: boolean) {
         await tx.$transaction((inner) => inner.balances.update(add));
         await tx.balances.count({ where: { yen: { equals: tx.balances.fields.yen } } });
       }),
+    begin: (body: (tx: object, query: Query) => Promise<unknown>) =>
+      prisma.$transaction((tx) => body(tx, (text) => tx.$executeRawUnsafe(text)), { timeout: 60_000 }),
+    db: prisma,
+    database: database(prisma),
     outside: (text: string) => prisma.$executeRawUnsafe(text),
     end: () => prisma.$disconnect(),
   };

@@ -3,6 +3,7 @@ import type { ApiContext, LogLine } from "@todoke/api/base/context";
 import { type Role, roles } from "@todoke/api/contract";
 import { createAccess, createToken } from "@todoke/api/http/access";
 import { createApi } from "@todoke/api/http/app";
+import type { SenderDatabase } from "@todoke/core/consumer/commits";
 import type { BatchResult } from "@todoke/core/consumer/result";
 import type { QueueRecord } from "@todoke/core/messages/message";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
@@ -13,8 +14,13 @@ import { sendMessages, toMessage } from "@todoke/local/system/producer";
 import { expect } from "vitest";
 import { startWorld } from "./world.ts";
 
+export interface ApiWorldOptions {
+  readonly fifo?: boolean;
+  readonly database?: SenderDatabase;
+}
+
 /** Starts the API and a consumer on real engines behind the gateway, with a token for each role. */
-export async function startApiWorld({ fifo = false } = {}) {
+export async function startApiWorld({ fifo = false, database }: ApiWorldOptions = {}) {
   const world = await startWorld({ fifo, checksConsumer: true });
   const { messaging, gateway } = world;
   // `sleep` advances the clock instead of waiting, and runs the test's `meanwhile`.
@@ -89,7 +95,7 @@ export async function startApiWorld({ fifo = false } = {}) {
   /** May do everything. The clients of `context` have only the API's permissions. */
   const owner = contextOf("test");
   const consumer = contextOf("consumer");
-  const { process: processRecords } = wireConsumer(consumer);
+  const { process: processRecords } = wireConsumer({ ...consumer, database });
 
   return {
     ...world,

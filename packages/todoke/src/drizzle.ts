@@ -1,3 +1,3 @@
-export { transaction } from "@todoke/postgres/drizzle";
+export { database, transaction } from "@todoke/postgres/drizzle";
 export { todokeNotifications, todokeReceipts } from "@todoke/postgres/drizzle-table";
 export type { SqlTransaction, TransactionOptions } from "@todoke/postgres/write";

@@ -1,2 +1,2 @@
-export { transaction } from "@todoke/postgres/pg";
+export { database, transaction } from "@todoke/postgres/pg";
 export type { SqlTransaction, TransactionOptions } from "@todoke/postgres/write";

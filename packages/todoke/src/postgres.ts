@@ -1,2 +1,2 @@
-export { transaction } from "@todoke/postgres/postgres";
+export { database, transaction } from "@todoke/postgres/postgres";
 export type { SqlTransaction, TransactionOptions } from "@todoke/postgres/write";

@@ -1,3 +1,3 @@
 export { guardPool } from "@todoke/postgres/pool";
-export { transaction } from "@todoke/postgres/prisma";
+export { database, transaction } from "@todoke/postgres/prisma";
 export type { SqlTransaction, TransactionOptions } from "@todoke/postgres/write";

@@ -1,5 +1,9 @@
 // For functions that link the component and send events to it.
-export { type SendOptions, SendRefused } from "@todoke/core/sending/outgoing-event";
+export {
+  type EventShape,
+  type SendOptions,
+  SendRefused,
+} from "@todoke/core/sending/outgoing-event";
 export { type Send, SendFailed, type UnsentEvent } from "@todoke/core/sending/send";
 export type { WebhookEvent, WebhookProvider } from "@todoke/core/webhooks/providers";
 export { send } from "@todoke/functions/send";

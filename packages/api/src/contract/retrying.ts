@@ -5,6 +5,7 @@ export const RetryReason = z
   .enum([
     "not_yet",
     "row_missing",
+    "not_committed",
     "behind_a_failure",
     "load_failed",
     "handler_failed",

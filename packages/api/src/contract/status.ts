@@ -115,6 +115,7 @@ export const Cause = z
       "subscriber_missing",
       "alerts_failing",
       "all_ignored",
+      "all_rolled_back",
     ]),
     severity: z
       .enum(["critical", "warning", "info"])

@@ -26,6 +26,8 @@ export interface Facts extends Outages, Omit<c.Overview, "causes" | "unanswered"
   readonly recurring: readonly Recurring[];
   /** The deploy since which the consumer has ignored all events. */
   readonly ignoresSince: string | undefined;
+  /** Since then, many events were sent with `tx`, and none had a commit. */
+  readonly rolledBackSince: string | undefined;
   /** Why the sweeper could not send an alert. */
   readonly alertError: string | undefined;
   /** Subscribers without a subscription. */
@@ -48,6 +50,7 @@ export const causesOf = (facts: Facts): c.Cause[] =>
     ...recording(facts),
     ...describeWaits(facts.consumerReader),
     ...ignoring(facts),
+    ...dropping(facts),
     ...publishing(facts),
     ...subscribing(facts),
     ...sweeping(facts),
@@ -158,6 +161,9 @@ function unexplained(facts: Facts, reported: readonly Failure[]): c.Cause[] {
 
 const ignoring = ({ ignoresSince: since }: Facts): c.Cause[] =>
   since === undefined ? [] : [{ code: "all_ignored", severity: "warning", since }];
+
+const dropping = ({ rolledBackSince: since }: Facts): c.Cause[] =>
+  since === undefined ? [] : [{ code: "all_rolled_back", severity: "warning", since }];
 
 function pauses({ consumer, probed }: Facts): c.Cause[] {
   const causes: c.Cause[] = [];

@@ -131,6 +131,7 @@ export async function readOverview(
     subscriberReaders: subscribers?.readers ?? new Map(),
     recurring: recurringOf(work.minutes),
     ignoresSince,
+    rolledBackSince: work.rolledBackSince,
     alertError: work.alertError,
     now: context.clock(),
   });

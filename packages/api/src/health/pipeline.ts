@@ -1,7 +1,9 @@
 // The progress of the consumer and of the publishing. subscribers.ts has that of the subscribers.
+
 import { limits } from "@todoke/core/base/limits";
 import { flags, type OpsRow } from "@todoke/core/ops/kinds";
 import { opsKey, readOpsItem } from "@todoke/core/ops/store";
+import { allRolledBackSince } from "@todoke/core/telemetry/rollbacks";
 import type { HealthContext } from "../base/context.ts";
 import { readItems } from "../base/items.ts";
 import type * as c from "../contract.ts";
@@ -17,7 +19,11 @@ export async function readWork(context: HealthContext) {
   const now = context.clock();
   const [{ points, finishedAt }, items] = await Promise.all([
     readFigures("minute", now - (limits.recentMinutes - 1) * 60_000, now, context),
-    readItems(context, context.tables.Ops, [flags.consumerProgress, flags.alerts].map(opsKey)),
+    readItems(
+      context,
+      context.tables.Ops,
+      [flags.consumerProgress, flags.alerts, flags.rollbacks].map(opsKey),
+    ),
   ]);
   const read = <Columns>(flag: OpsRow<Columns>) => {
     const item = items.find(({ id }) => id?.S === flag.id);
@@ -33,6 +39,7 @@ export async function readWork(context: HealthContext) {
   return {
     report: { ...retries, finished_at: Math.max(finishedAt, retries?.finished_at ?? 0) },
     alertError: read(flags.alerts)?.error,
+    rolledBackSince: allRolledBackSince(read(flags.rollbacks)),
     /** The counters of the last minutes, oldest first. */
     minutes: points,
     recorded,

@@ -1,5 +1,6 @@
 // What the retrying events of one function say about its state: which of them are the cause, and
 // which only wait. The consumer and the subscribers follow the same rules.
+import { isWait } from "@todoke/core/retrying/rows";
 import type * as c from "../contract.ts";
 import type { Retry } from "../retrying/rows.ts";
 import { type Failure, failuresOf, isOverdue } from "./retries.ts";
@@ -64,7 +65,7 @@ export function describeBehind({ progress, rows }: Reader, reported: readonly Fa
 export function describeWaits({ rows }: Reader): c.Cause[] {
   const waits = rows.filter(
     ({ reason, message_group_id }) =>
-      reason === "not_yet" || (reason === "row_missing" && message_group_id !== undefined),
+      isWait(reason) && (reason !== "row_missing" || message_group_id !== undefined),
   );
   return Array.from(Map.groupBy(waits, ({ event_type }) => event_type).values(), (same) => {
     const first = same.reduce((a, b) => (a.first_at <= b.first_at ? a : b));

@@ -24,6 +24,7 @@ export const deadLetterReasons = [
   "not_yet",
   "notification_missing",
   "given_up",
+  "rolled_back",
 ] as const;
 
 export type DeadLetterReason = (typeof deadLetterReasons)[number];
@@ -52,6 +53,7 @@ export type RetryReason =
   | "row_missing"
   | "row_changed"
   | "not_yet"
+  | "not_committed"
   | "load_failed"
   | "behind_a_failure";
 

@@ -10,6 +10,8 @@ import type { IdentifiedEvent, Prepared } from "../recording/prepared-event.ts";
 /** One event of a message, or a message that holds no event. */
 export interface ReceivedEvent extends EventInMessage {
   readonly content: EventContent;
+  /** Set if it was sent inside a Postgres transaction. */
+  readonly stamp?: string;
 }
 
 export type EventContent =

@@ -132,7 +132,8 @@ export const refuse = (reason: DeadLetterReason, detail: string, run: Run): Refu
 
 /**
  * After a deploy with a stricter schema, the copy of a recorded event is invalid. It must be skipped, so
- * its id is taken from the unchecked payload. A wrong id does no harm: the content must match too.
+ * its id is taken from the unchecked payload. A wrong id does no harm: the content must match too,
+ * unless an operator has marked that id as applied.
  */
 function identifyRefused(type: EventType, run: Run): IdentifiedEvent | undefined {
   const { payload, message } = run.reading;

@@ -7,7 +7,7 @@ import type { PendingNotification } from "../publishing/publisher.ts";
 import { beforeFailure, type Groups, type Slot, type SlotOutcome } from "../recording/order.ts";
 import { refused, retry } from "../recording/outcome.ts";
 import type { Decision, EventContent, ReceivedEvent } from "./content.ts";
-import type { Outcome } from "./result.ts";
+import type { Outcome, SentIn } from "./result.ts";
 import type { Wait } from "./waits.ts";
 
 /** The consumer's slot. The steps of a batch fill it in. */
@@ -26,6 +26,8 @@ export interface Entry extends Slot, ReceivedEvent {
   /** How often another process has changed its rows. */
   reloads: number;
 
+  /** Set if it has a stamp, and Postgres has answered. */
+  sentIn: SentIn | undefined;
   /** Set if it waits for another event, and that wait could be counted. */
   wait: Wait | undefined;
   /** Set if it had a notification to publish. */
@@ -48,6 +50,7 @@ export function toEntry(received: ReceivedEvent): Entry {
     isNew: false,
     refusedWith: [],
     reloads: 0,
+    sentIn: undefined,
     wait: undefined,
     published: undefined,
   };

@@ -14,6 +14,7 @@ import {
   type UnwrappedEvent,
   unwrap,
 } from "../messages/message.ts";
+import { withStamp } from "../messages/stamp.ts";
 import type { EventContent, ReceivedEvent, RefusedEvent } from "./content.ts";
 import { decide, toUnloaded } from "./decide.ts";
 import {
@@ -67,7 +68,15 @@ function prepareMessage(record: QueueRecord, now: number, preparing: Preparing):
     return { record, body: unwrapped.text, content: setup ?? content };
   });
   const others = message.others.map(({ text, ...content }) => ({ record, body: text, content }));
-  return numberElements([...events, ...others]);
+  const all = numberElements([...events, ...others]);
+  const { stamp } = message;
+  if (stamp === undefined) return all;
+  // Each element needs the stamp in its own body. Its dead letter may be a rollback.
+  return all.map((event) =>
+    all.length === 1
+      ? { ...event, stamp }
+      : { ...event, stamp, body: withStamp(event.body, stamp) },
+  );
 }
 
 /** Each element of an array can become a dead letter of its own, also if two have the same text. */

@@ -7,6 +7,7 @@ import { isFifo, messageGroupOf } from "../messages/message-group.ts";
 import type { Publisher, PublishOutcome } from "../publishing/publisher.ts";
 import { beforeFailure, type Groups, isOpen, settle } from "../recording/order.ts";
 import type { Recorder } from "../recording/record.ts";
+import { confirmCommits, type SenderDatabase } from "./commits.ts";
 import type { ReceivedEvent } from "./content.ts";
 import { type Crashes, withQuarantine } from "./crashes.ts";
 import {
@@ -37,6 +38,7 @@ export interface Processor extends Preparing, Omit<LoopContext, "timeLeft"> {
   readonly deadLetters: DeadLetters;
   readonly crashes: Crashes;
   readonly waits: Waits;
+  readonly database?: SenderDatabase | undefined;
   readonly openSqlCommits?: (timeLeft: TimeLeft) => SqlCommits;
   readonly clock: Clock;
 }
@@ -87,11 +89,13 @@ async function processTogether(
   batch: Batch,
 ): Promise<BatchResult> {
   // 1. Unwrap the envelopes and validate each event. Without load(), also build its writes and its
-  // notification. An event that has a dead letter from an earlier delivery keeps it.
+  // notification. An event that has a dead letter from an earlier delivery keeps it. One that was sent
+  // inside a Postgres transaction continues only if that has committed.
   const received = records.flatMap((record) => read(record, batch));
   const entries = (await checkTopicLimit(received, batch.sizeLimit)).map(toEntry);
   const groups = [...Map.groupBy(entries, (one) => messageGroupOf(one.record) ?? one).values()];
   await keepEarlierRefusals(entries, batch);
+  await confirmCommits(entries, batch);
   if (batch.crashCount > 0) await noteProgress(entries, batch);
   await lookUpInvalid(entries, batch);
 
@@ -203,7 +207,7 @@ const BEHIND: Outcome = { kind: "given-back", why: "behind_a_failure", recorded:
 
 /** @param hadItsTurn a refusal behind a failure of its group is not stored, so the event is tried again */
 function toResult(entry: Entry, hadItsTurn: boolean): EventResult {
-  const { record, eventId, eventType, occurrence, wait } = entry;
+  const { record, eventId, eventType, occurrence, wait, sentIn } = entry;
   const outcome = entry.published ?? unpublishedOutcome(entry);
   const thrown = thrownBy(entry);
   // An ordinary first delivery has no retry row, so it does not pay for the hash.
@@ -216,6 +220,7 @@ function toResult(entry: Entry, hadItsTurn: boolean): EventResult {
     outcome,
     ...(occurrence !== undefined && mayHaveRow && { retryId: retryIdOf(entry) }),
     ...(wait && { wait }),
+    ...(sentIn && { sentIn }),
     ...(thrown && { thrown, isRefused: hadItsTurn }),
   };
 }
@@ -237,7 +242,10 @@ function unpublishedOutcome({ outcome }: Entry): Outcome {
     }
     case "dead-letter": {
       const { reason, detail, isSent } = outcome;
-      return isSent ? { kind: "dead-lettered", reason, detail } : BEHIND;
+      if (!isSent) return BEHIND;
+      return reason === "rolled_back"
+        ? { kind: "rolled-back" }
+        : { kind: "dead-lettered", reason, detail };
     }
     // A failure in its group or its message has kept it from becoming a dead letter.
     case "refused":

@@ -79,7 +79,8 @@ function resultOf(record: QueueRecord, batch: BatchResult, at: string): RedriveR
 
 function resolutionOf(events: readonly EventResult[]): Resolution {
   const outcomes = events.map(({ outcome }) => outcome);
-  if (outcomes.some(({ kind }) => kind === "dead-lettered")) return "split";
+  if (outcomes.some(({ kind }) => kind === "dead-lettered" || kind === "rolled-back"))
+    return "split";
   if (outcomes.some(wasRecorded)) return "recorded";
   if (outcomes.every(({ kind }) => kind === "ignored")) return "ignored";
   return outcomes.every(({ kind }) => kind === "superseded") ? "superseded" : "already_recorded";

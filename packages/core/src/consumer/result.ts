@@ -19,10 +19,20 @@ export interface EventResult {
   /** The id of its retry row, if that is not the message's id. */
   readonly retryId?: string;
   readonly wait?: Wait;
+  readonly sentIn?: SentIn;
   /** The app's error, for `onError`. */
   readonly thrown?: Thrown;
   /** With `thrown`: the error makes it a dead letter, also if its message is delivered again. */
   readonly isRefused?: boolean;
+}
+
+/** `committed` and `rolled_back` are final. */
+export type TransactionState = "committed" | "rolled_back" | "open";
+
+/** What Postgres has said about the transaction that sent an event. */
+export interface SentIn {
+  readonly stamp: string;
+  readonly state: TransactionState;
 }
 
 /** The result of one delivery of an event, as it is logged. Only `given-back` causes a redelivery. */
@@ -38,6 +48,8 @@ export type Outcome =
   /** A later event was applied first (`unlessSuperseded`). Nothing was written or published. */
   | { readonly kind: "superseded" }
   | ({ readonly kind: "dead-lettered" } & Pick<Refusal, "reason" | "detail">)
+  /** The transaction that sent it has not committed. It is kept as a discarded dead letter. */
+  | { readonly kind: "rolled-back" }
   /** It is recorded but not sent. The sweeper publishes it. */
   | ({ readonly kind: "left-pending" } & Unfinished)
   /** SQS redelivers it. If it is already recorded, the next delivery only publishes it. */

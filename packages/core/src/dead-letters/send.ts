@@ -12,7 +12,7 @@ import { saveCopyIds } from "./copy-ids.ts";
 import { bodiesOf } from "./items.ts";
 import { type Labelled, sendLabelled } from "./labelled.ts";
 import type { DeadLetterRow } from "./row.ts";
-import { type Failure, storeFailures } from "./store.ts";
+import { type Failure, needsNoAction, storeFailures } from "./store.ts";
 import { type DeadLetterTable, readDeadLetters } from "./table.ts";
 
 /** What decides the id of an event's dead letter. */
@@ -62,6 +62,10 @@ export interface DeadLetters {
   ): Promise<readonly (Refusal | undefined)[]>;
 }
 
+/** For a dead letter that needs no copy. */
+const STORED: SendOutcome = { kind: "sent", messageId: "" };
+const NO_RESULT: SendOutcome = { kind: "unsent", error: "SQS gave no result" };
+
 export function createDeadLetters(
   sqs: LazySqs,
   queueUrl: string,
@@ -82,7 +86,9 @@ export function createDeadLetters(
   };
   async function storeAndCopy(deadLetters: readonly DeadLetter[], timeLeft: TimeLeft) {
     try {
-      return (await store(deadLetters, timeLeft)).map(toCopy);
+      return (await store(deadLetters, timeLeft)).map((one) =>
+        needsNoAction(one) ? undefined : toCopy(one),
+      );
     } catch (error) {
       if (!isDenied(error)) throw error;
       return deadLetters.map((deadLetter) => toCopyWithoutRow(deadLetter, table));
@@ -91,7 +97,9 @@ export function createDeadLetters(
   return {
     async send(deadLetters, timeLeft) {
       try {
-        const copies = await storeAndCopy(deadLetters, timeLeft);
+        const copyOfEach = await storeAndCopy(deadLetters, timeLeft);
+        const copies = copyOfEach.filter((copy) => copy !== undefined);
+        if (copies.length === 0) return copyOfEach.map(() => STORED);
         const { client } = await loadSqs(sqs);
         const outcomes = await sendLabelled(client, queueUrl, copies, timeLeft);
         const ids = outcomes.flatMap((outcome, index) => {
@@ -102,7 +110,8 @@ export function createDeadLetters(
         // sweeper saves them later.
         const shortly = () => timeLeft() - limits.publishReserveMilliseconds;
         await saveCopyIds(ids, shortly, table).catch(() => undefined);
-        return outcomes;
+        const byCopy = new Map(copies.map((copy, index) => [copy, outcomes[index]]));
+        return copyOfEach.map((copy) => (copy ? (byCopy.get(copy) ?? NO_RESULT) : STORED));
       } catch (error) {
         return deadLetters.map(() => ({ kind: "unsent", error: errorText(error) }));
       }

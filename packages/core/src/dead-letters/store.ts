@@ -5,6 +5,7 @@ import { sha256Hex } from "../messages/fingerprint.ts";
 import { placeOfError } from "../upgrades/stored-errors.ts";
 import { packMessage, searchColumns } from "./items.ts";
 import {
+  closed,
   type DeadLetterKind,
   type DeadLetterRow,
   type HistoryEntry,
@@ -38,6 +39,13 @@ export interface Failure {
 }
 
 /**
+ * A rollback is no fault, so its dead letter is discarded at once, and gets no copy that could raise
+ * an alarm. It is stored because a consumer with the wrong database sees only rollbacks.
+ */
+export const needsNoAction = ({ reason }: Pick<Failure, "reason">): boolean =>
+  reason === "rolled_back";
+
+/**
  * Stores failures as rows. Storing the same failure again changes nothing.
  *
  * @returns the rows by id
@@ -54,7 +62,11 @@ export function storeFailures(
     const found = byId.get(id)?.find(([, one]) => row === undefined || isNewFailure(row, one));
     if (found === undefined) return undefined;
     const [index, failure] = found;
-    return row ? { after: failedAgain(row, failure) } : newRow(failure, index, shard);
+    const change = row ? { after: failedAgain(row, failure) } : newRow(failure, index, shard);
+    if (!needsNoAction(failure)) return change;
+    const { reason, jobId: job_id } = failure;
+    const entry = { at: isoTime(failure.at), action: "discarded", reason, job_id } as const;
+    return { ...change, after: closed(change.after, entry) };
   };
   return updateDeadLetters([...byId.keys()], decide, timeLeft, table);
 }

@@ -180,7 +180,7 @@ const subscribers = {
     `Work that the handler did not await has failed: ${cause}`,
   /** Also outside a subscriber. */
   unknown_send_options: ({ names }: Parts<"names">) =>
-    `send() has options that Todoke does not use: ${names}. Use envelope, attributes, group, delaySeconds or to`,
+    `send() has options that Todoke does not use: ${names}. Use envelope, attributes, group, delaySeconds, to or tx`,
 };
 
 const retries = {

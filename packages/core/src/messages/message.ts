@@ -15,6 +15,7 @@ import { toJsonText } from "../values/json-text.ts";
 import { kindOf } from "../values/plain-data.ts";
 import { GZIP_BASE64, plainBody, producersAttributes, type QueueAttribute } from "./attributes.ts";
 import { type Decode, decodeBody } from "./decode.ts";
+import { readStamp } from "./stamp.ts";
 
 /** The fields that Todoke uses of an SQS message, as Lambda delivers it. */
 export interface QueueRecord {
@@ -117,7 +118,10 @@ export const MAX_EVENTS_PER_MESSAGE = 2_000;
 const EVENT_TYPE_ATTRIBUTE = "event_type";
 
 /** Takes the events out of one SQS message. docs/messages.md lists the envelopes. */
-export function unwrap(record: QueueRecord, readers: Readers = {}): Unwrapped {
+export function unwrap(
+  record: QueueRecord,
+  readers: Readers = {},
+): Unwrapped & { readonly stamp?: string } {
   const body = plainBody(record);
   if (body === undefined) {
     return refuse(
@@ -129,7 +133,10 @@ export function unwrap(record: QueueRecord, readers: Readers = {}): Unwrapped {
     ([name, { stringValue }]) => (stringValue === undefined ? [] : [[name, stringValue]]),
   );
   try {
-    return unwrapText(body, Object.fromEntries(texts), readers);
+    const stamped = readStamp(body);
+    const unwrapped = unwrapText(stamped?.body ?? body, Object.fromEntries(texts), readers);
+    // A dead letter keeps the stamp, so that a redrive checks the commit again.
+    return stamped ? { ...merge([{ unwrapped, text: body }]), stamp: stamped.stamp } : unwrapped;
   } catch {
     // JSON.stringify overflows the stack on deep nesting. Throwing would fail the whole batch.
     return refuse("unreadable_envelope", "The body is nested too deeply");

@@ -226,3 +226,11 @@ export interface JobResultColumns extends AuditColumns {
   /** With `came_back`. */
   readonly error?: string | undefined;
 }
+
+/** How the transactions that called `send` with `tx` have ended. Times are ISO 8601. */
+export interface RollbackColumns {
+  readonly committed_at?: string;
+  /** Of the first few rollbacks after that commit. A set, because one call can send many events. */
+  readonly stamps?: ReadonlySet<string>;
+  readonly since?: string;
+}

@@ -15,6 +15,7 @@ import type {
   ProgressColumns,
   RedriveResultColumns,
   RetryColumns,
+  RollbackColumns,
   Signal,
   SweeperColumns,
   SweepRun,
@@ -277,6 +278,7 @@ export const flags = {
   probe: flag<{ needs_record: boolean }>("probe"),
   /** It exists once the app has recorded an event without a notification. */
   noNotification: flag<NoColumns>("no notification"),
+  rollbacks: flag<RollbackColumns>("rollbacks"),
   /** The ids of all unfinished jobs, so that a minute without jobs costs one read. */
   openJobs: flag<{ open?: ReadonlySet<string> }>("jobs"),
   /** The latest sample of each part of the pipeline, as JSON. `stages` does not mean SST's stages. */

@@ -31,9 +31,9 @@ export const retryRow = (reader: QueueReader, id: string): OpsRow<RetryColumns> 
 export const isCurrent = ({ expires_at }: Pick<RetryColumns, "expires_at">, now: number): boolean =>
   expires_at > isoTime(now);
 
-/** The app, or Todoke, waits for another event on purpose. Nothing has failed. */
+/** The app, or Todoke, waits for another event or for a commit, on purpose. Nothing has failed. */
 export const isWait = (reason: RetryColumns["reason"]): boolean =>
-  reason === "not_yet" || reason === "row_missing";
+  reason === "not_yet" || reason === "row_missing" || reason === "not_committed";
 
 /** The event did not get its turn, so the attempt says nothing about it. */
 export const isUntried = (reason: RetryColumns["reason"]): boolean =>

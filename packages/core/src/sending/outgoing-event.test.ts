@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import * as z from "zod";
 import { defineEvent } from "../definition/event.ts";
-import { type SendOptions, toOutgoingEvents } from "./outgoing-event.ts";
+import { type EventShape, type SendOptions, toOutgoingEvents } from "./outgoing-event.ts";
 import type { Send } from "./send.ts";
 
 const notify = () => ({});
@@ -113,4 +113,20 @@ test.each([undefined, null])("a group that is %s is no group of the app", (group
   expect(toOutgoingEvents(paid, { id: "a" }, { group } as never)).toMatchObject([
     { group: "a", hasOwnGroup: false },
   ]);
+});
+
+test("a type, a schema and an id are enough to send an event", () => {
+  const schema = z.object({ id: z.string().transform(Number) });
+  const shape = { type: "paid", schema, eventId: ({ id }) => id } satisfies EventShape<
+    typeof schema
+  >;
+  expect(toOutgoingEvents(shape, { id: "07" })).toMatchObject([
+    { eventId: "7", eventType: "paid" },
+  ]);
+  expect(() => toOutgoingEvents(shape, { id: 7 })).toThrow(/fails the schema/);
+  expect(() => toOutgoingEvents(Object({ type: "paid", schema }), {})).toThrow(/first argument/);
+  const send: Send = async () => {};
+  void send(shape, { id: "7" });
+  // @ts-expect-error: the payload is the schema's input
+  void send(shape, { id: 7 });
 });

@@ -1,9 +1,11 @@
+import type { StandardSchemaV1 } from "@standard-schema/spec";
 import { errorText } from "../base/errors.ts";
 import { escapeForQueue, isJsonObject } from "../base/json.ts";
 import { limits } from "../base/limits.ts";
 import { printable, textFault } from "../base/text.ts";
-import type { EventType } from "../definition/event.ts";
+import { defineEvent, type EventType } from "../definition/event.ts";
 import { eventIdFault, toEventId } from "../definition/event-id.ts";
+import type { EventOptions } from "../definition/options.ts";
 import type { Warn } from "../diagnostics/warnings.ts";
 import { messageBytes, type QueueMessage } from "../messages/attributes.ts";
 import { fingerprint, sha256Hex, withoutTracing } from "../messages/fingerprint.ts";
@@ -35,7 +37,19 @@ export interface SendOptions<Payload = unknown> {
   readonly delaySeconds?: PerPayload<Payload, number> | undefined;
   /** The name of a linked component. Needed only to choose between several. */
   readonly to?: string;
+  /**
+   * An open Postgres transaction of pg, postgres.js, Drizzle, Kysely or Prisma. The events are handled
+   * if and only if it commits. Await `send` before the commit. If `send` fails, the transaction can
+   * only roll back. The consumer needs the option `database`.
+   */
+  readonly tx?: object;
 }
+
+/** The part of a definition that `send` needs. A producer that imports only this needs no other link. */
+export type EventShape<Schema extends StandardSchemaV1 = StandardSchemaV1> = Pick<
+  EventOptions<Schema>,
+  "type" | "schema" | "eventId" | "identity"
+>;
 
 /** An event that the consumer's schema accepts, as an SQS message. */
 export interface OutgoingEvent extends QueueMessage {
@@ -68,6 +82,7 @@ const OPTIONS: readonly string[] = [
   "group",
   "delaySeconds",
   "to",
+  "tx",
 ] satisfies (keyof SendOptions)[];
 
 /**
@@ -76,15 +91,13 @@ const OPTIONS: readonly string[] = [
  * @param payloads an array is always several payloads
  * @throws SendRefused
  */
-export function toOutgoingEvents<Payload>(
-  definition: EventType<string, unknown, Payload>,
+export function toOutgoingEvents<Payload, Output>(
+  given: EventType<string, unknown, Payload> | EventShape<StandardSchemaV1<Payload, Output>>,
   payloads: unknown,
   options: SendOptions<Payload> = {},
   warn?: Warn,
 ): OutgoingEvent[] {
-  if (typeof definition?.read !== "function") {
-    throw new SendRefused("The first argument of send() must be a result of defineEvent()");
-  }
+  const definition = toDefinition(given);
   const unknown = Object.keys(options ?? {}).filter((name) => !OPTIONS.includes(name));
   if (unknown.length > 0) {
     warn?.({ code: "unknown_send_options", names: printable(unknown.join(", "), 100) });
@@ -113,6 +126,16 @@ export function toOutgoingEvents<Payload>(
   throw new SendRefused(
     `${which} of ${definition.type} is refused${more}, so nothing was sent. ${why}`,
     { cause: first.error, indexes: refusals.map(({ index }) => index) },
+  );
+}
+
+function toDefinition(given: unknown): EventType {
+  const { read, type, schema, eventId, identity } = Object(given);
+  if (typeof read === "function") return Object(given);
+  if (typeof type === "string" && schema?.["~standard"] && typeof eventId === "function")
+    return defineEvent({ type, schema, eventId, identity });
+  throw new SendRefused(
+    "The first argument of send() must be a result of defineEvent(), or an object with type, schema and eventId",
   );
 }
 

@@ -259,6 +259,11 @@ export async function handleNotification(
       return withoutPayload(text, [subject, body as Json, result() ?? null], [eventId, eventType]);
     });
   const send: Send = async (definition, payloads, options) => {
+    if (options && "tx" in options) {
+      throw new SendRefused(
+        "A subscriber's send takes no tx. Call it before once(), or import send from todoke/send",
+      );
+    }
     const events = toOutgoingEvents(definition, payloads, options, warn);
     if (!subscriber.sendEvents) throw new SendRefused("This subscriber has no queue to send to");
     await subscriber.sendEvents(events, timeLeft, options?.to);

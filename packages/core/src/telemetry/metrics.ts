@@ -13,6 +13,8 @@ export const metrics = {
     superseded: "Superseded",
     /** Of a type that the app ignores, or a test message of an AWS service. */
     ignored: "Ignored",
+    /** Sent in a Postgres transaction that has not committed. */
+    rolledBack: "RolledBack",
     publishedOnly: "PublishedOnly",
     /** Has a third dimension, `reason`. */
     deadLettered: "DeadLettered",

@@ -18,7 +18,7 @@ import type { Decorate, Publishing } from "./publishing.ts";
 
 export interface ConsumerHost
   extends Publishing,
-    Pick<Processor, "registry" | "warn">,
+    Pick<Processor, "registry" | "warn" | "database">,
     Pick<SqlOptions, "component" | "tableKeys"> {
   readonly sqs: LazySqs;
   /** @default no quick retries */

@@ -285,6 +285,11 @@ test.each<[string, (context: SubscriberContext) => unknown]>([
   expect(sendEvents).toHaveBeenCalledTimes(2);
 });
 
+test("a subscriber's send refuses tx, which it could not honour", async () => {
+  const outcome = await deliver(({ send }) => send(bought, label, { tx: {} }));
+  expect(outcome).toEqual(failed(/^SendRefused: .*takes no tx/));
+});
+
 test("an invalid payload prevents the receipt, even if its error is caught", async () => {
   const outcome = await deliver(({ send }) => send(bought, { label: "" }).catch(ignore));
   expect(outcome).toEqual(failed(/^SendRefused/));

@@ -15,7 +15,13 @@ export const retryReasonText = ({ reason, dependency }: RetryingEvent): string =
   dependency === "postgres" ? t().retrying.postgres : (t().retrying.reasons[reason] ?? reason);
 
 /** With these, nothing has failed in the event itself. */
-const CALM: readonly RetryReason[] = ["not_yet", "row_missing", "behind_a_failure", "claimed"];
+const CALM: readonly RetryReason[] = [
+  "not_yet",
+  "row_missing",
+  "not_committed",
+  "behind_a_failure",
+  "claimed",
+];
 
 export const hasFailed = ({ reason }: RetryingEvent): boolean => !CALM.includes(reason);
 

@@ -29,6 +29,7 @@ export const causePlaces: Readonly<Record<Cause["code"], string>> = {
   consumer_paused: "/system",
   dev_not_running: "/",
   all_ignored: "/",
+  all_rolled_back: "/dead-letters?status=discarded&reason=rolled_back",
   awaiting_retry: "/retrying",
   not_announcing: "/events?state=pending",
   subscriber_missing: "/",
@@ -94,6 +95,13 @@ export const cardsOf = (overview: Overview, format: Format): Card[] =>
         ...wording,
       })),
     );
+
+function adviceForWait({ reason, subscriber }: Cause, { t }: Format): string {
+  const { advice } = t().overview.cards;
+  if (reason === "row_missing") return advice.rowMissing;
+  if (reason === "not_committed") return advice.notCommitted;
+  return subscriber ? advice.subscriberWaits : advice.notYet;
+}
 
 function describe(cause: Cause, overview: Overview, format: Format): Wording | Wording[] {
   const { t, moment, relative, duration, number, countText } = format;
@@ -180,14 +188,9 @@ function describe(cause: Cause, overview: Overview, format: Format): Wording | W
     case "not_yet": {
       const { message_group_id: group, event_id = "", reason } = cause;
       return {
-        title: cards.notYet(types),
+        title: reason === "not_committed" ? cards.notCommitted(types) : cards.notYet(types),
         effect: group === undefined ? "" : cards.holdsGroup(event_id, group),
-        advice:
-          reason === "row_missing"
-            ? cards.advice.rowMissing
-            : cause.subscriber
-              ? cards.advice.subscriberWaits
-              : cards.advice.notYet,
+        advice: adviceForWait(cause, format),
         notes: [subscriber, cards.since(since), latest],
         ...toRetrying({ reason, type: types }),
       };
@@ -197,6 +200,13 @@ function describe(cause: Cause, overview: Overview, format: Format): Wording | W
         title: cards.allIgnored,
         effect: cards.noneSinceDeploy(since),
         advice: cards.advice.ignored,
+      };
+    case "all_rolled_back":
+      return {
+        title: cards.allRolledBack,
+        effect: cards.noCommitSince(since),
+        advice: cards.advice.rolledBack,
+        button: buttons.discarded,
       };
     case "not_announcing": {
       const later = sweeper.pause ? cards.sentAfterResume : cards.sentLater;

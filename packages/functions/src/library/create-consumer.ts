@@ -1,3 +1,4 @@
+import type { SenderDatabase } from "@todoke/core/consumer/commits";
 import { dryRun, isDryRun } from "@todoke/core/consumer/dry-run";
 import type { EventResult } from "@todoke/core/consumer/result";
 import {
@@ -23,6 +24,7 @@ import {
   saveNeedsRecord,
 } from "@todoke/core/telemetry/probe";
 import { createProgressReporter, isLate } from "@todoke/core/telemetry/progress";
+import { createRollbackCounter } from "@todoke/core/telemetry/rollbacks";
 import { createSnsSignal } from "@todoke/core/telemetry/signals";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
 import type { Context, SQSEvent, SQSHandler } from "aws-lambda";
@@ -30,7 +32,7 @@ import { Resource } from "sst";
 import { createBatchCounter } from "./counting.ts";
 import { logWarnings } from "./log.ts";
 import { reachAsConsumer } from "./reach-component.ts";
-import { countBatch, progressOf, reportBatch, snsErrorOf } from "./report.ts";
+import { countBatch, progressOf, reportBatch, snsErrorOf, stampsOf } from "./report.ts";
 import { component, retryPolicy, tableKeys } from "./settings.ts";
 import { links, publishing } from "./wiring.ts";
 
@@ -38,6 +40,8 @@ export interface ConsumerOptions extends RegistryOptions {
   readonly events: readonly EventType[];
   /** Gets the errors of `load`, `write` and the app's other functions, for Sentry and the like. */
   readonly onError?: OnError | undefined;
+  /** `database(db)`: the Postgres in whose transactions producers call `send` with `tx`. */
+  readonly database?: SenderDatabase | undefined;
 }
 
 /**
@@ -59,8 +63,18 @@ type ConsumerHandler = {
  *
  * @throws TypeError if a type is defined twice, or is both defined and ignored
  */
-export function createConsumer({ events, onError, ...options }: ConsumerOptions): ConsumerHandler {
+export function createConsumer({
+  events,
+  onError,
+  database,
+  ...options
+}: ConsumerOptions): ConsumerHandler {
   assertOnError(onError);
+  if (database !== undefined && typeof Object(database).readStates !== "function") {
+    throw new TypeError(
+      "The option database must be database(db). Import that function beside transaction, for example from todoke/drizzle",
+    );
+  }
   const { dynamodb, tables, counters } = publishing;
   const consumer = wireConsumer({
     ...publishing,
@@ -69,12 +83,14 @@ export function createConsumer({ events, onError, ...options }: ConsumerOptions)
     retryPolicy,
     queues: { deadLetters: links.DeadLetterQueue.url },
     registry: createRegistry(events, options),
+    database,
     component,
     tableKeys,
     warn: logWarnings("consumer"),
   });
   const saveSnsError = createSnsSignal({ ...publishing, tableName: tables.Ops });
   const reportProgress = createProgressReporter({ ...publishing, tableName: tables.Ops });
+  const countRollbacks = createRollbackCounter({ ...publishing, tableName: tables.Ops });
   const addCounts = createBatchCounter(publishing);
   const flagNoNotification = createNoNotificationFlag(dynamodb, tables.Ops);
   return async (event, context) => {
@@ -125,6 +141,7 @@ export function createConsumer({ events, onError, ...options }: ConsumerOptions)
       addCounts(counts, batch, timeLeft),
       isUnusual && reportProgress(flags.consumerProgress, progress, timeLeft),
       snsError !== undefined && saveSnsError(snsError, timeLeft),
+      countRollbacks(stampsOf(result), timeLeft),
       counts.no_notification && flagNoNotification(timeLeft),
       reportErrors(result.events.flatMap(appErrorOf), onError, timeLeft, consumer.warn),
     ]);

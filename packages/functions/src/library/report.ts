@@ -1,11 +1,17 @@
 import type { Overview } from "@todoke/api/contract";
 import { limits } from "@todoke/core/base/limits";
-import { type BatchResult, type Outcome, wasRecorded } from "@todoke/core/consumer/result";
+import {
+  type BatchResult,
+  type Outcome,
+  type TransactionState,
+  wasRecorded,
+} from "@todoke/core/consumer/result";
 import type { QueueRecord } from "@todoke/core/messages/message";
 import type { SweepReport } from "@todoke/core/sweeper/sweep";
 import type { Counts } from "@todoke/core/telemetry/counters";
 import { areMetricsOff, metrics } from "@todoke/core/telemetry/metrics";
 import type { BatchProgress } from "@todoke/core/telemetry/progress";
+import type { Ended } from "@todoke/core/telemetry/rollbacks";
 import { detailFields, log, logLine, passingFields } from "./log.ts";
 import { links } from "./wiring.ts";
 
@@ -31,6 +37,9 @@ function metricLine(
   return `${JSON.stringify({ ...line, ...passingFields() })}\n`;
 }
 
+/** Waiting with NotYet, or for a commit, is no failure. */
+const WAITS: readonly string[] = ["not_yet", "not_committed"];
+
 function countOutcomes({ events }: BatchResult) {
   const counts: Partial<Record<Outcome["kind"] | "written" | "unrecorded", number>> = {};
   const count = (name: keyof typeof counts) => {
@@ -39,8 +48,7 @@ function countOutcomes({ events }: BatchResult) {
   for (const { outcome } of events) {
     count(outcome.kind);
     if (wasRecorded(outcome)) count("written");
-    // Waiting with NotYet is no failure.
-    else if (outcome.kind === "given-back" && outcome.why !== "not_yet") count("unrecorded");
+    else if (outcome.kind === "given-back" && !WAITS.includes(outcome.why)) count("unrecorded");
   }
   return counts;
 }
@@ -83,6 +91,13 @@ export function snsErrorOf({ events }: BatchResult): string | undefined {
   return undefined;
 }
 
+/** The stamps of the batch whose transactions have ended. */
+export function stampsOf({ events }: BatchResult): Ended {
+  const withState = (state: TransactionState) =>
+    events.flatMap(({ sentIn }) => (sentIn?.state === state ? sentIn.stamp : []));
+  return { committed: withState("committed"), rolledBack: [...new Set(withState("rolled_back"))] };
+}
+
 /** What a batch says about the consumer's progress. */
 export function progressOf(
   { events, failedMessageIds }: BatchResult,
@@ -99,12 +114,12 @@ export function progressOf(
   };
 }
 
-/** The messages that wait with `NotYet`, and those that wait behind another one. */
+/** The messages that wait on purpose, and those that wait behind another one. */
 const waitingMessages = ({ events }: BatchResult): ReadonlySet<string> =>
   new Set(
     events
       .filter(
-        ({ outcome }) => "why" in outcome && ["not_yet", "behind_a_failure"].includes(outcome.why),
+        ({ outcome }) => "why" in outcome && [...WAITS, "behind_a_failure"].includes(outcome.why),
       )
       .map(({ messageId }) => messageId),
   );
@@ -155,6 +170,7 @@ export function reportBatch(result: BatchResult, requestId: string, milliseconds
     [names.duplicatesSkipped]: counts.skipped,
     [names.superseded]: counts.superseded,
     [names.ignored]: counts.ignored,
+    [names.rolledBack]: counts["rolled-back"],
     [names.publishedOnly]: counts["published-only"],
     [names.leftPending]: counts["left-pending"],
     [names.retried]: counts["given-back"],

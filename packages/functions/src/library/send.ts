@@ -1,6 +1,10 @@
+import { randomUUID } from "node:crypto";
+import { limits } from "@todoke/core/base/limits";
 import { sleep, type TimeLeft } from "@todoke/core/base/time";
+import { sendInTransaction } from "@todoke/core/sending/in-transaction";
 import { type OutgoingEvent, toOutgoingEvents } from "@todoke/core/sending/outgoing-event";
 import { type Send, sendEvents } from "@todoke/core/sending/send";
+import { senderTransaction } from "@todoke/postgres/sender";
 import { Resource } from "sst";
 import { linkedQueueUrl } from "./linked-queue.ts";
 import { logWarnings } from "./log.ts";
@@ -14,13 +18,30 @@ const warn = logWarnings("send");
  * @throws SendRefused if a payload or an option is invalid, or no component is linked. Nothing was sent.
  * @throws SendFailed if SQS did not accept some events. Sending all of them again is safe.
  * @example
+ * await db.transaction(async (tx) => {
+ *   await tx.insert(orders).values(order);
+ *   await send(orderPlaced, { orderId: order.id }, { tx });
+ * });
+ * @example
  * await send(invoicePaid, { invoiceId: "I-1", customerId: "C-7", yen: 500 });
  */
 export const send: Send = async (definition, payloads, options) => {
-  const events = toOutgoingEvents(definition, payloads, options, warn);
+  const toEvents = () => toOutgoingEvents(definition, payloads, options, warn);
+  // An undefined `tx` is refused too. Ignoring it would remove the guarantee without a sign.
+  if (options && "tx" in options) {
+    return sendInTransaction(senderTransaction(options.tx), randomUUID(), toEvents, (events) =>
+      sendToComponent(events, timeInTransaction(events.length), options.to),
+    );
+  }
   // The caller's deadline is unknown. Each request still has its own timeout.
-  await sendToComponent(events, () => Number.POSITIVE_INFINITY, options?.to);
+  await sendToComponent(toEvents(), () => Number.POSITIVE_INFINITY, options?.to);
 };
+
+/** The app holds its locks meanwhile. On FIFO, each event of a group needs a request of its own. */
+function timeInTransaction(eventCount: number): TimeLeft {
+  const end = performance.now() + limits.stopStartingMilliseconds + 5_000 + 50 * eventCount;
+  return () => end - performance.now();
+}
 
 /** @param defaultQueueUrl gets the events if `to` names no component */
 export async function sendToComponent(

@@ -139,7 +139,12 @@ export const simulatedDatabase = (
       const existing =
         receipt && (await send<SqlReceipt | undefined>({ verb: "insert receipt", receipt }));
       // The lab pairs this database only with functions that take a `Tx`.
-      await work(existing, async (writeRows) => writeRows(tx as never), notifications);
+      await work(
+        existing,
+        async (writeRows) => writeRows(tx as never),
+        notifications,
+        () => Promise.reject(new Error("The lab runs no SQL text")),
+      );
       await send({ verb: "commit" });
       return undefined;
     } catch (error) {

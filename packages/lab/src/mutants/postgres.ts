@@ -41,8 +41,8 @@ const mapExisting = (change: (existing: Found, system: System) => Found) =>
 const onNotifications = (change: (real: Notifications) => Partial<Notifications>) =>
   onDatabase(
     (real) => (request, work) =>
-      real.transact(request, (existing, run, table) =>
-        work(existing, run, { ...table, ...change(table) }),
+      real.transact(request, (existing, run, table, query) =>
+        work(existing, run, { ...table, ...change(table) }, query),
       ),
   );
 

@@ -30,15 +30,15 @@ export interface LocalPostgres {
 }
 
 /**
- * If the app uses `transaction()`, connects it to the database that it names for development, or
+ * If the app uses `transaction()` or `database()`, connects it to the database that it names for development, or
  * else to an embedded PGlite.
  *
  * @throws UsageError
  */
 export async function providePostgres(options: PostgresOptions): Promise<LocalPostgres> {
   const { app, files, directory, migrate, onProblem } = options;
-  // Only the code behind transaction() contains this statement.
-  const isUsed = files.some((file) => readFileSync(file).includes("insert into todoke_receipts"));
+  // Only the code behind transaction() and database() reads this table. `send` only inserts.
+  const isUsed = files.some((file) => readFileSync(file).includes("from todoke_receipts"));
   if (!isUsed && migrate === undefined) {
     return { app, database: { kind: "none" }, stop: async () => undefined };
   }

@@ -57,6 +57,7 @@ export const parts = {
       "orders/test/getting-started.test.ts",
       "postgres/test/batch-independence.test.ts",
       "postgres/test/clients.test.ts",
+      "postgres/test/commits-clients.test.ts",
       "postgres/test/drivers.test.ts",
       "postgres/test/large.test.ts",
       "postgres/test/mark-applied.test.ts",

@@ -102,6 +102,13 @@ const reasons: Reasons = {
     means: "The app threw `GiveUp`, so it is not retried automatically. The error says why.",
     action: "Fix the cause, then redrive. Or correct the body, or discard it.",
   },
+  rolled_back: {
+    title: "Rolled back by the producer",
+    means:
+      "It was sent with `tx`, and the consumer's database has no commit of that transaction. Todoke has discarded it.",
+    action:
+      "Nothing, if the producer has rolled back. If the consumer's `database` was the wrong one, fix it, then restore and redrive. A redrive checks the commit again.",
+  },
   write_refused: {
     title: "Write refused",
     means: "The database refused the write as invalid. The error says why.",

@@ -31,6 +31,7 @@ export const words = {
       retrying: "Retrying",
       deadLetters: "Dead letters",
       ignoring: "Ignores all",
+      dropping: "Finds no commit",
       slow: "Slow",
       catchingUp: "Catching up",
       stopped: "Stopped events",

@@ -4,6 +4,7 @@ import { of } from "./plural.ts";
 const reasons: Readonly<Record<RetryReason, string>> = {
   not_yet: "Waits on purpose (NotYet)",
   row_missing: "Waits for a missing row",
+  not_committed: "Waits for the producer's commit",
   behind_a_failure: "Waits behind an earlier event",
   claimed: "Another process is handling a copy",
   load_failed: "load() failed",

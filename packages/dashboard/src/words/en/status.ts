@@ -79,6 +79,7 @@ export const words = {
       subscribers: "Open Subscribers",
       system: "Open System",
       log: "Open the consumer's log",
+      discarded: "Show the dropped events",
       dead_letter: "Review and resolve",
       undelivered: "Review and send again",
     },
@@ -120,6 +121,10 @@ export const words = {
         notYet:
           "Their definition threw NotYet. SQS retries them, and they become dead letters when their waiting time is over. On a FIFO queue, their message group waits too.",
         rowMissing: "It changes a row that does not exist yet. SQS retries it until its deadline.",
+        notCommitted:
+          "They were sent with tx, and that transaction is still open. They are handled after its commit. If it does not end, look for it in `pg_stat_activity`.",
+        rolledBack:
+          "The consumer's `database` may not be the one that the producer writes to. If so, fix it. Then restore the discarded dead letters and redrive them, within 30 days.",
         subscriberWaits:
           "The subscriber threw NotYet. SQS retries these notifications, and they become undelivered when their waiting time is over.",
         hotRow:
@@ -166,6 +171,9 @@ export const words = {
       holdsGroup: (event: string, group: string) =>
         `Event ${event} holds back the message group ${group}. `,
       allIgnored: "All events are ignored",
+      allRolledBack: "All events sent with tx are dropped as rolled back",
+      noCommitSince: (at: string) => `The consumer has found no commit since ${at}. `,
+      notCommitted: (type: string) => `Events of type ${type} wait for the producer's commit`,
       noneSinceDeploy: (at: string) =>
         `Events were recorded until the deploy of ${at}, and none since. `,
       stalled: (name: string) => `${name} is stalled`,

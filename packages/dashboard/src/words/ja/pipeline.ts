@@ -31,6 +31,7 @@ export const words: typeof english = {
       retrying: "再試行中",
       deadLetters: "デッドレター",
       ignoring: "すべて無視",
+      dropping: "コミットなし",
       slow: "遅れぎみ",
       catchingUp: "順次送信中",
       stopped: "送信停止あり",

@@ -78,6 +78,7 @@ export const words: typeof english = {
       subscribers: "サブスクライバーを開く",
       system: "システムを開く",
       log: "コンシューマーのログを開く",
+      discarded: "破棄されたイベントを表示",
       dead_letter: "確認して対処",
       undelivered: "確認して再送",
     },
@@ -120,6 +121,10 @@ export const words: typeof english = {
         notYet:
           "イベント定義が NotYet で待機を指示しました。SQS が再試行し、待機時間を過ぎるとデッドレターになります。FIFO キューでは、同じメッセージグループの後続も待機します。",
         rowMissing: "更新対象の行がまだありません。期限まで SQS が再試行します。",
+        notCommitted:
+          "tx 付きで送信されましたが、そのトランザクションがまだ終わっていません。コミット後に処理されます。終わらない場合は `pg_stat_activity` で確認してください。",
+        rolledBack:
+          "コンシューマーの `database` が、送信元の書き込み先と違う可能性があります。違う場合は修正し、破棄済みのデッドレターを 30 日以内に復元して再処理してください。",
         subscriberWaits:
           "サブスクライバーが NotYet で待機を指示しました。SQS が再試行し、待機時間を過ぎると未配信になります。",
         hotRow:
@@ -161,6 +166,9 @@ export const words: typeof english = {
       holdsGroup: (event, group) =>
         `イベント ${event} がメッセージグループ ${group} の後続を止めています。`,
       allIgnored: "すべてのイベントが無視されています",
+      allRolledBack: "tx 付きのイベントがすべてロールバック扱いで破棄されています",
+      noCommitSince: (at) => `${at} 以降、コミットが 1 件も確認できていません。`,
+      notCommitted: (type) => `${type} のイベントが、送信元のコミットを待っています`,
       noneSinceDeploy: (at) => `${at} のデプロイ以降、1 件も記録されていません。`,
       stalled: (name) => `${name} の処理が止まっています`,
       behind: (name, time) => `${name} の処理が ${time}遅れています`,

@@ -106,3 +106,10 @@ test("new dead letters of an open group are reported again only after a pause of
   const minutes = [0, 1, 50, 100, 150, 211, 212];
   expect(minutes.map((minute) => run(letters(minute)).length)).toEqual([0, 1, 0, 0, 0, 1, 0]);
 });
+
+test("a consumer that finds no commit gets one alert, and one when that is over", () => {
+  const run = createRuns();
+  const drops = consumer("flowing", "all_rolled_back", "warning");
+  const runs = [drops, drops, drops, {}, {}];
+  expect(runs.flatMap((one) => run(one))).toEqual(["problem rollbacks", "over rollbacks"]);
+});

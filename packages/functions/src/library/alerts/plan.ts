@@ -141,6 +141,8 @@ function subjectOf({ cause, group }: Card): string | undefined {
       return `consumer#load ${cause.event_types}`;
     case "all_ignored":
       return "ignored";
+    case "all_rolled_back":
+      return "rollbacks";
     case "not_announcing":
     case "catching_up":
       return "publishing";

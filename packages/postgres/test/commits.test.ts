@@ -1,0 +1,193 @@
+import { randomUUID } from "node:crypto";
+import { readDeadLetters, readMessages } from "@todoke/core/dead-letters/table";
+import { hasRealPostgres } from "@todoke/testing/postgres/server";
+import { Client as PgClient, Pool } from "pg";
+import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test, vi } from "vitest";
+import { transaction } from "../src/pg.ts";
+import { type Client, openPg } from "./clients.ts";
+import { createQueue, ROLL_BACK, rolledBack } from "./producer.ts";
+import { invoice, type SqlWorld, startSqlWorld, summary } from "./world.ts";
+
+let world: SqlWorld;
+let producer: Client;
+let consumer: Client;
+beforeAll(async () => {
+  world = await startSqlWorld();
+  producer = openPg(world.postgres.url);
+  consumer = openPg(world.relay.url);
+});
+beforeEach(() => world.reset());
+afterAll(async () => {
+  await Promise.all([producer?.end(), consumer?.end()]);
+  await world?.stop();
+});
+
+type Queue = ReturnType<typeof createQueue>;
+const commit = ({ send }: Queue, payload: unknown, groupId?: string) =>
+  producer.begin((tx) => send(tx, payload, groupId ? { groupId } : {}));
+const rollBack = ({ send }: Queue, payload: unknown, groupId?: string) =>
+  rolledBack(
+    producer.begin(async (tx) => {
+      await send(tx, payload, groupId ? { groupId } : {});
+      throw ROLL_BACK;
+    }),
+  );
+const published = async () => (await world.aws.published()).map(({ body }) => JSON.parse(body).yen);
+
+test("sent with the commit: the commit of a second attempt does not confirm the first", async () => {
+  const queue = createQueue(world);
+  const id = randomUUID();
+  await rollBack(queue, { id, yen: 100 });
+  await commit(queue, { id, yen: 200 });
+  const copies = [...queue.records];
+  expect((await queue.deliver(consumer.database)).summary).toEqual(["rolled-back", "sent"]);
+  queue.records.push(...copies.map((copy) => ({ ...copy, messageId: randomUUID() })));
+  expect((await queue.deliver(consumer.database)).summary).toEqual(["rolled-back", "skipped"]);
+  expect(await published()).toEqual([200]);
+});
+
+test("a rollback is a discarded dead letter with its stamp, and raises no alarm", async () => {
+  const queue = createQueue(world);
+  const payload = invoice();
+  await rollBack(queue, payload);
+  const [{ messageId = "", body = "" } = {}] = queue.records;
+  await queue.deliver(consumer.database);
+  const rows = [...(await readDeadLetters([messageId], world.aws.host)).values()];
+  expect(rows).toMatchObject([
+    { status: "discarded", reason: "rolled_back", event_id: payload.id },
+  ]);
+  expect((await readMessages(rows, world.aws.host)).get(messageId)?.body).toBe(body);
+  expect(await world.aws.deadLetters()).toEqual([]);
+});
+
+test("each element of a split message keeps the stamp, so that its redrive is checked", async () => {
+  const queue = createQueue(world);
+  await rollBack(queue, invoice());
+  const parts = [1, 2].map((yen) => ({ type: "invoice.sent", data: { id: randomUUID(), yen } }));
+  const before = new Set(
+    (await world.aws.rows.all("TodokeDeadLetters")).map((row) => row.message_id),
+  );
+  await queue.deliver(consumer.database, { split: () => parts });
+  const ids = (await world.aws.rows.all("TodokeDeadLetters")).map((row) => row.message_id);
+  const added = ids.filter((id) => id && !before.has(id)).map(String);
+  const rows = [...(await readDeadLetters(added, world.aws.host)).values()];
+  const [record] = await commit(queue, invoice()).then(() => queue.records.splice(0));
+  for (const message of (await readMessages(rows, world.aws.host)).values())
+    queue.records.push({ ...Object(record), ...message, messageId: randomUUID() });
+  expect((await queue.deliver(consumer.database)).summary).toEqual(["rolled-back", "rolled-back"]);
+});
+
+test("events wait without the option database and during an outage, and others continue", async () => {
+  const queue = createQueue(world);
+  await commit(queue, invoice());
+  const plain = JSON.stringify({ type: "invoice.sent", data: invoice() });
+  queue.records.push({ ...Object(queue.records[0]), messageId: randomUUID(), body: plain });
+  const error = expect.stringContaining("Pass database: database(db) to createConsumer");
+  expect((await queue.deliver(undefined)).outcomes).toMatchObject([
+    { kind: "given-back", why: "unavailable", dependency: "postgres", error },
+    { kind: "sent" },
+  ]);
+  world.relay.isDown = true;
+  world.relay.disconnectAll();
+  expect((await queue.deliver(consumer.database)).summary).toEqual(["unavailable"]);
+  world.relay.isDown = false;
+  expect((await queue.deliver(consumer.database)).summary).toEqual(["sent"]);
+});
+
+test("a batch of commits is looked up with one query, and a batch without stamps with none", async () => {
+  const queue = createQueue(world);
+  for (let count = 0; count < 10; count++) await commit(queue, invoice());
+  const plain = JSON.stringify({ type: "invoice.sent", data: invoice() });
+  const withoutStamp = { ...Object(queue.records[0]), messageId: randomUUID(), body: plain };
+  world.relay.sent.length = 0;
+  await queue.deliver(consumer.database);
+  expect(world.relay.sent, "BEGIN, the query and COMMIT").toHaveLength(3);
+  queue.records.push(withoutStamp);
+  await queue.deliver(consumer.database);
+  expect(world.relay.sent).toHaveLength(3);
+});
+
+test("a connection of pg is refused before BEGIN, and so is undefined", async () => {
+  const { send, records } = createQueue(world);
+  const client = new PgClient(world.postgres.url);
+  await client.connect();
+  onTestFinished(() => client.end());
+  for (const tx of [client, undefined])
+    await expect(send(tx, invoice())).rejects.toThrow("tx is not an open transaction");
+  expect(records).toEqual([]);
+  expect(await world.receipts()).toBe(0);
+});
+
+test("a missing table is named", async () => {
+  const { send } = createQueue(world);
+  const elsewhere = producer.begin(async (tx, query) => {
+    await query("set local search_path = nowhere");
+    await send(tx, invoice());
+  });
+  await expect(elsewhere).rejects.toThrow("Add the output of `npx todoke sql`");
+});
+
+test("the producer needs only INSERT, and the consumer INSERT and SELECT", async () => {
+  await world.postgres.query(`create role shop; grant insert on todoke_receipts to shop;
+    create role reader; grant insert, select on todoke_receipts to reader`);
+  const queue = createQueue(world);
+  await producer.begin(async (tx, query) => {
+    await query("set local role shop");
+    await queue.send(tx, invoice());
+  });
+  await rollBack(queue, invoice());
+  await consumer.outside("set role reader");
+  const { summary } = await queue.deliver(consumer.database);
+  await consumer.outside("reset role");
+  expect(summary).toEqual(["sent", "rolled-back"]);
+});
+
+test("a definition can send in its own transaction, and an outage of SQS is not its fault", async () => {
+  const queue = createQueue(world);
+  const pool = new Pool({ connectionString: world.postgres.url, max: 1 });
+  onTestFinished(() => pool.end());
+  let losesAnswer = true;
+  const deliver = world.consumer(({ id }) =>
+    transaction(pool, (tx) => queue.send(tx, { id: `next ${id}`, yen: 1 }, { losesAnswer })),
+  );
+  const batch = [invoice()];
+  expect(summary(await deliver(batch))).toEqual(["unavailable"]);
+  losesAnswer = false;
+  expect(summary(await deliver(batch))).toEqual(["sent"]);
+  const results = (await queue.deliver(consumer.database)).summary;
+  expect(results.pop()).toBe("sent");
+  expect(new Set(results)).toEqual(new Set(["rolled-back"]));
+});
+
+test.runIf(hasRealPostgres)("FIFO: an open transaction holds back its group alone", async () => {
+  const queue = createQueue(world);
+  const slow = openPg(world.postgres.url);
+  onTestFinished(() => slow.end());
+  await slow.begin(async (tx) => {
+    await queue.send(tx, invoice({ yen: 1 }), { groupId: "a" });
+    await rollBack(queue, invoice({ yen: 2 }), "a");
+    await commit(queue, invoice({ yen: 3 }), "a");
+    await commit(queue, invoice({ yen: 4 }), "b");
+    const { summary } = await queue.deliver(consumer.database);
+    expect(summary).toEqual(["not_committed", "behind_a_failure", "behind_a_failure", "sent"]);
+  });
+  expect((await queue.deliver(consumer.database)).summary).toEqual(["sent", "rolled-back", "sent"]);
+  expect(world.aws.asked).toHaveLength(3);
+});
+
+test.runIf(hasRealPostgres)("a commit during the consumer's wait needs no retry", async () => {
+  await consumer.outside("set default_transaction_isolation = serializable");
+  onTestFinished(async () => void (await consumer.outside("reset all")));
+  const queue = createQueue(world);
+  let delivery: ReturnType<Queue["deliver"]> | undefined;
+  await producer.begin(async (tx) => {
+    await queue.send(tx, invoice());
+    delivery = queue.deliver(consumer.database);
+    const waiting = () => world.postgres.query("select from pg_locks where not granted");
+    await vi.waitFor(async () => expect(await waiting()).toHaveLength(1), {
+      interval: 5,
+      timeout: 10_000,
+    });
+  });
+  expect((await delivery)?.summary).toEqual(["sent"]);
+});
