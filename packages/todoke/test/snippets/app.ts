@@ -47,6 +47,8 @@ export const app = {
     declare const invoices: Todoke & typeof invoicesTable;
     declare const billing: sst.aws.Dynamo, bus: sst.aws.Bus, router: sst.aws.Router;
     declare const database: sst.aws.Postgres, vpc: sst.aws.Vpc;
+    declare const orders: typeof invoicesTable, order: { id: string; yen: number };
+    const orderPlaced = defineEvent({ type: "order.placed", schema: z.object({ orderId: z.string() }), eventId: ({ orderId }) => orderId });
     declare const db: NodePgDatabase, pool: Pool, sql: Sql;
 
     // Prisma's client must be generated. packages/postgres/test/prisma.ts checks the real types.

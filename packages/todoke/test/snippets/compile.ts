@@ -27,14 +27,14 @@ export function compile(snippets: readonly Snippet[]): Map<Snippet, string> {
     const scope = new Map(shared.map((name) => [name, "names.ts"]));
     if (source.endsWith("kysely.ts")) scope.set("db", "kysely.ts");
     const [, client] =
-      /^packages\/postgres\/src\/(kysely|pg|postgres|prisma)\.ts$/.exec(source) ?? [];
+      /^packages\/postgres\/src\/(drizzle|kysely|pg|postgres|prisma)\.ts$/.exec(source) ?? [];
     for (const [index, snippet] of own.entries()) {
       const [, name] = /^\s*\/\/ (\S+\.ts)\n/.exec(snippet.code) ?? [];
       const isFirst = name !== undefined && !files.has(join(source, name));
       const extension = snippet.kind === "script" ? "js" : "ts";
       const path = join(source, isFirst ? name : `src/${index}.${extension}`);
       const code =
-        (client ? `import { transaction } from "todoke/${client}";\n` : "") +
+        (client ? `import { database, transaction } from "todoke/${client}";\n` : "") +
         asModule(snippet.code);
       // After one syntax error, tsc would check no types at all.
       const [syntax] = parseSync(path, code, { sourceType: "module" }).errors;
