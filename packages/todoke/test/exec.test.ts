@@ -1,11 +1,14 @@
+import { randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { chmodSync, globSync, mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
+import { withStamp } from "@todoke/core/messages/stamp";
 import { spawnOwn } from "@todoke/local/base/own-process";
 import { listen } from "@todoke/local/base/server";
+import { receiptsTable } from "@todoke/postgres/receipts";
 import { writeInto } from "@todoke/testing/manual";
 import { beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { installInto } from "./install.ts";
@@ -38,6 +41,9 @@ async function evaluate(script: string, variables?: NodeJS.ProcessEnv, flags: st
   return JSON.parse(result.stdout);
 }
 
+/** Of the system that was started last. */
+let output = "";
+
 /** @returns the function that stops the system */
 async function start(flags: readonly string[], variables?: NodeJS.ProcessEnv) {
   const probe = createServer();
@@ -45,7 +51,7 @@ async function start(flags: readonly string[], variables?: NodeJS.ProcessEnv) {
   await once(probe.close(), "close");
   const system = todoke(["start", "Shop", "--port", String(port), ...flags], variables);
   const ended = once(system, "exit");
-  let output = "";
+  output = "";
   for (const stream of [system.stdout, system.stderr]) {
     stream?.on("data", (chunk) => {
       output += chunk;
@@ -78,18 +84,32 @@ const configuration = `export default $config({
   },
 });`;
 
-const events = `import { createConsumer, defineEvent } from "todoke";
+const paid = `import { defineEvent } from "todoke";
 import * as z from "zod";
 export const paid = defineEvent({
   type: "paid", schema: z.object({ id: z.string() }), eventId: ({ id }) => id, notify: (body) => ({ body }),
-});
-export const handler = createConsumer({ events: [paid] });`;
+});`;
+
+const events = `import pg from "pg";
+import { createConsumer } from "todoke";
+import { database } from "todoke/pg";
+import { paid } from "./paid.ts";
+const pool = new pg.Pool({ connectionString: process.env.DATABASE_URL, max: 1 });
+export const handler = createConsumer({ events: [paid], database: database(pool) });`;
+
+const migration = `import pg from "pg";
+const pool = new pg.Pool({ connectionString: process.env.DATABASE_URL });
+await pool.query(${JSON.stringify(receiptsTable)});
+await pool.end();`;
+
+const published = () => readFileSync(join(app, ".todoke/state/announcements.jsonl"), "utf8");
 
 beforeAll(async () => {
   await installInto(app, ["pg"]);
   write("sst.config.ts", configuration);
   write("src/events.ts", events);
-  write("src/paid.ts", events.replace(/export const handler.*/, ""));
+  write("src/paid.ts", paid);
+  write("migrate.js", migration);
   write(".env.hanako", "SST_SECRET_Greeting=konnichiwa\nAWS_PROFILE=company\n");
   return () => rmSync(app, { recursive: true, force: true });
 });
@@ -109,7 +129,8 @@ test.each([
 
 describe("beside a running system", () => {
   beforeAll(
-    () => start(["--stage", "hanako", "--migrate", "node -v"], { SST_SECRET_Stripe: SECRET }),
+    () =>
+      start(["--stage", "hanako", "--migrate", "node migrate.js"], { SST_SECRET_Stripe: SECRET }),
     120_000,
   );
 
@@ -140,8 +161,26 @@ describe("beside a running system", () => {
     );
     expect(variables).not.toHaveProperty("AWS_PROFILE");
     expect(variables).toMatchObject({ AWS_BUCKET: "mine", AWS_REGION: "eu-central-1" });
-    const published = () => readFileSync(join(app, ".todoke/state/announcements.jsonl"), "utf8");
     await expect.poll(published, { timeout: 30_000 }).toContain("P-1");
+  });
+
+  test("a script's commit is handled, and its rollback is shown in the terminal", async () => {
+    await evaluate(`import pg from "pg";
+      import { send } from "todoke/send";
+      import { paid } from "./src/paid.ts";
+      const tx = new pg.Client(process.env.DATABASE_URL);
+      await tx.connect();
+      for (const end of ["rollback", "commit"]) {
+        await tx.query("begin");
+        await send(paid, { id: "P-" + end }, { tx });
+        await tx.query(end);
+      }
+      await tx.end();
+      console.log("{}");`);
+    await expect.poll(published, { timeout: 60_000 }).toContain("P-commit");
+    await expect.poll(() => output, { timeout: 60_000 }).toContain("Rolled back paid P-rollback: ");
+    expect(published()).not.toContain("P-rollback");
+    expect(output).not.toContain("Dead letter");
   });
 
   test("has the links and secrets that only the site uses, and stores no secret", async () => {
@@ -234,3 +273,21 @@ test("the user's own database must be the system's, and its password is not stor
     stderr: expect.stringMatching(/database at 127.0.0.1:1\/shop, but .* Set DATABASE_URL/),
   });
 }, 120_000);
+
+test("--once counts a rolled-back message neither as a dead letter nor as lost", async () => {
+  const body = (id: string) => JSON.stringify({ type: "paid", data: { id } });
+  write("paid.jsonl", `${body("P-2")}\n${withStamp(body("P-3"), randomUUID())}`);
+  const flags = "--once --json --state .todoke/once --input paid.jsonl --deliveries 2".split(" ");
+  const result = await finished(
+    todoke(["start", "Shop", ...flags, "--migrate", "node migrate.js"]),
+  );
+  expect(result.status, result.stderr).toBe(0);
+  expect(JSON.parse(result.stdout)).toMatchObject({
+    sent: 4,
+    recorded: 1,
+    skipped: 1,
+    rolledBack: 2,
+    letters: 0,
+    lost: 0,
+  });
+});

@@ -244,7 +244,8 @@ function countLostMessages(messages: Messages, deadLetters: readonly StoredDeadL
     if (isUnfinished) return !stored.has(id);
     return outcomes.some(
       ({ outcome, event_id }) =>
-        outcome === "dead-lettered" && !stored.has(event_id ? `${id} ${event_id}` : id),
+        ["dead-lettered", "rolled-back"].includes(outcome) &&
+        !stored.has(event_id ? `${id} ${event_id}` : id),
     );
   }).length;
 }
