@@ -1,10 +1,10 @@
 import { execFileSync } from "node:child_process";
 import type { EmbeddedPostgres } from "@todoke/local/engines/pglite";
+import { startPgBouncer, usesPgBouncer } from "@todoke/testing/postgres/pgbouncer";
 import { hasRealPostgres } from "@todoke/testing/postgres/server";
 import { Client as PgClient } from "pg";
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { type Client, clients, openPrisma, type Query } from "./clients.ts";
-import { startPgBouncer, usesPgBouncer } from "./pgbouncer.ts";
 import {
   type Invoice,
   invoice,

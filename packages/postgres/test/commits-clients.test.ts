@@ -1,8 +1,8 @@
 import type { EmbeddedPostgres } from "@todoke/local/engines/pglite";
+import { startPgBouncer, usesPgBouncer } from "@todoke/testing/postgres/pgbouncer";
 import { hasRealPostgres } from "@todoke/testing/postgres/server";
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { type Client, clients } from "./clients.ts";
-import { startPgBouncer, usesPgBouncer } from "./pgbouncer.ts";
 import { createQueue, ROLL_BACK, rolledBack } from "./producer.ts";
 import { invoice, type SqlWorld, startSqlWorld } from "./world.ts";
 

@@ -16,6 +16,8 @@ export interface TestPostgres extends EmbeddedPostgres {
   readonly isReal: boolean;
   /** @returns the rows of the last statement */
   query(text: string, values?: unknown[]): Promise<Record<string, unknown>[]>;
+  /** Stops a real server without a checkpoint, and waits until it has recovered. */
+  crash(): Promise<void>;
 }
 
 /** TODOKE_TEST_POSTGRES=real requires an installed server, and =pglite ignores it. */
@@ -39,7 +41,8 @@ export const hasRealPostgres = binaries !== undefined;
 
 /** Starts a temporary database on loopback, with Todoke's table. */
 export async function startPostgres(): Promise<TestPostgres> {
-  const server = binaries === undefined ? await startPglite() : await startReal(binaries);
+  const real = binaries === undefined ? undefined : await startReal(binaries);
+  const server = real ?? (await startPglite());
   const pool = new Pool({ connectionString: server.url, max: 1, application_name: "test" });
   pool.on("error", () => undefined);
   await pool.query(receiptsTable + notificationsTable);
@@ -47,6 +50,10 @@ export async function startPostgres(): Promise<TestPostgres> {
     url: server.url,
     isReal: hasRealPostgres,
     query: async (text, values) => [await pool.query(text, values)].flat().at(-1)?.rows ?? [],
+    async crash() {
+      if (real === undefined) throw new Error("PGlite cannot crash. Check hasRealPostgres");
+      await real.restart("SIGQUIT");
+    },
     async stop() {
       await pool.end();
       await server.stop();
@@ -63,7 +70,7 @@ const optionsIn = (cwd: string) => ({
   ...(isRoot && { uid: NOBODY, gid: NOBODY }),
 });
 
-async function startReal(folder: string): Promise<EmbeddedPostgres> {
+async function startReal(folder: string): Promise<Server> {
   const directory = mkdtempSync(join(tmpdir(), "todoke-postgres-"));
   if (isRoot) chownSync(directory, NOBODY, NOBODY);
   await promisify(execFile)(
@@ -91,11 +98,32 @@ interface ServerOptions {
   readonly signal: NodeJS.Signals;
 }
 
+interface Server extends EmbeddedPostgres {
+  /** Ends it with this signal, and starts it again with the same files and port. */
+  restart(signal: NodeJS.Signals): Promise<void>;
+}
+
 export async function startServer(
   file: string,
   args: string[],
-  { directory, port, ready, signal }: ServerOptions,
-): Promise<EmbeddedPostgres> {
+  options: ServerOptions,
+): Promise<Server> {
+  let end = await startProcess(file, args, options);
+  return {
+    url: `postgres://postgres:postgres@127.0.0.1:${options.port}/postgres`,
+    async restart(signal) {
+      await end(signal);
+      end = await startProcess(file, args, options);
+    },
+    async stop() {
+      await end(options.signal);
+      rmSync(options.directory, { recursive: true, force: true });
+    },
+  };
+}
+
+/** @returns the function that ends it */
+async function startProcess(file: string, args: string[], { directory, ready }: ServerOptions) {
   const child = spawnOwn(file, args, {
     ...optionsIn(directory),
     stdio: ["ignore", "ignore", "pipe"],
@@ -109,13 +137,9 @@ export async function startServer(
     });
     exited.then(() => reject(new Error(`${file} did not start: ${log}`)), reject);
   });
-  return {
-    url: `postgres://postgres:postgres@127.0.0.1:${port}/postgres`,
-    async stop() {
-      child.kill(signal);
-      await exited;
-      rmSync(directory, { recursive: true, force: true });
-    },
+  return async (signal: NodeJS.Signals) => {
+    child.kill(signal);
+    await exited;
   };
 }
 

@@ -3,7 +3,7 @@ import { chmodSync, existsSync, mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import type { EmbeddedPostgres } from "@todoke/local/engines/pglite";
-import { freePort, hasRealPostgres, startServer } from "@todoke/testing/postgres/server";
+import { freePort, hasRealPostgres, startServer } from "./server.ts";
 
 const binary = [...(process.env.PATH ?? "").split(delimiter), "/usr/sbin"]
   .map((folder) => join(folder, "pgbouncer"))
@@ -28,6 +28,7 @@ listen_port = ${port}
 unix_socket_dir =
 auth_type = any
 pool_mode = transaction
+server_login_retry = 1
 ${minorVersion >= 21 ? "max_prepared_statements = 0" : ""}
 `;
   writeFileSync(join(directory, "pgbouncer.ini"), settings);
