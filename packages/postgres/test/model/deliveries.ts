@@ -1,12 +1,16 @@
 // Delivers messages to the real consumer until its queue is empty, with faults in the first deliveries.
+import { randomUUID } from "node:crypto";
 import { TransactionCanceledException, type TransactWriteItem } from "@aws-sdk/client-dynamodb";
 import type { BatchResult } from "@todoke/core/consumer/result";
+import { withStamp } from "@todoke/core/messages/stamp";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
 import { wirePublishing } from "@todoke/core/wiring/publishing";
 import { now } from "@todoke/testing/domain";
 import { queueRecord } from "@todoke/testing/queue-record";
 import type pg from "pg";
 import { expect } from "vitest";
+import { database } from "../../src/pg.ts";
+import { insertStamp } from "../../src/receipts.ts";
 import type { SqlWorld } from "../world.ts";
 import type { Event, State } from "./model.ts";
 import { purses } from "./purses.ts";
@@ -16,6 +20,8 @@ export interface Message {
   readonly events: readonly Event[];
   /** Set on FIFO. */
   readonly group?: string;
+  /** Set if it was sent with `tx`: how that transaction has ended. */
+  readonly sentIn?: "commit" | "rollback" | undefined;
 }
 
 /** What goes wrong in one delivery. */
@@ -42,7 +48,14 @@ const CALLS_PER_EVENT = 20;
 
 export async function deliverAll(world: SqlWorld, pool: pg.Pool, run: Run): Promise<Observed> {
   await clear(world);
-  let queue = run.messages.map((message, index) => ({ ...message, id: `m${index}`, receives: 0 }));
+  let queue = run.messages.map((message, index) => ({
+    ...message,
+    id: `m${index}`,
+    stamp: randomUUID(),
+    receives: 0,
+  }));
+  for (const { sentIn, stamp } of queue)
+    if (sentIn === "commit") await world.postgres.query(insertStamp(stamp, ""));
   for (let delivery = 0; queue.length > 0; delivery++) {
     expect(delivery, "deliveries").toBeLessThan(60);
     const batch = queue
@@ -60,7 +73,11 @@ export async function deliverAll(world: SqlWorld, pool: pg.Pool, run: Run): Prom
 async function deliver(
   { aws, relay }: SqlWorld,
   pool: pg.Pool,
-  batch: readonly (Message & { readonly id: string; readonly receives: number })[],
+  batch: readonly (Message & {
+    readonly id: string;
+    readonly stamp: string;
+    readonly receives: number;
+  })[],
   delivery: number,
   faults: Faults,
 ): Promise<readonly string[]> {
@@ -100,6 +117,7 @@ async function deliver(
       sns: withFaults(aws.host.sns),
       sqs: withFaults(aws.host.sqs),
       registry: purses(pool, onLoad),
+      database: database(pool),
       retryPolicy: { isQuick: true, pauseSeconds: 200, maxAttempts: 1_000 },
       clock: () => now + delivery * 200_000,
       async sleep(milliseconds: number) {
@@ -107,10 +125,11 @@ async function deliver(
       },
     }),
   );
-  const records = batch.map(({ events, id, receives, group }) => {
+  const records = batch.map(({ events, id, receives, group, sentIn, stamp }) => {
     const bodies = events.map(({ type, ...data }) => ({ type, data }));
     const options = { messageId: id, receiveCount: receives, ...(group && { groupId: group }) };
-    return queueRecord(bodies.length === 1 ? Object(bodies[0]) : bodies, options);
+    const body = JSON.stringify(bodies.length === 1 ? bodies[0] : bodies);
+    return queueRecord(sentIn ? withStamp(body, stamp) : body, options);
   });
 
   // The pool keeps its open connection, so the outage begins when that breaks.
@@ -192,7 +211,7 @@ async function observe({ aws, postgres }: SqlWorld): Promise<Observed> {
     rows: Object.fromEntries([...items, ...sqlRows].map((row) => [row.order_id, row.coins])),
     notifications: [...new Set(published)],
     deadLetters: (await aws.rows.all("TodokeDeadLetters"))
-      .filter(({ sk }) => sk === "row")
+      .filter(({ sk, status }) => sk === "row" && status !== "discarded")
       .map(({ event_id, reason }) => `${event_id} ${reason}`),
   };
 }

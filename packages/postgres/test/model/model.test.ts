@@ -50,16 +50,34 @@ const events = (idOf: (type: string, digit: string) => string, count: number) =>
       fc.shuffledSubarray([...some, ...some.slice(0, 2)], { minLength: count, maxLength: count }),
     );
 
-/** Joins some events with the one before them into an array. */
+const SENT_IN = [
+  undefined,
+  undefined,
+  undefined,
+  undefined,
+  "commit",
+  "commit",
+  "rollback",
+] as const;
+
+/** Joins some events with the one before them into an array, and sends some messages with `tx`. */
 const inMessages = (all: fc.Arbitrary<readonly Event[]>, group?: string) =>
-  fc.tuple(all, fc.infiniteStream(fc.nat(3), { noHistory: true })).map(([some, draws]) => {
-    const arrays: Event[][] = [];
-    for (const event of some) {
-      if (arrays.length === 0 || draws.next().value > 0) arrays.push([]);
-      arrays.at(-1)?.push(event);
-    }
-    return arrays.map((events): Message => ({ events, ...(group && { group }) }));
-  });
+  fc
+    .tuple(
+      all,
+      fc.infiniteStream(fc.nat(3), { noHistory: true }),
+      fc.infiniteStream(fc.constantFrom(...SENT_IN), { noHistory: true }),
+    )
+    .map(([some, draws, ends]) => {
+      const arrays: Event[][] = [];
+      for (const event of some) {
+        if (arrays.length === 0 || draws.next().value > 0) arrays.push([]);
+        arrays.at(-1)?.push(event);
+      }
+      return arrays.map(
+        (events): Message => ({ events, sentIn: ends.next().value, ...(group && { group }) }),
+      );
+    });
 
 const callFault = fc.constantFrom("fail", "lose answer", "lose answer", "conflict", "crash");
 const faultsOfDelivery: fc.Arbitrary<Faults> = fc.record(
@@ -98,7 +116,9 @@ async function forAll(all: fc.Arbitrary<Run>, check: (run: Run, observed: Observ
 
 // Comparing
 
-const eventsOf = ({ messages }: Run) => messages.flatMap(({ events }) => events);
+/** The events of a rollback must have no effect at all. */
+const eventsOf = ({ messages }: Run) =>
+  messages.flatMap(({ events, sentIn }) => (sentIn === "rollback" ? [] : events));
 
 const inOrder = ({ rows, notifications, deadLetters }: Observed): Observed => ({
   rows,
