@@ -3,6 +3,7 @@ import { costs } from "./bench/costs.ts";
 import type { Benchmark, ResultTable } from "./bench/measure.ts";
 import { postgresBatches } from "./bench/postgres.ts";
 import { recovery } from "./bench/recovery.ts";
+import { sendWithTx } from "./bench/send.ts";
 import { loadBatches, warmBatches, warmSingleEvents } from "./bench/warm.ts";
 import { columns, enter, intoFolder, oneOf, readFlags, whole } from "./cli.ts";
 
@@ -11,6 +12,7 @@ const benchmarks: Readonly<Record<string, Benchmark>> = {
   load: loadBatches,
   cold: coldStarts,
   postgres: postgresBatches,
+  send: sendWithTx,
   recovery,
   costs,
 };
@@ -26,6 +28,7 @@ const choices: Readonly<Record<string, Benchmark>> = {
 
 const usage = `Compares the time, calls and memory that Todoke and its alternatives need for the same work.
 "costs" counts the calls of a stage, and multiplies them by the prices of AWS.
+"send" counts the round trips of send with tx, and of a send after the commit.
 "recovery" measures how long events wait after a short outage, once, with the pauses of AWS.
 "single" measures only single events: in a running process, and at a cold start.
 
@@ -52,7 +55,7 @@ await enter(async (args) => {
   const batches = whole("--batches", flags.batches);
   const latencyMilliseconds = whole("--latency", flags.latency);
   return intoFolder(undefined, async (folder) => {
-    if (only !== "costs" && only !== "recovery") {
+    if (only !== "costs" && only !== "recovery" && only !== "send") {
       process.stdout.write(
         `${latencyMilliseconds} ms added to every call. Medians of ${rounds} interleaved rounds.\n` +
           "The two writes of Todoke's dashboard counters are counted only in the tables of costs.\n",

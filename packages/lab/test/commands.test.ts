@@ -1,6 +1,7 @@
 import { tmpdir } from "node:os";
 import { expect, test } from "vitest";
 import { recovery } from "../src/bench/recovery.ts";
+import { sendWithTx } from "../src/bench/send.ts";
 import { loadBatches, warmBatches } from "../src/bench/warm.ts";
 import { run, SLOW, temporaryFolder } from "./run.ts";
 
@@ -68,6 +69,19 @@ test("the bench counts five calls for ten events that read, and one without a no
     [23, 40],
     [1, 3],
   ]);
+});
+
+test("the bench counts one more SQL round trip for send with tx, and no more AWS calls", async () => {
+  const [one, ten, ops] = await Array.fromAsync(sendWithTx({ folder: temporaryFolder() }));
+  expect(one?.figures.map(Object.values)).toEqual([
+    ["commit, then send", 3, 1, 0, 3],
+    ["send with tx", 4, 1, 3, 3],
+    ["send with tx, rolled back", 4, 1, 5, 2],
+  ]);
+  expect(ten?.figures).toEqual(one?.figures);
+  const { writes, seconds } = ops?.figures[0] ?? {};
+  expect(writes).toBeGreaterThan(0);
+  expect(writes).toBeLessThanOrEqual(1 + Number(seconds) / 10);
 });
 
 // The pattern by hand would take more than three minutes.

@@ -1,0 +1,6 @@
+import { createConsumer } from "@todoke/functions/create-consumer";
+import { database } from "@todoke/postgres/pg";
+import { pool } from "./bench-postgres-rows.ts";
+import { counterRaised } from "./bench-send-event.ts";
+
+export const handler = createConsumer({ events: [counterRaised], database: database(pool) });

@@ -1,0 +1,26 @@
+import { randomUUID } from "node:crypto";
+import { send } from "@todoke/functions/send";
+import { pool } from "./bench-postgres-rows.ts";
+import { counterRaised } from "./bench-send-event.ts";
+
+export interface Order {
+  /** When it calls `send`. */
+  readonly sends: "after the commit" | "with tx";
+  readonly events: number;
+  readonly end: "commit" | "rollback";
+}
+
+/** Writes one row in a transaction, and sends events about it with one call. */
+export async function handler({ sends, events, end }: Order): Promise<void> {
+  const payloads = Array.from({ length: events }, () => ({ id: randomUUID(), counter: "", by: 1 }));
+  const tx = await pool.connect();
+  try {
+    await tx.query("begin");
+    await tx.query("insert into entries values ($1)", [randomUUID()]);
+    if (sends === "with tx") await send(counterRaised, payloads, { tx });
+    await tx.query(end);
+  } finally {
+    tx.release();
+  }
+  if (sends === "after the commit") await send(counterRaised, payloads);
+}
