@@ -6,6 +6,7 @@ import {
   type Registry,
   unlessSuperseded,
 } from "@todoke/core/definition/event";
+import { sha256Hex } from "@todoke/core/messages/fingerprint";
 import type { SqlTransaction } from "@todoke/postgres/write";
 import * as z from "zod";
 import { Thing } from "./things.ts";
@@ -152,6 +153,10 @@ export const events = [
     notify: ({ note }, { loaded }) => loaded && { body: { note, ...loaded } },
   }),
 ];
+
+/** A stamp that is the same each time a history is played. */
+export const stampOf = (text: string): string =>
+  sha256Hex(text).replace(/^(.{8})(.{4})(.{4})(.{4})(.{12}).*/, "$1-$2-$3-$4-$5");
 
 /** A row in Postgres. */
 export interface Payment {

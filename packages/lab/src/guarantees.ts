@@ -18,6 +18,7 @@ export const guarantees = [
   "payloads expire",
   "independent of the batch",
   "no stale decision",
+  "sent with the commit",
 ] as const;
 
 export type Guarantee = (typeof guarantees)[number];

@@ -3,6 +3,7 @@ import type { SNSClient } from "@aws-sdk/client-sns";
 import type { SQSClient } from "@aws-sdk/client-sqs";
 import type { OperationsContext } from "@todoke/api/base/context";
 import type { Clock, Random, Sleep, TimeLeft } from "@todoke/core/base/time";
+import type { SenderDatabase } from "@todoke/core/consumer/commits";
 import type { Crashes } from "@todoke/core/consumer/crashes";
 import type { BatchResult } from "@todoke/core/consumer/result";
 import type { Registry } from "@todoke/core/definition/event";
@@ -13,10 +14,17 @@ import type { Topic } from "@todoke/core/publishing/topic";
 import type { Recorder } from "@todoke/core/recording/record";
 import type { SqlRecorder } from "@todoke/core/recording/sql";
 import type { RetryPolicy } from "@todoke/core/retrying/policy";
+import { type SenderTransaction, sendInTransaction } from "@todoke/core/sending/in-transaction";
 import { sendEvents } from "@todoke/core/sending/send";
 import type { Subscriber } from "@todoke/core/subscriber/subscriber";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
 import { wirePublishing } from "@todoke/core/wiring/publishing";
+
+/** The database in which producers send with `tx`. */
+export interface AppDatabase extends SenderDatabase {
+  /** `end` never throws. After a failed statement, it can only roll back. */
+  begin(): SenderTransaction & { end(verb: "commit" | "rollback"): Promise<void> };
+}
 
 /** What one invocation gets from outside: simulated in the explorer, real in the crash matrix. */
 export interface Ports {
@@ -31,6 +39,8 @@ export interface Ports {
   /** @default no quick retries */
   readonly retryPolicy?: RetryPolicy;
   readonly queues: OperationsContext["queues"];
+  /** Only the explorer has one. */
+  readonly database?: AppDatabase;
 }
 
 /** The interfaces that a decorator can wrap. */
@@ -39,6 +49,8 @@ export interface Components extends Pick<Ports, "dynamodb" | "sqs"> {
   readonly topic: Topic;
   readonly backlog: Backlog;
   readonly crashes: Crashes;
+  readonly database: AppDatabase;
+  readonly producer: { readonly send: typeof sendInTransaction };
   /** The consumer as a whole. */
   readonly handler: { process(records: readonly QueueRecord[]): Promise<BatchResult> };
 }
@@ -70,6 +82,7 @@ export function wire(given: Ports, registry: Registry, decorators: Decorators): 
     ...given,
     dynamodb: decorate("dynamodb", given.dynamodb),
     sqs: decorate("sqs", given.sqs),
+    ...(given.database && { database: decorate("database", given.database) }),
     registry,
     tables: localTableNames,
     component: "lab",
@@ -79,6 +92,7 @@ export function wire(given: Ports, registry: Registry, decorators: Decorators): 
   decorate("handler", {
     process: (records: readonly QueueRecord[]) => consumer.process(records, given.timeLeft),
   });
+  decorate("producer", { send: sendInTransaction });
   const system: System = {
     ...publishing,
     // Each component has passed `decorate` by now.

@@ -15,6 +15,7 @@ const SAMPLE: { [Kind in ScenarioKind]: [ScenarioName<Kind>, ...ScenarioName<Kin
   postgres: ["postgres", "postgres, sent again"],
   decisions: ["tickets in two consumers"],
   results: ["generated number", "label"],
+  transactions: ["committed", "rolled back", "second attempt", "transactions on FIFO"],
   producers: ["several events"],
 };
 const interrupted = Object.values(SAMPLE).flat();
@@ -41,6 +42,7 @@ test("those scenarios give work to each kind of process, and have each action of
   }
   // The compiler demands a new kind here.
   expect(seen).toEqual({
+    producer: true,
     consumer: true,
     subscriber: true,
     sweeper: true,

@@ -12,18 +12,20 @@ import type { EventType, Registry } from "@todoke/core/definition/event";
 import type { NotificationContent } from "@todoke/core/definition/notification";
 import { toQueueAttributes } from "@todoke/core/messages/attributes";
 import type { QueueRecord } from "@todoke/core/messages/message";
+import { toOutgoingEvents } from "@todoke/core/sending/outgoing-event";
+import { sendEvents } from "@todoke/core/sending/send";
 import { handleNotification } from "@todoke/core/subscriber/subscriber";
 import { type SweepReport, sweep } from "@todoke/core/sweeper/sweep";
 import { migrateReceipts } from "@todoke/core/upgrades/receipt-migration";
 import { sqlWrite } from "@todoke/postgres/write";
 import { withoutReceipts, withSubscriberTtl } from "../decorators.ts";
-import { createLabRegistry, thingCreated } from "../domain.ts";
+import { createLabRegistry, stampOf, thingCreated } from "../domain.ts";
 import { Thing } from "../things.ts";
 import { type Decorators, type System, subscriberOf, wire } from "../wiring.ts";
 import { checkAnswer } from "./judge/audit.ts";
 import { checkBatch } from "./judge/messages.ts";
 import { labelEventId } from "./judge/subscriber.ts";
-import { type Message, receiptHandleOf } from "./queue.ts";
+import { type Message, receiptHandleOf, type SentEvent } from "./queue.ts";
 import type { Action, Process, ProcessKind, ProcessOptions } from "./state.ts";
 import type { World } from "./world.ts";
 
@@ -31,6 +33,9 @@ import type { World } from "./world.ts";
 
 /** An event with this note crashes the process that parses it, as if it ran out of memory. */
 export const CRASHING = "crashing";
+
+/** The time of `send` in a transaction. One call without an answer uses it up. */
+const SEND_MILLISECONDS = 8_000;
 
 /** What version 0.1 stored: no receipt, no digest, and a TTL in subscribers' inboxes. */
 const VERSION_0_1: Decorators = {
@@ -74,7 +79,7 @@ function start(
   kind: ProcessKind,
   what: string,
   options: ProcessOptions,
-  body: (system: System, process: Process) => Promise<unknown>,
+  body: (system: System, process: Process, registry: Registry) => Promise<unknown>,
 ): Promise<void> {
   return world.start(kind, what, options, (ports, database, process) => {
     const registry = createLabRegistry(
@@ -82,9 +87,44 @@ function start(
       () => world.step,
     );
     const decorators = options.version === "0.1" ? VERSION_0_1 : world.bug;
-    return body(wire(ports, registryOf(process, registry), decorators), process);
+    return body(wire(ports, registryOf(process, registry), decorators), process, registry);
   });
 }
+
+/** Sends an event with `tx`. It is a careless app: it ignores an error of `send`, and continues. */
+export const startProducer = (
+  world: World,
+  event: SentEvent,
+  end: "commit" | "rollback",
+): Promise<void> =>
+  start(
+    world,
+    "producer",
+    `plans a ${end} with ${event.eventId}`,
+    {},
+    async (system, by, registry) => {
+      world.judge.sendings.set(event, { by });
+      const { type, ...data } = event.payload;
+      const definition = registry.find(type);
+      if (definition === undefined) throw new TypeError(`${type} is not registered`);
+      const tx = system.database.begin();
+      await system.producer
+        .send(
+          tx,
+          stampOf(by.name),
+          () => toOutgoingEvents(definition, data, { group: "g1" }),
+          (events) => {
+            const until = system.clock() + SEND_MILLISECONDS;
+            const queueUrl = system.queues.events;
+            return sendEvents(events, () => until - system.clock(), { ...system, queueUrl });
+          },
+        )
+        .catch((error: unknown) => {
+          if (by.lastFaultAt === 0) throw error;
+        });
+      await tx.end(end);
+    },
+  );
 
 /** Delivers a batch. After the consumer's answer, Lambda deletes the messages that did not fail. */
 export async function startConsumer(

@@ -20,7 +20,14 @@ export function describeCall(service: string, command: unknown): string {
   if (command instanceof SqlStatement) {
     const { sql } = command;
     const row = "receipt" in sql ? sql.receipt : "payment" in sql ? sql.payment : sql;
-    const ids = "eventId" in row ? [row.eventId] : "eventIds" in row ? row.eventIds : [];
+    const ids =
+      "eventId" in row
+        ? [row.eventId]
+        : "eventIds" in row
+          ? row.eventIds
+          : "stamps" in row
+            ? row.stamps
+            : [];
     return ["runs SQL:", sql.verb, ...ids].join(" ");
   }
   if (command instanceof TransactWriteItemsCommand) {
@@ -76,6 +83,7 @@ export function describeAnswer(answer: unknown, response: Response): string {
   }
   const stale = response.kind === "stale" ? `${response.lag} changes behind: ` : "";
   if (typeof answer === "string" || typeof answer === "number") return String(answer);
+  if (Array.isArray(answer)) return `[${answer.join("; ")}]`;
   if (typeof answer !== "object" || answer === null) return `${stale}done`;
   // Any object can be read this way. Each field is checked before it is used.
   const { Responses, Items, Count, Successful, Failed } = answer as Record<string, unknown>;

@@ -14,7 +14,7 @@ import { checkDeletion } from "./judge/messages.ts";
 import { checkNotification } from "./judge/notifications.ts";
 import { checkSentLabel } from "./judge/subscriber.ts";
 import { created, eventOf } from "./messages.ts";
-import { type Queue, toReceived } from "./queue.ts";
+import { type Queue, type SentEvent, toReceived } from "./queue.ts";
 import type { Process, Response, SnsRefusal } from "./state.ts";
 
 // The calls of SNS and SQS that Todoke makes.
@@ -69,9 +69,15 @@ export function callSqs(judge: Judge, command: unknown, by: Process, response: R
   const { queue, deadLetterQueue, now } = judge.state;
   if (command instanceof SendMessageBatchCommand) {
     const target = command.input.QueueUrl === queue.url ? queue : deadLetterQueue;
-    const send = by.kind === "subscriber" ? sendEvent : sendDeadLetter;
+    const sendsEvents = by.kind === "subscriber" || by.kind === "producer";
     return answerEach(command.input.Entries, response, (entry, Code) =>
-      Code ? { Code } : { MessageId: send(judge, entry, target) },
+      Code
+        ? { Code }
+        : {
+            MessageId: sendsEvents
+              ? sendEvent(judge, entry, target, by)
+              : sendDeadLetter(judge, entry, target),
+          },
     );
   }
   if (command instanceof ChangeMessageVisibilityBatchCommand) {
@@ -111,17 +117,27 @@ export function callSqs(judge: Judge, command: unknown, by: Process, response: R
   throw new TypeError("This SQS call is not simulated");
 }
 
-/** The subscriber sends one type of event. Its note is the label. */
-function sendEvent(judge: Judge, entry: SendMessageBatchRequestEntry, target: Queue): string {
+function sendEvent(
+  judge: Judge,
+  entry: SendMessageBatchRequestEntry,
+  target: Queue,
+  by: Process,
+): string {
   const {
     MessageBody: body = "",
     MessageGroupId: group,
     MessageDeduplicationId: deduplicationId,
   } = entry;
+  const event = judge.eventOf(by) ?? readLabelEvent(judge, body);
+  return target.send({ body, group, deduplicationId, events: [event] }, judge.state.now).id;
+}
+
+/** The subscriber sends one type of event. Its note is the label. */
+function readLabelEvent(judge: Judge, body: string): SentEvent {
   const { id, note } = JSON.parse(body).data;
   const event = eventOf(created(id, note));
   checkSentLabel(judge, event);
-  return target.send({ body, group, deduplicationId, events: [event] }, judge.state.now).id;
+  return event;
 }
 
 /** As a copy to the dead-letter queue, or as a redrive. */

@@ -1,4 +1,5 @@
 import type { Clock } from "@todoke/core/base/time";
+import type { TransactionState } from "@todoke/core/consumer/result";
 import type { Database } from "@todoke/postgres/database";
 import {
   connectionFailure,
@@ -9,6 +10,7 @@ import {
 import type { Notifications } from "@todoke/postgres/notifications";
 import type { SqlReceipt } from "@todoke/postgres/receipts";
 import type { Payment, Tx } from "../domain.ts";
+import type { AppDatabase } from "../wiring.ts";
 
 /** A payment to this account violates a check constraint. */
 export const CLOSED_ACCOUNT = "closed";
@@ -21,7 +23,16 @@ export interface Transaction {
   readonly payments: (Payment & { readonly number: number })[];
   /** Its changes to `todoke_notifications`, by event id. Undefined deletes the row. */
   readonly notifications: Map<string, string | undefined>;
+  readonly stamps: string[];
 }
+
+const newTransaction = (until: number): Transaction => ({
+  until,
+  receipts: [],
+  payments: [],
+  notifications: new Map(),
+  stamps: [],
+});
 
 type Sql =
   | { readonly verb: "insert receipt"; readonly receipt: SqlReceipt }
@@ -29,6 +40,10 @@ type Sql =
   | { readonly verb: "insert notification"; readonly eventId: string; readonly text: string }
   | { readonly verb: "select notification" | "select payment"; readonly eventId: string }
   | { readonly verb: "delete notifications"; readonly eventIds: readonly string[] }
+  | {
+      readonly verb: "insert stamp" | "select stamps" | "probe stamps";
+      readonly stamps: readonly string[];
+    }
   | { readonly verb: "select old notifications" | "commit" | "rollback" };
 
 export class Statement {
@@ -51,15 +66,19 @@ export class Postgres {
   readonly #receipts = new Map<string, SqlReceipt>();
   readonly #notifications = new Map<string, { readonly text: string; readonly at: number }>();
   readonly #paid = new Set<string>();
+  readonly #stamps = new Set<string>();
   readonly #locks = new Map<string, Transaction>();
   /** As in Postgres, a rollback does not give its numbers back. */
   #sequence = 0;
 
   /** @returns what the statement selects. For a receipt, that is the one that already exists. */
   execute({ transaction, sql }: Statement, now: number): unknown {
-    const lock = (row: string) => {
+    const isLocked = (row: string) => {
       const holder = this.#locks.get(row) ?? transaction;
-      if (holder !== transaction && holder.until > now) throw sqlError("55P03", "lock timeout");
+      return holder !== transaction && holder.until > now;
+    };
+    const lock = (row: string) => {
+      if (isLocked(row)) throw sqlError("55P03", "lock timeout");
       this.#locks.set(row, transaction);
     };
     switch (sql.verb) {
@@ -87,6 +106,17 @@ export class Postgres {
       case "delete notifications":
         for (const eventId of sql.eventIds) transaction.notifications.set(eventId, undefined);
         return undefined;
+      case "insert stamp":
+        for (const stamp of sql.stamps) lock(`stamp ${stamp}`);
+        return void transaction.stamps.push(...sql.stamps);
+      case "select stamps":
+        return sql.stamps.filter((stamp) => this.#stamps.has(stamp));
+      // An insert of each key, which is undone at once.
+      case "probe stamps":
+        return sql.stamps.map((stamp): [string, TransactionState] => {
+          if (this.#stamps.has(stamp)) return [stamp, "committed"];
+          return [stamp, isLocked(`stamp ${stamp}`) ? "open" : "rolled_back"];
+        });
       case "commit":
         this.#commit(transaction, now);
         return this.#unlock(transaction);
@@ -95,7 +125,8 @@ export class Postgres {
     }
   }
 
-  #commit({ receipts, payments, notifications }: Transaction, now: number): void {
+  #commit({ receipts, payments, notifications, stamps }: Transaction, now: number): void {
+    for (const stamp of stamps) this.#stamps.add(stamp);
     for (const { eventId } of payments) this.#paid.add(eventId);
     for (const receipt of receipts) this.#receipts.set(receipt.eventId, receipt);
     for (const [eventId, text] of notifications) {
@@ -109,19 +140,13 @@ export class Postgres {
   }
 }
 
+type CallPostgres = (statement: Statement, timeoutMilliseconds?: number) => Promise<unknown>;
+
 /** The client's side. Each statement is one call, so the scheduler can act between any two. */
-export const simulatedDatabase = (
-  call: (statement: Statement, timeoutMilliseconds: number) => Promise<unknown>,
-  clock: Clock,
-): Database => ({
+export const simulatedDatabase = (call: CallPostgres, clock: Clock): Database => ({
   async transact({ receipt, milliseconds }, work) {
     const deadline = clock() + milliseconds;
-    const transaction = {
-      until: deadline + 1_000,
-      receipts: [],
-      payments: [],
-      notifications: new Map(),
-    };
+    const transaction = newTransaction(deadline + 1_000);
     // Each caller names what `Postgres.execute` answers to its statement.
     const send = <Answer = void>(sql: Sql) =>
       call(new Statement(transaction, sql), deadline - clock()) as Promise<Answer>;
@@ -152,6 +177,46 @@ export const simulatedDatabase = (
       await send({ verb: "rollback" }).catch(() => undefined);
       const fromServer = findSqlError(error);
       return fromServer ? sqlFailure(fromServer) : definitionFailure(error);
+    }
+  },
+});
+
+/** A producer's calls take less time. If it dies, the server ends its transaction after this time. */
+export const PRODUCER_SECONDS = 60;
+
+/** The statements of `send` with `tx`, and of the consumer's check. */
+export const simulatedAppDatabase = (call: CallPostgres, clock: Clock): AppDatabase => ({
+  begin() {
+    const transaction = newTransaction(clock() + PRODUCER_SECONDS * 1_000);
+    let hasFailed = false;
+    // An error aborts the transaction, and a statement without an answer closes the connection.
+    async function send(sql: Sql): Promise<void> {
+      if (hasFailed) return;
+      hasFailed = true;
+      await call(new Statement(transaction, sql));
+      hasFailed = sql.verb === "rollback";
+    }
+    return {
+      insertStamp: (stamp) => send({ verb: "insert stamp", stamps: [stamp] }),
+      abort: () => send({ verb: "rollback" }).catch(() => undefined),
+      end: (verb) => send({ verb }).catch(() => undefined),
+    };
+  },
+  async readStates(stamps, milliseconds) {
+    const transaction = newTransaction(clock() + milliseconds);
+    // Each caller names what `Postgres.execute` answers to its statement.
+    const send = <Answer>(sql: Sql) =>
+      call(new Statement(transaction, sql), transaction.until - clock()) as Promise<Answer[]>;
+    try {
+      const found = await send<string>({ verb: "select stamps", stamps });
+      const missing = stamps.filter((stamp) => !found.includes(stamp));
+      const probed =
+        missing.length > 0
+          ? await send<[string, TransactionState]>({ verb: "probe stamps", stamps: missing })
+          : [];
+      return new Map([...found.map((stamp) => [stamp, "committed"] as const), ...probed]);
+    } catch (error) {
+      return { error: String(error) };
     }
   },
 });

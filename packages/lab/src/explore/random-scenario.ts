@@ -31,6 +31,7 @@ import {
   leasesEnd,
   notify,
   outage,
+  produce,
   quickPausesEnd,
   recovery,
   rowsBecomeDue,
@@ -54,7 +55,7 @@ export function randomScenario(seed: number): Scenario {
     .slice(0, pick(random, 1, 2, 3))
     .flatMap((index) => randomMessages(random, index, hasLargeIds, theme));
   const hasParcel = sent.some(({ events }) => events[0]?.payload.type === "parcel.packed");
-  return {
+  const scenario: Scenario = {
     fifo,
     messages: sent,
     movedBySqs: random() < 0.1 ? messages(created("e8"), raised("e9")) : [],
@@ -64,6 +65,22 @@ export function randomScenario(seed: number): Scenario {
     crashes: pick(random, 0, 1, 2),
     faults: pick(random, 0, 1, 2, 3),
   };
+  if (theme === "upgrade" || random() < 0.7) return scenario;
+  return { ...scenario, turns: withProducers(random, scenario.turns) };
+}
+
+/** Adds transactions at any place. Two of them are attempts with one id and different content. */
+function withProducers(random: Random, turns: readonly Turn[]): readonly Turn[] {
+  const any = (id: string) =>
+    pick(random, created(id), raised(id), paid(id), drawn(id), ordered(id));
+  const retried = any("t1");
+  const payloads = [{ ...retried, note: "a" }, { ...retried, note: "b" }, any("t2")];
+  const all = [...turns];
+  for (const payload of payloads.slice(pick(random, 0, 0, 1, 2))) {
+    const producer = produce(payload, pick(random, "commit", "commit", "rollback"));
+    all.splice(Math.floor(random() * all.length), 0, producer, ...pick(random, [], [deliver()]));
+  }
+  return all;
 }
 
 function randomTurns(

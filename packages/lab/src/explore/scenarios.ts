@@ -31,6 +31,7 @@ import {
   notify,
   operate,
   outage,
+  produce,
   quickPausesEnd,
   recovery,
   rowsBecomeDue,
@@ -362,6 +363,45 @@ const results = {
   },
 } satisfies Record<string, Scenario>;
 
+const transactions = {
+  committed: { turns: [produce(raised("e1")), deliver(), quickPausesEnd, deliver()] },
+  // The redrive asks Postgres about the same stamp again.
+  "rolled back": {
+    turns: [
+      produce(raised("e1"), "rollback"),
+      deliver(),
+      operate({ kind: "restore" }),
+      operate({ kind: "redrive" }),
+      deliver(),
+    ],
+  },
+  "second attempt": {
+    turns: [
+      produce(paid("e1", "shared", "a"), "rollback"),
+      produce(paid("e1", "shared", "b")),
+      deliver(),
+    ],
+  },
+  "transaction without SQS": {
+    turns: [
+      outage("sqs"),
+      produce(created("e1")),
+      recovery,
+      produce(created("e1", "b")),
+      deliver(),
+    ],
+  },
+  "transactions on FIFO": {
+    fifo: true,
+    turns: [
+      produce(drawn("e1"), "rollback"),
+      produce(ordered("e2")),
+      produce(drawn("e3")),
+      deliver(),
+    ],
+  },
+} satisfies Record<string, Scenario>;
+
 /** Delivers the first message, then all others. */
 const inTurn = (...all: readonly NewMessage[]): Scenario => ({
   messages: all,
@@ -462,6 +502,7 @@ const kinds = {
   postgres,
   decisions,
   results,
+  transactions,
   producers,
 };
 

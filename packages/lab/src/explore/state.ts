@@ -48,7 +48,7 @@ export const NOT_ARRIVED: Response = { kind: "lost", arrives: false };
 
 /** `jobs`, `import` and `migration` run beside the sweep in the sweeper function. */
 export type ProcessKind =
-  "consumer" | "subscriber" | "operator" | "sweeper" | "jobs" | "import" | "migration";
+  "producer" | "consumer" | "subscriber" | "operator" | "sweeper" | "jobs" | "import" | "migration";
 
 export interface ProcessOptions {
   /** How far the process's clock is ahead. */

@@ -1,12 +1,15 @@
 import { BatchExecuteStatementCommand } from "@aws-sdk/client-dynamodb";
 import { daysToSeconds, limits } from "@todoke/core/base/limits";
+import type { Payload } from "../domain.ts";
 import {
   startConsumer,
   startMigration,
   startOperator,
+  startProducer,
   startSubscriber,
   startSweeper,
 } from "./actors.ts";
+import { eventOf } from "./messages.ts";
 import type { Message } from "./queue.ts";
 import { type Action, type InitialState, NORMAL, type ProcessOptions } from "./state.ts";
 import type { World } from "./world.ts";
@@ -40,6 +43,12 @@ export const deliverFirst = (options: ProcessOptions = {}): Turn =>
 /** Delivers the messages at these positions of the queue, from 1. */
 export const deliverOnly = (...positions: readonly number[]): Turn =>
   deliver({}, ({ sequence }) => positions.includes(sequence));
+
+/** Starts a producer that sends this event with `tx`. */
+export const produce =
+  (payload: Payload, end: "commit" | "rollback" = "commit"): Turn =>
+  (world) =>
+    startProducer(world, eventOf(payload), end);
 
 export const sweep =
   (options: ProcessOptions = {}): Turn =>

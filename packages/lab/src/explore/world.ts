@@ -5,6 +5,7 @@ import type { Database } from "@todoke/postgres/database";
 import type { Decorators, Ports } from "../wiring.ts";
 import { describeAnswer, describeCall } from "./describe.ts";
 import { checkAudit } from "./judge/audit.ts";
+import { checkProducerStatement } from "./judge/commits.ts";
 import { checkDeadLetters } from "./judge/dead-letters.ts";
 import { checkEffects, checkSqlCommit } from "./judge/effects.ts";
 import { checkInboxRows } from "./judge/inbox.ts";
@@ -12,7 +13,13 @@ import { Judge } from "./judge/judge.ts";
 import { checkDeletion } from "./judge/messages.ts";
 import { checkSubscriberReceipts, sellLabel } from "./judge/subscriber.ts";
 import { callSns, callSqs } from "./messaging.ts";
-import { Statement, simulatedDatabase, sqlError } from "./postgres.ts";
+import {
+  PRODUCER_SECONDS,
+  Statement,
+  simulatedAppDatabase,
+  simulatedDatabase,
+  sqlError,
+} from "./postgres.ts";
 import { digest, seededRandom } from "./random.ts";
 import {
   type Call,
@@ -29,6 +36,7 @@ import {
 
 const NO_ANSWER = Object.assign(new Error("no answer"), { name: "TimeoutError" });
 const TIMEOUT_SECONDS: Readonly<Record<ProcessKind, number>> = {
+  producer: PRODUCER_SECONDS,
   consumer: limits.consumerTimeoutSeconds,
   subscriber: limits.consumerTimeoutSeconds,
   sweeper: limits.sweeperTimeoutSeconds,
@@ -249,6 +257,10 @@ export class World extends State {
       topicArn: `arn:aws:sns:ap-northeast-1:000000000000:topic${this.queue.fifo ? ".fifo" : ""}`,
       retryPolicy: { ...DEFAULT_RETRY_POLICY, isQuick: true },
       queues: { events: this.queue.url, deadLetters: this.deadLetterQueue.url },
+      database: simulatedAppDatabase(
+        (...request) => this.call(process, "postgres", ...request),
+        () => this.now,
+      ),
     };
   }
 
@@ -321,6 +333,7 @@ export class World extends State {
         if (!(command instanceof Statement)) throw new TypeError("Postgres needs a statement");
         if (response.kind === "partial") throw sqlError(response.code, "injected");
         if (command.sql.verb === "commit") checkSqlCommit(this.judge, command.transaction, process);
+        checkProducerStatement(this.judge, command, process);
         return this.postgres.execute(command, this.now);
       case "dynamodb":
         return this.store.execute(command, {

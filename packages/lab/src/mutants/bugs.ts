@@ -1,4 +1,5 @@
 import type { Bug } from "./bug.ts";
+import { commitBugs } from "./commits.ts";
 import { deadLetterBugs } from "./dead-letters.ts";
 import { decisionBugs } from "./decisions.ts";
 import { postgresBugs } from "./postgres.ts";
@@ -14,4 +15,5 @@ export const bugs: readonly Bug[] = [
   ...postgresBugs,
   ...decisionBugs,
   ...subscriberBugs,
+  ...commitBugs,
 ];

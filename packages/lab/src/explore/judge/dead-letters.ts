@@ -5,6 +5,7 @@ import type { Row } from "../expression.ts";
 import type { Message, SentEvent } from "../queue.ts";
 import { isDeadLetterRow, type Process } from "../state.ts";
 import type { Change } from "../store.ts";
+import { checkDropped } from "./commits.ts";
 import { mayLackNeeded } from "./decisions.ts";
 import { type DeadLetter, type Judge, overlap, SKEW_MILLISECONDS } from "./judge.ts";
 
@@ -51,6 +52,7 @@ function checkNew(judge: Judge, { pk, message_id, source_message_id }: Row): Dea
 
 function checkReason(judge: Judge, { originId, events }: DeadLetter, row: Row, by: Process): void {
   const reason = `${row.reason?.S}: ${row.detail?.S}`;
+  if (row.reason?.S === "rolled_back") for (const event of events) checkDropped(judge, event);
   const isCrash = row.reason?.S === "ended_process";
   if (isCrash && possibleCrashes(judge, row.last_message_id?.S ?? "", by) >= limits.maxCrashes)
     return;
@@ -101,12 +103,13 @@ function possibleCrashes(judge: Judge, messageId: string, by: Process): number {
   return uncleared.length + Number(counted.some((one) => one.isCrashing && !one.hadStorageFault));
 }
 
-function checkClosing(judge: Judge, deadLetter: DeadLetter, { message_id, status }: Row): void {
+function checkClosing(judge: Judge, deadLetter: DeadLetter, row: Row): void {
+  const { message_id, status, reason } = row;
   const id = message_id?.S ?? "";
   const isSelected = judge.actions
     .values()
     .some((action) => action.kind === "discard" && action.ids?.includes(id));
-  if (status?.S === "discarded" && !isSelected)
+  if (status?.S === "discarded" && !isSelected && reason?.S !== "rolled_back")
     judge.violate("no loss", `${id} was discarded, but no operator selected it`);
   if (status?.S !== "resolved") return;
   for (const event of deadLetter.events) {

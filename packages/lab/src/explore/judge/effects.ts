@@ -6,6 +6,7 @@ import type { Transaction } from "../postgres.ts";
 import type { SentEvent } from "../queue.ts";
 import type { Process } from "../state.ts";
 import type { Change } from "../store.ts";
+import { checkApplied } from "./commits.ts";
 import { checkCommitOrder, checkDecision } from "./decisions.ts";
 import { type Judge, notificationText } from "./judge.ts";
 
@@ -29,6 +30,8 @@ export function checkSqlCommit(
   by: Process,
 ): void {
   for (const { eventId, note, number } of payments) {
+    const event = judge.versionsOf(eventId).find(({ payload }) => (payload.note ?? "") === note);
+    if (event) checkApplied(judge, event);
     if (judge.paid.has(eventId) || judge.recordings.has(eventId)) {
       judge.violate("one effect", `Postgres applied ${eventId}, which was already applied`);
     }
@@ -70,6 +73,7 @@ function checkRecording(
     );
     return [];
   }
+  checkApplied(judge, event);
   const { type, note = "" } = event.payload;
   if (judge.recordings.has(key)) judge.violate("one effect", `${key} was recorded a second time`);
   const usesPostgres = ["payment.received", "order.placed", "price.quoted"].includes(type);

@@ -39,6 +39,13 @@ export interface Label {
   isStored: boolean;
 }
 
+/** The transaction of a producer that sends with `tx`. */
+export interface Sending {
+  readonly by: Process;
+  /** What Postgres has executed. Undefined while it is open, and if the producer has disappeared. */
+  readonly end?: "commit" | "rollback";
+}
+
 export interface DeadLetter {
   /** The producer's message. */
   readonly originId: string;
@@ -58,6 +65,8 @@ export class Judge {
   readonly recordings = new Map<string, Recording>();
   /** By event id. */
   readonly paid = new Map<string, Paid>();
+  /** Only for events that are sent with `tx`. */
+  readonly sendings = new Map<SentEvent, Sending>();
   readonly labels: Label[] = [];
   /** By the id of the row. */
   readonly deadLetters = new Map<string, DeadLetter>();
@@ -85,6 +94,18 @@ export class Judge {
     return this.messages().flatMap(({ events }) =>
       events.filter((event) => event.eventId === eventId),
     );
+  }
+
+  /** The event that a producer sends in its transaction. */
+  eventOf(producer: Process): SentEvent | undefined {
+    return [...this.sendings].find(([, { by }]) => by === producer)?.[0];
+  }
+
+  /** An event that was sent without `tx` needs no commit. */
+  stateOf(event: SentEvent): "committed" | "rolled back" | "open" {
+    const sending = this.sendings.get(event);
+    if (sending === undefined || sending.end === "commit") return "committed";
+    return sending.end === undefined && sending.by.state === "running" ? "open" : "rolled back";
   }
 
   inboxRow(eventId: string): Row | undefined {
@@ -129,9 +150,13 @@ export class Judge {
   }
 
   /** The event can never succeed, or its id was also sent with different content. */
-  mayBeRefused({ eventId, payload, kind }: SentEvent): boolean {
-    if (kind === "invalid" || kind === "crashing") return true;
-    return this.versionsOf(eventId).some((other) => other.payload.note !== payload.note);
+  mayBeRefused(event: SentEvent): boolean {
+    const { eventId, payload, kind } = event;
+    if (kind === "invalid" || kind === "crashing" || this.stateOf(event) === "rolled back")
+      return true;
+    return this.versionsOf(eventId).some(
+      (other) => other.payload.note !== payload.note && this.stateOf(other) === "committed",
+    );
   }
 }
 

@@ -1,6 +1,7 @@
 import type { BatchResult } from "@todoke/core/consumer/result";
 import type { Message, SentEvent } from "../queue.ts";
 import type { Process } from "../state.ts";
+import { mayLackCommit } from "./commits.ts";
 import { mayLackNeeded } from "./decisions.ts";
 import type { Judge } from "./judge.ts";
 
@@ -36,6 +37,7 @@ export function checkBatch(
     const group = queue.fifo ? batch.filter(({ group }) => group === message.group) : [message];
     const events = group.flatMap((one) => one.events);
     if (events.some((event) => mayWait(event) || mayLackNeeded(judge, event, consumer))) continue;
+    if (events.some((event) => mayLackCommit(judge, event, consumer))) continue;
     if (result.failedMessageIds.includes(message.id)) {
       judge.violate("isolation", `${message.id} needs a redelivery, although no call failed`);
     }

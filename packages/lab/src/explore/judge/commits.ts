@@ -1,0 +1,43 @@
+// "Sent with the commit". These checks look at how each producer's transaction has ended, and at no stamp.
+import type { Statement } from "../postgres.ts";
+import type { SentEvent } from "../queue.ts";
+import type { Process } from "../state.ts";
+import type { Judge } from "./judge.ts";
+
+/** Notes how a producer's transaction ends. At its commit, SQS must already have the event. */
+export function checkProducerStatement(judge: Judge, { sql }: Statement, by: Process): void {
+  const event = judge.eventOf(by);
+  if (event === undefined || (sql.verb !== "commit" && sql.verb !== "rollback")) return;
+  judge.sendings.set(event, { by, end: sql.verb });
+  if (sql.verb === "commit" && !judge.versionsOf(event.eventId).includes(event))
+    judge.violate(
+      "sent with the commit",
+      `${by.name} has committed, but SQS lacks ${event.eventId}`,
+    );
+}
+
+/** For an event whose rows are written, in either database. */
+export function checkApplied(judge: Judge, event: SentEvent): void {
+  const state = judge.stateOf(event);
+  if (state === "committed") return;
+  judge.violate(
+    "sent with the commit",
+    `${event.eventId} was applied, but its transaction is ${state}`,
+  );
+}
+
+/** For an event that the consumer drops as rolled back. */
+export function checkDropped(judge: Judge, event: SentEvent): void {
+  const state = judge.stateOf(event);
+  if (state === "rolled back") return;
+  judge.violate(
+    "sent with the commit",
+    `${event.eventId} was dropped, but its transaction is ${state}`,
+  );
+}
+
+/** Whether this consumer may have found the event's transaction open. */
+export function mayLackCommit(judge: Judge, event: SentEvent, consumer: Process): boolean {
+  const sending = judge.sendings.get(event);
+  return sending !== undefined && (!sending.end || sending.by.endedAt > consumer.startedAt);
+}

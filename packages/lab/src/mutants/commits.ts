@@ -1,0 +1,68 @@
+import type { TransactionState } from "@todoke/core/consumer/result";
+import { stampOf } from "../domain.ts";
+import type { Decorators } from "../wiring.ts";
+import { type Bug, bug } from "./bug.ts";
+
+const GUARANTEE = "sent with the commit";
+
+/** Changes what the consumer learns about a transaction that is still open. */
+const takeOpenFor = (wrong: TransactionState): Decorators => ({
+  database: (real) => ({
+    async readStates(stamps, milliseconds) {
+      const states = await real.readStates(stamps, milliseconds);
+      if ("error" in states) return states;
+      return new Map(
+        [...states].map(([stamp, state]) => [stamp, state === "open" ? wrong : state]),
+      );
+    },
+  }),
+});
+
+export const commitBugs: readonly Bug[] = [
+  bug("does not check the producer's commit", GUARANTEE, "rolled back", {
+    database: () => ({
+      readStates: async (stamps) => new Map(stamps.map((stamp) => [stamp, "committed"])),
+    }),
+  }),
+  bug("takes a missing stamp for a rollback", GUARANTEE, "committed", takeOpenFor("rolled_back")),
+  bug("takes an open transaction for a commit", GUARANTEE, "rolled back", takeOpenFor("committed")),
+  bug("keeps the stamp that the consumer has inserted", GUARANTEE, "rolled back", {
+    database: (real) => ({
+      async readStates(stamps, milliseconds) {
+        const states = await real.readStates(stamps, milliseconds);
+        for (const [stamp, state] of "error" in states ? [] : states) {
+          if (state !== "rolled_back") continue;
+          const tx = real.begin();
+          await tx.insertStamp(stamp, "").catch(() => undefined);
+          await tx.end("commit");
+        }
+        return states;
+      },
+    }),
+  }),
+  bug("sends before it inserts the stamp", GUARANTEE, "committed", {
+    producer: (real) => ({
+      send: (tx, stamp, toEvents, send) =>
+        real.send(
+          { ...tx, insertStamp: async () => undefined },
+          stamp,
+          toEvents,
+          async (events) => {
+            await send(events);
+            await tx.insertStamp(stamp, "");
+          },
+        ),
+    }),
+  }),
+  bug("does not abort the transaction after a failed send", GUARANTEE, "transaction without SQS", {
+    producer: (real) => ({
+      send: (tx, ...rest) => real.send({ ...tx, abort: async () => undefined }, ...rest),
+    }),
+  }),
+  bug("makes the stamp from the event's id", GUARANTEE, "second attempt", {
+    producer: (real) => ({
+      send: (tx, _, toEvents, send) =>
+        real.send(tx, stampOf(toEvents()[0]?.eventId ?? ""), toEvents, send),
+    }),
+  }),
+];
