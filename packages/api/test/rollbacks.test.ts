@@ -1,4 +1,5 @@
 import { randomUUID } from "node:crypto";
+import type { TransactionState } from "@todoke/core/consumer/result";
 import { withStamp } from "@todoke/core/messages/stamp";
 import { createRollbackCounter } from "@todoke/core/telemetry/rollbacks";
 import { order } from "@todoke/testing/domain";
@@ -6,11 +7,11 @@ import { useWorld } from "@todoke/testing/use-world";
 import { expect, test } from "vitest";
 import { startDeadLetterWorld } from "./dead-letter-world.ts";
 
-/** The stamps that the consumer's database has. */
-const committed = new Set<string>();
+/** The consumer's database. It has no row for other stamps. */
+const states = new Map<string, TransactionState>();
 const database = {
   readStates: async (stamps: readonly string[]) =>
-    new Map(stamps.map((one) => [one, committed.has(one) ? "committed" : "rolled_back"] as const)),
+    new Map(stamps.map((one) => [one, states.get(one) ?? "rolled_back"])),
 };
 const world = useWorld(() => startDeadLetterWorld({ database }));
 
@@ -24,14 +25,15 @@ test("events that a wrong database has dropped are restored, and a redrive check
   expect(await world.list("status=discarded&reason=rolled_back")).toHaveLength(2);
   expect(await world.get("/overview")).toMatchObject({ dead_letters: { count: 0 }, groups: [] });
 
-  committed.add(paid);
+  states.set(paid, "committed");
   await world.job("dead_letters.restore", { reason: "rolled_back" });
   expect(await world.list()).toHaveLength(2);
   const job = await world.job("dead_letters.redrive", { reason: "rolled_back" });
-  expect((await world.get(`/jobs/${job.id}/results`)).items).toMatchObject([
-    { event_id: "paid", outcome: "recorded" },
-    { event_id: "cancelled", outcome: "came_back", detail: "rolled_back" },
-  ]);
+  const { items } = await world.get(`/jobs/${job.id}/results`);
+  expect(Object.groupBy(items, (one) => Object(one).event_id)).toMatchObject({
+    paid: [{ outcome: "recorded" }],
+    cancelled: [{ outcome: "came_back", detail: "rolled_back" }],
+  });
   expect(await world.list("status=discarded")).toMatchObject([{ event_id: "cancelled" }]);
   expect(await world.get("/overview")).toMatchObject({ dead_letters: { count: 0 } });
   expect(await world.rows.order("paid")).toBeDefined();
@@ -64,4 +66,18 @@ test("five rollbacks without a commit are a problem, however slowly they come", 
   expect(await hasProblem()).toBe(true);
   await commit();
   expect(await hasProblem()).toBe(false);
+});
+
+test("an event whose transaction is open is listed, and is no backlog", async () => {
+  const stamp = randomUUID();
+  states.set(stamp, "open");
+  await world.process(withStamp(JSON.stringify(order("slow")), stamp));
+  expect((await world.get("/retrying")).items).toMatchObject([
+    { event_id: "slow", reason: "not_committed" },
+  ]);
+  const { causes, pipeline } = await world.get("/overview");
+  expect(pipeline.consumer).toMatchObject({ waiting: 1, backlog: 0 });
+  expect(causes).toContainEqual(
+    expect.objectContaining({ code: "not_yet", reason: "not_committed", severity: "info" }),
+  );
 });
