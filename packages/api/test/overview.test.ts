@@ -1,3 +1,4 @@
+import { randomUUID } from "node:crypto";
 import { PutItemCommand } from "@aws-sdk/client-dynamodb";
 import { InvokeCommand } from "@aws-sdk/client-lambda";
 import { SubscribeCommand } from "@aws-sdk/client-sns";
@@ -10,6 +11,7 @@ import {
 import { SUBSCRIBER_TAG } from "@todoke/api/base/subscriptions";
 import { isoTime } from "@todoke/core/base/time";
 import { toItem } from "@todoke/core/dynamodb/attribute-value";
+import { withStamp } from "@todoke/core/messages/stamp";
 import type { RetryColumns } from "@todoke/core/ops/columns";
 import type { QueueReader } from "@todoke/core/ops/kinds";
 import { createRetryRows, retryRow } from "@todoke/core/retrying/rows";
@@ -377,4 +379,12 @@ test("a few failures count as a backlog while many waits keep arriving", async (
     await retry("consumer", `mixed ${index}`, { reason: index < 3 ? "load_failed" : "not_yet" });
   }
   expect((await overview()).pipeline.consumer).toMatchObject({ waiting: 8, backlog: 3 });
+});
+
+test("a consumer without the option database needs action at once, and is no outage of Postgres", async () => {
+  await world.owner.sqs.send(new PurgeQueueCommand({ QueueUrl: world.owner.queues.events }));
+  minutes(70);
+  await sweep();
+  await world.process(withStamp(JSON.stringify(order("with-tx")), randomUUID()));
+  expect(await causes()).toEqual(["warning no_database"]);
 });

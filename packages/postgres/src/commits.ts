@@ -2,6 +2,7 @@
 import type { SenderDatabase } from "@todoke/core/consumer/commits";
 import type { TransactionState } from "@todoke/core/consumer/result";
 import type { Database, Query } from "./database.ts";
+import { TABLE_MISSING } from "./failure.ts";
 import { firstValue, literal, SENT } from "./receipts.ts";
 
 export type { SenderDatabase };
@@ -24,9 +25,15 @@ export const senderDatabase = (database: Database): SenderDatabase => ({
         return undefined;
       },
     );
-    return failure ? { error: String(failure.error) } : states;
+    if (failure === undefined) return states;
+    return { error: failure.error === TABLE_MISSING ? ANOTHER_DATABASE : String(failure.error) };
   },
 });
+
+/** The usual advice is to create the table. In the wrong database, that would drop the events. */
+const ANOTHER_DATABASE =
+  "Postgres 42P01: the producer has the table todoke_receipts, and the consumer does not. " +
+  "So it is connected to another database, or has another search_path. Fix its option database. Do not create the table there.";
 
 const findCommitted = async (stamps: readonly string[], query: Query): Promise<string[]> =>
   firstValue(

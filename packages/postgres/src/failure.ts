@@ -115,7 +115,7 @@ export function beginFailure(error: unknown): TransactionFailure {
     : { kind: "unavailable", error: String(failure.error) };
 }
 
-const TABLE_MISSING =
+export const TABLE_MISSING =
   "Postgres 42P01: the table todoke_receipts does not exist, so events wait in the queue. " +
   "Add the output of `npx todoke sql` to your migrations and run them.";
 

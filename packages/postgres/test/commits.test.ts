@@ -84,12 +84,14 @@ test("events wait without the option database and during an outage, and others c
   queue.records.push({ ...Object(queue.records[0]), messageId: randomUUID(), body: plain });
   const error = expect.stringContaining("Pass database: database(db) to createConsumer");
   expect((await queue.deliver(undefined)).outcomes).toMatchObject([
-    { kind: "given-back", why: "unavailable", dependency: "postgres", error },
+    { kind: "given-back", why: "no_database", error },
     { kind: "sent" },
   ]);
   world.relay.isDown = true;
   world.relay.disconnectAll();
-  expect((await queue.deliver(consumer.database)).summary).toEqual(["unavailable"]);
+  expect((await queue.deliver(consumer.database)).outcomes).toMatchObject([
+    { why: "unavailable", dependency: "postgres" },
+  ]);
   world.relay.isDown = false;
   expect((await queue.deliver(consumer.database)).summary).toEqual(["sent"]);
 });
@@ -125,6 +127,16 @@ test("a missing table is named", async () => {
     await send(tx, invoice());
   });
   await expect(elsewhere).rejects.toThrow("Add the output of `npx todoke sql`");
+});
+
+test("a consumer without the table is told that it has another database, and its events wait", async () => {
+  const queue = createQueue(world);
+  await commit(queue, invoice());
+  await consumer.outside("set search_path = nowhere");
+  const { outcomes } = await queue.deliver(consumer.database);
+  await consumer.outside("reset search_path");
+  const error = expect.stringContaining("connected to another database");
+  expect(outcomes).toMatchObject([{ why: "unavailable", error }]);
 });
 
 test("the producer needs only INSERT, and the consumer INSERT and SELECT", async () => {

@@ -6,6 +6,7 @@ export const RetryReason = z
     "not_yet",
     "row_missing",
     "not_committed",
+    "no_database",
     "behind_a_failure",
     "load_failed",
     "handler_failed",

@@ -116,6 +116,7 @@ export const Cause = z
       "alerts_failing",
       "all_ignored",
       "all_rolled_back",
+      "no_database",
     ]),
     severity: z
       .enum(["critical", "warning", "info"])

@@ -79,7 +79,11 @@ interface Explained {
 function recording(facts: Facts): c.Cause[] {
   const { consumerReader: reader } = facts;
   const outages = recordingOutages(facts);
-  const explained = [...outages, ...failingLoads(reader, outages.length > 0)];
+  const explained = [
+    ...outages,
+    ...failingLoads(reader, outages.length > 0),
+    ...withoutDatabase(reader),
+  ];
   const paused = pauses(facts);
   const causes = [...explained.map(({ cause }) => cause), ...paused];
   if (paused.length > 0 || causes.some(({ severity }) => severity === "critical")) return causes;
@@ -136,6 +140,15 @@ function failingLoads(reader: Reader, hasOutage: boolean): Explained[] {
       return { cause, failures };
     },
   );
+}
+
+/** Only a deploy helps, so it needs action at once. */
+function withoutDatabase(reader: Reader): Explained[] {
+  const failures = failuresOf(reader.rows).filter(({ reason }) => reason === "no_database");
+  if (failures.length === 0) return [];
+  const severity = severityOfFailures(failures, reader) === "critical" ? "critical" : "warning";
+  const { since } = failingOf(failures);
+  return [{ cause: { code: "no_database", severity, since, count: failures.length }, failures }];
 }
 
 /** The consumer is stalled or behind, and no error says why. */

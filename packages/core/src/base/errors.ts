@@ -54,6 +54,7 @@ export type RetryReason =
   | "row_changed"
   | "not_yet"
   | "not_committed"
+  | "no_database"
   | "load_failed"
   | "behind_a_failure";
 

@@ -51,14 +51,16 @@ async function readStates(
   stamps: readonly string[],
   { database, timeLeft }: Context,
 ): Promise<ReadonlyMap<string, TransactionState> | Retry> {
-  if (database === undefined) return waitForPostgres(NO_DATABASE);
+  if (database === undefined) return retry("no_database", NO_DATABASE);
   const milliseconds = Math.min(
     timeLeft() - limits.publishReserveMilliseconds,
     limits.callTimeoutMilliseconds,
   );
   if (milliseconds < MIN_MILLISECONDS) return retry("out_of_time");
   const states = await database.readStates(stamps, milliseconds);
-  return "error" in states ? waitForPostgres(states.error) : states;
+  return "error" in states
+    ? { ...retry("unavailable", states.error), dependency: "postgres" }
+    : states;
 }
 
 function outcomeOf(state: TransactionState): SlotOutcome | undefined {
@@ -71,11 +73,6 @@ function outcomeOf(state: TransactionState): SlotOutcome | undefined {
       return retry("not_committed");
   }
 }
-
-const waitForPostgres = (error: string): Retry => ({
-  ...retry("unavailable", error),
-  dependency: "postgres",
-});
 
 const NO_DATABASE =
   "This event was sent with tx, and the consumer has no database to check its commit. Pass database: database(db) to createConsumer";

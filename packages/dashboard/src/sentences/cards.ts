@@ -30,6 +30,7 @@ export const causePlaces: Readonly<Record<Cause["code"], string>> = {
   dev_not_running: "/",
   all_ignored: "/",
   all_rolled_back: "/dead-letters?status=discarded&reason=rolled_back",
+  no_database: "/retrying",
   awaiting_retry: "/retrying",
   not_announcing: "/events?state=pending",
   subscriber_missing: "/",
@@ -200,6 +201,13 @@ function describe(cause: Cause, overview: Overview, format: Format): Wording | W
         title: cards.allIgnored,
         effect: cards.noneSinceDeploy(since),
         advice: cards.advice.ignored,
+      };
+    case "no_database":
+      return {
+        title: cards.noDatabase,
+        effect: queued,
+        advice: cards.advice.noDatabase,
+        ...toRetrying({ reason: "no_database" }),
       };
     case "all_rolled_back":
       return {

@@ -220,13 +220,14 @@ async function live(flags: Flags, app: App, program: Program): Promise<number> {
   const progress = progressOn(process.stdout);
   while (!ending.signal.aborted) {
     const { skipped = 0, "dead-lettered": dead = 0, "subscriber done": handled = 0 } = counts;
+    const rolledBack = counts["rolled-back"] ? `   rolled back ${counts["rolled-back"]}` : "";
     // The index cannot be read during a reset or an injected outage.
     const waiting = await waitingEvents(system).then(
       ({ size }) => size,
       () => "?",
     );
     progress(
-      `  published ${system.notifications.count}   handled by subscribers ${handled}   duplicates ${skipped}   dead letters ${dead}   in the queue ${messagesIn(system, messaging.events)}   not yet published ${waiting}`,
+      `  published ${system.notifications.count}   handled by subscribers ${handled}   duplicates ${skipped}   dead letters ${dead}${rolledBack}   in the queue ${messagesIn(system, messaging.events)}   not yet published ${waiting}`,
     );
     await wait(1_000, undefined, { signal: ending.signal }).catch(() => {});
   }

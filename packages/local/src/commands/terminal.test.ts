@@ -25,7 +25,7 @@ test("a rollback is printed in a plain line, and waiting for a commit is not", (
   print({ ...order, outcome: "given-back", why: "not_committed" });
   print({ ...order, outcome: "rolled-back" });
   expect(write.mock.calls).toEqual([
-    [expect.stringContaining("Rolled back order.placed O-1: the transaction that sent it did not")],
+    [expect.stringContaining("Rolled back order.placed O-1: the consumer's database has no")],
   ]);
 });
 

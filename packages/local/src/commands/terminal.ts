@@ -50,7 +50,7 @@ export function printProblems(): (problem: string, error?: unknown) => void {
   };
 }
 
-const ROLLED_BACK = "the transaction that sent it did not commit, so it is not handled";
+const ROLLED_BACK = "the consumer's database has no commit of its transaction, so it is dropped";
 
 /**
  * Prints rollbacks, and the cause of dead letters and of retries with the file and line that the

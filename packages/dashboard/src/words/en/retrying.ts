@@ -5,6 +5,7 @@ const reasons: Readonly<Record<RetryReason, string>> = {
   not_yet: "Waits on purpose (NotYet)",
   row_missing: "Waits for a missing row",
   not_committed: "Waits for the producer's commit",
+  no_database: "The consumer lacks the option database",
   behind_a_failure: "Waits behind an earlier event",
   claimed: "Another process is handling a copy",
   load_failed: "load() failed",

@@ -123,6 +123,8 @@ export const words = {
         rowMissing: "It changes a row that does not exist yet. SQS retries it until its deadline.",
         notCommitted:
           "They were sent with tx, and that transaction is still open. They are handled after its commit. If it does not end, look for it in `pg_stat_activity`.",
+        noDatabase:
+          "`createConsumer` lacks the option `database`. Add it and deploy. The events are kept, and are then handled.",
         rolledBack:
           "The consumer's `database` may not be the one that the producer writes to. If so, fix it. Then restore the discarded dead letters and redrive them, within 30 days.",
         subscriberWaits:
@@ -171,6 +173,7 @@ export const words = {
       holdsGroup: (event: string, group: string) =>
         `Event ${event} holds back the message group ${group}. `,
       allIgnored: "All events are ignored",
+      noDatabase: "The consumer cannot check events that were sent with tx",
       allRolledBack: "All events sent with tx are dropped as rolled back",
       noCommitSince: (at: string) => `The consumer has found no commit since ${at}. `,
       notCommitted: (type: string) => `Events of type ${type} wait for the producer's commit`,

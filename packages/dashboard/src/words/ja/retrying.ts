@@ -6,6 +6,7 @@ export const words: typeof english.words = {
       not_yet: "意図的に待機中（NotYet）",
       row_missing: "必要な行の作成待ち",
       not_committed: "送信元のコミット待ち",
+      no_database: "コンシューマーに database の設定なし",
       behind_a_failure: "先行イベントの完了待ち",
       claimed: "同じ通知を別プロセスが処理中",
       load_failed: "load() が失敗",

@@ -123,6 +123,8 @@ export const words: typeof english = {
         rowMissing: "更新対象の行がまだありません。期限まで SQS が再試行します。",
         notCommitted:
           "tx 付きで送信されましたが、そのトランザクションがまだ終わっていません。コミット後に処理されます。終わらない場合は `pg_stat_activity` で確認してください。",
+        noDatabase:
+          "`createConsumer` に `database` オプションがありません。追加してデプロイしてください。イベントはキューに残り、その後に処理されます。",
         rolledBack:
           "コンシューマーの `database` が、送信元の書き込み先と違う可能性があります。違う場合は修正し、破棄済みのデッドレターを 30 日以内に復元して再処理してください。",
         subscriberWaits:
@@ -166,6 +168,7 @@ export const words: typeof english = {
       holdsGroup: (event, group) =>
         `イベント ${event} がメッセージグループ ${group} の後続を止めています。`,
       allIgnored: "すべてのイベントが無視されています",
+      noDatabase: "コンシューマーが tx 付きのイベントのコミットを確認できません",
       allRolledBack: "tx 付きのイベントがすべてロールバック扱いで破棄されています",
       noCommitSince: (at) => `${at} 以降、コミットが 1 件も確認できていません。`,
       notCommitted: (type) => `${type} のイベントが、送信元のコミットを待っています`,

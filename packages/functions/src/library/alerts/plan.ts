@@ -139,6 +139,8 @@ function subjectOf({ cause, group }: Card): string | undefined {
       return "consumer#paused";
     case "load_failing":
       return `consumer#load ${cause.event_types}`;
+    case "no_database":
+      return "consumer#database";
     case "all_ignored":
       return "ignored";
     case "all_rolled_back":
