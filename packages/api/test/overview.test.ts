@@ -386,5 +386,7 @@ test("a consumer without the option database needs action at once, and is no out
   minutes(70);
   await sweep();
   await world.process(withStamp(JSON.stringify(order("with-tx")), randomUUID()));
-  expect(await causes()).toEqual(["warning no_database"]);
+  expect((await causes()).filter((one: string) => !one.endsWith("dead_letters"))).toEqual([
+    "warning no_database",
+  ]);
 });

@@ -129,14 +129,17 @@ export const connectionFailure = (error: unknown): TransactionFailure => ({
   error: `Postgres connection failed: ${lastLine(errorText(causesOf(error).findLast((one) => one instanceof Error)))}`,
 });
 
-/** A failed connection, by the codes of Node, postgres.js and Prisma. `query_timeout` of `pg` has no code. */
+/** `query_timeout` of `pg`. It has no code, and it leaves the connection open. */
+export const isClientTimeout = (error: unknown): boolean =>
+  causesOf(error).some(({ message }) => message === "Query read timeout");
+
+/** A failed connection, by the codes of Node, postgres.js and Prisma. */
 export const isConnectionError = (error: unknown): boolean =>
-  causesOf(error).some(
-    ({ code, message }) =>
-      message === "Query read timeout" ||
-      /^(ECONN|EPIPE|ETIMEDOUT|ENOTFOUND|EAI_AGAIN|E\w+UNREACH|CONNECT|P10\d\d|P202[48])/.test(
-        String(code),
-      ),
+  isClientTimeout(error) ||
+  causesOf(error).some(({ code }) =>
+    /^(ECONN|EPIPE|ETIMEDOUT|ENOTFOUND|EAI_AGAIN|E\w+UNREACH|CONNECT|P10\d\d|P202[48])/.test(
+      String(code),
+    ),
   );
 
 /** For an error of the app's function that did not come from the server or the connection. */

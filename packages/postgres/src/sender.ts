@@ -2,7 +2,7 @@
 
 import type { SenderTransaction } from "@todoke/core/sending/in-transaction";
 import { SendRefused } from "@todoke/core/sending/outgoing-event";
-import { findSqlError } from "./failure.ts";
+import { findSqlError, isClientTimeout } from "./failure.ts";
 import { insertStamp } from "./receipts.ts";
 
 type Execute = (text: string) => PromiseLike<unknown>;
@@ -24,10 +24,20 @@ export function senderTransaction(given: unknown): SenderTransaction {
       // The class 58 is an outage. Inside a definition's transaction(), its event is then retried.
       const code = cause instanceof SendRefused ? "P0001" : "58000";
       const raise = `raise 'send() has failed, so this transaction cannot commit' using errcode = '${code}'`;
-      await execute(`do $$ begin ${raise}; end $$`).then(undefined, () => undefined);
+      // Suppose that the insert waits for a lock, and the client gives up on it. The insert still
+      // runs. This statement waits behind it in the client, which drops it after its own timeout.
+      const end = performance.now() + ABORT_MILLISECONDS;
+      for (let isDropped = true; isDropped && performance.now() < end; )
+        isDropped = await execute(`do $$ begin ${raise}; end $$`).then(
+          () => false,
+          isClientTimeout,
+        );
     },
   };
 }
+
+/** After this time the connection is probably dead, and `send` must not hang. */
+const ABORT_MILLISECONDS = 30_000;
 
 const NO_TRANSACTION =
   "tx is not an open transaction, so nothing was sent. Pass the tx of pg, postgres.js, Drizzle, Kysely or Prisma, and not a pool or db. With pg, pass the client after BEGIN";

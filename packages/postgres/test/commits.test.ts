@@ -203,3 +203,27 @@ test.runIf(hasRealPostgres)("a commit during the consumer's wait needs no retry"
   });
   expect((await delivery)?.summary).toEqual(["sent"]);
 });
+
+test.runIf(hasRealPostgres)(
+  "an app cannot commit after its client has given up on the stamp",
+  async () => {
+    const { send, records } = createQueue(world);
+    const migration = new PgClient(world.postgres.url);
+    const app = new PgClient({ connectionString: world.postgres.url });
+    await Promise.all([migration.connect(), app.connect()]);
+    onTestFinished(async () => void (await Promise.all([migration.end(), app.end()])));
+    await migration.query("begin; lock table todoke_receipts in share mode");
+    await app.query("begin; update balances set yen = 1");
+
+    // The lock ends after the insert and the first abort have timed out.
+    let calls = 0;
+    const query = (text: string) => {
+      if (++calls === 3) void migration.query("rollback");
+      return app.query(Object({ text, query_timeout: calls < 3 ? 100 : 10_000 }));
+    };
+    await expect(send({ query }, invoice())).rejects.toThrow("Query read timeout");
+    await migration.query("rollback");
+    await app.query("commit");
+    expect([records.length, await world.balance()]).toEqual([0, 0]);
+  },
+);
