@@ -5,6 +5,7 @@ import { createRollbackCounter } from "@todoke/core/telemetry/rollbacks";
 import { order } from "@todoke/testing/domain";
 import { useWorld } from "@todoke/testing/use-world";
 import { expect, test } from "vitest";
+import { recheckDroppedEvents } from "../src/scheduled/dropped-events.ts";
 import { startDeadLetterWorld } from "./dead-letter-world.ts";
 
 /** The consumer's database. It has no row for other stamps. */
@@ -66,6 +67,52 @@ test("five rollbacks without a commit are a problem, however slowly they come", 
   expect(await hasProblem()).toBe(true);
   await commit();
   expect(await hasProblem()).toBe(false);
+});
+
+test("when a commit follows many rollbacks, the sweeper checks the dropped events once more", async () => {
+  const count = createRollbackCounter({ ...world.owner, tableName: "Ops" });
+  const commit = () => count({ committed: ["any"], rolledBack: [] }, () => 30_000);
+  async function drop(id: string): Promise<string> {
+    world.time.ahead += 60_000;
+    const stamp = randomUUID();
+    await world.process(withStamp(JSON.stringify(order(id)), stamp));
+    await count({ committed: [], rolledBack: [stamp] }, () => 30_000);
+    return stamp;
+  }
+  async function sweep(): Promise<void> {
+    world.time.ahead += 61_000;
+    world.time.meanwhile = world.process;
+    expect(await recheckDroppedEvents(world.context, () => 50_000)).toBeUndefined();
+    world.time.meanwhile = async () => undefined;
+  }
+  const jobs = async () => (await world.get("/activity")).items.length;
+  await sweep();
+  await sweep();
+
+  const jobsBefore = await jobs();
+  await drop("a single rollback");
+  world.time.ahead += 60_000;
+  await commit();
+  await sweep();
+  const stamps = [];
+  for (const id of ["w1", "w2", "w3", "w4", "w5", "real"]) stamps.push(await drop(id));
+  await sweep();
+  expect(await jobs(), "not while the database may still be wrong").toBe(jobsBefore);
+
+  for (const stamp of stamps.slice(0, 5)) states.set(stamp, "committed");
+  await commit();
+  for (let run = 0; run < 3; run++) await sweep();
+  expect(await jobs(), "one restore and one redrive").toBe(jobsBefore + 2);
+  const ids = async (status: string) =>
+    (await world.list(`status=${status}&reason=rolled_back`))
+      .map(({ event_id }) => event_id)
+      .sort();
+  expect(await ids("resolved")).toEqual(["w1", "w2", "w3", "w4", "w5"]);
+  expect(await ids("discarded")).toEqual(["a single rollback", "real"]);
+  expect(await ids("open")).toEqual([]);
+  expect(await world.rows.get("Ops", { kind: "flag", id: "rollbacks" })).not.toHaveProperty(
+    "recheck_to",
+  );
 });
 
 test("an event whose transaction is open is listed, and is no backlog", async () => {

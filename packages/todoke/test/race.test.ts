@@ -208,7 +208,7 @@ test.runIf(usesPgBouncer)(
 );
 
 test.runIf(hasRealPostgres)(
-  "a consumer with the wrong database says so, and a redrive applies each commit once",
+  "a consumer with the wrong database says so, and after the fix each commit is applied once",
   { timeout: 400_000 },
   async () => {
     const [right, wrong] = await Promise.all([startDatabase(), startDatabase()]);
@@ -230,12 +230,11 @@ test.runIf(hasRealPostgres)(
 
     await shop.stop();
     shop = await startShop(app, ".todoke/wrong", right.url);
-    const selection = { letters: { reason: "rolled_back" }, reason: "The database was wrong" };
-    await shop.api("/jobs", { ...selection, action: "dead_letters.restore" });
-    await expect.poll(() => deadLetters("open"), PATIENT).toBe(7);
-    await shop.api("/jobs", { ...selection, action: "dead_letters.redrive" });
+    // No operator acts. The next commit makes the sweeper redrive what was dropped.
+    expect(await shop.startProducer(right.url)({ id: "G", attempt: 1 })).toBe("sent, COMMIT");
+    const twoMinutes = { ...PATIENT, timeout: 200_000 };
+    await expect.poll(() => count(right), twoMinutes).toEqual({ ...NO_FAULT, commits: 7 });
     await expect.poll(() => deadLetters("open"), PATIENT).toBe(0);
-    expect(await count(right)).toEqual({ ...NO_FAULT, commits: 6 });
     expect(await deadLetters("discarded"), "the real rollback").toBe(1);
     await expect.poll(causes, PATIENT).not.toContain("all_rolled_back");
   },

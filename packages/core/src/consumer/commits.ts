@@ -1,6 +1,7 @@
 // The consumer's half of "sent with the commit". sending/in-transaction.ts is the other half.
 import { limits } from "../base/limits.ts";
 import type { TimeLeft } from "../base/time.ts";
+import { readLabel } from "../messages/attributes.ts";
 import { type SlotOutcome, settle } from "../recording/order.ts";
 import { type Retry, refused, retry } from "../recording/outcome.ts";
 import type { Entry } from "./entry.ts";
@@ -42,7 +43,9 @@ export async function confirmCommits(entries: readonly Entry[], context: Context
     );
   for (const { entry, stamp } of stamped) {
     const state = states.get(stamp) ?? "open";
-    entry.sentIn = { stamp, state };
+    // A redrive of old rollbacks must not look like a consumer that finds no commit.
+    if (state === "committed" || !readLabel(entry.record.messageAttributes))
+      entry.sentIn = { stamp, state };
     entry.outcome = outcomeOf(state) ?? entry.outcome;
   }
 }

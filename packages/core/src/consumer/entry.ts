@@ -26,7 +26,7 @@ export interface Entry extends Slot, ReceivedEvent {
   /** How often another process has changed its rows. */
   reloads: number;
 
-  /** Set if it has a stamp, and Postgres has answered. */
+  /** What Postgres has said about its stamp, for the count of rollbacks. */
   sentIn: SentIn | undefined;
   /** Set if it waits for another event, and that wait could be counted. */
   wait: Wait | undefined;

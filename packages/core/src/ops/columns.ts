@@ -233,4 +233,7 @@ export interface RollbackColumns {
   /** Of the first few rollbacks after that commit. A set, because one call can send many events. */
   readonly stamps?: ReadonlySet<string>;
   readonly since?: string;
+  /** A commit has followed many rollbacks. The sweeper redrives the events that were dropped in this time. */
+  readonly recheck_from?: string;
+  readonly recheck_to?: string;
 }

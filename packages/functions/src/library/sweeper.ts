@@ -1,5 +1,6 @@
 import { runChecks } from "@todoke/api/health/checks";
 import { watchConsumer } from "@todoke/api/scheduled/consumer";
+import { recheckDroppedEvents } from "@todoke/api/scheduled/dropped-events";
 import { createRetryCleaner } from "@todoke/api/scheduled/expired-retries";
 import { importQueues } from "@todoke/api/scheduled/import";
 import { runJobs } from "@todoke/api/scheduled/jobs";
@@ -36,6 +37,8 @@ export const handler: Handler<unknown> = async (event, context) => {
       // After the import, which reads the errors of undelivered notifications from these rows.
       const error = await cleanRetries(timeLeft);
       if (error) log("sweeper", "WARN", "retry rows not removed", { error });
+      // After the report: for a moment these dead letters are open, and must not raise the alarm.
+      reportJobs(await recheckDroppedEvents(operations, timeLeft));
     }),
     watchConsumer(operations, timeLeft).then(reportJobs),
     watchPipeline(timeLeft),

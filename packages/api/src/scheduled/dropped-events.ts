@@ -1,0 +1,67 @@
+// A consumer has found no commit for many events, and now finds commits again. Perhaps its database
+// was wrong, and has been fixed. The dropped events would expire unnoticed, so they are redriven once.
+// Real rollbacks are discarded again.
+import { errorText } from "@todoke/core/base/errors";
+import { isoTime, type TimeLeft } from "@todoke/core/base/time";
+import { bodyTtl, type DeadLetterRow } from "@todoke/core/dead-letters/row";
+import { flags } from "@todoke/core/ops/kinds";
+import { getOpsRow } from "@todoke/core/ops/store";
+import { endRecheck } from "@todoke/core/telemetry/rollbacks";
+import type { OperationsContext } from "../base/context.ts";
+import { queryRows } from "../dead-letters/query.ts";
+import { createJob } from "../jobs/jobs.ts";
+
+const SWEEPER = { name: "sweeper", role: "operator" } as const;
+const REASON = "The consumer finds commits again, so dropped events are checked once more";
+const ROWS_PER_RUN = 500;
+const MIN_MILLISECONDS = 20_000;
+
+/**
+ * If the process dies between the two jobs, the dead letters stay open. They then alert, and do not expire.
+ *
+ * @returns the error, if there was one. It never throws.
+ */
+export async function recheckDroppedEvents(
+  context: OperationsContext,
+  timeLeft: TimeLeft,
+): Promise<string | undefined> {
+  try {
+    const { recheck_from: from, recheck_to: to } =
+      (await getOpsRow(flags.rollbacks, context, { isConsistent: false })) ?? {};
+    if (from === undefined || to === undefined || to >= isoTime(context.clock())) return undefined;
+    const message_ids = await findDropped(from, to, context);
+    if (message_ids.length === 0) await endRecheck(to, context);
+    else if (timeLeft() > MIN_MILLISECONDS) {
+      const job = { letters: { message_ids }, reason: REASON, rate_per_second: 200 };
+      for (const action of ["dead_letters.restore", "dead_letters.redrive"] as const)
+        await createJob({ ...job, action }, SWEEPER, undefined, timeLeft, context);
+    }
+    return undefined;
+  } catch (error) {
+    return errorText(error);
+  }
+}
+
+/** @returns the ids of the oldest ones that were not checked again yet */
+async function findDropped(from: string, to: string, context: OperationsContext) {
+  const filter = {
+    kind: "dead_letter",
+    status: "discarded",
+    reason: "rolled_back",
+    from,
+    to,
+  } as const;
+  // A second check renews `failed_at`. What an operator has discarded stays so, and so does an expired body.
+  const isUnchecked = (row: DeadLetterRow) =>
+    row.failed_at <= to &&
+    row.history.at(-1)?.actor === undefined &&
+    (bodyTtl(row) ?? 0) * 1_000 > context.clock();
+  const rows: DeadLetterRow[] = [];
+  let cursor: string | undefined;
+  do {
+    const page = await queryRows(filter, { limit: 200, cursor, oldestFirst: true }, context);
+    rows.push(...page.rows.filter(isUnchecked));
+    cursor = page.next_cursor;
+  } while (cursor !== undefined && rows.length < ROWS_PER_RUN);
+  return rows.slice(0, ROWS_PER_RUN).map(({ message_id }) => message_id);
+}
