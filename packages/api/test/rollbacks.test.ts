@@ -86,8 +86,6 @@ test("when a commit follows many rollbacks, the sweeper checks the dropped event
     world.time.meanwhile = async () => undefined;
   }
   const jobs = async () => (await world.get("/activity")).items.length;
-  await sweep();
-  await sweep();
 
   const jobsBefore = await jobs();
   await drop("a single rollback");

@@ -1,6 +1,7 @@
 import { randomUUID } from "node:crypto";
 import type { SQSClient } from "@aws-sdk/client-sqs";
 import type { StandardSchemaV1 } from "@standard-schema/spec";
+import { limits } from "../base/limits.ts";
 import { backoffMilliseconds, type Random, type Sleep, type TimeLeft } from "../base/time.ts";
 import type { EventType } from "../definition/event.ts";
 import { sendToQueue } from "../messages/queue.ts";
@@ -97,7 +98,11 @@ export async function sendEvents(
     );
   for (let round = nextOfEachGroup(); round.length > 0; round = nextOfEachGroup()) {
     const failures = round.reduce((most, { message }) => Math.max(most, message.failures), 0);
-    if (failures > 0) await sleep(backoffMilliseconds(RETRY, failures, random));
+    if (failures > 0) {
+      await sleep(backoffMilliseconds(RETRY, failures, random));
+      // Another attempt would only replace the error of SQS by "No time was left".
+      if (timeLeft() < limits.stopStartingMilliseconds) break;
+    }
     const outcomes = await sendToQueue(
       sqs,
       queueUrl,

@@ -127,3 +127,11 @@ test("each event has its own delay, and a FIFO queue gets none of a call with de
   await expect(sendEvents(events, () => 30_000, fifo.sender)).rejects.toThrow(SendRefused);
   expect(fifo.requests()).toBeUndefined();
 });
+
+test("when the time is over, the error is still that of SQS", async () => {
+  const queue = await startQueue(false);
+  queue.refuse("a1");
+  const timeLeft = () => (queue.requests() ? 0 : 30_000);
+  const sending = sendEvents(toOutgoingEvents(named, { id: "a1" }), timeLeft, queue.sender);
+  await expect(sending).rejects.toThrow(/not sent: a1\. (?!No time)\w+: /);
+});

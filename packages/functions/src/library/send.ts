@@ -30,16 +30,19 @@ export const send: Send = async (definition, payloads, options) => {
   // An undefined `tx` is refused too. Ignoring it would remove the guarantee without a sign.
   if (options && "tx" in options) {
     return sendInTransaction(senderTransaction(options.tx), randomUUID(), toEvents, (events) =>
-      sendToComponent(events, timeInTransaction(events.length), options.to),
+      sendToComponent(events, shortTimeFor(events), options.to),
     );
   }
   // The caller's deadline is unknown. Each request still has its own timeout.
   await sendToComponent(toEvents(), () => Number.POSITIVE_INFINITY, options?.to);
 };
 
-/** The app holds its locks meanwhile. On FIFO, each event of a group needs a request of its own. */
-function timeInTransaction(eventCount: number): TimeLeft {
-  const end = performance.now() + limits.stopStartingMilliseconds + 5_000 + 50 * eventCount;
+/**
+ * For a caller that must not wait long for an SQS that hangs: about seven seconds. On FIFO, each event
+ * of a group needs a request of its own.
+ */
+export function shortTimeFor(events: readonly OutgoingEvent[]): TimeLeft {
+  const end = performance.now() + limits.stopStartingMilliseconds + 5_000 + 50 * events.length;
   return () => end - performance.now();
 }
 

@@ -4,7 +4,7 @@ import { type NotAccepted, receiveWebhook } from "@todoke/core/webhooks/receive"
 import { Resource } from "sst";
 import { linkedInboxName } from "./linked-queue.ts";
 import { log, passingFields } from "./log.ts";
-import { sendToComponent } from "./send.ts";
+import { sendToComponent, shortTimeFor } from "./send.ts";
 
 export interface WebhookOptions extends EndpointOptions {
   /** The name of a linked component. Needed only to choose between several. */
@@ -33,8 +33,8 @@ export function webhook(
   return (request) =>
     receiveWebhook(request, endpoint, {
       clock: Date.now,
-      // The route's deadline is unknown. Each request to SQS still has its own timeout.
-      send: (events) => sendToComponent(events, () => Number.POSITIVE_INFINITY, to),
+      // The route must answer 503, and log why, before its function times out.
+      send: (events) => sendToComponent(events, shortTimeFor(events), to),
       report: (notAccepted) => report(name, notAccepted, to),
     });
 }

@@ -121,7 +121,7 @@ function userName(): string {
 
 function printList({ ids, repeats }: IdList, name: string): void {
   // Many repeats can mean a wrong column, such as the customer's id.
-  const repeated = repeats > 0 ? `, and ${repeats} values that repeat one of them` : "";
+  const repeated = repeats > 0 ? ` (repeated values: ${repeats})` : "";
   print(`${name} has ${ids.length} ids${repeated}. eventId must return exactly these:`);
   for (const id of ids.slice(0, SHOWN_IDS)) print(`  ${id}`);
   if (ids.length > SHOWN_IDS + 1) print("  …");
