@@ -126,7 +126,7 @@ export const words = {
         noDatabase:
           "`createConsumer` lacks the option `database`. Add it and deploy. The events are kept, and are then handled.",
         rolledBack:
-          "The consumer's `database` may not be the one that the producer writes to. If so, fix it within 30 days. After the next commit, the sweeper checks the dropped events again.",
+          "The consumer's `database` may not be the one that the producer writes to. If so, fix it within 30 days. After the next commit, the sweeper checks the dropped events again. If the producer has really rolled back, only find out why.",
         subscriberWaits:
           "The subscriber threw NotYet. SQS retries these notifications, and they become undelivered when their waiting time is over.",
         hotRow:
