@@ -76,7 +76,7 @@ export async function* sendWithTx({
   const startedAt = performance.now();
   let commitWrites = 0;
   services.gateway.onCall(({ phase, parsed }) => {
-    if (phase === "request" && Object(parsed.Item).id?.S === flags.rollbacks.id) commitWrites += 1;
+    if (phase === "request" && Object(parsed.Key).id?.S === flags.rollbacks.id) commitWrites += 1;
     return pass;
   });
   // The first transaction also opens the connections.
