@@ -76,7 +76,11 @@ export async function* sendWithTx({
   const startedAt = performance.now();
   let commitWrites = 0;
   services.gateway.onCall(({ phase, parsed }) => {
-    if (phase === "request" && Object(parsed.Key).id?.S === flags.rollbacks.id) commitWrites += 1;
+    // A batch with only rollbacks updates the same row, and adds its stamps.
+    const isOfCommit =
+      Object(parsed.Key).id?.S === flags.rollbacks.id &&
+      !(":stamps" in Object(parsed.ExpressionAttributeValues));
+    if (phase === "request" && isOfCommit) commitWrites += 1;
     return pass;
   });
   // The first transaction also opens the connections.
