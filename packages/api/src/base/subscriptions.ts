@@ -27,6 +27,8 @@ export interface Subscription {
   /** Only of an own subscriber: the others' cannot be read. */
   readonly inbox?: string | undefined;
   readonly timeoutSeconds?: number | undefined;
+  /** The event types that its filter lets through. Undefined if no filter is known. */
+  readonly types?: readonly string[] | undefined;
 }
 
 interface Context extends Pick<OperationsContext, "sns" | "sqs" | "topicArn" | "queues" | "clock"> {
