@@ -10,6 +10,7 @@ export * from "./contract/events.ts";
 export * from "./contract/jobs.ts";
 export * from "./contract/overview-query.ts";
 export * from "./contract/problems.ts";
+export * from "./contract/replay.ts";
 export * from "./contract/retrying.ts";
 export * from "./contract/sandbox.ts";
 export * from "./contract/search.ts";

@@ -20,6 +20,7 @@ export type AuditAction =
   | "dead_letters.correct"
   | "dead_letters.restore"
   | "undelivered.resend"
+  | "subscriber.replay"
   | `${"event" | "dead_letters" | "undelivered" | "note" | "remembered"}.erase`
   | "consumer.pause"
   | "consumer.resume"

@@ -31,6 +31,7 @@ export const Step = z
       actor: z.string(),
       reason: z.string().optional().describe("For a job's action, the job has the reason."),
       job_id: z.string().optional(),
+      subscriber: z.string().optional().describe("With `subscriber.replay`."),
     }),
     z.object({ kind: z.literal("expires"), at: Instant }),
   ])

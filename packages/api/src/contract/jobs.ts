@@ -3,6 +3,7 @@ import { resolutions } from "@todoke/core/dead-letters/row";
 import { EventId, Instant, nextCursor, PageQuery, Reason, Time, Whole } from "./common.ts";
 import { DeadLetterFilter, MessageIds } from "./dead-letters.ts";
 import { EventFilter, RepublishBody } from "./events.ts";
+import { ReplayEvents, SubscriberName } from "./replay.ts";
 
 const common = {
   reason: Reason,
@@ -55,6 +56,12 @@ export const JobBody = z
       letters: selection,
       ...common,
     }),
+    z.object({
+      action: z.literal("subscriber.replay").describe("Sends events to one subscriber's queue."),
+      subscriber: SubscriberName,
+      events: ReplayEvents.strict().refine(hasCondition, "needs at least one condition"),
+      ...common,
+    }),
   ])
   .openapi("JobBody");
 export type JobBody = z.infer<typeof JobBody>;
@@ -87,7 +94,8 @@ const detail = z
   .string()
   .optional()
   .describe(
-    "With `came_back`: the new reason. With `not_sent`: `no_queue` or `access_denied`. " +
+    "With `came_back`: the new reason. With `not_sent`: `no_queue`, `access_denied` or `refused`. " +
+      "With `ignored` in a replay: a `ReplaySkip`. " +
       "With `conflict`, what happened first: `resolved_by_job`, `resolved`, `discarded`, `restored` or `failed_again`.",
   );
 
@@ -101,6 +109,15 @@ export const Job = z
       "dead_letters.restore",
       "undelivered.resend",
     ]),
+    replay: z
+      .object({
+        subscriber: z.string(),
+        event_types: z.array(z.string()).optional(),
+        from: Instant.optional(),
+        to: Instant.optional(),
+      })
+      .optional()
+      .describe("Only of `subscriber.replay`, whose `action` here is `undelivered.resend`."),
     actor: z.string(),
     reason: z.string(),
     state: JobState,

@@ -109,7 +109,7 @@ export async function correct(
   };
   const effects = [
     ...(await writesOf([{ before: row, after, packed }], timeLeft, context)),
-    ...(await newJobWrites(job_id, redrive, entry, context)),
+    ...(await newJobWrites(job_id, redrive, entry, timeLeft, context)),
   ];
   await commit({ entry, effects, key: by.key }, timeLeft, context);
   await runJob(job_id, timeLeft, context);

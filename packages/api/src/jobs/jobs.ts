@@ -16,11 +16,12 @@ import type * as c from "../contract.ts";
 import { countMatches } from "../dead-letters/query.ts";
 import { countEvents } from "../events/events.ts";
 import { workOnDeadLetters } from "./dead-letters.ts";
+import { replayEvents, replayTotal } from "./replay.ts";
 import { republishEvents } from "./republish.ts";
 import { changeOpenJobs, IS_OPEN, jobKey } from "./rows.ts";
 import { filterOf } from "./selection.ts";
 import { getJob } from "./view.ts";
-import { LeaseLost, leaseJob } from "./worker.ts";
+import { LeaseLost, leaseJob, type Worker } from "./worker.ts";
 
 // A job is an action on many events or dead letters. The API starts it, and the sweeper function
 // continues it every minute. It does not depend on an open browser.
@@ -47,7 +48,7 @@ export async function createJob(
   const id = newId(context);
   const by = { name: caller.name, reason: request.reason };
   const entry = entryOf(request.action, by, context, { job_id: id });
-  const effects = await newJobWrites(id, request, entry, context);
+  const effects = await newJobWrites(id, request, entry, timeLeft, context);
   await commit({ entry, effects, key }, timeLeft, context);
   await runJob(id, timeLeft, context);
   return getJob(id, caller, context);
@@ -58,11 +59,12 @@ export async function newJobWrites(
   id: string,
   request: c.JobBody,
   { at, actor, reason }: AuditRow,
+  timeLeft: TimeLeft,
   context: OperationsContext,
 ): Promise<TransactWriteItem[]> {
-  const { action, rate_per_second } = request;
+  const { rate_per_second } = request;
   const job = {
-    action,
+    ...actionColumns(request),
     actor,
     reason,
     rate_per_second,
@@ -70,7 +72,7 @@ export async function newJobWrites(
     created_at: at,
     progress_at: at,
     outcomes: [],
-    total: await totalOf(request, context),
+    total: await totalOf(request, timeLeft, context),
   };
   const puts = [
     opsItem(kinds.job.row(id), job, Date.parse(at)),
@@ -79,10 +81,23 @@ export async function newJobWrites(
   return [...puts, changeOpenJobs("ADD", id, context)];
 }
 
+/**
+ * Callers and pages of version 0.3 fail on a job with an action that they do not know. So a replay is
+ * listed under the other action that sends to one subscriber. Workers go by the stored request, and
+ * one of version 0.3 fails on that of a replay before it sends anything.
+ */
+function actionColumns(request: c.JobBody): Pick<c.Job, "action" | "replay"> {
+  if (request.action !== "subscriber.replay") return { action: request.action };
+  const { subscriber, events } = request;
+  return { action: "undelivered.resend", replay: { subscriber, ...events } };
+}
+
 async function totalOf(
   request: c.JobBody,
+  timeLeft: TimeLeft,
   context: OperationsContext,
 ): Promise<number | undefined> {
+  if (request.action === "subscriber.replay") return replayTotal(request, timeLeft, context);
   if (request.action === "event.republish") {
     if ("event_ids" in request.events) return new Set(request.events.event_ids).size;
     if (request.confirmed) return request.confirmed.count;
@@ -133,10 +148,7 @@ export async function runJob(
     const key = opsKey(kinds.jobRequest.row(id));
     const [item = {}] = await readItems(context, context.tables.Ops, [key]);
     const request = toPlain(item) as c.JobBody; // As `newJobWrites` has written it.
-    const state =
-      request.action === "event.republish"
-        ? await republishEvents(request, worker)
-        : await workOnDeadLetters(request, worker);
+    const state = await work(request, worker);
     await (state === "done" ? worker.end("done") : release());
   } catch (error) {
     if (error instanceof LeaseLost) return;
@@ -145,4 +157,10 @@ export async function runJob(
     const isStalled = context.clock() - Date.parse(worker.job.progress_at) > STALLED_MILLISECONDS;
     await (isStalled ? worker.end("failed", text) : release(text)).catch(() => undefined);
   }
+}
+
+function work(request: c.JobBody, worker: Worker) {
+  if (request.action === "event.republish") return republishEvents(request, worker);
+  if (request.action === "subscriber.replay") return replayEvents(request, worker);
+  return workOnDeadLetters(request, worker);
 }

@@ -7,7 +7,7 @@ import type { Worker } from "./worker.ts";
 
 // Which dead letters a job works on.
 
-export type DeadLetterRequest = Exclude<c.JobBody, { action: "event.republish" }>;
+export type DeadLetterRequest = Extract<c.JobBody, { letters: unknown }>;
 export type DeadLetterAction = DeadLetterRequest["action"];
 /** `copy_id` is set if the request named the dead letter by the id of a copy. */
 export type Rows = readonly (DeadLetterRow & Pick<JobResult, "copy_id">)[];

@@ -23,16 +23,18 @@ import {
 } from "./rows.ts";
 
 function toJob(row: JobRow, outcomes: c.Job["outcomes"], caller: Caller): c.Job {
-  const { id, action, actor, reason, created_at, ended_at, rate_per_second } = row;
+  const { id, action, replay, actor, reason, created_at, ended_at, rate_per_second } = row;
   // The last result can arrive while no worker is running.
   const state = row.state === "watching" && !hasQueued(outcomes) ? "done" : row.state;
   const total = row.total === undefined ? undefined : Math.max(row.total, sumOf(outcomes));
-  // A selected dead letter that the job could not trace leaves no result.
+  // A dead letter that the job could not trace leaves no result. Nor does an event that expired
+  // before a replay reached it.
   const countsMissing = state === "done" && action !== "event.republish";
   const missing = countsMissing && total !== undefined ? total - sumOf(outcomes) : 0;
   return {
     id,
     action,
+    replay,
     actor,
     reason,
     state,
@@ -125,7 +127,15 @@ async function withContent(
 }
 
 function toResult(row: ResultRow, caller: Caller): c.JobResult {
-  const { event_id, message_id, outcome, detail, other_job_id, error, at } = row;
+  const {
+    event_id = row.unsent_event_id,
+    message_id,
+    outcome,
+    detail,
+    other_job_id,
+    error,
+    at,
+  } = row;
   const forAll = { message_id, outcome, detail, other_job_id, at };
   if (may(caller, "operator")) return { event_id, ...forAll, error };
   // An id that was taken from the body is payload.

@@ -166,10 +166,12 @@ function timelineOf(
 ): c.Step[] {
   // A job also has a row for an event that it skipped. That row has overwritten nothing.
   const applied = entries.filter(({ action, before }) => action !== "event.republish" || before);
-  const past = applied.flatMap(({ at, action, actor, reason, job_id, before }): c.Step[] => [
-    ...(before ? stepsOf(before, caller) : []),
-    { kind: "action", at, action, actor, reason, job_id },
-  ]);
+  const past = applied.flatMap(
+    ({ at, action, actor, reason, job_id, subscriber, before }): c.Step[] => [
+      ...(before ? stepsOf(before, caller) : []),
+      { kind: "action", at, action, actor, reason, job_id, subscriber },
+    ],
+  );
   // An event that was erased while pending has `no_notification`, but was not recorded that way.
   const isGivenUp = applied.some(({ action, before }) => action === "event.erase" && before);
   const present = row && !isGivenUp ? stepsOf(row, caller) : [];

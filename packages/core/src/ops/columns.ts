@@ -181,6 +181,8 @@ export interface AuditColumns {
   readonly job_id?: string | undefined;
   /** The id of what was erased. An event has only `event_id`. */
   readonly target?: string | undefined;
+  /** The subscriber that the event was replayed to. */
+  readonly subscriber?: string | undefined;
   /** Columns of the event's row that the action has overwritten. Never a payload. */
   readonly before?: Partial<InboxRow> | undefined;
 }
@@ -188,6 +190,8 @@ export interface AuditColumns {
 /** An action on many events or dead letters. */
 export interface JobColumns {
   readonly action: string;
+  /** Only of a replay: the subscriber, and the request's types and times. */
+  readonly replay?: { readonly subscriber: string } | undefined;
   readonly actor: string;
   readonly reason?: string | undefined;
   readonly rate_per_second: number;
@@ -196,7 +200,7 @@ export interface JobColumns {
   readonly progress_at: string;
   readonly ended_at?: string | undefined;
   readonly total?: number | undefined;
-  /** Of a job on events. A job on dead letters counts in rows of `jobOutcome`. */
+  /** Of a job that republishes. Other jobs count in rows of `jobOutcome`. */
   readonly outcomes: readonly { outcome: string; detail?: string | undefined; count: number }[];
   readonly error?: string | undefined;
   /** Where the next worker continues. */
@@ -223,6 +227,8 @@ export interface JobResultColumns extends AuditColumns {
   readonly copy_id?: string | undefined;
   /** `event_id` was taken from the body, so it is payload. */
   readonly event_id_guessed?: boolean | undefined;
+  /** In place of `event_id`, if a replay has not sent the event. Its timeline then has no step. */
+  readonly unsent_event_id?: string | undefined;
   /** With `came_back`. */
   readonly error?: string | undefined;
 }

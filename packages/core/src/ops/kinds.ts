@@ -248,12 +248,13 @@ export const kinds = {
   jobResult: (jobId: string) =>
     many({
       kind: `job ${jobId}`,
-      // For an event: a `timeId`. For a dead letter: when the job took it, and its position.
+      // For a republished event: a `timeId`. For a dead letter: when the job took it, and its
+      // position. For a replayed event: when the job was created, and its position.
       id: (at: string, position?: string) => (position === undefined ? at : `${at} ${position}`),
       days: limits.auditTtlDays,
       columns: columns<JobResultColumns>(),
     }),
-  /** The results of a job on dead letters, counted by outcome. */
+  /** The results of a replay or a job on dead letters, counted by outcome. */
   jobOutcome: (jobId: string) =>
     many({
       kind: `outcomes ${jobId}`,

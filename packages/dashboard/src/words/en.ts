@@ -3,6 +3,7 @@ import * as deadLetters from "./en/dead-letters.ts";
 import * as erase from "./en/erase.ts";
 import * as events from "./en/events.ts";
 import * as pipeline from "./en/pipeline.ts";
+import * as replay from "./en/replay.ts";
 import * as retrying from "./en/retrying.ts";
 import * as sandbox from "./en/sandbox.ts";
 import * as status from "./en/status.ts";
@@ -11,6 +12,7 @@ import * as sweeper from "./en/sweeper.ts";
 const actions = {
   ...events.actions,
   ...deadLetters.actions,
+  ...replay.actions,
   ...erase.actions,
   ...status.actions,
   ...sweeper.actions,
@@ -24,6 +26,7 @@ export const words = {
   ...events.words,
   ...retrying.words,
   ...deadLetters.words,
+  ...replay.words,
   ...erase.words,
   ...sweeper.words,
   ...sandbox.words,

@@ -4,6 +4,7 @@ import * as deadLetters from "./ja/dead-letters.ts";
 import * as erase from "./ja/erase.ts";
 import * as events from "./ja/events.ts";
 import * as pipeline from "./ja/pipeline.ts";
+import * as replay from "./ja/replay.ts";
 import * as retrying from "./ja/retrying.ts";
 import * as sandbox from "./ja/sandbox.ts";
 import * as status from "./ja/status.ts";
@@ -12,6 +13,7 @@ import * as sweeper from "./ja/sweeper.ts";
 const actions = {
   ...events.actions,
   ...deadLetters.actions,
+  ...replay.actions,
   ...erase.actions,
   ...status.actions,
   ...sweeper.actions,
@@ -25,6 +27,7 @@ export const words: typeof english = {
   ...events.words,
   ...retrying.words,
   ...deadLetters.words,
+  ...replay.words,
   ...erase.words,
   ...sweeper.words,
   ...sandbox.words,

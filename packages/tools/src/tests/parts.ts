@@ -40,6 +40,7 @@ export const parts = {
       "api/test/backlog.test.ts",
       "api/test/dead-letter-kills.test.ts",
       "api/test/erasing-long.test.ts",
+      "api/test/replay-kills.test.ts",
       "api/test/wrappers.test.ts",
       "core/test/consumer/large.test.ts",
       "core/test/sweeper/kills.test.ts",

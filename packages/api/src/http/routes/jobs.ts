@@ -2,6 +2,7 @@ import { OpenAPIHono, z } from "@hono/zod-openapi";
 import type { ApiContext } from "../../base/context.ts";
 import * as c from "../../contract.ts";
 import { createJob, stopJob } from "../../jobs/jobs.ts";
+import { countReplay } from "../../jobs/replay-selection.ts";
 import { listJobs, listResults } from "../../jobs/view.ts";
 import type { Env } from "../middleware.ts";
 import { actorOf, route } from "../route.ts";
@@ -62,4 +63,18 @@ export const jobRoutes = (context: ApiContext) =>
         const actor = actorOf(http, http.req.valid("json"));
         return http.json(await stopJob(job_id, actor, caller, timeLeft, context), 200);
       },
+    )
+    .openapi(
+      route(
+        "get",
+        "/replay-count",
+        "viewer",
+        "Count what a replay would send and skip",
+        c.ReplayCount,
+        {
+          query: c.ReplayCountQuery,
+        },
+      ),
+      async (http) =>
+        http.json(await countReplay(http.req.valid("query"), http.var.timeLeft, context), 200),
     );

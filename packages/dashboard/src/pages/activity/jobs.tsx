@@ -15,7 +15,7 @@ import { Select } from "../../forms/fields.tsx";
 import { PageHead } from "../../frame/page-head.tsx";
 import { deadLetterPath, reasonTitle } from "../../rows/dead-letter-table.tsx";
 import { showToast } from "../../state/toasts.ts";
-import { duration, number, t } from "../../text/text.ts";
+import { duration, moment, number, t } from "../../text/text.ts";
 
 // Jobs run on the server. The page starts them, shows their progress and stops them.
 
@@ -37,6 +37,9 @@ export async function untilAccepted(answer: Promise<unknown>): Promise<undefined
 export const startJob = (json: JobBody, once: Once): Promise<undefined> =>
   untilAccepted(ask(api.jobs.$post({ json, ...once })));
 
+/** The API lists a replay under another action, for older callers. */
+const actionOf = ({ action, replay }: Job) => (replay ? "subscriber.replay" : action);
+
 const isOpen = ({ state }: Job): boolean => state === "running" || state === "watching";
 
 const detailText = (detail: string | undefined): string | undefined =>
@@ -47,8 +50,13 @@ const detailText = (detail: string | undefined): string | undefined =>
 type Outcome = Pick<JobResult, "outcome" | "detail">;
 
 /** The name of an outcome, and its cause if it has one. */
-function outcomeWords({ outcome, detail }: Outcome, { action }: Job): [string, string?] {
+function outcomeWords({ outcome, detail }: Outcome, { action, replay }: Job): [string, string?] {
   const { jobs } = t();
+  if (replay && detail) {
+    const causes: Readonly<Record<string, string>> = t().replay.causes;
+    const name = outcome === "ignored" ? t().replay.skipped : jobs.outcome[outcome];
+    return [name, causes[detail] ?? detail];
+  }
   if (outcome === "conflict" && action !== "event.republish") {
     return [jobs.byOthers[detail ?? "taken"] ?? jobs.outcome.conflict];
   }
@@ -126,6 +134,7 @@ export function JobProgress(props: { job: Job }): JSX.Element {
         <Pill tone={isPartial() ? "warn" : tones[props.job.state]}>{state()}</Pill>{" "}
         {t().jobs.progress[props.job.action](number(done()), total())}
         <Show when={done() > 0}> {outcomesText(props.job)}</Show>
+        <Show when={props.job.replay}>{(replay) => <ReplaySelection of={replay()} />}</Show>
       </p>
       <Show when={isOpen(props.job)}>
         <Show when={props.job.total} fallback={<progress aria-label={state()} />}>
@@ -139,6 +148,16 @@ export function JobProgress(props: { job: Job }): JSX.Element {
       <Show when={error()}>{(failure) => <ProblemNote error={failure()} />}</Show>
     </div>
   );
+}
+
+/** "To Mail · order.placed · May 19, 00:00 – May 19, 23:59" */
+function ReplaySelection(props: { of: NonNullable<Job["replay"]> }): JSX.Element {
+  const parts = () => {
+    const { subscriber, event_types, from, to } = props.of;
+    const times = (from || to) && [from, to].map((at) => (at ? moment(at) : "")).join(" – ");
+    return [t().replay.to(subscriber), event_types?.join(t().jobs.list), times];
+  };
+  return <span class="quiet small replay-selection"> {parts().filter(Boolean).join(" · ")}</span>;
 }
 
 const RECENT_MILLISECONDS = 15 * 60_000;
@@ -173,6 +192,7 @@ const ACTIONS_ON = {
   event: ["event.republish"],
   dead_letter: ["dead_letters.redrive", "dead_letters.discard", "dead_letters.restore"],
   undelivered: ["undelivered.resend", "dead_letters.discard", "dead_letters.restore"],
+  subscriber: ["subscriber.replay"],
 } as const;
 
 /** The running jobs of all operators, and the one that ended last. */
@@ -189,8 +209,9 @@ export function JobsUnderWay(props: {
   );
   const shown = createMemo(() => {
     const related = (jobs.data?.items ?? []).filter(
-      ({ action, id }) =>
-        ACTIONS_ON[props.about].some((one) => one === action) && !dismissed().includes(id),
+      (job) =>
+        ACTIONS_ON[props.about].some((one) => one === actionOf(job)) &&
+        !dismissed().includes(job.id),
     );
     const last = related.find((job) => !isOpen(job));
     const isRecent =
@@ -265,7 +286,7 @@ function JobResults(props: { id: string }): JSX.Element {
   return (
     <>
       <PageHead
-        title={polled.data ? t().activity.actions[polled.data.job.action] : t().jobs.one}
+        title={polled.data ? t().activity.actions[actionOf(polled.data.job)] : t().jobs.one}
         above={
           <a class="above" href="/activity">
             {t().frame.places.activity}

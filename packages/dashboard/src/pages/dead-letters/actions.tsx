@@ -8,7 +8,7 @@ import { isConfirmed } from "../../text/confirmation.ts";
 import { number, t } from "../../text/text.ts";
 import { type Rate, RateField, startJob } from "../activity/jobs.tsx";
 
-type Request = Exclude<JobBody, { action: "event.republish" }>;
+type Request = Extract<JobBody, { letters: unknown }>;
 
 interface Selection {
   readonly filter: Request["letters"];

@@ -1,7 +1,8 @@
 import type { DeadLetterGroup, Subscriber } from "@todoke/api/contract";
-import { For, type JSX, Show } from "solid-js";
+import { createSignal, For, type JSX, Show } from "solid-js";
 import { api, askCount, until } from "../../api/client.ts";
 import { createPolled } from "../../api/live.ts";
+import { Button } from "../../elements/button.tsx";
 import { ExportButton } from "../../elements/export.tsx";
 import { Empty, Loaded } from "../../elements/loaded.tsx";
 import { Fact, Finding } from "../../elements/panel.tsx";
@@ -12,7 +13,9 @@ import { reasonTitle } from "../../rows/dead-letter-table.tsx";
 import { retryingPath } from "../../sentences/cards.ts";
 import { overview } from "../../state/session.ts";
 import { number, relative, t } from "../../text/text.ts";
+import { JobsUnderWay } from "../activity/jobs.tsx";
 import { ResendButton } from "./actions.tsx";
+import { ReplayDialog } from "./replay-dialog.tsx";
 
 /** In the order of the list. */
 const tones = {
@@ -42,6 +45,7 @@ const load = (signal: AbortSignal) => askCount(api.subscribers.$get({}, until(si
 
 export function SubscribersPage(): JSX.Element {
   const subscribers = createPolled("subscribers", load);
+  const [replayTo, setReplayTo] = createSignal<string>();
   const words = () => t().subscribers;
   // These are not subscriptions of the topic any more, so the list does not have them.
   const missing = () => overview.data?.causes.filter(({ code }) => code === "subscriber_missing");
@@ -78,6 +82,7 @@ export function SubscribersPage(): JSX.Element {
           </>
         }
       />
+      <JobsUnderWay about="subscriber" />
       <Loaded of={subscribers}>
         {(known) => (
           <Show
@@ -97,7 +102,13 @@ export function SubscribersPage(): JSX.Element {
                 )}
               </For>
               <For each={known().items.toSorted((a, b) => rankOf(a) - rankOf(b))}>
-                {(one) => <SubscriberItem subscriber={one} countedAt={known().read_at} />}
+                {(one) => (
+                  <SubscriberItem
+                    subscriber={one}
+                    countedAt={known().read_at}
+                    onReplay={() => setReplayTo(one.name)}
+                  />
+                )}
               </For>
             </ul>
             <p class="quiet small">
@@ -106,11 +117,18 @@ export function SubscribersPage(): JSX.Element {
           </Show>
         )}
       </Loaded>
+      <Show when={replayTo()} keyed>
+        {(name) => <ReplayDialog subscriber={name} onClose={() => setReplayTo(undefined)} />}
+      </Show>
     </>
   );
 }
 
-function SubscriberItem(props: { subscriber: Subscriber; countedAt: string }): JSX.Element {
+function SubscriberItem(props: {
+  subscriber: Subscriber;
+  countedAt: string;
+  onReplay: () => void;
+}): JSX.Element {
   const words = () => t().subscribers;
   const one = () => props.subscriber;
   return (
@@ -119,13 +137,21 @@ function SubscriberItem(props: { subscriber: Subscriber; countedAt: string }): J
       standing={words().states[standingOf(one())]}
       title={one().name}
       action={
-        <Show when={one().undelivered > 0}>
-          <ResendButton
-            filter={{ subscriber: one().name }}
-            count={one().undelivered}
-            countedAt={props.countedAt}
-          />
-        </Show>
+        <div class="line">
+          <Show when={one().undelivered > 0}>
+            <ResendButton
+              filter={{ subscriber: one().name }}
+              count={one().undelivered}
+              countedAt={props.countedAt}
+            />
+          </Show>
+          {/* Only those that `subscribe` has made have a progress. */}
+          <Show when={one().progress}>
+            <Button needs="operator" onPress={props.onReplay}>
+              {t().replay.open} …
+            </Button>
+          </Show>
+        </div>
       }
     >
       <dl class="line evidence">

@@ -452,6 +452,7 @@ export function RepublishDialog(props: { event: Event; onClose: () => void }): J
         <Checkbox checked={force()} hint={words().consentHint} onChange={setForce}>
           {words().consent}
         </Checkbox>
+        <p class="quiet small">{t().replay.instead}</p>
       </Show>
     </ActionDialog>
   );

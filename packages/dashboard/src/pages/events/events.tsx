@@ -466,6 +466,7 @@ function RepublishMany(props: {
       <Checkbox checked={force()} hint={words().forceHint} onChange={setForce}>
         {words().force}
       </Checkbox>
+      <p class="quiet small">{t().replay.instead}</p>
       <RateField count={count?.count} value={rate()} onChange={setRate} />
     </ActionDialog>
   );

@@ -160,7 +160,8 @@ function describeStep(step: Step, isAhead: boolean): StepView {
         : { icon: "clock", tone: "warn", title: words.wasDue, note };
     }
     case "action": {
-      const note = step.reason ? `${step.actor}: ${step.reason}` : step.actor;
+      const by = step.reason ? `${step.actor}: ${step.reason}` : step.actor;
+      const note = step.subscriber ? `${t().replay.to(step.subscriber)} · ${by}` : by;
       return { icon: "person", tone: "accent", title: t().activity.actionOf(step.action), note };
     }
     case "expires":

@@ -1,0 +1,42 @@
+import { z } from "@hono/zod-openapi";
+import { Instant, nextCursor, PageQuery, Whole } from "./common.ts";
+import { EventFilter } from "./events.ts";
+
+export const SubscriberName = z.string().min(1).max(200).describe("As given to `subscribe`.");
+
+const times = EventFilter.pick({ from: true, to: true }).shape;
+
+export const ReplayEvents = z.object({
+  event_types: z.array(z.string().min(1)).min(1).max(500).optional().describe("By default, all."),
+  ...times,
+});
+export type ReplayEvents = z.infer<typeof ReplayEvents>;
+
+export const ReplaySkip = z
+  .enum(["filtered", "erased", "no_notification", "handled", "pending"])
+  .openapi("ReplaySkip", {
+    description:
+      "Why a replay skips an event. `filtered`: the subscriber's `types` lack its type. " +
+      "`handled`: the subscriber has its receipt. `pending`: it is not published yet, or stopped.",
+  });
+export type ReplaySkip = z.infer<typeof ReplaySkip>;
+
+export const ReplayCountQuery = z.object({
+  subscriber: SubscriberName,
+  ...times,
+  cursor: PageQuery.shape.cursor,
+});
+export type ReplayCountQuery = z.infer<typeof ReplayCountQuery>;
+
+export const ReplayCount = z
+  .object({
+    items: z
+      .array(z.object({ event_type: z.string(), skip: ReplaySkip.optional(), count: Whole }))
+      .describe("Of this step only. A replay would send those without `skip`."),
+    to: Instant.describe("`to`, or the time of the first step if that is earlier."),
+    oldest_at: Instant.optional().describe("When the oldest event with an inbox row was recorded."),
+    retention_days: Whole.describe("An inbox row expires so many days after it was sent."),
+    next_cursor: nextCursor,
+  })
+  .openapi("ReplayCount");
+export type ReplayCount = z.infer<typeof ReplayCount>;

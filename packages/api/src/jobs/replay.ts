@@ -1,0 +1,217 @@
+import { inBatches } from "@todoke/core/base/batches";
+import { limits } from "@todoke/core/base/limits";
+import { isoTime, type TimeLeft } from "@todoke/core/base/time";
+import { outcomeWrites } from "@todoke/core/dead-letters/items";
+import { messageAttributes, type Notification } from "@todoke/core/definition/notification";
+import { transact } from "@todoke/core/dynamodb/transaction";
+import type { InboxRow } from "@todoke/core/inbox/row";
+import { sha256Hex } from "@todoke/core/messages/fingerprint";
+import { type OutgoingMessage, sendToQueue } from "@todoke/core/messages/queue";
+import { kinds } from "@todoke/core/ops/kinds";
+import { opsItem, opsKey } from "@todoke/core/ops/store";
+import type { OperationsContext } from "../base/context.ts";
+import { readItems } from "../base/items.ts";
+import type * as c from "../contract.ts";
+import { sumOf } from "../dead-letters/query.ts";
+import { readRows } from "../events/events.ts";
+import {
+  countReplay,
+  earliest,
+  obstacleOf,
+  readPage,
+  type SelectedEvent,
+} from "./replay-selection.ts";
+import { findTarget } from "./replay-target.ts";
+import { type JobRow, readOutcomes } from "./rows.ts";
+import { STEP_MILLISECONDS, type Worker } from "./worker.ts";
+
+// A replay sends stored notifications straight to one subscriber's queue. It does not use the topic,
+// and it changes no inbox row.
+
+export type ReplayRequest = Extract<c.JobBody, { action: "subscriber.replay" }>;
+
+interface Result {
+  readonly event: SelectedEvent;
+  readonly outcome: "sent" | "ignored" | "not_sent" | "not_found";
+  readonly detail?: c.ReplaySkip | "refused" | undefined;
+}
+
+const RESULTS_PER_TRANSACTION = 50;
+
+/**
+ * How many events a new replay selects, if one step can count them.
+ *
+ * @throws ApiProblem if it cannot send to the subscriber
+ */
+export async function replayTotal(
+  { subscriber, events, confirmed }: ReplayRequest,
+  timeLeft: TimeLeft,
+  context: OperationsContext,
+): Promise<number | undefined> {
+  if (confirmed) {
+    await findTarget(subscriber, context);
+    return confirmed.count;
+  }
+  const { items, next_cursor } = await countReplay({ subscriber, ...events }, timeLeft, context);
+  const chosen = items.filter(({ event_type }) => events.event_types?.includes(event_type) ?? true);
+  return next_cursor === undefined ? sumOf(chosen) : undefined;
+}
+
+/**
+ * Works through the selected events that have no result yet, oldest first. It sends before it stores
+ * the results: after a crash in between, the subscriber gets up to ten copies, and skips them.
+ */
+export async function replayEvents(
+  { subscriber, events, confirmed }: ReplayRequest,
+  worker: Worker,
+): Promise<"running" | "done"> {
+  const { job, context, timeLeft } = worker;
+  const target = await findTarget(subscriber, context);
+  const selection = {
+    event_types: events.event_types,
+    to: earliest(earliest(job.created_at, events.to), confirmed?.at),
+    // Not now: after a crash, an event that this job has sent would be reported as skipped.
+    handledBy: Date.parse(job.created_at),
+  };
+  const maxEntries = Math.min(limits.queueBatchEntries, Math.ceil(job.rate_per_second));
+  const most = confirmed?.count ?? Number.POSITIVE_INFINITY;
+  let room = most - sumOf(await readOutcomes(job, context));
+  for (let from = job.cursor ?? events.from; room > 0; ) {
+    if (timeLeft() < STEP_MILLISECONDS) return "running";
+    const page = await readPage({ ...selection, from }, target, context);
+    const open = (await withoutResult(page.events, worker)).slice(0, room);
+    room -= open.length;
+    const skipped = open.flatMap((event): Result | [] =>
+      event.skip ? { event, outcome: "ignored", detail: event.skip } : [],
+    );
+    for (const results of inBatches(skipped, { maxEntries: RESULTS_PER_TRANSACTION })) {
+      if (timeLeft() < STEP_MILLISECONDS) return "running";
+      await store(results, worker);
+    }
+    const toSend = open.filter(({ skip }) => skip === undefined);
+    for (const batch of inBatches(toSend, { maxEntries })) {
+      if (!(await worker.pace(batch.length))) return "running";
+      const { results, error } = await send(batch, target.queueUrl, worker);
+      await store(results, worker);
+      if (error !== undefined) throw new Error(error);
+    }
+    if (page.next === undefined) break;
+    from = page.next;
+    await worker.save({ cursor: from, progress_at: isoTime(context.clock()), error: "" });
+  }
+  return "done";
+}
+
+const resultRow = ({ position }: SelectedEvent, { id, created_at }: JobRow) =>
+  kinds.jobResult(id).row(created_at, position);
+
+async function withoutResult(events: readonly SelectedEvent[], { job, context }: Worker) {
+  const keys = events.map((event) => opsKey(resultRow(event, job)));
+  const items = await readItems(context, context.tables.Ops, keys, ["id"]);
+  const stored = new Set(items.map(({ id }) => id?.S));
+  return events.filter((event) => !stored.has(resultRow(event, job).id));
+}
+
+const COLUMNS = [
+  ...["event_id", "event_type", "status", "notification", "source"],
+  ...["message_id", "sent_at", "no_notification", "erased_at"],
+];
+
+/** SQS will never take this message, usually because of the queue's `MaximumMessageSize`. */
+const isRefusal = (error: string): boolean =>
+  /^(InvalidParameterValue|InvalidMessageContents)\b/.test(error);
+
+/** @returns `error` if an event has got no result. The next worker tries it again. */
+async function send(events: readonly SelectedEvent[], queueUrl: string, worker: Worker) {
+  const { context, timeLeft } = worker;
+  // Read only now: a slow job must not send what was erased after it had read the page.
+  const ids = events.map(({ eventId }) => eventId);
+  const rows = await readRows(ids, context, COLUMNS);
+  const results: Result[] = [];
+  const outgoing: (OutgoingMessage & { readonly event: SelectedEvent })[] = [];
+  for (const event of events) {
+    const row = rows.get(event.eventId);
+    if (row === undefined) results.push({ event, outcome: "not_found" });
+    else if (obstacleOf(row) || row.notification === undefined) {
+      results.push({ event, outcome: "ignored", detail: obstacleOf(row) ?? "no_notification" });
+    } else outgoing.push({ event, ...toMessage(event, row, row.notification, worker) });
+  }
+  // SQS can refuse one entry of a batch and accept the next, which would reorder a FIFO group. For
+  // the same reason, a FIFO job does not go on after a refusal.
+  const maxEntries = context.fifo ? 1 : limits.queueBatchEntries;
+  let error: string | undefined;
+  for (const batch of inBatches(outgoing, { maxEntries })) {
+    const outcomes = await sendToQueue(context.sqs, queueUrl, batch, timeLeft);
+    for (const [index, { event }] of batch.entries()) {
+      const outcome = outcomes[index] ?? { kind: "unsent", error: "SQS gave no result" };
+      if (outcome.kind === "sent") results.push({ event, outcome: "sent" });
+      else if (!context.fifo && isRefusal(outcome.error)) {
+        results.push({ event, outcome: "not_sent", detail: "refused" });
+      } else error = `${outcome.error} (event ${event.eventId})`;
+    }
+    if (error !== undefined) break;
+  }
+  return { results, error };
+}
+
+/**
+ * The message that SNS has delivered, without its signature and its link to unsubscribe. Only the
+ * envelope has a place for the subject, and every version of a subscriber reads it.
+ *
+ * @see https://docs.aws.amazon.com/sns/latest/dg/sns-sqs-as-subscriber.html
+ */
+function toMessage(
+  event: SelectedEvent,
+  row: InboxRow,
+  notification: Notification,
+  { job, context }: Worker,
+): OutgoingMessage {
+  const attributes = Object.entries(messageAttributes(event, notification));
+  const envelope = {
+    Type: "Notification",
+    MessageId: row.message_id,
+    TopicArn: context.topicArn,
+    Subject: notification.subject,
+    Message: notification.body,
+    Timestamp: row.sent_at,
+    MessageAttributes: Object.fromEntries(
+      attributes.map(([name, Value]) => [name, { Type: "String", Value }]),
+    ),
+  };
+  return {
+    body: JSON.stringify(envelope),
+    messageAttributes: {},
+    groupId: row.source.group_id ?? (context.fifo ? "none" : undefined),
+    // With the job's id: SQS drops a repetition after a crash, but not the message of another replay.
+    deduplicationId: sha256Hex(`${job.id} ${event.eventId}`),
+  };
+}
+
+/** Stores results together with their counts. @throws LeaseLost if the job was stopped */
+async function store(results: readonly Result[], worker: Worker): Promise<void> {
+  if (results.length === 0) return;
+  const { job, context, timeLeft } = worker;
+  const TableName = context.tables.Ops;
+  const now = context.clock();
+  const common = { action: "subscriber.replay", actor: job.actor, at: isoTime(now) };
+  const puts = results.map(({ event, outcome, detail }) => {
+    // A row with `event_id` is a step on that event's timeline.
+    const name = outcome === "sent" ? "event_id" : "unsent_event_id";
+    const { subscriber } = job.replay ?? {};
+    const columns = {
+      ...common,
+      job_id: job.id,
+      subscriber,
+      outcome,
+      detail,
+      [name]: event.eventId,
+    };
+    const Item = opsItem(resultRow(event, job), columns, now);
+    return { Put: { TableName, Item, ConditionExpression: "attribute_not_exists(id)" } };
+  });
+  const added = results.map(({ outcome, detail }) => ({ ...common, id: job.id, outcome, detail }));
+  const writes = [...puts, ...outcomeWrites({ added }, 0, TableName)];
+  const { kind } = await transact(context.dynamodb, writes, timeLeft);
+  if (kind !== "committed") throw new Error(`The job's results could not be stored: ${kind}`);
+  await worker.save({ progress_at: common.at, error: "" });
+}

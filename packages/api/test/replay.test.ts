@@ -1,0 +1,341 @@
+import { SubscribeCommand, UnsubscribeCommand } from "@aws-sdk/client-sns";
+import { CreateQueueCommand } from "@aws-sdk/client-sqs";
+import { subscriberInbox } from "@todoke/core/dynamodb/tables";
+import { readNotification } from "@todoke/core/subscriber/subscriber";
+import { createTables } from "@todoke/local/engines/tables";
+import { pass } from "@todoke/local/faults/gateway";
+import { errorAnswer } from "@todoke/local/faults/wire";
+import { counting, order } from "@todoke/testing/domain";
+import { putRows, rowWithoutNotification, sentRow } from "@todoke/testing/fill";
+import { useWorld } from "@todoke/testing/use-world";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { startDeadLetterWorld } from "./dead-letter-world.ts";
+
+type World = Awaited<ReturnType<typeof startDeadLetterWorld>>;
+
+const TUESDAY = Date.parse("2026-05-19T00:00:00.000Z");
+const tuesday = { from: "2026-05-19T00:00:00.000Z", to: "2026-05-19T23:59:59.999Z" };
+const ALL = { from: "2020-01-01T00:00:00.000Z" };
+
+let queues = 0;
+
+/** Subscribes a queue as `subscribe` does, for this test. */
+async function subscribe(world: World, name: string, more = {}, Attributes = {}) {
+  const { sqs, sns, topicArn: TopicArn, fifo, dynamodb } = world.owner;
+  queues += 1;
+  const inbox = `${name}${queues}Inbox`;
+  const QueueName = `${name}${queues}${fifo ? ".fifo" : ""}`;
+  const tags = { "todoke:subscriber": name, "todoke:inbox": inbox, "todoke:ops": "Ops", ...more };
+  const { QueueUrl = "" } = await sqs.send(
+    new CreateQueueCommand({
+      QueueName,
+      tags,
+      Attributes: { ...Attributes, ...(fifo && { FifoQueue: "true" }) },
+    }),
+  );
+  const Endpoint = world.messaging.events.arn.replace(/[^:]+$/, QueueName);
+  const { SubscriptionArn } = await sns.send(
+    new SubscribeCommand({ TopicArn, Protocol: "sqs", Endpoint }),
+  );
+  onTestFinished(async () => void (await sns.send(new UnsubscribeCommand({ SubscriptionArn }))));
+  await createTables(dynamodb, { [inbox]: subscriberInbox });
+  const take = () => world.take(QueueUrl);
+  return {
+    inbox,
+    take,
+    takeIds: async () => (await take()).map(({ Body = "" }) => readNotification(Body, {})?.eventId),
+    handle: (key: string, columns = {}) =>
+      world.rows.put(inbox, { event_id: key, done_at: world.clock() - 1, ...columns }),
+  };
+}
+
+async function replay(world: World, events: object, more = {}, headers = {}) {
+  const what = { action: "subscriber.replay", subscriber: "Mail", events };
+  const body = { ...what, reason: "a new subscriber", rate_per_second: 200, ...more };
+  return (await world.ask("POST /jobs", { body, headers })).body;
+}
+
+/** Sent orders, one in each second of Tuesday. */
+async function fill(world: World, count: number) {
+  const ids = Array.from({ length: count }, (_, index) => `O-${100 + index}`);
+  const rows = ids.map((id, index) => sentRow(id, "C-42", TUESDAY + index * 1_000));
+  await putRows(world.direct, "ProcessedEvents", rows);
+  return ids;
+}
+
+const failSend = (world: World, id: string) =>
+  world.faults.add({
+    operation: "SendMessageBatch",
+    times: 1,
+    match: ({ body }) => body.includes(id),
+    fault: { kind: "fail-entries", entries: ({ message }) => message.includes(id) },
+  });
+
+describe("on standard queues", () => {
+  const world = useWorld(startDeadLetterWorld);
+
+  test("one subscriber gets what SNS has delivered, and no other subscription gets a copy", async () => {
+    const mail = await subscribe(world, "Mail");
+    const points = await subscribe(world, "Points");
+    const foreign = await subscribe(world, "Theirs", { "todoke:ops": "TheirOps" });
+    await world.process(order("注文 𠮷%1", { customerId: '"札幌"\\' }));
+    const [fromSns] = await mail.take();
+    await Promise.all([points.take(), foreign.take(), world.published()]);
+    const row = await world.rows.inbox("注文 𠮷%1");
+
+    const job = await replay(world, ALL);
+    expect(job).toMatchObject({
+      state: "done",
+      total: 1,
+      outcomes: [{ outcome: "sent", count: 1 }],
+    });
+    const copies = await mail.take();
+    const { Type, MessageId, TopicArn, Subject, Message, MessageAttributes } = JSON.parse(
+      fromSns?.Body ?? "",
+    );
+    expect(copies.map(({ Body = "" }) => JSON.parse(Body))).toEqual([
+      { Type, MessageId, TopicArn, Subject, Message, MessageAttributes, Timestamp: row?.sent_at },
+    ]);
+    expect(copies[0]?.Attributes?.MessageGroupId).toBe(fromSns?.Attributes?.MessageGroupId);
+    expect([await points.take(), await foreign.take(), await world.published()]).toEqual([
+      [],
+      [],
+      [],
+    ]);
+    expect(await world.rows.inbox("注文 𠮷%1")).toEqual(row);
+  });
+
+  test("the count and the job agree on what is sent, and on why the rest is skipped", async () => {
+    const mail = await subscribe(world, "Mail");
+    const at = (id: string, more = {}) => ({ ...sentRow(id, "C-42", TUESDAY + 5), ...more });
+    const { recorded_at } = at("");
+    await putRows(world.direct, "ProcessedEvents", [
+      ...["new", "handled", "handled-by-0.1", "failed", "same-id"].map((id) => at(id)),
+      at("pending", { status: "pending" }),
+      at("erased", { erased_at: recorded_at, notification: undefined }),
+      { ...rowWithoutNotification("silent"), event_type: "order.placed", recorded_at },
+      sentRow("monday", "C-42", TUESDAY - 1),
+      sentRow("wednesday", "C-42", TUESDAY + 86_400_000),
+    ]);
+    await mail.handle("mail/handled", { event_type: "order.placed" });
+    await mail.handle("mail/handled-by-0.1");
+    await world.rows.put(mail.inbox, { event_id: "mail/failed", claimed_until: 0 });
+    // Of another component on the topic.
+    await mail.handle("mail/same-id", { event_type: "refund" });
+
+    const query = new URLSearchParams({ subscriber: "Mail", ...tuesday });
+    const count = await world.get(`/replay-count?${query}`, "viewer");
+    expect(count).toMatchObject({ oldest_at: "2026-05-18T23:59:59.999Z", retention_days: 30 });
+    const byCause = (items: Record<string, string>[]) =>
+      Object.fromEntries(items.map((one) => [one.skip ?? one.detail ?? "sent", one.count]));
+    const expected = {
+      sent: 3,
+      handled: 2,
+      pending: 1,
+      erased: 1,
+      no_notification: 1,
+    };
+    expect(byCause(count.items)).toEqual(expected);
+
+    const job = await replay(world, tuesday);
+    expect([job.total, byCause(job.outcomes)]).toEqual([8, expected]);
+    expect((await mail.takeIds()).toSorted()).toEqual(["failed", "new", "same-id"]);
+    expect((await world.get(`/jobs/${job.id}/results`, "viewer")).items).toContainEqual(
+      expect.objectContaining({ event_id: "handled", outcome: "ignored", detail: "handled" }),
+    );
+    const actions = async (id: string) =>
+      (await world.get(`/events/${id}`)).timeline.filter(
+        ({ action }: { action?: string }) => action,
+      );
+    expect(await actions("handled")).toEqual([]);
+    expect(await actions("new")).toMatchObject([
+      { action: "subscriber.replay", subscriber: "Mail", job_id: job.id },
+    ]);
+  });
+
+  test("it takes only the chosen types, and no more than was confirmed", async () => {
+    const mail = await subscribe(world, "Mail");
+    await world.process(counting("count-1", "counter", 1));
+    await fill(world, 3);
+    await mail.take();
+    await replay(world, { event_types: ["counted"] });
+    expect(await mail.takeIds()).toEqual(["count-1"]);
+    await replay(world, ALL, { confirmed: { at: tuesday.to, count: 2 } });
+    expect((await mail.takeIds()).toSorted()).toEqual(["O-100", "O-101"]);
+    await replay(world, ALL, { confirmed: { at: tuesday.from } });
+    expect(await mail.takeIds()).toEqual(["O-100"]);
+  });
+
+  test("receipts that may be those of other code skip nothing", async () => {
+    const mail = await subscribe(world, "Mail");
+    await fill(world, 1);
+    await mail.handle("points/O-100");
+    await subscribe(world, "Points", { "todoke:inbox": mail.inbox });
+    expect((await replay(world, ALL)).outcomes).toEqual([{ outcome: "sent", count: 1 }]);
+    const renamed = await subscribe(world, "Renamed");
+    await Promise.all([
+      renamed.handle("new/O-0"),
+      renamed.handle("new/O-100"),
+      renamed.handle("old/O-100"),
+    ]);
+    const job = await replay(world, ALL, { subscriber: "Renamed" });
+    expect(job.outcomes).toEqual([{ outcome: "sent", count: 1 }]);
+  });
+
+  test("it has one audit row, is not repeated, and shows older callers no new value", async () => {
+    const mail = await subscribe(world, "Mail");
+    await fill(world, 2);
+    const once = { "idempotency-key": "tuesday-1" };
+    const { id } = await replay(world, tuesday, {}, once);
+    expect((await replay(world, tuesday, {}, once)).code).toBe("repeated");
+    expect(await mail.take()).toHaveLength(2);
+    expect((await world.get("/activity")).items).toMatchObject([
+      {
+        action: "subscriber.replay",
+        actor: "operator@example.jp",
+        reason: "a new subscriber",
+        job: { id, action: "undelivered.resend", replay: { subscriber: "Mail", ...tuesday } },
+      },
+    ]);
+    // A worker of version 0.3 republishes only for `event.republish`, and otherwise needs `letters`.
+    const request = await world.rows.get("Ops", { kind: "choice", id });
+    expect([request?.action, request?.letters]).toEqual(["subscriber.replay", undefined]);
+  });
+
+  test("only a subscriber of this component can be chosen, and only with a condition", async () => {
+    await subscribe(world, "Mail");
+    await subscribe(world, "Theirs", { "todoke:ops": "TheirOps" });
+    const confirmed = { at: tuesday.to, count: 1 };
+    for (const subscriber of ["Theirs", "Unknown", world.messaging.notifications.name]) {
+      expect((await replay(world, ALL, { subscriber, confirmed })).code).toBe("not_found");
+    }
+    for (const events of [{}, { event_type: "order.placed" }, { event_types: [] }]) {
+      expect((await replay(world, events)).code).toBe("invalid_request");
+    }
+    expect((await world.get("/activity")).items).toEqual([]);
+  });
+
+  test("after a failed entry, only that event is sent again, and a refused one blocks no other", async () => {
+    const mail = await subscribe(world, "Mail", {}, { MaximumMessageSize: "1024" });
+    const ids = await fill(world, 14);
+    await world.rows.putInbox(sentRow("large", "x".repeat(2_000), TUESDAY + 1));
+    failSend(world, "O-103");
+    const job = await replay(world, tuesday);
+    expect(job).toMatchObject({ state: "running", error: expect.stringContaining("O-103") });
+    await world.continueJobs();
+    expect((await mail.takeIds()).toSorted()).toEqual(ids);
+    expect((await world.get(`/jobs/${job.id}`)).outcomes).toEqual([
+      { outcome: "sent", count: 14 },
+      { outcome: "not_sent", detail: "refused", count: 1 },
+    ]);
+  });
+
+  test("a job waits for a missing permission and for SQS, and says why", async () => {
+    const mail = await subscribe(world, "Mail");
+    await fill(world, 2);
+    await mail.handle("mail/O-100");
+    const allow = world.gateway.onCall((call) =>
+      call.operation === "BatchGetItem" && call.body.includes(mail.inbox)
+        ? {
+            kind: "answer",
+            answer: errorAnswer("dynamodb", {
+              status: 400,
+              code: "AccessDeniedException",
+              message: "",
+            }),
+          }
+        : pass,
+    );
+    const job = await replay(world, tuesday, { confirmed: { at: tuesday.to, count: 2 } });
+    allow();
+    expect(job).toMatchObject({ state: "running", error: expect.stringContaining("may not read") });
+    world.faults.add({ operation: "SendMessageBatch", times: 1, fault: { kind: "unavailable" } });
+    await world.continueJobs();
+    expect((await world.get(`/jobs/${job.id}`)).state).toBe("running");
+    await world.continueJobs();
+    expect((await world.get(`/jobs/${job.id}`)).state).toBe("done");
+    expect(await mail.takeIds()).toEqual(["O-101"]);
+  });
+
+  test("a slow job does not send what was erased or has expired meanwhile, and can be stopped", async () => {
+    const mail = await subscribe(world, "Mail");
+    await fill(world, 6);
+    const steps = [
+      () => world.rows.putInbox({ ...sentRow("O-101", "C-42", TUESDAY + 1_000), erased_at: "now" }),
+      () => world.rows.expire("O-102"),
+      async () => undefined,
+      async () => {
+        const [{ id }] = (await world.get("/jobs")).items;
+        await world.ask(`POST /jobs/${id}/stop`, { body: { reason: "enough" } });
+      },
+    ];
+    world.time.meanwhile = async () => steps.shift()?.();
+    const job = await replay(world, tuesday, { rate_per_second: 0.3 });
+    await world.continueJobs();
+    expect(job.state).toBe("stopped");
+    expect((await world.get(`/jobs/${job.id}`)).events).toMatchObject([
+      { event_id: "O-100", outcome: "sent" },
+      { event_id: "O-101", outcome: "ignored", detail: "erased" },
+      { event_id: "O-102", outcome: "not_found" },
+      { event_id: "O-103", outcome: "sent" },
+    ]);
+    expect((await mail.takeIds()).toSorted()).toEqual(["O-100", "O-103"]);
+  });
+});
+
+describe("on FIFO queues", () => {
+  const world = useWorld(() => startDeadLetterWorld({ fifo: true }));
+
+  test("a group keeps its order after a failed entry, and a lost answer doubles nothing", async () => {
+    const mail = await subscribe(world, "Mail");
+    const ids = ["g", "c", "k", "a", "e", "l", "b", "j", "d", "h", "f", "i"].map((id) => `O-${id}`);
+    await world.process(
+      ...ids.slice(0, 7).map((id) => order(id)),
+      ids.slice(7).map((id) => order(id)),
+    );
+    const [fromSns] = await mail.take();
+    failSend(world, "O-a");
+    const match = ({ body }: { body: Buffer }) => body.includes("O-j");
+    world.faults.add({
+      operation: "SendMessageBatch",
+      match,
+      times: 1,
+      fault: { kind: "drop-response" },
+    });
+    const { id } = await replay(world, ALL);
+    await world.continueJobs();
+    await world.continueJobs();
+    expect((await world.get(`/jobs/${id}`)).outcomes).toEqual([{ outcome: "sent", count: 12 }]);
+    expect(await mail.takeIds()).toEqual(ids);
+
+    // SQS does not take a second replay for a duplicate.
+    await replay(world, ALL);
+    const groups = (await mail.take()).map(({ Attributes }) => Attributes?.MessageGroupId);
+    expect(groups).toEqual(Array(12).fill(fromSns?.Attributes?.MessageGroupId));
+  });
+
+  test("no event passes one that the queue refuses", async () => {
+    const mail = await subscribe(world, "Mail", {}, { MaximumMessageSize: "1024" });
+    await fill(world, 3);
+    await world.rows.putInbox(sentRow("large", "x".repeat(2_000), TUESDAY + 1));
+    expect((await replay(world, ALL)).error).toContain("(event large)");
+    expect(await mail.takeIds()).toEqual(["O-100"]);
+  });
+
+  test("the order holds across pages, also if one millisecond fills a page", async () => {
+    const mail = await subscribe(world, "Mail");
+    // All in one shard, whose page has 25 keys. Sequence numbers grow from one digit to two.
+    const rows = Array.from({ length: 70 }, (_, index) => ({
+      ...sentRow(`O-${(index * 37) % 70}`, "C-42", TUESDAY + Math.max(0, index - 39)),
+      shard: "00",
+      source: { group_id: "C-42", sequence: String(index) },
+    }));
+    await putRows(world.direct, "ProcessedEvents", rows);
+    // The API's time ends in the second page.
+    const job = await replay(world, tuesday, { rate_per_second: 2.5 });
+    expect(job).toMatchObject({ state: "running", total: 70 });
+    await world.continueJobs();
+    expect(await mail.takeIds()).toEqual(rows.map(({ event_id }) => event_id));
+    expect((await world.get(`/jobs/${job.id}`)).outcomes).toEqual([{ outcome: "sent", count: 70 }]);
+  });
+});

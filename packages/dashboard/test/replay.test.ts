@@ -1,0 +1,91 @@
+import { app, appFile } from "@todoke/testing/app/app";
+import { putRows, rowWithoutNotification, sentRow } from "@todoke/testing/fill";
+import axe, { type Result } from "axe-core";
+import type { Page } from "playwright-core";
+import { beforeAll, expect, test } from "vitest";
+import { act, system, useSystem } from "./system.ts";
+import { confirm, open, says, updatesTo, useBrowser } from "./visit.ts";
+
+useSystem({ app: { ...app, subscribers: { Mailer: { module: appFile("order-mailer.ts") } } } });
+useBrowser();
+
+/** The page's time zone is that of Tokyo. */
+const at = (time: string) => Date.parse(`${time}+09:00`);
+
+beforeAll(async () => {
+  const { dynamodb } = system.clients;
+  const tuesday = (id: string, time = "12:00:00") => sentRow(id, "C-42", at(`2026-05-19T${time}`));
+  const { recorded_at } = tuesday("");
+  const rows = [
+    sentRow("monday", "C-42", at("2026-05-18T23:59:59")),
+    tuesday("first", "00:00:00"),
+    tuesday("handled"),
+    { ...tuesday("viewed"), event_type: "order.viewed" },
+    { ...rowWithoutNotification("silent"), recorded_at },
+    tuesday("last", "23:59:59"),
+    sentRow("wednesday", "C-42", at("2026-05-20T00:00:00")),
+  ];
+  // These days are over, and the local system deletes expired rows.
+  await putRows(
+    dynamodb,
+    "ProcessedEvents",
+    rows.map((row) => ({ ...row, ttl: undefined })),
+  );
+  await putRows(dynamodb, "MailerInbox", [{ event_id: "order-mail/handled", done_at: 1 }]);
+});
+
+async function chooseTuesday(page: Page) {
+  const times = page.getByRole("dialog").locator("input[type=datetime-local]");
+  await times.first().fill("2026-05-19T00:00");
+  await times.last().fill("2026-05-19T23:59");
+}
+
+test.each([
+  { language: "en", width: 1_440, theme: "light", button: "Replay events", sends: "3 events" },
+  { language: "ja", width: 390, theme: "dark", button: "イベントをリプレイ", sends: "3 件を送信" },
+] as const)("the dialog is accessible and not cut off: $language", async (looks) => {
+  const page = await open("/subscribers", looks);
+  const dialog = page.getByRole("dialog");
+  await page.getByRole("button", { name: looks.button }).click();
+  await chooseTuesday(page);
+  await says(dialog.getByRole("status"), looks.sends);
+  await page.evaluate(axe.source);
+  const found = await page.evaluate<Result[]>("axe.run('dialog').then((all) => all.violations)");
+  expect(found.map(({ id, nodes }) => [id, nodes[0]?.html])).toEqual([]);
+  expect(await dialog.evaluate((one) => one.scrollWidth - one.clientWidth)).toBe(0);
+});
+
+test("an operator replays one day to one subscriber, and is told what is skipped", async () => {
+  const page = await open("/subscribers");
+  const [main, dialog] = [page.getByRole("main"), page.getByRole("dialog")];
+  await page.getByRole("button", { name: "Replay events" }).click();
+  await says(
+    dialog,
+    /Only Mailer gets these.*has handled are skipped.*expire 30 days.*nothing to send/,
+  );
+  await chooseTuesday(page);
+  await dialog.getByRole("checkbox", { name: "order.viewed" }).uncheck();
+  await says(
+    dialog.getByRole("status"),
+    "2 events will be sent. 1 will be skipped (already handled). 1 will be skipped (no notification).",
+  );
+  await dialog.getByLabel("Reason").fill("New subscriber");
+  expect(await dialog.getByRole("button", { name: "Replay 2" }).isDisabled()).toBe(true);
+  await dialog.getByLabel("type exactly").fill("replay 2");
+  await confirm(page, "New subscriber", "Replay 2");
+  await updatesTo(main, /Done 4 processed.*2 sent.*1 skipped \(already handled\).*To Mailer/);
+
+  const stateOf = async (id: string) =>
+    (await act("GET", `/events/${id}/deliveries`)).items.find(
+      ({ subscriber }: { subscriber: string }) => subscriber === "Mailer",
+    ).state;
+  await expect
+    .poll(() => Promise.all(["monday", "first", "viewed", "last", "wednesday"].map(stateOf)), {
+      timeout: 20_000,
+    })
+    .toEqual(["not_seen", "handled", "not_seen", "handled", "not_seen"]);
+  await main.getByRole("link", { name: "Results" }).click();
+  await says(main, /Replayed to one subscriber.*handled skipped · already handled/);
+  await main.getByRole("link", { name: "first" }).click();
+  await says(main, /Replayed to one subscriber To Mailer · local/);
+});
