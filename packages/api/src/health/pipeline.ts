@@ -9,6 +9,7 @@ import { readItems } from "../base/items.ts";
 import type * as c from "../contract.ts";
 import { readFigures } from "./metrics.ts";
 import type { Outages } from "./outages.ts";
+import { perMinuteOf } from "./rates.ts";
 import { type QueueState, queueLimits, queueSample } from "./samples.ts";
 import type { Watch } from "./watch.ts";
 
@@ -34,7 +35,6 @@ export async function readWork(context: HealthContext) {
     points
       .slice(-2)
       .reduce((all, point) => all + names.reduce((some, name) => some + point[name], 0), 0);
-  const minutes = 1 + (now % 60_000) / 60_000;
   const recorded = sum("recorded", "duplicates", "superseded");
   return {
     report: { ...retries, finished_at: Math.max(finishedAt, retries?.finished_at ?? 0) },
@@ -45,10 +45,13 @@ export async function readWork(context: HealthContext) {
     recorded,
     refused: sum("given_back"),
     perMinute: {
-      finished: (recorded + sum("ignored", "dead_lettered")) / minutes,
-      recorded: sum("recorded") / minutes,
-      ignored: sum("ignored") / minutes,
-      sent: sum("sent_consumer", "sent_redelivery", "sent_sweeper", "sent_operator") / minutes,
+      finished: perMinuteOf(recorded + sum("ignored", "dead_lettered"), now),
+      recorded: perMinuteOf(sum("recorded"), now),
+      ignored: perMinuteOf(sum("ignored"), now),
+      sent: perMinuteOf(
+        sum("sent_consumer", "sent_redelivery", "sent_sweeper", "sent_operator"),
+        now,
+      ),
     },
   };
 }

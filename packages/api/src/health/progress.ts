@@ -4,6 +4,7 @@
 import { isoTime } from "@todoke/core/base/time";
 import type { OldestMessage } from "../base/context.ts";
 import type * as c from "../contract.ts";
+import { addToTally, rateOfTally, type Tally } from "./rates.ts";
 
 /** What is known about one part of the pipeline at one moment. */
 export interface Sample {
@@ -69,6 +70,8 @@ export interface Memory {
   /** One or two earlier samples, about a minute apart, for the rates. */
   readonly earlier: readonly { at: number; waiting: number; finished: number }[];
   readonly pile?: Pile | undefined;
+  /** For the rate that is shown, if the caller does not know it. It decides no state. */
+  readonly tally?: Tally | undefined;
 }
 
 /** A backlog that is more than the part finishes within its timeout. */
@@ -141,6 +144,10 @@ export function observe(
     quietSince: waiting > 0 ? (withoutProgress?.quietSince ?? now) : undefined,
     ...(stuck > 0 && stuckOf(withoutProgress, stuck, sample, now)),
     earlier,
+    tally:
+      finishedPerMinute === undefined
+        ? addToTally(before?.tally, sample.finished ?? 0, finishedAt, now)
+        : undefined,
     pile: isUsual ? undefined : pileOf(before?.pile, waiting, limits, now),
   };
 }
@@ -209,6 +216,8 @@ export function judge(
     return waiting > 0 || hasWorked ? "flowing" : "idle";
   };
   const state = stateOf();
+  const tallied =
+    memory.tally && sample.finished !== undefined ? rateOfTally(memory.tally) : undefined;
   // Some of its work may crash the function, which finishes the rest.
   const isSlow = waiting > limits.batchSize && isOld(oldest, limits) && !sample.isFailing;
   return {
@@ -222,7 +231,7 @@ export function judge(
     oldest_at: oldestAt < Infinity ? isoTime(oldestAt) : undefined,
     since: state === "stalled" ? isoTime(stalledSince ?? now) : undefined,
     finished_at: finishedAt > 0 ? isoTime(finishedAt) : undefined,
-    ...rates,
+    ...ratesOf(memory, sample, finishedPerMinute ?? tallied),
     // The average would still include the time before the stall.
     ...(state === "stalled" && { finished_per_minute: 0 }),
   };

@@ -1,4 +1,5 @@
 import { randomUUID } from "node:crypto";
+import { once } from "node:events";
 import { setTimeout as wait } from "node:timers/promises";
 import { SendMessageBatchCommand, type SQSClient } from "@aws-sdk/client-sqs";
 import type { SendBody, SentEvents } from "@todoke/api/contract";
@@ -70,7 +71,13 @@ export interface Demo {
 const PACE = { pauseMilliseconds: 600, duplicate_share: 0.15 };
 
 /** @returns undefined if the app has no demo messages */
-export function startDemo({ settings, clients, messaging, clock }: System): Demo | undefined {
+export function startDemo({
+  settings,
+  clients,
+  messaging,
+  clock,
+  sweeper,
+}: System): Demo | undefined {
   const source = settings.app.demo;
   if (source === undefined) return undefined;
   const stopping = new AbortController();
@@ -97,10 +104,13 @@ export function startDemo({ settings, clients, messaging, clock }: System): Demo
       await running;
     },
   };
+  const stopped = once(stopping.signal, "abort");
   const run = async () => {
     for (;;) {
       const pause = PACE.pauseMilliseconds * (0.5 + Math.random());
       await wait(pause, undefined, { signal: stopping.signal }).catch(() => {});
+      // A subscriber's rate can be compared with the topic's only if a run has seen its earlier total.
+      if (number === 0) await Promise.race([sweeper.idle(), stopped]);
       if (stopping.signal.aborted) return;
       const duplicate_share = Math.random() < PACE.duplicate_share ? 1 : 0;
       // A demo message that cannot be sent is dropped.

@@ -1,0 +1,54 @@
+// The rates that the overview shows side by side. All are averages of this minute and the one before,
+// as the counters have them. A subscriber reports only a total, so its minutes are found from samples.
+// Times are epoch milliseconds.
+
+const MINUTE_MILLISECONDS = 60_000;
+
+const minuteOf = (time: number): number => time - (time % MINUTE_MILLISECONDS);
+
+/** @param count of this minute and the one before */
+export const perMinuteOf = (count: number, now: number): number =>
+  count / (1 + (now - minuteOf(now)) / MINUTE_MILLISECONDS);
+
+/** A total that only grows, and how much of it belongs to the last minutes. */
+export interface Tally {
+  readonly at: number;
+  readonly total: number;
+  /** The minutes are complete from this time. */
+  readonly since: number;
+  readonly thisMinute: number;
+  readonly minuteBefore: number;
+}
+
+/** @param grewAt when the total has last grown */
+export function addToTally(
+  before: Tally | undefined,
+  total: number,
+  grewAt: number,
+  now: number,
+): Tally {
+  // A reset of the sandbox begins a new total.
+  if (before === undefined || total < before.total)
+    return { at: now, total, since: total === 0 ? 0 : grewAt, thisMinute: 0, minuteBefore: 0 };
+  // The new work is taken to be spread evenly over the time in which it can have been finished.
+  const until = Math.max(before.at + 1, Math.min(grewAt, now));
+  const countIn = (start: number): number => {
+    const overlap = Math.min(until, start + MINUTE_MILLISECONDS) - Math.max(before.at, start);
+    const known = [before.thisMinute, before.minuteBefore];
+    const earlier = known[(minuteOf(before.at) - start) / MINUTE_MILLISECONDS] ?? 0;
+    return earlier + ((total - before.total) * Math.max(0, overlap)) / (until - before.at);
+  };
+  return {
+    at: now,
+    total,
+    since: before.since,
+    thisMinute: countIn(minuteOf(now)),
+    minuteBefore: countIn(minuteOf(now) - MINUTE_MILLISECONDS),
+  };
+}
+
+/** @returns undefined if some work of these minutes was finished before the first sample */
+export const rateOfTally = ({ at, since, thisMinute, minuteBefore }: Tally): number | undefined =>
+  since < minuteOf(at) - MINUTE_MILLISECONDS
+    ? perMinuteOf(Math.round(thisMinute + minuteBefore), at)
+    : undefined;
