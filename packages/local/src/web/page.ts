@@ -1,3 +1,4 @@
+import { createHash } from "node:crypto";
 import type { ApiContext } from "@todoke/api/base/context";
 import { createHost } from "@todoke/api/http/host";
 import { createPage } from "@todoke/functions/page";
@@ -13,7 +14,8 @@ export function servePage(
   building: Promise<string>,
   log: ApiContext["log"],
 ): (request: Request) => Response | Promise<Response> {
-  let answer: (request: Request) => Response | Promise<Response> = () => placeholder(503, BUILDING);
+  let answer: (request: Request) => Response | Promise<Response> = () =>
+    placeholder(503, RELOAD, STARTING);
   building.then(
     (folder) => {
       answer = createHost(log).route("/", createPage(folder)).fetch;
@@ -21,25 +23,42 @@ export function servePage(
     (error: unknown) => {
       answer = createHost(log).all("*", (http) => {
         http.error = new Error(`The page could not be built: ${messageOf(error)}`);
-        return placeholder(500, `${FAILED}<pre>${escapeXml(messageOf(error))}</pre>`);
+        return placeholder(500, "", `${FAILED}<pre>${escapeXml(messageOf(error))}</pre>`);
       }).fetch;
     },
   );
   return (request) => answer(request);
 }
 
-const placeholder = (status: number, html: string): Response =>
+/** The dashboard's colours. Its own styles are not built yet. */
+const STYLE = `
+:root { color-scheme: light dark; font: 0.875rem/1.5 system-ui, sans-serif }
+body { display: grid; place-content: center; min-height: 100dvh; margin: 0; background: light-dark(#f6f5f1, #0f1218); color: light-dark(#1c2028, #e8eaf0) }
+main { max-width: 40rem; margin: 1rem; padding: 2rem; border: 1px solid light-dark(#e4e1d9, #272d39); border-radius: 12px; background: light-dark(#fff, #161a22) }
+h1 { margin: 0; color: light-dark(#2a4d8f, #a3bdf2); font-size: 1.25rem }
+p { margin: 0.75rem 0 0 }
+pre { white-space: pre-wrap; overflow-wrap: anywhere }`;
+
+const POLICY = `default-src 'none'; style-src 'sha256-${createHash("sha256").update(STYLE).digest("base64")}'; frame-ancestors 'none'`;
+
+const placeholder = (status: number, head: string, body: string): Response =>
   new Response(
-    `<!doctype html><html lang="en"><meta charset="utf-8"><meta name="color-scheme" content="light dark"><title>Todoke</title>${html}`,
+    `<!doctype html><html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">${head}<title>Todoke</title><style>${STYLE}</style><main><h1>Todoke</h1>${body}</main>`,
     {
       status,
-      headers: { "content-type": "text/html; charset=utf-8", "cache-control": "no-store" },
+      headers: {
+        "content-type": "text/html; charset=utf-8",
+        "cache-control": "no-store",
+        "content-security-policy": POLICY,
+      },
     },
   );
 
-// Reloads itself without a script.
-const BUILDING =
-  '<meta http-equiv="refresh" content="1"><h1>Todoke</h1><p>The page is being built, which takes some seconds the first time. It will appear here.</p>';
+// Reloads the page without a script.
+const RELOAD = '<meta http-equiv="refresh" content="1">';
+
+const STARTING =
+  '<p>The dashboard is starting. It appears here in a few seconds.</p><p lang="ja">ダッシュボードを起動しています。数秒後に表示されます。</p>';
 
 const FAILED =
-  "<h1>Todoke</h1><p>The page could not be built. The system and its API at <code>/api</code> still work. Fix this error and start again:</p>";
+  "<p>The page could not be built. The system and its API at <code>/api</code> still work. Fix this error and start again:</p>";

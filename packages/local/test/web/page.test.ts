@@ -1,3 +1,4 @@
+import { createHash } from "node:crypto";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { LogLine } from "@todoke/api/base/context";
@@ -25,6 +26,15 @@ test("every route gets index.html, and only hashed assets are cached", async () 
   expect(script.get("cache-control")).toBe("public, max-age=31536000, immutable");
   expect(script.get("content-type")).toBe("text/javascript; charset=utf-8");
   expect((await page(get("/assets/index-old.js"))).status).toBe(404);
+});
+
+test("until the page is built, a placeholder reloads itself, and its policy allows its style", async () => {
+  const answer = await servePage(new Promise(() => {}), () => {})(get("/"));
+  const html = await answer.text();
+  expect(html).toContain('http-equiv="refresh"');
+  const [, style = ""] = /<style>(.+)<\/style>/s.exec(html) ?? [];
+  const hash = createHash("sha256").update(style).digest("base64");
+  expect(answer.headers.get("content-security-policy")).toContain(`style-src 'sha256-${hash}'`);
 });
 
 test("a failed build shows its error as escaped text, and logs it", async () => {
