@@ -74,7 +74,7 @@ async function boxOf(element: Locator) {
   return { ...box, bottom: box.y + box.height };
 }
 
-test("counts are stacked bars with a pattern each, and a deploy is a mark below them", async () => {
+test("counts are stacked bars with a shade each, and a deploy is a mark below them", async () => {
   const page = await openCharts();
   const chart = page.getByRole("region", { name: "Recorded and sent" });
   await says(chart, "Total Recorded 3,000 Sent by consumer 2,000 Sent by sweeper 1,000");
@@ -84,9 +84,12 @@ test("counts are stacked bars with a pattern each, and a deploy is a mark below 
   expect(lower.height).toBeCloseTo(whole.height / 2, 0);
   expect(upper.bottom).toBeCloseTo(lower.y, 0);
   expect(upper.y).toBeCloseTo(whole.y, 0);
-  const pattern = (series: string) =>
-    page.evaluate(`getComputedStyle(document.querySelector(".bar ${series}")).backgroundImage`);
-  expect(await pattern(".fill-3")).not.toBe(await pattern(".fill-1"));
+  const style = (series: string, name: string) =>
+    page.evaluate(
+      `getComputedStyle(document.querySelector(".bar ${series}")).getPropertyValue("${name}")`,
+    );
+  expect(await style(".fill-3", "--shade")).not.toBe(await style(".fill-1", "--shade"));
+  expect(await page.getByText("Last deploy").count()).toBe(1);
 
   const deploy = await boxOf(chart.getByRole("img").locator(".mark-deploy"));
   const second = await boxOf(chart.locator(".bar").nth(1));
@@ -113,9 +116,38 @@ test("on a phone, a tap on a bar shows its figures", async () => {
   await says(chart.locator(".legend"), "12:02 Dead letters 1 Not recorded 0 Not sent 0");
 });
 
-test("the shortest range is 15 minutes, with one bar for each minute", async () => {
+test.for([
+  [2, "5 minutes", 6],
+  [10, "15 minutes", 16],
+  [20, "1 hour", 61],
+] as const)("with data of %i minutes, the range is %s", async ([minutes, range, bars]) => {
+  const page = await open("/system");
+  const times = Array.from({ length: 61 }, (_, minute) => at(minute * 60));
+  const json: Metrics = {
+    ...metrics,
+    to: at(3_630),
+    points: times.map((at, index) => ({ ...nothing, at, recorded: index > 60 - minutes ? 1 : 0 })),
+    waiting: times.map((at) => ({ at, consumer: 0, publishing: 0, subscribers: 0 })),
+    runs: times
+      .slice(-minutes)
+      .map((started_at) => ({ started_at, remaining: 0, oldest_pending_seconds: 0 })),
+    deploys: [],
+  };
+  await page.route("**/api/v1/metrics?*", (route) => route.fulfill({ json }));
+  await page.goto("/");
+  const chart = page.getByRole("region", { name: "Waiting messages" });
+  await expect.poll(() => chart.locator(".bar").count()).toBe(bars);
+  expect(await page.getByRole("radio", { name: range, exact: true }).isChecked()).toBe(true);
+  // Nothing is missing before the first data.
+  expect(await page.getByText("Not measured").count()).toBe(0);
+});
+
+test("a chosen range stays, and has one bar for each minute", async () => {
   const page = await open("/");
+  await says(page.getByRole("region", { name: "Figures" }), /^Sent in 5 minutes/);
   await page.getByText("15 minutes").click();
+  await page.getByRole("link", { name: "System", exact: true }).click();
+  await page.getByRole("link", { name: "Overview" }).click();
   await says(page.getByRole("region", { name: "Figures" }), "Sent in 15 minutes");
   const bars = page.getByRole("region", { name: "Failures" }).locator(".bar");
   // The current minute has a bar too. The next one may begin during the request.

@@ -23,7 +23,7 @@ test("order 10100 sent again with other data: another version was sent, this one
   await untilOpen(1);
   const page = await open("/dead-letters");
   await says(region(page, "List"), "10100 Another version was sent. This one was not.");
-  await says(region(page, "Causes"), /Same id, different data 1.*identity:.*Still happening Since/);
+  await says(region(page, "Causes"), /Same id, different data 1.*identity:.*None for \d+s Since/);
   expect((await textOf(region(page, "Causes"))).match(/must keep their ids/g)).toHaveLength(1);
 });
 
@@ -46,7 +46,7 @@ test("groups show a real error and its share, give each advice once, and notice 
     causes.getByRole("article", { name: "probe" }),
     /No failure since the deploy of .*\. Redrive\. None since the deploy/,
   );
-  await says(causes.getByRole("article", { name: "Not JSON" }), "Still happening");
+  await says(causes.getByRole("article", { name: "Not JSON" }), "None for");
 });
 
 test("a schema_failed that fails again as definition_failed shows the new reason", async () => {

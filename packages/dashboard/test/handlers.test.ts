@@ -23,7 +23,7 @@ test("an event without a notification has a state of its own, and cannot be repu
   expect(await textOf(main)).not.toMatch(/Republish|Sent|be published|Opener/);
 
   await page.goto("/");
-  await updatesTo(main, /No problems.*Sent in an hour 0 1 more without notification/);
+  await updatesTo(main, /No problems.*Sent in 5 minutes 0 1 more without notification/);
   await says(page.locator(".legend").first(), "No notification");
 });
 

@@ -114,7 +114,10 @@ test("a paused sweeper does not hide an outage of SNS", async () => {
   await sendOrders(2);
   await recorded(2, "pending");
   const page = await open("/");
-  await updatesTo(heading(page), /^Action needed\. .* paused the sweeper at \d\d:.* And 1 more\.$/);
+  await updatesTo(
+    heading(page),
+    /^Action needed\. .* paused the sweeper at \d\d:.* And 1 more problem\.$/,
+  );
   await updatesTo(problems(page), /SNS has refused notifications since \d\d:.*paused the sweeper/);
   await updatesTo(
     (await open("/", { language: "ja" })).getByRole("main"),
@@ -227,10 +230,11 @@ test("a notify() that throws for a third of the orders is one problem, with its 
 });
 
 test("an operator pauses the consumer, a deploy keeps the pause, and resuming loses nothing", async () => {
-  const page = await open("/");
+  const page = await open("/system");
   const { count } = await act("GET", "/event-count");
   await page.getByRole("button", { name: "Pause the consumer" }).click();
   await confirm(page, "Wrong totals", "Pause");
+  await page.goto("/");
   await updatesTo(heading(page), /paused the consumer at \d\d:\d\d/);
   await sendOrders(4);
   await deploy("consumer");

@@ -58,14 +58,25 @@ function refuse(route: Route, status: number, code: string): Promise<void> {
 const failRequests = (page: Page) =>
   page.route("**/api/v1/**", (route) => refuse(route, 503, "unavailable"));
 
-test("a laptop shows when events expire, and a phone has the live status beside the heading", async () => {
-  await says((await open("/events", { width: 1_280 })).locator("thead"), "Expires");
-  const phone = await open("/subscribers", { width: 390 });
-  const [title, live] = await Promise.all(
-    [heading(phone), phone.locator(".live")].map((one) => one.boundingBox()),
-  );
-  expect(live?.y).toBeLessThan((title?.y ?? 0) + (title?.height ?? 0));
-});
+test.for([1_280, 1_024, 390])(
+  "a row has its state and when it expires: %i pixels",
+  async (width) => {
+    const row = (await open("/events?state=sent", { width })).locator('[data-row="sent-2"]');
+    await says(row, /^ ?Sent .* in (29|30)d/);
+  },
+);
+
+test.for(["/", "/subscribers"])(
+  "a phone has the live status beside the heading: %s",
+  async (path) => {
+    const phone = await open(path, { width: 390 });
+    await says(heading(phone), /needed|Subscribers/);
+    const [title, live] = await Promise.all(
+      [heading(phone), phone.locator(".live")].map((one) => one.boundingBox()),
+    );
+    expect(live?.y).toBeLessThan((title?.y ?? 0) + (title?.height ?? 0));
+  },
+);
 
 test("offline, slow and failed requests each have their own message, and the page recovers", async () => {
   const page = await open("/system");
@@ -212,11 +223,11 @@ test("a failed refresh shows one small error, and the charts stay in place", asy
 test("the overview's figures agree with its chart and with the lists that they link to", async () => {
   const page = await open("/");
   const figures = page.getByRole("region", { name: "Figures" });
-  await says(figures, /Stopped 1 .*Dead letters 2/);
+  await says(figures, /Dead letters 2 .*Stopped events 1 /);
   const topic = page.getByRole("link", { name: /^Topic/ });
   await says(topic, / [23] pending/);
   const pending = /(\d+) pending/.exec(await textOf(topic))?.[1];
-  const sent = Number(/Sent in an hour (\d+)/.exec(await textOf(figures))?.[1]);
+  const sent = Number(/Sent in \w+ \w+ (\d+)/.exec(await textOf(figures))?.[1]);
   const chart = page.getByRole("region", { name: "Recorded and sent" });
   await chart.getByRole("button", { name: "As a table" }).click();
   const unfinished = await page.getByText("so far").count();

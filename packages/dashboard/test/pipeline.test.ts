@@ -165,14 +165,19 @@ test("a part that has a problem but makes progress has a mark", async () => {
 });
 
 test.for(["en", "ja"] as const)(
-  "on a phone, the picture and the heading fit the first screen: %s",
+  "on a phone, the verdict and its card fit the first screen, before the picture: %s",
   async (language) => {
     const causes = [cause("not_recording", { severity: "critical", source: "dynamodb" })];
     const page = await openWith({ pipeline: stalledConsumer, causes }, { width: 390, language });
     // What Safari's own bars leave of such a phone.
     await page.setViewportSize({ width: 390, height: 664 });
-    await expectOnFirstScreen(picture(page));
-    await expectOnFirstScreen(heading(page));
+    const card = page.locator(".finding");
+    await expectOnFirstScreen(card);
+    const boxes = await Promise.all(
+      [heading(page), card, picture(page)].map((one) => one.boundingBox()),
+    );
+    const tops = boxes.map((box) => Number(box?.y));
+    expect(tops).toEqual(tops.toSorted((a, b) => a - b));
   },
 );
 
@@ -190,7 +195,6 @@ test("of twelve subscribers, those with a problem come first and the others are 
   const list = picture(page).getByRole("list", { name: "Subscribers" });
   const names = (await textsOf(list.getByRole("link"))).map((text) => text.split(" ")[0]);
   expect(names).toEqual([long, "Wallet", "Vouchers"]);
-  await expectOnFirstScreen(picture(page));
 
   await page.getByText("9 more subscribers: 1 unknown · 8 flowing").press("Enter");
   expect(await list.getByRole("link").count()).toBe(12);
@@ -217,12 +221,13 @@ test("when the API stops answering, every state is unknown", async () => {
   );
 });
 
-test("the Subscribers page has stalled ones first, and says OK only if progress is known", async () => {
+test("the Subscribers page has stalled ones first, with the states of the picture", async () => {
   const page = await openWith({
     causes: [cause("subscriber_missing", { subscriber: "Billing" })],
     subscribers: [
       subscriber("another-app"),
       subscriber("Mailer", flowing),
+      subscriber("Points", idle, { state: "undelivered", undelivered: 3 }),
       subscriber("Tax", { state: "unknown" }),
       subscriber("Wallet", { ...flowing, state: "behind" }),
       subscriber("Warehouse", stalled),
@@ -236,8 +241,9 @@ test("the Subscribers page has stalled ones first, and says OK only if progress 
       /^Not subscribed Billing /,
       /^Stalled Warehouse Stalled since May 20.* Waiting 771 .* New 61\/min Done 0\/min /,
       /^Behind Wallet /,
+      /^Idle Points Undelivered /,
       /^Unknown Tax /,
-      /^OK Mailer /,
+      /^Flowing Mailer /,
       /^Not monitored another-app /,
     ].map((text) => expect.stringMatching(text)),
   );

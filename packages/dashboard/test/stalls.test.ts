@@ -101,11 +101,11 @@ test("an outage of SNS comes before dead letters, and invalid JSON is not blamed
   await send(["{half", '{"number":"x"}']);
   await sendOrders(system, 2);
   const page = await open("/");
-  await updatesTo(problems(page), /SNS has refused.*rejected/);
-  await updatesTo(heading(page), /^Action needed\. 1 .* And 2 more\.$/);
+  await updatesTo(problems(page), /SNS has refused.*1 message failed/);
+  await updatesTo(heading(page), /^Action needed\. 1 .* And 2 more problems\.$/);
   const cards = await problems(page).getByRole("listitem").allInnerTexts();
   expect(cards[0]).toContain("SNS has refused");
-  expect(cards.find((card) => card.includes("Not JSON"))).not.toContain("deploy of");
+  expect(cards.find((card) => card.includes("not JSON"))).not.toContain("deploy of");
   system.faults.clear();
   system.clock.advance(61_000);
   await system.sweeper.run();

@@ -100,7 +100,7 @@ test("a stalled subscriber is one alert, and its recovery another, while no page
     ),
     // The rest of the error names a customer.
     "RangeError",
-    "The notifications stay in the subscriber's queue and are retried. On FIFO, their message groups wait too. Check its log.",
+    "Check its log. The notifications are retried.",
     expect.stringMatching(/^Began at .* · Times in UTC$/),
     "https://events.example.com/retrying?reader=subscriber%3AMailer",
   ]);
@@ -179,9 +179,7 @@ test("while Slack hangs the sweeper publishes, the overview says so, and the ale
   expect(await failing()).toMatchObject({ error: "Error: Slack answered 503" });
 
   slack.answer = (next) => next.end("ok");
-  expect(await minutes(3)).toEqual([
-    expect.stringContaining("Action needed. 1 message was rejected."),
-  ]);
+  expect(await minutes(3)).toEqual([expect.stringContaining("Action needed. 1 message failed.")]);
   expect(await failing()).toBeUndefined();
 });
 

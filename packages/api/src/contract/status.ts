@@ -172,6 +172,7 @@ export const Overview = z
     log_url: z.string().optional().describe("The consumer's log in AWS's console. For operators."),
     groups: z.array(DeadLetterGroup).describe("Up to five of each kind: ongoing, then largest."),
     subscribers: z.array(Subscriber).optional(),
+    fifo: z.boolean().optional().describe("Present if the event queue is a FIFO queue."),
     is_new: z.boolean().describe("No event has arrived yet."),
     event_queue: z
       .object({

@@ -115,6 +115,7 @@ export async function readOverview(
     subscribers: subscribers?.items,
     consumer,
   };
+  const isFifo = context.queues.events.endsWith(".fifo");
   const causes = causesOf({
     ...state,
     ...outages,
@@ -126,7 +127,7 @@ export async function readOverview(
       rows,
       inFlight: queue?.in_flight ?? 0,
       behindSeconds: CONSUMER_LIMITS.behindSeconds,
-      isFifo: context.queues.events.endsWith(".fifo"),
+      isFifo,
     },
     subscriberReaders: subscribers?.readers ?? new Map(),
     recurring: recurringOf(work.minutes),
@@ -143,6 +144,7 @@ export async function readOverview(
       message_group_id: may(caller, "operator") ? cause.message_group_id : undefined,
     })),
     unanswered: [...unanswered].toSorted(),
+    fifo: isFifo || undefined,
     is_new: lastEventAt === undefined && !hasMessages && backlog.pending.count === 0,
     ...state,
     backlog: { ...backlog, last_error: errorFor(caller, backlog.last_error) },

@@ -8,7 +8,7 @@ export interface Series {
   readonly label: string;
   /** One per period. Undefined: not measured. */
   readonly values: readonly (number | undefined)[];
-  /** A colour and a pattern of charts.css. Series are stacked, except one that is `behind` them. */
+  /** A colour and a shade of charts.css. Series are stacked, except one that is `behind` them. */
   readonly fill: 1 | 2 | 3 | 4 | 5 | "warn" | "bad" | "behind";
 }
 
@@ -18,6 +18,8 @@ interface ChartProps {
   /** The start of each period, in epoch milliseconds, ascending. Each period is one bar. */
   readonly times: readonly number[];
   readonly periodMilliseconds: number;
+  /** When the data begins, in epoch milliseconds. No measurement is missing before it. */
+  readonly since?: number;
   /** How many of the last periods are still being counted. */
   readonly unfinished?: number;
   /** Epoch milliseconds. Each is a mark on the time axis. */
@@ -161,6 +163,9 @@ function Plot(props: ChartProps): JSX.Element {
             </div>
           )}
         </Index>
+        <Show when={props.series.every(({ values }) => sumOf(values) === 0)}>
+          <span class="plot-none">{t().chart.zero}</span>
+        </Show>
         <For each={hours()}>
           {(time) => (
             <span class="mark-x" style={{ "--at": x(time) }}>
@@ -179,7 +184,9 @@ function Plot(props: ChartProps): JSX.Element {
 
 /** A period without a measurement must not look like a zero. The last one may still get its own. */
 const isGap = (index: number, props: ChartProps): boolean =>
-  index < props.times.length - 1 && !isMeasured(index, props);
+  index < props.times.length - 1 &&
+  (props.times[index] ?? 0) >= (props.since ?? 0) &&
+  !isMeasured(index, props);
 
 function Legend(props: ChartProps & { pointed: number | undefined }): JSX.Element {
   const latest = () => props.times.findLastIndex((_, index) => isMeasured(index, props));
@@ -210,12 +217,6 @@ function Legend(props: ChartProps & { pointed: number | undefined }): JSX.Elemen
         <span class="legend-item">
           <span class="swatch bar-unmeasured" />
           {t().chart.unmeasured}
-        </span>
-      </Show>
-      <Show when={props.deploys.length > 0}>
-        <span class="legend-item">
-          <span class="mark-deploy" />
-          {t().chart.deploy(minute(Math.max(...props.deploys)))}
         </span>
       </Show>
     </figcaption>

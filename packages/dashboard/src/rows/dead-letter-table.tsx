@@ -21,10 +21,10 @@ export function WithCode(props: { text: string }): JSX.Element {
 }
 
 /** What a reason means and what to do. */
-export function Advice(props: Advised): JSX.Element {
+export function Advice(props: Advised & { isBrief?: boolean }): JSX.Element {
   return (
     <p class="quiet small">
-      <WithCode text={adviceText(props)} />
+      <WithCode text={adviceOf(props, format, props)} />
     </p>
   );
 }

@@ -69,7 +69,7 @@ export function EventRow(props: {
       <td class="cell-sent_by">
         {props.event.sent_by ? t().common.sentBy[props.event.sent_by] : t().common.none}
       </td>
-      <td class="cell-ttl">
+      <td class="cell-ttl" data-label={t().events.columns.ttl}>
         <Show
           when={props.event.ttl}
           fallback={props.event.keep ? t().events.never : t().common.none}

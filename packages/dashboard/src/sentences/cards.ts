@@ -1,7 +1,6 @@
 // The overview's problems in words. The page shows them, and the sweeper function sends them as alerts.
 
 import type { Cause, DeadLetterGroup, Overview, Progress } from "@todoke/api/contract";
-import { throwerOf } from "../upgrades/stored-errors.ts";
 import type { Format } from "./format.ts";
 import { adviceOf, titleOfReason } from "./reasons.ts";
 
@@ -90,7 +89,8 @@ export const cardsOf = (overview: Overview, format: Format): Card[] =>
       [describe(cause, overview, format)].flat().map((wording) => ({
         cause,
         effect: "",
-        error: cause.error,
+        // A viewer's error can be cut down to "Postgres", which the title has said.
+        error: cause.error && wording.title.includes(cause.error) ? undefined : cause.error,
         notes: [],
         href: causePlaces[cause.code],
         ...wording,
@@ -125,7 +125,11 @@ function describe(cause: Cause, overview: Overview, format: Format): Wording | W
   });
   // Messages that crash the function, or that it has not received, are in no list. Only its log can name them.
   const isListed = Boolean(progress?.retrying && (cause.error || cause.reason));
-  const unlisted = log_url ? { button: buttons.log, href: log_url } : toRetrying();
+  const withoutLog = progress?.retrying
+    ? toRetrying()
+    : { button: buttons.system, href: "/system" };
+  const unlisted = log_url ? { button: buttons.log, href: log_url } : withoutLog;
+  const subscriberAdvice = cards.advice.subscriber + (overview.fifo ? cards.fifo.groupsWait : "");
   const ofConsumer = {
     effect: queued,
     notes: [types, lastDeploy],
@@ -172,7 +176,7 @@ function describe(cause: Cause, overview: Overview, format: Format): Wording | W
       return {
         ...ofConsumer,
         title: cards.consumerBehind(waited),
-        ...describeBehind(cards.sources.consumer, queued, cause, progress, format),
+        ...describeBehind(cards.sources.consumer, queued, cause, progress, overview, format),
       };
     case "consumer_slow":
       return { ...ofConsumer, title: cards.consumerSlow(waited), advice: cards.advice.slow };
@@ -191,7 +195,9 @@ function describe(cause: Cause, overview: Overview, format: Format): Wording | W
       return {
         title: reason === "not_committed" ? cards.notCommitted(types) : cards.notYet(types),
         effect: group === undefined ? "" : cards.holdsGroup(event_id, group),
-        advice: adviceForWait(cause, format),
+        // Viewers are not told the group.
+        advice:
+          adviceForWait(cause, format) + (overview.fifo && !group ? cards.fifo.groupsWait : ""),
         notes: [subscriber, cards.since(since), latest],
         ...toRetrying({ reason, type: types }),
       };
@@ -274,19 +280,19 @@ function describe(cause: Cause, overview: Overview, format: Format): Wording | W
         ...ofSubscriber,
         title: cards.stalled(subscriber),
         effect: cards.nothingFinished(since) + ofSubscriber.effect,
-        advice: cause.error ? cards.advice.subscriber : cards.advice.stalled,
+        advice: cause.error ? subscriberAdvice : cards.advice.stalled,
       };
     case "subscriber_failing":
       return {
         ...ofSubscriber,
         title: outageTitle(cards.failing(subscriber, since), subscriber),
-        advice: cards.advice.subscriber,
+        advice: subscriberAdvice,
       };
     case "subscriber_behind":
       return {
         ...ofSubscriber,
         title: cards.behind(subscriber, waited),
-        ...describeBehind(subscriber, ofSubscriber.effect, cause, progress, format),
+        ...describeBehind(subscriber, ofSubscriber.effect, cause, progress, overview, format),
       };
     case "alerts_failing":
       return { title: cards.alertsFailing, advice: cards.advice.alerts };
@@ -305,6 +311,7 @@ function describeBehind(
   queued: string,
   { since = "", reason, count = 0 }: Cause,
   progress: Progress | undefined,
+  { fifo }: Overview,
   { t, moment, number }: Format,
 ): Partial<Wording> & Pick<Wording, "advice"> {
   const { cards } = t().overview;
@@ -316,7 +323,8 @@ function describeBehind(
   const isHotRow = reason === "row_changed" || reason === "transaction_conflict";
   const retried = isHotRow ? cards.conflicts(number(count)) : cards.retried(number(count));
   const why = reason === undefined ? "" : retried;
-  const advice = isHotRow ? cards.advice.hotRow : cards.advice.behind;
+  const topic = isHotRow ? "hotRow" : "behind";
+  const advice = cards.advice[topic] + (fifo ? cards.fifo[topic] : "");
   if (growing_since === undefined)
     return { effect: queued + (since && cards.oldestFrom(moment(since))) + why, advice };
   return {
@@ -359,31 +367,42 @@ function describeGroups(
   return [...groups.map((group) => describeGroup(group, format)), ...(others > 0 ? [rest] : [])];
 }
 
+/** The error of these reasons is the app's own text, which may not say what has happened. */
+const OWN_TEXTS = ["not_yet", "given_up", "subscriber_gave_up"];
+
+/** The cause is said once: by the error, or else by the name of the reason. */
 function describeGroup(group: DeadLetterGroup, format: Format): Wording {
   const { t, number, moment, relative } = format;
   const { cards, buttons } = t().overview;
-  const { id, kind, error, event_type: type, out_of = 0, deployed_at } = group;
+  const { id, kind, reason, event_type: type, out_of = 0, deployed_at } = group;
   const count = number(group.count);
+  const isCrash = reason === "ended_process";
   const titleOf = () => {
     if (kind === "undelivered")
       return cards.undelivered(count, group.subscriber ?? cards.noSubscriber);
-    if (type === undefined) return cards.rejected(count);
+    if (isCrash) return cards.crashed(count);
+    if (type === undefined) return cards.messagesFailed(count);
     return out_of > group.count
       ? cards.failedOf(count, number(out_of), type)
       : cards.failed(count, type);
   };
-  // "notify() threw TypeError" says more than the title of its reason.
-  const why = throwerOf(error) ?? titleOfReason(group.reason, format);
-  const shown = group.example ?? error;
+  const text = group.example ?? group.error;
+  // The title names a crash. For a viewer, nothing may be left after "write() failed:".
+  const error = isCrash || text?.endsWith(":") ? undefined : text;
+  const isSaid = isCrash || (error && !OWN_TEXTS.includes(reason));
   return {
     title: titleOf(),
-    effect: cards.because(why, moment(group.first_at)),
-    advice: kind === "undelivered" ? cards.advice.undelivered : adviceOf(group, format),
+    effect: isSaid ? "" : t().overview.state.sentence(titleOfReason(reason, format)),
+    advice:
+      kind === "undelivered"
+        ? cards.advice.undelivered
+        : adviceOf(group, format, { isBrief: true }),
     group,
-    // For a viewer, nothing may be left after "write() failed:".
-    error: shown === why || shown?.endsWith(":") ? undefined : shown,
+    error,
     notes: [
-      kind === "undelivered" ? type : cards.count[kind](count),
+      kind === "dead_letter" && t().deadLetters.kinds.dead_letter,
+      (kind === "undelivered" || isCrash) && type,
+      cards.since(moment(group.first_at)),
       cards.latest(relative(group.last_at, 1)),
       deployed_at && cards.afterDeploy(moment(deployed_at)),
     ],

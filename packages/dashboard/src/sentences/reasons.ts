@@ -10,14 +10,44 @@ const textsOf = (reason: string, { t }: Format) =>
 export const titleOfReason = (reason: string, format: Format): string =>
   textsOf(reason, format)?.title ?? reason;
 
-/** What a reason means and what to do. The texts mark code with backticks, as in the docs. */
+/**
+ * What a reason means and what to do. The texts mark code with backticks, as in the docs.
+ *
+ * @param isBrief only what to do, for a place that has said the cause
+ */
 export function adviceOf(
   { reason, error, quiet_since_deploy_at }: Advised,
   format: Format,
+  { isBrief }: { readonly isBrief?: boolean } = {},
 ): string {
   const words = format.t().deadLetters;
   if (isUnconfirmedSubscription(error)) return words.unconfirmed;
   if (quiet_since_deploy_at) return words.redriveNow(format.moment(quiet_since_deploy_at));
   const texts = textsOf(reason, format);
-  return texts ? `${texts.means} ${texts.action}` : "";
+  if (texts === undefined) return "";
+  return isBrief ? texts.action : `${texts.means} ${texts.action}`;
+}
+
+const STILL_MILLISECONDS = 60_000;
+
+/**
+ * Whether a group's failures go on. A burst counts as ended when it has been over for as long as it
+ * lasted, or for a minute. The API's `ongoing` lasts five minutes.
+ *
+ * @param readAt when the group was read. The page knows nothing about the time since.
+ */
+export function standingOfGroup(
+  group: Pick<DeadLetterGroup, "first_at" | "last_at" | "quiet_since_deploy_at">,
+  readAt: string,
+  { t, duration }: Format,
+): { readonly isHappening: boolean; readonly text: string } {
+  const words = t().deadLetters;
+  if (group.quiet_since_deploy_at) return { isHappening: false, text: words.quietSinceDeploy };
+  const last = Date.parse(group.last_at);
+  const quiet = Math.max(0, Date.parse(readAt) - last);
+  const isHappening = quiet < Math.min(STILL_MILLISECONDS, last - Date.parse(group.first_at));
+  return {
+    isHappening,
+    text: isHappening ? words.ongoing : words.quiet(duration(quiet / 1_000, 1)),
+  };
 }

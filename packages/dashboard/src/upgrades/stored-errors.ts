@@ -3,7 +3,3 @@
 
 export const isUnconfirmedSubscription = (error: string | undefined): boolean =>
   error?.startsWith("SNS subscription is not confirmed") ?? false;
-
-/** @returns e.g. `notify() failed: TypeError`, if a function of the app has thrown */
-export const throwerOf = (error: string | undefined): string | undefined =>
-  error?.match(/^\w+\(\) \w+:? \w*Error/)?.[0];

@@ -18,9 +18,10 @@ import {
   deadLetterPath,
   reasonTitle,
 } from "../../rows/dead-letter-table.tsx";
+import { standingOfGroup } from "../../sentences/reasons.ts";
 import { createRowKeys } from "../../state/keyboard.ts";
 import { overview, setShownDeadLetters } from "../../state/session.ts";
-import { fromField, moment, number, t, toField } from "../../text/text.ts";
+import { format, fromField, moment, number, t, toField } from "../../text/text.ts";
 import { JobsUnderWay } from "../activity/jobs.tsx";
 import { DeadLetterActions, ResendButton } from "./actions.tsx";
 
@@ -358,10 +359,7 @@ function Group(props: {
     const { count, out_of = 0 } = props.group;
     return out_of > count ? words().outOf(number(count), number(out_of)) : number(count);
   };
-  const standing = () => {
-    if (props.group.ongoing) return words().ongoing;
-    return props.group.quiet_since_deploy_at ? words().quietSinceDeploy : words().quiet;
-  };
+  const standing = () => standingOfGroup(props.group, props.countedAt, format);
   return (
     <article class="line row dead-letter-group" aria-label={title()}>
       <div>
@@ -371,10 +369,10 @@ function Group(props: {
         </h3>
         <p class="mono small">{props.group.example ?? props.group.error}</p>
         <Show when={props.advises}>
-          <Advice {...props.group} />
+          <Advice {...props.group} isBrief />
         </Show>
         <p class="line small">
-          <Pill tone={props.group.ongoing ? "bad" : "idle"}>{standing()}</Pill>
+          <Pill tone={standing().isHappening ? "bad" : "idle"}>{standing().text}</Pill>
           <span>
             {words().since(
               moment(props.group.first_at),

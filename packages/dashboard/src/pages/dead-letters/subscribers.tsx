@@ -6,7 +6,7 @@ import { Button } from "../../elements/button.tsx";
 import { ExportButton } from "../../elements/export.tsx";
 import { Empty, Loaded } from "../../elements/loaded.tsx";
 import { Fact, Finding } from "../../elements/panel.tsx";
-import type { Tone } from "../../elements/pill.tsx";
+import { Pill, progressTones } from "../../elements/pill.tsx";
 import { Moment } from "../../elements/values.tsx";
 import { PageHead } from "../../frame/page-head.tsx";
 import { reasonTitle } from "../../rows/dead-letter-table.tsx";
@@ -17,29 +17,26 @@ import { JobsUnderWay } from "../activity/jobs.tsx";
 import { ResendButton } from "./actions.tsx";
 import { ReplayDialog } from "./replay-dialog.tsx";
 
-/** In the order of the list. */
-const tones = {
-  stalled: "bad",
-  failing: "bad",
-  behind: "warn",
-  undelivered: "warn",
-  unconfirmed: "warn",
-  unknown: "unknown",
-  ok: "good",
-  unmonitored: "idle",
-} as const satisfies Record<string, Tone>;
+const tones = { ...progressTones, unconfirmed: "warn", unmonitored: "idle" } as const;
 
-/** A subscriber is OK only if it is known to make progress. */
-function standingOf({ state, progress }: Subscriber): keyof typeof tones {
-  if (progress?.state === "stalled") return "stalled";
-  if (state === "failing") return state;
-  if (progress?.state === "behind") return "behind";
-  if (state !== "ok" && state !== "unknown") return state;
-  if (progress === undefined) return "unmonitored";
-  return progress.state === "unknown" ? "unknown" : state;
+/** The state that the overview shows. Errors and undelivered notifications are marks beside it. */
+const standingOf = ({ state, progress }: Subscriber) =>
+  state === "unconfirmed" ? state : (progress?.state ?? "unmonitored");
+
+/** Those with a problem come first. Idle and flowing have one rank, so that healthy ones keep their order. */
+function rankOf(one: Subscriber): number {
+  const standing = standingOf(one);
+  return [
+    standing === "stalled",
+    one.state === "failing",
+    standing === "behind",
+    one.undelivered > 0,
+    standing === "unconfirmed",
+    standing === "unknown",
+    standing !== "unmonitored",
+    true,
+  ].indexOf(true);
 }
-
-const rankOf = (one: Subscriber): number => Object.keys(tones).indexOf(standingOf(one));
 
 const load = (signal: AbortSignal) => askCount(api.subscribers.$get({}, until(signal)));
 
@@ -134,8 +131,18 @@ function SubscriberItem(props: {
   return (
     <Finding
       tone={tones[standingOf(one())]}
-      standing={words().states[standingOf(one())]}
-      title={one().name}
+      standing={{ ...t().pipeline.states, ...words().states }[standingOf(one())]}
+      title={
+        <>
+          {one().name}{" "}
+          <Show when={one().failing}>
+            <Pill tone="warn">{t().pipeline.marks.errors}</Pill>
+          </Show>{" "}
+          <Show when={one().undelivered > 0}>
+            <Pill tone="warn">{t().pipeline.marks.undelivered}</Pill>
+          </Show>
+        </>
+      }
       action={
         <div class="line">
           <Show when={one().undelivered > 0}>

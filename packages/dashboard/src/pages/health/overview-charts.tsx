@@ -2,8 +2,7 @@ import type { Metrics } from "@todoke/api/contract";
 import { createMemo, type JSX } from "solid-js";
 import { Chart, COUNTS, SECONDS, type Series } from "../../elements/chart.tsx";
 import { duration, number, t } from "../../text/text.ts";
-
-export const PERIOD_MILLISECONDS = { minute: 60_000, hour: 3_600_000 } as const;
+import { firstDataAt, PERIOD_MILLISECONDS } from "./ranges.ts";
 
 const queues = [
   ["consumer", 1],
@@ -35,6 +34,7 @@ export function OverviewCharts(props: { metrics: Metrics }): JSX.Element {
   const axis = createMemo(() => ({
     times: points().map(({ at }) => Date.parse(at)),
     periodMilliseconds: PERIOD_MILLISECONDS[props.metrics.step],
+    since: firstDataAt(props.metrics),
     deploys: props.metrics.deploys.map(({ at }) => Date.parse(at)),
   }));
 

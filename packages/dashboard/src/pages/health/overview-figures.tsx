@@ -1,37 +1,14 @@
 import type { Metrics, Overview } from "@todoke/api/contract";
-import { createEffect, createSignal, For, type JSX, on, Show } from "solid-js";
-import { api, ask, now, until } from "../../api/client.ts";
-import { createPolled, type Polled } from "../../api/live.ts";
+import { For, type JSX, Show } from "solid-js";
+import type { Polled } from "../../api/live.ts";
 import { ExportButton } from "../../elements/export.tsx";
 import { Loaded } from "../../elements/loaded.tsx";
 import { Figure, Figures, Panel } from "../../elements/panel.tsx";
 import { Table } from "../../elements/table.tsx";
 import { Segments } from "../../forms/fields.tsx";
-import { countText, milliseconds, number, t } from "../../text/text.ts";
-import { ConsumerSwitch } from "./consumer-switch.tsx";
-import { OverviewCharts, PERIOD_MILLISECONDS } from "./overview-charts.tsx";
-
-const RANGES = ["quarter", "hour", "day"] as const;
-type Range = (typeof RANGES)[number];
-const MINUTES: Readonly<Record<Range, number>> = { quarter: 15, hour: 60, day: 1_440 };
-
-/** Polls the metrics of the chosen range. */
-export function createMetrics() {
-  const [range, setRange] = createSignal<Range>("hour");
-  const metrics = createPolled(
-    "metrics",
-    (signal) => {
-      const step = range() === "day" ? "hour" : "minute";
-      // From the start of a period, so that the first bar is complete.
-      const start = now() - MINUTES[range()] * 60_000;
-      const from = new Date(start - (start % PERIOD_MILLISECONDS[step])).toISOString();
-      return ask(api.metrics.$get({ query: { from, step } }, until(signal)));
-    },
-    15,
-  );
-  createEffect(on(range, () => void metrics.ask(), { defer: true }));
-  return { metrics, range, setRange };
-}
+import { countText, milliseconds, moment, number, t } from "../../text/text.ts";
+import { OverviewCharts } from "./overview-charts.tsx";
+import { RANGES, type Range } from "./ranges.ts";
 
 const latencyText = (value: number | undefined): string =>
   value === undefined ? t().common.none : milliseconds(value);
@@ -58,14 +35,6 @@ export function OverviewFigures(props: {
   return (
     <>
       <Figures label={t().overview.tiles.label}>
-        <Figure name={t().overview.tiles.stopped} href="/events?state=parked">
-          {countText(backlog().parked)}
-        </Figure>
-        <Figure name={t().overview.tiles.letters} href="/dead-letters">
-          <Show when={letters()} fallback={t().common.unknown}>
-            {(known) => <>{number(known().count)}</>}
-          </Show>
-        </Figure>
         <Figure
           name={t().overview.tiles.sent[props.range]}
           note={notSent()}
@@ -82,6 +51,22 @@ export function OverviewFigures(props: {
         >
           {latencyText(latency()?.p50_ms)}
         </Figure>
+        <Figure
+          name={t().overview.tiles.letters}
+          note={t().overview.tiles.lettersAre}
+          href="/dead-letters"
+        >
+          <Show when={letters()} fallback={t().common.unknown}>
+            {(known) => <>{number(known().count)}</>}
+          </Show>
+        </Figure>
+        <Figure
+          name={t().overview.tiles.stopped}
+          note={t().overview.tiles.stoppedAre}
+          href="/events?state=parked"
+        >
+          {countText(backlog().parked)}
+        </Figure>
       </Figures>
       <div class="line chart-controls">
         <Segments
@@ -90,8 +75,13 @@ export function OverviewFigures(props: {
           options={RANGES.map((value) => ({ value, label: t().overview.charts.ranges[value] }))}
           onChange={props.onRange}
         />
-        <Show when={props.overview.consumer?.state === "running"}>
-          <ConsumerSwitch action="pause" />
+        <Show when={props.metrics.data?.deploys[0]}>
+          {(last) => (
+            <p class="legend legend-item">
+              <span class="mark-deploy" />
+              {t().chart.deploy(moment(last().at))}
+            </p>
+          )}
         </Show>
       </div>
       <div class="charts">

@@ -11,8 +11,9 @@ import { activityOf, headingOf } from "../../sentences/heading.ts";
 import { me, overview } from "../../state/session.ts";
 import { format, moment, t } from "../../text/text.ts";
 import { ConsumerSwitch } from "./consumer-switch.tsx";
-import { createMetrics, OverviewFigures } from "./overview-figures.tsx";
+import { OverviewFigures } from "./overview-figures.tsx";
 import { Pipeline } from "./pipeline.tsx";
+import { createMetrics } from "./ranges.ts";
 
 /** An older answer is shown with its time. */
 const CURRENT_MILLISECONDS = 20_000;
@@ -31,7 +32,6 @@ export function OverviewPage(): JSX.Element {
   const isHealthy = () => sentence() === t().overview.state.healthy;
   return (
     <>
-      <Pipeline overview={overview.data} isOld={isOld()} />
       <PageHead
         title={title()}
         heading={sentence()}
@@ -43,26 +43,22 @@ export function OverviewPage(): JSX.Element {
           </Show>
         }
       />
+      <Show when={overview.data}>
+        {(known) => (
+          <Show when={isOld()} fallback={isHealthy() && <p>{activityOf(known(), format)}</p>}>
+            <p class="as-of">{t().overview.asOf(moment(answeredAt()))}</p>
+          </Show>
+        )}
+      </Show>
+      <Show when={cards().length > 0}>
+        <ul class="panel findings" aria-label={t().overview.problems}>
+          <Index each={cards()}>{(card) => <CardItem card={card()} />}</Index>
+        </ul>
+      </Show>
+      <Pipeline overview={overview.data} isOld={isOld()} />
       <Loaded of={overview}>
         {(known) => (
           <Show when={!known().is_new || cards().length > 0} fallback={<NothingYet />}>
-            <Show when={isOld()} fallback={isHealthy() && <p>{activityOf(known(), format)}</p>}>
-              <p class="as-of">{t().overview.asOf(moment(answeredAt()))}</p>
-            </Show>
-            <Show when={cards().length > 0}>
-              <ul class="panel findings" aria-label={t().overview.problems}>
-                <Index each={cards()}>
-                  {(card, index) => (
-                    <CardItem
-                      card={card()}
-                      advises={
-                        cards().findIndex(({ advice }) => advice === card().advice) === index
-                      }
-                    />
-                  )}
-                </Index>
-              </ul>
-            </Show>
             <OverviewFigures
               overview={known()}
               metrics={metrics}
@@ -117,11 +113,7 @@ function standingOf({ code, severity, error }: Card["cause"]): string {
   return isRetried ? words.retrying : words.severity[severity];
 }
 
-function CardItem(props: {
-  card: Card;
-  /** False if a card above has the same advice. */
-  advises: boolean;
-}): JSX.Element {
+function CardItem(props: { card: Card }): JSX.Element {
   const cause = () => props.card.cause;
   const canResume = () =>
     cause().code === "consumer_paused" && /^paus/.test(overview.data?.consumer?.state ?? "");
@@ -144,11 +136,9 @@ function CardItem(props: {
       <Show when={props.card.error}>
         <code class="cause-error">{props.card.error}</code>
       </Show>
-      <p>
-        {props.card.effect}
-        <Show when={props.advises}>
-          <WithCode text={props.card.advice} />
-        </Show>
+      <p>{props.card.effect}</p>
+      <p class="remedy">
+        <WithCode text={props.card.advice} />
       </p>
       <p class="quiet small">{props.card.notes.filter(Boolean).join(" · ")}</p>
     </Finding>

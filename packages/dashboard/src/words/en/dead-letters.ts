@@ -194,7 +194,7 @@ export const words = {
     causes: "Causes",
     list: "List",
     ongoing: "Still happening",
-    quiet: "None in the last 5 min",
+    quiet: (time: string) => `None for ${time}`,
     quietSinceDeploy: "None since the deploy",
     redriveNow: (deploy: string) => `No failure since the deploy of ${deploy}. Redrive.`,
     outOf: (count: string, all: string) => `${count} of ${all}`,

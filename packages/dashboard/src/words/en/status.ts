@@ -31,7 +31,8 @@ export const words = {
     asChart: "As a chart",
     time: "Time",
     nothing: "No data for this time range.",
-    deploy: (last: string) => `Deploy (last: ${last})`,
+    deploy: (last: string) => `Last deploy: ${last}`,
+    zero: "None in this time range",
     unfinished: "so far",
     total: "Total",
     unmeasured: "Not measured",
@@ -48,7 +49,7 @@ export const words = {
       old: (at: string, sentence: string) => `At ${at}: ${sentence}`,
       nothingYet: "No events yet.",
       sentence: (cause: string) => `${cause}.`,
-      more: (count: string) => ` And ${count} more.`,
+      more: (count: string) => ` And ${of(count, "more problem")}.`,
       act: "Action needed. ",
       wait: "No action needed yet. ",
       healthy: "No problems.",
@@ -119,7 +120,7 @@ export const words = {
           "Queued events and notifications are kept. Start sst dev, or run sst deploy to process them on AWS.",
         load: "SQS retries these events, and other events continue. Check what load() reads or calls. If the error is a bug, deploy a fix.",
         notYet:
-          "Their definition threw NotYet. SQS retries them, and they become dead letters when their waiting time is over. On a FIFO queue, their message group waits too.",
+          "Their definition threw NotYet. SQS retries them, and they become dead letters when their waiting time is over.",
         rowMissing: "It changes a row that does not exist yet. SQS retries it until its deadline.",
         notCommitted:
           "They were sent with tx, and that transaction is still open. They are handled after its commit. If it does not end, look for it in `pg_stat_activity`.",
@@ -129,20 +130,18 @@ export const words = {
           "The consumer's `database` may not be the one that the producer writes to. If so, fix it within 30 days. After the next commit, the sweeper checks the dropped events again. If the producer has really rolled back, only find out why.",
         subscriberWaits:
           "The subscriber threw NotYet. SQS retries these notifications, and they become undelivered when their waiting time is over.",
-        hotRow:
-          "Too many events change the same row. Spread them over more rows, or use FIFO with one message group for each row.",
+        hotRow: "Too many events change the same row. Spread them over more rows.",
         ignored:
           "Ignored messages are deleted. Check the consumer's `ignore`, or roll back. The producer must then send them again.",
         paused:
           "No event is recorded until it is resumed. SQS deletes messages after 14 days at most.",
         stopped: "SNS refused them repeatedly or permanently. Fix the cause, then republish.",
         undelivered: "They are no longer retried. Fix the subscriber, then send them again.",
-        subscriber:
-          "The notifications stay in the subscriber's queue and are retried. On FIFO, their message groups wait too. Check its log.",
+        subscriber: "Check its log. The notifications are retried.",
         stalled:
           "The function crashes, hangs, cannot start or is not invoked. Read its last log lines, and run `todoke check`. The messages stay in the queue.",
         behind:
-          "Work is finished too slowly, or some messages keep failing. Check the function's log and its concurrency. On FIFO, a message group is processed one batch at a time.",
+          "Work is finished too slowly, or some messages keep failing. Check the function's log and its concurrency.",
         publishing:
           "The sweeper does not publish them, or not fast enough. Open Sweeper to see its last runs.",
         slow: "The function is busy, or it crashes or times out on some messages. Check its log.",
@@ -153,6 +152,11 @@ export const words = {
         sweeperPaused: "Resume it when the pause is no longer needed.",
         missing:
           "It gets no notifications, and SNS keeps none for it. Run `todoke check`, which says how to restore it. Then republish the events that it has missed.",
+      },
+      fifo: {
+        groupsWait: " Their message groups wait too.",
+        hotRow: " Or use one message group for each row.",
+        behind: " A message group is processed one batch at a time.",
       },
       alertsFailing: "Alerts cannot be sent",
       consumerSlow: (time: string) => `Some events have waited ${time} for the consumer`,
@@ -168,8 +172,7 @@ export const words = {
       retried: (count: string) =>
         `${of(count, "event has", "events have")} failed and will be retried. `,
       recurs: (name: string) => `${name} fails again and again`,
-      failedMinutes: (count: string) =>
-        `The fault recurs: writes failed in ${count} of the last ten minutes. `,
+      failedMinutes: (count: string) => `Writes failed in ${count} of the last ten minutes. `,
       holdsGroup: (event: string, group: string) =>
         `Event ${event} holds back the message group ${group}. `,
       allIgnored: "All events are ignored",
@@ -188,8 +191,8 @@ export const words = {
       failed: (count: string, type: string) => `${of(count, `${type} event`)} failed`,
       failedOf: (count: string, all: string, type: string) =>
         `${count} of ${all} ${type} events failed`,
-      rejected: (count: string) => `${of(count, "message was", "messages were")} rejected`,
-      because: (reason: string, first: string) => `${reason}, first at ${first}. `,
+      messagesFailed: (count: string) => `${of(count, "message")} failed`,
+      crashed: (count: string) => `${of(count, "message")} crashed the consumer`,
       lastFailed: (name: string, at: string) => `${name} failed at the last attempt, at ${at}`,
       queued: (count: string) => `${of(count, "message waits", "messages wait")} in the queue. `,
       pending: (count: string) => `${of(count, "notification waits", "notifications wait")}. `,
@@ -240,9 +243,16 @@ export const words = {
     },
     tiles: {
       label: "Figures",
-      stopped: "Stopped",
+      stopped: "Stopped events",
+      stoppedAre: "recorded, but publishing gave up",
       letters: "Dead letters",
-      sent: { quarter: "Sent in 15 minutes", hour: "Sent in an hour", day: "Sent in 24 hours" },
+      lettersAre: "failed, and are not retried",
+      sent: {
+        five: "Sent in 5 minutes",
+        quarter: "Sent in 15 minutes",
+        hour: "Sent in an hour",
+        day: "Sent in 24 hours",
+      },
       delay: "Time to send",
       no_notification: (count: string) => `${count} more without notification`,
       ignored: (count: string) => `${count} ignored`,
@@ -250,7 +260,7 @@ export const words = {
     },
     charts: {
       range: "Time range",
-      ranges: { quarter: "15 minutes", hour: "1 hour", day: "24 hours" },
+      ranges: { five: "5 minutes", quarter: "15 minutes", hour: "1 hour", day: "24 hours" },
       waiting: "Waiting messages",
       waitingIn: { consumer: "In the queue", publishing: "Pending", subscribers: "At subscribers" },
       flow: "Recorded and sent",
@@ -298,13 +308,8 @@ export const words = {
     none: "The topic has no subscribers.",
     allUndelivered: "All undelivered notifications",
     states: {
-      ok: "OK",
-      stalled: "Stalled",
-      failing: "Failing",
-      behind: "Behind",
       undelivered: "Undelivered",
       unconfirmed: "Not confirmed",
-      unknown: "Unknown",
       unmonitored: "Not monitored",
     },
     since: "Stalled since",

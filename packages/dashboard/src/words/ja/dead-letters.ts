@@ -179,7 +179,7 @@ export const words: typeof english = {
     causes: "原因別",
     list: "一覧",
     ongoing: "発生中",
-    quiet: "直近 5 分は発生なし",
+    quiet: (time) => `直近 ${time}は発生なし`,
     quietSinceDeploy: "デプロイ後は発生なし",
     redriveNow: (deploy) => `${deploy} のデプロイ以降、失敗していません。再処理してください。`,
     outOf: (count, all) => `${all} 件中 ${count} 件`,

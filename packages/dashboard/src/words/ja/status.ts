@@ -30,7 +30,8 @@ export const words: typeof english = {
     asChart: "グラフで見る",
     time: "時刻",
     nothing: "この期間のデータはありません。",
-    deploy: (last) => `デプロイ（最新 ${last}）`,
+    deploy: (last) => `最終デプロイ：${last}`,
+    zero: "この期間はありません",
     unfinished: "集計中",
     total: "合計",
     unmeasured: "未計測",
@@ -46,7 +47,7 @@ export const words: typeof english = {
       old: (at, sentence) => `${at} 時点：${sentence}`,
       nothingYet: "まだイベントがありません。",
       sentence: (cause) => `${cause}。`,
-      more: (count) => `ほか ${count} 件。`,
+      more: (count) => `ほかに ${count} 件の問題があります。`,
       act: "対応が必要です。",
       wait: "今のところ対応は不要です。",
       healthy: "問題はありません。",
@@ -119,7 +120,7 @@ export const words: typeof english = {
           "キュー内のイベントと通知は保持されます。sst dev を起動するか、sst deploy を実行して AWS 上で処理してください。",
         load: "該当するイベントは SQS が再試行し、ほかのイベントの処理は続きます。load() の読み取り先や呼び出し先を確認し、不具合であれば修正をデプロイしてください。",
         notYet:
-          "イベント定義が NotYet で待機を指示しました。SQS が再試行し、待機時間を過ぎるとデッドレターになります。FIFO キューでは、同じメッセージグループの後続も待機します。",
+          "イベント定義が NotYet で待機を指示しました。SQS が再試行し、待機時間を過ぎるとデッドレターになります。",
         rowMissing: "更新対象の行がまだありません。期限まで SQS が再試行します。",
         notCommitted:
           "tx 付きで送信されましたが、そのトランザクションがまだ終わっていません。コミット後に処理されます。終わらない場合は `pg_stat_activity` で確認してください。",
@@ -129,19 +130,17 @@ export const words: typeof english = {
           "コンシューマーの `database` が、送信元の書き込み先と違う可能性があります。違う場合は 30 日以内に修正してください。次のコミットの後、破棄されたイベントをスイーパーが再確認します。送信元が実際にロールバックしていた場合は、その原因を確認してください。",
         subscriberWaits:
           "サブスクライバーが NotYet で待機を指示しました。SQS が再試行し、待機時間を過ぎると未配信になります。",
-        hotRow:
-          "同じ行に更新が集中しています。行を分散するか、FIFO キューで行ごとにメッセージグループを分けてください。",
+        hotRow: "同じ行に更新が集中しています。更新先の行を分散してください。",
         ignored:
           "無視されたメッセージは削除されます。コンシューマーの `ignore` を確認するかロールバックし、送信元から再送してください。",
         paused: "再開するまでイベントは記録されません。SQS の保持期間は最長 14 日です。",
         stopped: "SNS に拒否されたため、再試行を止めました。原因を修正してから再送してください。",
         undelivered: "自動では再送されません。サブスクライバーの復旧後に再送してください。",
-        subscriber:
-          "通知はサブスクライバーのキューに残り、再試行されます。FIFO では、同じメッセージグループの後続も待機します。ログを確認してください。",
+        subscriber: "サブスクライバーのログを確認してください。通知は再試行されます。",
         stalled:
           "関数がクラッシュ・ハングしているか、起動・呼び出しができていません。直近のログを確認し、`todoke check` を実行してください。メッセージはキューに残ります。",
         behind:
-          "処理が追いついていないか、一部のメッセージが失敗し続けています。関数のログと同時実行数を確認してください。FIFO では、同じメッセージグループは 1 バッチずつ処理されます。",
+          "処理が追いついていないか、一部のメッセージが失敗し続けています。関数のログと同時実行数を確認してください。",
         publishing:
           "スイーパーの送信が追いついていません。スイーパーの直近の実行を確認してください。",
         slow: "処理は進んでいますが、一部が残っています。関数が混み合っているか、一部のメッセージでクラッシュまたはタイムアウトしています。ログを確認してください。",
@@ -152,6 +151,11 @@ export const words: typeof english = {
         sweeperPaused: "一時停止が不要になったら再開してください。",
         missing:
           "通知は届かず、SNS にも残りません。`todoke check` を実行して復旧方法を確認し、復旧後に届かなかったイベントを再送してください。",
+      },
+      fifo: {
+        groupsWait: "同じメッセージグループの後続も待機します。",
+        hotRow: "行ごとにメッセージグループを分ける方法もあります。",
+        behind: "同じメッセージグループは 1 バッチずつ処理されます。",
       },
       alertsFailing: "アラートを送信できません",
       consumerSlow: (time) => `一部のイベントがコンシューマーの処理を ${time}待っています`,
@@ -181,8 +185,8 @@ export const words: typeof english = {
       notRetried: (count) => `未送信のイベント（${count} 件）は再試行されません。`,
       failed: (count, type) => `${type} が ${count} 件失敗しました`,
       failedOf: (count, all, type) => `${type} が ${all} 件中 ${count} 件失敗しました`,
-      rejected: (count) => `${count} 件のメッセージを処理できませんでした`,
-      because: (reason, first) => `${reason}（最初の発生：${first}）。`,
+      messagesFailed: (count) => `${count} 件のメッセージを処理できませんでした`,
+      crashed: (count) => `${count} 件のメッセージでコンシューマーがクラッシュしました`,
       subscriberWaiting: (count) => `${count} 件の通知が処理待ちです。`,
       lastFailed: (name, at) => `${name}：直近の試行（${at}）は失敗しました`,
       queued: (count) => `キューで ${count} 件が待機中です。`,
@@ -229,9 +233,12 @@ export const words: typeof english = {
     },
     tiles: {
       label: "指標",
-      stopped: "送信停止",
+      stopped: "送信停止のイベント",
+      stoppedAre: "記録済みで、送信を断念したもの",
       letters: "デッドレター",
+      lettersAre: "失敗し、再試行されないもの",
       sent: {
+        five: "送信済み（5 分）",
         quarter: "送信済み（15 分）",
         hour: "送信済み（1 時間）",
         day: "送信済み（24 時間）",
@@ -243,7 +250,7 @@ export const words: typeof english = {
     },
     charts: {
       range: "期間",
-      ranges: { quarter: "15 分", hour: "1 時間", day: "24 時間" },
+      ranges: { five: "5 分", quarter: "15 分", hour: "1 時間", day: "24 時間" },
       waiting: "処理待ちのメッセージ",
       waitingIn: { consumer: "キュー", publishing: "未送信", subscribers: "サブスクライバー" },
       flow: "記録と送信",
@@ -291,13 +298,8 @@ export const words: typeof english = {
     none: "このトピックにはサブスクライバーがありません。",
     allUndelivered: "未配信の通知をすべて表示",
     states: {
-      ok: "正常",
-      stalled: "停止",
-      failing: "失敗中",
-      behind: "遅延",
       undelivered: "未配信",
       unconfirmed: "承認待ち",
-      unknown: "不明",
       unmonitored: "監視対象外",
     },
     since: "停止した時刻",

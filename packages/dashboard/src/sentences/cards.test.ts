@@ -1,0 +1,104 @@
+import type { Cause, DeadLetterGroup, Overview } from "@todoke/api/contract";
+import { expect, test } from "vitest";
+import { words as en } from "../words/en.ts";
+import { cardsOf } from "./cards.ts";
+import { createFormat } from "./format.ts";
+import { standingOfGroup } from "./reasons.ts";
+
+const at = (second: number) => new Date(second * 1_000).toISOString();
+const format = createFormat({ t: () => en, language: () => "en", zone: () => "UTC", now: () => 0 });
+const none = { count: 0, capped: false };
+
+function cardOf(cause: Omit<Cause, "severity">, change: Partial<Overview> = {}) {
+  const overview: Overview = {
+    causes: [{ severity: "warning", since: at(0), ...cause }],
+    pipeline: {
+      consumer: { state: "stalled" },
+      publishing: { state: "idle" },
+      recorded_per_minute: 0,
+    },
+    unanswered: [],
+    groups: [],
+    is_new: false,
+    backlog: { pending: none, stale: none, parked: none },
+    sweeper: { state: "on_schedule", missed_runs: 0, interval_seconds: 60, max_attempts: 10 },
+    ...change,
+  };
+  const [card] = cardsOf(overview, format);
+  return { ...card, lines: [card?.title, card?.error, card?.effect, card?.advice].filter(Boolean) };
+}
+
+function linesOfGroup(change: Pick<DeadLetterGroup, "reason"> & Partial<DeadLetterGroup>) {
+  const times = { first_at: at(0), last_at: at(0), ongoing: true };
+  const group = {
+    id: "g",
+    kind: "dead_letter",
+    count: 2,
+    latest_message_id: "m",
+    ...times,
+    ...change,
+  } as const;
+  return cardOf({ code: "dead_letters" }, { groups: [group] }).lines;
+}
+
+test("a card of dead letters says its cause once, and then what to do", () => {
+  const action = "Fix the producer, or correct the body.";
+  const example = "The body is a number";
+  expect(linesOfGroup({ reason: "not_an_object", example })).toEqual([
+    "2 messages failed",
+    example,
+    action,
+  ]);
+  // A viewer gets no error.
+  expect(linesOfGroup({ reason: "not_an_object" })).toEqual([
+    "2 messages failed",
+    "Not an object.",
+    action,
+  ]);
+  expect(linesOfGroup({ reason: "given_up", example: "No such user" })).toContain(
+    "Given up by the app.",
+  );
+});
+
+test("crashes are called crashes", () => {
+  expect(linesOfGroup({ reason: "ended_process", example: "It crashed" })).toEqual([
+    "2 messages crashed the consumer",
+    "Read the consumer's log, fix the cause, then redrive.",
+  ]);
+});
+
+test.each<Omit<Cause, "severity">>([
+  { code: "not_yet" },
+  { code: "consumer_behind" },
+  { code: "consumer_behind", reason: "row_changed" },
+  { code: "subscriber_behind" },
+  { code: "subscriber_failing" },
+  { code: "subscriber_stalled", error: "RangeError" },
+])("only a FIFO queue gets advice on message groups: %o", (cause) => {
+  expect(cardOf(cause).advice).not.toMatch(/FIFO|group/);
+  expect(cardOf(cause, { fifo: true }).advice).toContain("message group");
+});
+
+test("an error that only repeats the name of the service is left out", () => {
+  const errorOf = (error: string) =>
+    cardOf({ code: "not_recording", source: "postgres", error }).error;
+  expect(errorOf("Postgres")).toBeUndefined();
+  expect(errorOf("Postgres 53300")).toBe("Postgres 53300");
+});
+
+test("a crash leaves no retrying event, so its card does not lead to that list", () => {
+  expect(cardOf({ code: "not_recording" }).href).toBe("/system");
+  const log_url = "https://logs.example/";
+  expect(cardOf({ code: "not_recording" }, { log_url }).href).toBe(log_url);
+});
+
+test.each([
+  [600, 630, "Still happening"],
+  [600, 780, "None for 3m"],
+  [10, 15, "Still happening"],
+  [10, 25, "None for 15s"],
+  [0, 2, "None for 2s"],
+])("failures from second 0 to %i, read at %i: %s", (last, read, text) => {
+  const group = { first_at: at(0), last_at: at(last) };
+  expect(standingOfGroup(group, at(read), format).text).toBe(text);
+});
