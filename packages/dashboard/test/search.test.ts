@@ -67,7 +67,7 @@ test("the timeline follows an event to its subscriber", async () => {
   await send([order("bounces-1")]);
   await recorded(2, "sent");
   const deliveries = async () => (await act("GET", "/events/bounces-1/deliveries")).items;
-  await expect.poll(deliveries).toContainEqual({ subscriber: "Mailer", state: "failed" });
+  await expect.poll(deliveries).toMatchObject([{ subscriber: "Mailer", state: "failed" }]);
   await system.subscribers.Mailer?.pause();
   await putFailures(system.clients.dynamodb, [undelivered("bounces-1")]);
   await page.goto("/events/bounces-1");

@@ -15,6 +15,9 @@ export const tables = {
   },
 } as const satisfies Tables;
 
+/** What the dashboard calls the subscriber of this domain. */
+export const subscriberName = "Stock";
+
 // Types `Resource.OrderRecords.name` before SST has generated its own declarations.
 type Links = { readonly [Link in keyof typeof tables]: { name: string; type: "sst.aws.Dynamo" } };
 declare module "sst" {

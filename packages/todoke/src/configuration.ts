@@ -56,6 +56,7 @@ export interface FunctionArgs {
   readonly timeout?: unknown;
   readonly maxAttempts?: unknown;
   readonly quickRetries?: unknown;
+  readonly types?: unknown;
 }
 
 /**

@@ -26,7 +26,7 @@ import { createTables } from "@todoke/local/engines/tables";
 import { pass } from "@todoke/local/faults/gateway";
 import { type Answer, errorAnswer, jsonAnswer, type Service } from "@todoke/local/faults/wire";
 import { sendMessages, toMessage } from "@todoke/local/system/producer";
-import { app, appFile } from "@todoke/testing/app/app";
+import { app, appFile, choosyApp } from "@todoke/testing/app/app";
 import { startWhole } from "@todoke/testing/app/whole";
 import { order } from "@todoke/testing/domain";
 import { useWorld } from "@todoke/testing/use-world";
@@ -462,6 +462,28 @@ describe("subscriptions", () => {
     onTestFinished(() => set(was));
     await finds(line);
   });
+});
+
+test("a subscriber's types lack a handler's type, and then differ from its filter", async () => {
+  const { system, stop } = await startWhole({ app: choosyApp, page: Promise.resolve(folder) });
+  onTestFinished(stop);
+  const warnings = async () => {
+    const { checks } = await checkStage("local", findStage("local", system.state.directory));
+    return checks
+      .filter(({ result, subject }) => result === "warning" && subject?.startsWith("subscriber"))
+      .map(({ subject, message }) => `${subject}: ${message}`);
+  };
+  expect(await warnings()).toEqual([
+    "subscriber Audit: It has handlers for types that SNS does not deliver to it: moved.",
+  ]);
+
+  const { sns } = system.clients;
+  const list = new ListSubscriptionsByTopicCommand({ TopicArn: system.messaging.topicArn });
+  const { Subscriptions = [] } = await sns.send(list);
+  const { SubscriptionArn } = Subscriptions.find((one) => one.Endpoint?.endsWith("Audit")) ?? {};
+  const filter = { AttributeName: "FilterPolicy", AttributeValue: '{"event_type":["other"]}' };
+  await sns.send(new SetSubscriptionAttributesCommand({ SubscriptionArn, ...filter }));
+  expect(await warnings()).toContain("subscriber Audit: Its filter policy differs from its types.");
 });
 
 test("the dashboard's API cannot read DynamoDB", async () => {

@@ -1,7 +1,15 @@
 import { createRequire } from "node:module";
 import * as demo from "@todoke/domain/demo";
-import { tables } from "@todoke/domain/tables";
+import * as declared from "@todoke/domain/tables";
 import type { App } from "@todoke/local/base/app";
+
+interface TablesExports {
+  readonly tables: typeof declared.tables;
+  /** A domain need not name its subscriber. */
+  readonly subscriberName?: string;
+}
+
+const { tables, subscriberName }: TablesExports = declared;
 
 const { resolve } = createRequire(import.meta.url);
 const own = (name: string) => ({ module: resolve(`@todoke/functions/${name}`) });
@@ -10,7 +18,7 @@ const own = (name: string) => ({ module: resolve(`@todoke/functions/${name}`) })
 export const domain = {
   consumer: own("consumer"),
   sweeper: own("sweeper"),
-  subscribers: { Subscriber: own("subscriber") },
+  subscribers: { Subscriber: { ...own("subscriber"), shownAs: subscriberName } },
   tables,
   demo: { message: demo.demoMessage, malformed: demo.malformed },
 } satisfies App;

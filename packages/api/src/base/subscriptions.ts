@@ -2,6 +2,7 @@ import { paginateListSubscriptionsByTopic } from "@aws-sdk/client-sns";
 import { ListQueueTagsCommand } from "@aws-sdk/client-sqs";
 import { errorName } from "@todoke/core/base/errors";
 import type { OperationsContext } from "./context.ts";
+import { type Filter, readFilter } from "./filters.ts";
 
 /** `subscribe(NAME)` of the component gives the subscriber's queue this tag, with NAME as value. */
 export const SUBSCRIBER_TAG = "todoke:subscriber";
@@ -9,12 +10,20 @@ export const SUBSCRIBER_TAG = "todoke:subscriber";
 export const INBOX_TAG = "todoke:inbox";
 /** A subscriber's timeout in seconds, if the app has set one. */
 export const TIMEOUT_TAG = "todoke:timeout";
+/** Only a subscriber with `types` has this one. Its value is a hash of them. */
+export const TYPES_TAG = "todoke:types";
+/** The name to show instead of NAME. A new NAME would replace the queue and the inbox. */
+export const NAME_TAG = "todoke:name";
+/** The local system counts notifications with a queue of its own, which is no part of the app. */
+export const HIDDEN_TAG = "todoke:hidden";
 /** The name of the component's Ops table. It tells apart the subscribers of two components. */
 const OPS_TAG = "todoke:ops";
 
-export interface Subscription {
+export interface Subscription extends Filter {
   /** Safe to show to viewers. */
   readonly name: string;
+  /** The NAME of `subscribe`, if `name` replaces it. Older undelivered notifications have it. */
+  readonly formerName?: string | undefined;
   readonly protocol: string;
   /** An ARN, or an address that may hold a secret or personal data. */
   readonly endpoint: string;
@@ -27,9 +36,14 @@ export interface Subscription {
   /** Only of an own subscriber: the others' cannot be read. */
   readonly inbox?: string | undefined;
   readonly timeoutSeconds?: number | undefined;
-  /** The event types that its filter lets through. Undefined if no filter is known. */
-  readonly types?: readonly string[] | undefined;
+  readonly typesTag?: string | undefined;
 }
+
+/** Whether a stored row with this `subscriber` belongs to the subscription. */
+export const isNamed = (
+  { name, formerName }: Subscription,
+  subscriber: string | undefined,
+): boolean => subscriber !== undefined && (subscriber === name || subscriber === formerName);
 
 interface Context extends Pick<OperationsContext, "sns" | "sqs" | "topicArn" | "queues" | "clock"> {
   readonly tables: { readonly Ops: string };
@@ -44,10 +58,13 @@ export async function listSubscriptions(context: Context): Promise<Subscription[
     .map(async ({ Protocol: protocol = "", Endpoint: endpoint = "", SubscriptionArn = "" }) => {
       const queueUrl = protocol === "sqs" ? queueUrlOf(endpoint, context) : undefined;
       const tags = queueUrl === undefined ? {} : await readTags(queueUrl, context);
+      if (HIDDEN_TAG in tags) return [];
       const { Ops } = context.tables;
       const own = SUBSCRIBER_TAG in tags && (tags[OPS_TAG] ?? Ops) === Ops;
+      const typesTag = own ? tags[TYPES_TAG] : undefined;
       return {
-        name: tags[SUBSCRIBER_TAG] ?? nameOf(endpoint),
+        name: tags[NAME_TAG] ?? tags[SUBSCRIBER_TAG] ?? nameOf(endpoint),
+        formerName: own && NAME_TAG in tags ? tags[SUBSCRIBER_TAG] : undefined,
         protocol,
         endpoint,
         subscriptionArn: SubscriptionArn,
@@ -55,9 +72,12 @@ export async function listSubscriptions(context: Context): Promise<Subscription[
         own,
         inbox: own ? tags[INBOX_TAG] : undefined,
         timeoutSeconds: Number(tags[TIMEOUT_TAG]) || undefined,
+        typesTag,
+        // Only with the tag: the role of an app without `types` does not allow the call.
+        ...(typesTag && (await readFilter(SubscriptionArn, context))),
       };
     });
-  const all = await Promise.all(subscriptions);
+  const all = (await Promise.all(subscriptions)).flat();
   // Undelivered notifications name their subscriber, and another app can use the same name.
   const ownNames = new Set(all.flatMap(({ own, name }) => (own ? name : [])));
   return all

@@ -96,7 +96,18 @@ export const Delivery = z
       .describe(
         "`failed`: the latest attempt failed. `not_seen`: the subscriber's inbox has no row for the event. `untracked`: the subscriber has no inbox that Todoke can read.",
       ),
+    reason: z
+      .enum(["not_in_types", "no_handler", "added_later", "types_unknown"])
+      .optional()
+      .describe(
+        "Why it is `not_seen`, if that is known. With `not_in_types` and `no_handler`, the subscriber skips this type. `added_later`: its queue was created after the event was sent. `types_unknown`: the API's role may not read its filter.",
+      ),
     at: Instant.optional(),
+    attempts: z
+      .number()
+      .int()
+      .optional()
+      .describe("How often its handler was started for this event, if that is known."),
     message_id: z.string().optional().describe("The id of the undelivered notification."),
     detail: z.string().optional().describe("Why it is undelivered. For operators."),
   })

@@ -1,15 +1,16 @@
 import { ScanCommand } from "@aws-sdk/client-dynamodb";
 import { errorName } from "@todoke/core/base/errors";
 import { isoTime } from "@todoke/core/base/time";
-import { toPlain } from "@todoke/core/dynamodb/attribute-value";
+import { type Item, toPlain } from "@todoke/core/dynamodb/attribute-value";
 import { receiptKey } from "@todoke/core/inbox/receipt";
 import { isOfType, subscriberKeys } from "@todoke/core/subscriber/key";
 import type { ApiContext } from "../base/context.ts";
 import { readItems } from "../base/items.ts";
-import { listSubscriptions } from "../base/subscriptions.ts";
+import { isNamed, listSubscriptions } from "../base/subscriptions.ts";
 import type { Caller } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
 import { deadLettersOfEvent } from "../dead-letters/search.ts";
+import { type PublishedEvent, whyNotSeen } from "./not-seen.ts";
 
 /**
  * What happened to an event's notification at each subscriber. SNS does not report single
@@ -22,35 +23,56 @@ export async function readDeliveries(
 ): Promise<c.Delivery[]> {
   const keys = [eventId, receiptKey(eventId)].map((S) => ({ event_id: { S } }));
   const items = await readItems(context, context.tables.ProcessedEvents, keys, [
-    "no_notification",
+    "event_id",
     "event_type",
+    "no_notification",
+    "status",
+    "recorded_at",
+    "sent_at",
   ]);
   // No subscriber gets it, and `not_seen` would look like a loss.
   if (items.some(({ no_notification }) => no_notification?.BOOL)) return [];
-  const eventType = items[0]?.event_type?.S;
+  const event = toPublishedEvent(items, eventId);
   const [subscriptions, deadLetters] = await Promise.all([
     listSubscriptions(context),
     deadLettersOfEvent(eventId, caller, context),
   ]);
-  const deliveries = subscriptions.map(async ({ name: subscriber, inbox }): Promise<c.Delivery> => {
+  const deliveries = subscriptions.map(async (subscription): Promise<c.Delivery> => {
+    const { name: subscriber, inbox } = subscription;
     const found: Evidence =
       inbox === undefined
         ? UNTRACKED
-        : await readInbox(inbox, eventId, eventType, context).catch(untrackedIfDenied);
+        : await readInbox(inbox, eventId, event?.type, context).catch(untrackedIfDenied);
     const undelivered = deadLetters.find(
       (one) =>
-        one.subscriber === subscriber &&
+        isNamed(subscription, one.subscriber) &&
         one.status !== "resolved" &&
-        (eventType === undefined || one.event_type === eventType),
+        (event === undefined || one.event_type === event.type),
     );
-    if (undelivered === undefined || found.state === "handled") return { subscriber, ...found };
-    const { failed_at: at, message_id, detail } = undelivered;
-    return { subscriber, state: "undelivered", at, message_id, detail };
+    if (undelivered && found.state !== "handled") {
+      const { failed_at: at, message_id, detail } = undelivered;
+      return { subscriber, state: "undelivered", at, attempts: found.attempts, message_id, detail };
+    }
+    // Evidence comes first: its types and handlers may have been others when it got the event.
+    if (found.state !== "not_seen" || event === undefined) return { subscriber, ...found };
+    return { subscriber, ...found, reason: await whyNotSeen(event, subscription, context) };
   });
   return Promise.all(deliveries);
 }
 
-type Evidence = Pick<c.Delivery, "state" | "at">;
+/** @param items its inbox row and its receipt. @returns undefined if this component does not know it */
+function toPublishedEvent(items: readonly Item[], eventId: string): PublishedEvent | undefined {
+  const row = items.find(({ event_id }) => event_id?.S === eventId);
+  const { event_type, recorded_at } = row ?? items[0] ?? {};
+  if (event_type?.S === undefined) return undefined;
+  return {
+    type: event_type.S,
+    recordedAt: Date.parse(recorded_at?.S ?? ""),
+    sentAt: row?.status?.S === "sent" ? Date.parse(row.sent_at?.S ?? "") : Number.NaN,
+  };
+}
+
+type Evidence = Pick<c.Delivery, "state" | "at" | "attempts">;
 
 const UNTRACKED: Evidence = { state: "untracked" };
 
@@ -79,8 +101,9 @@ async function readInbox(
     .filter((item) => eventType === undefined || isOfType(item, eventType))
     .map((item) => toPlain(item));
   const doneAt = rows.map(({ done_at }) => done_at).find((time) => typeof time === "number");
-  if (doneAt !== undefined) return { state: "handled", at: isoTime(doneAt) };
+  const attempts = rows.map((row) => row.attempts).find((count) => typeof count === "number");
+  if (doneAt !== undefined) return { state: "handled", at: isoTime(doneAt), attempts };
   if (rows.length === 0) return { state: "not_seen" };
   const isClaimed = rows.some(({ claimed_until }) => Number(claimed_until) > context.clock());
-  return { state: isClaimed ? "handling" : "failed" };
+  return { state: isClaimed ? "handling" : "failed", attempts };
 }

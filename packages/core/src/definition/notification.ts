@@ -143,7 +143,7 @@ export const messageAttributes = (
  * surrogate pair (emoji, 𠮷), so these are percent-encoded. `%` is encoded too, to keep different
  * ids different. `decodeURIComponent` restores the id.
  */
-const asAttribute = (id: string): string =>
+export const asAttribute = (id: string): string =>
   id.replace(/[%\u{10000}-\u{10ffff}]/gu, encodeURIComponent);
 
 /** Bytes as SNS counts them: body, and each attribute's name, type and value; and the subject. */

@@ -151,6 +151,9 @@ const values = {
 };
 
 const subscribers = {
+  /** Logged when the function starts. See [Add a type](subscribers.md#add-a-type-without-a-gap). */
+  handler_not_in_types: () =>
+    "This type has a handler, but it is not in the subscriber's types, so SNS does not deliver it. Add it to types in subscribe()",
   /** The rows are written. This is logged for each event. */
   failed_after_once: ({ cause }: Parts<"cause">) =>
     `The handler failed after once() had committed, and is not called again. Await all other work, then call once(). ${cause}`,

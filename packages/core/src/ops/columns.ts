@@ -62,6 +62,10 @@ export interface ProgressColumns {
   readonly finished_at?: number;
   /** Only on a FIFO queue: it finished a message whose first attempt came too late. */
   readonly late_at?: number;
+  /** The event types for which a subscriber's code has a handler. Null if one handles all types. */
+  readonly handlers?: readonly string[] | null;
+  /** When it reported them. After a rollback of Todoke, only `finished_at` is renewed. */
+  readonly handlers_at?: number;
 }
 
 /**

@@ -87,8 +87,8 @@ async function claimItem(
   // A put would erase what is remembered. The item must have no TTL, because a kept event can be
   // republished at any time, and claims of version 0.1 have one.
   const take = change(
-    "SET claim = :claim, claimed_until = :until, event_type = :type REMOVE #ttl",
-    { ":until": now + timeLeft(), ":now": now, ":type": eventType },
+    "SET claim = :claim, claimed_until = :until, event_type = :type ADD attempts :one REMOVE #ttl",
+    { ":until": now + timeLeft(), ":now": now, ":type": eventType, ":one": 1 },
     {
       ConditionExpression:
         "attribute_not_exists(event_id) OR (claimed_until < :now AND (attribute_not_exists(event_type) OR event_type = :type))",

@@ -1,11 +1,14 @@
 // How SQS and Lambda deliver to one subscriber. The component and the local system both use this.
 import { daysToSeconds, limits } from "../base/limits.ts";
+import { readTypes } from "./filter.ts";
 
 /** What an app has chosen. */
 export interface DeliveryOptions {
   readonly timeoutSeconds?: number | undefined;
   readonly maxAttempts?: number | undefined;
   readonly quickRetries?: boolean | undefined;
+  /** Sorted. Undefined for all types. */
+  readonly types?: readonly string[] | undefined;
 }
 
 export interface DeliverySettings {
@@ -67,6 +70,7 @@ export function readDeliveryOptions(args: {
   readonly timeout?: unknown;
   readonly maxAttempts?: unknown;
   readonly quickRetries?: unknown;
+  readonly types?: unknown;
 }): DeliveryOptions | string {
   const { timeout, maxAttempts } = args;
   const timeoutSeconds = timeout === undefined ? undefined : toSeconds(timeout);
@@ -82,7 +86,9 @@ export function readDeliveryOptions(args: {
   const fault = quickRetriesFault(args.quickRetries);
   if (fault) return fault;
   const quickRetries = typeof args.quickRetries === "boolean" ? args.quickRetries : undefined;
-  const options = { timeoutSeconds, maxAttempts, quickRetries };
+  const types = readTypes(args.types);
+  if (typeof types === "string") return types;
+  const options = { timeoutSeconds, maxAttempts, quickRetries, types };
   const delivery = deliveryOf(options);
   const most = Math.floor(MAX_RETRY_SECONDS / delivery.visibilitySeconds);
   if (delivery.maxAttempts <= most) return options;

@@ -119,6 +119,8 @@ export interface ProbeAnswer {
   readonly dynamodb?: DatabaseProbe | undefined;
   readonly postgres?: DatabaseProbe | undefined;
   readonly reach?: readonly Reach[] | undefined;
+  /** The event types for which a subscriber has a handler, unless one handles all types. */
+  readonly handlers?: readonly string[] | undefined;
 }
 
 export const PROBE_EVENT_ID = "todoke probe";

@@ -3,6 +3,7 @@
 import { UpdateItemCommand } from "@aws-sdk/client-dynamodb";
 import { behindSeconds } from "../base/limits.ts";
 import type { TimeLeft } from "../base/time.ts";
+import { toItem } from "../dynamodb/attribute-value.ts";
 import { type QueueRecord, receiveCount } from "../messages/message.ts";
 import type { ProgressColumns } from "../ops/columns.ts";
 import type { OpsRow } from "../ops/kinds.ts";
@@ -14,10 +15,12 @@ export interface BatchProgress {
   readonly finished: readonly QueueRecord[];
   /** The visibility timeout of the queue. */
   readonly retrySeconds: number;
+  /** Only of a subscriber. */
+  readonly handlers?: ProgressColumns["handlers"];
 }
 
 /** Keeps a thousand concurrent functions below the write limit of one row. */
-const REPEAT_MILLISECONDS = 2_000;
+export const REPEAT_MILLISECONDS = 2_000;
 const TIMEOUT_MILLISECONDS = 1_000;
 
 /**
@@ -49,13 +52,20 @@ export function createProgressReporter({ dynamodb, tableName, clock }: SignalTab
     const wasLate = isLate(batch, now);
     const isRepeated = Math.abs(now - last.at) < REPEAT_MILLISECONDS && (last.wasLate || !wasLate);
     if (isRepeated || timeLeft() < TIMEOUT_MILLISECONDS + 200) return;
+    const { handlers } = batch;
+    const set = [
+      "finished_at = :now",
+      ...(wasLate ? ["late_at = :now"] : []),
+      ...(handlers === undefined ? [] : ["handlers = :handlers, handlers_at = :now"]),
+    ];
     const update = new UpdateItemCommand({
       TableName: tableName,
       Key: opsKey(row),
-      UpdateExpression: `SET finished_at = :now${wasLate ? ", late_at = :now" : ""} ADD finished :finished`,
+      UpdateExpression: `SET ${set.join(", ")} ADD finished :finished`,
       ExpressionAttributeValues: {
         ":now": { N: String(now) },
         ":finished": { N: String(unsaved) },
+        ...(handlers !== undefined && toItem({ ":handlers": handlers }, "Ops")),
       },
     });
     last = { at: now, wasLate };

@@ -74,6 +74,7 @@ test("one call is made although the next step fails ten times, and the receipt r
   expect(await item()).toEqual({
     event_id: `ship/${eventId}`,
     event_type: "order.paid",
+    attempts: 11,
     done_at: time.now,
   });
 });
@@ -252,6 +253,7 @@ test("an old claim with a TTL is respected, and then loses its TTL", async () =>
   expect(await item()).toEqual({
     event_id: `ship/${eventId}`,
     event_type: "order.paid",
+    attempts: 1,
     done_at: time.now,
   });
 });

@@ -16,6 +16,7 @@ import { withSql } from "@todoke/core/recording/sql";
 import { retryLater } from "@todoke/core/retrying/retry-later";
 import { createRetryRows } from "@todoke/core/retrying/rows";
 import { deliveryOf } from "@todoke/core/subscriber/delivery";
+import { isFilteredOut } from "@todoke/core/subscriber/filter";
 import { moveToUndelivered } from "@todoke/core/subscriber/give-up";
 import {
   type Carrier,
@@ -41,7 +42,14 @@ import type {
 import { detailFields, log, logWarnings } from "./log.ts";
 import { optional, reachBusinessTables, reachQueue, reachTable } from "./reach.ts";
 import { sendToComponent } from "./send.ts";
-import { component, ownQueueUrl, retryPolicy, subscriberOpsTable, tableKeys } from "./settings.ts";
+import {
+  component,
+  ownQueueUrl,
+  retryPolicy,
+  subscriberOpsTable,
+  tableKeys,
+  typesVariable,
+} from "./settings.ts";
 import { type Delivery, endOfBatch, type Handled, handleBatch } from "./subscriber-batch.ts";
 
 export interface SubscriberOptions<Events extends readonly EventType[]> {
@@ -85,6 +93,9 @@ export function createSubscriber<Events extends readonly EventType[]>({
   assertOnError(onError);
   const dynamodb = new DynamoDBClient();
   const warn = logWarnings(name);
+  for (const type of handledTypes(on) ?? [])
+    if (isFilteredOut(type, tableName, typesVariable))
+      warn({ code: "handler_not_in_types" }, { type });
   const inbox = { dynamodb, tableName, tableKeys, sleep, random: Math.random, clock: Date.now };
   const sql = { ...inbox, component: `${component}/subscribers`, claimed: true };
   const subscriber: Subscriber = {
@@ -163,10 +174,12 @@ export function createSubscriber<Events extends readonly EventType[]>({
       outcome.kind === "given-back" ? [] : record,
     );
     const row = finished[0] && kinds.subscriberProgress.row(finished[0].eventSourceARN);
+    const handlers = handledTypes(on) ?? null;
     await Promise.all([
       retryLater(end, timeLeft, { ...inbox, sqs, retryPolicy: policy, retryRows, warn }),
       reportErrors(errors, onError, timeLeft, warn),
-      row && reportProgress?.(row, { finished, retrySeconds: visibilitySeconds }, timeLeft),
+      row &&
+        reportProgress?.(row, { finished, retrySeconds: visibilitySeconds, handlers }, timeLeft),
     ]);
     if (wasSuspect && end.retrying.some(({ error }) => error !== undefined)) await endProcess();
     return end.failed;
@@ -175,7 +188,10 @@ export function createSubscriber<Events extends readonly EventType[]>({
   const lambdaHandler = async (event: SQSEvent | SNSEvent, context: Context) => {
     const probe = readProbe(event);
     if (probe?.identify) throw new Error(PROBE_REACHED);
-    if (probe) return { batchItemFailures: [], reach: await reachAll(probe, dynamodb, tableName) };
+    if (probe) {
+      const reach = await reachAll(probe, dynamodb, tableName);
+      return { batchItemFailures: [], reach, handlers: handledTypes(on) };
+    }
     const timeLeft = () => context.getRemainingTimeInMillis();
     const wasSuspect = mayBeBroken();
     const records: readonly NotificationRecord[] = event.Records;
@@ -246,6 +262,12 @@ export function handlerOf(on: Handler | object, eventType: string): Handler | un
   const handlers = on as Readonly<Record<string, Handler | undefined>>;
   return Object.hasOwn(handlers, eventType) ? handlers[eventType] : undefined;
 }
+
+/** @returns undefined if one function handles all types */
+const handledTypes = (on: Handler | object): string[] | undefined =>
+  typeof on === "function"
+    ? undefined
+    : Object.getOwnPropertyNames(on).filter((type) => handlerOf(on, type));
 
 type NotificationRecord = SQSRecord | SNSEventRecord;
 

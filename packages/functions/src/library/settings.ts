@@ -23,5 +23,8 @@ export const subscriberOpsTable: string | undefined = JSON.parse(
   process.env.SST_RESOURCE_TodokeOps || "{}",
 ).name;
 
+/** Stands for the `types` of `subscribe()`. See `typesVariableOf`. */
+export const typesVariable = process.env.TODOKE_TYPES;
+
 /** How SQS retries the messages of this function. A subscriber that `subscribe()` has not made has none. */
 export const retryPolicy = parseRetryPolicy(process.env.TODOKE_RETRIES);

@@ -74,6 +74,10 @@ export interface AppFunction {
   readonly maxAttempts?: number | undefined;
   /** A subscriber's `quickRetries`. @default as in a deploy */
   readonly quickRetries?: boolean | undefined;
+  /** A subscriber's `types`, sorted. @default all */
+  readonly types?: readonly string[] | undefined;
+  /** A subscriber's name in the dashboard and the terminal. @default its key in `subscribers` */
+  readonly shownAs?: string | undefined;
 }
 
 export interface Message {

@@ -104,15 +104,19 @@ async function main(program: Program, args: readonly string[]): Promise<number> 
 
 /** @throws UsageError for an unknown name: a typing error must not let a subscriber send mail */
 function chooseSubscribers({ subscribers }: App, flags: Flags): App["subscribers"] {
-  const unknown = flags.skipSubscribers.find((name) => !Object.hasOwn(subscribers, name));
+  const all = Object.entries(subscribers);
+  const skipped = flags.skipSubscribers.map(
+    (name) => all.find(([, { shownAs }]) => shownAs === name)?.[0] ?? name,
+  );
+  const unknown = skipped.find((name) => !Object.hasOwn(subscribers, name));
   if (unknown !== undefined) {
-    const names = Object.keys(subscribers).join(", ") || "none";
+    const names = all.map(([name, { shownAs }]) => shownAs ?? name).join(", ") || "none";
     throw new UsageError(
       `--skip-subscribers: there is no subscriber "${unknown}". The app has: ${names}`,
     );
   }
-  const runs = (name: string) => !flags.noSubscribers && !flags.skipSubscribers.includes(name);
-  return Object.fromEntries(Object.entries(subscribers).filter(([name]) => runs(name)));
+  const runs = (name: string) => !flags.noSubscribers && !skipped.includes(name);
+  return Object.fromEntries(all.filter(([name]) => runs(name)));
 }
 
 /** Says which app runs, and which of its subscribers. */
@@ -122,11 +126,13 @@ function appRows(
 ): readonly Row[] {
   const running = Object.keys(started.subscribers);
   const skipped = Object.keys(subscribers).filter((name) => !running.includes(name));
+  const show = (names: string[]) =>
+    names.map((name) => subscribers[name]?.shownAs ?? name).join(", ");
   const warning = "(real code with real effects; see --skip-subscribers and --no-subscribers)";
   return [
     ["App", `${identity.name}, stage ${identity.stage}, region ${identity.region}`],
-    ["Subscribers", running.length > 0 ? `${running.join(", ")}  ${warning}` : "none"],
-    ...(skipped.length > 0 ? [["Not running", skipped.join(", ")] as const] : []),
+    ["Subscribers", running.length > 0 ? `${show(running)}  ${warning}` : "none"],
+    ...(skipped.length > 0 ? [["Not running", show(skipped)] as const] : []),
   ];
 }
 

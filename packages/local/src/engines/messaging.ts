@@ -15,12 +15,21 @@ import {
   SetQueueAttributesCommand,
   type SQSClient,
   TagQueueCommand,
+  UntagQueueCommand,
 } from "@aws-sdk/client-sqs";
-import { INBOX_TAG, SUBSCRIBER_TAG, TIMEOUT_TAG } from "@todoke/api/base/subscriptions";
+import {
+  INBOX_TAG,
+  NAME_TAG,
+  SUBSCRIBER_TAG,
+  TIMEOUT_TAG,
+  TYPES_TAG,
+} from "@todoke/api/base/subscriptions";
 import { isCrossSite } from "@todoke/api/http/local-origin";
 import { daysToSeconds, limits } from "@todoke/core/base/limits";
 import { type DeliveryOptions, deliveryOf } from "@todoke/core/subscriber/delivery";
+import { filterPolicyOf, typesTagOf } from "@todoke/core/subscriber/filter";
 import { buildApp } from "fauxqs";
+import type { AppFunction } from "../base/app.ts";
 import { type Clients, createClients, localRegion } from "../base/clients.ts";
 import { addSystemAttributes, openStores, requestTrace, withSentMessages } from "./fauxqs.ts";
 import { hiddenMessage, hiddenMessages, shortenDelays } from "./hidden-messages.ts";
@@ -32,10 +41,12 @@ export interface MessagingOptions {
   /** Receives before SQS moves a message to the dead-letter queue. */
   readonly maxReceives: number;
   /** By name. Each gets a queue of its own. @default none */
-  readonly subscribers?: Readonly<Record<string, DeliveryOptions>> | undefined;
+  readonly subscribers?: Readonly<Record<string, SubscriberOptions>> | undefined;
   /** Where messages are kept over restarts; without it, in memory. */
   readonly directory?: string | undefined;
 }
+
+interface SubscriberOptions extends DeliveryOptions, Pick<AppFunction, "shownAs"> {}
 
 export interface Queue {
   readonly name: string;
@@ -173,36 +184,44 @@ async function createResources(clients: Clients, options: MessagingOptions): Pro
     VisibilityTimeout: String(NOTIFICATION_VISIBILITY_SECONDS),
   });
   const undelivered = await ensureQueue(sqs, named("todoke-undelivered"), fromTopic);
-  const subscriberQueues: Record<string, Queue> = {};
-  for (const [name, subscriber] of Object.entries(subscribers)) {
-    const delivery = deliveryOf(subscriber);
-    const retries = retriesThen(undelivered, delivery.visibilitySeconds, delivery.maxAttempts);
-    const queueName = named(`todoke-notices-${name}`);
-    subscriberQueues[name] = await ensureQueue(sqs, queueName, { ...retries, ...fromTopic });
-    const Tags = {
-      [SUBSCRIBER_TAG]: name,
-      [INBOX_TAG]: `${name}Inbox`,
-      [TIMEOUT_TAG]: String(delivery.timeoutSeconds),
-    };
-    await sqs.send(new TagQueueCommand({ QueueUrl: subscriberQueues[name].url, Tags }));
-  }
-  const wanted = [notifications, ...Object.values(subscriberQueues)].map(({ arn }) => arn);
   const { Subscriptions = [] } = await sns.send(new ListSubscriptionsByTopicCommand({ TopicArn }));
-  for (const Endpoint of wanted) {
+  const subscribe = async ({ arn: Endpoint }: Queue, attributes: Record<string, string> = {}) => {
     // Subscribe fails for an existing subscription that has other attributes.
     const { SubscriptionArn } =
       Subscriptions.find((one) => one.Endpoint === Endpoint) ??
       (await sns.send(new SubscribeCommand({ TopicArn, Protocol: "sqs", Endpoint })));
-    if (Endpoint === notifications.arn) continue;
-    const AttributeValue = JSON.stringify({ deadLetterTargetArn: undelivered.arn });
-    await sns.send(
-      new SetSubscriptionAttributesCommand({
-        SubscriptionArn,
-        AttributeName: "RedrivePolicy",
-        AttributeValue,
-      }),
-    );
+    for (const [AttributeName, AttributeValue] of Object.entries(attributes)) {
+      const change = { SubscriptionArn, AttributeName, AttributeValue };
+      await sns.send(new SetSubscriptionAttributesCommand(change));
+    }
+  };
+  await subscribe(notifications);
+  const subscriberQueues: Record<string, Queue> = {};
+  for (const [name, subscriber] of Object.entries(subscribers)) {
+    const { types, shownAs } = subscriber;
+    const delivery = deliveryOf(subscriber);
+    const retries = retriesThen(undelivered, delivery.visibilitySeconds, delivery.maxAttempts);
+    const queueName = named(`todoke-notices-${name}`);
+    const isNew = (await urlOf(sqs, queueName)) === undefined;
+    const queue = await ensureQueue(sqs, queueName, { ...retries, ...fromTopic });
+    const QueueUrl = queue.url;
+    const Tags = {
+      [SUBSCRIBER_TAG]: name,
+      [INBOX_TAG]: `${name}Inbox`,
+      [TIMEOUT_TAG]: String(delivery.timeoutSeconds),
+      ...(types && { [TYPES_TAG]: typesTagOf(types) }),
+      // In an existing state folder, the subscriber keeps the name that the API has answered so far.
+      ...(isNew && shownAs && { [NAME_TAG]: shownAs }),
+    };
+    await sqs.send(new TagQueueCommand({ QueueUrl, Tags }));
+    if (!types) await sqs.send(new UntagQueueCommand({ QueueUrl, TagKeys: [TYPES_TAG] }));
+    await subscribe(queue, {
+      RedrivePolicy: JSON.stringify({ deadLetterTargetArn: undelivered.arn }),
+      FilterPolicy: types ? filterPolicyOf(types) : "{}",
+    });
+    subscriberQueues[name] = queue;
   }
+  const wanted = [notifications, ...Object.values(subscriberQueues)].map(({ arn }) => arn);
   // Unsubscribe the subscribers that do not run now, so that their queues do not fill up.
   for (const { Endpoint = "", SubscriptionArn } of Subscriptions) {
     if (!wanted.includes(Endpoint)) await sns.send(new UnsubscribeCommand({ SubscriptionArn }));

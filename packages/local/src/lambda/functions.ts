@@ -2,6 +2,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { dirname, relative, resolve } from "node:path";
 import { ownTables, subscriberInbox, type Tables } from "@todoke/core/dynamodb/tables";
 import { formatRetryPolicy, type RetryPolicy } from "@todoke/core/retrying/policy";
+import { typesVariableOf } from "@todoke/core/subscriber/filter";
 import type { AlertSettings } from "@todoke/functions/alerts/settings";
 import { stop as stopBundler } from "esbuild";
 import { type App, type AppFunction, defaultIdentity } from "../base/app.ts";
@@ -100,13 +101,14 @@ export function createFunctions(options: FunctionsOptions) {
     /** Bundles the sources again and restarts the functions. @throws esbuild's `BuildFailure` */
     deploy,
     /** Bundles and restarts the functions whenever one of their sources changes. */
-    watch: () =>
+    watch: (onReloaded: () => void) =>
       watchFiles(
         () => new Set(Object.values(bundles).flatMap(({ sources }) => sources)),
         async () => {
           try {
             await deploy();
             onProblem("Reloaded your changes. Changes to tables need a restart.");
+            onReloaded();
           } catch (error) {
             onProblem(`Your changes were not loaded. The previous code keeps running. ${error}`);
           }
@@ -153,10 +155,15 @@ function functionsOf(app: App): ReadonlyMap<string, AppFunction & { linkedTables
     );
     return { ...one, linkedTables: { ...own, ...Object.fromEntries(business) } };
   };
-  const subscribers = Object.entries(app.subscribers).map(
-    ([name, one]) =>
-      [subscriberFunction(name), link(one, { [inboxOf(name)]: subscriberInbox })] as const,
-  );
+  const subscribers = Object.entries(app.subscribers).map(([name, one]) => {
+    const inbox = inboxOf(name);
+    const types = one.types && { TODOKE_TYPES: typesVariableOf(inbox, one.types) };
+    const environment = { ...types, ...one.environment };
+    return [
+      subscriberFunction(name),
+      link({ ...one, environment }, { [inbox]: subscriberInbox }),
+    ] as const;
+  });
   return new Map([
     ["consumer", link(app.consumer, ownTables)],
     ["sweeper", link(app.sweeper, ownTables)],

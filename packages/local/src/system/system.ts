@@ -1,5 +1,6 @@
 import { DeleteTableCommand } from "@aws-sdk/client-dynamodb";
-import { PurgeQueueCommand } from "@aws-sdk/client-sqs";
+import { PurgeQueueCommand, TagQueueCommand } from "@aws-sdk/client-sqs";
+import { HIDDEN_TAG } from "@todoke/api/base/subscriptions";
 import { limits } from "@todoke/core/base/limits";
 import { sleep } from "@todoke/core/base/time";
 import { ownTables, subscriberInbox, type Tables } from "@todoke/core/dynamodb/tables";
@@ -31,7 +32,7 @@ import {
   modulesOf,
   subscriberFunction,
 } from "../lambda/functions.ts";
-import { createPool } from "../lambda/lambda.ts";
+import { createPool, type Pool } from "../lambda/lambda.ts";
 import { type LambdaApi, type LocalFunction, startLambdaApi } from "../lambda/lambda-api.ts";
 import { consumerRetries, type Pauses, passTime, subscriberRetries } from "../lambda/retries.ts";
 import { type LocalSweeper, startSweeper } from "../lambda/sweeper.ts";
@@ -141,6 +142,8 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
   }
 
   const clock = createMovedClock(state.path("clock"));
+  const Tags = { [HIDDEN_TAG]: "true" };
+  await clients.sqs.send(new TagQueueCommand({ QueueUrl: messaging.notifications.url, Tags }));
   const notifications = own(
     collectNotifications(
       clients.sqs,
@@ -185,6 +188,7 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
   });
 
   const readers: QueueReader[] = [];
+  const pools = new Map<string, Pool>();
   const stoppedChains = watchStoppedChains(onProblem);
   const subscribeToQueue = async (
     name: string,
@@ -199,6 +203,7 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
       return functions.createProcess(name, `${name}-${processes}`, timeoutSeconds, retries);
     };
     const pool = own(createPool({ size: settings.concurrency, spare: 1, create, onProblem }));
+    pools.set(name, pool);
     deployed.push({ name, timeoutSeconds, pool, queueArn: queue.arn });
     if (name === "consumer") await pool.warm();
     const source = own(
@@ -271,7 +276,17 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
   if ([messaging.deadLetters, messaging.undelivered].some((queue) => messaging.oldestIn(queue))) {
     await sweeper.run();
   }
-  if (settings.watch) own(functions.watch());
+  // A function warns of a handler that its types lack when it starts. If SNS drops all that the user
+  // sends, no notification would start it.
+  const startFilteredSubscribers = () => {
+    for (const name of subscriberNames.filter((one) => app.subscribers[one]?.types)) {
+      const pool = pools.get(subscriberFunction(name));
+      // A failed start is reported with the first notification.
+      if (pool?.workers.every(({ hasEnded }) => hasEnded)) pool.warm().catch(() => {});
+    }
+  };
+  startFilteredSubscribers();
+  if (settings.watch) own(functions.watch(startFilteredSubscribers));
 
   let killed = 0;
   const running = cleanup.move();

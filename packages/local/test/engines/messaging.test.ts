@@ -2,6 +2,7 @@ import { PublishCommand } from "@aws-sdk/client-sns";
 import {
   ChangeMessageVisibilityBatchCommand,
   ChangeMessageVisibilityCommand,
+  ListQueueTagsCommand,
   type Message,
   ReceiveMessageCommand,
   SendMessageBatchCommand,
@@ -54,6 +55,34 @@ test("a message holds all of Unicode, and a subscriber gets SNS's envelope", asy
   const { MessageId } = await clients.sns.send(publish);
   const [{ Body = "" } = {}] = await receive(messaging.notifications);
   expect(JSON.parse(Body)).toMatchObject({ MessageId, Message: "𠮷" });
+});
+
+test("types follow the configuration after a restart, and a stored subscriber keeps its name", async () => {
+  const directory = await testDirectory();
+  const subscribers = { Mail: { types: ["𠮷.paid"] } };
+  const publish = ({ clients, messaging }: Awaited<ReturnType<typeof start>>, type: string) => {
+    const MessageAttributes = { event_type: { DataType: "String", StringValue: type } };
+    const input = { TopicArn: messaging.topicArn, Message: type, MessageAttributes };
+    return clients.sns.send(new PublishCommand(input));
+  };
+  const first = await start({ directory, subscribers });
+  for (const type of ["%F0%A0%AE%B7.paid", "dropped"]) await publish(first, type);
+  await first.messaging.stop();
+
+  const renamed = { Mail: { shownAs: "Post" }, Added: { shownAs: "Stock" } };
+  const second = await start({ directory, subscribers: renamed });
+  await publish(second, "passes");
+  const [mail = second.messaging.events, added] = Object.values(second.messaging.subscriberQueues);
+  const received = bodies(await second.receive(mail)).map((body = "") => JSON.parse(body).Message);
+  expect(received).toEqual(["%F0%A0%AE%B7.paid", "passes"]);
+  const tagsOf = async (queue?: Queue) =>
+    (await second.clients.sqs.send(new ListQueueTagsCommand({ QueueUrl: queue?.url }))).Tags;
+  expect(await tagsOf(mail)).toEqual({
+    "todoke:subscriber": "Mail",
+    "todoke:inbox": "MailInbox",
+    "todoke:timeout": "30",
+  });
+  expect(await tagsOf(added)).toMatchObject({ "todoke:name": "Stock" });
 });
 
 test("a removed subscriber gets no more notifications", async () => {

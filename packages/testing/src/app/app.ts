@@ -38,3 +38,14 @@ export const stepsApp = {
   consumer: { module: steps, export: "consumer" },
   subscribers: { Stepper: { module: steps, export: "stepper" } },
 } satisfies App;
+
+const choosy = appFile("choosy.ts");
+
+/** Mail handles only orders, and fails on ids that begin with "bounces". Audit gets only "counted". */
+export const choosyApp = {
+  ...app,
+  subscribers: {
+    Mail: { module: choosy, export: "mail" },
+    Audit: { module: choosy, export: "audit", types: ["counted"] },
+  },
+} satisfies App;

@@ -30,7 +30,12 @@ import {
   readQueue,
 } from "./queues.ts";
 import type { DeployedComponent } from "./stage.ts";
-import { checkSubscription, findSubscribers, type Subscriber } from "./subscribers.ts";
+import {
+  checkHandlers,
+  checkSubscription,
+  findSubscribers,
+  type Subscriber,
+} from "./subscribers.ts";
 import { describeCheck } from "./system.ts";
 import { checkTable } from "./tables.ts";
 
@@ -177,7 +182,13 @@ async function checkSubscriber(
         checkConcurrency(name, lambda),
         probeReader(name, found, { queueUrl }, clients).then(async ({ findings, answer }) =>
           // Another handler may need less time.
-          answer ? [...checkTimeout(await readFunction(name, lambda)), ...findings] : findings,
+          answer
+            ? [
+                ...checkTimeout(await readFunction(name, lambda)),
+                ...checkHandlers(subscription, answer.handlers),
+                ...findings,
+              ]
+            : findings,
         ),
       );
     }),

@@ -3,8 +3,17 @@ import { ListQueueTagsCommand } from "@aws-sdk/client-sqs";
 import { listSubscriptions, type Subscription } from "@todoke/api/base/subscriptions";
 import { kinds } from "@todoke/core/ops/kinds";
 import { opsTableOf, queryOpsRows } from "@todoke/core/ops/store";
+import { typesOfFilter, typesTagOf } from "@todoke/core/subscriber/filter";
 import type { Clients } from "./clients.ts";
-import { type Findings, failure, isMissing, ok, REDEPLOY, warning } from "./finding.ts";
+import {
+  type Finding,
+  type Findings,
+  failure,
+  isMissing,
+  ok,
+  REDEPLOY,
+  warning,
+} from "./finding.ts";
 import { queueName } from "./queues.ts";
 import type { DeployedComponent } from "./stage.ts";
 
@@ -53,7 +62,7 @@ export async function findSubscribers(
 }
 
 export async function checkSubscription(
-  { subscriptionArn: SubscriptionArn }: Subscription,
+  { subscriptionArn: SubscriptionArn, typesTag }: Subscription,
   undelivered: string,
   sns: SNSClient,
 ): Promise<Findings> {
@@ -70,11 +79,37 @@ export async function checkSubscription(
         "With raw delivery, SNS drops the subject, and refuses more than ten attributes.",
         "Turn raw delivery off.",
       ),
-    Object.keys(JSON.parse(Attributes.FilterPolicy || "{}")).length > 0 &&
-      warning(
-        "SNS drops what its filter policy does not match.",
-        "Remove it, unless you want that.",
-      ),
+    checkFilter(Attributes, typesTag),
     ok("What SNS cannot deliver is stored as undelivered."),
+  ];
+}
+
+function checkFilter(
+  attributes: Readonly<Record<string, string>>,
+  typesTag: string | undefined,
+): Finding | undefined {
+  const keys = Object.keys(JSON.parse(attributes.FilterPolicy || "{}"));
+  if (typesTag === undefined) {
+    if (keys.length === 0) return undefined;
+    return warning(
+      "SNS drops what its filter policy does not match.",
+      "Remove it, or use types in subscribe, unless you want that.",
+    );
+  }
+  const types = typesOfFilter(attributes);
+  if (keys.length === 1 && types && typesTagOf(types) === typesTag) return undefined;
+  return warning("Its filter policy differs from its types.", REDEPLOY);
+}
+
+/** @param handlers from the function's answer to a probe */
+export function checkHandlers({ types }: Subscription, handlers: unknown): Findings {
+  if (types === undefined || !Array.isArray(handlers)) return [];
+  const missing = handlers.filter((type) => !types.includes(type));
+  return [
+    missing.length > 0 &&
+      warning(
+        `It has handlers for types that SNS does not deliver to it: ${missing.join(", ")}.`,
+        "Add them to types in subscribe, and replay the events that it has missed.",
+      ),
   ];
 }

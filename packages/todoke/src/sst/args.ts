@@ -268,6 +268,20 @@ export interface TodokeDashboardArgs {
 
 export interface TodokeSubscriberArgs extends ReaderArgs {
   /**
+   * The event types that it gets, from 1 to 150. They become the subscription's filter policy, so
+   * SNS drops all others before they reach its queue.
+   *
+   * SNS can take 15 minutes to apply a change. Add a type that long before the subscriber needs it.
+   *
+   * @default All types.
+   * @example
+   *
+   * ```ts
+   * invoices.subscribe("Mail", { handler: "src/mail.handler", types: ["invoice.paid"] });
+   * ```
+   */
+  types?: readonly string[] | undefined;
+  /**
    * The DynamoDB tables that the subscriber reads, or writes to with `once`.
    *
    * @default `[]`

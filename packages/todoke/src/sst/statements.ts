@@ -29,6 +29,8 @@ export interface Operated {
   readonly consumer: Target;
   readonly mapping: Target;
   readonly subscribers: readonly { readonly queue: Target; readonly inbox: Target }[];
+  /** Whether a subscriber has `types`. */
+  readonly hasFilters?: boolean;
 }
 
 interface Grant {
@@ -113,7 +115,7 @@ export const subscriberStatements = ({
   ]);
 
 /** For the overview and operators' actions. The API starts a job, and the sweeper function continues it. */
-function actionGrants(own: Resources, { consumer, mapping }: Operated): Grant[] {
+function actionGrants(own: Resources, { consumer, mapping, hasFilters }: Operated): Grant[] {
   const { inbox, ops, deadLetters, queue, topic } = own;
   // Any queue of the account may subscribe to the topic, and the dashboard shows its backlog.
   const anyQueue = { arn: queue.arn.replace(/[^:]+$/, "*") };
@@ -142,6 +144,8 @@ function actionGrants(own: Resources, { consumer, mapping }: Operated): Grant[] 
       ],
     },
     sns(["Publish", "GetTopicAttributes", "ListSubscriptionsByTopic"], topic),
+    // A subscription's ARN is that of its topic with one more part.
+    ...(hasFilters ? [sns(["GetSubscriptionAttributes"], topic, { arn: `${topic.arn}:*` })] : []),
     lambda(["GetFunctionConfiguration", "InvokeFunction"], consumer),
     lambda(["GetEventSourceMapping", "UpdateEventSourceMapping"], mapping),
     // CloudWatch has no permission for single metrics.

@@ -2,6 +2,7 @@ import { limits } from "@todoke/core/base/limits";
 import { ownTables, subscriberInbox } from "@todoke/core/dynamodb/tables";
 import { kinds } from "@todoke/core/ops/kinds";
 import { deliveryOf, hasQuickRetries } from "@todoke/core/subscriber/delivery";
+import { filterPolicyOf, typesTagOf, typesVariableOf } from "@todoke/core/subscriber/filter";
 import type { AlertSettings } from "@todoke/functions/alerts/settings";
 import { type Alarms, createAlarms } from "./alarms.ts";
 import type {
@@ -361,7 +362,7 @@ export class Todoke extends $util.ComponentResource {
    * Other kinds of subscribers use `topic`.
    *
    * @param name The name of the subscriber.
-   * @param args The function, its tables, its timeout and its retries.
+   * @param args The function, its event types, its tables, its timeout and its retries.
    *
    * @example
    *
@@ -376,12 +377,14 @@ export class Todoke extends $util.ComponentResource {
       timeout,
       maxAttempts,
       quickRetries,
+      types: _,
       inbox: given,
       ...rest
     } = args;
     const { queue: queueTransform, inbox: inboxTransform, ...transform } = args.transform ?? {};
     const options = checkSubscriber(name, args);
     const delivery = deliveryOf(options);
+    const { types } = options;
     const child = { parent: this };
     const { ops, undelivered, sweeper, api } = this.nodes;
     // Not a child of this component, so that SST declares it in `Resource`.
@@ -392,13 +395,14 @@ export class Todoke extends $util.ComponentResource {
         fifo: this.topic.nodes.topic.fifoTopic.apply((fifo = false) => fifo),
         visibilityTimeout: `${delivery.visibilitySeconds} seconds`,
         dlq: { queue: undelivered.arn, retry: delivery.maxAttempts },
-        // The dashboard reads the subscriber's name, inbox and timeout from the tags. Sweeper and API
-        // may send to the queues that name their Ops table.
+        // The dashboard reads the subscriber's name, inbox and timeout from the tags, and whether it
+        // has a filter. Sweeper and API may send to the queues that name their Ops table.
         tags: {
           "todoke:subscriber": name,
           "todoke:inbox": inbox.name,
           "todoke:ops": ops.name,
           ...(timeout && { "todoke:timeout": String(delivery.timeoutSeconds) }),
+          ...(types && { "todoke:types": typesTagOf(types) }),
         },
         transform: queueTransform,
       },
@@ -420,11 +424,12 @@ export class Todoke extends $util.ComponentResource {
         protocol: "sqs",
         endpoint: queue.arn,
         redrivePolicy: $jsonStringify({ deadLetterTargetArn: undelivered.arn }),
+        ...(types && { filterPolicy: filterPolicyOf(types) }),
       },
       { ...child, dependsOn: [policy, this.undeliveredPolicy] },
     );
     this.subscriptions.push(subscription);
-    this.subscriberStorage.push({ queue, inbox });
+    this.subscriberStorage.push({ queue, inbox, hasTypes: types !== undefined });
 
     // The sweeper and the API already exist, with their roles and variables. So a policy on the
     // inbox gives them access, and an item in Ops names it.
@@ -456,6 +461,9 @@ export class Todoke extends $util.ComponentResource {
           ...links,
           TODOKE_COMPONENT: this.component,
           TODOKE_QUEUE_URL: this.queue.url,
+          ...(types && {
+            TODOKE_TYPES: inbox.name.apply((table) => typesVariableOf(table, types)),
+          }),
           TODOKE_RETRIES: retriesOf(queue, (receives) =>
             hasQuickRetries(options, this.quickRetries, receives),
           ),

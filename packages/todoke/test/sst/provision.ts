@@ -11,6 +11,7 @@ import {
   CreateTopicCommand,
   DeleteTopicCommand,
   ListSubscriptionsByTopicCommand,
+  SetSubscriptionAttributesCommand,
   SubscribeCommand,
   UnsubscribeCommand,
 } from "@aws-sdk/client-sns";
@@ -85,12 +86,23 @@ export async function provision(
     // An address stays unconfirmed, and gets nothing.
     if (!["sqs", "email"].includes(inputs.protocol)) continue;
     const { topic: TopicArn, protocol: Protocol, endpoint: Endpoint } = inputs;
-    const Attributes = asTexts({
+    const attributes = asTexts({
       RedrivePolicy: inputs.redrivePolicy,
       RawMessageDelivery: inputs.rawMessageDelivery,
-      FilterPolicy: inputs.filterPolicy,
+      FilterPolicy: inputs.filterPolicy ?? "{}",
     });
-    await sns.send(new SubscribeCommand({ TopicArn, Protocol, Endpoint, Attributes }));
+    // Subscribe fails for an existing subscription that has other attributes.
+    const { Subscriptions = [] } = await sns.send(
+      new ListSubscriptionsByTopicCommand({ TopicArn }),
+    );
+    const { SubscriptionArn } =
+      Subscriptions.find((one) => one.Endpoint === Endpoint) ??
+      (await sns.send(new SubscribeCommand({ TopicArn, Protocol, Endpoint })));
+    if (Protocol === "email") continue;
+    for (const [AttributeName, AttributeValue] of Object.entries(attributes)) {
+      const change = { SubscriptionArn, AttributeName, AttributeValue };
+      await sns.send(new SetSubscriptionAttributesCommand(change));
+    }
   }
 }
 

@@ -55,6 +55,7 @@ export const parts = {
       "local/test/system/reload.test.ts",
       "local/test/system/retries.test.ts",
       "local/test/system/start-and-stop.test.ts",
+      "local/test/system/types.test.ts",
       "orders/test/getting-started.test.ts",
       "postgres/test/batch-independence.test.ts",
       "postgres/test/clients.test.ts",

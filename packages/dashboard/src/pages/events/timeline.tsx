@@ -1,14 +1,14 @@
-import type { Delivery, EventDetail, RetryingEvent, Step } from "@todoke/api/contract";
-import { For, type JSX, Show } from "solid-js";
+import type { EventDetail, RetryingEvent, Step } from "@todoke/api/contract";
+import { createMemo, For, type JSX, on, Show } from "solid-js";
 import { api, ask, now, until } from "../../api/client.ts";
 import { createPolled } from "../../api/live.ts";
 import { Icon, type IconName } from "../../elements/icon.tsx";
 import { ProblemNote } from "../../elements/loaded.tsx";
 import { Moment } from "../../elements/values.tsx";
 import { deadLetterPath } from "../../rows/dead-letter-table.tsx";
-import { hasFailed, retryReasonText } from "../../rows/retrying-table.tsx";
 import { number, t } from "../../text/text.ts";
 import { JobLink } from "../activity/jobs.tsx";
+import { describeDelivery, isSkipped } from "./delivery.ts";
 
 /** One event from the event queue to each subscriber, and then its expiry. */
 export function Timeline(props: {
@@ -17,77 +17,62 @@ export function Timeline(props: {
 }): JSX.Element {
   const steps = () => props.detail.timeline;
   const isMarked = () => props.detail.receipt?.marked;
-  const wasSent = () =>
-    props.detail.event ? steps().some(({ kind }) => kind === "sent") : !isMarked();
-  return (
-    <ol class="timeline">
-      <Show when={isMarked()}>
-        <Item
-          icon="check"
-          tone="good"
-          title={t().event.marked}
-          at={props.detail.receipt?.recorded_at}
-        />
-      </Show>
-      <For each={steps().filter(({ kind }) => kind !== "expires")}>
-        {(step) => <StepItem step={step} />}
-      </For>
-      <Show when={wasSent()}>
-        <Deliveries eventId={props.detail.event_id} retries={props.retries} />
-      </Show>
-      <Show when={steps().find(({ kind }) => kind === "expires")}>
-        {(step) => <StepItem step={step()} />}
-      </Show>
-    </ol>
-  );
-}
-
-const deliveryTones: Readonly<Record<Delivery["state"], StepView["tone"]>> = {
-  handled: "good",
-  handling: "accent",
-  failed: "warn",
-  undelivered: "bad",
-  not_seen: "idle",
-  untracked: "idle",
-};
-
-/** The inbox cannot tell a failure from a wait on purpose, and a retry row can. */
-function describeDelivery(
-  { subscriber, state }: Delivery,
-  retries: readonly RetryingEvent[],
-): StepView {
-  const retry = retries.find(({ reader }) => reader === `subscriber:${subscriber}`);
-  if (retry && ["failed", "not_seen", "untracked"].includes(state)) {
-    const title = t().retrying.atSubscriber(subscriber);
-    const tone = hasFailed(retry) ? "warn" : "accent";
-    return { icon: "subscribers", tone, title, note: retryReasonText(retry) };
-  }
-  const words = t().event;
-  const title = words.delivery[state](subscriber);
-  return {
-    icon: "subscribers",
-    tone: deliveryTones[state],
-    title,
-    note: words.deliveryNote[state],
-  };
-}
-
-/** A request of its own, so that the rest of the page works while SNS is unavailable. */
-function Deliveries(props: { eventId: string; retries: readonly RetryingEvent[] }): JSX.Element {
-  const words = () => t().event;
-  const param = { event_id: encodeURIComponent(props.eventId) };
-  const deliveries = createPolled(`deliveries ${props.eventId}`, (signal) =>
-    ask(api.events[":event_id"].deliveries.$get({ param }, until(signal))),
-  );
+  const sentId = createMemo(() => {
+    const wasSent = props.detail.event ? steps().some(({ kind }) => kind === "sent") : !isMarked();
+    return wasSent ? props.detail.event_id : undefined;
+  });
+  // A request of its own, so that the rest of the page works while SNS is unavailable.
+  const deliveries = createMemo(on(sentId, (id) => (id ? pollDeliveries(id) : undefined)));
+  const skipping = () =>
+    (deliveries()?.data?.items ?? [])
+      .filter((one) => isSkipped(one, props.retries))
+      .map(({ subscriber }) => subscriber);
   return (
     <>
-      <For each={deliveries.data?.items}>
-        {(delivery) => (
+      <ol class="timeline">
+        <Show when={isMarked()}>
           <Item
-            {...describeDelivery(delivery, props.retries)}
-            at={delivery.at}
-            error={delivery.detail}
-          >
+            icon="check"
+            tone="good"
+            title={t().event.marked}
+            at={props.detail.receipt?.recorded_at}
+          />
+        </Show>
+        <For each={steps().filter(({ kind }) => kind !== "expires")}>
+          {(step) => <StepItem step={step} />}
+        </For>
+        <Show when={deliveries()}>
+          {(polled) => <Deliveries polled={polled()} retries={props.retries} />}
+        </Show>
+        <Show when={steps().find(({ kind }) => kind === "expires")}>
+          {(step) => <StepItem step={step()} />}
+        </Show>
+      </ol>
+      <Show when={skipping().length > 0}>
+        <p class="small quiet">{t().event.skipping(skipping())}</p>
+      </Show>
+    </>
+  );
+}
+
+function pollDeliveries(eventId: string) {
+  const param = { event_id: encodeURIComponent(eventId) };
+  return createPolled(`deliveries ${eventId}`, (signal) =>
+    ask(api.events[":event_id"].deliveries.$get({ param }, until(signal))),
+  );
+}
+
+function Deliveries(props: {
+  polled: ReturnType<typeof pollDeliveries>;
+  retries: readonly RetryingEvent[];
+}): JSX.Element {
+  const words = () => t().event;
+  const items = () => props.polled.data?.items;
+  return (
+    <>
+      <For each={items()?.filter((one) => !isSkipped(one, props.retries))}>
+        {(delivery) => (
+          <Item icon="subscribers" {...describeDelivery(delivery, props.retries)}>
             <Show when={delivery.message_id}>
               {(id) => (
                 <a class="small" href={deadLetterPath(id())}>
@@ -98,12 +83,12 @@ function Deliveries(props: { eventId: string; retries: readonly RetryingEvent[] 
           </Item>
         )}
       </For>
-      <Show when={deliveries.data?.items.length === 0}>
+      <Show when={items()?.length === 0}>
         <Item icon="subscribers" tone="idle" title={words().noSubscribers} />
       </Show>
-      <Show when={deliveries.error}>
+      <Show when={props.polled.error}>
         <Item icon="subscribers" tone="warn" title={t().frame.places.subscribers}>
-          <ProblemNote error={deliveries.error} onRetry={() => void deliveries.ask()} />
+          <ProblemNote error={props.polled.error} onRetry={() => void props.polled.ask()} />
         </Item>
       </Show>
     </>

@@ -119,6 +119,7 @@ export const words = {
       undelivered: (name: string) => `Undelivered to ${name}`,
       not_seen: (name: string) => `${name} has no record of it`,
       untracked: (name: string) => `${name}: no failure reported`,
+      added_later: (name: string) => `${name} was added after it was sent`,
     },
     deliveryNote: {
       handled: "",
@@ -126,9 +127,16 @@ export const words = {
       failed: "SQS redelivers it. After too many failures it becomes undelivered.",
       undelivered: "It is not sent again automatically.",
       not_seen:
-        "It may still be in the subscriber's queue, or the subscriber skips this type or subscribed later.",
+        "It may still be in the subscriber's queue. Or the subscriber did not take this type when it was sent.",
       untracked: "SNS does not confirm single deliveries to this subscriber.",
     },
+    notSeen: {
+      added_later: "It gets this event only if you replay it.",
+      types_unknown:
+        "It may skip this type. To read its types, the API's role needs sns:GetSubscriptionAttributes.",
+    },
+    skipping: (names: readonly string[]) =>
+      `${names.join(", ")} ${names.length === 1 ? "skips" : "skip"} this type.`,
     openUndelivered: "Open the undelivered notification",
     noSubscribers: "The topic has no subscribers",
     loadRow: "Load this row",

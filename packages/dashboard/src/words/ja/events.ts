@@ -119,15 +119,22 @@ export const words: typeof english = {
       undelivered: (name) => `${name} に未配信`,
       not_seen: (name) => `${name} に処理の記録なし`,
       untracked: (name) => `${name}：失敗の報告なし`,
+      added_later: (name) => `${name} は送信後に追加されました`,
     },
     deliveryNote: {
       handled: "",
       handling: "",
       failed: "SQS が再配信します。失敗が続くと未配信になります。",
       undelivered: "自動では再送されません。",
-      not_seen: "キューで処理待ちか、処理対象外の種別か、購読を始める前のイベントです。",
+      not_seen: "キューで処理待ちか、送信時にはこの種別が処理対象外でした。",
       untracked: "このサブスクライバーへの配信結果は、SNS から個別には取得できません。",
     },
+    notSeen: {
+      added_later: "このイベントを届けるには、リプレイが必要です。",
+      types_unknown:
+        "処理対象外の種別かもしれません。確認するには、API のロールに sns:GetSubscriptionAttributes が必要です。",
+    },
+    skipping: (names) => `この種別は ${names.join("、")} の処理対象外です。`,
     openUndelivered: "未配信の通知を開く",
     noSubscribers: "トピックにサブスクライバーがありません",
     loadRow: "この行を読み込む",

@@ -1,0 +1,39 @@
+import { GetSubscriptionAttributesCommand } from "@aws-sdk/client-sns";
+import { errorName } from "@todoke/core/base/errors";
+import { typesOfFilter } from "@todoke/core/subscriber/filter";
+import type { OperationsContext } from "./context.ts";
+
+export interface Filter {
+  /** The event types that its filter lets through. Undefined if no filter is known. */
+  readonly types?: readonly string[] | undefined;
+  /** It has `types`, but the app's own role does not allow reading them. */
+  readonly isFilterDenied?: boolean | undefined;
+}
+
+/** Every open page lists the subscribers every few seconds. */
+const CACHE_MILLISECONDS = 60_000;
+const cache = new Map<string, { readAt: number; filter: Filter }>();
+
+/**
+ * Asks SNS, because an app's `$transform` or a change in AWS's console can replace the filter.
+ *
+ * @throws a transient error: the subscriber must not appear to get every type meanwhile
+ */
+export async function readFilter(
+  SubscriptionArn: string,
+  { sns, clock }: Pick<OperationsContext, "sns" | "clock">,
+): Promise<Filter> {
+  const cached = cache.get(SubscriptionArn);
+  if (cached && clock() - cached.readAt < CACHE_MILLISECONDS) return cached.filter;
+  const filter = await sns.send(new GetSubscriptionAttributesCommand({ SubscriptionArn })).then(
+    ({ Attributes = {} }): Filter => ({ types: typesOfFilter(Attributes) }),
+    (error: unknown): Filter => {
+      if (/Authorization|AccessDenied/.test(errorName(error))) return { isFilterDenied: true };
+      // A deploy has just removed the subscriber.
+      if (/NotFound/.test(errorName(error))) return {};
+      throw error;
+    },
+  );
+  cache.set(SubscriptionArn, { readAt: clock(), filter });
+  return filter;
+}

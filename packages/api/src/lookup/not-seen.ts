@@ -1,0 +1,53 @@
+// Why a subscriber's inbox has no row for an event. A subscriber stores nothing for an event that it
+// skips, so that it can still handle that event later.
+import { GetQueueAttributesCommand } from "@aws-sdk/client-sqs";
+import { kinds } from "@todoke/core/ops/kinds";
+import { getOpsRow } from "@todoke/core/ops/store";
+import { REPEAT_MILLISECONDS } from "@todoke/core/telemetry/progress";
+import type { ApiContext } from "../base/context.ts";
+import type { Subscription } from "../base/subscriptions.ts";
+import type * as c from "../contract.ts";
+
+export interface PublishedEvent {
+  readonly type: string;
+  /** Epoch milliseconds. */
+  readonly recordedAt: number;
+  /** When it was last published, in epoch milliseconds. NaN if it is pending, or that is unknown. */
+  readonly sentAt: number;
+}
+
+/** @returns undefined if no reason is known, as for a notification that is still in the queue */
+export async function whyNotSeen(
+  event: PublishedEvent,
+  subscription: Subscription,
+  context: ApiContext,
+): Promise<c.Delivery["reason"]> {
+  if (subscription.types?.includes(event.type) === false) return "not_in_types";
+  const [hasNoHandler, createdAt] = await Promise.all([
+    lacksHandler(event, subscription, context),
+    readCreationTime(subscription, context),
+  ]);
+  if (hasNoHandler) return "no_handler";
+  if (createdAt > event.sentAt) return "added_later";
+  return subscription.isFilterDenied ? "types_unknown" : undefined;
+}
+
+async function lacksHandler(
+  { type, recordedAt }: PublishedEvent,
+  { endpoint }: Subscription,
+  context: ApiContext,
+): Promise<boolean> {
+  const report = await getOpsRow(kinds.subscriberProgress.row(endpoint), context);
+  const { handlers, handlers_at = 0 } = report ?? {};
+  // An older report may be from older code. A deploy that adds the handler and cannot start reports
+  // nothing, and its notification waits in the queue. That must not look like a skip.
+  const isCurrent = handlers_at >= recordedAt - REPEAT_MILLISECONDS;
+  return isCurrent && handlers?.includes(type) === false;
+}
+
+/** @returns epoch milliseconds, or NaN if SQS does not answer. The other evidence is still useful. */
+const readCreationTime = ({ queueUrl: QueueUrl }: Subscription, { sqs }: ApiContext) =>
+  sqs.send(new GetQueueAttributesCommand({ QueueUrl, AttributeNames: ["CreatedTimestamp"] })).then(
+    ({ Attributes }) => Number(Attributes?.CreatedTimestamp) * 1_000,
+    () => Number.NaN,
+  );

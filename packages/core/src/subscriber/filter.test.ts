@@ -1,0 +1,54 @@
+import { expect, test } from "vitest";
+import {
+  filterPolicyOf,
+  isFilteredOut,
+  readTypes,
+  typesOfFilter,
+  typesVariableOf,
+} from "./filter.ts";
+
+const many = (count: number) => Array.from({ length: count }, (_, index) => `type.${index}`);
+
+test("types are sorted, and each counts once", () => {
+  expect(readTypes(["b", "a", "b"])).toEqual(["a", "b"]);
+  expect(readTypes([...many(150), "type.0"])).toHaveLength(150);
+  expect(readTypes(undefined)).toBeUndefined();
+});
+
+test.each([
+  ["order.paid", /^types is not a list/],
+  [null, /^types is not a list/],
+  [[], /^types is empty.*leave types out/],
+  [["a", { type: "b" }], /^types\[1\] is not a text/],
+  [[""], /^types\[0\] is empty/],
+  [["a\n"], /^types\[0\] holds the control character/],
+  [["order.*"], /no wildcards/],
+  [many(151), /151 event types, and SNS allows 150/],
+])("wrong types are refused: %#", (types, message) => {
+  expect(readTypes(types)).toMatch(message);
+});
+
+test("the filter has the types as they are published, and is read back as they were written", () => {
+  const types = ["50%.off", "注文.確定", "𠮷.paid"];
+  const FilterPolicy = filterPolicyOf(types);
+  expect(FilterPolicy).toBe('{"event_type":["50%25.off","注文.確定","%F0%A0%AE%B7.paid"]}');
+  expect(typesOfFilter({ FilterPolicy })).toEqual(types);
+});
+
+test.each([
+  {},
+  { FilterPolicy: "{}" },
+  { FilterPolicy: '{"event_type":["a",{"prefix":"b"}]}' },
+  { FilterPolicy: '{"event_type":["a"]}', FilterPolicyScope: "MessageBody" },
+])("%j does not say which types pass", (attributes) => {
+  expect(typesOfFilter(attributes)).toBeUndefined();
+});
+
+test("the function's variable knows 150 long types, in a third of Lambda's 4 KB", () => {
+  const types = many(150).map((type) => type.repeat(10));
+  const variable = typesVariableOf("MailInbox", types);
+  expect(variable).toHaveLength(1_359);
+  expect(types.some((type) => isFilteredOut(type, "MailInbox", variable))).toBe(false);
+  expect(isFilteredOut("other", "MailInbox", variable)).toBe(true);
+  expect(isFilteredOut("other", "MailInbox", undefined)).toBe(false);
+});

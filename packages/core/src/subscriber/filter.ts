@@ -1,0 +1,73 @@
+// A subscriber's `types`, as the filter policy of its SNS subscription. The component, the local
+// system, the subscriber's function and the API all use this.
+import { unescape as percentDecode } from "node:querystring";
+import { isJsonObject, parseJson } from "../base/json.ts";
+import { lineFault } from "../base/text.ts";
+import { asAttribute } from "../definition/notification.ts";
+import { sha256Hex } from "../messages/fingerprint.ts";
+
+/** @see https://docs.aws.amazon.com/sns/latest/dg/subscription-filter-policy-constraints.html */
+const MAX_TYPES = 150;
+
+/**
+ * Checks the argument of `subscribe`. SNS accepts a filter that matches nothing, and then drops
+ * every notification without an error.
+ *
+ * @returns the types, sorted and each once, or an error message
+ */
+export function readTypes(types: unknown): readonly string[] | undefined | string {
+  if (types === undefined) return undefined;
+  const example = 'Use a list of event types, such as ["invoice.paid"].';
+  if (!Array.isArray(types)) return `types is not a list. ${example}`;
+  if (types.length === 0) return "types is empty. Name an event type, or leave types out for all.";
+  for (const [index, type] of types.entries()) {
+    if (typeof type !== "string") return `types[${index}] is not a text. ${example}`;
+    const fault = type === "" ? "is empty" : lineFault(type);
+    if (fault) return `types[${index}] ${fault}. ${example}`;
+    // `ignore` of the consumer takes such patterns.
+    if (type === "*" || type.endsWith(".*"))
+      return `types[${index}] is "${type}", but types has no wildcards. Name each event type.`;
+  }
+  // Sorted, so that another order in the configuration changes no resource.
+  const sorted = [...new Set<string>(types)].sort();
+  if (sorted.length <= MAX_TYPES) return sorted;
+  return `types has ${sorted.length} event types, and SNS allows ${MAX_TYPES} in a filter. Use two subscribers, or leave types out for all.`;
+}
+
+/** SNS compares with the attribute as it was published. */
+export const filterPolicyOf = (types: readonly string[]): string =>
+  JSON.stringify({ event_type: types.map(asAttribute) });
+
+/**
+ * @param attributes of a subscription
+ * @returns the only types that pass its filter, or undefined if the filter does not list them
+ */
+export function typesOfFilter(
+  attributes: Readonly<Record<string, string>>,
+): readonly string[] | undefined {
+  if (attributes.FilterPolicyScope === "MessageBody") return undefined;
+  const policy = parseJson(attributes.FilterPolicy ?? "");
+  const values = isJsonObject(policy) ? policy.event_type : undefined;
+  // An app's `$transform` can set any filter, such as one with a prefix.
+  if (!Array.isArray(values) || !values.every((one) => typeof one === "string")) return undefined;
+  return values.map((one) => percentDecode(one)).sort();
+}
+
+const shortHash = (text: string): string => sha256Hex(text).slice(0, 8);
+
+/** The value of the queue's tag `todoke:types`. A tag cannot hold the list, or every character. */
+export const typesTagOf = (types: readonly string[]): string => shortHash(JSON.stringify(types));
+
+/**
+ * The function's `TODOKE_TYPES`. It has hashes, because all variables together may have 4 KB.
+ *
+ * @param inbox its deployed name. It tells which subscriber is meant, if one file creates several.
+ */
+export const typesVariableOf = (inbox: string, types: readonly string[]): string =>
+  [inbox, ...types.map(shortHash)].join(" ");
+
+/** @param variable undefined without a filter */
+export function isFilteredOut(type: string, inbox: string, variable = ""): boolean {
+  const [filteredInbox, ...hashes] = variable.split(" ");
+  return hashes.length > 0 && inbox === filteredInbox && !hashes.includes(shortHash(type));
+}
