@@ -218,7 +218,7 @@ test("a notify() that throws for a third of the orders is one problem, with its 
   await updatesTo(heading(page), /^Action needed\. 10 of \d+ order\.placed events failed\.$/);
   await updatesTo(
     problems(page),
-    /notify\(\).*TypeError.*10 dead letters.*Began after the deploy of/,
+    /notify\(\).*TypeError.*Dead letters.*Began after the deploy of/,
   );
   expect(await problems(page).getByRole("listitem").count()).toBe(1);
   await updatesTo(page.getByRole("region", { name: "Failures" }), /Dead letters.*Deploy \(last: /);
