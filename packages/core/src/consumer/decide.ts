@@ -240,7 +240,12 @@ function plannerOf(
     const content = compare(reads, readsLater);
     const event = { eventId, notification, ...content, digest: storedDigest ?? content.digest };
     const row = newRow(event, reading.message.envelope, arrival);
-    const plan = recorder.plan(row, business, type.keepForever, guards);
+    const plan = recorder.plan(
+      sqlWrite ? { ...row, wrote_more: true } : row,
+      business,
+      type.keepForever,
+      guards,
+    );
     if ("reason" in plan) return refused(plan);
     const { warnings, ...transaction } = plan;
     return {

@@ -55,6 +55,8 @@ export const Inbox = new Entity({
     },
     /** The keys of its business rows, so that the API can show them without the definition. */
     wrote: { type: "any" },
+    /** It wrote rows that `wrote` lacks: in Postgres, or in a table whose key is not known. */
+    wrote_more: { type: "boolean" },
     /** The row gets no TTL: `keepForever` is set, or the transaction had no room for a receipt. */
     keep: { type: "boolean" },
     ttl: { type: "number" },

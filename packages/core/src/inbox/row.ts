@@ -62,6 +62,8 @@ export interface InboxRow {
     readonly trace_id: string | undefined;
   };
   readonly wrote: readonly WrittenRow[];
+  /** It also wrote rows whose keys are not stored. */
+  readonly wrote_more?: true;
   readonly keep: boolean;
   readonly ttl: number | undefined;
   readonly pending_shard: string | undefined;
@@ -104,6 +106,7 @@ export function readRow(item: Item): InboxRow {
       trace_id: text(source.trace_id),
     },
     wrote: Array.isArray(row.wrote) ? row.wrote.filter(isWrittenRow) : [],
+    ...(row.wrote_more === true && { wrote_more: true }),
     // Another program's row is not in the timeline, so it never gets a receipt. It must stay.
     keep: row.keep === true || (row.shard === undefined && row.ttl === undefined),
     ttl: number(row.ttl),

@@ -65,6 +65,7 @@ export function planWrites(
       ...row,
       ...ENTITY_COLUMNS,
       ...(wrote.length > 0 && { wrote }),
+      ...(business.some(({ key }) => key === undefined) && { wrote_more: true }),
       ...(keep ? { keep } : row.no_notification && { ttl }),
     });
 
