@@ -5,6 +5,13 @@ import { roles } from "./caller.ts";
 export const Instant = z.iso.datetime().openapi({ example: "2026-05-20T00:00:00.000Z" });
 /** A time in a request. Normalised to the stored format, because times are compared as text. */
 export const Time = Instant.transform((time) => new Date(time).toISOString());
+export const IdIsGuessed = z
+  .boolean()
+  .optional()
+  .describe(
+    "`event_id` is only a field of the body that looks like an id. It may be a customer's.",
+  );
+
 export const Whole = z.number().int().nonnegative();
 
 /** The producer's id, unchanged. In a path it is percent-encoded. */

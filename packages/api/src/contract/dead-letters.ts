@@ -1,6 +1,6 @@
 import { z } from "@hono/zod-openapi";
 import { deadLetterKinds, deadLetterStatuses, historyActions } from "@todoke/core/dead-letters/row";
-import { Instant, nextCursor, PageQuery, Reason, Time, Whole } from "./common.ts";
+import { IdIsGuessed, Instant, nextCursor, PageQuery, Reason, Time, Whole } from "./common.ts";
 import { EventState } from "./events.ts";
 
 const DeadLetterReason = z.string().describe("docs/dead-letters.md lists the reasons.");
@@ -106,6 +106,7 @@ export const DeadLetter = z
       .string()
       .optional()
       .describe("If the event failed before its id was known, operators get an id from the body."),
+    event_id_guessed: IdIsGuessed,
     event_type: z.string().optional(),
     subscriber: z.string().optional(),
     state: EventState.optional().describe("Of the recorded event with this id, if there is one."),

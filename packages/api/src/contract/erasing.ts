@@ -1,5 +1,5 @@
 import { z } from "@hono/zod-openapi";
-import { Instant, nextCursor, Reason, Whole } from "./common.ts";
+import { IdIsGuessed, Instant, nextCursor, Reason, Whole } from "./common.ts";
 
 const Value = z
   .string()
@@ -31,6 +31,7 @@ export const ContentHit = z
         "`unfinished`: pending or open, so erasing needs `force`. `queued`: being redriven, so it cannot be erased yet. `retrying`: it can be erased, but its message may still be in SQS, and the next attempt then stores the text again. `erased`: only its event id is left.",
       ),
     event_id: z.string().optional(),
+    event_id_guessed: IdIsGuessed,
     at: Instant.optional(),
     excerpt: z.string().describe("The text around the value, in lower case."),
     in_event_id: z.boolean().describe("The event id holds the value, and an id stays."),

@@ -1,6 +1,15 @@
 import { z } from "@hono/zod-openapi";
 import { resolutions } from "@todoke/core/dead-letters/row";
-import { EventId, Instant, nextCursor, PageQuery, Reason, Time, Whole } from "./common.ts";
+import {
+  EventId,
+  IdIsGuessed,
+  Instant,
+  nextCursor,
+  PageQuery,
+  Reason,
+  Time,
+  Whole,
+} from "./common.ts";
 import { DeadLetterFilter, MessageIds } from "./dead-letters.ts";
 import { EventFilter, RepublishBody } from "./events.ts";
 import { ReplayEvents, SubscriberName } from "./replay.ts";
@@ -136,6 +145,7 @@ export type Job = z.infer<typeof Job>;
 export const JobResult = z
   .object({
     event_id: z.string().optional(),
+    event_id_guessed: IdIsGuessed,
     message_id: z.string().optional().describe("Of the dead letter."),
     outcome: JobOutcome,
     detail,

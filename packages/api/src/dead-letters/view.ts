@@ -2,7 +2,7 @@ import { inBatches } from "@todoke/core/base/batches";
 import { limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
 import { findDeadLetters } from "@todoke/core/dead-letters/copy-ids";
-import { bodyTtl, currentBody, type DeadLetterRow } from "@todoke/core/dead-letters/row";
+import { bodyTtl, currentBody, type DeadLetterRow, isGuess } from "@todoke/core/dead-letters/row";
 import { readMessages } from "@todoke/core/dead-letters/table";
 import { getReceipts } from "@todoke/core/inbox/receipt";
 import { deployBefore, listDeploys } from "../activity/deploys.ts";
@@ -69,6 +69,7 @@ export async function toDeadLetters(
       receive_count,
       version,
       event_id: idOf(row),
+      event_id_guessed: (isOperator && isGuess(row)) || undefined,
       detail: isOperator ? row.detail : undefined,
       corrected: row.corrected !== undefined,
       erased_at: row.erased_at,

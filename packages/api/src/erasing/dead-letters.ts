@@ -5,6 +5,7 @@ import {
   type DeadLetterRow,
   type DeadLetterStatus,
   type HistoryEntry,
+  isGuess,
   withHistory,
 } from "@todoke/core/dead-letters/row";
 import { readMessages, writesOf } from "@todoke/core/dead-letters/table";
@@ -58,7 +59,9 @@ function hitOf(
   );
   if (excerpt === undefined) return [];
   const in_event_id = !row.event_id_guessed && find(event_id) !== undefined;
-  return { kind, id, revision, event_id, at, excerpt, in_event_id, state: stateOf(row) };
+  const event_id_guessed = isGuess(row) || undefined;
+  const state = stateOf(row);
+  return { kind, id, revision, event_id, event_id_guessed, at, excerpt, in_event_id, state };
 }
 
 const textsOf = ({ body, messageAttributes }: QueueMessage): (string | undefined)[] => [

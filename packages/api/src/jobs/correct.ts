@@ -97,7 +97,7 @@ export async function correct(
   const detail = printable(fields.join(", "), 500) || undefined;
   const after: DeadLetterRow = {
     ...withHistory(row, { at, action: "corrected", actor, reason, detail, job_id }),
-    ...searchColumns(body),
+    ...searchColumns(body, row),
     corrected: stored.hash === row.original.hash ? undefined : stored,
     job: { id: job_id, action: "dead_letters.redrive", actor, at, outcome: "moved" },
   };

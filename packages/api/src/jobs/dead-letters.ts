@@ -140,7 +140,7 @@ async function restore(rows: Rows, worker: Worker): Promise<void> {
       ...row,
       status: "open",
       closed_at: undefined,
-      ...searchColumns(message.body),
+      ...searchColumns(message.body, row),
     } as const;
     return ["restored", withHistory(open, { ...entry, action: "restored" })];
   });

@@ -1,4 +1,5 @@
 import { findDeadLetters } from "@todoke/core/dead-letters/copy-ids";
+import { isGuess } from "@todoke/core/dead-letters/row";
 import { kinds } from "@todoke/core/ops/kinds";
 import { mayHaveGuessedId } from "@todoke/core/upgrades/queued-dead-letters";
 import { withoutAdvice } from "@todoke/core/upgrades/stored-errors";
@@ -122,7 +123,9 @@ async function withContent(
     const { reason = "", detail } =
       row?.history.findLast(({ action, job_id }) => action === "failed" && job_id === jobId) ?? {};
     const error = detail ? withoutAdvice(reason, detail) : result.error;
-    return { ...result, error, event_id: result.event_id ?? row?.event_id };
+    if (result.event_id !== undefined || row === undefined) return { ...result, error };
+    const { event_id, event_id_guessed, event_id_by_definition } = row;
+    return { ...result, error, event_id, event_id_guessed, event_id_by_definition };
   });
 }
 
@@ -137,8 +140,9 @@ function toResult(row: ResultRow, caller: Caller): c.JobResult {
     at,
   } = row;
   const forAll = { message_id, outcome, detail, other_job_id, at };
-  if (may(caller, "operator")) return { event_id, ...forAll, error };
   // An id that was taken from the body is payload.
-  const isGuessed = row.event_id_guessed ?? mayHaveGuessedId(message_id, outcome);
-  return { event_id: isGuessed ? undefined : event_id, ...forAll };
+  const isFromBody = row.event_id_guessed ?? mayHaveGuessedId(message_id, outcome);
+  if (!may(caller, "operator")) return { event_id: isFromBody ? undefined : event_id, ...forAll };
+  const event_id_guessed = isGuess({ ...row, event_id_guessed: isFromBody }) || undefined;
+  return { event_id, event_id_guessed, ...forAll, error };
 }

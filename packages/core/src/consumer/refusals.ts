@@ -165,11 +165,13 @@ async function sendDeadLetters(
 }
 
 function deadLetterOf(entry: Entry): DeadLetter[] {
-  const { record, body, occurrence, eventId, eventType } = entry;
+  const { record, body, occurrence, eventId, eventType, content } = entry;
   const refusal = refusalOf(entry);
   if (refusal === undefined) return [];
   const place = { record, body, ...(occurrence !== undefined && { occurrence }) };
-  return [{ ...place, eventId, eventType, reason: refusal.reason, detail: refusal.detail }];
+  const uncheckedId = content.kind === "refused" ? content.identified?.eventId : undefined;
+  const { reason, detail } = refusal;
+  return [{ ...place, eventId, uncheckedId, eventType, reason, detail }];
 }
 
 function refusalOf({ outcome, record }: Entry): Refusal | undefined {

@@ -12,6 +12,7 @@ import {
   type DeadLetterKind,
   type DeadLetterRow,
   type DeadLetterStatus,
+  type IdColumns,
   type JobResult,
   rowTtl,
   type StoredBody,
@@ -77,8 +78,14 @@ export const unpackMessage = (chunks: readonly Uint8Array[]): QueueMessage =>
   JSON.parse(gunzipSync(Buffer.concat(chunks)).toString("utf8"));
 
 /** The columns by which a search finds a body. */
-export function searchColumns(body: string): Pick<DeadLetterRow, "search_text" | "search_partial"> {
-  const text = searchableText(body);
+export function searchColumns(
+  body: string,
+  { event_id = "", event_id_guessed }: IdColumns,
+): Pick<DeadLetterRow, "search_text" | "search_partial"> {
+  const values = searchableText(body);
+  // Viewers search `search_id`, so an id from an unchecked body must be found here.
+  const id = event_id_guessed ? foldText(event_id) : "";
+  const text = values.includes(id) ? values : `${id}\n${values}`;
   return {
     search_text: text.slice(0, SEARCH_TEXT_LENGTH).toWellFormed(),
     search_partial: text.length > SEARCH_TEXT_LENGTH || undefined,
@@ -237,6 +244,7 @@ export function resultItem({ place, job, message_id, row }: Report): Item {
     message_id,
     event_id: row?.event_id,
     event_id_guessed: row?.event_id_guessed,
+    event_id_by_definition: row?.event_id_by_definition,
     error: job.outcome === "came_back" ? row?.error : undefined,
   };
   return opsItem(place, columns, Date.parse(job.at));

@@ -92,8 +92,10 @@ export interface DeadLetterRow {
   /** `detail` without ids and numbers. */
   readonly error?: string | undefined;
   readonly event_id?: string | undefined;
-  /** The id was taken from the body, so viewers must not see it. */
+  /** The id was taken from an unchecked body. It is payload: hidden from viewers, and erased. */
   readonly event_id_guessed: boolean;
+  /** With `event_id_guessed`: the definition's `eventId()` took it from there, so it is no guess. */
+  readonly event_id_by_definition?: true | undefined;
   readonly event_type?: string | undefined;
   readonly subscriber?: string | undefined;
   readonly version?: string | undefined;
@@ -123,6 +125,15 @@ export interface DeadLetterRow {
   /** Its latest changes of status or group, the oldest first. Rows of older versions have none. */
   readonly former?: readonly FormerListing[] | undefined;
 }
+
+export type IdColumns = Pick<
+  DeadLetterRow,
+  "event_id" | "event_id_guessed" | "event_id_by_definition"
+>;
+
+/** Whether the id is only a field of the body that looks like one. It may be a customer's. */
+export const isGuess = (row: IdColumns): boolean =>
+  row.event_id !== undefined && row.event_id_guessed && !row.event_id_by_definition;
 
 /** The columns that decide in which lists a dead letter is. */
 export type Listing = Pick<

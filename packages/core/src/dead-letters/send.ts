@@ -29,6 +29,8 @@ export interface DeadLetter extends EventInMessage, Refusal {
   /** Undefined if the event failed before they were known. */
   readonly eventId: string | undefined;
   readonly eventType: string | undefined;
+  /** What `eventId()` returns for a payload that the schema has refused. */
+  readonly uncheckedId?: string | undefined;
 }
 
 export interface DeadLetters {
@@ -199,13 +201,14 @@ export function rowOf(
 }
 
 function toFailure(deadLetter: DeadLetter, redriven: Rows, at: number): Failure {
-  const { record, reason, detail, eventId, eventType } = deadLetter;
+  const { record, reason, detail, eventId, uncheckedId, eventType } = deadLetter;
   return {
     ...rowOf(deadLetter, redriven),
     kind: "dead_letter",
     reason,
     detail,
     eventId,
+    uncheckedId,
     eventType,
     version,
     at,

@@ -1,5 +1,6 @@
 import { printable } from "../base/text.ts";
 import { isoTime, type TimeLeft } from "../base/time.ts";
+import { eventIdWarning } from "../definition/event-id.ts";
 import type { QueueMessage } from "../messages/attributes.ts";
 import { sha256Hex } from "../messages/fingerprint.ts";
 import { placeOfError } from "../upgrades/stored-errors.ts";
@@ -9,6 +10,7 @@ import {
   type DeadLetterKind,
   type DeadLetterRow,
   type HistoryEntry,
+  type IdColumns,
   withHistory,
   withResult,
 } from "./row.ts";
@@ -30,6 +32,8 @@ export interface Failure {
   readonly at: number;
   readonly detail?: string | undefined;
   readonly eventId?: string | undefined;
+  /** What `eventId()` returns for a payload that the schema has refused. */
+  readonly uncheckedId?: string | undefined;
   readonly eventType?: string | undefined;
   readonly subscriber?: string | undefined;
   readonly version?: string | undefined;
@@ -86,7 +90,10 @@ function newRow(failure: Failure, index: number, shard: number) {
   const { id, kind, message } = failure;
   const { stored, packed } = packMessage(message);
   const columns = failureColumns(failure);
-  const knownId = usableId(failure.eventId);
+  const idColumns = statedId(failure) ?? {
+    event_id: guessEventId(message),
+    event_id_guessed: true,
+  };
   const after: DeadLetterRow = {
     message_id: id,
     kind,
@@ -97,13 +104,12 @@ function newRow(failure: Failure, index: number, shard: number) {
     // group is redriven in its order.
     position: `${columns.failed_at} ${String(index).padStart(5, "0")} ${id}`,
     ...columns,
-    event_id: knownId ?? guessEventId(message),
-    event_id_guessed: knownId === undefined,
+    ...idColumns,
     source_message_id: failure.sourceMessageId,
     message_group_id: failure.messageGroupId,
     sent_at: columns.failed_at,
     original: stored,
-    ...searchColumns(message.body),
+    ...searchColumns(message.body, idColumns),
     history: [historyEntry(columns, failure)],
   };
   return { after, packed };
@@ -111,10 +117,22 @@ function newRow(failure: Failure, index: number, shard: number) {
 
 function failedAgain(row: DeadLetterRow, failure: Failure): DeadLetterRow {
   const columns = failureColumns({ ...failure, eventType: failure.eventType ?? row.event_type });
-  const event_id = usableId(failure.eventId);
-  const changed = { ...row, ...columns, ...(event_id && { event_id, event_id_guessed: false }) };
+  const stated = statedId(failure);
+  // The id of a valid payload is never replaced by that of an invalid one.
+  const keepsId = stated?.event_id_guessed && !row.event_id_guessed;
+  const changed = { ...row, ...columns, ...(!keepsId && stated) };
   const after = withHistory(changed, historyEntry(columns, failure));
   return failure.jobId === undefined ? after : withResult(after, "came_back", columns.reason);
+}
+
+/** @returns the id that the definition or the notification has given, if there is one */
+function statedId({ eventId, uncheckedId }: Failure): IdColumns | undefined {
+  const known = usableId(eventId);
+  if (known !== undefined) return { event_id: known, event_id_guessed: false };
+  const event_id = usableId(uncheckedId);
+  // `refund-undefined`: the field that eventId() reads is the one that the payload lacks.
+  if (event_id === undefined || eventIdWarning(event_id)) return undefined;
+  return { event_id, event_id_guessed: true, event_id_by_definition: true };
 }
 
 function failureColumns(failure: Failure) {

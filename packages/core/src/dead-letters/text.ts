@@ -44,7 +44,7 @@ export function searchableText(body: string): string {
   return foldText([...values].join("\n"));
 }
 
-/** Guesses the event id of a message that failed before `eventId()` ran. It is only shown. */
+/** Guesses the event id of a message for which `eventId()` gave none. It is shown as a guess. */
 export function guessEventId(message: QueueMessage): string | undefined {
   const attributes = { ApproximateReceiveCount: "1" };
   const unwrapped = unwrap({ ...message, messageId: "", eventSourceARN: "", attributes });

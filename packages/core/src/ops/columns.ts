@@ -231,6 +231,8 @@ export interface JobResultColumns extends AuditColumns {
   readonly copy_id?: string | undefined;
   /** `event_id` was taken from the body, so it is payload. */
   readonly event_id_guessed?: boolean | undefined;
+  /** The definition's `eventId()` took it from there, so it is no guess. */
+  readonly event_id_by_definition?: true | undefined;
   /** In place of `event_id`, if a replay has not sent the event. Its timeline then has no step. */
   readonly unsent_event_id?: string | undefined;
   /** With `came_back`. */

@@ -3,6 +3,7 @@ import { packMessage } from "@todoke/core/dead-letters/items";
 import {
   closed,
   type DeadLetterRow,
+  isGuess,
   type JobResult,
   withHistory,
   withResult,
@@ -101,6 +102,21 @@ test("a dead letter is stored as a row, a body and a count", async () => {
     },
   ]);
   expect(await bodyOf("m")).toBe("Tea");
+});
+
+test("the definition's id replaces a guess, but not the id of a valid payload", async () => {
+  const idOf = async () => {
+    const row = await read("m");
+    return [row?.event_id, row && isGuess(row)];
+  };
+  const message = messageOf('{"customerId":"C-1"}');
+  await store(failure("m", { message, uncheckedId: "refund-undefined" }));
+  expect(await idOf()).toEqual(["C-1", true]);
+  await store(failure("m", { sourceMessageId: "second", uncheckedId: "refund-1" }));
+  expect(await idOf()).toEqual(["refund-1", false]);
+  await store(failure("m", { sourceMessageId: "third", eventId: "refund-2" }));
+  await store(failure("m", { sourceMessageId: "fourth", uncheckedId: "refund-3" }));
+  expect(await read("m")).toMatchObject({ event_id: "refund-2", event_id_guessed: false });
 });
 
 test("only a new message of an open dead letter is a new failure", async () => {
