@@ -149,7 +149,7 @@ test("the list of retrying events waits five seconds per thousand rows", async (
 });
 
 test("a search is not repeated", async () => {
-  const { skip } = await watch("/search?text=C-7", "Search complete");
+  const { skip } = await watch("/search?text=C-7", "their whole id");
   expect((await skip(3_600_000)).asked.toSorted()).toEqual(["/me", "/overview?counts=cached"]);
 });
 

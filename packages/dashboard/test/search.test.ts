@@ -14,12 +14,12 @@ async function search(page: Page, text: string) {
   return page.getByRole("main");
 }
 
-test("an order that still waits in the queue is not recorded yet, and 214 messages wait", async () => {
+test("an order that still waits in the queue is not called missing, and 214 messages wait", async () => {
   await system.consumer.pause();
   await send(Array.from({ length: 214 }, () => order("10532")));
   const page = await open("/system");
   const main = await search(page, "order 10532");
-  await says(main, "Not recorded yet 214 messages are still waiting in the event queue");
+  await says(main, /Not searched 214 messages in the event queue.*No match in what could be/);
   expect(await textOf(main)).not.toContain("Nothing was found");
 
   system.consumer.resume();
@@ -39,8 +39,8 @@ test("a viewer is told that bodies were not searched, and sees the stage on a ph
   await page.reload();
   await says(page.getByRole("banner"), "Stage: local");
   const main = await search(page, "order 20999");
-  await says(main, /Bodies were not searched for your role.*Ask an operator.*3 messages/);
-  expect(await textOf(main)).not.toContain("Not recorded yet");
+  await says(main, /Searched the ids.*viewers search only ids.*3 messages.*Ask an operator/);
+  expect(await textOf(main)).not.toContain("Nothing was found");
 });
 
 test("a dead letter is found while a colleague has the dead letters open", async () => {
@@ -54,7 +54,7 @@ test("a dead letter is found while a colleague has the dead letters open", async
       colleague.reload(),
       act("POST", "/dead-letters/look", {}),
     ]);
-    await says(main, new RegExp(`${text}.*Search complete.*1 in total.*10600`));
+    await says(main, new RegExp(`${text}.*need their whole id.*1 in total.*10600`));
   }
   await says(colleague.getByRole("main"), "10600");
 });
@@ -108,11 +108,15 @@ test("first hits appear before the search ends, and it continues after an error"
   const laterSteps = /search\/events.*cursor/;
   await page.route(laterSteps, (route) => route.abort());
   const main = await search(page, "K-4711");
-  await says(main, /Searched so far: 3\d events.*1\+ in total.*Sent 000/);
+  await says(
+    main,
+    /not finished. Searched so far: 3\d events.*The remaining events.*1\+ in total.*Sent 000/,
+  );
   await page.getByRole("progressbar").waitFor();
   await page.unroute(laterSteps);
   await page.getByRole("alert").getByRole("button", { name: "Try again" }).click();
-  await says(main, /Search complete: 450 events.* 5 in total/);
+  await says(main, /Searched 450 events.* 5 in total/);
+  expect(await textOf(main)).not.toContain("Not searched");
   expect(await exportCsv(page)).toHaveLength(6);
 });
 

@@ -5,6 +5,7 @@ import { createAccess, createToken } from "@todoke/api/http/access";
 import { createApi } from "@todoke/api/http/app";
 import type { SenderDatabase } from "@todoke/core/consumer/commits";
 import type { BatchResult } from "@todoke/core/consumer/result";
+import type { Tables } from "@todoke/core/dynamodb/tables";
 import type { QueueRecord } from "@todoke/core/messages/message";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
 import { wirePublishing } from "@todoke/core/wiring/publishing";
@@ -17,11 +18,12 @@ import { startWorld } from "./world.ts";
 export interface ApiWorldOptions {
   readonly fifo?: boolean;
   readonly database?: SenderDatabase;
+  readonly tables?: Tables;
 }
 
 /** Starts the API and a consumer on real engines behind the gateway, with a token for each role. */
-export async function startApiWorld({ fifo = false, database }: ApiWorldOptions = {}) {
-  const world = await startWorld({ fifo, checksConsumer: true });
+export async function startApiWorld({ fifo = false, database, tables }: ApiWorldOptions = {}) {
+  const world = await startWorld({ fifo, checksConsumer: true, ...(tables && { tables }) });
   const { messaging, gateway } = world;
   // `sleep` advances the clock instead of waiting, and runs the test's `meanwhile`.
   const time = { ahead: 0, meanwhile: async (): Promise<unknown> => undefined };

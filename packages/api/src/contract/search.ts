@@ -13,6 +13,9 @@ export const Found = z
       .describe("At most 50, by id, beginning of the id, or key of a business row."),
     exact: z.boolean().describe("The first event's id is exactly the text."),
     expired: z.array(Receipt).describe("Recorded events whose inbox row has expired."),
+    superseded: z
+      .array(Receipt)
+      .describe("Events that `unlessSuperseded` has skipped, at `recorded_at`."),
     letters: z
       .array(DeadLetter)
       .describe("Open dead letters and undelivered notifications with this event id."),
@@ -34,7 +37,22 @@ const progress = {
   next_cursor: nextCursor,
 };
 
-export const EventHits = z.object({ items: z.array(Event), ...progress }).openapi("EventHits");
+const Unsearched = z
+  .object({
+    no_notification: Whole.describe("Without a notification, so their content is not stored."),
+    keys_missing: Whole.describe(
+      "They wrote to Postgres, or to a table whose key is not known. Those keys are not stored.",
+    ),
+    erased: Whole.describe("Only their ids are left."),
+  })
+  .describe(
+    "This step's events that did not match, but may concern the text. For operators: viewers search only ids.",
+  );
+export type Unsearched = z.infer<typeof Unsearched>;
+
+export const EventHits = z
+  .object({ items: z.array(Event), unsearched: Unsearched.optional(), ...progress })
+  .openapi("EventHits");
 export type EventHits = z.infer<typeof EventHits>;
 
 export const DeadLetterHits = z

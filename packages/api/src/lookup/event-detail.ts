@@ -99,10 +99,13 @@ export async function viewBusinessRow(
   return readBusinessRow(written, context);
 }
 
-function nameOf({ table, key }: WrittenRow): c.BusinessRow {
+const nameOf = (row: WrittenRow): c.BusinessRow => ({ table: row.table, key: keyText(row) });
+
+/** A key as the page shows it, and as search finds it. */
+export function keyText({ key }: WrittenRow): string {
   // DynamoDB returns the attributes of a key in any order.
   const names = Object.keys(key).toSorted();
-  return { table, key: names.map((name) => String(key[name])).join(" / ") };
+  return names.map((name) => String(key[name])).join(" / ");
 }
 
 async function readBusinessRow(

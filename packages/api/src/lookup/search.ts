@@ -1,6 +1,8 @@
 import { GetItemCommand, QueryCommand } from "@aws-sdk/client-dynamodb";
+import { limits } from "@todoke/core/base/limits";
 import { foldText, searchableText } from "@todoke/core/dead-letters/text";
 import { toItem, toPlain } from "@todoke/core/dynamodb/attribute-value";
+import { getReceipts, type Receipt } from "@todoke/core/inbox/receipt";
 import { allShards, type InboxRow } from "@todoke/core/inbox/row";
 import pMap from "p-map";
 import type { OperationsContext } from "../base/context.ts";
@@ -12,7 +14,6 @@ import {
   listRows,
   readKeys,
   readProgress,
-  readReceipts,
   readRows,
   type ShardPosition,
   shardQuery,
@@ -20,6 +21,7 @@ import {
   writeProgress,
 } from "../events/events.ts";
 import { retriesOfEvent } from "../retrying/of-event.ts";
+import { keyText } from "./event-detail.ts";
 import { searchTerms } from "./search-terms.ts";
 
 // Search has no index of its own, which every event would pay for. `lookUp` answers at once from
@@ -47,20 +49,32 @@ export async function lookUp(
     countMessages(context.queues.events, context).catch(() => undefined),
   ]);
   // Receipts before rows: an event that is recorded in between must not look expired.
-  const receipts = await readReceipts([...terms, ...writers], context);
+  const receipts = await readReceipts([...new Set([...terms, ...writers])], context);
   const ids = new Set([...terms, ...writers, ...byPrefix.ids]);
   const rows = await readRows(ids, context);
   const hits = [...ids].flatMap((id) => rows.get(id) ?? []).slice(0, MAX_LOOKUP_HITS);
+  const withoutRow = receipts.filter(({ event_id }) => !rows.has(event_id));
   return {
     events: hits.map((row) => toEvent(row, context.clock(), caller)),
     exact: rows.has(text),
-    expired: receipts.filter(({ event_id }) => !rows.has(event_id)),
+    expired: withoutRow.filter(({ superseded }) => !superseded).map(toReceipt),
+    superseded: withoutRow.filter(({ superseded }) => superseded).map(toReceipt),
     letters: deadLetters.flat().filter(({ status }) => status === "open"),
     closed_letters: deadLetters.flat().filter(({ status }) => status !== "open"),
     retrying: retrying.flat(),
     waiting: queue && queue.waiting + queue.in_flight,
     since: byPrefix.since,
   };
+}
+
+async function readReceipts(ids: readonly string[], context: OperationsContext) {
+  const inbox = { ...context, tableName: context.tables.ProcessedEvents };
+  return [...(await getReceipts(inbox, ids, () => limits.callTimeoutMilliseconds)).values()];
+}
+
+/** Leaves out the fingerprint, from which a payload could be guessed. */
+function toReceipt({ event_id, event_type, recorded_at, marked }: Receipt): c.Receipt {
+  return { event_id, event_type, recorded_at, marked };
 }
 
 /** Reads the newest megabyte of each shard's index: about 150,000 events for 2,000 read units. */
@@ -142,10 +156,12 @@ const FIRST_ROWS_PER_SHARD = 30;
 /** A step starts no further shard after this many hits, or this much text. */
 const STEP_HITS = 200;
 const STEP_CHARACTERS = 8_000_000;
+const SEARCHED_COLUMNS = ["event_id", "notification", "wrote", "wrote_more", "source", "erased_at"];
 
 /**
  * One step of a search through all inbox rows. An event matches if a term is part of its id, of a
- * value in its notification, or of the key of a business row, ignoring case and character width.
+ * value in its notification, of the key of a business row, or of its message group, ignoring case
+ * and character width.
  */
 export async function searchEvents(
   { text, cursor }: c.SearchStepQuery,
@@ -156,6 +172,8 @@ export async function searchEvents(
   const now = context.clock();
   const progress = readProgress(cursor);
   const hits: string[] = [];
+  const unsearched = { no_notification: 0, keys_missing: 0, erased: 0 };
+  const isOperator = may(caller, "operator");
   const skipped: ShardPosition[] = [];
   let scanned = progress.count;
   let characters = 0;
@@ -167,12 +185,13 @@ export async function searchEvents(
       return [];
     }
     const { ids, rest } = await readKeys({}, position, { Limit }, now, context);
-    const readable = may(caller, "operator") ? ids : [];
-    const rows = await readRows(readable, context, ["event_id", "notification", "wrote"]);
+    const rows = await readRows(isOperator ? ids : [], context, SEARCHED_COLUMNS);
     for (const id of ids) {
-      const values = valuesOf(id, rows.get(id));
+      const row = rows.get(id);
+      const values = valuesOf(id, row);
       if (terms.some((term) => values.includes(term))) hits.push(id);
-      characters += rows.get(id)?.notification?.body.length ?? 0;
+      else if (row) for (const gap of gapsOf(row)) unsearched[gap] += 1;
+      characters += row?.notification?.body.length ?? 0;
     }
     scanned += ids.length;
     return rest;
@@ -183,6 +202,7 @@ export async function searchEvents(
   const rows = [...(await readRows(hits, context)).values()].toSorted(newestFirst);
   return {
     items: rows.map((row) => toEvent(row, now, caller)),
+    unsearched: isOperator ? unsearched : undefined,
     scanned,
     // Skipped shards go first, so that all shards advance at the same pace.
     next_cursor: writeProgress({ count: scanned, shards: [...skipped, ...unfinished.flat()] }),
@@ -191,7 +211,16 @@ export async function searchEvents(
 
 function valuesOf(id: string, row: InboxRow | undefined): string {
   const { subject = "", body = "", attributes = {} } = row?.notification ?? {};
-  const keys = row?.wrote.flatMap(({ key }) => Object.values(key)) ?? [];
-  const values = [id, subject, ...Object.values(attributes), ...keys];
+  const keys = row?.wrote.map(keyText) ?? [];
+  const values = [id, subject, row?.source.group_id, ...Object.values(attributes), ...keys];
   return `${foldText(values.join("\n"))}\n${searchableText(body)}`;
+}
+
+/** Why an event that does not match may concern the text all the same. */
+function gapsOf({ erased_at, notification, wrote_more }: InboxRow): (keyof c.Unsearched)[] {
+  if (erased_at !== undefined) return ["erased"];
+  const gaps: (keyof c.Unsearched)[] = [];
+  if (notification === undefined) gaps.push("no_notification");
+  if (wrote_more) gaps.push("keys_missing");
+  return gaps;
 }

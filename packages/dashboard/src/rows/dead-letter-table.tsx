@@ -5,6 +5,7 @@ import { Id, Moment } from "../elements/values.tsx";
 import { Tick } from "../forms/fields.tsx";
 import { type Advised, adviceOf, titleOfReason } from "../sentences/reasons.ts";
 import { format, t } from "../text/text.ts";
+import { Guessed } from "./guessed.tsx";
 
 export const deadLetterPath = (id: string): string => `/dead-letters/${encodeURIComponent(id)}`;
 
@@ -45,6 +46,8 @@ function standingOf(one: DeadLetter): keyof typeof tones {
   const { kind, status, queued, recorded, state } = one;
   if (one.erased_at) return "erased";
   if (queued) return "queued";
+  // The event with a guessed id may have nothing to do with this dead letter.
+  if (one.event_id_guessed) return status;
   if (recorded === "other_version" && state === "sent") return "other_version_sent";
   return recorded ?? (kind === "dead_letter" && status === "open" && state ? "id_taken" : status);
 }
@@ -86,6 +89,7 @@ export function DeadLetterTable(props: {
                 <a href={deadLetterPath(one.message_id)}>
                   <Id whole text={one.event_id ?? one.message_id} />
                 </a>
+                <Guessed of={one} />
                 <Show
                   when={props.gone?.includes(one.message_id)}
                   fallback={<DeadLetterPill of={one} />}

@@ -27,6 +27,7 @@ export const parts = {
     files: [
       "{lab,local,orders,postgres}/test/**",
       "api/test/consumer.test.ts",
+      "api/test/search-order.test.ts",
       "core/test/consumer/electrodb.test.ts",
       "core/test/consumer/expiry.test.ts",
       "functions/test/telemetry.test.ts",

@@ -14,6 +14,7 @@ import type { Once } from "../../forms/action-dialog.tsx";
 import { Select } from "../../forms/fields.tsx";
 import { PageHead } from "../../frame/page-head.tsx";
 import { deadLetterPath, reasonTitle } from "../../rows/dead-letter-table.tsx";
+import { Guessed } from "../../rows/guessed.tsx";
 import { showToast } from "../../state/toasts.ts";
 import { duration, moment, number, t } from "../../text/text.ts";
 
@@ -318,6 +319,7 @@ function JobResults(props: { id: string }): JSX.Element {
                     "error",
                     "at",
                     "other_job_id",
+                    "event_id_guessed",
                   ]}
                   load={load}
                 />
@@ -367,6 +369,7 @@ function ResultRow(props: { result: JobResult; job: Job }): JSX.Element {
             </a>
           )}
         </Show>
+        <Guessed of={props.result} />
       </th>
       <td class="job-result">
         {[...outcomeWords(props.result, props.job), props.result.error].filter(Boolean).join(" · ")}

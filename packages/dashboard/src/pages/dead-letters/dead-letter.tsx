@@ -9,6 +9,7 @@ import { Fact, Facts, Panel } from "../../elements/panel.tsx";
 import { CodeBlock, EventLink, Id, Moment } from "../../elements/values.tsx";
 import { PageHead } from "../../frame/page-head.tsx";
 import { Advice, DeadLetterPill, reasonTitle } from "../../rows/dead-letter-table.tsx";
+import { Guessed } from "../../rows/guessed.tsx";
 import { has } from "../../state/session.ts";
 import { indentJson } from "../../text/indent-json.ts";
 import { splitSnsEnvelope } from "../../text/message-body.ts";
@@ -47,8 +48,9 @@ function Details(props: { id: string }): JSX.Element {
   return (
     <>
       <PageHead
-        title={name()}
+        title={polled.data?.event_id_guessed ? `${name()} ${words().guessed}` : name()}
         heading={<Id whole text={name()} />}
+        beside={<Guessed of={polled.data ?? {}} />}
         above={
           <a class="above" href={`/dead-letters?kind=${kind()}`}>
             {words().kinds[kind()]}
@@ -58,6 +60,9 @@ function Details(props: { id: string }): JSX.Element {
       <Loaded of={polled}>
         {(one) => (
           <div class="stack dead-letter-page">
+            <Show when={one().event_id_guessed}>
+              <p class="quiet">{words().guessedBody}</p>
+            </Show>
             <div class="line">
               <DeadLetterPill of={one()} />
               <DeadLetterActions
@@ -101,6 +106,15 @@ function Details(props: { id: string }): JSX.Element {
               </Show>
             </Panel>
             <History of={one()} />
+            <details class="panel raw">
+              <summary>{words().technical}</summary>
+              <Facts>
+                <Fields
+                  of={one()}
+                  names={["message_id", "receive_count", "version", "code_sha256"]}
+                />
+              </Facts>
+            </details>
             <Show when={correcting()}>
               <CorrectDialog of={one()} onClose={() => setCorrecting(false)} />
             </Show>
@@ -134,31 +148,32 @@ function Failure(props: { of: DeadLetterDetail }): JSX.Element {
       <Facts>
         <Show when={props.of.state && props.of.event_id}>
           {(id) => (
-            <Fact name={words().recordedEvent}>
+            <Fact
+              name={words()[props.of.event_id_guessed ? "eventWithGuessedId" : "recordedEvent"]}
+            >
               <EventLink whole id={id()} />
             </Fact>
           )}
         </Show>
-        <For
-          each={
-            [
-              "event_type",
-              "subscriber",
-              "message_id",
-              "receive_count",
-              "version",
-              "code_sha256",
-            ] as const
-          }
-        >
-          {(name) => (
-            <Show when={props.of[name]}>
-              <Fact name={words().fields[name]}>{props.of[name]}</Fact>
-            </Show>
-          )}
-        </For>
+        <Fields of={props.of} names={["event_type", "subscriber"]} />
       </Facts>
     </Panel>
+  );
+}
+
+/** The fields that have a value. */
+function Fields(props: {
+  of: DeadLetterDetail;
+  names: readonly (keyof ReturnType<typeof t>["deadLetters"]["fields"])[];
+}): JSX.Element {
+  return (
+    <For each={props.names}>
+      {(name) => (
+        <Show when={props.of[name]}>
+          <Fact name={t().deadLetters.fields[name]}>{props.of[name]}</Fact>
+        </Show>
+      )}
+    </For>
   );
 }
 

@@ -285,6 +285,7 @@ function Matches(props: { filter: Filter }): JSX.Element {
                   "closed_at",
                   "receive_count",
                   "version",
+                  "event_id_guessed",
                 ]}
                 load={load}
               />

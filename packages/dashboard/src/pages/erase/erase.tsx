@@ -10,6 +10,7 @@ import { EventLink, Id, Moment } from "../../elements/values.tsx";
 import { TextField, Tick } from "../../forms/fields.tsx";
 import { PageHead } from "../../frame/page-head.tsx";
 import { deadLetterPath } from "../../rows/dead-letter-table.tsx";
+import { Guessed } from "../../rows/guessed.tsx";
 import { refusalFor } from "../../state/session.ts";
 import { number, t } from "../../text/text.ts";
 import { EraseDialog } from "./erase-dialog.tsx";
@@ -182,6 +183,7 @@ function Hit(props: {
             <a href={deadLetterPath(id)}>
               <Id whole text={event_id ?? id} />
             </a>
+            <Guessed of={props.hit} />
           </Show>
           <Pill tone={tones[state]}>{words().states[state]}</Pill>
           <Show when={at}>

@@ -1,5 +1,5 @@
 import { useLocation, useNavigate } from "@solidjs/router";
-import type { Found } from "@todoke/api/contract";
+import type { Found, Receipt } from "@todoke/api/contract";
 import {
   createEffect,
   createMemo,
@@ -25,6 +25,7 @@ import { RetryingTable } from "../../rows/retrying-table.tsx";
 import { createRowKeys } from "../../state/keyboard.ts";
 import { has } from "../../state/session.ts";
 import { countText, fullMoment, number, t } from "../../text/text.ts";
+import { gapsOf, hiddenContent, type Searched, SearchGaps } from "./search-gaps.tsx";
 
 export function SearchPage(): JSX.Element {
   const route = useLocation();
@@ -82,6 +83,9 @@ function distinct<Item>(items: readonly Item[], idOf: (item: Item) => string): I
   return [...Map.groupBy(items, idOf).values()].flatMap((same) => same.slice(0, 1));
 }
 
+const timeOf = ({ recorded_at }: Receipt): string =>
+  recorded_at ? fullMoment(recorded_at) : t().common.unknown;
+
 /** Shows the hits of the lookup at once, and adds those of the other searches as they arrive. */
 function Results(props: { text: string; found: Found }): JSX.Element {
   const words = () => t().search;
@@ -95,8 +99,8 @@ function Results(props: { text: string; found: Found }): JSX.Element {
   const inRetrying = createSteps(async (_, signal) => {
     const query = { text, limit: ROWS_AT_ONCE };
     // One page is enough. The Retrying page has the others.
-    const { items, total } = await ask(api.retrying.$get({ query }, until(signal)));
-    return { items, total, next_cursor: undefined };
+    const page = await ask(api.retrying.$get({ query }, until(signal)));
+    return { ...page, next_cursor: undefined };
   });
   // Only the progress bar needs the count, so it must not delay the first hits.
   const hasBegun = createMemo(() => inEvents.answers().length > 0);
@@ -149,25 +153,30 @@ function Results(props: { text: string; found: Found }): JSX.Element {
       : undefined;
   };
   const isEmpty = () =>
-    [events(), retrying(), deadLetters(), props.found.expired].every(({ length }) => length === 0);
-  const emptyTitle = () => {
-    // A viewer's search cannot tell whether the event has arrived: it may be in a dead letter's body.
-    if (!has("operator")) return words().bodiesNotSearched;
-    return props.found.waiting ? words().notRecordedYet : words().nothing;
-  };
-  const queue = () => {
-    const { waiting } = props.found;
-    if (waiting === undefined) return words().queueUnknown;
-    return waiting === 0 ? words().queueEmpty : words().waiting(number(waiting));
+    [events(), retrying(), deadLetters(), props.found.expired, props.found.superseded].every(
+      ({ length }) => length === 0,
+    );
+  const parts = { events: inEvents, deadLetters: inDeadLetters, retrying: inRetrying };
+  const searched = (): Searched => ({
+    found: props.found,
+    eventSteps: inEvents.answers(),
+    retrying: inRetrying.answers()[0],
+    stopped: (["events", "deadLetters", "retrying"] as const).filter(
+      (part) => parts[part].state() === "paused",
+    ),
+  });
+  const gaps = createMemo(() => gapsOf(searched()));
+  // It never says "complete": receipts are in no index, so expired events cannot be counted.
+  const summary = () => {
+    const done = has("operator") ? words().done : words().doneWithIds;
+    return `${done(number(scannedEvents()), number(scannedDeadLetters()))} ${words().wholeId}`;
   };
   return (
     <>
       <div class="search-progress">
         <p class="line quiet" role="status" aria-busy={!isDone() && !isPaused()}>
-          <Show
-            when={!isDone()}
-            fallback={words().done(number(scannedEvents()), number(scannedDeadLetters()))}
-          >
+          <Show when={!isDone()} fallback={summary()}>
+            <Show when={isPaused()}>{words().stopped} </Show>
             {words().progress(number(scannedEvents()), number(scannedDeadLetters()))}
             <Show when={rowsToSearch()}>
               {(max) => (
@@ -180,11 +189,9 @@ function Results(props: { text: string; found: Found }): JSX.Element {
             </Show>
           </Show>
         </p>
-        <Show when={!isDone() || !isEmpty()}>
-          <p class="quiet">{queue()}</p>
-        </Show>
-        <Show when={!has("operator") && !(isDone() && isEmpty())}>
-          <p class="quiet">{words().idsOnly}</p>
+        <SearchGaps gaps={gaps()} />
+        <Show when={events().length > 0 && hiddenContent(searched()).length > 0}>
+          <p class="quiet">{words().followUps}</p>
         </Show>
       </div>
       <Show when={isPaused()}>
@@ -200,23 +207,22 @@ function Results(props: { text: string; found: Found }): JSX.Element {
         </Show>
       </Show>
       <Show when={isDone() && isEmpty()}>
-        <Empty kind="noMatch" title={emptyTitle()}>
-          <Show when={!has("operator")}>
-            <p>{words().askOperator}</p>
-          </Show>
-          <p>{queue()}</p>
-          <Show when={has("operator")}>
-            <p>{words().scope}</p>
-          </Show>
+        <Empty kind="noMatch" title={gaps().length > 0 ? words().nothingSoFar : words().nothing}>
+          <p>{has("operator") ? words().scope : words().askOperator}</p>
         </Empty>
       </Show>
       <For each={props.found.expired}>
         {(receipt) => (
           <p class="panel row">
             <EventLink whole id={receipt.event_id} />{" "}
-            {words()[receipt.marked ? "marked" : "expired"](
-              receipt.recorded_at ? fullMoment(receipt.recorded_at) : t().common.unknown,
-            )}
+            {words()[receipt.marked ? "marked" : "expired"](timeOf(receipt))}
+          </p>
+        )}
+      </For>
+      <For each={props.found.superseded}>
+        {(receipt) => (
+          <p class="panel row">
+            <Id whole text={receipt.event_id} /> {words().superseded(timeOf(receipt))}
           </p>
         )}
       </For>
@@ -284,6 +290,7 @@ function Results(props: { text: string; found: Found }): JSX.Element {
               "reason",
               "detail",
               "failed_at",
+              "event_id_guessed",
             ]}
             load={async () => ({ items: deadLetters() })}
           />

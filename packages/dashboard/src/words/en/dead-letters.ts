@@ -222,7 +222,12 @@ export const words = {
       version: "Todoke version",
       code_sha256: "Consumer's code (SHA-256)",
     },
+    technical: "Technical details",
+    guessed: "(guessed id)",
+    guessedBody:
+      "The id above is a guess: a field of the body that looks like an id. It may be another id, such as a customer's. Check the message.",
     recordedEvent: "Recorded event",
+    eventWithGuessedId: "Event with the guessed id",
     message: "Message",
     originalBody: "Original body",
     correctedBody: "Corrected body",

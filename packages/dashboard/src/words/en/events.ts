@@ -65,21 +65,44 @@ export const words = {
   search: {
     progress: (events: string, deadLetters: string) =>
       `Searched so far: ${of(events, "event")}, ${of(deadLetters, "dead letter")}.`,
+    stopped: "The search is not finished.",
     done: (events: string, deadLetters: string) =>
-      `Search complete: ${of(events, "event")}, ${of(deadLetters, "dead letter")} searched.`,
+      `Searched ${of(events, "event")} (ids, DynamoDB keys, notifications) and ${of(deadLetters, "dead letter")}.`,
+    doneWithIds: (events: string, deadLetters: string) =>
+      `Searched the ids of ${of(events, "event")} and ${of(deadLetters, "dead letter")}.`,
+    wholeId: "Expired or superseded events and closed dead letters need their whole id.",
     more: "Continue searching",
-    waiting: (messages: string) =>
-      `${of(messages, "message is", "messages are")} still waiting in the event queue. Search finds only those that are retrying, so your event may be there.`,
-    queueEmpty: "No message is waiting in the event queue.",
-    queueUnknown: "SQS is unavailable, so the number of waiting messages is unknown.",
-    idsOnly: "Viewers search only ids. Operators also search business keys and contents.",
-    bodiesNotSearched: "No id matches. Bodies were not searched for your role",
+    notSearched: "Not searched",
+    gaps: {
+      no_notification: (events: string) =>
+        `The content of ${of(events, "event")} without a notification: it is not stored.`,
+      keys_missing: (events: string) =>
+        `The rows that ${of(events, "event")} wrote to Postgres or to an unknown table: their keys are not stored.`,
+      erased: (events: string) => `The content of ${of(events, "erased event")}.`,
+      retrying: (events: string) =>
+        `The content of ${of(events, "retrying event")}: only ids are searched.`,
+      role: "Keys, notifications and bodies: viewers search only ids.",
+      queue: (messages: string) =>
+        `${of(messages, "message")} in the event queue, except for the ids of retrying events.`,
+      queueUnknown: "The event queue: SQS did not say how many messages wait.",
+      retryingCapped: "Some retrying events: their list is too long.",
+      subscribersUnknown: "Events that subscribers retry: SNS or SQS did not answer.",
+      stopped: {
+        events: "The remaining events.",
+        deadLetters: "The remaining dead letters.",
+        retrying: "Retrying events.",
+      },
+    },
+    followUps:
+      "Open an event to see the events that it caused, also those that search cannot find.",
     askOperator:
       "The event may be a dead letter: one that fails the schema has its id only in its body. Ask an operator to search for it.",
     nothing: "Nothing was found",
-    notRecordedYet: "Not recorded yet",
+    nothingSoFar: "No match in what could be searched",
     scope:
-      "A recorded event is found by its id, the key of a business row in DynamoDB, or a value in its notification. For an expired event, enter the whole id.",
+      "The producer's message is not stored. A recorded event is found by its id, its message group, the key of a row in DynamoDB, or a value in its notification.",
+    superseded: (at: string) =>
+      `was superseded on ${at}: a later event had already written its row. It wrote and published nothing.`,
     expired: (at: string) =>
       `was recorded on ${at}. Its details have expired. If it arrives again, it is skipped as a duplicate.`,
     marked: (at: string) =>

@@ -206,7 +206,12 @@ export const words: typeof english = {
       version: "Todoke のバージョン",
       code_sha256: "コンシューマーのコード（SHA-256）",
     },
+    technical: "技術的な詳細",
+    guessed: "（推定 ID）",
+    guessedBody:
+      "上の ID は、本文の中の ID らしい項目から推定したものです。顧客 ID など別の ID の場合があるため、メッセージを確認してください。",
     recordedEvent: "記録済みのイベント",
+    eventWithGuessedId: "推定 ID と同じ ID のイベント",
     message: "メッセージ",
     originalBody: "元の本文",
     correctedBody: "修正後の本文",

@@ -64,22 +64,42 @@ export const words: typeof english = {
   search: {
     progress: (events, deadLetters) =>
       `検索済み：イベント ${events} 件、デッドレター ${deadLetters} 件`,
+    stopped: "検索は途中で止まっています。",
     done: (events, deadLetters) =>
-      `検索完了（対象：イベント ${events} 件、デッドレター ${deadLetters} 件）`,
+      `イベント ${events} 件（ID、DynamoDB のキー、通知）とデッドレター ${deadLetters} 件を検索しました。`,
+    doneWithIds: (events, deadLetters) =>
+      `イベント ${events} 件とデッドレター ${deadLetters} 件の ID を検索しました。`,
+    wholeId:
+      "期限切れやスキップ済みのイベントと、解決・破棄済みのデッドレターは、ID の完全一致でのみ見つかります。",
     more: "続きを検索",
-    waiting: (messages) =>
-      `イベントキューで ${messages} 件が処理待ちです。キュー内は再試行中のものしか検索できないため、その中に含まれている可能性があります。`,
-    queueEmpty: "イベントキューに処理待ちのメッセージはありません。",
-    queueUnknown: "SQS に接続できないため、処理待ちの件数は不明です。",
-    idsOnly:
-      "閲覧者は ID のみ検索できます。業務データのキーや内容の検索には、オペレーター権限が必要です。",
-    nothing: "見つかりませんでした",
-    bodiesNotSearched: "一致する ID はありません。このロールでは本文を検索していません",
+    notSearched: "検索できなかったもの",
+    gaps: {
+      no_notification: (events) => `通知のないイベント ${events} 件の内容（保存されていません）`,
+      keys_missing: (events) =>
+        `イベント ${events} 件が Postgres や未登録のテーブルに書き込んだ行（キーが保存されていません）`,
+      erased: (events) => `消去済みのイベント ${events} 件の内容`,
+      retrying: (events) => `再試行中のイベント ${events} 件の内容（ID のみ検索しました）`,
+      role: "キー、通知、本文（閲覧者は ID のみ検索できます）",
+      queue: (messages) =>
+        `イベントキューのメッセージ ${messages} 件（再試行中のイベントの ID を除く）`,
+      queueUnknown: "イベントキュー（SQS から件数を取得できませんでした）",
+      retryingCapped: "再試行中のイベントの一部（件数が多すぎます）",
+      subscribersUnknown: "サブスクライバーが再試行中のイベント（SNS または SQS が応答しません）",
+      stopped: {
+        events: "残りのイベント",
+        deadLetters: "残りのデッドレター",
+        retrying: "再試行中のイベント",
+      },
+    },
+    followUps: "イベントを開くと、検索で見つからないものも含めて、後続のイベントを確認できます。",
     askOperator:
       "デッドレターになっている可能性があります。スキーマに合わないイベントの ID は本文にしかないため、オペレーターに検索を依頼してください。",
-    notRecordedYet: "まだ記録されていません",
+    nothing: "見つかりませんでした",
+    nothingSoFar: "検索できた範囲には見つかりませんでした",
     scope:
-      "記録済みのイベントは、ID、業務データ（DynamoDB）のキー、通知に含まれる値で検索できます。期限切れのイベントは、ID 全体を入力してください。",
+      "送信元のメッセージは保存されません。記録済みのイベントは、ID、メッセージグループ、業務データ（DynamoDB）のキー、通知に含まれる値で検索できます。",
+    superseded: (at) =>
+      `は、より新しいイベントが書き込み済みだったため ${at} にスキップされました。業務データの書き込みも通知の送信もしていません。`,
     expired: (at) =>
       `は ${at} に記録されました。詳細は有効期限が過ぎたため削除されています。再度届いても重複としてスキップされます。`,
     marked: (at) => `は ${at} に適用済みとして登録されました。届いても重複としてスキップされます。`,

@@ -1,0 +1,57 @@
+import type { EventHits, Found, RetryingPage } from "@todoke/api/contract";
+import { For, type JSX, Show } from "solid-js";
+import { has } from "../../state/session.ts";
+import { number, t } from "../../text/text.ts";
+
+/** What the parts of one search have answered so far. */
+export interface Searched {
+  readonly found: Found;
+  readonly eventSteps: readonly EventHits[];
+  readonly retrying: RetryingPage | undefined;
+  /** The parts that have failed, or wait for "Continue searching". */
+  readonly stopped: readonly ("events" | "deadLetters" | "retrying")[];
+}
+
+/** One line for each kind of event that was read, but whose content could not be compared. */
+export function hiddenContent({ eventSteps, retrying }: Searched): string[] {
+  const words = t().search.gaps;
+  if (!has("operator")) return [words.role];
+  const lines = (["no_notification", "keys_missing", "erased"] as const).flatMap((gap) => {
+    const count = sum(eventSteps.map(({ unsearched }) => unsearched?.[gap] ?? 0));
+    return count > 0 ? words[gap](number(count)) : [];
+  });
+  const others = retrying ? sum(retrying.queues.map((one) => one.retrying)) - retrying.total : 0;
+  return others > 0 ? [...lines, words.retrying(number(others))] : lines;
+}
+
+/** One line for each place that was not read. */
+function unreadPlaces({ found: { waiting }, retrying, stopped }: Searched): string[] {
+  const words = t().search.gaps;
+  const lines = stopped.map((part) => words.stopped[part]);
+  if (waiting === undefined) lines.push(words.queueUnknown);
+  else if (waiting > 0) lines.push(words.queue(number(waiting)));
+  if (retrying?.queues.some(({ capped }) => capped)) lines.push(words.retryingCapped);
+  if (retrying?.subscribers_unknown) lines.push(words.subscribersUnknown);
+  return lines;
+}
+
+/** Where a match is still possible. Only what applies to this search is listed. */
+export const gapsOf = (searched: Searched): string[] => [
+  ...hiddenContent(searched),
+  ...unreadPlaces(searched),
+];
+
+const sum = (counts: readonly number[]): number => counts.reduce((a, b) => a + b, 0);
+
+export function SearchGaps(props: { gaps: readonly string[] }): JSX.Element {
+  return (
+    <Show when={props.gaps.length > 0}>
+      <section class="search-gaps small" aria-label={t().search.notSearched}>
+        <strong>{t().search.notSearched}</strong>
+        <ul>
+          <For each={props.gaps}>{(gap) => <li>{gap}</li>}</For>
+        </ul>
+      </section>
+    </Show>
+  );
+}

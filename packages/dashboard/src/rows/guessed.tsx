@@ -1,0 +1,12 @@
+import { type JSX, Show } from "solid-js";
+import { t } from "../text/text.ts";
+
+/** Stands beside each event id of a dead letter, and marks one that may be wrong. */
+export function Guessed(props: { of: { event_id_guessed?: boolean | undefined } }): JSX.Element {
+  return (
+    <Show when={props.of.event_id_guessed}>
+      {" "}
+      <span class="quiet small">{t().deadLetters.guessed}</span>
+    </Show>
+  );
+}

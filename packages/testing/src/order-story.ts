@@ -1,0 +1,106 @@
+// Events of every kind that concern the order O-1001. Only the first has that id.
+import { defineEvent, unlessSuperseded } from "@todoke/core";
+import type { WriteInput } from "@todoke/core/definition/business-write";
+import { createRegistry } from "@todoke/core/definition/event";
+import { type ConsumerHost, wireConsumer } from "@todoke/core/wiring/consumer";
+import { transaction } from "@todoke/postgres/pg";
+import { Pool } from "pg";
+import * as z from "zod";
+import { message, order, tables, events as usual } from "./domain.ts";
+import { putRetries, retry } from "./fill.ts";
+import { startPostgres } from "./postgres/server.ts";
+
+const schema = z.object({ customerId: z.string(), id: z.string(), orderId: z.string() });
+type Write = (payload: z.infer<typeof schema>) => WriteInput[];
+
+/** An event type without a notification. */
+const quiet = (type: string, write: Write) =>
+  defineEvent({ type, schema, eventId: ({ id }) => id, write });
+
+const table = {
+  fields: { pk: "string", sk: "string" },
+  primaryIndex: { hashKey: "pk", rangeKey: "sk" },
+} as const;
+export const storyTables = { ...tables, Parcels: table, Labels: table };
+
+const TableName = "Parcels";
+const keyOf = (orderId: string, sk: string) => ({ pk: `ORDER#${orderId}`, sk });
+
+const eventsOf = (pool: Pool) => [
+  ...usual,
+  quiet("parcel.packed", ({ orderId }) => [{ Put: { TableName, Item: keyOf(orderId, "PARCEL") } }]),
+  quiet("stock.reserved", ({ orderId }) => [
+    {
+      Update: {
+        TableName,
+        Key: { pk: "STOCK", sk: `order_${orderId.toLowerCase()}` },
+        UpdateExpression: "SET reserved = :yes",
+        ExpressionAttributeValues: { ":yes": true },
+      },
+    },
+  ]),
+  quiet("cart.emptied", ({ orderId }) => [{ Delete: { TableName, Key: keyOf(orderId, "CART") } }]),
+  quiet("parcel.repacked", ({ orderId }) => [
+    unlessSuperseded({
+      Put: {
+        TableName,
+        Item: keyOf(orderId, "PARCEL"),
+        ConditionExpression: "attribute_not_exists(pk)",
+      },
+    }),
+  ]),
+  // The consumer does not know the key of this table.
+  quiet("label.printed", ({ orderId }) => [
+    { Put: { TableName: "Labels", Item: keyOf(orderId, "LABEL") } },
+  ]),
+  defineEvent({
+    type: "points.granted",
+    schema,
+    eventId: ({ id }) => id,
+    write: ({ orderId }) =>
+      transaction(pool, (tx) => tx.query("insert into points values ($1)", [orderId])),
+  }),
+  defineEvent({
+    type: "order.refunded",
+    schema: z.object({ orderId: z.string(), yen: z.number() }),
+    eventId: ({ orderId }) => `refund-${orderId}`,
+    write: () => [],
+  }),
+];
+
+const about = (type: string, id: string) => ({
+  type,
+  data: { customerId: "C-42", id, orderId: "O-1001" },
+});
+
+/** Lets a real consumer handle the story's events, on DynamoDB and on Postgres. */
+export async function tellOrderStory(host: Omit<ConsumerHost, "registry">): Promise<void> {
+  await using cleanup = new AsyncDisposableStack();
+  const postgres = await startPostgres();
+  cleanup.defer(postgres.stop);
+  await postgres.query("create table points (order_id text)");
+  const pool = new Pool({ connectionString: postgres.url, max: 1 });
+  cleanup.defer(() => pool.end());
+
+  const consumer = wireConsumer({
+    ...host,
+    registry: createRegistry(eventsOf(pool)),
+    tableKeys: { Orders: ["order_id"], Parcels: ["pk", "sk"] },
+  });
+  const bodies = [
+    { type: "order.placed", data: order("O-1001") },
+    about("parcel.packed", "packed-1"),
+    about("stock.reserved", "reserved-1"),
+    about("cart.emptied", "emptied-1"),
+    about("parcel.repacked", "superseded-1"),
+    about("label.printed", "label-1"),
+    about("points.granted", "points-1"),
+    about("points.granted", "points-for-O-1001-again"),
+    // Two dead letters, whose customer comes first. Only the first has a definition.
+    { type: "order.refunded", data: { customerId: "C-42", orderId: "O-1001", yen: "all" } },
+    { type: "order.rated", data: { customerId: "C-42", orderId: "O-1001" } },
+  ];
+  for (const body of bodies) await consumer.process([message(body)], () => 60_000);
+  const at = host.clock();
+  await putRetries(host.dynamodb, [retry("pay-O-1001", {}, { at }), retry("pay-7", {}, { at })]);
+}
