@@ -24,7 +24,7 @@ test("an event without a notification has a state of its own, and cannot be repu
 
   await page.goto("/");
   await updatesTo(main, /No problems.*Sent in 5 minutes 0 1 more without notification/);
-  await says(page.locator(".legend").first(), "No notification");
+  await says(page.locator(".plot .legend").first(), "No notification");
 });
 
 test("the overview is calm about waiting events, and says that a failing load is retried", async () => {
