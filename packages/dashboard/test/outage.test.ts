@@ -216,12 +216,10 @@ test("a notify() that throws for a third of the orders is one problem, with its 
   await sendOrders(30);
   const page = await open("/");
   await updatesTo(heading(page), /^Action needed\. 10 of \d+ order\.placed events failed\.$/);
-  await updatesTo(
-    problems(page),
-    /notify\(\).*TypeError.*Dead letters.*Began after the deploy of/,
-  );
+  await updatesTo(problems(page), /notify\(\).*TypeError.*Dead letters.*Began after the deploy of/);
   expect(await problems(page).getByRole("listitem").count()).toBe(1);
-  await updatesTo(page.getByRole("region", { name: "Failures" }), /Dead letters.*Deploy \(last: /);
+  await updatesTo(page.getByRole("region", { name: "Failures" }), /Dead letters 10/);
+  await updatesTo(page.locator(".chart-controls"), "Last deploy: ");
   await updatesTo(page.getByRole("main"), "1 ignored");
 
   await deploy("consumer");
