@@ -20,6 +20,8 @@ catalog:
   "@hono/zod-openapi": 1.6.3
   "@line/bot-sdk": 11.3.0
   "@octokit/webhooks-methods": 6.0.0
+  "@opentelemetry/api": 1.10.0
+  "@opentelemetry/core": 3.2.0
   "@shopify/shopify-api": 15.0.0
   "@slack/bolt": 5.2.0
   "@solidjs/router": 1.0.3

@@ -411,3 +411,28 @@ describe("in a large table", () => {
     ]);
   });
 });
+
+describe.each([
+  ["notify", (body: string) => ({ notify: () => ({ body }) })],
+  ["notifyAfter", (body: string) => ({ notifyAfter: () => ({ body }) })],
+  ["load", (body: string) => ({ load: async () => body, notify: () => ({ body }) })],
+])("with %s, the trace is left out only if the topic has no room for it", (name, functions) => {
+  test.each([
+    [1_500, true],
+    [1_980, false],
+  ])("%i bytes", async (bytes, isTraced) => {
+    const traceparent = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01";
+    const event = defineEvent({ ...base, write: insert, ...functions("x".repeat(bytes)) });
+    const sizeLimit = async () => ({ maxBytes: 2_048 });
+    const { processor } = consumer(event, {
+      publisher: { ...world.aws.host.publisher, sizeLimit },
+    });
+    // The first run of the SQL function fails, so the notification is built once more.
+    world.relay.plan(/insert into changes/, "disconnect");
+    const record = queueRecord({ type: "t", id: `${name}-${bytes}` }, { attributes: { traceparent } });
+    await processor.process([record], () => 30_000);
+    await processor.process([record], () => 30_000);
+    const traces = world.aws.asked.map(({ attributes }) => attributes.traceparent);
+    expect([traces, await changes()]).toEqual([[isTraced ? traceparent : undefined], 1]);
+  });
+});

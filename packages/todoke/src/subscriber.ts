@@ -1,6 +1,7 @@
 // For functions that receive notifications. They may be in another app than the component.
 export { GiveUp, NotYet } from "@todoke/core/base/errors";
 export type { FailedEvent, OnError } from "@todoke/core/diagnostics/on-error";
+export type { Trace } from "@todoke/core/messages/trace";
 export { SendRefused } from "@todoke/core/sending/outgoing-event";
 export { SendFailed } from "@todoke/core/sending/send";
 export { type JsonCopy, ResultRefused } from "@todoke/core/subscriber/remember";

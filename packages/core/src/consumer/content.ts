@@ -15,12 +15,17 @@ export interface ReceivedEvent extends EventInMessage {
 }
 
 export type EventContent =
-  | Prepared
+  | Decided
   | Unloaded
   | RefusedEvent
   | { readonly kind: "ignored"; readonly why: string }
   /** SNS is down, so it is unknown whether the notification fits the topic. */
   | (Retry & EventName);
+
+export interface Decided extends Prepared {
+  /** Set if Todoke has added a trace to its notification. */
+  readonly withoutTrace?: () => EventContent;
+}
 
 /** A valid event whose definition has `load`. Its writes and its notification are not known yet. */
 export interface Unloaded {

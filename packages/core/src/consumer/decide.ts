@@ -9,6 +9,7 @@ import {
   type Notification,
   type NotificationContent,
   preflight,
+  withTrace,
 } from "../definition/notification.ts";
 import type { EventContext } from "../definition/options.ts";
 import type { ReadRow } from "../dynamodb/read-row.ts";
@@ -18,13 +19,14 @@ import { watchTransactions } from "../hooks/unused-transactions.ts";
 import { newRow } from "../inbox/new-row.ts";
 import { type FieldReads, failedOnProxy } from "../messages/field-reads.ts";
 import { receiveCount } from "../messages/message.ts";
+import { readTrace } from "../messages/trace.ts";
 import { type NotRecorded, refused, retry } from "../recording/outcome.ts";
-import type { Prepared } from "../recording/prepared-event.ts";
 import { type SqlWrite, splitWrites } from "../recording/sql.ts";
 import { copyOf } from "../values/copy.ts";
-import type { Decision, EventContent, RefusedEvent, Unloaded } from "./content.ts";
+import type { Decided, Decision, RefusedEvent, Unloaded } from "./content.ts";
 import {
   contextOf,
+  type DecideAgain,
   describe,
   type Identified,
   type Run,
@@ -33,7 +35,7 @@ import {
   warnerOf,
 } from "./definition-run.ts";
 import { checkEarlierCommit, checkSqlUse, type Notified, withSqlPart } from "./sql-part.ts";
-import { topicOutcome } from "./topic-limit.ts";
+import { fitTopic } from "./topic-limit.ts";
 import { LoadFailed, LoadTimedOut, OutOfTime, watchLoad } from "./watch-load.ts";
 
 // load()
@@ -76,7 +78,7 @@ async function loadAndDecide(
     );
     const content = decideFromLoaded({ value, guards: getter.guards(), reads }, identified, run);
     if (content.kind === "refused") return decision(refused(content));
-    return decision((await topicOutcome(content.event, run.sizeLimit)) ?? content);
+    return decision(await fitTopic(content, run.sizeLimit));
   } catch (error) {
     const cause = error instanceof LoadFailed ? error.cause : error;
     if (!run.watchesMessage || !failedOnProxy(cause))
@@ -91,9 +93,9 @@ function decideFromLoaded(
   loaded: Loaded,
   identified: Identified,
   run: Run,
-): Prepared | RefusedEvent {
-  const decideAgain = (watchesMessage: boolean) => {
-    const nextRun = { ...run, watchesMessage };
+): Decided | RefusedEvent {
+  const decideAgain: DecideAgain = (change) => {
+    const nextRun = { ...run, ...change };
     try {
       return decideFromLoaded(loaded, identified, nextRun);
     } catch (error) {
@@ -130,10 +132,10 @@ function outcomeOfError(error: unknown, cause: unknown, run: Run): NotRecorded {
 export function decide(
   identified: Identified,
   run: Run,
-  decideAgain: (watchesMessage: boolean) => EventContent,
+  decideAgain: DecideAgain,
   loaded?: Loaded,
-): Prepared | RefusedEvent {
-  const [content, hasStartedWork] = watchPromises((): Prepared | RefusedEvent => {
+): Decided | RefusedEvent {
+  const [content, hasStartedWork] = watchPromises((): Decided | RefusedEvent => {
     const built = build(identified, run, loaded);
     if (built.kind === "refused") return built;
     const { sqlWrite, notification, notifyAfter, reads } = built;
@@ -146,9 +148,12 @@ export function decide(
     if (hasReadMore()) first = plan(notification);
     if (first.kind === "refused") return refuse(first.reason, first.detail, run);
     for (const warning of first.warnings) warnerOf(run)(warning);
-    if (sqlWrite === undefined) return { kind: "prepared", event: first.event };
-    const parts = { sqlWrite, notifyAfter, plan, hasReadMore, decideAgain };
-    return withSqlPart(first.event, parts, identified, run);
+    const parts = sqlWrite && { sqlWrite, notifyAfter, plan, hasReadMore, decideAgain };
+    const decided: Decided = parts
+      ? withSqlPart(first.event, parts, identified, run)
+      : { kind: "prepared", event: first.event };
+    if (!built.isTraced) return decided;
+    return { ...decided, withoutTrace: () => decideAgain({ omitsTrace: true }) };
   });
   if (hasStartedWork && content.kind === "prepared") warnerOf(run)({ code: "started_work" });
   return content;
@@ -157,6 +162,8 @@ export function decide(
 interface Built extends Omit<Loaded, "value"> {
   readonly kind: "built";
   readonly notification: Notification | undefined;
+  /** Todoke has added a trace to the notification. */
+  readonly isTraced: boolean;
   readonly business: readonly BusinessWrite[];
   readonly sqlWrite: SqlWrite | undefined;
   /** Set if the payload alone does not determine the notification. It gets the SQL function's result. */
@@ -167,6 +174,8 @@ function build(identified: Identified, run: Run, loaded: Loaded | undefined): Bu
   const { eventId, type, notify, notifyAfter, write } = identified;
   const warn = warnerOf(run);
   const { context, reads } = contextOf(eventId, run, loaded?.reads);
+  const { message, payload } = run.reading;
+  const trace = run.omitsTrace ? undefined : readTrace(message.attributes, message.body, payload);
   let hasUsedLoaded = false;
   // Each function gets its own copy of `loaded`, so a change by notify() cannot reach write().
   const contextWith = (value: unknown): EventContext => {
@@ -183,8 +192,10 @@ function build(identified: Identified, run: Run, loaded: Loaded | undefined): Bu
     const eventName = { eventId, eventType: type.type };
     const notification = content === null ? undefined : buildNotification(eventName, content, warn);
     const refusal = notification && preflight(eventName, notification);
-    return refusal
-      ? refuse(refusal.reason, refusal.detail, run)
+    if (refusal) return refuse(refusal.reason, refusal.detail, run);
+    const traced = notification && trace && withTrace(eventName, notification, trace);
+    return traced
+      ? { kind: "notified", notification: traced, untraced: notification }
       : { kind: "notified", notification };
   };
 
@@ -213,6 +224,7 @@ function build(identified: Identified, run: Run, loaded: Loaded | undefined): Bu
   return {
     kind: "built",
     notification: notified.notification,
+    isTraced: notified.untraced !== undefined,
     business,
     sqlWrite,
     notifyAfter: dependsOnRows ? afterSql : undefined,

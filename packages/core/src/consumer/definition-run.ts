@@ -13,7 +13,7 @@ import { type Fingerprinted, fingerprinted, payloadFingerprints } from "../messa
 import type { Reading, UnwrappedEvent } from "../messages/message.ts";
 import type { IdentifiedEvent } from "../recording/prepared-event.ts";
 import type { Recorder } from "../recording/record.ts";
-import type { RefusedEvent } from "./content.ts";
+import type { EventContent, RefusedEvent } from "./content.ts";
 import type { SqlCommits } from "./sql-commits.ts";
 import type { ReadSizeLimit } from "./topic-limit.ts";
 
@@ -35,7 +35,14 @@ export interface RunInput extends Preparing {
    * are compared with a later copy. If false, it gets the plain body, and all its fields count.
    */
   readonly watchesMessage: boolean;
+  /** The notification is too large for the topic with the trace. */
+  readonly omitsTrace?: true;
 }
+
+/** Runs the app's functions once more, on the event as it was sent. */
+export type DecideAgain = (
+  change?: Partial<Pick<RunInput, "watchesMessage" | "omitsTrace">>,
+) => EventContent;
 
 /** The steps add what they find, so that a refusal can report it. */
 export interface Run extends RunInput {

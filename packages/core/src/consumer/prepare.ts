@@ -138,8 +138,8 @@ function trySteps(input: Input): EventContent {
 
     // 3. Build its notification and its writes. With load(), the loop does that in the event's turn.
     if (identified.load) return toUnloaded(identified, run);
-    return decide(identified, run, (watchesMessage) =>
-      prepareEvent({ ...input, unwrapped: input.parseAgain(), watchesMessage }),
+    return decide(identified, run, (change) =>
+      prepareEvent({ ...input, ...change, unwrapped: input.parseAgain() }),
     );
   } catch (error) {
     // message.body is a proxy that notes which fields are read, and structuredClone refuses a

@@ -9,13 +9,22 @@ import { keepCatching } from "../hooks/background-errors.ts";
 import { type NotRecorded, type Refused, refused, retryAfterError } from "../recording/outcome.ts";
 import type { Prepared, PreparedEvent, SqlPart, SqlResult } from "../recording/prepared-event.ts";
 import type { SqlWrite } from "../recording/sql.ts";
-import type { Decision, EventContent, RefusedEvent } from "./content.ts";
-import { describe, type Identified, type Run, refuseAfter, warnerOf } from "./definition-run.ts";
-import { topicOutcome } from "./topic-limit.ts";
+import type { Decision, RefusedEvent } from "./content.ts";
+import {
+  type DecideAgain,
+  describe,
+  type Identified,
+  type Run,
+  refuseAfter,
+  warnerOf,
+} from "./definition-run.ts";
+import { fitTopic } from "./topic-limit.ts";
 
 export interface Notified {
   readonly kind: "notified";
   readonly notification: Notification | undefined;
+  /** Set if Todoke has added a trace: the notification as the app has built it. */
+  readonly untraced?: Notification;
 }
 
 /** What `decide` has built. */
@@ -25,7 +34,7 @@ interface Parts {
   plan(notification: Notification | undefined, storedDigest?: string): Prepared | Refused;
   /** Whether the app has read more fields of the message since `write()` returned. */
   hasReadMore(): boolean;
-  decideAgain(watchesMessage: boolean): EventContent;
+  readonly decideAgain: DecideAgain;
 }
 
 /** @param first the event as it is planned before its function runs */
@@ -61,10 +70,12 @@ export function withSqlPart(
       return refused(refuseAfter(error, { ...run, step: "notifyAfter()" }));
     }
     if (notified.kind === "refused") return refused(notified);
-    const finished = withNotification(notified.notification);
-    if (finished.kind === "refused") return finished;
-    const tooLarge = await topicOutcome(finished.event, run.sizeLimit);
-    if (tooLarge) return tooLarge;
+    const { notification, untraced } = notified;
+    const planned = withNotification(notification);
+    if (planned.kind === "refused") return planned;
+    const plain = untraced && { withoutTrace: () => withNotification(untraced) };
+    const finished = await fitTopic({ ...planned, ...plain }, run.sizeLimit);
+    if (finished.kind !== "prepared") return finished;
     // Without load(), write() sees only the payload. Each delivery then returns the transaction
     // again, and finds the stored notification through it. With load(), see checkEarlierCommit.
     if (load === undefined || run.sqlCommits === undefined) return finished;
@@ -83,7 +94,7 @@ export function withSqlPart(
         ? withDigest(digest)
         : withNotification(notification ?? undefined, digest),
     nextAttempt: keepCatching((options?: { readonly watchesMessage: false }) => {
-      const content = decideAgain(options?.watchesMessage ?? run.watchesMessage);
+      const content = decideAgain(options);
       return content.kind === "prepared" ? content.event : undefined;
     }),
   };

@@ -2,8 +2,8 @@ import type { TimeLeft } from "../base/time.ts";
 import { notificationBytes, sizeRefusal } from "../definition/notification.ts";
 import type { Topic } from "../publishing/topic.ts";
 import { type Refused, type Retry, refused, retry } from "../recording/outcome.ts";
-import type { PreparedEvent } from "../recording/prepared-event.ts";
-import type { ReceivedEvent } from "./content.ts";
+import type { Prepared, PreparedEvent } from "../recording/prepared-event.ts";
+import type { Decided, ReceivedEvent } from "./content.ts";
 
 /** Reads the topic's `MaximumMessageSize`. */
 export type ReadSizeLimit = () => ReturnType<Topic["sizeLimit"]>;
@@ -21,7 +21,7 @@ export function askOnce(topic: Pick<Topic, "sizeLimit">, timeLeft: TimeLeft): Re
 const FITS_ANY_TOPIC_BYTES = 1_024;
 
 /** @returns undefined if the event's notification fits the topic. A small one needs no call to SNS. */
-export async function topicOutcome(
+async function topicOutcome(
   event: PreparedEvent,
   sizeLimit: ReadSizeLimit | undefined,
 ): Promise<Refused | Retry | undefined> {
@@ -34,6 +34,17 @@ export async function topicOutcome(
   return error === undefined ? refused(refusal) : retry("unavailable", error);
 }
 
+/** @returns the event, without its trace if only that is over the limit, or why it does not fit */
+export async function fitTopic(
+  decided: Decided,
+  sizeLimit: ReadSizeLimit | undefined,
+): Promise<Prepared | Refused | Retry> {
+  const outcome = await topicOutcome(decided.event, sizeLimit);
+  if (outcome === undefined) return decided;
+  const plain = decided.withoutTrace?.();
+  return plain?.kind === "prepared" ? fitTopic(plain, sizeLimit) : outcome;
+}
+
 /** Refuses the prepared events whose notifications are too large for the topic. */
 export const checkTopicLimit = (
   received: readonly ReceivedEvent[],
@@ -44,8 +55,8 @@ export const checkTopicLimit = (
       if (one.content.kind !== "prepared") return one;
       const { event } = one.content;
       const { eventId, eventType } = event;
-      const outcome = await topicOutcome(event, sizeLimit);
-      if (outcome === undefined) return one;
+      const outcome = await fitTopic(one.content, sizeLimit);
+      if (outcome.kind === "prepared") return { ...one, content: outcome };
       return outcome.kind === "refused"
         ? { ...one, content: { ...outcome, eventId, eventType, identified: event } }
         : { ...one, content: { ...outcome, eventId, eventType } };

@@ -1,6 +1,9 @@
 import { DefinitionFault, type Refusal } from "../base/errors.ts";
+import { limits } from "../base/limits.ts";
 import { codePoint, lineFault, printable, textFault, utf8Bytes } from "../base/text.ts";
 import type { Warn } from "../diagnostics/warnings.ts";
+import { MAX_ATTRIBUTES } from "../messages/attributes.ts";
+import { type Trace, traceAttributes } from "../messages/trace.ts";
 import { type ChangeOf, toJsonText } from "../values/json-text.ts";
 import { checkOwnFields, isReadAsBigint } from "../values/plain-data.ts";
 
@@ -139,6 +142,25 @@ export const messageAttributes = (
 });
 
 /**
+ * The trace is stored with the notification, so each copy has that of the delivery which recorded the
+ * event. A trace never makes a notification invalid.
+ *
+ * @returns undefined if there is nothing to add, or no room for it
+ */
+export function withTrace(
+  event: EventName,
+  notification: Notification,
+  trace: Trace,
+): Notification | undefined {
+  const { attributes = {} } = notification;
+  const room = MAX_ATTRIBUTES - Object.keys(messageAttributes(event, notification)).length;
+  const added = traceAttributes(trace, attributes, room);
+  const traced = { ...notification, attributes: { ...attributes, ...added } };
+  const fits = notificationBytes(event, traced) <= limits.notificationBytes;
+  return Object.keys(added).length > 0 && fits ? traced : undefined;
+}
+
+/**
  * Encodes an id for a message attribute. SNS refuses the whole request if an attribute has a
  * surrogate pair (emoji, 𠮷), so these are percent-encoded. `%` is encoded too, to keep different
  * ids different. `decodeURIComponent` restores the id.
@@ -200,7 +222,7 @@ function faultOf(event: EventName, notification: Notification): string | undefin
   const all = Object.entries(messageAttributes(event, notification));
   // SNS accepts more, and then drops them for subscribers with raw delivery to SQS:
   // https://docs.aws.amazon.com/sns/latest/dg/sns-large-payload-raw-message-delivery.html
-  if (all.length > 10)
+  if (all.length > MAX_ATTRIBUTES)
     return "There are more than 10 message attributes, event_id and event_type included";
   for (const [name, value] of all) {
     const fault = attributeFault(name, value);

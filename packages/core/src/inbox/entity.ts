@@ -51,6 +51,8 @@ export const Inbox = new Entity({
         receive_count: { type: "number" },
         received_at: { type: "string" },
         trace_id: { type: "string" },
+        /** Set if a subscriber has sent the event. See messages/caused-by.ts. */
+        caused_by: { type: "string" },
       },
     },
     /** The keys of its business rows, so that the API can show them without the definition. */

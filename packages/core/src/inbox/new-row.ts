@@ -1,6 +1,7 @@
 import { limits } from "../base/limits.ts";
 import { isoTime } from "../base/time.ts";
 import type { Notification } from "../definition/notification.ts";
+import { causedByOf } from "../messages/caused-by.ts";
 import type { Fingerprinted } from "../messages/fingerprint.ts";
 import { type QueueRecord, receiveCount } from "../messages/message.ts";
 import type { NewRow } from "./entity.ts";
@@ -30,6 +31,7 @@ export function newRow(
   { record, position, now }: Arrival,
 ): NewRow {
   const received_at = receivedAtOf(record);
+  const caused_by = causedByOf(record);
   const shard = shardOf(event.eventId);
   const { MessageGroupId, SequenceNumber, AWSTraceHeader } = record.attributes;
   return {
@@ -47,6 +49,7 @@ export function newRow(
       ...(SequenceNumber === undefined ? {} : { sequence: SequenceNumber }),
       ...(MessageGroupId === undefined || position === 0 ? {} : { position }),
       ...(AWSTraceHeader === undefined ? {} : { trace_id: AWSTraceHeader }),
+      ...(caused_by === undefined ? {} : { caused_by }),
     },
     shard,
     ...(event.notification

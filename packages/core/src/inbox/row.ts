@@ -60,6 +60,7 @@ export interface InboxRow {
     /** When SQS received the message from the producer. */
     readonly received_at: string | undefined;
     readonly trace_id: string | undefined;
+    readonly caused_by?: string | undefined;
   };
   readonly wrote: readonly WrittenRow[];
   /** It also wrote rows whose keys are not stored. */
@@ -104,6 +105,7 @@ export function readRow(item: Item): InboxRow {
       receive_count: number(source.receive_count),
       received_at: text(source.received_at),
       trace_id: text(source.trace_id),
+      caused_by: text(source.caused_by),
     },
     wrote: Array.isArray(row.wrote) ? row.wrote.filter(isWrittenRow) : [],
     ...(row.wrote_more === true && { wrote_more: true }),

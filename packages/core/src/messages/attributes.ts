@@ -26,7 +26,8 @@ export const ENCODING_ATTRIBUTE = "content_encoding";
 export const GZIP_BASE64 = "gzip+base64";
 
 const OWN_ATTRIBUTES: readonly string[] = ["reason", "detail", "letter"];
-const MAX_ATTRIBUTES = 10;
+/** Of an SQS message. */
+export const MAX_ATTRIBUTES = 10;
 
 /** The JSON in the attribute `letter`. It is one attribute because SQS accepts only ten. */
 export interface Label {

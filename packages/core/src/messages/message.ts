@@ -14,6 +14,7 @@ import type { Warn } from "../diagnostics/warnings.ts";
 import { toJsonText } from "../values/json-text.ts";
 import { kindOf } from "../values/plain-data.ts";
 import { GZIP_BASE64, plainBody, producersAttributes, type QueueAttribute } from "./attributes.ts";
+import { CAUSED_BY_ATTRIBUTE } from "./caused-by.ts";
 import { type Decode, decodeBody } from "./decode.ts";
 import { readStamp } from "./stamp.ts";
 
@@ -130,7 +131,9 @@ export function unwrap(
     );
   }
   const texts = Object.entries(producersAttributes(record.messageAttributes)).flatMap(
-    ([name, { stringValue }]) => (stringValue === undefined ? [] : [[name, stringValue]]),
+    // The cause is not for the app's code, and must not change the digest of the attributes.
+    ([name, { stringValue }]) =>
+      stringValue === undefined || name === CAUSED_BY_ATTRIBUTE ? [] : [[name, stringValue]],
   );
   try {
     const stamped = readStamp(body);

@@ -9,6 +9,8 @@ export interface RetryColumns extends Partial<WaitColumns> {
   /** Missing if the message was not read, or if its event has no valid id. */
   readonly event_id?: string | undefined;
   readonly event_type?: string | undefined;
+  /** Set if a subscriber has sent the event. See messages/caused-by.ts. */
+  readonly caused_by?: string | undefined;
   /** Only on a FIFO queue. The later messages of this group wait too. */
   readonly message_group_id?: string | undefined;
   /**

@@ -2,6 +2,7 @@
 // their pause, each retrying event gets its row, and the rows of finished events are removed.
 import { NotYet, type Thrown } from "../base/errors.ts";
 import { type Clock, isoTime, type TimeLeft } from "../base/time.ts";
+import { causedByOf } from "../messages/caused-by.ts";
 import { type QueueRecord, receiveCount } from "../messages/message.ts";
 import { messageGroupOf } from "../messages/message-group.ts";
 import type { RetryColumns, WaitColumns } from "../ops/columns.ts";
@@ -75,6 +76,7 @@ function toUpdate(
     message_id: record.messageId,
     event_id: event.eventId,
     event_type: event.eventType,
+    caused_by: causedByOf(record),
     message_group_id: messageGroupOf(record),
     reason,
     dependency: event.dependency,

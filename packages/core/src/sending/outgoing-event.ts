@@ -7,7 +7,7 @@ import { defineEvent, type EventType } from "../definition/event.ts";
 import { eventIdFault, toEventId } from "../definition/event-id.ts";
 import type { EventOptions } from "../definition/options.ts";
 import type { Warn } from "../diagnostics/warnings.ts";
-import { messageBytes, type QueueMessage } from "../messages/attributes.ts";
+import { MAX_ATTRIBUTES, messageBytes, type QueueMessage } from "../messages/attributes.ts";
 import { fingerprint, sha256Hex, withoutTracing } from "../messages/fingerprint.ts";
 import { unwrap } from "../messages/message.ts";
 import { toJsonText } from "../values/json-text.ts";
@@ -221,7 +221,6 @@ function toMessage(
 
 /** https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/sqs-message-metadata.html */
 const ATTRIBUTE_NAME = /^(?!aws\.|amazon\.)(?=.{1,256}$)[\w-]+(\.[\w-]+)*$/i;
-const MAX_ATTRIBUTES = 10;
 
 /** @throws SendRefused */
 export function toAttributes(attributes: Readonly<Record<string, unknown>>) {

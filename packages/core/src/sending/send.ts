@@ -5,6 +5,7 @@ import { limits } from "../base/limits.ts";
 import { backoffMilliseconds, type Random, type Sleep, type TimeLeft } from "../base/time.ts";
 import type { EventType } from "../definition/event.ts";
 import { sendToQueue } from "../messages/queue.ts";
+import { currentHandlerRun, followUpAttributes } from "./follow-up.ts";
 import {
   type EventShape,
   type OutgoingEvent,
@@ -61,6 +62,9 @@ export interface QueueSender {
 const ATTEMPTS = 3;
 const RETRY = { baseMilliseconds: 200, capMilliseconds: 1_000 };
 
+/** SQS's codes for an entry and for a request. */
+const TOO_LONG = /^[^:]*(InvalidParameterValue|TooLong)/;
+
 /**
  * Sends the events in batches, and retries those that SQS did not acknowledge. On a FIFO queue, no
  * event is sent before the earlier ones of its group were accepted.
@@ -79,9 +83,12 @@ export async function sendEvents(
       "SQS cannot delay single events on a FIFO queue, so nothing was sent. Remove the option delaySeconds",
     );
   }
+  const handlerRun = currentHandlerRun();
   const messages = events.map((event, index) => ({
     ...event,
     index,
+    ownAttributes: event.messageAttributes,
+    messageAttributes: handlerRun ? followUpAttributes(event, handlerRun) : event.messageAttributes,
     // On a standard queue a group is a tenant of fair queues. An event id is no tenant.
     groupId: fifo || event.hasOwnGroup ? event.group : undefined,
     // Not the event id: SQS would drop other content under that id, which must become a dead
@@ -111,8 +118,15 @@ export async function sendEvents(
     );
     for (const [index, { group, message }] of round.entries()) {
       const outcome = outcomes[index];
-      if (outcome?.kind === "sent") group.shift();
-      else Object.assign(message, { failures: message.failures + 1, error: outcome?.error });
+      if (outcome?.kind === "sent") {
+        group.shift();
+        const { eventId: event_id, eventType: event_type } = message;
+        handlerRun?.onSent({ event_id, event_type, message_id: outcome.messageId });
+        continue;
+      }
+      Object.assign(message, { failures: message.failures + 1, error: outcome?.error });
+      // A queue can have a lower size limit. What Todoke has added must not be why it refuses.
+      if (TOO_LONG.test(message.error)) message.messageAttributes = message.ownAttributes;
     }
   }
   const unsent = groups.flat().map(({ index, eventId, error }) => ({ index, eventId, error }));

@@ -7,6 +7,8 @@ import {
 import { abortBefore, type Clock, type Random, type TimeLeft } from "../base/time.ts";
 import { toWrite, type Write } from "../definition/write.ts";
 import type { Item } from "../dynamodb/attribute-value.ts";
+import type { FollowUp } from "../sending/follow-up.ts";
+import { mergeFollowUps, readFollowUps } from "./follow-ups.ts";
 import { type EventName, isOfType, subscriberKeys } from "./key.ts";
 
 export interface Inbox {
@@ -27,8 +29,12 @@ export interface NotificationClaim {
   readonly remembered: string | undefined;
   /** The SQS messages that were moved to the undelivered queue after `GiveUp`. */
   readonly givenUp: readonly string[];
+  /** The handler has sent an event. The receipt or the release stores that. */
+  addFollowUp(followUp: FollowUp): void;
   /** For the transaction of `once`. */
-  readonly receipt: Write;
+  receipt(): Write;
+  /** Stores the events that were sent after `receipt()`, as in a SQL function. Usually it makes no call. */
+  storeLateFollowUps(): Promise<unknown>;
   writeReceipt(): Promise<unknown>;
   store(remembered: string): Promise<unknown>;
   addGivenUp(messageId: string): Promise<unknown>;
@@ -107,30 +113,44 @@ async function claimItem(
     item = error.Item;
   }
 
-  // Without `claimed_until`, the condition of every later claim fails.
-  const receipt = change("SET done_at = :now REMOVE claim, claimed_until, remembered", {
-    ":now": now,
-  });
+  const followUps: FollowUp[] = [];
+  let countInReceipt = 0;
+  /** Sets these columns, and those of the follow-ups if there are any. */
+  const set = (columns: object, rest = "", more?: object) => {
+    const sent = followUps.length > 0 && mergeFollowUps(readFollowUps(item), followUps);
+    const all = Object.entries({ ...columns, ...sent }).filter(([, value]) => value !== undefined);
+    const values = Object.fromEntries(all.map(([name, value]) => [`:${name}`, value]));
+    return change(
+      `SET ${all.map(([name]) => `${name} = :${name}`).join(", ")}${rest}`,
+      values,
+      more,
+    );
+  };
+  const receipt = () => {
+    countInReceipt = followUps.length;
+    // Without `claimed_until`, the condition of every later claim fails.
+    return set({ done_at: now }, " REMOVE claim, claimed_until, remembered");
+  };
+  // The receipt has removed the claim. DynamoDB refuses a value that no expression uses.
+  const HAS_RECEIPT = { ConditionExpression: "attribute_exists(done_at) OR claim = :claim" };
   return {
     kind: "claimed",
     key,
     place: `the item "${key}" in the table ${tableName}`,
     remembered: item?.remembered?.S,
     givenUp: item?.given_up?.SS ?? [],
+    addFollowUp: (followUp) => void followUps.push(followUp),
     receipt,
+    storeLateFollowUps: async () =>
+      followUps.length > countInReceipt && update(set({}, "", HAS_RECEIPT)),
     writeReceipt: () =>
-      update(receipt).catch((error) => {
+      update(receipt()).catch((error) => {
         // After a lost answer, the SDK's second request finds the receipt that the first one wrote.
         const isDone = error instanceof ConditionalCheckFailedException && error.Item?.done_at;
         if (!isDone) throw error;
       }),
     store: (text) => update(change("SET remembered = :text", { ":text": text })),
     addGivenUp: (id) => update(change("ADD given_up :ids", { ":ids": new Set([id]) })),
-    release: (text) =>
-      update(
-        text === undefined
-          ? change("SET claimed_until = :none", { ":none": 0 })
-          : change("SET claimed_until = :none, remembered = :text", { ":none": 0, ":text": text }),
-      ),
+    release: (remembered) => update(set({ claimed_until: 0, remembered })),
   };
 }

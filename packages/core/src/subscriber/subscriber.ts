@@ -9,6 +9,7 @@ import { fromBusinessWrite } from "../definition/write.ts";
 import { withoutPayload } from "../diagnostics/payload-values.ts";
 import { type Warn, type Warning, type Warnings, warningText } from "../diagnostics/warnings.ts";
 import { watchTransactions } from "../hooks/unused-transactions.ts";
+import { readTrace, type Trace } from "../messages/trace.ts";
 import type { RetryColumns } from "../ops/columns.ts";
 import { isOpen, needsSql, type SlotOutcome, toSlot } from "../recording/order.ts";
 import type { Retry } from "../recording/outcome.ts";
@@ -16,6 +17,7 @@ import { type PlanOptions, repeatedRowFault } from "../recording/plan.ts";
 import type { PreparedEvent } from "../recording/prepared-event.ts";
 import type { Recorder } from "../recording/record.ts";
 import { type SqlRecorder, type SqlWrite, splitWrites } from "../recording/sql.ts";
+import { type HandlerRun, runInHandler } from "../sending/follow-up.ts";
 import { type OutgoingEvent, SendRefused, toOutgoingEvents } from "../sending/outgoing-event.ts";
 import type { Send } from "../sending/send.ts";
 import { claimNotification, type Inbox, type NotificationClaim } from "./claim.ts";
@@ -32,6 +34,8 @@ export interface ReceivedNotification<Body = unknown> {
   readonly subject: string | undefined;
   /** The body that `notify()` returned: a text, or an object with `event_id` and `event_type` added. */
   readonly body: Body;
+  /** The trace of the producer's message, if it had a valid `traceparent`. */
+  readonly trace?: Trace;
 }
 
 export interface NotificationContext {
@@ -221,7 +225,7 @@ export async function handleNotification(
       mismatch: ({ eventType = notification.eventType }) =>
         eventType === notification.eventType ? undefined : "Another type has this event's receipt",
       writes: [
-        claim.receipt,
+        claim.receipt(),
         ...business.map((write) => fromBusinessWrite(write, subscriber.tableKeys, warn)),
       ],
       redelivered: false,
@@ -258,6 +262,13 @@ export async function handleNotification(
       // The body was parsed from JSON, or is a text.
       return withoutPayload(text, [subject, body as Json, result() ?? null], [eventId, eventType]);
     });
+  let isOver = false;
+  const handlerRun: HandlerRun = {
+    causedBy: { event_id: notification.eventId, event_type: notification.eventType },
+    trace: notification.trace && { ...notification.trace },
+    onSent: claim.addFollowUp,
+    isOver: () => isOver,
+  };
   const send: Send = async (definition, payloads, options) => {
     if (options && "tx" in options) {
       throw new SendRefused(
@@ -265,8 +276,10 @@ export async function handleNotification(
       );
     }
     const events = toOutgoingEvents(definition, payloads, options, warn);
-    if (!subscriber.sendEvents) throw new SendRefused("This subscriber has no queue to send to");
-    await subscriber.sendEvents(events, timeLeft, options?.to);
+    const { sendEvents } = subscriber;
+    if (!sendEvents) throw new SendRefused("This subscriber has no queue to send to");
+    // A queue of tasks that several handlers share can call this from the context of another one.
+    await runInHandler(handlerRun, () => sendEvents(events, timeLeft, options?.to));
   };
   const idempotencyKey = claim.key;
   const idempotencyUuid = idempotencyUuidOf(idempotencyKey);
@@ -274,7 +287,10 @@ export async function handleNotification(
     const unused = new Set<SqlWrite>();
     await watchTransactions(unused, () =>
       runHandler(
-        (steps) => handler(notification, { idempotencyKey, idempotencyUuid, ...steps }),
+        (steps) =>
+          runInHandler(handlerRun, () =>
+            handler(notification, { idempotencyKey, idempotencyUuid, ...steps }),
+          ),
         { once, remember, send },
         warn,
         describe,
@@ -307,6 +323,10 @@ export async function handleNotification(
       thrown,
       ...(why === "transaction_conflict" && { conflict: true }),
     };
+  } finally {
+    isOver = true;
+    // They are only for the dashboard, so a failure changes no result.
+    if (hasReceipt) await claim.storeLateFollowUps().catch(() => undefined);
   }
 }
 
@@ -375,7 +395,14 @@ export function readNotification(
     if (event_id === undefined || inner?.eventId === decode(event_id)) return inner;
   }
   if (event_id === undefined || event_type === undefined) return undefined;
-  return { eventId: decode(event_id), eventType: decode(event_type), subject, body: json ?? text };
+  const trace = readTrace(attributes);
+  return {
+    eventId: decode(event_id),
+    eventType: decode(event_type),
+    subject,
+    body: json ?? text,
+    ...(trace && { trace }),
+  };
 }
 
 /** notification.ts percent-encodes these values. Another publisher may not. */

@@ -15,6 +15,7 @@ import { createRecorder } from "@todoke/core/recording/record";
 import { withSql } from "@todoke/core/recording/sql";
 import { retryLater } from "@todoke/core/retrying/retry-later";
 import { createRetryRows } from "@todoke/core/retrying/rows";
+import { toAttributes } from "@todoke/core/sending/outgoing-event";
 import { deliveryOf } from "@todoke/core/subscriber/delivery";
 import { isFilteredOut } from "@todoke/core/subscriber/filter";
 import { moveToUndelivered } from "@todoke/core/subscriber/give-up";
@@ -313,6 +314,7 @@ export const notificationEvent = (
     messageAttributes: {
       event_id: { dataType: "String", stringValue: encodeURIComponent(notification.eventId) },
       event_type: { dataType: "String", stringValue: encodeURIComponent(notification.eventType) },
+      ...toAttributes(notification.trace ?? {}),
     },
     md5OfBody: "",
     eventSource: "aws:sqs",

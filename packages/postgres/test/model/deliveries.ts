@@ -127,7 +127,17 @@ async function deliver(
   );
   const records = batch.map(({ events, id, receives, group, sentIn, stamp }) => {
     const bodies = events.map(({ type, ...data }) => ({ type, data }));
-    const options = { messageId: id, receiveCount: receives, ...(group && { groupId: group }) };
+    // Each copy and each delivery has another trace and another cause. Neither may change a result.
+    const attributes = {
+      traceparent: `00-${randomUUID().replaceAll("-", "")}-b7ad6b7169203331-01`,
+      todoke_caused_by: JSON.stringify({ event_id: randomUUID(), event_type: "cause" }),
+    };
+    const options = {
+      messageId: id,
+      receiveCount: receives,
+      attributes,
+      ...(group && { groupId: group }),
+    };
     const body = JSON.stringify(bodies.length === 1 ? bodies[0] : bodies);
     return queueRecord(sentIn ? withStamp(body, stamp) : body, options);
   });
@@ -202,8 +212,13 @@ async function observe({ aws, postgres }: SqlWorld): Promise<Observed> {
   const items = await aws.rows.all("Orders");
   const sqlRows = await postgres.query("select 'sql/' || name as order_id, coins from purses");
   const asked = aws.asked.map(({ message }) => JSON.parse(message));
+  const inbox = await aws.rows.all("ProcessedEvents");
+  for (const { attributes } of aws.asked) {
+    const { notification } = Object(inbox.find(({ event_id }) => event_id === attributes.event_id));
+    expect(attributes.traceparent, "the trace of a copy").toBe(notification.attributes.traceparent);
+  }
   // On a standard queue, the sweeper would publish these.
-  const pending = (await aws.rows.all("ProcessedEvents"))
+  const pending = inbox
     .filter(({ status }) => status === "pending")
     .map(({ notification }) => JSON.parse(Object(notification).body));
   const published = [...asked, ...pending].map(({ event_id, result }) => `${event_id} ${result}`);

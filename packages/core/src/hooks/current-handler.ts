@@ -1,0 +1,17 @@
+// `send` from `todoke/send` gets no argument that says which notification is being handled.
+import { AsyncLocalStorage } from "node:async_hooks";
+
+export interface CurrentHandler<Run> {
+  /** Runs code, and all work that it starts, as part of this run of a handler. */
+  readonly runIn: <Result>(handlerRun: Run, run: () => Result) => Result;
+  /** Undefined outside a subscriber's handler. */
+  readonly current: () => Run | undefined;
+}
+
+export function trackHandlers<Run>(): CurrentHandler<Run> {
+  const storage = new AsyncLocalStorage<Run>();
+  return {
+    runIn: (handlerRun, run) => storage.run(handlerRun, run),
+    current: () => storage.getStore(),
+  };
+}

@@ -1,0 +1,48 @@
+// A follow-up is an event that a subscriber's handler sends. It names its cause and continues the
+// trace. Both are attributes, so they do not decide what is a duplicate.
+import { limits } from "../base/limits.ts";
+import { trackHandlers } from "../hooks/current-handler.ts";
+import { MAX_ATTRIBUTES, messageBytes, type QueueMessage } from "../messages/attributes.ts";
+import { CAUSED_BY_ATTRIBUTE, type CausedBy, writeCausedBy } from "../messages/caused-by.ts";
+import { type Trace, traceAttributes } from "../messages/trace.ts";
+
+export interface FollowUp {
+  readonly event_id: string;
+  readonly event_type: string;
+  /** SQS's id. It finds a dead letter whose event id the consumer could not read. */
+  readonly message_id: string;
+}
+
+/** One run of a handler. */
+export interface HandlerRun {
+  readonly causedBy: CausedBy;
+  readonly trace: Trace | undefined;
+  /** SQS has accepted this event. */
+  onSent(followUp: FollowUp): void;
+  /** A timer that the handler has started can fire during a later notification. */
+  isOver(): boolean;
+}
+
+const { runIn, current } = trackHandlers<HandlerRun>();
+
+export { runIn as runInHandler };
+
+export function currentHandlerRun(): HandlerRun | undefined {
+  const run = current();
+  return run?.isOver() ? undefined : run;
+}
+
+/** The app's own attributes come first. What has no room beside them is left out. */
+export function followUpAttributes(
+  { body, messageAttributes: own }: QueueMessage,
+  { causedBy, trace }: HandlerRun,
+): QueueMessage["messageAttributes"] {
+  const room = MAX_ATTRIBUTES - Object.keys(own).length;
+  const added = Object.entries({
+    [CAUSED_BY_ATTRIBUTE]: writeCausedBy(causedBy),
+    ...traceAttributes(trace, own, room - 1),
+  }).map(([name, stringValue]) => [name, { dataType: "String", stringValue }] as const);
+  const messageAttributes = { ...own, ...Object.fromEntries(added) };
+  const fits = room > 0 && messageBytes({ body, messageAttributes }) <= limits.queueMessageBytes;
+  return fits ? messageAttributes : own;
+}

@@ -1,0 +1,47 @@
+// The events that a handler has sent, as columns of its item in the subscriber's inbox. They lead
+// from an event to its follow-ups without an index, and are written with the receipt.
+import { isJsonObject } from "../base/json.ts";
+import { utf8Bytes } from "../base/text.ts";
+import { type Item, toPlain } from "../dynamodb/attribute-value.ts";
+import type { FollowUp } from "../sending/follow-up.ts";
+
+export interface FollowUps {
+  /** The first ones. */
+  readonly sent: readonly FollowUp[];
+  /** Of all. */
+  readonly sent_count: number;
+}
+
+/** A receipt is permanent, and a handler can send thousands of events. */
+const MAX_LISTED = 20;
+const MAX_LISTED_BYTES = 4_096;
+
+const isFollowUp = (value: unknown): value is FollowUp =>
+  isJsonObject(value) &&
+  [value.event_id, value.event_type, value.message_id].every((one) => typeof one === "string");
+
+export function readFollowUps(item: Item | undefined): FollowUps {
+  const { sent, sent_count } = item ? toPlain(item) : {};
+  return {
+    sent: Array.isArray(sent) ? sent.filter(isFollowUp) : [],
+    sent_count: typeof sent_count === "number" ? sent_count : 0,
+  };
+}
+
+/**
+ * A retry usually sends the same events again. It may also send others, and the earlier ones have
+ * still happened.
+ *
+ * @param own what this attempt has sent
+ */
+export function mergeFollowUps(earlier: FollowUps, own: readonly FollowUp[]): FollowUps {
+  const byName = new Map(
+    [...earlier.sent, ...own].map((one) => [`${one.event_type}\t${one.event_id}`, one]),
+  );
+  let bytes = 0;
+  const sent = [...byName.values()].slice(0, MAX_LISTED).filter((one) => {
+    bytes += utf8Bytes(JSON.stringify(one));
+    return bytes <= MAX_LISTED_BYTES;
+  });
+  return { sent, sent_count: Math.max(byName.size, earlier.sent_count) };
+}
