@@ -2,6 +2,7 @@
 // the screen. A missing value is left out, never null.
 
 export * from "./contract/activity.ts";
+export * from "./contract/chain.ts";
 export * from "./contract/common.ts";
 export * from "./contract/dead-letters.ts";
 export * from "./contract/erasing.ts";

@@ -28,6 +28,7 @@ import "./styles/frame.css";
 import "./styles/pages.css";
 import "./styles/dead-letters.css";
 import "./styles/retrying.css";
+import "./styles/chain.css";
 import "./styles/status.css";
 import "./styles/charts.css";
 import "./styles/pipeline.css";

@@ -40,7 +40,7 @@ export const searchEvents: SearchStep = async (find, cursor, context) => {
 function hitOf(row: InboxRow, find: Find): c.ContentHit | [] {
   const { event_id, notification, wrote, last_error, source } = row;
   const excerpt = find(
-    ...[notification?.body, notification?.subject, last_error, source.group_id],
+    ...[notification?.body, notification?.subject, last_error, source.group_id, source.caused_by],
     ...Object.entries(notification?.attributes ?? {}).flat(),
     ...wrote.flatMap(({ key }) => Object.values(key).map(String)),
     event_id,
@@ -79,8 +79,8 @@ export const planEvent: PlanErasure = async ({ item, entry }, context) => {
   ];
   const removed = ["notification", "wrote", "last_error"];
   if (isPending) removed.push("pending_shard", "due_at", "parked_at");
-  const hasGroup = stored.source?.M?.group_id !== undefined;
-  if (hasGroup) removed.push("#source.group_id");
+  const ofSource = ["group_id", "caused_by"].filter((name) => stored.source?.M?.[name]);
+  removed.push(...ofSource.map((name) => `#source.${name}`));
   const values = { ":now": entry.at, ":sent": "sent", ":yes": isPending || undefined };
   const Update = {
     TableName: context.tables.ProcessedEvents,
@@ -88,7 +88,10 @@ export const planEvent: PlanErasure = async ({ item, entry }, context) => {
     UpdateExpression: `SET ${set.join(", ")} REMOVE ${removed.join(", ")}`,
     // A republish can make a sent row pending in between.
     ConditionExpression: `attribute_exists(event_id) AND attribute_not_exists(erased_at) AND #status ${isPending ? "<>" : "="} :sent`,
-    ExpressionAttributeNames: { "#status": "status", ...(hasGroup && { "#source": "source" }) },
+    ExpressionAttributeNames: {
+      "#status": "status",
+      ...(ofSource.length > 0 && { "#source": "source" }),
+    },
     ExpressionAttributeValues: toItem(values, "row"),
   };
   const flag: TransactWriteItem = {

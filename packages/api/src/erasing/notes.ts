@@ -29,7 +29,12 @@ function textsOf(row: Item): Text[] {
 }
 
 /** The `reason` of a retry row is a code of ours, and its event id is never guessed. */
-const RETRY_PATHS: readonly Path[] = [["error"], ["waits_for"], ["message_group_id"]];
+const RETRY_PATHS: readonly Path[] = [
+  ["error"],
+  ["waits_for"],
+  ["message_group_id"],
+  ["caused_by"],
+];
 
 function pathsOf({ event_id_guessed, message_id, outcome }: Item): Path[] {
   const paths: Path[] = [["reason"], ["error"], ["before", "last_error"]];

@@ -1,9 +1,9 @@
 import { ScanCommand } from "@aws-sdk/client-dynamodb";
-import { errorName } from "@todoke/core/base/errors";
 import { eventIdOf } from "@todoke/core/subscriber/key";
 import { ERASED_RESULT } from "@todoke/core/subscriber/remember";
 import type { OperationsContext } from "../base/context.ts";
 import { readItems } from "../base/items.ts";
+import { skipIfDenied } from "../base/subscriber-inbox.ts";
 import { listSubscriptions } from "../base/subscriptions.ts";
 import type * as c from "../contract.ts";
 import { readPair, writePair } from "./pair.ts";
@@ -52,11 +52,6 @@ export const searchRemembered: SearchStep = async (find, cursor, context) => {
     : nextTable && writePair(nextTable, START);
   return { items, next_cursor };
 };
-
-/** Subscribers of another component look like ours until that component is upgraded from 0.2. */
-function skipIfDenied(error: unknown): undefined {
-  if (errorName(error) !== "AccessDeniedException") throw error;
-}
 
 /** Replaces the result. If it were removed, the next delivery would repeat the paid call. */
 export const planRemembered: PlanErasure = async ({ item, entry }, context) => {

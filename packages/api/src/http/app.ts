@@ -4,6 +4,7 @@ import type { ApiContext } from "../base/context.ts";
 import { ApiProblem } from "../base/problem.ts";
 import { type Env, middleware, onError, problem } from "./middleware.ts";
 import { activityRoutes } from "./routes/activity.ts";
+import { chainRoutes } from "./routes/chain.ts";
 import { deadLetterRoutes } from "./routes/dead-letters.ts";
 import { erasingRoutes } from "./routes/erasing.ts";
 import { eventsRoutes } from "./routes/events.ts";
@@ -25,6 +26,7 @@ export function createApi(context: ApiContext) {
     .route("/", statusRoutes(context, cache))
     .route("/", searchRoutes(context))
     .route("/", eventsRoutes(context))
+    .route("/", chainRoutes(context))
     .route("/", retryingRoutes(context, cache))
     .route("/", deadLetterRoutes(context))
     .route("/", erasingRoutes(context))

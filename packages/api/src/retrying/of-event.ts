@@ -1,4 +1,7 @@
-import { readOpsItem } from "@todoke/core/ops/store";
+import type { Item } from "@todoke/core/dynamodb/attribute-value";
+import type { RetryColumns } from "@todoke/core/ops/columns";
+import type { QueueReader } from "@todoke/core/ops/kinds";
+import { readOpsItem, type Stored } from "@todoke/core/ops/store";
 import { retryKinds } from "@todoke/core/retrying/rows";
 import type { OperationsContext } from "../base/context.ts";
 import { readOpsItemsOfEvent } from "../base/event-index.ts";
@@ -21,11 +24,20 @@ export async function retriesOfEvent(
   if (items.length === 0) return [];
   const readers = [consumerOf(context), ...((await listSubscribers(context)) ?? [])];
   return readers.flatMap((reader) =>
-    retryKinds(reader.key)
-      .flatMap((kind) =>
-        items.filter((item) => item.kind?.S === kind.kind).map((item) => readOpsItem(kind, item)),
-      )
-      .filter((row) => isRetrying(row, context.clock()))
-      .map((row) => toRetryingEvent(row, reader, caller)),
+    rowsOf(reader.key, items, context).map((row) => toRetryingEvent(row, reader, caller)),
   );
 }
+
+/** The consumer's rows for one event. They can hold payload. */
+export const consumerRetriesOf = async (
+  eventId: string,
+  context: OperationsContext,
+): Promise<Stored<RetryColumns>[]> =>
+  rowsOf("consumer", await readOpsItemsOfEvent(eventId, "retry", context), context);
+
+const rowsOf = (reader: QueueReader, items: readonly Item[], { clock }: OperationsContext) =>
+  retryKinds(reader)
+    .flatMap((kind) =>
+      items.filter((item) => item.kind?.S === kind.kind).map((item) => readOpsItem(kind, item)),
+    )
+    .filter((row) => isRetrying(row, clock()));

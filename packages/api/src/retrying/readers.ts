@@ -1,7 +1,7 @@
 import type { QueueReader } from "@todoke/core/ops/kinds";
 import type { OperationsContext } from "../base/context.ts";
 import { within } from "../base/deadline.ts";
-import { listSubscriptions } from "../base/subscriptions.ts";
+import { listSubscriptions, type Subscription } from "../base/subscriptions.ts";
 
 /** The consumer or a subscriber, with its queue. */
 export interface Reader {
@@ -20,15 +20,18 @@ export const consumerOf = ({ queues }: OperationsContext): Reader => ({
   queueUrl: queues.events,
 });
 
-/**
- * Only the subscribers that `subscribe` has made can write rows.
- *
- * @returns undefined if SNS or SQS does not answer
- */
-export async function listSubscribers(context: OperationsContext): Promise<Reader[] | undefined> {
+/** @returns the subscribers that `subscribe` has made, or undefined if SNS or SQS does not answer */
+export async function listOwnSubscriptions(
+  context: OperationsContext,
+): Promise<Subscription[] | undefined> {
   const listing = within(OPTIONAL_READ_MILLISECONDS, "SNS", listSubscriptions(context));
-  const subscriptions = await listing.catch(() => undefined);
-  return subscriptions?.flatMap(({ own, name, endpoint, queueUrl }) =>
-    own && queueUrl ? { name: `subscriber:${name}`, key: { queueArn: endpoint }, queueUrl } : [],
+  return (await listing.catch(() => undefined))?.filter(({ own }) => own);
+}
+
+/** Only the subscribers that `subscribe` has made can write rows. */
+export async function listSubscribers(context: OperationsContext): Promise<Reader[] | undefined> {
+  const subscriptions = await listOwnSubscriptions(context);
+  return subscriptions?.flatMap(({ name, endpoint, queueUrl }) =>
+    queueUrl ? { name: `subscriber:${name}`, key: { queueArn: endpoint }, queueUrl } : [],
   );
 }

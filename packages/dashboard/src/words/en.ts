@@ -1,3 +1,4 @@
+import * as chain from "./en/chain.ts";
 import * as common from "./en/common.ts";
 import * as deadLetters from "./en/dead-letters.ts";
 import * as erase from "./en/erase.ts";
@@ -24,6 +25,7 @@ export const words = {
   ...status.words,
   ...pipeline.words,
   ...events.words,
+  ...chain.words,
   ...retrying.words,
   ...deadLetters.words,
   ...replay.words,

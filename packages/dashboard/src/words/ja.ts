@@ -1,4 +1,5 @@
 import type { words as english } from "./en.ts";
+import * as chain from "./ja/chain.ts";
 import * as common from "./ja/common.ts";
 import * as deadLetters from "./ja/dead-letters.ts";
 import * as erase from "./ja/erase.ts";
@@ -25,6 +26,7 @@ export const words: typeof english = {
   ...status.words,
   ...pipeline.words,
   ...events.words,
+  ...chain.words,
   ...retrying.words,
   ...deadLetters.words,
   ...replay.words,

@@ -30,6 +30,18 @@ export const giftsApp = {
   subscribers: { Opener: { module: gifts, export: "opener", timeoutSeconds: 900 } },
 } satisfies App;
 
+const story = appFile("story.ts");
+
+/** An order leads to five more events, which end in different states. */
+export const storyApp = {
+  ...app,
+  consumer: { module: story, export: "consumer" },
+  subscribers: {
+    Fulfilment: { module: story, export: "fulfilment" },
+    Mail: { module: story, export: "mail" },
+  },
+} satisfies App;
+
 const steps = appFile("steps.ts");
 
 /** Its subscriber answers each event with the next one. */

@@ -39,6 +39,7 @@ export const parts = {
     content: "large inputs, many kills, `npm start`, and each Postgres client",
     files: [
       "api/test/backlog.test.ts",
+      "api/test/chain.test.ts",
       "api/test/dead-letter-kills.test.ts",
       "api/test/erasing-long.test.ts",
       "api/test/replay-kills.test.ts",

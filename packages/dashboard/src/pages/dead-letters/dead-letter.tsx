@@ -8,6 +8,7 @@ import { Loaded } from "../../elements/loaded.tsx";
 import { Fact, Facts, Panel } from "../../elements/panel.tsx";
 import { CodeBlock, EventLink, Id, Moment } from "../../elements/values.tsx";
 import { PageHead } from "../../frame/page-head.tsx";
+import { DeadLetterChain } from "../../rows/chain.tsx";
 import { Advice, DeadLetterPill, reasonTitle } from "../../rows/dead-letter-table.tsx";
 import { Guessed } from "../../rows/guessed.tsx";
 import { has } from "../../state/session.ts";
@@ -105,6 +106,7 @@ function Details(props: { id: string }): JSX.Element {
                 )}
               </Show>
             </Panel>
+            <DeadLetterChain id={id} />
             <History of={one()} />
             <details class="panel raw">
               <summary>{words().technical}</summary>

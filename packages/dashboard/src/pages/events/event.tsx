@@ -20,6 +20,7 @@ import { ActionDialog } from "../../forms/action-dialog.tsx";
 import { Checkbox } from "../../forms/fields.tsx";
 import { cameFrom } from "../../frame/frame.tsx";
 import { PageHead } from "../../frame/page-head.tsx";
+import { EventChain } from "../../rows/chain.tsx";
 import { DeadLetterTable } from "../../rows/dead-letter-table.tsx";
 import { RetryingTable } from "../../rows/retrying-table.tsx";
 import { createShortcuts } from "../../state/keyboard.ts";
@@ -105,6 +106,7 @@ function OneEvent(props: { id: string }): JSX.Element {
           </Show>
         }
       />
+      <EventChain id={props.id} />
       <Switch>
         <Match when={!isMissing()}>
           <Retries events={retries()} />

@@ -1,0 +1,124 @@
+// Finds the events of a chain, wherever each of them is now. All of it is read by key.
+import type { DeadLetterRow } from "@todoke/core/dead-letters/row";
+import { readDeadLetters, readMessages } from "@todoke/core/dead-letters/table";
+import { readReceipt, receiptKey } from "@todoke/core/inbox/receipt";
+import { causedByOf } from "@todoke/core/messages/caused-by";
+import pMap from "p-map";
+import type { OperationsContext } from "../base/context.ts";
+import { readItems } from "../base/items.ts";
+import type * as c from "../contract.ts";
+import { queryByEvent } from "../dead-letters/query.ts";
+import { readRows, stateOf } from "../events/events.ts";
+import { consumerRetriesOf } from "../retrying/of-event.ts";
+
+/** What a request, a cause or a follow-up says about an event. */
+export interface Reference {
+  readonly event_id?: string | undefined;
+  readonly event_type?: string | undefined;
+  /** Of its SQS message, which is also the id of its dead letter. */
+  readonly message_id?: string | undefined;
+}
+
+export interface FoundEvent extends Reference, Pick<c.ChainEvent, "state" | "at"> {
+  readonly deadLetter?: DeadLetterRow | undefined;
+  /** A dead letter has it in its message: see {@link readCauseOf}. */
+  readonly caused_by?: string | undefined;
+}
+
+/** An event of another component can have the same id. */
+const hasType = ({ event_type }: Reference, type: string | undefined): boolean =>
+  event_type === undefined || type === undefined || event_type === type;
+
+export async function findEvent(
+  reference: Reference,
+  context: OperationsContext,
+): Promise<FoundEvent> {
+  const [found] = await findEvents([reference], context);
+  return found?.event ?? { ...reference, state: "unknown" };
+}
+
+/** @returns each reference with its event, in the order given */
+export async function findEvents<One extends Reference>(
+  references: readonly One[],
+  context: OperationsContext,
+): Promise<{ readonly reference: One; readonly event: FoundEvent }[]> {
+  const ids = [...new Set(references.flatMap(({ event_id }) => event_id ?? []))];
+  const messageIds = [...new Set(references.flatMap(({ message_id }) => message_id || []))];
+  // Receipts before rows: an event that is recorded in between must not look expired.
+  const receiptKeys = ids.map((id) => ({ event_id: { S: receiptKey(id) } }));
+  const [items, deadLetters] = await Promise.all([
+    readItems(context, context.tables.ProcessedEvents, receiptKeys),
+    readDeadLetters(messageIds, context),
+  ]);
+  const receipts = new Map(items.map(readReceipt).map((one) => [one.event_id, one]));
+  const rows = await readRows(ids, context);
+
+  async function find(reference: Reference): Promise<FoundEvent> {
+    const { event_id = "", message_id: messageId = "" } = reference;
+    const row = rows.get(event_id);
+    const receipt = receipts.get(event_id);
+    const deadLetter = deadLetters.get(messageId);
+    const known = {
+      ...reference,
+      deadLetter: deadLetter?.status === "open" ? deadLetter : undefined,
+    };
+    // An alias records a message under another type than it was sent with.
+    if (row && (hasType(reference, row.event_type) || row.source.message_id === messageId)) {
+      const { event_type, recorded_at: at, source } = row;
+      const state = stateOf(row, context.clock());
+      const { message_id, caused_by } = source;
+      return { message_id, ...known, event_type, state, at, caused_by };
+    }
+    if (receipt && hasType(reference, receipt.event_type)) {
+      const { event_type = reference.event_type, recorded_at: at, superseded } = receipt;
+      return { ...known, event_type, state: superseded ? "superseded" : "expired", at };
+    }
+    return findUnrecorded(reference, deadLetter, context);
+  }
+  const withEvent = async (reference: One) => ({ reference, event: await find(reference) });
+  return pMap(references, withEvent, { concurrency: 10 });
+}
+
+/** @param ofMessage the dead letter of the reference's message */
+async function findUnrecorded(
+  reference: Reference,
+  ofMessage: DeadLetterRow | undefined,
+  context: OperationsContext,
+): Promise<FoundEvent> {
+  const { event_id } = reference;
+  const [retries, ofId] = await Promise.all([
+    event_id === undefined ? [] : consumerRetriesOf(event_id, context),
+    event_id === undefined ? [] : queryByEvent(event_id, 10, context),
+  ]);
+  const retry = retries.find(({ event_type }) => hasType(reference, event_type));
+  if (retry) {
+    const { event_type = reference.event_type, first_at: at, caused_by } = retry;
+    return { ...reference, event_type, state: "retrying", at, caused_by };
+  }
+  const certain = ofId.filter(
+    ({ kind, event_id_guessed, event_type }) =>
+      kind === "dead_letter" && !event_id_guessed && hasType(reference, event_type),
+  );
+  const all = ofMessage ? [ofMessage, ...certain] : certain;
+  const deadLetter = all.find(({ status }) => status === "open") ?? all[0];
+  if (deadLetter === undefined) return { ...reference, state: "unknown" };
+  return {
+    ...reference,
+    message_id: deadLetter.message_id,
+    event_type: reference.event_type ?? deadLetter.event_type,
+    state: deadLetter.status === "open" ? "dead_letter" : "discarded",
+    at: deadLetter.sent_at,
+    deadLetter,
+  };
+}
+
+/** @returns the text that names the event's cause, if it has one */
+export async function readCauseOf(
+  { caused_by, deadLetter }: FoundEvent,
+  context: OperationsContext,
+): Promise<string | undefined> {
+  if (caused_by !== undefined || deadLetter === undefined) return caused_by;
+  // A correction can lack the attribute.
+  const [message] = (await readMessages([deadLetter], context, (row) => row.original)).values();
+  return message && causedByOf(message);
+}

@@ -1,0 +1,198 @@
+// The chain of an event: what caused it, and what it has caused.
+//
+// No index holds it. Upwards, each event names its cause. Downwards, a subscriber's receipt for an
+// event lists what its handler has sent. So this goes up to the first cause, and then down.
+import type { Item } from "@todoke/core/dynamodb/attribute-value";
+import { readCausedBy } from "@todoke/core/messages/caused-by";
+import { readFollowUps } from "@todoke/core/subscriber/follow-ups";
+import type { OperationsContext } from "../base/context.ts";
+import { openSubscriberInbox, type ReadSubscriberInbox } from "../base/subscriber-inbox.ts";
+import type * as c from "../contract.ts";
+import { getDeadLetter } from "../dead-letters/view.ts";
+import { listOwnSubscriptions } from "../retrying/readers.ts";
+import {
+  type FoundEvent,
+  findEvent,
+  findEvents,
+  type Reference,
+  readCauseOf,
+} from "./chain-events.ts";
+
+/** Lambda stops a chain sooner. A producer can name any cause, also in a circle. */
+const MAX_CAUSES = 20;
+/** The causes of the requested event are always listed. */
+const MAX_EVENTS = 50;
+
+/** A follow-up that is listed. */
+interface Chosen extends Reference {
+  readonly subscriber?: string | undefined;
+  /** It is the requested event, or one of its causes. */
+  readonly isOnPath: boolean;
+}
+
+interface Node extends Pick<Chosen, "subscriber" | "isOnPath"> {
+  readonly event: FoundEvent;
+  followUps: readonly Node[];
+  unfinished: readonly string[];
+  unlisted: number;
+}
+
+interface Inbox {
+  readonly subscriber: string;
+  readonly read: ReadSubscriberInbox;
+}
+
+/** An event that the component does not know is a chain of one, with the state `unknown`. */
+export async function readChain(start: Reference, context: OperationsContext): Promise<c.Chain> {
+  const [path, inboxes] = await Promise.all([pathTo(start, context), openInboxes(context)]);
+  const root = toNode(path[0], { isOnPath: true });
+  await addFollowUps(root, path, inboxes ?? [], context);
+  const itemsOf = (node: Node, depth: number): c.ChainEvent[] => {
+    const { event, subscriber, unlisted } = node;
+    const item = {
+      depth,
+      event_id: event.event_id,
+      event_type: event.event_type,
+      state: event.state,
+      at: event.at,
+      subscriber,
+      dead_letter_id: event.deadLetter?.message_id,
+      unfinished_subscribers: [...node.unfinished],
+      unlisted,
+      is_requested: node.isOnPath && depth === path.length - 1,
+    };
+    return [item, ...node.followUps.flatMap((one) => itemsOf(one, depth + 1))];
+  };
+  return { items: itemsOf(root, 0), subscribers_unknown: inboxes === undefined };
+}
+
+/** @throws ApiProblem `not_found` */
+export async function readChainOfDeadLetter(
+  id: string,
+  context: OperationsContext,
+): Promise<c.Chain> {
+  const { kind, message_id, event_id, event_id_guessed, event_type } = await getDeadLetter(
+    id,
+    context,
+  );
+  const start = {
+    event_id: event_id_guessed ? undefined : event_id,
+    event_type,
+    message_id: kind === "dead_letter" ? message_id : undefined,
+  };
+  return readChain(start, context);
+}
+
+function isSame(one: Reference, other: Reference | undefined): boolean {
+  if (one.message_id && one.message_id === other?.message_id) return true;
+  const hasSameId = one.event_id !== undefined && one.event_id === other?.event_id;
+  return hasSameId && one.event_type === other?.event_type;
+}
+
+/** From the first known cause to the requested event. */
+type Path = readonly [FoundEvent, ...FoundEvent[]];
+
+async function pathTo(start: Reference, context: OperationsContext): Promise<Path> {
+  let path: Path = [await findEvent(start, context)];
+  while (path.length <= MAX_CAUSES) {
+    const cause = readCausedBy(await readCauseOf(path[0], context));
+    if (cause === undefined || path.some((one) => isSame(one, cause))) break;
+    path = [await findEvent(cause, context), ...path];
+  }
+  return path;
+}
+
+/** @returns undefined if SNS or SQS does not answer */
+async function openInboxes(context: OperationsContext): Promise<Inbox[] | undefined> {
+  const subscriptions = await listOwnSubscriptions(context);
+  if (subscriptions === undefined) return undefined;
+  const opened = subscriptions.map(async ({ name: subscriber, inbox }) => {
+    const read = inbox === undefined ? undefined : await openSubscriberInbox(inbox, context);
+    return read ? [{ subscriber, read }] : [];
+  });
+  return (await Promise.all(opened)).flat();
+}
+
+const toNode = (event: FoundEvent, { subscriber, isOnPath }: Chosen): Node => ({
+  event,
+  subscriber,
+  isOnPath,
+  followUps: [],
+  unfinished: [],
+  unlisted: 0,
+});
+
+/** Adds one level after the other, so that a large tree loses its deepest events first. */
+async function addFollowUps(
+  root: Node,
+  path: Path,
+  inboxes: readonly Inbox[],
+  context: OperationsContext,
+): Promise<void> {
+  const listed: Reference[] = [...path];
+  let level = [root];
+  for (let depth = 1; level.length > 0; depth++) {
+    const handlings = await readInboxes(level, inboxes);
+    const adding = level.map(async (node, index) => {
+      const found = handlings[index] ?? [];
+      const { chosen, unlisted } = choose(found, node.isOnPath ? path[depth] : undefined, listed);
+      node.unlisted = unlisted;
+      node.unfinished = found.flatMap(({ subscriber, item }) => (item.done_at ? [] : subscriber));
+      const events = await findEvents(chosen, context);
+      node.followUps = events.map(({ reference, event }) => toNode(event, reference));
+    });
+    await Promise.all(adding);
+    level = level.flatMap(({ followUps }) => followUps);
+  }
+}
+
+/** What a subscriber has stored about one notification. */
+interface Handling {
+  readonly subscriber: string;
+  readonly item: Item;
+}
+
+/** @returns one list for each node */
+async function readInboxes(
+  nodes: readonly Node[],
+  inboxes: readonly Inbox[],
+): Promise<Handling[][]> {
+  const events = nodes.flatMap(({ event: { event_id, event_type } }) =>
+    event_id === undefined ? [] : { event_id, event_type },
+  );
+  const all = await Promise.all(
+    inboxes.map(async ({ subscriber, read }) => ({ subscriber, items: await read(events) })),
+  );
+  return nodes.map(({ event }) => {
+    const index = events.findIndex((one) => isSame(one, event));
+    return all.flatMap(({ subscriber, items }) =>
+      (items[index] ?? []).map((item) => ({ subscriber, item })),
+    );
+  });
+}
+
+/**
+ * Chooses among the events that the subscribers have sent for one notification.
+ *
+ * @param next the next event of the path. A receipt can lack it, because it lists only the first ones.
+ * @param listed the chosen events are added. Two handlers can send the same event, which is listed once.
+ */
+function choose(handlings: readonly Handling[], next: Reference | undefined, listed: Reference[]) {
+  const stored = handlings.map(({ subscriber, item }) => ({ subscriber, ...readFollowUps(item) }));
+  const named = stored.flatMap(({ subscriber, sent }) =>
+    sent.map((one) => ({ ...one, subscriber })),
+  );
+  const onPath = named.find((one) => isSame(one, next)) ?? next;
+  const chosen: Chosen[] = [];
+  let unlisted = stored.reduce((sum, { sent_count }) => sum + sent_count, 0);
+  for (const one of new Set<Reference>(onPath ? [...named, onPath] : named)) {
+    const isOnPath = one === onPath;
+    const isListed = !isOnPath && listed.some((other) => isSame(one, other));
+    if (!isOnPath && !isListed && listed.length >= MAX_EVENTS) continue;
+    unlisted -= 1;
+    if (isListed) continue;
+    listed.push(one);
+    chosen.push({ ...one, isOnPath });
+  }
+  return { chosen, unlisted: Math.max(0, unlisted) };
+}

@@ -1,0 +1,147 @@
+// The tree of an event's causes and follow-ups. An event that has neither shows nothing.
+import type { Chain, ChainEvent } from "@todoke/api/contract";
+import { For, Index, type JSX, Match, Show, Switch } from "solid-js";
+import { api, ask, until } from "../api/client.ts";
+import { createPolled, type Polled } from "../api/live.ts";
+import { ProblemNote } from "../elements/loaded.tsx";
+import { Panel } from "../elements/panel.tsx";
+import { Pill, StatePill } from "../elements/pill.tsx";
+import { EventLink, Id, Moment } from "../elements/values.tsx";
+import { number, t } from "../text/text.ts";
+
+/** @param id constant */
+export function EventChain(props: { id: string }): JSX.Element {
+  const param = { event_id: encodeURIComponent(props.id) };
+  const chain = createPolled(`chain of ${props.id}`, (signal) =>
+    ask(api.events[":event_id"].chain.$get({ param }, until(signal))),
+  );
+  return <Tree of={chain} />;
+}
+
+/** @param id constant */
+export function DeadLetterChain(props: { id: string }): JSX.Element {
+  const param = { message_id: encodeURIComponent(props.id) };
+  const chain = createPolled(`chain of dead letter ${props.id}`, (signal) =>
+    ask(api["dead-letters"][":message_id"].chain.$get({ param }, until(signal))),
+  );
+  return <Tree of={chain} />;
+}
+
+function Tree(props: { of: Polled<Chain> }): JSX.Element {
+  const items = () => props.of.data?.items ?? [];
+  // Without the panel, the event would seem to have caused nothing.
+  const isUnknown = () => props.of.data?.subscribers_unknown || props.of.error !== undefined;
+  return (
+    <Show when={items().length > 1 || isUnknown()}>
+      <Panel title={t().chain.title}>
+        <Show when={items().length > 1}>
+          <div class="chain">
+            <Level items={items()} positions={[0]} />
+          </div>
+        </Show>
+        <Show when={props.of.data?.subscribers_unknown}>
+          <p class="quiet small">{t().chain.subscribersUnknown}</p>
+        </Show>
+        <Show when={props.of.error}>{(error) => <ProblemNote error={error()} />}</Show>
+      </Panel>
+    </Show>
+  );
+}
+
+/** @returns the positions of the events that the one at `position` has caused directly */
+function followUpsOf(items: readonly ChainEvent[], position: number): number[] {
+  const depth = items[position]?.depth ?? 0;
+  const end = items.findIndex((one, index) => index > position && one.depth <= depth);
+  return items.flatMap((one, index) =>
+    index > position && (end < 0 || index < end) && one.depth === depth + 1 ? index : [],
+  );
+}
+
+function Level(props: { items: readonly ChainEvent[]; positions: readonly number[] }): JSX.Element {
+  return (
+    <ul>
+      <For each={props.positions}>
+        {(position) => {
+          const followUps = () => followUpsOf(props.items, position);
+          return (
+            <li>
+              <Show when={props.items[position]}>{(event) => <Line event={event()} />}</Show>
+              <Show when={followUps().length > 0}>
+                <Level items={props.items} positions={followUps()} />
+              </Show>
+            </li>
+          );
+        }}
+      </For>
+    </ul>
+  );
+}
+
+const tones = {
+  expired: "idle",
+  superseded: "idle",
+  retrying: "warn",
+  dead_letter: "bad",
+  discarded: "idle",
+  unknown: "unknown",
+} as const;
+
+const isOfInboxRow = (
+  state: ChainEvent["state"],
+): state is Exclude<ChainEvent["state"], keyof typeof tones> => !(state in tones);
+
+function State(props: { state: ChainEvent["state"] }): JSX.Element {
+  const pillOf = (state: ChainEvent["state"]) =>
+    isOfInboxRow(state) ? (
+      <StatePill state={state} />
+    ) : (
+      <Pill tone={tones[state]}>{t().chain.states[state]}</Pill>
+    );
+  return <>{pillOf(props.state)}</>;
+}
+
+function Line(props: { event: ChainEvent }): JSX.Element {
+  const words = () => t().chain;
+  const is = (...states: ChainEvent["state"][]) => states.includes(props.event.state);
+  const id = () => props.event.event_id ?? props.event.dead_letter_id ?? "";
+  const deadLetterPath = () =>
+    `/dead-letters/${encodeURIComponent(props.event.dead_letter_id ?? "")}`;
+  const notes = () => {
+    const { unfinished_subscribers, unlisted } = props.event;
+    return [
+      ...(is("unknown") ? [words().unknownWhy] : []),
+      ...unfinished_subscribers.map(words().unfinished),
+      ...(unlisted > 0 ? [words().unlisted(number(unlisted))] : []),
+    ];
+  };
+  return (
+    <div class="chain-event" aria-current={props.event.is_requested || undefined}>
+      <State state={props.event.state} />
+      <Switch fallback={<EventLink whole id={id()} />}>
+        {/* These have no page. */}
+        <Match when={is("unknown", "superseded")}>
+          <Id whole text={id()} />
+        </Match>
+        <Match when={is("dead_letter", "discarded")}>
+          <a href={deadLetterPath()}>
+            <Id whole text={id()} />
+          </a>
+        </Match>
+      </Switch>
+      <span>{props.event.event_type}</span>
+      <Show when={props.event.is_requested}>
+        <strong class="small">{words().requested}</strong>
+      </Show>
+      <span class="quiet small chain-when">
+        <Show when={props.event.subscriber}>{(name) => <span>{words().sentBy(name())}</span>}</Show>
+        <Show when={props.event.at}>{(at) => <Moment at={at()} />}</Show>
+      </span>
+      <Index each={notes()}>{(note) => <p class="quiet small">{note()}</p>}</Index>
+      <Show when={props.event.dead_letter_id && !is("dead_letter", "discarded")}>
+        <p class="small">
+          <a href={deadLetterPath()}>{words().refusedCopy}</a>
+        </p>
+      </Show>
+    </div>
+  );
+}

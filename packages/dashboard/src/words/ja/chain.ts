@@ -1,0 +1,22 @@
+import type * as english from "../en/chain.ts";
+
+export const words: typeof english.words = {
+  chain: {
+    title: "イベントの流れ",
+    states: {
+      expired: "期限切れ",
+      superseded: "新しいイベントを優先",
+      retrying: "再試行中",
+      dead_letter: "デッドレター",
+      discarded: "破棄済み",
+      unknown: "記録なし",
+    },
+    requested: "このイベント",
+    sentBy: (subscriber) => `${subscriber} が送信`,
+    unknownWhy: "まだキューにあるか、無視されたか、別のコンポーネントのイベントです。",
+    unfinished: (subscriber) => `${subscriber} はこの通知の処理を終えていません。`,
+    unlisted: (count) => `ほかに ${count} 件の後続イベントがあります（非表示）。`,
+    refusedCopy: "同じ ID のデッドレターがあります",
+    subscribersUnknown: "SNS または SQS が応答しないため、後続のイベントを表示できません。",
+  },
+};
