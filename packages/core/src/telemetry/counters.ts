@@ -6,6 +6,16 @@ import { type Clock, isoTime, type TimeLeft } from "../base/time.ts";
 import { kinds, type OpsRow } from "../ops/kinds.ts";
 import { opsKey, opsTtl } from "../ops/store.ts";
 import { bucketOf } from "./latency.ts";
+import {
+  addToType,
+  type ByType,
+  COLUMNS_PER_TYPE,
+  fitTypes,
+  TYPED,
+  type TypeCounts,
+  typeColumns,
+  typeLabel,
+} from "./type-columns.ts";
 
 /** The columns of a counter row, and the series of the charts. */
 export const counterNames = [
@@ -37,13 +47,22 @@ interface SentEvent {
   readonly receivedAt?: string | undefined;
 }
 
+/** An event that is also counted by its type. */
+export interface TypedEvent {
+  readonly eventType: string;
+  readonly as: keyof typeof TYPED;
+}
+
+interface AddOptions {
+  /** The consumer has finished messages. The time is saved with the counts. */
+  readonly isProgress: boolean;
+  /** The events behind the counts `recorded` and `duplicates`. */
+  readonly typed?: readonly TypedEvent[] | undefined;
+}
+
 export interface Counters {
-  /**
-   * Adds to the current minute and hour, in memory.
-   *
-   * @param options.isProgress the consumer has finished messages. The time is saved with the counts.
-   */
-  add(counts: Counts, options?: { readonly isProgress: boolean }): void;
+  /** Adds to the current minute and hour, in memory. */
+  add(counts: Counts, options?: AddOptions): void;
   /** Counts how long the event took until now, in memory. */
   readonly addLatency: (event: SentEvent) => void;
   /**
@@ -90,6 +109,8 @@ const FLUSH_TIMEOUT_MILLISECONDS = 1_000;
 const RETRY_MILLISECONDS = 10_000;
 /** An update expression may be 4 KB long. */
 const COLUMNS_PER_UPDATE = 250;
+/** With the columns of types. So even a full update has room for two. */
+const ALL_COLUMNS_PER_UPDATE = COLUMNS_PER_UPDATE + 2 * COLUMNS_PER_TYPE;
 
 export type Sums = Map<string, number>;
 
@@ -102,12 +123,14 @@ interface Minute {
   readonly counts: Sums;
   /** By event type. */
   readonly latencies: Map<string, Sums>;
+  readonly types: Map<string, TypeCounts>;
   finishedAt: number;
 }
 
 interface Update {
   readonly row: OpsRow;
   readonly counts: readonly (readonly [string, number])[];
+  readonly types: ByType;
   /** 0 if there was no progress. */
   readonly finishedAt: number;
 }
@@ -131,7 +154,12 @@ export function createCounters(options: CountersOptions): Counters {
 
   function minuteAt(now: number): Minute {
     const start = now - (now % STEPS.minute.milliseconds);
-    const minute = minutes.get(start) ?? { counts: new Map(), latencies: new Map(), finishedAt: 0 };
+    const minute = minutes.get(start) ?? {
+      counts: new Map(),
+      latencies: new Map(),
+      types: new Map(),
+      finishedAt: 0,
+    };
     minutes.set(start, minute);
     return minute;
   }
@@ -152,6 +180,14 @@ export function createCounters(options: CountersOptions): Counters {
       const sum = Object.values(counts).reduce((all, count) => all + count, 0);
       if (sum > 0) addTo(minuteAt(clock()).counts, Object.entries(counts));
       if (sum > 0 && options?.isProgress) minuteAt(clock()).finishedAt = clock();
+      for (const { eventType, as } of options?.typed ?? []) {
+        const minute = minuteAt(clock());
+        addTo(minute.counts, [[TYPED[as], 1]]);
+        addToType(minute.types, eventType, {
+          [as]: 1,
+          recordedAt: as === "recorded" ? clock() : 0,
+        });
+      }
       // Dead letters are flushed early: even one must appear on the chart.
       counted += counts.dead_lettered ? Number.POSITIVE_INFINITY : sum;
     },
@@ -185,7 +221,8 @@ export function createCounters(options: CountersOptions): Counters {
       await Promise.all(
         updates.map((update) =>
           write(update, options).catch((thrown: unknown) => {
-            failed.push(update);
+            // A row that has reached 400 KB would refuse this update for ever.
+            if (Object(thrown).name !== "ValidationException") failed.push(update);
             error = errorText(thrown);
           }),
         ),
@@ -195,56 +232,73 @@ export function createCounters(options: CountersOptions): Counters {
   };
 }
 
-function updatesOf([start, { counts, latencies, finishedAt }]: readonly [
+function updatesOf([start, { counts, latencies, types, finishedAt }]: readonly [
   number,
   Minute,
 ]): Update[] {
-  const typed = [...latencies].map(([eventType, sums]) => ({ eventType, sums }));
-  const rows = [...typed, { eventType: typed[0]?.eventType, sums: counts }];
+  // Always the first by name, so that few rows collect the columns of other types.
+  const [shared] = [...latencies.keys()].toSorted();
+  const typesByRow = Map.groupBy(types, ([name]) => (latencies.has(name) ? name : shared));
+  const rows = [
+    ...[...latencies].map(([eventType, sums]) => ({ eventType, sums })),
+    { eventType: shared, sums: counts },
+  ];
   return (["minute", "hour"] as const).flatMap((step) => {
     const period = isoTime(start).slice(0, STEPS[step].idLength);
     return rows.map(({ eventType, sums }) => ({
       row: kinds[step].row(period, eventType),
       counts: [...sums],
+      // The shared row can be in the list twice.
+      types: new Map(eventType !== shared || sums === counts ? typesByRow.get(eventType) : []),
       finishedAt: step === "minute" ? finishedAt : 0,
     }));
   });
 }
 
-/** As few updates per row as DynamoDB accepts. */
+/** As few updates per row as DynamoDB accepts. The types never cause a further one. */
 function merge(updates: readonly Update[]): Update[] {
-  const rows = new Map<string, { row: OpsRow; sums: Sums; finishedAt: number }>();
-  for (const { row, counts, finishedAt } of updates) {
-    const earlier = rows.get(row.id);
-    const sums = addTo(earlier?.sums ?? new Map(), counts);
-    rows.set(row.id, { row, sums, finishedAt: Math.max(finishedAt, earlier?.finishedAt ?? 0) });
-  }
-  return [...rows.values()].flatMap(({ row, sums, finishedAt }) =>
-    inBatches([...sums], { maxEntries: COLUMNS_PER_UPDATE }).map((counts) => ({
-      row,
-      counts,
-      finishedAt,
-    })),
-  );
+  return [...Map.groupBy(updates, ({ row }) => row.id).values()].flatMap((ofRow) => {
+    const sums: Sums = new Map();
+    const types = new Map<string, TypeCounts>();
+    for (const update of ofRow) {
+      addTo(sums, update.counts);
+      for (const [name, counts] of update.types) addToType(types, typeLabel(name), counts);
+    }
+    const [{ row }] = ofRow as [Update]; // A group is never empty.
+    const finishedAt = Math.max(...ofRow.map((update) => update.finishedAt));
+    const batches = inBatches([...sums], { maxEntries: COLUMNS_PER_UPDATE });
+    return batches.map((counts) => {
+      const room = Math.floor((ALL_COLUMNS_PER_UPDATE - counts.length) / COLUMNS_PER_TYPE);
+      const isLast = counts === batches.at(-1);
+      return { row, counts, types: isLast ? fitTypes(types, room) : new Map(), finishedAt };
+    });
+  });
 }
 
 async function write(
-  { row, counts, finishedAt }: Update,
+  { row, counts, types, finishedAt }: Update,
   { dynamodb, tableName, clock }: CountersOptions,
 ) {
-  const ttl = opsTtl(row, clock());
-  const progress = finishedAt > 0 ? [[FINISHED_AT, finishedAt] as const] : [];
-  const set = progress.map(([name]) => `, ${name} = :${name}`).join("");
+  const added = [...counts, ...typeColumns(types, "recorded"), ...typeColumns(types, "duplicates")];
+  // An update cannot keep the greater of two values. So a process that saves late can move a time
+  // back, but not out of the row's period.
+  const set = [
+    ["ttl", opsTtl(row, clock())] as const,
+    ...(finishedAt > 0 ? [[FINISHED_AT, finishedAt] as const] : []),
+    ...typeColumns(types, "recordedAt"),
+  ];
+  const columns = [...added, ...set];
+  const additions = added.map((_, index) => `#${index} :${index}`);
+  const settings = set.map((_, index) => `#${added.length + index} = :${added.length + index}`);
   const update = new UpdateItemCommand({
     TableName: tableName,
     Key: opsKey(row),
-    UpdateExpression: `ADD ${counts.map(([name]) => `${name} :${name}`).join(", ")} SET #ttl = :ttl${set}`,
-    ExpressionAttributeNames: { "#ttl": "ttl" },
+    UpdateExpression: `ADD ${additions.join(", ")} SET ${settings.join(", ")}`,
+    ExpressionAttributeNames: Object.fromEntries(
+      columns.map(([name], index) => [`#${index}`, name]),
+    ),
     ExpressionAttributeValues: Object.fromEntries(
-      [...counts, ...progress, ["ttl", ttl]].map(([name, value]) => [
-        `:${name}`,
-        { N: String(value) },
-      ]),
+      columns.map(([, value], index) => [`:${index}`, { N: String(value) }]),
     ),
   });
   await dynamodb.send(update, { abortSignal: AbortSignal.timeout(FLUSH_TIMEOUT_MILLISECONDS) });

@@ -1,7 +1,7 @@
 import type { TimeLeft } from "@todoke/core/base/time";
 import type { Sender } from "@todoke/core/inbox/row";
 import type { Publisher } from "@todoke/core/publishing/publisher";
-import type { Counts } from "@todoke/core/telemetry/counters";
+import type { Counts, TypedEvent } from "@todoke/core/telemetry/counters";
 import type { Publishing } from "@todoke/core/wiring/publishing";
 
 /**
@@ -18,7 +18,10 @@ export const countingPublisher = ({ publisher, counters }: Publishing): Publishe
       // The sweeper and the API count at the end of their work.
       if (recorded + redelivered === 0) return;
       const counts = { recorded, sent_consumer: recorded, sent_redelivery: redelivered };
-      counters.add(counts, { isProgress: true });
+      const typed = acknowledged
+        .filter(({ sentBy }) => sentBy === "consumer")
+        .map(({ eventType }): TypedEvent => ({ eventType, as: "recorded" }));
+      counters.add(counts, { isProgress: true, typed });
       await counters.flushIfDue(timeLeft);
     }),
 });
@@ -31,6 +34,7 @@ interface CountedBatch {
   /** It has finished messages. */
   readonly isProgress: boolean;
   readonly milliseconds: number;
+  readonly typed?: readonly TypedEvent[];
 }
 
 /**
@@ -44,10 +48,10 @@ export function createBatchCounter({ counters, clock }: Publishing) {
   let savedAt = Number.NEGATIVE_INFINITY;
   return async (
     counts: Counts,
-    { isProgress, milliseconds }: CountedBatch,
+    { isProgress, milliseconds, typed }: CountedBatch,
     timeLeft: TimeLeft,
   ): Promise<void> => {
-    counters.add(counts, { isProgress });
+    counters.add(counts, { isProgress, typed });
     const hasFailure = counts.dead_lettered || counts.given_back || counts.left_pending;
     const isDue =
       Object.values(counts).some(Boolean) &&

@@ -32,7 +32,14 @@ import { Resource } from "sst";
 import { createBatchCounter } from "./counting.ts";
 import { logWarnings } from "./log.ts";
 import { reachAsConsumer } from "./reach-component.ts";
-import { countBatch, progressOf, reportBatch, snsErrorOf, stampsOf } from "./report.ts";
+import {
+  countBatch,
+  progressOf,
+  reportBatch,
+  snsErrorOf,
+  stampsOf,
+  typedEventsOf,
+} from "./report.ts";
 import { component, retryPolicy, tableKeys } from "./settings.ts";
 import { links, publishing } from "./wiring.ts";
 
@@ -130,6 +137,7 @@ export function createConsumer({
     const batch = {
       isProgress: progress.finished.length > 0,
       milliseconds: performance.now() - begun,
+      typed: typedEventsOf(result),
     };
     const hasRetries =
       result.failedMessageIds.length > 0 || event.Records.some((one) => receiveCount(one) > 1);

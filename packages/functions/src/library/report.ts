@@ -8,7 +8,7 @@ import {
 } from "@todoke/core/consumer/result";
 import type { QueueRecord } from "@todoke/core/messages/message";
 import type { SweepReport } from "@todoke/core/sweeper/sweep";
-import type { Counts } from "@todoke/core/telemetry/counters";
+import type { Counts, TypedEvent } from "@todoke/core/telemetry/counters";
 import { areMetricsOff, metrics } from "@todoke/core/telemetry/metrics";
 import type { BatchProgress } from "@todoke/core/telemetry/progress";
 import type { Ended } from "@todoke/core/telemetry/rollbacks";
@@ -56,14 +56,15 @@ function countOutcomes({ events }: BatchResult) {
 const wasAcknowledged = (outcome: Outcome): boolean =>
   outcome.kind === "sent" || ("why" in outcome && outcome.why === "not_marked");
 
+const isUncounted = (outcome: Outcome): boolean =>
+  wasRecorded(outcome) && !wasAcknowledged(outcome);
+
 /** What one batch adds to the dashboard's counters, besides what `countingPublisher` has counted. */
 export function countBatch(result: BatchResult): Counts {
   const counts = countOutcomes(result);
   const failed = result.events.map(({ outcome }) => failedDatabaseOf(outcome));
   return {
-    recorded: result.events.filter(
-      ({ outcome }) => wasRecorded(outcome) && !wasAcknowledged(outcome),
-    ).length,
+    recorded: result.events.filter(({ outcome }) => isUncounted(outcome)).length,
     no_notification: counts.recorded ?? 0,
     duplicates: counts.skipped ?? 0,
     superseded: counts.superseded ?? 0,
@@ -75,6 +76,14 @@ export function countBatch(result: BatchResult): Counts {
     left_pending: counts["left-pending"] ?? 0,
   };
 }
+
+/** The events behind `recorded` and `duplicates` of {@link countBatch}. */
+export const typedEventsOf = ({ events }: BatchResult): TypedEvent[] =>
+  events.flatMap(({ eventType, outcome }): TypedEvent | [] => {
+    if (eventType === undefined) return [];
+    if (outcome.kind === "skipped") return { eventType, as: "duplicates" };
+    return isUncounted(outcome) ? { eventType, as: "recorded" } : [];
+  });
 
 function failedDatabaseOf(outcome: Outcome): "dynamodb" | "postgres" | undefined {
   if (outcome.kind !== "given-back") return undefined;
