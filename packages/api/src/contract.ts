@@ -17,3 +17,4 @@ export * from "./contract/sandbox.ts";
 export * from "./contract/search.ts";
 export * from "./contract/status.ts";
 export * from "./contract/sweeper.ts";
+export * from "./contract/type-figures.ts";

@@ -1,9 +1,12 @@
 import { join } from "node:path";
+import { noCache } from "@todoke/api/base/cache";
+import { readTypeFigures } from "@todoke/api/figures/by-type";
 import { readFigures } from "@todoke/api/health/metrics";
+import { wirePublishing } from "@todoke/core/wiring/publishing";
 import { pass } from "@todoke/local/faults/gateway";
 import { handlerEnvironment } from "@todoke/local/lambda/environment";
 import { createWorker } from "@todoke/local/lambda/lambda";
-import { app } from "@todoke/testing/app/app";
+import { app, giftsApp } from "@todoke/testing/app/app";
 import { cachedBundler } from "@todoke/testing/app/bundles";
 import { message, order } from "@todoke/testing/domain";
 import { scratchDirectory } from "@todoke/testing/dynamodb-engines";
@@ -17,18 +20,22 @@ import { afterAll, expect, onTestFinished, test } from "vitest";
 const world = useWorld(() => startWorld());
 const directory = await scratchDirectory();
 afterAll(directory.remove);
-const bundles = await cachedBundler({ consumer: app.consumer.module }, join(directory.path, "out"));
+const bundles = await cachedBundler(
+  { consumer: app.consumer.module, gifts: giftsApp.consumer.module },
+  join(directory.path, "out"),
+);
 
 let days = 0;
 
-async function startConsumer(variables: Record<string, string> = {}) {
+async function startConsumer(variables: Record<string, string> = {}, name = "consumer") {
   // Each consumer counts on a day of its own.
   days += 1;
   const ahead = days * 86_400_000;
   const log: string[] = [];
   const worker = createWorker({
     name: "consumer",
-    bundle: bundles.consumer?.file ?? "",
+    bundle: bundles[name]?.file ?? "",
+    handler: name === "gifts" ? giftsApp.consumer.export : undefined,
     environment: {
       ...handlerEnvironment(world.messaging, world.gateway.endpointFor("consumer")),
       SST_RESOURCE_Orders: JSON.stringify({ name: "Orders" }),
@@ -42,9 +49,16 @@ async function startConsumer(variables: Record<string, string> = {}) {
   await worker.start();
   return {
     log,
-    async process(body: string | object) {
-      const outcome = await worker.invoke({ Records: [message(body)] });
+    async process(...bodies: readonly (string | object)[]) {
+      const outcome = await worker.invoke({ Records: bodies.map((body) => message(body)) });
       expect(outcome).toMatchObject({ value: { batchItemFailures: [] } });
+    },
+    async types() {
+      const clock = () => Date.now() + ahead;
+      const context = wirePublishing({ ...world.host, dynamodb: world.direct, clock });
+      const { items } = await readTypeFigures({ range: "hour" }, noCache, context);
+      // Without the quiet types of earlier tests.
+      return items.filter(({ recorded }) => recorded > 0);
     },
     figures: () =>
       readFigures("minute", Date.now() + ahead - 600_000, Date.now() + ahead, {
@@ -118,6 +132,29 @@ test("an event that was published but not marked is counted once", async () => {
   await consumer.process(order("unmarked"));
   fault.remove();
   expect((await consumer.figures()).total).toMatchObject({ recorded: 1, left_pending: 1 });
+  expect(await consumer.types()).toMatchObject([{ event_type: "order.placed", recorded: 1 }]);
+});
+
+test("the figures by type add no call, also for types that publish nothing", async () => {
+  const consumer = await startConsumer({}, "gifts");
+  const planned = (id: string) => ({ type: "season.planned", data: { id } });
+  const opened = (id: string) => ({ type: "season.opened", data: { id } });
+  await consumer.process(planned("spring"), opened("spring"));
+  await consumer.process(opened("summer"), planned("spring"));
+  const calls: string[] = [];
+  const stop = world.gateway.onCall(({ phase, operation }) => {
+    if (phase === "request") calls.push(operation);
+    return pass;
+  });
+  onTestFinished(stop);
+  await consumer.process(opened("autumn"), opened("winter"));
+  // The two updates save the batch before: one for its minute, and one for its hour.
+  expect(calls.toSorted()).toEqual(["TransactWriteItems", "UpdateItem", "UpdateItem"]);
+  await consumer.process(planned("summer"));
+  expect(await consumer.types()).toMatchObject([
+    { event_type: "season.opened", recorded: 4, duplicates: 0 },
+    { event_type: "season.planned", recorded: 2, duplicates: 1 },
+  ]);
 });
 
 test.each(["WARN", "ERROR", "FATAL"])("metrics arrive at Lambda's log level %s", async (level) => {

@@ -10,6 +10,7 @@ import { shardOf } from "@todoke/core/inbox/row";
 import type { RetryColumns } from "@todoke/core/ops/columns";
 import type { QueueReader } from "@todoke/core/ops/kinds";
 import { createRetryRows, type RetryUpdate, retryRow } from "@todoke/core/retrying/rows";
+import { createCounters } from "@todoke/core/telemetry/counters";
 import { order } from "./domain.ts";
 
 // Writes many rows directly, which is much faster than sending their messages.
@@ -128,4 +129,23 @@ export async function putRetries(dynamodb: DynamoDBClient, retries: readonly Ret
       () => 60_000,
     );
   }
+}
+
+/** Counts sent events of each type as the consumer does, with latencies that differ by 10 ms. */
+export async function putCounters(
+  dynamodb: DynamoDBClient,
+  at: number,
+  eventTypes: readonly string[],
+  eventsOfEach = 1,
+) {
+  const counters = createCounters({ dynamodb, tableName: "Ops", clock: () => at });
+  for (const eventType of eventTypes) {
+    for (let index = 0; index < eventsOfEach; index++) {
+      const typed = [{ eventType, as: "recorded" }] as const;
+      counters.add({ recorded: 1, sent_consumer: 1 }, { isProgress: false, typed });
+      counters.addLatency({ eventType, recordedAt: isoTime(at - 10 * index) });
+    }
+  }
+  const error = await counters.flushIfDue(() => 60_000);
+  if (error !== undefined) throw new Error(error);
 }

@@ -14,6 +14,7 @@ import { searchRoutes } from "./routes/search.ts";
 import { serviceRoutes } from "./routes/service.ts";
 import { statusRoutes } from "./routes/status.ts";
 import { sweeperRoutes } from "./routes/sweeper.ts";
+import { typeFiguresRoutes } from "./routes/type-figures.ts";
 
 /** For `hc<Api>`. It includes the sandbox's routes; `GET /me` says whether a stage has them. */
 export type Api = ReturnType<typeof createApi>;
@@ -29,6 +30,7 @@ export function createApi(context: ApiContext) {
     .route("/", chainRoutes(context))
     .route("/", retryingRoutes(context, cache))
     .route("/", deadLetterRoutes(context))
+    .route("/", typeFiguresRoutes(context, cache))
     .route("/", erasingRoutes(context))
     .route("/", sweeperRoutes(context))
     .route("/", activityRoutes(context))

@@ -72,9 +72,27 @@ export interface ProgressColumns {
 
 /**
  * One column for each name in `counterNames` and each bucket of latencies. A minute also has
- * `finished_at`: the consumer's last progress, in epoch milliseconds.
+ * `finished_at`: the consumer's last progress, in epoch milliseconds. telemetry/type-columns.ts has
+ * the columns of event types.
  */
 export type CounterColumns = Readonly<Record<string, number>>;
+
+/** A summary of the hourly counters, so that a type that has gone quiet is found with one read. */
+export interface KnownTypesColumns {
+  /** The id of the last hourly row that it includes. */
+  readonly read_to: string;
+  /** The newest first. */
+  readonly types: readonly LastOfType[];
+}
+
+/** When an event of a type was last recorded. */
+export interface LastOfType {
+  readonly event_type: string;
+  /** Epoch milliseconds. */
+  readonly at: number;
+  /** Versions up to 0.3 saved no time. `at` is then the start of a counter row's period. */
+  readonly is_rough: boolean;
+}
 
 /** What became of a redriven dead letter. */
 export interface RedriveResultColumns {

@@ -59,6 +59,7 @@ const expected: Record<keyof typeof kinds | keyof typeof flags, Expected> = {
   consumerPause: [flags.consumerPause, "flag", "consumer"],
   consumerProgress: [flags.consumerProgress, "flag", "consumer progress"],
   probe: [flags.probe, "flag", "probe"],
+  knownTypes: [flags.knownTypes, "flag", "types"],
   rollbacks: [flags.rollbacks, "flag", "rollbacks"],
   noNotification: [flags.noNotification, "flag", "no notification"],
   openJobs: [flags.openJobs, "flag", "jobs"],

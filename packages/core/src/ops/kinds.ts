@@ -11,6 +11,7 @@ import type {
   CounterColumns,
   JobColumns,
   JobResultColumns,
+  KnownTypesColumns,
   LastImport,
   ProgressColumns,
   RedriveResultColumns,
@@ -279,6 +280,7 @@ export const flags = {
   probe: flag<{ needs_record: boolean }>("probe"),
   /** It exists once the app has recorded an event without a notification. */
   noNotification: flag<NoColumns>("no notification"),
+  knownTypes: flag<KnownTypesColumns>("types"),
   rollbacks: flag<RollbackColumns>("rollbacks"),
   /** The ids of all unfinished jobs, so that a minute without jobs costs one read. */
   openJobs: flag<{ open?: ReadonlySet<string> }>("jobs"),

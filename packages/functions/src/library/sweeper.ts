@@ -4,6 +4,7 @@ import { recheckDroppedEvents } from "@todoke/api/scheduled/dropped-events";
 import { createRetryCleaner } from "@todoke/api/scheduled/expired-retries";
 import { importQueues } from "@todoke/api/scheduled/import";
 import { runJobs } from "@todoke/api/scheduled/jobs";
+import { createTypeSummary } from "@todoke/api/scheduled/known-types";
 import { limits } from "@todoke/core/base/limits";
 import { sweep } from "@todoke/core/sweeper/sweep";
 import { readProbe } from "@todoke/core/telemetry/probe";
@@ -17,6 +18,7 @@ import { watchPipeline } from "./watching.ts";
 
 const settings = { sweepIntervalSeconds: limits.sweepIntervalSeconds };
 const cleanRetries = createRetryCleaner({ ...operations, settings });
+const summariseTypes = createTypeSummary(operations);
 
 /**
  * Runs every minute and publishes pending notifications. The other periodic tasks run in parallel,
@@ -42,6 +44,9 @@ export const handler: Handler<unknown> = async (event, context) => {
     }),
     watchConsumer(operations, timeLeft).then(reportJobs),
     watchPipeline(timeLeft),
+    summariseTypes().then((error) => {
+      if (error) log("sweeper", "WARN", "types not summarised", { error });
+    }),
     migrateReceipts(migration, timeLeft).then(({ written, error }) => {
       if (written > 0 || error)
         log("sweeper", error ? "WARN" : "INFO", "receipts", { written, error });

@@ -1,0 +1,44 @@
+import { z } from "@hono/zod-openapi";
+import { Instant, Whole } from "./common.ts";
+
+export const TypeFiguresQuery = z.object({
+  range: z
+    .enum(["hour", "day", "week"])
+    .default("day")
+    .describe("How far back `recorded` and `duplicates` count."),
+});
+export type TypeFiguresQuery = z.infer<typeof TypeFiguresQuery>;
+
+export const FiguresOfType = z
+  .object({
+    event_type: z.string().optional().describe("Absent for the events whose type is not known."),
+    recorded: Whole.describe("Since `from`, with or without a notification. Approximate."),
+    duplicates: Whole.describe("Since `from`. Approximate."),
+    dead_letters: Whole.describe("Open now, whatever the range is."),
+    retrying: Whole.describe("Now, in the consumer or in a subscriber."),
+    last_recorded_at: Instant.optional().describe("Also before `from`, for up to 90 days."),
+    last_is_rough: z
+      .boolean()
+      .optional()
+      .describe("Only the minute or the hour is known. `last_recorded_at` is its start."),
+  })
+  .openapi("FiguresOfType");
+export type FiguresOfType = z.infer<typeof FiguresOfType>;
+
+export const TypeFiguresGap = z
+  .enum(["range", "last_recorded", "retrying", "types"])
+  .describe(
+    "`range`: it has too many counters, so `from` is later. `last_recorded`: a quiet type can be missing, or have too early a time. `retrying`: these counts are lower bounds. `types`: only the 2,000 with the most failures and events are listed.",
+  );
+export type TypeFiguresGap = z.infer<typeof TypeFiguresGap>;
+
+export const TypeFigures = z
+  .object({
+    from: Instant.describe("The start of the first minute or hour that is counted."),
+    items: z.array(FiguresOfType).describe("By name. The item without a type is last."),
+    gaps: z.array(TypeFiguresGap).describe("What is incomplete. Usually nothing."),
+    scanned: Whole.describe("The counter rows that were read for this answer."),
+    scanned_retrying: Whole.describe("The same for the rows of retrying events."),
+  })
+  .openapi("TypeFigures");
+export type TypeFigures = z.infer<typeof TypeFigures>;

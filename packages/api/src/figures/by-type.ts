@@ -1,0 +1,142 @@
+// The figures of each event type. Dead letters and retrying events are counted from what their lists
+// read, so the figures agree with those lists.
+import { isoTime } from "@todoke/core/base/time";
+import { addTo, STEPS, type Sums } from "@todoke/core/telemetry/counters";
+import { addToType, NO_TYPE, type TypeCounts } from "@todoke/core/telemetry/type-columns";
+import pMap from "p-map";
+import type { Cache } from "../base/cache.ts";
+import type { OperationsContext } from "../base/context.ts";
+import type * as c from "../contract.ts";
+import { readCounters } from "../dead-letters/query.ts";
+import { listSubscribers, type Reader } from "../retrying/readers.ts";
+import { readRetries } from "../retrying/rows.ts";
+import { periodOf, readCounterRows } from "./counter-rows.ts";
+import { latestOfEach, readKnownTypes } from "./known-types.ts";
+
+const RANGES = {
+  hour: { step: "minute", periods: 60 },
+  day: { step: "hour", periods: 24 },
+  week: { step: "hour", periods: 7 * 24 },
+} as const;
+
+/** Of the range, and again of the hours that the sweeper has not summed up. */
+const MOST_PAGES = 4;
+/** A subscriber can retry any type that another program has published on the topic. */
+const MOST_TYPES = 2_000;
+
+/** @param cache see {@link readRetries} */
+export async function readTypeFigures(
+  { range }: c.TypeFiguresQuery,
+  cache: Cache,
+  context: OperationsContext,
+): Promise<c.TypeFigures> {
+  const [counted, deadLetters, retrying] = await Promise.all([
+    readCounted(range, context),
+    countDeadLetters(context),
+    countRetrying(cache, context),
+  ]);
+  const names = new Set(
+    [counted.types, counted.lasts, deadLetters, retrying.types].flatMap((one) => [...one.keys()]),
+  );
+  const items = [...names].map((name): c.FiguresOfType => {
+    const last = counted.lasts.get(name);
+    return {
+      event_type: name === NO_TYPE ? undefined : name,
+      recorded: counted.types.get(name)?.recorded ?? 0,
+      duplicates: counted.types.get(name)?.duplicates ?? 0,
+      dead_letters: deadLetters.get(name) ?? 0,
+      retrying: retrying.types.get(name) ?? 0,
+      last_recorded_at: last && isoTime(last.at),
+      last_is_rough: last?.is_rough || undefined,
+    };
+  });
+  const gaps: c.TypeFiguresGap[] = [];
+  if (counted.isShortened) gaps.push("range");
+  if (counted.lacksHours) gaps.push("last_recorded");
+  if (retrying.isLowerBound) gaps.push("retrying");
+  if (items.length > MOST_TYPES) gaps.push("types");
+  return {
+    from: isoTime(counted.from),
+    items: items.toSorted(byImportance).slice(0, MOST_TYPES).toSorted(byName),
+    gaps,
+    scanned: counted.scanned,
+    scanned_retrying: retrying.scanned,
+  };
+}
+
+const byImportance = (a: c.FiguresOfType, b: c.FiguresOfType): number =>
+  b.dead_letters + b.retrying + b.recorded - (a.dead_letters + a.retrying + a.recorded);
+
+function byName({ event_type: a }: c.FiguresOfType, { event_type: b }: c.FiguresOfType): number {
+  if (a === undefined || b === undefined) return a === undefined ? 1 : -1;
+  return a.localeCompare(b);
+}
+
+/** What the consumer's counters say: the counts of the range, and the last event of each type. */
+async function readCounted(range: c.TypeFiguresQuery["range"], context: OperationsContext) {
+  const now = context.clock();
+  const { step, periods } = RANGES[range];
+  const { milliseconds } = STEPS[step];
+  const wanted = now - (now % milliseconds) - periods * milliseconds;
+  const newestFirst = { isNewestFirst: true, mostPages: MOST_PAGES };
+  const [known, recent] = await Promise.all([
+    readKnownTypes(context),
+    readCounterRows(
+      { ...newestFirst, step, from: periodOf(step, wanted), to: periodOf(step, now) },
+      context,
+    ),
+  ]);
+  // Of the oldest period that was read, some rows can be missing.
+  const from = recent.isCapped ? (recent.rows.at(-1)?.start ?? now) + milliseconds : wanted;
+  const earlier = await readCounterRows(
+    { ...newestFirst, step: "hour", from: known.read_to, to: periodOf("hour", from - 1) },
+    context,
+  );
+
+  const types = new Map<string, TypeCounts>();
+  for (const row of recent.rows.filter(({ start }) => start >= from)) {
+    for (const [name, counts] of row.types) {
+      if (counts.recorded + counts.duplicates > 0) addToType(types, name, counts);
+    }
+  }
+  const rows = [...recent.rows, ...earlier.rows];
+  const lasts = latestOfEach([...known.types, ...rows.flatMap((row) => row.lasts)], now);
+  return {
+    from,
+    types,
+    lasts: new Map(lasts.map((last) => [last.event_type, last])),
+    isShortened: recent.isCapped,
+    lacksHours: earlier.isCapped,
+    scanned: rows.length,
+  };
+}
+
+async function countDeadLetters(context: OperationsContext): Promise<Sums> {
+  const counters = await readCounters("dead_letter", context);
+  return addTo(
+    new Map(),
+    counters.map(({ event_type = NO_TYPE, count }) => [event_type, count]),
+  );
+}
+
+async function countRetrying(cache: Cache, context: OperationsContext) {
+  const readSubscribers = async () => {
+    const subscribers = await listSubscribers(context);
+    const read = ({ key }: Reader) => readRetries(key, cache, context);
+    return subscribers && pMap(subscribers, read, { concurrency: 8 });
+  };
+  const [consumer, subscribers] = await Promise.all([
+    readRetries("consumer", cache, context),
+    readSubscribers(),
+  ]);
+  const all = [consumer, ...(subscribers ?? [])];
+  const rows = all.flatMap((one) => one.rows);
+  return {
+    types: addTo(
+      new Map(),
+      rows.map(({ event_type = NO_TYPE }) => [event_type, 1]),
+    ),
+    isLowerBound: subscribers === undefined || all.some(({ isCapped }) => isCapped),
+    scanned: all.reduce((sum, { storedCount }) => sum + storedCount, 0),
+  };
+}

@@ -1,0 +1,83 @@
+// Reads the rows of the counters by event type.
+import { QueryCommand } from "@aws-sdk/client-dynamodb";
+import { isoTime } from "@todoke/core/base/time";
+import type { Item } from "@todoke/core/dynamodb/attribute-value";
+import type { LastOfType } from "@todoke/core/ops/columns";
+import { kinds } from "@todoke/core/ops/kinds";
+import { type OpsTable, opsRangeQuery } from "@todoke/core/ops/store";
+import { STEPS, type Step } from "@todoke/core/telemetry/counters";
+import {
+  addToType,
+  type ByType,
+  NO_TYPE,
+  readTypeColumn,
+  TYPED,
+  type TypeCounts,
+  typeLabel,
+} from "@todoke/core/telemetry/type-columns";
+
+export interface CounterRow {
+  readonly id: string;
+  /** The start of its period, in epoch milliseconds. */
+  readonly start: number;
+  readonly types: ByType;
+  readonly lasts: readonly LastOfType[];
+}
+
+/** @param time epoch milliseconds */
+export const periodOf = (step: Step, time: number): string =>
+  isoTime(time).slice(0, STEPS[step].idLength);
+
+interface Reading {
+  readonly step: Step;
+  /** A period or a row's id. Both ends are included. */
+  readonly from: string;
+  readonly to: string;
+  readonly isNewestFirst: boolean;
+  /** A page has up to 1 MB, and costs up to 128 read units. */
+  readonly mostPages: number;
+}
+
+export async function readCounterRows(
+  { step, from, to, isNewestFirst, mostPages }: Reading,
+  table: OpsTable,
+): Promise<{ readonly rows: readonly CounterRow[]; readonly isCapped: boolean }> {
+  const rows: CounterRow[] = [];
+  // DynamoDB refuses a reversed range.
+  if (from > `${to}~`) return { rows, isCapped: false };
+  let ExclusiveStartKey: Item | undefined;
+  let pages = 0;
+  do {
+    const query = new QueryCommand({
+      ...opsRangeQuery(kinds[step], from, to, table),
+      ScanIndexForward: !isNewestFirst,
+      ExclusiveStartKey,
+    });
+    const { Items = [], LastEvaluatedKey } = await table.dynamodb.send(query);
+    for (const item of Items) rows.push(toCounterRow(step, item));
+    ExclusiveStartKey = LastEvaluatedKey;
+    pages += 1;
+  } while (ExclusiveStartKey && pages < mostPages);
+  return { rows, isCapped: ExclusiveStartKey !== undefined };
+}
+
+function toCounterRow(step: Step, item: Item): CounterRow {
+  const { idLength } = STEPS[step];
+  const id = item.id?.S ?? "";
+  const start = Date.parse(`${id.slice(0, idLength)}${step === "hour" ? ":00" : ""}Z`);
+  const numberIn = (column: string) => Number(item[column]?.N ?? 0);
+  const types = new Map<string, TypeCounts>();
+  for (const column of Object.keys(item)) readTypeColumn(types, column, numberIn(column));
+  // Versions up to 0.3 counted no types. A row's id does not say whose events its totals are.
+  addToType(types, NO_TYPE, {
+    recorded: Math.max(0, numberIn("recorded") - numberIn(TYPED.recorded)),
+    duplicates: Math.max(0, numberIn("duplicates") - numberIn(TYPED.duplicates)),
+  });
+  const lasts = [...types]
+    .filter(([event_type, { recordedAt }]) => event_type !== NO_TYPE && recordedAt > 0)
+    .map(([event_type, { recordedAt }]) => ({ event_type, at: recordedAt, is_rough: false }));
+  // The id does say that a notification of this type was sent in the period.
+  const sentType = typeLabel(id.slice(idLength + 1));
+  if (sentType !== "") lasts.push({ event_type: sentType, at: start, is_rough: true });
+  return { id, start, types, lasts };
+}

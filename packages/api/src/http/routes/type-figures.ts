@@ -1,0 +1,15 @@
+import { OpenAPIHono } from "@hono/zod-openapi";
+import type { Cache } from "../../base/cache.ts";
+import type { ApiContext } from "../../base/context.ts";
+import * as c from "../../contract.ts";
+import { readTypeFigures } from "../../figures/by-type.ts";
+import type { Env } from "../middleware.ts";
+import { route } from "../route.ts";
+
+export const typeFiguresRoutes = (context: ApiContext, cache: Cache) =>
+  new OpenAPIHono<Env>().openapi(
+    route("get", "/type-figures", "viewer", "Read the figures of each event type", c.TypeFigures, {
+      query: c.TypeFiguresQuery,
+    }),
+    async (http) => http.json(await readTypeFigures(http.req.valid("query"), cache, context), 200),
+  );

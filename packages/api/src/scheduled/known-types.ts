@@ -1,0 +1,29 @@
+import { errorText } from "@todoke/core/base/errors";
+import type { OperationsContext } from "../base/context.ts";
+import { within } from "../base/deadline.ts";
+import { extendKnownTypes } from "../figures/known-types.ts";
+
+/** The counters get a new hour less often than this. */
+const PAUSE_MILLISECONDS = 15 * 60_000;
+/** A slow table must not make the sweeper time out. */
+const STEP_MILLISECONDS = 10_000;
+
+/**
+ * Keeps the summary of event types up to date. It pauses unless older counters still wait.
+ *
+ * @returns a step for each run of the sweeper. It returns the error, if there was one, and never throws.
+ */
+export function createTypeSummary(context: OperationsContext) {
+  let pausedAt = Number.NEGATIVE_INFINITY;
+  return async (): Promise<string | undefined> => {
+    // A reset of the sandbox moves the clock back.
+    if (Math.abs(context.clock() - pausedAt) < PAUSE_MILLISECONDS) return undefined;
+    try {
+      const hasMore = await within(STEP_MILLISECONDS, "DynamoDB", extendKnownTypes(context));
+      if (!hasMore) pausedAt = context.clock();
+      return undefined;
+    } catch (error) {
+      return errorText(error);
+    }
+  };
+}
