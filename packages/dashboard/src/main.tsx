@@ -19,6 +19,7 @@ import { SweeperPage } from "./pages/health/sweeper.tsx";
 import { SystemPage } from "./pages/health/system.tsx";
 import { RetryingPage } from "./pages/retrying/retrying.tsx";
 import { SandboxPage } from "./pages/sandbox/sandbox.tsx";
+import { TypesPage } from "./pages/types/types.tsx";
 import { settings } from "./settings/settings.ts";
 import { loadWords, t } from "./text/text.ts";
 import "./styles/tokens.css";
@@ -29,6 +30,7 @@ import "./styles/pages.css";
 import "./styles/dead-letters.css";
 import "./styles/retrying.css";
 import "./styles/chain.css";
+import "./styles/types.css";
 import "./styles/status.css";
 import "./styles/charts.css";
 import "./styles/pipeline.css";
@@ -43,6 +45,7 @@ function App() {
         <Route path="/events" component={EventsPage} />
         <Route path="/events/:id" component={EventPage} />
         <Route path="/retrying" component={RetryingPage} />
+        <Route path="/types" component={TypesPage} />
         <Route path="/search" component={SearchPage} />
         <Route path="/dead-letters" component={DeadLettersPage} />
         <Route path="/dead-letters/:id" component={DeadLetterPage} />

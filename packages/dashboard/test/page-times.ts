@@ -2,7 +2,15 @@ import { cpus } from "node:os";
 import { resolve } from "node:path";
 import { SendMessageCommand } from "@aws-sdk/client-sqs";
 import { startWhole } from "@todoke/testing/app/whole";
-import { failure, putFailures, putRetries, putRows, retry, sentRow } from "@todoke/testing/fill";
+import {
+  failure,
+  putCounters,
+  putFailures,
+  putRetries,
+  putRows,
+  retry,
+  sentRow,
+} from "@todoke/testing/fill";
 import { buildPage } from "@todoke/tools/build-page";
 import { chromium } from "playwright-core";
 import { findChromium, noBrowser } from "./chromium.ts";
@@ -11,6 +19,8 @@ import { findChromium, noBrowser } from "./chromium.ts";
 
 const ROWS = 20_000;
 const RETRYING = 10_000;
+/** Each has a day of counters. */
+const TYPES = 20;
 const LOADS = 3;
 const GOAL_MILLISECONDS = 1_000;
 
@@ -43,6 +53,10 @@ const failures = numbers.map((index) => ({
 }));
 await putRows(system.clients.dynamodb, "ProcessedEvents", events);
 await putFailures(system.clients.dynamodb, failures);
+const types = numbers.slice(0, TYPES).map((index) => `type.${index}`);
+for (let hoursAgo = 1; hoursAgo <= 24; hoursAgo++) {
+  await putCounters(system.clients.dynamodb, Date.now() - hoursAgo * 3_600_000, types, 100);
+}
 const job = await fetch(`${web.url}/api/v1/jobs`, {
   method: "POST",
   headers: { "content-type": "application/json" },
@@ -69,6 +83,7 @@ const pages: readonly Timed[] = [
   ["Search: order 10532", "/search?text=order+10532", /in total/, /their whole id/],
   ["Search: dead letter's id", "/search?text=50532", /in total/, /their whole id/],
   ["Search: customer's number", "/search?text=K-1234", /in total/, /their whole id/],
+  ["Types", "/types", /20,000.*type\.19/],
   ["Subscribers", "/subscribers", /Protocol|no subscribers/],
   ["Sweeper", "/sweeper", /Missed runs/],
   ["Activity", "/activity", /Page times/],
@@ -85,6 +100,7 @@ const pagesWithRetries: readonly Timed[] = [
   ["With retries: Overview", "/", /20,000/],
   ["With retries: Retrying", "/retrying", /10,000 events.*80000/],
   ["With retries: one reason", "/retrying?reason=not_yet", /5,000 events.*80001/],
+  ["With retries: Types", "/types", /20,00010,000/],
   ["With retries: Event", "/events/80532", /not recorded yet/],
   ["With retries: search for an id", "/search?text=80532", /in total.*80532/],
   ["With retries: search for a part of an id", "/search?text=8053", /in total.*80532/],

@@ -14,7 +14,7 @@ useBrowser();
 
 const paths = [
   ...["/", "/events", "/events/sent-1", "/dead-letters", "/sweeper", "/activity", "/system"],
-  ...["/personal-data", "/retrying", "/retrying?type=none", "/events/unsent-1"],
+  ...["/personal-data", "/types", "/retrying", "/retrying?type=none", "/events/unsent-1"],
   ...["/subscribers", "/dead-letters?kind=undelivered", "/sandbox", "/search?text=sent"],
 ];
 

@@ -148,6 +148,13 @@ test("the list of retrying events waits five seconds per thousand rows", async (
   expect((await skip(2_000)).asked.join()).toContain("/retrying");
 });
 
+test("the figures by type wait as long for the retrying events that they read", async () => {
+  const { skip } = await watch("/types", "3,000");
+  await skip(600_000);
+  expect((await skip(14_000)).asked.join()).not.toContain("/type-figures");
+  expect((await skip(3_000)).asked.join()).toContain("/type-figures");
+});
+
 test("a search is not repeated", async () => {
   const { skip } = await watch("/search?text=C-7", "their whole id");
   expect((await skip(3_600_000)).asked.toSorted()).toEqual(["/me", "/overview?counts=cached"]);

@@ -6,6 +6,7 @@ const icons = {
   events: "M2.5 4h11M2.5 8h11M2.5 12h7",
   retrying: "M4 2h8M4 14h8M5 2v2.5L11 11.5V14M11 2v2.5L5 11.5V14",
   letters: "M2 5.5 8 2l6 3.5v7H2zM2 5.5l6 4 6-4M5.5 3.6 8 5M10.5 3.6 8 5",
+  types: "M2.5 2.5h5l6 6-5 5-6-6zM5.3 5.3h.2",
   sweeper: "M13.5 8A5.5 5.5 0 1 1 11.6 3.8M13.5 2v3h-3M8 5v3l2 1.5",
   activity: "M5 3.5h8.5M5 8h8.5M5 12.5h8.5M2.3 3.5h.4M2.3 8h.4M2.3 12.5h.4",
   system: "M1.5 8.5h3L6.5 4l3 8 2-3.5h3",

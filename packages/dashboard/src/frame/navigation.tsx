@@ -11,6 +11,7 @@ export const places = [
   { id: "events", path: "/events", key: "e" },
   { id: "retrying", path: "/retrying", key: "r" },
   { id: "letters", path: "/dead-letters", key: "d" },
+  { id: "types", path: "/types", key: "t" },
   { id: "subscribers", path: "/subscribers", key: "u" },
   { id: "sweeper", path: "/sweeper", key: "s" },
   { id: "activity", path: "/activity", key: "a" },

@@ -9,6 +9,7 @@ import * as retrying from "./en/retrying.ts";
 import * as sandbox from "./en/sandbox.ts";
 import * as status from "./en/status.ts";
 import * as sweeper from "./en/sweeper.ts";
+import * as types from "./en/types.ts";
 
 const actions = {
   ...events.actions,
@@ -29,6 +30,7 @@ export const words = {
   ...retrying.words,
   ...deadLetters.words,
   ...replay.words,
+  ...types.words,
   ...erase.words,
   ...sweeper.words,
   ...sandbox.words,

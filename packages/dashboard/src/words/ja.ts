@@ -10,6 +10,7 @@ import * as retrying from "./ja/retrying.ts";
 import * as sandbox from "./ja/sandbox.ts";
 import * as status from "./ja/status.ts";
 import * as sweeper from "./ja/sweeper.ts";
+import * as types from "./ja/types.ts";
 
 const actions = {
   ...events.actions,
@@ -30,6 +31,7 @@ export const words: typeof english = {
   ...retrying.words,
   ...deadLetters.words,
   ...replay.words,
+  ...types.words,
   ...erase.words,
   ...sweeper.words,
   ...sandbox.words,

@@ -83,6 +83,7 @@ export const words = {
       events: "Events",
       retrying: "Retrying",
       letters: "Dead letters",
+      types: "Types",
       subscribers: "Subscribers",
       sweeper: "Sweeper",
       activity: "Activity",

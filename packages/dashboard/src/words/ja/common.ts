@@ -86,6 +86,7 @@ export const words: typeof english = {
       events: "イベント",
       retrying: "再試行中",
       letters: "デッドレター",
+      types: "イベント種別",
       subscribers: "サブスクライバー",
       sweeper: "スイーパー",
       activity: "操作履歴",

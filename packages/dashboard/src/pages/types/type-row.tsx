@@ -1,0 +1,73 @@
+import type { FiguresOfType } from "@todoke/api/contract";
+import { type JSX, Show } from "solid-js";
+import { Pill, type Tone } from "../../elements/pill.tsx";
+import { Id, Moment } from "../../elements/values.tsx";
+import { number, t } from "../../text/text.ts";
+
+/** The time of a last event is at most this much too early. */
+const HOUR_MILLISECONDS = 3_600_000;
+
+/** One type, with links to the lists behind its figures. @param props.from the start of the range */
+export function TypeRow(props: { figures: FiguresOfType; from: string }): JSX.Element {
+  const words = () => t().types;
+  /** The lists have no filter for events without a type, so their link shows all. */
+  const list = (path: string, parameter: string, more: Record<string, string> = {}) => {
+    const type = props.figures.event_type;
+    return type === undefined
+      ? path
+      : `${path}?${new URLSearchParams({ [parameter]: type, ...more })}`;
+  };
+  const lastAt = () => Date.parse(props.figures.last_recorded_at ?? "");
+  const isQuiet = () =>
+    lastAt() + (props.figures.last_is_rough ? HOUR_MILLISECONDS : 0) < Date.parse(props.from);
+  // No index has the type. Without an end, the list would first read all later events of other types.
+  const end = () => (isQuiet() ? { to: new Date(lastAt() + HOUR_MILLISECONDS).toISOString() } : {});
+  return (
+    <tr class="type-row">
+      <th scope="row">
+        <Show when={props.figures.event_type} fallback={words().untyped}>
+          {(type) => (
+            <a href={list("/events", "event_type", end())}>
+              <Id text={type()} whole />
+            </a>
+          )}
+        </Show>
+      </th>
+      <td>
+        <Show when={props.figures.last_is_rough}>{words().rough} </Show>
+        <Moment at={props.figures.last_recorded_at} />{" "}
+        <Show when={isQuiet()}>
+          <Pill tone="idle">{words().silent}</Pill>
+        </Show>
+      </td>
+      <Count
+        count={props.figures.recorded}
+        href={props.figures.event_type && list("/events", "event_type", { from: props.from })}
+      />
+      <Count count={props.figures.duplicates} />
+      <Count
+        count={props.figures.dead_letters}
+        href={list("/dead-letters", "event_type")}
+        tone="bad"
+      />
+      <Count count={props.figures.retrying} href={list("/retrying", "type")} tone="warn" />
+    </tr>
+  );
+}
+
+function Count(props: { count: number; href?: string | undefined; tone?: Tone }): JSX.Element {
+  const text = () => number(props.count);
+  return (
+    <td class="number" classList={{ quiet: props.count === 0 }}>
+      <Show when={props.count > 0 && props.href} fallback={text()}>
+        {(href) => (
+          <a class="type-count" href={href()}>
+            <Show when={props.tone} fallback={text()}>
+              {(tone) => <Pill tone={tone()}>{text()}</Pill>}
+            </Show>
+          </a>
+        )}
+      </Show>
+    </td>
+  );
+}

@@ -1,0 +1,144 @@
+import { useSearchParams } from "@solidjs/router";
+import type { FiguresOfType, TypeFigures } from "@todoke/api/contract";
+import { createMemo, For, type JSX, on, Show } from "solid-js";
+import { api, ask, until } from "../../api/client.ts";
+import { createPolled, secondsForCounting } from "../../api/live.ts";
+import { ExportButton } from "../../elements/export.tsx";
+import { Empty, Loaded } from "../../elements/loaded.tsx";
+import { Table } from "../../elements/table.tsx";
+import { Segments } from "../../forms/fields.tsx";
+import { PageHead } from "../../frame/page-head.tsx";
+import { moment, t } from "../../text/text.ts";
+import { TypeRow } from "./type-row.tsx";
+
+const RANGES = ["hour", "day", "week"] as const;
+type Range = (typeof RANGES)[number];
+
+const ORDERS = ["name", "failures", "silence"] as const;
+type Order = (typeof ORDERS)[number];
+
+/** The lowest rank is first. Equal ranks keep the API's order, which is by name. */
+const ranks: Readonly<Record<Order, (figures: FiguresOfType) => number>> = {
+  name: () => 0,
+  failures: ({ dead_letters, retrying }) => -(dead_letters + retrying),
+  silence: ({ last_recorded_at }) => Date.parse(last_recorded_at ?? "") || Number.MAX_VALUE,
+};
+
+const csvColumns = [
+  "event_type",
+  "recorded",
+  "duplicates",
+  "dead_letters",
+  "retrying",
+  "last_recorded_at",
+  "last_is_rough",
+] as const;
+
+/** Rows of retrying events are small, so ten cost as much as one row of the counters. */
+const RETRYING_PER_COUNTED_ROW = 10;
+
+const load = (range: Range, signal: AbortSignal) =>
+  ask(api["type-figures"].$get({ query: { range } }, until(signal)));
+
+/** Which event type fails, or has gone quiet. */
+export function TypesPage(): JSX.Element {
+  const [parameters, set] = useSearchParams();
+  const words = () => t().types;
+  const range = createMemo(() => RANGES.find((one) => one === parameters.range) ?? "day");
+  const order = createMemo(() => ORDERS.find((one) => one === parameters.order) ?? "name");
+  return (
+    <>
+      <PageHead
+        title={t().frame.places.types}
+        actions={
+          <ExportButton
+            name="types"
+            columns={csvColumns}
+            load={(_, signal) => load(range(), signal)}
+          />
+        }
+      />
+      <div class="line type-controls">
+        <Segments
+          label={words().range}
+          value={range()}
+          options={RANGES.map((value) => ({ value, label: words().ranges[value] }))}
+          onChange={(value) => set({ range: value })}
+        />
+        <Segments
+          label={words().order}
+          value={order()}
+          options={ORDERS.map((value) => ({ value, label: words().orders[value] }))}
+          onChange={(value) => set({ order: value })}
+        />
+      </div>
+      <Show keyed when={range()}>
+        {(current) => <OfRange range={current} order={order()} />}
+      </Show>
+    </>
+  );
+}
+
+function OfRange(props: { range: Range; order: Order }): JSX.Element {
+  const { range } = props; // Constant: another value creates the component again.
+  const figures = createPolled<TypeFigures>(
+    `types ${range}`,
+    (signal) => load(range, signal),
+    (last) =>
+      secondsForCounting(last && last.scanned + last.scanned_retrying / RETRYING_PER_COUNTED_ROW),
+  );
+  return (
+    <Loaded of={figures}>
+      {(known) => (
+        <>
+          <For each={known().gaps}>
+            {(gap) => (
+              <p class="caution" role="note">
+                {t().types.gaps[gap]}
+              </p>
+            )}
+          </For>
+          <Show
+            when={known().items.length > 0}
+            fallback={<Empty kind="noMatch" title={t().types.nothing} />}
+          >
+            <TypeTable figures={known()} order={props.order} />
+          </Show>
+        </>
+      )}
+    </Loaded>
+  );
+}
+
+function TypeTable(props: { figures: TypeFigures; order: Order }): JSX.Element {
+  const words = () => t().types;
+  const byName = createMemo(() => new Map(props.figures.items.map((one) => [one.event_type, one])));
+  const listed = createMemo(() => JSON.stringify([...byName().keys()]));
+  // A changed figure does not move a row while the user reads.
+  const names = createMemo(
+    on([() => props.order, listed], ([order]) =>
+      props.figures.items
+        .toSorted((a, b) => ranks[order](a) - ranks[order](b))
+        .map(({ event_type }) => event_type),
+    ),
+  );
+  return (
+    <>
+      <div class="panel">
+        <Table label={t().frame.places.types} columns={Object.values(words().columns)} texts={2}>
+          <For each={names()}>
+            {(name) => (
+              <Show when={byName().get(name)}>
+                {(figures) => <TypeRow figures={figures()} from={props.figures.from} />}
+              </Show>
+            )}
+          </For>
+        </Table>
+      </div>
+      <p class="quiet small">
+        {words().legend(moment(props.figures.from))}
+        <Show when={byName().has(undefined)}>{words().untypedLegend}</Show>
+      </p>
+    </>
+  );
+}

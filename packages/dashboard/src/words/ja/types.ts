@@ -1,0 +1,34 @@
+import type * as english from "../en/types.ts";
+
+export const words: typeof english.words = {
+  types: {
+    range: "期間",
+    ranges: { hour: "1 時間", day: "24 時間", week: "7 日間" },
+    order: "並び順",
+    orders: { name: "名前", failures: "失敗が多い順", silence: "記録が古い順" },
+    columns: {
+      event_type: "種別",
+      last_recorded_at: "最終記録",
+      recorded: "記録",
+      duplicates: "重複",
+      dead_letters: "デッドレター",
+      retrying: "再試行中",
+    },
+    silent: "期間内の記録なし",
+    rough: "およそ",
+    untyped: "種別不明",
+    nothing: "イベント種別はまだありません",
+    legend: (from) =>
+      `「記録」と「重複」は ${from} 以降の概数です。反映が遅れることがあり、期限切れで一覧から消えたイベントも含みます。「デッドレター」と「再試行中」は、現在未解決の件数です。記録が途絶えた種別も、90 日間は表示されます。`,
+    untypedLegend:
+      "「種別不明」は、定義された種別を持たないメッセージと、アップグレード前などに種別なしで集計されたイベントです。リンク先にはすべての種別が表示されます。",
+    gaps: {
+      range: "この期間はカウンターが多すぎるため、直近の部分だけを集計しています。",
+      last_recorded:
+        "スイーパーが過去のカウンターをまだ読み終えていません。記録が途絶えた種別が表示されなかったり、最終記録が実際より古く表示されたりすることがあります。",
+      retrying:
+        "再試行中のイベントは、この件数より多い可能性があります。理由は「再試行中」のページに表示されます。",
+      types: "種別が多いため、失敗とイベントが多いものだけを表示しています。",
+    },
+  },
+};

@@ -1,0 +1,69 @@
+import { giftsApp } from "@todoke/testing/app/app";
+import { failure, putCounters, putFailures } from "@todoke/testing/fill";
+import { beforeAll, expect, test, vi } from "vitest";
+import { act, recorded, send, system, useSystem } from "./system.ts";
+import { exportCsv, open, says, textOf, updatesTo, useBrowser } from "./visit.ts";
+
+useSystem({ app: giftsApp });
+useBrowser();
+
+const QUIET = "請求書#月次 & more";
+const event = (type: string, data: object) => JSON.stringify({ type, data });
+
+beforeAll(async () => {
+  await putCounters(system.clients.dynamodb, Date.now() - 3 * 86_400_000, [QUIET], 5);
+  await send([event("season.opened", { id: "spring" }), event("season.opened", { id: "summer" })]);
+  await recorded(2);
+  await send([
+    event("season.opened", { id: "spring" }),
+    event("season.opened", {}),
+    event("price.changed", { id: "tea" }),
+    event("random.8f3a", {}),
+  ]);
+  await vi.waitUntil(async () => (await act("GET", "/dead-letters")).count === 2, 20_000);
+});
+
+test("each type has its figures, and they lead to lists with the same totals", async () => {
+  const page = await open("/");
+  const main = page.getByRole("main");
+  const row = (type: string) => page.getByRole("row", { name: new RegExp(`^${type}`) });
+  await page.getByRole("navigation").getByRole("link", { name: "Types" }).click();
+  await updatesTo(row("season.opened"), /:\d\d 2 1 1 0$/);
+  await updatesTo(row("price.changed"), / 0 0 0 1$/);
+  await says(row("Type not known"), / 0 0 1 0$/);
+  await says(row(QUIET), /Quiet 0 0 0 0$/);
+  expect(await textOf(main)).not.toContain("random");
+  expect(await exportCsv(page)).toContainEqual(
+    expect.stringMatching(/^"season.opened",2,1,1,0,"20/),
+  );
+
+  const follow = async (type: string, name: string, text: RegExp) => {
+    await row(type).getByRole("link", { name, exact: true }).click();
+    await says(main, text);
+    await page.goBack();
+  };
+  await follow("season.opened", "season.opened", /^Events 2 events/);
+  await follow("season.opened", "2", /^Events 2 events/);
+  await follow("season.opened", "1", /List 1 in total/);
+  await follow("price.changed", "1", /^Retrying 1 event/);
+  await row(QUIET).getByRole("link").click();
+  expect(new URL(page.url()).searchParams.get("event_type")).toBe(QUIET);
+  expect(new URL(page.url()).searchParams.has("to")).toBe(true);
+});
+
+test("range and order are in the URL, and a changed figure moves no row", async () => {
+  const page = await open("/types?order=failures");
+  const names = page.getByRole("rowheader");
+  await says(names, `price.changed season.opened Type not known ${QUIET}`);
+  await putFailures(
+    system.clients.dynamodb,
+    ["A", "B"].map((id) => ({ ...failure(id), eventType: QUIET })),
+  );
+  await updatesTo(page.getByRole("row").last(), /more .* Quiet 0 0 2 0$/);
+
+  await page.getByText("Longest quiet").click();
+  await says(names, `${QUIET} season.opened price.changed Type not known`);
+  await page.getByText("7 days").click();
+  await says(page.getByRole("row").nth(1), /:\d\d 5 0 2 0$/);
+  expect(new URL(page.url()).search).toBe("?order=silence&range=week");
+});
