@@ -1,18 +1,10 @@
-import * as declared from "@todoke/domain/tables";
 import { events, tables } from "./events.ts";
 import { stage } from "./stage.ts";
 
 const { emails = [], slack = false } = stage;
 
-const { subscriberName = "Subscriber" }: { tables: unknown; subscriberName?: string } = declared;
-
-// The subscriber that the domain exports. Another first argument would replace its queue and its
-// inbox, with their messages and receipts. So the domain's name for it is only a tag.
-events.subscribe("Subscriber", {
-  handler: "packages/functions/src/subscriber.handler",
-  tables,
-  transform: { queue: { tags: { "todoke:name": subscriberName } } },
-});
+// The subscriber that the domain exports.
+events.subscribe("Subscriber", { handler: "packages/functions/src/subscriber.handler", tables });
 
 if (slack) {
   events.subscribe("Slack", {

@@ -119,18 +119,3 @@ test("with a role that may not read filters, the answer says so", async () => {
   await world.process(order("D-1"));
   expect((await delivery("D-1", "Unread")).reason).toBe("types_unknown");
 });
-
-test("a subscriber with a new name keeps its undelivered notifications", async () => {
-  await subscribe("Subscriber", undefined, { "todoke:name": "Stock" });
-  await world.process(order("E-1"));
-  await storeUndelivered("E-1", "Subscriber");
-  expect((await delivery("E-1", "Stock")).state).toBe("undelivered");
-  expect((await world.get("/subscribers")).items).toContainEqual(
-    expect.objectContaining({ name: "Stock", undelivered: 1 }),
-  );
-  const letters = { message_ids: ["m-E-1"] };
-  const job = await world.ask("POST /jobs", {
-    body: { action: "undelivered.resend", letters, reason: "fixed" },
-  });
-  expect(job.body).toMatchObject({ outcomes: [{ outcome: "sent", count: 1 }] });
-});

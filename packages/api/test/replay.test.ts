@@ -1,4 +1,8 @@
-import { SubscribeCommand, UnsubscribeCommand } from "@aws-sdk/client-sns";
+import {
+  SetSubscriptionAttributesCommand,
+  SubscribeCommand,
+  UnsubscribeCommand,
+} from "@aws-sdk/client-sns";
 import { CreateQueueCommand } from "@aws-sdk/client-sqs";
 import { subscriberInbox } from "@todoke/core/dynamodb/tables";
 import { readNotification } from "@todoke/core/subscriber/subscriber";
@@ -42,6 +46,11 @@ async function subscribe(world: World, name: string, more = {}, Attributes = {})
   const take = () => world.take(QueueUrl);
   return {
     inbox,
+    filter: (types: readonly string[]) => {
+      const AttributeValue = JSON.stringify({ event_type: types });
+      const change = { SubscriptionArn, AttributeName: "FilterPolicy", AttributeValue };
+      return sns.send(new SetSubscriptionAttributesCommand(change));
+    },
     take,
     takeIds: async () => (await take()).map(({ Body = "" }) => readNotification(Body, {})?.eventId),
     handle: (key: string, columns = {}) =>
@@ -103,6 +112,39 @@ describe("on standard queues", () => {
       [],
     ]);
     expect(await world.rows.inbox("注文 𠮷%1")).toEqual(row);
+  });
+
+  test("a replay keeps to the subscriber's types, and is refused if it may not read them", async () => {
+    const mail = await subscribe(world, "Mail", { "todoke:types": "1" });
+    await mail.filter(["order.placed"]);
+    const at = (id: string) => sentRow(id, "C-42", TUESDAY + 5);
+    const rows = [at("wanted"), { ...at("viewed"), event_type: "order.viewed" }];
+    await putRows(world.direct, "ProcessedEvents", rows);
+    expect((await replay(world, tuesday)).outcomes).toContainEqual(
+      expect.objectContaining({ detail: "filtered", count: 1 }),
+    );
+    expect(await mail.takeIds()).toEqual(["wanted"]);
+
+    const other = await subscribe(world, "Other", { "todoke:types": "1" });
+    let isDenied = true;
+    onTestFinished(() => {
+      isDenied = false;
+    });
+    world.gateway.onCall((call) =>
+      isDenied && call.operation === "GetSubscriptionAttributes" && call.phase === "request"
+        ? {
+            kind: "answer",
+            answer: errorAnswer("sns", {
+              status: 403,
+              code: "AuthorizationError",
+              message: "Denied",
+            }),
+          }
+        : pass,
+    );
+    const refused = await replay(world, tuesday, { subscriber: "Other" });
+    expect(refused.detail).toContain("sns:GetSubscriptionAttributes");
+    expect(await other.takeIds()).toEqual([]);
   });
 
   test("the count and the job agree on what is sent, and on why the rest is skipped", async () => {

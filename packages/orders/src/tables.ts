@@ -15,7 +15,7 @@ export const tables = {
   },
 } as const satisfies Tables;
 
-/** What the dashboard calls the subscriber of this domain. */
+/** What the local system calls the subscriber of this domain. */
 export const subscriberName = "Stock";
 
 // Types `Resource.OrderRecords.name` before SST has generated its own declarations.

@@ -5,7 +5,6 @@ import { join } from "node:path";
 import { buildVersion } from "@todoke/local/build-version";
 import { type Resource, region } from "@todoke/testing/iam/resource";
 import { shell, TSC } from "@todoke/testing/shell";
-import { domain } from "@todoke/tools/domain";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { find, ofType } from "./deployed.ts";
 import { type Account, type Deployment, openAccount, repository } from "./sst/deploy.ts";
@@ -66,15 +65,6 @@ describe("production", () => {
       visibilityTimeoutSeconds: 200,
       messageRetentionSeconds: 1_209_600,
       redrivePolicy: expect.stringContaining('"maxReceiveCount":1000'),
-    });
-  });
-
-  test("shows its subscriber under the domain's name, and keeps the names of its resources", () => {
-    const { inputs } = find(production.resources, "sqs/queue:Queue", "SubscriberQueueQueue");
-    const { shownAs = "Subscriber" } = domain.subscribers.Subscriber;
-    expect(inputs.tags).toMatchObject({
-      "todoke:subscriber": "Subscriber",
-      "todoke:name": shownAs,
     });
   });
 

@@ -32,7 +32,8 @@ export async function openSubscriberInbox(
     const byKey = new Map(items.map((item) => [item.event_id?.S, item]));
     return events.map((event) =>
       keysOf(event)
-        .flatMap((key) => byKey.get(key) ?? [])
+        .map((key) => byKey.get(key))
+        .filter((item) => item !== undefined)
         .filter((item) => event.event_type === undefined || isOfType(item, event.event_type)),
     );
   };

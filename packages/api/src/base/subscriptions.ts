@@ -12,7 +12,7 @@ export const INBOX_TAG = "todoke:inbox";
 export const TIMEOUT_TAG = "todoke:timeout";
 /** Only a subscriber with `types` has this one. Its value is a hash of them. */
 export const TYPES_TAG = "todoke:types";
-/** The name to show instead of NAME. A new NAME would replace the queue and the inbox. */
+/** The local system shows the example's subscriber under this name. A deployed one has alarms by NAME. */
 export const NAME_TAG = "todoke:name";
 /** The local system counts notifications with a queue of its own, which is no part of the app. */
 export const HIDDEN_TAG = "todoke:hidden";
@@ -22,8 +22,6 @@ const OPS_TAG = "todoke:ops";
 export interface Subscription extends Filter {
   /** Safe to show to viewers. */
   readonly name: string;
-  /** The NAME of `subscribe`, if `name` replaces it. Older undelivered notifications have it. */
-  readonly formerName?: string | undefined;
   readonly protocol: string;
   /** An ARN, or an address that may hold a secret or personal data. */
   readonly endpoint: string;
@@ -38,12 +36,6 @@ export interface Subscription extends Filter {
   readonly timeoutSeconds?: number | undefined;
   readonly typesTag?: string | undefined;
 }
-
-/** Whether a stored row with this `subscriber` belongs to the subscription. */
-export const isNamed = (
-  { name, formerName }: Subscription,
-  subscriber: string | undefined,
-): boolean => subscriber !== undefined && (subscriber === name || subscriber === formerName);
 
 interface Context extends Pick<OperationsContext, "sns" | "sqs" | "topicArn" | "queues" | "clock"> {
   readonly tables: { readonly Ops: string };
@@ -64,7 +56,6 @@ export async function listSubscriptions(context: Context): Promise<Subscription[
       const typesTag = own ? tags[TYPES_TAG] : undefined;
       return {
         name: tags[NAME_TAG] ?? tags[SUBSCRIBER_TAG] ?? nameOf(endpoint),
-        formerName: own && NAME_TAG in tags ? tags[SUBSCRIBER_TAG] : undefined,
         protocol,
         endpoint,
         subscriptionArn: SubscriptionArn,

@@ -7,7 +7,7 @@ import { type Cache, noCache } from "../base/cache.ts";
 import type { HealthContext } from "../base/context.ts";
 import { readItems } from "../base/items.ts";
 import { countMessages } from "../base/queues.ts";
-import { isNamed, listSubscriptions, type Subscription } from "../base/subscriptions.ts";
+import { listSubscriptions, type Subscription } from "../base/subscriptions.ts";
 import { type Caller, may } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
 import { readGroups } from "../dead-letters/groups.ts";
@@ -83,7 +83,7 @@ export async function readSubscribers(
     const progress = own ? judged : undefined;
     const errors = errorsOf(queue?.retries.rows ?? []);
     const failure = errors.length > 0 ? failingOf(errors) : undefined;
-    const its = groups.all.filter(({ subscriber }) => isNamed(subscription, subscriber));
+    const its = groups.all.filter(({ subscriber }) => subscriber === name);
     const undelivered = sumOf(its);
     const stateOf = (): c.Subscriber["state"] => {
       if (!subscriptionArn.startsWith("arn:")) return "unconfirmed";

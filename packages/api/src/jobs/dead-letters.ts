@@ -76,8 +76,6 @@ async function actionOf(action: DeadLetterAction, { context }: Worker) {
     case "undelivered.resend": {
       const subscriptions = await listSubscriptions(context);
       const queues = new Map(subscriptions.map(({ name, queueUrl }) => [name, queueUrl]));
-      for (const { formerName, queueUrl } of subscriptions)
-        if (formerName) queues.set(formerName, queueUrl);
       return (rows: Rows, worker: Worker) => resend(rows, queues, worker);
     }
   }

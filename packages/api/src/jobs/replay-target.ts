@@ -21,10 +21,17 @@ export interface Target {
 /** @throws ApiProblem unless this component's `subscribe` has made it, and its inbox can be read */
 export async function findTarget(name: string, context: OperationsContext): Promise<Target> {
   const all = await listSubscriptions(context);
-  const { queueUrl, inbox, types } = all.find((one) => one.own && one.name === name) ?? {};
+  const { queueUrl, inbox, types, isFilterDenied } =
+    all.find((one) => one.own && one.name === name) ?? {};
   if (queueUrl === undefined || inbox === undefined) {
     const detail = "This component's `subscribe` has made no subscriber with this name.";
     throw new ApiProblem("not_found", { detail });
+  }
+  // A replay does not pass SNS's filter, so it would send the types that the subscriber has left out.
+  if (isFilterDenied) {
+    const detail =
+      "Todoke may not read this subscriber's types. The API and the sweeper need sns:GetSubscriptionAttributes.";
+    throw new ApiProblem("unavailable", { detail });
   }
   const isShared = all.some((one) => one.inbox === inbox && one.name !== name);
   const prefix = isShared ? undefined : await readPrefix(inbox, context).catch(explainDenial);

@@ -1,12 +1,10 @@
-import { ScanCommand } from "@aws-sdk/client-dynamodb";
-import { errorName } from "@todoke/core/base/errors";
 import { isoTime } from "@todoke/core/base/time";
 import { type Item, toPlain } from "@todoke/core/dynamodb/attribute-value";
 import { receiptKey } from "@todoke/core/inbox/receipt";
-import { isOfType, subscriberKeys } from "@todoke/core/subscriber/key";
 import type { ApiContext } from "../base/context.ts";
 import { readItems } from "../base/items.ts";
-import { isNamed, listSubscriptions } from "../base/subscriptions.ts";
+import { openSubscriberInbox } from "../base/subscriber-inbox.ts";
+import { listSubscriptions } from "../base/subscriptions.ts";
 import type { Caller } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
 import { deadLettersOfEvent } from "../dead-letters/search.ts";
@@ -40,12 +38,10 @@ export async function readDeliveries(
   const deliveries = subscriptions.map(async (subscription): Promise<c.Delivery> => {
     const { name: subscriber, inbox } = subscription;
     const found: Evidence =
-      inbox === undefined
-        ? UNTRACKED
-        : await readInbox(inbox, eventId, event?.type, context).catch(untrackedIfDenied);
+      inbox === undefined ? UNTRACKED : await readInbox(inbox, eventId, event?.type, context);
     const undelivered = deadLetters.find(
       (one) =>
-        isNamed(subscription, one.subscriber) &&
+        one.subscriber === subscriber &&
         one.status !== "resolved" &&
         (event === undefined || one.event_type === event.type),
     );
@@ -76,12 +72,6 @@ type Evidence = Pick<c.Delivery, "state" | "at" | "attempts">;
 
 const UNTRACKED: Evidence = { state: "untracked" };
 
-/** Subscribers of another component look like ours until that component is upgraded from 0.2. */
-function untrackedIfDenied(error: unknown): Evidence {
-  if (errorName(error) === "AccessDeniedException") return UNTRACKED;
-  throw error;
-}
-
 /** @param eventType undefined if this component does not know the event */
 async function readInbox(
   table: string,
@@ -89,17 +79,10 @@ async function readInbox(
   eventType: string | undefined,
   context: ApiContext,
 ): Promise<Evidence> {
-  // Keys are `NAME/EVENT_ID`. NAME is set in the subscriber's code, so a few keys must reveal it.
-  const { Items = [] } = await context.dynamodb.send(
-    new ScanCommand({ TableName: table, ProjectionExpression: "event_id", Limit: 10 }),
-  );
-  const names = new Set(Items.map(({ event_id }) => event_id?.S?.split("/")[0] ?? ""));
-  const keys = [...names]
-    .flatMap((name) => subscriberKeys(name, { eventId, eventType: eventType ?? "" }))
-    .map((S) => ({ event_id: { S } }));
-  const rows = (await readItems(context, table, keys))
-    .filter((item) => eventType === undefined || isOfType(item, eventType))
-    .map((item) => toPlain(item));
+  const read = await openSubscriberInbox(table, context);
+  if (read === undefined) return UNTRACKED;
+  const [items = []] = await read([{ event_id: eventId, event_type: eventType }]);
+  const rows = items.map((item) => toPlain(item));
   const doneAt = rows.map(({ done_at }) => done_at).find((time) => typeof time === "number");
   const attempts = rows.map((row) => row.attempts).find((count) => typeof count === "number");
   if (doneAt !== undefined) return { state: "handled", at: isoTime(doneAt), attempts };
