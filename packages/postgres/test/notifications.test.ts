@@ -429,7 +429,10 @@ describe.each([
     });
     // The first run of the SQL function fails, so the notification is built once more.
     world.relay.plan(/insert into changes/, "disconnect");
-    const record = queueRecord({ type: "t", id: `${name}-${bytes}` }, { attributes: { traceparent } });
+    const record = queueRecord(
+      { type: "t", id: `${name}-${bytes}` },
+      { attributes: { traceparent } },
+    );
     await processor.process([record], () => 30_000);
     await processor.process([record], () => 30_000);
     const traces = world.aws.asked.map(({ attributes }) => attributes.traceparent);

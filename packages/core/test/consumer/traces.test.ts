@@ -81,7 +81,9 @@ async function receive(QueueUrl: string) {
   const { sqs, destroy } = createClients(world.messaging.address);
   onTestFinished(destroy);
   const request = { QueueUrl, MaxNumberOfMessages: 10, MessageAttributeNames: ["All"] };
-  const { Messages = [] } = await sqs.send(new ReceiveMessageCommand({ ...request, MessageSystemAttributeNames: ["All"] }));
+  const { Messages = [] } = await sqs.send(
+    new ReceiveMessageCommand({ ...request, MessageSystemAttributeNames: ["All"] }),
+  );
   return Messages.map((one) => Object(toRecord(one, world.messaging.events.arn)));
 }
 

@@ -37,8 +37,9 @@ export const storyApp = {
   ...app,
   consumer: { module: story, export: "consumer" },
   subscribers: {
+    Audit: { module: story, export: "audit" },
     Fulfilment: { module: story, export: "fulfilment" },
-    Mail: { module: story, export: "mail" },
+    Mail: { module: story, export: "mail", types: ["order.placed"] },
   },
 } satisfies App;
 

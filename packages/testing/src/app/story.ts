@@ -120,3 +120,5 @@ export const mail = createSubscriber<typeof events>({
     },
   },
 });
+
+export const audit = createSubscriber({ name: "audit", inbox: "AuditInbox", on: async () => {} });

@@ -1,0 +1,157 @@
+import { storyApp } from "@todoke/testing/app/app";
+import { awsPauses } from "@todoke/testing/app/whole";
+import { putRows, sentRow } from "@todoke/testing/fill";
+import { rowsBehind } from "@todoke/testing/world";
+import axe, { type Result } from "axe-core";
+import type { Page } from "playwright-core";
+import { beforeAll, expect, test } from "vitest";
+import { act, send, system, useSystem } from "./system.ts";
+import { confirm, heading, open, says, textOf, updatesTo, useBrowser } from "./visit.ts";
+
+// The everyday questions of support. Each test starts on the overview, and uses only the page.
+
+useSystem({ app: storyApp, ...awsPauses, onProblem() {} });
+useBrowser();
+
+const placed = (data: object) => JSON.stringify({ type: "order.placed", data });
+
+beforeAll(async () => {
+  await send([placed({ customerId: "C-bounces", orderId: "O-1001" })]);
+  const states = async () =>
+    (await act("GET", "/events/placed-O-1001/chain")).items.map(
+      ({ state }: { state: string }) => state,
+    );
+  await expect
+    .poll(states, { timeout: 30_000 })
+    .toEqual(["sent", "no_notification", "sent", "retrying", "dead_letter", "dead_letter"]);
+}, 60_000);
+
+const region = (page: Page, name: string) => page.getByRole("region", { name, exact: true });
+
+async function search(text: string): Promise<Page> {
+  const page = await open("/");
+  await page.getByRole("searchbox").first().fill(text);
+  await page.keyboard.press("Enter");
+  return page;
+}
+
+const goTo = (page: Page, name: string) =>
+  page.getByRole("navigation").getByRole("link", { name }).first().click();
+
+test("What happened to order O-1001?", async () => {
+  const page = await search("O-1001");
+  await says(page.getByRole("main"), "their whole id");
+  // R1001-1 has no notification, and is found by the key of its row.
+  for (const id of ["placed-O-1001", "payment-O-1001", "R1001-1"])
+    await says(region(page, "Events"), id);
+  await says(region(page, "Not searched"), "1 event without a notification");
+
+  await page.getByRole("link", { name: "R1001-1" }).click();
+  const chain = region(page, "Chain of events");
+  const lines = [
+    "Sent placed-O-1001 order.placed.*Mail has not finished",
+    "No notification R1001-1 stock.reserved This event from Fulfilment",
+    "Sent payment-O-1001 payment.requested",
+    "Retrying invoice-O-1001 invoice.issued",
+    "Dead letter points-O-1001 points.granted",
+    "Dead letter coupon-O-1001 coupon.issued",
+  ];
+  await says(chain, new RegExp(lines.join(".*")));
+  const ofPayment = chain.locator("li li", { hasText: "payment-O-1001" }).getByRole("link");
+  expect(await textOf(ofPayment)).toBe("payment-O-1001 invoice-O-1001 points-O-1001 coupon-O-1001");
+
+  await chain.getByRole("link", { name: "invoice-O-1001" }).click();
+  await says(page.getByRole("main"), /invoice.issued This event.*The tax rate is not set/);
+  await chain.getByRole("link", { name: "points-O-1001" }).click();
+  await says(page.getByRole("main"), /The points table is missing.*points.granted This event/);
+});
+
+test("Did Mail get it?", async () => {
+  const page = await search("payment-O-1001");
+  const timeline = region(page, "Timeline");
+  await updatesTo(timeline, /Fulfilment handled it.*Mail skips this type\.$/);
+  expect(await textOf(timeline.getByRole("list"))).not.toContain("Mail");
+
+  await region(page, "Chain of events").getByRole("link", { name: "placed-O-1001" }).click();
+  await updatesTo(timeline, /Mail is retrying it.*\d attempts?.*The mail server answered 451/);
+});
+
+test("Which type fails, or has gone quiet?", async () => {
+  const page = await open("/");
+  await goTo(page, "Types");
+  const row = (type: string) => page.getByRole("row", { name: new RegExp(`^${type}`) });
+  // Recorded, duplicates, dead letters and retrying, after the time of the last one.
+  await updatesTo(row("payment.requested"), /:\d\d.* 1 0 0 0$/);
+  await says(row("invoice.issued"), / 0 0 0 1$/);
+  await says(row("points.granted"), / 0 0 1 0$/);
+  await row("points.granted").getByRole("link", { name: "1", exact: true }).click();
+  await says(page.getByRole("main"), /1 in total.*points-O-1001/);
+});
+
+test("Replay Tuesday's events to a new subscriber.", async () => {
+  const { dynamodb } = system.clients;
+  const on = (day: number) => ({
+    ...sentRow(`old-${day}`, "C-42", Date.parse(`2026-05-${day}T12:00:00+09:00`)),
+    ttl: undefined,
+  });
+  await putRows(dynamodb, "ProcessedEvents", [on(18), on(19), on(20)]);
+  const page = await open("/");
+  await goTo(page, "Subscribers");
+  await page.getByRole("button", { name: "Replay events" }).first().click();
+  const dialog = page.getByRole("dialog");
+  await says(dialog, /Only Audit gets these.*has handled are skipped/);
+  await dialog.locator("input[type=datetime-local]").first().fill("2026-05-19T00:00");
+  await dialog.locator("input[type=datetime-local]").last().fill("2026-05-19T23:59");
+  await says(dialog.getByRole("status"), "1 event will be sent");
+  await dialog.getByLabel("type exactly").fill("replay 1");
+  await confirm(page, "Audit is new", "Replay 1");
+  await updatesTo(page.getByRole("main"), /1 sent.*To Audit/);
+
+  const replayed = async () => {
+    const inboxes = ["Audit", "Fulfilment", "Mail"].map((name) =>
+      rowsBehind(dynamodb).all(`${name}Inbox`),
+    );
+    const keys = (await Promise.all(inboxes)).flat().map(({ event_id }) => String(event_id));
+    return keys.filter((key) => key.includes("old-"));
+  };
+  await expect.poll(replayed, { timeout: 20_000 }).toEqual(["audit/old-19"]);
+  await goTo(page, "Activity");
+  await says(page.getByRole("main"), "Audit is new");
+});
+
+test("Which order is this dead letter?", async () => {
+  await send([placed({ customerId: "C-7", orderId: "O-1002", lines: "two" })]);
+  const page = await open("/");
+  await goTo(page, "Dead letters");
+  await expect.poll(async () => (await act("GET", "/dead-letters")).count).toBe(3);
+  await page.reload();
+  await page.getByRole("link", { name: "placed-O-1002" }).click();
+  await says(heading(page), /^placed-O-1002$/);
+
+  // The consumer lacks this one's type, so its id is a guess. Its chain names the order.
+  await page.goBack();
+  await page
+    .getByRole("listitem")
+    .filter({ hasText: "guessed id" })
+    .getByRole("link")
+    .first()
+    .click();
+  await says(heading(page), "(guessed id)");
+  await says(
+    region(page, "Chain of events"),
+    /placed-O-1001.*coupon-O-1001 coupon.issued This event/,
+  );
+});
+
+test.each([
+  { language: "en", width: 1_440, theme: "light" },
+  { language: "ja", width: 390, theme: "dark" },
+] as const)("the chain is accessible and not cut off: $language", async (looks) => {
+  const page = await open("/events/payment-O-1001", looks);
+  await says(page.locator(".chain"), "coupon-O-1001");
+  await page.evaluate(axe.source);
+  const found = await page.evaluate<Result[]>("axe.run().then((all) => all.violations)");
+  expect(found.map(({ id, nodes }) => [id, nodes[0]?.html])).toEqual([]);
+  expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(looks.width);
+  await page.screenshot({ path: `/tmp/chain-${looks.language}.png`, fullPage: true }); // SHOT
+});
