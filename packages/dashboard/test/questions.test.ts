@@ -4,7 +4,7 @@ import { putRows, sentRow } from "@todoke/testing/fill";
 import { rowsBehind } from "@todoke/testing/world";
 import axe, { type Result } from "axe-core";
 import type { Page } from "playwright-core";
-import { beforeAll, expect, test } from "vitest";
+import { beforeAll, expect, test, vi } from "vitest";
 import { act, send, system, useSystem } from "./system.ts";
 import { confirm, heading, open, says, textOf, updatesTo, useBrowser } from "./visit.ts";
 
@@ -21,9 +21,11 @@ beforeAll(async () => {
     (await act("GET", "/events/placed-O-1001/chain")).items.map(
       ({ state }: { state: string }) => state,
     );
-  await expect
-    .poll(states, { timeout: 30_000 })
-    .toEqual(["sent", "no_notification", "sent", "retrying", "dead_letter", "dead_letter"]);
+  const ended = ["sent", "no_notification", "sent", "retrying", "dead_letter", "dead_letter"];
+  await vi.waitFor(async () => expect(await states()).toEqual(ended), {
+    timeout: 30_000,
+    interval: 300,
+  });
 }, 60_000);
 
 const region = (page: Page, name: string) => page.getByRole("region", { name, exact: true });
@@ -44,7 +46,7 @@ test("What happened to order O-1001?", async () => {
   // R1001-1 has no notification, and is found by the key of its row.
   for (const id of ["placed-O-1001", "payment-O-1001", "R1001-1"])
     await says(region(page, "Events"), id);
-  await says(region(page, "Not searched"), "1 event without a notification");
+  await says(region(page, "Not searched"), "1 message in the event queue");
 
   await page.getByRole("link", { name: "R1001-1" }).click();
   const chain = region(page, "Chain of events");
@@ -61,7 +63,7 @@ test("What happened to order O-1001?", async () => {
   expect(await textOf(ofPayment)).toBe("payment-O-1001 invoice-O-1001 points-O-1001 coupon-O-1001");
 
   await chain.getByRole("link", { name: "invoice-O-1001" }).click();
-  await says(page.getByRole("main"), /invoice.issued This event.*The tax rate is not set/);
+  await says(page.getByRole("main"), /The tax rate is not set.*invoice.issued This event/);
   await chain.getByRole("link", { name: "points-O-1001" }).click();
   await says(page.getByRole("main"), /The points table is missing.*points.granted This event/);
 });
@@ -97,7 +99,7 @@ test("Replay Tuesday's events to a new subscriber.", async () => {
   await putRows(dynamodb, "ProcessedEvents", [on(18), on(19), on(20)]);
   const page = await open("/");
   await goTo(page, "Subscribers");
-  await page.getByRole("button", { name: "Replay events" }).first().click();
+  await page.getByRole("listitem").filter({ hasText: "Audit" }).getByRole("button", { name: "Replay events" }).click();
   const dialog = page.getByRole("dialog");
   await says(dialog, /Only Audit gets these.*has handled are skipped/);
   await dialog.locator("input[type=datetime-local]").first().fill("2026-05-19T00:00");
@@ -136,7 +138,7 @@ test("Which order is this dead letter?", async () => {
     .getByRole("link")
     .first()
     .click();
-  await says(heading(page), "(guessed id)");
+  await says(page.getByRole("main"), "C-bounces (guessed id)");
   await says(
     region(page, "Chain of events"),
     /placed-O-1001.*coupon-O-1001 coupon.issued This event/,
@@ -153,5 +155,4 @@ test.each([
   const found = await page.evaluate<Result[]>("axe.run().then((all) => all.violations)");
   expect(found.map(({ id, nodes }) => [id, nodes[0]?.html])).toEqual([]);
   expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(looks.width);
-  await page.screenshot({ path: `/tmp/chain-${looks.language}.png`, fullPage: true }); // SHOT
 });

@@ -106,7 +106,6 @@ function OneEvent(props: { id: string }): JSX.Element {
           </Show>
         }
       />
-      <EventChain id={props.id} />
       <Switch>
         <Match when={!isMissing()}>
           <Retries events={retries()} />
@@ -117,10 +116,12 @@ function OneEvent(props: { id: string }): JSX.Element {
             <p>{t().retrying.notRecordedBody}</p>
           </Empty>
           <Retries events={retries()} />
+          <EventChain id={props.id} />
         </Match>
         <Match when={retrying.data || retrying.error}>
           <Missing id={props.id} />
           <Retries events={retries()} />
+          <EventChain id={props.id} />
         </Match>
         <Match when={true}>
           <Skeleton />
@@ -199,6 +200,7 @@ function Details(props: { detail: EventDetail; retries: readonly RetryingEvent[]
           </Show>
           <Timeline detail={props.detail} retries={props.retries} />
         </Panel>
+        <EventChain id={props.detail.event_id} />
         <Show when={props.detail.dead_letters.length > 0}>
           <Panel flush title={t().search.deadLetters}>
             <DeadLetterTable letters={props.detail.dead_letters} />

@@ -191,7 +191,7 @@ export const words = {
       event_type: "Type",
       message_id: "SQS message id",
       group_id: "Message group",
-      trace_id: "Trace id",
+      trace_id: "X-Ray trace",
       sns_message_id: "SNS message id",
       logs: "Log lines",
     },

@@ -186,7 +186,7 @@ export const words: typeof english = {
       event_type: "種別",
       message_id: "SQS メッセージ ID",
       group_id: "メッセージグループ",
-      trace_id: "トレース ID",
+      trace_id: "X-Ray トレース",
       sns_message_id: "SNS メッセージ ID",
       logs: "ログ",
     },
