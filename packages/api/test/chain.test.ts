@@ -73,6 +73,18 @@ describe.each([false, true])("FIFO: %s", (fifo) => {
     expect(attributes.traceparent).toBe(TRACEPARENT);
   });
 
+  test("search finds events by their whole trace id, and not by digits in it", async () => {
+    const found = async (text: string) =>
+      (await ask(`/search/events?text=${text}`)).items.map(
+        ({ event_id }: { event_id: string }) => event_id,
+      );
+    expect((await found("0af7651916cd43dd8448eb211c80319c")).toSorted()).toEqual([
+      "payment-O-1",
+      "placed-O-1",
+    ]);
+    expect(await found("7651916")).toEqual([]);
+  });
+
   test("a subscriber that has not finished is named, and a large fan-out is counted", async () => {
     await place("O-2", { customerId: "C-bounces", lines: 30 });
     const reservations = Array.from(

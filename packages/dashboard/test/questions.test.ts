@@ -99,7 +99,11 @@ test("Replay Tuesday's events to a new subscriber.", async () => {
   await putRows(dynamodb, "ProcessedEvents", [on(18), on(19), on(20)]);
   const page = await open("/");
   await goTo(page, "Subscribers");
-  await page.getByRole("listitem").filter({ hasText: "Audit" }).getByRole("button", { name: "Replay events" }).click();
+  await page
+    .getByRole("listitem")
+    .filter({ hasText: "Audit" })
+    .getByRole("button", { name: "Replay events" })
+    .click();
   const dialog = page.getByRole("dialog");
   await says(dialog, /Only Audit gets these.*has handled are skipped/);
   await dialog.locator("input[type=datetime-local]").first().fill("2026-05-19T00:00");

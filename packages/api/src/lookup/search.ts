@@ -4,6 +4,7 @@ import { foldText, searchableText } from "@todoke/core/dead-letters/text";
 import { toItem, toPlain } from "@todoke/core/dynamodb/attribute-value";
 import { getReceipts, type Receipt } from "@todoke/core/inbox/receipt";
 import { allShards, type InboxRow } from "@todoke/core/inbox/row";
+import { readTrace } from "@todoke/core/messages/trace";
 import pMap from "p-map";
 import type { OperationsContext } from "../base/context.ts";
 import { countMessages } from "../base/queues.ts";
@@ -189,7 +190,8 @@ export async function searchEvents(
     for (const id of ids) {
       const row = rows.get(id);
       const values = valuesOf(id, row);
-      if (terms.some((term) => values.includes(term))) hits.push(id);
+      const traceId = readTrace(row?.notification?.attributes)?.traceparent.split("-")[1];
+      if (terms.some((term) => values.includes(term) || term === traceId)) hits.push(id);
       else if (row) for (const gap of gapsOf(row)) unsearched[gap] += 1;
       characters += row?.notification?.body.length ?? 0;
     }
@@ -212,7 +214,9 @@ export async function searchEvents(
 function valuesOf(id: string, row: InboxRow | undefined): string {
   const { subject = "", body = "", attributes = {} } = row?.notification ?? {};
   const keys = row?.wrote.map(keyText) ?? [];
-  const values = [id, subject, row?.source.group_id, ...Object.values(attributes), ...keys];
+  // A trace is random digits, so some would hold any order's number.
+  const { traceparent: _, tracestate: __, ...own } = attributes;
+  const values = [id, subject, row?.source.group_id, ...Object.values(own), ...keys];
   return `${foldText(values.join("\n"))}\n${searchableText(body)}`;
 }
 
