@@ -14,12 +14,18 @@ test("the timeline leaves out subscribers that skip the event, and a line below 
   await recorded(2, "sent");
   const page = await open("/events/C-1");
   const panel = page.getByRole("region", { name: "Timeline" });
-  await updatesTo(panel, /Audit handled it 1 attempt.*Expires.*Mail skips this type\.$/);
+  await updatesTo(
+    panel,
+    /Audit handled it 1 attempt.*Expires.*This type is skipped by Mail \(no handler\)\.$/,
+  );
   expect(await textOf(panel.getByRole("list"))).not.toContain("Mail");
 
   await page.goto("/events/O-1");
-  await updatesTo(panel, /Mail handled it.*Audit skips this type\.$/);
+  await updatesTo(panel, /Mail handled it.*This type is skipped by Audit \(not in types\)\.$/);
   expect(await textOf(panel.getByRole("list"))).not.toContain("Audit");
+
+  await page.goto("/subscribers");
+  await updatesTo(page.getByRole("main"), "It gets only these types: counted");
 });
 
 test("the timeline has a subscriber's error, its time and its attempts", async () => {

@@ -71,7 +71,10 @@ test("What happened to order O-1001?", async () => {
 test("Did Mail get it?", async () => {
   const page = await search("payment-O-1001");
   const timeline = region(page, "Timeline");
-  await updatesTo(timeline, /Fulfilment handled it.*Mail skips this type\.$/);
+  await updatesTo(
+    timeline,
+    /Fulfilment handled it.*This type is skipped by Mail \(not in types\)\.$/,
+  );
   expect(await textOf(timeline.getByRole("list"))).not.toContain("Mail");
 
   await region(page, "Chain of events").getByRole("link", { name: "placed-O-1001" }).click();

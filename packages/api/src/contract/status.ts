@@ -59,6 +59,7 @@ export const Subscriber = z
   .object({
     name: z.string().describe("As given to `subscribe`, or a short form of the endpoint."),
     protocol: z.string(),
+    types: z.array(z.string()).optional().describe("Only for a subscriber that has `types`."),
     state: z
       .enum(["ok", "failing", "behind", "undelivered", "unconfirmed", "unknown"])
       .describe("`failing`: it reports errors, or is stalled. `unknown`: its figures are missing."),

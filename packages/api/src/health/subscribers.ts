@@ -100,6 +100,7 @@ export async function readSubscribers(
     return {
       name,
       protocol,
+      types: subscription.types && [...subscription.types],
       state: stateOf(),
       progress,
       waiting,

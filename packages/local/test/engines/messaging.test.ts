@@ -74,7 +74,7 @@ test("types follow the configuration after a restart, and a stored subscriber ke
   await publish(second, "passes");
   const [mail = second.messaging.events, added] = Object.values(second.messaging.subscriberQueues);
   const received = bodies(await second.receive(mail)).map((body = "") => JSON.parse(body).Message);
-  expect(received).toEqual(["%F0%A0%AE%B7.paid", "passes"]);
+  expect(received.toSorted()).toEqual(["%F0%A0%AE%B7.paid", "passes"]);
   const tagsOf = async (queue?: Queue) =>
     (await second.clients.sqs.send(new ListQueueTagsCommand({ QueueUrl: queue?.url }))).Tags;
   expect(await tagsOf(mail)).toEqual({

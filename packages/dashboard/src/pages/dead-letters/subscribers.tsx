@@ -187,6 +187,9 @@ function SubscriberItem(props: {
         <Fact name={words().states.undelivered}>{number(one().undelivered)}</Fact>
         <Fact name={words().protocol}>{one().protocol}</Fact>
       </dl>
+      <Show when={one().types}>
+        {(types) => <p class="quiet small">{words().onlyTypes(types().join(", "))}</p>}
+      </Show>
       <Show when={standingOf(one()) === "stalled"}>
         <p>{words().stalled}</p>
       </Show>

@@ -1,4 +1,4 @@
-import type { EventDetail, RetryingEvent, Step } from "@todoke/api/contract";
+import type { Delivery, EventDetail, RetryingEvent, Step } from "@todoke/api/contract";
 import { createMemo, For, type JSX, on, Show } from "solid-js";
 import { api, ask, now, until } from "../../api/client.ts";
 import { createPolled } from "../../api/live.ts";
@@ -23,9 +23,9 @@ export function Timeline(props: {
   });
   // A request of its own, so that the rest of the page works while SNS is unavailable.
   const deliveries = createMemo(on(sentId, (id) => (id ? pollDeliveries(id) : undefined)));
-  const skipping = () =>
+  const skipping = (reason: Delivery["reason"]) =>
     (deliveries()?.data?.items ?? [])
-      .filter((one) => isSkipped(one, props.retries))
+      .filter((one) => one.reason === reason && isSkipped(one, props.retries))
       .map(({ subscriber }) => subscriber);
   return (
     <>
@@ -48,9 +48,15 @@ export function Timeline(props: {
           {(step) => <StepItem step={step()} />}
         </Show>
       </ol>
-      <Show when={skipping().length > 0}>
-        <p class="small quiet">{t().event.skipping(skipping())}</p>
-      </Show>
+      <For each={["no_handler", "not_in_types"] as const}>
+        {(reason) => (
+          <Show when={skipping(reason).length > 0}>
+            <p class="small quiet">
+              {t().event.skipping(skipping(reason).join(", "), t().event.skipReasons[reason])}
+            </p>
+          </Show>
+        )}
+      </For>
     </>
   );
 }

@@ -158,8 +158,8 @@ export const words = {
       types_unknown:
         "It may skip this type. To read its types, the API's role needs sns:GetSubscriptionAttributes.",
     },
-    skipping: (names: readonly string[]) =>
-      `${names.join(", ")} ${names.length === 1 ? "skips" : "skip"} this type.`,
+    skipping: (names: string, why: string) => `This type is skipped by ${names} (${why}).`,
+    skipReasons: { no_handler: "no handler", not_in_types: "not in types" },
     openUndelivered: "Open the undelivered notification",
     noSubscribers: "The topic has no subscribers",
     loadRow: "Load this row",

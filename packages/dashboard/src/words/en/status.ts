@@ -321,6 +321,7 @@ export const words = {
     noFigures: "The figures of its queue are missing or old, so its state is not known.",
     notOwn: "It was not made with subscribe(), so its progress is not known.",
     protocol: "Protocol",
+    onlyTypes: (types: string) => `It gets only these types: ${types}`,
     waiting: "Waiting",
     oldest: "Oldest",
     noQueue: "It has no queue that the API can read, so its backlog is not known.",

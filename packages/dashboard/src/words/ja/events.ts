@@ -154,7 +154,8 @@ export const words: typeof english = {
       types_unknown:
         "処理対象外の種別かもしれません。確認するには、API のロールに sns:GetSubscriptionAttributes が必要です。",
     },
-    skipping: (names) => `この種別は ${names.join("、")} の処理対象外です。`,
+    skipping: (names, why) => `この種別は ${names} の処理対象外です（${why}）。`,
+    skipReasons: { no_handler: "ハンドラーなし", not_in_types: "types に含まれていない" },
     openUndelivered: "未配信の通知を開く",
     noSubscribers: "トピックにサブスクライバーがありません",
     loadRow: "この行を読み込む",

@@ -311,6 +311,7 @@ export const words: typeof english = {
     noFigures: "キューの最新の数値を取得できないため、状態は分かりません。",
     notOwn: "subscribe() で作成されていないため、処理の状況は分かりません。",
     protocol: "プロトコル",
+    onlyTypes: (types) => `受信する種別：${types}`,
     waiting: "処理待ち",
     oldest: "最長の待ち時間",
     noQueue: "API から参照できるキューがないため、処理待ちの件数は分かりません。",
