@@ -9,6 +9,7 @@ import {
   putRetries,
   putRows,
   retry,
+  sentRow,
   undelivered,
 } from "@todoke/testing/fill";
 import { useWorld } from "@todoke/testing/use-world";
@@ -195,4 +196,34 @@ test("without SNS, the retrying events of subscribers are said to be missing", a
   });
   onTestFinished(() => fault.remove());
   expect((await figures()).gaps).toEqual(["retrying"]);
+});
+
+test("with little traffic, events that the counters lack are counted from their inbox rows", async () => {
+  const ofType = (event_type: string, length: number) =>
+    many(length, (index) => ({
+      ...sentRow(`${event_type}-${index}`, "C-1", now - MINUTE),
+      event_type,
+    }));
+  await putRows(world.direct, "ProcessedEvents", [
+    ...ofType("crashed", 5),
+    ...ofType("unsaved", 1),
+    ...ofType("expired", 1),
+  ]);
+  await count(now - 5 * MINUTE, "recorded", [
+    "crashed",
+    "crashed",
+    "expired",
+    "expired",
+    "expired",
+  ]);
+  const last = { ...NONE, last_recorded_at: isoTime(now - MINUTE) };
+  expect((await figures()).items).toEqual([
+    { ...last, event_type: "crashed", recorded: 5 },
+    { ...last, event_type: "expired", recorded: 3 },
+    { ...last, event_type: "unsaved", recorded: 1 },
+  ]);
+
+  await putRows(world.direct, "ProcessedEvents", ofType("crashed", 1_400));
+  world.time.ahead += MINUTE;
+  expect((await figures()).items.map((one: typeof NONE) => one.recorded)).toEqual([2, 3]);
 });

@@ -2,7 +2,12 @@
 // read, so the figures agree with those lists.
 import { isoTime } from "@todoke/core/base/time";
 import { addTo, STEPS, type Sums } from "@todoke/core/telemetry/counters";
-import { addToType, NO_TYPE, type TypeCounts } from "@todoke/core/telemetry/type-columns";
+import {
+  addToType,
+  type ByType,
+  NO_TYPE,
+  type TypeCounts,
+} from "@todoke/core/telemetry/type-columns";
 import pMap from "p-map";
 import type { Cache } from "../base/cache.ts";
 import type { OperationsContext } from "../base/context.ts";
@@ -12,6 +17,7 @@ import { listSubscribers, type Reader } from "../retrying/readers.ts";
 import { readRetries } from "../retrying/rows.ts";
 import { periodOf, readCounterRows } from "./counter-rows.ts";
 import { latestOfEach, readKnownTypes } from "./known-types.ts";
+import { countStoredRows } from "./stored-rows.ts";
 
 const RANGES = {
   hour: { step: "minute", periods: 60 },
@@ -31,7 +37,7 @@ export async function readTypeFigures(
   context: OperationsContext,
 ): Promise<c.TypeFigures> {
   const [counted, deadLetters, retrying] = await Promise.all([
-    readCounted(range, context),
+    readCounted(range, cache, context),
     countDeadLetters(context),
     countRetrying(cache, context),
   ]);
@@ -73,7 +79,11 @@ function byName({ event_type: a }: c.FiguresOfType, { event_type: b }: c.Figures
 }
 
 /** What the consumer's counters say: the counts of the range, and the last event of each type. */
-async function readCounted(range: c.TypeFiguresQuery["range"], context: OperationsContext) {
+async function readCounted(
+  range: c.TypeFiguresQuery["range"],
+  cache: Cache,
+  context: OperationsContext,
+) {
   const now = context.clock();
   const { step, periods } = RANGES[range];
   const { milliseconds } = STEPS[step];
@@ -88,10 +98,13 @@ async function readCounted(range: c.TypeFiguresQuery["range"], context: Operatio
   ]);
   // Of the oldest period that was read, some rows can be missing.
   const from = recent.isCapped ? (recent.rows.at(-1)?.start ?? now) + milliseconds : wanted;
-  const earlier = await readCounterRows(
-    { ...newestFirst, step: "hour", from: known.read_to, to: periodOf("hour", from - 1) },
-    context,
-  );
+  const [earlier, stored] = await Promise.all([
+    readCounterRows(
+      { ...newestFirst, step: "hour", from: known.read_to, to: periodOf("hour", from - 1) },
+      context,
+    ),
+    countStoredRows(from, cache, context),
+  ]);
 
   const types = new Map<string, TypeCounts>();
   for (const row of recent.rows.filter(({ start }) => start >= from)) {
@@ -100,15 +113,38 @@ async function readCounted(range: c.TypeFiguresQuery["range"], context: Operatio
     }
   }
   const rows = [...recent.rows, ...earlier.rows];
-  const lasts = latestOfEach([...known.types, ...rows.flatMap((row) => row.lasts)], now);
+  const storedLasts = [...stored]
+    .filter(([event_type]) => event_type !== NO_TYPE)
+    .map(([event_type, { recordedAt }]) => ({ event_type, at: recordedAt, is_rough: false }));
+  const lasts = latestOfEach(
+    [...known.types, ...rows.flatMap((row) => row.lasts), ...storedLasts],
+    now,
+  );
   return {
     from,
-    types,
+    types: withUncounted(types, stored),
     lasts: new Map(lasts.map((last) => [last.event_type, last])),
     isShortened: recent.isCapped,
     lacksHours: earlier.isCapped,
     scanned: rows.length,
   };
+}
+
+/** The counters can lack events, and the inbox lacks the expired ones. So the greater figure counts. */
+function withUncounted(counted: ByType, stored: ByType): ByType {
+  const types = new Map(counted);
+  for (const [name, { recorded }] of stored) {
+    const missing = recorded - (counted.get(name)?.recorded ?? 0);
+    if (name === NO_TYPE || missing <= 0) continue;
+    addToType(types, name, { recorded: missing });
+    // They may have been counted without their type, as before an upgrade.
+    const untyped = types.get(NO_TYPE);
+    if (untyped === undefined) continue;
+    const rest = { ...untyped, recorded: Math.max(0, untyped.recorded - missing) };
+    if (rest.recorded + rest.duplicates > 0) types.set(NO_TYPE, rest);
+    else types.delete(NO_TYPE);
+  }
+  return types;
 }
 
 async function countDeadLetters(context: OperationsContext): Promise<Sums> {
