@@ -68,6 +68,10 @@ test("What happened to order O-1001?", async () => {
   await says(page.getByRole("main"), /The points table is missing.*points.granted This event/);
 });
 
+test("the local system's own subscription is not counted", async () => {
+  await says((await open("/system")).getByRole("main"), "Confirmed 3");
+});
+
 test("Did Mail get it?", async () => {
   const page = await search("payment-O-1001");
   const timeline = region(page, "Timeline");

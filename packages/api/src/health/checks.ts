@@ -2,7 +2,7 @@ import { GetItemCommand } from "@aws-sdk/client-dynamodb";
 import { GetTopicAttributesCommand } from "@aws-sdk/client-sns";
 import { flags } from "@todoke/core/ops/kinds";
 import { opsKey } from "@todoke/core/ops/store";
-import type { ScheduleContext } from "../base/context.ts";
+import type { ApiContext, ScheduleContext } from "../base/context.ts";
 import { within } from "../base/deadline.ts";
 import type * as c from "../contract.ts";
 import { listRows } from "../events/events.ts";
@@ -45,8 +45,12 @@ export async function countSubscriptions({
 }
 
 /** A new stage has no subscribers, so only an unconfirmed subscription is a warning. */
-async function subscriptions(context: ScheduleContext): Promise<Result> {
-  const { confirmed, awaiting_confirmation } = await countSubscriptions(context);
+async function subscriptions(
+  context: ScheduleContext & Pick<ApiContext, "sandbox">,
+): Promise<Result> {
+  const { confirmed: all, awaiting_confirmation } = await countSubscriptions(context);
+  // The local system counts notifications with a subscription of its own.
+  const confirmed = context.sandbox ? all - 1 : all;
   const otherwise = confirmed === 0 ? "note" : "ok";
   return {
     result: awaiting_confirmation > 0 ? "warning" : otherwise,

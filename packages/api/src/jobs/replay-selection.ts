@@ -52,7 +52,10 @@ export async function readPage(
   const handled = await target.handledBy(selection.handledBy, rows);
   const events = rows.map(({ row, eventId, eventType }): SelectedEvent => {
     const isFiltered = target.types !== undefined && !target.types.includes(eventType);
-    const skip = isFiltered ? "filtered" : handled.has(eventId) ? "handled" : obstacleOf(row);
+    // Adding such a type to `types` would not help.
+    const isSilent = row.no_notification && row.erased_at === undefined;
+    const skip =
+      isFiltered && !isSilent ? "filtered" : handled.has(eventId) ? "handled" : obstacleOf(row);
     return { eventId, eventType, position: positionOf(row), skip };
   });
   return { events: events.toSorted((a, b) => (a.position < b.position ? -1 : 1)), next };
