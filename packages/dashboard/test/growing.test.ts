@@ -70,10 +70,10 @@ test("DynamoDB that fails for 20 seconds of each minute is one alert", async () 
   const alerts = await minutes(9, failAtFirst);
   const title = "Action needed. DynamoDB fails again and again.";
   expect(headingsOf(alerts)).toEqual([title]);
-  expect(alerts[0]?.text).toContain("The fault recurs");
+  expect(alerts[0]?.text).toMatch(/Writes failed in \d+ of the last ten minutes/);
   const seen = await look();
   expect(seen.heading).toBe(title);
-  expect(seen.cards).toContain("The fault recurs");
+  expect(seen.cards).toMatch(/Writes failed in \d+ of the last ten minutes/);
 
   expect(headingsOf(await minutes(7))).toEqual([
     "This problem is over: DynamoDB fails again and again.",

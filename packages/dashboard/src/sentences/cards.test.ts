@@ -86,12 +86,6 @@ test("an error that only repeats the name of the service is left out", () => {
   expect(errorOf("Postgres 53300")).toBe("Postgres 53300");
 });
 
-test("a crash leaves no retrying event, so its card does not lead to that list", () => {
-  expect(cardOf({ code: "not_recording" }).href).toBe("/system");
-  const log_url = "https://logs.example/";
-  expect(cardOf({ code: "not_recording" }, { log_url }).href).toBe(log_url);
-});
-
 test.each([
   [600, 630, "Still happening"],
   [600, 780, "None for 3m"],

@@ -125,10 +125,7 @@ function describe(cause: Cause, overview: Overview, format: Format): Wording | W
   });
   // Messages that crash the function, or that it has not received, are in no list. Only its log can name them.
   const isListed = Boolean(progress?.retrying && (cause.error || cause.reason));
-  const withoutLog = progress?.retrying
-    ? toRetrying()
-    : { button: buttons.system, href: "/system" };
-  const unlisted = log_url ? { button: buttons.log, href: log_url } : withoutLog;
+  const unlisted = log_url ? { button: buttons.log, href: log_url } : toRetrying();
   const subscriberAdvice = cards.advice.subscriber + (overview.fifo ? cards.fifo.groupsWait : "");
   const ofConsumer = {
     effect: queued,
