@@ -175,9 +175,9 @@ test("a copy with another trace is a duplicate, and the redelivery and the sweep
     expected,
     expected,
   ]);
-  expect(
-    new Set(copies.map(({ message, attributes }) => JSON.stringify([message, attributes]))).size,
-  ).toBe(1);
+  // Attributes have no order, and DynamoDB returns them in any.
+  const [first, ...later] = copies.map(({ message, attributes }) => ({ message, attributes }));
+  expect(later).toEqual([first, first]);
   expect(kinds(await world.process([copy]))).toEqual({ [id]: "skipped" });
 });
 
