@@ -176,8 +176,8 @@ test("a copy with another trace is a duplicate, and the redelivery and the sweep
     expected,
   ]);
   // Attributes have no order, and DynamoDB returns them in any.
-  const [first, ...later] = copies.map(({ message, attributes }) => ({ message, attributes }));
-  expect(later).toEqual([first, first]);
+  const [first, ...others] = copies.map(({ message, attributes }) => ({ message, attributes }));
+  expect(others).toEqual([first, first]);
   expect(kinds(await world.process([copy]))).toEqual({ [id]: "skipped" });
 });
 
