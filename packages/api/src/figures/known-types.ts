@@ -11,7 +11,7 @@ import type { OperationsContext } from "../base/context.ts";
 import { periodOf, readCounterRows } from "./counter-rows.ts";
 
 const HOUR_MILLISECONDS = STEPS.hour.milliseconds;
-/** A type that comes once a month stays listed, and one that the app has removed does not stay for ever. */
+/** A type that comes once a month stays listed, and one that the app has removed does not stay forever. */
 const LOOK_BACK_MILLISECONDS = 90 * 24 * HOUR_MILLISECONDS;
 /** An hour is summed up only once, so this waits an hour after its end for counts that are saved late. */
 const SETTLED_MILLISECONDS = 2 * HOUR_MILLISECONDS;

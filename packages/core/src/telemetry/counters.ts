@@ -221,7 +221,7 @@ export function createCounters(options: CountersOptions): Counters {
       await Promise.all(
         updates.map((update) =>
           write(update, options).catch((thrown: unknown) => {
-            // A row that has reached 400 KB would refuse this update for ever.
+            // A row that has reached 400 KB would refuse this update forever.
             if (Object(thrown).name !== "ValidationException") failed.push(update);
             error = errorText(thrown);
           }),
