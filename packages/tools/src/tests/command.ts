@@ -39,16 +39,17 @@ async function runVitest({ args, usesPglite }: Run): Promise<Totals | undefined>
 
   if (isInterrupted) process.exit(130);
   if (stop.signal.aborted) process.exit(143);
-  if (totals?.passed === 0 && totals.failed === 0) {
+  if (totals?.passed === 0 && totals.failures.length === 0) {
     console.log("No test ran. Check the path, and the title after -t.");
   }
-  if (status === 0) return totals;
+  if (status === 0 || totals?.failures.length) return totals;
   // Vitest can fail outside every test, as when a setup throws. The last line must show that too.
-  return { passed: 0, skipped: 0, ...totals, failed: totals?.failed || 1 };
+  return { passed: 0, skipped: 0, ...totals, failures: ["Vitest, outside the tests. See above."] };
 }
 
 function printEnd(results: readonly Totals[], leftOut: readonly PartName[]): void {
-  const sum = (key: keyof Totals) => results.reduce((total, one) => total + one[key], 0);
+  const sum = (key: "passed" | "skipped") => results.reduce((total, one) => total + one[key], 0);
+  const failures = results.flatMap((one) => one.failures);
   console.log();
   if (leftOut.length > 0) {
     console.log("Left out:");
@@ -60,7 +61,9 @@ function printEnd(results: readonly Totals[], leftOut: readonly PartName[]): voi
       `Skipped: ${sum("skipped")}. They need a tool such as a Postgres server, or do not match -t.`,
     );
   }
-  console.log(`${sum("passed")} passed, ${sum("failed")} failed`);
+  // A log that is cut keeps its end, so the failures are named there.
+  for (const failure of failures) console.log(`Failed: ${failure}`);
+  console.log(`${sum("passed")} passed, ${failures.length} failed`);
 }
 
 try {
@@ -75,7 +78,7 @@ try {
     if (totals) results.push(totals);
   }
   if (results.length > 0) printEnd(results, leftOut);
-  process.exitCode = results.some(({ failed }) => failed > 0) ? 1 : 0;
+  process.exitCode = results.some(({ failures }) => failures.length > 0) ? 1 : 0;
 } catch (error) {
   console.error(messageOf(error));
   process.exitCode = 2;

@@ -1,26 +1,46 @@
 import { writeFileSync } from "node:fs";
-import type { Reporter } from "vitest/node";
+import type { Reporter, TestModule } from "vitest/node";
 
 export interface Totals {
   readonly passed: number;
-  readonly failed: number;
   readonly skipped: number;
+  /** One line for each failure: where it happened, and its error. */
+  readonly failures: readonly string[];
 }
 
 /** Writes the totals of a run of Vitest to the file that `command.ts` names. */
 export const totalsReporter: Reporter = {
-  onTestRunEnd(modules, errors) {
+  onTestRunEnd(modules, unhandledErrors) {
     const file = process.env.TEST_TOTALS_FILE;
     if (file === undefined) return;
-    const tests = modules.flatMap((module) => [...module.children.allTests()]);
-    const having = (state: string) => tests.filter((test) => test.result().state === state).length;
-    // A file that fails to load has no failed tests.
-    const broken = modules.filter((module) => module.errors().length > 0).length + errors.length;
+    const count = (state: "passed" | "skipped") =>
+      modules.flatMap((module) => [...module.children.allTests(state)]).length;
     const totals: Totals = {
-      passed: having("passed"),
-      failed: having("failed") + broken,
-      skipped: having("skipped"),
+      passed: count("passed"),
+      skipped: count("skipped"),
+      failures: [
+        ...modules.flatMap(failuresOf),
+        ...unhandledErrors.map((error) => describe("outside the tests", [error])),
+      ],
     };
     writeFileSync(file, JSON.stringify(totals));
   },
 };
+
+function failuresOf(module: TestModule): string[] {
+  const path = module.relativeModuleId;
+  // A file that fails to load has no failed tests. Neither has a suite whose hook fails.
+  const file = module.errors().length > 0 ? [describe(path, module.errors())] : [];
+  const suites = [...module.children.allSuites()]
+    .filter((suite) => suite.errors().length > 0)
+    .map((suite) => describe(`${path} > ${suite.fullName}`, suite.errors()));
+  const tests = [...module.children.allTests("failed")].map((test) =>
+    describe(`${path} > ${test.fullName}`, test.result().errors ?? []),
+  );
+  return [...file, ...suites, ...tests];
+}
+
+function describe(place: string, errors: readonly { message: string }[]): string {
+  const message = (errors[0]?.message ?? "").replaceAll(/\s+/g, " ");
+  return `${place}: ${message.slice(0, 300)}`;
+}
