@@ -102,7 +102,10 @@ test("counts are stacked bars with a shade each, and a deploy is a mark below th
 
 test("a minute shows the most that waited in it, and one without a sample is not a zero", async () => {
   const page = await openCharts();
-  await says(page.getByRole("region", { name: "Oldest pending" }), "Oldest 1m 10s Not measured");
+  await says(
+    page.getByRole("region", { name: "Oldest still overdue" }),
+    "Oldest 1m 10s Not measured",
+  );
   const chart = page.getByRole("region", { name: "Waiting messages" });
   await says(chart, "12:02 In the queue 7 Pending 1,000 At subscribers 20 Not measured");
   await chart.getByRole("button", { name: "As a table" }).click();
@@ -113,7 +116,10 @@ test("a minute shows the most that waited in it, and one without a sample is not
 test("on a phone, a tap on a bar shows its figures", async () => {
   const chart = (await openCharts({ width: 390 })).getByRole("region", { name: "Failures" });
   await chart.locator(".bar").nth(2).tap();
-  await says(chart.locator(".legend"), "12:02 Dead letters 1 Not recorded 0 Not sent 0");
+  await says(
+    chart.locator(".legend"),
+    "12:02 Dead letters 1 Retried by SQS 0 Left to the sweeper 0",
+  );
 });
 
 test.for([
