@@ -35,6 +35,9 @@ export function findType(run: Run): EventType | EventContent {
   const type = registry.find(name ?? "");
   if (type) return type;
   if (typeof name === "string" && Array.isArray(ignore) && hasWildcardFor(name, ignore)) {
+    const withoutPrefix = name.slice(name.indexOf(".") + 1);
+    if (registry.find(withoutPrefix))
+      run.warn?.({ code: "ignored_similar_type", type: printable(name, 100) });
     return { kind: "ignored", why: printable(name, 100) };
   }
   return refuse("unknown_type", unknownType(name, name === message.type, registry), run);

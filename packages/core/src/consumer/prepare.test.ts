@@ -239,6 +239,19 @@ test("a wildcard ignores only the types that have its start and no definition", 
   expect(kindOf("*", ["*"])).toBe("ignored");
 });
 
+test("a wildcard warns if it ignores a type whose definition lacks only the prefix", () => {
+  const warningsOf = (type: string, ignore: string[]) => {
+    const warnings: unknown[] = [];
+    receive({ type: "invoice.paid", ignore, warn: (one) => warnings.push(one) }, { type });
+    return warnings;
+  };
+  expect(warningsOf("stripe.invoice.paid", ["stripe.*"])).toEqual([
+    { code: "ignored_similar_type", type: "stripe.invoice.paid" },
+  ]);
+  expect(warningsOf("stripe.invoice.sent", ["stripe.*"])).toEqual([]);
+  expect(warningsOf("stripe.invoice.paid", ["stripe.*", "stripe.invoice.paid"])).toEqual([]);
+});
+
 test("an app with a definition for SubscriptionConfirmation gets it", () => {
   const body = { Type: "SubscriptionConfirmation", SubscribeURL: "https://sns.example/" };
   expect(resultsOf({ typeOf: () => "t" }, body)).toEqual([JSON.stringify(body)]);
