@@ -184,7 +184,8 @@ async function waitUntilQuiet(watch: Watch): Promise<void> {
       return;
     }
 
-    if (first) progress(`${first.left} notifications wait for the subscriber ${first.name}`);
+    if (first)
+      progress(`${counted(first.left, "notification")} left for the subscriber ${first.name}`);
     else if (pending > 0) {
       progress(
         `${pending} events wait for the sweeper, due ${limits.sweepGraceSeconds} s after they were recorded`,
@@ -222,8 +223,11 @@ function explainRetries(queued: number, watch: Watch): readonly string[] {
     const examples = [...lines].slice(0, MAX_EXAMPLES);
     return [`${heading} ${counted(lines.size, "event")}:`, ...examples, ...more, advice];
   };
+  const adviceForWaits = watch.system.settings.fifo
+    ? "Send what they wait for. On FIFO it must come first, because the input is one message group."
+    : "Send what they wait for.";
   const explained = [
-    ...explain("not_yet", "NotYet still holds back", "Send what they wait for."),
+    ...explain("not_yet", "NotYet still holds back", adviceForWaits),
     ...explain("load_failed", "load() keeps failing for", "Fix load(), or what it calls."),
   ];
   if (explained.length === 0) {

@@ -10,8 +10,8 @@ import { pass } from "../../src/faults/gateway.ts";
 import { jsonAnswer } from "../../src/faults/wire.ts";
 import { toMessage } from "../../src/system/producer.ts";
 
-async function start(app: App = giftsApp) {
-  const { system, stop } = await startWhole({ app, concurrency: 1 });
+async function start(app: App = giftsApp, { fifo = false } = {}) {
+  const { system, stop } = await startWhole({ app, fifo, concurrency: 1 });
   onTestFinished(stop);
   const now = performance.now.bind(performance);
   // Only `--once` measures its patience with this clock.
@@ -88,6 +88,19 @@ test("what still waits or fails at the end is named, with the app's own text", a
     expect.stringMatching(/^The subscriber Opener keeps retrying 1 notification.*The season is …/),
   ]);
   expect(time.ahead, "a subscriber that fails at once is not slow").toBeLessThan(5 * 60_000);
+});
+
+test("on FIFO, the advice says that an event cannot wait for a later one of its group", async () => {
+  const { system, time, once } = await start(giftsApp, { fifo: true });
+  let isWaiting = false;
+  system.onOutcome(({ outcome }) => (isWaiting ||= outcome === "given-back"));
+  const hurry = setInterval(() => {
+    if (isWaiting) time.ahead += 1_000;
+  }, 50);
+  onTestFinished(() => clearInterval(hurry));
+  await expect(once(gift("gift-1"), ["season.planned", { id: "spring" }])).rejects.toThrow(
+    "On FIFO it must come first, because the input is one message group.",
+  );
 });
 
 test("a notification on which a subscriber used up its attempts is reported", async () => {
