@@ -23,7 +23,8 @@ test("a redrive reports each event as recorded, duplicate or failed again, with 
   ]);
   // The id of an invalid event was taken from its body, which viewers do not see.
   const { body } = await world.ask(`GET /jobs/${job.id}`, { as: "viewer" });
-  expect(JSON.stringify(body)).not.toMatch(/bad-|currency/);
+  // Match the whole id, because a random UUID can hold "bad-".
+  expect(JSON.stringify(body)).not.toMatch(/bad-\d\b|currency/);
   expect(await world.eventIds()).toEqual(["bad-1", "bad-0"]);
   expect((await world.get("/activity")).items).toMatchObject([{ job: { id: job.id } }]);
   expect((await world.get("/events/valid")).timeline).toContainEqual(

@@ -100,7 +100,8 @@ test("erasing marks the same guess, and removes both ids", async () => {
   const items = hits.map(({ kind, id }) => ({ kind, id }));
   await asAdmin("POST /erase", { items, reason: "Request 7" });
   const stored = [await world.rows.all("TodokeDeadLetters"), await world.rows.all("Ops")];
-  expect(JSON.stringify(stored)).not.toMatch(/C-42|refund-O-1001/i);
+  // Without \b, a random UUID such as 18a5dcb0-5d0c-4271-… would match.
+  expect(JSON.stringify(stored)).not.toMatch(/C-42\b|refund-O-1001/i);
 });
 
 test("an erased event is counted as unsearched, and an expired one needs its whole id", async () => {
