@@ -28,7 +28,7 @@ export const app = {
       | ConsumerOptions
       | TodokeArgs
       | TodokeDashboardArgs
-      | Pick<sst.aws.FunctionArgs, "link" | "logging">
+      | Pick<sst.aws.FunctionArgs, "link" | "logging" | "vpc">
       | Pick<sst.aws.VpcArgs, "nat">
       | Pick<sst.aws.PostgresArgs, "proxy">
     >;
