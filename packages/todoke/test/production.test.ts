@@ -6,7 +6,7 @@ import { join } from "node:path";
 import type { Resource } from "@todoke/testing/iam/resource";
 import { block, writeExample, writeInto } from "@todoke/testing/manual";
 import { shell } from "@todoke/testing/shell";
-import { beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, test } from "vitest";
 import { find, ofType } from "./deployed.ts";
 import { installInto } from "./install.ts";
 import { openAccount } from "./sst/deploy.ts";
@@ -18,21 +18,30 @@ const configuration = block("production.md", "// sst.config.ts")
   .replace('"src/consumer.handler"', "{ handler: $&, vpc }")
   .replace('"src/statistics.handler"', "$&, vpc");
 
+let aws: Awaited<ReturnType<typeof openAccount>>;
 let resources: readonly Resource[];
 
 beforeAll(async () => {
   await installInto(app);
   writeExample(app);
   writeInto(app, "src/statistics.ts", block("subscribers.md", "// src/statistics.ts"));
-  writeInto(app, "sst.config.ts", configuration);
-  const aws = await openAccount(app);
-  const secret = "secret set AlertWebhook http://127.0.0.1/unused --stage production";
-  await shell(app, `node_modules/.bin/sst ${secret}`, aws.environment);
-  const deployment = await aws.deploy("--stage", "production").finally(aws.close);
-  expect(deployment.succeeded, deployment.said).toBe(true);
-  resources = deployment.resources;
-  return () => rmSync(app, { recursive: true, force: true });
+  aws = await openAccount(app);
+  resources = await deploy(configuration, "production", "AlertWebhook http://127.0.0.1/unused");
 });
+
+afterAll(async () => {
+  await aws?.close();
+  rmSync(app, { recursive: true, force: true });
+});
+
+/** @param secret its name and its value */
+async function deploy(config: string, stage: string, secret: string) {
+  writeInto(app, "sst.config.ts", config);
+  await shell(app, `node_modules/.bin/sst secret set ${secret} --stage ${stage}`, aws.environment);
+  const deployment = await aws.deploy("--stage", stage);
+  expect(deployment.succeeded, deployment.said).toBe(true);
+  return deployment.resources;
+}
 
 test("every table is protected and has point-in-time recovery", () => {
   const tables = ofType(resources, "dynamodb/table:Table").map(({ inputs }) => inputs);
@@ -71,6 +80,23 @@ test("the same configuration runs locally, without the secret", async () => {
   writeInto(app, "invoices.jsonl", JSON.stringify(invoice("I-1", "C-7", 500)));
   const output = await shell(app, "node_modules/.bin/todoke start --once --input invoices.jsonl");
   expect(output).toMatch(/recorded +1/);
+});
+
+test("PagerDuty gets the start and the end of each alarm, and the app still runs locally", async () => {
+  const withPagerDuty = block("production.md", "// sst.config.ts")
+    .replace(/onCall: .*/, "onCall,")
+    .replace("const billing", (next) => block("production.md", "const onCall") + next);
+  const paged = await deploy(withPagerDuty, "paged", "PagerDutyUrl https://127.0.0.1/unused");
+  const { topic } = find(paged, "sns/topicSubscription:TopicSubscription", "PagerDuty").inputs;
+  const actions = ofType(paged, "cloudwatch/metricAlarm:MetricAlarm").map(({ inputs }) => [
+    inputs.alarmActions,
+    inputs.okActions,
+  ]);
+  expect(actions).toEqual(Array(16).fill([[topic], [topic]]));
+
+  writeInto(app, "invoices.jsonl", JSON.stringify(invoice("I-2", "C-7", 500)));
+  const start = "node_modules/.bin/todoke start --once --fresh --input invoices.jsonl";
+  expect(await shell(app, start)).toMatch(/recorded +1/);
 });
 
 /** The services in the policy of a function's role. */
