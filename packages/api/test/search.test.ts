@@ -1,7 +1,7 @@
 import type { Role } from "@todoke/api/contract";
 import { startApiWorld } from "@todoke/testing/api-world";
 import { order, probing } from "@todoke/testing/domain";
-import { putFailures, putRows, sentRow, undelivered } from "@todoke/testing/fill";
+import { failure, putFailures, putRows, sentRow, undelivered } from "@todoke/testing/fill";
 import { useWorld } from "@todoke/testing/use-world";
 import { beforeAll, expect, test } from "vitest";
 
@@ -97,4 +97,20 @@ test("while SQS is unavailable, search works and does not call the queue empty",
   world.faults.add({ service: "sqs", fault: { kind: "unavailable" } });
   const { exact, waiting } = await lookUp("probe-1");
   expect([exact, waiting]).toEqual([true, undefined]);
+});
+
+test("only an operator finds failures by their trace id, and only by the whole id", async () => {
+  const traceId = "0af7651916cd43dd8448eb211c80319c";
+  const traceparent = { dataType: "String", stringValue: `00-${traceId}-b7ad6b7169203331-01` };
+  // The oldest rows, behind more rows than one step reads.
+  const traced = [failure("traced-1"), undelivered("traced-2")].map((one) => ({
+    ...one,
+    at: one.at - 60_000,
+    message: { ...one.message, messageAttributes: { traceparent } },
+  }));
+  const others = Array.from({ length: 900 }, (_, index) => failure(`other-${index}`));
+  await putFailures(world.owner.dynamodb, [...traced, ...others]);
+  expect(await hitsOf(`/search/dead-letters?text=${traceId}`)).toEqual(["traced-1", "traced-2"]);
+  expect(await hitsOf(`/search/dead-letters?text=${traceId}`, "viewer")).toEqual([]);
+  expect(await hitsOf("/search/dead-letters?text=7651916")).toEqual([]);
 });

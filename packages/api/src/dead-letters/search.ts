@@ -7,6 +7,8 @@ import { type DeadLetterRow, deadLetterKinds } from "@todoke/core/dead-letters/r
 import { readDeadLetters, readMessages } from "@todoke/core/dead-letters/table";
 import { foldText, searchableText } from "@todoke/core/dead-letters/text";
 import { toItem } from "@todoke/core/dynamodb/attribute-value";
+import type { QueueMessage } from "@todoke/core/messages/attributes";
+import { traceIdOf } from "@todoke/core/messages/trace";
 import * as z from "zod";
 import type { OperationsContext } from "../base/context.ts";
 import { ApiProblem } from "../base/problem.ts";
@@ -65,10 +67,11 @@ async function startOf(cursor: string | undefined, context: OperationsContext): 
 
 /**
  * One step of a search through the open dead letters and undelivered notifications. A row matches
- * if its event id or a value of its body contains a term, or if a term is its id or that of a copy. Viewers
- * search only ids.
+ * if its event id or a value of its body contains a term, or if a term is its id, that of a copy, or
+ * that of its trace. Viewers search only the ids of events and messages.
  *
  * DynamoDB compares the values that the time index holds. A body is read only if it has more.
+ * The index has no attributes, so a search for a trace id reads every message.
  */
 export async function searchDeadLetters(
   { terms, cursor }: { readonly terms: readonly string[]; readonly cursor?: string | undefined },
@@ -101,6 +104,7 @@ export async function searchDeadLetters(
 }
 
 const HITS_PER_PARTITION = 25;
+const TRACE_ID = /^[\da-f]{32}$/;
 
 async function searchPartition(
   [partition, below]: Progress["partitions"][number],
@@ -113,6 +117,8 @@ async function searchPartition(
     terms.map((_, index) => `contains(${column}, :term${index})`),
   );
   if (inBodies) conditions.push("attribute_exists(search_partial)");
+  const readsAll = inBodies && terms.some((term) => TRACE_ID.test(term));
+  if (readsAll) conditions.push("attribute_exists(pk)");
   const values = Object.fromEntries(terms.map((term, index) => [`:term${index}`, term]));
   const page = await context.dynamodb.send(
     new QueryCommand({
@@ -127,7 +133,7 @@ async function searchPartition(
         "query",
       ),
       ScanIndexForward: false,
-      Limit: below === NEWEST ? FIRST_ROWS_PER_PARTITION : undefined,
+      Limit: readsAll || below === NEWEST ? FIRST_ROWS_PER_PARTITION : undefined,
     }),
   );
   const { Items = [], ScannedCount = 0 } = page;
@@ -143,7 +149,7 @@ async function searchPartition(
   const unsure = candidates.filter((row) => inBodies && !isHit(row));
   const messages = await readMessages(unsure, context);
   const rows = candidates
-    .filter((row) => isHit(row) || has(searchableText(messages.get(row.message_id)?.body ?? "")))
+    .filter((row) => isHit(row) || matchesMessage(terms, messages.get(row.message_id)))
     .slice(0, HITS_PER_PARTITION);
 
   // If this step has not used all candidates, the next one continues after the last that it used.
@@ -152,4 +158,15 @@ async function searchPartition(
   const position = share < 1 ? last?.position : page.LastEvaluatedKey?.position?.S;
   const next: [string, string] | undefined = position ? [partition, position] : undefined;
   return { rows, next, count: Math.floor(ScannedCount * share) };
+}
+
+/** A trace id must match as a whole: its random digits would hold some order's number. */
+function matchesMessage(terms: readonly string[], message: QueueMessage | undefined): boolean {
+  if (message === undefined) return false;
+  const attributes = Object.entries(message.messageAttributes);
+  const traceId = traceIdOf(
+    Object.fromEntries(attributes.map(([name, { stringValue }]) => [name, stringValue])),
+  );
+  const values = searchableText(message.body);
+  return terms.some((term) => values.includes(term) || term === traceId);
 }

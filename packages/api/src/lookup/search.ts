@@ -4,7 +4,7 @@ import { foldText, searchableText } from "@todoke/core/dead-letters/text";
 import { toItem, toPlain } from "@todoke/core/dynamodb/attribute-value";
 import { getReceipts, type Receipt } from "@todoke/core/inbox/receipt";
 import { allShards, type InboxRow } from "@todoke/core/inbox/row";
-import { readTrace } from "@todoke/core/messages/trace";
+import { traceIdOf } from "@todoke/core/messages/trace";
 import pMap from "p-map";
 import type { OperationsContext } from "../base/context.ts";
 import { countMessages } from "../base/queues.ts";
@@ -190,7 +190,7 @@ export async function searchEvents(
     for (const id of ids) {
       const row = rows.get(id);
       const values = valuesOf(id, row);
-      const traceId = readTrace(row?.notification?.attributes)?.traceparent.split("-")[1];
+      const traceId = traceIdOf(row?.notification?.attributes);
       if (terms.some((term) => values.includes(term) || term === traceId)) hits.push(id);
       else if (row) for (const gap of gapsOf(row)) unsearched[gap] += 1;
       characters += row?.notification?.body.length ?? 0;

@@ -32,6 +32,9 @@ export function readTrace(...carriers: readonly unknown[]): Trace | undefined {
   return undefined;
 }
 
+export const traceIdOf = (carrier: unknown): string | undefined =>
+  readTrace(carrier)?.traceparent.split("-")[1];
+
 /**
  * @param attributes what the app has set. If it has set a part of a trace, that stays.
  * @param room how many more attributes the message can have
