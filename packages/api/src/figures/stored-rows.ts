@@ -27,13 +27,7 @@ export async function countStoredRows(
   context: OperationsContext,
 ): Promise<ByType> {
   const count = async () => {
-    const filter = { from: isoTime(from) };
-    const pages = await Promise.all(
-      allShards().map((shard) =>
-        readKeys(filter, { shard }, { Limit: KEYS_PER_SHARD }, context.clock(), context),
-      ),
-    );
-    const ids = pages.some(({ rest }) => rest.length > 0) ? [] : pages.flatMap((page) => page.ids);
+    const ids = await readFewIds(from, context);
     const rows = await readRows(ids, context, ["event_id", "event_type", "recorded_at"]);
     const types = new Map<string, TypeCounts>();
     for (const { event_type = "", recorded_at = "" } of rows.values()) {
@@ -47,4 +41,18 @@ export async function countStoredRows(
     ({ rowCount }) => rowCount * CACHE_MILLISECONDS_PER_ROW,
   );
   return (await cached).types;
+}
+
+/** @returns nothing if a shard has too many. On a busy stage, the first shard already shows that. */
+async function readFewIds(from: number, context: OperationsContext): Promise<string[]> {
+  const filter = { from: isoTime(from) };
+  const read = (shard: string) =>
+    readKeys(filter, { shard }, { Limit: KEYS_PER_SHARD }, context.clock(), context);
+  const ids: string[] = [];
+  for (const shards of [allShards().slice(0, 1), allShards().slice(1)]) {
+    const pages = await Promise.all(shards.map(read));
+    if (pages.some(({ rest }) => rest.length > 0)) return [];
+    ids.push(...pages.flatMap((page) => page.ids));
+  }
+  return ids;
 }

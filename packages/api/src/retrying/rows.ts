@@ -97,8 +97,18 @@ async function readShard(kind: OpsKind<RetryColumns>, most: number, context: Ope
       ExclusiveStartKey,
     });
     const { Items = [], LastEvaluatedKey } = await context.dynamodb.send(query);
-    rows.push(...Items.map((item) => readOpsItem(kind, item)));
+    rows.push(...Items.map((item) => readOpsItem(kind, inColumnOrder(item))));
     ExclusiveStartKey = LastEvaluatedKey;
   } while (ExclusiveStartKey && rows.length < most);
   return { rows, isCapped: ExclusiveStartKey !== undefined };
+}
+
+/**
+ * DynamoDB promises no order of attributes, and the local engine shuffles them for each item. V8 then
+ * gives each row a shape of its own, which makes every pass over thousands of rows much slower.
+ */
+function inColumnOrder(item: Item): Item {
+  const ordered: Item = {};
+  for (const name of COLUMNS) if (item[name]) ordered[name] = item[name];
+  return ordered;
 }
