@@ -19,7 +19,7 @@ import { startErasingWorld } from "./erasing-world.ts";
 const MINUTE = 60_000;
 const HOUR = 60 * MINUTE;
 const DAY = 24 * HOUR;
-const NONE = { recorded: 0, duplicates: 0, dead_letters: 0, retrying: 0 };
+const NONE = { recorded: 0, duplicates: 0, dead_letters: 0, retrying: 0, undelivered: 0 };
 
 const world = useWorld(startErasingWorld);
 /** Half past an hour, so that no test meets the end of one. */
@@ -97,7 +97,7 @@ test("dead letters and retrying events are the totals of their lists, however ol
   ]);
   expect((await figures("hour")).items).toEqual([
     { ...NONE, event_type: "only.retrying", retrying: 2 },
-    { ...NONE, event_type: "order.placed", dead_letters: 2 },
+    { ...NONE, event_type: "order.placed", dead_letters: 2, undelivered: 1 },
     { ...NONE, event_type: cut, recorded: 1, dead_letters: 1, last_recorded_at: isoTime(now) },
     { ...NONE, dead_letters: 1, retrying: 1 },
   ]);

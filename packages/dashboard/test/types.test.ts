@@ -1,5 +1,5 @@
 import { giftsApp } from "@todoke/testing/app/app";
-import { failure, putCounters, putFailures } from "@todoke/testing/fill";
+import { failure, putCounters, putFailures, undelivered } from "@todoke/testing/fill";
 import { beforeAll, expect, test, vi } from "vitest";
 import { act, recorded, send, system, useSystem } from "./system.ts";
 import { exportCsv, open, says, textOf, updatesTo, useBrowser } from "./visit.ts";
@@ -28,13 +28,13 @@ test("each type has its figures, and they lead to lists with the same totals", a
   const main = page.getByRole("main");
   const row = (type: string) => page.getByRole("row", { name: new RegExp(`^${type}`) });
   await page.getByRole("navigation").getByRole("link", { name: "Types" }).click();
-  await updatesTo(row("season.opened"), /:\d\d 2 1 1 0$/);
-  await updatesTo(row("price.changed"), / 0 0 0 1$/);
-  await says(row("Type not known"), / 0 0 1 0$/);
-  await says(row(QUIET), /Quiet 0 0 0 0$/);
+  await updatesTo(row("season.opened"), /:\d\d 2 1 1 0 0$/);
+  await updatesTo(row("price.changed"), / 0 0 0 1 0$/);
+  await says(row("Type not known"), / 0 0 1 0 0$/);
+  await says(row(QUIET), /Quiet 0 0 0 0 0$/);
   expect(await textOf(main)).not.toContain("random");
   expect(await exportCsv(page)).toContainEqual(
-    expect.stringMatching(/^"season.opened",2,1,1,0,"20/),
+    expect.stringMatching(/^"season.opened",2,1,1,0,0,"20/),
   );
 
   const follow = async (type: string, name: string, text: RegExp) => {
@@ -59,11 +59,21 @@ test("range and order are in the URL, and a changed figure moves no row", async 
     system.clients.dynamodb,
     ["A", "B"].map((id) => ({ ...failure(id), eventType: QUIET })),
   );
-  await updatesTo(page.getByRole("row").last(), /more .* Quiet 0 0 2 0$/);
+  await updatesTo(page.getByRole("row").last(), /more .* Quiet 0 0 2 0 0$/);
 
   await page.getByText("Longest quiet").click();
   await says(names, `${QUIET} season.opened price.changed Type not known`);
   await page.getByText("7 days").click();
-  await says(page.getByRole("row").nth(1), /:\d\d 5 0 2 0$/);
+  await says(page.getByRole("row").nth(1), /:\d\d 5 0 2 0 0$/);
   expect(new URL(page.url()).search).toBe("?order=silence&range=week");
+});
+
+test("a type that fails only in a subscriber is first, and leads to its notifications", async () => {
+  const mails = ["A", "B", "C"].map((id) => ({ ...undelivered(id), eventType: "user.invited" }));
+  await putFailures(system.clients.dynamodb, [...mails, undelivered("D")]);
+  const page = await open("/types?order=failures");
+  const first = page.getByRole("row").nth(1);
+  await says(first, /^user.invited .*0 0 0 0 3$/);
+  await first.getByRole("link", { name: "3", exact: true }).click();
+  await says(page.getByRole("main"), /List 3 in total.*The mailbox is full/);
 });

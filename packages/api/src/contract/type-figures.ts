@@ -22,9 +22,10 @@ export const FiguresOfType = z
         "Ignored, superseded and rolled-back events are not counted. " +
         "Up to about 1,000 events in the range, it is exact and at most a minute late. Above that, it can be too low.",
     ),
-    duplicates: Whole.describe("Since `from`. It can be too low."),
+    duplicates: Whole.describe("Since `from`, including redeliveries. It can be too low."),
     dead_letters: Whole.describe("Open now, whatever the range is."),
     retrying: Whole.describe("Now, in the consumer or in a subscriber."),
+    undelivered: Whole.describe("Open undelivered notifications, of all subscribers."),
     last_recorded_at: Instant.optional().describe("Also before `from`, for up to 90 days."),
     last_is_rough: z
       .boolean()

@@ -1,6 +1,7 @@
 // The figures of each event type. Dead letters and retrying events are counted from what their lists
 // read, so the figures agree with those lists.
 import { isoTime } from "@todoke/core/base/time";
+import type { DeadLetterKind } from "@todoke/core/dead-letters/row";
 import { addTo, STEPS, type Sums } from "@todoke/core/telemetry/counters";
 import {
   addToType,
@@ -41,13 +42,16 @@ export async function readTypeFigures(
   cache: Cache,
   context: OperationsContext,
 ): Promise<c.TypeFigures> {
-  const [counted, deadLetters, retrying] = await Promise.all([
+  const [counted, deadLetters, undelivered, retrying] = await Promise.all([
     readCounted(range, cache, context),
-    countDeadLetters(context),
+    countOpen("dead_letter", context),
+    countOpen("undelivered", context),
     countRetrying(cache, context),
   ]);
   const names = new Set(
-    [counted.types, counted.lasts, deadLetters, retrying.types].flatMap((one) => [...one.keys()]),
+    [counted.types, counted.lasts, deadLetters, undelivered, retrying.types].flatMap((one) => [
+      ...one.keys(),
+    ]),
   );
   const items = [...names].map((name): c.FiguresOfType => {
     const last = counted.lasts.get(name);
@@ -57,6 +61,7 @@ export async function readTypeFigures(
       duplicates: counted.types.get(name)?.duplicates ?? 0,
       dead_letters: deadLetters.get(name) ?? 0,
       retrying: retrying.types.get(name) ?? 0,
+      undelivered: undelivered.get(name) ?? 0,
       last_recorded_at: last && isoTime(last.at),
       last_is_rough: last?.is_rough || undefined,
     };
@@ -75,8 +80,10 @@ export async function readTypeFigures(
   };
 }
 
-const byImportance = (a: c.FiguresOfType, b: c.FiguresOfType): number =>
-  b.dead_letters + b.retrying + b.recorded - (a.dead_letters + a.retrying + a.recorded);
+const totalOf = (type: c.FiguresOfType): number =>
+  type.dead_letters + type.undelivered + type.retrying + type.recorded;
+
+const byImportance = (a: c.FiguresOfType, b: c.FiguresOfType): number => totalOf(b) - totalOf(a);
 
 function byName({ event_type: a }: c.FiguresOfType, { event_type: b }: c.FiguresOfType): number {
   if (a === undefined || b === undefined) return a === undefined ? 1 : -1;
@@ -152,8 +159,8 @@ function withUncounted(counted: ByType, stored: ByType): ByType {
   return types;
 }
 
-async function countDeadLetters(context: OperationsContext): Promise<Sums> {
-  const counters = await readCounters("dead_letter", context);
+async function countOpen(kind: DeadLetterKind, context: OperationsContext): Promise<Sums> {
+  const counters = await readCounters(kind, context);
   return addTo(
     new Map(),
     counters.map(({ event_type = NO_TYPE, count }) => [event_type, count]),

@@ -13,9 +13,8 @@ export function TypeRow(props: { figures: FiguresOfType; from: string }): JSX.El
   /** The lists have no filter for events without a type, so their link shows all. */
   const list = (path: string, parameter: string, more: Record<string, string> = {}) => {
     const type = props.figures.event_type;
-    return type === undefined
-      ? path
-      : `${path}?${new URLSearchParams({ [parameter]: type, ...more })}`;
+    const query = new URLSearchParams(type === undefined ? more : { [parameter]: type, ...more });
+    return `${path}?${query}`;
   };
   const lastAt = () => Date.parse(props.figures.last_recorded_at ?? "");
   const isQuiet = () =>
@@ -51,6 +50,11 @@ export function TypeRow(props: { figures: FiguresOfType; from: string }): JSX.El
         tone="bad"
       />
       <Count count={props.figures.retrying} href={list("/retrying", "type")} tone="warn" />
+      <Count
+        count={props.figures.undelivered}
+        href={list("/dead-letters", "event_type", { kind: "undelivered" })}
+        tone="bad"
+      />
     </tr>
   );
 }

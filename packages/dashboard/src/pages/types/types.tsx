@@ -20,7 +20,7 @@ type Order = (typeof ORDERS)[number];
 /** The lowest rank is first. Equal ranks keep the API's order, which is by name. */
 const ranks: Readonly<Record<Order, (figures: FiguresOfType) => number>> = {
   name: () => 0,
-  failures: ({ dead_letters, retrying }) => -(dead_letters + retrying),
+  failures: ({ dead_letters, retrying, undelivered }) => -(dead_letters + retrying + undelivered),
   silence: ({ last_recorded_at }) => Date.parse(last_recorded_at ?? "") || Number.MAX_VALUE,
 };
 
@@ -30,6 +30,7 @@ const csvColumns = [
   "duplicates",
   "dead_letters",
   "retrying",
+  "undelivered",
   "last_recorded_at",
   "last_is_rough",
 ] as const;

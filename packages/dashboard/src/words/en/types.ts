@@ -12,13 +12,14 @@ export const words = {
       duplicates: "Duplicates",
       dead_letters: "Dead letters",
       retrying: "Retrying",
+      undelivered: "Undelivered",
     },
     silent: "Quiet",
     rough: "About",
     untyped: "Type not known",
     nothing: "No event types yet",
     legend: (from: string) =>
-      `Recorded and Duplicates count from ${from}. Duplicates can be late or too low, as after a crash of the consumer. So can Recorded, if the range has more than about 1,000 events. The list of a type has the exact total, without expired events. Dead letters and Retrying show what is open now. A quiet type has no recorded event in the range, and stays listed for 90 days.`,
+      `Recorded and Duplicates count from ${from}. Duplicates can be late or too low, as after a crash of the consumer. So can Recorded, if the range has more than about 1,000 events. The list of a type has the exact total, without expired events. Dead letters, Retrying and Undelivered show what is open now. A quiet type has no recorded event in the range, and stays listed for 90 days.`,
     untypedLegend:
       " “Type not known” has messages without a defined type, and events that were counted without theirs, as before an upgrade. Its links show all types.",
     gaps: {
