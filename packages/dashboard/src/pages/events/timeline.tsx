@@ -9,6 +9,7 @@ import { deadLetterPath } from "../../rows/dead-letter-table.tsx";
 import { number, t } from "../../text/text.ts";
 import { JobLink } from "../activity/jobs.tsx";
 import { describeDelivery, isSkipped } from "./delivery.ts";
+import { inTimeOrder } from "./timeline-order.ts";
 
 /** One event from the event queue to each subscriber, and then its expiry. */
 export function Timeline(props: {
@@ -27,6 +28,11 @@ export function Timeline(props: {
     (deliveries()?.data?.items ?? [])
       .filter((one) => one.reason === reason && isSkipped(one, props.retries))
       .map(({ subscriber }) => subscriber);
+  const entries = () =>
+    inTimeOrder(
+      steps().filter(({ kind }) => kind !== "expires"),
+      deliveries()?.data?.items.filter((one) => !isSkipped(one, props.retries)) ?? [],
+    );
   return (
     <>
       <ol class="timeline">
@@ -38,12 +44,16 @@ export function Timeline(props: {
             at={props.detail.receipt?.recorded_at}
           />
         </Show>
-        <For each={steps().filter(({ kind }) => kind !== "expires")}>
-          {(step) => <StepItem step={step} />}
+        <For each={entries()}>
+          {(entry) =>
+            "kind" in entry ? (
+              <StepItem step={entry} />
+            ) : (
+              <DeliveryItem delivery={entry} retries={props.retries} />
+            )
+          }
         </For>
-        <Show when={deliveries()}>
-          {(polled) => <Deliveries polled={polled()} retries={props.retries} />}
-        </Show>
+        <Show when={deliveries()}>{(polled) => <MissingDeliveries polled={polled()} />}</Show>
         <Show when={steps().find(({ kind }) => kind === "expires")}>
           {(step) => <StepItem step={step()} />}
         </Show>
@@ -68,29 +78,29 @@ function pollDeliveries(eventId: string) {
   );
 }
 
-function Deliveries(props: {
-  polled: ReturnType<typeof pollDeliveries>;
+function DeliveryItem(props: {
+  delivery: Delivery;
   retries: readonly RetryingEvent[];
 }): JSX.Element {
-  const words = () => t().event;
-  const items = () => props.polled.data?.items;
+  return (
+    <Item icon="subscribers" {...describeDelivery(props.delivery, props.retries)}>
+      <Show when={props.delivery.message_id}>
+        {(id) => (
+          <a class="small" href={deadLetterPath(id())}>
+            {t().event.openUndelivered}
+          </a>
+        )}
+      </Show>
+    </Item>
+  );
+}
+
+/** Says that there are no subscribers, or that their states cannot be read. */
+function MissingDeliveries(props: { polled: ReturnType<typeof pollDeliveries> }): JSX.Element {
   return (
     <>
-      <For each={items()?.filter((one) => !isSkipped(one, props.retries))}>
-        {(delivery) => (
-          <Item icon="subscribers" {...describeDelivery(delivery, props.retries)}>
-            <Show when={delivery.message_id}>
-              {(id) => (
-                <a class="small" href={deadLetterPath(id())}>
-                  {words().openUndelivered}
-                </a>
-              )}
-            </Show>
-          </Item>
-        )}
-      </For>
-      <Show when={items()?.length === 0}>
-        <Item icon="subscribers" tone="idle" title={words().noSubscribers} />
+      <Show when={props.polled.data?.items.length === 0}>
+        <Item icon="subscribers" tone="idle" title={t().event.noSubscribers} />
       </Show>
       <Show when={props.polled.error}>
         <Item icon="subscribers" tone="warn" title={t().frame.places.subscribers}>
