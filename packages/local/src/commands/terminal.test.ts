@@ -29,6 +29,19 @@ test("a rollback is printed in a plain line, and waiting for a commit is not", (
   ]);
 });
 
+test("a subscriber's GiveUp is printed with its event and cause", () => {
+  const write = vi.spyOn(process.stderr, "write").mockReturnValue(true);
+  onTestFinished(() => write.mockRestore());
+  const print = printFailures("functions.log");
+  const message = { service: "mail", message_id: "1", receive_count: 1 };
+  const order = { ...message, event_type: "order.placed", event_id: "O-1" };
+  print({ ...order, outcome: "done" });
+  print({ ...order, outcome: "given-up", error: "GiveUp: No such mailbox" });
+  expect(write.mock.calls).toEqual([
+    [expect.stringContaining("Subscriber mail gave up order.placed O-1: GiveUp: No such mailbox")],
+  ]);
+});
+
 test("a function that cannot start is printed once, and again after a reload", () => {
   const write = vi.spyOn(process.stderr, "write").mockReturnValue(true);
   onTestFinished(() => write.mockRestore());

@@ -53,19 +53,27 @@ export function printProblems(): (problem: string, error?: unknown) => void {
 const ROLLED_BACK = "the consumer's database has no commit of its transaction, so it is dropped";
 
 /**
- * Prints rollbacks, and the cause of dead letters and of retries with the file and line that the
- * function logged. Within 30 seconds each cause is printed once, and at most 20 causes in all.
+ * Prints rollbacks, and the cause of dead letters, retries and a subscriber's `GiveUp`, with the file
+ * and line that the function logged. Within 30 seconds each cause is printed once, and at most 20
+ * causes in all.
  */
 export function printFailures(logFile: string): (outcome: EventOutcome) => void {
   const printed = new Set<string>();
   let windowStart = 0;
   return ({ service, outcome, event_id, event_type, reason, detail, why, error, claimed }) => {
-    const isDeadLetter = outcome === "dead-lettered";
+    const who = service === "consumer" ? "The consumer" : `Subscriber ${service}`;
+    const headings = new Map([
+      ["dead-lettered", "Dead letter"],
+      ["rolled-back", "Rolled back"],
+      ["given-up", `${who} gave up`],
+      ["given-back", why === "not_yet" ? "Waiting" : `${who} will retry`],
+    ]);
+    const heading = headings.get(outcome);
     const isRolledBack = outcome === "rolled-back";
     // Waiting for another process is routine.
     const isFailure =
       why !== "row_changed" && error && !claimed && !error.includes("TransactionConflict");
-    if (!isDeadLetter && !isRolledBack && !(outcome === "given-back" && isFailure)) return;
+    if (heading === undefined || (outcome === "given-back" && !isFailure)) return;
     if (Date.now() - windowStart > WINDOW_MILLISECONDS) {
       printed.clear();
       windowStart = Date.now();
@@ -75,10 +83,7 @@ export function printFailures(logFile: string): (outcome: EventOutcome) => void 
     if (printed.has(key) || printed.size > MAX_FAILURES) return;
     printed.add(key);
     if (printed.size > MAX_FAILURES) return print(`More failures are in ${logFile}`);
-    const who = service === "consumer" ? "The consumer" : `Subscriber ${service}`;
-    const retry = why === "not_yet" ? "Waiting" : `${who} will retry`;
-    const what = isRolledBack ? "Rolled back" : isDeadLetter ? "Dead letter" : retry;
-    const subject = [what, event_type, event_id].filter(Boolean).join(" ");
+    const subject = [heading, event_type, event_id].filter(Boolean).join(" ");
     printLogged(`${subject}: ${cause}`);
   };
 }
