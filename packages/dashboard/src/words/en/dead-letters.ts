@@ -116,7 +116,8 @@ const reasons: Reasons = {
   },
   ended_process: {
     title: "Crashed the consumer",
-    means: "The consumer crashed five times on this message, usually out of memory or time.",
+    means:
+      "The consumer crashed at least five times on this message, usually out of memory or time.",
     action: "Read the consumer's log, fix the cause, then redrive.",
   },
   too_many_receives: {

@@ -112,7 +112,7 @@ const reasons: Reasons = {
   },
   ended_process: {
     title: "コンシューマーの異常終了",
-    means: "処理中に 5 回異常終了しました。多くはメモリ不足かタイムアウトです。",
+    means: "処理中に 5 回以上異常終了しました。多くはメモリ不足かタイムアウトです。",
     action: "ログで原因を調べ、解消してから再処理してください。",
   },
   too_many_receives: {
