@@ -118,7 +118,7 @@ async function searchPartition(
   );
   if (inBodies) conditions.push("attribute_exists(search_partial)");
   const readsAll = inBodies && terms.some((term) => TRACE_ID.test(term));
-  if (readsAll) conditions.push("attribute_exists(pk)");
+  if (readsAll) conditions.push("attribute_not_exists(search_partial)");
   const values = Object.fromEntries(terms.map((term, index) => [`:term${index}`, term]));
   const page = await context.dynamodb.send(
     new QueryCommand({
