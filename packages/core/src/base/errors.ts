@@ -66,6 +66,17 @@ export class DefinitionFault extends TypeError {
 /** A row is invalid, or its condition failed. A retry fails too unless the rows or the code change. */
 export class WriteRefused extends Error {
   override readonly name = "WriteRefused";
+  /**
+   * True if a condition or a constraint has failed: a handler that catches the error ends the
+   * notification. False if the write itself is wrong, such as a misspelled key. The notification is
+   * then delivered again even if you catch the error, so that a deploy can still write the rows.
+   */
+  readonly isFinal: boolean;
+
+  constructor(message?: string, options?: ErrorOptions & { readonly isFinal?: boolean }) {
+    super(message, options);
+    this.isFinal = options?.isFinal ?? false;
+  }
 }
 
 /**
