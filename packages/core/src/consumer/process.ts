@@ -20,15 +20,10 @@ import {
 } from "./entry.ts";
 import { type LoopContext, recordAll } from "./loop.ts";
 import { type Preparing, prepare } from "./prepare.ts";
-import {
-  countWaits,
-  keepEarlierRefusals,
-  lookUpInvalid,
-  storeBlockingRefusals,
-  storeOtherRefusals,
-} from "./refusals.ts";
+import { countWaits, keepEarlierRefusals, lookUpInvalid } from "./refusals.ts";
 import type { BatchResult, EventResult, Outcome } from "./result.ts";
 import type { SqlCommits } from "./sql-commits.ts";
+import { storeBlockingRefusals, storeOtherRefusals } from "./store-refusals.ts";
 import { askOnce, checkTopicLimit, type ReadSizeLimit } from "./topic-limit.ts";
 import { retryIdOf, type Waits } from "./waits.ts";
 

@@ -1,0 +1,87 @@
+// Stores refused events as dead letters, each at the point of its batch that keeps its group in order.
+import type { Refusal } from "../base/errors.ts";
+import type { TimeLeft } from "../base/time.ts";
+import type { DeadLetter, DeadLetters } from "../dead-letters/send.ts";
+import { withoutPayload } from "../diagnostics/payload-values.ts";
+import { beforeFailure, type Groups, isOpen } from "../recording/order.ts";
+import { retry } from "../recording/outcome.ts";
+import { type Entry, messageIdsToRetry, pendingOf, thrownBy } from "./entry.ts";
+
+interface Context {
+  readonly deadLetters: DeadLetters;
+  readonly timeLeft: TimeLeft;
+  /** Epoch milliseconds. */
+  readonly now: number;
+}
+
+const isUnstored = ({ outcome }: Entry): boolean => outcome?.kind === "refused";
+
+const isUnsent = (entry: Entry): boolean =>
+  isUnstored(entry) || (entry.outcome?.kind === "dead-letter" && !entry.outcome.isSent);
+
+/**
+ * Stores the refusals of FIFO groups that have later events to record or to publish. If that fails,
+ * the refused event is redelivered, and those events must not have overtaken it.
+ */
+export function storeBlockingRefusals(groups: Groups<Entry>, context: Context): Promise<void> {
+  const blocking = groups.map(beforeFailure).flatMap((group) => {
+    if (!group.some(isUnstored)) return [];
+    const last = group.findLastIndex((entry) => isOpen(entry) || pendingOf(entry, context.now));
+    return group.slice(0, last + 1).filter(isUnstored);
+  });
+  return sendDeadLetters(blocking, context);
+}
+
+/**
+ * A refusal in a message that SQS redelivers anyway gets only its row, which the next delivery finds.
+ * The copy for the dead-letter queue waits for the last delivery. Otherwise each would send one.
+ */
+export async function storeOtherRefusals(groups: Groups<Entry>, context: Context): Promise<void> {
+  const retried = messageIdsToRetry(groups);
+  const isFinal = (entry: Entry) => isUnsent(entry) && !retried.has(entry.record.messageId);
+  await sendDeadLetters(groups.flat().filter(isFinal), context);
+  const left = groups.flatMap(beforeFailure).filter(isUnstored).flatMap(deadLetterOf);
+  if (left.length > 0) await context.deadLetters.store(left, context.timeLeft);
+}
+
+/** An event whose dead letter could not be stored is redelivered. */
+async function sendDeadLetters(
+  entries: readonly Entry[],
+  { deadLetters, timeLeft }: Context,
+): Promise<void> {
+  const all = entries.flatMap((entry) =>
+    deadLetterOf(entry).map((deadLetter) => ({ entry, deadLetter })),
+  );
+  if (all.length === 0) return;
+  const outcomes = await deadLetters.send(
+    all.map(({ deadLetter }) => deadLetter),
+    timeLeft,
+  );
+  for (const [index, { entry, deadLetter }] of all.entries()) {
+    const { reason, detail } = deadLetter;
+    const thrown = thrownBy(entry);
+    const outcome = outcomes[index];
+    const error = outcome?.kind === "unsent" ? outcome.error : "not stored";
+    entry.outcome =
+      outcome?.kind === "sent"
+        ? { kind: "dead-letter", reason, detail, thrown, isSent: true }
+        : { ...retry("not_dead_lettered", `${reason}; ${error}`), thrown };
+  }
+}
+
+function deadLetterOf(entry: Entry): DeadLetter[] {
+  const { record, body, occurrence, eventId, eventType, content } = entry;
+  const refusal = refusalOf(entry);
+  if (refusal === undefined) return [];
+  const place = { record, body, ...(occurrence !== undefined && { occurrence }) };
+  const uncheckedId = content.kind === "refused" ? content.identified?.eventId : undefined;
+  const { reason, detail } = refusal;
+  return [{ ...place, eventId, uncheckedId, eventType, reason, detail }];
+}
+
+function refusalOf({ outcome, record }: Entry): Refusal | undefined {
+  if (outcome?.kind === "dead-letter") return outcome;
+  if (outcome?.kind !== "refused") return undefined;
+  const { reason, detail, quotesValues } = outcome;
+  return { reason, detail: quotesValues ? withoutPayload(detail, record.body) : detail };
+}
