@@ -1,0 +1,40 @@
+import { CLAIMED_ELSEWHERE, type SubscriberOutcome } from "@todoke/core/subscriber/subscriber";
+import { expect, test } from "vitest";
+import { notificationEvent } from "./create-subscriber.ts";
+import { endOfBatch, handleBatch } from "./subscriber-batch.ts";
+
+/** The messages `a-1`, `a-2`, `a-3` of one group, and `b-1` of another. */
+const deliveries = Object.entries({ a: 3, b: 1 }).flatMap(([group, count]) =>
+  notificationEvent({ eventId: group, eventType: "paid", body: {} }, count).Records.map((one) => ({
+    record: {
+      ...one,
+      eventSourceARN: `${one.eventSourceARN}.fifo`,
+      attributes: { ...one.attributes, MessageGroupId: group },
+    },
+    notification: undefined,
+  })),
+);
+
+const WAITS = { started: ["a-1", "b-1"], retried: ["a-1", "a-2", "a-3"] };
+const GOES_ON = { started: ["a-1", "a-2", "a-3", "b-1"], retried: [] };
+
+test.each<[SubscriberOutcome, object]>([
+  [{ kind: "given-back", why: "claimed", error: CLAIMED_ELSEWHERE, claimed: true }, WAITS],
+  [{ kind: "given-back", why: "handler_failed", error: "503" }, WAITS],
+  [{ kind: "given-back", why: "not_yet", error: "No user" }, WAITS],
+  [{ kind: "given-back", why: "unavailable", error: "500" }, WAITS],
+  [{ kind: "given-up", error: "400" }, GOES_ON],
+  [{ kind: "skipped" }, GOES_ON],
+])("the rest of a FIFO group after %j", async (first, expected) => {
+  const started: string[] = [];
+  const handled = await handleBatch(
+    deliveries,
+    () => 30_000,
+    async ({ record }) => {
+      started.push(record.messageId);
+      return record.messageId === "a-1" ? first : { kind: "done" };
+    },
+  );
+  const retried = endOfBatch(handled, 0).failed.map(({ messageId }) => messageId);
+  expect({ started: started.sort(), retried }).toEqual(expected);
+});
