@@ -3,6 +3,7 @@ import {
   DefinitionFault,
   errorText,
   type Thrown,
+  WriteRefused,
 } from "@todoke/core/base/errors";
 import { mistakes } from "./messages.ts";
 
@@ -26,6 +27,8 @@ type Failure =
       readonly kind: "refused";
       readonly reason: DeadLetterReason;
       readonly error: unknown;
+      /** A rule of the app has refused the rows. Otherwise the statement or the function may be wrong. */
+      readonly isRule?: boolean;
     };
 
 /** An error that the server sent. */
@@ -33,6 +36,8 @@ export interface SqlError {
   /** The SQLSTATE. */
   readonly code: string;
   readonly message: string;
+  /** The server's function that has raised it. Prisma and the Data API do not pass it on. */
+  readonly routine?: unknown;
 }
 
 /** The SQLSTATE of every statement after a failed one. */
@@ -50,7 +55,8 @@ function causesOf(error: unknown): Record<string, unknown>[] {
 }
 
 export function findSqlError(error: unknown): SqlError | undefined {
-  for (const { name, code, message, severity, originalCode, originalMessage } of causesOf(error)) {
+  for (const cause of causesOf(error)) {
+    const { name, code, message, severity, routine, originalCode, originalMessage } = cause;
     if (typeof originalCode === "string") {
       return { code: originalCode, message: String(originalMessage) };
     }
@@ -60,13 +66,24 @@ export function findSqlError(error: unknown): SqlError | undefined {
     if (inText)
       return { code: String(inText[1]), message: inText.input.replace(/(\n|;|Detail:).*/s, "") };
     // Node's "EPIPE" and Prisma's "P2002" look like a SQLSTATE, but have no severity.
-    if (typeof code === "string" && severity) return { code, message: String(message) };
+    if (typeof code === "string" && severity) return { code, message: String(message), routine };
   }
   return undefined;
 }
 
+/**
+ * A constraint, a view's check, or a plain RAISE, which is how a trigger states a rule. Two errors of
+ * the class 23 are no rule, because a deploy or a migration fixes them, and they hit every row:
+ *
+ * - NOT NULL (23502), which follows from a misspelled field or a new column.
+ * - A row for which no partition exists yet. It has the code of a failed CHECK.
+ */
+const isRuleOfApp = ({ code, routine }: SqlError): boolean =>
+  /^(23|44|P0001)/.test(code) && code !== "23502" && routine !== "ExecFindPartition";
+
 /** @see https://www.postgresql.org/docs/current/errcodes-appendix.html */
-export function sqlFailure({ code, message }: SqlError): TransactionFailure {
+export function sqlFailure(sqlError: SqlError): TransactionFailure {
+  const { code, message } = sqlError;
   // Data exceptions quote the value, which the definition may have derived from the payload.
   const text = code.startsWith("22") ? message.replace(/".*"|(?<=: ).*/s, "…") : message;
   const error = `Postgres ${code}: ${text}`;
@@ -76,10 +93,12 @@ export function sqlFailure({ code, message }: SqlError): TransactionFailure {
     return { kind: "waiting", error: `${error}. ${PREPARED}` };
   if (code === "42P01" && message.includes("todoke_notifications"))
     return { kind: "waiting", error: NOTIFICATIONS_MISSING };
-  if (code === "23505") return { kind: "refused", reason: "business_conflict", error };
-  if (code === "23503") return { kind: "refused", reason: "row_missing", error };
-  // Also: several rows where one is allowed, a view's check, a size limit, a trigger's RAISE.
-  if (/^(21|22|23|44|54|P0)/.test(code)) return { kind: "refused", reason: "write_refused", error };
+  const refused = { kind: "refused", error, isRule: isRuleOfApp(sqlError) } as const;
+  if (code === "23505") return { ...refused, reason: "business_conflict" };
+  if (code === "23503") return { ...refused, reason: "row_missing" };
+  // Also: several rows where one is allowed, a view's check, a size limit, a trigger's RAISE, and
+  // the abort after a `send` with `tx` that was refused.
+  if (/^(21|22|23|44|54|P0|TD001)/.test(code)) return { ...refused, reason: "write_refused" };
   // 25006: after a failover, the connection leads to a replica. A new one finds the new primary.
   if (/^(08|57P|25006|25P03)/.test(code)) return { kind: "unavailable", error, reconnect: true };
   if (/^(53|58)/.test(code)) return { kind: "unavailable", error };
@@ -153,7 +172,17 @@ export function definitionFailure(error: unknown): TransactionFailure {
     // Prisma's update() and delete() found no row.
     reason: code === "P2025" ? "row_missing" : "definition_failed",
     error: fault ?? (ofPrisma || (params && cause) || error),
+    isRule: code === "P2025" || error instanceof WriteRefused,
   };
 }
+
+/**
+ * Whether a rule of the app has ended the transaction. Not if the function has caught that error and
+ * sent another statement, as in "insert, or else update": it wanted that statement's rows.
+ */
+export const endedByRule = (failure: TransactionFailure): boolean =>
+  failure.kind === "refused" &&
+  failure.isRule === true &&
+  findSqlError(failure.thrown?.error)?.code !== ABORTED;
 
 const lastLine = (text: string): string => text.trim().split("\n").at(-1) ?? "";

@@ -32,7 +32,7 @@ import type {
 import type { Recorder } from "@todoke/core/recording/record";
 import type { SqlOptions, SqlRecorder, SqlWrite } from "@todoke/core/recording/sql";
 import type { Database, IsolationLevel, Work, WriteRows } from "./database.ts";
-import type { TransactionFailure } from "./failure.ts";
+import { endedByRule, type TransactionFailure } from "./failure.ts";
 import type { Notifications } from "./notifications.ts";
 import { type Cleaner, createCleaner } from "./old-notifications.ts";
 import type { SqlReceipt } from "./receipts.ts";
@@ -221,8 +221,16 @@ async function commitEvent(slot: PreparedSlot, step: Step): Promise<void> {
           });
         }
         if (reason === "definition_failed" && stopWatching(slot, error)) continue;
-        if (reason !== "business_conflict" || !mayBeRace || sql.hasChangedInput?.())
-          return end({ kind: "refused", reason, detail: sql.describeError(error), thrown });
+        if (reason !== "business_conflict" || !mayBeRace || sql.hasChangedInput?.()) {
+          const rule = endedByRule(failure) && ({ isRule: true } as const);
+          return end({
+            kind: "refused",
+            reason,
+            detail: sql.describeError(error),
+            thrown,
+            ...rule,
+          });
+        }
         // Another transaction may have created the row after the function looked for it. A second
         // run would find that row, so a unique violation counts only the second time.
         mayBeRace = false;

@@ -1,4 +1,4 @@
-import { GiveUp, NotYet } from "@todoke/core/base/errors";
+import { GiveUp, NotYet, WriteRefused } from "@todoke/core/base/errors";
 import { processBatch } from "@todoke/core/consumer/process";
 import { warningText } from "@todoke/core/diagnostics/warnings";
 import { createRecorder } from "@todoke/core/recording/record";
@@ -540,6 +540,54 @@ describe("a subscriber's once()", () => {
     await notify("points", "INV-3", pay, warned);
     await notify("points", "INV-4", async () => void (await client.pay(invoice())), warned);
     expect(warned).toEqual([expect.stringContaining("never ran")]);
+  });
+
+  const raising = (what: string) => () =>
+    client.run((query) => query(`do $$ begin raise ${what}; end $$`));
+  const running = (text: string) => () => client.run((query) => query(text));
+  const throwing = (error: unknown) => () => client.run(() => Promise.reject(error));
+  const TARO_AGAIN = "insert into balances values ('taro', 0)";
+
+  test.each([
+    ["a check", true, () => client.pay(invoice({ yen: -1 }))],
+    ["a unique key", true, running(TARO_AGAIN)],
+    ["a deferred foreign key", true, running("insert into invoices values ('a', 'unknown', 1)")],
+    ["an exclusion", true, raising("exclusion_violation")],
+    ["a view's check", true, raising("with_check_option_violation")],
+    ["a trigger's RAISE", true, raising("'Over the limit'")],
+    ["Prisma's P2025", true, throwing(Object.assign(new Error("No row"), { code: "P2025" }))],
+    ["the function's own WriteRefused", true, throwing(new WriteRefused("Sold out"))],
+    ["NOT NULL", false, running("insert into balances (id) values ('jiro')")],
+    ["a wrong type", false, running("insert into balances values ('jiro', 'many')")],
+    ["a failed ASSERT", false, raising("assert_failure")],
+    ["the abort by send()", false, raising("'Not sent' using errcode = 'TD001'")],
+    ["a TypeError", false, throwing(new TypeError("yen is undefined"))],
+    [
+      "a missing partition",
+      false,
+      running("create table days (n int) partition by list (n); insert into days values (1)"),
+    ],
+    [
+      "a statement after a caught violation",
+      false,
+      () => client.run((query) => query(TARO_AGAIN).catch(() => query("select 1"))),
+    ],
+  ])("if the handler catches the refusal for %s, it is done: %s", async (name, isFinal, work) => {
+    let caught: unknown;
+    const outcome = await notify("catching", name, (_, { once }) =>
+      once(work()).catch((error) => {
+        caught = error;
+      }),
+    );
+    expect(caught).toMatchObject({ name: "WriteRefused", isFinal });
+    expect(outcome.kind).toBe(isFinal ? "done" : "given-back");
+  });
+
+  test("a handler that catches the function's GiveUp gets no receipt", async () => {
+    const work = throwing(new GiveUp("No account"));
+    expect(
+      await notify("catching", "GiveUp", (_, { once }) => once(work()).catch(() => {})),
+    ).toMatchObject({ kind: "given-up" });
   });
 
   test("throws WriteRefused for a violated constraint", async () => {

@@ -61,6 +61,16 @@ test("says that a handler has given up", async () => {
   });
 });
 
+test.each([
+  ["a failed condition", "attribute_exists(id)", "done"],
+  ["a reserved word", "attribute_not_exists(count)", "failed"],
+])("a handler that catches %s is as on AWS", async (_, ConditionExpression, outcome) => {
+  const write = { Put: { ...put({ id: "a" }).Put, ConditionExpression } };
+  const on: NotificationHandler = (_, { once }) => once([write]).catch(() => {});
+  const trial = await trySubscriber({ name: "labels", on }, notification, { tables });
+  expect(trial).toMatchObject({ outcome, rows: [] });
+});
+
 test("takes the options of a subscriber", async () => {
   const result = await trySubscriber(
     { name: "mail", on: ({ body }) => Promise.reject(new Error(`no stamp for ${body}`)) },

@@ -22,6 +22,8 @@ export type FinalVerdict =
 /** It cannot succeed as it is, and must become a dead letter. */
 export interface Refused extends Refusal {
   readonly kind: "refused";
+  /** Postgres has refused it by a rule of the app, such as a constraint. Not set for a wrong statement. */
+  readonly isRule?: true;
   /** `detail` is DynamoDB's text, which can quote values. Remove them before it is stored or logged. */
   readonly quotesValues?: true;
 }

@@ -4,6 +4,7 @@ import {
   type DynamoDBClient,
   UpdateItemCommand,
 } from "@aws-sdk/client-dynamodb";
+import { errorText } from "../base/errors.ts";
 import { abortBefore, type Clock, type Random, type TimeLeft } from "../base/time.ts";
 import { toWrite, type Write } from "../definition/write.ts";
 import type { Item } from "../dynamodb/attribute-value.ts";
@@ -35,11 +36,17 @@ export interface NotificationClaim {
   receipt(): Write;
   /** Stores the events that were sent after `receipt()`, as in a SQL function. Usually it makes no call. */
   storeLateFollowUps(): Promise<unknown>;
+  /** @throws ReceiptNotWritten */
   writeReceipt(): Promise<unknown>;
   store(remembered: string): Promise<unknown>;
   addGivenUp(messageId: string): Promise<unknown>;
   /** Lets the next delivery start at once. */
   release(remembered?: string): Promise<unknown>;
+}
+
+/** The handler has finished, but DynamoDB has not confirmed the receipt. */
+export class ReceiptNotWritten extends Error {
+  override readonly name = "ReceiptNotWritten";
 }
 
 type ClaimOutcome =
@@ -146,8 +153,9 @@ async function claimItem(
     writeReceipt: () =>
       update(receipt()).catch((error) => {
         // After a lost answer, the SDK's second request finds the receipt that the first one wrote.
-        const isDone = error instanceof ConditionalCheckFailedException && error.Item?.done_at;
-        if (!isDone) throw error;
+        if (!(error instanceof ConditionalCheckFailedException))
+          throw new ReceiptNotWritten(errorText(error));
+        if (!error.Item?.done_at) throw new ReceiptNotWritten("Another delivery took over");
       }),
     store: (text) => update(change("SET remembered = :text", { ":text": text })),
     addGivenUp: (id) => update(change("ADD given_up :ids", { ":ids": new Set([id]) })),

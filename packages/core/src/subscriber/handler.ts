@@ -1,14 +1,12 @@
 import { setImmediate } from "node:timers/promises";
-import { errorText, isMeantToBeThrown } from "../base/errors.ts";
-import type { WriteInput } from "../definition/business-write.ts";
+import { errorText, isMeantToBeThrown, WriteRefused } from "../base/errors.ts";
 import { sourceLocation } from "../diagnostics/source-location.ts";
 import { type Warn, type Warning, warningText } from "../diagnostics/warnings.ts";
 import { catchBackgroundErrors } from "../hooks/background-errors.ts";
 import { isInsideRemember, runInsideRemember } from "../hooks/inside-remember.ts";
 import { type Send, SendFailed } from "../sending/send.ts";
+import type { Once } from "./once.ts";
 import { CalledTwice, type Remember, ResultNotStored, ResultRefused } from "./remember.ts";
-
-export type Once = (writes: readonly WriteInput[]) => Promise<void>;
 
 /** What a handler can ask Todoke to do. */
 export interface Steps {
@@ -21,7 +19,8 @@ export interface Steps {
  * Runs a handler, and keeps its steps in order: `remember` and `send` end before `once` starts, and
  * all of them before this returns, also those that the handler did not wait for.
  *
- * @throws the first error of the handler, of such a step, or of other work that it did not wait for
+ * @throws the first error of the handler, of such a step, or of other work that it did not wait for.
+ *   An error that prevents the receipt comes before what the handler makes of it, such as `GiveUp`.
  */
 export async function runHandler(
   handler: (steps: Steps) => unknown,
@@ -44,24 +43,26 @@ export async function runHandler(
     throw new Error(warningText(warning));
   };
 
-  /** @param isFinal whether an error prevents the receipt even if the handler catches it */
+  /** @param preventsReceipt whether an error does that even if the handler catches it */
   async function track<Result>(
     name: keyof Steps,
     step: () => Promise<Result>,
-    isFinal: (error: unknown) => boolean = () => false,
+    preventsReceipt: (error: unknown) => boolean,
   ): Promise<Result> {
     if (phase === "over") {
       refuse(name === "once" ? { code: "once_after_return" } : { code: "step_after_return", name });
     }
+    // A fallback in `catch` must not run. Its `once` would write the receipt without the first rows, and
+    // its `send` would report a refusal that the retry may not meet.
     if (errors.length > 0) throw errors[0];
-    if (name !== "once" && commits > 0) {
-      refuse({ code: "step_after_once", name });
-    }
-    const call = step();
+    // The `once` that is writing can still fail. This refusal must then prevent the receipt.
+    const start = async () =>
+      name !== "once" && commits > 0 ? refuse({ code: "step_after_once", name }) : step();
+    const call = start();
     const ended = call
       .catch((error) => {
         hasFailedStep = true;
-        if (phase === "returned" || isFinal(error)) errors.push(error);
+        if (phase === "returned" || preventsReceipt(error)) errors.push(error);
       })
       .finally(() => {
         all.delete(ended);
@@ -93,21 +94,25 @@ export async function runHandler(
         () => true,
       ),
     once: (writes) =>
-      track("once", async () => {
-        // It would wait for itself until the timeout.
-        if (isInsideRemember(steps)) {
-          refuse({ code: "once_inside_remember" });
-        }
-        // Lets steps start that stand behind it in one `Promise.all`.
-        await undefined;
-        if (hasStepBeforeReceipt) await waitFor(beforeReceipt);
-        if (errors.length > 0) throw errors[0];
-        commits += 1;
-        await steps.once(writes).catch((error) => {
-          commits -= 1;
-          throw error;
-        });
-      }),
+      track(
+        "once",
+        async () => {
+          // It would wait for itself until the timeout.
+          if (isInsideRemember(steps)) {
+            refuse({ code: "once_inside_remember" });
+          }
+          // Lets steps start that stand behind it in one `Promise.all`.
+          await undefined;
+          if (hasStepBeforeReceipt) await waitFor(beforeReceipt);
+          if (errors.length > 0) throw errors[0];
+          commits += 1;
+          await steps.once(writes).catch((error) => {
+            commits -= 1;
+            throw error;
+          });
+        },
+        (error) => !(error instanceof WriteRefused && error.isFinal),
+      ),
   };
   const onError = (error: unknown) => {
     if (phase !== "over") errors.push(error);

@@ -1,30 +1,27 @@
-import { inspect } from "node:util";
 import { errorText, GiveUp, NotYet, type Thrown, WriteRefused } from "../base/errors.ts";
 import { isJsonObject, type Json, parseStructure } from "../base/json.ts";
-import { limits } from "../base/limits.ts";
 import type { Sleep, TimeLeft } from "../base/time.ts";
-import { toBusinessWrites, type WriteInput } from "../definition/business-write.ts";
+import type { WriteInput } from "../definition/business-write.ts";
 import type { EventType } from "../definition/event.ts";
-import { fromBusinessWrite } from "../definition/write.ts";
 import { withoutPayload } from "../diagnostics/payload-values.ts";
-import { type Warn, type Warning, type Warnings, warningText } from "../diagnostics/warnings.ts";
+import type { Warn, Warning, Warnings } from "../diagnostics/warnings.ts";
 import { watchTransactions } from "../hooks/unused-transactions.ts";
 import { readTrace, type Trace } from "../messages/trace.ts";
 import type { RetryColumns } from "../ops/columns.ts";
-import { isOpen, needsSql, type SlotOutcome, toSlot } from "../recording/order.ts";
-import type { Retry } from "../recording/outcome.ts";
-import { type PlanOptions, repeatedRowFault } from "../recording/plan.ts";
-import type { PreparedEvent } from "../recording/prepared-event.ts";
-import type { Recorder } from "../recording/record.ts";
-import { type SqlRecorder, type SqlWrite, splitWrites } from "../recording/sql.ts";
+import type { SqlWrite } from "../recording/sql.ts";
 import { type HandlerRun, runInHandler } from "../sending/follow-up.ts";
 import { type OutgoingEvent, SendRefused, toOutgoingEvents } from "../sending/outgoing-event.ts";
-import type { Send } from "../sending/send.ts";
-import { claimNotification, type Inbox, type NotificationClaim } from "./claim.ts";
-import { describeError, type Once, runHandler } from "./handler.ts";
+import { type Send, SendFailed } from "../sending/send.ts";
+import {
+  claimNotification,
+  type Inbox,
+  type NotificationClaim,
+  ReceiptNotWritten,
+} from "./claim.ts";
+import { describeError, runHandler } from "./handler.ts";
 import { idempotencyUuidOf } from "./idempotency-uuid.ts";
-import { subscriberKeys } from "./key.ts";
-import { createMemory, type Remember } from "./remember.ts";
+import { createOnce, OnceInterrupted, type OnceOptions } from "./once.ts";
+import { createMemory, type Remember, ResultNotStored } from "./remember.ts";
 
 /** The notification of one event, as a subscriber receives it. */
 export interface ReceivedNotification<Body = unknown> {
@@ -52,9 +49,11 @@ export interface NotificationContext {
    * Writes rows exactly once, in one transaction with the subscriber's receipt. Call it last: after it
    * succeeds, the handler is never called again for this event.
    *
-   * @throws WriteRefused if a row's condition fails, or the database refuses a row. After an
-   *   outage, or with more than 99 writes, it throws another error, and the notification is
-   *   delivered again even if you catch it.
+   * @throws WriteRefused with `isFinal`, if a condition or a constraint has failed. Catch it to finish
+   *   without these rows. You can then still call `send`, or `once` with other rows.
+   * @throws WriteRefused without `isFinal`, or another error, if a write is invalid, a SQL function
+   *   has a bug, or a database is unavailable. The notification is delivered again even if you catch
+   *   the error or throw `GiveUp`. Each later `once`, `send` or `remember` throws the same error.
    */
   once(writes: readonly WriteInput[]): Promise<void>;
 }
@@ -149,17 +148,8 @@ export type SubscriberOutcome =
 
 export const CLAIMED_ELSEWHERE = "Another copy of this notification is being handled";
 
-/** The receipt is one item of the transaction. */
-const MAX_WRITES = limits.transactionItems - 1;
-
-const NO_TIME_FOR_ONCE =
-  "out_of_time: too little of the timeout was left for once(). Raise the subscriber's timeout";
-
 /** `tableName` is the subscriber's own inbox, with the partition key `event_id`. */
-export interface Subscriber extends PlanOptions, Inbox {
-  /** Part of each key, so that two subscribers can share a table. */
-  readonly name: string;
-  readonly recorder: Pick<Recorder, "record"> & Pick<SqlRecorder, "commitSql">;
+export interface Subscriber extends OnceOptions, Inbox {
   readonly sleep: Sleep;
   /** Delivers the events of `send`. @param to the option of that name */
   readonly sendEvents?: (
@@ -209,63 +199,7 @@ export async function handleNotification(
   }
 
   const warn: Warn = (warning) => subscriber.warn?.(warning, { type: notification.eventType });
-  let hasReceipt = false;
-  /** An error of `once` that a retry or a deploy can fix. */
-  let retryError: Error | undefined;
-  /** Set if a database has asked for that retry. */
-  let onceRetry: Retry | undefined;
-  const once: Once = async (writes) => {
-    const { business, sqlWrite } = splitWrites(toBusinessWrites(writes));
-    if (business.length > MAX_WRITES) {
-      retryError = new RangeError(
-        `once() got ${business.length} writes, and wrote nothing. The limit is ${MAX_WRITES}. Use send() to split the work into several events`,
-      );
-      throw retryError;
-    }
-    const sql = sqlWrite && {
-      write: sqlWrite,
-      describeError: errorText,
-      warn,
-      hasChangedInput: watchChanges(notification.body),
-    };
-    const event: Omit<PreparedEvent, "eventId"> = {
-      ...(sql && { sql }),
-      eventType: notification.eventType,
-      // All notifications of an event are identical, so only the type can differ.
-      fingerprint: "",
-      mismatch: ({ eventType = notification.eventType }) =>
-        eventType === notification.eventType ? undefined : "Another type has this event's receipt",
-      writes: [
-        claim.receipt(),
-        ...business.map((write) => fromBusinessWrite(write, subscriber.tableKeys, warn)),
-      ],
-      redelivered: false,
-    };
-    const repeated = repeatedRowFault(event.writes);
-    if (repeated !== undefined) throw new WriteRefused(repeated);
-    // Postgres chooses its own key. After a restore, the inbox can have given this event the other one.
-    const keys = sql ? subscriberKeys(subscriber.name, notification) : [claim.key];
-    const outcome = await recordUnderFreeKey(event, keys, timeLeft, subscriber);
-    // What a SQL function has thrown.
-    const thrown = outcome && "thrown" in outcome ? outcome.thrown : undefined;
-    const options = thrown && { cause: thrown.error };
-    if (outcome?.kind === "refused")
-      throw outcome.reason === "given_up"
-        ? thrown?.error
-        : new WriteRefused(outcome.detail, options);
-    if (outcome?.kind === "given-back") {
-      const { why, error = why === "out_of_time" ? NO_TIME_FOR_ONCE : why } = outcome;
-      retryError = thrown?.error instanceof NotYet ? thrown.error : new Error(error, options);
-      onceRetry = outcome;
-      throw retryError;
-    }
-    if (outcome?.kind === "duplicate") {
-      const warning: Warning = { code: "once_repeated" };
-      warn(warning);
-      throw new Error(warningText(warning));
-    }
-    hasReceipt ||= outcome?.kind === "recorded";
-  };
+  const { once, hasReceipt } = createOnce(notification, claim, timeLeft, subscriber, warn);
   const { remember, unstored, result } = createMemory(claim, timeLeft, subscriber, warn);
   const describe = (error: unknown) =>
     describeError(error, (text) => {
@@ -308,37 +242,45 @@ export async function handleNotification(
       ),
     );
     if (unused.size > 0) warn({ code: "unused_transaction" });
-    // The handler has caught the error. A receipt would now lose the rows.
-    if (!hasReceipt && retryError) throw retryError;
-    if (!hasReceipt) await claim.writeReceipt();
+    if (!hasReceipt()) await claim.writeReceipt();
     return { kind: "done" };
   } catch (error) {
     const thrown = { error };
-    if (hasReceipt) {
+    if (hasReceipt()) {
       const warning: Warning = { code: "failed_after_once", cause: describe(error) };
       return { kind: "done", warning, thrown };
     }
-    // A handler may turn every error into GiveUp. An outage in once() is still retried.
     const isGivenUp =
-      error instanceof GiveUp &&
-      !retryError &&
-      (await giveUp(describe(error), claim, carrier, warn));
+      error instanceof GiveUp && (await giveUp(describe(error), claim, carrier, warn));
     // If this fails too, the claim expires by itself.
     await claim.release(unstored()).catch(() => undefined);
     if (isGivenUp) return { kind: "given-up", error: describe(error), thrown };
-    const why = onceRetry?.why ?? (error instanceof NotYet ? "not_yet" : "handler_failed");
+    const why = reasonOf(error);
     return {
       kind: "given-back",
       why,
       error: describe(error),
-      thrown,
+      ...(!isOwnFailure(error) && { thrown }),
       ...(why === "transaction_conflict" && { conflict: true }),
     };
   } finally {
     isOver = true;
     // They are only for the dashboard, so a failure changes no result.
-    if (hasReceipt) await claim.storeLateFollowUps().catch(() => undefined);
+    if (hasReceipt()) await claim.storeLateFollowUps().catch(() => undefined);
   }
+}
+
+/** A call that Todoke makes has failed. That is no error of the app, although the handler passes it on. */
+const isOwnFailure = (error: unknown): boolean =>
+  error instanceof ReceiptNotWritten ||
+  error instanceof ResultNotStored ||
+  error instanceof SendFailed ||
+  (error instanceof OnceInterrupted && !("cause" in error));
+
+function reasonOf(error: unknown): RetryColumns["reason"] {
+  if (error instanceof OnceInterrupted) return error.why;
+  if (isOwnFailure(error)) return "unavailable";
+  return error instanceof NotYet ? "not_yet" : "handler_failed";
 }
 
 /** @returns false if the notification must be retried instead */
@@ -353,31 +295,6 @@ async function giveUp(
   if (cause === undefined) return claim.addGivenUp(carrier.messageId).then(Boolean, () => false);
   warn({ code: "give_up_failed", cause });
   return false;
-}
-
-/** Uses the first key that no other type has taken. The writes run at most once. */
-async function recordUnderFreeKey(
-  withoutKey: Omit<PreparedEvent, "eventId">,
-  keys: readonly string[],
-  timeLeft: TimeLeft,
-  { recorder }: Subscriber,
-): Promise<SlotOutcome | undefined> {
-  let outcome: SlotOutcome | undefined;
-  for (const eventId of keys) {
-    const slot = toSlot({ ...withoutKey, eventId });
-    while (isOpen(slot) && needsSql(slot)) await recorder.commitSql([[slot]], timeLeft);
-    if (isOpen(slot)) await recorder.record([[slot]], timeLeft);
-    outcome = slot.outcome;
-    if (outcome?.kind !== "refused" || outcome.reason !== "payload_mismatch") break;
-  }
-  return outcome;
-}
-
-/** @returns a function that says whether the value has changed. A handler can put anything into it. */
-function watchChanges(value: unknown): () => boolean {
-  const asText = () => inspect(value, { depth: null, maxArrayLength: null, maxStringLength: null });
-  const before = asText();
-  return () => asText() !== before;
 }
 
 /** The text values of SNS's message attributes. */

@@ -1,4 +1,4 @@
-import { setTimeout as wait } from "node:timers/promises";
+import { setImmediate, setTimeout as wait } from "node:timers/promises";
 import { PutItemCommand } from "@aws-sdk/client-dynamodb";
 import { defineEvent, GiveUp, NotYet } from "@todoke/core";
 import { subscriberInbox } from "@todoke/core/dynamodb/tables";
@@ -285,6 +285,29 @@ test.each<[string, (context: SubscriberContext) => unknown]>([
   expect(await deliver(handler)).toEqual(failed(/no SQS/));
   expect(await deliver(handler)).toEqual(done);
   expect(sendEvents).toHaveBeenCalledTimes(2);
+});
+
+const checkOf = (ConditionExpression: string) => [
+  { ConditionCheck: { TableName: "Inbox", Key: { event_id: "other" }, ConditionExpression } },
+];
+
+test("a handler can report a failed condition with send(), but not an invalid write", async () => {
+  const reporting = (condition: string) => (it: SubscriberContext) =>
+    it.once(checkOf(condition)).catch(() => it.send(bought, label));
+  expect(await deliver(reporting("attribute_exists(count)"))).toEqual(failed(/^WriteRefused/));
+  expect(sendEvents).toHaveBeenCalledTimes(0);
+  expect(await deliver(reporting("attribute_exists(event_id)"))).toEqual(done);
+  expect(sendEvents).toHaveBeenCalledTimes(1);
+});
+
+test("a send() that is refused during a once() that then fails prevents the receipt", async () => {
+  const outcome = await deliver(async ({ once, send }) => {
+    const writing = once(checkOf("attribute_exists(event_id)")).catch(ignore);
+    await setImmediate();
+    await send(bought, label).catch(ignore);
+    await writing;
+  });
+  expect(outcome).toEqual(failed(/send\(\) was called after once/));
 });
 
 test("a subscriber's send refuses tx, which it could not honour", async () => {

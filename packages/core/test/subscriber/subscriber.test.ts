@@ -1,6 +1,8 @@
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { GiveUp, unlessSuperseded } from "@todoke/core";
+import { WriteRefused } from "@todoke/core/base/errors";
+import type { WriteInput } from "@todoke/core/definition/business-write";
 import type { PreparedSlot } from "@todoke/core/recording/order";
 import { retry } from "@todoke/core/recording/outcome";
 import { createRecorder } from "@todoke/core/recording/record";
@@ -165,6 +167,73 @@ test("a handler that catches the error of once() finishes after a refusal, and n
   world.faults.clear();
   await deliver("careless", catching);
   expect(await pieces("mat")).toBe(3);
+});
+
+const put = (sku: string) => ({ Put: { TableName: "Stock", Item: { sku, pieces: 1 } } });
+
+test.each([
+  ["a missing row", absent()],
+  ["an existing row", Stock.create({ sku: "taken" })],
+])("a condition that fails on %s is final, and another once() can follow", async (name, write) => {
+  await world.rows.put("Stock", { sku: "taken" });
+  let caught: unknown;
+  const outcome = await deliver(name, (_, { once }) =>
+    once([write]).catch((error) => {
+      caught = error;
+      return once([put(name)]);
+    }),
+  );
+  expect(caught).toMatchObject({ name: "WriteRefused", isFinal: true });
+  expect([outcome, await pieces(name)]).toEqual([{ kind: "done" }, 1]);
+});
+
+const update = (Key: object, UpdateExpression: string, one: unknown = 1) => ({
+  Update: { TableName: "Stock", Key, UpdateExpression, ExpressionAttributeValues: { ":one": one } },
+});
+const sqlWrite = { params: () => ({}), createSqlRecorder: () => ({}) };
+
+const MISTAKES: readonly (readonly [string, readonly WriteInput[], RegExp])[] = [
+  ["a wrong key name", [update({ id: "a" }, "ADD pieces :one")], /^WriteRefused/],
+  ["a reserved word", [update({ sku: "a" }, "ADD count :one")], /^WriteRefused/],
+  ["a value of the wrong type", [update({ sku: "a" }, "ADD pieces :one", "1")], /^WriteRefused/],
+  ["NaN", [update({ sku: "a" }, "ADD pieces :one", Number.NaN)], /^DefinitionFault/],
+  ["one row twice", [Stock.put({ sku: "a" }), Stock.delete({ sku: "a" })], /^WriteRefused/],
+  ["a transaction beside a row", [sqlWrite, put("a")], /^DefinitionFault/],
+  ["no array", Object(put("a")), /^DefinitionFault/],
+  [
+    "a row that ElectroDB refuses",
+    [Stock.put(Object({ pieces: "many" }))],
+    /^ElectroValidationError/,
+  ],
+];
+
+test.each(MISTAKES)(
+  "once() with %s prevents the receipt, whatever the handler does with the error",
+  async (name, writes, error) => {
+    const reactions: NotificationHandler[] = [
+      async () => {},
+      (_, { once }) => once([put(name)]),
+      (_, { once }) => once([put(name)]).catch(() => {}),
+      () => Promise.reject(new GiveUp("refused")),
+    ];
+    for (const react of reactions) {
+      const outcome = await deliver(name, (notification, context) =>
+        context.once(writes).catch((caught) => {
+          if (caught instanceof WriteRefused && caught.isFinal) return;
+          return react(notification, context);
+        }),
+      );
+      expect(outcome).toEqual({ kind: "given-back", error: expect.stringMatching(error) });
+    }
+    expect(await deliver(name, reserve(name))).toEqual({ kind: "done" });
+    expect(await pieces(name)).toBe(-1);
+  },
+);
+
+test("once() warns if it takes a row with its idempotency key for an earlier write", async () => {
+  await world.rows.put("Stock", { sku: "imported", event_id: "stock/imported" });
+  await deliver("imported", (_, { once }) => once([Stock.create({ sku: "imported" })]));
+  expect(warn.mock.calls[0]?.[0]).toEqual({ code: "skipped_without_receipt", table: "Stock" });
 });
 
 test("once() takes 99 writes. With 100 the notification is retried, even if the error is caught", async () => {
