@@ -31,7 +31,7 @@ const MIN_MILLISECONDS = 2_000;
 export async function confirmCommits(entries: readonly Entry[], context: Context): Promise<void> {
   const stamped = entries.flatMap((entry) => {
     const { stamp, outcome } = entry;
-    const isFinished = outcome?.kind === "ignored" || outcome?.kind === "dead-letter";
+    const isFinished = ["ignored", "dead-letter", "already-applied"].includes(outcome?.kind ?? "");
     return stamp === undefined || isFinished ? [] : { entry, stamp };
   });
   if (stamped.length === 0) return;

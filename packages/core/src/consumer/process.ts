@@ -18,6 +18,7 @@ import {
   thrownBy,
   toEntry,
 } from "./entry.ts";
+import { retryUnfinishedCopies, skipFollowUpCopies } from "./follow-up-copies.ts";
 import { type LoopContext, recordAll } from "./loop.ts";
 import { type Preparing, prepare } from "./prepare.ts";
 import { countWaits, keepEarlierRefusals, lookUpInvalid } from "./refusals.ts";
@@ -91,6 +92,7 @@ async function processTogether(
   const groups = [...Map.groupBy(entries, (one) => messageGroupOf(one.record) ?? one).values()];
   await keepEarlierRefusals(entries, batch);
   await confirmCommits(entries, batch);
+  const copies = skipFollowUpCopies(entries);
   if (batch.crashCount > 0) await noteProgress(entries, batch);
   await lookUpInvalid(entries, batch);
 
@@ -108,6 +110,7 @@ async function processTogether(
 
   // 4. Store the remaining refused events as dead letters.
   await storeOtherRefusals(groups, batch);
+  retryUnfinishedCopies(copies);
 
   // 5. Tell SQS which messages to redeliver.
   const hadTheirTurn = new Set(groups.flatMap(beforeFailure));

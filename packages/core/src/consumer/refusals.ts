@@ -21,7 +21,8 @@ interface Context {
 /**
  * A dead letter stays one when its message is redelivered. For example, a payment is refused, a
  * deposit after it is recorded, and both are redelivered because SNS is down. Tried again, the
- * payment would succeed: after the deposit, and with an open dead letter.
+ * payment would succeed: after the deposit, and with an open dead letter. The same holds if a
+ * subscriber's retry sends both again.
  */
 export async function keepEarlierRefusals(
   entries: readonly Entry[],
@@ -33,7 +34,8 @@ export async function keepEarlierRefusals(
     const refusals = await deadLetters.find(redelivered, timeLeft);
     for (const [index, entry] of redelivered.entries()) {
       const refusal = refusals[index];
-      if (refusal) entry.outcome = { ...refusal, kind: "dead-letter", isSent: false };
+      if (refusal === "settled") entry.outcome = { kind: "already-applied" };
+      else if (refusal) entry.outcome = { ...refusal, kind: "dead-letter", isSent: false };
     }
   } catch (cause) {
     // Any of them may be a dead letter, so none is tried.

@@ -9,10 +9,16 @@ import type { SendOutcome } from "../messages/queue.ts";
 import { type LazySqs, loadSqs } from "../retrying/client.ts";
 import { isDenied } from "../upgrades/old-role.ts";
 import { saveCopyIds } from "./copy-ids.ts";
+import {
+  type FirstRefusedIds,
+  followUpHashOf,
+  readFirstRefusedIds,
+  saveFirstRefusedIds,
+} from "./follow-ups.ts";
 import { bodiesOf } from "./items.ts";
 import { type Labelled, sendLabelled } from "./labelled.ts";
 import type { DeadLetterRow } from "./row.ts";
-import { type Failure, needsNoAction, storeFailures } from "./store.ts";
+import { type Failure, storeFailures } from "./store.ts";
 import { type DeadLetterTable, readDeadLetters } from "./table.ts";
 
 /** What decides the id of an event's dead letter. */
@@ -33,6 +39,12 @@ export interface DeadLetter extends EventInMessage, Refusal {
   readonly uncheckedId?: string | undefined;
 }
 
+/**
+ * What an earlier dead letter means for an event. `settled`: the event needs nothing more. Its dead
+ * letter is resolved, or it is the copy of a follow-up that has one.
+ */
+export type EarlierRefusal = Refusal | "settled";
+
 export interface DeadLetters {
   /**
    * Stores each dead letter as a row, then sends a copy to the dead-letter queue for the app's
@@ -48,20 +60,21 @@ export interface DeadLetters {
   /** Stores only the rows, for a message that will be delivered again. It never throws. */
   store(deadLetters: readonly DeadLetter[], timeLeft: TimeLeft): Promise<void>;
   /**
-   * Finds the dead letters that earlier deliveries of these events' messages have stored.
+   * Finds the dead letters that earlier deliveries of these events' messages have stored, and for a
+   * follow-up also those of its other copies.
    *
    * One element of an array can become a dead letter, and later the whole message too. When an
    * operator redrives the message, this finds the element's row. Otherwise the element could be
    * applied while its own dead letter is open.
    *
-   * @returns a refusal or undefined for each event; nothing if the consumer's role may not read the
-   *   table
+   * @returns for each event, undefined if it has none; nothing if the consumer's role may not read
+   *   the table
    * @throws any other error of DynamoDB
    */
   find(
     events: readonly EventInMessage[],
     timeLeft: TimeLeft,
-  ): Promise<readonly (Refusal | undefined)[]>;
+  ): Promise<readonly (EarlierRefusal | undefined)[]>;
 }
 
 /** For a dead letter that needs no copy. */
@@ -81,16 +94,16 @@ export function createDeadLetters(
   };
   const store = async (deadLetters: readonly DeadLetter[], timeLeft: TimeLeft) => {
     const redriven = await readRedriven(deadLetters, timeLeft);
+    const firstIds = await saveFirstRefusedIds(recordsOf(deadLetters), timeLeft, table);
     const now = table.clock();
-    const failures = deadLetters.map((deadLetter) => toFailure(deadLetter, redriven, now));
-    await storeFailures(failures, timeLeft, table);
-    return failures;
+    const failures = deadLetters.map((one) => toFailure(one, { redriven, firstIds }, now));
+    return { failures, rows: await storeFailures(failures, timeLeft, table) };
   };
   async function storeAndCopy(deadLetters: readonly DeadLetter[], timeLeft: TimeLeft) {
     try {
-      return (await store(deadLetters, timeLeft)).map((one) =>
-        needsNoAction(one) ? undefined : toCopy(one),
-      );
+      const { failures, rows } = await store(deadLetters, timeLeft);
+      // The copy of a rollback, or of a dead letter that an operator has discarded, would raise an alarm.
+      return failures.map((one) => (rows.get(one.id)?.status === "open" ? toCopy(one) : undefined));
     } catch (error) {
       if (!isDenied(error)) throw error;
       return deadLetters.map((deadLetter) => toCopyWithoutRow(deadLetter, table));
@@ -125,14 +138,20 @@ export function createDeadLetters(
     async find(events, timeLeft) {
       try {
         const redriven = await readRedriven(events, timeLeft);
-        const ids = events.map((event) => rowOf(event, redriven).id);
-        const rows = await readDeadLetters(ids, table, timeLeft);
-        return ids.map((id, index) => {
-          const row = rows.get(id);
-          const reason = deadLetterReasons.find((one) => one === row?.reason);
-          const event = events[index];
-          const isFound = row && event && reason && belongsTo(row, event);
-          return isFound ? { reason, detail: row.detail ?? "" } : undefined;
+        const firstIds = await readFirstRefusedIds(recordsOf(events), timeLeft, table);
+        const ids = events.map((event) =>
+          mayHaveOwnRow(event) || firstIds.has(followUpHashOf(event.record) ?? "")
+            ? sharedRowOf(event, { redriven, firstIds }).id
+            : undefined,
+        );
+        const rows = await readDeadLetters(
+          ids.filter((id) => id !== undefined),
+          table,
+          timeLeft,
+        );
+        return events.map((event, index) => {
+          const row = rows.get(ids[index] ?? "");
+          return row && earlierRefusalOf(row, event);
         });
       } catch (error) {
         if (isDenied(error)) return [];
@@ -144,7 +163,20 @@ export function createDeadLetters(
 
 /** Whether the event may have a dead letter already. An ordinary first delivery cannot. */
 export const mayHaveDeadLetter = (event: EventInMessage): boolean =>
+  mayHaveOwnRow(event) || followUpHashOf(event.record) !== undefined;
+
+const mayHaveOwnRow = (event: EventInMessage): boolean =>
   receiveCount(event.record) > 1 || redrivenWhole(event) !== undefined;
+
+const recordsOf = (events: readonly EventInMessage[]): QueueRecord[] =>
+  events.map(({ record }) => record);
+
+function earlierRefusalOf(row: DeadLetterRow, event: EventInMessage): EarlierRefusal | undefined {
+  if (!belongsTo(row, event)) return followUpHashOf(event.record) ? "settled" : undefined;
+  if (row.status === "resolved") return "settled";
+  const reason = deadLetterReasons.find((one) => one === row.reason);
+  return reason && { reason, detail: row.detail ?? "" };
+}
 
 /** @returns the id of the dead letter that an operator has redriven, if it holds several events */
 const redrivenWhole = ({ record, occurrence }: EventInMessage): string | undefined =>
@@ -200,10 +232,23 @@ export function rowOf(
   return { id: `${root}.${suffix.slice(0, 16)}`, message };
 }
 
-function toFailure(deadLetter: DeadLetter, redriven: Rows, at: number): Failure {
+/** What the tables know about the messages of a batch. */
+interface Known {
+  readonly redriven: Rows;
+  readonly firstIds: FirstRefusedIds;
+}
+
+/** As {@link rowOf}. All copies of a follow-up have the row of the first one that was refused. */
+function sharedRowOf(event: EventInMessage, { redriven, firstIds }: Known) {
+  const messageId = firstIds.get(followUpHashOf(event.record) ?? "");
+  if (messageId === undefined) return rowOf(event, redriven);
+  return rowOf({ ...event, record: { ...event.record, messageId } }, redriven);
+}
+
+function toFailure(deadLetter: DeadLetter, known: Known, at: number): Failure {
   const { record, reason, detail, eventId, uncheckedId, eventType } = deadLetter;
   return {
-    ...rowOf(deadLetter, redriven),
+    ...sharedRowOf(deadLetter, known),
     kind: "dead_letter",
     reason,
     detail,
@@ -240,7 +285,7 @@ export function toCopy(failure: Omit<Failure, "kind" | "receiveCount" | "at">): 
 /** A copy with all that the sweeper needs to store or update the row. */
 function toCopyWithoutRow(deadLetter: DeadLetter, { tables, clock }: DeadLetterTable): Labelled {
   const { record } = deadLetter;
-  const failure = toFailure(deadLetter, new Map(), clock());
+  const failure = toFailure(deadLetter, { redriven: new Map(), firstIds: new Map() }, clock());
   // A redrive that fails as a whole belongs to the row that it came from.
   const redrive = failure.id === record.messageId ? readLabel(record.messageAttributes) : undefined;
   const copy = toCopy({ ...failure, id: redrive?.message_id ?? failure.id });

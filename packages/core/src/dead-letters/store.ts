@@ -49,8 +49,7 @@ export interface Failure {
  * A rollback is no fault, so its dead letter is discarded at once, and gets no copy that could raise
  * an alarm. It is stored because a consumer with the wrong database sees only rollbacks.
  */
-export const needsNoAction = ({ reason }: Pick<Failure, "reason">): boolean =>
-  reason === "rolled_back";
+const needsNoAction = ({ reason }: Pick<Failure, "reason">): boolean => reason === "rolled_back";
 
 /**
  * Stores failures as rows. Storing the same failure again changes nothing.

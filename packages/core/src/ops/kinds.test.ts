@@ -32,6 +32,7 @@ const expected: Record<keyof typeof kinds | keyof typeof flags, Expected> = {
   subscriberProgress: [kinds.subscriberProgress.row("QUEUE"), "subscriber progress", "QUEUE"],
   subscriberInbox: [kinds.subscriberInbox.row("TABLE"), "subscriber_inbox", "TABLE"],
   copy: [kinds.copy("MESSAGE"), "copy MESSAGE", "-", 400],
+  refusedFollowUp: [kinds.refusedFollowUp("HASH"), "refused_follow_up HASH", "-", 400],
   redriveResult: [
     kinds.redriveResult.row("TIME", "ROW", "HASH"),
     "redrive_result",

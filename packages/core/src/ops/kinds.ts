@@ -162,6 +162,13 @@ export const kinds = {
     days: limits.auditTtlDays,
     columns: columns<{ copy_id: string; row_id: string }>(),
   }),
+  /** Leads from a follow-up to the message whose id its dead letter has. Each has its own partition. */
+  refusedFollowUp: (hash: string) => ({
+    kind: `refused_follow_up ${hash}`,
+    id: "-",
+    days: limits.auditTtlDays,
+    columns: columns<{ follow_up: string; message_id: string }>(),
+  }),
   /** Waits for the sweeper, because the consumer's role may not use the table of dead letters. */
   redriveResult: many({
     kind: "redrive_result",

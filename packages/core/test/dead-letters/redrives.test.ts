@@ -167,7 +167,7 @@ test("a redrive that refers to a stored body gets that body, and no other", asyn
 test("a refusal counts only for redeliveries of its own message, and an outage is not taken for none", async () => {
   await waitFor("?");
   const events = [message("?", { messageId: "m" }), redrive("?"), message("?")].map((record) => ({
-    record,
+    record: { ...record, attributes: { ApproximateReceiveCount: "2" } },
     body: "?",
   }));
   const find = () => world.processor.deadLetters.find(events, timeLeft);

@@ -1,0 +1,45 @@
+// One batch can hold the same follow-up twice, from two attempts of its handler. Suppose that it has a
+// payment, a deposit, and both again. The payment is refused. Its copy would succeed after the deposit,
+// while the dead letter is open. So only one copy is tried.
+import { followUpHashOf } from "../dead-letters/follow-ups.ts";
+import { receiveCount } from "../messages/message.ts";
+import { messageGroupOf } from "../messages/message-group.ts";
+import type { Entry } from "./entry.ts";
+
+/** For each copy that is not tried, the entry that is. */
+export type SkippedCopies = ReadonlyMap<Entry, Entry>;
+
+export function skipFollowUpCopies(entries: readonly Entry[]): SkippedCopies {
+  const undecided = entries.filter(
+    ({ record, outcome }) =>
+      followUpHashOf(record) !== undefined &&
+      (outcome === undefined || outcome.kind === "refused" || outcome.kind === "invalid"),
+  );
+  const same = Map.groupBy(undecided, ({ record, body, occurrence }) =>
+    JSON.stringify([followUpHashOf(record), messageGroupOf(record), occurrence, body]),
+  );
+  const skipped = new Map<Entry, Entry>();
+  for (const copies of same.values()) {
+    const tried = copies.reduce(olderOf);
+    for (const copy of copies.filter((one) => one !== tried)) {
+      copy.outcome = { kind: "already-applied" };
+      skipped.set(copy, tried);
+    }
+  }
+  return skipped;
+}
+
+/** A standard queue changes the order. The same copy must be tried each time, or no wait would end. */
+function olderOf(first: Entry, second: Entry): Entry {
+  if (messageGroupOf(first.record) !== undefined) return first;
+  return receiveCount(second.record) > receiveCount(first.record) ? second : first;
+}
+
+/**
+ * A copy is deleted only if the event is finished. Otherwise two consumers that got the same two
+ * messages could each keep one and delete the other.
+ */
+export function retryUnfinishedCopies(skipped: SkippedCopies): void {
+  for (const [copy, { outcome }] of skipped)
+    if (outcome?.kind === "given-back") copy.outcome = { ...outcome, thrown: undefined };
+}

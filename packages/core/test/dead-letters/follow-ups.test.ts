@@ -1,0 +1,157 @@
+import { randomUUID } from "node:crypto";
+import { defineEvent, NotYet } from "@todoke/core";
+import { closed, type DeadLetterRow } from "@todoke/core/dead-letters/row";
+import { updateDeadLetters } from "@todoke/core/dead-letters/table";
+import { withLabel } from "@todoke/core/messages/attributes";
+import type { QueueRecord } from "@todoke/core/messages/message";
+import { recordedAt as at } from "@todoke/testing/domain";
+import { startLoadWorld, summary } from "@todoke/testing/load-world";
+import { queueRecord } from "@todoke/testing/queue-record";
+import { useWorld } from "@todoke/testing/use-world";
+import { beforeEach, describe, expect, test } from "vitest";
+import * as z from "zod";
+
+const world = useWorld(() => startLoadWorld({ fifo: true }));
+beforeEach(() => world.rows.clear("ProcessedEvents", "Ops", "TodokeDeadLetters"));
+
+const moved = defineEvent({
+  type: "moved",
+  schema: z.object({ id: z.string(), pk: z.string(), yen: z.number() }),
+  eventId: ({ id }, { attributes }) => `${attributes.tenant ?? ""}${id}`,
+  async load({ pk, yen }, { get }) {
+    if (yen === 0) throw new NotYet("The amount is not known");
+    return ((await get("Rows", { pk }, z.object({ yen: z.number() })))?.yen ?? 0) + yen;
+  },
+  write({ pk }, { loaded: yen }) {
+    if (yen < 0) throw new Error("The balance is too low");
+    return [{ Put: { TableName: "Rows", Item: { pk, yen } } }];
+  },
+});
+
+let pk = "";
+beforeEach(() => {
+  pk = randomUUID();
+});
+const move = (yen: number) => ({ type: "moved", data: { id: `${yen}`, pk, yen } });
+const run = (...records: QueueRecord[]) =>
+  world.consumer([moved]).processor.process(records, () => 30_000);
+const deliver = async (...records: QueueRecord[]) =>
+  summary((await run(...records)).events.map(({ outcome }) => outcome));
+const deadLetters = async () =>
+  (await world.rows.all("TodokeDeadLetters")).filter(({ sk }) => sk === "row");
+const again = (record: QueueRecord) => ({
+  ...record,
+  attributes: { ...record.attributes, ApproximateReceiveCount: "2" },
+});
+const close = (id: string, action: "recorded" | "discarded") => {
+  const decide = (row?: DeadLetterRow) => row && { after: closed(row, { at, action }) };
+  return updateDeadLetters([id], decide, () => 30_000, world.host);
+};
+
+describe.each([
+  ["FIFO", { groupId: "account" }],
+  ["standard", {}],
+])("%s", (_, group) => {
+  /** Each attempt of a handler has its own span. */
+  const followUp = (body: object, attributes = {}) =>
+    queueRecord(body, {
+      messageId: randomUUID(),
+      ...group,
+      attributes: {
+        todoke_caused_by: '{"event_id":"O-1","event_type":"ordered"}',
+        traceparent: `00-${randomUUID().replaceAll("-", "")}-b7ad6b7169203331-01`,
+        ...attributes,
+      },
+    });
+  const attempt = () => [followUp(move(-100)), followUp(move(100))];
+
+  test("a refused follow-up stays one dead letter, however often its handler runs", async () => {
+    const first = attempt();
+    expect(await deliver(...first)).toEqual(["definition_failed", "recorded"]);
+    for (const _ of [2, 3]) expect(await deliver(...attempt())).toEqual(["skipped", "skipped"]);
+    expect(await world.row(pk)).toMatchObject({ yen: 100 });
+    expect(await deadLetters()).toMatchObject([
+      { message_id: first[0]?.messageId, status: "open", revision: 1 },
+    ]);
+    expect(await world.deadLetters(), "copies in the dead-letter queue").toHaveLength(1);
+  });
+
+  test("also if two attempts are in one batch", async () => {
+    const outcomes = await deliver(...attempt(), ...attempt());
+    expect(outcomes).toEqual(["definition_failed", "recorded", "skipped", "skipped"]);
+    expect(await world.row(pk)).toMatchObject({ yen: 100 });
+    expect(await deadLetters()).toHaveLength(1);
+  });
+
+  test("also if it is one element of its message", async () => {
+    const both = () => followUp([move(-100), move(100)]);
+    expect(await deliver(both())).toEqual(["definition_failed", "recorded"]);
+    expect(await deliver(both())).toEqual(["skipped", "skipped"]);
+    expect(await deadLetters()).toHaveLength(1);
+  });
+
+  test("also if two consumers refuse two copies at once", async () => {
+    await Promise.all([deliver(followUp(move(-100))), deliver(followUp(move(-100)))]);
+    expect(await deadLetters()).toHaveLength(1);
+  });
+
+  test("a redrive tries it again", async () => {
+    const [payment, deposit] = [followUp(move(-100)), followUp(move(100))];
+    await deliver(payment, deposit);
+    const label = { source_message_id: payment.messageId, message_id: payment.messageId };
+    const redrive = { ...payment, ...withLabel(payment, label), messageId: randomUUID() };
+    expect(await deliver(redrive, ...attempt())).toEqual(["recorded", "skipped", "skipped"]);
+    expect(await deadLetters()).toMatchObject([{ status: "resolved" }]);
+  });
+
+  test("a discard is not undone by the next attempt", async () => {
+    const first = attempt();
+    await deliver(...first);
+    await close(first[0]?.messageId ?? "", "discarded");
+    expect(await deliver(...attempt())).toEqual(["skipped", "skipped"]);
+  });
+
+  test.each([
+    ["another attribute", { tenant: "acme/" }],
+    ["another cause", { todoke_caused_by: '{"event_id":"O-2","event_type":"ordered"}' }],
+  ])("the same body with %s is no copy", async (_, attributes) => {
+    await deliver(...attempt());
+    expect(await deliver(followUp(move(-100), attributes))).toEqual(["recorded"]);
+  });
+
+  test("no copy is deleted while the event is not finished", async () => {
+    const copies = [followUp(move(0)), followUp(move(0))];
+    expect((await run(...copies)).failedMessageIds).toHaveLength(2);
+  });
+
+  test("a copy waits if Ops cannot say whether it has a dead letter", async () => {
+    await deliver(...attempt());
+    world.faults.add({
+      match: ({ body }) => body.includes("refused_follow_up"),
+      fault: { kind: "refuse" },
+    });
+    expect(await deliver(followUp(move(-100)))).toEqual(["unavailable"]);
+  });
+
+  test("if the consumer dies before it stores the dead letter, the next copy stores it", async () => {
+    const first = followUp(move(-100));
+    world.faults.add({ operation: "TransactWriteItems", fault: { kind: "refuse" } });
+    expect(await deliver(first)).toEqual(["not_dead_lettered"]);
+    world.faults.clear();
+    expect(await deliver(followUp(move(-100)))).toEqual(["definition_failed"]);
+    expect(await deliver(again(first))).toEqual(["skipped"]);
+    expect(await deadLetters()).toMatchObject([{ status: "open" }]);
+  });
+});
+
+test.each([
+  ["recorded", "skipped"],
+  ["discarded", "definition_failed"],
+] as const)("an element whose dead letter was %s gets no new copy", async (action, outcome) => {
+  const record = queueRecord([move(-100), move(0)], { messageId: "m" });
+  await deliver(record);
+  await close(String((await deadLetters())[0]?.message_id), action);
+  const finished = queueRecord([move(-100), move(5)], { messageId: "m", receiveCount: 2 });
+  expect(await deliver(finished)).toEqual([outcome, "recorded"]);
+  expect(await world.deadLetters()).toEqual([]);
+});
