@@ -385,7 +385,7 @@ test("a consumer without the option database needs action at once, and is no out
   await world.owner.sqs.send(new PurgeQueueCommand({ QueueUrl: world.owner.queues.events }));
   minutes(70);
   await sweep();
-  await world.process(withStamp(JSON.stringify(order("with-tx")), randomUUID()));
+  await world.process(withStamp(JSON.stringify(order("with-tx")), { key: randomUUID() }));
   expect((await causes()).filter((one: string) => !one.endsWith("dead_letters"))).toEqual([
     "warning no_database",
   ]);

@@ -1,27 +1,26 @@
 import { randomUUID } from "node:crypto";
+import { SendMessageCommand } from "@aws-sdk/client-sqs";
 import type { TransactionState } from "@todoke/core/consumer/result";
-import { withStamp } from "@todoke/core/messages/stamp";
+import { type Stamp, withStamp } from "@todoke/core/messages/stamp";
 import { createRollbackCounter } from "@todoke/core/telemetry/rollbacks";
 import { order } from "@todoke/testing/domain";
 import { useWorld } from "@todoke/testing/use-world";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { recheckDroppedEvents } from "../src/scheduled/dropped-events.ts";
 import { startDeadLetterWorld } from "./dead-letter-world.ts";
 
 /** The consumer's database. It has no row for other stamps. */
 const states = new Map<string, TransactionState>();
 const database = {
-  readStates: async (stamps: readonly string[]) =>
-    new Map(stamps.map((one) => [one, states.get(one) ?? "rolled_back"])),
+  readStates: async (stamps: readonly Stamp[]) =>
+    new Map(stamps.map(({ key }) => [key, states.get(key) ?? "rolled_back"])),
 };
 const world = useWorld(() => startDeadLetterWorld({ database }));
+const stamped = (id: string, key: string) => withStamp(JSON.stringify(order(id)), { key });
 
 test("events that a wrong database has dropped are restored, and a redrive checks each commit again", async () => {
   const [paid, cancelled] = [randomUUID(), randomUUID()];
-  await world.process(
-    withStamp(JSON.stringify(order("paid")), paid),
-    withStamp(JSON.stringify(order("cancelled")), cancelled),
-  );
+  await world.process(stamped("paid", paid), stamped("cancelled", cancelled));
   expect(await world.list()).toEqual([]);
   expect(await world.list("status=discarded&reason=rolled_back")).toHaveLength(2);
   expect(await world.get("/overview")).toMatchObject({ dead_letters: { count: 0 }, groups: [] });
@@ -75,7 +74,7 @@ test("when a commit follows many rollbacks, the sweeper checks the dropped event
   async function drop(id: string): Promise<string> {
     world.time.ahead += 60_000;
     const stamp = randomUUID();
-    await world.process(withStamp(JSON.stringify(order(id)), stamp));
+    await world.process(stamped(id, stamp));
     await count({ committed: [], rolledBack: [stamp] }, () => 30_000);
     return stamp;
   }
@@ -116,7 +115,7 @@ test("when a commit follows many rollbacks, the sweeper checks the dropped event
 test("an event whose transaction is open is listed, and is no backlog", async () => {
   const stamp = randomUUID();
   states.set(stamp, "open");
-  await world.process(withStamp(JSON.stringify(order("slow")), stamp));
+  await world.process(stamped("slow", stamp));
   expect((await world.get("/retrying")).items).toMatchObject([
     { event_id: "slow", reason: "not_committed" },
   ]);
@@ -125,4 +124,60 @@ test("an event whose transaction is open is listed, and is no backlog", async ()
   expect(causes).toContainEqual(
     expect.objectContaining({ code: "not_yet", reason: "not_committed", severity: "info" }),
   );
+});
+
+test("an event of another table is a problem at once, and then an open dead letter", async () => {
+  const key = randomUUID();
+  states.set(key, "other_table");
+  await world.process(stamped("elsewhere", key));
+  expect((await world.get("/overview")).causes).toContainEqual(
+    expect.objectContaining({ code: "commit_unknown", severity: "warning", count: 1 }),
+  );
+  const [{ deadline, first_at }] = (await world.get("/retrying?reason=commit_unknown")).items;
+  expect(Math.round((Date.parse(deadline) - Date.parse(first_at)) / 60_000)).toBe(60);
+});
+
+test("a dead letter remembers its commit, so its redrive needs no stamp in Postgres", async () => {
+  const key = randomUUID();
+  states.set(key, "committed");
+  const body = (currency: string) =>
+    withStamp(JSON.stringify(order("seen", { currency })), { key });
+  await world.process(body("yen"));
+  states.delete(key);
+  await world.job("dead_letters.redrive", { reason: "schema_failed" });
+  const [row] = await world.list("reason=schema_failed");
+  expect(row).toMatchObject({ status: "open" });
+
+  // The commit of one stamp says nothing about another.
+  const correct = (text: string) =>
+    world.post(`/dead-letters/${row?.message_id}/correct`, { body: text, reason: "The currency" });
+  await correct(stamped("seen", randomUUID()));
+  expect(await world.rows.order("seen")).toBeUndefined();
+  await world.job("dead_letters.restore", { message_ids: [row?.message_id] });
+  await correct(body("JPY"));
+  expect(await world.rows.order("seen")).toBeDefined();
+});
+
+test("on FIFO, dropped events are restored, and never redriven unasked", async () => {
+  const fifo = await startDeadLetterWorld({ database, fifo: true });
+  onTestFinished(fifo.stop);
+  const count = createRollbackCounter({ ...fifo.owner, tableName: "Ops" });
+  const keys = Array.from({ length: 5 }, () => randomUUID());
+  for (const key of keys) {
+    const ids = { MessageGroupId: "order", MessageDeduplicationId: key };
+    const message = { QueueUrl: fifo.messaging.events.url, MessageBody: stamped(key, key), ...ids };
+    await fifo.owner.sqs.send(new SendMessageCommand(message));
+  }
+  await fifo.process();
+  await count({ committed: [], rolledBack: keys }, () => 30_000);
+  for (const key of keys) states.set(key, "committed");
+  await count({ committed: ["later"], rolledBack: [] }, () => 30_000);
+  fifo.time.meanwhile = fifo.process;
+  for (const _ of [1, 2]) {
+    fifo.time.ahead += 61_000;
+    expect(await recheckDroppedEvents(fifo.context, () => 50_000)).toBeUndefined();
+  }
+  await fifo.process();
+  expect(await fifo.list("status=open&reason=rolled_back")).toHaveLength(5);
+  expect(await fifo.rows.order(keys[0] ?? "")).toBeUndefined();
 });

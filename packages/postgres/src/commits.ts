@@ -1,11 +1,14 @@
 // Asks Postgres whether the transactions that called `send` with `tx` have committed. Postgres can still
 // lose a commit after its event was handled: with `synchronous_commit = off`, in a failover to an
 // asynchronous replica, or in a restore.
+import { daysToSeconds, limits } from "@todoke/core/base/limits";
 import type { SenderDatabase } from "@todoke/core/consumer/commits";
 import type { TransactionState } from "@todoke/core/consumer/result";
+import type { Stamp } from "@todoke/core/messages/stamp";
 import type { Database, Query } from "./database.ts";
 import { TABLE_MISSING } from "./failure.ts";
-import { firstValue, literal, SENT } from "./receipts.ts";
+import { firstValue, literal } from "./receipts.ts";
+import { NOW, SENT, TABLE_IDENTITY, tableHashOf } from "./stamps.ts";
 
 export type { SenderDatabase };
 
@@ -20,28 +23,62 @@ export const senderDatabase = (database: Database): SenderDatabase => ({
     const failure = await database.transact(
       { component: SENT, receipt: undefined, milliseconds, isolationLevel },
       async (_existing, _run, _notifications, query) => {
-        for (const stamp of await findCommitted(stamps, query)) states.set(stamp, "committed");
-        const missing = stamps.filter((stamp) => !states.has(stamp));
+        const found = await findCommitted(stamps, query);
+        for (const stamp of stamps) {
+          const state = stateOf(stamp, found);
+          if (state !== undefined) states.set(stamp.key, state);
+        }
+        const missing = stamps.map(({ key }) => key).filter((key) => !states.has(key));
         if (missing.length === 0) return undefined;
-        for (const [stamp, state] of await waitForEnd(missing, query)) states.set(stamp, state);
+        for (const [key, state] of await waitForEnd(missing, query)) states.set(key, state);
         return undefined;
       },
     );
-    if (failure === undefined) return states;
-    return { error: failure.error === TABLE_MISSING ? ANOTHER_DATABASE : String(failure.error) };
+    return failure === undefined ? states : { error: explain(String(failure.error)) };
   },
 });
 
-/** The usual advice is to create the table. In the wrong database, that would drop the events. */
+function explain(error: string): string {
+  if (error === TABLE_MISSING) return ANOTHER_DATABASE;
+  return error.startsWith("Postgres 42501") ? `${error}. ${GRANT}` : error;
+}
+
+/** The usual advice is to create the table. That would not show the consumer the producer's commits. */
 const ANOTHER_DATABASE =
   "Postgres 42P01: the producer has the table todoke_receipts, and the consumer does not. " +
   "So it is connected to another database, or has another search_path. Fix its option database. Do not create the table there.";
 
-const findCommitted = async (stamps: readonly string[], query: Query): Promise<string[]> =>
-  firstValue(
-    await query(`select coalesce(json_agg(event_id), '[]')::text as stamps from todoke_receipts
-where component = '${SENT}' and event_id in (${stamps.map(literal)})`),
+const GRANT = "To check commits, run: grant select, insert on todoke_receipts to ROLE";
+
+/** What the consumer's table has. */
+interface Found {
+  readonly keys: ReadonlySet<string>;
+  readonly table: string;
+  /** By the server's clock, which also gave each stamp its time. In epoch milliseconds. */
+  readonly now: number;
+}
+
+async function findCommitted(stamps: readonly Stamp[], query: Query): Promise<Found> {
+  const [keys, identity, now] = firstValue<[string[], string, string]>(
+    await query(`select json_build_array(coalesce(json_agg(event_id), '[]'), ${TABLE_IDENTITY}, ${NOW})::text as found
+from todoke_receipts where component = '${SENT}' and event_id in (${stamps.map(({ key }) => literal(key))})`),
   );
+  return { keys: new Set(keys), table: tableHashOf(identity), now: Date.parse(now) };
+}
+
+/**
+ * A row shows a commit, also if it was copied from another table. A missing row shows nothing unless it
+ * would be in this table, and cannot have been deleted.
+ *
+ * @returns undefined if its transaction is open or rolled back
+ */
+function stateOf({ key, origin }: Stamp, found: Found): TransactionState | undefined {
+  if (found.keys.has(key)) return "committed";
+  if (origin === undefined) return undefined;
+  if (origin.table !== found.table) return "other_table";
+  const ageSeconds = (found.now - Date.parse(origin.at)) / 1_000;
+  return ageSeconds < daysToSeconds(limits.stampDays) ? undefined : "too_old";
+}
 
 /**
  * A missing row proves nothing: its transaction may still be open. But an insert of the same key waits
@@ -51,12 +88,12 @@ where component = '${SENT}' and event_id in (${stamps.map(literal)})`),
  * its own, whatever the client does next.
  */
 async function waitForEnd(
-  stamps: readonly string[],
+  keys: readonly string[],
   query: Query,
 ): Promise<[string, TransactionState][]> {
   await query(`do $$ declare stamp text; state text; states jsonb := '{}'; begin
-  perform set_config('lock_timeout', '${Math.ceil(WAIT_MILLISECONDS / stamps.length)}', true);
-  foreach stamp in array array[${stamps.map(literal)}] loop
+  perform set_config('lock_timeout', '${Math.ceil(WAIT_MILLISECONDS / keys.length)}', true);
+  foreach stamp in array array[${keys.map(literal)}] loop
     begin
       insert into todoke_receipts (component, event_id, event_type, fingerprint)
       values ('${SENT}', stamp, '', '') on conflict do nothing;

@@ -6,6 +6,9 @@ export const mistakes = {
   caught:
     "The function caught an SQL error or did not await its query. Postgres had already aborted the " +
     "transaction. Let the error through, or use ON CONFLICT or a savepoint",
+  caughtSend:
+    "send() has failed and aborted the transaction, and the function caught its error or did not " +
+    "await it. Let the error through, to see its cause",
   ended:
     "The function begins or ends a transaction itself. Todoke does that: " +
     "throw to roll back, and use a savepoint to nest",

@@ -74,12 +74,6 @@ select json_build_object('transactionId', txid_current()::text, 'settings', befo
   ) end)::text as start from settings`;
 }
 
-/** The `component` of the rows that `send` inserts with `tx`. Their `event_id` is the stamp. */
-export const SENT = "sent";
-
-export const insertStamp = (stamp: string, eventType: string): string =>
-  `insert into todoke_receipts (component, event_id, event_type, fingerprint) values ('${SENT}', ${literal(stamp)}, ${literal(eventType)}, '')`;
-
 export const updateDigest = (component: string, eventId: string, digest: string): string =>
   `update todoke_receipts set digest = ${literal(digest)} where ${hasKey(component, eventId)}`;
 

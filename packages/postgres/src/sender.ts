@@ -1,73 +1,128 @@
 // The SQL of `send` with `tx`. It imports no client: it tells them apart by their methods.
 
+import type { StampOrigin } from "@todoke/core/messages/stamp";
 import type { SenderTransaction } from "@todoke/core/sending/in-transaction";
 import { SendRefused } from "@todoke/core/sending/outgoing-event";
+import type { Query } from "./database.ts";
 import { findSqlError, isClientTimeout } from "./failure.ts";
-import { insertStamp } from "./receipts.ts";
+import { literal } from "./receipts.ts";
+import { NOW, SEND_FAILED, SEND_REFUSED, SENT, TABLE_IDENTITY, tableHashOf } from "./stamps.ts";
 
-type Execute = (text: string) => PromiseLike<unknown>;
-
-/** @throws SendRefused unless `given` is a transaction of one of the five clients */
+/**
+ * `tx` can outlive its transaction. In a `Promise.all`, one item throws, the client rolls back, and
+ * the other items go on. Their statements then commit alone, or run in the transaction of the next
+ * request on that connection. So the insert and the abort both check where they run.
+ *
+ * @throws SendRefused unless `given` is a transaction of one of the five clients
+ */
 export function senderTransaction(given: unknown): SenderTransaction {
-  const { execute, check = "" } = clientOf(given);
+  const { query, begin = "" } = clientOf(given);
+  /** Postgres's id of the app's transaction, once it is known. */
+  let transaction: string | undefined;
+  let canCommit = true;
+
+  async function insert(key: string, eventType: string): Promise<StampOrigin | undefined> {
+    const rows = await query(begin + insertStamp(key, eventType, isIn(transaction)));
+    const text = String(Object.values(Object(rows.at(-1)))[0]);
+    const [, count, id = "", at = "", identity = ""] = /^(\d) (\d+) (\S+) (.+)$/s.exec(text) ?? [];
+    if (count === undefined) throw new SendRefused(NO_TRANSACTION);
+    transaction ??= id;
+    return count === "1" ? { table: tableHashOf(identity), transaction: id, at } : undefined;
+  }
+
   return {
-    async insertStamp(stamp, eventType) {
+    async insertStamp(key, eventType) {
       try {
-        await execute(check + insertStamp(stamp, eventType));
+        // The second try is for a transaction that had written nothing, and so had no id.
+        const origin = (await insert(key, eventType)) ?? (await insert(key, eventType));
+        if (origin !== undefined) return origin;
+        canCommit = false;
+        throw new SendRefused(NO_TRANSACTION);
       } catch (cause) {
-        const advice = ADVICE[findSqlError(cause)?.code ?? ""];
+        const code = findSqlError(cause)?.code;
+        // The server aborts a transaction with each error.
+        if (code !== undefined) canCommit = false;
+        const advice = ADVICE[code ?? ""];
         // Other errors stay as they are. The app may retry a serialization failure, for example.
         throw advice ? new SendRefused(advice, { cause }) : cause;
       }
     },
     async abort(cause) {
-      // The class 58 is an outage. Inside a definition's transaction(), its event is then retried.
-      const code = cause instanceof SendRefused ? "P0001" : "58000";
-      const raise = `raise 'send() has failed, so this transaction cannot commit' using errcode = '${code}'`;
+      if (!canCommit) return;
+      const code = cause instanceof SendRefused ? SEND_REFUSED : SEND_FAILED;
+      const statement = `do $$ begin if ${transaction === undefined ? "true" : isIn(transaction)} then
+  raise 'send() has failed, so this transaction cannot commit' using errcode = '${code}'; end if; end $$`;
       // Suppose that the insert waits for a lock, and the client gives up on it. The insert still
       // runs. This statement waits behind it in the client, which drops it after its own timeout.
       const end = performance.now() + ABORT_MILLISECONDS;
       for (let isDropped = true; isDropped && performance.now() < end; )
-        isDropped = await execute(`do $$ begin ${raise}; end $$`).then(
-          () => false,
-          isClientTimeout,
-        );
+        isDropped = await query(statement).then(() => false, isClientTimeout);
     },
   };
 }
+
+/**
+ * A condition. A transaction gets its id with its first write, so a statement that runs alone has none
+ * at its start. A savepoint would show the same, but most clients return no rows for two statements.
+ *
+ * @param transaction undefined for any
+ */
+const isIn = (transaction: string | undefined): string =>
+  `txid_current_if_assigned() ${transaction === undefined ? "is not null" : `= ${transaction}`}`;
+
+/**
+ * Returns `COUNT TRANSACTION TIME TABLE`, and gives the transaction an id. It is one plain text,
+ * because plugins of the clients rename columns and parse JSON.
+ */
+const insertStamp = (key: string, eventType: string, condition: string): string =>
+  `with inserted as (
+  insert into todoke_receipts (component, event_id, event_type, fingerprint)
+  select '${SENT}', ${literal(key)}, ${literal(eventType)}, '' where ${condition} returning 1
+) select concat_ws(' ', count(*), txid_current(), ${NOW}, ${TABLE_IDENTITY}) as stamp from inserted`;
 
 /** After this time the connection is probably dead, and `send` must not hang. */
 const ABORT_MILLISECONDS = 30_000;
 
 const NO_TRANSACTION =
-  "tx is not an open transaction, so nothing was sent. Pass the tx of pg, postgres.js, Drizzle, Kysely or Prisma, and not a pool or db. With pg, pass the client after BEGIN";
+  "tx is not an open transaction, so nothing was sent. Pass the tx of pg, postgres.js, Drizzle, Kysely or Prisma, and not a pool or db. With pg, pass the client after BEGIN. Await send before the transaction ends, and not in Promise.all";
 
 const ADVICE: Readonly<Record<string, string>> = {
   "25P01": NO_TRANSACTION,
   "42P01":
-    "The table todoke_receipts does not exist, so nothing was sent. Add the output of `npx todoke sql` to your migrations and run them",
+    "The table todoke_receipts is not on this connection's search_path, so nothing was sent. Add the output of `npx todoke sql` to your migrations and run them. Producer and consumer must use the same table, so do not create one for each schema",
+  "42501":
+    "This connection's role may not insert into todoke_receipts, so nothing was sent. Run: grant insert on todoke_receipts to ROLE",
 };
 
-/** A plain connection may or may not be in a transaction. Outside one, Postgres refuses a savepoint. */
-const IS_OPEN = "savepoint todoke; release todoke; ";
+/**
+ * For clients that return the rows of a last statement. It saves the second try: it gives the
+ * transaction an id, and outside of one Postgres refuses the savepoint.
+ */
+const BEGIN = "savepoint todoke; release todoke; select txid_current(); ";
 
-function clientOf(given: unknown): { execute: Execute; check?: string } {
+function clientOf(given: unknown): { query: Query; begin?: string } {
   const tx = Object(given);
   const has = (method: string) => typeof tx[method] === "function";
   // Prisma
-  if (has("$executeRawUnsafe") && !has("$connect"))
-    return { execute: (text) => tx.$executeRawUnsafe(text) };
+  if (has("$queryRawUnsafe") && !has("$connect"))
+    return { query: async (text) => rowsOf(await tx.$queryRawUnsafe(text)) };
   // Kysely. The argument is what its CompiledQuery.raw() returns.
   if (tx.isTransaction === true && has("executeQuery")) {
-    const query = { kind: "RawNode", sqlFragments: [], parameters: [] };
-    return { execute: (sql) => tx.executeQuery({ sql, query, parameters: [], queryId: {} }) };
+    const raw = { query: { kind: "RawNode", sqlFragments: [], parameters: [] }, parameters: [] };
+    return { query: async (sql) => rowsOf(await tx.executeQuery({ ...raw, sql, queryId: {} })) };
   }
   // Drizzle
-  if (has("rollback") && has("execute")) return { execute: (text) => tx.execute(text) };
+  if (has("rollback") && has("execute"))
+    return { query: async (text) => rowsOf(await tx.execute(text)) };
   // postgres.js
-  if (has("unsafe") && !has("end")) return { execute: (text) => tx.unsafe(text), check: IS_OPEN };
+  if (has("unsafe") && !has("end"))
+    return { query: async (text) => rowsOf(await tx.unsafe(text)), begin: BEGIN };
   // pg
   if (has("query") && !("idleCount" in tx))
-    return { execute: (text) => tx.query(text), check: IS_OPEN };
+    return { query: async (text) => rowsOf(await tx.query(text)), begin: BEGIN };
   throw new SendRefused(NO_TRANSACTION);
 }
+
+/** A result is a list of rows or has `rows`. For several statements, it is a list of such results. */
+const rowsOf = (result: unknown): unknown[] =>
+  [result].flat(2).flatMap((one) => Object(one).rows ?? one);

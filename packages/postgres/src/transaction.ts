@@ -1,6 +1,6 @@
 import type { Socket } from "node:net";
 import { setTimeout as delay } from "node:timers/promises";
-import { DefinitionFault, GiveUp, NotYet } from "@todoke/core/base/errors";
+import { DefinitionFault, errorText, GiveUp, NotYet, type Thrown } from "@todoke/core/base/errors";
 import type { Warning } from "@todoke/core/diagnostics/warnings";
 import { catchBackgroundErrors } from "@todoke/core/hooks/background-errors";
 import { type Attempt, runAs } from "./attempt.ts";
@@ -22,6 +22,7 @@ import { notificationsIn } from "./notifications.ts";
 import { firstValue, insertReceipt, isStillOpen, type Start, updateDigest } from "./receipts.ts";
 import { restoreSession, withOriginalAccess } from "./session.ts";
 import { closeSockets, countUsedSockets } from "./sockets.ts";
+import { SEND_FAILED, SEND_REFUSED } from "./stamps.ts";
 
 /** How one client library runs a transaction. */
 export interface Driver<Tx> {
@@ -246,21 +247,40 @@ async function findCause<Tx>(
     return definitionFailure(error);
   } catch (second) {
     if (findSqlError(second)?.code !== ABORTED) return connectionFailure(second);
+    const ofSend = sendFailure(attempt, { error });
+    if (ofSend) return ofSend;
     return error instanceof DefinitionFault
       ? caughtFailure(attempt, error.message)
       : caughtFailure(attempt);
   }
 }
 
-function hiddenFailure({ connection, gate }: Attempt): TransactionFailure | undefined {
-  const hidden = connection?.lastError ?? gate.lastError;
-  return hidden && sqlFailure(hidden);
+const lastErrorOf = ({ connection, gate }: Attempt) => connection?.lastError ?? gate.lastError;
+
+function hiddenFailure(attempt: Attempt): TransactionFailure | undefined {
+  const hidden = lastErrorOf(attempt);
+  return hidden && (sendFailure(attempt) ?? sqlFailure(hidden));
+}
+
+/**
+ * `send` aborts the transaction when it fails. The cause is then its error, and not that of the SQL.
+ *
+ * @param thrown missing if the function has caught it
+ * @returns undefined unless `send` has aborted the transaction
+ */
+function sendFailure(attempt: Attempt, thrown?: Thrown): TransactionFailure | undefined {
+  const code = lastErrorOf(attempt)?.code;
+  if (code === SEND_REFUSED)
+    return thrown ? definitionFailure(thrown.error) : mistake(mistakes.caughtSend);
+  if (code !== SEND_FAILED) return undefined;
+  return { kind: "waiting", error: thrown ? errorText(thrown.error) : mistakes.caughtSend };
 }
 
 /** The function has hidden an SQL error. If that error was transient, the event is still retried. */
 function caughtFailure(attempt: Attempt, text = mistakes.caught): TransactionFailure {
   const failure = hiddenFailure(attempt);
-  return failure && failure.kind !== "refused" ? failure : mistake(text);
+  if (failure && failure.kind !== "refused") return failure;
+  return sendFailure(attempt) ?? mistake(text);
 }
 
 const SILENCES_MILLISECONDS = [3_000, 2_000];

@@ -67,6 +67,38 @@ describe.each(cases)("$name, $route", ({ open, route }) => {
     expect((await deliver(consumer.database)).summary).toEqual(["rolled-back"]);
   });
 
+  test("a stamp cannot commit outside its transaction", async () => {
+    const { send, deliver } = createQueue(world);
+    const calls: Promise<unknown>[] = [];
+    let ended: object | undefined;
+    // One item of a Promise.all throws, while the others are on their way to send.
+    await rolledBack(
+      producer.begin(async (tx, query) => {
+        ended = tx;
+        calls.push(
+          send(tx, invoice()),
+          query(ADD).then(() => send(tx, invoice())),
+        );
+        await Promise.all([...calls, Promise.reject(ROLL_BACK)]);
+      }),
+    );
+    await Promise.allSettled(calls);
+    await expect(send(ended, invoice())).rejects.toThrow();
+    expect(await world.receipts()).toBe(0);
+    expect((await deliver(consumer.database)).summary).not.toContain("sent");
+  });
+
+  test("a commit in another schema is not dropped", async () => {
+    const { send, deliver } = createQueue(world);
+    await world.postgres.query(`create schema if not exists acme;
+      create table if not exists acme.todoke_receipts (like todoke_receipts including all)`);
+    await producer.begin(async (tx, query) => {
+      await query("set local search_path = acme");
+      await send(tx, invoice());
+    });
+    expect((await deliver(consumer.database)).summary).toEqual(["commit_unknown"]);
+  });
+
   test("a pool is refused", async () => {
     const { send, records } = createQueue(world);
     await expect(send(producer.db, invoice())).rejects.toThrow("tx is not an open transaction");

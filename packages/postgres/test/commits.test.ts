@@ -1,9 +1,10 @@
 import { randomUUID } from "node:crypto";
 import { readDeadLetters, readMessages } from "@todoke/core/dead-letters/table";
-import { hasRealPostgres } from "@todoke/testing/postgres/server";
+import { hasRealPostgres, startPostgres } from "@todoke/testing/postgres/server";
 import { Client as PgClient, Pool } from "pg";
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { transaction } from "../src/pg.ts";
+import { receiptsTable } from "../src/receipts.ts";
 import { type Client, openPg } from "./clients.ts";
 import { createQueue, ROLL_BACK, rolledBack } from "./producer.ts";
 import { invoice, type SqlWorld, startSqlWorld, summary } from "./world.ts";
@@ -139,6 +140,180 @@ test("a consumer without the table is told that it has another database, and its
   expect(outcomes).toMatchObject([{ why: "unavailable", error }]);
 });
 
+const inSchema = (queue: Queue, payload: unknown) =>
+  producer.begin(async (tx, query) => {
+    await query(`create schema if not exists acme; set local search_path = acme; ${receiptsTable}`);
+    await queue.send(tx, payload);
+  });
+
+test("a drop needs evidence: a commit in another schema waits, and ends as an open dead letter", async () => {
+  const queue = createQueue(world);
+  await inSchema(queue, invoice());
+  const [{ messageId = "" } = {}] = queue.records;
+  for (; queue.time.ahead < 3_600_000; queue.time.ahead += 400_000 - 1_000) {
+    const { outcomes } = await queue.deliver(consumer.database);
+    expect(outcomes).toMatchObject([{ kind: "given-back", why: "commit_unknown" }]);
+  }
+  expect((await queue.deliver(consumer.database)).outcomes).toMatchObject([
+    { kind: "dead-lettered", reason: "commit_unknown" },
+  ]);
+  const rows = await readDeadLetters([messageId], world.aws.host);
+  expect(rows.get(messageId)).toMatchObject({ status: "open" });
+  expect(await world.aws.deadLetters()).toHaveLength(1);
+});
+
+test("a commit of another table is handled when its row is copied", async () => {
+  const queue = createQueue(world);
+  await inSchema(queue, invoice());
+  expect((await queue.deliver(consumer.database)).summary).toEqual(["commit_unknown"]);
+  await world.postgres.query(`insert into public.todoke_receipts
+    select * from acme.todoke_receipts where component = 'sent' on conflict do nothing`);
+  expect((await queue.deliver(consumer.database)).summary).toEqual(["sent"]);
+});
+
+test.runIf(hasRealPostgres)(
+  "a server with the same database and table is another table",
+  async () => {
+    const other = await startPostgres();
+    const elsewhere = openPg(other.url);
+    onTestFinished(async () => {
+      await elsewhere.end();
+      await other.stop();
+    });
+    const queue = createQueue(world);
+    await elsewhere.begin((tx) => queue.send(tx, invoice()));
+    expect((await queue.deliver(consumer.database)).summary).toEqual(["commit_unknown"]);
+  },
+);
+
+test("send works on a host that hides its system identifier", async () => {
+  await world.postgres.query(`create role guest; grant insert, select on todoke_receipts to guest;
+    revoke execute on function pg_control_system() from public`);
+  onTestFinished(async () => {
+    await Promise.all([producer.outside("reset role"), consumer.outside("reset role")]);
+    await world.postgres.query("grant execute on function pg_control_system() to public");
+  });
+  for (const client of [producer, consumer]) await client.outside("set role guest");
+  const queue = createQueue(world);
+  await commit(queue, invoice());
+  await rollBack(queue, invoice());
+  await inSchemaAsOwner(queue);
+  const { summary } = await queue.deliver(consumer.database);
+  expect(summary).toEqual(["sent", "rolled-back", "commit_unknown"]);
+
+  async function inSchemaAsOwner(queue: Queue) {
+    await producer.begin(async (tx, query) => {
+      await query(`set local role none; create schema hidden; set local search_path = hidden; ${receiptsTable};
+        grant usage on schema hidden to guest; grant insert on todoke_receipts to guest; set local role guest`);
+      await queue.send(tx, invoice());
+    });
+  }
+});
+
+test("a missing row is no rollback once the app may have deleted it", async () => {
+  const queue = createQueue(world);
+  for (const days of [29, 31]) {
+    await commit(queue, invoice());
+    const record = Object(queue.records.at(-1));
+    const at = new Date(Date.now() - days * 86_400_000).toISOString();
+    record.body = record.body.replace(/"at":"[^"]+"/, `"at":"${at}"`);
+  }
+  await world.postgres.query("delete from todoke_receipts");
+  expect((await queue.deliver(consumer.database)).outcomes).toMatchObject([
+    { kind: "rolled-back" },
+    { kind: "dead-lettered", reason: "commit_unknown" },
+  ]);
+});
+
+test("a stamp of version 0.4 names no table, and its missing row is a rollback", async () => {
+  const queue = createQueue(world);
+  await commit(queue, invoice());
+  await rollBack(queue, invoice());
+  for (const record of queue.records)
+    Object(record).body = record.body.replace(/"todoke_origin":\{.*?\},/, "");
+  expect(queue.records[0]?.body).not.toContain("table");
+  expect((await queue.deliver(consumer.database)).summary).toEqual(["sent", "rolled-back"]);
+});
+
+test("five calls of send in one transaction count as one rollback", async () => {
+  const queue = createQueue(world);
+  await rolledBack(
+    producer.begin(async (tx) => {
+      for (let count = 0; count < 5; count++) await queue.send(tx, invoice());
+      throw ROLL_BACK;
+    }),
+  );
+  await rollBack(queue, invoice());
+  const { events } = await queue.deliver(consumer.database);
+  expect(new Set(events.map(({ sentIn }) => sentIn?.transaction)).size).toBe(2);
+});
+
+test("a missing grant is named, for the producer and for the consumer", async () => {
+  await world.postgres.query("create role nobody");
+  const queue = createQueue(world);
+  const denied = producer.begin(async (tx, query) => {
+    await query("set local role nobody");
+    await queue.send(tx, invoice());
+  });
+  await expect(denied).rejects.toThrow("grant insert on todoke_receipts");
+  await commit(queue, invoice());
+  await consumer.outside("set role nobody");
+  const { outcomes } = await queue.deliver(consumer.database);
+  await consumer.outside("reset role");
+  const error = expect.stringContaining("grant select, insert on todoke_receipts");
+  expect(outcomes).toMatchObject([{ why: "unavailable", error }]);
+});
+
+test.each([
+  ["has rolled back", "select 1"],
+  ["has failed", "select 1 / 0"],
+])("a send whose transaction %s does not abort the next one on its connection", async (_, last) => {
+  const { send, records } = createQueue(world);
+  const client = new PgClient(world.postgres.url);
+  await client.connect();
+  onTestFinished(() => client.end());
+  await client.query("begin");
+  await client.query(last).catch(() => undefined);
+  if (last === "select 1") void client.query("rollback");
+  const sending = send(client, invoice());
+  // The client runs these after the insert, and before anything that send does next.
+  const next = client.query("rollback; begin; update balances set yen = 1 where id = 'taro'");
+  await expect(sending).rejects.toThrow();
+  await next;
+  await client.query("commit");
+  expect([records.length, await world.balance()]).toEqual([0, 1]);
+});
+
+test("an outage of SQS does not abort the next transaction on the connection", async () => {
+  const client = new PgClient(world.postgres.url);
+  await client.connect();
+  onTestFinished(() => client.end());
+  await client.query("begin");
+  const sending = createQueue(world).send(client, invoice(), { losesAnswer: true });
+  void client.query("rollback; begin; update balances set yen = 1 where id = 'taro'");
+  await expect(sending).rejects.toThrow("SQS did not answer");
+  await client.query("commit");
+  expect(await world.balance()).toBe(1);
+});
+
+test.each([
+  ["lets it through", (error: unknown) => Promise.reject(error), "it fails the schema"],
+  ["catches it", () => undefined, "send() has failed"],
+])(
+  "if send is refused in a definition that %s, the dead letter says so",
+  async (_, onError, text) => {
+    const queue = createQueue(world);
+    const pool = new Pool({ connectionString: world.postgres.url, max: 1 });
+    onTestFinished(() => pool.end());
+    const deliver = world.consumer(() =>
+      transaction(pool, (tx) => queue.send(tx, { id: "without yen" }).catch(onError)),
+    );
+    expect(await deliver([invoice()])).toMatchObject([
+      { reason: "definition_failed", detail: expect.stringContaining(text) },
+    ]);
+  },
+);
+
 test("the producer needs only INSERT, and the consumer INSERT and SELECT", async () => {
   await world.postgres.query(`create role shop; grant insert on todoke_receipts to shop;
     create role reader; grant insert, select on todoke_receipts to reader`);
@@ -163,7 +338,8 @@ test("a definition can send in its own transaction, and an outage of SQS is not 
     transaction(pool, (tx) => queue.send(tx, { id: `next ${id}`, yen: 1 }, { losesAnswer })),
   );
   const batch = [invoice()];
-  expect(summary(await deliver(batch))).toEqual(["unavailable"]);
+  const error = expect.stringContaining("SQS did not answer");
+  expect(await deliver(batch)).toMatchObject([{ why: "unavailable", error }]);
   losesAnswer = false;
   expect(summary(await deliver(batch))).toEqual(["sent"]);
   const results = (await queue.deliver(consumer.database)).summary;

@@ -26,8 +26,10 @@ interface Options {
 
 export function createQueue(world: SqlWorld) {
   const records: QueueRecord[] = [];
+  const time = { ahead: 0 };
   return {
     records,
+    time,
     send: async (tx: unknown, payloads: unknown, { losesAnswer, ...options }: Options = {}) =>
       sendInTransaction(
         senderTransaction(tx),
@@ -42,7 +44,14 @@ export function createQueue(world: SqlWorld) {
     /** Delivers all messages, and deletes those that the consumer has finished. */
     async deliver(database: SenderDatabase | undefined, options?: RegistryOptions) {
       const registry = createRegistry([invoiceSent], options);
-      const consumer = wireConsumer({ ...world.aws.host, ...world.inbox, registry, database });
+      const clock = () => world.aws.host.clock() + time.ahead;
+      const consumer = wireConsumer({
+        ...world.aws.host,
+        ...world.inbox,
+        registry,
+        database,
+        clock,
+      });
       const batch = records.splice(0);
       const { events, failedMessageIds } = await consumer.process(batch, () => 30_000);
       for (const record of batch.filter(({ messageId }) => failedMessageIds.includes(messageId))) {
@@ -50,7 +59,7 @@ export function createQueue(world: SqlWorld) {
         records.push({ ...record, attributes: { ...record.attributes, ApproximateReceiveCount } });
       }
       const outcomes = events.map(({ outcome }) => outcome);
-      return { outcomes, summary: summary(outcomes) };
+      return { events, outcomes, summary: summary(outcomes) };
     },
   };
 }

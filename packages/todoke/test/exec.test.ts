@@ -276,7 +276,7 @@ test("the user's own database must be the system's, and its password is not stor
 
 test("--once counts a rolled-back message neither as a dead letter nor as lost", async () => {
   const body = (id: string) => JSON.stringify({ type: "paid", data: { id } });
-  write("paid.jsonl", `${body("P-2")}\n${withStamp(body("P-3"), randomUUID())}`);
+  write("paid.jsonl", `${body("P-2")}\n${withStamp(body("P-3"), { key: randomUUID() })}`);
   const flags = "--once --json --state .todoke/once --input paid.jsonl --deliveries 2".split(" ");
   const result = await finished(
     todoke(["start", "Shop", ...flags, "--migrate", "node migrate.js"]),

@@ -221,8 +221,9 @@ test.runIf(hasRealPostgres)(
     const tell = shop.startProducer(right.url);
     expect(await tell({ id: "never", attempt: 1, end: "rollback" })).toBe("sent, ROLLBACK");
     for (const id of "ABCDEF") expect(await tell({ id, attempt: 1 })).toBe("sent, COMMIT");
-    await expect.poll(() => deadLetters("discarded"), PATIENT).toBe(7);
-    await expect.poll(causes, PATIENT).toContain("all_rolled_back");
+    await expect.poll(async () => (await shop.api("/retrying")).total, PATIENT).toBe(7);
+    await expect.poll(causes, PATIENT).toContain("commit_unknown");
+    expect(await deadLetters("discarded")).toBe(0);
     expect(await count(right)).toMatchObject({ "commits without their event": 6 });
     expect(
       await wrong.query("select id from applied union all select event_id from todoke_receipts"),
@@ -230,12 +231,11 @@ test.runIf(hasRealPostgres)(
 
     await shop.stop();
     shop = await startShop(app, ".todoke/wrong", right.url);
-    // No operator acts. The next commit makes the sweeper redrive what was dropped.
-    expect(await shop.startProducer(right.url)({ id: "G", attempt: 1 })).toBe("sent, COMMIT");
+    // No operator acts.
     const twoMinutes = { ...PATIENT, timeout: 200_000 };
-    await expect.poll(() => count(right), twoMinutes).toEqual({ ...NO_FAULT, commits: 7 });
-    await expect.poll(() => deadLetters("open"), PATIENT).toBe(0);
-    expect(await deadLetters("discarded"), "the real rollback").toBe(1);
-    await expect.poll(causes, PATIENT).not.toContain("all_rolled_back");
+    await expect.poll(() => count(right), twoMinutes).toEqual({ ...NO_FAULT, commits: 6 });
+    await expect.poll(() => deadLetters("discarded"), twoMinutes).toBe(1);
+    expect(await deadLetters("open")).toBe(0);
+    await expect.poll(causes, PATIENT).not.toContain("commit_unknown");
   },
 );

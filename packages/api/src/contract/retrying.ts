@@ -7,6 +7,7 @@ export const RetryReason = z
     "row_missing",
     "not_committed",
     "no_database",
+    "commit_unknown",
     "behind_a_failure",
     "load_failed",
     "handler_failed",
@@ -25,6 +26,7 @@ export const RetryReason = z
       "It waits with `not_yet` (the app threw `NotYet`), `row_missing`, `not_committed` (for the producer's commit), " +
       "`behind_a_failure` (behind an earlier event) and `claimed` (another process is handling a copy). " +
       "The app's code failed with `load_failed` and `handler_failed`. `no_database`: the consumer lacks the option `database`. " +
+      "`commit_unknown`: the producer has another table `todoke_receipts`. " +
       "`row_changed`, `transaction_conflict`: other events write the same rows. " +
       "`throttled`, `unavailable`: the database refused it. `out_of_time`: the function ran out of time. " +
       "`not_published`: recorded, but not published. `not_marked`: published, but not marked as sent. " +

@@ -123,6 +123,7 @@ export const Cause = z
         "all_ignored",
         "all_rolled_back",
         "no_database",
+        "commit_unknown",
       ])
       .describe(
         "`not_recording`: the consumer is stalled, or `source` fails. `not_announcing`: notifications are not published. " +
@@ -133,7 +134,8 @@ export const Cause = z
           "These two come once for each event type, and last while such events are retried. " +
           "`all_ignored`: the consumer has ignored every event since a deploy. " +
           "`all_rolled_back`: it finds no commit for the events that were sent with `tx`. " +
-          "`no_database`: it lacks the option `database` to check them.",
+          "`no_database`: it lacks the option `database` to check them. " +
+          "`commit_unknown`: their producer has another table `todoke_receipts`.",
       ),
     severity: z
       .enum(["critical", "warning", "info"])

@@ -82,7 +82,8 @@ function recording(facts: Facts): c.Cause[] {
   const explained = [
     ...outages,
     ...failingLoads(reader, outages.length > 0),
-    ...withoutDatabase(reader),
+    ...uncheckedCommits("no_database", reader),
+    ...uncheckedCommits("commit_unknown", reader),
   ];
   const paused = pauses(facts);
   const causes = [...explained.map(({ cause }) => cause), ...paused];
@@ -143,12 +144,12 @@ function failingLoads(reader: Reader, hasOutage: boolean): Explained[] {
 }
 
 /** Only a deploy helps, so it needs action at once. */
-function withoutDatabase(reader: Reader): Explained[] {
-  const failures = failuresOf(reader.rows).filter(({ reason }) => reason === "no_database");
+function uncheckedCommits(code: "no_database" | "commit_unknown", reader: Reader): Explained[] {
+  const failures = failuresOf(reader.rows).filter(({ reason }) => reason === code);
   if (failures.length === 0) return [];
   const severity = severityOfFailures(failures, reader) === "critical" ? "critical" : "warning";
   const { since } = failingOf(failures);
-  return [{ cause: { code: "no_database", severity, since, count: failures.length }, failures }];
+  return [{ cause: { code, severity, since, count: failures.length }, failures }];
 }
 
 /** The consumer is stalled or behind, and no error says why. */

@@ -1,6 +1,9 @@
 // A consumer has found no commit for many events, and now finds commits again. Perhaps its database
 // was wrong, and has been fixed. The dropped events would expire unnoticed, so they are redriven once.
 // Real rollbacks are discarded again.
+//
+// On FIFO, a redrive would apply an event after later ones of its group: a cancelled order would become
+// paid. There they are only restored. They then alert as open dead letters, and an operator decides.
 import { errorText } from "@todoke/core/base/errors";
 import { isoTime, type TimeLeft } from "@todoke/core/base/time";
 import { bodyTtl, type DeadLetterRow } from "@todoke/core/dead-letters/row";
@@ -13,6 +16,8 @@ import { createJob } from "../jobs/jobs.ts";
 
 const SWEEPER = { name: "sweeper", role: "operator" } as const;
 const REASON = "The consumer finds commits again, so dropped events are checked once more";
+const FIFO_REASON =
+  "The consumer finds commits again, so these events may have been dropped by mistake. A redrive applies them after later ones";
 const ROWS_PER_RUN = 500;
 const MIN_MILLISECONDS = 20_000;
 
@@ -32,9 +37,13 @@ export async function recheckDroppedEvents(
     const message_ids = await findDropped(from, to, context);
     if (message_ids.length === 0) await endRecheck(to, context);
     else if (timeLeft() > MIN_MILLISECONDS) {
-      const job = { letters: { message_ids }, reason: REASON, rate_per_second: 200 };
-      for (const action of ["dead_letters.restore", "dead_letters.redrive"] as const)
-        await createJob({ ...job, action }, SWEEPER, undefined, timeLeft, context);
+      const isFifo = context.queues.events.endsWith(".fifo");
+      const reason = isFifo ? FIFO_REASON : REASON;
+      const job = { letters: { message_ids }, reason, rate_per_second: 200 };
+      const run = (action: "dead_letters.restore" | "dead_letters.redrive") =>
+        createJob({ ...job, action }, SWEEPER, undefined, timeLeft, context);
+      await run("dead_letters.restore");
+      if (!isFifo) await run("dead_letters.redrive");
     }
     return undefined;
   } catch (error) {

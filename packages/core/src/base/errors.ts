@@ -25,6 +25,7 @@ export const deadLetterReasons = [
   "notification_missing",
   "given_up",
   "rolled_back",
+  "commit_unknown",
 ] as const;
 
 export type DeadLetterReason = (typeof deadLetterReasons)[number];
@@ -55,6 +56,7 @@ export type RetryReason =
   | "not_yet"
   | "not_committed"
   | "no_database"
+  | "commit_unknown"
   | "load_failed"
   | "behind_a_failure";
 

@@ -45,6 +45,9 @@ export const limits = {
   /** How long an event waits with `NotYet`, unless it states another time. */
   defaultWaitSeconds: 3_600,
 
+  /** An app may delete older rows of `send` with `tx`. From then on, a missing row is no rollback. */
+  stampDays: 30,
+
   /** After this, `load()` is aborted and its event is retried. */
   loadTimeoutMilliseconds: 10_000,
 

@@ -1,7 +1,10 @@
 // The consumer's half of "sent with the commit". sending/in-transaction.ts is the other half.
+import { errorText } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
 import type { TimeLeft } from "../base/time.ts";
+import type { DeadLetters } from "../dead-letters/send.ts";
 import { readLabel } from "../messages/attributes.ts";
+import type { Stamp } from "../messages/stamp.ts";
 import { type SlotOutcome, settle } from "../recording/order.ts";
 import { type Retry, refused, retry } from "../recording/outcome.ts";
 import type { Entry } from "./entry.ts";
@@ -9,17 +12,24 @@ import type { TransactionState } from "./result.ts";
 
 /** The database in whose transactions the app calls `send`. `database(db)` returns it. */
 export interface SenderDatabase {
-  /** It never throws, and returns within `milliseconds`. */
+  /**
+   * It never throws, and returns within `milliseconds`.
+   *
+   * @returns the state of each stamp, by its key
+   */
   readStates(
-    stamps: readonly string[],
+    stamps: readonly Stamp[],
     milliseconds: number,
   ): Promise<ReadonlyMap<string, TransactionState> | { readonly error: string }>;
 }
 
 interface Context {
   readonly database?: SenderDatabase | undefined;
+  readonly deadLetters: Pick<DeadLetters, "findCommits">;
   readonly timeLeft: TimeLeft;
 }
+
+type Stamped = Entry & { readonly stamp: Stamp };
 
 const MIN_MILLISECONDS = 2_000;
 
@@ -29,29 +39,61 @@ const MIN_MILLISECONDS = 2_000;
  * A batch without stamps makes no call.
  */
 export async function confirmCommits(entries: readonly Entry[], context: Context): Promise<void> {
-  const stamped = entries.flatMap((entry) => {
-    const { stamp, outcome } = entry;
-    const isFinished = ["ignored", "dead-letter", "already-applied"].includes(outcome?.kind ?? "");
-    return stamp === undefined || isFinished ? [] : { entry, stamp };
-  });
-  if (stamped.length === 0) return;
-  const states = await readStates([...new Set(stamped.map(({ stamp }) => stamp))], context);
-  if ("kind" in states)
-    return settle(
-      stamped.map(({ entry }) => entry),
-      states,
-    );
-  for (const { entry, stamp } of stamped) {
-    const state = states.get(stamp) ?? "open";
+  const unknown = await withoutSeenCommits(entries.filter(needsCommit), context);
+  if (unknown.length === 0) return;
+  const stamps = new Map(unknown.map(({ stamp }) => [stamp.key, stamp]));
+  const states = await readStates([...stamps.values()], context);
+  if ("kind" in states) return settle(unknown, states);
+  for (const entry of unknown) {
+    const { key, origin } = entry.stamp;
+    const state = states.get(key) ?? "open";
     // A redrive of old rollbacks must not look like a consumer that finds no commit.
-    if (state === "committed" || !readLabel(entry.record.messageAttributes))
-      entry.sentIn = { stamp, state };
+    if (state === "committed" || !isRedrive(entry))
+      entry.sentIn = { transaction: origin ? `${origin.table} ${origin.transaction}` : key, state };
+    if (state === "committed") entry.committedStamp = key;
     entry.outcome = outcomeOf(state) ?? entry.outcome;
   }
 }
 
+/** No commit would change these. */
+const DECIDED = new Set<SlotOutcome["kind"] | undefined>([
+  "ignored",
+  "dead-letter",
+  "already-applied",
+  "duplicate",
+]);
+
+function needsCommit(entry: Entry): entry is Stamped {
+  return entry.stamp !== undefined && !DECIDED.has(entry.outcome?.kind);
+}
+
+const isRedrive = ({ record }: Entry): boolean => readLabel(record.messageAttributes) !== undefined;
+
+/**
+ * A dead letter can be open for longer than Postgres keeps its stamp, or the app can move to another
+ * database. So it remembers a commit that the consumer has seen.
+ *
+ * @returns the entries that Postgres must be asked about
+ */
+async function withoutSeenCommits(
+  stamped: readonly Stamped[],
+  { deadLetters, timeLeft }: Context,
+): Promise<readonly Stamped[]> {
+  const redrives = stamped.filter(isRedrive);
+  if (redrives.length === 0) return stamped;
+  try {
+    const seen = await deadLetters.findCommits(redrives, timeLeft);
+    for (const entry of redrives)
+      if (seen.has(entry.stamp.key)) entry.committedStamp = entry.stamp.key;
+    return stamped.filter(({ committedStamp }) => committedStamp === undefined);
+  } catch (cause) {
+    settle(redrives, retry("unavailable", `Dead letters could not be read: ${errorText(cause)}`));
+    return stamped.filter((entry) => !isRedrive(entry));
+  }
+}
+
 async function readStates(
-  stamps: readonly string[],
+  stamps: readonly Stamp[],
   { database, timeLeft }: Context,
 ): Promise<ReadonlyMap<string, TransactionState> | Retry> {
   if (database === undefined) return retry("no_database", NO_DATABASE);
@@ -74,9 +116,17 @@ function outcomeOf(state: TransactionState): SlotOutcome | undefined {
       return refused({ reason: "rolled_back", detail: ROLLED_BACK });
     case "open":
       return retry("not_committed");
+    // A deploy can still fix it, and on FIFO the group then keeps its order.
+    case "other_table":
+      return { ...retry("commit_unknown", OTHER_TABLE), waitSeconds: limits.defaultWaitSeconds };
+    case "too_old":
+      return refused({ reason: "commit_unknown", detail: TOO_OLD });
   }
 }
 
 const NO_DATABASE =
   "This event was sent with tx, and the consumer has no database to check its commit. Pass database: database(db) to createConsumer";
 const ROLLED_BACK = "The consumer's database has no commit of the transaction that sent this event";
+const OTHER_TABLE =
+  "The producer has written to another table todoke_receipts than the consumer reads: on another server, in another database or in another schema. Both must use the same table";
+const TOO_OLD = `This event was sent more than ${limits.stampDays} days ago, and todoke_receipts has no row for it. Its transaction was rolled back, or its row was deleted`;

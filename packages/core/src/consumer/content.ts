@@ -4,14 +4,17 @@ import type { EventInMessage } from "../dead-letters/send.ts";
 import type { Guard } from "../definition/guard.ts";
 import type { EventName } from "../definition/notification.ts";
 import type { ReadRow } from "../dynamodb/read-row.ts";
+import type { Stamp } from "../messages/stamp.ts";
 import type { NotRecorded, Retry } from "../recording/outcome.ts";
 import type { IdentifiedEvent, Prepared } from "../recording/prepared-event.ts";
 
 /** One event of a message, or a message that holds no event. */
 export interface ReceivedEvent extends EventInMessage {
   readonly content: EventContent;
+  /** Among the events of its message, from 0. Missing if it is no event. */
+  readonly position?: number;
   /** Set if it was sent inside a Postgres transaction. */
-  readonly stamp?: string;
+  readonly stamp?: Stamp;
 }
 
 export type EventContent =

@@ -28,6 +28,8 @@ export interface Entry extends Slot, ReceivedEvent {
 
   /** What Postgres has said about its stamp, for the count of rollbacks. */
   sentIn: SentIn | undefined;
+  /** The key of its stamp, if that is known to be committed. */
+  committedStamp: string | undefined;
   /** Set if it waits for another event, and that wait could be counted. */
   wait: Wait | undefined;
   /** Set if it had a notification to publish. */
@@ -51,6 +53,7 @@ export function toEntry(received: ReceivedEvent): Entry {
     refusedWith: [],
     reloads: 0,
     sentIn: undefined,
+    committedStamp: undefined,
     wait: undefined,
     published: undefined,
   };

@@ -65,7 +65,7 @@ function prepareMessage(record: QueueRecord, now: number, preparing: Preparing):
     // S3's test event, for example, fits no definition. It is ignored, and makes no dead letter.
     const isUnidentified = content.kind === "refused" && content.eventId === undefined;
     const setup = isUnidentified ? setupMessage(unwrapped.message) : undefined;
-    return { record, body: unwrapped.text, content: setup ?? content };
+    return { record, body: unwrapped.text, position, content: setup ?? content };
   });
   const others = message.others.map(({ text, ...content }) => ({ record, body: text, content }));
   const all = numberElements([...events, ...others]);

@@ -2,6 +2,7 @@
 import { limits } from "../base/limits.ts";
 import type { Clock, TimeLeft } from "../base/time.ts";
 import type { DeadLetters } from "../dead-letters/send.ts";
+import type { TableClient } from "../dynamodb/get-items.ts";
 import { type QueueRecord, receiveCount } from "../messages/message.ts";
 import { isFifo, messageGroupOf } from "../messages/message-group.ts";
 import type { Publisher, PublishOutcome } from "../publishing/publisher.ts";
@@ -26,6 +27,7 @@ import type { BatchResult, EventResult, Outcome } from "./result.ts";
 import type { SqlCommits } from "./sql-commits.ts";
 import { storeBlockingRefusals, storeOtherRefusals } from "./store-refusals.ts";
 import { askOnce, checkTopicLimit, type ReadSizeLimit } from "./topic-limit.ts";
+import { findUnpublished } from "./unpublished.ts";
 import { retryIdOf, type Waits } from "./waits.ts";
 
 export interface Processor extends Preparing, Omit<LoopContext, "timeLeft"> {
@@ -34,6 +36,7 @@ export interface Processor extends Preparing, Omit<LoopContext, "timeLeft"> {
   readonly deadLetters: DeadLetters;
   readonly crashes: Crashes;
   readonly waits: Waits;
+  readonly ops: TableClient;
   readonly database?: SenderDatabase | undefined;
   readonly openSqlCommits?: (timeLeft: TimeLeft) => SqlCommits;
   readonly clock: Clock;
@@ -91,6 +94,7 @@ async function processTogether(
   const entries = (await checkTopicLimit(received, batch.sizeLimit)).map(toEntry);
   const groups = [...Map.groupBy(entries, (one) => messageGroupOf(one.record) ?? one).values()];
   await keepEarlierRefusals(entries, batch);
+  await findUnpublished(entries, batch);
   await confirmCommits(entries, batch);
   const copies = skipFollowUpCopies(entries);
   if (batch.crashCount > 0) await noteProgress(entries, batch);

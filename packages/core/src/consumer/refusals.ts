@@ -76,7 +76,7 @@ export async function lookUpInvalid(entries: readonly Entry[], context: Context)
   }
 }
 
-/** Decides whether an event that needs another one waits longer, or becomes a dead letter. */
+/** Decides whether an event that needs another one, or its commit, waits longer, or becomes a dead letter. */
 export async function countWaits(entries: readonly Entry[], context: Context): Promise<void> {
   const waiting = entries.flatMap((entry) => {
     const need = needOf(entry);
@@ -93,7 +93,10 @@ export async function countWaits(entries: readonly Entry[], context: Context): P
 }
 
 function needOf({ outcome, record }: Entry) {
-  if (outcome?.kind === "given-back" && outcome.why === "not_yet") {
+  if (
+    outcome?.kind === "given-back" &&
+    (outcome.why === "not_yet" || outcome.why === "commit_unknown")
+  ) {
     const { why: reason, error: detail = "", waitSeconds = 0, thrown } = outcome;
     return { reason, detail, waitSeconds, thrown };
   }

@@ -26,12 +26,16 @@ export interface EventResult {
   readonly isRefused?: boolean;
 }
 
-/** `committed` and `rolled_back` are final. */
-export type TransactionState = "committed" | "rolled_back" | "open";
+/**
+ * `committed` and `rolled_back` are final. The last two mean that the stamp's row is missing, and that
+ * this shows nothing: it was inserted into another table, or it may have been deleted.
+ */
+export type TransactionState = "committed" | "rolled_back" | "open" | "other_table" | "too_old";
 
 /** What Postgres has said about the transaction that sent an event. */
 export interface SentIn {
-  readonly stamp: string;
+  /** The same for all events of one transaction. */
+  readonly transaction: string;
   readonly state: TransactionState;
 }
 

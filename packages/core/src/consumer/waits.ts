@@ -1,9 +1,10 @@
-// How long an event has waited for another one: it threw `NotYet`, or found a row missing.
+// How long an event has waited for another one: it threw `NotYet`, or found a row missing. An event
+// whose commit cannot be checked waits in the same way.
 //
 // SQS's receive count and the message's age cannot tell. Suppose that an order and its payment wait
 // during an outage. Afterwards both have many receives, and the payment may arrive first. It would
 // become a dead letter on its first real try. So the waits are counted in the event's retry row.
-import { limits } from "../base/limits.ts";
+import { behindSeconds, limits } from "../base/limits.ts";
 import { abortBefore, isoTime, type TimeLeft } from "../base/time.ts";
 import type { EventInMessage } from "../dead-letters/send.ts";
 import { batchGet, type TableClient } from "../dynamodb/get-items.ts";
@@ -49,7 +50,8 @@ export const retryIdOf = ({ record, body, occurrence }: EventInMessage): string 
     occurrence === undefined ? undefined : { occurrence, hash: sha256Hex(body) },
   );
 
-export function createWaits(ops: TableClient, policy: RetryPolicy): Waits {
+/** @param clockAhead how far the local sandbox has moved the clock, in milliseconds */
+export function createWaits(ops: TableClient, policy: RetryPolicy, clockAhead = () => 0): Waits {
   return {
     async count(waiting, now, timeLeft) {
       const places = waiting.map((one) => ({ one, ...rowsOf(one) }));
@@ -62,13 +64,14 @@ export function createWaits(ops: TableClient, policy: RetryPolicy): Waits {
         const item = byKey.get(`${row.kind} ${row.id}`);
         return item && readOpsItem(row, item);
       };
+      const time = { now, clockAhead: clockAhead() };
       return places.map(({ one, row, oldRow }) => {
         const [stored, old] = [read(row), read(oldRow)];
         // An event that has waited for an hour with `NotYet` still gets its tries for a missing row.
-        if (stored?.wait_reason === one.reason) return addWait(stored, one, now, policy);
+        if (stored?.wait_reason === one.reason) return addWait(stored, one, time, policy);
         const since = old && isoTime(old.since ?? now);
         const earlier = { waits: old?.receives, waiting_since: since, waited_at: since };
-        return addWait(earlier, one, now, policy);
+        return addWait(earlier, one, time, policy);
       });
     },
   };
@@ -83,17 +86,49 @@ function rowsOf({ event, reason }: Waiting) {
 
 type Earlier = { readonly [Name in keyof WaitColumns]?: WaitColumns[Name] | undefined };
 
+/** In milliseconds. */
+interface Time {
+  readonly now: number;
+  readonly clockAhead: number;
+}
+
+/** Locally a pause is a second, and a slow delivery must not look like a gap. */
+const MIN_GAP_SECONDS = 60;
+
 /**
- * A wait is over after its time and three tries, also if an outage has taken the time. Quick retries
- * are not among the three: those would be used up after seven seconds.
+ * A gap is a time in which the event was not tried: the consumer was paused, or had an outage. What the
+ * event waits for could not be recorded either, and may now be far back in the queue. So the time of a
+ * gap does not count, and the tries start again.
+ *
+ * @returns `earlier` itself if there was no gap
+ */
+function withoutGap(earlier: Earlier, { now, clockAhead }: Time, pauseSeconds: number): Earlier {
+  const { waits, waiting_since, waited_at, after_gap, clock_ahead_ms } = earlier;
+  if (waiting_since === undefined || waited_at === undefined) return earlier;
+  const passed = now - Date.parse(waited_at);
+  if (passed <= Math.max(behindSeconds(pauseSeconds), MIN_GAP_SECONDS) * 1_000) return earlier;
+  // A user moves the local clock to see a wait end, so that time counts. Older versions have not stored
+  // what is needed to tell, and their time counts as it did.
+  const moved = clock_ahead_ms === undefined ? passed : Math.max(0, clockAhead - clock_ahead_ms);
+  const gap = Math.max(0, passed - moved - pauseSeconds * 1_000);
+  // An overloaded consumer has a gap before each try. If the tries always started again, the waiting
+  // events would never leave, and could be what overloads it.
+  return { waits: after_gap ? waits : 0, waiting_since: isoTime(Date.parse(waiting_since) + gap) };
+}
+
+/**
+ * A wait is over after its time and three tries. Quick retries are not among the three: those would be
+ * used up after seven seconds.
  */
 function addWait(
-  earlier: Earlier,
+  stored: Earlier,
   { reason, waitSeconds }: Waiting,
-  now: number,
+  time: Time,
   { isQuick, pauseSeconds }: RetryPolicy,
 ): Wait {
+  const { now, clockAhead: clock_ahead_ms } = time;
   const pause = pauseSeconds * 1_000;
+  const earlier = withoutGap(stored, time, pauseSeconds);
   const { waiting_since = isoTime(now), waited_at: lastAt } = earlier;
   // A pause starts at the receive, and one delivery can reach this point sooner than another.
   const isQuickRetry = isQuick && lastAt !== undefined && now - Date.parse(lastAt) < 0.75 * pause;
@@ -101,8 +136,9 @@ function addWait(
   const waited_at = isQuickRetry ? lastAt : isoTime(now);
   const triesLeft = Math.max(0, limits.missingRowMaxReceives - waits);
   const waitedSeconds = Math.max(0, now - Date.parse(waiting_since)) / 1_000;
+  const after_gap = isQuickRetry ? (stored.after_gap ?? false) : earlier !== stored;
   return {
-    columns: { wait_reason: reason, waits, waiting_since, waited_at },
+    columns: { wait_reason: reason, waits, waiting_since, waited_at, after_gap, clock_ahead_ms },
     isOver: triesLeft === 0 && waitedSeconds >= waitSeconds,
     endsAt: Math.max(
       Date.parse(waiting_since) + waitSeconds * 1_000,

@@ -100,6 +100,8 @@ export interface DeadLetterRow {
   readonly subscriber?: string | undefined;
   readonly version?: string | undefined;
   readonly receive_count: number;
+  /** It was sent with `tx`, and the consumer has seen the commit of the stamp with this key. */
+  readonly committed_stamp?: string | undefined;
 
   /** The SQS messages of the first and of the latest failure. */
   readonly source_message_id: string;

@@ -37,6 +37,8 @@ export interface DeadLetter extends EventInMessage, Refusal {
   readonly eventType: string | undefined;
   /** What `eventId()` returns for a payload that the schema has refused. */
   readonly uncheckedId?: string | undefined;
+  /** The key of its stamp, if that is known to be committed. */
+  readonly committedStamp?: string | undefined;
 }
 
 /**
@@ -75,6 +77,15 @@ export interface DeadLetters {
     events: readonly EventInMessage[],
     timeLeft: TimeLeft,
   ): Promise<readonly (EarlierRefusal | undefined)[]>;
+  /**
+   * @returns the keys of the stamps whose commits the dead letters of these redrives remember; none if
+   *   the consumer's role may not read the table
+   * @throws any other error of DynamoDB
+   */
+  findCommits(
+    redrives: readonly EventInMessage[],
+    timeLeft: TimeLeft,
+  ): Promise<ReadonlySet<string>>;
 }
 
 /** For a dead letter that needs no copy. */
@@ -155,6 +166,15 @@ export function createDeadLetters(
         });
       } catch (error) {
         if (isDenied(error)) return [];
+        throw error;
+      }
+    },
+    async findCommits(redrives, timeLeft) {
+      try {
+        const rows = await readRedriven(redrives, timeLeft);
+        return new Set([...rows.values()].flatMap((row) => row.committed_stamp ?? []));
+      } catch (error) {
+        if (isDenied(error)) return new Set();
         throw error;
       }
     },
@@ -255,6 +275,7 @@ function toFailure(deadLetter: DeadLetter, known: Known, at: number): Failure {
     eventId,
     uncheckedId,
     eventType,
+    committedStamp: deadLetter.committedStamp,
     version,
     at,
     sourceMessageId: record.messageId,

@@ -38,6 +38,7 @@ export interface Failure {
    */
   readonly uncheckedId?: string | undefined;
   readonly eventType?: string | undefined;
+  readonly committedStamp?: string | undefined;
   readonly subscriber?: string | undefined;
   readonly version?: string | undefined;
   readonly messageGroupId?: string | undefined;
@@ -47,7 +48,7 @@ export interface Failure {
 
 /**
  * A rollback is no fault, so its dead letter is discarded at once, and gets no copy that could raise
- * an alarm. It is stored because a consumer with the wrong database sees only rollbacks.
+ * an alarm. It is stored because a consumer on a copy of the server sees only rollbacks.
  */
 const needsNoAction = ({ reason }: Pick<Failure, "reason">): boolean => reason === "rolled_back";
 
@@ -155,6 +156,8 @@ function failureColumns(failure: Failure) {
     receive_count: failure.receiveCount,
     last_message_id: failure.sourceMessageId,
     failed_at: isoTime(failure.at),
+    // A later failure may not get as far as the stamp, and must not remove it.
+    ...(failure.committedStamp && { committed_stamp: failure.committedStamp }),
   };
 }
 

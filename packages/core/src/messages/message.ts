@@ -16,7 +16,7 @@ import { kindOf } from "../values/plain-data.ts";
 import { GZIP_BASE64, plainBody, producersAttributes, type QueueAttribute } from "./attributes.ts";
 import { CAUSED_BY_ATTRIBUTE } from "./caused-by.ts";
 import { type Decode, decodeBody } from "./decode.ts";
-import { readStamp } from "./stamp.ts";
+import { readStamp, type Stamp } from "./stamp.ts";
 
 /** The fields that Todoke uses of an SQS message, as Lambda delivers it. */
 export interface QueueRecord {
@@ -132,7 +132,7 @@ const EVENT_TYPE_ATTRIBUTE = "event_type";
 export function unwrap(
   record: QueueRecord,
   readers: Readers = {},
-): Unwrapped & { readonly stamp?: string } {
+): Unwrapped & { readonly stamp?: Stamp } {
   const body = plainBody(record);
   if (body === undefined) {
     return refuse(

@@ -1,9 +1,10 @@
 import { queueRecord } from "@todoke/testing/queue-record";
 import { expect, test } from "vitest";
 import { unwrap } from "./message.ts";
-import { withStamp } from "./stamp.ts";
+import { readStamp, withStamp } from "./stamp.ts";
 
-const stamp = "0b9e0a52-6f5e-4c58-9d0e-3f1c2a7b8c9d";
+const key = "0b9e0a52-6f5e-4c58-9d0e-3f1c2a7b8c9d";
+const stamp = { key, origin: { table: "a1", transaction: "7", at: "2026-05-20T17:23:00.000Z" } };
 const body = '{"id":"E-1","type":"paid","data":{"id":9007199254740993,"rate":1.0000076293945313}}';
 const stamped = withStamp(body, stamp);
 
@@ -19,10 +20,17 @@ test.each([stamped, stamped.replaceAll(",", ",\n  ")])(
 );
 
 test.each([
-  ["that is no UUID", withStamp(body, "'; drop table orders; --")],
+  ["that is no UUID", withStamp(body, { key: "'; drop table orders; --" })],
   ["in an array", `[${stamped}]`],
   ["in another stamp", withStamp(stamped, stamp)],
 ])("a stamp %s gives no event, because nothing would check it", (_, text) => {
   const unwrapped = unwrap(queueRecord(text));
   expect(unwrapped.kind === "events" ? unwrapped.events : []).toEqual([]);
+});
+
+test("a stamp of version 0.4 has no origin, and a damaged origin is not taken for none", () => {
+  const read = (more: string) =>
+    readStamp(`{"Records":[],"todoke_tx":"${key}",${more}"event":{}}`)?.stamp.origin;
+  expect(read("")).toBeUndefined();
+  expect(read('"todoke_origin":null,')).toEqual({ table: "", transaction: "", at: "" });
 });

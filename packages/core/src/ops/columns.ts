@@ -43,12 +43,17 @@ export interface RetryColumns extends Partial<WaitColumns> {
 
 /** How long an event has waited for another one. Only the consumer counts it: see consumer/waits.ts. */
 export interface WaitColumns {
-  readonly wait_reason: "row_missing" | "not_yet";
+  readonly wait_reason: "row_missing" | "not_yet" | "commit_unknown";
   /** The tries that count. */
   readonly waits: number;
-  /** The first of them, and the last. */
+  /** The first try. Each gap between two tries moves it later. */
   readonly waiting_since: string;
+  /** The last try that counts. */
   readonly waited_at: string;
+  /** That try came after a gap. */
+  readonly after_gap: boolean;
+  /** How far the local sandbox had moved the clock by then. Rows of version 0.4 lack it. */
+  readonly clock_ahead_ms: number;
 }
 
 export interface Signal {
@@ -262,10 +267,10 @@ export interface JobResultColumns extends AuditColumns {
 /** How the transactions that called `send` with `tx` have ended. Times are ISO 8601. */
 export interface RollbackColumns {
   readonly committed_at?: string;
-  /** Of the first few rollbacks after that commit. A set, because one call can send many events. */
+  /** The first few transactions that rolled back after that commit. A set, because one can send many events. */
   readonly stamps?: ReadonlySet<string>;
   readonly since?: string;
-  /** A commit has followed many rollbacks. The sweeper redrives the events that were dropped in this time. */
+  /** A commit has followed many rollbacks. The sweeper restores the events that were dropped in this time. */
   readonly recheck_from?: string;
   readonly recheck_to?: string;
 }

@@ -9,7 +9,7 @@ import type { RetryColumns, WaitColumns } from "../ops/columns.ts";
 import type { OpsRow } from "../ops/kinds.ts";
 import { type Pausing, shortenPauses } from "./pauses.ts";
 import { laterPausesSeconds, type RetryPolicy } from "./policy.ts";
-import { isWait, type RetryRows, type RetryUpdate } from "./rows.ts";
+import type { RetryRows, RetryUpdate } from "./rows.ts";
 
 /** An event that this delivery has not finished. */
 export interface RetryingEvent extends Pick<RetryColumns, "reason" | "dependency" | "error"> {
@@ -69,7 +69,7 @@ function toUpdate(
   const attempts = receiveCount(record) || 1;
   const sentAt = Number(record.attributes.SentTimestamp);
   const movedAt = nextAt + laterPausesSeconds(attempts, policy) * 1_000;
-  const endsSooner = wait !== undefined && isWait(reason) && wait.endsAt < movedAt;
+  const endsSooner = wait?.columns.wait_reason === reason && wait.endsAt < movedAt;
   // The next attempt can start late, and can take the function's timeout: a sixth of the pause.
   const graceSeconds = 60 + policy.pauseSeconds / 2;
   const columns = {

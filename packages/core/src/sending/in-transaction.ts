@@ -1,12 +1,13 @@
 // The producer's half of "sent with the commit". consumer/commits.ts is the other half.
 import { limits } from "../base/limits.ts";
 import { messageBytes } from "../messages/attributes.ts";
-import { withStamp } from "../messages/stamp.ts";
+import { type Stamp, type StampOrigin, withStamp } from "../messages/stamp.ts";
 import { type OutgoingEvent, SendRefused } from "./outgoing-event.ts";
 
 /** The app's open transaction. */
 export interface SenderTransaction {
-  insertStamp(stamp: string, eventType: string): Promise<void>;
+  /** @throws if the transaction has ended. The row must never commit on its own. */
+  insertStamp(key: string, eventType: string): Promise<StampOrigin>;
   /** After this, the transaction can only roll back. It never throws. */
   abort(cause: unknown): Promise<void>;
 }
@@ -16,21 +17,21 @@ export interface SenderTransaction {
  * its events in SQS. In the other order, the consumer could find no row and no lock, and would
  * drop an event that is about to commit.
  *
- * @param stamp random. With the event's id as the key, the commit of a second attempt would also
+ * @param key random. With the event's id as the key, the commit of a second attempt would also
  *   confirm the content of the first, which was rolled back.
  * @throws what its arguments throw
  */
 export async function sendInTransaction(
   tx: SenderTransaction,
-  stamp: string,
+  key: string,
   toEvents: () => readonly OutgoingEvent[],
   send: (events: readonly OutgoingEvent[]) => Promise<void>,
 ): Promise<void> {
   try {
-    const events = toEvents().map((event, index) => stamped(event, stamp, index));
+    const events = toEvents();
     if (events[0] === undefined) return;
-    await tx.insertStamp(stamp, events[0].eventType);
-    await send(events);
+    const origin = await tx.insertStamp(key, events[0].eventType);
+    await send(events.map((event, index) => stamped(event, { key, origin }, index)));
   } catch (error) {
     // An app that catches the error must not commit its rows without the events.
     await tx.abort(error);
@@ -38,7 +39,7 @@ export async function sendInTransaction(
   }
 }
 
-function stamped(event: OutgoingEvent, stamp: string, index: number): OutgoingEvent {
+function stamped(event: OutgoingEvent, stamp: Stamp, index: number): OutgoingEvent {
   const message = { ...event, body: withStamp(event.body, stamp) };
   const bytes = messageBytes(message);
   if (bytes <= limits.queueMessageBytes) return message;

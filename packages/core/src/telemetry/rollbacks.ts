@@ -1,6 +1,6 @@
-// A consumer that is connected to another database than the producer finds no commit, and drops every
-// event that was sent with `tx`. One event cannot show that. So a row in Ops counts the rollbacks since
-// the last commit.
+// A physical copy of a server, such as a branch, looks like the original. A consumer that is connected to
+// one finds no commit, and drops every event that was sent with `tx`. One event cannot show that. So a row
+// in Ops counts the rollbacks since the last commit.
 import { ConditionalCheckFailedException, UpdateItemCommand } from "@aws-sdk/client-dynamodb";
 import { isoTime, type TimeLeft } from "../base/time.ts";
 import { toItem } from "../dynamodb/attribute-value.ts";
@@ -9,7 +9,7 @@ import { flags } from "../ops/kinds.ts";
 import { type OpsTable, opsKey, opsTableOf } from "../ops/store.ts";
 import type { SignalTable } from "./signals.ts";
 
-/** So many calls of `send` in a row. An app can roll back a few times before it commits. */
+/** So many transactions in a row. An app can roll back a few times before it commits. */
 const MANY = 5;
 /** An instance saves at most one commit in this time. */
 const REPEAT_MILLISECONDS = 10_000;
@@ -23,7 +23,7 @@ const HAS_FEW = "(attribute_not_exists(stamps) OR size(stamps) < :many)";
 export const allRolledBackSince = (row: RollbackColumns | undefined): string | undefined =>
   (row?.stamps?.size ?? 0) >= MANY ? row?.since : undefined;
 
-/** The stamps of one batch. */
+/** The transactions of one batch. */
 export interface Ended {
   readonly committed: readonly string[];
   readonly rolledBack: readonly string[];
@@ -49,17 +49,17 @@ export function createRollbackCounter({ dynamodb, tableName, clock }: SignalTabl
 
 /** Shortly after a saved commit, a rollback does not count: a later commit may not be saved. */
 async function saveRollbacks(
-  stamps: readonly string[],
+  transactions: readonly string[],
   now: number,
   table: OpsTable,
 ): Promise<void> {
-  if (stamps.length === 0) return;
+  if (transactions.length === 0) return;
   await update(table, {
     change:
       "ADD stamps :stamps SET since = if_not_exists(since, :now), committed_at = if_not_exists(committed_at, :never)",
     condition: `(attribute_not_exists(committed_at) OR committed_at < :earlier) AND ${HAS_FEW}`,
     values: {
-      ":stamps": new Set(stamps.slice(0, MANY)),
+      ":stamps": new Set(transactions.slice(0, MANY)),
       ":many": MANY,
       ":now": isoTime(now),
       ":never": isoTime(0),

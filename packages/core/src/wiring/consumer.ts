@@ -23,6 +23,8 @@ export interface ConsumerHost
   readonly sqs: LazySqs;
   /** @default no quick retries */
   readonly retryPolicy?: RetryPolicy | undefined;
+  /** How far the local sandbox has moved `clock`, in milliseconds. @default 0 */
+  readonly clockAhead?: () => number;
   /** URLs. */
   readonly queues: { readonly deadLetters: string };
 }
@@ -44,11 +46,12 @@ export function wireConsumer(
   const consumer: Consumer = {
     ...host,
     recorder,
+    ops,
     recheckDatabases: recorder.recheckDatabases,
     deleteOldNotifications: recorder.deleteOldNotifications,
     deadLetters: createDeadLetters(sqs, queues.deadLetters, host),
     crashes: decorate("crashes", createCrashes(ops, clock)),
-    waits: createWaits(ops, retryPolicy),
+    waits: createWaits(ops, retryPolicy, host.clockAhead),
     openSqlCommits: (timeLeft) => createSqlCommits(ops, clock, timeLeft),
     async process(received, timeLeft) {
       const receivedAt = clock();

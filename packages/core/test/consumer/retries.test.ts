@@ -68,7 +68,13 @@ async function changeVisibility(command: { input: { Entries: Record<string, unkn
   };
 }
 
-function startConsumer({ isQuick = true, change = changeVisibility, random = 0.5 } = {}) {
+function startConsumer({
+  isQuick = true,
+  change = changeVisibility,
+  random = 0.5,
+  events = [asked],
+  clockAhead = (): number => 0,
+} = {}) {
   const send = (command: never, options: never) =>
     Object(command).constructor.name.startsWith("ChangeMessage")
       ? change(command)
@@ -76,7 +82,8 @@ function startConsumer({ isQuick = true, change = changeVisibility, random = 0.5
   const consumer = wireConsumer({
     ...world.host,
     sqs: Object.create(world.host.sqs, { send: { value: send } }),
-    registry: createRegistry([asked]),
+    registry: createRegistry(events),
+    clockAhead,
     clock: () => world.time.now,
     random: () => random,
     retryPolicy: { isQuick, pauseSeconds: 200, maxAttempts: 1_000 },
@@ -321,10 +328,10 @@ describe("no wait ends sooner because of quick retries", () => {
     expect(await follow(deliver)).toEqual({ seconds: [0, 200, 400], outcome: "row_missing" });
   });
 
-  test("after an outage, an event that had only quick tries before it gets two more", async () => {
+  test("after an outage, an event gets its three tries again", async () => {
     const plan = (seconds: number) =>
       plans.set("a", seconds > 30 && seconds < 1_000 ? fail : () => NEEDS_ROW);
-    expect((await follow(startConsumer(), plan)).seconds.slice(-3)).toEqual([867, 1_067, 1_267]);
+    expect((await follow(startConsumer(), plan)).seconds.slice(-3)).toEqual([1_067, 1_267, 1_467]);
   });
 
   test("after a long NotYet, a missing row still gets its three tries", async () => {
@@ -340,7 +347,7 @@ describe("no wait ends sooner because of quick retries", () => {
       since: now - 3_590_000,
     });
     plans.set("a", wait());
-    expect(await follow()).toEqual({ seconds: [0, 2, 7, 22], outcome: "not_yet" });
+    expect(await follow()).toEqual({ seconds: [0, 2, 7, 22, 67, 267, 467], outcome: "not_yet" });
   });
 
   test("if its row cannot be read, the event waits, and the count does not start again", async () => {
@@ -352,6 +359,82 @@ describe("no wait ends sooner because of quick retries", () => {
     world.faults.add({ operation: "BatchGetItem", match, fault: { kind: "refuse" } });
     expect(await deliver(message("a", { receiveCount: 2 }))).toEqual(["not_yet"]);
     expect(await retryRows()).toMatchObject([{ attempts: 2, waits: 1, waiting_since: at(0) }]);
+  });
+});
+
+describe("a pause or an outage does not end a wait", () => {
+  /** Tries an event that waits an hour, at these seconds and then every 200. @returns when it ends */
+  async function endOf(tries: number[], deliver = startConsumer({ isQuick: false })) {
+    plans.set("a", wait());
+    for (let seconds = 0, count = 1; count < 60; count++) {
+      seconds = tries.shift() ?? seconds + 200;
+      world.time.now = now + seconds * 1_000;
+      await deliver(message("a", { receiveCount: count }));
+      if ((await deadLetters()).length > 0) return seconds;
+    }
+    return undefined;
+  }
+
+  test("the time in which it was not tried does not count", async () => {
+    // It has waited 400 seconds, and one pause of the gap counts.
+    expect(await endOf([0, 200, 400, 10_000])).toBe(13_000);
+  });
+
+  test("it gets three more tries if the gap comes just before its end", async () => {
+    const tries = Array.from({ length: 18 }, (_, index) => index * 200);
+    expect(await endOf([...tries, 10_000])).toBe(10_400);
+  });
+
+  test("it still ends if each try comes late", async () => {
+    const tries = Array.from({ length: 40 }, (_, index) => index * 1_000);
+    expect(await endOf(tries)).toBe(18_000);
+  });
+
+  test("the moved clock of the local sandbox counts, and leaves three tries", async () => {
+    const clockAhead = () => (world.time.now - now < 10_000_000 ? 0 : 9_600_000);
+    const deliver = startConsumer({ isQuick: false, clockAhead });
+    expect(await endOf([0, 200, 400, 10_000], deliver)).toBe(10_400);
+  });
+});
+
+describe("on FIFO, a deploy that no longer knows a recorded event keeps its place", () => {
+  const typeOf = (type: string) =>
+    defineEvent({
+      type,
+      schema: z.object({ id: z.string() }),
+      eventId: ({ id }) => id,
+      notify: ({ id }) => ({ body: { id } }),
+    });
+  const [added, old] = [typeOf("added"), typeOf("old")];
+  const body = (type: string, id: string) => ({ type, data: { id } });
+  const inGroup = (id: string, content: object, receiveCount: number) =>
+    message(id, { groupId: "g", receiveCount }, content);
+  async function recordWithoutSns(...records: QueueRecord[]) {
+    world.faults.add({ operation: "PublishBatch", fault: { kind: "refuse" } });
+    await startConsumer({ events: Object([added, old]) })(...records);
+    world.faults.clear();
+  }
+  const afterDeploy = (...records: QueueRecord[]) =>
+    startConsumer({ events: Object([old]) })(...records);
+
+  test("its notification is published before the later one, and it is no dead letter", async () => {
+    const batch = (count: number) => [
+      inGroup("1", body("added", "first"), count),
+      inGroup("2", body("old", "second"), count),
+    ];
+    await recordWithoutSns(...batch(1));
+    expect(await afterDeploy(...batch(2))).toEqual(["published-only", "published-only"]);
+    expect((await world.bodies()).map(({ id }) => id)).toEqual(["first", "second"]);
+    expect(await deadLetters()).toEqual([]);
+  });
+
+  test("an event whose id another message has recorded is still a dead letter", async () => {
+    await recordWithoutSns(inGroup("1", body("old", "same"), 1));
+    await world.rows.clear("Ops");
+    world.faults.add({ operation: "TransactWriteItems", fault: { kind: "refuse" } });
+    await recordWithoutSns(inGroup("2", body("added", "same"), 1));
+    expect(await retryRows()).toMatchObject([{ message_id: "m-2", event_id: "same" }]);
+    expect(await afterDeploy(inGroup("2", body("added", "same"), 2))).toEqual(["unknown_type"]);
   });
 });
 

@@ -30,6 +30,7 @@ export const causePlaces: Readonly<Record<Cause["code"], string>> = {
   all_ignored: "/",
   all_rolled_back: "/dead-letters?status=discarded&reason=rolled_back",
   no_database: "/retrying",
+  commit_unknown: "/retrying",
   awaiting_retry: "/retrying",
   not_announcing: "/events?state=pending",
   subscriber_missing: "/",
@@ -211,6 +212,13 @@ function describe(cause: Cause, overview: Overview, format: Format): Wording | W
         effect: queued,
         advice: cards.advice.noDatabase,
         ...toRetrying({ reason: "no_database" }),
+      };
+    case "commit_unknown":
+      return {
+        title: cards.commitUnknown,
+        effect: queued,
+        advice: cards.advice.commitUnknown,
+        ...toRetrying({ reason: "commit_unknown" }),
       };
     case "all_rolled_back":
       return {

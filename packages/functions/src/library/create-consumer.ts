@@ -34,13 +34,13 @@ import { logWarnings } from "./log.ts";
 import { reachAsConsumer } from "./reach-component.ts";
 import {
   countBatch,
+  endedOf,
   progressOf,
   reportBatch,
   snsErrorOf,
-  stampsOf,
   typedEventsOf,
 } from "./report.ts";
-import { component, retryPolicy, tableKeys } from "./settings.ts";
+import { clockAhead, component, retryPolicy, tableKeys } from "./settings.ts";
 import { links, publishing } from "./wiring.ts";
 
 export interface ConsumerOptions extends RegistryOptions {
@@ -51,8 +51,8 @@ export interface ConsumerOptions extends RegistryOptions {
    * `database(db)`: the Postgres in whose transactions producers call `send` with `tx`. It must be the
    * primary, and the consumer needs `SELECT` and `INSERT` on `todoke_receipts`.
    *
-   * With another database, every such event is dropped as rolled back. So after a change, send one
-   * event and check that it is recorded.
+   * With another database or schema, such events wait and alert, and then become dead letters. But on a
+   * physical copy of the server, such as a branch, they are dropped as rolled back.
    */
   readonly database?: SenderDatabase | undefined;
 }
@@ -94,6 +94,7 @@ export function createConsumer({
     // The consumer needs SQS only for dead letters and retries, so a cold start does not load its client.
     sqs: async () => (await import("./sqs.ts")).sqs,
     retryPolicy,
+    clockAhead,
     queues: { deadLetters: links.DeadLetterQueue.url },
     registry: createRegistry(events, options),
     database,
@@ -155,7 +156,7 @@ export function createConsumer({
       addCounts(counts, batch, timeLeft),
       isUnusual && reportProgress(flags.consumerProgress, progress, timeLeft),
       snsError !== undefined && saveSnsError(snsError, timeLeft),
-      countRollbacks(stampsOf(result), timeLeft),
+      countRollbacks(endedOf(result), timeLeft),
       counts.no_notification && flagNoNotification(timeLeft),
       reportErrors(result.events.flatMap(appErrorOf), onError, timeLeft, consumer.warn),
     ]);

@@ -100,10 +100,10 @@ export function snsErrorOf({ events }: BatchResult): string | undefined {
   return undefined;
 }
 
-/** The stamps of the batch whose transactions have ended. */
-export function stampsOf({ events }: BatchResult): Ended {
+/** The producers' transactions that have ended. */
+export function endedOf({ events }: BatchResult): Ended {
   const withState = (state: TransactionState) =>
-    events.flatMap(({ sentIn }) => (sentIn?.state === state ? sentIn.stamp : []));
+    events.flatMap(({ sentIn }) => (sentIn?.state === state ? sentIn.transaction : []));
   return { committed: withState("committed"), rolledBack: [...new Set(withState("rolled_back"))] };
 }
 

@@ -26,5 +26,8 @@ export const subscriberOpsTable: string | undefined = JSON.parse(
 /** Stands for the `types` of `subscribe()`. See `typesVariableOf`. */
 export const typesVariable = process.env.TODOKE_TYPES;
 
+/** How far the local sandbox has moved the clock, in milliseconds. It can change with each invocation. */
+export const clockAhead = (): number => Number(process.env.TODOKE_CLOCK_AHEAD_MS) || 0;
+
 /** How SQS retries the messages of this function. A subscriber that `subscribe()` has not made has none. */
 export const retryPolicy = parseRetryPolicy(process.env.TODOKE_RETRIES);

@@ -1,5 +1,6 @@
 import type { Clock } from "@todoke/core/base/time";
 import type { TransactionState } from "@todoke/core/consumer/result";
+import type { StampOrigin } from "@todoke/core/messages/stamp";
 import type { Database } from "@todoke/postgres/database";
 import {
   connectionFailure,
@@ -184,6 +185,9 @@ export const simulatedDatabase = (call: CallPostgres, clock: Clock): Database =>
 /** A producer's calls take less time. If it dies, the server ends its transaction after this time. */
 export const PRODUCER_SECONDS = 60;
 
+/** The lab has one table, and deletes no stamp. */
+export const ORIGIN: StampOrigin = { table: "lab", transaction: "", at: "" };
+
 /** The statements of `send` with `tx`, and of the consumer's check. */
 export const simulatedAppDatabase = (call: CallPostgres, clock: Clock): AppDatabase => ({
   begin() {
@@ -197,12 +201,16 @@ export const simulatedAppDatabase = (call: CallPostgres, clock: Clock): AppDatab
       hasFailed = sql.verb === "rollback";
     }
     return {
-      insertStamp: (stamp) => send({ verb: "insert stamp", stamps: [stamp] }),
+      async insertStamp(key) {
+        await send({ verb: "insert stamp", stamps: [key] });
+        return ORIGIN;
+      },
       abort: () => send({ verb: "rollback" }).catch(() => undefined),
       end: (verb) => send({ verb }).catch(() => undefined),
     };
   },
-  async readStates(stamps, milliseconds) {
+  async readStates(given, milliseconds) {
+    const stamps = given.map(({ key }) => key);
     const transaction = newTransaction(clock() + milliseconds);
     // Each caller names what `Postgres.execute` answers to its statement.
     const send = <Answer>(sql: Sql) =>

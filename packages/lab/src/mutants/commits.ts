@@ -1,5 +1,6 @@
 import type { TransactionState } from "@todoke/core/consumer/result";
 import { stampOf } from "../domain.ts";
+import { ORIGIN } from "../explore/postgres.ts";
 import type { Decorators } from "../wiring.ts";
 import { type Bug, bug } from "./bug.ts";
 
@@ -21,7 +22,7 @@ const takeOpenFor = (wrong: TransactionState): Decorators => ({
 export const commitBugs: readonly Bug[] = [
   bug("does not check the producer's commit", GUARANTEE, "rolled back", {
     database: () => ({
-      readStates: async (stamps) => new Map(stamps.map((stamp) => [stamp, "committed"])),
+      readStates: async (stamps) => new Map(stamps.map(({ key }) => [key, "committed"])),
     }),
   }),
   bug("takes a missing stamp for a rollback", GUARANTEE, "committed", takeOpenFor("rolled_back")),
@@ -43,15 +44,10 @@ export const commitBugs: readonly Bug[] = [
   bug("sends before it inserts the stamp", GUARANTEE, "committed", {
     producer: (real) => ({
       send: (tx, stamp, toEvents, send) =>
-        real.send(
-          { ...tx, insertStamp: async () => undefined },
-          stamp,
-          toEvents,
-          async (events) => {
-            await send(events);
-            await tx.insertStamp(stamp, "");
-          },
-        ),
+        real.send({ ...tx, insertStamp: async () => ORIGIN }, stamp, toEvents, async (events) => {
+          await send(events);
+          await tx.insertStamp(stamp, "");
+        }),
     }),
   }),
   bug("does not abort the transaction after a failed send", GUARANTEE, "transaction without SQS", {

@@ -92,6 +92,8 @@ function refusesCallbacks() {
 /** `deadline`: when the parent will kill this process, by the machine's clock. */
 async function invoke({ requestId, event, traceHeader, deadline, aheadMilliseconds: ahead }) {
   aheadMilliseconds = ahead;
+  // The consumer tells a moved clock from a pause, which does not count as time of a wait.
+  process.env.TODOKE_CLOCK_AHEAD_MS = String(ahead);
   if (traceHeader === undefined) delete process.env._X_AMZN_TRACE_ID;
   else process.env._X_AMZN_TRACE_ID = traceHeader;
   const before = process.cpuUsage();

@@ -2,7 +2,7 @@
 import { randomUUID } from "node:crypto";
 import { TransactionCanceledException, type TransactWriteItem } from "@aws-sdk/client-dynamodb";
 import type { BatchResult } from "@todoke/core/consumer/result";
-import { withStamp } from "@todoke/core/messages/stamp";
+import { type Stamp, withStamp } from "@todoke/core/messages/stamp";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
 import { wirePublishing } from "@todoke/core/wiring/publishing";
 import { now } from "@todoke/testing/domain";
@@ -10,7 +10,7 @@ import { queueRecord } from "@todoke/testing/queue-record";
 import type pg from "pg";
 import { expect } from "vitest";
 import { database } from "../../src/pg.ts";
-import { insertStamp } from "../../src/receipts.ts";
+import { senderTransaction } from "../../src/sender.ts";
 import type { SqlWorld } from "../world.ts";
 import type { Event, State } from "./model.ts";
 import { purses } from "./purses.ts";
@@ -20,8 +20,8 @@ export interface Message {
   readonly events: readonly Event[];
   /** Set on FIFO. */
   readonly group?: string;
-  /** Set if it was sent with `tx`: how that transaction has ended. */
-  readonly sentIn?: "commit" | "rollback" | undefined;
+  /** Set if it was sent with `tx`: how that transaction has ended, or that it committed in another table. */
+  readonly sentIn?: "commit" | "rollback" | "other table" | undefined;
 }
 
 /** What goes wrong in one delivery. */
@@ -45,28 +45,58 @@ export type Observed = Omit<State, "receipts">;
 // A refused event can be loaded five times. Its dead letter takes six calls.
 const LOADS_PER_EVENT = 5;
 const CALLS_PER_EVENT = 20;
+/** So a wait of an hour ends with its third try. */
+const PAUSE_SECONDS = 1_800;
 
 export async function deliverAll(world: SqlWorld, pool: pg.Pool, run: Run): Promise<Observed> {
   await clear(world);
+  const stamps: (Stamp | undefined)[] = [];
+  for (const { sentIn } of run.messages) stamps.push(sentIn && (await stampOf(sentIn, pool)));
   let queue = run.messages.map((message, index) => ({
     ...message,
     id: `m${index}`,
-    stamp: randomUUID(),
+    stamp: stamps[index],
     receives: 0,
   }));
-  for (const { sentIn, stamp } of queue)
-    if (sentIn === "commit") await world.postgres.query(insertStamp(stamp, ""));
+  let time = now;
+  const hidden = new Set<string>();
   for (let delivery = 0; queue.length > 0; delivery++) {
     expect(delivery, "deliveries").toBeLessThan(60);
     const batch = queue
       .slice(0, run.batchSize)
       .map((one) => ({ ...one, receives: one.receives + 1 }));
-    const failedIds = await deliver(world, pool, batch, delivery, run.faults[delivery] ?? {});
+    // A pause passes before a message returns. The milliseconds tell the deliveries apart.
+    if (batch.some(({ id }) => hidden.has(id))) {
+      time += PAUSE_SECONDS * 1_000;
+      hidden.clear();
+    }
+    for (const { id } of batch) hidden.add(id);
+    const failedIds = await deliver(
+      world,
+      pool,
+      batch,
+      time + delivery,
+      run.faults[delivery] ?? {},
+    );
     const failed = batch.filter(({ id }) => failedIds.includes(id));
     const rest = queue.slice(batch.length);
     queue = batch[0]?.group ? [...failed, ...rest] : [...rest, ...failed];
   }
   return observe(world);
+}
+
+async function stampOf(sentIn: Message["sentIn"], pool: pg.Pool): Promise<Stamp> {
+  const key = randomUUID();
+  const client = await pool.connect();
+  await client.query("begin");
+  if (sentIn === "other table")
+    await client.query(
+      "create temporary table todoke_receipts (like todoke_receipts including all) on commit drop",
+    );
+  const origin = await senderTransaction(client).insertStamp(key, "");
+  await client.query(sentIn === "rollback" ? "rollback" : "commit");
+  client.release();
+  return { key, origin };
 }
 
 /** @returns the ids of the messages that stay in the queue */
@@ -75,10 +105,10 @@ async function deliver(
   pool: pg.Pool,
   batch: readonly (Message & {
     readonly id: string;
-    readonly stamp: string;
+    readonly stamp: Stamp | undefined;
     readonly receives: number;
   })[],
-  delivery: number,
+  time: number,
   faults: Faults,
 ): Promise<readonly string[]> {
   const used = { loads: 0, calls: 0, sleep: 0 };
@@ -118,14 +148,14 @@ async function deliver(
       sqs: withFaults(aws.host.sqs),
       registry: purses(pool, onLoad),
       database: database(pool),
-      retryPolicy: { isQuick: true, pauseSeconds: 200, maxAttempts: 1_000 },
-      clock: () => now + delivery * 200_000,
+      retryPolicy: { isQuick: true, pauseSeconds: PAUSE_SECONDS, maxAttempts: 1_000 },
+      clock: () => time,
       async sleep(milliseconds: number) {
         used.sleep += milliseconds;
       },
     }),
   );
-  const records = batch.map(({ events, id, receives, group, sentIn, stamp }) => {
+  const records = batch.map(({ events, id, receives, group, stamp }) => {
     const bodies = events.map(({ type, ...data }) => ({ type, data }));
     // Each copy and each delivery has another trace and another cause. Neither may change a result.
     const attributes = {
@@ -139,7 +169,7 @@ async function deliver(
       ...(group && { groupId: group }),
     };
     const body = JSON.stringify(bodies.length === 1 ? bodies[0] : bodies);
-    return queueRecord(sentIn ? withStamp(body, stamp) : body, options);
+    return queueRecord(stamp ? withStamp(body, stamp) : body, options);
   });
 
   // The pool keeps its open connection, so the outage begins when that breaks.
@@ -156,7 +186,7 @@ async function deliver(
   expect(used.loads, "loads").toBeLessThanOrEqual(LOADS_PER_EVENT * eventCount);
   expect(used.calls, "calls").toBeLessThanOrEqual(CALLS_PER_EVENT * eventCount);
   const hasFaults = Object.keys(faults.calls ?? {}).length > 0 || faults.down?.length;
-  if (!hasFaults) await checkRetryRows(aws, batch, result, delivery);
+  if (!hasFaults) await checkRetryRows(aws, batch, result, time);
   return hasCrashed ? batch.map(({ id }) => id) : result.failedMessageIds;
 }
 
@@ -165,11 +195,11 @@ async function checkRetryRows(
   { rows }: SqlWorld["aws"],
   batch: readonly (Message & { readonly id: string })[],
   { events, failedMessageIds }: BatchResult,
-  delivery: number,
+  time: number,
 ): Promise<void> {
   const all = (await rows.all("Ops")).filter(({ kind }) => /^retry/.test(`${kind}`));
   const written = all
-    .filter(({ last_at }) => Date.parse(`${last_at}`) === now + delivery * 200_000)
+    .filter(({ last_at }) => Date.parse(`${last_at}`) === time)
     .filter(({ reason }) => reason !== "behind_a_failure")
     .map(({ message_id, event_id, reason }) => `${message_id} ${event_id} ${reason}`);
   const retrying = events.flatMap(({ messageId, eventId, outcome }) =>

@@ -58,6 +58,7 @@ const SENT_IN = [
   "commit",
   "commit",
   "rollback",
+  "other table",
 ] as const;
 
 /** Joins some events with the one before them into an array, and sends some messages with `tx`. */
@@ -103,7 +104,7 @@ const idByDatabase = (type: string, digit: string) => (type.startsWith("sql") ? 
 
 async function forAll(all: fc.Arbitrary<Run>, check: (run: Run, observed: Observed) => void) {
   const property = fc.asyncProperty(all, async (run) => {
-    check(run, await deliverAll(world, pool, run));
+    check(run, withoutUnknownCommits(run, await deliverAll(world, pool, run)));
   });
   await fc.assert(property, {
     seed: Number(process.env.TODOKE_TEST_SEED ?? 1),
@@ -116,9 +117,21 @@ async function forAll(all: fc.Arbitrary<Run>, check: (run: Run, observed: Observ
 
 // Comparing
 
+/** Each event whose commit is in another table must be an open dead letter, and nothing else. */
+function withoutUnknownCommits({ messages }: Run, observed: Observed): Observed {
+  const isUnknown = (deadLetter: string) => deadLetter.endsWith(" commit_unknown");
+  const sent = messages.flatMap(({ events, sentIn }) => (sentIn === "other table" ? events : []));
+  expect(observed.deadLetters.filter(isUnknown).sort()).toEqual(
+    sent.map(({ id }) => `${id} commit_unknown`).sort(),
+  );
+  return { ...observed, deadLetters: observed.deadLetters.filter((one) => !isUnknown(one)) };
+}
+
 /** The events of a rollback must have no effect at all. */
 const eventsOf = ({ messages }: Run) =>
-  messages.flatMap(({ events, sentIn }) => (sentIn === "rollback" ? [] : events));
+  messages.flatMap(({ events, sentIn }) =>
+    sentIn === undefined || sentIn === "commit" ? events : [],
+  );
 
 const inOrder = ({ rows, notifications, deadLetters }: Observed): Observed => ({
   rows,

@@ -49,6 +49,7 @@ const places: Readonly<Record<Cause["code"], readonly [Place, Mark["kind"]?]>> =
   not_yet: ["consumer"],
   all_ignored: ["consumer", "ignoring"],
   no_database: ["consumer", "errors"],
+  commit_unknown: ["consumer", "errors"],
   all_rolled_back: ["consumer", "dropping"],
   dead_letters: ["consumer", "deadLetters"],
   not_announcing: ["topic", "errors"],

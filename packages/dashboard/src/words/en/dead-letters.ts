@@ -105,9 +105,16 @@ const reasons: Reasons = {
   rolled_back: {
     title: "Rolled back by the producer",
     means:
-      "It was sent with `tx`, and the consumer's database has no commit of that transaction. Todoke has discarded it.",
+      "It was sent with `tx`, and the consumer's database has no commit of that transaction. Todoke has discarded it. It is open only if it was restored.",
     action:
-      "Nothing, if the producer has rolled back. If the consumer's `database` was the wrong one, fix it, then restore and redrive. A redrive checks the commit again.",
+      "Nothing, if the producer has rolled back. If the consumer's `database` was the wrong one, fix it, then restore and redrive. A redrive checks the commit again, and discards a real rollback.",
+  },
+  commit_unknown: {
+    title: "Commit cannot be checked",
+    means:
+      "It was sent with `tx`, and may be committed. Its producer has another table `todoke_receipts` than the consumer, or it is so old that its row there may have been deleted.",
+    action:
+      "Fix the consumer's `database`, or copy the producer's rows of `todoke_receipts` to the consumer's table. Then redrive. Or check your own rows: for a commit, correct the body to the value of its field `event`, and for a rollback, discard it.",
   },
   write_refused: {
     title: "Write refused",

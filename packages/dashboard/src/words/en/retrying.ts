@@ -6,6 +6,7 @@ const reasons: Readonly<Record<RetryReason, string>> = {
   row_missing: "Waits for a missing row",
   not_committed: "Waits for the producer's commit",
   no_database: "The consumer lacks the option database",
+  commit_unknown: "The producer has another database or schema",
   behind_a_failure: "Waits behind an earlier event",
   claimed: "Another process is handling a copy",
   load_failed: "load() failed",

@@ -126,8 +126,10 @@ export const words = {
           "They were sent with tx, and that transaction is still open. They are handled after its commit. If it does not end, look for it in `pg_stat_activity`.",
         noDatabase:
           "`createConsumer` lacks the option `database`. Add it and deploy. The events are kept, and are then handled.",
+        commitUnknown:
+          "They were sent with tx, and their commits are in another table `todoke_receipts` than the consumer reads. Give both the same server, database and schema. After an hour, the events become dead letters.",
         rolledBack:
-          "The consumer's `database` may not be the one that the producer writes to. If so, fix it within 30 days. After the next commit, the sweeper checks the dropped events again. If the producer has really rolled back, only find out why.",
+          "The consumer's `database` may be a copy or a branch of the one that the producer writes to. If so, fix it within 30 days. After the next commit, the sweeper redrives the dropped events, or on FIFO restores them for you to decide. If the producer has really rolled back, only find out why.",
         subscriberWaits:
           "The subscriber threw NotYet. SQS retries these notifications, and they become undelivered when their waiting time is over.",
         hotRow: "Too many events change the same row. Spread them over more rows.",
@@ -177,6 +179,7 @@ export const words = {
         `Event ${event} holds back the message group ${group}. `,
       allIgnored: "All events are ignored",
       noDatabase: "The consumer cannot check events that were sent with tx",
+      commitUnknown: "Events wait because their producer has another database or schema",
       allRolledBack: "All events sent with tx are dropped as rolled back",
       noCommitSince: (at: string) => `The consumer has found no commit since ${at}. `,
       notCommitted: (type: string) => `Events of type ${type} wait for the producer's commit`,

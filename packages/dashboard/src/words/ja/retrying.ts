@@ -7,6 +7,7 @@ export const words: typeof english.words = {
       row_missing: "必要な行の作成待ち",
       not_committed: "送信元のコミット待ち",
       no_database: "コンシューマーに database の設定なし",
+      commit_unknown: "送信元とデータベースまたはスキーマが不一致",
       behind_a_failure: "先行イベントの完了待ち",
       claimed: "同じ通知を別プロセスが処理中",
       load_failed: "load() が失敗",

@@ -143,6 +143,8 @@ function subjectOf({ cause, group }: Card): string | undefined {
       return `consumer#load ${cause.event_types}`;
     case "no_database":
       return "consumer#database";
+    case "commit_unknown":
+      return "consumer#commits";
     case "all_ignored":
       return "ignored";
     case "all_rolled_back":

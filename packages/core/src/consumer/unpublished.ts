@@ -1,0 +1,72 @@
+// On FIFO, a message stays in the queue until its notification is published, so that it holds back its
+// group. Suppose that a deploy then removes its type. The event has no id any more, so it would become a
+// dead letter although it is recorded, and later notifications would overtake its pending one. Its retry
+// row still has the id.
+import { limits } from "../base/limits.ts";
+import { abortBefore, type TimeLeft } from "../base/time.ts";
+import { batchGet, type TableClient } from "../dynamodb/get-items.ts";
+import { receiveCount } from "../messages/message.ts";
+import { isFifo } from "../messages/message-group.ts";
+import { opsKey } from "../ops/store.ts";
+import { settle } from "../recording/order.ts";
+import { retryAfterError } from "../recording/outcome.ts";
+import type { Recorder } from "../recording/record.ts";
+import { retryRow } from "../retrying/rows.ts";
+import { isDenied } from "../upgrades/old-role.ts";
+import type { Entry } from "./entry.ts";
+import { retryIdOf } from "./waits.ts";
+
+interface Context {
+  readonly ops: TableClient;
+  readonly recorder: Pick<Recorder, "findDuplicates">;
+  readonly timeLeft: TimeLeft;
+}
+
+/** Turns the events that an earlier delivery of their message has recorded into duplicates. */
+export async function findUnpublished(entries: readonly Entry[], context: Context): Promise<void> {
+  const unnamed = entries.filter(hasLostItsId);
+  if (unnamed.length === 0) return;
+  let named: Named[];
+  try {
+    named = await readIds(unnamed, context);
+  } catch (error) {
+    // A missing permission would hold the group back for good.
+    if (!isDenied(error)) settle(unnamed, retryAfterError(error));
+    return;
+  }
+  // The content cannot be compared without its definition. The row's source is compared instead.
+  const events = named.map(({ eventId }) => ({ eventId, mismatch: () => undefined }));
+  const found = await context.recorder.findDuplicates(events, context.timeLeft);
+  for (const [index, { entry, eventId }] of named.entries()) {
+    const outcome = found[index];
+    if (outcome?.kind === "given-back") entry.outcome = outcome;
+    if (outcome?.kind !== "duplicate") continue;
+    const { message_id, position = 0 } = outcome.stored.source;
+    if (message_id !== entry.record.messageId || position !== entry.position) continue;
+    entry.outcome = outcome;
+    entry.eventId = eventId;
+  }
+}
+
+const hasLostItsId = ({ record, eventId, outcome }: Entry): boolean =>
+  isFifo(record) &&
+  receiveCount(record) > 1 &&
+  eventId === undefined &&
+  (outcome?.kind === "refused" || outcome?.kind === "ignored");
+
+interface Named {
+  readonly entry: Entry;
+  readonly eventId: string;
+}
+
+async function readIds(entries: readonly Entry[], { ops, timeLeft }: Context): Promise<Named[]> {
+  const rows = entries.map((entry) => ({ entry, row: retryRow("consumer", retryIdOf(entry)) }));
+  const keys = rows.map(({ row }) => opsKey(row));
+  const abort = () => abortBefore(timeLeft, limits.publishReserveMilliseconds);
+  const items = await batchGet(ops, keys, { abort, columns: ["id", "event_id"] });
+  const ids = new Map(items.map(({ id, event_id }) => [id?.S, event_id?.S]));
+  return rows.flatMap(({ entry, row }) => {
+    const eventId = ids.get(row.id);
+    return eventId === undefined ? [] : { entry, eventId };
+  });
+}
