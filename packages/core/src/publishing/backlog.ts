@@ -215,7 +215,9 @@ export function createBacklog(options: BacklogOptions): Backlog {
       const command = new BatchExecuteStatementCommand({ Statements: [...statements] });
       const { Responses = [] } = await dynamodb.send(command, abort(timeLeft));
       return statements.map((_, index): Change => {
-        const error = Responses[index]?.Error;
+        const response = Responses[index];
+        if (response === undefined) return { kind: "failed", error: "DynamoDB gave no result" };
+        const error = response.Error;
         if (error === undefined) return { kind: "done" };
         if (error.Code === "ConditionalCheckFailed") return { kind: "condition-failed" };
         return { kind: "failed", error: `${error.Code}: ${error.Message ?? ""}` };

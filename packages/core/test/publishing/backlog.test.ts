@@ -1,4 +1,5 @@
 import { shardOf } from "@todoke/core/inbox/row";
+import { createBacklog } from "@todoke/core/publishing/backlog";
 import { useWorld } from "@todoke/testing/use-world";
 import { expect, test } from "vitest";
 import { dueAt, pendingRow, pendingRows, sweptAt } from "../sweeper/rows.ts";
@@ -59,6 +60,25 @@ test.each([
   });
   const error = kind === "failed" ? "ThrottlingError: Rate exceeded" : undefined;
   expect(await mark(["r1", "r2"], () => left)).toEqual([done, { kind, error }]);
+});
+
+test("a statement without a result is not done", async () => {
+  const dynamodb = Object({ send: async () => ({ Responses: [{}] }) });
+  const backlog = createBacklog({
+    dynamodb,
+    tableName: "Inbox",
+    clock: () => 0,
+    random: () => 0,
+    sleep: async () => {},
+  });
+  const marks = ["a", "b"].map(
+    (eventId) =>
+      ({ eventId, messageId: "m", sentBy: "sweeper", attempts: 1, keep: false }) as const,
+  );
+  expect(await backlog.markSent(marks, () => 1_000)).toEqual([
+    done,
+    { kind: "failed", error: "DynamoDB gave no result" },
+  ]);
 });
 
 test("a request has at most 25 statements", async () => {
