@@ -7,12 +7,14 @@ import {
 import { sleep } from "@todoke/core/base/time";
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import { getItems } from "@todoke/core/dynamodb/get-items";
-import { isReceiptKey, readReceipt } from "@todoke/core/inbox/receipt";
+import { isReceiptKey, readReceipt, receiptKey } from "@todoke/core/inbox/receipt";
 import { eventIdOf } from "@todoke/core/subscriber/key";
 import { UsageError } from "@todoke/local/base/usage-error";
 
-interface Receipt {
-  readonly key: string;
+/** An item that makes its event a duplicate. */
+interface Proof {
+  /** Where the restored table can have a proof of the same event. */
+  readonly keys: readonly string[];
   readonly eventId: string;
   /** In epoch milliseconds. */
   readonly time: number;
@@ -20,7 +22,7 @@ interface Receipt {
 }
 
 export interface Missing {
-  /** The ids of the events that only the old table has a receipt for, oldest first. */
+  /** The ids of the events that only the old table has a receipt or an inbox row for, oldest first. */
   readonly ids: readonly string[];
   /** How many marked ids are missing too. A resend would apply them, so they are not in `ids`. */
   readonly markedCount: number;
@@ -49,29 +51,34 @@ export async function findMissing(
     throw new UsageError(`${restored} is not newer than ${old}. Name the old table first`);
   }
   const copy = { dynamodb, tableName: restored, sleep, random: Math.random };
-  const missing: Receipt[] = [];
+  const missing: Proof[] = [];
   const scan = { TableName: old, ConsistentRead: true };
   for await (const { Items = [] } of paginateScan({ client: dynamodb }, scan)) {
-    const receipts = Items.flatMap((item) => asReceipt(item) ?? []);
-    const keys = receipts.map(({ key }) => key);
+    const proofs = Items.flatMap((item) => asProof(item) ?? []);
+    const keys = proofs.flatMap((proof) => proof.keys);
     const found = await getItems(copy, keys, () => 60_000);
-    missing.push(...receipts.filter(({ key }) => asReceipt(found.get(key) ?? {}) === undefined));
+    const isProof = (key: string) => asProof(found.get(key) ?? {}) !== undefined;
+    missing.push(...proofs.filter((proof) => !proof.keys.some(isProof)));
   }
   const recorded = missing.filter(({ marked }) => !marked).sort((a, b) => a.time - b.time);
   const ids = [...new Set(recorded.map(({ eventId }) => eventId))];
   return { ids, markedCount: missing.length - recorded.length };
 }
 
-/** @returns undefined for an inbox row, and for a subscriber's claim */
-function asReceipt(item: Item): Receipt | undefined {
+/** @returns undefined for a subscriber's claim */
+function asProof(item: Item): Proof | undefined {
   const key = item.event_id?.S ?? "";
+  const time = Date.parse(item.recorded_at?.S ?? "") || 0;
   if (isReceiptKey(key)) {
-    const { event_id: eventId, recorded_at = "", marked } = readReceipt(item);
-    return { key, eventId, time: Date.parse(recorded_at) || 0, marked };
+    const { event_id: eventId, marked } = readReceipt(item);
+    return { keys: [key, eventId], eventId, time, marked };
   }
+  // An inbox row has no receipt at first if its transaction had no room for one. The sweeper adds it
+  // within an hour, but only in the table that is in use.
+  if (item.status !== undefined) return { keys: [receiptKey(key), key], eventId: key, time };
   const doneAt = item.done_at?.N;
   if (doneAt === undefined) return undefined;
-  return { key, eventId: eventIdOf(item), time: Number(doneAt) };
+  return { keys: [key], eventId: eventIdOf(item), time: Number(doneAt) };
 }
 
 async function createdAt(dynamodb: DynamoDBClient, TableName: string): Promise<number> {
