@@ -1,6 +1,8 @@
 import { readFileSync } from "node:fs";
 import { SendMessageCommand } from "@aws-sdk/client-sqs";
+import { subscriberInbox } from "@todoke/core/dynamodb/tables";
 import { receiptKey } from "@todoke/core/inbox/receipt";
+import { createTables } from "@todoke/local/engines/tables";
 import { order, probing } from "@todoke/testing/domain";
 import { failure, putFailures, putRows, sentRow, undelivered } from "@todoke/testing/fill";
 import { useWorld } from "@todoke/testing/use-world";
@@ -285,6 +287,21 @@ test("the search finds a body that has expired, until DynamoDB has deleted it", 
   expect(await world.get(`/dead-letters/${hits[0]?.id}`)).not.toHaveProperty("body");
   expect(await world.erase(hits)).toEqual(["erased"]);
   expect(await holding("hanako")).toEqual([]);
+});
+
+test("the search reads a deployed inbox without a subscription, and fails if that is denied", async () => {
+  await createTables(world.direct, { FaxInbox: subscriberInbox });
+  await world.rows.put("FaxInbox", { event_id: "fax/A-1", remembered: JSON.stringify(EMAIL) });
+  const deploy = (id: string) => world.rows.put("Ops", { kind: "subscriber_inbox", id });
+  await Promise.all([deploy("DeletedInbox"), deploy("FaxInbox")]);
+  const hits = await world.search(EMAIL);
+  expect(hits).toMatchObject([{ kind: "remembered", event_id: "A-1" }]);
+  expect(await world.erase(forced(hits))).toEqual(["erased"]);
+
+  // The API's role has no access to a table with this name.
+  await deploy("Secret");
+  await expect(world.search(EMAIL)).rejects.toThrow("expected 503 to be 200");
+  expect(world.iam.takeRefused()).toEqual([expect.stringMatching(/Scan on .*table\/Secret$/)]);
 });
 
 test("an address in the base64 of a link is found and erased", async () => {

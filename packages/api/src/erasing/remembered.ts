@@ -1,9 +1,13 @@
 import { ScanCommand } from "@aws-sdk/client-dynamodb";
+import { errorName } from "@todoke/core/base/errors";
+import { kinds } from "@todoke/core/ops/kinds";
+import { queryOpsRows } from "@todoke/core/ops/store";
 import { eventIdOf } from "@todoke/core/subscriber/key";
 import { ERASED_RESULT } from "@todoke/core/subscriber/remember";
+import { isDenied } from "@todoke/core/upgrades/old-role";
 import type { OperationsContext } from "../base/context.ts";
 import { readItems } from "../base/items.ts";
-import { skipIfDenied } from "../base/subscriber-inbox.ts";
+import { ApiProblem } from "../base/problem.ts";
 import { listSubscriptions } from "../base/subscriptions.ts";
 import type * as c from "../contract.ts";
 import { readPair, writePair } from "./pair.ts";
@@ -11,9 +15,25 @@ import type { PlanErasure, SearchStep } from "./place.ts";
 
 // A subscriber's inbox holds the result of `remember` until the notification is handled.
 
-async function listInboxes(context: OperationsContext): Promise<string[]> {
-  const subscriptions = await listSubscriptions(context);
-  return [...new Set(subscriptions.flatMap(({ inbox }) => inbox ?? []))].toSorted();
+/** `deployed` is from Ops. It also has a subscriber whose tags cannot be read, or whose subscription is gone. */
+async function listInboxes(context: OperationsContext) {
+  const [subscriptions, { rows }] = await Promise.all([
+    listSubscriptions(context),
+    queryOpsRows(kinds.subscriberInbox, context),
+  ]);
+  const deployed = rows.map(({ id }) => id);
+  const tagged = subscriptions.flatMap(({ inbox }) => inbox ?? []);
+  return { deployed, all: [...new Set([...deployed, ...tagged])].toSorted() };
+}
+
+/** @throws unless the error shows that the table holds nothing of this component */
+function skipIfNotOurs(error: unknown, table: string, deployed: readonly string[]): undefined {
+  if (errorName(error) === "ResourceNotFoundException") return;
+  if (!isDenied(error)) throw error;
+  // Subscribers of another component look like ours until that component is upgraded from 0.2.
+  if (!deployed.includes(table)) return;
+  const detail = `The search is incomplete: Todoke may not read the inbox ${table}. The API needs Scan on it, which a deploy grants.`;
+  throw new ApiProblem("unavailable", { detail });
 }
 
 /** No key is this text: each has a slash. */
@@ -21,9 +41,9 @@ const START = "start";
 
 /** Reads one megabyte of one inbox. */
 export const searchRemembered: SearchStep = async (find, cursor, context) => {
-  const inboxes = await listInboxes(context);
+  const { all, deployed } = await listInboxes(context);
   const [from, after] = cursor === undefined ? ["", START] : readPair(cursor);
-  const [table, nextTable] = inboxes.filter((name) => name >= from);
+  const [table, nextTable] = all.filter((name) => name >= from);
   if (table === undefined) return { items: [] };
   const scan = new ScanCommand({
     TableName: table,
@@ -31,7 +51,9 @@ export const searchRemembered: SearchStep = async (find, cursor, context) => {
     FilterExpression: "attribute_exists(remembered)",
     ExclusiveStartKey: table === from && after !== START ? { event_id: { S: after } } : undefined,
   });
-  const page = await context.dynamodb.send(scan).catch(skipIfDenied);
+  const page = await context.dynamodb
+    .send(scan)
+    .catch((error: unknown) => skipIfNotOurs(error, table, deployed));
   const items = (page?.Items ?? []).flatMap((item): c.ContentHit | [] => {
     const text = item.remembered?.S;
     const excerpt = text === ERASED_RESULT ? undefined : find(text);
@@ -56,7 +78,7 @@ export const searchRemembered: SearchStep = async (find, cursor, context) => {
 /** Replaces the result. If it were removed, the next delivery would repeat the paid call. */
 export const planRemembered: PlanErasure = async ({ item, entry }, context) => {
   const [TableName, key] = readPair(item.id);
-  if (!(await listInboxes(context)).includes(TableName)) return "not_found";
+  if (!(await listInboxes(context)).all.includes(TableName)) return "not_found";
   const Key = { event_id: { S: key } };
   const [stored] = await readItems(context, TableName, [Key]);
   if (stored?.remembered === undefined) return "not_found";

@@ -16,8 +16,9 @@ const STEPS: readonly SearchStep[] = [
     deadLetterStatuses.map((status) => searchDeadLetters(kind, status)),
   ),
   searchEvents,
-  searchRemembered,
   searchNotes,
+  // Last, because an inbox that cannot be read ends the search.
+  searchRemembered,
 ];
 
 const Progress = z.object({ step: z.number().int().min(0), cursor: z.string().optional() });
