@@ -1,8 +1,9 @@
-import { SubscribeCommand } from "@aws-sdk/client-sns";
+import { SubscribeCommand, UnsubscribeCommand } from "@aws-sdk/client-sns";
 import { ChangeMessageVisibilityCommand, CreateQueueCommand } from "@aws-sdk/client-sqs";
 import { order } from "@todoke/testing/domain";
+import { putFailures, undelivered as undeliveredFailure } from "@todoke/testing/fill";
 import { useWorld } from "@todoke/testing/use-world";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { startDeadLetterWorld } from "./dead-letter-world.ts";
 
 const world = useWorld(startDeadLetterWorld);
@@ -251,6 +252,37 @@ test("an undelivered notification names its subscriber, and is sent again only t
   expect(await receive(QueueUrl, 1)).toMatchObject([{ Body: undelivered?.Body }]);
   expect(waiting()).toBe(0);
 });
+
+test.each([
+  {
+    owner: "another component",
+    queues: { theirs: { "todoke:subscriber": "Fax", "todoke:ops": "TheirOps" } },
+  },
+  {
+    owner: "two subscriptions",
+    queues: { Fax: { "todoke:ops": "Ops" }, fax: { "todoke:name": "Fax", "todoke:ops": "Ops" } },
+  },
+])(
+  "an undelivered notification stays open if its subscriber's name belongs to $owner",
+  async ({ queues }) => {
+    const { sqs, sns, topicArn: TopicArn } = world.owner;
+    for (const [QueueName, tags] of Object.entries(queues)) {
+      await sqs.send(new CreateQueueCommand({ QueueName, tags }));
+      const Endpoint = world.messaging.events.arn.replace(/[^:]+$/, QueueName);
+      const { SubscriptionArn } = await sns.send(
+        new SubscribeCommand({ TopicArn, Protocol: "sqs", Endpoint }),
+      );
+      onTestFinished(
+        async () => void (await sns.send(new UnsubscribeCommand({ SubscriptionArn }))),
+      );
+    }
+    await putFailures(world.direct, [{ ...undeliveredFailure("U-2"), subscriber: "Fax" }]);
+    expect((await world.job("undelivered.resend", { subscriber: "Fax" })).outcomes).toEqual([
+      { outcome: "not_sent", detail: "no_queue", count: 1 },
+    ]);
+    expect(await world.eventIds("kind=undelivered")).toEqual(["U-2"]);
+  },
+);
 
 test("one run imports a long queue", async () => {
   for (let index = 0; index < 130; index++) await put(`message ${index}`);

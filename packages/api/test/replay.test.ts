@@ -52,6 +52,14 @@ async function subscribe(world: World, name: string, more = {}, Attributes = {})
       return sns.send(new SetSubscriptionAttributesCommand(change));
     },
     take,
+    /** As its function does before its first batch. */
+    storeName: () =>
+      world.rows.put("Ops", {
+        kind: "subscriber progress",
+        id: Endpoint,
+        names: new Set([`${inbox}/mail`]),
+        names_as_of: 0,
+      }),
     takeIds: async () => (await take()).map(({ Body = "" }) => readNotification(Body, {})?.eventId),
     handle: (key: string, columns = {}) =>
       world.rows.put(inbox, { event_id: key, done_at: world.clock() - 1, ...columns }),
@@ -159,6 +167,7 @@ describe("on standard queues", () => {
       sentRow("monday", "C-42", TUESDAY - 1),
       sentRow("wednesday", "C-42", TUESDAY + 86_400_000),
     ]);
+    await mail.storeName();
     await mail.handle("mail/handled", { event_type: "order.placed" });
     await mail.handle("mail/handled-by-0.1");
     await world.rows.put(mail.inbox, { event_id: "mail/failed", claimed_until: 0 });
@@ -208,20 +217,26 @@ describe("on standard queues", () => {
     expect(await mail.takeIds()).toEqual(["O-100"]);
   });
 
-  test("receipts that may be those of other code skip nothing", async () => {
+  test("a replay skips an event only on the subscriber's own receipt", async () => {
     const mail = await subscribe(world, "Mail");
-    await fill(world, 1);
+    await fill(world, 2);
     await mail.handle("points/O-100");
-    await subscribe(world, "Points", { "todoke:inbox": mail.inbox });
-    expect((await replay(world, ALL)).outcomes).toEqual([{ outcome: "sent", count: 1 }]);
-    const renamed = await subscribe(world, "Renamed");
-    await Promise.all([
-      renamed.handle("new/O-0"),
-      renamed.handle("new/O-100"),
-      renamed.handle("old/O-100"),
-    ]);
-    const job = await replay(world, ALL, { subscriber: "Renamed" });
-    expect(job.outcomes).toEqual([{ outcome: "sent", count: 1 }]);
+    await replay(world, ALL);
+    expect((await mail.takeIds()).toSorted()).toEqual(["O-100", "O-101"]);
+    await mail.storeName();
+    await mail.handle("mail/O-101");
+    await replay(world, ALL);
+    expect(await mail.takeIds()).toEqual(["O-100"]);
+  });
+
+  test("a type that a deploy has just added is replayed", async () => {
+    const mail = await subscribe(world, "Mail", { "todoke:types": "1" });
+    await mail.filter(["refund"]);
+    await fill(world, 1);
+    await world.get("/subscribers");
+    await mail.filter(["refund", "order.placed"]);
+    await replay(world, ALL);
+    expect(await mail.takeIds()).toEqual(["O-100"]);
   });
 
   test("it has one audit row, is not repeated, and shows older callers no new value", async () => {
@@ -275,6 +290,7 @@ describe("on standard queues", () => {
   test("a job waits for a missing permission and for SQS, and says why", async () => {
     const mail = await subscribe(world, "Mail");
     await fill(world, 2);
+    await mail.storeName();
     await mail.handle("mail/O-100");
     const allow = world.gateway.onCall((call) =>
       call.operation === "BatchGetItem" && call.body.includes(mail.inbox)

@@ -32,6 +32,9 @@ beforeAll(async () => {
     rows.map((row) => ({ ...row, ttl: undefined })),
   );
   await putRows(dynamodb, "MailerInbox", [{ event_id: "order-mail/handled", done_at: 1 }]);
+  const id = system.messaging.subscriberQueues.Mailer?.arn;
+  const names = new Set(["MailerInbox/order-mail"]);
+  await putRows(dynamodb, "Ops", [{ kind: "subscriber progress", id, names, names_as_of: 0 }]);
 });
 
 async function chooseTuesday(page: Page) {

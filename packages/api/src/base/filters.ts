@@ -17,13 +17,15 @@ const cache = new Map<string, { readAt: number; filter: Filter }>();
 /**
  * Asks SNS, because an app's `$transform` or a change in AWS's console can replace the filter.
  *
+ * @param isFresh true does not use the cache
  * @throws a transient error: the subscriber must not appear to get every type meanwhile
  */
 export async function readFilter(
   SubscriptionArn: string,
   { sns, clock }: Pick<OperationsContext, "sns" | "clock">,
+  isFresh: boolean,
 ): Promise<Filter> {
-  const cached = cache.get(SubscriptionArn);
+  const cached = isFresh ? undefined : cache.get(SubscriptionArn);
   if (cached && clock() - cached.readAt < CACHE_MILLISECONDS) return cached.filter;
   const filter = await sns.send(new GetSubscriptionAttributesCommand({ SubscriptionArn })).then(
     ({ Attributes = {} }): Filter => ({ types: typesOfFilter(Attributes) }),

@@ -1,9 +1,13 @@
 import { ScanCommand } from "@aws-sdk/client-dynamodb";
-import { errorName } from "@todoke/core/base/errors";
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
+import { kinds } from "@todoke/core/ops/kinds";
+import { getOpsRow } from "@todoke/core/ops/store";
 import { isOfType, subscriberKeys } from "@todoke/core/subscriber/key";
+import { hasAllNames, storedNames } from "@todoke/core/telemetry/subscriber-names";
+import { isDenied } from "@todoke/core/upgrades/old-role";
 import type { OperationsContext } from "./context.ts";
 import { readItems } from "./items.ts";
+import type { Subscription } from "./subscriptions.ts";
 
 interface Event {
   readonly event_id: string;
@@ -11,35 +15,71 @@ interface Event {
   readonly event_type?: string | undefined;
 }
 
-/** @returns for each event its claims and receipts, in the order given */
-export type ReadSubscriberInbox = (events: readonly Event[]) => Promise<Item[][]>;
+/** The claims and receipts of one event. */
+export interface InboxItems {
+  readonly own: readonly Item[];
+  /** The subscriber has not stored its name, so these may be its own or another function's. */
+  readonly unknown: readonly Item[];
+}
 
-/** @returns undefined if the inbox cannot be read */
+/** @returns the items of each event, in the order given */
+export type ReadSubscriberInbox = (events: readonly Event[]) => Promise<InboxItems[]>;
+
+/** @returns undefined if the subscriber has no inbox that can be read */
 export async function openSubscriberInbox(
-  table: string,
+  subscription: Subscription,
   context: OperationsContext,
 ): Promise<ReadSubscriberInbox | undefined> {
-  // Keys are `NAME/EVENT_ID`. NAME is set in the subscriber's code, so a few keys must reveal it.
-  const scan = new ScanCommand({ TableName: table, ProjectionExpression: "event_id", Limit: 10 });
-  const page = await context.dynamodb.send(scan).catch(skipIfDenied);
-  if (page === undefined) return undefined;
-  const names = new Set(page.Items?.map(({ event_id }) => event_id?.S?.split("/")[0] ?? ""));
-  const keysOf = ({ event_id: eventId, event_type: eventType = "" }: Event) =>
-    [...names].flatMap((name) => subscriberKeys(name, { eventId, eventType }));
+  const { inbox, endpoint } = subscription;
+  if (inbox === undefined) return undefined;
+  const [report = {}, sampled] = await Promise.all([
+    getOpsRow(kinds.subscriberProgress.row(endpoint), context),
+    sampleNames(inbox, context),
+  ]);
+  if (sampled === undefined) return undefined;
+  const stored = storedNames(report).flatMap((one) => (one.inbox === inbox ? one.name : []));
+  const others = hasAllNames(report) ? [] : sampled.filter((name) => !stored.includes(name));
+  // Older versions store no name. Most apps give `subscribe` and `createSubscriber` the same one,
+  // which is enough to show their receipts. It is not enough to skip an event in a replay.
+  const isAlike = (name: string) => simplify(name) === simplify(subscription.name);
+  const own = [...stored, ...others.filter(isAlike)];
+  const unknown = others.filter((name) => !isAlike(name));
+
+  const keysOf = (names: readonly string[], { event_id, event_type = "" }: Event) =>
+    names.flatMap((name) => subscriberKeys(name, { eventId: event_id, eventType: event_type }));
   return async (events) => {
-    const keys = [...new Set(events.flatMap(keysOf))].map((S) => ({ event_id: { S } }));
-    const items = await readItems(context, table, keys);
+    const keys = events.flatMap((event) => keysOf([...own, ...unknown], event));
+    const items = await readItems(
+      context,
+      inbox,
+      keys.map((S) => ({ event_id: { S } })),
+    );
     const byKey = new Map(items.map((item) => [item.event_id?.S, item]));
-    return events.map((event) =>
-      keysOf(event)
+    const itemsOf = (names: readonly string[], event: Event) =>
+      keysOf(names, event)
         .map((key) => byKey.get(key))
         .filter((item) => item !== undefined)
-        .filter((item) => event.event_type === undefined || isOfType(item, event.event_type)),
-    );
+        .filter((item) => event.event_type === undefined || isOfType(item, event.event_type));
+    return events.map((event) => ({ own: itemsOf(own, event), unknown: itemsOf(unknown, event) }));
   };
 }
 
-/** Subscribers of another component look like ours until that component is upgraded from 0.2. */
-export function skipIfDenied(error: unknown): undefined {
-  if (errorName(error) !== "AccessDeniedException") throw error;
+/** `OrderMail` and `order-mail` give the same text. */
+const simplify = (name: string): string => name.toLowerCase().replace(/[-_. ]/g, "");
+
+/**
+ * The names in a few keys, which are `NAME/EVENT_ID`.
+ *
+ * @returns undefined if that is denied. Subscribers of another component look like ours until that
+ *   component is upgraded from 0.2.
+ */
+async function sampleNames(TableName: string, { dynamodb }: OperationsContext) {
+  try {
+    const scan = new ScanCommand({ TableName, ProjectionExpression: "event_id", Limit: 10 });
+    const { Items = [] } = await dynamodb.send(scan);
+    return [...new Set(Items.map(({ event_id }) => event_id?.S?.split("/")[0] ?? ""))];
+  } catch (error) {
+    if (!isDenied(error)) throw error;
+    return undefined;
+  }
 }

@@ -31,6 +31,8 @@ export interface Subscription extends Filter {
   readonly queueUrl?: string | undefined;
   /** Made by this component's `subscribe`, so Todoke may send to its queue. */
   readonly own: boolean;
+  /** Made by the `subscribe` of another component, which has its own undelivered queue. */
+  readonly isOfOtherComponent: boolean;
   /** Only of an own subscriber: the others' cannot be read. */
   readonly inbox?: string | undefined;
   readonly timeoutSeconds?: number | undefined;
@@ -41,15 +43,21 @@ interface Context extends Pick<OperationsContext, "sns" | "sqs" | "topicArn" | "
   readonly tables: { readonly Ops: string };
 }
 
-/** Every subscription of the topic, by name, including those that other apps have made. */
-export async function listSubscriptions(context: Context): Promise<Subscription[]> {
+/**
+ * Every subscription of the topic, by name, including those that other apps have made. Without
+ * `isFresh`, tags and filters can be a minute old.
+ */
+export async function listSubscriptions(
+  context: Context,
+  { isFresh = false } = {},
+): Promise<Subscription[]> {
   const { sns: client, topicArn: TopicArn } = context;
   const pages = await Array.fromAsync(paginateListSubscriptionsByTopic({ client }, { TopicArn }));
   const subscriptions = pages
     .flatMap(({ Subscriptions = [] }) => Subscriptions)
     .map(async ({ Protocol: protocol = "", Endpoint: endpoint = "", SubscriptionArn = "" }) => {
       const queueUrl = protocol === "sqs" ? queueUrlOf(endpoint, context) : undefined;
-      const tags = queueUrl === undefined ? {} : await readTags(queueUrl, context);
+      const tags = queueUrl === undefined ? {} : await readTags(queueUrl, context, isFresh);
       if (HIDDEN_TAG in tags) return [];
       const { Ops } = context.tables;
       const own = SUBSCRIBER_TAG in tags && (tags[OPS_TAG] ?? Ops) === Ops;
@@ -61,11 +69,12 @@ export async function listSubscriptions(context: Context): Promise<Subscription[
         subscriptionArn: SubscriptionArn,
         queueUrl,
         own,
+        isOfOtherComponent: SUBSCRIBER_TAG in tags && !own,
         inbox: own ? tags[INBOX_TAG] : undefined,
         timeoutSeconds: Number(tags[TIMEOUT_TAG]) || undefined,
         typesTag,
         // Only with the tag: the role of an app without `types` does not allow the call.
-        ...(typesTag && (await readFilter(SubscriptionArn, context))),
+        ...(typesTag && (await readFilter(SubscriptionArn, context, isFresh))),
       };
     });
   const all = (await Promise.all(subscriptions)).flat();
@@ -92,8 +101,9 @@ const tagCache = new Map<string, { readAt: number; tags: Record<string, string> 
 async function readTags(
   QueueUrl: string,
   { sqs, clock }: Context,
+  isFresh: boolean,
 ): Promise<Record<string, string>> {
-  const cached = tagCache.get(QueueUrl);
+  const cached = isFresh ? undefined : tagCache.get(QueueUrl);
   if (cached && clock() - cached.readAt < TAG_CACHE_MILLISECONDS) return cached.tags;
   try {
     const { Tags: tags = {} } = await sqs.send(new ListQueueTagsCommand({ QueueUrl }));

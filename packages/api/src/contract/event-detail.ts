@@ -101,8 +101,9 @@ export const Delivery = z
           "`failed`: its latest attempt failed, and SQS retries. `/events/{event_id}/retrying` has the error. " +
           "`undelivered`: the retries have ended, and an operator must send it again. " +
           "`not_seen`: the subscriber's inbox has no row for the event. " +
-          "A subscriber that uses another table as its inbox, or has a `/` in its `name`, stays `not_seen`. " +
-          "`untracked`: this component's `subscribe` has not made the subscription, and no failure is known.",
+          "A subscriber that uses another table as its inbox stays `not_seen`. " +
+          "`untracked`: no failure is known, and no receipt can be checked. " +
+          "This component's `subscribe` has not made the subscription, or the subscriber has not stored its name yet.",
       ),
     reason: z
       .enum(["not_in_types", "no_handler", "added_later", "types_unknown"])

@@ -16,7 +16,7 @@ import { readMessages, updateDeadLetters } from "@todoke/core/dead-letters/table
 import type { QueueMessage } from "@todoke/core/messages/attributes";
 import { sha256Hex } from "@todoke/core/messages/fingerprint";
 import { type SendOutcome, sendToQueue } from "@todoke/core/messages/queue";
-import { listSubscriptions } from "../base/subscriptions.ts";
+import { listSubscriptions, type Subscription } from "../base/subscriptions.ts";
 import { reportMissed } from "./missed.ts";
 import { removeCopies } from "./remove-copies.ts";
 import { hasQueued, readOutcomes } from "./rows.ts";
@@ -74,11 +74,22 @@ async function actionOf(action: DeadLetterAction, { context }: Worker) {
     case "dead_letters.restore":
       return restore;
     case "undelivered.resend": {
-      const subscriptions = await listSubscriptions(context);
-      const queues = new Map(subscriptions.map(({ name, queueUrl }) => [name, queueUrl]));
+      const queues = queuesByName(await listSubscriptions(context));
       return (rows: Rows, worker: Worker) => resend(rows, queues, worker);
     }
   }
+}
+
+/**
+ * A row has only the name of its subscriber. If the notification went to another one with that name,
+ * the row would be closed, and its own subscriber would never get it.
+ */
+function queuesByName(subscriptions: readonly Subscription[]) {
+  const candidates = subscriptions.filter(({ isOfOtherComponent }) => !isOfOtherComponent);
+  const byName = Map.groupBy(candidates, ({ name }) => name);
+  return new Map(
+    [...byName].map(([name, [one, other]]) => [name, other ? undefined : one?.queueUrl]),
+  );
 }
 
 type Change = (

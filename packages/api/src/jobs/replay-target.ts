@@ -1,5 +1,7 @@
-import { ScanCommand } from "@aws-sdk/client-dynamodb";
+import { kinds } from "@todoke/core/ops/kinds";
+import { getOpsRow } from "@todoke/core/ops/store";
 import { type EventName, isOfType, subscriberKeys } from "@todoke/core/subscriber/key";
+import { hasAllNames, storedNames } from "@todoke/core/telemetry/subscriber-names";
 import { isDenied } from "@todoke/core/upgrades/old-role";
 import type { OperationsContext } from "../base/context.ts";
 import { readItems } from "../base/items.ts";
@@ -18,12 +20,13 @@ export interface Target {
   handledBy(at: number, events: readonly EventName[]): Promise<ReadonlySet<string>>;
 }
 
-/** @throws ApiProblem unless this component's `subscribe` has made it, and its inbox can be read */
+/** @throws ApiProblem unless this component's `subscribe` has made it, and its types can be read */
 export async function findTarget(name: string, context: OperationsContext): Promise<Target> {
-  const all = await listSubscriptions(context);
-  const { queueUrl, inbox, types, isFilterDenied } =
+  // Not from the cache: a replay often follows the deploy that adds a type, and would skip that type.
+  const all = await listSubscriptions(context, { isFresh: true });
+  const { endpoint, queueUrl, inbox, types, isFilterDenied } =
     all.find((one) => one.own && one.name === name) ?? {};
-  if (queueUrl === undefined || inbox === undefined) {
+  if (endpoint === undefined || queueUrl === undefined || inbox === undefined) {
     const detail = "This component's `subscribe` has made no subscriber with this name.";
     throw new ApiProblem("not_found", { detail });
   }
@@ -33,14 +36,13 @@ export async function findTarget(name: string, context: OperationsContext): Prom
       "Todoke may not read this subscriber's types. The API and the sweeper need sns:GetSubscriptionAttributes.";
     throw new ApiProblem("unavailable", { detail });
   }
-  const isShared = all.some((one) => one.inbox === inbox && one.name !== name);
-  const prefix = isShared ? undefined : await readPrefix(inbox, context).catch(explainDenial);
+  const names = await readNames(endpoint, inbox, context);
   return {
     queueUrl,
     types,
     async handledBy(at, events) {
-      if (prefix === undefined) return new Set();
-      const keys = events.flatMap((one) => subscriberKeys(prefix, one));
+      if (names.length === 0) return new Set();
+      const keys = events.flatMap((event) => names.flatMap((one) => subscriberKeys(one, event)));
       const items = await readItems(
         context,
         inbox,
@@ -52,35 +54,36 @@ export async function findTarget(name: string, context: OperationsContext): Prom
           .filter(({ done_at }) => Number(done_at?.N) <= at)
           .map((one) => [one.event_id?.S, one]),
       );
-      const handled = events.filter((event) =>
-        subscriberKeys(prefix, event).some((key) => {
+      const hasReceipt = (one: string, event: EventName) =>
+        subscriberKeys(one, event).some((key) => {
           const receipt = receipts.get(key);
           return receipt !== undefined && isOfType(receipt, event.eventType);
-        }),
-      );
+        });
+      const handled = events.filter((event) => names.every((one) => hasReceipt(one, event)));
       return new Set(handled.map(({ eventId }) => eventId));
     },
   };
 }
 
 /**
- * Keys are `NAME/EVENT_ID`. NAME is set in the subscriber's code, so some keys must reveal it. If
- * they have several names, a receipt may be that of other code. Nothing counts as handled then: the
+ * The names that the subscriber has stored. An event counts as handled only with a receipt under each:
+ * several names can be a change of `name`, or one function that calls several subscribers. The
  * subscriber skips a copy, but it cannot make up for an event that was left out.
  *
- * While the inbox has only the old name, its receipts also count after a change of `name`. To handle
- * events again, the app needs a new subscriber.
+ * A new name is unknown until the subscriber's next batch. Until then, its earlier receipts count.
+ *
+ * @returns none if a name may be missing, or has its receipts in another table
  */
-async function readPrefix(inbox: string, { dynamodb }: OperationsContext) {
-  const scan = { TableName: inbox, ProjectionExpression: "event_id", Limit: 100 };
-  const { Items = [] } = await dynamodb.send(new ScanCommand(scan));
-  const [name, other] = new Set(Items.map(({ event_id }) => event_id?.S?.split("/")[0]));
-  return other === undefined ? name : undefined;
+async function readNames(queueArn: string, inbox: string, context: OperationsContext) {
+  const report = (await getOpsRow(kinds.subscriberProgress.row(queueArn), context)) ?? {};
+  const stored = storedNames(report);
+  const names = stored.flatMap((one) => (one.inbox === inbox ? one.name : []));
+  return hasAllNames(report) && stored.every(({ name }) => names.includes(name)) ? names : [];
 }
 
 function explainDenial(error: unknown): never {
   if (!isDenied(error)) throw error;
   const detail =
-    "Todoke may not read this subscriber's inbox. The API and the sweeper need Scan and BatchGetItem on it, which a deploy grants.";
+    "Todoke may not read this subscriber's inbox. The API and the sweeper need BatchGetItem on it, which a deploy grants.";
   throw new ApiProblem("unavailable", { detail });
 }

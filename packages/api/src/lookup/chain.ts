@@ -106,9 +106,9 @@ async function pathTo(start: Reference, context: OperationsContext): Promise<Pat
 async function openInboxes(context: OperationsContext): Promise<Inbox[] | undefined> {
   const subscriptions = await listOwnSubscriptions(context);
   if (subscriptions === undefined) return undefined;
-  const opened = subscriptions.map(async ({ name: subscriber, inbox }) => {
-    const read = inbox === undefined ? undefined : await openSubscriberInbox(inbox, context);
-    return read ? [{ subscriber, read }] : [];
+  const opened = subscriptions.map(async (subscription) => {
+    const read = await openSubscriberInbox(subscription, context);
+    return read ? [{ subscriber: subscription.name, read }] : [];
   });
   return (await Promise.all(opened)).flat();
 }
@@ -137,7 +137,9 @@ async function addFollowUps(
       const found = handlings[index] ?? [];
       const { chosen, unlisted } = choose(found, node.isOnPath ? path[depth] : undefined, listed);
       node.unlisted = unlisted;
-      node.unfinished = found.flatMap(({ subscriber, item }) => (item.done_at ? [] : subscriber));
+      node.unfinished = found.flatMap(({ subscriber, item }) =>
+        item.done_at ? [] : (subscriber ?? []),
+      );
       const events = await findEvents(chosen, context);
       node.followUps = events.map(({ reference, event }) => toNode(event, reference));
     });
@@ -148,7 +150,8 @@ async function addFollowUps(
 
 /** What a subscriber has stored about one notification. */
 interface Handling {
-  readonly subscriber: string;
+  /** Undefined if it may be another function that uses the same inbox. */
+  readonly subscriber: string | undefined;
   readonly item: Item;
 }
 
@@ -165,9 +168,15 @@ async function readInboxes(
   );
   return nodes.map(({ event }) => {
     const index = events.findIndex((one) => isSame(one, event));
-    return all.flatMap(({ subscriber, items }) =>
-      (items[index] ?? []).map((item) => ({ subscriber, item })),
-    );
+    // The first one that lists a follow-up is shown as its sender.
+    return [
+      ...all.flatMap(({ subscriber, items }) =>
+        (items[index]?.own ?? []).map((item) => ({ subscriber, item })),
+      ),
+      ...all.flatMap(({ items }) =>
+        (items[index]?.unknown ?? []).map((item) => ({ subscriber: undefined, item })),
+      ),
+    ];
   });
 }
 

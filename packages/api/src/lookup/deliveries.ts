@@ -4,7 +4,7 @@ import { receiptKey } from "@todoke/core/inbox/receipt";
 import type { ApiContext } from "../base/context.ts";
 import { readItems } from "../base/items.ts";
 import { openSubscriberInbox } from "../base/subscriber-inbox.ts";
-import { listSubscriptions } from "../base/subscriptions.ts";
+import { listSubscriptions, type Subscription } from "../base/subscriptions.ts";
 import type { Caller } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
 import { deadLettersOfEvent } from "../dead-letters/search.ts";
@@ -36,9 +36,8 @@ export async function readDeliveries(
     deadLettersOfEvent(eventId, caller, context),
   ]);
   const deliveries = subscriptions.map(async (subscription): Promise<c.Delivery> => {
-    const { name: subscriber, inbox } = subscription;
-    const found: Evidence =
-      inbox === undefined ? UNTRACKED : await readInbox(inbox, eventId, event?.type, context);
+    const { name: subscriber } = subscription;
+    const found = await readInbox(subscription, eventId, event?.type, context);
     const undelivered = deadLetters.find(
       (one) =>
         one.subscriber === subscriber &&
@@ -74,19 +73,25 @@ const UNTRACKED: Evidence = { state: "untracked" };
 
 /** @param eventType undefined if this component does not know the event */
 async function readInbox(
-  table: string,
+  subscription: Subscription,
   eventId: string,
   eventType: string | undefined,
   context: ApiContext,
 ): Promise<Evidence> {
-  const read = await openSubscriberInbox(table, context);
+  const read = await openSubscriberInbox(subscription, context);
   if (read === undefined) return UNTRACKED;
-  const [items = []] = await read([{ event_id: eventId, event_type: eventType }]);
-  const rows = items.map((item) => toPlain(item));
-  const doneAt = rows.map(({ done_at }) => done_at).find((time) => typeof time === "number");
-  const attempts = rows.map((row) => row.attempts).find((count) => typeof count === "number");
-  if (doneAt !== undefined) return { state: "handled", at: isoTime(doneAt), attempts };
-  if (rows.length === 0) return { state: "not_seen" };
-  const isClaimed = rows.some(({ claimed_until }) => Number(claimed_until) > context.clock());
+  const [items] = await read([{ event_id: eventId, event_type: eventType }]);
+  const rows = (items?.own ?? []).map((item) => toPlain(item));
+  if (rows.length === 0) return items?.unknown.length ? UNTRACKED : { state: "not_seen" };
+  // One function can call several subscribers. It has finished only when each of them has.
+  const unfinished = rows.filter(({ done_at }) => typeof done_at !== "number");
+  const attempts = [...unfinished, ...rows]
+    .map((row) => row.attempts)
+    .find((count) => typeof count === "number");
+  if (unfinished.length === 0) {
+    const doneAt = Math.max(...rows.map(({ done_at }) => Number(done_at)));
+    return { state: "handled", at: isoTime(doneAt), attempts };
+  }
+  const isClaimed = unfinished.some(({ claimed_until }) => Number(claimed_until) > context.clock());
   return { state: isClaimed ? "handling" : "failed", attempts };
 }

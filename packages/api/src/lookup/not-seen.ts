@@ -4,6 +4,7 @@ import { GetQueueAttributesCommand } from "@aws-sdk/client-sqs";
 import { kinds } from "@todoke/core/ops/kinds";
 import { getOpsRow } from "@todoke/core/ops/store";
 import { REPEAT_MILLISECONDS } from "@todoke/core/telemetry/progress";
+import { storedNames } from "@todoke/core/telemetry/subscriber-names";
 import type { ApiContext } from "../base/context.ts";
 import type { Subscription } from "../base/subscriptions.ts";
 import type * as c from "../contract.ts";
@@ -42,7 +43,9 @@ async function lacksHandler(
   // An older report may be from older code. A deploy that adds the handler and cannot start reports
   // nothing, and its notification waits in the queue. That must not look like a skip.
   const isCurrent = handlers_at >= recordedAt - REPEAT_MILLISECONDS;
-  return isCurrent && handlers?.includes(type) === false;
+  // If the function calls several subscribers, the report has the handlers of only one.
+  const names = new Set(storedNames(report ?? {}).map(({ name }) => name));
+  return isCurrent && names.size <= 1 && handlers?.includes(type) === false;
 }
 
 /** @returns epoch milliseconds, or NaN if SQS does not answer. The other evidence is still useful. */

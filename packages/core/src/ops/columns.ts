@@ -73,6 +73,10 @@ export interface ProgressColumns {
   readonly handlers?: readonly string[] | null;
   /** When it reported them. After a rollback of Todoke, only `finished_at` is renewed. */
   readonly handlers_at?: number;
+  /** `INBOX/NAME` of each `createSubscriber` that has read this queue. */
+  readonly names?: ReadonlySet<string>;
+  /** `finished_at`, or 0, when a name was last stored. Versions up to 0.4 renew only `finished_at`. */
+  readonly names_as_of?: number;
 }
 
 /**

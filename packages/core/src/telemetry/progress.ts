@@ -9,6 +9,7 @@ import type { ProgressColumns } from "../ops/columns.ts";
 import type { OpsRow } from "../ops/kinds.ts";
 import { opsKey } from "../ops/store.ts";
 import type { SignalTable } from "./signals.ts";
+import { type SubscriberName, toNameSet } from "./subscriber-names.ts";
 
 export interface BatchProgress {
   /** A message that waits, for example with `NotYet`, is not among them. */
@@ -17,6 +18,8 @@ export interface BatchProgress {
   readonly retrySeconds: number;
   /** Only of a subscriber. */
   readonly handlers?: ProgressColumns["handlers"];
+  /** Only of a subscriber. */
+  readonly name?: SubscriberName;
 }
 
 /** Keeps a thousand concurrent functions below the write limit of one row. */
@@ -52,20 +55,23 @@ export function createProgressReporter({ dynamodb, tableName, clock }: SignalTab
     const wasLate = isLate(batch, now);
     const isRepeated = Math.abs(now - last.at) < REPEAT_MILLISECONDS && (last.wasLate || !wasLate);
     if (isRepeated || timeLeft() < TIMEOUT_MILLISECONDS + 200) return;
-    const { handlers } = batch;
+    const { handlers, name } = batch;
     const set = [
       "finished_at = :now",
       ...(wasLate ? ["late_at = :now"] : []),
       ...(handlers === undefined ? [] : ["handlers = :handlers, handlers_at = :now"]),
+      ...(name ? ["names_as_of = :now"] : []),
     ];
     const update = new UpdateItemCommand({
       TableName: tableName,
       Key: opsKey(row),
-      UpdateExpression: `SET ${set.join(", ")} ADD finished :finished`,
+      UpdateExpression: `SET ${set.join(", ")} ADD finished :finished${name ? ", #names :name" : ""}`,
+      ExpressionAttributeNames: name && { "#names": "names" },
       ExpressionAttributeValues: {
         ":now": { N: String(now) },
         ":finished": { N: String(unsaved) },
         ...(handlers !== undefined && toItem({ ":handlers": handlers }, "Ops")),
+        ...(name && { ":name": toNameSet(name) }),
       },
     });
     last = { at: now, wasLate };

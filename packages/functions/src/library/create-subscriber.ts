@@ -32,6 +32,7 @@ import {
 } from "@todoke/core/subscriber/subscriber";
 import { PROBE_REACHED, type Probe, type Reach, readProbe } from "@todoke/core/telemetry/probe";
 import { createProgressReporter } from "@todoke/core/telemetry/progress";
+import { createNameReporter } from "@todoke/core/telemetry/subscriber-names";
 import type {
   Context,
   SNSEvent,
@@ -107,8 +108,11 @@ export function createSubscriber<Events extends readonly EventType[]>({
     sendEvents: (events, timeLeft, to) => sendToComponent(events, timeLeft, to, ownQueueUrl),
   };
 
-  const ops = subscriberOpsTable && { ...inbox, tableName: subscriberOpsTable };
+  const opsTable = subscriberOpsTable();
+  const ops = opsTable && { ...inbox, tableName: opsTable };
   const reportProgress = ops ? createProgressReporter(ops) : undefined;
+  const ownName = { name, inbox: tableName };
+  const reportName = ops ? createNameReporter(ownName, ops) : undefined;
   const retryRows = ops ? createRetryRows(ops) : undefined;
 
   async function handle(
@@ -156,6 +160,8 @@ export function createSubscriber<Events extends readonly EventType[]>({
       pauseSeconds: visibilitySeconds,
       maxAttempts: limits.maxReceives,
     };
+    const row = records[0] && kinds.subscriberProgress.row(records[0].eventSourceARN);
+    if (row) await reportName?.(row, timeLeft);
     const deliveries = records.map((record) => ({ record, notification: notificationOf(record) }));
     const handled = await handleBatch(deliveries, timeLeft, ({ record, notification }: Delivery) =>
       handle(notification, timeLeft, {
@@ -174,13 +180,12 @@ export function createSubscriber<Events extends readonly EventType[]>({
     const finished = handled.flatMap(({ record, outcome }) =>
       outcome.kind === "given-back" ? [] : record,
     );
-    const row = finished[0] && kinds.subscriberProgress.row(finished[0].eventSourceARN);
     const handlers = handledTypes(on) ?? null;
+    const progress = { finished, retrySeconds: visibilitySeconds, handlers, name: ownName };
     await Promise.all([
       retryLater(end, timeLeft, { ...inbox, sqs, retryPolicy: policy, retryRows, warn }),
       reportErrors(errors, onError, timeLeft, warn),
-      row &&
-        reportProgress?.(row, { finished, retrySeconds: visibilitySeconds, handlers }, timeLeft),
+      row && reportProgress?.(row, progress, timeLeft),
     ]);
     if (wasSuspect && end.retrying.some(({ error }) => error !== undefined)) await endProcess();
     return end.failed;
@@ -244,13 +249,13 @@ function reachAll({ queueUrl }: Probe, dynamodb: DynamoDBClient, inbox: string):
     const found = await reachQueue(url, "take");
     return found.error?.includes("AccessDenied") ? found : { resource: found.resource };
   };
+  const opsTable = subscriberOpsTable();
   const all = [
     reachTable(dynamodb, inbox, ["event_id"]),
     ...reachBusinessTables(dynamodb, [inbox]),
     queueUrl && own(queueUrl),
     // These are only for reporting progress to the dashboard, and for `send`.
-    subscriberOpsTable &&
-      optional(reachTable(dynamodb, subscriberOpsTable, ["kind", "id"], "subscriber probe")),
+    opsTable && optional(reachTable(dynamodb, opsTable, ["kind", "id"], "subscriber probe")),
     ownQueueUrl && optional(reachQueue(ownQueueUrl, "send")),
   ];
   return Promise.all(all.filter((one) => typeof one === "object"));

@@ -19,9 +19,8 @@ export const component = TODOKE_COMPONENT ?? "Todoke";
 export const ownQueueUrl = TODOKE_QUEUE_URL || undefined;
 
 /** Where a subscriber made by `subscribe()` reports its failures. Other subscribers have no such link. */
-export const subscriberOpsTable: string | undefined = JSON.parse(
-  process.env.SST_RESOURCE_TodokeOps || "{}",
-).name;
+export const subscriberOpsTable = (): string | undefined =>
+  JSON.parse(process.env.SST_RESOURCE_TodokeOps || "{}").name;
 
 /** Stands for the `types` of `subscribe()`. See `typesVariableOf`. */
 export const typesVariable = process.env.TODOKE_TYPES;
