@@ -13,6 +13,7 @@ import {
   needsSql,
   next,
   nextToPrepare,
+  type Order,
   orderOf,
   settle,
 } from "../recording/order.ts";
@@ -20,6 +21,7 @@ import { retry } from "../recording/outcome.ts";
 import type { Recorder } from "../recording/record.ts";
 import type { SqlRecorder } from "../recording/sql.ts";
 import { ROW_CHANGED } from "../recording/verdict.ts";
+import { windowOf } from "../recording/window.ts";
 import type { Entry } from "./entry.ts";
 
 export interface LoopContext extends RowReading {
@@ -37,24 +39,27 @@ const RESERVE_MILLISECONDS = limits.stopStartingMilliseconds + limits.publishRes
  * Each turn runs the last of these steps for which events are ready. So what has started is finished
  * first, and a `load()` sees what the events before it have written.
  *
- * @param storeDeadLetters stores those that hold a group back, so that the group can go on
+ * @param storeDeadLetters stores those that hold one of these groups back, so that it can go on
  */
 export async function recordAll(
   groups: Groups<Entry>,
   context: LoopContext,
-  storeDeadLetters: () => Promise<void>,
+  storeDeadLetters: (groups: Groups<Entry>) => Promise<void>,
 ): Promise<void> {
   const { recorder, timeLeft } = context;
   const entries = groups.flat();
-  await storeDeadLetters();
+  await storeDeadLetters(groups);
   // Without load(), no decision depends on an earlier event. So all are prepared at once.
   const valid = entries.filter(isOpen);
-  if (!valid.some(hasLoad)) applyDecisions(valid);
+  const usesLoad = valid.some(hasLoad);
+  if (!usesLoad) applyDecisions(valid);
   const order = orderOf(groups);
   let hasRefusal = false;
-  for (;;) {
-    const unsettled = entries.filter(isOpen);
-    const open = order.next();
+
+  /** @returns false if no event of the window can go on */
+  async function takeTurn(window: Groups<Entry>): Promise<boolean> {
+    const unsettled = window.flat().filter(isOpen);
+    const open = order.next(window);
     const prepared = next(open, isPrepared);
     const ready = next(prepared, (entry) => !needsSql(entry));
     // A long message may need several deliveries. Each needs time for the dead letters that it found.
@@ -67,13 +72,25 @@ export async function recordAll(
     else if (open.length > 0) await loadNext(open, context);
     else {
       // Each group has ended, has failed, or waits behind a refusal.
-      await storeDeadLetters();
-      if (order.next().length === 0) break;
+      await storeDeadLetters(window);
+      if (order.next(window).length === 0) return false;
     }
 
-    dropStaleDecisions(unsettled);
+    if (usesLoad) dropStaleDecisions(unsettled, order);
     hasRefusal ||= unsettled.some(({ outcome }) => outcome?.kind === "refused");
+    return true;
   }
+  const takeTurns = async (nextWindow: () => Groups<Entry>) => {
+    for (let goesOn = true; goesOn; ) goesOn = await takeTurn(nextWindow());
+  };
+
+  // The first step sees the whole batch, so that a few calls find all duplicates of a redelivery.
+  if (!usesLoad) await takeTurn(groups);
+  else if (timeLeft() > RESERVE_MILLISECONDS) await lookUpUnknown(order.next(), context);
+  await takeTurns(windowOf(groups, { rowIdsOf, hasLoad }));
+  // Copies that wait for another database can fill a window. The events behind them need not wait.
+  await takeTurns(() => groups);
+
   settle(entries.filter(isOpen), retry("behind_a_failure"));
   // If a busy row has used up the time, the operator needs to know that cause.
   settle(entries.filter(isLateAfterReloads), ROW_CHANGED);
@@ -98,15 +115,11 @@ const hasLoad = ({ content }: Entry): boolean => content.kind === "unloaded";
 
 /** Lets the next events go on to the databases, or settles them. */
 async function loadNext(open: Groups<Entry>, context: LoopContext): Promise<void> {
-  const withLoad = open.flat().filter(hasLoad);
-  await pauseAfterConflict(withLoad, context);
+  await pauseAfterConflict(open.flat().filter(hasLoad), context);
   if (context.timeLeft() <= RESERVE_MILLISECONDS) return stopForTime(open);
 
   // 1. A duplicate is not loaded: it would see its own rows, and could throw or fetch again.
-  await lookUp(
-    withLoad.filter(({ isNew }) => !isNew),
-    context,
-  );
+  await lookUpUnknown(open, context);
 
   // 2. Load the events that share no known row with an earlier one.
   const starts = nextToPrepare(open, hasLoad).slice(0, GROUPS_AT_ONCE);
@@ -142,6 +155,12 @@ async function pauseAfterConflict(
 ): Promise<void> {
   const reloads = Math.max(0, ...entries.map((entry) => (entry.decision ? 0 : entry.reloads)));
   if (reloads > 0) await sleep(backoffMilliseconds(RELOAD_BACKOFF, reloads, random));
+}
+
+/** Looks up the events with `load()` that are not known to be new. */
+function lookUpUnknown(open: Groups<Entry>, context: LoopContext): Promise<void> {
+  const unknown = open.flat().filter((entry) => hasLoad(entry) && !entry.isNew);
+  return lookUp(unknown, context);
 }
 
 /** Settles the entries whose ids are recorded. */
@@ -190,9 +209,8 @@ function rowIdsOf({ decision, earlierRowIds }: Entry): readonly string[] {
 
 // After each turn: which events must be loaded again
 
-/** @param entries all that had no outcome before the turn, also those that could not take it */
-function dropStaleDecisions(entries: readonly Entry[]): void {
-  if (!entries.some(hasLoad)) return;
+/** @param entries all of the window that had no outcome before the turn, also if they did not take it */
+function dropStaleDecisions(entries: readonly Entry[], order: Order<Entry>): void {
   for (const entry of entries) {
     const { outcome, decision, refusedWith } = entry;
     const guards = decision?.guards ?? [];
@@ -209,8 +227,8 @@ function dropStaleDecisions(entries: readonly Entry[]): void {
   const settled = entries.filter((entry) => !isOpen(entry));
   const settledIds = new Set(settled.map(({ eventId }) => eventId));
   const writtenRowIds = new Set(settled.flatMap(rowIdsWrittenBy));
+  for (const copy of [...settledIds].flatMap(order.copiesOf)) copy.isNew = false;
   for (const entry of entries.filter(isOpen)) {
-    if (settledIds.has(entry.eventId)) entry.isNew = false;
     if (entry.decision?.guards.some(({ rowId }) => writtenRowIds.has(rowId))) loadAgain(entry);
   }
 }

@@ -102,7 +102,7 @@ async function processTogether(
 
   // 2. Record inbox rows, receipts and business rows: one TransactWriteItems. Before that, events
   // with load() are looked up and loaded: one BatchGetItem each.
-  await recordAll(groups, batch, () => storeBlockingRefusals(groups, batch));
+  await recordAll(groups, batch, (window) => storeBlockingRefusals(window, batch));
   // Some refusals are certain only now: that of an invalid copy, and that of an event whose wait is over.
   await lookUpInvalid(entries, batch);
   skipPendingCopies(entries, batch);

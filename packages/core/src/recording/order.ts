@@ -53,14 +53,15 @@ export const needsSql = ({ prepared, isSqlDone }: Slot): boolean =>
   prepared?.sql !== undefined && !isSqlDone;
 
 /** SQS redelivers the event, and on FIFO the rest of its group. */
-const hasFailed = ({ outcome }: Slot): boolean => outcome?.kind === "given-back";
+export const hasFailed = ({ outcome }: Slot): boolean => outcome?.kind === "given-back";
 
 /**
  * A refusal holds its group back too, until its dead letter is stored. Suppose that a payment is
  * refused, the deposit after it is recorded, and the process dies. Without a dead letter, the
  * redelivery would try the payment again, and apply it after the deposit.
  */
-const holdsBack = (slot: Slot): boolean => hasFailed(slot) || slot.outcome?.kind === "refused";
+export const holdsBack = (slot: Slot): boolean =>
+  hasFailed(slot) || slot.outcome?.kind === "refused";
 
 /** The events of a group that may be published and deleted. SQS redelivers the others. */
 export const beforeFailure = <Member extends Slot>(group: readonly Member[]): readonly Member[] =>
@@ -68,24 +69,39 @@ export const beforeFailure = <Member extends Slot>(group: readonly Member[]): re
 
 /** The order of one batch. */
 export interface Order<Member> {
-  /** The open events that nothing holds back: the first ones of each group. */
-  next(): Groups<Member>;
+  /**
+   * The open events that nothing holds back: the first ones of each group.
+   *
+   * @param window a part of the batch, from window.ts. By default, all of it.
+   */
+  next(window?: Groups<Member>): Groups<Member>;
+  /** All events of the batch with this id. */
+  copiesOf(eventId: Slot["eventId"]): readonly Member[];
 }
 
 export function orderOf<Member extends Slot>(groups: Groups<Member>): Order<Member> {
   const byId = Map.groupBy(groups.flat(), ({ eventId }) => eventId);
-  const repeated = [...byId.values()].filter((copies) => copies.length > 1);
-  const groupOf = new Map<Slot, readonly Slot[]>(
-    groups.flatMap((group) => group.map((slot) => [slot, group])),
-  );
-  const isBehindFailure = (slot: Slot) => !beforeFailure(groupOf.get(slot) ?? []).includes(slot);
+  const copiesOf = (eventId: Slot["eventId"]) => byId.get(eventId) ?? [];
+  const usesSql = (some: Groups<Slot>) =>
+    some.some((group) => group.some(({ prepared }) => prepared?.sql));
+  let hasSql = usesSql(groups);
   return {
-    next() {
+    copiesOf,
+    next(window = groups) {
+      hasSql ||= usesSql(window);
+      if (!hasSql) return next(window);
+      let reachable: ReadonlySet<Slot> | undefined;
+      const isBehindFailure = (slot: Slot) => {
+        reachable ??= new Set(groups.flatMap(beforeFailure));
+        return !reachable.has(slot);
+      };
+      const ids = new Set(window.flat().map(({ eventId }) => eventId));
+      const repeated = [...ids].map(copiesOf).filter((copies) => copies.length > 1);
       const waiting = new Set(
         repeated.flatMap((copies) => waitingForAnotherDatabase(copies, isBehindFailure)),
       );
-      if (waiting.size === 0) return next(groups);
-      return next(groups.map((group) => before(group, (slot) => waiting.has(slot))));
+      if (waiting.size === 0) return next(window);
+      return next(window.map((group) => before(group, (slot) => waiting.has(slot))));
     },
   };
 }

@@ -1,0 +1,169 @@
+// Bounds the work of one turn. 2,000 events on one row take 2,000 turns, so a turn must not look at
+// all of them. It gets a window: the events that can go next, and those that can hold one of them back.
+// The rules of order.ts then choose the same events as from the whole batch.
+import { limits } from "../base/limits.ts";
+import { type Groups, hasFailed, holdsBack, isOpen, type Slot } from "./order.ts";
+
+/**
+ * The open events of one row or one message group in a window. They fill any transaction. And they are
+ * more than `lookUpReceipts` needs to take a redelivery for a large one.
+ */
+export const WINDOW_EVENTS = limits.transactionItems + 20;
+
+export interface Rows<Member> {
+  /** The rows that an event reads or writes, as far as they are known. */
+  rowIdsOf(slot: Member): readonly string[];
+  /** Its rows are known only in its turn. */
+  hasLoad(slot: Member): boolean;
+}
+
+/**
+ * @returns a function that gives the window for the next turn, in the order of the batch. From now on,
+ *   only the events of the last window may get an outcome.
+ */
+export function windowOf<Member extends Slot>(
+  groups: Groups<Member>,
+  rows: Rows<Member>,
+): () => Groups<Member> {
+  return groups.every((group) => group.length === 1)
+    ? windowOfSingles(groups.flat().filter(isOpen), rows)
+    : windowOfGroups(groups, rows);
+}
+
+// A standard queue: the first events of each row
+
+/** The events that share a row or an id, in the order of the batch. */
+interface Line<Member> {
+  readonly places: Place<Member>[];
+  /** So many have entered the window. */
+  entered: number;
+  /** So many of those are open. */
+  open: number;
+}
+
+interface Place<Member> {
+  readonly slot: Member;
+  readonly position: number;
+  readonly lines: readonly Line<Member>[];
+}
+
+/** A batch with `load()` goes on from its start, a few events at a time. So all are in one line. */
+const WHOLE_BATCH = Symbol("whole batch");
+
+/**
+ * The first events of the batch would not do. Ten busy rows share each transaction, and an event with
+ * a row of its own does not wait for any of them.
+ */
+function windowOfSingles<Member extends Slot>(
+  slots: readonly Member[],
+  { rowIdsOf, hasLoad }: Rows<Member>,
+): () => Groups<Member> {
+  const lines = new Map<unknown, Line<Member>>();
+  const lineOf = (key: unknown) => {
+    const line = lines.get(key) ?? { places: [], entered: 0, open: 0 };
+    lines.set(key, line);
+    return line;
+  };
+  const isOneLine = slots.some(hasLoad);
+  for (const [position, slot] of slots.entries()) {
+    const keys = isOneLine ? [WHOLE_BATCH] : new Set([slot.eventId, ...rowIdsOf(slot)]);
+    const place = { slot, position, lines: [...keys].map(lineOf) };
+    for (const line of place.lines) line.places.push(place);
+  }
+
+  // An event enters after all earlier ones of its lines. Otherwise it could overtake one of them.
+  const mayEnter = (place: Place<Member>) =>
+    place.lines.every((line) => line.places[line.entered] === place && line.open < WINDOW_EVENTS);
+  const changed = new Set(lines.values());
+  let inside: Place<Member>[] = [];
+  return () => {
+    for (const place of inside.filter(({ slot }) => !isOpen(slot))) {
+      for (const line of place.lines) {
+        line.open -= 1;
+        changed.add(line);
+      }
+    }
+    inside = inside.filter(({ slot }) => isOpen(slot));
+    // The loop also visits the lines that it adds.
+    for (const one of changed) {
+      changed.delete(one);
+      const place = one.places[one.entered];
+      if (place === undefined || !mayEnter(place)) continue;
+      inside.push(place);
+      for (const line of place.lines) {
+        line.entered += 1;
+        line.open += 1;
+        changed.add(line);
+      }
+    }
+    return inside.sort((a, b) => a.position - b.position).map(({ slot }) => [slot]);
+  };
+}
+
+// A FIFO queue: the first events of each message group. A batch has at most ten groups.
+
+interface Rest<Member> {
+  readonly group: readonly Member[];
+  /** The events before this index are finished. */
+  start: number;
+  /** The index of the last event whose id a later group has too, or -1. */
+  readonly lastSharedId: number;
+  /** The same for a row. */
+  readonly lastSharedRow: number;
+}
+
+function windowOfGroups<Member extends Slot>(
+  groups: Groups<Member>,
+  rows: Rows<Member>,
+): () => Groups<Member> {
+  const { rowIdsOf, hasLoad } = rows;
+  const later = { ids: new Set<Slot["eventId"]>(), rowIds: new Set<string>(), hasLoad: false };
+  const sharesId = (slot: Member) => later.ids.has(slot.eventId);
+  const sharesRow = (slot: Member) =>
+    later.hasLoad || rowIdsOf(slot).some((rowId) => later.rowIds.has(rowId));
+  const rests: Rest<Member>[] = [];
+  for (const group of groups.toReversed()) {
+    const lastSharedId = group.findLastIndex((slot) => isOpen(slot) && sharesId(slot));
+    const lastSharedRow = group.findLastIndex((slot) => isOpen(slot) && sharesRow(slot));
+    rests.unshift({ group, start: 0, lastSharedId, lastSharedRow });
+    for (const slot of group.filter(isOpen)) {
+      later.ids.add(slot.eventId);
+      for (const rowId of rowIdsOf(slot)) later.rowIds.add(rowId);
+      later.hasLoad ||= hasLoad(slot);
+    }
+  }
+  return () =>
+    rests.map((rest) => {
+      while (isFinished(rest.group[rest.start])) rest.start += 1;
+      return rest.group.slice(rest.start, endOf(rest, rows));
+    });
+}
+
+const isFinished = (slot: Slot | undefined): boolean =>
+  slot !== undefined && !isOpen(slot) && !holdsBack(slot);
+
+/**
+ * A window is longer than usual if an event further back can hold a later group: by its id, or by its
+ * row while `independent` still reserves rows. That ends at the first `load()` or repeated row.
+ */
+function endOf<Member extends Slot>(
+  { group, start, lastSharedId, lastSharedRow }: Rest<Member>,
+  { rowIdsOf, hasLoad }: Rows<Member>,
+): number {
+  const reserved = new Set<string>();
+  let isReserving = true;
+  let open = 0;
+  for (let index = start; ; index++) {
+    const slot = group[index];
+    isReserving &&= index <= lastSharedRow;
+    const isNeeded = open < WINDOW_EVENTS || index <= lastSharedId || isReserving;
+    if (slot === undefined || !isNeeded) return index;
+    if (hasFailed(slot)) return index + 1;
+    if (!isOpen(slot)) continue;
+    open += 1;
+    if (!isReserving) continue;
+    const rowIds = rowIdsOf(slot);
+    isReserving = !hasLoad(slot) && !rowIds.some((rowId) => reserved.has(rowId));
+    for (const rowId of rowIds) reserved.add(rowId);
+  }
+}
