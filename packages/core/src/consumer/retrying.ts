@@ -1,8 +1,9 @@
 // Which events of a batch are retrying, and which no longer are.
+import type { RetryReason } from "../base/errors.ts";
 import type { QueueRecord } from "../messages/message.ts";
 import { isFifo } from "../messages/message-group.ts";
 import type { EndOfBatch, RetryingEvent } from "../retrying/retry-later.ts";
-import { retryRow } from "../retrying/rows.ts";
+import { isUntried, retryRow } from "../retrying/rows.ts";
 import type { BatchResult, EventResult } from "./result.ts";
 
 /** @param receivedAt epoch milliseconds */
@@ -15,11 +16,14 @@ export function endOfBatch(
   const byId = new Map(records.map((record) => [record.messageId, record]));
   const retrying: RetryingEvent[] = [];
   const finished: EventResult[] = [];
+  const hasRoom = countRows();
   for (const event of events) {
     const { outcome, eventId, eventType, thrown, wait } = event;
     const record = byId.get(event.messageId);
     if (record && outcome.kind === "given-back" && isOpen(event, record)) {
       const { why: reason, dependency, error } = outcome;
+      // A wait is counted in its row, and would never end without one.
+      if (isFifo(record) && wait === undefined && !hasRoom(record, reason)) continue;
       const row = rowOf(event);
       retrying.push({ row, record, eventId, eventType, reason, dependency, error, thrown, wait });
     } else if (mayHaveRow(event)) finished.push(event);
@@ -29,6 +33,28 @@ export function endOfBatch(
     failed: records.filter(({ messageId }) => failedIds.has(messageId)),
     retrying,
     finishedRows: finished.map(rowOf),
+  };
+}
+
+/**
+ * On FIFO, one failure holds back the rest of a long array. If each failure wrote all their rows, the
+ * writes would grow with the square of its length. The first rows show that the message waits, and why.
+ */
+const ROWS_PER_FIFO_MESSAGE = 10;
+
+/**
+ * The events behind a failure are counted separately. A dead letter before the failure is one of them
+ * until its message is deleted, and must not take the row that has the cause.
+ *
+ * @returns a function that counts one more row, and says whether its message has room for it
+ */
+function countRows(): (record: QueueRecord, reason: RetryReason) => boolean {
+  const counts = new Map<string, number>();
+  return ({ messageId }, reason) => {
+    const key = `${messageId} ${isUntried(reason)}`;
+    const count = (counts.get(key) ?? 0) + 1;
+    counts.set(key, count);
+    return count <= ROWS_PER_FIFO_MESSAGE;
   };
 }
 

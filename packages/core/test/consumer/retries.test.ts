@@ -296,6 +296,36 @@ describe("rows", () => {
     expect(world.gateway.counts()).toMatchObject({ DeleteItem: 1 });
   });
 
+  test("on FIFO, a long array has rows for its failure and the next ten events, and leaves none", async () => {
+    const deliver = startConsumer();
+    const ids = Array.from({ length: 40 }, (_, n) => String(10 + n));
+    const array = (receiveCount: number) =>
+      message("array", { receiveCount, groupId: "g" }, ids.map(bodyOf));
+    const listed = async () => {
+      const rows = (await retryRows()).map(({ event_id, reason }) => `${event_id} ${reason}`);
+      return [rows.length, rows[0], rows.at(-1)];
+    };
+    plans.set("12", fail).set("30", wait());
+    await deliver(array(1));
+    expect(await listed()).toEqual([11, "12 load_failed", "22 behind_a_failure"]);
+    plans.delete("12");
+    await deliver(array(2));
+    expect(await listed()).toEqual([11, "30 not_yet", "40 behind_a_failure"]);
+    plans.clear();
+    await deliver(array(3));
+    expect(await retryRows()).toEqual([]);
+  });
+
+  test("on FIFO, the cause has a row also behind many dead letters of its array", async () => {
+    const ids = Array.from({ length: 15 }, (_, n) => String(10 + n));
+    for (const id of ids) plans.set(id, () => Promise.reject(new GiveUp("Unknown address")));
+    plans.set("24", fail);
+    const deliver = startConsumer();
+    for (const receiveCount of [1, 2])
+      await deliver(message("array", { receiveCount, groupId: "g" }, ids.map(bodyOf)));
+    expect((await retryRows()).at(-1)).toMatchObject({ event_id: "24", attempts: 2 });
+  });
+
   test("a row is removed if another copy has finished the event", async () => {
     const deliver = startConsumer();
     plans.set("a", fail);
