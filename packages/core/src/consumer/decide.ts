@@ -30,6 +30,8 @@ import {
   describe,
   type Identified,
   type Run,
+  redacted,
+  redactorOf,
   refuse,
   refuseAfter,
   warnerOf,
@@ -192,7 +194,7 @@ function build(identified: Identified, run: Run, loaded: Loaded | undefined): Bu
     const eventName = { eventId, eventType: type.type };
     const notification = content === null ? undefined : buildNotification(eventName, content, warn);
     const refusal = notification && preflight(eventName, notification);
-    if (refusal) return refuse(refusal.reason, refusal.detail, run);
+    if (refusal) return refuse(refusal.reason, redacted(refusal, run).detail, run);
     const traced = notification && trace && withTrace(eventName, notification, trace);
     return traced
       ? { kind: "notified", notification: traced, untraced: notification }
@@ -242,8 +244,9 @@ function build(identified: Identified, run: Run, loaded: Loaded | undefined): Bu
 function plannerOf(
   { business, sqlWrite, guards, reads }: Built,
   { eventId, type, compare, load }: Identified,
-  { reading, arrival, recorder }: Run,
+  run: Run,
 ) {
+  const { reading, arrival, recorder } = run;
   // The SQL function has not run yet. And load() may read other fields when it sees other rows.
   const readsLater = sqlWrite !== undefined || load !== undefined;
   // An event with load() is looked up before it is loaded, so it is not a likely duplicate.
@@ -258,11 +261,11 @@ function plannerOf(
       type.keepForever,
       guards,
     );
-    if ("reason" in plan) return refused(plan);
+    if ("reason" in plan) return refused(redacted(plan, run));
     const { warnings, ...transaction } = plan;
     return {
       kind: "prepared",
-      event: { ...event, ...transaction, redelivered },
+      event: { ...event, ...transaction, redelivered, redact: redactorOf(run) },
       warnings,
     } as const;
   };

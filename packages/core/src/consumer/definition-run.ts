@@ -1,11 +1,17 @@
 // One run of the app's definition on one event: what it needs, and how its failure is reported.
-import { type DeadLetterReason, GiveUp, NotYet, WriteRefused } from "../base/errors.ts";
-import type { Json } from "../base/json.ts";
+import {
+  type DeadLetterReason,
+  GiveUp,
+  NotYet,
+  type Refusal,
+  WriteRefused,
+} from "../base/errors.ts";
+import { type Json, type JsonObject, parseJson } from "../base/json.ts";
 import { isoTime } from "../base/time.ts";
 import type { EventType, ReadPayload, Registry } from "../definition/event.ts";
 import { eventIdFault, toEventId } from "../definition/event-id.ts";
 import type { EventContext } from "../definition/options.ts";
-import { definitionErrorText } from "../diagnostics/redact.ts";
+import { definitionErrorText, type Quoting, redact } from "../diagnostics/redact.ts";
 import type { Warn, Warnings } from "../diagnostics/warnings.ts";
 import type { Arrival } from "../inbox/new-row.ts";
 import { allFields, type FieldReads, watchReads } from "../messages/field-reads.ts";
@@ -106,12 +112,30 @@ export const warnerOf =
   (warning) =>
     run.warn?.(warning, run.type);
 
-/** The text of an error of the app, without the values of the event. */
-export function describe(error: unknown, { unwrapped, type }: Run): string {
-  const { type: _, ...body } = unwrapped.message.body;
-  const { event_type: __, ...attributes } = unwrapped.message.attributes;
-  return definitionErrorText(error, [unwrapped.payload, body, attributes], type?.definedAt);
+/** All that the app's code can read of an event. Its type stays, because the log has it anyway. */
+function valuesOf({ payload, message, json }: UnwrappedEvent): Json {
+  const { type: _, ...body } = message.body;
+  const { event_type: __, ...attributes } = message.attributes;
+  // Also as it was sent: the app's code may have taken a value out of the payload.
+  const { type: ___, ...sent }: JsonObject = Object(parseJson(json));
+  return [payload, body, attributes, sent];
 }
+
+/** The text of an error of the app, without the values of the event. */
+export const describe = (error: unknown, { unwrapped, type }: Run): string =>
+  definitionErrorText(error, valuesOf(unwrapped), type?.definedAt);
+
+/** @see redact */
+export const redactorOf =
+  ({ unwrapped }: Run) =>
+  (text: string, quoted?: readonly string[]): string =>
+    redact(text, valuesOf(unwrapped), quoted);
+
+/** A refusal of Todoke's own checks, without the values of the event. */
+export const redacted = ({ reason, detail, quoted = [] }: Quoting, run: Run): Refusal => ({
+  reason,
+  detail: redactorOf(run)(detail, quoted),
+});
 
 /**
  * For an exception of the app's synchronous code. That code gets the same input on each delivery, so a

@@ -1,12 +1,14 @@
 // From an SQS message to its events: unwrap, find each one's definition, validate it and name it.
-import { escapeForQueue, parseJson } from "../base/json.ts";
+import { escapeForQueue, type Json, parseJson } from "../base/json.ts";
 import type { EventType } from "../definition/event.ts";
 import { eventIdFault, toEventId } from "../definition/event-id.ts";
 import { identityWarnings } from "../definition/identity-warnings.ts";
+import { shareValues } from "../diagnostics/payload-values.ts";
 import { definitionErrorText } from "../diagnostics/redact.ts";
 import { catchBackgroundErrors } from "../hooks/background-errors.ts";
 import { failedOnProxy } from "../messages/field-reads.ts";
 import { fingerprint, withoutTracing } from "../messages/fingerprint.ts";
+import { freshEvents } from "../messages/fresh-events.ts";
 import {
   type QueueRecord,
   type Split,
@@ -38,10 +40,13 @@ export type { EventContent, Preparing };
  * @param now epoch milliseconds
  */
 export function prepare(record: QueueRecord, now: number, preparing: Preparing): ReceivedEvent[] {
+  let body: readonly Json[] | undefined;
   return catchBackgroundErrors(
     () => prepareMessage(record, now, preparing),
     (error) => {
-      const cause = definitionErrorText(error, parseJson(record.body) ?? record.body);
+      // It is unknown which event has started the work, so the values of all are removed.
+      body ??= shareValues([parseJson(record.body) ?? record.body]);
+      const cause = definitionErrorText(error, body);
       preparing.warn?.({ code: "background_work_failed", cause });
     },
   );
@@ -54,11 +59,9 @@ function prepareMessage(record: QueueRecord, now: number, preparing: Preparing):
     unwrap(record, { ...preparing.registry, split: checkedSplit(preparing), warn: preparing.warn });
   const message = parse();
   if (message.kind !== "events") return [{ record, body: record.body, content: message }];
+  const freshEvent = freshEvents(parse);
   const events = message.events.map((unwrapped, position) => {
-    const parseAgain = () => {
-      const fresh = parse();
-      return (fresh.kind === "events" && fresh.events[position]) || unwrapped;
-    };
+    const parseAgain = () => freshEvent(position) ?? unwrapped;
     const arrival = { record, position, now };
     const input = { ...preparing, unwrapped, arrival, watchesMessage: true, parseAgain };
     const content = prepareEvent(input);

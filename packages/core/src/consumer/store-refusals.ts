@@ -2,7 +2,6 @@
 import type { Refusal } from "../base/errors.ts";
 import type { TimeLeft } from "../base/time.ts";
 import type { DeadLetter, DeadLetters } from "../dead-letters/send.ts";
-import { withoutPayload } from "../diagnostics/payload-values.ts";
 import { beforeFailure, type Groups, isOpen } from "../recording/order.ts";
 import { retry } from "../recording/outcome.ts";
 import { type Entry, messageIdsToRetry, pendingOf, thrownBy } from "./entry.ts";
@@ -79,9 +78,5 @@ function deadLetterOf(entry: Entry): DeadLetter[] {
   return [{ ...place, eventId, uncheckedId, eventType, committedStamp, reason, detail }];
 }
 
-function refusalOf({ outcome, record }: Entry): Refusal | undefined {
-  if (outcome?.kind === "dead-letter") return outcome;
-  if (outcome?.kind !== "refused") return undefined;
-  const { reason, detail, quotesValues } = outcome;
-  return { reason, detail: quotesValues ? withoutPayload(detail, record.body) : detail };
-}
+const refusalOf = ({ outcome }: Entry): Refusal | undefined =>
+  outcome?.kind === "dead-letter" || outcome?.kind === "refused" ? outcome : undefined;

@@ -3,7 +3,7 @@ import type { StandardSchemaV1 } from "@standard-schema/spec";
 import type { Entity, ResponseItem, Schema, TransactWriteEntity } from "electrodb";
 import { DefinitionFault, errorName, errorText } from "../base/errors.ts";
 import { isJsonObject } from "../base/json.ts";
-import { describeIssues } from "../diagnostics/redact.ts";
+import { describeIssues, quoting } from "../diagnostics/redact.ts";
 import type { Warn } from "../diagnostics/warnings.ts";
 import {
   type Item,
@@ -297,10 +297,10 @@ const isBigint = (number: string): boolean => typeof toNumber(number) === "bigin
 
 function readFault(error: unknown, table: string): Error {
   const name = errorName(error);
-  if (name === "ValidationException")
-    return new DefinitionFault(
-      `DynamoDB refuses the key of a get() on ${table}. ${errorText(error)}`,
-    );
+  if (name === "ValidationException") {
+    const message = `DynamoDB refuses the key of a get() on ${table}. ${errorText(error)}`;
+    return quoting(new DefinitionFault(message), errorText(error));
+  }
   const isInaccessible = name === "ResourceNotFoundException" || name === "AccessDeniedException";
   const advice = isInaccessible ? `. Check that ${table} exists and is in tables` : "";
   return new RowUnread(errorText(error) + advice);

@@ -108,13 +108,13 @@ describe("refused before anything is written", () => {
       'The message attribute "a" holds the control character U+0001',
     ],
   ])("%s", (_, content, detail) => {
-    expect(refusalOf(content)).toEqual({ reason: "notification_refused", detail });
+    expect(refusalOf(content)).toMatchObject({ reason: "notification_refused", detail });
   });
 
   test.each(["", ".a", "a.", "a..b", "a b", "注文", "AWS.x", "amazon.x", "a\n", "x".repeat(257)])(
     "an attribute named %j",
     (name) => {
-      expect(refusalOf({ attributes: { [name]: "v" } })).toEqual({
+      expect(refusalOf({ attributes: { [name]: "v" } })).toMatchObject({
         reason: "notification_refused",
         detail: `The message attribute ${JSON.stringify(name)} has a name that SNS refuses`,
       });

@@ -1,6 +1,7 @@
 import { DefinitionFault, type Refusal } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
 import { codePoint, lineFault, printable, textFault, utf8Bytes } from "../base/text.ts";
+import type { Quoting } from "../diagnostics/redact.ts";
 import type { Warn } from "../diagnostics/warnings.ts";
 import { MAX_ATTRIBUTES } from "../messages/attributes.ts";
 import { type Trace, traceAttributes } from "../messages/trace.ts";
@@ -186,14 +187,16 @@ export function notificationBytes(event: EventName, notification: Notification):
  * @see https://docs.aws.amazon.com/sns/latest/api/API_Publish.html
  * @see https://docs.aws.amazon.com/sns/latest/dg/sns-message-attributes.html
  */
-export function preflight(event: EventName, notification: Notification): Refusal | undefined {
+export function preflight(event: EventName, notification: Notification): Quoting | undefined {
   const bytes = notificationBytes(event, notification);
   if (bytes > MAX_STORED_BYTES) {
     const detail = `The notification is ${bytes} bytes, over the ${MAX_STORED_BYTES} that an inbox row can store. Send less in notify()`;
     return { reason: "notification_too_large", detail };
   }
   const fault = faultOf(event, notification);
-  return fault === undefined ? undefined : { reason: "notification_refused", detail: fault };
+  if (fault === undefined) return undefined;
+  const quoted = Object.keys(notification.attributes ?? {}).map((name) => JSON.stringify(name));
+  return { reason: "notification_refused", detail: fault, quoted };
 }
 
 /** Refuses a notification that is larger than the topic's `MaximumMessageSize`. */

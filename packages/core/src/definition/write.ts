@@ -2,7 +2,14 @@ import type { TransactWriteItem } from "@aws-sdk/client-dynamodb";
 import { DefinitionFault } from "../base/errors.ts";
 import { isJsonObject } from "../base/json.ts";
 import { type Warn, type Warning, warningText } from "../diagnostics/warnings.ts";
-import { type Item, itemBytes, toItem, toSet, toValue } from "../dynamodb/attribute-value.ts";
+import {
+  faultAt,
+  type Item,
+  itemBytes,
+  toItem,
+  toSet,
+  toValue,
+} from "../dynamodb/attribute-value.ts";
 import { rowIdOf } from "../dynamodb/row-id.ts";
 import type { TableKeys } from "../dynamodb/tables.ts";
 import {
@@ -203,7 +210,7 @@ function expressionValuesOf(params: Params, warn: Warn | undefined): Item | unde
       // For error messages only: ElectroDB calls a value of `paid_at` `:paid_at_u0`.
       const place = `${TableName}.${name.slice(1).replace(/_?u?\d+$/, "")}`;
       if (value === undefined) {
-        throw new DefinitionFault(`${place} is undefined. Leave it out of the write, or use null`);
+        throw faultAt(place, "is undefined. Leave it out of the write, or use null");
       }
       const isSet = Array.isArray(value) && setOperandsOf(UpdateExpression).includes(name);
       return [name, isSet ? toSet(value, place, warn) : toValue(value, place, warn)];

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Json } from "../base/json.ts";
-import { withoutPayload } from "./payload-values.ts";
+import { shareValues, withoutPayload } from "./payload-values.ts";
 
 test.each<[form: string, value: Json, inError: string]>([
   ["unchanged", "hanako@example.com", "hanako@example.com"],
@@ -67,4 +67,25 @@ test.each([
 test("a long error is cut, and leaves no piece of a value", () => {
   const names = Array.from({ length: 20_000 }, (_, index) => `customer-${index}`);
   expect(withoutPayload(names.join(" "), names)).toMatch(/^[… ]+$/);
+});
+
+test("of long values with one beginning, the one that matches furthest is removed", () => {
+  const values = ["a", "bb-one", "bb-two", "c"].map((end) => `customer-number-${end}`);
+  expect(withoutPayload("no customer-number-bb-two here", values)).toBe("no … here");
+  expect(withoutPayload("no customer-number-bb-tw", values)).toBe("no …");
+});
+
+test("the values that the events of a message share are read once", () => {
+  let reads = 0;
+  const record = {
+    get name() {
+      reads += 1;
+      return "Hanako";
+    },
+  };
+  const Records = shareValues([record]);
+  const texts = ["Sato", "Kato"].map((own) =>
+    withoutPayload(`Hanako and ${own}`, { Records, own }),
+  );
+  expect([texts, reads]).toEqual([["… and …", "… and …"], 1]);
 });

@@ -12,8 +12,8 @@ import { type Json, parseJson } from "../base/json.ts";
  * @param shown values that stay, because the log has them anyway
  */
 export function withoutPayload(text: string, payload: Json, shown: readonly string[] = []): string {
-  const values = valuesOf(payload).filter((value) => !shown.includes(value));
-  const forms = values.flatMap(formsOf);
+  const { values, shared } = valuesOf(payload);
+  const indexes = [toIndex(values.filter((value) => !shown.includes(value))), ...shared];
   // JSON.parse quotes any piece of its input.
   const source = text
     .replace(/^(.{0,500}?, (?:\.\.\.)?)".*"(?=(\.\.\.)? is not valid JSON)/s, '$1"…"')
@@ -22,14 +22,14 @@ export function withoutPayload(text: string, payload: Json, shown: readonly stri
   // Both, because `\n` and `%41` may also be part of a value.
   for (const pattern of /[\\%&]/.test(source) ? [CHARACTER, ESCAPE_OR_CHARACTER] : [CHARACTER]) {
     const view = viewOf(source, pattern);
-    for (const form of forms) {
-      for (const [start, end] of rangesOf(form, view)) hidden.fill(1, start, end);
+    for (const index of indexes) {
+      for (const [start, end] of rangesOf(index, view)) hidden.fill(1, start, end);
     }
   }
   for (const { 1: piece = "", index } of source.matchAll(/"([^"]+?)(\.\.\.)?"/g)) {
     const folded = fold(piece);
     const isTelling = folded.length >= SHORT_LENGTH || !isAscii(folded);
-    if (isTelling && forms.some((form) => form.folded.includes(folded))) {
+    if (isTelling && indexes.some((one) => one.hasPiece(folded))) {
       hidden.fill(1, index + 1, index + 1 + piece.length);
     }
   }
@@ -41,6 +41,23 @@ export function withoutPayload(text: string, payload: Json, shown: readonly stri
     if (!hidden[index]) return unit;
     return hidden[index - 1] ? "" : "…";
   });
+}
+
+const sharedIndexes = new WeakMap<object, () => Index>();
+
+/**
+ * Marks a part of a message that each of its events can read, such as `Records`. Its values are read
+ * for the first error only. Otherwise 2,000 failed events would each read all 2,000.
+ *
+ * @returns the same part
+ */
+export function shareValues(part: readonly Json[]): readonly Json[] {
+  let index: Index | undefined;
+  sharedIndexes.set(part, () => {
+    index ??= toIndex(valuesOf([...part], false).values);
+    return index;
+  });
+  return part;
 }
 
 /** Bounds the time: an error can quote a whole message of 1 MiB. */
@@ -65,14 +82,21 @@ const isPersonalKey = (key: string): boolean => /.@./.test(key);
 /** A field's name, as an error or a warning may show it. */
 export const shownKey = (key: string): string => (isPersonalKey(key) ? "…" : key);
 
-/** All strings and numbers. Not recursive, because JSON can be nested deeper than the stack. */
-function valuesOf(payload: Json): string[] {
+/**
+ * All strings and numbers. Not recursive, because JSON can be nested deeper than the stack.
+ *
+ * @param usesShared a part that {@link shareValues} has marked gives its index, and is not read
+ */
+function valuesOf(payload: Json, usesShared = true): { values: string[]; shared: Index[] } {
   const values: string[] = [];
+  const shared: Index[] = [];
   // A set visits each value once. A definition may have added a circular reference to its payload.
   const open = new Set<Json | undefined>([payload]);
   for (const value of open) {
     if (typeof value === "object" && value !== null) {
-      for (const [key, part] of Object.entries(value)) {
+      const index = usesShared ? sharedIndexes.get(value)?.() : undefined;
+      if (index) shared.push(index);
+      for (const [key, part] of index ? [] : Object.entries(value)) {
         open.add(part);
         if (isPersonalKey(key)) open.add(key);
       }
@@ -84,7 +108,7 @@ function valuesOf(payload: Json): string[] {
       else if (/^[^\s=]+=\S/.test(value)) open.add([...new URLSearchParams(value).values()]);
     }
   }
-  return values;
+  return { values, shared };
 }
 
 interface Form {
@@ -113,6 +137,42 @@ function formsOf(value: string): Form[] {
   return Array.from(forms, (one) => ({ exact: one, folded: fold(one).trim() })).filter(
     ({ folded }) => folded !== "",
   );
+}
+
+/** The forms of some values. A search takes about the same time, however many there are. */
+interface Index {
+  /** The forms up to {@link PREFIX_LENGTH}: the exact texts of each folded one. */
+  readonly short: ReadonlyMap<string, ReadonlySet<string>>;
+  /** The longer folded forms by their beginning, sorted. */
+  readonly long: ReadonlyMap<string, readonly string[]>;
+  /** Whether a form contains this folded text. */
+  hasPiece(folded: string): boolean;
+}
+
+function toIndex(values: readonly string[]): Index {
+  const forms = [...new Set(values)].flatMap(formsOf);
+  const all = new Set(forms.map(({ folded }) => folded));
+  const short = new Map<string, Set<string>>();
+  const long = new Map<string, string[]>();
+  for (const { exact, folded } of forms) {
+    if (folded.length <= PREFIX_LENGTH)
+      short.set(folded, (short.get(folded) ?? new Set<string>()).add(exact));
+  }
+  for (const folded of [...all].filter(({ length }) => length > PREFIX_LENGTH).sort()) {
+    const prefix = folded.slice(0, PREFIX_LENGTH);
+    const sorted = long.get(prefix) ?? [];
+    sorted.push(folded);
+    long.set(prefix, sorted);
+  }
+  // No folded text has a line break, so no piece is found across two forms.
+  const joined = [...all].join("\n");
+  const pieces = new Map<string, boolean>();
+  const hasPiece = (folded: string) => {
+    const isFound = pieces.get(folded) ?? (all.has(folded) || joined.includes(folded));
+    pieces.set(folded, isFound);
+    return isFound;
+  };
+  return { short, long, hasPiece };
 }
 
 const isAscii = (text: string): boolean => /^[ -~]*$/.test(text);
@@ -162,18 +222,38 @@ function viewOf(source: string, units: RegExp): View {
   return { source, folded, starts: [...starts, source.length] };
 }
 
-/** Where a form stands in the source of a view. */
-function* rangesOf(form: Form, view: View): Generator<readonly [start: number, end: number]> {
-  const { folded, starts } = view;
-  const prefix = form.folded.slice(0, PREFIX_LENGTH);
-  for (let at = folded.indexOf(prefix); at >= 0; at = folded.indexOf(prefix, at + 1)) {
-    let end = at + prefix.length;
-    while (end < folded.length && folded[end] === form.folded[end - at]) end += 1;
-    const range = [starts[at] ?? 0, starts[end] ?? 0] as const;
-    const isExact = view.source.slice(...range) === form.exact;
-    if (isValue(form.folded, folded[at - 1] ?? "", folded[end] ?? "", isExact)) yield range;
-    at = Math.max(at, end - prefix.length);
+/** Where the forms stand in the source of a view. */
+function* rangesOf(
+  { short, long }: Index,
+  { source, folded, starts }: View,
+): Generator<readonly [start: number, end: number]> {
+  for (let at = 0; at < folded.length; at++) {
+    const rangeTo = (end: number) => [starts[at] ?? 0, starts[end] ?? 0] as const;
+    const sorted = long.get(folded.slice(at, at + PREFIX_LENGTH));
+    if (sorted) yield rangeTo(at + longestMatch(folded.slice(at), sorted));
+    for (let end = at + 1; end <= Math.min(at + PREFIX_LENGTH, folded.length); end++) {
+      const match = folded.slice(at, end);
+      const isExact = short.get(match)?.has(source.slice(...rangeTo(end)));
+      if (isExact !== undefined && isValue(match, folded[at - 1] ?? "", folded[end] ?? "", isExact))
+        yield rangeTo(end);
+    }
   }
+}
+
+/** The longest beginning that a text shares with one of `sorted`. That one is its neighbour in the order. */
+function longestMatch(text: string, sorted: readonly string[]): number {
+  let [low, high] = [0, sorted.length];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if ((sorted[middle] ?? "") < text) low = middle + 1;
+    else high = middle;
+  }
+  const lengths = sorted.slice(Math.max(0, low - 1), low + 1).map((form) => {
+    let length = 0;
+    while (length < form.length && form[length] === text[length]) length += 1;
+    return length;
+  });
+  return Math.max(...lengths);
 }
 
 /** Whether a match between these two characters is the value, and not an ordinary word. */

@@ -1,10 +1,46 @@
 // Error texts go to logs and to viewers, who must not see payloads.
 import type { StandardSchemaV1 } from "@standard-schema/spec";
-import { DefinitionFault, errorText, NotYet, WriteRefused } from "../base/errors.ts";
+import { DefinitionFault, errorText, NotYet, type Refusal } from "../base/errors.ts";
 import { isJsonObject, type Json } from "../base/json.ts";
 import { printable } from "../base/text.ts";
 import { shownKey, withoutPayload } from "./payload-values.ts";
 import { sourceLocation } from "./source-location.ts";
+
+/**
+ * The one way of a text from outside into a refusal or a retry: an error of the app, DynamoDB's answer,
+ * a row's key. It replaces the payload's values by `…`.
+ *
+ * @param quoted the pieces of `text` that are from outside. The rest is Todoke's own sentence. It stays
+ *   readable also if the payload has a value such as "table" or "row".
+ */
+export function redact(text: string, payload: Json, quoted: readonly string[] = [text]): string {
+  // The longest first, because a piece can contain another one.
+  return quoted
+    .filter((piece) => piece !== "")
+    .toSorted((a, b) => b.length - a.length)
+    .reduce(
+      (result, piece) => result.replaceAll(piece, () => withoutPayload(piece, payload)),
+      text,
+    );
+}
+
+/** A refusal that has not passed {@link redact} yet. */
+export interface Quoting extends Refusal {
+  /** The pieces of `detail` that are from outside. */
+  readonly quoted?: readonly string[];
+}
+
+const quotes = new WeakMap<Error, readonly string[]>();
+
+/** Marks an error as Todoke's own, with the pieces of its message that are from outside. */
+export function quoting<Own extends Error>(error: Own, ...quoted: readonly string[]): Own {
+  quotes.set(error, quoted);
+  return error;
+}
+
+/** @returns undefined if the whole error is from outside. An app can create a `WriteRefused` too. */
+const quotedBy = (error: Error): readonly string[] | undefined =>
+  quotes.get(error) ?? (error instanceof DefinitionFault ? [] : undefined);
 
 /**
  * Describes an error that the app's code threw, without payload and with its file and line.
@@ -13,11 +49,12 @@ import { sourceLocation } from "./source-location.ts";
  *   after `write()` has returned.
  */
 export function definitionErrorText(error: unknown, payload: Json, definedAt?: Error): string {
-  const isOurs = error instanceof DefinitionFault || error instanceof WriteRefused;
+  const quoted = error instanceof Error ? quotedBy(error) : undefined;
+  const isBare = error instanceof Error && (quoted !== undefined || error instanceof NotYet);
+  const redacted = redact(isBare ? String(error.message) : errorText(error), payload, quoted);
   // Shortened here, so that a dead letter's own limit never cuts off the location.
-  const given = error instanceof NotYet ? error.message : errorText(error);
-  const text = isOurs ? error.message : printable(withoutPayload(given, payload), 350);
-  const location = (isOurs ? undefined : sourceLocation(error)) ?? sourceLocation(definedAt);
+  const text = quoted ? redacted : printable(redacted, 350);
+  const location = (quoted ? undefined : sourceLocation(error)) ?? sourceLocation(definedAt);
   return location === undefined ? text : `${text} (at ${location})`;
 }
 
@@ -43,7 +80,7 @@ function sentenceOf(issue: StandardSchemaV1.Issue, payload: Json): string {
     return `${place}: expected ${withArticle(String(issue.expected))}, got ${kindOf(found)}`;
   }
   const isBare = issue.message === "Invalid input" && code !== "";
-  return `${place}: ${isBare ? code.replaceAll("_", " ") : withoutPayload(issue.message, payload)}`;
+  return `${place}: ${isBare ? code.replaceAll("_", " ") : redact(issue.message, payload)}`;
 }
 
 const withArticle = (noun: string): string => `${/^[aeio]/.test(noun) ? "an" : "a"} ${noun}`;

@@ -6,6 +6,7 @@ import { DefinitionFault, WriteRefused } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
 import { utf8Bytes } from "../base/text.ts";
 import { shownKey } from "../diagnostics/payload-values.ts";
+import { quoting } from "../diagnostics/redact.ts";
 import type { Warn } from "../diagnostics/warnings.ts";
 import { checkOwnFields, classOf, isReadAsBigint, kindOf } from "../values/plain-data.ts";
 
@@ -41,9 +42,9 @@ export function toValue(value: unknown, place: string, warn?: Warn, depth = 0): 
   if (types.isUint8Array(value)) return { B: value };
   if (value instanceof ArrayBuffer) return { B: new Uint8Array(value) };
   if (depth >= limits.itemLevelCount) {
-    throw new WriteRefused(
-      `${place.split(".", 2).join(".")} is nested deeper than DynamoDB's ${limits.itemLevelCount} levels. Store it as a JSON text`,
-    );
+    const attribute = place.split(".", 2).join(".");
+    const message = `${attribute} is nested deeper than DynamoDB's ${limits.itemLevelCount} levels. Store it as a JSON text`;
+    throw quoting(new WriteRefused(message), pathOf(attribute));
   }
   const report = warn && withoutIndexes(warn);
   if (Array.isArray(value)) {
@@ -63,21 +64,29 @@ export function toValue(value: unknown, place: string, warn?: Warn, depth = 0): 
   }
   if (isElectroSet(value)) return toSet(value.values, place, warn);
   if (kindOf(value) === "date") {
-    throw new DefinitionFault(`${place} is a Date; store toISOString() or getTime()`);
+    throw faultAt(place, `is a Date; store toISOString() or getTime()`);
   }
   // Such as a Decimal, which has its constructor as a field.
   if (
     kindOf(value) === "instance" &&
     Object.values(Object(value)).some((one) => typeof one === "function")
   ) {
-    throw new DefinitionFault(
-      `${place} is an instance of ${classOf(value)}, which DynamoDB does not store. Convert it to a plain object, a number or a text`,
+    throw faultAt(
+      place,
+      `is an instance of ${classOf(value)}, which DynamoDB does not store. Convert it to a plain object, a number or a text`,
     );
   }
   if (typeof value === "object") return { M: toItem(value, place, warn, depth + 1) };
   const what = typeof value === "number" ? String(value) : `a ${typeof value}`;
-  throw new DefinitionFault(`${place} is ${what}, which DynamoDB does not store`);
+  throw faultAt(place, `is ${what}, which DynamoDB does not store`);
 }
+
+/** Says what is wrong with the value at a place. */
+export const faultAt = (place: string, what: string): DefinitionFault =>
+  quoting(new DefinitionFault(`${place} ${what}`), pathOf(place));
+
+/** A place without its table. The app can use a value of the payload as a key, such as a name. */
+const pathOf = (place: string): string => place.replace(/^[^.]*/, "");
 
 /** A long list would otherwise use up the warnings of its event type. */
 const withoutIndexes =
@@ -122,9 +131,7 @@ export function toSet(values: readonly unknown[], place: string, warn?: Warn): A
   }
   // String() would store "undefined" or "[object Object]".
   if (!values.every((one) => typeof one === "string" || isNumber(one))) {
-    throw new DefinitionFault(
-      `${place} is a set, which can hold only texts, only numbers or only bytes`,
-    );
+    throw faultAt(place, `is a set, which can hold only texts, only numbers or only bytes`);
   }
   if (values.some((one) => typeof one === "string") && values.some(isNumber)) {
     warn?.({ code: "mixed_set", place });
@@ -135,9 +142,7 @@ export function toSet(values: readonly unknown[], place: string, warn?: Warn): A
     const hasDoubles = values.some((one) => typeof one === "number");
     return hasDoubles && !values.some(isNumberValue) ? set : asExact(set);
   }
-  throw new DefinitionFault(
-    `${place} is an empty set, which DynamoDB does not store; leave it out`,
-  );
+  throw faultAt(place, `is an empty set, which DynamoDB does not store; leave it out`);
 }
 
 /**

@@ -88,13 +88,20 @@ function isAttribute(named: readonly [string, unknown]): named is [string, Queue
   return [dataType, stringValue, binaryValue].every((value) => typeof value === "string");
 }
 
+/** Each dead letter of an array asks for the body of its message. */
+const plainBodies = new WeakMap<QueueMessage, string>();
+
 /** @returns the uncompressed body, or undefined if it is marked as compressed and cannot be read */
-export function plainBody({ body, messageAttributes }: QueueMessage): string | undefined {
+export function plainBody(message: QueueMessage): string | undefined {
+  const { body, messageAttributes } = message;
   if (messageAttributes[ENCODING_ATTRIBUTE]?.stringValue !== GZIP_BASE64) return body;
   try {
     // Todoke compresses no longer body. The limit stops a zip bomb.
     const limit = { maxOutputLength: limits.decodedBytes };
-    return gunzipSync(Buffer.from(body, "base64"), limit).toString("utf8");
+    const plain =
+      plainBodies.get(message) ?? gunzipSync(Buffer.from(body, "base64"), limit).toString("utf8");
+    plainBodies.set(message, plain);
+    return plain;
   } catch {
     return undefined;
   }

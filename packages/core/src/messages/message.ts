@@ -9,6 +9,7 @@ import {
   parseStructure,
   stringifyJson,
 } from "../base/json.ts";
+import { shareValues } from "../diagnostics/payload-values.ts";
 import { definitionErrorText } from "../diagnostics/redact.ts";
 import type { Warn } from "../diagnostics/warnings.ts";
 import { toJsonText } from "../values/json-text.ts";
@@ -412,6 +413,8 @@ function unwrapRecords(
   if (objects.length === 1 && isJsonObject(first?.Sns) && isSnsEnvelope(first.Sns)) {
     return unwrapSns(first.Sns, attributes, text, readers);
   }
+  // Each record's code can read all records, in `message.body`.
+  if (objects.length > 1) shareValues(records);
   const textAt = objects.length === 1 ? () => text : textsOfRecords(text);
   const events = objects.map((record, index): UnwrappedEvent => {
     const { s3 } = record;

@@ -24,8 +24,6 @@ export interface Refused extends Refusal {
   readonly kind: "refused";
   /** Postgres has refused it by a rule of the app, such as a constraint. Not set for a wrong statement. */
   readonly isRule?: true;
-  /** `detail` is DynamoDB's text, which can quote values. Remove them before it is stored or logged. */
-  readonly quotesValues?: true;
 }
 
 /** SQS must redeliver the event. It may be recorded all the same, if an answer was lost. */

@@ -49,6 +49,7 @@ const accepted = { receipt: "included", keep: false };
 const twice = (name: string) => ({
   reason: "definition_failed",
   detail: expect.stringContaining(`writes one row twice: ${name}`),
+  quoted: expect.any(Array),
 });
 
 test("a get() is refused, although it has the parameters of a delete()", () => {

@@ -1,10 +1,10 @@
-import type { Refusal } from "../base/errors.ts";
 import { daysToSeconds, limits } from "../base/limits.ts";
 import { printable } from "../base/text.ts";
 import type { BusinessWrite } from "../definition/business-write.ts";
 import { type Guard, type GuardedWrite, withGuards } from "../definition/guard.ts";
 import { keepDigits } from "../definition/keep-digits.ts";
 import { fromBusinessWrite, toWrite, type Write } from "../definition/write.ts";
+import type { Quoting } from "../diagnostics/redact.ts";
 import type { Warning } from "../diagnostics/warnings.ts";
 import type { TableKeys } from "../dynamodb/tables.ts";
 import type { NewRow } from "../inbox/entity.ts";
@@ -48,7 +48,7 @@ export function planWrites(
   keepForever: boolean,
   { tableName, tableKeys, retentionDays = limits.defaultRetentionDays }: PlanOptions,
   guards: readonly Guard[] = [],
-): Plan | Refusal {
+): Plan | Quoting {
   const warnings: Warning[] = [];
   const warn = (warning: Warning) => warnings.push(warning);
   const own = businessWrites.map((write) => fromBusinessWrite(write, tableKeys, warn));
@@ -102,14 +102,14 @@ export const bytesOf = (writes: readonly GuardedWrite[]): number =>
   writes.reduce((sum, { bytes, guard }) => sum + bytes + (guard?.bytes ?? 0), 0);
 
 /** Why DynamoDB would refuse the transaction of one event, if so. The first write is the inbox row. */
-function transactionFault(writes: readonly GuardedWrite[]): Refusal | undefined {
+function transactionFault(writes: readonly GuardedWrite[]): Quoting | undefined {
   if (writes.length > limits.transactionItems) {
     const what = writes.some(({ guard }) => guard) ? "rows that it reads or writes" : "writes";
     const detail = `The event has ${writes.length - 1} ${what}; the limit is ${limits.transactionItems - 1}`;
     return { reason: "definition_failed", detail };
   }
-  const repeated = repeatedRowFault(writes);
-  if (repeated !== undefined) return { reason: "definition_failed", detail: repeated };
+  const repeated = repeatedRowRefusal(writes);
+  if (repeated !== undefined) return repeated;
   for (const [index, write] of writes.entries()) {
     const bytes = write.bytes + (index === 0 ? INBOX_GROWTH_BYTES : 0);
     if (bytes > limits.itemBytes) {
@@ -124,21 +124,25 @@ function transactionFault(writes: readonly GuardedWrite[]): Refusal | undefined 
   return undefined;
 }
 
-/** Names the first row that is written twice, if there is one. */
-export function repeatedRowFault(writes: readonly Write[]): string | undefined {
+/** Names the first row that is written twice, if there is one. Its key can hold payload. */
+export const repeatedRowFault = (writes: readonly Write[]): string | undefined =>
+  repeatedRowRefusal(writes)?.detail;
+
+function repeatedRowRefusal(writes: readonly Write[]): Quoting | undefined {
   const repeated = writes.find(
     (write, index) => writes.findIndex(({ rowId }) => rowId === write.rowId) < index,
   );
-  return (
-    repeated &&
-    `The event writes one row twice: ${nameOf(repeated)}. DynamoDB refuses that in a transaction. Merge the two writes.`
-  );
-}
-
-/** For example `table Seats, hall "A", seat "12"`. */
-function nameOf({ table, key = {} }: Write): string {
-  const values = Object.entries(key).map(
-    ([name, value]) => `${name} "${printable(String(value), 100)}"`,
-  );
-  return [`table ${table}`, ...values].join(", ");
+  if (repeated === undefined) return undefined;
+  const key = Object.entries(repeated.key ?? {}).map(([name, value]) => ({
+    name,
+    // No valid key is longer. A shorter cut could leave a piece of a value that is not recognised.
+    quote: `"${printable(String(value), 2_048)}"`,
+  }));
+  // For example `table Seats, hall "A", seat "12"`.
+  const row = [`table ${repeated.table}`, ...key.map(({ name, quote }) => `${name} ${quote}`)];
+  return {
+    reason: "definition_failed",
+    detail: `The event writes one row twice: ${row.join(", ")}. DynamoDB refuses that in a transaction. Merge the two writes.`,
+    quoted: key.map(({ quote }) => quote),
+  };
 }

@@ -21,6 +21,11 @@ export interface PreparedEvent extends IdentifiedEvent, Pick<Plan, "writes"> {
   readonly redelivered: boolean;
   /** Set if its business rows are in Postgres. `writes` then has only Todoke's own rows. */
   readonly sql?: SqlPart;
+  /**
+   * Removes the event's values from a text of DynamoDB. A subscriber has none: its handler gets the
+   * whole text, and what the handler throws is redacted.
+   */
+  readonly redact?: (text: string) => string;
 
   // Subscribers leave these out. They publish nothing, and their inbox row is their receipt.
   readonly digest?: string;

@@ -1,10 +1,10 @@
 // Commits prepared events in DynamoDB: inbox row, receipt and business rows in one transaction.
 import pMap from "p-map";
-import type { Refusal } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
 import { type Backoff, backoffMilliseconds, type TimeLeft } from "../base/time.ts";
 import type { BusinessWrite } from "../definition/business-write.ts";
 import type { Guard } from "../definition/guard.ts";
+import type { Quoting } from "../diagnostics/redact.ts";
 import type { TableClient } from "../dynamodb/get-items.ts";
 import { type Contention, type Reason, transact } from "../dynamodb/transaction.ts";
 import type { NewRow } from "../inbox/entity.ts";
@@ -31,7 +31,7 @@ export interface Recorder {
     business: readonly BusinessWrite[],
     keepForever: boolean,
     guards?: readonly Guard[],
-  ): Plan | Refusal;
+  ): Plan | Quoting;
   /**
    * Commits the events that can be committed at the same time, as many in one transaction as fit: ten
    * events cost one round trip. It settles at least one slot, and never throws. Call it again with
@@ -204,7 +204,9 @@ async function commit(
       // invalid with a later deploy. A subscriber needs no lookup: its claim shows that the id is new.
       const unclaimed = events.filter(({ receipt }) => receipt);
       const [known] = await findDuplicates(unclaimed, timeLeft, inbox);
-      return settle(slots, known ?? refusedByDynamoDb(result.error));
+      for (const slot of slots)
+        slot.outcome = known ?? refusedByDynamoDb(slot.prepared, result.error);
+      return;
     }
   }
 }

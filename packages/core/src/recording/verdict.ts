@@ -9,7 +9,7 @@ import { appliedWithoutReceipt } from "../upgrades/without-receipt.ts";
 import type { FinalVerdict, Refused } from "./outcome.ts";
 import type { IdentifiedEvent, PreparedEvent } from "./prepared-event.ts";
 
-type PlannedEvent = Pick<PreparedEvent, "eventId" | "mismatch" | "writes" | "receipt">;
+type PlannedEvent = Pick<PreparedEvent, "eventId" | "mismatch" | "writes" | "receipt" | "redact">;
 
 export type Verdict =
   | FinalVerdict
@@ -48,7 +48,7 @@ export function verdictOf(event: PlannedEvent, reasons: readonly Reason[]): Verd
   if (stale) return stale;
 
   const invalid = reasons.find((reason) => reason.kind === "invalid");
-  if (invalid) return refusedByDynamoDb(invalid.error);
+  if (invalid) return refusedByDynamoDb(event, invalid.error);
   const failed = reasons.flatMap((reason, index) => {
     const write = event.writes[index];
     return write && reason.kind === "condition-failed" ? [{ write, stored: reason.item }] : [];
@@ -57,11 +57,11 @@ export function verdictOf(event: PlannedEvent, reasons: readonly Reason[]): Verd
   return reasons.find((reason) => reason.kind === "contended") ?? { kind: "unaffected" };
 }
 
-export const refusedByDynamoDb = (detail: string): Refused => ({
+/** @param error DynamoDB's text, which can quote values */
+export const refusedByDynamoDb = ({ redact }: PlannedEvent, error: string): Refused => ({
   kind: "refused",
   reason: "write_refused",
-  detail,
-  quotesValues: true,
+  detail: redact ? redact(error) : error,
 });
 
 /** A row that the event has read with `get` is no longer the same. It must be loaded again. */

@@ -1,3 +1,5 @@
+import { GiveUp, WriteRefused } from "@todoke/core/base/errors";
+import { dryRun } from "@todoke/core/consumer/dry-run";
 import { processBatch } from "@todoke/core/consumer/process";
 import { createRegistry, defineEvent } from "@todoke/core/definition/event";
 import { subscriberInbox } from "@todoke/core/dynamodb/tables";
@@ -6,9 +8,10 @@ import { withSql } from "@todoke/core/recording/sql";
 import { handleNotification } from "@todoke/core/subscriber/subscriber";
 import { jsonAnswer } from "@todoke/local/faults/wire";
 import { message, tables } from "@todoke/testing/domain";
+import { queueRecord } from "@todoke/testing/queue-record";
 import { useWorld } from "@todoke/testing/use-world";
 import { startWorld } from "@todoke/testing/world";
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import * as z from "zod";
 
 // An outcome is what the functions log, and what a dead letter or a signal stores as its error.
@@ -55,6 +58,138 @@ test("DynamoDB's error has no value that it quotes", async () => {
   expect(await outcomeOf({}).finally(remove)).toContain("Input collection […, …] contains");
 });
 
+describe("a planted secret", () => {
+  const secret = "Zebulon";
+  // The other values are words of Todoke's own sentences.
+  const data = { secret, words: ["row", "table", "DynamoDB", "Date", "attribute", "levels"] };
+  const put = (Item: object) => ({
+    Put: { TableName: "Orders", Item: { order_id: "1", ...Item } },
+  });
+  const nested = (depth: number): object => (depth === 0 ? {} : { a: nested(depth - 1) });
+  const throws = (error: Error) => () => {
+    throw error;
+  };
+  const registryOf = (changes: object) =>
+    createRegistry([
+      defineEvent({ type: "e", schema: z.any(), eventId: () => "planted", ...changes }),
+    ]);
+
+  /** @returns the details that are logged, after it has checked all that is stored */
+  async function refuse(changes: object, body: string | object, options = {}) {
+    const record = queueRecord(body, { messageId: crypto.randomUUID(), ...options });
+    const registry = registryOf(changes);
+    const { events } = await processBatch([record], () => 60_000, { ...world.processor, registry });
+    const rows = await world.rows.all("TodokeDeadLetters");
+    const stored = rows.map(({ detail, error, history }) => [detail, error, history]);
+    const copies = (await world.deadLetters()).map(({ detail }) => detail);
+    expect(JSON.stringify([stored, copies])).not.toMatch(/zebulon/i);
+    return events.map(({ outcome }) =>
+      "detail" in outcome
+        ? `${outcome.reason}: ${outcome.detail}`
+        : "error" in outcome && outcome.error,
+    );
+  }
+
+  /** Lets DynamoDB refuse an operation on the app's table with a text that quotes the secret. */
+  const quotedBy = (operation: string) =>
+    world.gateway.onCall((call) => {
+      const error = { __type: "ValidationException", message: `Invalid value ${secret}` };
+      return call.phase === "request" &&
+        call.operation === operation &&
+        call.body.includes("Orders")
+        ? { kind: "answer", answer: jsonAnswer(400, error) }
+        : { kind: "pass" };
+    });
+
+  const twice = put({ order_id: `guest#${secret.toLowerCase()}` });
+  test.each<[string, object, string]>([
+    [
+      "the key of a row that is written twice",
+      { write: () => [twice, twice] },
+      'definition_failed: The event writes one row twice: table Orders, order_id "guest#…". DynamoDB refuses that',
+    ],
+    [
+      "the same after load()",
+      { load: () => 1, write: () => [twice, twice] },
+      'definition_failed: The event writes one row twice: table Orders, order_id "guest#…". DynamoDB refuses that',
+    ],
+    [
+      "the place of a value that DynamoDB cannot store",
+      { write: () => [put({ guests: { [secret]: new Date() } })] },
+      "definition_failed: write() failed: Orders.guests.… is a Date; store",
+    ],
+    [
+      "the place of a value that is nested too deeply",
+      { write: () => [put({ [secret]: nested(40) })] },
+      "write_refused: write() failed: Orders.… is nested deeper than DynamoDB's 32 levels",
+    ],
+    [
+      "the app's own WriteRefused",
+      { write: throws(new WriteRefused(`${secret} is banned`)) },
+      "write_refused: write() failed: WriteRefused: … is banned",
+    ],
+    [
+      "GiveUp",
+      { load: throws(new GiveUp(`${secret} is banned`)) },
+      "given_up: load() failed: GiveUp: … is banned",
+    ],
+    [
+      "a schema's message",
+      { schema: z.any().refine(() => false, `${secret} is banned`) },
+      "schema_failed: the payload: … is banned",
+    ],
+    [
+      "the name of a notification's attribute",
+      { notify: () => ({ attributes: { [`to ${secret}`]: "yes" } }) },
+      'notification_refused: The message attribute "to …" has a name that SNS refuses',
+    ],
+    [
+      "DynamoDB's answer to get()",
+      {
+        load: (_: unknown, { get }: { get: (...given: unknown[]) => unknown }) =>
+          get("Orders", { order_id: secret }, z.any()),
+      },
+      "definition_failed: load() failed: DynamoDB refuses the key of a get() on Orders. ValidationException: Invalid value …",
+    ],
+  ])("is not logged, stored or returned by a dry run: %s", async (_, changes, expected) => {
+    const remove = quotedBy("BatchGetItem");
+    const body = JSON.stringify({ type: "e", data });
+    const consumer = { ...world.processor, registry: registryOf(changes) };
+    const request = { todokeDryRun: { body, messageAttributes: {} } };
+    const [logged, { events }] = await Promise.all([
+      refuse(changes, body),
+      dryRun(request, () => 60_000, consumer),
+    ]).finally(remove);
+    const returned = events?.map((one) => "detail" in one && `${one.reason}: ${one.detail}`);
+    expect(logged).toEqual([expect.stringContaining(expected)]);
+    expect(returned).toEqual(logged);
+  });
+
+  const records = [{ eventSource: "e" }, { eventSource: "e", secret }];
+  const base64 = Buffer.from(JSON.stringify(data)).toString("base64");
+  test.each<[string, object, object?]>([
+    ["an element of an array", [{ type: "e", data }]],
+    ["a field outside the payload", { type: "e", data: {}, secret }],
+    ["an attribute", { type: "e", data: {} }, { attributes: { secret } }],
+    ["an encoded payload", { type: "e", specversion: "1.0", data_base64: base64 }],
+    ["another one of its Records", { Records: records }],
+  ])("is not in DynamoDB's answer if it was in %s", async (_, body, options) => {
+    const remove = quotedBy("TransactWriteItems");
+    const [first] = await refuse({ write: () => [put({})] }, body, options).finally(remove);
+    expect(first).toBe("write_refused: ValidationException: Invalid value …");
+  });
+
+  test("is not in an error after the app has taken it out of the payload", async () => {
+    const write = (payload: { secret?: string }) => {
+      delete payload.secret;
+      throw new Error(`${secret} is banned`);
+    };
+    expect(await refuse({ write }, { type: "e", data })).toEqual([
+      expect.stringContaining("Error: … is banned"),
+    ]);
+  });
+});
+
 test("a subscriber's error has no value of the notification, but keeps the event id", async () => {
   const inbox = { ...world.host, tableName: "Inbox" };
   const body = { ...customer, event_id: "order-77" };
@@ -75,4 +210,20 @@ test("a subscriber's error has no value of the notification, but keeps the event
     why: "handler_failed",
     error: expect.stringMatching(/^Error: order-77: … and … have no mailbox … \(/),
   });
+});
+
+test("a subscriber's error has no key of a row that once() got twice", async () => {
+  const inbox = { ...world.host, tableName: "Inbox" };
+  const put = { Put: { TableName: "Orders", Item: { order_id: "guest#hanako@example.com" } } };
+  const outcome = await handleNotification(
+    { eventId: "order-78", eventType: "order.paid", subject: undefined, body: customer },
+    (_, { once }) => once([put, put]),
+    () => 10_000,
+    {
+      ...inbox,
+      name: "mail",
+      recorder: withSql(createRecorder(inbox), { ...inbox, component: "test" }),
+    },
+  );
+  expect(outcome).toMatchObject({ error: expect.stringContaining('order_id "guest#…"') });
 });
