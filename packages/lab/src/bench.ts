@@ -1,42 +1,19 @@
-import { coldStarts } from "./bench/cold.ts";
-import { costs } from "./bench/costs.ts";
-import type { Benchmark, ResultTable } from "./bench/measure.ts";
-import { postgresBatches } from "./bench/postgres.ts";
-import { recovery } from "./bench/recovery.ts";
-import { sendWithTx } from "./bench/send.ts";
-import { loadBatches, warmBatches, warmSingleEvents } from "./bench/warm.ts";
+import type { ResultTable } from "./bench/measure.ts";
+import { benchmarks, choices, runParts } from "./bench/parts.ts";
 import { columns, enter, intoFolder, oneOf, readFlags, whole } from "./cli.ts";
-
-const benchmarks: Readonly<Record<string, Benchmark>> = {
-  warm: warmBatches,
-  load: loadBatches,
-  cold: coldStarts,
-  postgres: postgresBatches,
-  send: sendWithTx,
-  recovery,
-  costs,
-};
-
-/** What `--only` can choose. A whole run leaves out `single`: `warm` and `cold` have its tables. */
-const choices: Readonly<Record<string, Benchmark>> = {
-  ...benchmarks,
-  async *single(settings) {
-    yield* warmSingleEvents(settings);
-    yield* coldStarts(settings);
-  },
-};
 
 const usage = `Compares the time, calls and memory that Todoke and its alternatives need for the same work.
 "costs" counts the calls of a stage, and multiplies them by the prices of AWS.
 "send" counts the round trips of send with tx, and of a send after the commit.
 "recovery" measures how long events wait after a short outage, once, with the pauses of AWS.
+"growth" shows how CPU time and calls grow with ten times the events.
 "single" measures only single events: in a running process, and at a cold start.
 
   npm run bench
 
   --only NAME     run one benchmark: ${Object.keys(choices).join(", ")}
   --rounds N      rounds, in which the contestants take turns (default 3)
-  --batches N     batches per round; a quarter as many cold starts (default 20)
+  --batches N     batches per round; a quarter as many cold starts; "growth" starts with ten times as many events (default 20)
   --latency MS    delay added to every call (default 4)
   --json          print the result as JSON on the last line
   --help          print this text
@@ -55,21 +32,21 @@ await enter(async (args) => {
   const batches = whole("--batches", flags.batches);
   const latencyMilliseconds = whole("--latency", flags.latency);
   return intoFolder(undefined, async (folder) => {
-    if (only !== "costs" && only !== "recovery" && only !== "send") {
+    if (!["costs", "recovery", "send", "growth"].includes(only ?? "")) {
       process.stdout.write(
         `${latencyMilliseconds} ms added to every call. Medians of ${rounds} interleaved rounds.\n` +
           "The two writes of Todoke's dashboard counters are counted only in the tables of costs.\n",
       );
     }
     const results: Pick<ResultTable, "title" | "figures">[] = [];
-    for (const [name, benchmark] of Object.entries(only ? choices : benchmarks)) {
-      if (only && name !== only) continue;
-      for await (const table of benchmark({ rounds, batches, latencyMilliseconds, folder })) {
-        const { title, headings, figures } = table;
-        const rows = figures.map((row) => Object.values(row).map(String));
-        process.stdout.write(`\n${columns([[title, ...headings], ...rows])}`);
-        results.push({ title, figures });
-      }
+    const parts = Object.entries(only ? choices : benchmarks).filter(
+      ([name]) => !only || name === only,
+    );
+    for await (const table of runParts(parts, { rounds, batches, latencyMilliseconds, folder })) {
+      const { title, headings, figures } = table;
+      const rows = figures.map((row) => Object.values(row).map(String));
+      process.stdout.write(`\n${columns([[title, ...headings], ...rows])}`);
+      results.push({ title, figures });
     }
     if (flags.json) process.stdout.write(`${JSON.stringify(results)}\n`);
     return 0;

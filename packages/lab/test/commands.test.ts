@@ -1,5 +1,7 @@
 import { tmpdir } from "node:os";
 import { expect, test } from "vitest";
+import type { Benchmark } from "../src/bench/measure.ts";
+import { benchmarks, runParts } from "../src/bench/parts.ts";
 import { recovery } from "../src/bench/recovery.ts";
 import { sendWithTx } from "../src/bench/send.ts";
 import { loadBatches, warmBatches } from "../src/bench/warm.ts";
@@ -84,11 +86,16 @@ test("the bench counts one more SQL round trip for send with tx, and no more AWS
   expect(writes).toBeLessThanOrEqual(1 + Number(seconds) / 10);
 });
 
-// The pattern by hand would take more than three minutes.
-test("the bench follows each event of a short outage until Todoke has published it", async () => {
+test("all parts of the bench run together", SLOW, async () => {
   const settings = { rounds: 1, batches: 1, latencyMilliseconds: 0, folder: temporaryFolder() };
-  const [table] = await Array.fromAsync(recovery(settings, ["todoke"]));
-  expect(table?.figures).toMatchObject([{ name: "Todoke", events: 5 }]);
+  // The pattern by hand would take more than three minutes to recover.
+  const quickRecovery: Benchmark = (own) => recovery(own, ["todoke"]);
+  const parts = Object.entries({ ...benchmarks, recovery: quickRecovery });
+  const tables = await Array.fromAsync(runParts(parts, settings));
+  const figuresOf = (title: string) => tables.find((one) => one.title === title)?.figures;
+  expect(figuresOf("after a fault of 5 s")).toMatchObject([{ name: "Todoke", events: 5 }]);
+  expect(figuresOf("ten times the events")).toHaveLength(7);
+  expect(tables.at(-1)?.title).toBe("CloudWatch");
 });
 
 test.each([

@@ -1,0 +1,43 @@
+import { mkdirSync } from "node:fs";
+import { join } from "node:path";
+import { coldStarts } from "./cold.ts";
+import { costs } from "./costs.ts";
+import { growth } from "./growth.ts";
+import type { Benchmark, BenchSettings, ResultTable } from "./measure.ts";
+import { postgresBatches } from "./postgres.ts";
+import { recovery } from "./recovery.ts";
+import { sendWithTx } from "./send.ts";
+import { loadBatches, warmBatches, warmSingleEvents } from "./warm.ts";
+
+/** The parts of a whole run, in their order. */
+export const benchmarks: Readonly<Record<string, Benchmark>> = {
+  warm: warmBatches,
+  load: loadBatches,
+  cold: coldStarts,
+  postgres: postgresBatches,
+  send: sendWithTx,
+  recovery,
+  growth,
+  costs,
+};
+
+/** What `--only` can choose. A whole run leaves out `single`: `warm` and `cold` have its tables. */
+export const choices: Readonly<Record<string, Benchmark>> = {
+  ...benchmarks,
+  async *single(settings) {
+    yield* warmSingleEvents(settings);
+    yield* coldStarts(settings);
+  },
+};
+
+/** Each part gets a folder of its own: one's bundle can have the name of another's state folder. */
+export async function* runParts(
+  parts: readonly (readonly [name: string, benchmark: Benchmark])[],
+  settings: BenchSettings,
+): AsyncIterable<ResultTable> {
+  for (const [name, benchmark] of parts) {
+    const folder = join(settings.folder, name);
+    mkdirSync(folder);
+    yield* benchmark({ ...settings, folder });
+  }
+}
