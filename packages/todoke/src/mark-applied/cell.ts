@@ -5,6 +5,13 @@ export interface Cell {
   readonly text: string;
 }
 
+/** A line of a table. */
+export interface Row {
+  /** Counts from 1. */
+  readonly line: number;
+  readonly values: readonly string[];
+}
+
 /** A mistake in the file. The message gives the cause and what to do. */
 export class LineFault extends Error {
   readonly line: number;

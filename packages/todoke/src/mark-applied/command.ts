@@ -28,7 +28,7 @@ FILE has one id on each line, or is CSV, TSV, psql's output, JSON or JSON Lines.
   --dry-run         show and look up the ids, and change nothing
   --column NAME     the column or the JSON field with the ids
   --prefix TEXT     put this before each id, for example stripe/
-  --exact           also accept ids that look damaged. Without --column, each whole line is an id
+  --exact           also accept ids that look damaged. In a plain list, each whole line is an id
   --encoding NAME   for example shift_jis (default: detected)
   --component NAME  if the stage has several
   --state DIR       with --stage local: the state folder of todoke start (default: .todoke/state)

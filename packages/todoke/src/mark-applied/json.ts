@@ -31,8 +31,22 @@ export function cellsOfJson(text: string, column: string | undefined): Cell[] {
   });
 }
 
-/** Of DynamoDB, the AWS CLI and Stripe. */
-const NEXT_PAGE = ["LastEvaluatedKey", "NextToken", "has_more"];
+/** Of DynamoDB, the AWS CLI and Stripe, and the usual names in other APIs. */
+const NEXT_PAGE = [
+  "LastEvaluatedKey",
+  "NextToken",
+  "has_more",
+  "hasMore",
+  "nextToken",
+  "next_token",
+  "nextCursor",
+  "next_cursor",
+  "nextPageToken",
+  "next_page",
+  "next",
+  "links.next",
+  "paging.next",
+];
 
 /** A number stays as it was written. As a value, 1.23E+15 would look like a valid id. */
 const parseWithDigits = (text: string): Json =>

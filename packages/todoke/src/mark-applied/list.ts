@@ -10,7 +10,7 @@ export interface ListOptions {
   readonly column?: string | undefined;
   /** Goes before each id. */
   readonly prefix?: string | undefined;
-  /** Values that look damaged are ids too. Without `column`, so is each whole line. */
+  /** Values that look damaged are ids too. In a plain list, so is each whole line. */
   readonly exact?: boolean | undefined;
 }
 
@@ -43,9 +43,7 @@ export function parseList(text: string, name: string, options: ListOptions): IdL
 function cellsOf(text: string, { column, exact }: ListOptions): Cell[] {
   // Not every brace: Windows writes a GUID in braces.
   if (/^\s*(\[|\{\s*["}])/.test(text)) return cellsOfJson(text, column);
-  if (column !== undefined || !exact) return cellsOfTable(text, column);
-  const lines = text.split("\n").map((line, index) => ({ line: index + 1, text: line }));
-  return lines.filter((cell) => cell.text.trim() !== "");
+  return cellsOfTable(text, column, exact ?? false);
 }
 
 const AGAIN = "Export the list again, and do not open it in a spreadsheet";

@@ -1,67 +1,56 @@
 // Finds the ids in a text of lines: a plain list, CSV, TSV, or a table as psql or mysql prints it.
 import { CsvError, type Options, parse } from "csv-parse/sync";
-import { type Cell, LineFault, quoted } from "./cell.ts";
+import { type Cell, LineFault, quoted, type Row } from "./cell.ts";
+import { isClientText, type PrintedTable, printedTables } from "./printed.ts";
 
-const DELIMITERS = [",", "\t", ";", "|"];
+const FORMATS: readonly Options[] = [",", "\t", ";", "|"].map((delimiter) => ({ delimiter }));
 /** A title can stand above the header. */
 const HEADER_LINES = 20;
-/** `-----+-----`, below the header of a printed table. */
-const RULE = /^[+|]?-{3,}[-+|]*\s*$/;
-/** `(3 rows)` or `(3 行)`, and mysql's `3 rows in set (0.01 sec)`. */
-const FOOTER = /^(\(\d+ ?\p{L}+\)|\d+ rows? in set.*)\s*$/u;
+
+const NAME_IT = "Name the one with the ids, as in its header: --column NAME";
+const AS_JSON = "If it is an id, write the list as a JSON array";
 
 /**
  * @param column the name in the header. Without it, the text must have one column.
+ * @param exact in a plain list, each whole line is an id
  * @throws LineFault
  */
-export function cellsOfTable(text: string, column: string | undefined): Cell[] {
-  const all = withAsciiBorders(text).split("\n");
-  const record = all.findIndex((line) => line.startsWith("-[ RECORD"));
-  if (record >= 0) throw new LineFault(record + 1, "this is psql's expanded display. Use --csv");
-  // They become empty lines, so that the other lines keep their numbers.
-  const lines = all.map((line) => (RULE.test(line) || FOOTER.test(line) ? "" : line));
-  const isPrinted = all.slice(0, HEADER_LINES).some((line) => RULE.test(line));
-  // A printed table has no quoting: a quote in it is part of the value.
-  const formats: Options[] = isPrinted
-    ? [{ delimiter: "|", quote: false }]
-    : DELIMITERS.map((delimiter) => ({ delimiter }));
-  const rows = isPrinted ? lines.map((line) => line.replace(/^\|(.*)\|\s*$/, "$1")) : lines;
-  const first = rows.findIndex((line) => line.trim() !== "");
-  if (first < 0) return [];
-  if (column !== undefined) return cellsOfColumn(rows, column, formats);
+export function cellsOfTable(text: string, column: string | undefined, exact: boolean): Cell[] {
+  const tables = printedTables(text, HEADER_LINES);
+  if (tables) return tables.flatMap((table) => cellsOfPrinted(table, column));
 
-  const names = headersIn(rows, first, formats)[0]?.names ?? [];
-  if (names.filter(Boolean).length > 1) {
+  const lines = text.split("\n");
+  if (lines.every((line) => line.trim() === "")) return [];
+  const cells = column === undefined ? cellsOfList(lines, exact) : cellsOfCsv(lines, column, exact);
+  const stray = cells.find((cell) => isClientText(cell.text));
+  if (stray) {
     throw new LineFault(
-      first + 1,
-      `this line has several columns: ${names.map(quoted).join(", ")}. Name the one with the ids, as in its header: --column NAME. If the whole line is an id, add --exact`,
+      stray.line,
+      `${quoted(stray.text.trim())} is a line of psql or mysql. Check that the list is complete, and remove the line. ${AS_JSON}`,
     );
   }
-  // psql prints the header above the rule, and mysql between two rules.
-  const hasHeader = isPrinted && RULE.test(all[first + 1] ?? "") && first + 2 < all.length;
-  if (hasHeader && names[0]) return cellsOfColumn(rows, names[0], formats);
-  return cellsOfList(rows, formats[0] ?? {});
+  return cells;
 }
 
-/** For psql's `linestyle unicode`. */
-const withAsciiBorders = (text: string): string =>
-  /^[┌├]?─{3}/m.test(text) ? text.replaceAll("│", "|").replace(/[─┌┬┐├┼┤└┴┘]/g, "-") : text;
+function cellsOfPrinted({ header, rows }: PrintedTable, column: string | undefined): Cell[] {
+  const top = header ?? rows[0];
+  if (top === undefined) return [];
+  if (column !== undefined) return cellsOfColumn(top, header ? rows : rows.slice(1), column);
+  if (top.values.length > 1) throw new LineFault(top.line, severalColumns(top.values));
+  return rows.map(({ line, values: [text = ""] }) => ({ line, text }));
+}
 
-function cellsOfList(lines: readonly string[], format: Options): Cell[] {
-  const cells = rowsOf(lines, 0, format).map(({ line, values: [text = "", ...others] }) => {
-    if (others.some((value) => value.trim() !== "") || /[;|\t]/.test(text.trim())) {
-      throw new LineFault(
-        line,
-        "this line has several columns. Name the one with the ids, as in its header: --column NAME. If the whole line is an id, add --exact",
-      );
-    }
-    return { line, text };
-  });
+const severalColumns = (names: readonly string[]): string =>
+  `this line has several columns: ${names.map(quoted).join(", ")}. ${NAME_IT}`;
+
+function cellsOfList(lines: readonly string[], exact: boolean): Cell[] {
+  const cells = exact ? wholeLines(lines) : singleValues(lines);
   const [first, ...others] = cells;
+  // Also with --exact: mysql --batch and psql --csv print a header, and nothing that marks it.
   if (first && looksLikeHeader(first.text.trim(), others)) {
     throw new LineFault(
       first.line,
-      `${quoted(first.text.trim())} looks like a header. If it is, name it with --column. If it is an id, add --exact`,
+      `${quoted(first.text.trim())} looks like a header. If it is, name it with --column. ${AS_JSON}`,
     );
   }
   return cells;
@@ -71,46 +60,123 @@ const looksLikeHeader = (text: string, others: readonly Cell[]): boolean =>
   !/\d/.test(text) &&
   (/id$/i.test(text) || (others.length > 0 && others.every((one) => /\d/.test(one.text))));
 
-function cellsOfColumn(lines: readonly string[], column: string, formats: Options[]): Cell[] {
-  const headers = lines.slice(0, HEADER_LINES).flatMap((_, at) => headersIn(lines, at, formats));
-  const isColumn = (name: string) => name.toLowerCase() === column.trim().toLowerCase();
-  const header = headers.find(({ names }) => names.some(isColumn));
+/** Without --exact, spaces and quotes around an id are removed. They must not become part of it now. */
+function wholeLines(lines: readonly string[]): Cell[] {
+  // `psql -Ax` prints the column's name before each id, and an empty line after it.
+  if (/^\w*id\|/i.test(lines[0] ?? "") && lines[1] === "") {
+    throw new LineFault(1, `this is psql's expanded display. Use --csv. ${AS_JSON}`);
+  }
+  return lines.flatMap((text, index) => {
+    const line = index + 1;
+    if (text.trim() === "") return [];
+    assertNoPadding({ line, text });
+    if (!/^".*"$/.test(text)) return { line, text };
+    throw new LineFault(
+      line,
+      `${quoted(text)} is in quotes, as in CSV. Add a header, and name it with --column. ${AS_JSON}`,
+    );
+  });
+}
+
+function assertNoPadding({ line, text }: Cell): void {
+  if (text === text.trim()) return;
+  throw new LineFault(
+    line,
+    `${quoted(text)} begins or ends with a space, which may be padding. Remove it, or export with psql --csv. ${AS_JSON}`,
+  );
+}
+
+function singleValues(lines: readonly string[]): Cell[] {
+  const whole = "If the whole line is an id, add --exact";
+  const first = lines.findIndex((line) => line.trim() !== "");
+  const names = headersIn(lines, first)[0]?.names ?? [];
+  if (names.filter(Boolean).length > 1) {
+    throw new LineFault(first + 1, `${severalColumns(names)}. ${whole}`);
+  }
+  return rowsOf(lines, 0, { delimiter: "," }).map(({ line, values: [text = "", ...others] }) => {
+    if (others.some((value) => value.trim() !== "") || /[;|\t]/.test(text.trim())) {
+      throw new LineFault(line, `this line has several columns. ${NAME_IT}. ${whole}`);
+    }
+    return { line, text };
+  });
+}
+
+function cellsOfCsv(lines: readonly string[], column: string, exact: boolean): Cell[] {
+  const headers = lines.slice(0, HEADER_LINES).flatMap((_, at) => headersIn(lines, at));
+  const header = headers.find(({ names }) => names.some(isNamed(column)));
   if (header === undefined) {
     const [widest] = headers.toSorted((a, b) => b.names.length - a.names.length);
-    throw new LineFault(
-      (widest?.at ?? 0) + 1,
-      `there is no column ${quoted(column)}. This line has: ${widest?.names.map(quoted).join(", ") ?? "nothing"}. Correct --column, or add a header`,
-    );
+    throw noColumn(column, { line: (widest?.at ?? 0) + 1, values: widest?.names ?? [] });
   }
   const { names, format, at } = header;
-  if (names.filter(isColumn).length > 1) {
-    throw new LineFault(at + 1, `two columns are named ${quoted(column)}. Rename one`);
+  const above = headers.filter((one) => one.at < at && one.format === format);
+  const row = above.find((one) => looksLikeRow(one.names, names, column));
+  if (row) {
+    throw new LineFault(
+      row.at + 1,
+      `this line looks like a row, but the header is below it, on line ${at + 1}. Move the header to the top. If this is a title, remove it`,
+    );
   }
-  const index = names.findIndex(isColumn);
-  const width = names.findLastIndex(Boolean) + 1;
   // The header is left out wherever it stands: files that were joined repeat it.
-  return rowsOf(lines, at, format)
-    .filter(({ values }) => !names.every((name, place) => name === (values[place] ?? "").trim()))
-    .map(({ line, values }) => {
-      // A delimiter inside a value moves the later values into other columns.
-      if (values.length < width || values.slice(names.length).some((value) => value.trim())) {
-        throw new LineFault(
-          line,
-          `the header has ${names.length} columns, and this line has ${values.length}. Fix the line, or export only the ids`,
-        );
-      }
-      const text = values[index] ?? "";
-      // A printed table fills its cells with spaces.
-      return { line, text: format.quote === false ? text.trim() : text };
-    });
+  const rows = rowsOf(lines, at, format).filter(
+    ({ values }) => !names.every((name, place) => name === (values[place] ?? "").trim()),
+  );
+  const cells = cellsOfColumn({ line: at + 1, values: names }, rows, column);
+  // With the other delimiters, the parser has removed the spaces outside of quotes.
+  if (exact && format.delimiter === "\t") cells.forEach(assertNoPadding);
+  return cells;
+}
+
+/** `sort` moves the header between the rows. Those above it must not be skipped as a title. */
+function looksLikeRow(values: readonly string[], names: readonly string[], column: string) {
+  const id = values[names.findIndex(isNamed(column))] ?? "";
+  const isFull = values.length === names.length && values.every(Boolean);
+  return (
+    values.length >= widthOf(names) &&
+    /^\S+$/.test(id) &&
+    (isFull || /\d/.test(id)) &&
+    id !== "sep="
+  );
+}
+
+const isNamed = (column: string) => (name: string) =>
+  name.toLowerCase() === column.trim().toLowerCase();
+
+/** A spreadsheet can add empty columns. */
+const widthOf = (names: readonly string[]): number => names.findLastIndex(Boolean) + 1;
+
+const noColumn = (column: string, { line, values }: Row) =>
+  new LineFault(
+    line,
+    `there is no column ${quoted(column)}. This line has: ${values.map(quoted).join(", ") || "nothing"}. Correct --column, or add a header`,
+  );
+
+function cellsOfColumn(header: Row, rows: readonly Row[], column: string): Cell[] {
+  const names = header.values;
+  const index = names.findIndex(isNamed(column));
+  if (index < 0) throw noColumn(column, header);
+  if (names.filter(isNamed(column)).length > 1) {
+    throw new LineFault(header.line, `two columns are named ${quoted(column)}. Rename one`);
+  }
+  const width = widthOf(names);
+  return rows.map(({ line, values }) => {
+    // A delimiter inside a value moves the later values into other columns.
+    if (values.length < width || values.slice(names.length).some((value) => value.trim())) {
+      throw new LineFault(
+        line,
+        `the header has ${names.length} columns, and this line has ${values.length}. Fix the line, or export only the ids`,
+      );
+    }
+    return { line, text: values[index] ?? "" };
+  });
 }
 
 /** The ways to read one line as a header. The one with the most columns comes first. */
-function headersIn(lines: readonly string[], at: number, formats: readonly Options[]) {
+function headersIn(lines: readonly string[], at: number) {
   if (!lines[at]?.trim()) return [];
   // A quoted name can have a line break.
   const start = lines.slice(at, at + HEADER_LINES).join("\n");
-  const headers = formats.flatMap((format) => {
+  const headers = FORMATS.flatMap((format) => {
     try {
       const [values = []] = parse(start, { ...optionsOf(format), to: 1 });
       return [{ at, format, names: values.map((value) => value.trim()) }];
@@ -134,7 +200,7 @@ const optionsOf = (format: Options): Options => ({
 
 /** The rows that are not empty, from the line with the index `from` on. */
 function rowsOf(lines: readonly string[], from: number, format: Options) {
-  const rows: { line: number; values: string[] }[] = [];
+  const rows: Row[] = [];
   let line = from + 1;
   try {
     parse(lines.slice(from).join("\n"), {

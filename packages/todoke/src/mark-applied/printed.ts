@@ -1,0 +1,189 @@
+// Reads the tables that psql and mysql print. Only their rows hold ids, and each table must be whole.
+import { LineFault, quoted, type Row } from "./cell.ts";
+
+/** `-----+-----`, below a header or around a table. */
+const RULE = /^\s*[+|]?-{3,}[-+|]*\s*$/;
+/** `(3 rows)` in psql's languages, and mysql's `3 rows in set (0.01 sec)` or `Empty set`. */
+const FOOTER = /^\s*(?:\((\d+)\s?\p{L}[\p{L}\s]*\)\s*$|(\d+)\srows?\sin\sset\b|Empty\sset\b)/u;
+/** What the clients print around a result. */
+const CHATTER = [
+  /^(Time|時間): [\d.,]+ ?(ms|ミリ秒)/,
+  /^(Timing|Pager usage|Output format|Border style|Line style|Tuples only) is /,
+  /^(SET|BEGIN|COMMIT|ROLLBACK|Bye|Database changed)\s*$/,
+  /^(mysql: \[Warning\]|mysql>|MariaDB \[.*\]>|[\w-]+[=-]\*?[#>](\s|$))/,
+];
+const ERROR = /^(psql:|(ERROR|FATAL)(:| \d))/;
+/** One field on each line: psql's `\x` and mysql's `\G`. */
+const EXPANDED = /^[+┌]?[-─]\[ \p{L}+ \d+ \]|^\* Record \d+\s*$|^\*{3,} \d+\. row \*{3,}/u;
+
+const AGAIN = "Export the list again, with psql --csv or mysql --batch";
+
+const isChatter = (text: string): boolean => CHATTER.some((pattern) => pattern.test(text));
+const isBlank = (text: string): boolean => text.trim() === "" || isChatter(text);
+
+/** Whether psql or mysql prints this text beside the rows. */
+export const isClientText = (text: string): boolean =>
+  isChatter(text) || [RULE, FOOTER, ERROR].some((pattern) => pattern.test(text));
+
+interface Line {
+  /** Counts from 1. */
+  readonly line: number;
+  readonly text: string;
+}
+
+export interface PrintedTable {
+  /** Missing with mysql's `--skip-column-names`. */
+  readonly header: Row | undefined;
+  readonly rows: readonly Row[];
+}
+
+/**
+ * @param headerLines how far down the first rule may stand. Later, it may be in a value of a CSV file.
+ * @returns one table for each query, or undefined if the text is not printed that way
+ * @throws LineFault
+ */
+export function printedTables(text: string, headerLines: number): PrintedTable[] | undefined {
+  const lines = withAsciiBorders(text)
+    .split("\n")
+    .map((one, index) => ({ line: index + 1, text: one }));
+  const expanded = lines.find((one) => EXPANDED.test(one.text));
+  if (expanded) {
+    const display = expanded.text.startsWith("***") ? "mysql's vertical" : "psql's expanded";
+    throw new LineFault(expanded.line, `this is ${display} display. ${AGAIN}`);
+  }
+  const filled = lines.filter((one) => !isBlank(one.text));
+  const hasRule = filled.slice(0, headerLines).some((one) => RULE.test(one.text));
+  if (!hasRule && !FOOTER.test(filled.at(-1)?.text ?? "")) return undefined;
+  const error = lines.find((one) => ERROR.test(one.text));
+  if (error)
+    throw new LineFault(error.line, `the query has failed: ${quoted(error.text)}. ${AGAIN}`);
+  const coloured = lines.find((one) => one.text.includes("\u001b["));
+  if (coloured) throw new LineFault(coloured.line, `this line has a terminal's codes. ${AGAIN}`);
+
+  const tables: PrintedTable[] = [];
+  let section: Line[] = [];
+  for (const one of lines) {
+    // Inside a table, such a line can be an id. The footer's count decides.
+    if (one.text.trim() === "" || (section.length === 0 && isChatter(one.text))) continue;
+    const footer = FOOTER.exec(one.text);
+    if (footer === null) {
+      section.push(one);
+      continue;
+    }
+    const found = tablesOf(section, true);
+    assertCount(found.at(-1)?.rows.length ?? 0, Number(footer[1] ?? footer[2] ?? 0), one);
+    tables.push(...found);
+    section = [];
+  }
+  return [...tables, ...tablesOf(section, false)];
+}
+
+/** For psql's `linestyle unicode`. U+2500 to U+256C are the characters that draw boxes. */
+const withAsciiBorders = (text: string): string =>
+  /^[\u2500-\u256c]{3}/m.test(text)
+    ? text
+        .replace(/^[\u2500-\u256c]{3,}$/gm, (rule) =>
+          rule.replace(/[─═]/g, "-").replace(/[^-]/g, "+"),
+        )
+        .replace(/[│║]/g, "|")
+    : text;
+
+function assertCount(found: number, stated: number, { line, text }: Line): void {
+  if (found === stated) return;
+  const cause =
+    found < stated
+      ? "The list is cut off, or an id is NULL"
+      : "A value has a line break, or lines were added";
+  throw new LineFault(
+    line,
+    `the footer says ${quoted(text.trim())}, but the table has ${found}. ${cause}. ${AGAIN}`,
+  );
+}
+
+/** @param lines those before a footer, or after the last one */
+function tablesOf(lines: readonly Line[], hasFooter: boolean): PrintedTable[] {
+  const at = lines.findIndex(({ text }) => RULE.test(text));
+  const [first, last, rule] = [lines[0], lines.at(-1), lines[at]];
+  if (first === undefined || last === undefined) return [];
+  // psql -A has no rule, and -F chooses its delimiter.
+  if (rule === undefined && hasFooter)
+    return [toTable(first, lines.slice(1), ["|", "\t", ",", ";"])];
+  if (rule === undefined) throw outside(first);
+  if (rule.text.trim().startsWith("+")) return framedTables(lines, at);
+
+  const header = lines[at - 1];
+  if (header === undefined) throw new LineFault(rule.line, `the header is missing. ${AGAIN}`);
+  assertTitle(lines.slice(0, at - 1));
+  // A Markdown table never has a footer.
+  if (!hasFooter && !rule.text.trim().startsWith("|")) {
+    throw new LineFault(
+      last.line,
+      `the table ends without a footer such as "(3 rows)", so it may be cut off. ${AGAIN}`,
+    );
+  }
+  const rows = lines.slice(at + 1);
+  const second = rows.find(({ text }) => RULE.test(text));
+  if (second) throw outside(second);
+  return [toTable(header, rows)];
+}
+
+/** mysql's tables, and psql's with `border 2`. Without a footer, the last rule shows that one is whole. */
+function framedTables(lines: readonly Line[], firstRule: number): PrintedTable[] {
+  assertTitle(lines.slice(0, firstRule));
+  const tables: PrintedTable[] = [];
+  /** Of the open frame: the lines after each of its rules. */
+  let parts: Line[][] = [];
+  const close = () => {
+    const [top = [], body] = parts.slice(0, -1);
+    // One line alone is a header whose rows are missing.
+    const hasHeader = top.length === 1;
+    if (parts.length > 3 || (body && !hasHeader)) throw outside(top[0] ?? lines[firstRule]);
+    tables.push(hasHeader ? toTable(top[0], body ?? []) : toTable(undefined, top));
+    parts = [];
+  };
+  for (const one of lines.slice(firstRule)) {
+    const isAfterRule = parts.length > 1 && parts.at(-1)?.length === 0;
+    if (RULE.test(one.text)) {
+      // Two rules in a row: the next table begins.
+      if (isAfterRule) close();
+      parts.push([]);
+    } else if (one.text.trim().startsWith("|")) parts.at(-1)?.push(one);
+    else if (!isChatter(one.text)) throw outside(one);
+  }
+  const open = parts.length < 2 ? lines.at(-1) : parts.at(-1)?.at(-1);
+  if (open) {
+    throw new LineFault(open.line, `the table has no last border, so it is cut off. ${AGAIN}`);
+  }
+  close();
+  return tables;
+}
+
+/** A title has several words. Any other line may be an id, or a row whose header is cut off. */
+function assertTitle(lines: readonly Line[]): void {
+  const other = lines.find(({ text }) => !/\S\s+\S/.test(text) || text.includes("|"));
+  if (other) throw outside(other);
+}
+
+const outside = ({ line, text }: Line = { line: 1, text: "" }) =>
+  new LineFault(
+    line,
+    `${quoted(text.trim())} is not in a whole table, so the list is cut off or was edited. ${AGAIN}`,
+  );
+
+/** A printed table has no quoting: a quote in it is part of the value. */
+function toTable(
+  header: Line | undefined,
+  rows: readonly Line[],
+  delimiters = ["|"],
+): PrintedTable {
+  const first = (header ?? rows[0])?.text.trim() ?? "";
+  const inner = (text: string) =>
+    first.startsWith("|") ? text.trim().replace(/^\||\|$/g, "") : text;
+  // With one column, a delimiter is part of the id, as in `auth0|1`.
+  const delimiter = delimiters.find((one) => inner(first).includes(one));
+  const toRow = ({ line, text }: Line): Row => {
+    const values = delimiter === undefined ? [inner(text)] : inner(text).split(delimiter);
+    return { line, values: values.map((value) => value.trim()) };
+  };
+  return { header: header && toRow(header), rows: rows.map(toRow) };
+}
