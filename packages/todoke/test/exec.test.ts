@@ -159,9 +159,61 @@ describe("beside a running system", () => {
     expect(Object.entries(account).filter(([name, value]) => variables[name] === value)).toEqual(
       [],
     );
-    expect(variables).not.toHaveProperty("AWS_PROFILE");
-    expect(variables).toMatchObject({ AWS_BUCKET: "mine", AWS_REGION: "eu-central-1" });
+    expect(variables).toMatchObject({
+      AWS_PROFILE: "",
+      AWS_BUCKET: "mine",
+      AWS_REGION: "eu-central-1",
+    });
     await expect.poll(published, { timeout: 30_000 }).toContain("P-1");
+  });
+
+  test("a script reaches only the local system, whatever account its .env file names", async () => {
+    let calls = 0;
+    const other = createServer((socket) => {
+      calls += 1;
+      socket.destroy();
+    });
+    const url = `http://127.0.0.1:${await listen(other)}`;
+    onTestFinished(() => void other.close());
+    const account = {
+      AWS_PROFILE: "production",
+      AWS_DEFAULT_PROFILE: "production",
+      AWS_ACCESS_KEY_ID: "real",
+      AWS_SECRET_ACCESS_KEY: "real",
+      AWS_SESSION_TOKEN: "token",
+      AWS_CREDENTIAL_EXPIRATION: "2020-01-01T00:00:00Z",
+      AWS_ENDPOINT_URL: url,
+      AWS_ENDPOINT_URL_SQS: url,
+      AWS_ENDPOINT_URL_DYNAMODB: url,
+      AWS_ENDPOINT_URL_SECRETS_MANAGER: url,
+      AWS_USE_FIPS_ENDPOINT: "true",
+      AWS_USE_DUALSTACK_ENDPOINT: "true",
+      SST_RESOURCES_JSON: JSON.stringify({ Shop: { type: "todoke.index.Todoke", queue: url } }),
+      SST_KEY_FILE: "resource.enc",
+    };
+    const lines = Object.entries({ ...account, SST_KEY: "key", GREETING: "hello" });
+    write("site/.env.local", lines.map(([name, value]) => `${name}=${value}\n`).join(""));
+    write(
+      "site/script.mjs",
+      `import { DynamoDB } from "@aws-sdk/client-dynamodb";
+      import { send } from "todoke/send";
+      import { paid } from "../src/paid.ts";
+      await send(paid, { id: "P-dotenv" });
+      await new DynamoDB().listTables();
+      console.log(JSON.stringify(process.env));`,
+    );
+    const command = ["exec", "--", "node", "--env-file=.env.local", "script.mjs"];
+    // If the profile ever gets through, the SDK must not look for credentials on the network.
+    const result = await finished(todoke(command, { AWS_EC2_METADATA_DISABLED: "true" }, "site"));
+    expect([result.status, calls], result.stderr).toEqual([0, 0]);
+    const variables = JSON.parse(result.stdout);
+    expect(Object.entries(account).filter(([name, value]) => variables[name] === value)).toEqual(
+      [],
+    );
+    expect(variables.GREETING).toBe("hello");
+    // The AWS CLI refuses an empty profile that this file lacks.
+    expect(readFileSync(variables.AWS_CONFIG_FILE, "utf8")).toBe('[profile ""]\n');
+    await expect.poll(published, { timeout: 30_000 }).toContain("P-dotenv");
   });
 
   test("a script's commit is handled, and its rollback is shown in the terminal", async () => {

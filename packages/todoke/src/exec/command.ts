@@ -3,7 +3,8 @@ import { dirname, join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { messageOf, UsageError } from "@todoke/local/base/usage-error";
 import { runChild } from "@todoke/local/commands/child";
-import { localVariables, withoutAccount } from "./variables.ts";
+import { accountOverrides, withoutAccount } from "./account.ts";
+import { localVariables } from "./variables.ts";
 
 const usage = `Runs your own server or script against the local system of todoke start.
 
@@ -49,10 +50,10 @@ export async function exec(args: readonly string[]): Promise<number> {
   // Before the configuration loads the .env files: the command reads those by its own rules.
   const shell = withoutAccount(process.env);
   const stateDirectory = state === undefined ? join(root, ".todoke/state") : resolve(state);
-  const variables = {
-    ...shell,
-    ...(await inFolder(root, () => localVariables(root, stateDirectory))),
-  };
+  const local = await inFolder(root, () => localVariables(root, stateDirectory));
+  const ofApp = folders.slice(0, folders.indexOf(root) + 1);
+  const overrides = accountOverrides(local.AWS_ENDPOINT_URL ?? "", ofApp, stateDirectory);
+  const variables = { ...shell, ...overrides, ...local };
   const programs = folders.map((folder) => join(folder, "node_modules/.bin"));
   return runChild(command, commandArgs, variables, programs);
 }

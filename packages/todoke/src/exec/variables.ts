@@ -10,23 +10,6 @@ import { stop as stopBundler } from "esbuild";
 import { readConfiguration, toApp } from "../app.ts";
 import type { Link } from "../configuration.ts";
 
-/** Each of these would win over the local system's variables, or make the SDK refuse them. */
-const OF_AN_ACCOUNT = [
-  /^AWS_(DEFAULT_)?PROFILE$/,
-  /^AWS_(SESSION_TOKEN|SECURITY_TOKEN|CREDENTIAL_EXPIRATION)$/,
-  /^AWS_(ENDPOINT_URL|USE_FIPS_ENDPOINT$|USE_DUALSTACK_ENDPOINT$)/,
-  /^SST_(RESOURCE_|RESOURCES_JSON$|KEY$|KEY_FILE$)/,
-];
-
-/** The shell's variables, without those that lead to a real AWS account. */
-export const withoutAccount = (shell: NodeJS.ProcessEnv): NodeJS.ProcessEnv =>
-  Object.fromEntries(
-    // Windows ignores the case of names.
-    Object.entries(shell).filter(
-      ([name]) => !OF_AN_ACCOUNT.some((pattern) => pattern.test(name.toUpperCase())),
-    ),
-  );
-
 /**
  * The variables that connect the app's own code to the running system. The state folder has no
  * secrets, and no links that only that code uses, so this runs `sst.config.ts` again.
@@ -58,8 +41,6 @@ export async function localVariables(root: string, stateDirectory: string): Prom
   const variables = {
     ...system,
     ...Object.fromEntries(links),
-    // The SDK would otherwise read this setting from ~/.aws/config, and might call AWS.
-    AWS_IGNORE_CONFIGURED_ENDPOINT_URLS: "false",
   };
   return url === undefined ? variables : connectTo(url, variables);
 }

@@ -1,0 +1,77 @@
+// Keeps a command away from real AWS accounts, which the shell or the app's .env files may name.
+import { existsSync, globSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import type { Variables } from "@todoke/local/base/state";
+
+/** Each of these would win over the local system's variables, or make the SDK refuse them. */
+const OF_AN_ACCOUNT = [
+  /^AWS_(DEFAULT_)?PROFILE$/,
+  /^AWS_(SESSION_TOKEN|SECURITY_TOKEN|CREDENTIAL_EXPIRATION)$/,
+  /^AWS_(ENDPOINT_URL|USE_FIPS_ENDPOINT$|USE_DUALSTACK_ENDPOINT$)/,
+  /^SST_(RESOURCE_|RESOURCES_JSON$|KEY$|KEY_FILE$)/,
+];
+
+/** The shell's variables, without those that lead to a real AWS account. */
+export const withoutAccount = (shell: NodeJS.ProcessEnv): NodeJS.ProcessEnv =>
+  Object.fromEntries(
+    // Windows ignores the case of names.
+    Object.entries(shell).filter(
+      ([name]) => !OF_AN_ACCOUNT.some((pattern) => pattern.test(name.toUpperCase())),
+    ),
+  );
+
+/**
+ * Harmless values for the variables that lead to an account. Removing them is not enough: Node's
+ * `--env-file`, dotenv and Next.js set each variable that is missing, and keep the others.
+ *
+ * @param endpoint of the local system
+ * @param folders where the command may find .env files
+ * @param stateDirectory gets a configuration file for AWS's clients
+ */
+export function accountOverrides(
+  endpoint: string,
+  folders: readonly string[],
+  stateDirectory: string,
+): Variables {
+  const configFile = join(stateDirectory, "aws-config");
+  // The JavaScript SDK takes an empty profile for none. The AWS CLI and boto3 fail unless it exists.
+  if (!existsSync(configFile)) writeFileSync(configFile, '[profile ""]\n');
+  const endpoints = [
+    ...["SQS", "SNS", "DYNAMODB", "S3"].map((service) => `AWS_ENDPOINT_URL_${service}`),
+    ...folders.flatMap(endpointNamesIn),
+  ];
+  return {
+    ...Object.fromEntries(endpoints.map((name) => [name, endpoint])),
+    // Not a name: with any profile, the JavaScript SDK ignores the local system's credentials.
+    AWS_PROFILE: "",
+    AWS_DEFAULT_PROFILE: "",
+    AWS_CONFIG_FILE: configFile,
+    AWS_SESSION_TOKEN: "",
+    AWS_SECURITY_TOKEN: "",
+    AWS_CREDENTIAL_EXPIRATION: "",
+    AWS_EC2_METADATA_DISABLED: "true",
+    AWS_IGNORE_CONFIGURED_ENDPOINT_URLS: "false",
+    AWS_USE_FIPS_ENDPOINT: "false",
+    AWS_USE_DUALSTACK_ENDPOINT: "false",
+    // SST reads both after the variables of the links.
+    SST_RESOURCES_JSON: "{}",
+    SST_KEY_FILE: "",
+  };
+}
+
+/** Each of AWS's hundreds of services has such a variable, so only those in use are overridden. */
+const endpointNamesIn = (folder: string): string[] =>
+  globSync([".env*", "*.env"], { cwd: folder })
+    .map((name) => join(folder, name))
+    // Python's `.env` is a folder, and a password manager's is a pipe.
+    .filter((file) => statSync(file, { throwIfNoEntry: false })?.isFile())
+    .flatMap((file) => readIfAllowed(file).match(/\bAWS_ENDPOINT_URL_\w+/g) ?? []);
+
+function readIfAllowed(file: string): string {
+  try {
+    return readFileSync(file, "utf8");
+  } catch {
+    // The command runs as the same user, so it cannot read the file either.
+    return "";
+  }
+}
