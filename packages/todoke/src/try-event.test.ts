@@ -1,8 +1,8 @@
-import { check, defineEvent, type EventType, NotYet, unlessSuperseded } from "@todoke/core";
+import { check, defineEvent, type EventType, GiveUp, NotYet, unlessSuperseded } from "@todoke/core";
 import { Entity } from "electrodb";
 import { describe, expect, expectTypeOf, test, vi } from "vitest";
 import * as z from "zod";
-import { type TryEventOptions, tryEvent } from "./try-event.ts";
+import { type TryEventOptions, tryConsumer, tryEvent } from "./try-event.ts";
 
 const Seat = new Entity(
   {
@@ -235,5 +235,39 @@ describe("tryEvent with load", { timeout: 60_000 }, () => {
     await expect(tryEvent(moved, { id: "1", guest: "failing" })).rejects.toThrow(
       /would retry .* down/,
     );
+  });
+});
+
+describe("what the app's code throws", { timeout: 60_000 }, () => {
+  const plain = { type: "paid", schema: z.object({}), eventId: () => "p-1" };
+  const failingIn = (place: string, error: unknown) => {
+    const fail = (): never => {
+      throw error;
+    };
+    const isOfConsumer = ["decode", "split", "overrideType", "typeOf", "ignore"].includes(place);
+    const changes = { [place]: place === "schema" ? z.object({}).transform(fail) : fail };
+    const event = defineEvent({ ...plain, ...(!isOfConsumer && changes) });
+    const body = { decode: "a=1", typeOf: { a: 1 } }[place] ?? { type: "paid", data: {} };
+    return tryConsumer({ events: [event], ...(isOfConsumer && changes) }, [{ body }]);
+  };
+
+  test.each<[string, unknown]>([
+    ..."decode split overrideType typeOf ignore schema eventId identity load notify write"
+      .split(" ")
+      .map((place): [string, unknown] => [place, new GiveUp("Sold out")]),
+    ["load", new NotYet("No order")],
+    ["write", new TypeError("A bug")],
+    ["write", "not an Error"],
+  ])("is in event.thrown: %s, %s", async (place, error) => {
+    const [event] = (await failingIn(place, error)).events;
+    expect(event?.outcome === "refused" && event.thrown?.error).toBe(error);
+    expect(Object.keys(event ?? {})).toEqual(["outcome", "reason", "detail"]);
+  });
+
+  test("is the cause if the call rejects", async () => {
+    for (const cause of [new GiveUp("Sold out"), new Error("An outage")]) {
+      const event = defineEvent({ ...plain, load: () => Promise.reject(cause) });
+      expect(await tryEvent(event, {}).catch((error: Error) => error.cause)).toBe(cause);
+    }
   });
 });

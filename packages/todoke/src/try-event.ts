@@ -105,15 +105,15 @@ export interface ConsumerTrial<Notification = TriedNotification> {
 export type EventTrial<Notification = TriedNotification> = Accepted<Notification> &
   Pick<ConsumerTrial, "rows" | "warnings">;
 
-/** The event would become a dead letter. */
+/** The event would become a dead letter. If your code has thrown an error, that is its `cause`. */
 export class EventRefused extends Error {
   override readonly name = "EventRefused";
   readonly reason: DeadLetterReason;
   readonly detail: string;
   readonly rows: readonly Row[];
 
-  constructor({ reason, detail }: Refusal, rows: readonly Row[]) {
-    super(`${reason}: ${detail}`);
+  constructor({ reason, detail, thrown }: Refusal, rows: readonly Row[]) {
+    super(`${reason}: ${detail}`, thrown && { cause: thrown.error });
     this.reason = reason;
     this.detail = detail;
     this.rows = rows;
@@ -211,6 +211,12 @@ export async function tryConsumer<Event extends EventType>(
 const withWarnings = <Result extends object>(result: Result, warnings: readonly string[]) =>
   Object.defineProperty({ ...result, warnings }, "warnings", { enumerable: false });
 
+/** `thrown` is not enumerable, for the same reason. */
+function refused({ reason, detail, thrown }: Refusal): AnyTried {
+  const event = { outcome: "refused", reason, detail } as const;
+  return thrown ? Object.defineProperty(event, "thrown", { value: thrown }) : event;
+}
+
 /** A table that nothing has written yet does not exist here. It has no rows. */
 const readingMissingTables = (content: Unloaded): Unloaded => ({
   ...content,
@@ -231,11 +237,6 @@ async function record(
   warn: Warnings,
   earlier: readonly AnyTried[],
 ): Promise<AnyTried> {
-  const refused = ({ reason, detail }: Refusal): AnyTried => ({
-    outcome: "refused",
-    reason,
-    detail,
-  });
   const earlierWith = (id: string | undefined) =>
     earlier.filter((one) => "eventId" in one).find(({ eventId }) => eventId === id);
   const { content } = received;
@@ -259,9 +260,12 @@ async function record(
   // Nothing stores a dead letter here, and a valid event is not ignored.
   const outcome = entry.outcome as RecordOutcome;
   if (outcome.kind === "given-back" && outcome.why === "not_yet")
-    return refused({ reason: "not_yet", detail: outcome.error ?? "" });
+    return refused({ reason: "not_yet", detail: outcome.error ?? "", thrown: outcome.thrown });
   if (outcome.kind === "given-back") {
-    throw new Error(`The consumer would retry event ${eventId}: ${outcome.error ?? outcome.why}`);
+    throw new Error(
+      `The consumer would retry event ${eventId}: ${outcome.error ?? outcome.why}`,
+      outcome.thrown && { cause: outcome.thrown.error },
+    );
   }
   if (outcome.kind === "refused") return refused(outcome);
   if ("warning" in outcome && outcome.warning) warn(outcome.warning, { type: eventType });
