@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import * as z from "zod";
 import { defineEvent } from "../definition/event.ts";
+import type { Steps } from "../subscriber/handler.ts";
 import { type EventShape, type SendOptions, toOutgoingEvents } from "./outgoing-event.ts";
 import type { Send } from "./send.ts";
 
@@ -129,4 +130,30 @@ test("a type, a schema and an id are enough to send an event", () => {
   void send(shape, { id: "7" });
   // @ts-expect-error: the payload is the schema's input
   void send(shape, { id: 7 });
+});
+
+test("a shape with a declared type keeps its payload's type", () => {
+  const schema = z.object({ id: z.string().transform(Number) });
+  const shape: EventShape<typeof schema> = { type: "paid", schema, eventId: ({ id }) => id + 1 };
+  expect(toOutgoingEvents(shape, { id: "7" })).toMatchObject([{ eventId: "8" }]);
+  const send: Send = async () => {};
+  void send(shape, [{ id: "7" }], { group: ({ id }) => id.trim() });
+  // @ts-expect-error: the payload is the schema's input
+  void send(shape, { id: 7 });
+
+  const defined = defineEvent({ ...shape, notify: ({ id }) => ({ body: id.toFixed() }) });
+  void send(defined, { id: "7" });
+  // @ts-expect-error: a missing field
+  void send(defined, {});
+
+  const inSubscriber = (context: Steps) => [
+    context.send(shape, { id: "7" }),
+    // @ts-expect-error: a wrong field
+    context.send(shape, { id: 7 }),
+  ];
+  void inSubscriber;
+
+  void send({ type: "paid", schema, eventId: ({ id }) => id.toFixed() }, { id: "7" });
+  const loose: EventShape = { type: "paid", schema, eventId: () => "1" };
+  void send(loose, { anything: true });
 });

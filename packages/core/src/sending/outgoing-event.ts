@@ -58,6 +58,12 @@ export type EventShape<Schema extends StandardSchemaV1 = StandardSchemaV1> = Pic
   "type" | "schema" | "eventId" | "identity"
 >;
 
+/**
+ * `EventShape` under another name. TypeScript compares two `EventShape`s only by their schemas, and
+ * wants those equal. With this name it compares their fields.
+ */
+export interface ShapeOf<Payload, Output> extends EventShape<StandardSchemaV1<Payload, Output>> {}
+
 /** An event that the consumer's schema accepts, as an SQS message. */
 export interface OutgoingEvent extends QueueMessage {
   readonly eventId: string;
@@ -99,7 +105,7 @@ const OPTIONS: readonly string[] = [
  * @throws SendRefused
  */
 export function toOutgoingEvents<Payload, Output>(
-  given: EventType<string, unknown, Payload> | EventShape<StandardSchemaV1<Payload, Output>>,
+  given: EventType<string, unknown, Payload> | ShapeOf<Payload, Output>,
   payloads: unknown,
   options: SendOptions<Payload> = {},
   warn?: Warn,

@@ -1,16 +1,15 @@
 import { randomUUID } from "node:crypto";
 import type { SQSClient } from "@aws-sdk/client-sqs";
-import type { StandardSchemaV1 } from "@standard-schema/spec";
 import { limits } from "../base/limits.ts";
 import { backoffMilliseconds, type Random, type Sleep, type TimeLeft } from "../base/time.ts";
 import type { EventType } from "../definition/event.ts";
 import { sendToQueue } from "../messages/queue.ts";
 import { currentHandlerRun, followUpAttributes } from "./follow-up.ts";
 import {
-  type EventShape,
   type OutgoingEvent,
   type SendOptions,
   SendRefused,
+  type ShapeOf,
 } from "./outgoing-event.ts";
 
 /** An array is always several payloads, so a payload that is an array must be in another. */
@@ -24,7 +23,7 @@ type Payloads<Payload> = Exclude<Payload, readonly unknown[]> | readonly Payload
  * @throws SendFailed if SQS did not accept some events. Sending all of them again is safe.
  */
 export type Send = <Payload, Output = unknown>(
-  definition: EventType<string, unknown, Payload> | EventShape<StandardSchemaV1<Payload, Output>>,
+  definition: EventType<string, unknown, Payload> | ShapeOf<Payload, Output>,
   payloads: NoInfer<Payloads<Payload>>,
   options?: NoInfer<SendOptions<Payload>>,
 ) => Promise<void>;
