@@ -48,6 +48,24 @@ test("every route is in the manual, and needs the role that is listed there", as
   }
 });
 
+test("the log names the route that answers, also if a middleware refuses the request", async () => {
+  const names = documented.map((line) => line.replace(/: \w+$/, ""));
+  expect(names).toContain("GET /dead-letters/list");
+  for (const name of names) {
+    for (const headers of [{}, { "content-length": "9999999" }]) {
+      const body = name.startsWith("GET") ? {} : { body: {} };
+      await world.ask(name.replaceAll(/\{\w+\}/g, "none-1"), { as: "viewer", headers, ...body });
+      const { method, route } = world.log.at(-1) ?? {};
+      expect(`${method} ${route}`).toBe(
+        name.replace(" ", " /api/v1").replaceAll(/\{(\w+)\}/g, ":$1"),
+      );
+    }
+  }
+  expect(world.log.map(({ code }) => code)).toContain("body_too_large");
+  await world.ask("GET /unknown");
+  expect(world.log.at(-1)).toMatchObject({ status: 404, route: "/*" });
+});
+
 test("thirty requests with an invalid token do not lock out other users", async () => {
   const headers = { "x-ops-token": "todoke_of-yesterday" };
   for (let one = 0; one < 30; one++) {

@@ -4,7 +4,7 @@ import { isoTime, type TimeLeft } from "@todoke/core/base/time";
 import type { Context, ErrorHandler, MiddlewareHandler } from "hono";
 import { bodyLimit } from "hono/body-limit";
 import { HTTPException } from "hono/http-exception";
-import { routePath } from "hono/route";
+import { matchedRoutes } from "hono/route";
 import { secureHeaders } from "hono/secure-headers";
 import { timeout } from "hono/timeout";
 import { lambdaBytes, MAX_ANSWER_BYTES } from "../base/answer-size.ts";
@@ -147,7 +147,7 @@ export const logRequests =
       log({
         ...line,
         level: status >= 500 ? "error" : status >= 400 ? "warn" : "info",
-        route: routePath(http, -1),
+        route: routeOf(http),
         // Unset on public routes and when authentication fails.
         name: (http.get("caller") as Caller | undefined)?.name,
         code: error && toProblem(error).code,
@@ -158,6 +158,13 @@ export const logRequests =
       log({ ...line, level: "error", route: "unknown", error: errorText(error ?? fault) });
     }
   };
+
+/**
+ * `/dead-letters/list` also matches `/dead-letters/:message_id`, and the first match answers. Not the
+ * handler that ran last: that is a middleware, if one has refused the request.
+ */
+const routeOf = (http: Context<Env>): string =>
+  matchedRoutes(http).find(({ path }) => path !== "/*")?.path ?? "/*";
 
 /** Hono answers only an `Error`. Anything else that is thrown would pass `onError` and the log. */
 export const throwOnlyErrors: MiddlewareHandler<Env> = (_, next) =>
