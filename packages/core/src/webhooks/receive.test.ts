@@ -79,6 +79,14 @@ test("long numbers keep their digits, and the body cannot pose as another envelo
   ]);
 });
 
+test("every event of a request is sent, also beyond one batch of SQS", async () => {
+  const ids = [..."abcdefghijklmnopqrstuvwxy"];
+  const read = () => ids.map((id) => ({ id, type: "a", data: {} }));
+  const { status, sent } = await deliver(signed("{}"), { read });
+  expect(status).toBe(200);
+  expect(sent.map(({ id }) => id.replace("shop/", "")).join("")).toBe("abcdefghijklmnopqrstuvwxy");
+});
+
 describe("a signed request that is no event", () => {
   test.each([
     ["is not a JSON object", ""],
