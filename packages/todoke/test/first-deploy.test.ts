@@ -63,7 +63,8 @@ const printedValue = (pattern: RegExp) => pattern.exec(printed)?.[1] ?? expect.u
 function runWithValues(script: string): Promise<string> {
   const variables = step("export AWS_REGION")
     .replace("todoke_…", printedValue(TOKEN))
-    .replace(/… +# (\w+)/g, (_, output) => printedValue(new RegExp(`${output}: (\\S+)`)));
+    .replace("URL=…", `URL=${printedValue(/dashboard: (\S+)/)}`)
+    .replace("QUEUE=…", `QUEUE=${printedValue(/sendEventsTo: (\S+)/)}`);
   // An older AWS CLI ignores the endpoint's variables, and would call AWS.
   const localAws = `aws() { command aws --endpoint-url ${deployed.endpoint} "$@"; }\n`;
   return run(localAws + variables + script);

@@ -52,9 +52,39 @@ test("every link leads to a file, and to a heading if it names one", () => {
   expect(broken).toEqual([]);
 });
 
+const SHELL_BLOCK = /^ *```(?:sh|bash|zsh|shell)\n(.*?)^ *```/gms;
+/** Only a comment is captured. The other parts skip a here-document, an escape and quotes. */
+const COMMENT = /<< ?'?EOF.*?^ *EOF$|\\.|'[^']*'|"(?:\\.|[^"\\])*"|(?<![^\s;&|])(#[^\n]*)/gms;
+const shellComments = (text: string): string[] =>
+  all(text, SHELL_BLOCK).flatMap((code) => all(code, COMMENT).filter(Boolean));
+
+// By default, zsh on a Mac reads a pasted comment as arguments.
+test("no shell block of any page has a comment", () => {
+  const code = [
+    "# it's one",
+    `a 'b # c' "d # e" $# f#g # two`,
+    "cat <<'EOF'",
+    "# h",
+    "EOF",
+    "i;# three",
+  ];
+  const sample = ["```sh", ...code, "```"].join("\n");
+  expect(shellComments(sample)).toEqual(["# it's one", "# two", "# three"]);
+  // Not `git ls-files`: a download of the repository has no git.
+  const everyPage = globSync(["**/*.md", ".{ci,github}/**/*.md"], {
+    cwd: root,
+    exclude: ["**/node_modules", "**/dist"],
+  });
+  expect(everyPage).toEqual(expect.arrayContaining(pages));
+  const found = everyPage.flatMap((page) =>
+    shellComments(read(page)).map((comment) => `${page}: ${comment}`),
+  );
+  expect(found).toEqual([]);
+});
+
 test("both READMEs have the same commands and links, and list every page", () => {
   const links = (page: string) => linksOf(page).map((link) => link.replace(/[.-]ja\./, "."));
-  const commands = (page: string) => all(read(page), /^(npm [^#\n]+)/gm);
+  const commands = (page: string) => all(read(page), /^(npm .+)/gm);
   expect(links("README.ja.md")).toEqual(links("README.md"));
   expect(commands("README.ja.md")).toEqual(commands("README.md"));
   expect(links("README.md")).toEqual(expect.arrayContaining(manual));
@@ -66,7 +96,7 @@ test("Getting started has the same code and links in Japanese", () => {
   // Only a comment at the end of a line is translated.
   const code = (page: string) =>
     all(read(page), /(^```.*?^```|`[^`\n]+`)/gms).map((one) =>
-      one.replace(/(?<=\S) +(\/\/|#) .*/g, ""),
+      one.replace(/(?<=\S) +\/\/ .*/g, ""),
     );
   const links = (page: string) =>
     linksOf(page).filter((link) => !/^(#|getting-started)/.test(link));
