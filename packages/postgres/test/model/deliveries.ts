@@ -1,6 +1,5 @@
 // Delivers messages to the real consumer until its queue is empty, with faults in the first deliveries.
 import { randomUUID } from "node:crypto";
-import { TransactionCanceledException, type TransactWriteItem } from "@aws-sdk/client-dynamodb";
 import type { BatchResult } from "@todoke/core/consumer/result";
 import { type Stamp, withStamp } from "@todoke/core/messages/stamp";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
@@ -12,6 +11,7 @@ import { expect } from "vitest";
 import { database } from "../../src/pg.ts";
 import { senderTransaction } from "../../src/sender.ts";
 import type { SqlWorld } from "../world.ts";
+import { type Faults, injectFaults, withSqlFault } from "./faults.ts";
 import type { Event, State } from "./model.ts";
 import { purses } from "./purses.ts";
 
@@ -22,16 +22,6 @@ export interface Message {
   readonly group?: string;
   /** Set if it was sent with `tx`: how that transaction has ended, or that it committed in another table. */
   readonly sentIn?: "commit" | "rollback" | "other table" | undefined;
-}
-
-/** What goes wrong in one delivery. */
-export interface Faults {
-  /** By the number of the call to AWS, from 0. After `crash`, no call works and Lambda gets no answer. */
-  readonly calls?: Readonly<Record<number, "fail" | "lose answer" | "conflict" | "crash">>;
-  /** Each call fails that has one of these texts in its name or its input. */
-  readonly down?: readonly string[];
-  /** Hits the first statement that matches. Postgres then refuses new connections. */
-  readonly sql?: { readonly at: RegExp; readonly fault: "disconnect" | "lose-answer" };
 }
 
 export interface Run {
@@ -111,41 +101,23 @@ async function deliver(
   time: number,
   faults: Faults,
 ): Promise<readonly string[]> {
-  const used = { loads: 0, calls: 0, sleep: 0 };
-  let hasCrashed = false;
+  const used = { loads: 0, sleep: 0 };
   const recordedIds = new Set<unknown>();
   const loadedDuplicates: string[] = [];
   const onLoad = (eventId: string) => {
     used.loads += 1;
     if (recordedIds.has(eventId)) loadedDuplicates.push(eventId);
   };
-  const withFaults = <Client extends object>(client: Client): Client => {
-    async function send(
-      command: { input: { TransactItems?: TransactWriteItem[] } },
-      options: object,
-    ) {
-      const fault = faults.calls?.[used.calls];
-      used.calls += 1;
-      hasCrashed ||= fault === "crash";
-      const text = command.constructor.name + JSON.stringify(command.input);
-      const isDown = hasCrashed || faults.down?.some((part) => text.includes(part));
-      if (isDown || fault === "fail") throw new Error("The call failed");
-      if (fault === "conflict" && command.input.TransactItems)
-        throw conflict(command.input.TransactItems);
-      const answer = await Object(client).send(command, options);
-      for (const { TableName, Item } of putsOf(command.input.TransactItems))
-        if (TableName === "ProcessedEvents") recordedIds.add(Item?.event_id?.S);
-      if (fault === "lose answer") throw new Error("The answer was lost");
-      return answer;
-    }
-    return Object.create(client, { send: { value: send } });
-  };
+  const calls = injectFaults(faults, (items) => {
+    for (const { Put } of items)
+      if (Put?.TableName === "ProcessedEvents") recordedIds.add(Put.Item?.event_id?.S);
+  });
   const consumer = wireConsumer(
     wirePublishing({
       ...aws.host,
-      dynamodb: withFaults(aws.host.dynamodb),
-      sns: withFaults(aws.host.sns),
-      sqs: withFaults(aws.host.sqs),
+      dynamodb: calls.through(aws.host.dynamodb),
+      sns: calls.through(aws.host.sns),
+      sqs: calls.through(aws.host.sqs),
       registry: purses(pool, onLoad),
       database: database(pool),
       retryPolicy: { isQuick: true, pauseSeconds: PAUSE_SECONDS, maxAttempts: 1_000 },
@@ -172,22 +144,17 @@ async function deliver(
     return queueRecord(stamp ? withStamp(body, stamp) : body, options);
   });
 
-  // The pool keeps its open connection, so the outage begins when that breaks.
-  if (faults.sql) await pool.query("select");
-  relay.isDown = faults.sql !== undefined;
-  relay.plan(faults.sql?.at ?? /(?!)/, faults.sql?.fault ?? "disconnect");
   // Each call takes some of the time, so that a loop without an end fails the bounds below.
-  const result = await consumer.process(records, () => 30_000 - used.sleep - 50 * used.calls);
-  relay.isDown = false;
-  relay.plan(/(?!)/, "disconnect");
+  const timeLeft = () => 30_000 - used.sleep - 50 * calls.count();
+  const result = await withSqlFault(faults, relay, pool, () => consumer.process(records, timeLeft));
 
   const eventCount = batch.flatMap(({ events }) => events).length;
   expect(loadedDuplicates, "events that were loaded after a copy was recorded").toEqual([]);
   expect(used.loads, "loads").toBeLessThanOrEqual(LOADS_PER_EVENT * eventCount);
-  expect(used.calls, "calls").toBeLessThanOrEqual(CALLS_PER_EVENT * eventCount);
+  expect(calls.count(), "calls").toBeLessThanOrEqual(CALLS_PER_EVENT * eventCount);
   const hasFaults = Object.keys(faults.calls ?? {}).length > 0 || faults.down?.length;
   if (!hasFaults) await checkRetryRows(aws, batch, result, time);
-  return hasCrashed ? batch.map(({ id }) => id) : result.failedMessageIds;
+  return calls.hasCrashed() ? batch.map(({ id }) => id) : result.failedMessageIds;
 }
 
 /** Each event that has failed or waits has a row from this delivery, and a finished message has none. */
@@ -216,19 +183,7 @@ async function checkRetryRows(
   expect(left, "retry rows of finished messages").toEqual([]);
 }
 
-const putsOf = (items: TransactWriteItem[] = []) => items.flatMap(({ Put }) => Put ?? []);
-
-/** Another transaction holds the last item. */
-const conflict = (items: readonly unknown[]) =>
-  new TransactionCanceledException({
-    message: "Transaction cancelled",
-    $metadata: {},
-    CancellationReasons: items.map((_, index) => ({
-      Code: index === items.length - 1 ? "TransactionConflict" : "None",
-    })),
-  });
-
-async function clear({ aws, postgres }: SqlWorld): Promise<void> {
+export async function clear({ aws, postgres }: SqlWorld): Promise<void> {
   await aws.reset();
   await aws.rows.clear("ProcessedEvents", "Ops", "TodokeDeadLetters");
   for (const { order_id } of await aws.rows.all("Orders"))
@@ -238,7 +193,7 @@ async function clear({ aws, postgres }: SqlWorld): Promise<void> {
   );
 }
 
-async function observe({ aws, postgres }: SqlWorld): Promise<Observed> {
+export async function observe({ aws, postgres }: SqlWorld): Promise<Observed> {
   const items = await aws.rows.all("Orders");
   const sqlRows = await postgres.query("select 'sql/' || name as order_id, coins from purses");
   const asked = aws.asked.map(({ message }) => JSON.parse(message));

@@ -4,7 +4,8 @@ import fc from "fast-check";
 import pg from "pg";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type SqlWorld, startSqlWorld } from "../world.ts";
-import { deliverAll, type Faults, type Message, type Observed, type Run } from "./deliveries.ts";
+import { deliverAll, type Message, type Observed, type Run } from "./deliveries.ts";
+import type { Faults } from "./faults.ts";
 import { EMPTY, type Event, onFifo, onStandard, type State, take } from "./model.ts";
 import { PURSES_TABLE } from "./purses.ts";
 

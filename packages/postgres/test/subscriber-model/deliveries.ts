@@ -1,0 +1,280 @@
+// Delivers notifications to a real subscriber, and its follow-ups to the real consumer, until both queues
+// are empty. Then a deploy fixes the handler, and all notifications are replayed.
+import { randomUUID } from "node:crypto";
+import { errorText } from "@todoke/core/base/errors";
+import { readLabel } from "@todoke/core/messages/attributes";
+import { createRecorder } from "@todoke/core/recording/record";
+import { withSql } from "@todoke/core/recording/sql";
+import { sendEvents } from "@todoke/core/sending/send";
+import { moveToUndelivered } from "@todoke/core/subscriber/give-up";
+import {
+  handleNotification,
+  readNotification,
+  type Subscriber,
+} from "@todoke/core/subscriber/subscriber";
+import { wireConsumer } from "@todoke/core/wiring/consumer";
+import { wirePublishing } from "@todoke/core/wiring/publishing";
+import { endOfBatch, type Handled, handleBatch } from "@todoke/functions/subscriber-batch";
+import { now } from "@todoke/testing/domain";
+import { inSns } from "@todoke/testing/queue-record";
+import type pg from "pg";
+import { expect } from "vitest";
+import { clear, type Observed as OfConsumer, observe } from "../model/deliveries.ts";
+import { type Faults, injectFaults, withSqlFault } from "../model/faults.ts";
+import { purses } from "../model/purses.ts";
+import type { SqlWorld } from "../world.ts";
+import { handle, type Outside } from "./handler.ts";
+import { fixed, type Notification, type State } from "./model.ts";
+import { clientOf, createQueue } from "./queues.ts";
+
+/** What goes wrong in one delivery to the subscriber. */
+export interface Turn {
+  readonly faults?: Faults;
+  /** The handler's mail fails for these ids. */
+  readonly noMail?: readonly string[];
+}
+
+export interface Run {
+  readonly isFifo: boolean;
+  /** A notification that is here twice has a copy. On FIFO, all have one message group. */
+  readonly notifications: readonly Notification[];
+  readonly batchSize: number;
+  /** The first turns, before and after the deploy. The later ones have no faults. */
+  readonly turns: readonly [readonly Turn[], readonly Turn[]];
+  /** The consumer gets a batch after so many turns. Until then, the copies of several attempts gather. */
+  readonly consumerEvery: number;
+  /** Of its first batches. */
+  readonly consumerFaults: readonly Faults[];
+  /** The order of a standard queue. It is repeated as often as needed. */
+  readonly ranks: readonly number[];
+}
+
+export interface Observed {
+  readonly beforeDeploy: State;
+  /** `undelivered` has only the messages of the replay. */
+  readonly afterReplay: State;
+  readonly consumer: OfConsumer;
+  /** What has happened in this run. */
+  readonly features: ReadonlySet<string>;
+}
+
+/** Tries in turns without faults, before SQS moves a message to the undelivered queue. */
+const TRIES = 2;
+
+type System = ReturnType<typeof createSystem>;
+
+function createSystem(world: SqlWorld, pool: pg.Pool, run: Run) {
+  let draws = 0;
+  return {
+    ...world,
+    pool,
+    run,
+    notifications: createQueue("notifications", run.isFifo),
+    events: createQueue("events", run.isFifo),
+    undelivered: createQueue("undelivered", run.isFifo),
+    random: () => run.ranks[draws++ % run.ranks.length] ?? 0,
+    time: { now },
+    consumerFaults: run.consumerFaults.values(),
+    /** By event id. */
+    labels: new Map<string, string>(),
+    sent: new Set<string>(),
+    /** The first refusal of each follow-up. */
+    refusedIn: new Map<string, { readonly messageId: string; readonly at: number }>(),
+    features: new Set<string>(),
+  };
+}
+
+export async function deliverAll(world: SqlWorld, pool: pg.Pool, run: Run): Promise<Observed> {
+  const { rows } = world.aws;
+  await clear(world);
+  await world.postgres.query("delete from jars");
+  for (const { jar } of await rows.all("Jars")) await rows.delete("Jars", { jar });
+  for (const { event_id } of await rows.all("Inbox")) await rows.delete("Inbox", { event_id });
+
+  const system = createSystem(world, pool, run);
+  const beforeDeploy = await runUntilEmpty(system, run.notifications, run.turns[0]);
+  const replayed = [...new Set(run.notifications)].map(fixed);
+  const afterReplay = await runUntilEmpty(system, replayed, run.turns[1]);
+  return { beforeDeploy, afterReplay, consumer: await observe(world), features: system.features };
+}
+
+async function runUntilEmpty(
+  system: System,
+  published: readonly Notification[],
+  turns: readonly Turn[],
+): Promise<State> {
+  const { notifications, events, undelivered, time } = system;
+  for (const one of published) notifications.add(toMessage(one));
+  /** By message id. */
+  const tries = new Map<string, number>();
+  const moved = new Map<string, string>();
+  for (let index = 0; notifications.records().length + events.records().length > 0; index++) {
+    expect(index, "turns").toBeLessThan(150);
+    // Each claim has expired by then.
+    time.now += 200_000;
+    const turn = turns[index];
+    for (const { record, notification, outcome } of await deliverToSubscriber(system, turn ?? {})) {
+      if (turn || outcome.kind !== "given-back") continue;
+      if (outcome.why === "claimed" || outcome.why === "behind_a_failure") continue;
+      tries.set(record.messageId, (tries.get(record.messageId) ?? 0) + 1);
+      if (tries.get(record.messageId) !== TRIES) continue;
+      moved.set(record.messageId, `${notification?.eventId} ${outcome.why}`);
+      notifications.delete(record.messageId);
+    }
+    if ((index + 1) % system.run.consumerEvery === 0) await deliverToConsumer(system);
+  }
+  // The sweeper makes one row of all copies that name the same message.
+  const givenUp = new Map<unknown, string>();
+  for (const { messageId, body, messageAttributes } of undelivered.records()) {
+    const source = readLabel(messageAttributes)?.source_message_id;
+    givenUp.set(source, `${readNotification(body, {})?.eventId} given_up`);
+    undelivered.delete(messageId);
+  }
+  return {
+    ...(await observeSubscriber(system)),
+    undelivered: [...moved.values(), ...givenUp.values()],
+  };
+}
+
+/** SNS and a replay both send this envelope. The body tells the handler what to do. */
+function toMessage(notification: Notification) {
+  const attributes = {
+    event_id: { Value: notification.id },
+    event_type: { Value: "ordered" },
+    traceparent: { Value: "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01" },
+  };
+  return { body: inSns(JSON.stringify(notification), attributes), messageAttributes: {} };
+}
+
+async function deliverToSubscriber(system: System, turn: Turn): Promise<Handled[]> {
+  const { aws, relay, pool, notifications, events, undelivered, time, features } = system;
+  const records = notifications.receive(system.run.batchSize, system.random);
+  const { faults = {}, noMail = [] } = turn;
+  const calls = injectFaults(faults);
+  const sqs = calls.through(clientOf(events, undelivered));
+  const inbox = {
+    dynamodb: calls.through(aws.host.dynamodb),
+    tableName: "Inbox",
+    clock: () => time.now,
+    sleep: async () => {},
+    random: Math.random,
+  };
+  const subscriber: Subscriber = {
+    ...inbox,
+    name: "jars",
+    recorder: withSql(createRecorder(inbox), { ...inbox, component: "subscribers", claimed: true }),
+    sendEvents: (some, timeLeft) =>
+      sendEvents(some, timeLeft, { ...inbox, sqs, queueUrl: events.url }),
+  };
+  const timeLeft = () => 30_000 - 50 * calls.count();
+  const deliveries = records.map((record) => ({
+    // The batch code reads only the fields that a QueueRecord has.
+    record: record as Handled["record"],
+    notification: readNotification(record.body, {}),
+  }));
+  const mistakes: string[] = [];
+
+  const handled = await withSqlFault(faults, relay, pool, () =>
+    handleBatch(deliveries, timeLeft, ({ record, notification }) =>
+      handleNotification(
+        notification ?? expect.unreachable(),
+        ({ eventId, body }, context) =>
+          // toMessage() has made this body.
+          handle(body as Notification, context, outsideOf(eventId, system, noMail, mistakes)),
+        timeLeft,
+        subscriber,
+        {
+          messageId: record.messageId,
+          moveToUndelivered: (error) => moveToUndelivered(record, error, timeLeft, sqs),
+        },
+      ),
+    ),
+  );
+  const failed = endOfBatch(handled, time.now).failed.map(({ messageId }) => messageId);
+  for (const { messageId } of records)
+    if (!calls.hasCrashed() && !failed.includes(messageId)) notifications.delete(messageId);
+  for (const { body } of events.records()) system.sent.add(JSON.parse(body).data.id);
+
+  expect(mistakes).toEqual([]);
+  for (const { outcome } of handled) {
+    features.add("why" in outcome ? outcome.why : outcome.kind);
+    const forOnError = outcome.thrown ? errorText(outcome.thrown.error) : "";
+    expect(forOnError, "what onError gets").not.toMatch(/call failed|answer was lost|connection/);
+  }
+  for (const fault of calls.injected) features.add(fault);
+  return handled;
+}
+
+/** @param mistakes a failed `expect` would only be an error of the handler */
+function outsideOf(
+  id: string,
+  { aws, pool, labels, features }: System,
+  noMail: readonly string[],
+  mistakes: string[],
+): Outside {
+  return {
+    pool,
+    buy() {
+      if (labels.has(id)) mistakes.push(`${id} has paid again after its result was stored`);
+      return randomUUID();
+    },
+    useLabel(label) {
+      if (labels.has(id)) features.add("a remembered result");
+      if ((labels.get(id) ?? label) !== label) mistakes.push(`${id} has got a second result`);
+      labels.set(id, label);
+    },
+    hasJar: async (jar) => (await aws.rows.get("Jars", { jar })) !== undefined,
+    mail() {
+      if (noMail.includes(id)) throw new Error("The mail service answered 503");
+    },
+  };
+}
+
+async function deliverToConsumer(system: System): Promise<void> {
+  const { aws, pool, events, time, features, refusedIn } = system;
+  const records = events.receive(10, system.random);
+  if (records.length === 0) return;
+  const calls = injectFaults(system.consumerFaults.next().value ?? {});
+  const consumer = wireConsumer(
+    wirePublishing({
+      ...aws.host,
+      dynamodb: calls.through(aws.host.dynamodb),
+      sns: calls.through(aws.host.sns),
+      sqs: calls.through(aws.host.sqs),
+      registry: purses(pool, () => {}),
+      clock: () => time.now,
+    }),
+  );
+  const result = await consumer.process(records, () => 30_000 - 50 * calls.count());
+  for (const { messageId } of records)
+    if (!calls.hasCrashed() && !result.failedMessageIds.includes(messageId))
+      events.delete(messageId);
+
+  if (calls.injected.size > 0) features.add("a fault in the consumer");
+  for (const { eventId = "", messageId, outcome } of result.events)
+    if (outcome.kind === "dead-lettered" && !refusedIn.has(eventId))
+      refusedIn.set(eventId, { messageId, at: time.now });
+  for (const { eventId = "", messageId } of result.events) {
+    const first = refusedIn.get(eventId);
+    if (first === undefined || first.messageId === messageId) continue;
+    features.add(
+      `a copy of a refused follow-up in ${first.at === time.now ? "its" : "a later"} batch`,
+    );
+  }
+}
+
+async function observeSubscriber({ aws, postgres, labels, sent }: System) {
+  const items = await aws.rows.all("Jars");
+  const sqlRows = await postgres.query("select 'sql/' || name as jar, coins from jars");
+  const done = (await aws.rows.all("Inbox")).filter(({ done_at }) => done_at !== undefined);
+  expect(
+    done.filter((item) => "remembered" in item),
+    "results beside a receipt",
+  ).toEqual([]);
+  return {
+    rows: Object.fromEntries([...items, ...sqlRows].map(({ jar, coins }) => [jar, coins])),
+    receipts: done.map(({ event_id }) => String(event_id).replace("jars/", "")),
+    bought: [...labels.keys()],
+    sent: [...sent],
+  };
+}

@@ -1,0 +1,89 @@
+// The handler whose behaviour `model.ts` describes. Its follow-ups are events of `../model/purses.ts`.
+import { GiveUp, NotYet, unlessSuperseded } from "@todoke/core";
+import type { WriteInput } from "@todoke/core/definition/business-write";
+import type { HandlerContext } from "@todoke/core/subscriber/subscriber";
+import type pg from "pg";
+import { z } from "zod";
+import { transaction } from "../../src/pg.ts";
+import type { Notification } from "./model.ts";
+
+export const JARS_TABLE = "create table jars (name text primary key, coins int check (coins >= 0))";
+
+/** What the handler uses outside Todoke. */
+export interface Outside {
+  readonly pool: pg.Pool;
+  buy(): string;
+  /** Gets each result of `remember`. */
+  useLabel(label: string): void;
+  hasJar(name: string): Promise<boolean>;
+  /** It can fail, after the follow-ups were sent. */
+  mail(): void;
+}
+
+type Writes = (notification: Notification, pool: pg.Pool) => readonly WriteInput[];
+
+const TableName = "Jars";
+const IS_NEW = "attribute_not_exists(jar)";
+const update = (Key: object, UpdateExpression: string, coins: number, condition?: string) => ({
+  Update: {
+    TableName,
+    Key,
+    UpdateExpression,
+    ConditionExpression: condition,
+    ExpressionAttributeValues: { ":coins": coins },
+  },
+});
+const add = (jar: string, coins: number) => update({ jar }, "ADD coins :coins", coins);
+
+const UPSERT =
+  "insert into jars values ($1, $2) on conflict (name) do update set coins = jars.coins + $2";
+
+const writes: Record<Exclude<Notification["write"], "nothing">, Writes> = {
+  add: ({ jar, coins }) => [add(jar, coins)],
+  open: ({ jar, coins }) => [update({ jar }, "SET coins = :coins", coins, IS_NEW)],
+  raise: ({ jar, coins }) => [
+    unlessSuperseded(update({ jar }, "SET coins = :coins", coins, `${IS_NEW} OR coins < :coins`)),
+  ],
+  withdraw: ({ jar, coins }) => [
+    update({ jar }, "SET coins = coins - :coins", coins, "coins >= :coins"),
+  ],
+  sqlAdd: ({ jar, coins }, pool) => transaction(pool, (tx) => tx.query(UPSERT, [jar, coins])),
+  sqlWithdraw: ({ jar, coins }, pool) =>
+    transaction(pool, async (tx) => {
+      const text = "update jars set coins = coins - $2 where name = $1";
+      if ((await tx.query(text, [jar, coins])).rowCount === 0) throw new NotYet("No jar");
+    }),
+};
+
+export const wrongWrites: Readonly<Record<string, Writes>> = {
+  "wrong key": ({ jar }) => [update({ id: jar }, "ADD coins :coins", 1)],
+  "reserved word": ({ jar }) => [update({ jar }, "ADD count :coins", 1)],
+  "one row twice": ({ jar }) => [add(jar, 1), add(jar, 2)],
+  "two databases": (one, pool) => [...writes.sqlAdd(one, pool), add(one.jar, 1)],
+  "wrong SQL type": ({ jar }, pool) => transaction(pool, (tx) => tx.query(UPSERT, [jar, "many"])),
+  "TypeError in SQL": ({ jar }, pool) =>
+    transaction(pool, async (tx) => (await tx.query(UPSERT, [jar, 1])).rows[0].coins),
+};
+
+const schema = z.object({ id: z.string(), purse: z.string(), coins: z.int() });
+
+export async function handle(
+  notification: Notification,
+  { once, remember, send }: HandlerContext,
+  outside: Outside,
+): Promise<void> {
+  const { id, jar, buys, waits, sends, write, bug, onError } = notification;
+  if (buys) outside.useLabel(await remember(outside.buy));
+  if (waits && !(await outside.hasJar(jar))) throw new NotYet("No jar");
+  for (const { type, ...payload } of sends)
+    await send({ type, schema, eventId: ({ id }) => id }, payload, { group: "all" });
+  outside.mail();
+  if (bug === "GiveUp") throw new GiveUp("The address is invalid");
+  const build = bug ? wrongWrites[bug] : write !== "nothing" && writes[write];
+  if (!build) return;
+  await once(build(notification, outside.pool)).catch(async (error) => {
+    if (onError === "throw") throw error;
+    if (onError === "give up") throw new GiveUp("The rows were refused");
+    if (onError === "fallback") await once([add(`refused/${id}`, 1)]);
+  });
+}
