@@ -267,13 +267,8 @@ describe("NotYet", () => {
   }
 
   test("waits for an hour, then becomes a dead letter with the user's text", async () => {
-    expect(await deliverAt([0, 200, 400, 3_599, 3_600])).toEqual([
-      false,
-      false,
-      false,
-      false,
-      true,
-    ]);
+    const tries = Array.from({ length: 9 }, (_, index) => index * 400);
+    expect(await deliverAt([...tries, 3_599, 3_600])).toEqual([...Array(10).fill(false), true]);
     expect(await world.deadLetters()).toMatchObject([
       { reason: "not_yet", detail: expect.stringMatching(/^The user does not exist \(at /) },
     ]);
@@ -297,22 +292,29 @@ describe("NotYet", () => {
     ]);
   });
 
-  test("gets three tries, even if an outage has taken its time", async () => {
-    expect(await deliverAt([0, 90_000, 90_200])).toEqual([false, false, true]);
+  test("gets three more tries after an outage", async () => {
+    expect(await deliverAt([0, 90_000, 90_200, 90_400], { waitSeconds: 10 })).toEqual([
+      false,
+      false,
+      false,
+      true,
+    ]);
   });
 
   test("gives each event of a message its own time and its own tries", async () => {
     const arrived = new Set<string>();
     const { processor } = world.consumer([
-      storing(({ id }) => arrived.has(id) || Promise.reject(new NotYet("No user"))),
+      storing(
+        ({ id }) => arrived.has(id) || Promise.reject(new NotYet("No user", { waitSeconds: 600 })),
+      ),
     ]);
     const [first, second] = [event(), event()];
     const body = [first, second].map((data) => ({ type: "t", data }));
     const start = world.time.now;
     const results = [];
-    for (const [index, minutes] of [0, 30, 59, 60, 61, 118, 119].entries()) {
+    for (const [index, minutes] of [0, 5, 9, 10, 11, 17, 19].entries()) {
       world.time.now = start + minutes * 60_000;
-      if (minutes === 59) arrived.add(first.id);
+      if (minutes === 9) arrived.add(first.id);
       const record = queueRecord(body, {
         groupId: "g",
         messageId: first.id,
