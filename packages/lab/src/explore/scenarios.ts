@@ -437,7 +437,7 @@ const producers = {
       ],
     }),
     message(replaced("e2", "tea", "cup")),
-    message(replaced("e3", "teapot", "teapot"), { ...INVALID, explanation: "teapot" }),
+    message(replaced("e3", "teapot", "teapot"), { ...INVALID, explanation: "one row twice" }),
   ),
   "different content": inTurn(
     message(created("e1", "a")),
