@@ -249,15 +249,15 @@ test("five calls of send in one transaction count as one rollback", async () => 
 });
 
 test("a missing grant is named, for the producer and for the consumer", async () => {
-  await world.postgres.query("create role nobody");
+  await world.postgres.query("create role no_grants");
   const queue = createQueue(world);
   const denied = producer.begin(async (tx, query) => {
-    await query("set local role nobody");
+    await query("set local role no_grants");
     await queue.send(tx, invoice());
   });
   await expect(denied).rejects.toThrow("grant insert on todoke_receipts");
   await commit(queue, invoice());
-  await consumer.outside("set role nobody");
+  await consumer.outside("set role no_grants");
   const { outcomes } = await queue.deliver(consumer.database);
   await consumer.outside("reset role");
   const error = expect.stringContaining("grant select, insert on todoke_receipts");
