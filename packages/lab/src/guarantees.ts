@@ -19,6 +19,7 @@ export const guarantees = [
   "independent of the batch",
   "no stale decision",
   "sent with the commit",
+  "nothing is dropped on a guess",
 ] as const;
 
 export type Guarantee = (typeof guarantees)[number];

@@ -20,10 +20,13 @@ import type { Subscriber } from "@todoke/core/subscriber/subscriber";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
 import { wirePublishing } from "@todoke/core/wiring/publishing";
 
+/** Which `todoke_receipts` a producer writes to. The consumer reads only the shared one. */
+export type StampTable = "shared" | "other";
+
 /** The database in which producers send with `tx`. */
 export interface AppDatabase extends SenderDatabase {
   /** `end` never throws. After a failed statement, it can only roll back. */
-  begin(): SenderTransaction & { end(verb: "commit" | "rollback"): Promise<void> };
+  begin(table: StampTable): SenderTransaction & { end(verb: "commit" | "rollback"): Promise<void> };
 }
 
 /** What one invocation gets from outside: simulated in the explorer, real in the crash matrix. */

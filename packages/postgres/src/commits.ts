@@ -72,7 +72,7 @@ from todoke_receipts where component = '${SENT}' and event_id in (${stamps.map((
  *
  * @returns undefined if its transaction is open or rolled back
  */
-function stateOf({ key, origin }: Stamp, found: Found): TransactionState | undefined {
+export function stateOf({ key, origin }: Stamp, found: Found): TransactionState | undefined {
   if (found.keys.has(key)) return "committed";
   if (origin === undefined) return undefined;
   if (origin.table !== found.table) return "other_table";

@@ -21,6 +21,7 @@ import { sqlWrite } from "@todoke/postgres/write";
 import { withoutReceipts, withSubscriberTtl } from "../decorators.ts";
 import { createLabRegistry, stampOf, thingCreated } from "../domain.ts";
 import { Thing } from "../things.ts";
+import type { StampTable } from "../wiring.ts";
 import { type Decorators, type System, subscriberOf, wire } from "../wiring.ts";
 import { checkAnswer } from "./judge/audit.ts";
 import { checkBatch } from "./judge/messages.ts";
@@ -96,18 +97,19 @@ export const startProducer = (
   world: World,
   event: SentEvent,
   end: "commit" | "rollback",
+  table: StampTable,
 ): Promise<void> =>
   start(
     world,
     "producer",
-    `plans a ${end} with ${event.eventId}`,
+    `plans a ${end} with ${event.eventId}${table === "other" ? ", in another table" : ""}`,
     {},
     async (system, by, registry) => {
-      world.judge.sendings.set(event, { by });
+      world.judge.sendings.set(event, { by, table });
       const { type, ...data } = event.payload;
       const definition = registry.find(type);
       if (definition === undefined) throw new TypeError(`${type} is not registered`);
-      const tx = system.database.begin();
+      const tx = system.database.begin(table);
       await system.producer
         .send(
           tx,

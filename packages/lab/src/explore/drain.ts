@@ -14,6 +14,8 @@ import type { World } from "./world.ts";
 const LONGEST_LEASE_SECONDS = limits.sweepBackoffCapSeconds * 1.25 + 15;
 /** Work that needs more runs of the sweeper function than this counts as lost. */
 const MAX_RUNS = 5;
+/** The deliveries after which an event from another table has waited its time. */
+const ROUNDS_FOR_COMMIT = Math.ceil(limits.defaultWaitSeconds / limits.visibilitySeconds) + 1;
 
 /** Ends all faults, lets the system and an operator finish all work, and checks that none is left. */
 export async function drain(world: World): Promise<void> {
@@ -50,7 +52,8 @@ async function deliverAll(world: World): Promise<void> {
   const crashing = events.filter(({ kind }) => kind === "crashing").length;
   // On FIFO, an event that waits holds back its group until it becomes a dead letter.
   const waits =
-    events.filter(({ payload }) => "needs" in payload).length * limits.missingRowMaxReceives;
+    events.filter(({ payload }) => "needs" in payload).length * limits.missingRowMaxReceives +
+    events.filter((event) => world.judge.isInOtherTable(event)).length * ROUNDS_FOR_COMMIT;
   const roundsForValid =
     limits.trackCrashesFromReceive + crashing + waits + Math.max(3, events.length);
   for (let round = 0; round < roundsForValid + crashing * limits.maxCrashes; round++) {

@@ -1,6 +1,7 @@
-import type { Clock } from "@todoke/core/base/time";
+import { type Clock, isoTime } from "@todoke/core/base/time";
 import type { TransactionState } from "@todoke/core/consumer/result";
 import type { StampOrigin } from "@todoke/core/messages/stamp";
+import { stateOf } from "@todoke/postgres/commits";
 import type { Database } from "@todoke/postgres/database";
 import {
   connectionFailure,
@@ -11,7 +12,7 @@ import {
 import type { Notifications } from "@todoke/postgres/notifications";
 import type { SqlReceipt } from "@todoke/postgres/receipts";
 import type { Payment, Tx } from "../domain.ts";
-import type { AppDatabase } from "../wiring.ts";
+import type { AppDatabase, StampTable } from "../wiring.ts";
 
 /** A payment to this account violates a check constraint. */
 export const CLOSED_ACCOUNT = "closed";
@@ -185,12 +186,18 @@ export const simulatedDatabase = (call: CallPostgres, clock: Clock): Database =>
 /** A producer's calls take less time. If it dies, the server ends its transaction after this time. */
 export const PRODUCER_SECONDS = 60;
 
-/** The lab has one table, and deletes no stamp. */
-export const ORIGIN: StampOrigin = { table: "lab", transaction: "", at: "" };
+/** The lab deletes no stamp, so none becomes too old: all have one time. */
+const STAMP_TIME = 0;
+
+export const originIn = (table: StampTable): StampOrigin => ({
+  table,
+  transaction: "",
+  at: isoTime(STAMP_TIME),
+});
 
 /** The statements of `send` with `tx`, and of the consumer's check. */
 export const simulatedAppDatabase = (call: CallPostgres, clock: Clock): AppDatabase => ({
-  begin() {
+  begin(table) {
     const transaction = newTransaction(clock() + PRODUCER_SECONDS * 1_000);
     let hasFailed = false;
     // An error aborts the transaction, and a statement without an answer closes the connection.
@@ -202,8 +209,8 @@ export const simulatedAppDatabase = (call: CallPostgres, clock: Clock): AppDatab
     }
     return {
       async insertStamp(key) {
-        await send({ verb: "insert stamp", stamps: [key] });
-        return ORIGIN;
+        await send({ verb: "insert stamp", stamps: [table === "shared" ? key : `other.${key}`] });
+        return originIn(table);
       },
       abort: () => send({ verb: "rollback" }).catch(() => undefined),
       end: (verb) => send({ verb }).catch(() => undefined),
@@ -216,13 +223,18 @@ export const simulatedAppDatabase = (call: CallPostgres, clock: Clock): AppDatab
     const send = <Answer>(sql: Sql) =>
       call(new Statement(transaction, sql), transaction.until - clock()) as Promise<Answer[]>;
     try {
-      const found = await send<string>({ verb: "select stamps", stamps });
-      const missing = stamps.filter((stamp) => !found.includes(stamp));
+      const keys = new Set(await send<string>({ verb: "select stamps", stamps }));
+      const known = new Map<string, TransactionState>();
+      for (const stamp of given) {
+        const state = stateOf(stamp, { keys, table: "shared", now: STAMP_TIME });
+        if (state !== undefined) known.set(stamp.key, state);
+      }
+      const missing = stamps.filter((key) => !known.has(key));
       const probed =
         missing.length > 0
           ? await send<[string, TransactionState]>({ verb: "probe stamps", stamps: missing })
           : [];
-      return new Map([...found.map((stamp) => [stamp, "committed"] as const), ...probed]);
+      return new Map([...known, ...probed]);
     } catch (error) {
       return { error: String(error) };
     }

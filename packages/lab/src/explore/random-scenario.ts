@@ -77,7 +77,8 @@ function withProducers(random: Random, turns: readonly Turn[]): readonly Turn[] 
   const payloads = [{ ...retried, note: "a" }, { ...retried, note: "b" }, any("t2")];
   const all = [...turns];
   for (const payload of payloads.slice(pick(random, 0, 0, 1, 2))) {
-    const producer = produce(payload, pick(random, "commit", "commit", "rollback"));
+    const end = pick(random, "commit", "commit", "rollback");
+    const producer = produce(payload, end, random() < 0.1 ? "other" : "shared");
     all.splice(Math.floor(random() * all.length), 0, producer, ...pick(random, [], [deliver()]));
   }
   return all;

@@ -391,6 +391,11 @@ const transactions = {
       deliver(),
     ],
   },
+  // e1 holds back its group until it is an open dead letter.
+  "another table": {
+    fifo: true,
+    turns: [produce(raised("e1"), "commit", "other"), produce(raised("e2")), deliver()],
+  },
   "transactions on FIFO": {
     fifo: true,
     turns: [

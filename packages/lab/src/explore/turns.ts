@@ -1,6 +1,7 @@
 import { BatchExecuteStatementCommand } from "@aws-sdk/client-dynamodb";
 import { daysToSeconds, limits } from "@todoke/core/base/limits";
 import type { Payload } from "../domain.ts";
+import type { StampTable } from "../wiring.ts";
 import {
   startConsumer,
   startMigration,
@@ -46,9 +47,9 @@ export const deliverOnly = (...positions: readonly number[]): Turn =>
 
 /** Starts a producer that sends this event with `tx`. */
 export const produce =
-  (payload: Payload, end: "commit" | "rollback" = "commit"): Turn =>
+  (payload: Payload, end: "commit" | "rollback" = "commit", table: StampTable = "shared"): Turn =>
   (world) =>
-    startProducer(world, eventOf(payload), end);
+    startProducer(world, eventOf(payload), end, table);
 
 export const sweep =
   (options: ProcessOptions = {}): Turn =>

@@ -1,6 +1,6 @@
 import type { TransactionState } from "@todoke/core/consumer/result";
 import { stampOf } from "../domain.ts";
-import { ORIGIN } from "../explore/postgres.ts";
+import { originIn } from "../explore/postgres.ts";
 import type { Decorators } from "../wiring.ts";
 import { type Bug, bug } from "./bug.ts";
 
@@ -27,13 +27,22 @@ export const commitBugs: readonly Bug[] = [
   }),
   bug("takes a missing stamp for a rollback", GUARANTEE, "committed", takeOpenFor("rolled_back")),
   bug("takes an open transaction for a commit", GUARANTEE, "rolled back", takeOpenFor("committed")),
+  bug("ignores the table that a stamp names", "nothing is dropped on a guess", "another table", {
+    database: (real) => ({
+      readStates: (stamps, milliseconds) =>
+        real.readStates(
+          stamps.map(({ key }) => ({ key })),
+          milliseconds,
+        ),
+    }),
+  }),
   bug("keeps the stamp that the consumer has inserted", GUARANTEE, "rolled back", {
     database: (real) => ({
       async readStates(stamps, milliseconds) {
         const states = await real.readStates(stamps, milliseconds);
         for (const [stamp, state] of "error" in states ? [] : states) {
           if (state !== "rolled_back") continue;
-          const tx = real.begin();
+          const tx = real.begin("shared");
           await tx.insertStamp(stamp, "").catch(() => undefined);
           await tx.end("commit");
         }
@@ -44,10 +53,15 @@ export const commitBugs: readonly Bug[] = [
   bug("sends before it inserts the stamp", GUARANTEE, "committed", {
     producer: (real) => ({
       send: (tx, stamp, toEvents, send) =>
-        real.send({ ...tx, insertStamp: async () => ORIGIN }, stamp, toEvents, async (events) => {
-          await send(events);
-          await tx.insertStamp(stamp, "");
-        }),
+        real.send(
+          { ...tx, insertStamp: async () => originIn("shared") },
+          stamp,
+          toEvents,
+          async (events) => {
+            await send(events);
+            await tx.insertStamp(stamp, "");
+          },
+        ),
     }),
   }),
   bug("does not abort the transaction after a failed send", GUARANTEE, "transaction without SQS", {

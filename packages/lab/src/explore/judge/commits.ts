@@ -7,8 +7,9 @@ import type { Judge } from "./judge.ts";
 /** Notes how a producer's transaction ends. At its commit, SQS must already have the event. */
 export function checkProducerStatement(judge: Judge, { sql }: Statement, by: Process): void {
   const event = judge.eventOf(by);
-  if (event === undefined || (sql.verb !== "commit" && sql.verb !== "rollback")) return;
-  judge.sendings.set(event, { by, end: sql.verb });
+  const sending = event && judge.sendings.get(event);
+  if (!event || !sending || (sql.verb !== "commit" && sql.verb !== "rollback")) return;
+  judge.sendings.set(event, { ...sending, end: sql.verb });
   if (sql.verb === "commit" && !judge.versionsOf(event.eventId).includes(event))
     judge.violate(
       "sent with the commit",
@@ -28,6 +29,11 @@ export function checkApplied(judge: Judge, event: SentEvent): void {
 
 /** For an event that the consumer drops as rolled back. */
 export function checkDropped(judge: Judge, event: SentEvent): void {
+  if (judge.isInOtherTable(event))
+    judge.violate(
+      "nothing is dropped on a guess",
+      `${event.eventId} was dropped, but the consumer does not read its producer's table`,
+    );
   const state = judge.stateOf(event);
   if (state === "rolled back") return;
   judge.violate(
@@ -36,8 +42,9 @@ export function checkDropped(judge: Judge, event: SentEvent): void {
   );
 }
 
-/** Whether this consumer may have found the event's transaction open. */
+/** Whether this consumer may have found the event's transaction open, or cannot see it. */
 export function mayLackCommit(judge: Judge, event: SentEvent, consumer: Process): boolean {
+  if (judge.isInOtherTable(event)) return true;
   const sending = judge.sendings.get(event);
   return sending !== undefined && (!sending.end || sending.by.endedAt > consumer.startedAt);
 }

@@ -1,4 +1,5 @@
 import type { Guarantee, Violation } from "../../guarantees.ts";
+import type { StampTable } from "../../wiring.ts";
 import type { Row } from "../expression.ts";
 import type { Message, SentEvent } from "../queue.ts";
 import type { Action, Process, State } from "../state.ts";
@@ -42,6 +43,7 @@ export interface Label {
 /** The transaction of a producer that sends with `tx`. */
 export interface Sending {
   readonly by: Process;
+  readonly table: StampTable;
   /** What Postgres has executed. Undefined while it is open, and if the producer has disappeared. */
   readonly end?: "commit" | "rollback";
 }
@@ -108,6 +110,11 @@ export class Judge {
     return sending.end === undefined && sending.by.state === "running" ? "open" : "rolled back";
   }
 
+  /** The consumer cannot see how the event's transaction has ended. */
+  isInOtherTable(event: SentEvent): boolean {
+    return this.sendings.get(event)?.table === "other";
+  }
+
   inboxRow(eventId: string): Row | undefined {
     return this.state.store.rows("ProcessedEvents").get(eventId);
   }
@@ -154,6 +161,7 @@ export class Judge {
     const { eventId, payload, kind } = event;
     if (kind === "invalid" || kind === "crashing" || this.stateOf(event) === "rolled back")
       return true;
+    if (this.isInOtherTable(event)) return true;
     return this.versionsOf(eventId).some(
       (other) => other.payload.note !== payload.note && this.stateOf(other) === "committed",
     );
