@@ -22,6 +22,9 @@ export class LineFault extends Error {
   }
 }
 
+/** A value that looks wrong, and that `--exact` accepts. The message ends with that advice. */
+export class Doubt extends LineFault {}
+
 /** For a message. A user's text can be long, or hold characters that a terminal would act on. */
 export const quoted = (text: string): string =>
   JSON.stringify(text.length > 80 ? `${text.slice(0, 80)}…` : text).replace(

@@ -16,7 +16,7 @@ test.each<[string, string, ListOptions?]>([
   ["files that were joined", "id,n\ne1,1\n\u{feff}id,n\ne2,2\n", id],
   ["psql with one column", " id \n----\n e1\n e2\n(2 rows)\n\n"],
   ["psql", ' body    | id \n---------+----\n {"a":1} | e1\n         | e2\n(2 行)\n', id],
-  ["psql with Unicode lines", " n │ id\n───┼────\n 1 │ e1\n 2 │ e2\n(2 rows)\n", id],
+  ["psql with Unicode lines", " n │ id\n───┼────\n 1 │ e1\n 2 │ e2\n", id],
   ["psql -A", "n|id\n1|e1\n2|e2\n(2 rows)\n", id],
   ["psql -t", " e1\n e2\n\n"],
   ["mysql", "+----+\n| id |\n+----+\n| e1 |\n| e2 |\n+----+\n2 rows in set (0.00 sec)\n"],
@@ -37,7 +37,7 @@ test("keeps every digit, adds the prefix, and counts repeats", () => {
 });
 
 test("--exact accepts what only looks wrong, but no invalid id", () => {
-  const lines = ["auth0|1", "id", "a, b", "1.5E+15", "1000000000000000000"];
+  const lines = ["id", "auth0|1", "a, b ", '"9b2cf5"', "1.5E+15", "1000000000000000000"];
   expect(read(lines.join("\r\n"), { exact: true })).toEqual(lines);
   expect(read("id,n\na b,1", { column: "id", exact: true })).toEqual(["a b"]);
   expect(read('["id", " a ", "(3 rows)"]', { exact: true })).toEqual(["id", " a ", "(3 rows)"]);
@@ -94,6 +94,7 @@ describe.each([false, true])("the output of psql and mysql, with exact: %s", (ex
 
   test.each<[string, string, ListOptions?]>([
     ["psql", psql],
+    ["psql without a footer", psql.replace("(2 rows)", "")],
     ["psql with a column", twoColumns, id],
     ["psql in Korean", psql.replace("2 rows", "2개 행")],
     ["psql in a terminal", `SET\nshop=# select * from t;\n${psql}Time: 0.412 ms\nshop=# `],
@@ -123,7 +124,7 @@ describe.each([false, true])("the output of psql and mysql, with exact: %s", (ex
     [twoColumns.replace("2 rows", "3 rows"), "but the table has 2", id],
     [" e1\n e2\n(2 rows)\n", "ids:3: the footer says"],
     [`${mysql}3 rows in set (0.00 sec)`, 'ids:7: the footer says "3 rows in set'],
-    [psql.replace("(2 rows)", ""), "ids:4: the table ends without a footer"],
+    [psql + psql.replace("(2 rows)", ""), "ids:10: the last table ends without a footer"],
     [mysql.slice(0, -frame.length), "ids:5: the table has no last border"],
     [`| e1 |\n| e2 |\n${frame}`, 'ids:1: "| e1 |" is not in a whole table'],
     [`${psql}e3\n`, 'ids:7: "e3" is not in a whole table'],
@@ -135,7 +136,7 @@ describe.each([false, true])("the output of psql and mysql, with exact: %s", (ex
     [`${mysql}\u001b[1m2 rows in set`, "ids:7: this line has a terminal's codes"],
     ["Empty set (0.00 sec)\n", "ids has no ids"],
     [twoColumns, 'ids:1: this line has several columns: "n", "id"'],
-    ["event_id\ne1\ne2\n", 'ids:1: "event_id" looks like a header'],
+    ["event_id,note\ne1,a\ne2,b\n", "--column"],
     ["e1\ne2\nTime: 0.412 ms\n", 'ids:3: "Time: 0.412 ms" is a line of psql or mysql'],
     ["id\ne1\n(1 row)\nid\ne2\n", 'ids:3: "(1 row)" is a line of psql or mysql', id],
     ["-[ RECORD 1 ]\nid | e1\n", "ids:1: this is psql's expanded display"],
@@ -144,13 +145,10 @@ describe.each([false, true])("the output of psql and mysql, with exact: %s", (ex
     expect(() => read(text, { ...options, exact })).toThrow(message);
   });
 
-  test("refuses a table that is cut off at any character before its end", () => {
-    for (const text of [psql.trimEnd(), mysql.trimEnd()]) {
-      // From the first row on, until the footer or the last border is known as such.
-      const end = text.endsWith(")") ? text.length : text.length - 8;
-      for (let length = text.indexOf("e1"); length < end; length++)
-        expect(() => read(text.slice(0, length), { exact }), `${length}`).toThrow();
-    }
+  test("refuses a framed table that is cut off at any character before its end", () => {
+    // From the first row on, until the last border is known as such.
+    for (let length = mysql.indexOf("e1"); length < mysql.length - 9; length++)
+      expect(() => read(mysql.slice(0, length), { exact }), `${length}`).toThrow();
   });
 });
 
@@ -159,13 +157,19 @@ test("following the advice to add --exact gives the ids, or a refusal", () => {
   expect(() => read(psql)).toThrow(/^ids:4: .* add --exact/);
   expect(read(psql, { exact: true })).toEqual(["ORD-1", "ORD-2 B", 'a|b,"c']);
   for (const [text, cause] of [
-    [" ORD-1\n ORD-2 B\n", 'ids:1: " ORD-1" begins or ends with a space'],
-    ["ORD-1  \nORD-2 B\n", 'ids:1: "ORD-1  " begins or ends with a space'],
-    ['ORD-1\n"ORD-2, B"\n', "is in quotes, as in CSV"],
+    [" ORD-1\n ORD-2 B\n", 'ids:1: " ORD-1" is padded'],
+    ["ORD-1  \nORD-2 B\n", 'ids:1: "ORD-1  " is padded'],
     ["id|ORD-1\n\nid|ORD-2\n", "ids:1: this is psql's expanded display"],
   ] as const) {
     expect(() => read(text)).toThrow("add --exact");
     expect(() => read(text, { exact: true })).toThrow(cause);
   }
-  expect(() => read("n\tid\n1\te1  ", { ...id, exact: true })).toThrow("may be padding");
+});
+
+test.each<[string, ListOptions?]>([
+  ['ORD-1\n"ORD-2, B"\n'],
+  ["auth0|1\nORD-2 \n"],
+  ["n\tid\n1\te1  \n2\te 2", id],
+])("the advice to add --exact says which other id it would change: %j", (text, options) => {
+  expect(() => read(text, options)).toThrow(/add --exact\. But .* as on line 2\./);
 });

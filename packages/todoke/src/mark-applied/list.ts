@@ -2,7 +2,7 @@
 // time. So a value that may be damaged is refused, and never repaired.
 import { eventIdFault } from "@todoke/core/definition/event-id";
 import { UsageError } from "@todoke/local/base/usage-error";
-import { type Cell, LineFault, quoted } from "./cell.ts";
+import { type Cell, Doubt, LineFault, quoted } from "./cell.ts";
 import { cellsOfJson } from "./json.ts";
 import { cellsOfTable } from "./table.ts";
 
@@ -27,8 +27,7 @@ export interface IdList {
  */
 export function parseList(text: string, name: string, options: ListOptions): IdList {
   try {
-    // Files that were joined have a byte order mark each.
-    const cells = cellsOf(text.replace(/\r\n?/g, "\n").replace(/^\u{feff}/gmu, ""), options);
+    const cells = cellsOf(text, options);
     if (cells.length === 0) throw new UsageError(`${name} has no ids. Check the export.`);
     const all = cells.map((cell) => toId(cell, options));
     if (!options.exact) refuseRounded(cells);
@@ -36,11 +35,30 @@ export function parseList(text: string, name: string, options: ListOptions): IdL
     return { ids, repeats: all.length - ids.length };
   } catch (error) {
     if (!(error instanceof LineFault)) throw error;
-    throw new UsageError(`${name}:${error.line}: ${error.message}. Nothing was marked.`);
+    const caution = error instanceof Doubt ? cautionOf(text, options) : "";
+    throw new UsageError(`${name}:${error.line}: ${error.message}${caution}. Nothing was marked.`);
   }
 }
 
-function cellsOf(text: string, { column, exact }: ListOptions): Cell[] {
+/** A user who adds `--exact` for one id does not expect that it changes others. */
+function cautionOf(text: string, options: ListOptions): string {
+  try {
+    const changed = cellsOf(text, { ...options, exact: true }).find((cell) =>
+      /^\s|\s$|^".*"$/.test(cell.text),
+    );
+    return changed
+      ? `. But --exact keeps the spaces and quotes around an id, as on line ${changed.line}. Remove them first`
+      : "";
+  } catch (error) {
+    // With --exact, the command will refuse the file and say why.
+    if (error instanceof LineFault) return "";
+    throw error;
+  }
+}
+
+function cellsOf(given: string, { column, exact }: ListOptions): Cell[] {
+  // Files that were joined have a byte order mark each.
+  const text = given.replace(/\r\n?/g, "\n").replace(/^\u{feff}/gmu, "");
   // Not every brace: Windows writes a GUID in braces.
   if (/^\s*(\[|\{\s*["}])/.test(text)) return cellsOfJson(text, column);
   return cellsOfTable(text, column, exact ?? false);
@@ -66,7 +84,7 @@ function toId({ line, text }: Cell, { prefix = "", exact }: ListOptions): string
   if (value === "") throw new LineFault(line, "the id is empty. Fix or remove the line");
   const doubt = exact ? undefined : doubtOf(value, prefix);
   if (doubt !== undefined) {
-    throw new LineFault(line, `${quoted(value)} ${doubt}. If it is the id, add --exact`);
+    throw new Doubt(line, `${quoted(value)} ${doubt}. If it is the id, add --exact`);
   }
   const fault = eventIdFault(value) ?? eventIdFault(prefix + value);
   if (fault !== undefined) throw new LineFault(line, `${quoted(value)} is not valid. ${fault}`);
@@ -87,7 +105,7 @@ function refuseRounded(cells: readonly Cell[]): void {
   const ends = long.map(({ text }) => text.trim().slice(15)).join("");
   const [first] = long;
   if (first === undefined || ends.length < 3 || /[1-9]/.test(ends)) return;
-  throw new LineFault(
+  throw new Doubt(
     first.line,
     `${quoted(first.text.trim())} and every other long number has only zeros after 15 digits, so a spreadsheet has rounded them. ${AGAIN}. If these are the ids, add --exact`,
   );

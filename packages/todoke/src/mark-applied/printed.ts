@@ -75,7 +75,15 @@ export function printedTables(text: string, headerLines: number): PrintedTable[]
     tables.push(...found);
     section = [];
   }
-  return [...tables, ...tablesOf(section, false)];
+  const last = tablesOf(section, false);
+  // psql can be told to print no footers. But then no table has one.
+  if (tables.length > 0 && last.length > 0 && !RULE.test(section.at(-1)?.text ?? "")) {
+    throw new LineFault(
+      section.at(-1)?.line ?? 1,
+      `the last table ends without a footer, so it may be cut off. ${AGAIN}`,
+    );
+  }
+  return [...tables, ...last];
 }
 
 /** For psql's `linestyle unicode`. U+2500 to U+256C are the characters that draw boxes. */
@@ -103,8 +111,8 @@ function assertCount(found: number, stated: number, { line, text }: Line): void 
 /** @param lines those before a footer, or after the last one */
 function tablesOf(lines: readonly Line[], hasFooter: boolean): PrintedTable[] {
   const at = lines.findIndex(({ text }) => RULE.test(text));
-  const [first, last, rule] = [lines[0], lines.at(-1), lines[at]];
-  if (first === undefined || last === undefined) return [];
+  const [first, rule] = [lines[0], lines[at]];
+  if (first === undefined) return [];
   // psql -A has no rule, and -F chooses its delimiter.
   if (rule === undefined && hasFooter)
     return [toTable(first, lines.slice(1), ["|", "\t", ",", ";"])];
@@ -114,13 +122,6 @@ function tablesOf(lines: readonly Line[], hasFooter: boolean): PrintedTable[] {
   const header = lines[at - 1];
   if (header === undefined) throw new LineFault(rule.line, `the header is missing. ${AGAIN}`);
   assertTitle(lines.slice(0, at - 1));
-  // A Markdown table never has a footer.
-  if (!hasFooter && !rule.text.trim().startsWith("|")) {
-    throw new LineFault(
-      last.line,
-      `the table ends without a footer such as "(3 rows)", so it may be cut off. ${AGAIN}`,
-    );
-  }
   const rows = lines.slice(at + 1);
   const second = rows.find(({ text }) => RULE.test(text));
   if (second) throw outside(second);

@@ -1,6 +1,6 @@
 // Finds the ids in a text of lines: a plain list, CSV, TSV, or a table as psql or mysql prints it.
 import { CsvError, type Options, parse } from "csv-parse/sync";
-import { type Cell, LineFault, quoted, type Row } from "./cell.ts";
+import { type Cell, Doubt, LineFault, quoted, type Row } from "./cell.ts";
 import { isClientText, type PrintedTable, printedTables } from "./printed.ts";
 
 const FORMATS: readonly Options[] = [",", "\t", ";", "|"].map((delimiter) => ({ delimiter }));
@@ -21,7 +21,7 @@ export function cellsOfTable(text: string, column: string | undefined, exact: bo
 
   const lines = text.split("\n");
   if (lines.every((line) => line.trim() === "")) return [];
-  const cells = column === undefined ? cellsOfList(lines, exact) : cellsOfCsv(lines, column, exact);
+  const cells = column === undefined ? cellsOfList(lines, exact) : cellsOfCsv(lines, column);
   const stray = cells.find((cell) => isClientText(cell.text));
   if (stray) {
     throw new LineFault(
@@ -46,8 +46,12 @@ const severalColumns = (names: readonly string[]): string =>
 function cellsOfList(lines: readonly string[], exact: boolean): Cell[] {
   const cells = exact ? wholeLines(lines) : singleValues(lines);
   const [first, ...others] = cells;
-  // Also with --exact: mysql --batch and psql --csv print a header, and nothing that marks it.
-  if (first && looksLikeHeader(first.text.trim(), others)) {
+  // With --exact, the header of one column is only one id too many. Below that of several, no line is an id.
+  if (
+    first &&
+    (!exact || /[,;|\t]/.test(first.text)) &&
+    looksLikeHeader(first.text.trim(), others)
+  ) {
     throw new LineFault(
       first.line,
       `${quoted(first.text.trim())} looks like a header. If it is, name it with --column. ${AS_JSON}`,
@@ -60,30 +64,24 @@ const looksLikeHeader = (text: string, others: readonly Cell[]): boolean =>
   !/\d/.test(text) &&
   (/id$/i.test(text) || (others.length > 0 && others.every((one) => /\d/.test(one.text))));
 
-/** Without --exact, spaces and quotes around an id are removed. They must not become part of it now. */
 function wholeLines(lines: readonly string[]): Cell[] {
   // `psql -Ax` prints the column's name before each id, and an empty line after it.
   if (/^\w*id\|/i.test(lines[0] ?? "") && lines[1] === "") {
     throw new LineFault(1, `this is psql's expanded display. Use --csv. ${AS_JSON}`);
   }
-  return lines.flatMap((text, index) => {
-    const line = index + 1;
-    if (text.trim() === "") return [];
-    assertNoPadding({ line, text });
-    if (!/^".*"$/.test(text)) return { line, text };
+  const cells = lines.flatMap((text, index) => (text.trim() ? { line: index + 1, text } : []));
+  const padded = cells.find(({ text }) => text !== text.trim());
+  // `psql -t` begins each line with a space, and a column of the type char(n) fills each to one length.
+  const isAligned =
+    cells.every(({ text }) => text.startsWith(" ")) ||
+    (cells.length > 1 && cells.every(({ text }) => text.length === padded?.text.length));
+  if (padded && isAligned) {
     throw new LineFault(
-      line,
-      `${quoted(text)} is in quotes, as in CSV. Add a header, and name it with --column. ${AS_JSON}`,
+      padded.line,
+      `${quoted(padded.text)} is padded with spaces. Remove them, or export with psql --csv. ${AS_JSON}`,
     );
-  });
-}
-
-function assertNoPadding({ line, text }: Cell): void {
-  if (text === text.trim()) return;
-  throw new LineFault(
-    line,
-    `${quoted(text)} begins or ends with a space, which may be padding. Remove it, or export with psql --csv. ${AS_JSON}`,
-  );
+  }
+  return cells;
 }
 
 function singleValues(lines: readonly string[]): Cell[] {
@@ -91,17 +89,17 @@ function singleValues(lines: readonly string[]): Cell[] {
   const first = lines.findIndex((line) => line.trim() !== "");
   const names = headersIn(lines, first)[0]?.names ?? [];
   if (names.filter(Boolean).length > 1) {
-    throw new LineFault(first + 1, `${severalColumns(names)}. ${whole}`);
+    throw new Doubt(first + 1, `${severalColumns(names)}. ${whole}`);
   }
   return rowsOf(lines, 0, { delimiter: "," }).map(({ line, values: [text = "", ...others] }) => {
     if (others.some((value) => value.trim() !== "") || /[;|\t]/.test(text.trim())) {
-      throw new LineFault(line, `this line has several columns. ${NAME_IT}. ${whole}`);
+      throw new Doubt(line, `this line has several columns. ${NAME_IT}. ${whole}`);
     }
     return { line, text };
   });
 }
 
-function cellsOfCsv(lines: readonly string[], column: string, exact: boolean): Cell[] {
+function cellsOfCsv(lines: readonly string[], column: string): Cell[] {
   const headers = lines.slice(0, HEADER_LINES).flatMap((_, at) => headersIn(lines, at));
   const header = headers.find(({ names }) => names.some(isNamed(column)));
   if (header === undefined) {
@@ -121,10 +119,7 @@ function cellsOfCsv(lines: readonly string[], column: string, exact: boolean): C
   const rows = rowsOf(lines, at, format).filter(
     ({ values }) => !names.every((name, place) => name === (values[place] ?? "").trim()),
   );
-  const cells = cellsOfColumn({ line: at + 1, values: names }, rows, column);
-  // With the other delimiters, the parser has removed the spaces outside of quotes.
-  if (exact && format.delimiter === "\t") cells.forEach(assertNoPadding);
-  return cells;
+  return cellsOfColumn({ line: at + 1, values: names }, rows, column);
 }
 
 /** `sort` moves the header between the rows. Those above it must not be skipped as a title. */
