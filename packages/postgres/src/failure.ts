@@ -172,8 +172,19 @@ export function definitionFailure(error: unknown): TransactionFailure {
     // Prisma's update() and delete() found no row.
     reason: code === "P2025" ? "row_missing" : "definition_failed",
     error: fault ?? (ofPrisma || (params && cause) || error),
-    isRule: code === "P2025" || error instanceof WriteRefused,
+    isRule: isRefusalOfApp(error),
   };
+}
+
+/**
+ * The ways in which a function says that its condition has failed. The errors of Drizzle and Kysely have
+ * no code, and this file imports no client.
+ */
+function isRefusalOfApp(error: unknown): boolean {
+  const { name, code, message, node } = Object(error);
+  const isDrizzleRollback = name === "DrizzleError" && message === "Rollback";
+  const isKyselyNoResult = message === "no result" && node !== undefined;
+  return error instanceof WriteRefused || code === "P2025" || isDrizzleRollback || isKyselyNoResult;
 }
 
 /**

@@ -6,7 +6,9 @@ import { withSql } from "@todoke/core/recording/sql";
 import { handleNotification, type NoticeHandler } from "@todoke/core/subscriber/subscriber";
 import { hasRealPostgres } from "@todoke/testing/postgres/server";
 import { queueRecord } from "@todoke/testing/queue-record";
+import { TransactionRollbackError } from "drizzle-orm";
 import { drizzle } from "drizzle-orm/node-postgres";
+import { NoResultError } from "kysely";
 import { Client as PgClient, Pool } from "pg";
 import postgres from "postgres";
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
@@ -556,6 +558,8 @@ describe("a subscriber's once()", () => {
     ["a view's check", true, raising("with_check_option_violation")],
     ["a trigger's RAISE", true, raising("'Over the limit'")],
     ["Prisma's P2025", true, throwing(Object.assign(new Error("No row"), { code: "P2025" }))],
+    ["Drizzle's tx.rollback()", true, throwing(new TransactionRollbackError())],
+    ["Kysely's NoResultError", true, throwing(new NoResultError({ kind: "UpdateQueryNode" }))],
     ["the function's own WriteRefused", true, throwing(new WriteRefused("Sold out"))],
     ["NOT NULL", false, running("insert into balances (id) values ('jiro')")],
     ["a wrong type", false, running("insert into balances values ('jiro', 'many')")],
