@@ -1,7 +1,7 @@
 // One batch can hold the same follow-up twice, from two attempts of its handler. Suppose that it has a
 // payment, a deposit, and both again. The payment is refused. Its copy would succeed after the deposit,
 // while the dead letter is open. So only one copy is tried.
-import { followUpHashOf } from "../dead-letters/follow-ups.ts";
+import { decidesForCopies, followUpHashOf } from "../dead-letters/follow-ups.ts";
 import { receiveCount } from "../messages/message.ts";
 import { messageGroupOf } from "../messages/message-group.ts";
 import type { Entry } from "./entry.ts";
@@ -10,13 +10,14 @@ import type { Entry } from "./entry.ts";
 export type SkippedCopies = ReadonlyMap<Entry, Entry>;
 
 export function skipFollowUpCopies(entries: readonly Entry[]): SkippedCopies {
-  const undecided = entries.filter(
-    ({ record, outcome }) =>
-      followUpHashOf(record) !== undefined &&
-      (outcome === undefined || outcome.kind === "refused" || outcome.kind === "invalid"),
-  );
-  const same = Map.groupBy(undecided, ({ record, body, occurrence }) =>
-    JSON.stringify([followUpHashOf(record), messageGroupOf(record), occurrence, body]),
+  const undecided = entries
+    .filter(decidesForCopies)
+    .filter(
+      ({ outcome }) =>
+        outcome === undefined || outcome.kind === "refused" || outcome.kind === "invalid",
+    );
+  const same = Map.groupBy(undecided, (entry) =>
+    JSON.stringify([followUpHashOf(entry), messageGroupOf(entry.record)]),
   );
   const skipped = new Map<Entry, Entry>();
   for (const copies of same.values()) {

@@ -1,6 +1,7 @@
 // What becomes of an event that is refused: a duplicate after all, a wait, or a dead letter.
 import { errorText } from "../base/errors.ts";
 import type { TimeLeft } from "../base/time.ts";
+import { followUpHashOf } from "../dead-letters/follow-ups.ts";
 import { type DeadLetters, mayHaveDeadLetter } from "../dead-letters/send.ts";
 import { isFifo } from "../messages/message-group.ts";
 import { isOpen, settle } from "../recording/order.ts";
@@ -38,9 +39,11 @@ export async function keepEarlierRefusals(
       else if (refusal) entry.outcome = { ...refusal, kind: "dead-letter", isSent: false };
     }
   } catch (cause) {
-    // Any of them may be a dead letter, so none is tried.
+    // Any of them may be a dead letter, so none is tried. An invalid follow-up waits too: it could be
+    // stored under the id of a resolved dead letter, which would hide it.
     const error = `Dead letters could not be read: ${errorText(cause)}`;
-    settle(redelivered.filter(isOpen), retry("unavailable", error));
+    const unknown = redelivered.filter((entry) => isOpen(entry) || followUpHashOf(entry));
+    settle(unknown, retry("unavailable", error));
   }
 }
 
@@ -84,11 +87,15 @@ export async function countWaits(entries: readonly Entry[], context: Context): P
   });
   if (waiting.length === 0) return;
   const waits = await context.waits.count(waiting, context.now, context.timeLeft);
+  const hasRecorded = entries.some(({ outcome }) => outcome?.kind === "recorded");
   for (const [index, { event, reason, detail, thrown }] of waiting.entries()) {
     event.wait = waits[index];
-    event.outcome = event.wait?.isOver
-      ? refused({ reason, detail, thrown })
-      : { ...retry(reason, detail), thrown };
+    // This batch may have recorded the awaited event after this try, so it gets one more.
+    const getsLastTry = hasRecorded && reason !== "commit_unknown" && !event.wait?.wasOver;
+    event.outcome =
+      event.wait?.isOver && !getsLastTry
+        ? refused({ reason, detail, thrown })
+        : { ...retry(reason, detail), thrown };
   }
 }
 

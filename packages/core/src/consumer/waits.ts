@@ -9,7 +9,7 @@ import { abortBefore, isoTime, type TimeLeft } from "../base/time.ts";
 import type { EventInMessage } from "../dead-letters/send.ts";
 import { batchGet, type TableClient } from "../dynamodb/get-items.ts";
 import { sha256Hex } from "../messages/fingerprint.ts";
-import type { WaitColumns } from "../ops/columns.ts";
+import type { RetryColumns, WaitColumns } from "../ops/columns.ts";
 import { eventInMessage, kinds, type OpsRow } from "../ops/kinds.ts";
 import { opsKey, readOpsItem } from "../ops/store.ts";
 import type { RetryPolicy } from "../retrying/policy.ts";
@@ -26,6 +26,8 @@ export interface Wait {
   /** With this delivery. `retryLater` stores them at the end of the batch. */
   readonly columns: WaitColumns;
   readonly isOver: boolean;
+  /** It was over at the last delivery too. */
+  readonly wasOver: boolean;
   /** About when it will be over, in epoch milliseconds. */
   readonly endsAt: number;
 }
@@ -84,7 +86,10 @@ function rowsOf({ event, reason }: Waiting) {
   return { row: retryRow("consumer", id), oldRow: oldKind.row(id) };
 }
 
-type Earlier = { readonly [Name in keyof WaitColumns]?: WaitColumns[Name] | undefined };
+type Earlier = { readonly [Name in keyof WaitColumns]?: WaitColumns[Name] | undefined } & {
+  /** Of the last delivery. */
+  readonly reason?: RetryColumns["reason"];
+};
 
 /** In milliseconds. */
 interface Time {
@@ -106,7 +111,9 @@ function withoutGap(earlier: Earlier, { now, clockAhead }: Time, pauseSeconds: n
   const { waits, waiting_since, waited_at, after_gap, clock_ahead_ms } = earlier;
   if (waiting_since === undefined || waited_at === undefined) return earlier;
   const passed = now - Date.parse(waited_at);
-  if (passed <= Math.max(behindSeconds(pauseSeconds), MIN_GAP_SECONDS) * 1_000) return earlier;
+  const isLate = passed > Math.max(behindSeconds(pauseSeconds), MIN_GAP_SECONDS) * 1_000;
+  // If only writes fail, the event is tried as usual. The outage shows when its dead letter fails too.
+  if (!isLate && earlier.reason !== "not_dead_lettered") return earlier;
   // A user moves the local clock to see a wait end, so that time counts. Older versions have not stored
   // what is needed to tell, and their time counts as it did.
   const moved = clock_ahead_ms === undefined ? passed : Math.max(0, clockAhead - clock_ahead_ms);
@@ -140,6 +147,10 @@ function addWait(
   return {
     columns: { wait_reason: reason, waits, waiting_since, waited_at, after_gap, clock_ahead_ms },
     isOver: triesLeft === 0 && waitedSeconds >= waitSeconds,
+    wasOver:
+      (stored.waits ?? 0) >= limits.missingRowMaxReceives &&
+      Date.parse(stored.waited_at ?? "") - Date.parse(stored.waiting_since ?? "") >=
+        waitSeconds * 1_000,
     endsAt: Math.max(
       Date.parse(waiting_since) + waitSeconds * 1_000,
       Date.parse(waited_at) + triesLeft * pause,

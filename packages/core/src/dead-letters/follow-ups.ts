@@ -1,21 +1,29 @@
 // Each attempt of a handler sends its follow-ups again, as new SQS messages. A recorded follow-up stops
 // its copies with its receipt. A refused one has no receipt, and its dead letter has the id of its
 // message. So a row in Ops leads from the follow-up to that id.
-import { UpdateItemCommand } from "@aws-sdk/client-dynamodb";
+import { ConditionalCheckFailedException, UpdateItemCommand } from "@aws-sdk/client-dynamodb";
 import pMap from "p-map";
 import { limits } from "../base/limits.ts";
 import { abortBefore, type TimeLeft } from "../base/time.ts";
 import { batchGet } from "../dynamodb/get-items.ts";
 import { originalMessage, readLabel } from "../messages/attributes.ts";
 import { causedByOf } from "../messages/caused-by.ts";
-import { sha256Hex, withoutTracing } from "../messages/fingerprint.ts";
+import { sha256Hex } from "../messages/fingerprint.ts";
 import type { QueueRecord } from "../messages/message.ts";
+import { readStamp } from "../messages/stamp.ts";
 import { kinds } from "../ops/kinds.ts";
 import { opsKey, opsTtl } from "../ops/store.ts";
+import type { DeadLetterRow } from "./row.ts";
 import type { DeadLetterTable } from "./table.ts";
 
-/** The events of an array share their message, which can have 1 MiB. */
-const hashes = new WeakMap<QueueRecord, string | undefined>();
+/** One event of a message that may be a follow-up. */
+interface Copy {
+  readonly record: QueueRecord;
+  readonly body: string;
+  /** Set if the message holds several events. */
+  readonly occurrence?: number;
+  readonly committedStamp?: string | undefined;
+}
 
 /**
  * The same for each copy of a follow-up. It covers the cause, the body and the attributes: `eventId()`
@@ -23,18 +31,54 @@ const hashes = new WeakMap<QueueRecord, string | undefined>();
  *
  * @returns undefined if no handler has sent the message. Also for a redrive, which must be tried.
  */
-export function followUpHashOf(record: QueueRecord): string | undefined {
-  if (!hashes.has(record)) hashes.set(record, hashOf(record));
-  return hashes.get(record);
+export function followUpHashOf({ record, body, occurrence }: Copy): string | undefined {
+  const hash = contentOf(record)?.hash;
+  return hash && occurrence !== undefined ? sha256Hex(`${hash} ${occurrence} ${body}`) : hash;
 }
 
-function hashOf(record: QueueRecord): string | undefined {
+/**
+ * Whether its result counts for all copies. Not if it was sent with `tx` and has no commit: the next
+ * attempt of its handler may have one.
+ */
+export function decidesForCopies({ record, committedStamp }: Copy): boolean {
+  const content = contentOf(record);
+  return content !== undefined && (!content.hasStamp || committedStamp !== undefined);
+}
+
+/**
+ * Not if a redrive has resolved it with the same body. Its receipt then stops the copies, and after a
+ * restore of the inbox that lacks the receipt, a copy must be applied.
+ */
+export const stopsCopies = ({ status, corrected, erased_at }: DeadLetterRow): boolean =>
+  status !== "resolved" || corrected !== undefined || erased_at !== undefined;
+
+interface Content {
+  readonly hash: string;
+  readonly hasStamp: boolean;
+}
+
+/** The events of an array share their message, which can have 1 MiB. */
+const contents = new WeakMap<QueueRecord, Content | undefined>();
+
+function contentOf(record: QueueRecord): Content | undefined {
+  if (!contents.has(record)) contents.set(record, readContent(record));
+  return contents.get(record);
+}
+
+/** Tracers add these attributes to each send, with new values. */
+const OF_A_TRACER =
+  /^(traceparent|tracestate|baggage|_datadog|sentry-trace|newrelic|x-amzn-trace-id|b3|x-b3-.+)$/i;
+
+function readContent(record: QueueRecord): Content | undefined {
   if (causedByOf(record) === undefined || readLabel(record.messageAttributes)) return undefined;
   const { body, messageAttributes } = originalMessage(record);
+  const stamped = readStamp(body);
   const attributes = Object.entries(messageAttributes)
+    .filter(([name]) => !OF_A_TRACER.test(name))
     .toSorted(([a], [b]) => (a < b ? -1 : 1))
     .map(([name, one]) => [name, one.stringValue ?? one.binaryValue ?? ""]);
-  return sha256Hex(JSON.stringify([body, withoutTracing(Object.fromEntries(attributes))]));
+  const hash = sha256Hex(JSON.stringify([stamped?.body ?? body, attributes]));
+  return { hash, hasStamp: stamped !== undefined };
 }
 
 /** By the hash of a follow-up: the id of its first message that was refused. */
@@ -42,15 +86,19 @@ export type FirstRefusedIds = ReadonlyMap<string, string>;
 
 /** @throws the error of DynamoDB */
 export async function readFirstRefusedIds(
-  records: readonly QueueRecord[],
+  copies: readonly Copy[],
   timeLeft: TimeLeft,
   table: DeadLetterTable,
 ): Promise<FirstRefusedIds> {
-  const keys = [...byHash(records).keys()].map((hash) => opsKey(kinds.refusedFollowUp(hash)));
+  const keys = [...byHash(copies).keys()].map((hash) => opsKey(kinds.refusedFollowUp(hash)));
   const items = await batchGet({ ...table, tableName: table.tables.Ops }, keys, {
     abort: () => abortBefore(timeLeft, 1_000),
   });
-  return new Map(items.map((item) => [item.follow_up?.S ?? "", item.message_id?.S ?? ""]));
+  return new Map(
+    items.flatMap(({ follow_up, message_id }) =>
+      message_id?.S ? [[follow_up?.S ?? "", message_id.S]] : [],
+    ),
+  );
 }
 
 /**
@@ -60,7 +108,7 @@ export async function readFirstRefusedIds(
  * @throws the error of DynamoDB
  */
 export async function saveFirstRefusedIds(
-  records: readonly QueueRecord[],
+  copies: readonly Copy[],
   timeLeft: TimeLeft,
   { dynamodb, tables, clock }: DeadLetterTable,
 ): Promise<FirstRefusedIds> {
@@ -83,15 +131,43 @@ export async function saveFirstRefusedIds(
     const { Attributes } = await dynamodb.send(command, { abortSignal });
     return [hash, Attributes?.message_id?.S ?? messageId] as const;
   }
-  return new Map(await pMap(byHash(records), save, { concurrency: limits.concurrency }));
+  return new Map(await pMap(byHash(copies), save, { concurrency: limits.concurrency }));
+}
+
+/**
+ * Call it before a copy is tried whose dead letter is resolved. If it is refused, it then gets a new
+ * dead letter. The resolved one would hide it.
+ *
+ * @param known what was read. Another consumer may have stored a newer id, which stays.
+ * @throws the error of DynamoDB
+ */
+export async function removeFirstRefusedIds(
+  copies: readonly Copy[],
+  known: FirstRefusedIds,
+  timeLeft: TimeLeft,
+  { dynamodb, tables }: DeadLetterTable,
+): Promise<void> {
+  async function remove(hash: string) {
+    const command = new UpdateItemCommand({
+      TableName: tables.Ops,
+      Key: opsKey(kinds.refusedFollowUp(hash)),
+      UpdateExpression: "REMOVE message_id",
+      ConditionExpression: "message_id = :id",
+      ExpressionAttributeValues: { ":id": { S: known.get(hash) ?? "" } },
+    });
+    await dynamodb.send(command, { abortSignal: abortBefore(timeLeft, 1_000) }).catch((error) => {
+      if (!(error instanceof ConditionalCheckFailedException)) throw error;
+    });
+  }
+  await pMap(byHash(copies).keys(), remove, { concurrency: limits.concurrency });
 }
 
 /** One message of each follow-up. */
-function byHash(records: readonly QueueRecord[]): Map<string, QueueRecord> {
+function byHash(copies: readonly Copy[]): Map<string, QueueRecord> {
   const firsts = new Map<string, QueueRecord>();
-  for (const record of records) {
-    const hash = followUpHashOf(record);
-    if (hash !== undefined && !firsts.has(hash)) firsts.set(hash, record);
+  for (const copy of copies) {
+    const hash = followUpHashOf(copy);
+    if (hash !== undefined && !firsts.has(hash)) firsts.set(hash, copy.record);
   }
   return firsts;
 }

@@ -10,10 +10,13 @@ import { type LazySqs, loadSqs } from "../retrying/client.ts";
 import { isDenied } from "../upgrades/old-role.ts";
 import { saveCopyIds } from "./copy-ids.ts";
 import {
+  decidesForCopies,
   type FirstRefusedIds,
   followUpHashOf,
   readFirstRefusedIds,
+  removeFirstRefusedIds,
   saveFirstRefusedIds,
+  stopsCopies,
 } from "./follow-ups.ts";
 import { bodiesOf } from "./items.ts";
 import { type Labelled, sendLabelled } from "./labelled.ts";
@@ -105,7 +108,11 @@ export function createDeadLetters(
   };
   const store = async (deadLetters: readonly DeadLetter[], timeLeft: TimeLeft) => {
     const redriven = await readRedriven(deadLetters, timeLeft);
-    const firstIds = await saveFirstRefusedIds(recordsOf(deadLetters), timeLeft, table);
+    const firstIds = await saveFirstRefusedIds(
+      deadLetters.filter(decidesForCopies),
+      timeLeft,
+      table,
+    );
     const now = table.clock();
     const failures = deadLetters.map((one) => toFailure(one, { redriven, firstIds }, now));
     return { failures, rows: await storeFailures(failures, timeLeft, table) };
@@ -149,9 +156,9 @@ export function createDeadLetters(
     async find(events, timeLeft) {
       try {
         const redriven = await readRedriven(events, timeLeft);
-        const firstIds = await readFirstRefusedIds(recordsOf(events), timeLeft, table);
+        const firstIds = await readFirstRefusedIds(events, timeLeft, table);
         const ids = events.map((event) =>
-          mayHaveOwnRow(event) || firstIds.has(followUpHashOf(event.record) ?? "")
+          mayHaveOwnRow(event) || firstIds.has(followUpHashOf(event) ?? "")
             ? sharedRowOf(event, { redriven, firstIds }).id
             : undefined,
         );
@@ -160,10 +167,15 @@ export function createDeadLetters(
           table,
           timeLeft,
         );
-        return events.map((event, index) => {
+        const found = events.map((event, index) => {
           const row = rows.get(ids[index] ?? "");
-          return row && earlierRefusalOf(row, event);
+          return { event, row, refusal: row && earlierRefusalOf(row, event) };
         });
+        const triedAgain = found.flatMap(({ event, row, refusal }) =>
+          row?.status === "resolved" && refusal === undefined ? event : [],
+        );
+        await removeFirstRefusedIds(triedAgain, firstIds, timeLeft, table);
+        return found.map(({ refusal }) => refusal);
       } catch (error) {
         if (isDenied(error)) return [];
         throw error;
@@ -183,16 +195,14 @@ export function createDeadLetters(
 
 /** Whether the event may have a dead letter already. An ordinary first delivery cannot. */
 export const mayHaveDeadLetter = (event: EventInMessage): boolean =>
-  mayHaveOwnRow(event) || followUpHashOf(event.record) !== undefined;
+  mayHaveOwnRow(event) || followUpHashOf(event) !== undefined;
 
 const mayHaveOwnRow = (event: EventInMessage): boolean =>
   receiveCount(event.record) > 1 || redrivenWhole(event) !== undefined;
 
-const recordsOf = (events: readonly EventInMessage[]): QueueRecord[] =>
-  events.map(({ record }) => record);
-
 function earlierRefusalOf(row: DeadLetterRow, event: EventInMessage): EarlierRefusal | undefined {
-  if (!belongsTo(row, event)) return followUpHashOf(event.record) ? "settled" : undefined;
+  if (!belongsTo(row, event))
+    return followUpHashOf(event) && stopsCopies(row) ? "settled" : undefined;
   if (row.status === "resolved") return "settled";
   const reason = deadLetterReasons.find((one) => one === row.reason);
   return reason && { reason, detail: row.detail ?? "" };
@@ -260,7 +270,7 @@ interface Known {
 
 /** As {@link rowOf}. All copies of a follow-up have the row of the first one that was refused. */
 function sharedRowOf(event: EventInMessage, { redriven, firstIds }: Known) {
-  const messageId = firstIds.get(followUpHashOf(event.record) ?? "");
+  const messageId = firstIds.get(followUpHashOf(event) ?? "");
   if (messageId === undefined) return rowOf(event, redriven);
   return rowOf({ ...event, record: { ...event.record, messageId } }, redriven);
 }
@@ -268,7 +278,9 @@ function sharedRowOf(event: EventInMessage, { redriven, firstIds }: Known) {
 function toFailure(deadLetter: DeadLetter, known: Known, at: number): Failure {
   const { record, reason, detail, eventId, uncheckedId, eventType } = deadLetter;
   return {
-    ...sharedRowOf(deadLetter, known),
+    ...(decidesForCopies(deadLetter)
+      ? sharedRowOf(deadLetter, known)
+      : rowOf(deadLetter, known.redriven)),
     kind: "dead_letter",
     reason,
     detail,

@@ -167,7 +167,7 @@ export const kinds = {
     kind: `refused_follow_up ${hash}`,
     id: "-",
     days: limits.auditTtlDays,
-    columns: columns<{ follow_up: string; message_id: string }>(),
+    columns: columns<{ follow_up: string; message_id?: string }>(),
   }),
   /** Waits for the sweeper, because the consumer's role may not use the table of dead letters. */
   redriveResult: many({

@@ -415,6 +415,33 @@ describe("a pause or an outage does not end a wait", () => {
     expect(await endOf([...tries, 10_000])).toBe(10_400);
   });
 
+  test("an outage of the writes does not end a wait at the first try after it", async () => {
+    const deliver = startConsumer({ isQuick: false });
+    plans.set("a", wait(600));
+    world.faults.add({ operation: "TransactWriteItems", fault: { kind: "refuse" } });
+    let outcomes: unknown;
+    for (let receiveCount = 1; receiveCount <= 5; receiveCount++) {
+      if (receiveCount === 5) world.faults.clear();
+      outcomes = await deliver(message("a", { receiveCount }));
+      world.time.now += 200_000;
+    }
+    expect(outcomes).toEqual(["not_yet"]);
+  });
+
+  test("a batch that may have recorded the awaited event gives one more try, once", async () => {
+    const deliver = startConsumer({ isQuick: false });
+    plans.set("a", () => NEEDS_ROW);
+    await deliver(message("a"));
+    world.time.now += 200_000;
+    await deliver(message("a", { receiveCount: 2 }));
+    world.time.now += 360_000;
+    await deliver(message("a", { receiveCount: 3 }), message("b"));
+    expect(await deadLetters()).toEqual([]);
+    world.time.now += 200_000;
+    await deliver(message("a", { receiveCount: 4 }), message("c"));
+    expect(await deadLetters()).toMatchObject([{ reason: "row_missing" }]);
+  });
+
   test("it still ends if each try comes late", async () => {
     const tries = Array.from({ length: 40 }, (_, index) => index * 1_000);
     expect(await endOf(tries)).toBe(18_000);

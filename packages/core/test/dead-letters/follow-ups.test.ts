@@ -1,9 +1,12 @@
 import { randomUUID } from "node:crypto";
 import { defineEvent, NotYet } from "@todoke/core";
+import { processBatch } from "@todoke/core/consumer/process";
+import { packMessage } from "@todoke/core/dead-letters/items";
 import { closed, type DeadLetterRow } from "@todoke/core/dead-letters/row";
 import { updateDeadLetters } from "@todoke/core/dead-letters/table";
 import { withLabel } from "@todoke/core/messages/attributes";
 import type { QueueRecord } from "@todoke/core/messages/message";
+import { withStamp } from "@todoke/core/messages/stamp";
 import { recordedAt as at } from "@todoke/testing/domain";
 import { startLoadWorld, summary } from "@todoke/testing/load-world";
 import { queueRecord } from "@todoke/testing/queue-record";
@@ -103,6 +106,89 @@ describe.each([
     expect(await deliver(redrive, ...attempt())).toEqual(["recorded", "skipped", "skipped"]);
     expect(await deadLetters()).toMatchObject([{ status: "resolved" }]);
   });
+
+  test("after a restore of the inbox, a follow-up that was once redriven is recorded again", async () => {
+    const [payment, deposit] = [followUp(move(-100)), followUp(move(100))];
+    await deliver(payment, deposit);
+    const label = { source_message_id: payment.messageId, message_id: payment.messageId };
+    await deliver({ ...payment, ...withLabel(payment, label), messageId: randomUUID() });
+    expect(await world.row(pk)).toMatchObject({ yen: 0 });
+    // docs/procedures.md: the inbox and the rows go back. Ops and the dead letters do not.
+    await world.rows.clear("ProcessedEvents");
+    await world.put({ pk, yen: 0 });
+    expect(await deliver(followUp(move(100)), followUp(move(-100)))).toEqual([
+      "recorded",
+      "recorded",
+    ]);
+  });
+
+  test("after a restore, a follow-up that is refused again has an open dead letter", async () => {
+    const first = attempt();
+    await deliver(...first);
+    await close(first[0]?.messageId ?? "", "recorded");
+    await world.rows.clear("ProcessedEvents");
+    await world.put({ pk, yen: 0 });
+    for (const _ of [1, 2]) await deliver(followUp(move(-100)));
+    expect((await deadLetters()).map(({ status }) => status).sort()).toEqual(["open", "resolved"]);
+  });
+
+  test("an invalid copy waits if Ops cannot say that its dead letter is resolved", async () => {
+    const first = followUp({ type: "new", data: {} });
+    await deliver(first);
+    await close(first.messageId, "recorded");
+    world.faults.add({ operation: "BatchGetItem", fault: { kind: "refuse" } });
+    expect(await deliver(followUp({ type: "new", data: {} }))).toEqual(["unavailable"]);
+  });
+
+  test("a copy is not applied after a correction has resolved its dead letter", async () => {
+    const first = attempt();
+    await deliver(...first);
+    const { stored: corrected, packed } = packMessage(followUp(move(-10)));
+    const decide = (row?: DeadLetterRow) => row && { after: { ...row, corrected }, packed };
+    await updateDeadLetters([first[0]?.messageId ?? ""], decide, () => 30_000, world.host);
+    await close(first[0]?.messageId ?? "", "recorded");
+    expect(await deliver(...attempt())).toEqual(["skipped", "skipped"]);
+  });
+
+  test.each([1, 2])("a rollback does not stop a committed copy, in batches of %i", async (size) => {
+    const states = new Map([
+      [randomUUID(), "rolled_back"],
+      [randomUUID(), "committed"],
+    ] as const);
+    const database = { readStates: async () => states };
+    const processor = { ...world.consumer([moved]).processor, database };
+    const records = [...states.keys()].map((key) =>
+      followUp(JSON.parse(withStamp(JSON.stringify(move(100)), { key }))),
+    );
+    while (records.length > 0) await processBatch(records.splice(0, size), () => 30_000, processor);
+    expect(await world.row(pk)).toMatchObject({ yen: 100 });
+  });
+
+  test("a follow-up that was sent with tx stays one dead letter", async () => {
+    const database = {
+      readStates: async (stamps: readonly { key: string }[]) =>
+        new Map(stamps.map(({ key }) => [key, "committed" as const])),
+    };
+    const processor = { ...world.consumer([moved]).processor, database };
+    for (const _ of [1, 2]) {
+      const records = attempt().map((one) => ({
+        ...one,
+        body: withStamp(one.body, { key: randomUUID() }),
+      }));
+      await processBatch(records, () => 30_000, processor);
+    }
+    expect(await deadLetters()).toMatchObject([{ status: "open" }]);
+    expect(await world.row(pk)).toMatchObject({ yen: 100 });
+  });
+
+  test.each(["sentry-trace", "X-Amzn-Trace-Id"])(
+    "a tracer's attribute %s does not hide a copy",
+    async (name) => {
+      for (const _ of [1, 2])
+        await deliver(...[-100, 100].map((yen) => followUp(move(yen), { [name]: randomUUID() })));
+      expect(await world.row(pk)).toMatchObject({ yen: 100 });
+    },
+  );
 
   test("a discard is not undone by the next attempt", async () => {
     const first = attempt();

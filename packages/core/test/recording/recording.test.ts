@@ -150,7 +150,8 @@ describe("recording", () => {
     const result = await world.process([move("late", 1), move("nowhere", 2)]);
     expect(Object.values(kinds(result))).toEqual(["given-back", "given-back"]);
     await world.process([message(order("late"))]);
-    await world.process([move("late", 2), move("nowhere", 3)]);
+    await world.process([move("late", 2)]);
+    await world.process([move("nowhere", 3)]);
     expect(await world.rows.order("late")).toMatchObject({ freight: 1 });
     expect(await world.deadLetters()).toMatchObject([
       { reason: "row_missing", detail: expect.stringContaining("does not exist") },

@@ -52,7 +52,7 @@ async function deliverAll(world: World): Promise<void> {
   const crashing = events.filter(({ kind }) => kind === "crashing").length;
   // On FIFO, an event that waits holds back its group until it becomes a dead letter.
   const waits =
-    events.filter(({ payload }) => "needs" in payload).length * limits.missingRowMaxReceives +
+    events.filter(({ payload }) => "needs" in payload).length * (limits.missingRowMaxReceives + 1) +
     events.filter((event) => world.judge.isInOtherTable(event)).length * ROUNDS_FOR_COMMIT;
   const roundsForValid =
     limits.trackCrashesFromReceive + crashing + waits + Math.max(3, events.length);
