@@ -35,11 +35,14 @@ export function readFollowUps(item: Item | undefined): FollowUps {
  * @param own what this attempt has sent
  */
 export function mergeFollowUps(earlier: FollowUps, own: readonly FollowUp[]): FollowUps {
-  const byName = new Map(
-    [...earlier.sent, ...own].map((one) => [`${one.event_type}\t${one.event_id}`, one]),
+  const byName = Map.groupBy(
+    [...earlier.sent, ...own],
+    (one) => `${one.event_type}\t${one.event_id}`,
   );
+  // A refused follow-up's dead letter has the id of its first message.
+  const firsts = [...byName.values()].flatMap((copies) => copies.slice(0, 1));
   let bytes = 0;
-  const sent = [...byName.values()].slice(0, MAX_LISTED).filter((one) => {
+  const sent = firsts.slice(0, MAX_LISTED).filter((one) => {
     bytes += utf8Bytes(JSON.stringify(one));
     return bytes <= MAX_LISTED_BYTES;
   });
