@@ -2,6 +2,7 @@
 import { types } from "node:util";
 import { DefinitionFault } from "../base/errors.ts";
 import { printable } from "../base/text.ts";
+import { quoting } from "../diagnostics/redact.ts";
 import type { Warn, Warning } from "../diagnostics/warnings.ts";
 
 /**
@@ -38,6 +39,8 @@ export class ContentLost extends DefinitionFault {
   ) {
     super(`${place} is ${what}, and its content would be lost. ${advice}`);
     this.what = what;
+    // The app can use a value of the payload as a key.
+    quoting(this, place);
   }
 }
 

@@ -165,6 +165,17 @@ describe("a planted secret", () => {
     expect(returned).toEqual(logged);
   });
 
+  test.each<[string, object]>([
+    ["a Map in a notification", { notify: () => ({ body: { [secret]: new Map([[1, 2]]) } }) }],
+    ["a Map in a row", { write: () => [put({ g: { [secret]: new Map([[{}, 2]]) } })] }],
+    ["a promise in a row", { write: () => [put({ g: { [secret]: Promise.resolve() } })] }],
+    ["NaN in a row", { write: () => [put({ g: { [secret]: Number.NaN } })] }],
+    ["an attribute's value", { notify: () => ({ attributes: { [secret]: {} } }) }],
+  ])("as a key, it is not in the refusal of %s", async (_, changes) => {
+    await world.rows.clear("TodokeDeadLetters", "ProcessedEvents");
+    expect(String(await refuse(changes, { type: "e", data }))).not.toContain(secret);
+  });
+
   const records = [{ eventSource: "e" }, { eventSource: "e", secret }];
   const base64 = Buffer.from(JSON.stringify(data)).toString("base64");
   test.each<[string, object, object?]>([
