@@ -1,6 +1,13 @@
 import type { Socket } from "node:net";
 import { setTimeout as delay } from "node:timers/promises";
-import { DefinitionFault, errorText, GiveUp, NotYet, type Thrown } from "@todoke/core/base/errors";
+import {
+  DefinitionFault,
+  errorText,
+  GiveUp,
+  NotYet,
+  type Thrown,
+  WriteRefused,
+} from "@todoke/core/base/errors";
 import type { Warning } from "@todoke/core/diagnostics/warnings";
 import { catchBackgroundErrors } from "@todoke/core/hooks/background-errors";
 import { type Attempt, runAs } from "./attempt.ts";
@@ -10,6 +17,7 @@ import {
   beginFailure,
   connectionFailure,
   definitionFailure,
+  endedByRule,
   findSqlError,
   isConnectionError,
   mistake,
@@ -224,6 +232,9 @@ async function writeFailure<Tx>(
   // and throw NotYet instead. The transaction is then aborted, but the event must wait.
   if (error instanceof NotYet) return definitionFailure(error);
   const failure = await findCause(error, tx, transaction);
+  // The function may catch a violated constraint, and throw a WriteRefused with its own text.
+  const hidden = error instanceof WriteRefused && hiddenFailure(transaction.attempt);
+  if (failure.kind === "refused" && hidden && endedByRule(hidden)) return definitionFailure(error);
   // The function may turn every error into GiveUp. A deadlock or an outage is still retried.
   return error instanceof GiveUp && failure.kind === "refused"
     ? { kind: "refused", reason: "given_up", error }

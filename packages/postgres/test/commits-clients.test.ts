@@ -67,7 +67,7 @@ describe.each(cases)("$name, $route", ({ open, route }) => {
     expect((await deliver(consumer.database)).summary).toEqual(["rolled-back"]);
   });
 
-  // Kysely and Prisma refuse a tx that has ended. With the others, only our SQL does.
+  // Kysely, Prisma and the newest postgres.js refuse a tx that has ended. With the others, only our SQL does.
   test("a stamp cannot commit outside its transaction", async () => {
     const { send, deliver } = createQueue(world);
     const calls: Promise<unknown>[] = [];

@@ -561,6 +561,14 @@ describe("a subscriber's once()", () => {
     ["Drizzle's tx.rollback()", true, throwing(new TransactionRollbackError())],
     ["Kysely's NoResultError", true, throwing(new NoResultError({ kind: "UpdateQueryNode" }))],
     ["the function's own WriteRefused", true, throwing(new WriteRefused("Sold out"))],
+    [
+      "a violation that the function turns into WriteRefused",
+      true,
+      () =>
+        client.run((query) =>
+          query(TARO_AGAIN).catch(() => Promise.reject(new WriteRefused("Taken"))),
+        ),
+    ],
     ["NOT NULL", false, running("insert into balances (id) values ('jiro')")],
     ["a wrong type", false, running("insert into balances values ('jiro', 'many')")],
     ["a failed ASSERT", false, raising("assert_failure")],
@@ -587,11 +595,12 @@ describe("a subscriber's once()", () => {
     expect(outcome.kind).toBe(isFinal ? "done" : "given-back");
   });
 
-  test("a handler that catches the function's GiveUp gets no receipt", async () => {
+  test("a handler that catches the function's GiveUp and writes other rows is done", async () => {
     const work = throwing(new GiveUp("No account"));
-    expect(
-      await notify("catching", "GiveUp", (_, { once }) => once(work()).catch(() => {})),
-    ).toMatchObject({ kind: "given-up" });
+    const outcome = await notify("catching", "fallback", (_, { once }) =>
+      once(work()).catch(() => once(running("insert into balances values ('other', 0)")())),
+    );
+    expect(outcome.kind).toBe("done");
   });
 
   test("throws WriteRefused for a violated constraint", async () => {

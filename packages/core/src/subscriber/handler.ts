@@ -1,5 +1,5 @@
 import { setImmediate } from "node:timers/promises";
-import { errorText, isMeantToBeThrown, WriteRefused } from "../base/errors.ts";
+import { errorText, GiveUp, isMeantToBeThrown, WriteRefused } from "../base/errors.ts";
 import { sourceLocation } from "../diagnostics/source-location.ts";
 import { type Warn, type Warning, warningText } from "../diagnostics/warnings.ts";
 import { catchBackgroundErrors } from "../hooks/background-errors.ts";
@@ -111,7 +111,8 @@ export async function runHandler(
             throw error;
           });
         },
-        (error) => !(error instanceof WriteRefused && error.isFinal),
+        // A GiveUp is from the handler's own SQL function, so the handler may catch it.
+        (error) => !(error instanceof GiveUp || (error instanceof WriteRefused && error.isFinal)),
       ),
   };
   const onError = (error: unknown) => {

@@ -260,7 +260,8 @@ export async function handleNotification(
       kind: "given-back",
       why,
       error: describe(error),
-      ...(!isOwnFailure(error) && { thrown }),
+      // A failed step can be a mistake of the app, such as a misspelled table. The receipt cannot.
+      ...(!(error instanceof ReceiptNotWritten) && { thrown }),
       ...(why === "transaction_conflict" && { conflict: true }),
     };
   } finally {
@@ -270,12 +271,11 @@ export async function handleNotification(
   }
 }
 
-/** A call that Todoke makes has failed. That is no error of the app, although the handler passes it on. */
+/** A call that Todoke makes has failed. */
 const isOwnFailure = (error: unknown): boolean =>
   error instanceof ReceiptNotWritten ||
   error instanceof ResultNotStored ||
-  error instanceof SendFailed ||
-  (error instanceof OnceInterrupted && !("cause" in error));
+  error instanceof SendFailed;
 
 function reasonOf(error: unknown): RetryColumns["reason"] {
   if (error instanceof OnceInterrupted) return error.why;

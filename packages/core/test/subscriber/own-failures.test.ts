@@ -42,14 +42,20 @@ test.each<[string, string, Handler]>([
   ["once", "SET done_at =", ({ once }) => once([])],
   ["remember", "SET remembered =", ({ remember }) => remember(() => 1)],
   ["send", "MessageBody", ({ send }) => send(mailed, {})],
-])("an outage in %s is no error of the handler", async (name, request, handler) => {
-  world.faults.add({ match: ({ body }) => body.includes(request), fault: { kind: "refuse" } });
-  expect(await deliver(name, handler)).toEqual({
-    kind: "given-back",
-    why: "unavailable",
-    error: expect.any(String),
-  });
-});
+])(
+  "an outage in %s is `unavailable`, and only a step throws it in the handler",
+  async (name, request, handler) => {
+    world.faults.add({ match: ({ body }) => body.includes(request), fault: { kind: "refuse" } });
+    expect(await deliver(name, handler)).toEqual({
+      kind: "given-back",
+      why: "unavailable",
+      error: expect.any(String),
+      thrown: ["the claim", "the receipt"].includes(name)
+        ? undefined
+        : { error: expect.any(Error) },
+    });
+  },
+);
 
 test.each<[string, Handler]>([
   ["its own error", () => Promise.reject(new Error("No stamp"))],
@@ -64,4 +70,11 @@ test.each<[string, Handler]>([
     why: "handler_failed",
     thrown: { error: expect.any(Error) },
   });
+});
+
+test("a misspelled table in once() reaches onError", async () => {
+  const outcome = await deliver("typo", ({ once }) =>
+    once([{ Put: { TableName: "Oders", Item: { pk: "a" } } }]),
+  );
+  expect(outcome).toHaveProperty("thrown");
 });

@@ -199,7 +199,11 @@ async function deliverToSubscriber(system: System, turn: Turn): Promise<Handled[
   for (const { outcome } of handled) {
     features.add("why" in outcome ? outcome.why : outcome.kind);
     const forOnError = outcome.thrown ? errorText(outcome.thrown.error) : "";
-    expect(forOnError, "what onError gets").not.toMatch(/call failed|answer was lost|connection/);
+    expect(forOnError, "what onError gets").not.toContain("ReceiptNotWritten");
+    if ("why" in outcome && outcome.why === "handler_failed")
+      expect(forOnError, "an outage is blamed on the handler").not.toMatch(
+        /call failed|answer was lost|connection/,
+      );
   }
   for (const fault of calls.injected) features.add(fault);
   return handled;
