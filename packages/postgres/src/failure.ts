@@ -181,10 +181,11 @@ export function definitionFailure(error: unknown): TransactionFailure {
  * no code, and this file imports no client.
  */
 function isRefusalOfApp(error: unknown): boolean {
+  if (error instanceof WriteRefused) return error.isFinal;
   const { name, code, message, node } = Object(error);
   const isDrizzleRollback = name === "DrizzleError" && message === "Rollback";
   const isKyselyNoResult = message === "no result" && node !== undefined;
-  return error instanceof WriteRefused || code === "P2025" || isDrizzleRollback || isKyselyNoResult;
+  return code === "P2025" || isDrizzleRollback || isKyselyNoResult;
 }
 
 /**

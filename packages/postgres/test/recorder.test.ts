@@ -569,6 +569,7 @@ describe("a subscriber's once()", () => {
           query(TARO_AGAIN).catch(() => Promise.reject(new WriteRefused("Taken"))),
         ),
     ],
+    ["its own isFinal: false", false, throwing(new WriteRefused("Later", { isFinal: false }))],
     ["NOT NULL", false, running("insert into balances (id) values ('jiro')")],
     ["a wrong type", false, running("insert into balances values ('jiro', 'many')")],
     ["a failed ASSERT", false, raising("assert_failure")],

@@ -75,9 +75,10 @@ export class WriteRefused extends Error {
    */
   readonly isFinal: boolean;
 
+  /** @param options `isFinal` is true by default, for a rule of your own in a SQL function */
   constructor(message?: string, options?: ErrorOptions & { readonly isFinal?: boolean }) {
     super(message, options);
-    this.isFinal = options?.isFinal ?? false;
+    this.isFinal = options?.isFinal ?? true;
   }
 }
 

@@ -44,7 +44,7 @@ export function toValue(value: unknown, place: string, warn?: Warn, depth = 0): 
   if (depth >= limits.itemLevelCount) {
     const attribute = place.split(".", 2).join(".");
     const message = `${attribute} is nested deeper than DynamoDB's ${limits.itemLevelCount} levels. Store it as a JSON text`;
-    throw quoting(new WriteRefused(message), pathOf(attribute));
+    throw quoting(new WriteRefused(message, { isFinal: false }), pathOf(attribute));
   }
   const report = warn && withoutIndexes(warn);
   if (Array.isArray(value)) {

@@ -79,7 +79,7 @@ export function createOnce(
       redelivered: false,
     };
     const repeated = repeatedRowFault(event.writes);
-    if (repeated !== undefined) throw new WriteRefused(repeated);
+    if (repeated !== undefined) throw new WriteRefused(repeated, { isFinal: false });
     // Postgres chooses its own key. After a restore, the inbox can have given this event the other one.
     const keys = sql ? subscriberKeys(name, notification) : [claim.key];
     const outcome = await recordUnderFreeKey(event, keys, timeLeft, recorder);

@@ -191,12 +191,14 @@ const update = (Key: object, UpdateExpression: string, one: unknown = 1) => ({
   Update: { TableName: "Stock", Key, UpdateExpression, ExpressionAttributeValues: { ":one": one } },
 });
 const sqlWrite = { params: () => ({}), createSqlRecorder: () => ({}) };
+const DEEP = JSON.parse(`${"[".repeat(40)}${"]".repeat(40)}`);
 
 const MISTAKES: readonly (readonly [string, readonly WriteInput[], RegExp])[] = [
   ["a wrong key name", [update({ id: "a" }, "ADD pieces :one")], /^WriteRefused/],
   ["a reserved word", [update({ sku: "a" }, "ADD count :one")], /^WriteRefused/],
   ["a value of the wrong type", [update({ sku: "a" }, "ADD pieces :one", "1")], /^WriteRefused/],
   ["NaN", [update({ sku: "a" }, "ADD pieces :one", Number.NaN)], /^DefinitionFault/],
+  ["a value that is too deep", [update({ sku: "a" }, "SET tree = :one", DEEP)], /^WriteRefused/],
   ["one row twice", [Stock.put({ sku: "a" }), Stock.delete({ sku: "a" })], /^WriteRefused/],
   ["a transaction beside a row", [sqlWrite, put("a")], /^DefinitionFault/],
   ["no array", Object(put("a")), /^DefinitionFault/],
