@@ -158,6 +158,17 @@ test("a dead letter remembers its commit, so its redrive needs no stamp in Postg
   expect(await world.rows.order("seen")).toBeDefined();
 });
 
+test("a redrive of an event from another table does not wait again", async () => {
+  const key = randomUUID();
+  states.set(key, "too_old");
+  await world.process(stamped("moved", key));
+  states.set(key, "other_table");
+  await world.job("dead_letters.redrive", { reason: "commit_unknown" });
+  expect(await world.list("reason=commit_unknown")).toMatchObject([
+    { status: "open", detail: expect.stringContaining("another table") },
+  ]);
+});
+
 test("on FIFO, dropped events are restored, and never redriven unasked", async () => {
   const fifo = await startDeadLetterWorld({ database, fifo: true });
   onTestFinished(fifo.stop);

@@ -51,7 +51,7 @@ export async function confirmCommits(entries: readonly Entry[], context: Context
     if (state === "committed" || !isRedrive(entry))
       entry.sentIn = { transaction: origin ? `${origin.table} ${origin.transaction}` : key, state };
     if (state === "committed") entry.committedStamp = key;
-    entry.outcome = outcomeOf(state) ?? entry.outcome;
+    entry.outcome = outcomeOf(state, entry) ?? entry.outcome;
   }
 }
 
@@ -108,7 +108,7 @@ async function readStates(
     : states;
 }
 
-function outcomeOf(state: TransactionState): SlotOutcome | undefined {
+function outcomeOf(state: TransactionState, entry: Entry): SlotOutcome | undefined {
   switch (state) {
     case "committed":
       return undefined;
@@ -116,8 +116,10 @@ function outcomeOf(state: TransactionState): SlotOutcome | undefined {
       return refused({ reason: "rolled_back", detail: ROLLED_BACK });
     case "open":
       return retry("not_committed");
-    // A deploy can still fix it, and on FIFO the group then keeps its order.
     case "other_table":
+      // A redrive has lost its place in the order, so a wait would only hold back its FIFO group.
+      if (isRedrive(entry)) return refused({ reason: "commit_unknown", detail: OTHER_TABLE });
+      // A deploy can still fix it, and on FIFO the group then keeps its order.
       return { ...retry("commit_unknown", OTHER_TABLE), waitSeconds: limits.defaultWaitSeconds };
     case "too_old":
       return refused({ reason: "commit_unknown", detail: TOO_OLD });
