@@ -40,6 +40,8 @@ export const senderDatabase = (database: Database): SenderDatabase => ({
 
 function explain(error: string): string {
   if (error === TABLE_MISSING) return ANOTHER_DATABASE;
+  if (error.startsWith("Postgres 25006")) return `${error}. ${PRIMARY}`;
+  if (error.includes("row-level security")) return `${error}. ${POLICY}`;
   return error.startsWith("Postgres 42501") ? `${error}. ${GRANT}` : error;
 }
 
@@ -49,6 +51,9 @@ const ANOTHER_DATABASE =
   "So it is connected to another database, or has another search_path. Fix its option database. Do not create the table there.";
 
 const GRANT = "To check commits, run: grant select, insert on todoke_receipts to ROLE";
+const POLICY = "To check commits, the role needs a policy for select and insert on todoke_receipts";
+const PRIMARY =
+  "To check commits, the option database must be the primary server, and not read-only";
 
 /** What the consumer's table has. */
 interface Found {

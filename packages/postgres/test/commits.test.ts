@@ -265,6 +265,22 @@ test("a missing grant is named, for the producer and for the consumer", async ()
 });
 
 test.each([
+  ["is read-only", "set default_transaction_read_only = on", "must be the primary server"],
+  ["has no policy", "set role no_policy", "needs a policy"],
+])("a consumer that %s is told so, and drops nothing", async (_, setting, advice) => {
+  const queue = createQueue(world);
+  await rollBack(queue, invoice());
+  await world.postgres.query(`create role no_policy; grant all on todoke_receipts to no_policy;
+    alter table todoke_receipts enable row level security`);
+  await consumer.outside(setting);
+  const { outcomes } = await queue.deliver(consumer.database);
+  await consumer.outside("reset role; reset default_transaction_read_only");
+  await world.postgres.query(`drop owned by no_policy; drop role no_policy;
+    alter table todoke_receipts disable row level security`);
+  expect(outcomes).toMatchObject([{ why: "unavailable", error: expect.stringContaining(advice) }]);
+});
+
+test.each([
   ["has rolled back", "select 1"],
   ["has failed", "select 1 / 0"],
 ])("a send whose transaction %s does not abort the next one on its connection", async (_, last) => {
