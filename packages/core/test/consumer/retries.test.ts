@@ -419,13 +419,14 @@ describe("a pause or an outage does not end a wait", () => {
     const deliver = startConsumer({ isQuick: false });
     plans.set("a", wait(600));
     world.faults.add({ operation: "TransactWriteItems", fault: { kind: "refuse" } });
-    let outcomes: unknown;
+    const outcomes: unknown[] = [];
     for (let receiveCount = 1; receiveCount <= 5; receiveCount++) {
       if (receiveCount === 5) world.faults.clear();
-      outcomes = await deliver(message("a", { receiveCount }));
+      outcomes.push(...(await deliver(message("a", { receiveCount }))));
       world.time.now += 200_000;
     }
-    expect(outcomes).toEqual(["not_yet"]);
+    expect(outcomes.slice(-2)).toEqual(["not_dead_lettered", "not_yet"]);
+    expect(await deadLetters()).toEqual([]);
   });
 
   test("a batch that may have recorded the awaited event gives one more try, once", async () => {
