@@ -180,7 +180,7 @@ export function definitionFailure(error: unknown): TransactionFailure {
  * The ways in which a function says that its condition has failed. The errors of Drizzle and Kysely have
  * no code, and this file imports no client.
  */
-function isRefusalOfApp(error: unknown): boolean {
+export function isRefusalOfApp(error: unknown): boolean {
   if (error instanceof WriteRefused) return error.isFinal;
   const { name, code, message, node } = Object(error);
   const isDrizzleRollback = name === "DrizzleError" && message === "Rollback";

@@ -20,6 +20,7 @@ import {
   endedByRule,
   findSqlError,
   isConnectionError,
+  isRefusalOfApp,
   mistake,
   sqlFailure,
   type TransactionFailure,
@@ -232,9 +233,12 @@ async function writeFailure<Tx>(
   // and throw NotYet instead. The transaction is then aborted, but the event must wait.
   if (error instanceof NotYet) return definitionFailure(error);
   const failure = await findCause(error, tx, transaction);
-  // The function may catch a violated constraint, and throw a WriteRefused with its own text.
-  const hidden = error instanceof WriteRefused && hiddenFailure(transaction.attempt);
-  if (failure.kind === "refused" && hidden && endedByRule(hidden)) return definitionFailure(error);
+  // The function may catch a violated constraint, and refuse in its own way. If that error has the
+  // violation as its cause, the reason stays, so that a missing parent row is still awaited.
+  const isRule = isRefusalOfApp(error);
+  const hidden = (isRule || error instanceof WriteRefused) && hiddenFailure(transaction.attempt);
+  if (failure.kind === "refused" && hidden && endedByRule(hidden))
+    return findSqlError(error) ? { ...failure, isRule } : definitionFailure(error);
   // The function may turn every error into GiveUp. A deadlock or an outage is still retried.
   return error instanceof GiveUp && failure.kind === "refused"
     ? { kind: "refused", reason: "given_up", error }

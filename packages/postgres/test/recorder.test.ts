@@ -374,6 +374,18 @@ test.each([0, 2, 30])(
   },
 );
 
+test("a missing parent row is retried if it is the cause of a WriteRefused", async () => {
+  const deliver = world.consumer(() =>
+    client.run(async (query) => {
+      await query("set constraints all immediate");
+      await query("insert into invoices values ('a', 'unknown', 1)").catch((cause) => {
+        throw new WriteRefused("No customer", { cause });
+      });
+    }),
+  );
+  expect(await deliver([invoice()])).toMatchObject([{ kind: "given-back", why: "row_missing" }]);
+});
+
 test("one effect: four consumers get the same 60 events in different orders", async () => {
   const batch = Array.from({ length: 60 }, (_, index) =>
     invoice({ customer: index % 2 ? "hanako" : "taro" }),
@@ -567,6 +579,14 @@ describe("a subscriber's once()", () => {
       () =>
         client.run((query) =>
           query(TARO_AGAIN).catch(() => Promise.reject(new WriteRefused("Taken"))),
+        ),
+    ],
+    [
+      "a violation that the function turns into tx.rollback()",
+      true,
+      () =>
+        client.run((query) =>
+          query(TARO_AGAIN).catch(() => Promise.reject(new TransactionRollbackError())),
         ),
     ],
     ["its own isFinal: false", false, throwing(new WriteRefused("Later", { isFinal: false }))],
