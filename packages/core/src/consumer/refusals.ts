@@ -36,7 +36,11 @@ export async function keepEarlierRefusals(
     for (const [index, entry] of redelivered.entries()) {
       const refusal = refusals[index];
       if (refusal === "settled") entry.outcome = { kind: "already-applied" };
-      else if (refusal) entry.outcome = { ...refusal, kind: "dead-letter", isSent: false };
+      else if (refusal) {
+        const { committedStamp, ...cause } = refusal;
+        if (committedStamp === entry.stamp?.key) entry.committedStamp = committedStamp;
+        entry.outcome = { ...cause, kind: "dead-letter", isSent: false };
+      }
     }
   } catch (cause) {
     // Any of them may be a dead letter, so none is tried. An invalid follow-up waits too: it could be

@@ -49,8 +49,8 @@ export function decidesForCopies({ record, committedStamp }: Copy): boolean {
  * Not if a redrive has resolved it with the same body. Its receipt then stops the copies, and after a
  * restore of the inbox that lacks the receipt, a copy must be applied.
  */
-export const stopsCopies = ({ status, corrected, erased_at }: DeadLetterRow): boolean =>
-  status !== "resolved" || corrected !== undefined || erased_at !== undefined;
+export const stopsCopies = (row: DeadLetterRow): boolean =>
+  row.status !== "resolved" || Boolean(row.corrected ?? row.corrected_in_sqs ?? row.erased_at);
 
 interface Content {
   readonly hash: string;

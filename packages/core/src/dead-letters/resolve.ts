@@ -33,7 +33,9 @@ export async function resolveDeadLetters(
     if (result === undefined) return undefined;
     const { at, action, job_id, event_id } = result;
     const named = event_id === undefined ? row : { ...row, event_id, event_id_guessed: false };
-    return { after: withResult(closed(named, { at, action, job_id }), action) };
+    const after = withResult(closed(named, { at, action, job_id }), action);
+    const isEdited = result.hash !== currentBody(row).hash;
+    return { after: isEdited ? { ...after, corrected_in_sqs: true } : after };
   };
   await updateDeadLetters([...byRow.keys()], decide, timeLeft, table);
 }

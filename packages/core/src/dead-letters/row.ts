@@ -117,6 +117,8 @@ export interface DeadLetterRow {
 
   readonly original: StoredBody;
   readonly corrected?: StoredBody | undefined;
+  /** A copy that the app has edited in the dead-letter queue has resolved it. That body is not stored. */
+  readonly corrected_in_sqs?: true | undefined;
   /** The beginning of the body's values, for the index. Only open rows have it. */
   readonly search_text?: string | undefined;
   /** The body has more values than `search_text` holds. */

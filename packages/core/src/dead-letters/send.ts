@@ -48,7 +48,7 @@ export interface DeadLetter extends EventInMessage, Refusal {
  * What an earlier dead letter means for an event. `settled`: the event needs nothing more. Its dead
  * letter is resolved, or it is the copy of a follow-up that has one.
  */
-export type EarlierRefusal = Refusal | "settled";
+export type EarlierRefusal = (Refusal & Pick<DeadLetter, "committedStamp">) | "settled";
 
 export interface DeadLetters {
   /**
@@ -205,7 +205,7 @@ function earlierRefusalOf(row: DeadLetterRow, event: EventInMessage): EarlierRef
     return followUpHashOf(event) && stopsCopies(row) ? "settled" : undefined;
   if (row.status === "resolved") return "settled";
   const reason = deadLetterReasons.find((one) => one === row.reason);
-  return reason && { reason, detail: row.detail ?? "" };
+  return reason && { reason, detail: row.detail ?? "", committedStamp: row.committed_stamp };
 }
 
 /** @returns the id of the dead letter that an operator has redriven, if it holds several events */

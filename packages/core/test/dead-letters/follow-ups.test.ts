@@ -40,6 +40,15 @@ const run = (...records: QueueRecord[]) =>
   world.consumer([moved]).processor.process(records, () => 30_000);
 const deliver = async (...records: QueueRecord[]) =>
   summary((await run(...records)).events.map(({ outcome }) => outcome));
+const stamped = (one: QueueRecord) => ({
+  ...one,
+  body: withStamp(one.body, { key: randomUUID() }),
+});
+const deliverCommitted = (...records: QueueRecord[]) =>
+  processBatch(records, () => 30_000, {
+    ...world.consumer([moved]).processor,
+    database: { readStates: async (all) => new Map(all.map(({ key }) => [key, "committed"])) },
+  });
 const deadLetters = async () =>
   (await world.rows.all("TodokeDeadLetters")).filter(({ sk }) => sk === "row");
 const again = (record: QueueRecord) => ({
@@ -150,6 +159,15 @@ describe.each([
     expect(await deliver(...attempt())).toEqual(["skipped", "skipped"]);
   });
 
+  test("also if the app has corrected it in the dead-letter queue", async () => {
+    const payment = followUp(move(-100));
+    await deliver(payment, followUp(move(100)));
+    const label = { source_message_id: payment.messageId, message_id: payment.messageId };
+    const edited = followUp({ type: "moved", data: { id: "-100", pk, yen: -10 } });
+    expect(await deliver({ ...edited, ...withLabel(edited, label) })).toEqual(["recorded"]);
+    expect(await deliver(...attempt())).toEqual(["skipped", "skipped"]);
+  });
+
   test.each([1, 2])("a rollback does not stop a committed copy, in batches of %i", async (size) => {
     const states = new Map([
       [randomUUID(), "rolled_back"],
@@ -165,20 +183,18 @@ describe.each([
   });
 
   test("a follow-up that was sent with tx stays one dead letter", async () => {
-    const database = {
-      readStates: async (stamps: readonly { key: string }[]) =>
-        new Map(stamps.map(({ key }) => [key, "committed" as const])),
-    };
-    const processor = { ...world.consumer([moved]).processor, database };
-    for (const _ of [1, 2]) {
-      const records = attempt().map((one) => ({
-        ...one,
-        body: withStamp(one.body, { key: randomUUID() }),
-      }));
-      await processBatch(records, () => 30_000, processor);
-    }
+    for (const _ of [1, 2]) await deliverCommitted(...attempt().map(stamped));
     expect(await deadLetters()).toMatchObject([{ status: "open" }]);
     expect(await world.row(pk)).toMatchObject({ yen: 100 });
+  });
+
+  test("also if its second copy stores the dead letter, and is delivered again", async () => {
+    const [first, second] = [stamped(followUp(move(-100))), stamped(followUp(move(-100)))];
+    world.faults.add({ operation: "TransactWriteItems", fault: { kind: "refuse" } });
+    await deliverCommitted(first);
+    world.faults.clear();
+    for (const record of [second, again(first), again(second)]) await deliverCommitted(record);
+    expect(await deadLetters()).toMatchObject([{ status: "open" }]);
   });
 
   test.each(["sentry-trace", "X-Amzn-Trace-Id"])(
