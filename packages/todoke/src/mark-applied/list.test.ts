@@ -95,6 +95,7 @@ describe.each([false, true])("the output of psql and mysql, with exact: %s", (ex
   test.each<[string, string, ListOptions?]>([
     ["psql", psql],
     ["psql without a footer", psql.replace("(2 rows)", "")],
+    ["psql without a footer, in a script", psql.replace("(2 rows)", "\nTime: 0.4 ms\nCOMMIT")],
     ["psql with a column", twoColumns, id],
     ["psql in Korean", psql.replace("2 rows", "2개 행")],
     ["psql in a terminal", `SET\nshop=# select * from t;\n${psql}Time: 0.412 ms\nshop=# `],
@@ -150,6 +151,10 @@ describe.each([false, true])("the output of psql and mysql, with exact: %s", (ex
     for (let length = mysql.indexOf("e1"); length < mysql.length - 9; length++)
       expect(() => read(mysql.slice(0, length), { exact }), `${length}`).toThrow();
   });
+});
+
+test("--exact refuses padded ids below a header", () => {
+  expect(() => read("id\ne1  \ne22 \n", { exact: true })).toThrow('ids:2: "e1  " is padded');
 });
 
 test("following the advice to add --exact gives the ids, or a refusal", () => {

@@ -122,7 +122,9 @@ function tablesOf(lines: readonly Line[], hasFooter: boolean): PrintedTable[] {
   const header = lines[at - 1];
   if (header === undefined) throw new LineFault(rule.line, `the header is missing. ${AGAIN}`);
   assertTitle(lines.slice(0, at - 1));
-  const rows = lines.slice(at + 1);
+  // If the header is indented, each row is too. So a line such as `COMMIT` is no id.
+  const isIndented = header.text.startsWith(" ");
+  const rows = lines.slice(at + 1).filter(({ text }) => !(isIndented && isChatter(text)));
   const second = rows.find(({ text }) => RULE.test(text));
   if (second) throw outside(second);
   return [toTable(header, rows)];

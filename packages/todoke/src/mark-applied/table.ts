@@ -70,11 +70,12 @@ function wholeLines(lines: readonly string[]): Cell[] {
     throw new LineFault(1, `this is psql's expanded display. Use --csv. ${AS_JSON}`);
   }
   const cells = lines.flatMap((text, index) => (text.trim() ? { line: index + 1, text } : []));
-  const padded = cells.find(({ text }) => text !== text.trim());
+  const rows = looksLikeHeader(cells[0]?.text ?? "", cells.slice(1)) ? cells.slice(1) : cells;
+  const padded = rows.find(({ text }) => text !== text.trim());
   // `psql -t` begins each line with a space, and a column of the type char(n) fills each to one length.
   const isAligned =
     cells.every(({ text }) => text.startsWith(" ")) ||
-    (cells.length > 1 && cells.every(({ text }) => text.length === padded?.text.length));
+    (rows.length > 1 && rows.every(({ text }) => text.length === padded?.text.length));
   if (padded && isAligned) {
     throw new LineFault(
       padded.line,
