@@ -45,6 +45,7 @@ const BUNDLED = [
   "csv-parse",
   "hono",
   "jose",
+  "leven",
   "p-map",
   "zod",
 ];

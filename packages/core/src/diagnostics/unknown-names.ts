@@ -1,0 +1,39 @@
+// Misspelled arguments and options. They get a warning and no error, because such programs have always run.
+import leven from "leven";
+import { printable } from "../base/text.ts";
+
+/**
+ * Every name of a type. Write a list as `{ fifo: true } satisfies KnownNames<Args>`: it then does not
+ * compile if it lacks a name of the type, or has another.
+ */
+export type KnownNames<Type> = { readonly [Name in keyof Required<Type>]: true };
+
+/** @returns the known name that a typing error could have turned into `name`, if there is one */
+export function nearestName(name: string, known: readonly string[]): string | undefined {
+  const typed = name.toLowerCase();
+  const near = known.flatMap((one) => {
+    const other = one.toLowerCase();
+    const distance = leven(typed, other);
+    const shorter = Math.min(typed.length, other.length);
+    // Two swapped letters count as two. `delay` is also near `delaySeconds`.
+    const isTypo = distance <= Math.max(shorter > 3 ? 2 : 1, shorter / 3);
+    const isPart = shorter > 3 && (other.includes(typed) || typed.includes(other));
+    return isTypo || isPart ? { one, distance } : [];
+  });
+  return near.toSorted((a, b) => a.distance - b.distance)[0]?.one;
+}
+
+/** The names in `given` that `known` lacks. Anything but an object has none. */
+export const unknownNames = (given: unknown, known: object): string[] =>
+  typeof given === "object" && given !== null && !Array.isArray(given)
+    ? Object.keys(given).filter((name) => !Object.hasOwn(known, name))
+    : [];
+
+/** For a warning: `fifi (did you mean fifo?), colour`. */
+export function withNearestNames(names: readonly string[], known: object): string {
+  const described = names.map((name) => {
+    const nearest = nearestName(name, Object.keys(known));
+    return `${printable(name, 60)}${nearest === undefined ? "" : ` (did you mean ${nearest}?)`}`;
+  });
+  return printable(described.join(", "), 300);
+}
