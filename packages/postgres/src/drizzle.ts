@@ -34,7 +34,7 @@ export function transaction<Tx extends DrizzleTransaction, Result = unknown>(
   writeRows: (tx: Tx) => Result,
   options?: TransactionOptions,
 ): SqlTransaction<Awaited<Result>> {
-  return sqlWrite(databaseOf(db), writeRows, options);
+  return sqlWrite(databaseOf(db), writeRows, options, transaction);
 }
 
 /**

@@ -22,7 +22,7 @@ export function transaction<Tables, Result = unknown>(
   writeRows: (tx: Transaction<Tables>) => Result,
   options?: TransactionOptions,
 ): SqlTransaction<Awaited<Result>> {
-  return sqlWrite(databaseOf(db), writeRows, options);
+  return sqlWrite(databaseOf(db), writeRows, options, transaction);
 }
 
 /**

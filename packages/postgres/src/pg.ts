@@ -31,7 +31,7 @@ export function transaction<Result = unknown>(
   writeRows: (tx: PoolClient) => Result,
   options?: TransactionOptions,
 ): SqlTransaction<Awaited<Result>> {
-  return sqlWrite(databaseOf(pool), writeRows, options);
+  return sqlWrite(databaseOf(pool), writeRows, options, transaction);
 }
 
 /**

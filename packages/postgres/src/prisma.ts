@@ -34,7 +34,7 @@ export function transaction<Tx extends PrismaTransaction, Result = unknown>(
   writeRows: (tx: Tx) => Result,
   options?: TransactionOptions,
 ): SqlTransaction<Awaited<Result>> {
-  return sqlWrite(databaseOf(prisma), writeRows, options);
+  return sqlWrite(databaseOf(prisma), writeRows, options, transaction);
 }
 
 /**

@@ -4,6 +4,8 @@
 import { assertNotReturned, NotYet } from "@todoke/core/base/errors";
 import { limits } from "@todoke/core/base/limits";
 import { backoffMilliseconds, type TimeLeft } from "@todoke/core/base/time";
+import { unknownOptionsOfError } from "@todoke/core/diagnostics/unknown-options";
+import type { Warning } from "@todoke/core/diagnostics/warnings";
 import { getItems } from "@todoke/core/dynamodb/get-items";
 import { receiptKey } from "@todoke/core/inbox/receipt";
 import { readRow } from "@todoke/core/inbox/row";
@@ -41,6 +43,8 @@ export interface PostgresWrite extends SqlWrite {
   readonly database: Database;
   readonly writeRows: WriteRows;
   readonly isolationLevel: IsolationLevel | undefined;
+  /** About the options. They are logged when the transaction runs. */
+  readonly warnings: readonly Warning[] | undefined;
 }
 
 /** An event whose rows are in Postgres. Only sqlWrite() creates a write with a `database`. */
@@ -212,6 +216,7 @@ async function commitEvent(slot: PreparedSlot, step: Step): Promise<void> {
         return end(waitForPostgres(failure.error));
       case "refused": {
         const { reason, error } = failure;
+        for (const warning of unknownOptionsOfError(error)) sql.warn(warning);
         if (error instanceof NotYet) {
           const { waitSeconds } = error;
           return end({
@@ -316,6 +321,7 @@ async function transact(
   };
   const receipt = { eventId, eventType, fingerprint, digest };
   const { component } = options;
+  for (const warning of sql.write.warnings ?? []) sql.warn(warning);
   const request = { component, receipt, milliseconds, isolationLevel, warn: sql.warn };
   const failure = await database.transact(request, work);
 

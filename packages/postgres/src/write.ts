@@ -1,5 +1,7 @@
 import { DefinitionFault } from "@todoke/core/base/errors";
 import type { BusinessWrite } from "@todoke/core/definition/event";
+import type { KnownNames } from "@todoke/core/diagnostics/unknown-names";
+import { type Call, unknownOptions } from "@todoke/core/diagnostics/unknown-options";
 import { noteTransactionBuilt } from "@todoke/core/hooks/unused-transactions";
 import { currentCaller } from "./attempt.ts";
 import { type Database, ISOLATION_LEVELS, type IsolationLevel } from "./database.ts";
@@ -34,11 +36,16 @@ export interface TransactionOptions {
   readonly isolationLevel?: IsolationLevel | undefined;
 }
 
+const OPTIONS = { isolationLevel: true } satisfies KnownNames<TransactionOptions>;
+
+/** @param callee the adapter's `transaction` */
 export function sqlWrite<Result>(
   database: Database,
   writeRows: (tx: never) => Result,
-  { isolationLevel }: TransactionOptions = {},
+  options?: TransactionOptions,
+  callee: Call["callee"] = sqlWrite,
 ): SqlTransaction<Awaited<Result>> {
+  const isolationLevel = options?.isolationLevel;
   if (isolationLevel !== undefined && !ISOLATION_LEVELS.includes(isolationLevel))
     throw new DefinitionFault(`isolationLevel must be one of: ${ISOLATION_LEVELS.join(", ")}`);
   const caller = currentCaller();
@@ -48,6 +55,7 @@ export function sqlWrite<Result>(
     database,
     writeRows,
     isolationLevel,
+    warnings: options && unknownOptions({ name: "transaction", callee }, options, OPTIONS),
     createSqlRecorder,
     params() {
       throw new DefinitionFault("transaction() is not a DynamoDB write. Return it unchanged");

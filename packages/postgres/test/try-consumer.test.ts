@@ -1,4 +1,5 @@
 import { defineEvent, GiveUp, NotYet } from "@todoke/core";
+import { WriteRefused } from "@todoke/core/base/errors";
 import { startPostgres } from "@todoke/testing/postgres/server";
 import { Pool } from "pg";
 import { expect, onTestFinished, test } from "vitest";
@@ -29,4 +30,33 @@ test("event.thrown has the error of a SQL function and of notifyAfter", async ()
   const messages = [0, 1, 2].map((index) => ({ body: { type: "paid", data: { index } } }));
   const { events } = await tryConsumer({ events: [paid] }, messages);
   expect(events.map((event) => event.outcome === "refused" && event.thrown?.error)).toEqual(errors);
+}, 120_000);
+
+test("unknown options of transaction(), and of its function's errors, get a warning", async () => {
+  const postgres = await startPostgres();
+  const pool = new Pool({ connectionString: postgres.url, max: 1 });
+  onTestFinished(async () => {
+    await pool.end();
+    await postgres.stop();
+  });
+  const refuse = async (index: number) => {
+    if (index === 0) throw new NotYet("No order", Object({ wait: 5 }));
+    throw new WriteRefused("Sold out", Object({ final: false, cause: 1 }));
+  };
+  const paid = defineEvent({
+    type: "paid",
+    schema: z.object({ index: z.int() }),
+    eventId: ({ index }) => index,
+    write: ({ index }) =>
+      transaction(pool, () => refuse(index), Object({ isolation: "serializable" })),
+  });
+  const messages = [0, 1].map((index) => ({ body: { type: "paid", data: { index } } }));
+  const { warnings } = await tryConsumer({ events: [paid] }, messages);
+  expect(warnings).toEqual(
+    [
+      /^paid: transaction\(\) .*: isolation \(did you mean isolationLevel\?\)\. .*try-consumer.test.ts/,
+      /^paid: NotYet\(\) .*: wait \(did you mean waitSeconds\?\)\. .*try-consumer.test.ts/,
+      /^paid: WriteRefused\(\) .*: final \(did you mean isFinal\?\)\. .*try-consumer.test.ts/,
+    ].map((pattern) => expect.stringMatching(pattern)),
+  );
 }, 120_000);

@@ -1,8 +1,12 @@
 import { randomUUID } from "node:crypto";
 import { stringifyJson } from "@todoke/core/base/json";
+import type { KnownNames } from "@todoke/core/diagnostics/unknown-names";
+import { unknownOptions } from "@todoke/core/diagnostics/unknown-options";
 import { type EndpointOptions, toEndpoint } from "@todoke/core/webhooks/endpoint";
 import type { ProviderName } from "@todoke/core/webhooks/providers";
 import { signatureOf } from "@todoke/core/webhooks/signature";
+import type { WebhookOptions } from "@todoke/functions/webhook";
+import { collectWarnings } from "./test-warnings.ts";
 
 type HeaderValues = Readonly<Record<string, string>>;
 
@@ -20,6 +24,19 @@ export interface SignedRequestOptions extends EndpointOptions {
   /** Further headers. For a provider object, pass a function that puts the signature into its header. */
   readonly headers?: HeaderValues | ((signature: string) => HeaderValues);
 }
+
+/** With `to`, because a test can pass on the options of its `webhook`. */
+const OPTIONS = {
+  secret: true,
+  provider: true,
+  to: true,
+  body: true,
+  url: true,
+  id: true,
+  type: true,
+  now: true,
+  headers: true,
+} satisfies KnownNames<SignedRequestOptions & WebhookOptions>;
 
 interface Delivery {
   readonly signature: string;
@@ -66,6 +83,9 @@ function required(type: string | undefined): string {
  * const request = signedRequest("stripe", { secret, body: { id: "evt_1", type: "invoice.paid" } });
  */
 export function signedRequest(name: string, options: SignedRequestOptions): Request {
+  collectWarnings(
+    unknownOptions({ name: "signedRequest", callee: signedRequest }, options, OPTIONS),
+  );
   const { provider, keys } = toEndpoint(name, options);
   const { url = "http://localhost/", id = randomUUID(), type, now = new Date(), headers } = options;
   const chosen = options.provider ?? name;

@@ -17,13 +17,17 @@ import {
 } from "@todoke/core/definition/event";
 import { messageAttributes } from "@todoke/core/definition/notification";
 import type { OnError } from "@todoke/core/diagnostics/on-error";
-import { createWarnings, type Warnings } from "@todoke/core/diagnostics/warnings";
+import type { KnownNames } from "@todoke/core/diagnostics/unknown-names";
+import { unknownOptions } from "@todoke/core/diagnostics/unknown-options";
+import type { Warning, Warnings } from "@todoke/core/diagnostics/warnings";
 import type { Tables } from "@todoke/core/dynamodb/tables";
 import type { QueueRecord } from "@todoke/core/messages/message";
 import type { RecordOutcome } from "@todoke/core/recording/outcome";
 import { createRecorder } from "@todoke/core/recording/record";
 import { withSql } from "@todoke/core/recording/sql";
+import { checkConsumerOptions } from "@todoke/functions/options";
 import { INBOX, type Row, startTestTables } from "./test-tables.ts";
+import { collectWarnings } from "./test-warnings.ts";
 
 export interface TryOptions {
   /** Rows that exist beforehand, as writes: `[Balance.put({ … })]`. */
@@ -50,6 +54,21 @@ export interface TryEventOptions extends TryOptions {
   /** The message attributes. */
   readonly attributes?: Readonly<Record<string, string>>;
 }
+
+const OPTIONS = {
+  rows: true,
+  tables: true,
+  now: true,
+  maximumMessageSize: true,
+} satisfies KnownNames<TryOptions>;
+
+const EVENT_OPTIONS = {
+  ...OPTIONS,
+  before: true,
+  deliveries: true,
+  envelope: true,
+  attributes: true,
+} satisfies KnownNames<TryEventOptions>;
 
 export interface TestMessage {
   /** A string is sent as it is, anything else as JSON. */
@@ -150,7 +169,8 @@ export async function tryEvent<Event extends EventType>(
     },
     attributes,
   }));
-  const { events, rows, warnings } = await tryConsumer({ events: [event] }, messages, options);
+  const unknown = unknownOptions({ name: "tryEvent", callee: tryEvent }, options, EVENT_OPTIONS);
+  const { events, rows, warnings } = await deliver({ events: [event] }, messages, options, unknown);
   const result = events.find(({ outcome }) => outcome === "refused") ?? events.at(-1);
   if (result?.outcome === "refused") throw new EventRefused(result, rows);
   if (result === undefined || result.outcome === "ignored") {
@@ -173,6 +193,21 @@ export async function tryConsumer<Event extends EventType>(
   messages: readonly TestMessage[],
   options: TryOptions = {},
 ): Promise<ConsumerTrial<NotificationOf<Event>>> {
+  const call = { name: "tryConsumer", callee: tryConsumer };
+  const unknown = [
+    ...checkConsumerOptions(call, consumer),
+    ...unknownOptions(call, options, OPTIONS),
+  ];
+  return deliver(consumer, messages, options, unknown);
+}
+
+async function deliver<Event extends EventType>(
+  consumer: RegistryOptions & { readonly events: readonly Event[] },
+  messages: readonly TestMessage[],
+  options: TryOptions,
+  aboutOptions: readonly Warning[],
+): Promise<ConsumerTrial<NotificationOf<Event>>> {
+  const { warn, warnings } = collectWarnings(aboutOptions);
   const { now = new Date(), maximumMessageSize: maxBytes = limits.notificationBytes } = options;
   const registry = createRegistry(consumer.events, consumer);
   const records = messages.map(toRecord);
@@ -185,11 +220,6 @@ export async function tryConsumer<Event extends EventType>(
     // Receipts in Postgres outlive this call. A new name keeps calls independent.
     const component = `tryEvent/${randomUUID()}`;
     const recorder = withSql(createRecorder(inbox), { ...inbox, component });
-    const warnings: string[] = [];
-    const warn = createWarnings(({ code, text }) => {
-      warnings.push(text);
-      process.stderr.write(`Todoke warning: ${text} [${code}]\n`);
-    });
     const sizeLimit = async () => ({ maxBytes });
     const received = records.flatMap((one) =>
       prepare(one, clock(), { registry, recorder, warn, sizeLimit }),

@@ -4,7 +4,8 @@ import { limits } from "@todoke/core/base/limits";
 import { sleep } from "@todoke/core/base/time";
 import type { WriteInput } from "@todoke/core/definition/business-write";
 import type { EventType } from "@todoke/core/definition/event";
-import { createWarnings } from "@todoke/core/diagnostics/warnings";
+import type { KnownNames } from "@todoke/core/diagnostics/unknown-names";
+import { unknownOptions } from "@todoke/core/diagnostics/unknown-options";
 import type { Tables } from "@todoke/core/dynamodb/tables";
 import { createRecorder } from "@todoke/core/recording/record";
 import { withSql } from "@todoke/core/recording/sql";
@@ -20,7 +21,9 @@ import {
   optionsOfHandlers,
   type SubscriberOptions,
 } from "@todoke/functions/create-subscriber";
+import { checkSubscriberOptions } from "@todoke/functions/options";
 import { INBOX, type Row, startTestTables, type TestTables } from "./test-tables.ts";
+import { collectWarnings } from "./test-warnings.ts";
 
 export interface TestNotification {
   readonly eventId: string;
@@ -40,6 +43,13 @@ export interface TrySubscriberOptions {
   /** SQS refuses every `send` during this many deliveries, from the first on. @default 0 */
   readonly sendFailures?: number;
 }
+
+const OPTIONS = {
+  rows: true,
+  tables: true,
+  deliveries: true,
+  sendFailures: true,
+} satisfies KnownNames<TrySubscriberOptions>;
 
 export interface SentEvent {
   readonly eventId: string;
@@ -87,17 +97,18 @@ export async function trySubscriber<Events extends readonly EventType[]>(
   if (given === undefined) {
     throw new TypeError("Pass the result of createSubscriber without a wrapper, or its options.");
   }
+  const call = { name: "trySubscriber", callee: trySubscriber };
+  const { warn, warnings } = collectWarnings([
+    ...(optionsOfHandlers.get(subscriber)?.warnings ??
+      checkSubscriberOptions(call, given, { needsInbox: false })),
+    ...unknownOptions(call, options, OPTIONS),
+  ]);
   const handler = handlerOf(given.on, notification.eventType);
   if (handler === undefined) {
     throw new TypeError(`The subscriber has no handler for "${notification.eventType}" in on.`);
   }
   const errors: string[] = [];
   const sent: SentEvent[] = [];
-  const warnings: string[] = [];
-  const warn = createWarnings(({ code, text }) => {
-    warnings.push(text);
-    process.stderr.write(`Todoke warning: ${text} [${code}]\n`);
-  });
   const tables = await startTestTables(options.tables ?? {});
   try {
     await tables.seed(options.rows ?? []);

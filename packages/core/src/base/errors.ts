@@ -65,6 +65,9 @@ export class DefinitionFault extends TypeError {
   override readonly name = "DefinitionFault";
 }
 
+/** The options that each `NotYet` and `WriteRefused` has got, for the warning about unknown ones. */
+export const optionsOfErrors = new WeakMap<Error, unknown>();
+
 /** A row is invalid, or its condition failed. A retry fails too unless the rows or the code change. */
 export class WriteRefused extends Error {
   override readonly name = "WriteRefused";
@@ -79,6 +82,7 @@ export class WriteRefused extends Error {
   constructor(message?: string, options?: ErrorOptions & { readonly isFinal?: boolean }) {
     super(message, options);
     this.isFinal = options?.isFinal ?? true;
+    optionsOfErrors.set(this, options);
   }
 }
 
@@ -104,6 +108,7 @@ export class NotYet extends Error {
   constructor(text: string, options: { readonly waitSeconds?: number } = {}) {
     super(text);
     this.waitSeconds = options.waitSeconds ?? limits.defaultWaitSeconds;
+    optionsOfErrors.set(this, options);
   }
 }
 

@@ -12,6 +12,7 @@ import {
   withTrace,
 } from "../definition/notification.ts";
 import type { EventContext } from "../definition/options.ts";
+import { unknownOptionsOfError } from "../diagnostics/unknown-options.ts";
 import type { ReadRow } from "../dynamodb/read-row.ts";
 import { keepCatching } from "../hooks/background-errors.ts";
 import { watchPromises } from "../hooks/promises.ts";
@@ -83,6 +84,7 @@ async function loadAndDecide(
     return decision(await fitTopic(content, run.sizeLimit));
   } catch (error) {
     const cause = error instanceof LoadFailed ? error.cause : error;
+    for (const warning of unknownOptionsOfError(cause)) warnerOf(run)(warning);
     if (!run.watchesMessage || !failedOnProxy(cause))
       return decision(outcomeOfError(error, cause, run));
     const unwatched = { ...run, watchesMessage: false };

@@ -2,6 +2,7 @@ import type { StandardSchemaV1 } from "@standard-schema/spec";
 import { DefinitionFault, errorText } from "../base/errors.ts";
 import type { Json } from "../base/json.ts";
 import { describeIssues } from "../diagnostics/redact.ts";
+import { type KnownNames, unknownNames, withNearestNames } from "../diagnostics/unknown-names.ts";
 import type { Warn } from "../diagnostics/warnings.ts";
 import type { Decode } from "../messages/decode.ts";
 import type { Message, Split } from "../messages/message.ts";
@@ -48,7 +49,7 @@ export interface EventType<Type extends string = string, Body = unknown, Payload
   readonly aliases?: readonly string[];
   /** True if the definition has its own `identity`. */
   readonly hasIdentity?: boolean;
-  /** Keys of the definition that have no effect. One may be a misspelled `write`. */
+  /** Keys of the definition that have no effect, each with the known key that it may stand for. */
   readonly unknownKeys?: readonly string[];
   /** Its stack points to the call of `defineEvent`. It is never thrown. */
   readonly definedAt?: Error;
@@ -84,6 +85,19 @@ export type ReadPayload =
     }
   | { readonly kind: "invalid"; readonly detail: string };
 
+const DEFINITION_KEYS = {
+  type: true,
+  aliases: true,
+  schema: true,
+  eventId: true,
+  load: true,
+  write: true,
+  notify: true,
+  notifyAfter: true,
+  identity: true,
+  keepForever: true,
+} satisfies KnownNames<EventOptions<StandardSchemaV1>>;
+
 /**
  * Defines an event type: its schema, its id, its business writes and its notification.
  *
@@ -116,8 +130,10 @@ export function defineEvent<
     notifyAfter,
     keepForever = false,
     aliases,
-    ...unknown
   } = definition;
+  const unknownKeys = unknownNames(definition, DEFINITION_KEYS).map((key) =>
+    withNearestNames([key], DEFINITION_KEYS),
+  );
   const definedAt = new Error();
   Error.captureStackTrace(definedAt, defineEvent);
   return {
@@ -125,7 +141,7 @@ export function defineEvent<
     definedAt,
     keepForever,
     aliases: aliases ?? [],
-    unknownKeys: Object.keys(unknown),
+    unknownKeys,
     hasIdentity: identity !== undefined,
     uncheckedId: eventId,
     read(payload, message) {
@@ -145,7 +161,7 @@ export function defineEvent<
         // Copies, so that no function sees changes that another one, or an earlier run, has made.
         load: load && ((context) => load(copyOf(value), context)),
         notify(context) {
-          assertNotifyIsIntended(definition, Object.keys(unknown));
+          assertNotifyIsIntended(definition, unknownKeys);
           // See `ReadPayload.notify` for the missing null.
           return (notify ? notify(copyOf(value), context as never) : null) as NotificationContent;
         },

@@ -4,6 +4,7 @@ import type { Entity, ResponseItem, Schema, TransactWriteEntity } from "electrod
 import { DefinitionFault, errorName, errorText } from "../base/errors.ts";
 import { isJsonObject } from "../base/json.ts";
 import { describeIssues, quoting } from "../diagnostics/redact.ts";
+import { type KnownNames, unknownNames, withNearestNames } from "../diagnostics/unknown-names.ts";
 import type { Warn } from "../diagnostics/warnings.ts";
 import {
   type Item,
@@ -69,6 +70,8 @@ export interface GetOptions {
    */
   readonly wrapNumbers?: boolean;
 }
+
+const OPTIONS = { wrapNumbers: true } satisfies KnownNames<GetOptions>;
 
 /** DynamoDB did not answer a `get`. That is not the event's fault. */
 export class RowUnread extends Error {}
@@ -253,8 +256,10 @@ function ofTable(
   warn: Warn,
 ): Request {
   if (!isJsonObject(key) || !schema?.["~standard"]) throw new DefinitionFault(USAGE);
-  const { wrapNumbers = false, ...unknown } = options ?? {};
-  for (const name of Object.keys(unknown)) warn({ code: "unknown_get_option", name });
+  const { wrapNumbers = false } = options ?? {};
+  // The copy also has keys if a list or a text stands in place of the options.
+  for (const name of unknownNames({ ...options }, OPTIONS))
+    warn({ code: "unknown_get_option", name: withNearestNames([name], OPTIONS) });
   return {
     table,
     key: toItem(key, table),

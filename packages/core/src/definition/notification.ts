@@ -1,7 +1,8 @@
 import { DefinitionFault, type Refusal } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
-import { codePoint, lineFault, printable, textFault, utf8Bytes } from "../base/text.ts";
+import { codePoint, lineFault, textFault, utf8Bytes } from "../base/text.ts";
 import type { Quoting } from "../diagnostics/redact.ts";
+import { type KnownNames, unknownNames, withNearestNames } from "../diagnostics/unknown-names.ts";
 import type { Warn } from "../diagnostics/warnings.ts";
 import { MAX_ATTRIBUTES } from "../messages/attributes.ts";
 import { type Trace, traceAttributes } from "../messages/trace.ts";
@@ -23,6 +24,12 @@ export interface NotificationContent {
    */
   readonly attributes?: Readonly<Record<string, string>>;
 }
+
+const CONTENT_KEYS = {
+  subject: true,
+  body: true,
+  attributes: true,
+} satisfies KnownNames<NotificationContent>;
 
 /**
  * What is published, as stored in the inbox row. Every publish of an event is made from this and
@@ -56,10 +63,10 @@ export function buildNotification(
   if (content !== undefined && content !== null && !content) {
     warn?.({ code: "notify_returned_no_object" });
   } else assertHasFields(content, "its result");
-  const { subject, body, attributes, ...unknown } = content;
-  if (Object.keys(unknown).length > 0) {
-    const keys = printable(Object.keys(unknown).join(", "), 100);
-    warn?.({ code: "unknown_notification_keys", keys });
+  const { subject, body, attributes } = content;
+  const unknown = unknownNames(content, CONTENT_KEYS);
+  if (unknown.length > 0) {
+    warn?.({ code: "unknown_notification_keys", keys: withNearestNames(unknown, CONTENT_KEYS) });
   }
   if (subject !== undefined && typeof subject !== "string") {
     throw new DefinitionFault("subject is not a text. Convert it, or leave it out");

@@ -17,6 +17,9 @@ const definitions = {
    */
   unknown_definition_keys: ({ keys }: Parts<"keys">) =>
     `The definition has keys that Todoke does not use: ${keys}. Check their spelling`,
+  /** For example `onerror`. `createConsumer`, `createSubscriber` and `webhook` log it at once. */
+  unknown_options: ({ call, names }: Parts<"call" | "names">) =>
+    `${call}() has options that Todoke does not use: ${names}. Check their spelling`,
   /**
    * For `undefined`, `null`, `NaN`, `Invalid Date` and texts such as `[object Object]`. See [ids
    * for common producers](messages.md#ids-for-common-producers).
@@ -154,6 +157,12 @@ const values = {
 };
 
 const subscribers = {
+  /** Another name would not find the receipts that it has written so far. */
+  subscriber_without_name: () =>
+    'The subscriber has no name, so its receipts are stored under "undefined". Set name. To keep existing receipts, use that text',
+  /** For example `Resource.Inbox` without `.name`. */
+  subscriber_without_inbox: () =>
+    "The option inbox is not a table's name, so each notification fails. Pass Resource.YourInbox.name",
   /** Logged when the function starts. See [Add a type](subscribers.md#add-a-type-without-a-gap). */
   handler_not_in_types: () =>
     "This type has a handler, but it is not in the subscriber's types, so SNS does not deliver it. Add it to types in subscribe()",

@@ -6,7 +6,10 @@ export type WarningCode = keyof typeof WARNING_TEXTS;
 /** A code and the variable parts of its text, such as `{ code: "implicit_delete", table: "Orders" }`. */
 export type Warning = {
   [Code in WarningCode]: { readonly code: Code } & PartsOf<Code>;
-}[WarningCode];
+}[WarningCode] & {
+  /** Its stack gives the file and line, in place of those of the definition. */
+  readonly calledAt?: Error;
+};
 
 type PartsOf<Code extends WarningCode> = (typeof WARNING_TEXTS)[Code] extends (
   parts: infer Parts,
@@ -47,7 +50,7 @@ export function createWarnings(report: (warning: ReportedWarning) => void): Warn
     const seen = byType.get(source?.type) ?? new Set();
     if (seen.has(text) || seen.size >= MAX_WARNINGS_PER_TYPE) return;
     byType.set(source?.type, seen.add(text));
-    const location = sourceLocation(source?.definedAt);
+    const location = sourceLocation(warning.calledAt ?? source?.definedAt);
     report({
       code: warning.code,
       text: `${source ? `${source.type}: ` : ""}${text}${location ? ` (at ${location})` : ""}`,

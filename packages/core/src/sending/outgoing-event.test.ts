@@ -106,7 +106,9 @@ test("only an unknown option is reported, and none fails a send without warnings
     delay: 5,
   };
   toOutgoingEvents(paid, { id: "a" }, options, (warning) => warnings.push(warning));
-  expect(warnings).toEqual([{ code: "unknown_send_options", names: "delay" }]);
+  expect(warnings).toEqual([
+    { code: "unknown_send_options", names: "delay (did you mean delaySeconds?)" },
+  ]);
   expect(toOutgoingEvents(paid, { id: "a" }, options)).toHaveLength(1);
 });
 

@@ -6,6 +6,7 @@ import { printable, textFault } from "../base/text.ts";
 import { defineEvent, type EventType } from "../definition/event.ts";
 import { eventIdFault, toEventId } from "../definition/event-id.ts";
 import type { EventOptions } from "../definition/options.ts";
+import { type KnownNames, unknownNames, withNearestNames } from "../diagnostics/unknown-names.ts";
 import type { Warn } from "../diagnostics/warnings.ts";
 import { MAX_ATTRIBUTES, messageBytes, type QueueMessage } from "../messages/attributes.ts";
 import { fingerprint, sha256Hex, withoutTracing } from "../messages/fingerprint.ts";
@@ -89,14 +90,14 @@ export class SendRefused extends Error {
   }
 }
 
-const OPTIONS: readonly string[] = [
-  "envelope",
-  "attributes",
-  "group",
-  "delaySeconds",
-  "to",
-  "tx",
-] satisfies (keyof SendOptions)[];
+const OPTIONS = {
+  envelope: true,
+  attributes: true,
+  group: true,
+  delaySeconds: true,
+  to: true,
+  tx: true,
+} satisfies KnownNames<SendOptions>;
 
 /**
  * Builds the message of each payload, and reads it as the consumer will.
@@ -111,9 +112,10 @@ export function toOutgoingEvents<Payload, Output>(
   warn?: Warn,
 ): OutgoingEvent[] {
   const definition = toDefinition(given);
-  const unknown = Object.keys(options ?? {}).filter((name) => !OPTIONS.includes(name));
+  // The copy also has keys if a list or a text stands in place of the options.
+  const unknown = unknownNames({ ...options }, OPTIONS);
   if (unknown.length > 0) {
-    warn?.({ code: "unknown_send_options", names: printable(unknown.join(", "), 100) });
+    warn?.({ code: "unknown_send_options", names: withNearestNames(unknown, OPTIONS) });
   }
   const all: readonly Payload[] = Array.isArray(payloads) ? payloads : [payloads];
   const contentById = new Map<string, string>();

@@ -1,17 +1,7 @@
-import type { SenderDatabase } from "@todoke/core/consumer/commits";
 import { dryRun, isDryRun } from "@todoke/core/consumer/dry-run";
 import type { EventResult } from "@todoke/core/consumer/result";
-import {
-  createRegistry,
-  type EventType,
-  type RegistryOptions,
-} from "@todoke/core/definition/event";
-import {
-  type AppError,
-  assertOnError,
-  type OnError,
-  reportErrors,
-} from "@todoke/core/diagnostics/on-error";
+import { createRegistry } from "@todoke/core/definition/event";
+import { type AppError, assertOnError, reportErrors } from "@todoke/core/diagnostics/on-error";
 import { endProcess, mayBeBroken } from "@todoke/core/hooks/background-errors";
 import { assertTextBodies, receiveCount } from "@todoke/core/messages/message";
 import { flags } from "@todoke/core/ops/kinds";
@@ -31,6 +21,7 @@ import type { Context, SQSEvent, SQSHandler } from "aws-lambda";
 import { Resource } from "sst";
 import { createBatchCounter } from "./counting.ts";
 import { logWarnings } from "./log.ts";
+import { type ConsumerOptions, checkConsumerOptions } from "./options.ts";
 import { reachAsConsumer } from "./reach-component.ts";
 import {
   countBatch,
@@ -43,19 +34,7 @@ import {
 import { clockAhead, component, retryPolicy, tableKeys } from "./settings.ts";
 import { links, publishing } from "./wiring.ts";
 
-export interface ConsumerOptions extends RegistryOptions {
-  readonly events: readonly EventType[];
-  /** Gets the errors of `load`, `write` and the app's other functions, for Sentry and the like. */
-  readonly onError?: OnError | undefined;
-  /**
-   * `database(db)`: the Postgres in whose transactions producers call `send` with `tx`. It must be the
-   * primary, and the consumer needs `SELECT` and `INSERT` on `todoke_receipts`.
-   *
-   * With another database or schema, such events wait and alert, and then become dead letters. But on a
-   * physical copy of the server, such as a branch, they are dropped as rolled back.
-   */
-  readonly database?: SenderDatabase | undefined;
-}
+export type { ConsumerOptions };
 
 /**
  * Fits `SQSHandler`, but a wrapper need not pass the callback, which is never called. A wrapper
@@ -74,14 +53,13 @@ type ConsumerHandler = {
 /**
  * Creates the Lambda handler that records and publishes the events of the queue.
  *
- * @throws TypeError if a type is defined twice, or is both defined and ignored
+ * @throws TypeError if `events` is missing, or a type is defined twice or is both defined and ignored
  */
-export function createConsumer({
-  events,
-  onError,
-  database,
-  ...options
-}: ConsumerOptions): ConsumerHandler {
+export function createConsumer(options: ConsumerOptions): ConsumerHandler {
+  const call = { name: "createConsumer", callee: createConsumer };
+  const warn = logWarnings("consumer");
+  for (const warning of checkConsumerOptions(call, options)) warn(warning);
+  const { events, onError, database, ...registryOptions } = options;
   assertOnError(onError);
   if (database !== undefined && typeof Object(database).readStates !== "function") {
     throw new TypeError(
@@ -96,11 +74,11 @@ export function createConsumer({
     retryPolicy,
     clockAhead,
     queues: { deadLetters: links.DeadLetterQueue.url },
-    registry: createRegistry(events, options),
+    registry: createRegistry(events, registryOptions),
     database,
     component,
     tableKeys,
-    warn: logWarnings("consumer"),
+    warn,
   });
   const saveSnsError = createSnsSignal({ ...publishing, tableName: tables.Ops });
   const reportProgress = createProgressReporter({ ...publishing, tableName: tables.Ops });

@@ -2,12 +2,8 @@ import { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import { limits } from "@todoke/core/base/limits";
 import { sleep, type TimeLeft } from "@todoke/core/base/time";
 import type { EventType } from "@todoke/core/definition/event";
-import {
-  type AppError,
-  assertOnError,
-  type OnError,
-  reportErrors,
-} from "@todoke/core/diagnostics/on-error";
+import { type AppError, assertOnError, reportErrors } from "@todoke/core/diagnostics/on-error";
+import type { Warning } from "@todoke/core/diagnostics/warnings";
 import { endProcess, mayBeBroken } from "@todoke/core/hooks/background-errors";
 import { assertTextBodies, receiveCount } from "@todoke/core/messages/message";
 import { kinds } from "@todoke/core/ops/kinds";
@@ -21,10 +17,7 @@ import { isFilteredOut } from "@todoke/core/subscriber/filter";
 import { moveToUndelivered } from "@todoke/core/subscriber/give-up";
 import {
   type Carrier,
-  type HandlerContext,
   handleNotification,
-  type NotificationHandler,
-  type NotificationHandlers,
   type ReceivedNotification,
   readNotification,
   type Subscriber,
@@ -42,6 +35,7 @@ import type {
   SQSRecord,
 } from "aws-lambda";
 import { detailFields, log, logWarnings } from "./log.ts";
+import { checkSubscriberOptions, type Handler, type SubscriberOptions } from "./options.ts";
 import { optional, reachBusinessTables, reachQueue, reachTable } from "./reach.ts";
 import { sendToComponent } from "./send.ts";
 import {
@@ -54,26 +48,19 @@ import {
 } from "./settings.ts";
 import { type Delivery, endOfBatch, type Handled, handleBatch } from "./subscriber-batch.ts";
 
-export interface SubscriberOptions<Events extends readonly EventType[]> {
-  /** Part of the key of each receipt. If you change it, earlier events are no longer recognised. */
-  readonly name: string;
-  /** The deployed name of the table for its receipts. The partition key is `event_id`. */
-  readonly inbox: string;
-  /** One handler for all events, or one per event type. Types without a handler are skipped. */
-  readonly on: Handler | NotificationHandlers<Events, HandlerContext>;
-  /** Gets the errors of the handlers, for Sentry and the like. */
-  readonly onError?: OnError | undefined;
-}
-
-type Handler = NotificationHandler<unknown, HandlerContext>;
+export type { SubscriberOptions };
 
 /** The options of each handler that `createSubscriber` has made, for `trySubscriber`. */
-export const optionsOfHandlers = new WeakMap<object, Pick<SubscriberOptions<[]>, "name" | "on">>();
+export const optionsOfHandlers = new WeakMap<
+  object,
+  Pick<SubscriberOptions<[]>, "name" | "on"> & { readonly warnings: readonly Warning[] }
+>();
 
 /**
  * Creates the Lambda handler of a subscriber that skips duplicates. It works behind an SQS queue (with
  * SNS's envelope or raw), or subscribed directly to the topic.
  *
+ * @throws TypeError if `on` is missing
  * @example
  * export const handler = createSubscriber<typeof events>({
  *   name: "points",
@@ -81,20 +68,21 @@ export const optionsOfHandlers = new WeakMap<object, Pick<SubscriberOptions<[]>,
  *   on: { "invoice.paid": (_, { once }) => once([Balance.update({ customerId: "points" }).add({ yen: 10 })]) },
  * });
  */
-export function createSubscriber<Events extends readonly EventType[]>({
-  name,
-  inbox: tableName,
-  on,
-  onError,
-}: SubscriberOptions<Events>): (
+export function createSubscriber<Events extends readonly EventType[]>(
+  options: SubscriberOptions<Events>,
+): (
   event: SQSEvent | SNSEvent,
   context: Context,
   /** Never called. A wrapper may pass it on. */
   callback?: unknown,
 ) => Promise<SQSBatchResponse> {
+  const call = { name: "createSubscriber", callee: createSubscriber };
+  const warnings = checkSubscriberOptions(call, options, { needsInbox: true });
+  const { name, inbox: tableName, on, onError } = options;
   assertOnError(onError);
   const dynamodb = new DynamoDBClient();
-  const warn = logWarnings(name);
+  const warn = logWarnings(name ?? "subscriber");
+  for (const warning of warnings) warn(warning);
   for (const type of handledTypes(on) ?? [])
     if (isFilteredOut(type, tableName, typesVariable))
       warn({ code: "handler_not_in_types" }, { type });
@@ -208,7 +196,7 @@ export function createSubscriber<Events extends readonly EventType[]>({
     const failed = await handleFromQueue(messages, timeLeft, wasSuspect);
     return { batchItemFailures: failed.map(({ messageId }) => ({ itemIdentifier: messageId })) };
   };
-  optionsOfHandlers.set(lambdaHandler, { name, on });
+  optionsOfHandlers.set(lambdaHandler, { name, on, warnings });
   return lambdaHandler;
 }
 

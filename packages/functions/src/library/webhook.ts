@@ -1,15 +1,22 @@
+import type { KnownNames } from "@todoke/core/diagnostics/unknown-names";
+import { unknownOptions } from "@todoke/core/diagnostics/unknown-options";
 import { areMetricsOff, metrics } from "@todoke/core/telemetry/metrics";
 import { type EndpointOptions, toEndpoint } from "@todoke/core/webhooks/endpoint";
 import { type NotAccepted, receiveWebhook } from "@todoke/core/webhooks/receive";
 import { Resource } from "sst";
 import { linkedInboxName } from "./linked-queue.ts";
-import { log, passingFields } from "./log.ts";
+import { log, logWarnings, passingFields } from "./log.ts";
 import { sendToComponent, shortTimeFor } from "./send.ts";
 
 export interface WebhookOptions extends EndpointOptions {
   /** The name of a linked component. Needed only to choose between several. */
   readonly to?: string;
 }
+
+const OPTIONS = { secret: true, provider: true, to: true } satisfies KnownNames<WebhookOptions>;
+
+// Shared, because an app may call `webhook` for each request.
+const warn = logWarnings("webhook");
 
 /**
  * Returns the handler of a signed webhook, for a route of your app. It verifies the request, and
@@ -34,6 +41,9 @@ export function webhook(
   name: string,
   options: WebhookOptions,
 ): (request: Request) => Promise<Response> {
+  // First, because a misspelled `secret` or `provider` is the cause of the error below.
+  for (const warning of unknownOptions({ name: "webhook", callee: webhook }, options, OPTIONS))
+    warn(warning);
   const endpoint = toEndpoint(name, options);
   const { to } = options;
   return (request) =>

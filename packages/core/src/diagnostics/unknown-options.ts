@@ -1,0 +1,56 @@
+import { NotYet, optionsOfErrors, WriteRefused } from "../base/errors.ts";
+import { type KnownNames, unknownNames, withNearestNames } from "./unknown-names.ts";
+import type { Warning } from "./warnings.ts";
+
+/** A public function that takes options. */
+export interface Call {
+  /** As the app writes it. A minified function has another name. */
+  readonly name: string;
+  /** The warning gets the file and line from which the app has called this. */
+  readonly callee: (...args: never[]) => unknown;
+}
+
+/** An error whose stack starts at the app's call of `callee`. It is never thrown. */
+export function callSiteOf(callee: Call["callee"]): Error {
+  const site = new Error();
+  Error.captureStackTrace(site, callee);
+  return site;
+}
+
+/**
+ * Call it before the first `await` of `callee`, while the app's call is on the stack.
+ *
+ * @param names the options that have no effect, if not all that `known` lacks
+ * @returns one warning, or none
+ */
+export function unknownOptions(
+  { name, callee }: Call,
+  given: unknown,
+  known: object,
+  names: readonly string[] = unknownNames(given, known),
+): Warning[] {
+  return names.length === 0 ? [] : [warningOf(name, names, known, callSiteOf(callee))];
+}
+
+const warningOf = (
+  call: string,
+  names: readonly string[],
+  known: object,
+  calledAt: Error,
+): Warning => ({ code: "unknown_options", call, names: withNearestNames(names, known), calledAt });
+
+const NOT_YET = { waitSeconds: true } satisfies KnownNames<
+  NonNullable<ConstructorParameters<typeof NotYet>[1]>
+>;
+
+const WRITE_REFUSED = { isFinal: true, cause: true } satisfies KnownNames<
+  NonNullable<ConstructorParameters<typeof WriteRefused>[1]>
+>;
+
+/** For a `NotYet` or a `WriteRefused` that the app has thrown. Their constructors have no log. */
+export function unknownOptionsOfError(error: unknown): Warning[] {
+  if (!(error instanceof NotYet || error instanceof WriteRefused)) return [];
+  const known = error instanceof NotYet ? NOT_YET : WRITE_REFUSED;
+  const names = unknownNames(optionsOfErrors.get(error), known);
+  return names.length === 0 ? [] : [warningOf(error.name, names, known, error)];
+}

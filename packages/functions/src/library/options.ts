@@ -1,0 +1,123 @@
+// The options of createConsumer and createSubscriber, and their checks. `todoke/test` imports this
+// before its stand-ins exist, so it must not import a file that reads `Resource`.
+
+import type { SenderDatabase } from "@todoke/core/consumer/commits";
+import type { EventType, RegistryOptions } from "@todoke/core/definition/event";
+import type { OnError } from "@todoke/core/diagnostics/on-error";
+import {
+  type KnownNames,
+  nearestName,
+  unknownNames,
+  withNearestNames,
+} from "@todoke/core/diagnostics/unknown-names";
+import { type Call, callSiteOf, unknownOptions } from "@todoke/core/diagnostics/unknown-options";
+import type { Warning } from "@todoke/core/diagnostics/warnings";
+import type {
+  HandlerContext,
+  NotificationHandler,
+  NotificationHandlers,
+} from "@todoke/core/subscriber/subscriber";
+
+export interface ConsumerOptions extends RegistryOptions {
+  readonly events: readonly EventType[];
+  /** Gets the errors of `load`, `write` and the app's other functions, for Sentry and the like. */
+  readonly onError?: OnError | undefined;
+  /**
+   * `database(db)`: the Postgres in whose transactions producers call `send` with `tx`. It must be the
+   * primary, and the consumer needs `SELECT` and `INSERT` on `todoke_receipts`.
+   *
+   * With another database or schema, such events wait and alert, and then become dead letters. But on a
+   * physical copy of the server, such as a branch, they are dropped as rolled back.
+   */
+  readonly database?: SenderDatabase | undefined;
+}
+
+const CONSUMER = {
+  events: true,
+  onError: true,
+  database: true,
+  typeOf: true,
+  overrideType: true,
+  split: true,
+  decode: true,
+  ignore: true,
+} satisfies KnownNames<ConsumerOptions>;
+
+export interface SubscriberOptions<Events extends readonly EventType[]> {
+  /** Part of the key of each receipt. If you change it, earlier events are no longer recognised. */
+  readonly name: string;
+  /** The deployed name of the table for its receipts. The partition key is `event_id`. */
+  readonly inbox: string;
+  /** One handler for all events, or one per event type. Types without a handler are skipped. */
+  readonly on: Handler | NotificationHandlers<Events, HandlerContext>;
+  /** Gets the errors of the handlers, for Sentry and the like. */
+  readonly onError?: OnError | undefined;
+}
+
+export type Handler = NotificationHandler<unknown, HandlerContext>;
+
+const SUBSCRIBER = {
+  name: true,
+  inbox: true,
+  on: true,
+  onError: true,
+} satisfies KnownNames<SubscriberOptions<[]>>;
+
+/** @throws TypeError if `events` is not a list of definitions */
+export function checkConsumerOptions(call: Call, options: unknown): Warning[] {
+  const { events } = Object(options);
+  if (!Array.isArray(events))
+    throw missingOption(call, "events, a list of definitions", options, CONSUMER);
+  const index = events.findIndex((event) => event === undefined || event === null);
+  if (index >= 0) {
+    throw new TypeError(
+      `events[${index}] of ${call.name}() is ${events[index]}. Check its import, and that no two files import each other`,
+    );
+  }
+  return unknownOptions(call, options, CONSUMER, suspiciousNames(options, CONSUMER));
+}
+
+/**
+ * A subscriber without `name` works. One without `inbox` works in `trySubscriber`, and its file may
+ * also export the handler of another function. So these two are only warnings.
+ *
+ * @throws TypeError if `on` is missing
+ */
+export function checkSubscriberOptions(
+  call: Call,
+  options: unknown,
+  { needsInbox }: { readonly needsInbox: boolean },
+): Warning[] {
+  const { name, inbox, on } = Object(options);
+  if (on === undefined || on === null)
+    throw missingOption(call, "on, a handler or handlers by event type", options, SUBSCRIBER);
+  const warnings = unknownOptions(call, options, SUBSCRIBER, suspiciousNames(options, SUBSCRIBER));
+  if (name === undefined)
+    warnings.push({ code: "subscriber_without_name", calledAt: callSiteOf(call.callee) });
+  if (needsInbox && (typeof inbox !== "string" || inbox === ""))
+    warnings.push({ code: "subscriber_without_inbox", calledAt: callSiteOf(call.callee) });
+  return warnings;
+}
+
+function missingOption({ name }: Call, option: string, given: unknown, known: object): TypeError {
+  const names = suspiciousNames(given, known);
+  const unknown = names.length > 0 ? `. It does not use: ${withNearestNames(names, known)}` : "";
+  return new TypeError(`${name}() needs the option ${option}${unknown}`);
+}
+
+/**
+ * An app can pass a whole module, which has other exports too. Of those, only one that is near an
+ * absent option counts: `onerror` does, but not `orderEvents` beside `events`.
+ */
+function suspiciousNames(given: unknown, known: object): string[] {
+  const names = unknownNames(given, known);
+  const options = Object(given);
+  if (!isModule(options)) return names;
+  const absent = Object.keys(known).filter((name) => !(name in options));
+  return names.filter((name) => nearestName(name, absent) !== undefined);
+}
+
+/** In a bundle of esbuild, a module is a plain object whose exports are getters. */
+const isModule = (options: object): boolean =>
+  Reflect.get(options, Symbol.toStringTag) === "Module" ||
+  Object.keys(options).every((name) => Object.getOwnPropertyDescriptor(options, name)?.get);

@@ -1,0 +1,19 @@
+import { createWarnings, type Warning, type Warnings } from "@todoke/core/diagnostics/warnings";
+
+/**
+ * Prints each warning of one call of `todoke/test`, and collects its text.
+ *
+ * @param first those about the call's own arguments
+ */
+export function collectWarnings(first: readonly Warning[]): {
+  readonly warn: Warnings;
+  readonly warnings: readonly string[];
+} {
+  const warnings: string[] = [];
+  const warn = createWarnings(({ code, text }) => {
+    warnings.push(text);
+    process.stderr.write(`Todoke warning: ${text} [${code}]\n`);
+  });
+  for (const warning of first) warn(warning);
+  return { warn, warnings };
+}
