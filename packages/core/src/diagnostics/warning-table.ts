@@ -20,6 +20,9 @@ const definitions = {
   /** For example `onerror`. `createConsumer`, `createSubscriber` and `webhook` log it at once. */
   unknown_options: ({ call, names }: Parts<"call" | "names">) =>
     `${call}() has options that Todoke does not use: ${names}. Check their spelling`,
+  /** For `async () => createConsumer(…)`. The invocation fails, so no message is deleted. */
+  handler_returned: ({ call }: Parts<"call">) =>
+    `The function returns the result of ${call}() and does not call it, so no message is handled. Write export const handler = ${call}(…)`,
   /**
    * For `undefined`, `null`, `NaN`, `Invalid Date` and texts such as `[object Object]`. See [ids
    * for common producers](messages.md#ids-for-common-producers).

@@ -31,6 +31,7 @@ import {
   snsErrorOf,
   typedEventsOf,
 } from "./report.ts";
+import { failIfReturned } from "./returned-handler.ts";
 import { clockAhead, component, retryPolicy, tableKeys } from "./settings.ts";
 import { links, publishing } from "./wiring.ts";
 
@@ -85,7 +86,7 @@ export function createConsumer(options: ConsumerOptions): ConsumerHandler {
   const countRollbacks = createRollbackCounter({ ...publishing, tableName: tables.Ops });
   const addCounts = createBatchCounter(publishing);
   const flagNoNotification = createNoNotificationFlag(dynamodb, tables.Ops);
-  return async (event, context) => {
+  const handler: ConsumerHandler = async (event, context) => {
     const timeLeft = () => context.getRemainingTimeInMillis();
     if (isDryRun(event))
       return { batchItemFailures: [], ...(await dryRun(event, timeLeft, consumer)) };
@@ -145,6 +146,7 @@ export function createConsumer(options: ConsumerOptions): ConsumerHandler {
       batchItemFailures: result.failedMessageIds.map((itemIdentifier) => ({ itemIdentifier })),
     };
   };
+  return failIfReturned(handler, call, warn);
 }
 
 function appErrorOf(event: EventResult): AppError | [] {

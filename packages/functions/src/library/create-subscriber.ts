@@ -37,6 +37,7 @@ import type {
 import { detailFields, log, logWarnings } from "./log.ts";
 import { checkSubscriberOptions, type Handler, type SubscriberOptions } from "./options.ts";
 import { optional, reachBusinessTables, reachQueue, reachTable } from "./reach.ts";
+import { failIfReturned } from "./returned-handler.ts";
 import { sendToComponent } from "./send.ts";
 import {
   component,
@@ -197,7 +198,7 @@ export function createSubscriber<Events extends readonly EventType[]>(
     return { batchItemFailures: failed.map(({ messageId }) => ({ itemIdentifier: messageId })) };
   };
   optionsOfHandlers.set(lambdaHandler, { name, on, warnings });
-  return lambdaHandler;
+  return failIfReturned(lambdaHandler, call, warn);
 }
 
 /** A subscriber needs SQS only after a failure, so a cold start does not load its client. */

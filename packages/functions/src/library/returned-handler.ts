@@ -1,0 +1,29 @@
+import { type Call, callSiteOf } from "@todoke/core/diagnostics/unknown-options";
+import { type Warning, type Warnings, warningText } from "@todoke/core/diagnostics/warnings";
+
+/**
+ * For `export const handler = async () => createConsumer(…)`. That function returns our handler, and
+ * nothing calls it. Lambda's runtime passes the result to `JSON.stringify`, which gives nothing for a
+ * function. An empty answer counts as success, so SQS would delete messages that were never handled.
+ *
+ * The runtime replaces an error of `toJSON` by its own text, so the cause is logged first. A `then`
+ * would keep the text, but would also fail an app that awaits a function which builds its handler.
+ */
+export function failIfReturned<Handler extends object>(
+  handler: Handler,
+  { name, callee }: Call,
+  warn: Warnings,
+): Handler {
+  const warning: Warning = { code: "handler_returned", call: name, calledAt: callSiteOf(callee) };
+  // The key is "" only for the whole value. An app may log an object that holds its handler.
+  const toJSON = (key: unknown) => {
+    if (key !== "" || !process.env.AWS_LAMBDA_FUNCTION_NAME) return handler;
+    warn(warning);
+    throw new TypeError(warningText(warning));
+  };
+  return Object.defineProperty(handler, "toJSON", {
+    value: toJSON,
+    writable: true,
+    configurable: true,
+  });
+}
