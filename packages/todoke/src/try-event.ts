@@ -222,7 +222,7 @@ async function deliver<Event extends EventType>(
     const recorder = withSql(createRecorder(inbox), { ...inbox, component });
     const sizeLimit = async () => ({ maxBytes });
     const received = records.flatMap((one) =>
-      prepare(one, clock(), { registry, recorder, warn, sizeLimit }),
+      prepare(one, clock(), { registry, recorder, warn, sizeLimit, tableKeys }),
     );
     const context = { ...inbox, recorder: await tables.prepareRecorder(recorder) };
     const tried: AnyTried[] = [];

@@ -71,7 +71,7 @@ async function loadAndDecide(
 ): Promise<Decision> {
   const run: Run = { ...earlier, step: "load()" };
   // It remembers each row that load() reads. Those guards become conditions of the transaction.
-  const getter = createGetter(readRow, warnerOf(run));
+  const getter = createGetter(readRow, warnerOf(run), run.tableKeys);
   const decision = (result: Decision["result"]) => ({ guards: getter.guards(), result });
   try {
     const { context, reads } = contextOf(identified.eventId, run);

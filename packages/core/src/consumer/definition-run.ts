@@ -13,6 +13,7 @@ import { eventIdFault, toEventId } from "../definition/event-id.ts";
 import type { EventContext } from "../definition/options.ts";
 import { definitionErrorText, type Quoting, redact } from "../diagnostics/redact.ts";
 import type { Warn, Warnings } from "../diagnostics/warnings.ts";
+import type { TableKeys } from "../dynamodb/tables.ts";
 import type { Arrival } from "../inbox/new-row.ts";
 import { allFields, type FieldReads, watchReads } from "../messages/field-reads.ts";
 import { type Fingerprinted, fingerprinted, payloadFingerprints } from "../messages/fingerprint.ts";
@@ -28,6 +29,8 @@ export interface Preparing {
   readonly registry: Registry;
   readonly recorder: Pick<Recorder, "plan">;
   readonly warn?: Warnings;
+  /** For the error of a `get()` with a wrong key. */
+  readonly tableKeys?: TableKeys | undefined;
   /** For notifications that are built after a `load()` or a SQL function. */
   readonly sizeLimit?: ReadSizeLimit;
   readonly sqlCommits?: SqlCommits | undefined;

@@ -16,6 +16,7 @@ import {
 } from "../dynamodb/attribute-value.ts";
 import type { ReadRow } from "../dynamodb/read-row.ts";
 import { rowIdOf } from "../dynamodb/row-id.ts";
+import { type TableKeys, tableWithKey } from "../dynamodb/tables.ts";
 import type { Guard } from "./guard.ts";
 import { watchRow } from "./schema-names.ts";
 
@@ -144,7 +145,7 @@ class WatchedPromise<Value> extends Promise<Value> {
   }
 }
 
-export function createGetter(readRow: ReadRow, warn: Warn): Getter {
+export function createGetter(readRow: ReadRow, warn: Warn, tableKeys?: TableKeys): Getter {
   const reads = new Map<string, Promise<OpenGuard>>();
   const guards: Guard[] = [];
   const faults: unknown[] = [];
@@ -166,7 +167,7 @@ export function createGetter(readRow: ReadRow, warn: Warn): Getter {
       guards.push(guard);
       return guard;
     } catch (error) {
-      faults.push(readFault(error, table));
+      faults.push(readFault(error, table, key, tableKeys));
       throw faults.at(-1);
     } finally {
       running -= 1;
@@ -300,10 +301,16 @@ function numbersOf(name: string, { stored }: Guard): readonly string[] {
 
 const isBigint = (number: string): boolean => typeof toNumber(number) === "bigint";
 
-function readFault(error: unknown, table: string): Error {
+function readFault(
+  error: unknown,
+  table: string,
+  key: Item,
+  tableKeys: TableKeys | undefined,
+): Error {
   const name = errorName(error);
   if (name === "ValidationException") {
-    const message = `DynamoDB refuses the key of a get() on ${table}. ${errorText(error)}`;
+    const place = tableWithKey(table, Object.keys(key), tableKeys);
+    const message = `DynamoDB refuses the key of a get() on ${place}. ${errorText(error)}`;
     return quoting(new DefinitionFault(message), errorText(error));
   }
   const isInaccessible = name === "ResourceNotFoundException" || name === "AccessDeniedException";

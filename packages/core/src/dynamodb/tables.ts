@@ -27,6 +27,21 @@ export type Tables = Readonly<Record<string, Table>>;
 export type TableKeys = Readonly<Record<string, readonly string[]>>;
 
 /**
+ * For an error text: `Seats, whose key is hall and seat`.
+ *
+ * @param given the attributes of the key that was sent. If they are right, only the name is returned.
+ */
+export function tableWithKey(
+  table: string,
+  given: readonly string[],
+  tableKeys: TableKeys = {},
+): string {
+  const names = Object.hasOwn(tableKeys, table) ? tableKeys[table] : undefined;
+  const isRight = names?.length === given.length && names.every((name) => given.includes(name));
+  return names === undefined || isRight ? table : `${table}, whose key is ${names.join(" and ")}`;
+}
+
+/**
  * Todoke's own tables. Both the SST component and the local system create them from this.
  *
  * `ProcessedEvents` is the inbox, with the receipts. Its index `pending` is sparse: only pending

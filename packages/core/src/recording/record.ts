@@ -59,7 +59,7 @@ export function createRecorder(inbox: RecorderOptions): Recorder {
 }
 
 interface Context {
-  readonly inbox: TableClient;
+  readonly inbox: RecorderOptions;
   readonly timeLeft: TimeLeft;
   /** The events that an earlier call of `record` has got. */
   readonly seen: WeakSet<PreparedEvent>;
@@ -204,8 +204,11 @@ async function commit(
       // invalid with a later deploy. A subscriber needs no lookup: its claim shows that the id is new.
       const unclaimed = events.filter(({ receipt }) => receipt);
       const [known] = await findDuplicates(unclaimed, timeLeft, inbox);
-      for (const slot of slots)
-        slot.outcome = known ?? refusedByDynamoDb(slot.prepared, result.error);
+      for (const slot of slots) {
+        const { prepared } = slot;
+        const ofApp = prepared.writes.filter(({ table }) => table !== inbox.tableName);
+        slot.outcome = known ?? refusedByDynamoDb(prepared, result.error, ofApp, inbox.tableKeys);
+      }
       return;
     }
   }
@@ -228,7 +231,8 @@ async function afterCancellation(
   const superseded: PreparedSlot[] = [];
   const unread = [...reasons];
   for (const slot of groups.flat()) {
-    const verdict = verdictOf(slot.prepared, unread.splice(0, slot.prepared.writes.length));
+    const own = unread.splice(0, slot.prepared.writes.length);
+    const verdict = verdictOf(slot.prepared, own, context.inbox.tableKeys);
     if (verdict.kind === "contended") contended.set(slot, { ...verdict, count });
     else if (verdict.kind === "newly-superseded") superseded.push(slot);
     else if (verdict.kind !== "unaffected") settle([slot], verdict);

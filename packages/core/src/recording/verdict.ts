@@ -1,6 +1,7 @@
 import { hasChanged } from "../definition/guard.ts";
 import type { Write } from "../definition/write.ts";
 import type { Item } from "../dynamodb/attribute-value.ts";
+import { type TableKeys, tableWithKey } from "../dynamodb/tables.ts";
 import type { Contention, Reason } from "../dynamodb/transaction.ts";
 import { type Receipt, readReceipt } from "../inbox/receipt.ts";
 import { type InboxRow, readRow } from "../inbox/row.ts";
@@ -27,7 +28,11 @@ export type Verdict =
  *
  * @param reasons one for each write of the event
  */
-export function verdictOf(event: PlannedEvent, reasons: readonly Reason[]): Verdict {
+export function verdictOf(
+  event: PlannedEvent,
+  reasons: readonly Reason[],
+  tableKeys?: TableKeys,
+): Verdict {
   const [inbox] = reasons;
   const receipt = event.receipt === "included" ? reasons[1] : undefined;
   if (inbox?.kind === "condition-failed") {
@@ -48,7 +53,10 @@ export function verdictOf(event: PlannedEvent, reasons: readonly Reason[]): Verd
   if (stale) return stale;
 
   const invalid = reasons.find((reason) => reason.kind === "invalid");
-  if (invalid) return refusedByDynamoDb(event, invalid.error);
+  if (invalid) {
+    const suspects = event.writes.filter((_, index) => reasons[index] === invalid);
+    return refusedByDynamoDb(event, invalid.error, suspects, tableKeys);
+  }
   const failed = reasons.flatMap((reason, index) => {
     const write = event.writes[index];
     return write && reason.kind === "condition-failed" ? [{ write, stored: reason.item }] : [];
@@ -57,12 +65,27 @@ export function verdictOf(event: PlannedEvent, reasons: readonly Reason[]): Verd
   return reasons.find((reason) => reason.kind === "contended") ?? { kind: "unaffected" };
 }
 
-/** @param error DynamoDB's text, which can quote values */
-export const refusedByDynamoDb = ({ redact }: PlannedEvent, error: string): Refused => ({
-  kind: "refused",
-  reason: "write_refused",
-  detail: redact ? redact(error) : error,
-});
+/**
+ * @param error DynamoDB's text. It can quote values, and names no table.
+ * @param suspects the writes that it may be about
+ */
+export function refusedByDynamoDb(
+  { redact }: PlannedEvent,
+  error: string,
+  suspects: readonly Write[],
+  tableKeys: TableKeys | undefined,
+): Refused {
+  const tables = new Set(
+    suspects.map(({ table, key = {} }) => {
+      // The key of a put has each name of the table's key, also one that the row lacks.
+      const given = Object.keys(key).filter((name) => key[name] !== undefined);
+      return `table ${tableWithKey(table, given, tableKeys)}`;
+    }),
+  );
+  const place = tables.size > 0 ? ` (${[...tables].join(", or ")})` : "";
+  const detail = (redact ? redact(error) : error) + place;
+  return { kind: "refused", reason: "write_refused", detail };
+}
 
 /** A row that the event has read with `get` is no longer the same. It must be loaded again. */
 export const ROW_CHANGED = {

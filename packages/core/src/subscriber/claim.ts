@@ -4,7 +4,7 @@ import {
   type DynamoDBClient,
   UpdateItemCommand,
 } from "@aws-sdk/client-dynamodb";
-import { errorText } from "../base/errors.ts";
+import { errorName, errorText } from "../base/errors.ts";
 import { abortBefore, type Clock, type Random, type TimeLeft } from "../base/time.ts";
 import { toWrite, type Write } from "../definition/write.ts";
 import type { Item } from "../dynamodb/attribute-value.ts";
@@ -70,6 +70,20 @@ export async function claimNotification(
   }
   throw new Error(`Events of other types have the items "${keys.join('" and "')}"`);
 }
+
+/** The text of an error of {@link claimNotification}. DynamoDB's own names neither table nor key. */
+export function claimErrorText(error: unknown, { tableName }: Inbox): string {
+  if (typeof tableName !== "string" || tableName === "")
+    return "The subscriber's option inbox is not a table's name. Pass Resource.YourInbox.name";
+  if (!WRONG_INBOX.has(errorName(error))) return errorText(error);
+  return `${errorText(error)}. Check that the subscriber's inbox ${tableName} exists, is linked, and has only the key event_id, a string`;
+}
+
+const WRONG_INBOX = new Set([
+  "ResourceNotFoundException",
+  "AccessDeniedException",
+  "ValidationException",
+]);
 
 /** @returns undefined if the item belongs to another type. The first claim sets the type for good. */
 async function claimItem(

@@ -1,4 +1,4 @@
-import { errorText, GiveUp, NotYet, type Thrown, WriteRefused } from "../base/errors.ts";
+import { GiveUp, NotYet, type Thrown, WriteRefused } from "../base/errors.ts";
 import { isJsonObject, type Json, parseStructure } from "../base/json.ts";
 import type { Sleep, TimeLeft } from "../base/time.ts";
 import type { WriteInput } from "../definition/business-write.ts";
@@ -13,6 +13,7 @@ import { type HandlerRun, runInHandler } from "../sending/follow-up.ts";
 import { type OutgoingEvent, SendRefused, toOutgoingEvents } from "../sending/outgoing-event.ts";
 import { type Send, SendFailed } from "../sending/send.ts";
 import {
+  claimErrorText,
   claimNotification,
   type Inbox,
   type NotificationClaim,
@@ -185,7 +186,7 @@ export async function handleNotification(
   carrier?: Carrier,
 ): Promise<SubscriberOutcome> {
   const claim = await claimNotification(subscriber.name, notification, timeLeft, subscriber).catch(
-    errorText,
+    (error: unknown) => claimErrorText(error, subscriber),
   );
   if (typeof claim === "string") return { kind: "given-back", why: "unavailable", error: claim };
   if (claim.kind === "done") return { kind: "skipped" };

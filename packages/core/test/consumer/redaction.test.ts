@@ -96,7 +96,7 @@ describe("a planted secret", () => {
       const error = { __type: "ValidationException", message: `Invalid value ${secret}` };
       return call.phase === "request" &&
         call.operation === operation &&
-        call.body.includes("Orders")
+        call.body.includes('"Orders"')
         ? { kind: "answer", answer: jsonAnswer(400, error) }
         : { kind: "pass" };
     });
@@ -187,7 +187,7 @@ describe("a planted secret", () => {
   ])("is not in DynamoDB's answer if it was in %s", async (_, body, options) => {
     const remove = quotedBy("TransactWriteItems");
     const [first] = await refuse({ write: () => [put({})] }, body, options).finally(remove);
-    expect(first).toBe("write_refused: ValidationException: Invalid value …");
+    expect(first).toBe("write_refused: ValidationException: Invalid value … (table Orders)");
   });
 
   test("is not in an error after the app has taken it out of the payload", async () => {
