@@ -2,12 +2,6 @@ import { LambdaClient } from "@aws-sdk/client-lambda";
 import type { ConsumerFunction } from "@todoke/api/base/context";
 import { Resource } from "sst";
 
-declare module "sst" {
-  export interface Resource {
-    TodokeConsumer: { name: string; mapping: string; live?: boolean };
-  }
-}
-
 /** For the API and the sweeper. Not in wiring.ts, so that the consumer loads no Lambda client. */
 export const consumer: ConsumerFunction | undefined =
   "TodokeConsumer" in Resource

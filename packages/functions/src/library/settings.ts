@@ -1,10 +1,11 @@
 import type { TableKeys } from "@todoke/core/dynamodb/tables";
 import { parseRetryPolicy } from "@todoke/core/retrying/policy";
+import type { OwnSettings } from "./variables.ts";
 
 // Settings that the SST component, or the local system, passes to the functions as variables.
 
-const { TODOKE_RETENTION_DAYS, TODOKE_TABLE_KEYS, TODOKE_COMPONENT, TODOKE_QUEUE_URL } =
-  process.env;
+const own: { readonly [Name in keyof OwnSettings]?: string | undefined } = process.env;
+const { TODOKE_RETENTION_DAYS, TODOKE_TABLE_KEYS, TODOKE_COMPONENT, TODOKE_QUEUE_URL } = own;
 
 /** The component's `retentionDays`, which it has validated. */
 export const retentionDays = TODOKE_RETENTION_DAYS ? Number(TODOKE_RETENTION_DAYS) : undefined;
@@ -23,10 +24,10 @@ export const subscriberOpsTable = (): string | undefined =>
   JSON.parse(process.env.SST_RESOURCE_TodokeOps || "{}").name;
 
 /** Stands for the `types` of `subscribe()`. See `typesVariableOf`. */
-export const typesVariable = process.env.TODOKE_TYPES;
+export const typesVariable = own.TODOKE_TYPES;
 
 /** How far the local sandbox has moved the clock, in milliseconds. It can change with each invocation. */
 export const clockAhead = (): number => Number(process.env.TODOKE_CLOCK_AHEAD_MS) || 0;
 
 /** How SQS retries the messages of this function. A subscriber that `subscribe()` has not made has none. */
-export const retryPolicy = parseRetryPolicy(process.env.TODOKE_RETRIES);
+export const retryPolicy = parseRetryPolicy(own.TODOKE_RETRIES);

@@ -6,18 +6,11 @@ import { Resource } from "sst";
 import { withCachedMiddleware } from "./cached-client.ts";
 import { countingPublisher } from "./counting.ts";
 import { retentionDays } from "./settings.ts";
+import type { OwnLinks } from "./variables.ts";
 
 // The SST component links its resources under these names.
 declare module "sst" {
-  export interface Resource {
-    ProcessedEvents: { name: string };
-    Ops: { name: string };
-    TodokeDeadLetters: { name: string };
-    EventQueue: { url: string };
-    DeadLetterQueue: { url: string; supplied?: boolean };
-    SubscriptionDeadLetters: { url: string };
-    Notifications: { arn: string };
-    ApiSettings: { settings: string };
+  export interface Resource extends OwnLinks {
     OpsTokens: { type: "sst.sst.Secret"; value: string };
   }
 }

@@ -1,0 +1,142 @@
+// Todoke's own variables in each function. A deploy and the local system both write them with this
+// file, and settings.ts reads them.
+import type { TableKeys } from "@todoke/core/dynamodb/tables";
+import { formatRetryPolicy, type RetryPolicy } from "@todoke/core/retrying/policy";
+import { typesVariableOf } from "@todoke/core/subscriber/filter";
+import type { AlertSettings } from "./alerts/settings.ts";
+
+export type Variables = Record<string, string>;
+
+/** The tables, queues and topic of a component. */
+export interface ResourceLinks {
+  ProcessedEvents: { name: string };
+  Ops: { name: string };
+  TodokeDeadLetters: { name: string };
+  EventQueue: { url: string };
+  /** `supplied`: the app has made this queue, and may share it. */
+  DeadLetterQueue: { url: string; supplied?: boolean };
+  Notifications: { arn: string };
+  SubscriptionDeadLetters: { url: string };
+}
+
+/** What Todoke's code finds in `Resource`. */
+export interface OwnLinks extends ResourceLinks {
+  TodokeConsumer: { name: string; mapping: string; live?: boolean };
+  ApiSettings: { settings: string };
+  TodokeOps: { name: string };
+}
+
+const RESOURCES = [
+  "ProcessedEvents",
+  "Ops",
+  "TodokeDeadLetters",
+  "EventQueue",
+  "DeadLetterQueue",
+  "Notifications",
+  "SubscriptionDeadLetters",
+] as const;
+
+/** The links of each function. A link of the app with such a name would hide Todoke's. */
+export const OWN_LINKS = {
+  consumer: RESOURCES,
+  sweeper: [...RESOURCES, "TodokeConsumer"],
+  api: [...RESOURCES, "TodokeConsumer", "ApiSettings"],
+  subscriber: ["TodokeOps"],
+} as const satisfies Record<string, readonly (keyof OwnLinks)[]>;
+
+type LinksOf<Kind extends keyof typeof OWN_LINKS> = Pick<
+  OwnLinks,
+  (typeof OWN_LINKS)[Kind][number]
+>;
+
+export interface OwnSettings {
+  /** `APP/NAME` */
+  readonly TODOKE_COMPONENT?: string;
+  readonly TODOKE_RETENTION_DAYS?: string;
+  readonly TODOKE_RETRIES?: string;
+  readonly TODOKE_TABLE_KEYS?: string;
+  readonly TODOKE_QUEUE_URL?: string;
+  readonly TODOKE_TYPES?: string;
+  readonly TODOKE_ALERTS?: string;
+}
+
+export const LINK_PREFIX = "SST_RESOURCE_";
+
+/**
+ * Links as variables, in the form that `sst.Linkable.env` documents. They grant no permission.
+ * Real links would not work: SST refuses two of one name, and each component has its own `Ops`.
+ */
+export const linkVariables = (links: object): Variables =>
+  Object.fromEntries(
+    Object.entries(links).map(([name, value]) => [LINK_PREFIX + name, JSON.stringify(value)]),
+  );
+
+const variablesOf = (links: object, settings: OwnSettings): Variables => ({
+  ...linkVariables(links),
+  ...settings,
+});
+
+interface ComponentFacts<Kind extends keyof typeof OWN_LINKS> {
+  readonly links: LinksOf<Kind>;
+  readonly retentionDays?: number | undefined;
+}
+
+const retentionOf = (days: number | undefined): OwnSettings =>
+  days === undefined ? {} : { TODOKE_RETENTION_DAYS: String(days) };
+
+/** Of a function that reads a queue. */
+interface ReaderFacts {
+  /** `APP/NAME` */
+  readonly component: string;
+  readonly retries?: RetryPolicy | undefined;
+}
+
+const readerSettings = ({ component, retries }: ReaderFacts): OwnSettings => ({
+  TODOKE_COMPONENT: component,
+  ...(retries && { TODOKE_RETRIES: formatRetryPolicy(retries) }),
+});
+
+export const consumerVariables = (facts: ComponentFacts<"consumer"> & ReaderFacts): Variables =>
+  variablesOf(facts.links, { ...retentionOf(facts.retentionDays), ...readerSettings(facts) });
+
+export const sweeperVariables = ({
+  links,
+  retentionDays,
+  alerts,
+}: ComponentFacts<"sweeper"> & { readonly alerts?: AlertSettings | undefined }): Variables =>
+  variablesOf(links, {
+    ...retentionOf(retentionDays),
+    ...(alerts && { TODOKE_ALERTS: JSON.stringify(alerts) }),
+  });
+
+export const apiVariables = ({ links, retentionDays }: ComponentFacts<"api">): Variables =>
+  variablesOf(links, retentionOf(retentionDays));
+
+/** The link name of a subscriber's inbox. */
+export const inboxOf = (subscriber: string): string => `${subscriber}Inbox`;
+
+interface SubscriberFacts extends ReaderFacts {
+  readonly links: LinksOf<"subscriber">;
+  readonly name: string;
+  /** The table's name. */
+  readonly inbox: string;
+  /** Of the event queue. */
+  readonly queueUrl: string;
+  readonly types?: readonly string[] | undefined;
+}
+
+export function subscriberVariables(facts: SubscriberFacts): Variables {
+  const { links, name, inbox, queueUrl, types } = facts;
+  return variablesOf(
+    { [inboxOf(name)]: { name: inbox }, ...links },
+    {
+      ...readerSettings(facts),
+      TODOKE_QUEUE_URL: queueUrl,
+      ...(types && { TODOKE_TYPES: typesVariableOf(inbox, types) }),
+    },
+  );
+}
+
+/** @param keys of the function's `tables`, by table name */
+export const tableKeysVariable = (keys: TableKeys): Variables =>
+  variablesOf({}, { TODOKE_TABLE_KEYS: JSON.stringify(keys) });
