@@ -1,4 +1,3 @@
-import { createDecipheriv } from "node:crypto";
 import { copyFileSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -8,6 +7,7 @@ import { shell, TSC } from "@todoke/testing/shell";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { find, ofType } from "./deployed.ts";
 import { type Account, type Deployment, openAccount, repository } from "./sst/deploy.ts";
+import { readLinks } from "./sst/links.ts";
 
 // This repository's own `sst.config.ts`, in a scratch folder.
 const app = mkdtempSync(join(tmpdir(), "todoke-repository-"));
@@ -102,16 +102,8 @@ describe("production", () => {
 
   test("deploys the example's API before its secret is set, and gives that no value", () => {
     expect(production.said).toContain("api: https://server");
-    // SST stores a function's links beside its bundle, encrypted.
-    const { inputs } = find(production.resources, "lambda/function:Function", "ServerFunction");
-    const { SST_KEY, SST_KEY_FILE } = inputs.environment.variables;
-    const file = readFileSync(join(app, ".sst/artifacts/Server-src", SST_KEY_FILE));
-    const decipher = createDecipheriv(
-      "aes-256-gcm",
-      Buffer.from(SST_KEY, "base64"),
-      Buffer.alloc(12),
-    );
-    const links = JSON.parse(String(decipher.update(file.subarray(0, -16))));
+    const server = find(production.resources, "lambda/function:Function", "ServerFunction");
+    const links = readLinks(app, server);
     expect(links.ShopWebhookSecret.value).toBe("");
   });
 

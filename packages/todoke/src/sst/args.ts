@@ -196,13 +196,12 @@ export interface TodokeAlertsArgs {
 
 /**
  * A function keeps its `environment`, `permissions`, `link`, `copyFiles`, `nodejs` and `transform`, and
- * yours are added. In `(args) => …`, these six start empty.
+ * yours are added. In `(args) => …`, these six start empty. `$transform` cannot remove Todoke's either.
  *
  * A `timeout` must be at least 10 seconds, because a function starts no work in its last seconds. From
  * 60 seconds for the consumer, or 90 for the sweeper, it can cause duplicate notifications.
  *
- * The deploy refuses a transform of a resource that you passed yourself. `todoke start` reads only a
- * function's `runtime` from transforms.
+ * The deploy refuses a transform of a resource that you passed yourself.
  */
 export interface TodokeTransform {
   /** The event queue. */

@@ -1,15 +1,52 @@
 // Refuses settings that would fail in the middle of a deploy, or at the first event.
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
+import { existsSync, readFileSync } from "node:fs";
+import { join, resolve } from "node:path";
 import { limits } from "@todoke/core/base/limits";
-import {
-  type DeliveryOptions,
-  quickRetriesFault,
-  readDeliveryOptions,
-} from "@todoke/core/subscriber/delivery";
+import { sourceLocation } from "@todoke/core/diagnostics/source-location";
+import type { KnownNames } from "@todoke/core/diagnostics/unknown-names";
+import { type DeliveryOptions, readDeliveryOptions } from "@todoke/core/subscriber/delivery";
 import { alertsFault } from "@todoke/functions/alerts/settings";
 import { findHandler } from "../handler.ts";
-import type { ReaderArgs, TodokeArgs, TodokeSubscriberArgs } from "./args.ts";
+import {
+  componentFault,
+  componentWarnings,
+  type knownNames,
+  located,
+  notATable,
+  subscriberFault,
+  subscriberWarnings,
+} from "../mistakes.ts";
+import type {
+  ReaderArgs,
+  TodokeAlertsArgs,
+  TodokeArgs,
+  TodokeDashboardArgs,
+  TodokeSubscriberArgs,
+  TodokeTransform,
+} from "./args.ts";
+
+/** The type that each list of known names stands for. */
+interface Described {
+  component: TodokeArgs;
+  dashboard: TodokeDashboardArgs;
+  router: Exclude<TodokeDashboardArgs["router"], false | undefined>;
+  jwt: NonNullable<TodokeDashboardArgs["jwt"]>;
+  alerts: TodokeAlertsArgs;
+  transform: TodokeTransform;
+  function: sst.aws.FunctionArgs;
+  reader: ReaderArgs;
+  readerTransform: NonNullable<ReaderArgs["transform"]>;
+  nodejs: NonNullable<$util.Unwrap<ReaderArgs["nodejs"]>>;
+  subscriber: TodokeSubscriberArgs;
+  subscriberTransform: NonNullable<TodokeSubscriberArgs["transform"]>;
+}
+type NamesOfTypes = { [List in keyof Described]: KnownNames<Described[List]> };
+type Covers<Names extends Others, Others> = Names;
+/** It does not compile if a list lacks a name of its type, or has another. */
+export type NamesAgree = [
+  Covers<typeof knownNames, NamesOfTypes>,
+  Covers<NamesOfTypes, typeof knownNames>,
+];
 
 /** SST's CLI prints an error of this name without a stack trace. A bundler could rename the class. */
 export class VisibleError extends Error {
@@ -17,8 +54,32 @@ export class VisibleError extends Error {
   override readonly name = VisibleError.name;
 }
 
+/** SST prints Pulumi's `info`, and hides its `warn`. */
+export const warn = (text: string): void => void $util.log.info(`Warning: ${text}`);
+
+/** SST puts imports at the top of each file, so the stack has the right file and a wrong line. */
+function callOf(name: string): string | undefined {
+  const file = sourceLocation(new Error())?.replace(/:\d+$/, "");
+  if (file === undefined || !existsSync(resolve($cli.paths.root, file))) return undefined;
+  const source = readFileSync(resolve($cli.paths.root, file), "utf8");
+  const calls = source.matchAll(/(?:Todoke|subscribe)\(\s*["'`](.*?)["'`]/g);
+  const call = [...calls].find(([, first]) => first === name);
+  return call ? `${file}:${source.slice(0, call.index).split("\n").length}` : file;
+}
+
+/** Reports the mistakes of one call, with its file and line. @throws VisibleError for `fault` */
+function report(name: string, warnings: readonly string[], fault: string | undefined): void {
+  const describe = (text: string) => located(`${name}: ${text}`, callOf(name));
+  for (const warning of warnings) warn(describe(warning));
+  if (fault) throw new VisibleError(describe(fault));
+}
+
+function tablesFault({ tables = [] }: Pick<TodokeArgs, "tables">): string | undefined {
+  const index = tables.findIndex((table) => !(table instanceof sst.aws.Dynamo));
+  return index < 0 ? undefined : notATable(index);
+}
+
 export function checkArgs(name: string, args: TodokeArgs): void {
-  const { tables = [], retentionDays } = args;
   const version = readFileSync(join($cli.paths.platform, "version"), "utf8");
   // The sweeper's schedule is a `CronV2`, which 4.1 does not have. pnpm only warns of a peer's version.
   if (/^\d/.test(version) && (!version.startsWith("4.") || /^4\.[01]\./.test(version))) {
@@ -26,22 +87,11 @@ export function checkArgs(name: string, args: TodokeArgs): void {
       `Todoke needs SST 4.2 or a later version 4, and this is SST ${version}. Install sst@4.`,
     );
   }
-  if (retentionDays !== undefined && !(Number.isInteger(retentionDays) && retentionDays >= 1)) {
-    throw new VisibleError(
-      `${name}: retentionDays is ${retentionDays}. Use a whole number of days, at least 1.`,
-    );
-  }
   const fault =
-    quickRetriesFault(args.quickRetries) ?? (args.alerts && alertsFault(args.alerts, typeOf));
-  if (fault) throw new VisibleError(`${name}: ${fault}`);
+    componentFault(args) ?? (args.alerts && alertsFault(args.alerts, typeOf)) ?? tablesFault(args);
+  report(name, componentWarnings(args), fault);
   for (const key of ["queue", "deadLetterQueue", "topic", "inbox"] as const) {
     checkNotBoth(name, key, args);
-  }
-  for (const [index, table] of tables.entries()) {
-    if (table instanceof sst.aws.Dynamo) continue;
-    throw new VisibleError(
-      `${name}: tables[${index}] is not a table. Pass the result of new sst.aws.Dynamo(…).`,
-    );
   }
 }
 
@@ -82,6 +132,7 @@ export function checkHandler(name: string, { handler, bundle }: ReaderArgs): voi
 }
 
 export function checkSubscriber(name: string, args: TodokeSubscriberArgs): DeliveryOptions {
+  report(name, subscriberWarnings(args), subscriberFault(args));
   checkNotBoth(name, "inbox", args);
   const options = readDeliveryOptions(args);
   if (typeof options === "string") throw new VisibleError(`${name}: ${options}`);
@@ -110,8 +161,7 @@ export function warnOfSharedTopic(name: string, topic: sst.aws.SnsTopic): void {
   topic.arn.apply((arn) => {
     const first = publishers.get(arn);
     if (first === undefined) return void publishers.set(arn, name);
-    // SST prints Pulumi's `info`, and hides its `warn`.
-    $util.log.info(
+    warn(
       `${first} and ${name} publish to one topic. If both record an event with the same type and id, subscribers handle only one. Give each component its own types or ids: see "Two components on one topic" in docs/subscribers.md of Todoke.`,
     );
   });

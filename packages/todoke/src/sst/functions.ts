@@ -2,22 +2,24 @@ import { createRequire } from "node:module";
 import { dirname, join, relative } from "node:path";
 import { version } from "@todoke/core/base/version";
 
-export type Variables = Record<string, $util.Input<string>>;
-
 /** The package has its version built in. In a clone, SST bundles the sources. */
 export const define = { TODOKE_VERSION: JSON.stringify(version) };
 
-/** The settings of a function that always runs on Lambda, also in a stage of `sst dev`. */
-export const onLambda = {
-  dev: false,
+/** The settings of every function. */
+export const defaults = {
   // 20 % cheaper per millisecond than x86_64: https://aws.amazon.com/lambda/pricing/
   architecture: "arm64",
   // The handlers log JSON. One query then also finds Lambda's lines about timeouts and memory.
   logging: { format: "json" },
+} as const satisfies Partial<sst.aws.FunctionArgs>;
+
+/** The settings of a function that always runs on Lambda, also in a stage of `sst dev`. */
+export const onLambda = { ...defaults, dev: false } as const;
+
+const deployed = {
   nodejs: {
     minify: true,
     esbuild: {
-      define,
       // On Lambda the credentials are in variables, so the SDK never loads these providers.
       external: [
         "@aws-sdk/credential-provider-http",
@@ -39,25 +41,13 @@ export const onLambda = {
   },
 } as const satisfies Partial<sst.aws.FunctionArgs>;
 
-/** The settings of a function with the app's code. Under `sst dev` it runs on a laptop. */
-export const withAppCode: Partial<sst.aws.FunctionArgs> = {
-  architecture: onLambda.architecture,
-  logging: onLambda.logging,
-  ...($dev
-    ? { nodejs: { minify: true, esbuild: { define, external: [] } } }
-    : { nodejs: onLambda.nodejs, transform: onLambda.transform }),
-};
+/** What a function with Todoke's code needs. The API finds its page with `import.meta`. */
+export const ownCode = { ...deployed, nodejs: { ...deployed.nodejs, format: "esm" } } as const;
 
-/**
- * Links as variables, in the form that `sst.Linkable.env` documents. They grant no permission.
- * Real links would not work: SST refuses two of one name, and each component has its own `Ops`.
- */
-export const linksOf = (
-  links: Record<string, Record<string, $util.Input<string | boolean>>>,
-): Variables =>
-  Object.fromEntries(
-    Object.entries(links).map(([link, value]) => [`SST_RESOURCE_${link}`, $jsonStringify(value)]),
-  );
+/** The same for a function with the app's code. Under `sst dev` it runs on a laptop. */
+export const appCode: { nodejs: object; transform?: sst.aws.FunctionArgs["transform"] } = $dev
+  ? { nodejs: { minify: true, esbuild: { external: [] } } }
+  : deployed;
 
 export const ownHandler = (name: string): string =>
   ownFile(`#functions/${name}`).replace(/\.[jt]s$/, ".handler");

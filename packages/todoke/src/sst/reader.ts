@@ -1,10 +1,12 @@
 import { limits } from "@todoke/core/base/limits";
+import { LINK_PREFIX, tableKeysVariable, type Variables } from "@todoke/functions/variables";
 import type { ReaderArgs } from "./args.ts";
 import { checkHandler, VisibleError } from "./checks.ts";
-import { define, type Variables, withAppCode } from "./functions.ts";
+import { createFunction, transformFunction } from "./create-function.ts";
+import { appCode, defaults } from "./functions.ts";
 import { readerPermissions } from "./permissions.ts";
-import { createRelay, isLive, LIVE_CONCURRENCY, withSmallStub } from "./relay.ts";
-import { type Transform, transformFunction } from "./transform.ts";
+import { createRelay, isLive, LIVE_CONCURRENCY, shrinkStub } from "./relay.ts";
+import type { Transform } from "./transform.ts";
 
 interface ReaderOptions {
   readonly queue: sst.aws.Queue;
@@ -13,7 +15,8 @@ interface ReaderOptions {
   /** Its business tables. */
   readonly tables: readonly sst.aws.Dynamo[];
   /** Todoke's own links and settings. */
-  readonly variables: Variables;
+  readonly variables: $util.Output<Variables>;
+  readonly ownLinks: readonly string[];
   readonly permissions: $util.Input<sst.aws.FunctionPermissionArgs[]>;
   readonly maximumConcurrency: number | undefined;
   readonly timeoutSeconds: number;
@@ -39,36 +42,24 @@ export function createReader(
   const { queue, reader, tables, permissions, timeoutSeconds, batchSize, startAfter } = options;
   const given = typeof reader === "string" ? { handler: reader } : reader;
   checkHandler(name, given);
-  const nodejs: ReaderArgs["nodejs"] = given.nodejs ?? withAppCode.nodejs ?? {};
   const [args, functionOpts] = transformFunction(
     name,
-    {
-      ...withAppCode,
-      ...given,
-      // With the source map, an error in a definition names the app's file and line.
-      nodejs: $output(nodejs).apply((others) => ({
-        sourcemap: true,
-        ...others,
-        esbuild: { ...others.esbuild, define: { ...define, ...others.esbuild?.define } },
-      })),
-      transform: { ...withAppCode.transform, ...given.transform },
-      timeout: `${timeoutSeconds} seconds`,
-      environment: environmentOf(name, given, options),
-      permissions: $output([
-        permissions,
-        readerPermissions(queue, tables),
-        given.permissions ?? [],
-      ]).apply((all) => all.flat()),
-    },
+    { ...defaults, ...given, timeout: `${timeoutSeconds} seconds` },
     opts,
     options.transform,
   );
   const live = isLive(args);
-  const lambdaFunction = new sst.aws.Function(
-    name,
-    live ? withSmallStub(args) : args,
-    functionOpts,
-  );
+  const lambdaFunction = createFunction(name, args, functionOpts, ({ environment }) => ({
+    ownLinks: options.ownLinks,
+    environment: environmentOf(name, { link: given.link, environment }, options),
+    permissions: $output([permissions, readerPermissions(queue, tables)]).apply((all) =>
+      all.flat(),
+    ),
+    // With the source map, an error in a definition names the app's file and line.
+    nodejs: { sourcemap: true, ...(given.nodejs === undefined && appCode.nodejs) },
+    transform: given.transform?.role ? undefined : appCode.transform,
+    lastTransform: live ? { function: shrinkStub } : undefined,
+  }));
   const invoked = live ? createRelay(name, lambdaFunction, queue, opts) : lambdaFunction;
   const maximumConcurrency = options.maximumConcurrency ?? (live ? LIVE_CONCURRENCY : undefined);
   const subscription = queue.subscribe(
@@ -116,7 +107,7 @@ const ENVIRONMENT_BYTES = 3_500;
 
 function environmentOf(
   name: string,
-  given: ReaderArgs,
+  given: Pick<ReaderArgs, "link" | "environment">,
   { tables, variables }: ReaderOptions,
 ): $util.Output<Record<string, string>> {
   const all = $output({
@@ -133,16 +124,14 @@ function environmentOf(
     const taken = Object.keys({ ...business, ...linked }).find((link) => link in own);
     if (taken !== undefined) {
       throw new VisibleError(
-        `${name}: a linked resource is named ${taken.replace("SST_RESOURCE_", "")}, and Todoke uses that name itself. Rename the resource.`,
+        `${name}: a linked resource is named ${taken.replace(LINK_PREFIX, "")}, and Todoke uses that name itself. Rename the resource.`,
       );
     }
-    const required = { ...own, ...business, ...others };
+    const required = { ...own, ...business };
     const byTable = keys.map(({ table, key }) => [table, key.filter(Boolean)]);
-    const complete = {
-      TODOKE_TABLE_KEYS: JSON.stringify(Object.fromEntries(byTable)),
-      ...required,
-    };
+    const complete = { ...tableKeysVariable(Object.fromEntries(byTable)), ...required };
+    const bytes = Buffer.byteLength(JSON.stringify({ ...complete, ...others }));
     // Without the tables' keys, the function uses the keys of the ElectroDB entities.
-    return Buffer.byteLength(JSON.stringify(complete)) <= ENVIRONMENT_BYTES ? complete : required;
+    return bytes <= ENVIRONMENT_BYTES ? complete : required;
   });
 }

@@ -1,9 +1,9 @@
 // In a stage of `sst dev`, a live function is a stub that reports a success when `sst dev` is not
 // running. So it never reads a queue itself: a relay does, and turns that answer into a failure.
 // When `sst dev` runs again, the waiting messages continue within about six minutes.
-import { onLambda, ownHandler } from "./functions.ts";
+import { createFunction } from "./create-function.ts";
+import { onLambda, ownCode, ownHandler } from "./functions.ts";
 import { readerPermissions } from "./permissions.ts";
-import { inOrder } from "./transform.ts";
 
 /** Lambda's minimum. Relay and stub only wait, and waiting is paid for by memory. */
 const MEMORY_MB = 128;
@@ -20,15 +20,11 @@ export const isLive = ({ dev, live }: sst.aws.FunctionArgs): boolean =>
   $dev && dev !== false && live !== false;
 
 /** The stub's memory has no effect on the code, which runs on the developer's machine. */
-export function withSmallStub(args: sst.aws.FunctionArgs): sst.aws.FunctionArgs {
-  const shrink = (lambda: aws.lambda.FunctionArgs): void => {
-    const { handler, memorySize = MEMORY_MB } = lambda;
-    lambda.memorySize = $output({ handler, memorySize }).apply((deployed) =>
-      deployed.handler === "bootstrap" ? MEMORY_MB : deployed.memorySize,
-    );
-  };
-  const transform = { ...args.transform, function: inOrder(args.transform?.function, shrink) };
-  return { ...args, transform };
+export function shrinkStub(lambda: aws.lambda.FunctionArgs): undefined {
+  const { handler, memorySize = MEMORY_MB } = lambda;
+  lambda.memorySize = $output({ handler, memorySize }).apply((deployed) =>
+    deployed.handler === "bootstrap" ? MEMORY_MB : deployed.memorySize,
+  );
 }
 
 export function createRelay(
@@ -37,7 +33,7 @@ export function createRelay(
   queue: sst.aws.Queue,
   opts: $util.ComponentResourceOptions,
 ): sst.aws.Function {
-  return new sst.aws.Function(
+  return createFunction(
     // An app may have both "Mail" and "MailRelay".
     `${name}TodokeRelay`,
     {
@@ -48,12 +44,16 @@ export function createRelay(
       timeout: live.nodes.function.timeout.apply(
         (seconds = 0) => `${Math.min(seconds + 5, MAX_TIMEOUT_SECONDS)} seconds` as const,
       ),
+    },
+    opts,
+    () => ({
+      ...ownCode,
+      ownLinks: [],
       environment: { TODOKE_RELAY_TO: live.name },
       permissions: $output(readerPermissions(queue, [])).apply((reading) => [
         ...reading,
         { actions: ["lambda:InvokeFunction"], resources: [live.arn] },
       ]),
-    },
-    opts,
+    }),
   );
 }

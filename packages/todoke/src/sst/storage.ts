@@ -1,7 +1,7 @@
 // The tables, queues and topic that the component creates, with the app's transforms.
 import { daysToSeconds, limits } from "@todoke/core/base/limits";
 import type { Table } from "@todoke/core/dynamodb/tables";
-import { inOrder, type Transform } from "./transform.ts";
+import { afterGlobalTransforms, inOrder, type Transform } from "./transform.ts";
 
 /**
  * Changing `fifo` replaces the queues and the topic, with their messages and subscriptions. SST's
@@ -38,7 +38,13 @@ export function createQueue(
     if (tags) queue.tags = $output(queue.tags ?? {}).apply((others) => ({ ...others, ...tags }));
   };
   const queue = inOrder<aws.sqs.QueueArgs>(defaults, transform, complete);
-  return new sst.aws.Queue(name, { ...args, transform: { queue } }, protectedChildOf(parent));
+  const all: sst.aws.QueueArgs = { ...args, transform: { queue } };
+  afterGlobalTransforms(sst.aws.Queue, all, () => {
+    // A `$transform` that assigns `args.transform` would remove the retention and the tags.
+    const other = all.transform?.queue;
+    if (other !== queue) all.transform = { queue: inOrder(defaults, other, complete) };
+  });
+  return new sst.aws.Queue(name, all, protectedChildOf(parent));
 }
 
 export function createTopic(

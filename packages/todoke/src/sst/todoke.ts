@@ -2,8 +2,15 @@ import { limits } from "@todoke/core/base/limits";
 import { ownTables, subscriberInbox } from "@todoke/core/dynamodb/tables";
 import { kinds } from "@todoke/core/ops/kinds";
 import { deliveryOf, hasQuickRetries } from "@todoke/core/subscriber/delivery";
-import { filterPolicyOf, typesTagOf, typesVariableOf } from "@todoke/core/subscriber/filter";
+import { filterPolicyOf, typesTagOf } from "@todoke/core/subscriber/filter";
 import type { AlertSettings } from "@todoke/functions/alerts/settings";
+import {
+  apiVariables,
+  consumerVariables,
+  OWN_LINKS,
+  subscriberVariables,
+  sweeperVariables,
+} from "@todoke/functions/variables";
 import { type Alarms, createAlarms } from "./alarms.ts";
 import type {
   TodokeAlertsArgs,
@@ -20,7 +27,8 @@ import {
   checkSubscriber,
   warnOfSharedTopic,
 } from "./checks.ts";
-import { linksOf, onLambda, ownHandler, ownPage } from "./functions.ts";
+import { createFunction, transformFunction } from "./create-function.ts";
+import { onLambda, ownCode, ownHandler, ownPage } from "./functions.ts";
 import {
   apiPermissions,
   consumerPermissions,
@@ -35,7 +43,6 @@ import { createReader, type Reader } from "./reader.ts";
 import { retriesOf } from "./retries.ts";
 import { checkRoute } from "./routes.ts";
 import { createQueue, createTable, createTopic } from "./storage.ts";
-import { transformFunction } from "./transform.ts";
 
 export type {
   TodokeAlertsArgs,
@@ -179,26 +186,21 @@ export class Todoke extends $util.ComponentResource {
     );
     const resources = { inbox, ops, deadLetters, queue, deadLetterQueue, undelivered, topic };
 
-    const variables = {
-      ...linksOf({
-        ProcessedEvents: { name: inbox.name },
-        Ops: { name: ops.name },
-        TodokeDeadLetters: { name: deadLetters.name },
-        EventQueue: { url: queue.url },
-        DeadLetterQueue: { url: deadLetterQueue.url, supplied: args.deadLetterQueue !== undefined },
-        Notifications: { arn: topic.arn },
-        SubscriptionDeadLetters: { url: undelivered.url },
-      }),
-      ...(retentionDays !== undefined && { TODOKE_RETENTION_DAYS: String(retentionDays) }),
+    const links = {
+      ProcessedEvents: { name: inbox.name },
+      Ops: { name: ops.name },
+      TodokeDeadLetters: { name: deadLetters.name },
+      EventQueue: { url: queue.url },
+      DeadLetterQueue: { url: deadLetterQueue.url, supplied: args.deadLetterQueue !== undefined },
+      Notifications: { arn: topic.arn },
+      SubscriptionDeadLetters: { url: undelivered.url },
     };
     const consumer = createConsumer();
-    const consumerLink = linksOf({
-      TodokeConsumer: {
-        name: consumer.function.name,
-        mapping: consumer.mapping.id,
-        ...(consumer.isLive && { live: true }),
-      },
-    });
+    const TodokeConsumer = {
+      name: consumer.function.name,
+      mapping: consumer.mapping.id,
+      ...(consumer.isLive && { live: true }),
+    };
     // Read late, when the app has called `subscribe`.
     const subscribers = consumer.function.arn.apply(() => this.subscriberStorage);
     const api = dashboard ? createApi(dashboard) : undefined;
@@ -230,17 +232,15 @@ export class Todoke extends $util.ComponentResource {
     }
 
     function createConsumer(): Reader {
+      const retries = retriesOf(queue, () => quickRetries);
       return createReader(
         `${name}Consumer`,
         {
           queue,
           reader: args.consumer,
           tables,
-          variables: {
-            ...variables,
-            TODOKE_COMPONENT: component,
-            TODOKE_RETRIES: retriesOf(queue, () => quickRetries),
-          },
+          variables: $output({ links, retentionDays, component, retries }).apply(consumerVariables),
+          ownLinks: OWN_LINKS.consumer,
           permissions: consumerPermissions(resources),
           maximumConcurrency: args.maximumConcurrency,
           timeoutSeconds: limits.consumerTimeoutSeconds,
@@ -256,8 +256,9 @@ export class Todoke extends $util.ComponentResource {
     // Sweeper and API are never live. When `sst dev` has stopped, they still publish what is pending,
     // store dead letters before SQS deletes them, and show the state.
     function createSweeper(): $util.Output<sst.aws.Function> {
+      const handlerName = `${name}SweeperHandler`;
       const [sweeperArgs, sweeperOpts] = transformFunction(
-        `${name}SweeperHandler`,
+        handlerName,
         {
           ...onLambda,
           handler: ownHandler("sweeper"),
@@ -265,39 +266,48 @@ export class Todoke extends $util.ComponentResource {
           // The next run does the work of a failed one. By default Lambda would keep throttled
           // runs for six hours and then start them all together.
           retries: 0,
-          transform: { ...onLambda.transform, eventInvokeConfig: { maximumEventAgeInSeconds: 60 } },
-          environment: {
-            ...variables,
-            ...consumerLink,
-            ...(alerts && { TODOKE_ALERTS: alertSettings(alerts) }),
-            // Its metrics would be most of the cost of a forgotten stage.
-            ...($dev && !hasOnCall && { POWERTOOLS_METRICS_DISABLED: "true" }),
-          },
-          ...(alerts?.slack && { link: [alerts.slack] }),
-          permissions: sweeperPermissions(resources, consumer, subscribers, alerts?.topic),
         },
         child,
         transform.sweeper,
       );
-      const cron = { schedule: "rate(1 minute)", function: sweeperArgs } as const;
-      return new sst.aws.CronV2(`${name}Sweeper`, cron, sweeperOpts).nodes.function;
+      const environment = $output({
+        links: { ...links, TodokeConsumer },
+        retentionDays,
+        alerts: alerts && alertSettings(alerts),
+      }).apply((facts) => ({
+        ...sweeperVariables(facts),
+        // Its metrics would be most of the cost of a forgotten stage.
+        ...($dev && !hasOnCall && { POWERTOOLS_METRICS_DISABLED: "true" }),
+      }));
+      // The function is a child of its schedule, as if that had created it. It is created here, because
+      // the schedule would hide its arguments from `createFunction`.
+      let schedule = (_: sst.aws.Function): void => {};
+      const created = new Promise<sst.aws.Function>((resolve) => {
+        schedule = resolve;
+      });
+      const cron = { schedule: "rate(1 minute)", function: created } as const;
+      const parent = new sst.aws.CronV2(`${name}Sweeper`, cron, sweeperOpts);
+      const sweeper = createFunction(handlerName, sweeperArgs, { parent }, () => ({
+        ...ownCode,
+        environment,
+        ownLinks: OWN_LINKS.sweeper,
+        transform: { ...ownCode.transform, eventInvokeConfig: { maximumEventAgeInSeconds: 60 } },
+        link: alerts?.slack && [alerts.slack],
+        permissions: sweeperPermissions(resources, consumer, subscribers, alerts?.topic),
+      }));
+      schedule(sweeper);
+      return $output(sweeper);
     }
 
-    function alertSettings({
-      slack,
-      topic,
-      language,
-      timeZone,
-    }: TodokeAlertsArgs): $util.Output<string> {
-      const settings: { [Key in keyof AlertSettings]: $util.Input<AlertSettings[Key]> } = {
+    function alertSettings({ slack, topic, language, timeZone }: TodokeAlertsArgs) {
+      return {
         name: `${$app.name} ${$app.stage} ${name}`,
         language,
         timeZone,
         url: api?.url,
         slackSecret: slack?.name,
         topicArn: topic?.arn,
-      };
-      return $jsonStringify(settings);
+      } satisfies { [Key in keyof AlertSettings]: $util.Input<AlertSettings[Key]> };
     }
 
     /** One function serves the page and the API, so no CORS is needed. */
@@ -326,15 +336,23 @@ export class Todoke extends $util.ComponentResource {
           timeout: "28 seconds",
           // SST's default allows every origin.
           url: { cors: false, ...(route && { router: { ...route, readTimeout } }) },
-          copyFiles: [{ from: page ?? ownPage(), to: "page" }],
-          link: [opsTokens()],
-          environment: { ...variables, ...consumerLink, ...linksOf({ ApiSettings: { settings } }) },
-          permissions: apiPermissions(resources, consumer, subscribers, tables),
         },
         child,
         transform.api,
       );
-      return new sst.aws.Function(`${name}Api`, apiArgs, apiOpts);
+      const facts = {
+        links: { ...links, TodokeConsumer, ApiSettings: { settings } },
+        retentionDays,
+      };
+      const needs = {
+        ...ownCode,
+        copyFiles: [{ from: page ?? ownPage(), to: "page" }],
+        link: [opsTokens()],
+        environment: $output(facts).apply(apiVariables),
+        ownLinks: OWN_LINKS.api,
+        permissions: apiPermissions(resources, consumer, subscribers, tables),
+      };
+      return createFunction(`${name}Api`, apiArgs, apiOpts, () => needs);
     }
 
     function createRouter(): sst.aws.Router {
@@ -374,6 +392,7 @@ export class Todoke extends $util.ComponentResource {
    * ```
    */
   subscribe(name: string, args: TodokeSubscriberArgs): sst.aws.Function {
+    const options = checkSubscriber(name, args);
     const {
       tables = [],
       maximumConcurrency,
@@ -385,7 +404,6 @@ export class Todoke extends $util.ComponentResource {
       ...rest
     } = args;
     const { queue: queueTransform, inbox: inboxTransform, ...transform } = args.transform ?? {};
-    const options = checkSubscriber(name, args);
     const delivery = deliveryOf(options);
     const { types } = options;
     const child = { parent: this };
@@ -450,27 +468,24 @@ export class Todoke extends $util.ComponentResource {
       { ...child, dependsOn: inboxPolicy },
     );
 
-    const links = linksOf({
-      [`${name}Inbox`]: { name: inbox.name },
-      TodokeOps: { name: ops.name },
-    });
+    const variables = $output({
+      links: { TodokeOps: { name: ops.name } },
+      name,
+      inbox: inbox.name,
+      component: this.component,
+      queueUrl: this.queue.url,
+      retries: retriesOf(queue, (receives) =>
+        hasQuickRetries(options, this.quickRetries, receives),
+      ),
+    }).apply((facts) => subscriberVariables({ ...facts, types }));
     const reader = createReader(
       name,
       {
         queue,
         reader: { ...rest, transform },
         tables,
-        variables: {
-          ...links,
-          TODOKE_COMPONENT: this.component,
-          TODOKE_QUEUE_URL: this.queue.url,
-          ...(types && {
-            TODOKE_TYPES: inbox.name.apply((table) => typesVariableOf(table, types)),
-          }),
-          TODOKE_RETRIES: retriesOf(queue, (receives) =>
-            hasQuickRetries(options, this.quickRetries, receives),
-          ),
-        },
+        variables,
+        ownLinks: OWN_LINKS.subscriber,
         permissions: subscriberPermissions({ inbox, ops, queue: this.queue, undelivered }),
         maximumConcurrency,
         timeoutSeconds: delivery.timeoutSeconds,

@@ -1,0 +1,94 @@
+// How a transform changes a function's arguments. A deploy and the local system both use it, so it
+// knows neither SST's types nor its globals.
+
+/** The arguments to which a transform adds. It replaces all others. */
+export interface AddedArgs {
+  environment?: unknown;
+  nodejs?: unknown;
+  permissions?: unknown;
+  link?: unknown;
+  copyFiles?: unknown;
+  transform?: object | undefined;
+}
+
+/** Calls `combine` when both values are resolved, and returns an `Output`. */
+export type WhenResolved = (both: unknown[], combine: (both: unknown[]) => unknown) => unknown;
+
+/** Outputs, resources and the stand-ins of the local system are not plain. */
+export const isPlain = (value: unknown): value is Record<string, unknown> =>
+  typeof value === "object" && value !== null && Object.getPrototypeOf(value) === Object.prototype;
+
+/** Copies arrays and plain objects at every depth. Outputs, resources and functions stay the same. */
+export function copyOf<T>(value: T): T {
+  // Each branch returns the same shape, which the compiler cannot follow.
+  if (Array.isArray(value)) return value.map(copyOf) as T;
+  if (!isPlain(value)) return value;
+  return Object.fromEntries(Object.entries(value).map(([name, one]) => [name, copyOf(one)])) as T;
+}
+
+/** One transform that applies several in order. Each is an object or a function, as in SST. */
+export const inOrder =
+  <Args extends object, Opts = unknown>(...transforms: readonly unknown[]) =>
+  (args: Args, opts: Opts, name: string): undefined => {
+    for (const transform of transforms) {
+      if (typeof transform === "function") transform(args, opts, name);
+      else Object.assign(args, transform);
+    }
+  };
+
+/** For a transform that changes these arguments in place. */
+export const emptyArgs = () => ({
+  environment: {},
+  nodejs: {},
+  permissions: [],
+  link: [],
+  copyFiles: [],
+  transform: {},
+});
+
+const isData = (value: unknown): value is object => Array.isArray(value) || isPlain(value);
+
+/**
+ * Adds the arguments of `added` to those of `first`. One that neither has stays undefined, so that
+ * `??=` in a later `$transform` applies. Plain values stay plain, so that it can spread them.
+ */
+export function addArgs(first: AddedArgs, added: AddedArgs, whenResolved: WhenResolved): AddedArgs {
+  const add = (name: keyof AddedArgs, combine: (both: unknown[]) => unknown) => {
+    const both = [first[name], added[name]];
+    const [one, other] = both;
+    if (other === undefined || (isData(other) && Object.keys(other).length === 0)) return one;
+    if (one === undefined) return other;
+    return both.every(isData) ? combine(both) : whenResolved(both, combine);
+  };
+  const merge = (both: unknown[]) => Object.assign({}, ...both);
+  const join = (both: unknown[]) => both.flatMap((list) => list ?? []);
+  const inner: Record<string, unknown> = { ...first.transform };
+  for (const [name, transform] of Object.entries(added.transform ?? {}))
+    inner[name] = inner[name] === undefined ? transform : inOrder(inner[name], transform);
+  return {
+    environment: add("environment", merge),
+    nodejs: add("nodejs", merge),
+    permissions: add("permissions", join),
+    link: add("link", join),
+    copyFiles: add("copyFiles", join),
+    transform: Object.keys(inner).length > 0 ? inner : undefined,
+  };
+}
+
+/**
+ * Applies `transform.consumer`, `transform.sweeper` or `transform.api`.
+ *
+ * @param opts a function may change it
+ */
+export function withTransform<Args extends AddedArgs>(
+  name: string,
+  args: Args,
+  opts: object,
+  transform: unknown,
+  whenResolved: WhenResolved,
+): Args {
+  // A copy, because the functions of all components share some settings.
+  const changed = { ...copyOf(args), ...emptyArgs() };
+  inOrder(transform)(changed, opts, name);
+  return { ...changed, ...addArgs(args, changed, whenResolved) };
+}

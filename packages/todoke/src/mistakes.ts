@@ -1,0 +1,134 @@
+// Mistakes in the arguments of the component. A deploy and the local system report them in the same
+// words. sst/checks.ts makes the compiler compare each list of names with its type.
+import { unknownNames, withNearestNames } from "@todoke/core/diagnostics/unknown-names";
+import { quickRetriesFault } from "@todoke/core/subscriber/delivery";
+import { isPlain } from "./function-args.ts";
+
+const named = <const Name extends string>(...names: Name[]) =>
+  // It has exactly these keys.
+  Object.fromEntries(names.map((name) => [name, true])) as Record<Name, true>;
+
+const reader = named(
+  ...(["handler", "bundle", "runtime", "name", "description", "dev", "live", "retries"] as const),
+  ...(["memory", "storage", "environment", "permissions", "policies", "link", "role"] as const),
+  ...(["streaming", "injections", "logging", "architecture", "nodejs", "python", "hook"] as const),
+  ...(["copyFiles", "concurrency", "versioning", "layers", "volume", "tags", "vpc"] as const),
+  ...(["durable", "transform", "_skipMetadata", "_skipHint"] as const),
+);
+const readerTransform = named("function", "role", "logGroup", "eventInvokeConfig");
+
+export const knownNames = {
+  component: named(
+    ...(["consumer", "tables", "retentionDays", "fifo", "maximumConcurrency"] as const),
+    ...(["queue", "deadLetterQueue", "topic", "inbox", "quickRetries"] as const),
+    ...(["dashboard", "onCall", "alerts", "transform"] as const),
+  ),
+  dashboard: named("router", "jwt", "readOnly", "page"),
+  router: named("instance", "domain"),
+  jwt: named("jwksUrl", "issuer", "audience", "algorithms", "roleClaim", "roles"),
+  alerts: named("slack", "topic", "language", "timeZone"),
+  transform: named(
+    ...(["queue", "deadLetterQueue", "undelivered", "topic", "inbox", "ops"] as const),
+    ...(["deadLetters", "consumer", "sweeper", "api"] as const),
+  ),
+  function: { ...reader, ...named("timeout", "url") },
+  reader,
+  readerTransform,
+  nodejs: named(
+    ...(["plugins", "loader", "install", "banner", "esbuild"] as const),
+    ...(["minify", "format", "sourcemap", "splitting"] as const),
+  ),
+  subscriber: {
+    ...reader,
+    ...named("types", "tables", "timeout", "maxAttempts", "quickRetries"),
+    ...named("maximumConcurrency", "inbox"),
+  },
+  subscriberTransform: { ...readerTransform, ...named("queue", "inbox") },
+};
+
+/** The known names of each object in the arguments, by its path. */
+type Shape = Readonly<Record<string, object>>;
+
+const COMPONENT: Shape = {
+  "": knownNames.component,
+  consumer: knownNames.reader,
+  "consumer.nodejs": knownNames.nodejs,
+  "consumer.transform": knownNames.readerTransform,
+  dashboard: knownNames.dashboard,
+  "dashboard.router": knownNames.router,
+  "dashboard.jwt": knownNames.jwt,
+  alerts: knownNames.alerts,
+  transform: knownNames.transform,
+  "transform.consumer": knownNames.function,
+  "transform.sweeper": knownNames.function,
+  "transform.api": knownNames.function,
+};
+
+const SUBSCRIBER: Shape = {
+  "": knownNames.subscriber,
+  nodejs: knownNames.nodejs,
+  transform: knownNames.subscriberTransform,
+};
+
+/** Where a right name belongs, if it stands in the wrong object. */
+function rightPlaceOf(path: string, name: string): string | undefined {
+  if (name === "timeout")
+    return path === "" || path === "consumer" ? "transform.consumer" : undefined;
+  if (path === "" && Object.hasOwn(knownNames.reader, name)) return "consumer: { handler, … }";
+  if (path === "consumer" && Object.hasOwn(knownNames.component, name)) return "new Todoke itself";
+  return undefined;
+}
+
+function unknownArguments(args: unknown, shape: Shape): string[] {
+  return Object.entries(shape).flatMap(([path, known]) => {
+    const steps = path.split(".").filter(Boolean);
+    const given = steps.reduce((one, step) => (isPlain(one) ? one[step] : undefined), args);
+    return (isPlain(given) ? unknownNames(given, known) : []).map((name) => {
+      const place = shape === COMPONENT ? rightPlaceOf(path, name) : undefined;
+      const prefix = steps.map((step) => `${step}.`).join("");
+      return place === undefined
+        ? `unknown argument ${prefix}${withNearestNames([name], known)}`
+        : `unknown argument ${prefix}${name} (it belongs in ${place})`;
+    });
+  });
+}
+
+export const componentWarnings = (args: unknown): string[] => unknownArguments(args, COMPONENT);
+export const subscriberWarnings = (args: unknown): string[] => unknownArguments(args, SUBSCRIBER);
+
+const tablesFault = (tables: unknown): string | undefined =>
+  tables === undefined || Array.isArray(tables)
+    ? undefined
+    : "tables must be a list, such as tables: [billing].";
+
+export const notATable = (index: number): string =>
+  `tables[${index}] is not a table. Pass the result of new sst.aws.Dynamo(…).`;
+
+/** @returns what makes `new Todoke` impossible, if anything */
+export function componentFault(args: unknown): string | undefined {
+  const { consumer, tables, retentionDays, quickRetries }: Record<string, unknown> = Object(args);
+  if (typeof consumer !== "string" && Object(consumer).handler === undefined) {
+    return 'consumer needs the path of a handler, such as consumer: "src/consumer.handler".';
+  }
+  if (
+    retentionDays !== undefined &&
+    !(Number.isInteger(retentionDays) && Number(retentionDays) >= 1)
+  )
+    return `retentionDays is ${retentionDays}. Use a whole number of days, at least 1.`;
+  return tablesFault(tables) ?? quickRetriesFault(quickRetries);
+}
+
+/** @returns what makes `subscribe` impossible, if anything */
+export function subscriberFault(args: unknown): string | undefined {
+  const { handler, tables }: Record<string, unknown> = Object(args);
+  if (handler !== undefined) return tablesFault(tables);
+  const path = JSON.stringify(typeof args === "string" ? args : "src/mail.handler");
+  return `the second argument of subscribe must be an object with a handler: { handler: ${path} }.`;
+}
+
+export const hiddenLinkWarning = (functionName: string, link: string): string =>
+  `${functionName} does not get the link ${link} from your transform, because Todoke uses that name itself. Rename the resource.`;
+
+/** @param location the file and line, if they are known */
+export const located = (text: string, location: string | undefined): string =>
+  location === undefined ? text : `${text} (at ${location})`;
