@@ -112,7 +112,12 @@ export function createSubscriber<Events extends readonly EventType[]>(
     let outcome = NOT_FROM_TODOKE;
     if (notification) {
       const handler = handlerOf(on, notification.eventType);
-      if (handler === undefined) return { kind: "skipped" };
+      if (handler === undefined) {
+        const { eventId: event_id, eventType: event_type } = notification;
+        const fields = { outcome: "no-handler", event_id, event_type, handlers: handledTypes(on) };
+        log(name, "DEBUG", fields.outcome, fields);
+        return { kind: "skipped" };
+      }
       outcome = await handleNotification(notification, handler, timeLeft, subscriber, carrier);
     }
     logOutcome(name, notification, outcome);

@@ -11,15 +11,15 @@ import {
 // not used: it adds to every cold start, and it writes each line with a system call of its own.
 
 const LEVELS = ["TRACE", "DEBUG", "INFO", "WARN", "ERROR", "FATAL", "CRITICAL", "SILENT"];
-const { AWS_LAMBDA_LOG_LEVEL, POWERTOOLS_LOG_LEVEL, LOG_LEVEL } = process.env;
-const threshold = LEVELS.indexOf(
-  (AWS_LAMBDA_LOG_LEVEL || POWERTOOLS_LOG_LEVEL || LOG_LEVEL || "INFO").toUpperCase(),
-);
+const { TODOKE_LOG_LEVEL, AWS_LAMBDA_LOG_LEVEL, POWERTOOLS_LOG_LEVEL, LOG_LEVEL } = process.env;
+// The local system sets the first, because it counts outcomes by their lines.
+const lowest = TODOKE_LOG_LEVEL || AWS_LAMBDA_LOG_LEVEL || POWERTOOLS_LOG_LEVEL || LOG_LEVEL;
+const threshold = LEVELS.indexOf((lowest || "INFO").toUpperCase());
 
 /** @returns one line of JSON with its line break, or "" if the level is switched off */
 export function logLine(
   service: string,
-  level: "INFO" | "WARN" | "ERROR",
+  level: "DEBUG" | "INFO" | "WARN" | "ERROR",
   message: string,
   fields: object,
 ): string {
