@@ -21,7 +21,7 @@ const world = useWorld(() => startWorld());
 const directory = await scratchDirectory();
 afterAll(directory.remove);
 const bundles = await cachedBundler(
-  { consumer: app.consumer.module, gifts: giftsApp.consumer.module },
+  { consumer: app.consumer, gifts: giftsApp.consumer },
   join(directory.path, "out"),
 );
 

@@ -1,7 +1,22 @@
 import { createRequire } from "node:module";
 import { dirname } from "node:path";
 import { run } from "@todoke/local/commands/run";
-import { readApp } from "./app.ts";
+import { print } from "@todoke/local/commands/terminal";
+import { toApp } from "./configuration/app.ts";
+import { writeResourceTypes } from "./configuration/resource-types.ts";
+import { runConfiguration } from "./configuration/run.ts";
+
+/** @throws UsageError */
+async function readApp(name: string | undefined, stage: string, servesRoutes: boolean) {
+  const configuration = await runConfiguration(process.cwd(), stage);
+  try {
+    // Before the checks of the app, because the user needs the types to write a missing handler.
+    writeResourceTypes(configuration);
+    return await toApp(configuration, name, servesRoutes);
+  } finally {
+    for (const warning of configuration.declarations.warnings) print(warning);
+  }
+}
 
 /** `todoke start [COMPONENT]`: runs the app of the current folder on the local system. */
 export function startApp(args: readonly string[]): Promise<void> {
@@ -9,7 +24,7 @@ export function startApp(args: readonly string[]): Promise<void> {
   const name = /^\w/.test(first) ? first : undefined;
   const program = {
     command: "npx todoke start",
-    app: (stage: string) => readApp(process.cwd(), name, stage),
+    app: (stage: string, servesRoutes: boolean) => readApp(name, stage, servesRoutes),
     page: async () => dirname(createRequire(import.meta.url).resolve("#page/index.html")),
   };
   return run(program, name === undefined ? args : rest);

@@ -16,10 +16,11 @@ async function app(stage: string): Promise<App> {
   const { domain } = await import("./domain.ts");
   Object.assign(globalThis, { $config: (config: unknown) => config });
   const { default: config } = await import(pathToFileURL(join(repository, "sst.config.ts")).href);
-  return { ...domain, identity: identityOf(await config.app({ stage }), stage) };
+  const { routes } = await import("./webhooks.ts");
+  return { ...domain, routes, identity: identityOf(await config.app({ stage }), stage) };
 }
 
 const page = () => buildPage(resolve(".todoke/dashboard"));
-const server: Program["server"] = async (system, demo) =>
-  (await import("./server.ts")).startServer(system, demo);
-await run({ command: "npm start", app, page, server }, process.argv.slice(2));
+const requests: Program["requests"] = async (system, demo) =>
+  (await import("./webhooks.ts")).sendWebhooks(system, demo);
+await run({ command: "npm start", app, page, requests }, process.argv.slice(2));

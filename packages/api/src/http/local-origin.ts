@@ -2,6 +2,9 @@ import type { IncomingHttpHeaders } from "node:http";
 
 const LOOPBACK = /^(?:(?:[\w-]+\.)*localhost|127(?:\.\d{1,3}){3}|\[::1\])(?::\d{1,5})?$/i;
 
+/** @param host a name or an address, with or without a port */
+export const isLoopback = (host: string): boolean => LOOPBACK.test(host);
+
 /**
  * Whether a request comes from another site's page. Local servers have no authentication, so they
  * all refuse such requests.
@@ -14,6 +17,6 @@ const LOOPBACK = /^(?:(?:[\w-]+\.)*localhost|127(?:\.\d{1,3}){3}|\[::1\])(?::\d{
  */
 export function isCrossSite(headers: Pick<IncomingHttpHeaders, "host" | "origin">): boolean {
   const { host = "", origin } = headers;
-  if (!LOOPBACK.test(host)) return true;
+  if (!isLoopback(host)) return true;
   return origin !== undefined && origin.toLowerCase() !== `http://${host.toLowerCase()}`;
 }

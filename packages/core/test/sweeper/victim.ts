@@ -16,7 +16,8 @@ import type { SweepWorld } from "./sweep-world.ts";
 export async function startVictim(world: SweepWorld, isRelevant = isOfSweep) {
   const directory = await scratchDirectory();
   const entry = createRequire(import.meta.url).resolve("@todoke/functions/sweeper");
-  const bundle = (await cachedBundler({ entry }, directory.path)).entry?.file ?? "";
+  const bundle =
+    (await cachedBundler({ entry: { module: entry } }, directory.path)).entry?.file ?? "";
   const name = "sweeper";
   const environment = {
     ...handlerEnvironment(world.messaging, world.gateway.endpointFor(name)),

@@ -2,7 +2,9 @@ import type { Random } from "@todoke/core/base/time";
 import type { Tables } from "@todoke/core/dynamodb/tables";
 import type { QueueMessage } from "@todoke/core/messages/attributes";
 import type { AlertWording } from "@todoke/functions/alerts/settings";
+import type { BuildOptions, Loader } from "esbuild";
 import { localRegion } from "./clients.ts";
+import type { WithLateValues } from "./late-values.ts";
 
 /** Everything that the local system knows about the app that it runs. */
 export interface App {
@@ -12,8 +14,14 @@ export interface App {
   readonly sweeper: AppFunction;
   /** By name. Each has its own inbox, linked as `Resource.<name>Inbox`. */
   readonly subscribers: Readonly<Record<string, AppFunction>>;
+  /** The functions that have a URL, by name. */
+  readonly routes?: Readonly<Record<string, Route>> | undefined;
   /** The business tables, by link name. */
   readonly tables: Tables;
+  /** Further tables that functions can reach. If one cannot be created, the system still starts. */
+  readonly otherTables?: Tables | undefined;
+  /** The tables whose name on AWS is a generated one. */
+  readonly generatedNames?: readonly string[] | undefined;
   /** Whether the queue and the topic keep the order within a message group. @default false */
   readonly fifo?: boolean | undefined;
   /** How long the inbox row of a sent event is kept. @default 30 */
@@ -55,20 +63,40 @@ export const identityOf = (
   component = defaultIdentity.component,
 ): AppIdentity => ({ name, stage, component, region: providers?.aws?.region || localRegion });
 
-export interface AppFunction {
+/** SST's `nodejs`, as far as it changes what a function does. Paths are absolute. */
+export interface NodeSettings {
+  readonly loader?: Record<string, Loader> | undefined;
+  /** The names of the packages that are not bundled. */
+  readonly install?: readonly string[] | undefined;
+  readonly banner?: string | undefined;
+  readonly format?: "cjs" | "esm" | undefined;
+  /** A file whose default export is a list of esbuild's plugins. */
+  readonly plugins?: string | undefined;
+  readonly esbuild?: Pick<
+    BuildOptions,
+    "define" | "banner" | "external" | "inject" | "nodePaths" | "mainFields" | "conditions"
+  >;
+}
+
+export interface FunctionCode {
   /** The file that exports the handler. */
   readonly module: string;
+  readonly nodejs?: NodeSettings | undefined;
+  /** `from` is absolute. `to` is inside the function's folder. */
+  readonly copyFiles?: readonly { readonly from: string; readonly to: string }[] | undefined;
+}
+
+/** Its `environment` has its own variables and links, in addition to those that every function has. */
+export interface AppFunction extends FunctionCode, WithLateValues {
   /** @default "handler" */
   readonly export?: string | undefined;
   /** On Lambda. @default "nodejs24.x" */
   readonly runtime?: string | undefined;
   /** The link names of its business tables. @default all */
   readonly tables?: readonly string[] | undefined;
-  /** Its own variables, in addition to those that every function has. */
-  readonly environment?: Readonly<Record<string, string>> | undefined;
   /** Whether its `link` has the component. @default false */
   readonly linksComponent?: boolean | undefined;
-  /** A subscriber's `timeout`. If it is set, each notification has its own invocation. @default 30 */
+  /** If a subscriber has one, each notification has its own invocation. @default 30, for a route 20 */
   readonly timeoutSeconds?: number | undefined;
   /** A subscriber's `maxAttempts`. @default 200 */
   readonly maxAttempts?: number | undefined;
@@ -78,6 +106,22 @@ export interface AppFunction {
   readonly types?: readonly string[] | undefined;
   /** A subscriber's name in the dashboard and the terminal. @default its key in `subscribers` */
   readonly shownAs?: string | undefined;
+}
+
+/** The `cors` of a function's `url`. A missing `allow…` list allows everything. */
+export interface Cors {
+  readonly allowOrigins?: readonly string[];
+  readonly allowMethods?: readonly string[];
+  readonly allowHeaders?: readonly string[];
+  readonly exposeHeaders?: readonly string[];
+  readonly allowCredentials?: boolean;
+}
+
+/** A function of the app that has a URL. */
+export interface Route extends AppFunction {
+  readonly cors?: Cors | undefined;
+  /** Its answer is collected, and sent at its end. @default false */
+  readonly isStreaming?: boolean | undefined;
 }
 
 export interface Message {

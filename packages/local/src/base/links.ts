@@ -1,3 +1,5 @@
+import { LINK_PREFIX } from "@todoke/functions/variables";
+
 /**
  * Gives each link its own variable `SST_RESOURCE_NAME`. On Windows, which ignores the case of such
  * names, `sst shell` sets only `SST_RESOURCES_JSON`, with all links.
@@ -13,4 +15,18 @@ export function withLinkVariables<Value extends string | undefined>({
     JSON.stringify(link),
   ]);
   return { ...others, ...Object.fromEntries(links) };
+}
+
+/**
+ * Also puts links into `SST_RESOURCES_JSON`, if their names are no names of shell variables. `sh`
+ * drops the variable of a link such as `postgres-v2`, and npm runs each script with it.
+ */
+export function withShellProofLinks<Value extends string | undefined>(
+  variables: Readonly<Record<string, Value>>,
+): Record<string, Value | string> {
+  const links = Object.entries(variables)
+    .filter(([name, value]) => name.startsWith(LINK_PREFIX) && /\W/.test(name) && value)
+    .map(([name, value]) => [name.slice(LINK_PREFIX.length), JSON.parse(String(value))]);
+  if (links.length === 0) return variables;
+  return { ...variables, SST_RESOURCES_JSON: JSON.stringify(Object.fromEntries(links)) };
 }

@@ -24,6 +24,7 @@ const LOCK = "lock";
 const ENVIRONMENT = "environment.json";
 /** The same variables, for `node --env-file`. */
 const ENV_FILE = "local.env";
+const SOURCES = "sources.json";
 const DATABASE = "database.json";
 
 /** The Postgres database of a running system. It holds no password of the user's. */
@@ -80,6 +81,8 @@ export async function openState(directory: string, fresh: boolean) {
       const lines = Object.entries(variables).map(([name, value]) => `${name}='${value}'\n`);
       writeFileSync(path(ENV_FILE), lines.join(""));
     },
+    /** Stores the addresses of what the system runs, for `todoke exec`. */
+    rememberSources: (sources: object) => writeFileSync(path(SOURCES), JSON.stringify(sources)),
     /** Call it after the migrations: `todoke exec` runs nothing before. */
     rememberDatabase: (database: StoredDatabase) =>
       writeFileSync(path(DATABASE), JSON.stringify(database)),
@@ -93,6 +96,12 @@ export function readEnvironment(directory: string): Variables | undefined {
   const file = join(directory, ENVIRONMENT);
   if (lockOwner(directory) === undefined || !existsSync(file)) return undefined;
   return JSON.parse(readFileSync(file, "utf8"));
+}
+
+/** Call it after `readDatabase` has found a running system. */
+export function readSources(directory: string): Readonly<Record<string, string>> {
+  const file = join(directory, SOURCES);
+  return existsSync(file) ? JSON.parse(readFileSync(file, "utf8")) : {};
 }
 
 /** @returns undefined if no system runs on this state folder, or it is still starting */

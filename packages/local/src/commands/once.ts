@@ -3,7 +3,7 @@ import { limits } from "@todoke/core/base/limits";
 import { printable } from "@todoke/core/base/text";
 import { deliveryOf } from "@todoke/core/subscriber/delivery";
 import type { App, Message } from "../base/app.ts";
-import { UsageError } from "../base/usage-error.ts";
+import { messageOf, UsageError } from "../base/usage-error.ts";
 import type { Queue } from "../engines/messaging.ts";
 import { isConsumer } from "../lambda/functions.ts";
 import {
@@ -110,6 +110,8 @@ interface Watch {
 
 const CONSUMER_STALL_SECONDS = 20;
 const SUBSCRIBER_STALL_SECONDS = 30;
+/** One failed start may be the timeout of a busy machine. */
+const MAX_FAILED_STARTS = 3;
 /** Longer than a redelivery takes locally. */
 const CLAIM_RETRY_MILLISECONDS = 5_000;
 
@@ -163,22 +165,26 @@ async function waitUntilQuiet(watch: Watch): Promise<void> {
     // An event that was recorded during the scan may be pending although the scan missed it.
     if (!isConsuming && pending === 0 && !first && state === before.state) return;
 
+    const cannotStart = ({ name }: { name: string }) =>
+      system.failedStartsOf(name).length >= MAX_FAILED_STARTS;
+    const isOver = !isConsuming && pending === 0 && state === before.state;
+    if (isOver && subscribers.every(cannotStart))
+      throw new Stuck(subscribers.map((one) => explainSubscriber(one, watch)).join("\n"));
+
     const isBusy =
       subscribers.some(({ name }) => system.subscribers[name]?.underWay) ||
       performance.now() - ledger.claimSeenAt < CLAIM_RETRY_MILLISECONDS;
     const { seconds, idleSeconds } = watch.stalled(state + (pending || ""), isBusy);
     // The claim of a killed subscriber lasts for its timeout, and the next attempt as long again.
     const isSlow = ({ name }: { name: string }) =>
+      !cannotStart({ name }) &&
       idleSeconds < SUBSCRIBER_STALL_SECONDS &&
       seconds < SUBSCRIBER_STALL_SECONDS + 2 * timeoutOf(name, system);
     const sweeps = pending > 0 && seconds < 3 * limits.sweepLeaseSeconds;
     if (seconds > CONSUMER_STALL_SECONDS && !sweeps && !subscribers.some(isSlow)) {
       const problems = [
         ...(isConsuming ? explainRetries(queued, watch) : []),
-        ...subscribers.map(
-          ({ name, left }) =>
-            `The subscriber ${name} keeps retrying ${counted(left, "notification")}. ${lastError("subscriber", watch)}`,
-        ),
+        ...subscribers.map((one) => explainSubscriber(one, watch)),
       ];
       if (problems.length > 0) throw new Stuck(problems.join("\n"));
       return;
@@ -193,6 +199,13 @@ async function waitUntilQuiet(watch: Watch): Promise<void> {
     } else progress(describeQueue(queued, watch));
     await wait(pending > 0 ? 500 : 50);
   }
+}
+
+function explainSubscriber({ name, left }: { name: string; left: number }, watch: Watch): string {
+  const failure = watch.system.failedStartsOf(name).at(-1);
+  return failure === undefined
+    ? `The subscriber ${name} keeps retrying ${counted(left, "notification")}. ${lastError("subscriber", watch)}`
+    : `The subscriber ${name} cannot start, so its queue keeps ${counted(left, "notification")}. ${messageOf(failure)}`;
 }
 
 const timeoutOf = (subscriber: string, { settings }: System): number =>

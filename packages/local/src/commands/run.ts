@@ -3,6 +3,7 @@ import { setTimeout as wait } from "node:timers/promises";
 import { version } from "@todoke/core/base/version";
 import { type App, defaultIdentity } from "../base/app.ts";
 import { UsageError } from "../base/usage-error.ts";
+import { appNameOf } from "../lambda/functions.ts";
 import { waitingEvents } from "../system/ledger.ts";
 import { type Demo, startDemo } from "../system/producer.ts";
 import { type System, type SystemSettings, startSystem } from "../system/system.ts";
@@ -15,7 +16,9 @@ import {
   print,
   printAlerts,
   printFailures,
+  printOutput,
   printProblems,
+  printSubscriberMistakes,
   printWarnings,
   progressOn,
   type Row,
@@ -55,16 +58,19 @@ watch.unref();
 export interface Program extends Pick<SystemSettings, "bundler"> {
   /** What the user types, such as "npm start". */
   readonly command: string;
-  /** @throws UsageError */
-  app(stage: string): Promise<App>;
+  /**
+   * @param servesRoutes false with `--once`
+   * @throws UsageError
+   */
+  app(stage: string, servesRoutes: boolean): Promise<App>;
   /** Resolves to the folder of the built page. */
   page(): Promise<string>;
-  /** Starts the app's own server, if this command runs it. `--once` does not. */
-  readonly server?: (system: System, demo: Demo | undefined) => Promise<AppServer>;
+  /** Starts sending demo requests to the app's routes. `--once` does not. */
+  readonly requests?: (system: System, demo: Demo | undefined) => Promise<DemoRequests>;
 }
 
-export interface AppServer {
-  /** Printed below the dashboard's URL. */
+export interface DemoRequests {
+  /** Printed instead of the routes' URLs. */
   readonly rows: readonly Row[];
   stop(): void;
 }
@@ -86,7 +92,7 @@ async function main(program: Program, args: readonly string[]): Promise<number> 
     return 0;
   }
   try {
-    const app = await program.app(flags.stage);
+    const app = await program.app(flags.stage, !flags.once);
     return await (flags.once ? once(flags, app, program) : live(flags, app, program));
   } catch (error) {
     const { code, port } = Object(error);
@@ -141,8 +147,10 @@ function appRows(
 }
 
 async function start(app: App, flags: Flags, bundler: Program["bundler"]): Promise<System> {
-  const started = await startSystem({
-    app: { ...app, subscribers: chooseSubscribers(app, flags) },
+  const logFile = resolve(flags.state, "functions.log");
+  const nameOf = (from: string) => app.subscribers[appNameOf(from)]?.shownAs ?? appNameOf(from);
+  return startSystem({
+    app: { ...app, subscribers: chooseSubscribers(app, flags), ...(flags.once && { routes: {} }) },
     stateDirectory: resolve(flags.state),
     engineCacheDirectory: resolve(".todoke/engines"),
     fresh: flags.fresh,
@@ -157,10 +165,13 @@ async function start(app: App, flags: Flags, bundler: Program["bundler"]): Promi
     sweepIntervalSeconds: flags.once ? 3 : 30,
     watch: !flags.once,
     onProblem: printProblems(),
+    onLogOpened(log) {
+      log.onOutcome(printFailures(logFile));
+      log.onOutcome(printSubscriberMistakes());
+      log.onWarning(printWarnings(logFile));
+      log.onOutput(printOutput(nameOf));
+    },
   });
-  started.onOutcome(printFailures(started.state.path("functions.log")));
-  started.onWarning(printWarnings(started.state.path("functions.log")));
-  return started;
 }
 
 async function once(flags: Flags, app: App, { command, bundler }: Program): Promise<number> {
@@ -178,6 +189,8 @@ async function once(flags: Flags, app: App, { command, bundler }: Program): Prom
     );
     return ending.signal.reason;
   }
+  // A function may still print something, and the summary must be last.
+  await system.stop();
   const log = system.state.path("functions.log");
   print(
     flags.json ? JSON.stringify(summary) : formatSummary(summary, log, command),
@@ -203,11 +216,17 @@ async function live(flags: Flags, app: App, program: Program): Promise<number> {
   system.onAlert(printAlerts(web.url));
   // Its last run may be long ago, and the overview would report it as late.
   system.sweeper.run().catch(() => {});
-  const server = await program.server?.(system, demo);
+  const requests = await program.requests?.(system, demo);
+  const routes = Object.entries(system.routes).map(
+    ([name, url]): Row => ["Route", `${url}  ${name}`],
+  );
   const rows: readonly Row[] = [
     ["Dashboard", web.url],
     ...Object.entries(web.tokens),
-    ...(server?.rows ?? [["Your server", "npx todoke exec -- COMMAND  runs it with all links"]]),
+    ...(requests?.rows ?? [
+      ...routes,
+      ["Your server", "npx todoke exec -- COMMAND  runs it with all links"],
+    ]),
     [
       "AWS endpoint",
       `http://127.0.0.1:${gateway.port}  for SQS, SNS and DynamoDB; any credentials`,
@@ -242,7 +261,7 @@ async function live(flags: Flags, app: App, program: Program): Promise<number> {
     await wait(1_000, undefined, { signal: ending.signal }).catch(() => {});
   }
   process.stdout.write("\nStopping. Queued messages are kept for the next start.\n");
-  server?.stop();
+  requests?.stop();
   await demo?.stop();
   await web.stop();
   return 0;

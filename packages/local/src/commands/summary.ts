@@ -1,5 +1,6 @@
-import type { Account } from "../system/ledger.ts";
-import { formatRows } from "./terminal.ts";
+import { printable } from "@todoke/core/base/text";
+import type { Account, SubscriberAccount } from "../system/ledger.ts";
+import { formatRows, type Row } from "./terminal.ts";
 
 /** The result of `--once`. `--json` prints it, so its field names are a public interface. */
 export interface Summary extends Account {
@@ -28,6 +29,7 @@ export function formatSummary(summary: Summary, logFile: string, command: string
   const { sent, recorded, writtenTwice, announced, announcements, handled, handledTwice } = summary;
   const { pending, parked, skipped, superseded, ignored, letters, redriven, crashes } = summary;
   const { withoutNotification, sentBySubscribers, undelivered, rolledBack } = summary;
+  const subscribers = Object.entries(summary.subscribers);
   const more = (count: number, what: string) => (count > 0 ? `; ${count} ${what}` : "");
   const list = (counts: Readonly<Record<string, number>>) =>
     Object.entries(counts)
@@ -41,10 +43,11 @@ export function formatSummary(summary: Summary, logFile: string, command: string
       "published",
       `${counted(announced, "event")}, in ${counted(announcements, "notification")}${more(withoutNotification, "recorded without a notification")}`,
     ],
-    handled > 0 && [
+    subscribers.length > 0 && [
       "subscribers",
       `handled ${counted(handled, "notification")}, ${handledTwice} of them twice`,
     ],
+    ...subscribers.map(subscriberRow),
     undelivered > 0 && [
       "undelivered",
       `${counted(undelivered, "notification")}, after a subscriber's last attempt or GiveUp`,
@@ -65,6 +68,15 @@ export function formatSummary(summary: Summary, logFile: string, command: string
     ["time", `${summary.seconds} s`],
   ]);
   return `\n${table}\n\n${conclusion(summary, logFile, command)}\n`;
+}
+
+function subscriberRow([name, account]: [string, SubscriberAccount]): Row {
+  const { handled, skipped, withoutHandler } = account;
+  const types = printable(withoutHandler.join(", "), 200);
+  return [
+    "",
+    `${name}: ${handled} handled, ${skipped} skipped${types && `; no handler for ${types}`}`,
+  ];
 }
 
 export const counted = (count: number, one: string, several = `${one}s`): string =>

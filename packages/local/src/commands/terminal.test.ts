@@ -6,7 +6,13 @@ test("an event that waits is not printed as a failure, and routine retries are n
   const write = vi.spyOn(process.stderr, "write").mockReturnValue(true);
   onTestFinished(() => write.mockRestore());
   const print = printFailures("functions.log");
-  const retry = { service: "consumer", outcome: "given-back", message_id: "1", receive_count: 1 };
+  const retry = {
+    from: "consumer",
+    service: "consumer",
+    outcome: "given-back",
+    message_id: "1",
+    receive_count: 1,
+  };
   const gift = { ...retry, event_type: "gift.received", event_id: "G-1" };
   print({ ...gift, why: "row_changed", error: "A row was changed" });
   print({ ...gift, service: "mailer", claimed: true, error: "Another copy has it" });
@@ -20,7 +26,7 @@ test("a rollback is printed in a plain line, and waiting for a commit is not", (
   const write = vi.spyOn(process.stderr, "write").mockReturnValue(true);
   onTestFinished(() => write.mockRestore());
   const print = printFailures("functions.log");
-  const message = { service: "consumer", message_id: "1", receive_count: 1 };
+  const message = { from: "consumer", service: "consumer", message_id: "1", receive_count: 1 };
   const order = { ...message, event_type: "order.placed", event_id: "O-1" };
   print({ ...order, outcome: "given-back", why: "not_committed" });
   print({ ...order, outcome: "rolled-back" });
@@ -33,7 +39,7 @@ test("a subscriber's GiveUp is printed with its event and cause", () => {
   const write = vi.spyOn(process.stderr, "write").mockReturnValue(true);
   onTestFinished(() => write.mockRestore());
   const print = printFailures("functions.log");
-  const message = { service: "mail", message_id: "1", receive_count: 1 };
+  const message = { from: "subscriber-Mail", service: "mail", message_id: "1", receive_count: 1 };
   const order = { ...message, event_type: "order.placed", event_id: "O-1" };
   print({ ...order, outcome: "done" });
   print({ ...order, outcome: "given-up", error: "GiveUp: No such mailbox" });

@@ -1,5 +1,8 @@
+import { stripVTControlCharacters } from "node:util";
+import { nearestName } from "@todoke/core/diagnostics/unknown-names";
 import type { AlertMessage } from "@todoke/functions/alerts/message";
-import type { EventOutcome, LoggedWarning } from "../lambda/function-log.ts";
+import type { EventOutcome, LoggedWarning, Output } from "../lambda/function-log.ts";
+import { appNameOf, isSubscriber } from "../lambda/functions.ts";
 import { InitFailed } from "../lambda/lambda.ts";
 
 const CLEAR_LINE = "\r\u001b[2K";
@@ -12,7 +15,7 @@ export function print(line: string, stream: NodeJS.WriteStream = process.stderr)
 export type Row = readonly [name: string, value: string];
 
 export const formatRows = (rows: readonly (Row | false)[]): string =>
-  rows.flatMap((row) => (row ? `  ${row[0].padEnd(14)}${row[1]}` : [])).join("\n");
+  rows.flatMap((row) => (row ? `  ${row[0].padEnd(13)} ${row[1]}` : [])).join("\n");
 
 /** Shows how far a command is. */
 export type Progress = (line: string) => void;
@@ -91,6 +94,56 @@ export function printFailures(logFile: string): (outcome: EventOutcome) => void 
 /** A producer's text must not control the terminal. */
 const printLogged = (text: string): void => print(text.replace(/\p{Cc}+/gu, " "));
 
+/** Prints the app's own output with its function's name, and each thrown error once in 30 seconds. */
+export function printOutput(nameOf: (functionName: string) => string): (output: Output) => void {
+  const printedAt = new Map<string, number>();
+  return ({ from, text, isFailure }) => {
+    const line = `[${nameOf(from)}] ${stripVTControlCharacters(text)}`;
+    if (isFailure) {
+      if (Date.now() - (printedAt.get(line) ?? 0) < WINDOW_MILLISECONDS) return;
+      printedAt.set(line, Date.now());
+    }
+    printLogged(line);
+  };
+}
+
+/** Warns once of each mistake that shows only beside another subscriber, or beside a real type. */
+export function printSubscriberMistakes(): (outcome: EventOutcome) => void {
+  const printed = new Set<string>();
+  const warn = (text: string) => {
+    if (!printed.has(text)) printLogged(`Warning: ${text}`);
+    printed.add(text);
+  };
+  const firstWithName = new Map<string, string>();
+  const seenTypes = new Set<string>();
+  return ({ from, service, outcome, event_type = "", handlers = [] }) => {
+    seenTypes.add(event_type);
+    if (!isSubscriber(from) || event_type === "") return;
+    const first = firstWithName.get(service) ?? from;
+    firstWithName.set(service, first);
+    if (first !== from) {
+      const both = [first, from].map(appNameOf).sort().join(" and ");
+      warn(
+        `${both} both have the name "${service}" in createSubscriber. They get the same idempotency keys, and in Postgres only one writes its rows. Give each its own name`,
+      );
+    }
+    // Only the part that differs counts: `order.paid` is no typing error for `order.placed`.
+    const unseen = handlers.filter((type) => !seenTypes.has(type));
+    const nearest = unseen.find((type) => outcome === "no-handler" && isTypoOf(type, event_type));
+    if (nearest !== undefined) {
+      warn(
+        `subscriber ${appNameOf(from)} skips ${event_type}, and has a handler for ${nearest}. Check the spelling in on`,
+      );
+    }
+  };
+}
+
+function isTypoOf(typed: string, type: string): boolean {
+  const [parts, others] = [typed.split("."), type.split(".")];
+  if (parts.length !== others.length) return parts.join("") === type.replace(/[\W_]/g, "");
+  return parts.every((part, index) => nearestName(part, [others[index] ?? ""]) !== undefined);
+}
+
 /** @param url the dashboard's */
 export const printAlerts =
   (url: string) =>
@@ -102,13 +155,14 @@ const MAX_WARNINGS = 100;
 /** Prints each warning once. Every function instance logs it. */
 export function printWarnings(logFile: string): (warning: LoggedWarning) => void {
   const printed = new Set<string>();
-  return ({ service, event_type, event_id, warning, warning_code }) => {
+  return ({ from, service, event_type, event_id, warning, warning_code }) => {
     const key = `${service} ${event_type} ${warning}`;
     if (printed.has(key) || printed.size > MAX_WARNINGS) return;
     printed.add(key);
     if (printed.size > MAX_WARNINGS) return print(`More warnings are in ${logFile}`);
-    const subscriber = service !== "consumer" && `subscriber ${service}`;
-    const parts = ["Warning", subscriber, event_id && `${event_type} ${event_id}`, warning];
+    const other = from !== "consumer" && appNameOf(from);
+    const who = isSubscriber(from) ? `subscriber ${service}` : other;
+    const parts = ["Warning", who, event_id && `${event_type} ${event_id}`, warning];
     printLogged(parts.filter(Boolean).join(": ") + (warning_code ? ` [${warning_code}]` : ""));
   };
 }

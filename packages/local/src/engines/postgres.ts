@@ -2,7 +2,8 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { delimiter, resolve } from "node:path";
 import { type App, type AppFunction, defaultIdentity } from "../base/app.ts";
-import { withLinkVariables } from "../base/links.ts";
+import { fillIn, type WithLateValues } from "../base/late-values.ts";
+import { withLinkVariables, withShellProofLinks } from "../base/links.ts";
 import { spawnOwn } from "../base/own-process.ts";
 import type { StoredDatabase, Variables } from "../base/state.ts";
 import { UsageError } from "../base/usage-error.ts";
@@ -73,12 +74,10 @@ export async function providePostgres(options: PostgresOptions): Promise<LocalPo
     }
   } else if (!named)
     onProblem('To create your tables there, add: --migrate "YOUR MIGRATION COMMAND"');
-  const subscribers = Object.entries(app.subscribers).map(([name, one]) => [
-    name,
-    withDatabase(one, url),
-  ]);
+  const connect = <One extends AppFunction>(all: Readonly<Record<string, One>> = {}) =>
+    Object.fromEntries(Object.entries(all).map(([name, one]) => [name, withDatabase(one, url)]));
   return {
-    app: { ...app, consumer, subscribers: Object.fromEntries(subscribers) },
+    app: { ...app, consumer, subscribers: connect(app.subscribers), routes: connect(app.routes) },
     database: named ? { kind: "named", address: addressOf(url) } : { kind: "embedded", url },
     stop,
   };
@@ -120,26 +119,6 @@ function urlFromEnvironment(): string | undefined {
   );
 }
 
-/** The arguments of `sst.aws.Postgres` and `sst.aws.Aurora` that have an effect locally. */
-export interface DatabaseArgs
-  extends Partial<Record<"username" | "password" | "database", unknown>> {
-  readonly dev?: Partial<Record<"host" | "port" | "username" | "password" | "database", unknown>>;
-}
-
-/** The link of such a component, with SST's defaults for `dev`. Without `dev` it has no address yet. */
-export function databaseLink(type: string, args: DatabaseArgs, appName: string): object {
-  const { dev } = args;
-  if (!dev) return { type };
-  return {
-    type,
-    host: String(dev.host ?? "localhost"),
-    port: Number(dev.port ?? 5432),
-    username: String(dev.username ?? args.username ?? "postgres"),
-    password: String(dev.password ?? args.password ?? ""),
-    database: String(dev.database ?? args.database ?? appName.replaceAll("-", "_")),
-  };
-}
-
 type Link = Readonly<Record<string, string | number>>;
 
 /** By the name of their variable. */
@@ -167,32 +146,32 @@ function namedUrl(one: AppFunction): string | undefined {
   return `postgres://${username}:${password}@${host}:${dev.port}/${database}`;
 }
 
-const withDatabase = (one: AppFunction, fallback: string): AppFunction => ({
-  ...one,
-  environment: connectTo(namedUrl(one) ?? fallback, one.environment),
-});
+const withDatabase = <One extends AppFunction>(one: One, fallback: string): One =>
+  connectTo(namedUrl(one) ?? fallback, one);
 
-/** Puts a database into `DATABASE_URL`, and into each link to a database that has no address. */
-export function connectTo(url: string, environment: Variables = {}): Variables {
+/** Puts a database into `DATABASE_URL`, and into each value that stands for a database on AWS. */
+export function connectTo<Given extends WithLateValues>(url: string, given: Given): Given {
   const { hostname, port, username, password, pathname } = new URL(url);
-  const address = {
-    host: hostname.replace(/^\[|\]$/g, ""),
-    port: Number(port || 5432),
-    username: decodeURIComponent(username),
-    password: decodeURIComponent(password),
-    database: decodeURIComponent(pathname.slice(1)),
+  const { environment, late = [] } = fillIn(given, {
+    "database.url": url,
+    "database.host": hostname.replace(/^\[|\]$/g, ""),
+    "database.port": Number(port || 5432),
+    "database.username": decodeURIComponent(username),
+    "database.password": decodeURIComponent(password),
+    "database.database": decodeURIComponent(pathname.slice(1)),
+  });
+  return {
+    ...given,
+    environment: { ...environment, DATABASE_URL: url },
+    late: late.filter(({ variable }) => variable !== "DATABASE_URL"),
   };
-  const links = linksOf(environment)
-    .filter(([, link]) => isDatabase(link))
-    .map(([name, link]) => [name, JSON.stringify({ ...address, ...link })]);
-  return { ...environment, ...Object.fromEntries(links), DATABASE_URL: url };
 }
 
 /** @returns the exit status or the signal */
-async function runShell(command: string, environment: object): Promise<unknown> {
+async function runShell(command: string, environment: Variables): Promise<unknown> {
   const PATH = [resolve("node_modules/.bin"), process.env.PATH].join(delimiter);
   // SST reads SST_RESOURCES_JSON last. Under `sst shell`, it would migrate the stage's database.
-  const env = { ...withLinkVariables(process.env), PATH, ...environment };
+  const env = withShellProofLinks({ ...withLinkVariables(process.env), PATH, ...environment });
   // Standard output is reserved for the summary of --json.
   const child = spawnOwn(command, [], { shell: true, env, stdio: ["ignore", 2, 2] });
   const [status, signal] = await once(child, "exit");

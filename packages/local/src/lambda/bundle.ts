@@ -1,6 +1,10 @@
-import { join, relative, resolve } from "node:path";
+import { existsSync, realpathSync } from "node:fs";
+import { isBuiltin } from "node:module";
+import { dirname, join, relative, resolve } from "node:path";
+import { pathToFileURL } from "node:url";
 import { version } from "@todoke/core/base/version";
-import { build, type Plugin } from "esbuild";
+import { type BuildOptions, build, type Metafile, type Plugin } from "esbuild";
+import type { NodeSettings } from "../base/app.ts";
 
 export interface BundleOptions {
   /** The module that exports the handler. */
@@ -9,6 +13,7 @@ export interface BundleOptions {
   readonly outDirectory: string;
   /** The lab replaces sources with these. A deployed bundle has none. */
   readonly plugins?: readonly Plugin[];
+  readonly nodejs?: NodeSettings | undefined;
   /** Writes `bundle.mjs.map`, from which errors get the file and line. @default false */
   readonly sourceMaps?: boolean;
 }
@@ -21,6 +26,10 @@ export interface Bundle {
   readonly inputs: Readonly<Record<string, number>>;
   /** The source files outside of `node_modules`. */
   readonly sources: readonly string[];
+  /** The folder of each installed package that it imports and does not contain, by name. */
+  readonly externals: Readonly<Record<string, string>>;
+  /** All files that its build has written. */
+  readonly outputs: readonly string[];
 }
 
 /**
@@ -52,36 +61,35 @@ export async function bundleHandler({ entry, ...options }: BundleOptions): Promi
 /** Bundles each handler into a folder of its name. One build takes half the time of separate ones. */
 export async function bundleHandlers<Name extends string>(
   entries: Readonly<Record<Name, string>>,
-  { outDirectory, plugins = [], sourceMaps = false }: Omit<BundleOptions, "entry">,
+  { outDirectory, plugins = [], nodejs = {}, sourceMaps = false }: Omit<BundleOptions, "entry">,
 ): Promise<Readonly<Record<Name, Bundle>>> {
   const names = Object.keys(entries) as Name[]; // The keys of `entries`.
   const root = process.cwd();
+  const { extension, ...settings } = await settingsOf(nodejs);
   const { metafile } = await build({
+    ...settings,
     absWorkingDir: root,
     entryPoints: names.map((name) => ({ in: resolve(entries[name]), out: join(name, "bundle") })),
     outdir: resolve(outDirectory),
-    outExtension: { ".js": ".mjs" },
+    outExtension: { ".js": extension },
     bundle: true,
     platform: "node",
-    format: "esm",
     target: "es2024",
-    mainFields: ["module", "main"],
-    external: ["sharp", "pg-native"],
-    define: { TODOKE_VERSION: JSON.stringify(version) },
     minify: true,
     keepNames: true,
     metafile: true,
     sourcemap: sourceMaps,
     sourcesContent: false,
-    plugins: [...plugins],
-    banner: { js: commonJsBindings },
+    plugins: [...plugins, ...(settings.plugins ?? [])],
     logLevel: "silent",
   });
   const bundles = names.map((name) => {
-    const file = resolve(outDirectory, name, "bundle.mjs");
-    const { bytes = 0, inputs = {} } = metafile.outputs[relative(root, file)] ?? {};
+    const file = resolve(outDirectory, name, `bundle${extension}`);
+    const output = metafile.outputs[relative(root, file).replaceAll("\\", "/")];
+    const { bytes = 0, inputs = {}, entryPoint = "" } = output ?? {};
+    const read = filesReadFor(entryPoint, metafile);
     const totals: Record<string, number> = {};
-    const sources = Object.keys(inputs).filter((path) => !path.includes("node_modules/"));
+    const sources = read.filter((path) => !path.includes("node_modules/") && existsSync(path));
     for (const [path, { bytesInOutput }] of Object.entries(inputs)) {
       // The last `node_modules` counts: pnpm's store nests one inside the other.
       const installed = /.*node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(path)?.[1];
@@ -94,9 +102,60 @@ export async function bundleHandlers<Name extends string>(
       bytes,
       inputs: Object.fromEntries(sorted),
       sources: sources.map((path) => resolve(root, path)),
+      externals: externalsOf(read, metafile),
+      outputs: Object.keys(metafile.outputs).map((path) => resolve(root, path)),
     };
     return [name, bundle] as const;
   });
   // One for each name.
   return Object.fromEntries(bundles) as Record<Name, Bundle>;
+}
+
+/** Minifying, source maps, splitting and the target change no result, so they are not taken over. */
+async function settingsOf(nodejs: NodeSettings): Promise<BuildOptions & { extension: string }> {
+  const { loader = {}, install = [], banner, format = "esm", plugins, esbuild = {} } = nodejs;
+  const isEsm = format !== "cjs";
+  // Lambda's runtime has the AWS SDK. Here it is bundled, which also starts faster.
+  const external = (esbuild.external ?? []).filter((name) => !name.startsWith("@aws-sdk"));
+  return {
+    extension: isEsm ? ".mjs" : ".cjs",
+    format: isEsm ? "esm" : "cjs",
+    mainFields: isEsm ? ["module", "main"] : ["main"],
+    ...esbuild,
+    loader,
+    external: ["sharp", "pg-native", ...install, ...external],
+    define: { TODOKE_VERSION: JSON.stringify(version), ...esbuild.define },
+    banner: {
+      js: [isEsm && commonJsBindings, banner, esbuild.banner?.js].filter(Boolean).join("\n"),
+    },
+    plugins: plugins ? (await import(pathToFileURL(plugins).href)).default : [],
+  };
+}
+
+/** An output does not list a file whose constants were all inlined, so this follows the imports. */
+function filesReadFor(entryPoint: string, { inputs }: Metafile): string[] {
+  const found = new Set([entryPoint]);
+  for (const file of found) {
+    for (const { path, external } of inputs[file]?.imports ?? []) if (!external) found.add(path);
+  }
+  return [...found];
+}
+
+/** Looks each package up from the file that imports it, as Node does. With pnpm it is only there. */
+function externalsOf(files: readonly string[], { inputs }: Metafile): Record<string, string> {
+  const externals: Record<string, string> = {};
+  for (const file of files) {
+    for (const { path, external } of inputs[file]?.imports ?? []) {
+      const name = external && !isBuiltin(path) && /^(@[^/]+\/)?\w[^/:]*(?=\/|$)/.exec(path)?.[0];
+      const folder = name && (externals[name] ?? findPackage(name, dirname(resolve(file))));
+      if (name && folder) externals[name] = folder;
+    }
+  }
+  return externals;
+}
+
+function findPackage(name: string, from: string): string | undefined {
+  const folder = join(from, "node_modules", name);
+  if (existsSync(folder)) return realpathSync(folder);
+  return dirname(from) === from ? undefined : findPackage(name, dirname(from));
 }

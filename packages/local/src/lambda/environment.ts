@@ -1,64 +1,91 @@
-import { ownTables, type Tables } from "@todoke/core/dynamodb/tables";
+import { ownTables, type TableKeys, type Tables } from "@todoke/core/dynamodb/tables";
 import { COMPONENT_TYPE } from "@todoke/functions/linked-queue";
+import {
+  consumerVariables,
+  linkVariables,
+  type ResourceLinks,
+  tableKeysVariable,
+} from "@todoke/functions/variables";
 import { type App, defaultIdentity } from "../base/app.ts";
 import { localCredentials } from "../base/clients.ts";
+import type { Sources } from "../base/late-values.ts";
 import type { Variables } from "../base/state.ts";
 import type { Messaging } from "../engines/messaging.ts";
 
-const messagingLinks = {
-  EventQueue: ({ events }: Messaging) => ({ url: events.url }),
-  DeadLetterQueue: ({ deadLetters }: Messaging) => ({ url: deadLetters.url }),
-  SubscriptionDeadLetters: ({ undelivered }: Messaging) => ({ url: undelivered.url }),
-  Notifications: ({ topicArn }: Messaging) => ({ arn: topicArn }),
-};
+export { inboxOf } from "@todoke/functions/variables";
 
-/** The names of Todoke's own links. An app cannot use them for links to its functions. */
-export const ownLinks: ReadonlySet<string> = new Set([
-  ...Object.keys({ ...ownTables, ...messagingLinks }),
-  "TodokeOps",
-]);
+export const resourceLinks = (messaging: Messaging): ResourceLinks => ({
+  ProcessedEvents: { name: "ProcessedEvents" },
+  Ops: { name: "Ops" },
+  TodokeDeadLetters: { name: "TodokeDeadLetters" },
+  EventQueue: { url: messaging.events.url },
+  DeadLetterQueue: { url: messaging.deadLetters.url, supplied: false },
+  Notifications: { arn: messaging.topicArn },
+  SubscriptionDeadLetters: { url: messaging.undelivered.url },
+});
 
-/** The link name of a subscriber's inbox. */
-export const inboxOf = (subscriber: string): string => `${subscriber}Inbox`;
+export const messagingSources = ({
+  events,
+  deadLetters,
+  undelivered,
+  topicArn,
+}: Messaging): Sources => ({
+  "queue.url": events.url,
+  "queue.arn": events.arn,
+  "deadLetterQueue.url": deadLetters.url,
+  "deadLetterQueue.arn": deadLetters.arn,
+  "undelivered.url": undelivered.url,
+  "undelivered.arn": undelivered.arn,
+  "topic.arn": topicArn,
+});
 
-/**
- * The variables that SST and Lambda give a deployed handler: its links, and where AWS is. Handlers
- * read nothing else, so the same code runs locally and on AWS.
- */
-export function handlerEnvironment(
+export const componentOf = ({ identity = defaultIdentity }: Pick<App, "identity">): string =>
+  `${identity.name}/${identity.component}`;
+
+/** What SST and Lambda give every function: the app, and where AWS is. */
+export const awsVariables = (
+  endpoint: string,
+  { identity = defaultIdentity }: Pick<App, "identity">,
+): Variables => ({
+  ...linkVariables({ App: { name: identity.name, stage: identity.stage } }),
+  AWS_ENDPOINT_URL: endpoint,
+  AWS_REGION: identity.region,
+  AWS_DEFAULT_REGION: identity.region,
+  AWS_ACCESS_KEY_ID: localCredentials.accessKeyId,
+  AWS_SECRET_ACCESS_KEY: localCredentials.secretAccessKey,
+  // The sandbox moves the clock. From four minutes of difference on, the SDK would correct it and
+  // retry every refused call three times.
+  AWS_DISABLE_CLOCK_SKEW_CORRECTION: "true",
+});
+
+/** The links and keys of a function's `tables`. */
+export function tableVariables(tables: Tables): Variables {
+  const all = Object.entries(tables);
+  const keys: TableKeys = Object.fromEntries(
+    all.map(([name, { primaryIndex }]) => [
+      name,
+      [primaryIndex.hashKey, primaryIndex.rangeKey ?? []].flat(),
+    ]),
+  );
+  const links = Object.fromEntries(all.map(([name]) => [name, { name }]));
+  return { ...linkVariables(links), ...tableKeysVariable(keys) };
+}
+
+/** The variables of a consumer that has these tables, for commands, tests and the lab. */
+export const handlerEnvironment = (
   messaging: Messaging,
   endpoint: string,
   tables: Tables = ownTables,
-  { identity = defaultIdentity, retentionDays }: Pick<App, "identity" | "retentionDays"> = {},
-): Variables {
-  const links = {
-    App: { name: identity.name, stage: identity.stage },
-    ...Object.fromEntries(Object.keys(tables).map((name) => [name, { name }])),
-    ...Object.fromEntries(
-      Object.entries(messagingLinks).map(([name, of]) => [name, of(messaging)]),
-    ),
-  };
-  const keys = Object.entries(tables).map(([name, { primaryIndex }]) => [
-    name,
-    [primaryIndex.hashKey, primaryIndex.rangeKey ?? []].flat(),
-  ]);
-  return {
-    ...Object.fromEntries(
-      Object.entries(links).map(([name, value]) => [`SST_RESOURCE_${name}`, JSON.stringify(value)]),
-    ),
-    TODOKE_COMPONENT: `${identity.name}/${identity.component}`,
-    TODOKE_TABLE_KEYS: JSON.stringify(Object.fromEntries(keys)),
-    ...(retentionDays !== undefined && { TODOKE_RETENTION_DAYS: String(retentionDays) }),
-    AWS_ENDPOINT_URL: endpoint,
-    AWS_REGION: identity.region,
-    AWS_DEFAULT_REGION: identity.region,
-    AWS_ACCESS_KEY_ID: localCredentials.accessKeyId,
-    AWS_SECRET_ACCESS_KEY: localCredentials.secretAccessKey,
-    // The sandbox moves the clock. From four minutes of difference on, the SDK would correct it and
-    // retry every refused call three times.
-    AWS_DISABLE_CLOCK_SKEW_CORRECTION: "true",
-  };
-}
+  app: Pick<App, "identity" | "retentionDays"> = {},
+): Variables => ({
+  ...awsVariables(endpoint, app),
+  ...consumerVariables({
+    links: resourceLinks(messaging),
+    component: componentOf(app),
+    retentionDays: app.retentionDays,
+  }),
+  ...tableVariables(tables),
+});
 
 /**
  * What `link: [component]` gives a function. There is no API function.
@@ -83,5 +110,5 @@ export function componentLink(
     sweeper: "sweeper",
     url,
   };
-  return { [`SST_RESOURCE_${identity.component}`]: JSON.stringify(link) };
+  return linkVariables({ [identity.component]: link });
 }

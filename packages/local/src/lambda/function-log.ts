@@ -1,12 +1,15 @@
 import { createWriteStream } from "node:fs";
 import { isJsonObject, parseJson } from "@todoke/core/base/json";
+import { version } from "@todoke/core/base/version";
 import type { AlertMessage } from "@todoke/functions/alerts/message";
 
 /** What happened to one event of a message: a log line of the consumer or of a subscriber. */
 export interface EventOutcome {
   /** "consumer", or the name that a subscriber passed to `createSubscriber`. */
   readonly service: string;
-  /** See `Outcome` in the core package. */
+  /** The function that has logged it, such as `subscriber-Stock`. */
+  readonly from: string;
+  /** See `Outcome` in the core package. A subscriber also has `no-handler`. */
   readonly outcome: string;
   readonly message_id: string;
   readonly receive_count: number;
@@ -23,10 +26,22 @@ export interface EventOutcome {
   /** Another process of the subscriber is handling this notification. */
   readonly claimed?: boolean;
   readonly warning?: string;
+  /** With `no-handler`: the types that have one. */
+  readonly handlers?: readonly string[];
+}
+
+/** A line that is meant for the app's developer. */
+export interface Output {
+  /** The function, such as `subscriber-Stock`. */
+  readonly from: string;
+  readonly text: string;
+  /** The handler has thrown. Each retry repeats such a line. */
+  readonly isFailure?: boolean;
 }
 
 /** A warning about the app's code, or about one event. */
-export interface LoggedWarning extends Pick<EventOutcome, "service" | "event_id" | "event_type"> {
+export interface LoggedWarning
+  extends Pick<EventOutcome, "service" | "from" | "event_id" | "event_type"> {
   readonly warning: string;
   /** See docs/warnings.md. A line of the app's own code has none. */
   readonly warning_code?: string;
@@ -60,14 +75,29 @@ export function openFunctionLog(path: string) {
   const listeners = new Set<(outcome: EventOutcome) => void>();
   const warningListeners: ((warning: LoggedWarning) => void)[] = [];
   const alertListeners: ((alert: AlertMessage) => void)[] = [];
+  const outputListeners: ((output: Output) => void)[] = [];
+  const show = (output: Output) => {
+    for (const listener of outputListeners) listener(output);
+  };
   return {
-    write(line: string) {
+    /** @param from the function, unless the line is the local system's own */
+    write(line: string, from = "") {
       file.write(`${line}\n`);
-      const parsed: unknown = /"(outcome|warning|alert)"/.test(line) ? parseJson(line) : undefined;
+      const json: unknown = line.startsWith("{") ? parseJson(line) : undefined;
+      const parsed = isJsonObject(json) ? { ...json, from } : undefined;
       if (isOutcome(parsed)) for (const listener of listeners) listener(parsed);
       if (isWarning(parsed)) for (const listener of warningListeners) listener(parsed);
       if (isAlert(parsed)) for (const listener of alertListeners) listener(parsed.alert);
+      const text = from === "" ? undefined : outputOf(line, json);
+      if (text !== undefined) show({ from, text });
     },
+    /** Lambda logs such a line too. */
+    writeFailure(error: string, from: string) {
+      const text = `Invoke Error: ${error}`;
+      file.write(`${text}\n`);
+      show({ from, text, isFailure: true });
+    },
+    onOutput: (listener: (output: Output) => void) => outputListeners.push(listener),
     onAlert: (listener: (alert: AlertMessage) => void) => alertListeners.push(listener),
     onWarning: (listener: (warning: LoggedWarning) => void) => warningListeners.push(listener),
     /** @returns a function that removes the listener */
@@ -77,6 +107,16 @@ export function openFunctionLog(path: string) {
     },
     stop: () => new Promise<void>((closed) => file.end(closed)),
   };
+}
+
+/** @returns the app's own line, why a webhook was not accepted, or undefined for Todoke's other lines */
+function outputOf(line: string, json: unknown): string | undefined {
+  if (!isJsonObject(json)) return line;
+  if ("_aws" in json) return undefined;
+  if (json.version !== version || typeof json.service !== "string") return line;
+  const { webhook, message, why, error } = json;
+  if (json.service !== "webhook" || webhook === undefined) return undefined;
+  return [`Webhook ${webhook}: ${message}`, why, error].filter(Boolean).join(": ");
 }
 
 /** The app's own code writes to the same log, and may use the word "outcome" too. */

@@ -1,16 +1,26 @@
-import { readFileSync, writeFileSync } from "node:fs";
-import { dirname, relative, resolve } from "node:path";
-import { ownTables, subscriberInbox, type Tables } from "@todoke/core/dynamodb/tables";
-import { formatRetryPolicy, type RetryPolicy } from "@todoke/core/retrying/policy";
-import { typesVariableOf } from "@todoke/core/subscriber/filter";
+import { resolve } from "node:path";
+import type { RetryPolicy } from "@todoke/core/retrying/policy";
 import type { AlertSettings } from "@todoke/functions/alerts/settings";
-import { stop as stopBundler } from "esbuild";
+import {
+  consumerVariables,
+  subscriberVariables,
+  sweeperVariables,
+} from "@todoke/functions/variables";
 import { type App, type AppFunction, defaultIdentity } from "../base/app.ts";
 import type { MovedClock } from "../base/clock.ts";
+import type { Variables } from "../base/state.ts";
 import type { LocalAws } from "../engines/aws.ts";
-import { type Bundle, bundleHandlers } from "./bundle.ts";
-import { componentLink, handlerEnvironment, inboxOf } from "./environment.ts";
-import { createWorker, type Worker } from "./lambda.ts";
+import type { Bundles } from "./build.ts";
+import type { Bundle } from "./bundle.ts";
+import {
+  awsVariables,
+  componentLink,
+  componentOf,
+  inboxOf,
+  resourceLinks,
+  tableVariables,
+} from "./environment.ts";
+import { createWorker, type Worker, type WorkerOptions } from "./lambda.ts";
 import { consumerLink, type LambdaApi } from "./lambda-api.ts";
 import { watchFiles } from "./watch.ts";
 
@@ -18,9 +28,14 @@ import { watchFiles } from "./watch.ts";
 export const isConsumer = (caller: string): boolean => caller.startsWith("consumer-");
 export const isSubscriber = (caller: string): boolean => caller.startsWith("subscriber-");
 export const subscriberFunction = (subscriber: string): string => `subscriber-${subscriber}`;
+export const routeFunction = (route: string): string => `route-${route}`;
 
-/** By function name: `consumer`, `sweeper`, `subscriber-Stock`. */
-type Bundles = Readonly<Record<string, Bundle>>;
+/** The name that the app has given a function: `Stock` for `subscriber-Stock`. */
+export const appNameOf = (functionName: string): string =>
+  functionName.replace(/^(subscriber|route)-/, "");
+
+/** SST's default. */
+const ROUTE_TIMEOUT_SECONDS = 20;
 
 interface FunctionsOptions {
   readonly app: App;
@@ -31,7 +46,7 @@ interface FunctionsOptions {
   readonly lambdaApi: LambdaApi;
   readonly cloudWatchUrl: string;
   readonly clock: MovedClock;
-  readonly onLog: (line: string) => void;
+  readonly onLog: (line: string, functionName: string) => void;
   readonly onProblem: (problem: string) => void;
 }
 
@@ -40,6 +55,7 @@ export function createFunctions(options: FunctionsOptions) {
   const { app, aws, lambdaApi, clock, onLog, onProblem } = options;
   let { bundles } = options;
   const definitions = functionsOf(app);
+  let routeProcesses = 0;
   const processes = new Map<string, Worker>();
   const killAll = () => {
     for (const worker of processes.values()) worker.kill();
@@ -51,6 +67,27 @@ export function createFunctions(options: FunctionsOptions) {
     if (bundles.consumer) lambdaApi.deployed(bundles.consumer.file);
   };
   if (bundles.consumer) lambdaApi.deployed(bundles.consumer.file);
+  const workerOf = (
+    functionName: string,
+    definition: AppFunction,
+    { environment, ...given }: Omit<WorkerOptions, "handler" | "runtime">,
+  ) =>
+    createWorker({
+      ...given,
+      handler: definition.export,
+      runtime: definition.runtime,
+      environment: {
+        ...awsVariables(aws.gateway.endpointFor(given.name), app),
+        ...environment,
+        ...(definition.linksComponent && componentLink(aws.messaging, app)),
+        // Saves a third of the time of each later start.
+        NODE_COMPILE_CACHE: resolve(options.bundleDirectory, "compiled"),
+        ...definition.environment,
+        // The terminal and the summary need each line, whatever level the app has set.
+        TODOKE_LOG_LEVEL: "TRACE",
+      },
+      onLog: (line) => onLog(line, functionName),
+    });
   return {
     /** @param retries of the queue that the function reads */
     createProcess(
@@ -59,41 +96,36 @@ export function createFunctions(options: FunctionsOptions) {
       timeoutSeconds: number,
       retries?: RetryPolicy,
     ): Worker {
-      const definition = definitions.get(functionName);
+      const definition = definitions[functionName];
       const bundle = bundles[functionName];
       if (!definition || !bundle) throw new Error(`The app has no function ${functionName}`);
-      const endpoint = aws.gateway.endpointFor(name);
-      const worker = createWorker({
+      const worker = workerOf(functionName, definition, {
         name,
         bundle: bundle.file,
-        handler: definition.export,
-        runtime: definition.runtime,
-        environment: {
-          ...handlerEnvironment(aws.messaging, endpoint, definition.linkedTables, app),
-          ...(functionName === "sweeper" && {
-            AWS_ENDPOINT_URL_LAMBDA: lambdaApi.url,
-            SST_RESOURCE_TodokeConsumer: JSON.stringify(consumerLink),
-            AWS_ENDPOINT_URL_CLOUDWATCH: options.cloudWatchUrl,
-            ...(app.alerts && { TODOKE_ALERTS: JSON.stringify(alertSettings(app)) }),
-          }),
-          ...(isSubscriber(name) && {
-            SST_RESOURCE_TodokeOps: JSON.stringify({ name: "Ops" }),
-            TODOKE_QUEUE_URL: aws.messaging.events.url,
-          }),
-          ...(retries && { TODOKE_RETRIES: formatRetryPolicy(retries) }),
-          ...(definition.linksComponent && componentLink(aws.messaging, app)),
-          // Saves a third of the time of each later start.
-          NODE_COMPILE_CACHE: resolve(options.bundleDirectory, "compiled"),
-          ...definition.environment,
-        },
+        environment: ownVariables(functionName, definition, retries, options),
         timeoutMilliseconds: timeoutSeconds * 1_000,
         aheadMilliseconds: () => clock.aheadMilliseconds,
-        onLog,
       });
       processes.set(name, worker);
       // The sweeper's next process has the same name, and may already have replaced this one.
       void worker.ended.then(() => processes.get(name) === worker && processes.delete(name));
       return worker;
+    },
+    /**
+     * A route ends its processes itself, so that a reload does not break a request. It has the
+     * machine's clock, because a webhook's signature holds the provider's time.
+     */
+    createRouteProcess(name: string, { file }: Bundle): Worker {
+      const route = app.routes?.[name];
+      if (!route) throw new Error(`The app has no route ${name}`);
+      routeProcesses += 1;
+      return workerOf(routeFunction(name), route, {
+        name: `${routeFunction(name)}-${routeProcesses}`,
+        bundle: file,
+        environment: {},
+        isStreaming: route.isStreaming,
+        timeoutMilliseconds: (route.timeoutSeconds ?? ROUTE_TIMEOUT_SECONDS) * 1_000,
+      });
     },
     /** Sends SIGKILL to one process. */
     kill: (name: string) => processes.get(name)?.kill(),
@@ -107,7 +139,7 @@ export function createFunctions(options: FunctionsOptions) {
         async () => {
           try {
             await deploy();
-            onProblem("Reloaded your changes. Changes to tables need a restart.");
+            onProblem("Reloaded your changes. Changes to sst.config.ts need a restart.");
             onReloaded();
           } catch (error) {
             onProblem(`Your changes were not loaded. The previous code keeps running. ${error}`);
@@ -122,51 +154,48 @@ function alertSettings({ identity = defaultIdentity, alerts }: App): AlertSettin
   return { name, language: alerts?.language, timeZone: alerts?.timeZone };
 }
 
-/** The file of each function, by function name. */
-export const modulesOf = (app: App): Readonly<Record<string, string>> =>
-  Object.fromEntries([...functionsOf(app)].map(([name, { module }]) => [name, module]));
+/** The functions that start with the system, by function name. */
+export const functionsOf = (app: App): Readonly<Record<string, AppFunction>> => ({
+  consumer: app.consumer,
+  sweeper: app.sweeper,
+  ...Object.fromEntries(
+    Object.entries(app.subscribers).map(([name, one]) => [subscriberFunction(name), one]),
+  ),
+});
 
-/** @throws esbuild's `BuildFailure` */
-export async function bundleFunctions(
-  modules: Readonly<Record<string, string>>,
-  outDirectory: string,
-): Promise<Bundles> {
-  try {
-    const bundles = await bundleHandlers(modules, { outDirectory, sourceMaps: true });
-    for (const { file } of Object.values(bundles)) rebaseSourceMap(`${file}.map`);
-    return bundles;
-  } finally {
-    await stopBundler();
+/** Each function gets only what a deploy gives it, so a missing link fails here too. */
+function ownVariables(
+  functionName: string,
+  { tables, types }: AppFunction,
+  retries: RetryPolicy | undefined,
+  { app, aws: { messaging }, lambdaApi, cloudWatchUrl }: FunctionsOptions,
+): Variables {
+  const links = resourceLinks(messaging);
+  const { retentionDays } = app;
+  if (functionName === "sweeper") {
+    const alerts = app.alerts && alertSettings(app);
+    return {
+      ...sweeperVariables({
+        links: { ...links, TodokeConsumer: consumerLink },
+        retentionDays,
+        alerts,
+      }),
+      AWS_ENDPOINT_URL_LAMBDA: lambdaApi.url,
+      AWS_ENDPOINT_URL_CLOUDWATCH: cloudWatchUrl,
+    };
   }
-}
-
-/** Makes errors name files from the current folder, wherever the state folder is. */
-function rebaseSourceMap(file: string): void {
-  const map: { sources: string[] } = JSON.parse(readFileSync(file, "utf8"));
-  const sources = map.sources.map((source) => relative(".", resolve(dirname(file), source)));
-  writeFileSync(file, JSON.stringify({ ...map, sources }));
-}
-
-/** Each function gets only the tables that a deploy links to it, so a missing link fails here too. */
-function functionsOf(app: App): ReadonlyMap<string, AppFunction & { linkedTables: Tables }> {
-  const link = (one: AppFunction, own: Tables) => {
-    const business = Object.entries(app.tables).filter(
-      ([name]) => one.tables?.includes(name) ?? true,
-    );
-    return { ...one, linkedTables: { ...own, ...Object.fromEntries(business) } };
-  };
-  const subscribers = Object.entries(app.subscribers).map(([name, one]) => {
-    const inbox = inboxOf(name);
-    const types = one.types && { TODOKE_TYPES: typesVariableOf(inbox, one.types) };
-    const environment = { ...types, ...one.environment };
-    return [
-      subscriberFunction(name),
-      link({ ...one, environment }, { [inbox]: subscriberInbox }),
-    ] as const;
-  });
-  return new Map([
-    ["consumer", link(app.consumer, ownTables)],
-    ["sweeper", link(app.sweeper, ownTables)],
-    ...subscribers,
-  ]);
+  const reader = { component: componentOf(app), retries };
+  const name = appNameOf(functionName);
+  const own = isSubscriber(functionName)
+    ? subscriberVariables({
+        ...reader,
+        links: { TodokeOps: links.Ops },
+        name,
+        inbox: inboxOf(name),
+        queueUrl: messaging.events.url,
+        types,
+      })
+    : consumerVariables({ ...reader, links, retentionDays });
+  const business = Object.entries(app.tables).filter(([one]) => tables?.includes(one) ?? true);
+  return { ...own, ...tableVariables(Object.fromEntries(business)) };
 }

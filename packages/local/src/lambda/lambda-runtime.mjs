@@ -1,6 +1,7 @@
 /**
  * Lambda's Node runtime, with an IPC channel instead of the runtime API. It is plain JavaScript
- * without dependencies, so that it adds little to a cold start. Its argument is the bundle's path.
+ * without dependencies, so that it adds little to a cold start. Its arguments are the bundle's
+ * path, and `streaming` for a function that streams its answer.
  *
  * @see https://docs.aws.amazon.com/lambda/latest/dg/runtimes-api.html
  * @see https://docs.aws.amazon.com/lambda/latest/dg/nodejs-context.html
@@ -11,7 +12,7 @@ import { format } from "node:util";
 
 /** @typedef {import("./lambda.ts").Report} Report */
 
-const [, , bundleFile] = process.argv;
+const [, , bundleFile, mode] = process.argv;
 
 // Handlers have no `process.send` on Lambda. Hiding it also lets the parent trust the channel.
 const sendToParent = process.send.bind(process);
@@ -53,6 +54,23 @@ if (process.env.AWS_LAMBDA_LOG_LEVEL) {
   });
 }
 
+// https://docs.aws.amazon.com/lambda/latest/dg/config-rs-write-functions.html
+if (mode === "streaming") {
+  const { PassThrough } = await import("node:stream");
+  const { buffer } = await import("node:stream/consumers");
+  globalThis.awslambda = {
+    HttpResponseStream: { from: (stream, metadata) => Object.assign(stream, { metadata }) },
+    streamifyResponse: (streaming) => async (event, context) => {
+      const headers = { "content-type": "application/octet-stream" };
+      const stream = new PassThrough();
+      stream.setContentType = (type) => Object.assign(headers, { "content-type": type });
+      const [body] = await Promise.all([buffer(stream), streaming(event, stream, context)]);
+      const head = { statusCode: 200, headers, ...stream.metadata };
+      return { ...head, body: body.toString("base64"), isBase64Encoded: true };
+    },
+  };
+}
+
 const handler = await load();
 // Node writes to NODE_COMPILE_CACHE at exit, which a killed process never reaches.
 flushCompileCache();
@@ -62,7 +80,8 @@ await report({ kind: "ready" });
 async function load() {
   const [, name = ""] = process.env._HANDLER.split(".");
   try {
-    const { [name]: handler } = await import(pathToFileURL(bundleFile).href);
+    const loaded = await import(pathToFileURL(bundleFile).href);
+    const { [name]: handler } = bundleFile.endsWith(".cjs") ? loaded.default : loaded;
     if (typeof handler !== "function") {
       throw runtimeError("HandlerNotFound", `${name} is undefined or not exported`);
     }
@@ -104,10 +123,21 @@ async function invoke({ requestId, event, traceHeader, deadline, aheadMillisecon
 
 async function attempt(event, context) {
   try {
-    return { kind: "returned", json: serialise(await handler(event, context)) };
+    return { kind: "returned", json: serialise(await call(event, context)) };
   } catch (error) {
     return { kind: "threw", error: describe(error) };
   }
+}
+
+/** Before Node 24, a handler with three parameters may answer through its callback. */
+function call(event, context) {
+  if (handler.length < 3) return handler(event, context);
+  return new Promise((resolve, reject) => {
+    const result = handler(event, context, (error, value) =>
+      error ? reject(error) : resolve(value),
+    );
+    if (typeof result?.then === "function") result.then(resolve, reject);
+  });
 }
 
 /** `undefined` becomes `null`. A result that JSON cannot represent is an error of the handler. */

@@ -19,6 +19,8 @@ export interface WorkerOptions {
   readonly handler?: string | undefined;
   /** Decides only which handlers are refused. This Node runs them all. @default "nodejs24.x" */
   readonly runtime?: string | undefined;
+  /** It may stream its answer, which is then returned as that of a function URL. @default false */
+  readonly isStreaming?: boolean | undefined;
   /** `SST_RESOURCE_*`, `AWS_ENDPOINT_URL`, `POWERTOOLS_*`, and whatever else is deployed. */
   readonly environment: Readonly<Record<string, string>>;
   /** The function's timeout. The process is killed when an invocation takes longer. */
@@ -46,19 +48,25 @@ export type InvocationOutcome =
   | { readonly kind: "timed-out" }
   | { readonly kind: "crashed" };
 
+/** With the file and line of the app's code, if the stack has one. */
+export function describeError({ errorType, errorMessage, stackTrace }: HandlerError): string {
+  const stack = stackTrace.join("\n  ");
+  const location = sourceLocation(Object.assign(new Error(errorMessage), { stack }), new Map());
+  const at = location && !location.includes(RUNTIME_FILE) ? ` (at ${location})` : "";
+  return `${errorType}: ${errorMessage}${at}`;
+}
+
 /** An execution environment that never became ready. */
 export class InitFailed extends UsageError {
   override readonly name = "InitFailed";
 
-  constructor(functionName: string, { errorType, errorMessage, stackTrace }: HandlerError) {
-    const stack = stackTrace.join("\n  ");
-    const location = sourceLocation(Object.assign(new Error(errorMessage), { stack }), new Map());
-    const at = location && !location.includes(RUNTIME_FILE) ? ` (at ${location})` : "";
+  constructor(functionName: string, error: HandlerError) {
+    const { errorType, errorMessage } = error;
     const advice = errorMessage.includes("not linked")
       ? ". Add it to this function's `tables` or `link`."
       : "";
     super(
-      `The ${functionName.replace(/-\d+$/, "")} does not start. ${errorType}: ${errorMessage}${at}${advice}`,
+      `The ${functionName.replace(/-\d+$/, "")} does not start. ${describeError(error)}${advice}`,
       { cause: { errorType, errorMessage } },
     );
   }
@@ -208,6 +216,7 @@ function spawnRuntime(
   const runtime = join(import.meta.dirname, RUNTIME_FILE);
   // Without this flag, V8 keeps up to 100 MB more memory for garbage.
   const args = ["--max-semi-space-size=2", runtime, options.bundle];
+  if (options.isStreaming) args.push("streaming");
   const child = spawnOwn(process.execPath, args, {
     cwd: dirname(options.bundle),
     env: lambdaEnvironment(options),
@@ -216,7 +225,8 @@ function spawnRuntime(
   for (const input of [child.stdout, child.stderr]) {
     if (!input) continue;
     createInterface({ input, crlfDelay: Infinity }).on("line", (line) => {
-      if (passesLogLevel(line, options.environment.AWS_LAMBDA_LOG_LEVEL)) onLog(line);
+      const { TODOKE_LOG_LEVEL, AWS_LAMBDA_LOG_LEVEL } = options.environment;
+      if (passesLogLevel(line, TODOKE_LOG_LEVEL ?? AWS_LAMBDA_LOG_LEVEL)) onLog(line);
     });
   }
   // Only the runtime can write to this channel, and it sends only `Report`s.
@@ -298,6 +308,7 @@ export function createPool(options: PoolOptions) {
   /** Direct invocations that wait. As on Lambda, they fail if the function cannot start. */
   const invocations = new Set<AbortController>();
   let starting = 0;
+  let failedStarts: readonly unknown[] = [];
 
   /** Hands the worker to a waiting caller, or marks it as idle. */
   const release = (worker: Worker) => {
@@ -327,6 +338,7 @@ export function createPool(options: PoolOptions) {
       void serve();
     });
     await worker.start();
+    failedStarts = [];
     release(worker);
   };
 
@@ -350,6 +362,7 @@ export function createPool(options: PoolOptions) {
       } catch (error) {
         if (stopping.signal.aborted) break;
         if (error instanceof StartInterrupted) continue;
+        failedStarts = [...failedStarts.slice(-9), error];
         onProblem(String(error), error);
         for (const invocation of invocations) invocation.abort(error);
         const pause = backoffMilliseconds(RETRY, failures, Math.random);
@@ -382,6 +395,10 @@ export function createPool(options: PoolOptions) {
     /** All environments that have a process, busy or idle. */
     get workers() {
       return [...workers];
+    },
+    /** The latest errors since an environment has last started. */
+    get failedStarts() {
+      return failedStarts;
     },
     /** Starts the first environment. @throws InitFailed */
     warm: startWorker,

@@ -1,11 +1,11 @@
-import { existsSync, type FSWatcher, watch } from "node:fs";
+import { type FSWatcher, statSync, watch } from "node:fs";
 import { dirname, join } from "node:path";
 
 /** Changes within this time count as one: an editor saves a file in several steps. */
 const QUIET_MILLISECONDS = 100;
 
 /**
- * Calls `onChange` when one of the files changes, one call at a time.
+ * Calls `onChange` when one of the files changes, or a file in one of the folders. One call at a time.
  *
  * @param listFiles asked again after each change, which may have added an import
  */
@@ -25,10 +25,13 @@ export function watchFiles(
     if (isStopped) return;
     const files = listFiles();
     // Watches folders, because many editors save by replacing the file.
-    const folders = [...new Set([...files].map((file) => dirname(file)))].filter(existsSync);
+    const isFolder = (path: string) => statSync(path, { throwIfNoEntry: false })?.isDirectory();
+    const folders = [...new Set([...files].flatMap((file) => [file, dirname(file)]))].filter(
+      isFolder,
+    );
     watchers = folders.map((folder) =>
       watch(folder, (_, name) => {
-        if (name === null || !files.has(join(folder, name))) return;
+        if (name === null || !(files.has(folder) || files.has(join(folder, name)))) return;
         clearTimeout(timer);
         timer = setTimeout(handle, QUIET_MILLISECONDS);
       }),

@@ -14,7 +14,7 @@ import {
 } from "../faults/wire.ts";
 import { inboxOf } from "../lambda/environment.ts";
 import type { EventOutcome } from "../lambda/function-log.ts";
-import { isConsumer, isSubscriber } from "../lambda/functions.ts";
+import { isConsumer, isSubscriber, subscriberFunction } from "../lambda/functions.ts";
 import type { System } from "./system.ts";
 
 /** What happened to the messages of one run. `--json` prints these names, so they cannot change. */
@@ -33,6 +33,8 @@ export interface Account {
   /** Notifications that subscribers handled, and those whose `once()` was written twice. */
   readonly handled: number;
   readonly handledTwice: number;
+  /** Each subscriber that runs, by name. */
+  readonly subscribers: Readonly<Record<string, SubscriberAccount>>;
   /** Events of this run's messages that still wait for the sweeper, and those that are stopped. */
   readonly pending: number;
   readonly parked: number;
@@ -53,6 +55,15 @@ export interface Account {
   readonly lost: number;
 }
 
+export interface SubscriberAccount {
+  /** Notifications whose handler has finished. */
+  readonly handled: number;
+  /** Copies of a handled notification, and notifications without a handler. */
+  readonly skipped: number;
+  /** The types of the notifications that had no handler. */
+  readonly withoutHandler: readonly string[];
+}
+
 export type Ledger = ReturnType<typeof keepLedger>;
 
 /**
@@ -65,6 +76,7 @@ export type Ledger = ReturnType<typeof keepLedger>;
 export function keepLedger(system: System) {
   const writes = watchWrites(system);
   const deliveries = watchDeliveries(system);
+  const countSubscribers = watchSubscribers(system);
   return {
     /** Grows with each event that is recorded, and each notification that is handled. */
     get finished() {
@@ -119,6 +131,7 @@ export function keepLedger(system: System) {
         sentBySubscribers: deliveries.sentBySubscribers,
         handled: deliveries.handled.size,
         handledTwice: writes.handledTwice.size,
+        subscribers: countSubscribers(),
         pending: events.filter((id) => waiting.get(id) === "pending").length,
         parked: events.filter((id) => waiting.get(id) === "parked").length,
         skipped: having("skipped").length,
@@ -214,13 +227,31 @@ function watchDeliveries(system: System) {
     const who = service === "consumer" ? "consumer" : "subscriber";
     if (isRetry(line)) seen.lastFailure[who] = [why, error].filter(Boolean).join(": ");
     if (who === "subscriber" && (outcome === "done" || outcome === "skipped")) {
-      seen.handled.add(`${service} ${line.event_id}`);
+      seen.handled.add(`${line.from} ${line.event_id}`);
     }
     if (line.claimed) seen.claimSeenAt = performance.now();
     if (messages.has(message_id)) addOutcome(messages, line);
     if (who === "consumer" && (isRetry(line) || retries.has(message_id))) addOutcome(retries, line);
   });
   return seen;
+}
+
+function watchSubscribers(system: System): () => Account["subscribers"] {
+  const lines: EventOutcome[] = [];
+  system.onOutcome((line) => isSubscriber(line.from) && lines.push(line));
+  const accountOf = (name: string): SubscriberAccount => {
+    const having = (kind: string) =>
+      lines.filter(({ from, outcome }) => from === subscriberFunction(name) && outcome === kind);
+    const unhandled = having("no-handler");
+    return {
+      handled: having("done").length,
+      skipped: having("skipped").length + unhandled.length,
+      withoutHandler: [...new Set(unhandled.map(({ event_type = "" }) => event_type))].sort(),
+    };
+  };
+  const all = Object.entries(system.settings.app.subscribers);
+  return () =>
+    Object.fromEntries(all.map(([name, { shownAs = name }]) => [shownAs, accountOf(name)]));
 }
 
 const isRetry = ({ outcome }: EventOutcome): boolean => outcome === "given-back";

@@ -9,17 +9,25 @@ import { deleteOpsRow, opsKey, opsTableOf, putOpsItem, queryOpsRows } from "@tod
 import type { RetryPolicy } from "@todoke/core/retrying/policy";
 import { deliveryOf } from "@todoke/core/subscriber/delivery";
 import { migrateReceipts } from "@todoke/core/upgrades/receipt-migration";
-import type { App } from "../base/app.ts";
+import type { App, AppFunction } from "../base/app.ts";
 import { createMovedClock, type MovedClock } from "../base/clock.ts";
+import { describeLateValues, fillIn, type Sources } from "../base/late-values.ts";
 import { openState, type State } from "../base/state.ts";
+import { messageOf } from "../base/usage-error.ts";
 import { type LocalAws, startAws } from "../engines/aws.ts";
 import { type CloudWatch, startCloudWatch } from "../engines/cloudwatch.ts";
 import type { Queue } from "../engines/messaging.ts";
 import { providePostgres } from "../engines/postgres.ts";
 import { type GivenRow, storeRows } from "../engines/rows.ts";
 import { createTables, deleteExpired } from "../engines/tables.ts";
+import { bundleFunctions } from "../lambda/build.ts";
 import { releaseOrphanedClaims } from "../lambda/claims.ts";
-import { componentLink, handlerEnvironment, inboxOf } from "../lambda/environment.ts";
+import {
+  componentLink,
+  handlerEnvironment,
+  inboxOf,
+  messagingSources,
+} from "../lambda/environment.ts";
 import {
   type EventSource,
   type EventSourceOptions,
@@ -27,15 +35,17 @@ import {
 } from "../lambda/event-source.ts";
 import { type FunctionLog, openFunctionLog } from "../lambda/function-log.ts";
 import {
-  bundleFunctions,
   createFunctions,
-  modulesOf,
+  functionsOf,
+  routeFunction,
   subscriberFunction,
 } from "../lambda/functions.ts";
-import { createPool, type Pool } from "../lambda/lambda.ts";
+import { createPool, describeError, type Pool } from "../lambda/lambda.ts";
 import { type LambdaApi, type LocalFunction, startLambdaApi } from "../lambda/lambda-api.ts";
 import { consumerRetries, type Pauses, passTime, subscriberRetries } from "../lambda/retries.ts";
+import { openRoutes } from "../lambda/routes.ts";
 import { type LocalSweeper, startSweeper } from "../lambda/sweeper.ts";
+import { findSpelledTableNames } from "../lambda/table-names.ts";
 import { collectNotifications, type Notifications } from "./notifications.ts";
 import { watchStoppedChains } from "./stopped-chains.ts";
 
@@ -60,6 +70,8 @@ export interface SystemSettings extends Pauses {
   readonly watch?: boolean;
   /** Tests pass one that reuses bundles. @default bundleFunctions */
   readonly bundler?: typeof bundleFunctions | undefined;
+  /** Is called before the first function starts, so that a listener misses no line. */
+  readonly onLogOpened?: (log: FunctionLog) => void;
   /** Receives lines for the user's terminal. */
   readonly onProblem: (problem: string, error?: unknown) => void;
 }
@@ -80,6 +92,10 @@ export interface System extends LocalAws, Pick<FunctionLog, "onOutcome" | "onWar
   deploy(): Promise<void>;
   /** By name. */
   readonly subscribers: Readonly<Record<string, EventSource>>;
+  /** The errors of a subscriber's latest starts, if it has not started since. */
+  failedStartsOf(subscriber: string): readonly unknown[];
+  /** The URL of each route, by name. */
+  readonly routes: Readonly<Record<string, string>>;
   readonly sweeper: LocalSweeper;
   readonly notifications: Notifications;
   /** Sends SIGKILL to the process that has this caller name at the gateway. */
@@ -105,7 +121,7 @@ export interface System extends LocalAws, Pick<FunctionLog, "onOutcome" | "onWar
 export async function startSystem(settings: SystemSettings): Promise<System> {
   const { app, onProblem, bundler = bundleFunctions } = settings;
   const subscriberNames = Object.keys(app.subscribers);
-  const tables: Tables = {
+  const needed: Tables = {
     ...ownTables,
     ...app.tables,
     ...Object.fromEntries(subscriberNames.map((name) => [inboxOf(name), subscriberInbox])),
@@ -118,7 +134,7 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
   const state = await openState(settings.stateDirectory, settings.fresh);
   cleanup.defer(() => state.release());
   const bundleDirectory = state.path("bundles");
-  const bundle = () => bundler(modulesOf(app), bundleDirectory);
+  const bundle = () => bundler(functionsOf(app), bundleDirectory);
   const bundling = bundle();
   // Runs while the engines start. Its failure is thrown where it is awaited below.
   bundling.catch(() => {});
@@ -134,7 +150,8 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
     }),
   );
   const { messaging, gateway, clients } = aws;
-  await createTables(clients.dynamodb, tables, onProblem);
+  await createTables(clients.dynamodb, needed, onProblem);
+  const tables = { ...(await createOtherTables(aws, app, onProblem)), ...needed };
   await storeRows(clients.dynamodb, tables, settings.rows ?? [], onProblem);
   await registerSubscriberInboxes(aws, subscriberNames);
   if (settings.fresh && aws.dynamodb.kind === "external") {
@@ -152,6 +169,7 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
     ),
   );
   const log = own(openFunctionLog(state.path("functions.log")));
+  settings.onLogOpened?.(log);
   const cloudWatch = own(await startCloudWatch(aws, clock));
   const deployed: LocalFunction[] = [];
   const lambdaApi: LambdaApi = own(
@@ -170,9 +188,33 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
   if (lambdaApi.isPaused) onProblem("The consumer is paused. Resume it on the dashboard.");
   const bundles = await bundling;
   const files = Object.values(bundles).map(({ file }) => file);
+  const warned = new Set<string>();
+  const warnOfTableNames = (sources: readonly string[]) => {
+    for (const warning of findSpelledTableNames(sources, app.generatedNames ?? [])) {
+      if (!warned.has(warning)) onProblem(warning);
+      warned.add(warning);
+    }
+  };
+  warnOfTableNames(Object.values(bundles).flatMap(({ sources }) => sources));
+
+  const routes = own(await openRoutes(app.routes ?? {}));
+  const sources: Sources = {
+    ...messagingSources(messaging),
+    ...Object.fromEntries(Object.entries(routes.urls).map(([name, url]) => [`route.${name}`, url])),
+  };
   const postgres = own(
-    await providePostgres({ ...settings, files, directory: state.path("pglite") }),
+    await providePostgres({
+      ...settings,
+      app: withSources(app, sources),
+      files,
+      directory: state.path("pglite"),
+    }),
   );
+  const unknown = describeLateValues(
+    [functionsOf(postgres.app), postgres.app.routes ?? {}].flatMap(Object.values),
+  );
+  if (unknown) onProblem(unknown);
+  state.rememberSources(sources);
   state.rememberDatabase(postgres.database);
   const functions = createFunctions({
     bundles,
@@ -183,7 +225,11 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
     onProblem,
     app: postgres.app,
     cloudWatchUrl: cloudWatch.url,
-    bundleAgain: bundle,
+    async bundleAgain() {
+      const built = await bundle();
+      warnOfTableNames(Object.values(built).flatMap((one) => one.sources));
+      return built;
+    },
     onLog: log.write,
   });
 
@@ -218,6 +264,10 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
           retries.isQuick &&
           messaging.findHidden(queue, receiptHandle)?.changedSeconds() !== undefined,
         beforeRedelivery,
+        onAnswer({ outcome }) {
+          if (outcome.kind === "threw") log.writeFailure(describeError(outcome.error), name);
+          return undefined;
+        },
         chains: {
           functionName: name,
           onStopped(records, chain) {
@@ -288,6 +338,22 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
   startFilteredSubscribers();
   if (settings.watch) own(functions.watch(startFilteredSubscribers));
 
+  routes.serve({
+    concurrency: settings.concurrency,
+    async bundle(name) {
+      const route = app.routes?.[name];
+      const key = routeFunction(name);
+      const built = route && (await bundler({ [key]: route }, bundleDirectory))[key];
+      if (!built) throw new Error(`The app has no route ${name}`);
+      warnOfTableNames(built.sources);
+      return built;
+    },
+    createProcess: functions.createRouteProcess,
+    log: (name, line) => log.write(line, routeFunction(name)),
+  });
+  // No request may arrive while the database stops.
+  own(routes);
+
   let killed = 0;
   const running = cleanup.move();
   const system: System = {
@@ -303,6 +369,8 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
     notifications,
     consumer,
     subscribers,
+    failedStartsOf: (name) => pools.get(subscriberFunction(name))?.failedStarts ?? [],
+    routes: routes.urls,
     sweeper,
     lambdaApi,
     cloudWatch,
@@ -326,6 +394,36 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
     stop: () => messaging.withShortPolls(running.disposeAsync()),
   };
   return system;
+}
+
+/** @returns those that exist now */
+async function createOtherTables(
+  { clients }: LocalAws,
+  { otherTables = {} }: App,
+  onProblem: (problem: string) => void,
+): Promise<Tables> {
+  const created: Record<string, Tables[string]> = {};
+  for (const [name, table] of Object.entries(otherTables)) {
+    try {
+      await createTables(clients.dynamodb, { [name]: table }, onProblem);
+      created[name] = table;
+    } catch (error) {
+      onProblem(`The table ${name} is not available locally. ${messageOf(error)}`);
+    }
+  }
+  return created;
+}
+
+function withSources(app: App, sources: Sources): App {
+  const fillAll = <One extends AppFunction>(all: Readonly<Record<string, One>> = {}) =>
+    Object.fromEntries(Object.entries(all).map(([name, one]) => [name, fillIn(one, sources)]));
+  return {
+    ...app,
+    consumer: fillIn(app.consumer, sources),
+    sweeper: fillIn(app.sweeper, sources),
+    subscribers: fillAll(app.subscribers),
+    routes: fillAll(app.routes),
+  };
 }
 
 interface QueueReader {

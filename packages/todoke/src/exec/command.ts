@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { parseArgs } from "node:util";
+import { withShellProofLinks } from "@todoke/local/base/links";
 import { messageOf, UsageError } from "@todoke/local/base/usage-error";
 import { runChild } from "@todoke/local/commands/child";
 import { accountOverrides, withoutAccount } from "./account.ts";
@@ -53,7 +54,7 @@ export async function exec(args: readonly string[]): Promise<number> {
   const local = await inFolder(root, () => localVariables(root, stateDirectory));
   const ofApp = folders.slice(0, folders.indexOf(root) + 1);
   const overrides = accountOverrides(local.AWS_ENDPOINT_URL ?? "", ofApp, stateDirectory);
-  const variables = { ...shell, ...overrides, ...local };
+  const variables = { ...shell, ...overrides, ...withShellProofLinks(local) };
   const programs = folders.map((folder) => join(folder, "node_modules/.bin"));
   return runChild(command, commandArgs, variables, programs);
 }

@@ -1,14 +1,27 @@
 import { DynamoDBClient } from "@aws-sdk/client-dynamodb";
+import type { Tables } from "@todoke/core/dynamodb/tables";
 import { COMPONENT_TYPE } from "@todoke/functions/linked-queue";
+import { LINK_PREFIX, linkVariables } from "@todoke/functions/variables";
 import { clientConfig } from "@todoke/local/base/clients";
-import { readDatabase, readEnvironment, type Variables } from "@todoke/local/base/state";
+import { describeLateValues, fillIn } from "@todoke/local/base/late-values";
+import {
+  readDatabase,
+  readEnvironment,
+  readSources,
+  type Variables,
+} from "@todoke/local/base/state";
 import { messageOf, UsageError } from "@todoke/local/base/usage-error";
 import { connectTo, findDatabaseUrl } from "@todoke/local/engines/postgres";
 import { createTables } from "@todoke/local/engines/tables";
-import { ownLinks } from "@todoke/local/lambda/environment";
 import { stop as stopBundler } from "esbuild";
-import { readConfiguration, toApp } from "../app.ts";
-import type { Link } from "../configuration.ts";
+import { declaredTables, tablesOf, toApp } from "../configuration/app.ts";
+import { localTableName } from "../configuration/components.ts";
+import { isLinkable } from "../configuration/declarations.ts";
+import { linkPropertiesOf } from "../configuration/link-properties.ts";
+import { resolveLink, toEnvironment } from "../configuration/links.ts";
+import { runConfiguration } from "../configuration/run.ts";
+
+const warn = (problem: string) => process.stderr.write(`${problem}\n`);
 
 /**
  * The variables that connect the app's own code to the running system. The state folder has no
@@ -26,41 +39,52 @@ export async function localVariables(root: string, stateDirectory: string): Prom
   }
   const { stage }: { stage: string } = JSON.parse(system.SST_RESOURCE_App ?? "");
   const component = system.TODOKE_COMPONENT?.split("/").at(-1);
-  const configuration = await readConfiguration(root, stage).finally(stopBundler);
-  const url = findDatabaseUrl(database, toApp(root, component, stage, configuration));
+  const configuration = await runConfiguration(root, stage).finally(stopBundler);
+  const { declarations } = configuration;
+  const url = findDatabaseUrl(database, await toApp(configuration, component, false));
 
-  // A name such as Notifications means the app's resource here, and not Todoke's own.
-  const missing = [...configuration.links.values()].filter(
-    ({ name }) => ownLinks.has(name) || system[`SST_RESOURCE_${name}`] === undefined,
+  const tables = declaredTables(declarations);
+  const missing = tables.filter(({ name }) => !isSystemTable(name, system));
+  await createOwnTables(await tablesOf(missing, declarations), system.AWS_ENDPOINT_URL ?? "");
+
+  // The system has the links of its component, and of each subscriber's inbox.
+  const resources = [...declarations.resources.values()];
+  const inboxes = resources.filter(({ isOwn }) => isOwn).map(({ name }) => name);
+  const links = resources.filter(
+    (one) => isLinkable(one) && one.name !== component && !inboxes.includes(one.name),
   );
-  await createOwnTables(missing, system.AWS_ENDPOINT_URL ?? "");
-  const links = missing.map((link) => [
-    `SST_RESOURCE_${link.name}`,
-    JSON.stringify(localValue(link)),
-  ]);
-  const variables = {
-    ...system,
-    ...Object.fromEntries(links),
-  };
-  return url === undefined ? variables : connectTo(url, variables);
+  const values = await Promise.all(links.map((one) => resolveLink(one, declarations)));
+  const filled = fillIn(toEnvironment(Object.assign({}, ...values)), readSources(stateDirectory));
+  const connected = url === undefined ? filled : connectTo(url, filled);
+
+  // Many components, such as a Cron, have no link on AWS.
+  const withoutLink = links
+    .filter(({ type }) => /^sst\.(?!sst\.)/.test(type) && !linkPropertiesOf(type))
+    .map(({ name }) => LINK_PREFIX + name);
+  const late = connected.late.filter(({ variable }) => !withoutLink.includes(variable));
+  const unknown = describeLateValues([{ late }]);
+  if (unknown) warn(unknown);
+
+  // Without its type, `send` does not ask to choose between such a component and the one that runs.
+  const others = links
+    .filter(({ type }) => type === COMPONENT_TYPE)
+    .map(({ name }) => [
+      name,
+      { ...JSON.parse(connected.environment[LINK_PREFIX + name] ?? "{}"), type: undefined },
+    ]);
+  // A name such as Notifications means the app's resource here, and not Todoke's own.
+  return { ...system, ...connected.environment, ...linkVariables(Object.fromEntries(others)) };
 }
 
-function localValue({ name, type, value = {}, table }: Link): object {
-  if (table) return { name: tableName(name) };
-  // Without its type, `send` does not ask to choose between this component and the one that runs.
-  return type === COMPONENT_TYPE ? { ...value, type: undefined } : value;
-}
-
-const tableName = (link: string): string => (ownLinks.has(link) ? `App-${link}` : link);
+const isSystemTable = (link: string, system: Variables): boolean =>
+  system[LINK_PREFIX + localTableName(link)] !== undefined;
 
 /** The system has only the tables of its functions. */
-async function createOwnTables(links: readonly Link[], endpoint: string): Promise<void> {
+async function createOwnTables(tables: Tables, endpoint: string): Promise<void> {
   const dynamodb = new DynamoDBClient(clientConfig(endpoint));
-  const warn = (problem: string) => process.stderr.write(`${problem}\n`);
-  for (const { name, table } of links) {
-    if (table === undefined) continue;
+  for (const [name, table] of Object.entries(tables)) {
     // The command may not need this table, so it runs anyway.
-    await createTables(dynamodb, { [tableName(name)]: table }, warn).catch((error: unknown) =>
+    await createTables(dynamodb, { [name]: table }, warn).catch((error: unknown) =>
       warn(`The table ${name} is not available locally. ${messageOf(error)}`),
     );
   }

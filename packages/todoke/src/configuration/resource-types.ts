@@ -1,6 +1,9 @@
 import { type Dirent, existsSync, globSync, readFileSync, writeFileSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
-import type { Configuration, Link } from "./configuration.ts";
+import { isPlain } from "../function-args.ts";
+import { isLinkable, type Resource } from "./declarations.ts";
+import { linkPropertiesOf } from "./link-properties.ts";
+import type { Configuration } from "./run.ts";
 
 const FILE = "sst-env.d.ts";
 const HEADER = "/* Written by `todoke start`. SST replaces this file when it runs. */\n";
@@ -11,7 +14,7 @@ const FOOTER = '\nimport "sst"\nexport {}\n';
  * them and no declaration exists twice. A file that SST wrote only gains the names that it lacks:
  * SST knows the exact types, and the resources of other stages.
  */
-export function writeResourceTypes(root: string, { app, links }: Configuration): void {
+export function writeResourceTypes({ root, app, declarations }: Configuration): void {
   const path = join(root, FILE);
   const stored = existsSync(path) ? readFileSync(path, "utf8") : undefined;
   const base =
@@ -20,7 +23,11 @@ export function writeResourceTypes(root: string, { app, links }: Configuration):
       : stored;
   const isDeclared = (name: string) =>
     new RegExp(`[\\s{;]["']?${RegExp.escape(name)}["']?\\??:`).test(base);
-  const byName = new Map([...links.values()].map((link) => [String(link.name), link]));
+  // Of what Todoke creates, SST declares only the inboxes of subscribers.
+  const links = [...declarations.resources.values()].filter(
+    (one) => isLinkable(one) && (!one.isOwn || one.type === "sst.aws.Dynamo"),
+  );
+  const byName = new Map(links.map((link) => [link.name, link]));
   const added = [...byName].flatMap(([name, link]) => {
     const type = typeOfLink(link);
     return type === undefined || isDeclared(name) ? [] : `\n    ${JSON.stringify(name)}: ${type}`;
@@ -40,56 +47,22 @@ export function writeResourceTypes(root: string, { app, links }: Configuration):
   }
 }
 
-const strings = (...names: string[]) => Object.fromEntries(names.map((name) => [name, ""]));
-const server = { ...strings("host", "username", "password"), port: 0 };
-const database = { ...server, ...strings("database") };
-const withUrl = [
-  ...["Alb", "ApiGatewayV1", "ApiGatewayV2", "AppSync", "Auth", "Queue", "Router", "StaticSite"],
-  ...[
-    "Analog",
-    "Astro",
-    "Nextjs",
-    "Nuxt",
-    "React",
-    "Remix",
-    "SolidStart",
-    "SvelteKit",
-    "TanStackStart",
-  ],
-];
+function exampleOf({ type, instance }: Resource): object | undefined {
+  const names = linkPropertiesOf(type);
+  let properties: unknown;
+  try {
+    ({ properties } = Object(instance).getSSTLink());
+  } catch {
+    // A function that links it gets a warning.
+  }
+  // `Linkable.wrap` may have given a component other properties.
+  if (isPlain(properties) && Object.keys(properties).join() !== names?.join()) return properties;
+  return names && Object.fromEntries(names.map((name) => [name, name === "port" ? 0 : ""]));
+}
 
-/** An example of each component's link in SST 4.17. Other components get their type from SST. */
-const examples: Readonly<Record<string, object>> = {
-  ...Object.fromEntries(withUrl.map((kind) => [kind, strings("url")])),
-  ApiGatewayWebSocket: strings("url", "managementEndpoint"),
-  Aurora: { ...database, ...strings("clusterArn", "secretArn") },
-  Bucket: strings("name"),
-  Bus: strings("name", "arn"),
-  CognitoIdentityPool: strings("id"),
-  CognitoUserPool: strings("id"),
-  Dsql: strings("region", "endpoint"),
-  Dynamo: strings("name"),
-  Email: strings("sender", "configSet"),
-  Function: strings("name", "url"),
-  KinesisStream: strings("name"),
-  Mysql: database,
-  OpenSearch: strings("username", "password", "url"),
-  Postgres: database,
-  Realtime: strings("endpoint", "authorizer"),
-  Redis: server,
-  Secret: strings("value"),
-  Service: strings("url", "service"),
-  SnsTopic: strings("arn"),
-  StepFunctions: strings("arn"),
-  Todoke: strings(
-    ...["queue", "deadLetterQueue", "undelivered", "topic", "inbox", "ops"],
-    ...["deadLetters", "consumer", "sweeper", "api", "url"],
-  ),
-  Workflow: strings("name", "qualifier"),
-};
-
-function typeOfLink({ type, value }: Link): string | undefined {
-  const example = type === "sst.sst.Linkable" ? value : examples[type.split(".").at(-1) ?? ""];
+function typeOfLink(resource: Resource): string | undefined {
+  const { type } = resource;
+  const example = exampleOf(resource);
   if (example === undefined) return undefined;
   const properties = Object.entries(example).filter(([name]) => name !== "type");
   return `{ ${[`"type": "${type}"`, ...properties.map(toProperty)].join("; ")} }`;
@@ -98,7 +71,7 @@ function typeOfLink({ type, value }: Link): string | undefined {
 const toProperty = ([name, value]: [string, unknown]): string =>
   `${JSON.stringify(name)}: ${typeOfValue(value)}`;
 
-/** Arrays are `any`, as in SST's file. So are stand-ins, whose real values only AWS knows. */
+/** Arrays are `any`, as in SST's file. So are outputs, which are not resolved for this. */
 function typeOfValue(value: unknown): string {
   if (["string", "number", "boolean"].includes(typeof value)) return typeof value;
   if (!value || Object.getPrototypeOf(value) !== Object.prototype) return "any";

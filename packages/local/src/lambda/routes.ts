@@ -1,0 +1,165 @@
+// Serves the app's functions that have a URL. Each is bundled and started by its first request, so
+// it costs the start no time, and cannot make it fail.
+import { statSync } from "node:fs";
+import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
+import { buffer } from "node:stream/consumers";
+import { isLoopback } from "@todoke/api/http/local-origin";
+import type { Route } from "../base/app.ts";
+import { close, listen } from "../base/server.ts";
+import { messageOf } from "../base/usage-error.ts";
+import type { Bundle } from "./bundle.ts";
+import { type Answer, corsHeaders, isPreflight, toAnswer, toEvent } from "./function-url.ts";
+import { createPool, describeError, type Pool, type Worker } from "./lambda.ts";
+
+/** Of the first route. Each further one has the next port. */
+const FIRST_PORT = 4_690;
+/** Lambda's limit for an event, and for a result. */
+const MAX_PAYLOAD_BYTES = 6 * 1024 * 1024;
+
+/** What a route needs of the running system. */
+export interface RouteHost {
+  readonly concurrency: number;
+  /** @throws esbuild's `BuildFailure` */
+  bundle(name: string): Promise<Bundle>;
+  createProcess(name: string, bundle: Bundle): Worker;
+  /** Adds a line to the route's output. */
+  log(name: string, line: string): void;
+}
+
+/** Opens a port for each route. Other functions need the URLs, so this comes before `serve`. */
+export async function openRoutes(routes: Readonly<Record<string, Route>>) {
+  const host = Promise.withResolvers<RouteHost>();
+  const urls: Record<string, string> = {};
+  const stops: (() => Promise<unknown>)[] = [];
+  for (const [index, [name, route]] of Object.entries(routes).entries()) {
+    const code = createCode(name);
+    const server = createServer(async (request, response) => {
+      const system = await host.promise;
+      await respond(name, route, request, response, system, code);
+    });
+    urls[name] = `http://127.0.0.1:${await listen(server, [FIRST_PORT + index, 0])}/`;
+    stops.push(() => close(server), code.stop);
+  }
+  return {
+    /** By name. Each ends with a slash, as on AWS. */
+    urls,
+    /** Requests wait until this is called. */
+    serve: host.resolve,
+    async stop() {
+      for (const stop of stops.splice(0)) await stop();
+    },
+  };
+}
+
+type Code = ReturnType<typeof createCode>;
+
+interface Version {
+  readonly pool: Pool;
+  readonly isCurrent: () => boolean;
+  readonly running: Set<Promise<unknown>>;
+}
+
+/** The processes of a route. A request after a save gets new ones, and running requests finish. */
+function createCode(name: string) {
+  let latest: Promise<Version | undefined> = Promise.resolve(undefined);
+  const pools = new Set<Pool>();
+  let isStopped = false;
+  const load = async (previous: Version | undefined, host: RouteHost): Promise<Version> => {
+    if (previous?.isCurrent()) return previous;
+    if (previous) {
+      void Promise.allSettled(previous.running)
+        .then(() => previous.pool.stop())
+        .then(() => pools.delete(previous.pool));
+    }
+    const started = Date.now();
+    const bundle = await host.bundle(name);
+    if (isStopped) throw new Error("The local system is stopping");
+    const changeTimes = () =>
+      bundle.sources.map((file) => statSync(file, { throwIfNoEntry: false })?.ctimeMs ?? 0);
+    const times = changeTimes();
+    // The bundler may have read such a file before it was saved.
+    const isTorn = times.some((time) => time >= started && time <= Date.now() + 1);
+    const create = () => host.createProcess(name, bundle);
+    const pool = createPool({ size: host.concurrency, create });
+    pools.add(pool);
+    const isCurrent = () => !isTorn && changeTimes().join() === times.join();
+    return { pool, isCurrent, running: new Set() };
+  };
+  return {
+    /** @throws if the function cannot be bundled or started. The next request tries again. */
+    async invoke(event: object, host: RouteHost) {
+      const loading = latest.then((previous) => load(previous, host));
+      latest = loading.catch(() => undefined);
+      const { pool, running } = await loading;
+      const invocation = pool.invoke(event);
+      running.add(invocation);
+      return invocation.finally(() => running.delete(invocation));
+    },
+    async stop() {
+      isStopped = true;
+      await Promise.all([...pools].map((pool) => pool.stop()));
+    },
+  };
+}
+
+const refusal = (status: number, text: string): Answer => ({
+  status,
+  headers: { "content-type": "text/plain" },
+  body: `${text}\n`,
+});
+
+async function respond(
+  name: string,
+  route: Route,
+  request: IncomingMessage,
+  response: ServerResponse,
+  host: RouteHost,
+  code: Code,
+): Promise<void> {
+  const cors = route.cors && !isFromOtherSite(request) && corsHeaders(request, route.cors);
+  const send = ({ status, headers, body }: Answer, cause = "") => {
+    response.writeHead(status, { ...headers, ...cors }).end(body);
+    // The query may hold a token.
+    const path = request.url?.split("?")[0];
+    if (status >= 400) host.log(name, `${request.method} ${path}: ${status}${cause}`);
+  };
+  try {
+    send(await answer(route, request, host, code));
+  } catch (error) {
+    // As on AWS, the caller does not learn the cause.
+    send(refusal(502, "Internal Server Error"), `. ${messageOf(error)}`);
+  }
+}
+
+/**
+ * A route runs real code with real secrets, so pages of other sites may not call it. The app's own
+ * page on another local port may. `Host` is not checked, because a tunnel sends its own name there.
+ */
+function isFromOtherSite({ headers }: IncomingMessage): boolean {
+  const { origin } = headers;
+  if (origin !== undefined) return !isLoopback(URL.parse(origin)?.host ?? "");
+  // An image or a script has no `Origin`. A redirect after a login is a page of its own.
+  return headers["sec-fetch-site"] === "cross-site" && headers["sec-fetch-dest"] !== "document";
+}
+
+async function answer(
+  route: Route,
+  request: IncomingMessage,
+  host: RouteHost,
+  code: Code,
+): Promise<Answer> {
+  if (isFromOtherSite(request)) return refusal(403, "Requests from other sites are refused.");
+  if (route.cors && isPreflight(request)) return { status: 200, headers: {}, body: "" };
+  const event = toEvent(request, await buffer(request), Date.now());
+  const isTooLarge = (value: unknown) =>
+    Buffer.byteLength(JSON.stringify(value)) > MAX_PAYLOAD_BYTES;
+  if (isTooLarge(event)) return refusal(413, "Lambda accepts requests of up to 6 MiB.");
+
+  const outcome = await code.invoke(event, host);
+  if (outcome.kind === "threw") throw new Error(describeError(outcome.error));
+  if (outcome.kind === "timed-out") throw new Error("The function has timed out");
+  if (outcome.kind === "crashed") throw new Error("The function's process has ended");
+  if (!route.isStreaming && isTooLarge(outcome.value))
+    throw new Error("The answer is larger than Lambda's 6 MiB");
+  return toAnswer(outcome.value);
+}

@@ -1,0 +1,314 @@
+import { mkdtempSync, realpathSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { AppFunction } from "@todoke/local/base/app";
+import { describeLateValues, fillIn } from "@todoke/local/base/late-values";
+import { connectTo } from "@todoke/local/engines/postgres";
+import { writeInto } from "@todoke/testing/manual";
+import { stop } from "esbuild";
+import { afterAll, describe, expect, onTestFinished, test } from "vitest";
+import { toApp } from "./app.ts";
+import { runConfiguration } from "./run.ts";
+
+afterAll(stop);
+
+/** `run` starts in line 5 of the file. */
+async function read(run: string, { top = "", servesRoutes = true } = {}) {
+  const root = realpathSync(mkdtempSync(join(tmpdir(), "todoke-configuration-")));
+  const globals = Object.keys(globalThis);
+  onTestFinished(() => {
+    rmSync(root, { recursive: true });
+    for (const name of Object.keys(globalThis))
+      if (!globals.includes(name)) Reflect.deleteProperty(globalThis, name);
+  });
+  writeInto(root, "src/a.ts", "export type A = string;");
+  writeInto(
+    root,
+    "sst.config.ts",
+    `${top}export default $config({
+    app: () => ({ name: "my-shop", providers: { aws: {}, neon: "1", "@upstash/pulumi": "1" } }),
+    async run() { const { Todoke } = await import("todoke/sst");
+      const handler = "src/a.handler", keys = { fields: { pk: "string" }, primaryIndex: { hashKey: "pk" } };
+      ${run}
+    } });`,
+  );
+  const configuration = await runConfiguration(root, "local");
+  const app = await toApp(configuration, "Orders", servesRoutes);
+  return { ...app, root, warnings: [...configuration.declarations.warnings] };
+}
+
+const linkOf = ({ environment = {} }: AppFunction, name: string) =>
+  JSON.parse(environment[`SST_RESOURCE_${name}`] ?? "null");
+const lateIn = (one: AppFunction) => describeLateValues([one])?.split(": ")[1];
+
+describe("a variable", () => {
+  const withVariable = (value: string) =>
+    read(`const host = new sst.Secret("Host", "shop.example"), bucket = new sst.aws.Bucket("Files");
+      const table = new sst.aws.Dynamo("Billing", keys);
+      const db = new sst.aws.Postgres("Db", { dev: { password: host.value } });
+      new Todoke("Orders", { consumer: { handler, environment: { VALUE: ${value} } } });`);
+
+  test.each([
+    ["$interpolate`https://${host.value}/a`", "https://shop.example/a"],
+    ["$concat(host.name, ':', 1)", "Host:1"],
+    ["$jsonStringify({ hosts: [host.value] })", '{"hosts":["shop.example"]}'],
+    ['$jsonParse($output(\'{"a":{"b":"c"}}\')).a.b', "c"],
+    ["$resolve([host.value, table.name]).apply((both) => both.join())", "shop.example,Billing"],
+    ["$resolve({ a: host.value }).apply(async ({ a }) => $interpolate`${a}!`)", "shop.example!"],
+    ["$util.secret(Promise.resolve('a'))", "a"],
+    ["(await import('@pulumi/pulumi')).interpolate`${host.value}`", "shop.example"],
+    [
+      "$interpolate`${db.password}@${db.host}:${db.port}/${db.database}`",
+      "shop.example@localhost:5432/my_shop",
+    ],
+    ["new aws.ssm.Parameter('Rate', { name: '/shop/rate' }).name", "/shop/rate"],
+    ["$output({ a: 'known', b: bucket.name }).a", "known"],
+  ])("%s is evaluated", async (value, expected) => {
+    const { consumer, warnings } = await withVariable(value);
+    expect([consumer.environment, consumer.late, warnings]).toEqual([{ VALUE: expected }, [], []]);
+  });
+
+  test.each([
+    ["bucket.name", undefined],
+    ["bucket", undefined],
+    ["$interpolate`s3://${bucket.name}`", undefined],
+    ["$jsonStringify({ name: bucket.name })", undefined],
+    ["bucket.name.apply(() => 'guessed')", undefined],
+    ["$resolve([bucket.name]).apply(([name]) => (name === 'a' ? 'yes' : 'no'))", undefined],
+    ["$resolve([bucket.name]).apply(([name]) => `s3://${name}`)", undefined],
+    ["new neon.Project('P', {}).connectionUri", undefined],
+    ["new upstash.RedisDatabase('R', {}).endpoint", undefined],
+    ["aws.getRegionOutput().name", undefined],
+    ["Number((await aws.getCallerIdentity()).accountId)", undefined],
+    ["`id-${(await aws.getCallerIdentity()).accountId}`.toUpperCase()", "ID-"],
+    ["JSON.stringify({ id: (await aws.getCallerIdentity()).accountId })", '{"id":""}'],
+  ])("%s is named as unknown", async (value, placeholder) => {
+    const { consumer, warnings } = await withVariable(value);
+    expect([consumer.environment?.VALUE, lateIn(consumer)]).toEqual([placeholder, "VALUE"]);
+    expect(warnings).toEqual([]);
+  });
+
+  test.each([
+    ["`${host.value}`", /An output is used as text.*sst.config.ts:8\)$/],
+    ["host.value.apply(JSON.parse)", /apply has failed: SyntaxError.*sst.config.ts:8\)$/],
+    ["new sst.Secret('Key').value", /secret Key has no value.*SST_SECRET_Key.*config.ts:8\)$/],
+  ])("%s gets a warning", async (value, warning) => {
+    expect((await withVariable(value)).warnings).toEqual([expect.stringMatching(warning)]);
+  });
+
+  test("with a table's name makes that table exist", async () => {
+    expect(Object.keys((await withVariable("table.name")).otherTables ?? {})).toEqual(["Billing"]);
+  });
+});
+
+test("a callback runs only if a function needs its result", async () => {
+  const { warnings } = await read(`const key = new sst.Secret("Key", "a");
+    const migrate = key.value.apply(() => { throw new Error("migrated"); });
+    new sst.aws.Function("Other", { handler, environment: { migrate } });
+    new Todoke("Orders", { consumer: { handler, link: [key], tags: { migrate } } });`);
+  expect(warnings).toEqual([]);
+});
+
+test("the local database stands in for one that only AWS knows", async () => {
+  const { consumer } = await read(`const { host } = new neon.Endpoint("Endpoint", {});
+    const url = $interpolate\`postgresql://app:\${new sst.Secret("Password", "a").value}@\${host}/app\`;
+    const db = new sst.aws.Postgres("Db", {});
+    const link = [db, new sst.Linkable("Hosted", { properties: { url, pool: 2 } })];
+    const environment = { DATABASE_URL: host, ADDRESS: $interpolate\`\${db.host}:\${db.port}\` };
+    new Todoke("Orders", { consumer: { handler, link, environment } });`);
+  expect(lateIn(consumer)).toMatch(/^DATABASE_URL, ADDRESS, Resource.Db.host, .*Hosted.url$/);
+  const url = "postgres://me:secret@127.0.0.1:4632/local";
+  const connected = connectTo(url, consumer);
+  expect(linkOf(connected, "Hosted")).toEqual({ url, pool: 2, type: "sst.sst.Linkable" });
+  expect(linkOf(connected, "Db")).toMatchObject({ port: 4632, password: "secret" });
+  expect(connected.environment).toMatchObject({ DATABASE_URL: url, ADDRESS: "127.0.0.1:4632" });
+  expect(connected.late).toEqual([]);
+});
+
+test("the local queue and routes stand in for those of the component that runs", async () => {
+  const { subscribers } = await read(`const queue = new sst.aws.Queue("Mine");
+    const other = new Todoke("Other", { consumer: handler });
+    const orders = new Todoke("Orders", { consumer: handler, queue });
+    const api = new sst.aws.Function("Api", { handler, url: true, link: [orders] });
+    orders.subscribe("Mail", { handler, link: [queue, other], environment: {
+      TOPIC: orders.topic.arn, OTHER: other.queue.url, HOOK: $interpolate\`\${api.url}hook\` } });`);
+  const sources = { "queue.url": "q", "topic.arn": "t", "route.Api": "http://api/" };
+  const mail = fillIn(subscribers.Mail ?? { module: "" }, sources);
+  expect(mail.environment).toMatchObject({ TOPIC: "t", HOOK: "http://api/hook" });
+  expect([linkOf(mail, "Mine").url, lateIn(mail)]).toEqual(["q", "OTHER, Resource.Other"]);
+});
+
+test("a link has what its component, its own method or Linkable.wrap says", async () => {
+  const { consumer, tables } = await read(`class Own extends $util.ComponentResource {
+      constructor(name) { super("shop:index:Own", name); }
+      getSSTLink() { return { properties: { a: 1 }, include: [sst.env({ FROM_LINK: "yes" })] }; }
+    }
+    sst.Linkable.wrap(sst.aws.Dynamo, (table) => ({ properties: { tableName: table.name } }));
+    const link = [new Own("Own"), new sst.aws.Email("Mailer", { sender: "a@shop.example" }),
+      new sst.aws.Redis("Cache", { dev: {} }), new sst.aws.Queue("Jobs"), new sst.aws.Task("Task")];
+    new Todoke("Orders", { consumer: { handler, link }, tables: [new sst.aws.Dynamo("Billing", keys)] });`);
+  expect(linkOf(consumer, "Own")).toEqual({ a: 1, type: "shop.index.Own" });
+  expect(consumer.environment?.FROM_LINK).toBe("yes");
+  expect(linkOf(consumer, "Billing")).toEqual({ tableName: "Billing", type: "sst.aws.Dynamo" });
+  expect(Object.keys(tables)).toEqual(["Billing"]);
+  expect(linkOf(consumer, "Mailer").sender).toBe("a@shop.example");
+  expect(linkOf(consumer, "Cache")).toMatchObject({ host: "localhost", port: 6379 });
+  expect(lateIn(consumer)).toBe("Resource.Mailer.configSet, Resource.Jobs.url, Resource.Task");
+});
+
+describe("a transform", () => {
+  const consumerOf = async (transform: string, more = "") =>
+    read(`$transform(sst.aws.Function, (args) => { ${transform} });
+      const environment = { OWN: "a", UNKNOWN: new sst.aws.Bucket("Files").name };
+      new Todoke("Orders", { consumer: { handler, environment }, ${more} });`);
+
+  test.each([
+    ["args.environment = { NEW: 'b' }", { NEW: "b" }],
+    ["args.environment ??= { NEW: 'b' }", { OWN: "a" }],
+    ["args.environment.NEW = 'b'", { OWN: "a", NEW: "b" }],
+    [
+      "args.environment = $output(args.environment).apply((all) => ({ ...all, NEW: 'b' }))",
+      { OWN: "a", NEW: "b" },
+    ],
+    [
+      "args.transform = { function: (fn) => { fn.environment = $output(fn.environment).apply(({ variables }) => ({ variables: { ...variables, NEW: 'b' } })); } }",
+      { OWN: "a", NEW: "b" },
+    ],
+  ])("%s", async (transform, environment) => {
+    const { consumer, warnings } = await consumerOf(transform);
+    expect([consumer.environment, warnings]).toEqual([environment, []]);
+  });
+
+  test("of the component comes before $transform", async () => {
+    const { consumer, sweeper } = await consumerOf(
+      "args.environment = { ...args.environment, SECOND: args.environment?.FIRST ?? 'none' }",
+      "transform: { consumer: (args) => { args.environment.FIRST = '1'; } }",
+    );
+    expect(consumer.environment).toEqual({ OWN: "a", FIRST: "1", SECOND: "1" });
+    expect(sweeper.environment).toEqual({ SECOND: "none" });
+  });
+
+  test.each([
+    ["args.runtime ??= 'nodejs22.x'", "nodejs22.x"],
+    ["args.transform = { function: { runtime: 'nodejs20.x' } }", "nodejs20.x"],
+    ["args.runtime = aws.lambda.Runtime.NodeJS22dX", "unknown"],
+    ["", undefined],
+  ])("%s gives the runtime %s", async (transform, runtime) => {
+    expect((await consumerOf(transform)).consumer.runtime).toBe(runtime);
+  });
+
+  test.each([
+    ["JSON.parse('')", /\$transform has failed for OrdersConsumer.*SyntaxError.*config.ts:5\)$/],
+    [
+      "args.environment = aws.ssm.getParameterOutput({}).apply(JSON.parse)",
+      /only AWS knows its environment after/,
+    ],
+    ["args.link = [new sst.aws.SnsTopic('Notifications')]", /does not get the link Notifications/],
+    ["args.handler = '/opt/layer.handler'", /its own handler runs/],
+    ["args.layers = ['arn']", /does not apply layers/],
+    [
+      "args.environment = { ...args.environment, NODE_OPTIONS: '--require /opt/a.js' }",
+      /NODE_OPTIONS names a file of a layer/,
+    ],
+  ])("%s keeps the function running, and says what is missing", async (transform, warning) => {
+    const { consumer, warnings } = await consumerOf(transform);
+    expect(consumer.environment).toEqual({ OWN: "a" });
+    expect(warnings[0]).toMatch(warning);
+  });
+});
+
+test.each([
+  ["consumer: handler, fifi: true", "Orders: unknown argument fifi (did you mean fifo?)"],
+  [
+    "consumer: handler, dashboard: { jwt: { issuers: 1 } }",
+    "dashboard.jwt.issuers (did you mean issuer?)",
+  ],
+  ["consumer: handler, link: []", "link (it belongs in consumer: { handler, … })"],
+  ["consumer: { handler, tables: [] }", "consumer.tables (it belongs in new Todoke itself)"],
+  ["consumer: { handler, timeout: '1 minute' }", "it belongs in transform.consumer"],
+  ["consumer: { handler, link: new sst.Secret('A', 'a') }", "link must be a list"],
+  ["consumer: { handler, link: [undefined] }", "link[0] is undefined"],
+  ["consumer: { handler, link: [new aws.sqs.Queue('Jobs')] }", "Jobs cannot be linked without"],
+  ["consumer: { handler, copyFiles: [{ from: 'mails' }] }", "names mails, which does not exist"],
+  ["consumer: { handler, copyFiles: [{ from: 'src', to: '../src' }] }", "cannot copy to ../src"],
+  ["consumer: handler, maximumConcurrency: limit", "limit is not defined, and is no provider"],
+  ["consumer: handler }).subscribe('Mail', { handler, maxAttemps: 3", "did you mean maxAttempts?"],
+  ["consumer: handler }); new Todoke('Orders', { consumer: handler", "this name is used twice"],
+])("{ %s } runs with a warning that has its line", async (args, warning) => {
+  const { warnings } = await read(`new Todoke("Orders", { ${args} });`);
+  expect(warnings).toEqual([expect.stringContaining(warning)]);
+  expect(warnings[0]).toMatch(/\(at sst.config.ts:5\)$/);
+});
+
+test("two subscribers with one name get a warning", async () => {
+  const { warnings } = await read(`const orders = new Todoke("Orders", { consumer: handler });
+    orders.subscribe("Mail", { handler });
+    orders.subscribe("Mail", { handler });`);
+  expect(warnings).toEqual([expect.stringMatching(/Mail: this name is used twice.*ts:7\)$/)]);
+});
+
+test.each([
+  [
+    "new Todoke('Orders', { consumr: handler })",
+    /did you mean consumer\?.*\nOrders: consumer needs .*ts:5\)$/,
+  ],
+  [
+    "new Todoke('Orders', { consumer: handler, tables: new sst.aws.Dynamo('A', keys) })",
+    /tables must be a list.*ts:5\)$/,
+  ],
+  [
+    "new Todoke('Orders', { consumer: handler, tables: ['A'] })",
+    /tables\[0\] is not a table.*ts:5\)$/,
+  ],
+  ["new Todoke('Orders', { consumer: 'src/b.handler' })", /no function "src\/b.handler".*ts:5\)$/],
+  [
+    "new Todoke('Orders', { consumer: handler }).subscribe('A', handler)",
+    /\{ handler: "src\/a.handler" \}.*ts:5\)$/,
+  ],
+  [
+    "{ const { Todoke } = await import('./src/a.ts'); new Todoke('Orders', {}); }",
+    /ts:5\)\nThe component is in "todoke\/sst"/,
+  ],
+  ["JSON.parse('{}').a.b", /^sst.config.ts has failed: TypeError: .* \(at sst.config.ts:5\)$/],
+  ["JSON.parse((await aws.ssm.getParameter({})).value)", /ts:5\)\nIf that code needs AWS/],
+])("%s is refused with its cause", async (run, message) => {
+  await expect(read(run)).rejects.toThrow(message);
+});
+
+test.each([
+  ['import { join } from "node:path"; join("a");\n', 1],
+  ['import "./src/a.ts";\n', 1],
+  ['import type { A } from "./src/a.ts"; import { Stats } from "node:fs";\n', 0],
+])("the first line %j gets %i warnings", async (top, count) => {
+  const { warnings } = await read('new Todoke("Orders", { consumer: handler });', { top });
+  expect(warnings).toEqual(Array(count).fill(expect.stringMatching(/top-level import.*ts:1\)$/)));
+});
+
+describe("routes", () => {
+  const run = `const orders = new Todoke("Orders", { consumer: handler });
+    const link = [orders];
+    new sst.aws.Function("Api", { handler, url: { cors: false }, timeout: "2 minutes",
+      link: [orders, new sst.aws.Dynamo("Ops", keys), sst.aws.Dynamo.get("Old", "old")] });
+    new sst.aws.Function("NoUrl", { handler, link });
+    new sst.aws.Function("Off", { handler, link, url: $output(false) });
+    new sst.aws.Function("NoLink", { handler, url: true });
+    new sst.aws.Function("Missing", { handler: "src/b.handler", url: true, link });
+    new sst.aws.Function("Python", { handler, url: true, link, runtime: "python3.13" });`;
+
+  test("are the functions that have a URL and link the component", async () => {
+    const { routes = {}, warnings, otherTables = {} } = await read(run);
+    expect(Object.keys(routes)).toEqual(["Api"]);
+    const api = routes.Api ?? { module: "" };
+    expect(api).toMatchObject({ linksComponent: true, cors: undefined, timeoutSeconds: 120 });
+    expect([linkOf(api, "Ops").name, ...Object.keys(otherTables)]).toEqual(["App-Ops", "App-Ops"]);
+    expect(lateIn(api)).toBe("Resource.Old.name");
+    expect(warnings).toEqual([
+      expect.stringMatching(/Missing is not served: there is no function .*ts:12\)$/),
+      expect.stringMatching(/Python is not served: its runtime is python3.13/),
+    ]);
+  });
+
+  test("are not read for --once", async () => {
+    expect(await read(run, { servesRoutes: false })).toMatchObject({ routes: {}, warnings: [] });
+  });
+});

@@ -1,0 +1,77 @@
+// What one run of `sst.config.ts` has declared.
+import { located as atLocation } from "../mistakes.ts";
+import { createOutputs } from "./outputs.ts";
+import { isStandIn } from "./stand-ins.ts";
+
+export type Args = Record<string, unknown>;
+
+/** A component of SST, or a resource of a provider. */
+export interface Resource {
+  readonly name: string;
+  /** As SST names it in a link, for example `sst.aws.Dynamo`. */
+  readonly type: string;
+  /** What the configuration holds, and passes to `link` or `tables`. */
+  readonly instance: object;
+  /** After each `$transform`. Undefined for a resource from `get`. */
+  readonly args: Args | undefined;
+  /** Before them. */
+  readonly givenArgs: Args | undefined;
+  /** Has the stack of its declaration. */
+  readonly at: Error;
+  /** Todoke has created it. */
+  readonly isOwn: boolean;
+}
+
+/** One `new Todoke(…)`. */
+export interface Component {
+  readonly resource: Resource;
+  readonly consumer: OwnFunction;
+  readonly sweeper: OwnFunction;
+  readonly subscribers: Map<string, OwnFunction>;
+}
+
+export interface OwnFunction {
+  readonly resource: Resource;
+  /** As the app has passed them to Todoke, with `tables`. */
+  readonly given: Args;
+}
+
+/** What `getSSTLink` returns. */
+export interface LinkDefinition {
+  readonly properties?: unknown;
+  readonly include?: unknown;
+}
+
+export type Declarations = ReturnType<typeof createDeclarations>;
+
+/** @param locate finds the file and line of the configuration in an error's stack */
+export function createDeclarations(locate: (at: unknown) => string | undefined) {
+  const resources = new Map<unknown, Resource>();
+  const warnings = new Set<string>();
+  const located = (text: string, at: unknown) => atLocation(text, locate(at));
+  const warn = (text: string, at: unknown) => void warnings.add(`Warning: ${located(text, at)}`);
+  const components: Component[] = [];
+  const running: { component?: Component } = {};
+  return {
+    /** By instance. */
+    resources,
+    components,
+    /** Is set before any output is resolved. */
+    running,
+    /** The callbacks of `$transform`, by class, such as `sst.aws.Function`. */
+    transforms: new Map<string, unknown[]>(),
+    /** What `addEnvironment` has added, by function. */
+    addedVariables: new Map<object, unknown[]>(),
+    /** More are added while outputs are resolved. */
+    warnings,
+    warn,
+    located,
+    outputs: createOutputs({ warn, isResource: (value) => resources.has(value) }),
+  };
+}
+
+/** A function of the app's own class, or one that `Linkable.wrap` has added, makes a resource linkable. */
+export function isLinkable({ instance }: Resource): boolean {
+  const method = Reflect.get(instance, "getSSTLink");
+  return typeof method === "function" && !isStandIn(method);
+}

@@ -1,0 +1,119 @@
+// What SST would give a function: its variables, its links and its runtime.
+import { LINK_PREFIX } from "@todoke/functions/variables";
+import { inOrder, isPlain } from "../function-args.ts";
+import { hiddenLinkWarning } from "../mistakes.ts";
+import { type Args, type Declarations, isLinkable, type Resource } from "./declarations.ts";
+import { type Environment, resolveLink, toEnvironment } from "./links.ts";
+import { Unknown } from "./outputs.ts";
+import { standInWith } from "./stand-ins.ts";
+
+/** Resolves some arguments of a function. Outputs in the others never run. */
+export async function resolveArgs(
+  { name, args = {}, givenArgs = {}, at }: Resource,
+  names: readonly string[],
+  { outputs, warn }: Declarations,
+): Promise<Args> {
+  const resolved: Args = {};
+  for (const key of names) {
+    resolved[key] = await outputs.resolve(args[key]);
+    if (!(resolved[key] instanceof Unknown)) continue;
+    const before = await outputs.resolve(givenArgs[key]);
+    const isKnown = !(before instanceof Unknown);
+    warn(`${name}: only AWS knows its ${key}${isKnown ? " after $transform" : ""}`, at);
+    resolved[key] = isKnown ? before : undefined;
+  }
+  return resolved;
+}
+
+/** @param link resolved */
+export function linkedResources(
+  link: unknown,
+  warn: (text: string) => void,
+  { resources }: Declarations,
+): Resource[] {
+  if (link === undefined) return [];
+  if (!Array.isArray(link)) {
+    warn("link must be a list, such as link: [secret]");
+    return [];
+  }
+  return link.flatMap((one: unknown, index) => {
+    const resource = resources.get(one);
+    if (resource && isLinkable(resource)) return resource;
+    if (resource) warn(`${resource.name} cannot be linked without sst.Linkable.wrap`);
+    else if (one instanceof Unknown) warn(`only AWS knows link[${index}], so it is missing here`);
+    else if (one) warn(`link[${index}] is not a component, so it links nothing`);
+    else warn(`link[${index}] is ${one}. A deploy fails`);
+    return [];
+  });
+}
+
+export interface FunctionSettings extends Environment {
+  readonly runtime: string | undefined;
+  readonly linksComponent: boolean;
+  readonly linked: readonly Resource[];
+}
+
+/**
+ * @param tables the argument of that name
+ * @param ownLinks the names that Todoke uses in this function
+ */
+export async function settingsOf(
+  resource: Resource,
+  tables: readonly Resource[],
+  ownLinks: readonly string[],
+  declarations: Declarations,
+): Promise<FunctionSettings> {
+  const { name, at, instance } = resource;
+  const { outputs, running, addedVariables } = declarations;
+  const warn = (text: string) => declarations.warn(`${name}: ${text}`, at);
+  const args = await resolveArgs(resource, ["environment", "link"], declarations);
+  const linked = [...tables, ...linkedResources(args.link, warn, declarations)].filter((one) => {
+    if (ownLinks.includes(one.name)) declarations.warn(hiddenLinkWarning(name, one.name), at);
+    return !ownLinks.includes(one.name);
+  });
+  const others = linked.filter((one) => one !== running.component?.resource);
+  const links = await Promise.all(others.map((one) => resolveLink(one, declarations)));
+  const values: Args = Object.assign({}, args.environment, ...links);
+
+  const lambda = await transformLambda(resource, values, declarations);
+  const added = await outputs.resolve(addedVariables.get(instance) ?? []);
+  const { environment, late } = toEnvironment(
+    Object.assign(values, lambda.variables, ...[added].flat().filter(isPlain)),
+  );
+  // Layers are in /opt. The process would not start without the file.
+  if (/(^|[\s=])\/opt\//.test(environment.NODE_OPTIONS ?? "")) {
+    warn("NODE_OPTIONS names a file of a layer, and is not set here");
+    delete environment.NODE_OPTIONS;
+  }
+  const { runtime } = lambda;
+  return {
+    environment,
+    late,
+    runtime: runtime === undefined || typeof runtime === "string" ? runtime : "unknown",
+    linksComponent: others.length < linked.length,
+    linked,
+  };
+}
+
+/** Applies `transform.function` and `$transform(aws.lambda.Function, …)`. */
+async function transformLambda(
+  { name, args = {} }: Resource,
+  values: Args,
+  { outputs, transforms, warn }: Declarations,
+): Promise<{ readonly runtime: unknown; readonly variables: Args }> {
+  const all = [Object(args.transform).function, ...(transforms.get("aws.lambda.Function") ?? [])];
+  const own = Object.entries(values).filter(([variable]) => !variable.startsWith(LINK_PREFIX));
+  const environment = { variables: outputs.functions.output(Object.fromEntries(own)) };
+  const lambda: Args = Object(standInWith({ runtime: args.runtime, environment }));
+  try {
+    inOrder(...all)(lambda, standInWith({}), `${name}Function`);
+  } catch (error) {
+    warn(`A transform of ${name}'s Lambda function has failed here: ${error}`, error);
+    return { runtime: new Unknown(), variables: {} };
+  }
+  const { variables }: Args = Object(await outputs.resolve(lambda.environment));
+  return {
+    runtime: await outputs.resolve(lambda.runtime),
+    variables: isPlain(variables) ? variables : {},
+  };
+}

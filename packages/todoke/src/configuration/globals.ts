@@ -1,0 +1,177 @@
+// SST's globals. Their constructors create nothing, and add what they are given to the declarations.
+import { COMPONENT_TYPE } from "@todoke/functions/linked-queue";
+import { linkVariables } from "@todoke/functions/variables";
+import { copyOf, emptyArgs, inOrder, isPlain } from "../function-args.ts";
+import { describeComponent } from "./components.ts";
+import type { Args, Declarations, LinkDefinition, Resource } from "./declarations.ts";
+import { linksAsOutput } from "./links.ts";
+import { anything, type Members, namespace, UNKNOWN_TEXT } from "./stand-ins.ts";
+import { declareTodoke } from "./todoke.ts";
+
+const TODOKE = "todoke.Todoke";
+
+/** As SST names a class in a link: `sst.sst.Secret`, `aws.ssm/parameter.Parameter`. */
+function typeOf(path: string): string {
+  if (path === TODOKE) return COMPONENT_TYPE;
+  if (path === "sst.Resource") return "sst.sst.Linkable";
+  const [provider, ...rest] = path.split(".");
+  if (provider === "sst") return rest.length === 1 ? `sst.${path}` : path;
+  const kind = rest.pop() ?? "";
+  const file = kind.charAt(0).toLowerCase() + kind.slice(1);
+  return `${provider}.${rest.join("/") || "index"}/${file}.${kind}`;
+}
+
+/** The name, type and arguments in a constructor's call. */
+function readCall(path: string, [first, second, third]: readonly unknown[]) {
+  if (path.startsWith("$util.")) {
+    // An app's own component passes its type first.
+    const type = typeof first === "string" ? first.replaceAll(":", ".") : "pulumi-nodejs.dynamic";
+    return { type, name: second, args: third };
+  }
+  const byPath: Args = {
+    "sst.Secret": { placeholder: second },
+    "sst.Resource": { properties: second },
+  };
+  return { type: typeOf(path), name: first, args: byPath[path] ?? second };
+}
+
+export interface Globals {
+  readonly variables: Args;
+  /** What `import` gives for `todoke/sst` and `@pulumi/NAME`. */
+  moduleOf(specifier: string): object;
+  /** The global of a provider. */
+  providerOf(name: string): object;
+}
+
+export function createGlobals(declarations: Declarations, root: string): Globals {
+  const { resources, transforms, outputs, warn } = declarations;
+  const definitions = new WeakMap<object, LinkDefinition>();
+  const paths = new WeakMap<object, string>();
+
+  /** As in a deploy, a transform that changes a missing object of Todoke's function gets an empty one. */
+  function transformed(path: string, name: string, given: Args, isOwn: boolean): Args {
+    const attempts = [copyOf(given)];
+    if (isOwn) {
+      const defined = Object.entries(copyOf(given)).filter(([, value]) => value !== undefined);
+      attempts.push({ ...emptyArgs(), ...Object.fromEntries(defined) });
+    }
+    for (const args of attempts) {
+      try {
+        inOrder(...(transforms.get(path) ?? []))(args, {}, name);
+        return args;
+      } catch (error) {
+        if (args !== attempts.at(-1)) continue;
+        warn(`$transform has failed for ${name}, and is not applied here: ${error}`, error);
+      }
+    }
+    return given;
+  }
+
+  function declare(
+    path: string,
+    instance: object,
+    call: readonly unknown[],
+    { isExisting = false, isOwn = false },
+  ): Resource {
+    const { type, name: givenName, args: given } = readCall(path, call);
+    const name = (typeof givenName === "string" ? givenName : "").replaceAll(UNKNOWN_TEXT, "");
+    const givenArgs: Args | undefined = isExisting ? undefined : isPlain(given) ? given : {};
+    const args = givenArgs && transformed(path, name, givenArgs, isOwn);
+    const resource = { name, type, instance, args, givenArgs, at: new Error(), isOwn };
+    resources.set(instance, resource);
+    if (path === TODOKE)
+      definitions.set(instance, declareTodoke(resource, declarations, declareOwn));
+    else if (path.startsWith("sst."))
+      definitions.set(instance, describeComponent(resource, declarations));
+    else if (!path.startsWith("$util.")) {
+      // A provider's resource has each of its arguments as an output.
+      const simple = Object.entries(args ?? {}).filter(
+        ([, value]) => !isPlain(value) && !Array.isArray(value) && value !== undefined,
+      );
+      for (const [key, value] of simple)
+        Object.assign(instance, { [key]: outputs.functions.output(value) });
+    }
+    return resource;
+  }
+
+  function declareOwn(kind: string, name: string, args: Args): Resource {
+    const instance = Object.create(Object(sst).aws[kind].prototype);
+    return declare(`sst.aws.${kind}`, instance, [name, args], { isOwn: true });
+  }
+
+  function wrap(wrapped: { prototype: object }, define: (resource: object) => LinkDefinition) {
+    Object.assign(wrapped.prototype, {
+      getSSTLink(this: object) {
+        return define(this);
+      },
+    });
+  }
+
+  const real: Args = {
+    ...Object.fromEntries(
+      Object.entries(outputs.functions).map(([name, one]) => [`$util.${name}`, one]),
+    ),
+    "sst.Linkable.wrap": wrap,
+    "sst.linkable": wrap,
+    "sst.env": (env: unknown) => ({ type: "environment", env }),
+    "sst.Linkable.env": (links: unknown) => {
+      const { name, stage } = Reflect.get(globalThis, "$app");
+      return linksAsOutput(links, linkVariables({ App: { name, stage } }), declarations);
+    },
+  };
+  const members: Members = {
+    find: (path) => real[path],
+    create: (path, instance, call, isExisting) => declare(path, instance, call, { isExisting }),
+    prepare(path, prototype) {
+      paths.set(prototype, path);
+      if (path.startsWith("sst.") || path === TODOKE)
+        wrap({ prototype }, (instance) => definitions.get(instance) ?? {});
+      if (path !== "sst.aws.Function") return;
+      Object.assign(prototype, {
+        addEnvironment(this: object, variables: unknown) {
+          const { addedVariables } = declarations;
+          addedVariables.set(this, [...(addedVariables.get(this) ?? []), variables]);
+          return anything;
+        },
+      });
+    },
+  };
+  const namespaces = new Map<string, object>();
+  const providerOf = (name: string) => {
+    const found = namespaces.get(name) ?? namespace(name, members);
+    namespaces.set(name, found);
+    return found;
+  };
+  const sst = providerOf("sst");
+  const { output, all, concat, interpolate, jsonParse, jsonStringify } = outputs.functions;
+  return {
+    providerOf,
+    moduleOf(specifier) {
+      const name = specifier.replace("@pulumi/", "").replace(/\/sst$|-/g, "");
+      const steps = (name === "pulumi" ? "$util" : name).split("/");
+      // The bundler copies a module's own properties, and keeps its prototype.
+      const [first = "", ...rest] = steps;
+      return Object.create(rest.reduce((one, step) => Object(one)[step], providerOf(first)));
+    },
+    variables: {
+      sst,
+      aws: providerOf("aws"),
+      $util: providerOf("$util"),
+      $config: (config: unknown) => config,
+      $transform(component: unknown, transform: unknown) {
+        const path = paths.get(Object(Object(component).prototype));
+        if (path) transforms.set(path, [...(transforms.get(path) ?? []), transform]);
+      },
+      $dev: true,
+      $cli: { command: "dev", paths: { root } },
+      $asset: anything,
+      $linkable: wrap,
+      $output: output,
+      $resolve: all,
+      $concat: concat,
+      $interpolate: interpolate,
+      $jsonParse: jsonParse,
+      $jsonStringify: jsonStringify,
+    },
+  };
+}

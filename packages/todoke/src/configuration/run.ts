@@ -1,0 +1,174 @@
+// Runs `sst.config.ts` without AWS, and explains why it fails.
+import { randomUUID } from "node:crypto";
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { SourceMap } from "node:module";
+import { basename, join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { sourceLocation } from "@todoke/core/diagnostics/source-location";
+import { type AppSettings, defaultIdentity } from "@todoke/local/base/app";
+import { messageOf, UsageError } from "@todoke/local/base/usage-error";
+import { commonJsBindings } from "@todoke/local/lambda/bundle";
+import { build, type Plugin } from "esbuild";
+import { createDeclarations, type Declarations } from "./declarations.ts";
+import { createGlobals } from "./globals.ts";
+import { countAwaitedCalls } from "./stand-ins.ts";
+
+export interface Configuration {
+  /** The app's folder. */
+  readonly root: string;
+  readonly stage: string;
+  readonly app: AppSettings;
+  readonly declarations: Declarations;
+}
+
+const FILE = "sst.config.ts";
+
+/**
+ * Runs it with stand-ins for SST's globals. They stay defined afterwards.
+ *
+ * @throws UsageError
+ */
+export async function runConfiguration(root: string, stage: string): Promise<Configuration> {
+  if (!existsSync(join(root, FILE)))
+    throw new UsageError(`There is no ${FILE} in ${root}. Run this in your app's folder.`);
+  const bundle = await bundleConfiguration(root).catch((error: unknown) => {
+    throw new UsageError(`${FILE} cannot be bundled. ${messageOf(error)}`);
+  });
+  // A variable that is already set is kept, so the first file wins.
+  for (const name of [`.env.${stage}`, `.env.${defaultIdentity.stage}`, ".env"]) {
+    if (existsSync(join(root, name))) process.loadEnvFile(join(root, name));
+  }
+  return run(bundle, root, stage, new Map()).finally(() => rmSync(bundle.file));
+}
+
+const MODULES = "$todokeModules";
+
+/** @param undefinedNames the error of each global that an earlier run has missed */
+async function run(
+  bundle: Bundle,
+  root: string,
+  stage: string,
+  undefinedNames: ReadonlyMap<string, unknown>,
+): Promise<Configuration> {
+  const declarations = createDeclarations(bundle.locate);
+  for (const warning of bundle.warnings) declarations.warnings.add(warning);
+  const { variables, moduleOf, providerOf } = createGlobals(declarations, root);
+  const provide = (name: string) => Object.assign(globalThis, { [name]: providerOf(name) });
+  Object.assign(globalThis, variables, { [MODULES]: moduleOf });
+  for (const name of undefinedNames.keys()) provide(name);
+  const awaitedBefore = countAwaitedCalls();
+  try {
+    const { default: config } = await import(`${pathToFileURL(bundle.file)}?${randomUUID()}`);
+    const app: AppSettings = await config.app({ stage });
+    Object.assign(globalThis, { $app: { protect: false, removal: "remove", ...app, stage } });
+    const providers = providerNamesOf(app, root);
+    for (const name of providers) if (!(name in globalThis)) provide(name);
+    for (const [name, error] of undefinedNames) {
+      if (providers.some((one) => one.includes(name.toLowerCase()))) continue;
+      declarations.warn(
+        `${name} is not defined, and is no provider in app(). A deploy fails`,
+        error,
+      );
+    }
+    await config.run();
+    return { root, stage, app, declarations };
+  } catch (error) {
+    // Only SST knows the global name of a provider. Learn it from the error, and run again.
+    const name = /^(\S+) is not defined$/.exec(Object(error).message)?.[1];
+    if (error instanceof ReferenceError && name && !undefinedNames.has(name))
+      return run(bundle, root, stage, new Map([...undefinedNames, [name, error]]));
+    const cause =
+      error instanceof UsageError
+        ? error.message
+        : declarations.located(`${FILE} has failed: ${error}`, error) +
+          adviceFor(error, stage, countAwaitedCalls() > awaitedBefore);
+    throw new UsageError([...declarations.warnings, cause].join("\n"));
+  }
+}
+
+/** A provider's global has its name without other characters, or a part of that. */
+function providerNamesOf({ providers = {} }: AppSettings, root: string): string[] {
+  const names = Object.keys(providers).map((name) => name.replace(/^@pulumi\w*\//, ""));
+  const lock = join(root, ".sst/provider-lock.json");
+  const installed = existsSync(lock) ? readFileSync(lock, "utf8") : "";
+  const aliases = [...installed.matchAll(/"alias":\s*"(\w+)"/g)].map(([, alias = ""]) => alias);
+  return [...names, ...aliases].map((name) => name.replace(/\W/g, "").toLowerCase());
+}
+
+/** @param hasAskedAws the configuration has got a stand-in for an answer of AWS */
+function adviceFor(error: unknown, stage: string, hasAskedAws: boolean): string {
+  if (error instanceof TypeError && /Todoke\d* is not a constructor/.test(error.message))
+    return '\nThe component is in "todoke/sst": const { Todoke } = await import("todoke/sst");';
+  const { name, $metadata } = Object(error);
+  const mayNeedAws = hasAskedAws || $metadata !== undefined || name === "CredentialsProviderError";
+  return mayNeedAws
+    ? `\nIf that code needs AWS, put it behind \`if ($app.stage !== "${stage}")\`.`
+    : "";
+}
+
+/** Replaces the modules that would call AWS. */
+const standIn: Plugin = {
+  name: "stand-in",
+  setup(build) {
+    build.onResolve({ filter: /^(todoke\/sst|@pulumi\/.+)$/ }, ({ path }) => ({
+      path,
+      namespace: "stand-in",
+    }));
+    build.onLoad({ filter: /./, namespace: "stand-in" }, ({ path }) => ({
+      contents: `module.exports = ${MODULES}(${JSON.stringify(path)});`,
+    }));
+  },
+};
+
+type Bundle = Awaited<ReturnType<typeof bundleConfiguration>>;
+
+async function bundleConfiguration(root: string) {
+  const scratch = join(root, ".todoke");
+  mkdirSync(scratch, { recursive: true });
+  writeFileSync(join(scratch, ".gitignore"), "*\n");
+  // Several components of one app may start at the same time.
+  const file = join(scratch, `sst.config.${process.pid}.mjs`);
+  const { outputFiles, metafile } = await build({
+    absWorkingDir: root,
+    entryPoints: [FILE],
+    outfile: file,
+    write: false,
+    bundle: true,
+    platform: "node",
+    format: "esm",
+    target: "es2024",
+    banner: { js: commonJsBindings },
+    sourcemap: "external",
+    sourcesContent: false,
+    metafile: true,
+    logLevel: "silent",
+    plugins: [standIn],
+  });
+  const textOf = (ending: string) => outputFiles.find(({ path }) => path.endsWith(ending))?.text;
+  writeFileSync(file, textOf(".mjs") ?? "");
+
+  const source = readFileSync(join(root, FILE), "utf8");
+  const warnings = (metafile.inputs[FILE]?.imports ?? []).flatMap(
+    ({ kind, path, original = path }) => {
+      const index = source.search(
+        new RegExp(`(from|import)\\s*["']${RegExp.escape(original)}["']`),
+      );
+      // esbuild also lists an import of types, as external, although it removes that.
+      const isKept = textOf(".mjs")?.includes(`"${original}"`) || path in metafile.inputs;
+      if (kind !== "import-statement" || index < 0 || !isKept) return [];
+      const line = source.slice(0, index).split("\n").length;
+      return `Warning: SST refuses a top-level import, so a deploy fails. Use await import("${original}") inside run() (at ${FILE}:${line})`;
+    },
+  );
+
+  let map: SourceMap | undefined;
+  const locate = (at: unknown) => {
+    if (!(at instanceof Error)) return undefined;
+    map ??= new SourceMap(JSON.parse(textOf(".map") ?? ""));
+    // Only the frames of the configuration, by a path without the query and without links.
+    const frames = [...(at.stack ?? "").matchAll(/(sst\.config\.\d+\.mjs)\?[\w-]+(:\d+:\d+)/g)];
+    const stack = frames.map(([, name, position]) => `    at ${name}${position}`).join("\n");
+    return sourceLocation(Object.assign(new Error(), { stack }), new Map([[basename(file), map]]));
+  };
+  return { file, warnings, locate };
+}

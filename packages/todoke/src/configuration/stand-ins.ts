@@ -1,0 +1,92 @@
+// Stand-ins for the parts of SST, Pulumi and the providers that the local system does not run.
+
+/** A stand-in as text. It is invisible, and shows later that the text has an unknown part. */
+export const UNKNOWN_TEXT = "\u2063";
+
+let awaitedCalls = 0;
+/** Grows when the configuration awaits a stand-in, such as the result of `aws.getCallerIdentity()`. */
+export const countAwaitedCalls = (): number => awaitedCalls;
+
+/** Any value. It can be called, constructed, extended and awaited, has every property, and does nothing. */
+export const anything: object = new Proxy(nothing, {
+  get(_, key, one) {
+    // The result of a call can be awaited. A constructed resource must not look like a promise.
+    if (key === "then") return one === anything ? answer : undefined;
+    if (key === Symbol.toPrimitive || key === "toJSON") return () => UNKNOWN_TEXT;
+    if (key === Symbol.iterator) return [].values;
+    return anything;
+  },
+  // Derived objects keep the properties that are set on them.
+  set: (_, key, value, one) =>
+    one === anything ||
+    Reflect.defineProperty(one, key, {
+      value,
+      writable: true,
+      enumerable: true,
+      configurable: true,
+    }),
+  apply: () => anything,
+  // A subclass keeps its own methods.
+  construct: (_, __, made) => (made === anything ? anything : Object.create(made.prototype)),
+});
+
+/** Not an arrow function, because it must be constructible. */
+function nothing(): void {}
+
+function answer(next?: (value: object) => unknown): object {
+  awaitedCalls += 1;
+  next?.(Object.create(anything));
+  return anything;
+}
+
+const NO_PROPERTY = Symbol();
+
+/** Only a stand-in has every property. */
+export const isStandIn = (value: unknown): boolean => Object(value)[NO_PROPERTY] === anything;
+
+/** A stand-in with some real properties. */
+export const standInWith = (properties: object): object =>
+  Object.assign(Object.create(anything), properties);
+
+/** What the names of a namespace do. `path` is such as `aws.ssm.Parameter`. */
+export interface Members {
+  /** @returns the real member, or undefined for a stand-in */
+  find(path: string): unknown;
+  /** For `new`, and with `isExisting` for the class's `get`. */
+  create(path: string, instance: object, args: readonly unknown[], isExisting: boolean): void;
+  /** Adds to the prototype of a class, when that is first used. */
+  prepare(path: string, prototype: object): void;
+}
+
+/**
+ * A stand-in such as `aws`. Unlike `anything`, each name in it is a class of its own, so that
+ * `$transform` and `Linkable.wrap` can tell them apart.
+ */
+export function namespace(path: string, members: Members): object {
+  function Class(): void {}
+  const prototype: object = Object.create(anything);
+  Class.prototype = prototype;
+  members.prepare(path, prototype);
+  const create = (ofClass: object, args: readonly unknown[], isExisting: boolean) => {
+    const instance: object = Object.create(ofClass);
+    members.create(path, instance, args, isExisting);
+    return instance;
+  };
+  const children = new Map<string | symbol, unknown>([
+    ["prototype", prototype],
+    ["then", undefined],
+    ["get", (...args: unknown[]) => create(prototype, args, true)],
+    [Symbol.hasInstance, Function.prototype[Symbol.hasInstance]],
+  ]);
+  return new Proxy(Class, {
+    get(_, key) {
+      if (children.has(key)) return children.get(key);
+      if (typeof key === "symbol" || key === "toJSON") return Reflect.get(anything, key);
+      const child = members.find(`${path}.${key}`) ?? namespace(`${path}.${key}`, members);
+      children.set(key, child);
+      return child;
+    },
+    apply: () => anything,
+    construct: (_, args, made) => create(made.prototype, args, false),
+  });
+}
