@@ -106,10 +106,13 @@ test("defaults with ??= apply to each function", async () => {
   await deploy("defaults", each("??="));
 });
 
-test("one that changes the arguments in place applies too", async () => {
-  await deploy(
+test("one that changes or extends the arguments applies too, and runs once", async () => {
+  const { lambda } = await deploy(
     "changed",
-    `args.environment.TEAM = "billing"; args.permissions.push(tracing); args.link.push(key);
+    `new sst.aws.Queue(name + "Failures"); args.environment.TEAM = "billing"; args.link ??= [key];
+    args.permissions = $output(args.permissions).apply((all) => [...all, tracing]);
     args.nodejs.banner = "/* the app's banner */";`,
+    '$transform(sst.aws.CronV2, (args) => { args.function = { ...args.function, memory: "512 MB" }; });',
   );
+  expect(lambda("InvoicesSweeperHandler").inputs.memorySize).toBe(512);
 });

@@ -1,7 +1,8 @@
 // Creates a function in three steps: the component's `transform`, the app's `$transform`, and last
 // what Todoke needs. The transforms see only the app's own variables, links and permissions. So an
 // assignment cannot remove Todoke's, and a default with `??=` applies.
-import { addArgs, copyOf, emptyArgs, type WhenResolved, withTransform } from "../function-args.ts";
+import { addArgs, copyOf, isPlain, type WhenResolved, withTransform } from "../function-args.ts";
+import { provideMissingArgs } from "../missing-args.ts";
 import { hiddenLinkWarning } from "../mistakes.ts";
 import { warn } from "./checks.ts";
 import { define } from "./functions.ts";
@@ -42,22 +43,37 @@ export function createFunction(
   opts: Opts,
   needsOf: (args: Args) => Needs,
 ): sst.aws.Function {
-  let isTransformed = false;
-  const create = (args: Args) => {
-    afterGlobalTransforms(sst.aws.Function, args, () => {
-      isTransformed = true;
-      Object.assign(args, withNeeds(name, args, needsOf(args)), timeoutOf(name, args, given));
-    });
-    return new sst.aws.Function(name, args, { ...opts });
-  };
-  try {
-    return create(copyOf(given));
-  } catch (error) {
-    if (isTransformed || !(error instanceof TypeError)) throw error;
-    // `args.environment.STAGE = …` needs an object to change. SST has created nothing yet.
-    const defined = Object.entries(copyOf(given)).filter(([, value]) => value !== undefined);
-    return create({ ...emptyArgs(), handler: given.handler, ...Object.fromEntries(defined) });
-  }
+  const args = copyOf(given);
+  const settle = provideMissingArgs(args);
+  afterGlobalTransforms(sst.aws.Function, args, () => {
+    settle();
+    Object.assign(args, withNeeds(name, args, needsOf(args)), timeoutOf(name, args, given));
+  });
+  return new sst.aws.Function(name, args, { ...opts });
+}
+
+/** Creates the function `NAMEHandler`, and the schedule `NAME` that invokes it each minute. */
+export function createScheduledFunction(
+  name: string,
+  given: Args,
+  opts: Opts,
+  needsOf: (args: Args) => Needs,
+): $util.Output<sst.aws.Function> {
+  let schedule = (_: sst.aws.Function): void => {};
+  const created = new Promise<sst.aws.Function>((resolve) => {
+    schedule = resolve;
+  });
+  let args = given;
+  const cron: sst.aws.CronV2Args = { schedule: "rate(1 minute)", function: given };
+  // The schedule would create the function from a copy of its arguments, which `createFunction` cannot
+  // reach. So it gets a finished function, as its own child.
+  afterGlobalTransforms(sst.aws.CronV2, cron, () => {
+    if (isPlain(cron.function)) args = { ...given, ...Object(cron.function) };
+    cron.function = created;
+  });
+  const parent = new sst.aws.CronV2(name, cron, opts);
+  schedule(createFunction(`${name}Handler`, args, { parent }, needsOf));
+  return $output(created);
 }
 
 function withNeeds(name: string, args: Args, needs: Needs): object {

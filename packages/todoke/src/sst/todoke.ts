@@ -27,7 +27,7 @@ import {
   checkSubscriber,
   warnOfSharedTopic,
 } from "./checks.ts";
-import { createFunction, transformFunction } from "./create-function.ts";
+import { createFunction, createScheduledFunction, transformFunction } from "./create-function.ts";
 import { onLambda, ownCode, ownHandler, ownPage } from "./functions.ts";
 import {
   apiPermissions,
@@ -256,9 +256,8 @@ export class Todoke extends $util.ComponentResource {
     // Sweeper and API are never live. When `sst dev` has stopped, they still publish what is pending,
     // store dead letters before SQS deletes them, and show the state.
     function createSweeper(): $util.Output<sst.aws.Function> {
-      const handlerName = `${name}SweeperHandler`;
       const [sweeperArgs, sweeperOpts] = transformFunction(
-        handlerName,
+        `${name}SweeperHandler`,
         {
           ...onLambda,
           handler: ownHandler("sweeper"),
@@ -279,15 +278,7 @@ export class Todoke extends $util.ComponentResource {
         // Its metrics would be most of the cost of a forgotten stage.
         ...($dev && !hasOnCall && { POWERTOOLS_METRICS_DISABLED: "true" }),
       }));
-      // The function is a child of its schedule, as if that had created it. It is created here, because
-      // the schedule would hide its arguments from `createFunction`.
-      let schedule = (_: sst.aws.Function): void => {};
-      const created = new Promise<sst.aws.Function>((resolve) => {
-        schedule = resolve;
-      });
-      const cron = { schedule: "rate(1 minute)", function: created } as const;
-      const parent = new sst.aws.CronV2(`${name}Sweeper`, cron, sweeperOpts);
-      const sweeper = createFunction(handlerName, sweeperArgs, { parent }, () => ({
+      return createScheduledFunction(`${name}Sweeper`, sweeperArgs, sweeperOpts, () => ({
         ...ownCode,
         environment,
         ownLinks: OWN_LINKS.sweeper,
@@ -295,8 +286,6 @@ export class Todoke extends $util.ComponentResource {
         link: alerts?.slack && [alerts.slack],
         permissions: sweeperPermissions(resources, consumer, subscribers, alerts?.topic),
       }));
-      schedule(sweeper);
-      return $output(sweeper);
     }
 
     function alertSettings({ slack, topic, language, timeZone }: TodokeAlertsArgs) {
