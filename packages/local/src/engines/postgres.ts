@@ -1,6 +1,8 @@
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { delimiter, resolve } from "node:path";
+// Unlike decodeURIComponent, it accepts a password such as `50%off`.
+import { unescape as unescapeUrlPart } from "node:querystring";
 import { type App, type AppFunction, defaultIdentity } from "../base/app.ts";
 import { fillIn, type WithLateValues } from "../base/late-values.ts";
 import { withLinkVariables, withShellProofLinks } from "../base/links.ts";
@@ -156,9 +158,9 @@ export function connectTo<Given extends WithLateValues>(url: string, given: Give
     "database.url": url,
     "database.host": hostname.replace(/^\[|\]$/g, ""),
     "database.port": Number(port || 5432),
-    "database.username": decodeURIComponent(username),
-    "database.password": decodeURIComponent(password),
-    "database.database": decodeURIComponent(pathname.slice(1)),
+    "database.username": unescapeUrlPart(username),
+    "database.password": unescapeUrlPart(password),
+    "database.database": unescapeUrlPart(pathname.slice(1)),
   });
   return {
     ...given,

@@ -75,7 +75,8 @@ function fillFolder(bundle: Bundle, copyFiles: NonNullable<FunctionCode["copyFil
   for (const [name, installed] of Object.entries(bundle.externals)) {
     const link = join(folder, "node_modules", name);
     mkdirSync(dirname(link), { recursive: true });
-    if (!existsSync(link)) symlinkSync(installed, link, "junction");
+    if (existsSync(link)) cpSync(installed, link, { recursive: true, force: false });
+    else symlinkSync(installed, link, "junction");
   }
   return copyFiles.flatMap(({ from }) =>
     statSync(from, { throwIfNoEntry: false })?.isDirectory()

@@ -116,7 +116,7 @@ async function respond(
   host: RouteHost,
   code: Code,
 ): Promise<void> {
-  const cors = route.cors && !isFromOtherSite(request) && corsHeaders(request, route.cors);
+  let cors = {};
   const send = ({ status, headers, body }: Answer, cause = "") => {
     response.writeHead(status, { ...headers, ...cors }).end(body);
     // The query may hold a token.
@@ -124,6 +124,7 @@ async function respond(
     if (status >= 400) host.log(name, `${request.method} ${path}: ${status}${cause}`);
   };
   try {
+    if (route.cors && !isFromOtherSite(request)) cors = corsHeaders(request, route.cors);
     send(await answer(route, request, host, code));
   } catch (error) {
     // As on AWS, the caller does not learn the cause.

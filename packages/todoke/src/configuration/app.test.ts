@@ -76,6 +76,7 @@ describe("a variable", () => {
     ["bucket.name.apply(() => 'guessed')", undefined],
     ["$resolve([bucket.name]).apply(([name]) => (name === 'a' ? 'yes' : 'no'))", undefined],
     ["$resolve([bucket.name]).apply(([name]) => `s3://${name}`)", undefined],
+    ["$resolve({ a: bucket.name }).apply((all) => ({ ...all, b: all.a.length })).b", undefined],
     ["new neon.Project('P', {}).connectionUri", undefined],
     ["new upstash.RedisDatabase('R', {}).endpoint", undefined],
     ["aws.getRegionOutput().name", undefined],
@@ -179,6 +180,37 @@ describe("a transform", () => {
     expect([consumer.environment, warnings]).toEqual([environment, []]);
   });
 
+  test.each([
+    "args.link ??= [key]",
+    "args.link = args.link || [key]",
+    "if (!args.link) args.link = [key]",
+    "if (args.link === undefined) args.link = [key]",
+    "if (args.link) return; args.link = [key]",
+    "const { link = [key] } = args; args.link = link",
+    "Object.assign(args, { link: [key], ...args })",
+    "args.link.push(key)",
+    "args.link = [...args.link, key]",
+    "args.link = $output(args.link).apply((all) => [...all, key])",
+    "args.nodejs.banner = ''; args.link ??= [key]; args.permissions.push({})",
+  ])("%s adds a link, and runs once for a function", async (transform) => {
+    const { consumer, warnings } =
+      await read(`const key = new sst.Secret("Key", "a"), seen = new Set();
+      $transform(sst.aws.Function, (args, _, name) => {
+        if (seen.has(name)) throw new Error("twice");
+        seen.add(name); ${transform};
+      });
+      new Todoke("Orders", { consumer: handler });`);
+    expect([linkOf(consumer, "Key")?.value, warnings]).toEqual(["a", []]);
+  });
+
+  test("keeps a preload of a layer from stopping the start, and gives the sweeper its files", async () => {
+    const { consumer, sweeper } =
+      await consumerOf(`args.layers = ["arn"]; args.copyFiles = [{ from: "src" }];
+      args.environment = { NODE_OPTIONS: "--import tracer" }`);
+    expect([consumer.environment, sweeper.environment]).toEqual([{}, {}]);
+    expect(sweeper.copyFiles).toMatchObject([{ to: "src" }]);
+  });
+
   test("of the component comes before $transform", async () => {
     const { consumer, sweeper } = await consumerOf(
       "args.environment = { ...args.environment, SECOND: args.environment?.FIRST ?? 'none' }",
@@ -208,7 +240,7 @@ describe("a transform", () => {
     ["args.layers = ['arn']", /does not apply layers/],
     [
       "args.environment = { ...args.environment, NODE_OPTIONS: '--require /opt/a.js' }",
-      /NODE_OPTIONS names a file of a layer/,
+      /NODE_OPTIONS may load a file of a layer/,
     ],
   ])("%s keeps the function running, and says what is missing", async (transform, warning) => {
     const { consumer, warnings } = await consumerOf(transform);
@@ -238,6 +270,26 @@ test.each([
   const { warnings } = await read(`new Todoke("Orders", { ${args} });`);
   expect(warnings).toEqual([expect.stringContaining(warning)]);
   expect(warnings[0]).toMatch(/\(at sst.config.ts:5\)$/);
+});
+
+test("a class that extends Todoke has its subscribers", async () => {
+  const { subscribers } = await read(`class Ours extends Todoke {
+      subscribe(name) { return super.subscribe(name + "2", { handler }); }
+    }
+    new Ours("Orders", { consumer: handler }).subscribe("Mail");`);
+  expect(Object.keys(subscribers)).toEqual(["Mail2"]);
+});
+
+test("a wrapped component keeps its placeholder, and a percent sign may be in a password", async () => {
+  const { consumer } =
+    await read(`sst.Linkable.wrap(sst.aws.Queue, ({ url }) => ({ properties: { url } }));
+    const link = [new sst.aws.Queue("Jobs"), new sst.aws.Aurora("Db", {})];
+    new Todoke("Orders", { consumer: { handler, link } });`);
+  expect(linkOf(consumer, "Jobs").url).toBe("http://127.0.0.1:1/Jobs");
+  expect(linkOf(connectTo("postgres://me:50%off@db/shop", consumer), "Db")).toMatchObject({
+    password: "50%off",
+    reader: "db",
+  });
 });
 
 test("two subscribers with one name get a warning", async () => {
@@ -306,6 +358,15 @@ describe("routes", () => {
       expect.stringMatching(/Missing is not served: there is no function .*ts:12\)$/),
       expect.stringMatching(/Python is not served: its runtime is python3.13/),
     ]);
+  });
+
+  test("have SST's default for a setting of CORS that only AWS knows", async () => {
+    const { routes, warnings } =
+      await read(`const link = [new Todoke("Orders", { consumer: handler })];
+      const cors = { allowOrigins: new sst.aws.StaticSite("Site").url.apply((url) => [url]), allowMethods: ["PUT"] };
+      new sst.aws.Function("Api", { handler, link, url: { cors } });`);
+    expect(routes?.Api?.cors).toEqual({ allowMethods: ["PUT"] });
+    expect(warnings).toEqual([expect.stringContaining("only AWS knows url.cors.allowOrigins")]);
   });
 
   test("are not read for --once", async () => {

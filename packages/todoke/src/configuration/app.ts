@@ -4,14 +4,21 @@ import type { Table } from "@todoke/core/dynamodb/tables";
 import { readDeliveryOptions } from "@todoke/core/subscriber/delivery";
 import { alertsFault } from "@todoke/functions/alerts/settings";
 import { inboxOf, OWN_LINKS } from "@todoke/functions/variables";
-import { type App, type AppFunction, identityOf, type Route } from "@todoke/local/base/app";
+import {
+  type App,
+  type AppFunction,
+  type Cors,
+  identityOf,
+  type Route,
+} from "@todoke/local/base/app";
 import { UsageError } from "@todoke/local/base/usage-error";
 import { isPlain } from "../function-args.ts";
 import { notATable } from "../mistakes.ts";
-import { codeOf } from "./code.ts";
+import { codeOf, filesOf } from "./code.ts";
 import { localTableName } from "./components.ts";
 import type { Args, Component, Declarations, OwnFunction, Resource } from "./declarations.ts";
 import { linkedResources, resolveArgs, settingsOf } from "./functions.ts";
+import { unknownsIn } from "./outputs.ts";
 import type { Configuration } from "./run.ts";
 
 function choose(components: readonly Component[], name: string | undefined): Component {
@@ -62,6 +69,15 @@ function generatedNamesOf(component: Component, declarations: Declarations): str
     ([, { given }]) => !given.inbox && !mayName(Object(given.transform).inbox),
   );
   return [...tables.map(({ name }) => name), ...inboxes.map(([name]) => inboxOf(name))];
+}
+
+function corsOf(cors: unknown, warn: (text: string) => void): Cors {
+  const known = Object.entries(isPlain(cors) ? cors : {}).filter(([name, value]) => {
+    const isKnown = unknownsIn(value).length === 0;
+    if (!isKnown) warn(`only AWS knows url.cors.${name}, so it has SST's default here`);
+    return isKnown;
+  });
+  return Object.fromEntries(known);
 }
 
 const CODE = ["handler", "bundle", "nodejs", "copyFiles"];
@@ -177,7 +193,7 @@ export async function toApp(
     return {
       ...code,
       ...settings,
-      cors: cors === false ? undefined : isPlain(cors) ? cors : {},
+      cors: cors === false ? undefined : corsOf(cors, warnOf(resource)),
       isStreaming: streaming === true,
       timeoutSeconds: count ? Number(count) * (unit === "minute" ? 60 : 1) : undefined,
     };
@@ -193,6 +209,7 @@ export async function toApp(
         : { ...(await toReader(one, OWN_LINKS.subscriber)), ...delivery };
   }
   const sweeper = await readSettings(component.sweeper.resource, [], OWN_LINKS.sweeper);
+  const { copyFiles } = await resolveArgs(component.sweeper.resource, ["copyFiles"], declarations);
   const routes: Record<string, Route> = {};
   for (const resource of servesRoutes ? resources.values() : []) {
     if (resource.type !== "sst.aws.Function" || resource.isOwn) continue;
@@ -212,6 +229,8 @@ export async function toApp(
     sweeper: {
       ...sweeper,
       late: [],
+      // NODE_OPTIONS may preload one of them.
+      copyFiles: Array.isArray(copyFiles) ? filesOf(root, copyFiles, () => {}) : undefined,
       module: createRequire(import.meta.url).resolve("#functions/sweeper"),
     },
     subscribers,

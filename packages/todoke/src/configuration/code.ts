@@ -58,7 +58,7 @@ function nodeSettingsOf(root: string, nodejs: Args, warn: Warn): NodeSettings | 
 const NODEJS = ["loader", "install", "banner", "format", "plugins"];
 const ESBUILD = ["define", "banner", "external", "inject", "nodePaths", "mainFields", "conditions"];
 
-function filesOf(root: string, copyFiles: readonly unknown[], warn: Warn) {
+export function filesOf(root: string, copyFiles: readonly unknown[], warn: Warn) {
   return copyFiles.flatMap((entry) => {
     const { from, to: given }: Args = isPlain(entry) ? entry : {};
     const to = given || from;

@@ -18,7 +18,7 @@ export const ownLinks: ReadonlySet<string> = new Set([
 export const localTableName = (link: string): string => (ownLinks.has(link) ? `App-${link}` : link);
 
 /** Code that only passes such a value on still works. Nothing listens at this URL. */
-const placeholdersOf = (name: string): Args => ({
+export const placeholdersOf = (name: string): Args => ({
   name,
   arn: name,
   url: `http://127.0.0.1:1/${name}`,
@@ -65,7 +65,7 @@ function roleOf({ instance }: Resource, { running }: Declarations) {
 function localValueOf(resource: Resource, property: string, declarations: Declarations): unknown {
   const { type, name, args } = resource;
   const placeholder = placeholdersOf(name)[property];
-  if (type in DEV_DEFAULTS) return serverOf(resource)[property];
+  if (type in DEV_DEFAULTS) return serverOf(resource)[property === "reader" ? "host" : property];
   if (type === "sst.aws.Email" && property === "sender") return args?.sender;
   if (type === "sst.aws.Function" && property === "url") return from(`route.${name}`, placeholder);
   const role = roleOf(resource, declarations);

@@ -47,6 +47,8 @@ export function linkedResources(
   });
 }
 
+const PRELOAD = /(^|\s)(-r|--require|--import|--(experimental-)?loader)\b/;
+
 export interface FunctionSettings extends Environment {
   readonly runtime: string | undefined;
   readonly linksComponent: boolean;
@@ -80,9 +82,11 @@ export async function settingsOf(
   const { environment, late } = toEnvironment(
     Object.assign(values, lambda.variables, ...[added].flat().filter(isPlain)),
   );
-  // Layers are in /opt. The process would not start without the file.
-  if (/(^|[\s=])\/opt\//.test(environment.NODE_OPTIONS ?? "")) {
-    warn("NODE_OPTIONS names a file of a layer, and is not set here");
+  // Layers are in /opt. The process would not start without the file that it preloads.
+  const { NODE_OPTIONS = "" } = environment;
+  const hasLayers = [resource.args?.layers ?? []].flat().length > 0;
+  if (/(^|[\s=])\/opt\//.test(NODE_OPTIONS) || (hasLayers && PRELOAD.test(NODE_OPTIONS))) {
+    warn("NODE_OPTIONS may load a file of a layer, and is not set here");
     delete environment.NODE_OPTIONS;
   }
   const { runtime } = lambda;

@@ -1,12 +1,13 @@
 // SST's globals. Their constructors create nothing, and add what they are given to the declarations.
 import { COMPONENT_TYPE } from "@todoke/functions/linked-queue";
 import { linkVariables } from "@todoke/functions/variables";
-import { copyOf, emptyArgs, inOrder, isPlain } from "../function-args.ts";
+import { copyOf, inOrder, isPlain } from "../function-args.ts";
+import { provideMissingArgs } from "../missing-args.ts";
 import { describeComponent } from "./components.ts";
 import type { Args, Declarations, LinkDefinition, Resource } from "./declarations.ts";
 import { linksAsOutput } from "./links.ts";
 import { anything, type Members, namespace, UNKNOWN_TEXT } from "./stand-ins.ts";
-import { declareTodoke } from "./todoke.ts";
+import { declareTodoke, todokeMethods } from "./todoke.ts";
 
 const TODOKE = "todoke.Todoke";
 
@@ -48,23 +49,17 @@ export function createGlobals(declarations: Declarations, root: string): Globals
   const definitions = new WeakMap<object, LinkDefinition>();
   const paths = new WeakMap<object, string>();
 
-  /** As in a deploy, a transform that changes a missing object of Todoke's function gets an empty one. */
   function transformed(path: string, name: string, given: Args, isOwn: boolean): Args {
-    const attempts = [copyOf(given)];
-    if (isOwn) {
-      const defined = Object.entries(copyOf(given)).filter(([, value]) => value !== undefined);
-      attempts.push({ ...emptyArgs(), ...Object.fromEntries(defined) });
+    const args = copyOf(given);
+    const settle = isOwn && path === "sst.aws.Function" ? provideMissingArgs(args) : undefined;
+    try {
+      inOrder(...(transforms.get(path) ?? []))(args, {}, name);
+      settle?.();
+      return args;
+    } catch (error) {
+      warn(`$transform has failed for ${name}, and is not applied here: ${error}`, error);
+      return given;
     }
-    for (const args of attempts) {
-      try {
-        inOrder(...(transforms.get(path) ?? []))(args, {}, name);
-        return args;
-      } catch (error) {
-        if (args !== attempts.at(-1)) continue;
-        warn(`$transform has failed for ${name}, and is not applied here: ${error}`, error);
-      }
-    }
-    return given;
   }
 
   function declare(
@@ -126,6 +121,7 @@ export function createGlobals(declarations: Declarations, root: string): Globals
       paths.set(prototype, path);
       if (path.startsWith("sst.") || path === TODOKE)
         wrap({ prototype }, (instance) => definitions.get(instance) ?? {});
+      if (path === TODOKE) Object.assign(prototype, todokeMethods);
       if (path !== "sst.aws.Function") return;
       Object.assign(prototype, {
         addEnvironment(this: object, variables: unknown) {

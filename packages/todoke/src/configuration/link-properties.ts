@@ -11,7 +11,7 @@ const WITH_URL = [
 const AWS: Readonly<Record<string, readonly string[]>> = {
   ...Object.fromEntries(WITH_URL.map((kind) => [kind, ["url"]])),
   ApiGatewayWebSocket: ["url", "managementEndpoint"],
-  Aurora: [...DATABASE, "clusterArn", "secretArn"],
+  Aurora: [...DATABASE, "clusterArn", "secretArn", "reader"],
   Bucket: ["name"],
   Bus: ["name", "arn"],
   CognitoIdentityPool: ["id"],

@@ -2,6 +2,7 @@
 import { LINK_PREFIX } from "@todoke/functions/variables";
 import type { LateValue } from "@todoke/local/base/late-values";
 import { isPlain } from "../function-args.ts";
+import { placeholdersOf } from "./components.ts";
 import { type Args, type Declarations, isLinkable, type Resource } from "./declarations.ts";
 import { Unknown, unknownsIn } from "./outputs.ts";
 import { isStandIn } from "./stand-ins.ts";
@@ -60,8 +61,20 @@ export async function resolveLink(resource: Resource, declarations: Declarations
   const json =
     properties instanceof Unknown
       ? new Unknown({ placeholder: { ...Object(properties.facts.placeholder), type } })
-      : { ...Object(properties), type };
+      : { ...withPlaceholders(resource, Object(properties)), type };
   return { ...Object.assign({}, ...included.filter(isPlain)), [LINK_PREFIX + name]: toJson(json) };
+}
+
+/** A component keeps its placeholders if `Linkable.wrap` makes its link. */
+function withPlaceholders({ name, type }: Resource, properties: Args): Args {
+  const placeholders = type.startsWith("sst.aws.") ? placeholdersOf(name) : {};
+  const all = Object.entries(properties).map(([key, value]) => [
+    key,
+    value instanceof Unknown
+      ? new Unknown({ placeholder: placeholders[key], ...value.facts })
+      : value,
+  ]);
+  return Object.fromEntries(all);
 }
 
 function toJson(json: unknown): string | Unknown {

@@ -22,18 +22,30 @@ export class Unknown {
   constructor(facts: UnknownFacts = {}) {
     this.facts = facts;
   }
-  /** Stops a callback that uses it. */
-  [Symbol.toPrimitive](): never {
-    throw new TypeError("This value is not known without AWS");
-  }
-  toJSON(): never {
-    return this[Symbol.toPrimitive]();
-  }
 }
 
 export function unknownsIn(value: unknown): Unknown[] {
   if (value instanceof Unknown) return [value];
   return Array.isArray(value) || isPlain(value) ? Object.values(value).flatMap(unknownsIn) : [];
+}
+
+const originals = new WeakMap<object, Unknown>();
+
+/** For a callback of the app, which may pass an unknown value on. Any other use of it throws. */
+function guarded(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(guarded);
+  if (isPlain(value))
+    return Object.fromEntries(Object.entries(value).map(([key, one]) => [key, guarded(one)]));
+  if (!(value instanceof Unknown)) return value;
+  const refuse = (): never => {
+    throw new TypeError("This value is not known without AWS");
+  };
+  const guard = new Proxy(value, {
+    get: (_, key) => (key === "then" ? undefined : refuse()),
+    ownKeys: refuse,
+  });
+  originals.set(guard, value);
+  return guard;
 }
 
 /** A Postgres URL with an unknown part names a database on AWS, for which the local one stands in. */
@@ -56,7 +68,7 @@ function joinTexts(parts: readonly unknown[]): string | Unknown {
 }
 
 /** A callback may wait for a service that is not there. */
-const APPLY_MILLISECONDS = 10_000;
+export const APPLY_MILLISECONDS = 10_000;
 
 export interface OutputHooks {
   /** @param at has the stack of the configuration's call */
@@ -72,11 +84,13 @@ export function createOutputs({ warn, isResource }: OutputHooks) {
 
   /** @returns plain data, resources and {@link Unknown}s */
   async function resolve(value: unknown): Promise<unknown> {
+    if (originals.has(Object(value))) return originals.get(Object(value));
     const result = results.get(Object(value));
     if (result) return result();
     if (isResource(value)) return value;
     if (isStandIn(value) || Number.isNaN(value)) return new Unknown();
-    if (value instanceof Promise) return resolve(await value);
+    // It may wait for a callback of `apply` that never runs.
+    if (value instanceof Promise) return inTime(value).then(resolve, () => new Unknown());
     if (Array.isArray(value)) return Promise.all(value.map(resolve));
     if (isPlain(value)) {
       const entries = Object.entries(value).map(async ([key, one]) => [key, await resolve(one)]);
@@ -127,7 +141,7 @@ export function createOutputs({ warn, isResource }: OutputHooks) {
       if (value instanceof Unknown) return new Unknown();
       const unknowns = unknownsIn(value);
       try {
-        const result = await inTime(Promise.resolve(callback(value)).then(resolve));
+        const result = await inTime(Promise.resolve(callback(guarded(value))).then(resolve));
         // `(others) => ({ ...others, STAGE })` only passes unknown values on. If one is missing in the
         // result, the callback may have decided something by it.
         const kept = unknownsIn(result);

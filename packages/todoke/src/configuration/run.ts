@@ -7,10 +7,12 @@ import { pathToFileURL } from "node:url";
 import { sourceLocation } from "@todoke/core/diagnostics/source-location";
 import { type AppSettings, defaultIdentity } from "@todoke/local/base/app";
 import { messageOf, UsageError } from "@todoke/local/base/usage-error";
+import { print } from "@todoke/local/commands/terminal";
 import { commonJsBindings } from "@todoke/local/lambda/bundle";
 import { build, type Plugin } from "esbuild";
 import { createDeclarations, type Declarations } from "./declarations.ts";
 import { createGlobals } from "./globals.ts";
+import { APPLY_MILLISECONDS } from "./outputs.ts";
 import { countAwaitedCalls } from "./stand-ins.ts";
 
 export interface Configuration {
@@ -22,6 +24,7 @@ export interface Configuration {
 }
 
 const FILE = "sst.config.ts";
+const STILL_RUNNING = `${FILE} has not finished yet. It cannot await a callback of apply here, because those run later.`;
 
 /**
  * Runs it with stand-ins for SST's globals. They stay defined afterwards.
@@ -38,7 +41,11 @@ export async function runConfiguration(root: string, stage: string): Promise<Con
   for (const name of [`.env.${stage}`, `.env.${defaultIdentity.stage}`, ".env"]) {
     if (existsSync(join(root, name))) process.loadEnvFile(join(root, name));
   }
-  return run(bundle, root, stage, new Map()).finally(() => rmSync(bundle.file));
+  const slow = setTimeout(print, APPLY_MILLISECONDS, STILL_RUNNING);
+  return run(bundle, root, stage, new Map()).finally(() => {
+    clearTimeout(slow);
+    rmSync(bundle.file);
+  });
 }
 
 const MODULES = "$todokeModules";

@@ -16,6 +16,15 @@ import { standInWith } from "./stand-ins.ts";
 /** @param kind the name in `sst.aws` */
 type DeclareOwn = (kind: string, name: string, args: Args) => Resource;
 
+const subscribeOf = new WeakMap<object, (name: string, args: Args) => object>();
+
+/** For the prototype, because an app may extend the class. */
+export const todokeMethods = {
+  subscribe(name: string, args: Args): object | undefined {
+    return subscribeOf.get(this)?.(name, args);
+  },
+};
+
 /**
  * @returns its link, for the case that it is not the component that runs
  * @throws UsageError
@@ -75,16 +84,16 @@ export function declareTodoke(
       undelivered: part("Queue", "Undelivered"),
       consumer: component.consumer.resource.instance,
     }),
-    subscribe(subscriber: string, subscriberArgs: Args) {
-      const isRepeated = components.some(({ subscribers }) => subscribers.has(subscriber));
-      const warnings = [...subscriberWarnings(subscriberArgs), ...(isRepeated ? [TAKEN] : [])];
-      report(subscriber, warnings, subscriberFault(subscriberArgs));
-      const declared = declareFunction(subscriber, subscriberArgs);
-      component.subscribers.set(subscriber, declared);
-      // Only for its type: the local system creates each subscriber's inbox itself.
-      declareOwn("Dynamo", inboxOf(subscriber), {});
-      return declared.resource.instance;
-    },
+  });
+  subscribeOf.set(instance, (subscriber, subscriberArgs) => {
+    const isRepeated = components.some(({ subscribers }) => subscribers.has(subscriber));
+    const warnings = [...subscriberWarnings(subscriberArgs), ...(isRepeated ? [TAKEN] : [])];
+    report(subscriber, warnings, subscriberFault(subscriberArgs));
+    const declared = declareFunction(subscriber, subscriberArgs);
+    component.subscribers.set(subscriber, declared);
+    // Only for its type: the local system creates each subscriber's inbox itself.
+    declareOwn("Dynamo", inboxOf(subscriber), {});
+    return declared.resource.instance;
   });
   const placeholder = { queue: `http://127.0.0.1:1/${name}-does-not-run` };
   return { properties: new Unknown({ placeholder }) };
