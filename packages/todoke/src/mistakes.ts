@@ -1,6 +1,10 @@
 // Mistakes in the arguments of the component. A deploy and the local system report them in the same
 // words. sst/checks.ts makes the compiler compare each list of names with its type.
-import { unknownNames, withNearestNames } from "@todoke/core/diagnostics/unknown-names";
+import {
+  nearestName,
+  unknownNames,
+  withNearestNames,
+} from "@todoke/core/diagnostics/unknown-names";
 import { quickRetriesFault } from "@todoke/core/subscriber/delivery";
 import { isPlain } from "./function-args.ts";
 
@@ -95,6 +99,12 @@ function unknownArguments(args: unknown, shape: Shape): string[] {
 
 export const componentWarnings = (args: unknown): string[] => unknownArguments(args, COMPONENT);
 export const subscriberWarnings = (args: unknown): string[] => unknownArguments(args, SUBSCRIBER);
+
+/** Of the app's own function. A later SST may have more arguments, so only near misses count. */
+export const functionWarnings = (args: unknown): string[] =>
+  unknownNames(args, knownNames.function)
+    .filter((name) => nearestName(name, Object.keys(knownNames.function)) !== undefined)
+    .map((name) => `unknown argument ${withNearestNames([name], knownNames.function)}`);
 
 const tablesFault = (tables: unknown): string | undefined =>
   tables === undefined || Array.isArray(tables)

@@ -27,7 +27,12 @@ beforeAll(async () => {
   writeInto(
     app,
     "sst.config.ts",
-    configuration.replace(/handler: "src\/statistics.*?"/, versioned),
+    configuration
+      .replace(/handler: "src\/statistics.*?"/, versioned)
+      .replace(
+        "async run() {",
+        `$& $transform(sst.aws.Function, (args) => { args.environment ??= { TEAM: "a" }; });`,
+      ),
   );
   aws = await openAccount(app, { hasOwnSst: true });
 }, INSTALL_MILLISECONDS);
@@ -46,6 +51,10 @@ test("it deploys, and consumer, subscriber, sweeper and API run", async () => {
   expect(deployment.succeeded, deployment.said).toBe(true);
   const mappings = ofType(deployment.resources, "lambda/eventSourceMapping:EventSourceMapping");
   expect(mappings.map(({ inputs }) => inputs.functionName).join()).toMatch(/Statistics[\w-]+:1/);
+  const functions = ofType(deployment.resources, "lambda/function:Function");
+  expect(functions.map(({ inputs }) => inputs.environment.variables.TEAM).join("")).toBe("aaaa");
+  const [schedule] = ofType(deployment.resources, "scheduler/schedule:Schedule");
+  expect(schedule?.inputs.target.arn).toContain("InvoicesSweeperHandler");
 
   const deployed = await runDeployed(deployment, app);
   onTestFinished(() => deployed.stop());

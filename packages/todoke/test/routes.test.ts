@@ -236,6 +236,24 @@ describe("todoke start", () => {
     expect(await (await fetch(local.urlOf("Old"))).text()).toBe("called");
   });
 
+  test("a changed .env file asks for a restart", async () => {
+    expect(local.output()).not.toContain("Restart");
+    write(".env", "SST_SECRET_StripeSecret=whsec_new\n");
+    await local.prints(/has changed. Restart to apply that/);
+  });
+
+  test("a service that does not run is named", async () => {
+    source(
+      "broken.ts",
+      `import { LambdaClient, ListFunctionsCommand } from "@aws-sdk/client-lambda";
+      export const handler = () => new LambdaClient().send(new ListFunctionsCommand());`,
+    );
+    await fetch(local.urlOf("Broken"));
+    await local.prints(
+      /502. NotRunningLocally: The service lambda does not run in the local system/,
+    );
+  });
+
   test("todoke exec gets the URL of a route", async () => {
     const { stdout } = await todoke(app, "exec -- node -p process.env.SST_RESOURCE_Echo").ended;
     expect(JSON.parse(stdout).url).toBe(local.urlOf("Echo"));
@@ -276,9 +294,15 @@ describe("todoke start --once", () => {
   });
 
   test("a subscriber that cannot start ends the run with its error", async () => {
-    source("audit.ts", 'throw new Error("no key");');
+    source(
+      "audit.ts",
+      `${audit("{}").replace("AuditInbox", "MailInbox").replace("handler", "main")}`,
+    );
     const { status, output } = await once();
-    expect(output).toMatch(/Audit cannot start, so its queue keeps 1 notification.*no key/);
+    expect(output).toMatch(
+      /Audit cannot start, so its queue keeps 1 notification.*Its own inbox is Resource.AuditInbox/,
+    );
+    expect(output).toMatch(/Audit needs the export handler, and packages.*audit.ts has only main/);
     expect(status).toBe(1);
   });
 });

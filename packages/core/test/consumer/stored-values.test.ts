@@ -214,7 +214,9 @@ test("an entity's number that arrives as a bigint gets a warning", async () => {
 
 test("get warns of an option that it does not know", async () => {
   await run((get) => get(TableName, { pk: "none" }, z.object({}), Object({ wrapNumber: true })));
-  expect(world.warnings).toEqual([expect.stringContaining("wrapNumber (did you mean wrapNumbers?)")]);
+  expect(world.warnings).toEqual([
+    expect.stringContaining("wrapNumber (did you mean wrapNumbers?)"),
+  ]);
 });
 
 describe("get with an entity", () => {

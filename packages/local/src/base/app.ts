@@ -22,6 +22,10 @@ export interface App {
   readonly otherTables?: Tables | undefined;
   /** The tables whose name on AWS is a generated one. */
   readonly generatedNames?: readonly string[] | undefined;
+  /** The files that it was read from. A change of one needs a restart. */
+  readonly configurationFiles?: readonly string[] | undefined;
+  /** The functions that have a URL and do not link the component. They are not served. */
+  readonly unlinkedRoutes?: readonly string[] | undefined;
   /** Whether the queue and the topic keep the order within a message group. @default false */
   readonly fifo?: boolean | undefined;
   /** How long the inbox row of a sent event is kept. @default 30 */

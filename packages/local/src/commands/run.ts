@@ -220,11 +220,16 @@ async function live(flags: Flags, app: App, program: Program): Promise<number> {
   const routes = Object.entries(system.routes).map(
     ([name, url]): Row => ["Route", `${url}  ${name}`],
   );
+  const { unlinkedRoutes = [], identity = defaultIdentity } = app;
+  const unlinked = unlinkedRoutes.map(
+    (name): Row => ["Not served", `${name}  has a URL, but does not link ${identity.component}`],
+  );
   const rows: readonly Row[] = [
     ["Dashboard", web.url],
     ...Object.entries(web.tokens),
     ...(requests?.rows ?? [
       ...routes,
+      ...unlinked,
       ["Your server", "npx todoke exec -- COMMAND  runs it with all links"],
     ]),
     [

@@ -126,13 +126,7 @@ export async function startGateway(options: GatewayOptions) {
     const headers = plainHeaders(request);
     const body = await buffer(request);
     const subject = recognise(headers["x-amz-target"], headers["content-type"], body);
-    if (subject === undefined) {
-      return refuse(
-        response,
-        400,
-        "This endpoint accepts only DynamoDB, SQS and SNS calls of an AWS SDK.",
-      );
-    }
+    if (subject === undefined) return refuseOtherService(response, headers.authorization);
     // `/caller/consumer-3/` is consumer-3.
     const name = /^\/caller\/([^/?]+)/.exec(request.url ?? "/")?.[1];
     const caller = name === undefined ? "direct" : decodeURIComponent(name);
@@ -234,3 +228,22 @@ const plainHeaders = ({ headers }: IncomingMessage): Record<string, string> =>
       .filter(([name]) => !HOP_HEADERS.has(name))
       .map(([name, value]) => [name, [value].flat().join(", ")]),
   );
+
+/** The SDK shows a message only if it has the format of its service. */
+function refuseOtherService(response: ServerResponse, authorization: unknown): void {
+  const [, service] = /\/([\w-]+)\/aws4_request/.exec(String(authorization)) ?? [];
+  const only = "This endpoint accepts only DynamoDB, SQS and SNS calls of an AWS SDK.";
+  if (service === undefined) {
+    refuse(response, 400, only);
+    return;
+  }
+  const code = "NotRunningLocally";
+  const message = `The service ${service} does not run in the local system. ${only} Give its client an endpoint and credentials.`;
+  const error = `<Error><Code>${code}</Code><Message>${message}</Message></Error>`;
+  const isForm = /form-urlencoded/.test(response.req.headers["content-type"] ?? "");
+  const json = JSON.stringify({ __type: code, message });
+  const xml = service === "s3" ? error : `<ErrorResponse>${error}</ErrorResponse>`;
+  const isXml = service === "s3" || isForm;
+  response.writeHead(400, { "content-type": isXml ? "text/xml" : "application/json" });
+  response.end(isXml ? xml : json);
+}

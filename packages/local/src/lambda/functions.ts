@@ -139,7 +139,7 @@ export function createFunctions(options: FunctionsOptions) {
         async () => {
           try {
             await deploy();
-            onProblem("Reloaded your changes. Changes to sst.config.ts need a restart.");
+            onProblem("Reloaded your changes.");
             onReloaded();
           } catch (error) {
             onProblem(`Your changes were not loaded. The previous code keeps running. ${error}`);

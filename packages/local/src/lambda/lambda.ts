@@ -62,9 +62,13 @@ export class InitFailed extends UsageError {
 
   constructor(functionName: string, error: HandlerError) {
     const { errorType, errorMessage } = error;
-    const advice = errorMessage.includes("not linked")
-      ? ". Add it to this function's `tables` or `link`."
-      : "";
+    const [, missing] = /"(.+?)" is not linked/.exec(errorMessage) ?? [];
+    const [, subscriber] = /^subscriber-(.+)-\d+$/.exec(functionName) ?? [];
+    const remedy =
+      subscriber && missing?.endsWith("Inbox")
+        ? `Its own inbox is Resource.${subscriber}Inbox.`
+        : "Add it to this function's `tables` or `link`.";
+    const advice = missing === undefined ? "" : `. ${remedy}`;
     super(
       `The ${functionName.replace(/-\d+$/, "")} does not start. ${describeError(error)}${advice}`,
       { cause: { errorType, errorMessage } },

@@ -27,7 +27,10 @@ export interface RouteHost {
 }
 
 /** Opens a port for each route. Other functions need the URLs, so this comes before `serve`. */
-export async function openRoutes(routes: Readonly<Record<string, Route>>) {
+export async function openRoutes(
+  routes: Readonly<Record<string, Route>>,
+  onProblem: (problem: string) => void,
+) {
   const host = Promise.withResolvers<RouteHost>();
   const urls: Record<string, string> = {};
   const stops: (() => Promise<unknown>)[] = [];
@@ -37,7 +40,11 @@ export async function openRoutes(routes: Readonly<Record<string, Route>>) {
       const system = await host.promise;
       await respond(name, route, request, response, system, code);
     });
-    urls[name] = `http://127.0.0.1:${await listen(server, [FIRST_PORT + index, 0])}/`;
+    const usual = FIRST_PORT + index;
+    const port = await listen(server, [usual, 0]);
+    if (port !== usual)
+      onProblem(`Port ${usual} is in use, so the route ${name} has port ${port}.`);
+    urls[name] = `http://127.0.0.1:${port}/`;
     stops.push(() => close(server), code.stop);
   }
   return {

@@ -1,3 +1,4 @@
+import { relative } from "node:path";
 import { DeleteTableCommand } from "@aws-sdk/client-dynamodb";
 import { PurgeQueueCommand, TagQueueCommand } from "@aws-sdk/client-sqs";
 import { HIDDEN_TAG } from "@todoke/api/base/subscriptions";
@@ -46,6 +47,7 @@ import { consumerRetries, type Pauses, passTime, subscriberRetries } from "../la
 import { openRoutes } from "../lambda/routes.ts";
 import { type LocalSweeper, startSweeper } from "../lambda/sweeper.ts";
 import { findSpelledTableNames } from "../lambda/table-names.ts";
+import { watchFiles } from "../lambda/watch.ts";
 import { collectNotifications, type Notifications } from "./notifications.ts";
 import { watchStoppedChains } from "./stopped-chains.ts";
 
@@ -196,8 +198,16 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
     }
   };
   warnOfTableNames(Object.values(bundles).flatMap(({ sources }) => sources));
+  for (const [name, { module, export: handler = "handler" }] of Object.entries(app.subscribers)) {
+    // A subscriber starts only with its first notification.
+    const { exports = [] } = bundles[subscriberFunction(name)] ?? {};
+    if (exports.length === 0 || exports.includes(handler)) continue;
+    onProblem(
+      `Warning: the subscriber ${name} needs the export ${handler}, and ${relative(".", module)} has only ${exports.join(", ")}`,
+    );
+  }
 
-  const routes = own(await openRoutes(app.routes ?? {}));
+  const routes = own(await openRoutes(app.routes ?? {}, onProblem));
   const sources: Sources = {
     ...messagingSources(messaging),
     ...Object.fromEntries(Object.entries(routes.urls).map(([name, url]) => [`route.${name}`, url])),
@@ -336,7 +346,12 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
     }
   };
   startFilteredSubscribers();
-  if (settings.watch) own(functions.watch(startFilteredSubscribers));
+  if (settings.watch) {
+    own(functions.watch(startFilteredSubscribers));
+    const askForRestart = async () =>
+      onProblem("The configuration or a .env file has changed. Restart to apply that.");
+    own(watchFiles(() => new Set(app.configurationFiles), askForRestart));
+  }
 
   routes.serve({
     concurrency: settings.concurrency,

@@ -369,6 +369,16 @@ describe("routes", () => {
     expect(warnings).toEqual([expect.stringContaining("only AWS knows url.cors.allowOrigins")]);
   });
 
+  test("are listed if they lack the link, and get a warning for a misspelled argument", async () => {
+    const { unlinkedRoutes, warnings } =
+      await read(`const link = [new Todoke("Orders", { consumer: handler })];
+      new sst.aws.Function("Api", { handler, links: link, url: true, ofNextYear: true });`);
+    expect(unlinkedRoutes).toEqual(["Api"]);
+    expect(warnings).toEqual([
+      expect.stringContaining("Api: unknown argument links (did you mean link?)"),
+    ]);
+  });
+
   test("are not read for --once", async () => {
     expect(await read(run, { servesRoutes: false })).toMatchObject({ routes: {}, warnings: [] });
   });

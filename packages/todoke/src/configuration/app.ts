@@ -13,7 +13,7 @@ import {
 } from "@todoke/local/base/app";
 import { UsageError } from "@todoke/local/base/usage-error";
 import { isPlain } from "../function-args.ts";
-import { notATable } from "../mistakes.ts";
+import { functionWarnings, notATable } from "../mistakes.ts";
 import { codeOf, filesOf } from "./code.ts";
 import { localTableName } from "./components.ts";
 import type { Args, Component, Declarations, OwnFunction, Resource } from "./declarations.ts";
@@ -89,7 +89,7 @@ const NOT_APPLIED = ["layers", "injections", "hook", "volume", "durable"];
  * @throws UsageError
  */
 export async function toApp(
-  { root, stage, app, declarations }: Configuration,
+  { root, stage, app, declarations, files }: Configuration,
   componentName: string | undefined,
   servesRoutes: boolean,
 ): Promise<App> {
@@ -110,6 +110,7 @@ export async function toApp(
   /** The tables without which the system does not start, and all that a function links. */
   const needed = new Set<Resource>();
   const reached = new Set<Resource>();
+  const unlinkedRoutes: string[] = [];
 
   async function readCode(resource: Resource) {
     const warn = warnOf(resource);
@@ -171,14 +172,19 @@ export async function toApp(
 
   /** @returns undefined if it is no route, or cannot be served */
   async function toRoute(resource: Resource): Promise<Route | undefined> {
+    for (const warning of functionWarnings(resource.givenArgs)) warnOf(resource)(warning);
+    const url = await outputs.resolve(resource.args?.url);
+    if (!url) return;
     const link = await outputs.resolve(resource.args?.link);
-    if (!resource.args?.url || ![link].flat().includes(component.resource.instance)) return;
-    const { url, timeout, streaming } = await resolveArgs(
+    if (![link].flat().includes(component.resource.instance)) {
+      unlinkedRoutes.push(resource.name);
+      return;
+    }
+    const { timeout, streaming } = await resolveArgs(
       resource,
-      ["url", "timeout", "streaming"],
+      ["timeout", "streaming"],
       declarations,
     );
-    if (url === false) return;
     const settings = await readSettings(resource, [], []);
     const { runtime = "unknown" } = settings;
     const code = /^(nodejs|unknown)/.test(runtime)
@@ -235,6 +241,8 @@ export async function toApp(
     },
     subscribers,
     routes,
+    unlinkedRoutes,
+    configurationFiles: files,
     tables: await tablesOf([...needed], declarations),
     otherTables: await tablesOf([...reached.difference(needed)], declarations),
     generatedNames: generatedNamesOf(component, declarations),

@@ -20,6 +20,8 @@ export interface Configuration {
   readonly root: string;
   readonly stage: string;
   readonly app: AppSettings;
+  /** Its sources, and the `.env` files that it reads if they exist. */
+  readonly files: readonly string[];
   readonly declarations: Declarations;
 }
 
@@ -38,15 +40,16 @@ export async function runConfiguration(root: string, stage: string): Promise<Con
     throw new UsageError(`${FILE} cannot be bundled. ${messageOf(error)}`);
   });
   // A variable that is already set is kept, so the first file wins.
-  for (const name of [`.env.${stage}`, `.env.${defaultIdentity.stage}`, ".env"]) {
-    if (existsSync(join(root, name))) process.loadEnvFile(join(root, name));
-  }
+  for (const file of envFilesOf(root, stage).filter(existsSync)) process.loadEnvFile(file);
   const slow = setTimeout(print, APPLY_MILLISECONDS, STILL_RUNNING);
   return run(bundle, root, stage, new Map()).finally(() => {
     clearTimeout(slow);
     rmSync(bundle.file);
   });
 }
+
+const envFilesOf = (root: string, stage: string): string[] =>
+  [`.env.${stage}`, `.env.${defaultIdentity.stage}`, ".env"].map((name) => join(root, name));
 
 const MODULES = "$todokeModules";
 
@@ -78,7 +81,8 @@ async function run(
       );
     }
     await config.run();
-    return { root, stage, app, declarations };
+    const files = [...bundle.sources, ...envFilesOf(root, stage)];
+    return { root, stage, app, files, declarations };
   } catch (error) {
     // Only SST knows the global name of a provider. Learn it from the error, and run again.
     const name = /^(\S+) is not defined$/.exec(Object(error).message)?.[1];
@@ -177,5 +181,8 @@ async function bundleConfiguration(root: string) {
     const stack = frames.map(([, name, position]) => `    at ${name}${position}`).join("\n");
     return sourceLocation(Object.assign(new Error(), { stack }), new Map([[basename(file), map]]));
   };
-  return { file, warnings, locate };
+  const sources = Object.keys(metafile.inputs)
+    .filter((path) => !/node_modules\/|^stand-in:/.test(path))
+    .map((path) => join(root, path));
+  return { file, sources, warnings, locate };
 }
