@@ -63,13 +63,15 @@ export function createScheduledFunction(
   const created = new Promise<sst.aws.Function>((resolve) => {
     schedule = resolve;
   });
+  // SST 4.2 accepts no function here, and has no `targetArn`, which names a published version.
+  const arn = $output(created).apply((one) => one.targetArn ?? one.arn);
   let args = given;
   const cron: sst.aws.CronV2Args = { schedule: "rate(1 minute)", function: given };
   // The schedule would create the function from a copy of its arguments, which `createFunction` cannot
-  // reach. So it gets a finished function, as its own child.
+  // reach. So it gets the ARN of a function that is its own child.
   afterGlobalTransforms(sst.aws.CronV2, cron, () => {
     if (isPlain(cron.function)) args = { ...given, ...Object(cron.function) };
-    cron.function = created;
+    cron.function = arn;
   });
   const parent = new sst.aws.CronV2(name, cron, opts);
   schedule(createFunction(`${name}Handler`, args, { parent }, needsOf));
