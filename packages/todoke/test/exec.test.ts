@@ -281,7 +281,9 @@ describe("beside a running system", () => {
     expect(await finished(child, "input")).toEqual({
       status: 7,
       stdout: "src\na b|$HOME|--|--help|input",
-      stderr: "",
+      stderr: expect.stringMatching(
+        /^Only AWS knows .*Resource.Uploads.name, Resource.Site.url\n$/,
+      ),
     });
   });
 
@@ -299,7 +301,7 @@ describe("beside a running system", () => {
   });
 
   test.each([
-    ["nxet", 127, /^There is no command "nxet" in node_modules/],
+    ["nxet", 127, /^There is no command "nxet" in node_modules/m],
     ["./src/paid.ts", 126, /cannot be run: .* put node before it/],
   ])("says why %s does not start", async (command, status, message) => {
     expect(await finished(todoke(["exec", "--", command]))).toMatchObject({

@@ -95,7 +95,7 @@ describe("without AWS", () => {
 
   const component = 'const { Todoke } = await import("todoke/sst"); new Todoke("A",';
   test.each([
-    ['throw new Error("no VPN")', /cannot be run without AWS: no VPN\nPut what fails behind/],
+    ['throw new Error("no VPN")', /has failed: Error: no VPN \(at sst.config.ts:\d+\)/],
     ["", /makes no new Todoke/],
     [`${component} { consumer: "src/b.handler" });`, /there is no function "src\/b\.handler"/],
     [
@@ -107,7 +107,7 @@ describe("without AWS", () => {
       /cannot be called Ops, because/,
     ],
     [
-      `${component} { consumer: "src/consumer.handler" }).subscribe("Slow", { timeout: "1 hour" });`,
+      `${component} { consumer: "src/consumer.handler" }).subscribe("Slow", { handler: "src/consumer.handler", timeout: "1 hour" });`,
       /Slow: timeout is "1 hour"/,
     ],
   ])("explains a configuration that cannot run: %s", async (config, sentence) => {
