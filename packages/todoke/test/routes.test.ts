@@ -294,15 +294,13 @@ describe("todoke start --once", () => {
   });
 
   test("a subscriber that cannot start ends the run with its error", async () => {
-    source(
-      "audit.ts",
-      `${audit("{}").replace("AuditInbox", "MailInbox").replace("handler", "main")}`,
-    );
+    source("audit.ts", audit("{}").replace("AuditInbox", "MailInbox"));
+    source("mail.ts", "export const main = 1;");
     const { status, output } = await once();
     expect(output).toMatch(
       /Audit cannot start, so its queue keeps 1 notification.*Its own inbox is Resource.AuditInbox/,
     );
-    expect(output).toMatch(/Audit needs the export handler, and packages.*audit.ts has only main/);
+    expect(output).toMatch(/Mail needs the export handler, and packages.*mail.ts has only main/);
     expect(status).toBe(1);
   });
 });
