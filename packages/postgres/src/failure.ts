@@ -8,12 +8,12 @@ import {
 import { mistakes } from "./messages.ts";
 
 /** Why a transaction did not commit, or may not have committed. */
-export type TransactionFailure = Failure & {
+export type TransactionFailure = TransactionFailureKind & {
   /** Set if the app's function has thrown. */
   readonly thrown?: Thrown;
 };
 
-type Failure =
+type TransactionFailureKind =
   /** Another transaction is in the way. A retry after a short pause can succeed. */
   | { readonly kind: "conflict"; readonly error: string }
   /** Todoke has rolled back for its own reasons. The next transaction can start at once. */

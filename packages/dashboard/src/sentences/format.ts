@@ -4,7 +4,7 @@ import type { words as english } from "../words/en.ts";
 export type Words = typeof english;
 
 /** Functions, because the page changes them while it runs. */
-interface Reader {
+interface FormatSettings {
   readonly t: () => Words;
   readonly language: () => string;
   /** An IANA time zone, or undefined for that of the device. */
@@ -34,7 +34,7 @@ const day = { month: "short", day: "numeric" } as const;
 const timeOf = (at: At): number => new Date(at).getTime();
 
 /** Numbers and times in the reader's language and time zone. */
-export function createFormat({ t, language, zone, now }: Reader) {
+export function createFormat({ t, language, zone, now }: FormatSettings) {
   const number = (value: number): string => value.toLocaleString(language());
 
   const percent = (share: number): string =>

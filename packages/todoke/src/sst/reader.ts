@@ -27,7 +27,7 @@ interface ReaderOptions {
 }
 
 /** A function that processes batches from a queue: the consumer or a subscriber. */
-export interface Reader {
+export interface QueueFunction {
   readonly function: sst.aws.Function;
   readonly mapping: $util.Output<aws.lambda.EventSourceMapping>;
   /** It runs under `sst dev`, on the developer's machine. */
@@ -38,7 +38,7 @@ export function createReader(
   name: string,
   options: ReaderOptions,
   opts: $util.ComponentResourceOptions,
-): Reader {
+): QueueFunction {
   const { queue, reader, tables, permissions, timeoutSeconds, batchSize, startAfter } = options;
   const given = typeof reader === "string" ? { handler: reader } : reader;
   checkHandler(name, given);

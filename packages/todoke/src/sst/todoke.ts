@@ -39,7 +39,7 @@ import {
   subscriberPermissions,
   sweeperPermissions,
 } from "./permissions.ts";
-import { createReader, type Reader } from "./reader.ts";
+import { createReader, type QueueFunction } from "./reader.ts";
 import { retriesOf } from "./retries.ts";
 import { checkRoute } from "./routes.ts";
 import { createQueue, createTable, createTopic } from "./storage.ts";
@@ -231,7 +231,7 @@ export class Todoke extends $util.ComponentResource {
       new sst.Linkable(`${name}Todoke`, { properties });
     }
 
-    function createConsumer(): Reader {
+    function createConsumer(): QueueFunction {
       const retries = retriesOf(queue, () => quickRetries);
       return createReader(
         `${name}Consumer`,
