@@ -4,7 +4,7 @@ import { startPostgres } from "@todoke/testing/postgres/server";
 import { Pool } from "pg";
 import { expect, onTestFinished, test } from "vitest";
 import * as z from "zod";
-import { tryConsumer } from "../../todoke/src/try-event.ts";
+import { tryConsumer } from "../../todoke/src/try/try-event.ts";
 import { transaction } from "../src/pg.ts";
 
 test("event.thrown has the error of a SQL function and of notifyAfter", async () => {

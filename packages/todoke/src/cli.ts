@@ -51,7 +51,7 @@ function needNode(major: number): void {
 
 async function start(args: readonly string[]): Promise<void> {
   needNode(24);
-  const { startApp } = await import("./start.ts");
+  const { startApp } = await import("./configuration/start.ts");
   return startApp(args);
 }
 
@@ -82,7 +82,7 @@ try {
   else if (command === "--version" || command === "-v") process.stdout.write(`${version}\n`);
   else if (command === "sql") process.stdout.write(usage);
   else {
-    const { manageTokens } = await import("./token.ts");
+    const { manageTokens } = await import("./stage/token.ts");
     process.stdout.write(manageTokens(process.argv.slice(2)) ?? usage);
   }
 } catch (error) {

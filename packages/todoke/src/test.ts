@@ -1,7 +1,7 @@
 // `todoke/test`. Import it before the definitions: they read `Resource` while they load.
 import { Resource } from "sst";
 
-export { type SignedRequestOptions, signedRequest } from "./signed-request.ts";
+export { type SignedRequestOptions, signedRequest } from "./try/signed-request.ts";
 export {
   type ConsumerTrial,
   EventRefused,
@@ -12,14 +12,14 @@ export {
   type TryOptions,
   tryConsumer,
   tryEvent,
-} from "./try-event.ts";
+} from "./try/try-event.ts";
 export {
   type SentEvent,
   type SubscriberTrial,
   type TestNotification,
   type TrySubscriberOptions,
   trySubscriber,
-} from "./try-subscriber.ts";
+} from "./try/try-subscriber.ts";
 
 const isLinkName = (name: string | symbol): name is string =>
   typeof name === "string" && !(name in {}) && name !== "then" && name !== "toJSON";

@@ -6,7 +6,7 @@ import { type BusinessWrite, defineEvent } from "@todoke/core";
 import { type Consumer, loadRecipes } from "@todoke/testing/page-code";
 import { describe, expect, test } from "vitest";
 import * as z from "zod";
-import { type TestMessage, tryConsumer } from "../src/try-event.ts";
+import { type TestMessage, tryConsumer } from "../src/try/try-event.ts";
 
 const page = await loadRecipes();
 const docs: Consumer = {

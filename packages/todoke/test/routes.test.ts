@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { writeInto } from "@todoke/testing/manual";
 import { beforeAll, describe, expect, test } from "vitest";
-import { signedRequest } from "../src/signed-request.ts";
+import { signedRequest } from "../src/try/signed-request.ts";
 import { type Running, startTodoke, todoke } from "./command.ts";
 import { installInto } from "./install.ts";
 

@@ -4,7 +4,7 @@ import { COMPONENT_TYPE } from "@todoke/functions/linked-queue";
 import { withLinkVariables } from "@todoke/local/base/links";
 import { readEnvironment, type Variables } from "@todoke/local/base/state";
 import { UsageError } from "@todoke/local/base/usage-error";
-import { runSst } from "../sst-cli.ts";
+import { runSst } from "../stage/sst-cli.ts";
 
 /** A component's link. Queues are URLs, topics are ARNs, and the others are deployed names. */
 export interface DeployedComponent {

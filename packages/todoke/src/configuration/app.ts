@@ -4,21 +4,15 @@ import type { Table } from "@todoke/core/dynamodb/tables";
 import { readDeliveryOptions } from "@todoke/core/subscriber/delivery";
 import { alertsFault } from "@todoke/functions/alerts/settings";
 import { inboxOf, OWN_LINKS } from "@todoke/functions/variables";
-import {
-  type App,
-  type AppFunction,
-  type Cors,
-  identityOf,
-  type Route,
-} from "@todoke/local/base/app";
+import { type App, type AppFunction, identityOf } from "@todoke/local/base/app";
 import { UsageError } from "@todoke/local/base/usage-error";
-import { isPlain } from "../function-args.ts";
-import { functionWarnings, notATable } from "../mistakes.ts";
+import { isPlain } from "../args/function-args.ts";
+import { notATable } from "../args/mistakes.ts";
 import { codeOf, filesOf } from "./code.ts";
 import { localTableName } from "./components.ts";
-import type { Args, Component, Declarations, OwnFunction, Resource } from "./declarations.ts";
+import type { Component, Declarations, OwnFunction, Resource } from "./declarations.ts";
 import { linkedResources, resolveArgs, settingsOf } from "./functions.ts";
-import { unknownsIn } from "./outputs.ts";
+import { readRoutes } from "./routes.ts";
 import type { Configuration } from "./run.ts";
 
 function choose(components: readonly Component[], name: string | undefined): Component {
@@ -71,15 +65,6 @@ function generatedNamesOf(component: Component, declarations: Declarations): str
   return [...tables.map(({ name }) => name), ...inboxes.map(([name]) => inboxOf(name))];
 }
 
-function corsOf(cors: unknown, warn: (text: string) => void): Cors {
-  const known = Object.entries(isPlain(cors) ? cors : {}).filter(([name, value]) => {
-    const isKnown = unknownsIn(value).length === 0;
-    if (!isKnown) warn(`only AWS knows url.cors.${name}, so it has SST's default here`);
-    return isKnown;
-  });
-  return Object.fromEntries(known);
-}
-
 const CODE = ["handler", "bundle", "nodejs", "copyFiles"];
 /** Arguments that change what a function does on AWS, and not here. */
 const NOT_APPLIED = ["layers", "injections", "hook", "volume", "durable"];
@@ -99,8 +84,6 @@ export async function toApp(
   const fail = ({ name, at }: Resource, fault: string): never => {
     throw new UsageError(declarations.located(`${name}: ${fault}`, at));
   };
-  const warnOf = (resource: Resource) => (text: string) =>
-    declarations.warn(`${resource.name}: ${text}`, resource.at);
 
   const { args = {} } = component.resource;
   const alerts = isPlain(args.alerts) ? args.alerts : undefined;
@@ -110,10 +93,9 @@ export async function toApp(
   /** The tables without which the system does not start, and all that a function links. */
   const needed = new Set<Resource>();
   const reached = new Set<Resource>();
-  const unlinkedRoutes: string[] = [];
 
   async function readCode(resource: Resource) {
-    const warn = warnOf(resource);
+    const warn = (text: string) => declarations.warn(`${resource.name}: ${text}`, resource.at);
     const ignored = NOT_APPLIED.filter((name) => {
       const value = resource.args?.[name];
       return Array.isArray(value) ? value.length > 0 : Boolean(value);
@@ -170,41 +152,6 @@ export async function toApp(
     };
   }
 
-  /** @returns undefined if it is no route, or cannot be served */
-  async function toRoute(resource: Resource): Promise<Route | undefined> {
-    for (const warning of functionWarnings(resource.givenArgs)) warnOf(resource)(warning);
-    const url = await outputs.resolve(resource.args?.url);
-    if (!url) return;
-    const link = await outputs.resolve(resource.args?.link);
-    if (![link].flat().includes(component.resource.instance)) {
-      unlinkedRoutes.push(resource.name);
-      return;
-    }
-    const { timeout, streaming } = await resolveArgs(
-      resource,
-      ["timeout", "streaming"],
-      declarations,
-    );
-    const settings = await readSettings(resource, [], []);
-    const { runtime = "unknown" } = settings;
-    const code = /^(nodejs|unknown)/.test(runtime)
-      ? await readCode(resource)
-      : `its runtime is ${runtime}, and the local system runs only Node.`;
-    if (typeof code === "string") {
-      declarations.warn(`${resource.name} is not served: ${code}`, resource.at);
-      return;
-    }
-    const { cors = true }: Args = Object(url);
-    const [, count, unit] = /^([\d.]+) (second|minute)/.exec(`${timeout}`) ?? [];
-    return {
-      ...code,
-      ...settings,
-      cors: cors === false ? undefined : corsOf(cors, warnOf(resource)),
-      isStreaming: streaming === true,
-      timeoutSeconds: count ? Number(count) * (unit === "minute" ? 60 : 1) : undefined,
-    };
-  }
-
   const consumer = await toReader(component.consumer, OWN_LINKS.consumer);
   const subscribers: Record<string, AppFunction> = {};
   for (const [name, one] of component.subscribers) {
@@ -216,14 +163,12 @@ export async function toApp(
   }
   const sweeper = await readSettings(component.sweeper.resource, [], OWN_LINKS.sweeper);
   const { copyFiles } = await resolveArgs(component.sweeper.resource, ["copyFiles"], declarations);
-  const routes: Record<string, Route> = {};
-  for (const resource of servesRoutes ? resources.values() : []) {
-    if (resource.type !== "sst.aws.Function" || resource.isOwn) continue;
-    const route = await toRoute(resource).catch((error: unknown) =>
-      declarations.warn(`${resource.name} is not served: ${error}`, resource.at),
-    );
-    if (route) routes[resource.name] = route;
-  }
+  const { routes, unlinkedRoutes } = servesRoutes
+    ? await readRoutes(component, declarations, {
+        readCode,
+        readSettings: (resource) => readSettings(resource, [], []),
+      })
+    : { routes: {}, unlinkedRoutes: [] };
 
   // `componentFault` has checked these types.
   const { retentionDays, quickRetries } = args as Pick<App, "retentionDays" | "quickRetries">;

@@ -2,8 +2,8 @@
 import { existsSync } from "node:fs";
 import { isAbsolute, join, normalize, resolve } from "node:path";
 import type { FunctionCode, NodeSettings } from "@todoke/local/base/app";
-import { isPlain } from "../function-args.ts";
-import { findHandler } from "../handler.ts";
+import { isPlain } from "../args/function-args.ts";
+import { findHandler } from "../args/handler.ts";
 import type { Args } from "./declarations.ts";
 import { unknownsIn } from "./outputs.ts";
 

@@ -2,7 +2,7 @@
 // local system provides instead.
 import { OWN_LINKS } from "@todoke/functions/variables";
 import type { Source } from "@todoke/local/base/late-values";
-import { isPlain } from "../function-args.ts";
+import { isPlain } from "../args/function-args.ts";
 import type { Args, Declarations, LinkDefinition, Resource } from "./declarations.ts";
 import { linkPropertiesOf } from "./link-properties.ts";
 import { Unknown } from "./outputs.ts";

@@ -1,5 +1,5 @@
 // What one run of `sst.config.ts` has declared.
-import { located as atLocation } from "../mistakes.ts";
+import { located as atLocation } from "../args/mistakes.ts";
 import { createOutputs } from "./outputs.ts";
 import { isStandIn } from "./stand-ins.ts";
 

@@ -1,7 +1,7 @@
 // What SST would give a function: its variables, its links and its runtime.
 import { LINK_PREFIX } from "@todoke/functions/variables";
-import { inOrder, isPlain } from "../function-args.ts";
-import { hiddenLinkWarning } from "../mistakes.ts";
+import { inOrder, isPlain } from "../args/function-args.ts";
+import { hiddenLinkWarning } from "../args/mistakes.ts";
 import { type Args, type Declarations, isLinkable, type Resource } from "./declarations.ts";
 import { type Environment, resolveLink, toEnvironment } from "./links.ts";
 import { Unknown } from "./outputs.ts";

@@ -1,8 +1,8 @@
 // SST's globals. Their constructors create nothing, and add what they are given to the declarations.
 import { COMPONENT_TYPE } from "@todoke/functions/linked-queue";
 import { linkVariables } from "@todoke/functions/variables";
-import { copyOf, inOrder, isPlain } from "../function-args.ts";
-import { provideMissingArgs } from "../missing-args.ts";
+import { copyOf, inOrder, isPlain } from "../args/function-args.ts";
+import { provideMissingArgs } from "../args/missing-args.ts";
 import { describeComponent } from "./components.ts";
 import type { Args, Declarations, LinkDefinition, Resource } from "./declarations.ts";
 import { linksAsOutput } from "./links.ts";

@@ -1,7 +1,7 @@
 // Turns resolved links and values into the variables of a function.
 import { LINK_PREFIX } from "@todoke/functions/variables";
 import type { LateValue } from "@todoke/local/base/late-values";
-import { isPlain } from "../function-args.ts";
+import { isPlain } from "../args/function-args.ts";
 import { placeholdersOf } from "./components.ts";
 import { type Args, type Declarations, isLinkable, type Resource } from "./declarations.ts";
 import { Unknown, unknownsIn } from "./outputs.ts";

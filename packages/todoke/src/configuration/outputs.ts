@@ -2,7 +2,7 @@
 // result: other callbacks may migrate a database or call AWS.
 import { setTimeout as wait } from "node:timers/promises";
 import type { Template } from "@todoke/local/base/late-values";
-import { isPlain } from "../function-args.ts";
+import { isPlain } from "../args/function-args.ts";
 import { isStandIn, UNKNOWN_TEXT } from "./stand-ins.ts";
 
 interface UnknownFacts {

@@ -1,6 +1,6 @@
 import { type Dirent, existsSync, globSync, readFileSync, writeFileSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
-import { isPlain } from "../function-args.ts";
+import { isPlain } from "../args/function-args.ts";
 import { isLinkable, type Resource } from "./declarations.ts";
 import { linkPropertiesOf } from "./link-properties.ts";
 import type { Configuration } from "./run.ts";

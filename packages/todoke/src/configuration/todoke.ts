@@ -2,13 +2,13 @@
 // each transform applies in the same order.
 import { inboxOf } from "@todoke/functions/variables";
 import { UsageError } from "@todoke/local/base/usage-error";
-import { isPlain, withTransform } from "../function-args.ts";
+import { isPlain, withTransform } from "../args/function-args.ts";
 import {
   componentFault,
   componentWarnings,
   subscriberFault,
   subscriberWarnings,
-} from "../mistakes.ts";
+} from "../args/mistakes.ts";
 import type { Args, Declarations, LinkDefinition, OwnFunction, Resource } from "./declarations.ts";
 import { Unknown } from "./outputs.ts";
 import { standInWith } from "./stand-ins.ts";

@@ -6,7 +6,7 @@ import { sourceLocation } from "@todoke/core/diagnostics/source-location";
 import type { KnownNames } from "@todoke/core/diagnostics/unknown-names";
 import { type DeliveryOptions, readDeliveryOptions } from "@todoke/core/subscriber/delivery";
 import { alertsFault } from "@todoke/functions/alerts/settings";
-import { findHandler } from "../handler.ts";
+import { findHandler } from "../args/handler.ts";
 import {
   componentFault,
   componentWarnings,
@@ -15,7 +15,7 @@ import {
   notATable,
   subscriberFault,
   subscriberWarnings,
-} from "../mistakes.ts";
+} from "../args/mistakes.ts";
 import type {
   ReaderArgs,
   TodokeAlertsArgs,

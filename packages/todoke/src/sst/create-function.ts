@@ -1,9 +1,15 @@
 // Creates a function in three steps: the component's `transform`, the app's `$transform`, and last
 // what Todoke needs. The transforms see only the app's own variables, links and permissions. So an
 // assignment cannot remove Todoke's, and a default with `??=` applies.
-import { addArgs, copyOf, isPlain, type WhenResolved, withTransform } from "../function-args.ts";
-import { provideMissingArgs } from "../missing-args.ts";
-import { hiddenLinkWarning } from "../mistakes.ts";
+import {
+  addArgs,
+  copyOf,
+  isPlain,
+  type WhenResolved,
+  withTransform,
+} from "../args/function-args.ts";
+import { provideMissingArgs } from "../args/missing-args.ts";
+import { hiddenLinkWarning } from "../args/mistakes.ts";
 import { warn } from "./checks.ts";
 import { define } from "./functions.ts";
 import { afterGlobalTransforms, type Transform } from "./transform.ts";

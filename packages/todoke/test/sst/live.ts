@@ -3,7 +3,7 @@ import { globSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs
 import { dirname, join, resolve } from "node:path";
 import { commonJsBindings } from "@todoke/local/lambda/bundle";
 import { build, stop } from "esbuild";
-import { findHandler } from "../../src/handler.ts";
+import { findHandler } from "../../src/args/handler.ts";
 import type { Deployment } from "./deploy.ts";
 
 /** The output `_live` of an `sst.aws.Function`, from which `sst dev` builds it. */

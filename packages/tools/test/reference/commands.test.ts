@@ -11,7 +11,7 @@ const commands = {
   start: "packages/local/src/commands/flags.ts",
   exec: "packages/todoke/src/exec/command.ts",
   check: "packages/todoke/src/check/command.ts",
-  token: "packages/todoke/src/token.ts",
+  token: "packages/todoke/src/stage/token.ts",
   sql: CLI,
   "mark-applied": "packages/todoke/src/mark-applied/command.ts",
   recover: "packages/todoke/src/recover/command.ts",

@@ -2,9 +2,9 @@ import { createRequire } from "node:module";
 import { dirname } from "node:path";
 import { run } from "@todoke/local/commands/run";
 import { print } from "@todoke/local/commands/terminal";
-import { toApp } from "./configuration/app.ts";
-import { writeResourceTypes } from "./configuration/resource-types.ts";
-import { runConfiguration } from "./configuration/run.ts";
+import { toApp } from "./app.ts";
+import { writeResourceTypes } from "./resource-types.ts";
+import { runConfiguration } from "./run.ts";
 
 /** @throws UsageError */
 async function readApp(name: string | undefined, stage: string, servesRoutes: boolean) {

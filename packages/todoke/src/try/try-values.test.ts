@@ -1,6 +1,6 @@
 import { describe, expect, expectTypeOf, onTestFinished, test, vi } from "vitest";
 import * as z from "zod";
-import { defineEvent } from "./index.ts";
+import { defineEvent } from "../index.ts";
 import { tryConsumer, tryEvent } from "./try-event.ts";
 import { trySubscriber } from "./try-subscriber.ts";
 

@@ -1,12 +1,12 @@
 import { GiveUp } from "@todoke/core/base/errors";
 import { expect, test, vi } from "vitest";
 import * as z from "zod";
-import { defineEvent, type NotificationHandlers } from "./index.ts";
+import { defineEvent, type NotificationHandlers } from "../index.ts";
 import {
   createSubscriber,
   type NotificationHandler,
   type SubscriberContext,
-} from "./subscriber.ts";
+} from "../subscriber.ts";
 import { trySubscriber } from "./try-subscriber.ts";
 
 const bought = defineEvent({

@@ -1,0 +1,84 @@
+// The app's own functions that the local system serves: those with a URL that link the component.
+import type { Cors, Route } from "@todoke/local/base/app";
+import { isPlain } from "../args/function-args.ts";
+import { functionWarnings } from "../args/mistakes.ts";
+import type { codeOf } from "./code.ts";
+import type { Args, Component, Declarations, Resource } from "./declarations.ts";
+import { type FunctionSettings, resolveArgs } from "./functions.ts";
+import { unknownsIn } from "./outputs.ts";
+
+/** The steps that a route shares with the consumer and the subscribers. */
+interface FunctionSteps {
+  /** @returns a text if the function cannot run here */
+  readCode(resource: Resource): Promise<ReturnType<typeof codeOf>>;
+  readSettings(resource: Resource): Promise<Omit<FunctionSettings, "linked">>;
+}
+
+/**
+ * A route that cannot be served gets a warning, and the system starts without it.
+ *
+ * @returns the routes by name, and the names of functions with a URL that do not link the component
+ */
+export async function readRoutes(
+  component: Component,
+  declarations: Declarations,
+  { readCode, readSettings }: FunctionSteps,
+): Promise<{ routes: Record<string, Route>; unlinkedRoutes: string[] }> {
+  const { resources, outputs } = declarations;
+  const unlinkedRoutes: string[] = [];
+
+  /** @returns undefined if it is no route, or cannot be served */
+  async function toRoute(resource: Resource): Promise<Route | undefined> {
+    const warn = (text: string) => declarations.warn(`${resource.name}: ${text}`, resource.at);
+    for (const warning of functionWarnings(resource.givenArgs)) warn(warning);
+    const url = await outputs.resolve(resource.args?.url);
+    if (!url) return;
+    const link = await outputs.resolve(resource.args?.link);
+    if (![link].flat().includes(component.resource.instance)) {
+      unlinkedRoutes.push(resource.name);
+      return;
+    }
+    const { timeout, streaming } = await resolveArgs(
+      resource,
+      ["timeout", "streaming"],
+      declarations,
+    );
+    const settings = await readSettings(resource);
+    const { runtime = "unknown" } = settings;
+    const code = /^(nodejs|unknown)/.test(runtime)
+      ? await readCode(resource)
+      : `its runtime is ${runtime}, and the local system runs only Node.`;
+    if (typeof code === "string") {
+      declarations.warn(`${resource.name} is not served: ${code}`, resource.at);
+      return;
+    }
+    const { cors = true }: Args = Object(url);
+    const [, count, unit] = /^([\d.]+) (second|minute)/.exec(`${timeout}`) ?? [];
+    return {
+      ...code,
+      ...settings,
+      cors: cors === false ? undefined : corsOf(cors, warn),
+      isStreaming: streaming === true,
+      timeoutSeconds: count ? Number(count) * (unit === "minute" ? 60 : 1) : undefined,
+    };
+  }
+
+  const routes: Record<string, Route> = {};
+  for (const resource of resources.values()) {
+    if (resource.type !== "sst.aws.Function" || resource.isOwn) continue;
+    const route = await toRoute(resource).catch((error: unknown) =>
+      declarations.warn(`${resource.name} is not served: ${error}`, resource.at),
+    );
+    if (route) routes[resource.name] = route;
+  }
+  return { routes, unlinkedRoutes };
+}
+
+function corsOf(cors: unknown, warn: (text: string) => void): Cors {
+  const known = Object.entries(isPlain(cors) ? cors : {}).filter(([name, value]) => {
+    const isKnown = unknownsIn(value).length === 0;
+    if (!isKnown) warn(`only AWS knows url.cors.${name}, so it has SST's default here`);
+    return isKnown;
+  });
+  return Object.fromEntries(known);
+}
