@@ -1,6 +1,6 @@
 import { isoTime } from "@todoke/core/base/time";
 import { type Item, toItem } from "@todoke/core/dynamodb/attribute-value";
-import { batchGet, KeysUnread } from "@todoke/core/dynamodb/get-items";
+import { batchGet, KeysUnread, type TableClient } from "@todoke/core/dynamodb/get-items";
 import type { OperationsContext } from "./context.ts";
 import { ApiProblem } from "./problem.ts";
 
@@ -18,10 +18,19 @@ export function readItems(
   keys: readonly Item[],
   columns?: readonly string[],
 ): Promise<Item[]> {
-  return batchGet({ ...context, tableName }, keys, { columns }).catch((error: unknown) => {
-    throw error instanceof KeysUnread ? new ApiProblem("unavailable") : error;
-  });
+  return batchGet({ ...context, tableName }, keys, { columns }).catch(unreadAsUnavailable);
 }
+
+/** For the `catch` of a batch read. */
+export function unreadAsUnavailable(error: unknown): never {
+  throw error instanceof KeysUnread ? new ApiProblem("unavailable") : error;
+}
+
+/** The consumer's inbox, for the functions of `@todoke/core/inbox`. */
+export const inboxOf = (context: OperationsContext): TableClient => ({
+  ...context,
+  tableName: context.tables.ProcessedEvents,
+});
 
 /**
  * Builds an update that sets the given columns. Undefined values are skipped.

@@ -4,10 +4,11 @@ import { isoTime } from "@todoke/core/base/time";
 import { findDeadLetters } from "@todoke/core/dead-letters/copy-ids";
 import { bodyTtl, currentBody, type DeadLetterRow, isGuess } from "@todoke/core/dead-letters/row";
 import { readMessages } from "@todoke/core/dead-letters/table";
-import { getReceipts } from "@todoke/core/inbox/receipt";
+import { findReceipts, within } from "@todoke/core/inbox/reads";
 import { deployBefore, listDeploys } from "../activity/deploys.ts";
 import { answerBytes } from "../base/answer-size.ts";
 import type { OperationsContext } from "../base/context.ts";
+import { inboxOf } from "../base/items.ts";
 import { ApiProblem } from "../base/problem.ts";
 import { type Caller, may } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
@@ -22,10 +23,10 @@ interface RecordedEvent {
 
 /** Looks up which of these event ids are recorded. An expired event has only its receipt. */
 export async function findRecorded(eventIds: readonly string[], context: OperationsContext) {
-  const inbox = { ...context, tableName: context.tables.ProcessedEvents };
+  const options = within(() => limits.callTimeoutMilliseconds);
   const [rows, receipts] = await Promise.all([
     readRows(eventIds, context),
-    getReceipts(inbox, eventIds, () => limits.callTimeoutMilliseconds),
+    findReceipts(inboxOf(context), eventIds, options),
   ]);
   return (eventId = ""): RecordedEvent | undefined => {
     const [row, receipt] = [rows.get(eventId), receipts.get(eventId)];

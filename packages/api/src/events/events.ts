@@ -1,17 +1,17 @@
-import { GetItemCommand, QueryCommand, type QueryCommandInput } from "@aws-sdk/client-dynamodb";
 import { parseForCopy } from "@todoke/core/base/json";
 import { limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
-import { type Item, toItem } from "@todoke/core/dynamodb/attribute-value";
-import { isReceiptKey, readReceipt, receiptKey } from "@todoke/core/inbox/receipt";
-import { allShards, type InboxRow, readRow, stoppedPartition } from "@todoke/core/inbox/row";
+import type { Item } from "@todoke/core/dynamodb/attribute-value";
+import { type IndexRange, keyOfEntry, queryIndex } from "@todoke/core/inbox/indexes";
+import { findReceipts, findRows, findStoredRow } from "@todoke/core/inbox/reads";
+import { allShards, type InboxRow, stoppedPartition } from "@todoke/core/inbox/row";
 import { flags } from "@todoke/core/ops/kinds";
 import { opsKey } from "@todoke/core/ops/store";
 import pMap from "p-map";
 import * as z from "zod";
 import type { OperationsContext } from "../base/context.ts";
 import { type PageRequest, readCursor, writeCursor } from "../base/cursor.ts";
-import { readItems } from "../base/items.ts";
+import { inboxOf, readItems, unreadAsUnavailable } from "../base/items.ts";
 import { type Caller, errorFor } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
 
@@ -50,38 +50,24 @@ const SUMMARY = [
 ];
 
 /** @returns rows by event id, by default without their notifications; missing rows are left out */
-export async function readRows(
+export function readRows(
   eventIds: Iterable<string>,
   context: OperationsContext,
   columns: readonly string[] = SUMMARY,
 ): Promise<ReadonlyMap<string, InboxRow>> {
-  // A dead letter's id may be invalid as a key, which would fail the whole request.
-  const ids = [...eventIds].filter(
-    (id) => id !== "" && Buffer.byteLength(id) <= 2_048 && !isReceiptKey(id),
-  );
-  const keys = ids.map((id) => ({ event_id: { S: id } }));
-  const items = await readItems(context, context.tables.ProcessedEvents, keys, columns);
-  return new Map(items.map(readRow).map((row) => [row.event_id, row]));
+  return findRows(inboxOf(context), eventIds, { columns }).catch(unreadAsUnavailable);
 }
 
-export async function getRow(
-  eventId: string,
-  context: OperationsContext,
-): Promise<Item | undefined> {
-  if (isReceiptKey(eventId)) return undefined;
-  const get = { TableName: context.tables.ProcessedEvents, Key: { event_id: { S: eventId } } };
-  return (await context.dynamodb.send(new GetItemCommand({ ...get, ConsistentRead: true }))).Item;
-}
+export const getRow = (eventId: string, context: OperationsContext): Promise<Item | undefined> =>
+  findStoredRow(inboxOf(context), eventId);
 
 /** Reads the receipts of recorded events without their fingerprints, from which a payload could be guessed. */
 export async function readReceipts(
   eventIds: readonly string[],
   context: OperationsContext,
 ): Promise<c.Receipt[]> {
-  const keys = eventIds.map((id) => ({ event_id: { S: receiptKey(id) } }));
-  const items = await readItems(context, context.tables.ProcessedEvents, keys);
-  return items
-    .map(readReceipt)
+  const receipts = await findReceipts(inboxOf(context), eventIds).catch(unreadAsUnavailable);
+  return [...receipts.values()]
     .filter(({ superseded }) => !superseded)
     .map(({ event_id, event_type, recorded_at, marked }) => ({
       event_id,
@@ -98,7 +84,6 @@ export async function readReceipts(
  * of one batch share a millisecond, and DynamoDB does not define their order.
  */
 const Position = z.tuple([z.string().min(1).max(2_048), z.string().min(1).max(100)]);
-type Position = z.infer<typeof Position>;
 const Positions = z.record(z.string(), Position);
 
 /** How far a count or a search has come: its running total, and the shards that it has not finished. */
@@ -121,26 +106,20 @@ export const writeProgress = (progress: Progress): string | undefined =>
 export async function readKeys(
   filter: c.EventFilter,
   { shard, after }: ShardPosition,
-  options: Pick<QueryCommandInput, "Limit" | "Select">,
+  options: { readonly Limit?: number; readonly Select?: "COUNT" },
   now: number,
   context: OperationsContext,
 ) {
-  const { sortKey, isAscending } = indexFor(filter);
-  const { partition, input } = shardQuery(filter, shard, now, context);
-  const start = after && { ...partition, event_id: after[0], [sortKey]: after[1] };
-  const query = new QueryCommand({
-    ...input,
-    ...options,
-    ScanIndexForward: isAscending,
-    ExclusiveStartKey: start && toItem(start, "cursor"),
+  const range = rangeOf(filter, shard, now);
+  const { entries, count, last } = await queryIndex(inboxOf(context), range, {
+    startKey: after && keyOfEntry(range, { id: after[0], time: after[1] }),
+    limit: options.Limit,
+    isCount: options.Select === "COUNT",
+    isNewestFirst: !indexFor(filter).isAscending,
   });
-  const { Items = [], Count = 0, LastEvaluatedKey } = await context.dynamodb.send(query);
-  const positionOf = (key: Item): Position => [key.event_id?.S ?? "", key[sortKey]?.S ?? ""];
-  const rest: ShardPosition[] = LastEvaluatedKey
-    ? [{ shard, after: positionOf(LastEvaluatedKey) }]
-    : [];
-  const keys = Items.map(positionOf).map(([id, time]) => ({ shard, id, time }));
-  return { keys, ids: keys.map(({ id }) => id), count: Count, rest };
+  const rest: ShardPosition[] = last ? [{ shard, after: [last.id, last.time] }] : [];
+  const keys = entries.map(({ id, time }) => ({ shard, id, time }));
+  return { keys, ids: keys.map(({ id }) => id), count, rest };
 }
 
 /** Where the index cannot apply the filter, a page reads up to this many times its size. */
@@ -261,46 +240,24 @@ export async function countEvents(
   return { count, capped };
 }
 
-const TIMELINE = { index: "timeline", hashKey: "shard", sortKey: "recorded_at" };
-const PENDING = { index: "pending", hashKey: "pending_shard", sortKey: "due_at" };
-
 /** The index that serves a filter. `isExact`: the query alone applies the whole filter. */
 function indexFor({ state, event_type, from, to }: c.EventFilter) {
   if (state === undefined || state === "sent" || state === "no_notification") {
     const isExact = state === undefined && event_type === undefined;
-    return { ...TIMELINE, isAscending: false, isExact };
+    return { index: "timeline", isAscending: false, isExact } as const;
   }
   const isExact = [event_type, from, to].every((one) => one === undefined);
-  return { ...PENDING, isAscending: true, isExact };
+  return { index: "pending", isAscending: true, isExact } as const;
 }
 
-/** The query for one shard of a list, without limit and start key. */
-export function shardQuery(
-  filter: c.EventFilter,
-  shard: string,
-  now: number,
-  { tables }: OperationsContext,
-) {
-  const { index, hashKey, sortKey } = indexFor(filter);
-  const isTimeline = index === "timeline";
-  const first = (isTimeline && filter.from) || "0";
-  const last = isTimeline ? filter.to : filter.state === "stale" ? isoTime(now) : undefined;
-  const partition = { [hashKey]: filter.state === "parked" ? stoppedPartition(shard) : shard };
-  const input = {
-    TableName: tables.ProcessedEvents,
-    IndexName: index,
-    KeyConditionExpression: "#partition = :partition AND #sort BETWEEN :first AND :last",
-    ExpressionAttributeNames: { "#partition": hashKey, "#sort": sortKey },
-    ExpressionAttributeValues: toItem(
-      // Every time sorts before "~". DynamoDB refuses a reversed range, so make it empty.
-      { ":partition": partition[hashKey], ":first": first, ":last": maxOf(first, last ?? "~") },
-      "query",
-    ),
-  };
-  return { partition, input };
+/** Where the index lists one shard of a list. */
+function rangeOf(filter: c.EventFilter, shard: string, now: number): IndexRange {
+  const { index } = indexFor(filter);
+  const { state, from, to } = filter;
+  if (index === "timeline") return { index, partition: shard, period: { from, to } };
+  const partition = state === "parked" ? stoppedPartition(shard) : shard;
+  return { index, partition, period: state === "stale" ? { to: isoTime(now) } : {} };
 }
-
-const maxOf = (a: string, b: string): string => (a > b ? a : b);
 
 function matches(
   row: InboxRow,

@@ -1,14 +1,15 @@
-import { paginateQuery, QueryCommand } from "@aws-sdk/client-dynamodb";
 import { limits } from "@todoke/core/base/limits";
 import { isoTime, type TimeLeft } from "@todoke/core/base/time";
+import { type Period, queryIndex, queryWholeRange, timelineOf } from "@todoke/core/inbox/indexes";
 import { allShards, type InboxRow } from "@todoke/core/inbox/row";
 import { sha256Hex } from "@todoke/core/messages/fingerprint";
 import * as z from "zod";
 import type { OperationsContext } from "../base/context.ts";
 import { readCursor, writeCursor } from "../base/cursor.ts";
+import { inboxOf } from "../base/items.ts";
 import { Instant } from "../contract/common.ts";
 import type * as c from "../contract.ts";
-import { readRows, shardQuery } from "../events/events.ts";
+import { readRows } from "../events/events.ts";
 import { findTarget, type Target } from "./replay-target.ts";
 import { STEP_MILLISECONDS } from "./worker.ts";
 
@@ -84,25 +85,19 @@ const positionOf = ({ event_id, recorded_at, source }: InboxRow): string =>
 async function readIds({ from, to }: Range, context: OperationsContext) {
   if (from !== undefined && from > to) return { ids: [], next: undefined };
   const firsts = await queryShards({ from, to }, KEYS_PER_SHARD, context);
-  const [end] = firsts.flatMap((one) => one.LastEvaluatedKey?.recorded_at?.S ?? []).toSorted();
-  const readUpToEnd = async (shard: string) => {
-    const { input } = shardQuery({ from, to: end ?? to }, shard, context.clock(), context);
-    return Array.fromAsync(paginateQuery({ client: context.dynamodb }, input));
-  };
-  const pages = end ? (await Promise.all(allShards().map(readUpToEnd))).flat() : firsts;
-  return {
-    ids: pages.flatMap(({ Items = [] }) => Items).flatMap(({ event_id }) => event_id?.S ?? []),
-    next: end && isoTime(Date.parse(end) + 1),
-  };
+  const [end] = firsts.flatMap(({ last }) => last?.time ?? []).toSorted();
+  const readUpToEnd = (shard: string) =>
+    queryWholeRange(inboxOf(context), timelineOf(shard, { from, to: end }));
+  const shards = end
+    ? await Promise.all(allShards().map(readUpToEnd))
+    : firsts.map(({ entries }) => entries);
+  return { ids: shards.flat().map(({ id }) => id), next: end && isoTime(Date.parse(end) + 1) };
 }
 
 /** The oldest keys of each shard of the timeline. */
-const queryShards = (range: c.EventFilter, Limit: number, context: OperationsContext) =>
+const queryShards = (period: Period, limit: number, context: OperationsContext) =>
   Promise.all(
-    allShards().map((shard) => {
-      const { input } = shardQuery(range, shard, context.clock(), context);
-      return context.dynamodb.send(new QueryCommand({ ...input, Limit }));
-    }),
+    allShards().map((shard) => queryIndex(inboxOf(context), timelineOf(shard, period), { limit })),
   );
 
 const Rest = z.object({ from: Instant, to: Instant });
@@ -127,7 +122,7 @@ export async function countReplay(
     if (from === undefined || timeLeft() < 3 * STEP_MILLISECONDS) break;
   }
   const groups = Map.groupBy(events, ({ eventType, skip }) => `${skip} ${eventType}`);
-  const oldest = (await queryShards({}, 1, context)).flatMap(({ Items = [] }) => Items);
+  const oldest = (await queryShards({}, 1, context)).flatMap(({ entries }) => entries);
   return {
     items: [...groups.values()].flatMap((some) =>
       some
@@ -135,7 +130,7 @@ export async function countReplay(
         .map(({ eventType, skip }) => ({ event_type: eventType, skip, count: some.length })),
     ),
     to,
-    oldest_at: oldest.flatMap(({ recorded_at }) => recorded_at?.S ?? []).toSorted()[0],
+    oldest_at: oldest.map(({ time }) => time).toSorted()[0],
     retention_days: context.retentionDays ?? limits.defaultRetentionDays,
     next_cursor: from && writeCursor({ from, to }),
   };

@@ -1,11 +1,12 @@
 // Finds the events of a chain, wherever each of them is now. All of it is read by key.
+
 import type { DeadLetterRow } from "@todoke/core/dead-letters/row";
 import { readDeadLetters, readMessages } from "@todoke/core/dead-letters/table";
-import { readReceipt, receiptKey } from "@todoke/core/inbox/receipt";
+import { findReceipts } from "@todoke/core/inbox/reads";
 import { causedByOf } from "@todoke/core/messages/caused-by";
 import pMap from "p-map";
 import type { OperationsContext } from "../base/context.ts";
-import { readItems } from "../base/items.ts";
+import { inboxOf, unreadAsUnavailable } from "../base/items.ts";
 import type * as c from "../contract.ts";
 import { queryByEvent } from "../dead-letters/query.ts";
 import { readRows, stateOf } from "../events/events.ts";
@@ -45,12 +46,10 @@ export async function findEvents<One extends Reference>(
   const ids = [...new Set(references.flatMap(({ event_id }) => event_id ?? []))];
   const messageIds = [...new Set(references.flatMap(({ message_id }) => message_id || []))];
   // Receipts before rows: an event that is recorded in between must not look expired.
-  const receiptKeys = ids.map((id) => ({ event_id: { S: receiptKey(id) } }));
-  const [items, deadLetters] = await Promise.all([
-    readItems(context, context.tables.ProcessedEvents, receiptKeys),
+  const [receipts, deadLetters] = await Promise.all([
+    findReceipts(inboxOf(context), ids).catch(unreadAsUnavailable),
     readDeadLetters(messageIds, context),
   ]);
-  const receipts = new Map(items.map(readReceipt).map((one) => [one.event_id, one]));
   const rows = await readRows(ids, context);
 
   async function find(reference: Reference): Promise<FoundEvent> {

@@ -1,8 +1,9 @@
 import { isoTime } from "@todoke/core/base/time";
 import { type Item, toPlain } from "@todoke/core/dynamodb/attribute-value";
+import { findItems } from "@todoke/core/inbox/reads";
 import { receiptKey } from "@todoke/core/inbox/receipt";
 import type { ApiContext } from "../base/context.ts";
-import { readItems } from "../base/items.ts";
+import { inboxOf, unreadAsUnavailable } from "../base/items.ts";
 import { openSubscriberInbox } from "../base/subscriber-inbox.ts";
 import { listSubscriptions, type Subscription } from "../base/subscriptions.ts";
 import type { Caller } from "../contract/caller.ts";
@@ -19,15 +20,10 @@ export async function readDeliveries(
   caller: Caller,
   context: ApiContext,
 ): Promise<c.Delivery[]> {
-  const keys = [eventId, receiptKey(eventId)].map((S) => ({ event_id: { S } }));
-  const items = await readItems(context, context.tables.ProcessedEvents, keys, [
-    "event_id",
-    "event_type",
-    "no_notification",
-    "status",
-    "recorded_at",
-    "sent_at",
-  ]);
+  const keys = [eventId, receiptKey(eventId)];
+  const columns = ["event_id", "event_type", "no_notification", "status", "recorded_at", "sent_at"];
+  const stored = await findItems(inboxOf(context), keys, { columns }).catch(unreadAsUnavailable);
+  const items = [...stored.values()];
   // No subscriber gets it, and `not_seen` would look like a loss.
   if (items.some(({ no_notification }) => no_notification?.BOOL)) return [];
   const event = toPublishedEvent(items, eventId);

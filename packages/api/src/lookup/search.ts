@@ -1,12 +1,15 @@
-import { GetItemCommand, QueryCommand } from "@aws-sdk/client-dynamodb";
+import { GetItemCommand } from "@aws-sdk/client-dynamodb";
 import { limits } from "@todoke/core/base/limits";
 import { foldText, searchableText } from "@todoke/core/dead-letters/text";
 import { toItem, toPlain } from "@todoke/core/dynamodb/attribute-value";
-import { getReceipts, type Receipt } from "@todoke/core/inbox/receipt";
+import { queryIndex, timelineOf } from "@todoke/core/inbox/indexes";
+import { findReceipts, within } from "@todoke/core/inbox/reads";
+import type { Receipt } from "@todoke/core/inbox/receipt";
 import { allShards, type InboxRow } from "@todoke/core/inbox/row";
 import { traceIdOf } from "@todoke/core/messages/trace";
 import pMap from "p-map";
 import type { OperationsContext } from "../base/context.ts";
+import { inboxOf } from "../base/items.ts";
 import { countMessages } from "../base/queues.ts";
 import { type Caller, may } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
@@ -17,7 +20,6 @@ import {
   readProgress,
   readRows,
   type ShardPosition,
-  shardQuery,
   toEvent,
   writeProgress,
 } from "../events/events.ts";
@@ -69,8 +71,8 @@ export async function lookUp(
 }
 
 async function readReceipts(ids: readonly string[], context: OperationsContext) {
-  const inbox = { ...context, tableName: context.tables.ProcessedEvents };
-  return [...(await getReceipts(inbox, ids, () => limits.callTimeoutMilliseconds)).values()];
+  const options = within(() => limits.callTimeoutMilliseconds);
+  return [...(await findReceipts(inboxOf(context), ids, options)).values()];
 }
 
 /** Leaves out the fingerprint, from which a payload could be guessed. */
@@ -81,27 +83,15 @@ function toReceipt({ event_id, event_type, recorded_at, marked }: Receipt): c.Re
 /** Reads the newest megabyte of each shard's index: about 150,000 events for 2,000 read units. */
 async function idsBeginningWith(terms: readonly string[], context: OperationsContext) {
   // The value of "order 10532" may stand anywhere in the id, as in `order-10532`.
-  const conditions = terms.map(
-    (_, index) => `${index === 0 ? "begins_with" : "contains"}(event_id, :term${index})`,
-  );
-  const values = Object.fromEntries(terms.map((term, index) => [`:term${index}`, { S: term }]));
+  const page = { idTerms: terms, isNewestFirst: true };
   const pages = await Promise.all(
-    allShards().map((shard) => {
-      const { input } = shardQuery({}, shard, context.clock(), context);
-      const query = new QueryCommand({
-        ...input,
-        FilterExpression: conditions.join(" OR "),
-        ExpressionAttributeValues: { ...input.ExpressionAttributeValues, ...values },
-        ScanIndexForward: false,
-      });
-      return context.dynamodb.send(query);
-    }),
+    allShards().map((shard) => queryIndex(inboxOf(context), timelineOf(shard), page)),
   );
   const newest = pages
-    .flatMap(({ Items = [] }) => Items.slice(0, MAX_LOOKUP_HITS))
-    .map((key) => ({ id: key.event_id?.S ?? "", recorded_at: key.recorded_at?.S }))
+    .flatMap(({ entries }) => entries.slice(0, MAX_LOOKUP_HITS))
+    .map(({ id, time }) => ({ id, recorded_at: time }))
     .toSorted(newestFirst);
-  const ends = pages.flatMap(({ LastEvaluatedKey }) => LastEvaluatedKey?.recorded_at?.S ?? []);
+  const ends = pages.flatMap(({ last }) => last?.time ?? []);
   return {
     ids: newest.slice(0, MAX_LOOKUP_HITS).map(({ id }) => id),
     since: ends.toSorted().at(-1),

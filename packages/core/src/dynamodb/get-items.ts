@@ -27,7 +27,7 @@ const TRIES_WITHOUT_PROGRESS = 3;
 /** DynamoDB keeps returning keys as unprocessed. They must not be taken for missing items. */
 export class KeysUnread extends Error {}
 
-interface ReadOptions {
+export interface ReadOptions {
   /** Called for each request. */
   readonly abort?: () => AbortSignal;
   /** @default all */

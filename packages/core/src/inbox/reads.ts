@@ -1,0 +1,82 @@
+// Strongly consistent reads of inbox rows and receipts. Each throws the error of DynamoDB, and a
+// batch also `KeysUnread`.
+
+import { GetItemCommand, paginateScan } from "@aws-sdk/client-dynamodb";
+import { abortBefore, type TimeLeft } from "../base/time.ts";
+import type { Item } from "../dynamodb/attribute-value.ts";
+import { batchGet, type ReadOptions, type TableClient } from "../dynamodb/get-items.ts";
+import { Inbox } from "./entity.ts";
+import { isReceiptKey, type Receipt, readReceipt, receiptKey } from "./receipt.ts";
+import {
+  type BatchParams,
+  type InboxTable,
+  inTable,
+  type Params,
+  toInput,
+  toKeys,
+} from "./requests.ts";
+import { type InboxRow, readRow } from "./row.ts";
+
+/** Ends each call of a batch half a second before the time is over. */
+export const within = (timeLeft: TimeLeft): ReadOptions => ({
+  abort: () => abortBefore(timeLeft, 500),
+});
+
+/**
+ * Reads items as they are stored. Rows, receipts and a subscriber's items all have the key
+ * `event_id`, so this reads any of them.
+ *
+ * @param options `columns` must include `event_id`
+ * @returns the items that exist, by key
+ */
+export async function findItems(
+  inbox: TableClient,
+  keys: readonly string[],
+  options?: ReadOptions,
+): Promise<ReadonlyMap<string, Item>> {
+  if (keys.length === 0) return new Map();
+  const get = Inbox.get(keys.map((event_id) => ({ event_id })));
+  const batches = get.params<BatchParams>(inTable(inbox.tableName));
+  const items = await batchGet(inbox, toKeys(batches), options);
+  return new Map(items.map((item) => [item.event_id?.S ?? "", item]));
+}
+
+/** @returns the rows that exist, by event id */
+export async function findRows(
+  inbox: TableClient,
+  eventIds: Iterable<string>,
+  options?: ReadOptions,
+): Promise<ReadonlyMap<string, InboxRow>> {
+  // A dead letter's id may be invalid as a key, which would fail the whole request.
+  const ids = [...eventIds].filter(
+    (id) => id !== "" && Buffer.byteLength(id) <= 2_048 && !isReceiptKey(id),
+  );
+  const items = await findItems(inbox, ids, options);
+  return new Map([...items].map(([id, item]) => [id, readRow(item)]));
+}
+
+/** @returns the receipts that exist, by event id */
+export async function findReceipts(
+  inbox: TableClient,
+  eventIds: readonly string[],
+  options?: ReadOptions,
+): Promise<ReadonlyMap<string, Receipt>> {
+  const items = await findItems(inbox, eventIds.map(receiptKey), options);
+  return new Map([...items.values()].map(readReceipt).map((one) => [one.event_id, one]));
+}
+
+/** One row as it is stored, also with columns that Todoke does not know. */
+export async function findStoredRow(
+  { dynamodb, tableName }: InboxTable,
+  eventId: string,
+): Promise<Item | undefined> {
+  if (isReceiptKey(eventId)) return undefined;
+  const get = Inbox.get({ event_id: eventId }).params<Params>(inTable(tableName));
+  return (await dynamodb.send(new GetItemCommand({ ...toInput(get), ConsistentRead: true }))).Item;
+}
+
+/** All items of a consumer's or a subscriber's inbox, page by page. */
+export async function* scanItems({ dynamodb, tableName }: InboxTable): AsyncGenerator<Item[]> {
+  const scan = { ...toInput(Inbox.scan.params<Params>(inTable(tableName))), ConsistentRead: true };
+  for await (const { Items = [] } of paginateScan({ client: dynamodb }, scan)) yield Items;
+}
