@@ -12,7 +12,7 @@ import { expect, test } from "vitest";
 const whole = useWorld(() => startWhole({ sweepIntervalSeconds: 600 }));
 
 const hanako = { name: "hanako", role: "operator", reason: "Wrong totals" } as const;
-const read = () => readConsumer(hanako, createOperationsContext(whole.system));
+const read = () => readConsumer(createOperationsContext(whole.system));
 
 /** @param beforeCall runs before each of its calls reaches Lambda */
 function setPaused(paused: boolean, beforeCall = async () => {}): Promise<void> {

@@ -143,7 +143,7 @@ async function runJob(action: "dead_letters.redrive" | "dead_letters.discard", n
   );
   await sweep();
   await untilProcessed();
-  const job = await getJob(id, admin, context);
+  const job = await getJob(id, context);
   expect(job.state).toBe("done");
   return job.outcomes
     .map(({ outcome, count }) => `${count} ${outcome.replace("already_", "")}`)

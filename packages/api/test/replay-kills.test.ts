@@ -78,7 +78,7 @@ test.each([false, true])(
       await system.sweeper.run();
       await untilHandled();
 
-      expect(await getJob(id, operator, context), `after point ${point}`).toMatchObject({
+      expect(await getJob(id, context), `after point ${point}`).toMatchObject({
         state: "done",
         outcomes: [
           { outcome: "sent", count: 3 },

@@ -1,21 +1,21 @@
 import { z } from "@hono/zod-openapi";
 import { Instant, nextCursor, Whole } from "./common.ts";
 import { Job } from "./jobs.ts";
+import { PublicText } from "./visibility.ts";
 
 export const AuditEntry = z
   .object({
-    id: z.string(),
+    id: PublicText,
     at: Instant,
-    action: z
-      .string()
-      .describe("For example event.republish, dead_letters.redrive or sweeper.pause."),
-    actor: z.string(),
-    reason: z.string(),
-    event_id: z.string().optional(),
-    target: z
-      .string()
-      .optional()
-      .describe("The id of what was erased. An event has only `event_id`."),
+    action: PublicText.describe(
+      "For example event.republish, dead_letters.redrive or sweeper.pause.",
+    ),
+    actor: PublicText,
+    reason: PublicText,
+    event_id: PublicText.optional(),
+    target: PublicText.optional().describe(
+      "The id of what was erased. An event has only `event_id`.",
+    ),
     job: Job.optional().describe("The current state of the action's job."),
   })
   .openapi("AuditEntry");

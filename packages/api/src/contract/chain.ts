@@ -1,14 +1,15 @@
 import { z } from "@hono/zod-openapi";
 import { Instant, Whole } from "./common.ts";
 import { EventState } from "./events.ts";
+import { PublicText } from "./visibility.ts";
 
 export const ChainEvent = z
   .object({
     depth: Whole.describe(
       "0 for the first known cause. An event's cause is the last one above it with a lower depth.",
     ),
-    event_id: z.string().optional().describe("Absent for a dead letter whose id is not known."),
-    event_type: z.string().optional(),
+    event_id: PublicText.optional().describe("Absent for a dead letter whose id is not known."),
+    event_type: PublicText.optional(),
     state: z
       .enum([
         ...EventState.options,
@@ -18,13 +19,12 @@ export const ChainEvent = z
         "`unknown`: it is still in the queue, was ignored, or belongs to another component.",
       ),
     at: Instant.optional().describe("When it was recorded, or first failed."),
-    subscriber: z.string().optional().describe("The subscriber that sent it, if that is known."),
-    dead_letter_id: z
-      .string()
-      .optional()
-      .describe("A recorded event has one if a copy was refused."),
+    subscriber: PublicText.optional().describe("The subscriber that sent it, if that is known."),
+    dead_letter_id: PublicText.optional().describe(
+      "A recorded event has one if a copy was refused.",
+    ),
     unfinished_subscribers: z
-      .array(z.string())
+      .array(PublicText)
       .describe("They have tried its notification and not finished it, so more events may follow."),
     unlisted: Whole.describe("How many more events it has caused than are listed."),
     is_requested: z.boolean().describe("The request names this event."),

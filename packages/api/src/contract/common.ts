@@ -1,12 +1,25 @@
 import { z } from "@hono/zod-openapi";
 import { roles } from "./caller.ts";
+import { markPayload, markPublic, PublicText, type Siblings } from "./visibility.ts";
 
 /** ISO 8601, UTC, milliseconds. */
-export const Instant = z.iso.datetime().openapi({ example: "2026-05-20T00:00:00.000Z" });
+export const Instant = markPublic(z.iso.datetime()).openapi({
+  example: "2026-05-20T00:00:00.000Z",
+});
 /** A time in a request. Normalised to the stored format, because times are compared as text. */
 export const Time = Instant.transform((time) => new Date(time).toISOString());
-export const IdIsGuessed = z
-  .boolean()
+
+/** A view adds this to an object with an `event_id`. No schema has the field, so it is never sent. */
+export interface IdOrigin {
+  /** The event failed before its id was known. The id is a guess, or `eventId()` of an invalid body. */
+  readonly id_from_body: boolean;
+}
+
+/** An id that was taken from a body is payload, and so is what was looked up with it. */
+export const isIdFromBody = ({ id_from_body, event_id_guessed }: Siblings): boolean =>
+  Boolean(id_from_body || event_id_guessed);
+
+export const IdIsGuessed = markPayload(z.boolean())
   .optional()
   .describe(
     "`event_id` is only a field of the body that looks like an id. It may be a customer's.",
@@ -15,11 +28,12 @@ export const IdIsGuessed = z
 export const Whole = z.number().int().nonnegative();
 
 /** The producer's id, unchanged. In a path it is percent-encoded. */
-export const EventId = z
-  .string()
-  .min(1)
-  .refine((id) => new TextEncoder().encode(id).length <= 1_024, "is over 1,024 bytes")
-  .openapi({ example: "order-1001" });
+export const EventId = markPublic(
+  z
+    .string()
+    .min(1)
+    .refine((id) => new TextEncoder().encode(id).length <= 1_024, "is over 1,024 bytes"),
+).openapi({ example: "order-1001" });
 
 /** The reason for a manual action, shown in Activity. */
 export const Reason = z.string().trim().min(3).max(500);
@@ -28,10 +42,9 @@ export const PageQuery = z.object({
   limit: z.coerce.number().int().min(1).max(200).default(100),
   cursor: z.string().max(8_000).optional().describe("`next_cursor` of the previous page."),
 });
-export const nextCursor = z
-  .string()
-  .optional()
-  .describe("Absent on the last page. Earlier pages can be short or empty.");
+export const nextCursor = PublicText.optional().describe(
+  "Absent on the last page. Earlier pages can be short or empty.",
+);
 
 export const Role = z.enum(roles);
 export type Role = z.infer<typeof Role>;
@@ -39,10 +52,10 @@ export { roles };
 
 export const Me = z
   .object({
-    name: z.string().describe("The name shown in Activity."),
+    name: PublicText.describe("The name shown in Activity."),
     role: Role,
     authentication: z.enum(["none", "token", "jwt"]),
-    stage: z.string(),
+    stage: PublicText,
     read_only: z.boolean().describe("Every write is answered with 405."),
     fifo: z.boolean().optional().describe("Present if the event queue is a FIFO queue."),
     sandbox: z.boolean().describe("This is a local system, with the routes under `/sandbox`."),

@@ -1,9 +1,20 @@
 import { z } from "@hono/zod-openapi";
 import { deadLetterKinds, deadLetterStatuses, historyActions } from "@todoke/core/dead-letters/row";
-import { IdIsGuessed, Instant, nextCursor, PageQuery, Reason, Time, Whole } from "./common.ts";
+import { functionAndClassOf } from "@todoke/core/upgrades/stored-errors";
+import {
+  IdIsGuessed,
+  Instant,
+  isIdFromBody,
+  nextCursor,
+  PageQuery,
+  Reason,
+  Time,
+  Whole,
+} from "./common.ts";
 import { EventState } from "./events.ts";
+import { errorText, markPayload, PayloadText, PublicText, type Shorten } from "./visibility.ts";
 
-const DeadLetterReason = z.string().describe("docs/dead-letters.md lists the reasons.");
+const DeadLetterReason = PublicText.describe("docs/dead-letters.md lists the reasons.");
 const Kind = z
   .enum(deadLetterKinds)
   .describe("`undelivered`: a notification that a subscriber did not get.");
@@ -27,23 +38,23 @@ export const DeadLetters = z
   .openapi("DeadLetters");
 export type DeadLetters = z.infer<typeof DeadLetters>;
 
+/** The text of `NotYet` is all the app's own, also if it looks like a function and a class. */
+const shortenGroupError: Shorten = (error, { reason }) =>
+  reason === "not_yet" ? undefined : functionAndClassOf(error);
+
 export const DeadLetterGroup = z
   .object({
-    id: z.string(),
+    id: PublicText,
     kind: Kind,
     reason: DeadLetterReason,
-    error: z
-      .string()
+    error: errorText(shortenGroupError)
       .optional()
       .describe("Without ids and numbers. Viewers get at most the function and the error's class."),
-    example: z
-      .string()
-      .optional()
-      .describe(
-        "The error of one open dead letter of the group, with its ids and numbers. For operators.",
-      ),
-    event_type: z.string().optional(),
-    subscriber: z.string().optional(),
+    example: PayloadText.optional().describe(
+      "The error of one open dead letter of the group, with its ids and numbers. For operators.",
+    ),
+    event_type: PublicText.optional(),
+    subscriber: PublicText.optional(),
     count: Whole,
     out_of: Whole.optional().describe(
       "About how many events of this type were handled in the group's time, these included. " +
@@ -62,8 +73,8 @@ export const DeadLetterGroup = z
         "Those reasons are `definition_failed`, `notification_refused`, `notification_too_large`, `row_too_large`, " +
         "`write_refused`, `ended_process`, `schema_failed`, `unknown_type` and `invalid_event_id`.",
     ),
-    latest_message_id: z.string(),
-    first_version: z.string().optional().describe("Todoke's version at the first failure."),
+    latest_message_id: PublicText,
+    first_version: PublicText.optional().describe("Todoke's version at the first failure."),
     deployed_at: Instant.optional().describe(
       "The consumer's last deploy before `first_at`, if it is a likely cause: the type worked before it and not since, " +
         "or the app's code began to fail within 15 minutes. " +
@@ -108,26 +119,24 @@ export type DeadLetterQuery = z.infer<typeof DeadLetterQuery>;
 
 export const DeadLetter = z
   .object({
-    message_id: z
-      .string()
-      .describe(
-        "The dead letter's id. A request can also use the `MessageId` of its copy in the dead-letter queue.",
-      ),
+    message_id: PublicText.describe(
+      "The dead letter's id. A request can also use the `MessageId` of its copy in the dead-letter queue.",
+    ),
     kind: Kind,
     status: Status,
-    group: z.string(),
+    group: PublicText,
     reason: DeadLetterReason,
-    detail: z.string().optional().describe("For operators."),
-    event_id: z
-      .string()
+    detail: PayloadText.optional().describe("For operators."),
+    event_id: markPayload(z.string(), isIdFromBody)
       .optional()
       .describe("If the event failed before its id was known, operators get an id from the body."),
     event_id_guessed: IdIsGuessed,
-    event_type: z.string().optional(),
-    subscriber: z.string().optional(),
-    state: EventState.optional().describe("Of the recorded event with this id, if there is one."),
-    recorded: z
-      .enum(["meanwhile", "other_version"])
+    event_type: PublicText.optional(),
+    subscriber: PublicText.optional(),
+    state: markPayload(EventState.optional(), isIdFromBody).describe(
+      "Of the recorded event with this id, if there is one.",
+    ),
+    recorded: markPayload(z.enum(["meanwhile", "other_version"]), isIdFromBody)
       .optional()
       .describe(
         "`meanwhile`: this id was recorded after the failure. `other_version`: this id was recorded with other content.",
@@ -139,8 +148,8 @@ export const DeadLetter = z
     closed_at: Instant.optional().describe("When it was resolved or discarded."),
     erased_at: Instant.optional().describe("When an admin erased its content. It is `resolved`."),
     receive_count: Whole,
-    version: z.string().optional().describe("Todoke's version in the consumer that refused it."),
-    body: z.string().optional().describe("For operators. Lists leave it out."),
+    version: PublicText.optional().describe("Todoke's version in the consumer that refused it."),
+    body: PayloadText.optional().describe("For operators. Lists leave it out."),
   })
   .openapi("Letter");
 export type DeadLetter = z.infer<typeof DeadLetter>;
@@ -156,22 +165,23 @@ export type DeadLetterPage = z.infer<typeof DeadLetterPage>;
 
 export const DeadLetterDetail = DeadLetter.extend({
   revision: Whole.describe("Changes with each change of the dead letter."),
-  attributes: z.record(z.string(), z.string()).optional().describe("Binary values are base64."),
-  code_sha256: z.string().optional().describe("Lambda's hash of the consumer that refused it."),
+  attributes: markPayload(z.record(z.string(), z.string()))
+    .optional()
+    .describe("Binary values are base64."),
+  code_sha256: PublicText.optional().describe("Lambda's hash of the consumer that refused it."),
   body_expires_at: Instant.optional(),
   history: z
     .array(
       z.object({
         at: Instant,
         action: z.enum(historyActions),
-        actor: z.string().optional(),
-        reason: z.string().optional().describe("The failure's reason, or the operator's."),
-        detail: z
-          .string()
-          .optional()
-          .describe("The error, or the corrected fields. For operators."),
-        version: z.string().optional(),
-        job_id: z.string().optional(),
+        actor: PublicText.optional(),
+        reason: PublicText.optional().describe("The failure's reason, or the operator's."),
+        detail: PayloadText.optional().describe(
+          "The error, or the corrected fields. For operators.",
+        ),
+        version: PublicText.optional(),
+        job_id: PublicText.optional(),
       }),
     )
     .describe(
@@ -180,17 +190,19 @@ export const DeadLetterDetail = DeadLetter.extend({
 }).openapi("DeadLetterDetail");
 export type DeadLetterDetail = z.infer<typeof DeadLetterDetail>;
 
-export const MessageBody = z.object({ body: z.string().min(1) }).openapi("MessageBody");
+export const MessageBody = z
+  .object({ body: markPayload(z.string().min(1)) })
+  .openapi("MessageBody");
 
 export const BodyCheck = z
   .object({
     events: z.array(
       z.object({
         result: z.enum(["valid", "ignored", "refused"]),
-        event_id: z.string().optional(),
-        event_type: z.string().optional(),
+        event_id: PayloadText.optional(),
+        event_type: PayloadText.optional(),
         reason: DeadLetterReason.optional(),
-        detail: z.string().optional(),
+        detail: PayloadText.optional(),
         id_taken: z.boolean().optional().describe("An event with this id is already recorded."),
       }),
     ),

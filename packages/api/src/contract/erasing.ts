@@ -1,5 +1,6 @@
 import { z } from "@hono/zod-openapi";
 import { IdIsGuessed, Instant, nextCursor, Reason, Whole } from "./common.ts";
+import { markPayload, PayloadText } from "./visibility.ts";
 
 const Value = z
   .string()
@@ -14,7 +15,7 @@ const Kind = z
     "`note`: a reason, an error or a guessed id in Activity, a job or a failure report, or the texts of a retrying event. `remembered`: a result of a subscriber's `remember`.",
   );
 
-const name = { kind: Kind, id: z.string().min(1).max(4_000) };
+const name = { kind: Kind, id: markPayload(z.string().min(1).max(4_000)) };
 
 export const ContentQuery = z
   .object({ value: Value, cursor: z.string().max(10_000).optional() })
@@ -30,10 +31,10 @@ export const ContentHit = z
       .describe(
         "`unfinished`: pending or open, so erasing needs `force`. `queued`: being redriven, so it cannot be erased yet. `retrying`: it can be erased, but its message may still be in SQS, and the next attempt then stores the text again. `erased`: only its event id is left.",
       ),
-    event_id: z.string().optional(),
+    event_id: PayloadText.optional(),
     event_id_guessed: IdIsGuessed,
     at: Instant.optional(),
-    excerpt: z.string().describe("The text around the value, in lower case."),
+    excerpt: PayloadText.describe("The text around the value, in lower case."),
     in_event_id: z.boolean().describe("The event id holds the value, and an id stays."),
   })
   .openapi("ContentHit");

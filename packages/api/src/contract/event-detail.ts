@@ -2,12 +2,13 @@ import { z } from "@hono/zod-openapi";
 import { EventId, Instant, Whole } from "./common.ts";
 import { DeadLetter } from "./dead-letters.ts";
 import { Event, Receipt } from "./events.ts";
+import { AwsError, markPayload, PayloadText, PublicText } from "./visibility.ts";
 
 const sending = { sent_by: Event.shape.sent_by, message_id: Event.shape.message_id };
 const stepFacts = {
   at: Instant.optional(),
   attempts: Whole.optional(),
-  last_error: z.string().optional(),
+  last_error: AwsError.optional(),
 };
 
 /** One step of an event's timeline. */
@@ -16,7 +17,7 @@ export const Step = z
     z.object({
       kind: z.literal("received"),
       at: Instant.optional(),
-      envelope: z.string().optional(),
+      envelope: PublicText.optional(),
       receive_count: Whole.optional(),
     }),
     z.object({ kind: z.literal("recorded"), at: Instant.optional() }),
@@ -27,11 +28,11 @@ export const Step = z
     z.object({
       kind: z.literal("action"),
       at: Instant.optional(),
-      action: z.string().describe("As in Activity."),
-      actor: z.string(),
-      reason: z.string().optional().describe("For a job's action, the job has the reason."),
-      job_id: z.string().optional(),
-      subscriber: z.string().optional().describe("With `subscriber.replay`."),
+      action: PublicText.describe("As in Activity."),
+      actor: PublicText,
+      reason: PublicText.optional().describe("For a job's action, the job has the reason."),
+      job_id: PublicText.optional(),
+      subscriber: PublicText.optional().describe("With `subscriber.replay`."),
     }),
     z.object({ kind: z.literal("expires"), at: Instant }),
   ])
@@ -40,9 +41,9 @@ export type Step = z.infer<typeof Step>;
 
 export const BusinessRow = z
   .object({
-    table: z.string().describe("The deployed table name."),
-    key: z.string(),
-    item: z.string().optional().describe("Absent if the row is deleted, unreadable or omitted."),
+    table: PayloadText.describe("The deployed table name."),
+    key: PayloadText,
+    item: PayloadText.optional().describe("Absent if the row is deleted, unreadable or omitted."),
     unreadable: z.boolean().optional().describe("Its table could not be read."),
     omitted: z
       .boolean()
@@ -52,20 +53,20 @@ export const BusinessRow = z
   .openapi("BusinessRow");
 export type BusinessRow = z.infer<typeof BusinessRow>;
 
-/** Hidden from viewers. JSON texts are indented, and numbers keep all their digits. */
+/** JSON texts are indented, and numbers keep all their digits. */
 export const EventPayload = z
   .object({
     notification: z
       .object({
-        subject: z.string().optional(),
-        body: z.string(),
-        attributes: z.record(z.string(), z.string()),
+        subject: PayloadText.optional(),
+        body: PayloadText,
+        attributes: markPayload(z.record(z.string(), z.string())),
       })
       .optional()
       .describe("What was or will be published."),
     rows: z.array(BusinessRow).describe("The business rows that the event wrote, as they are now."),
-    group_id: z.string().optional().describe("The group of its SQS message."),
-    raw: z.string().describe("The whole inbox row."),
+    group_id: PayloadText.optional().describe("The group of its SQS message."),
+    raw: PayloadText.describe("The whole inbox row."),
   })
   .openapi("EventPayload");
 export type EventPayload = z.infer<typeof EventPayload>;
@@ -80,10 +81,10 @@ export const EventDetail = z
       .describe("Dead letters and undelivered notifications with this event id."),
     timeline: z.array(Step).describe("Oldest first."),
     source: z
-      .object({ message_id: z.string().optional(), trace_id: z.string().optional() })
+      .object({ message_id: PublicText.optional(), trace_id: PublicText.optional() })
       .optional(),
-    payload: EventPayload.optional().describe("For operators."),
-    log_url: z.string().optional().describe("Its log lines in the AWS console. For operators."),
+    payload: markPayload(EventPayload.optional()).describe("For operators."),
+    log_url: PayloadText.optional().describe("Its log lines in the AWS console. For operators."),
   })
   .openapi("EventDetail", {
     description:
@@ -93,7 +94,7 @@ export type EventDetail = z.infer<typeof EventDetail>;
 
 export const Delivery = z
   .object({
-    subscriber: z.string(),
+    subscriber: PublicText,
     state: z
       .enum(["handled", "handling", "failed", "undelivered", "not_seen", "untracked"])
       .describe(
@@ -122,8 +123,8 @@ export const Delivery = z
       .int()
       .optional()
       .describe("How often its handler was started for this event, if that is known."),
-    message_id: z.string().optional().describe("The id of the undelivered notification."),
-    detail: z.string().optional().describe("Why it is undelivered. For operators."),
+    message_id: PublicText.optional().describe("The id of the undelivered notification."),
+    detail: PayloadText.optional().describe("Why it is undelivered. For operators."),
   })
   .openapi("Delivery");
 export type Delivery = z.infer<typeof Delivery>;

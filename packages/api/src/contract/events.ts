@@ -1,5 +1,6 @@
 import { z } from "@hono/zod-openapi";
 import { Count, EventId, Instant, nextCursor, PageQuery, Reason, Time, Whole } from "./common.ts";
+import { AwsError, PublicText } from "./visibility.ts";
 
 export const EventState = z
   .enum(["pending", "stale", "parked", "sent", "no_notification"])
@@ -13,16 +14,16 @@ export const Event = z
   .object({
     event_id: EventId,
     state: EventState,
-    event_type: z.string().optional(),
+    event_type: PublicText.optional(),
     recorded_at: Instant.optional(),
     due_at: Instant.optional().describe("When the sweeper retries it."),
     sent_at: Instant.optional(),
     parked_at: Instant.optional(),
     erased_at: Instant.optional().describe("When an admin erased its content."),
     attempts: Whole.describe("Publish attempts started."),
-    last_error: z.string().optional().describe("Viewers get only the error's name."),
+    last_error: AwsError.optional().describe("Viewers get only the error's name."),
     sent_by: z.enum(["consumer", "redelivery", "sweeper", "operator"]).optional(),
-    message_id: z.string().optional().describe("The SNS message id of the notification."),
+    message_id: PublicText.optional().describe("The SNS message id of the notification."),
     keep: z.boolean().describe("The inbox row never expires."),
     ttl: z.number().optional().describe("Epoch seconds after which DynamoDB deletes the row."),
   })
@@ -49,17 +50,16 @@ export const EventPage = z
   });
 export type EventPage = z.infer<typeof EventPage>;
 
-export const EventTypes = z.object({ event_types: z.array(z.string()) }).openapi("EventTypes");
+export const EventTypes = z.object({ event_types: z.array(PublicText) }).openapi("EventTypes");
 
 export const EventCountQuery = EventFilter.extend({ cursor: PageQuery.shape.cursor });
 
 export const EventCount = z
   .object({
     ...Count.shape,
-    next_cursor: z
-      .string()
-      .optional()
-      .describe("Continues a capped count. The last `count` is the exact total."),
+    next_cursor: PublicText.optional().describe(
+      "Continues a capped count. The last `count` is the exact total.",
+    ),
   })
   .openapi("EventCount", {
     description:
@@ -94,7 +94,7 @@ export const Republished = z
     outcome: z
       .enum(["sent", "still_pending"])
       .describe("`still_pending`: publishing failed, and the sweeper retries."),
-    error: z.string().optional(),
+    error: AwsError.optional(),
   })
   .openapi("Republished");
 export type Republished = z.infer<typeof Republished>;

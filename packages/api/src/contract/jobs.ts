@@ -4,6 +4,7 @@ import {
   EventId,
   IdIsGuessed,
   Instant,
+  isIdFromBody,
   nextCursor,
   PageQuery,
   Reason,
@@ -13,6 +14,7 @@ import {
 import { DeadLetterFilter, MessageIds } from "./dead-letters.ts";
 import { EventFilter, RepublishBody } from "./events.ts";
 import { ReplayEvents, SubscriberName } from "./replay.ts";
+import { AwsError, markPayload, PayloadText, PublicText } from "./visibility.ts";
 
 const common = {
   reason: Reason,
@@ -124,19 +126,16 @@ export const JobOutcome = z
   );
 export type JobOutcome = z.infer<typeof JobOutcome>;
 
-const detail = z
-  .string()
-  .optional()
-  .describe(
-    "With `came_back`: the new reason. With `not_sent`: `no_queue`, `access_denied` or `refused`. " +
-      "SQS usually refuses a message because of the queue's `MaximumMessageSize`. " +
-      "With `ignored` in a replay: a `ReplaySkip`. " +
-      "With `conflict`, what happened first: `resolved_by_job`, `resolved` (without a job), `discarded`, `restored` or `failed_again` (with another error).",
-  );
+const detail = PublicText.optional().describe(
+  "With `came_back`: the new reason. With `not_sent`: `no_queue`, `access_denied` or `refused`. " +
+    "SQS usually refuses a message because of the queue's `MaximumMessageSize`. " +
+    "With `ignored` in a replay: a `ReplaySkip`. " +
+    "With `conflict`, what happened first: `resolved_by_job`, `resolved` (without a job), `discarded`, `restored` or `failed_again` (with another error).",
+);
 
 export const Job = z
   .object({
-    id: z.string(),
+    id: PublicText,
     action: z.enum([
       "event.republish",
       "dead_letters.redrive",
@@ -146,15 +145,15 @@ export const Job = z
     ]),
     replay: z
       .object({
-        subscriber: z.string(),
-        event_types: z.array(z.string()).optional(),
+        subscriber: PublicText,
+        event_types: z.array(PublicText).optional(),
         from: Instant.optional(),
         to: Instant.optional(),
       })
       .optional()
       .describe("Only of `subscriber.replay`, whose `action` here is `undelivered.resend`."),
-    actor: z.string(),
-    reason: z.string(),
+    actor: PublicText,
+    reason: PublicText,
     state: JobState,
     created_at: Instant,
     ended_at: Instant.optional(),
@@ -163,23 +162,22 @@ export const Job = z
     outcomes: z
       .array(z.object({ outcome: JobOutcome, detail, count: Whole }))
       .describe("The largest count first."),
-    error: z.string().optional(),
+    error: AwsError.optional(),
   })
   .openapi("Job");
 export type Job = z.infer<typeof Job>;
 
 export const JobResult = z
   .object({
-    event_id: z.string().optional(),
+    event_id: markPayload(z.string(), isIdFromBody).optional(),
     event_id_guessed: IdIsGuessed,
-    message_id: z.string().optional().describe("Of the dead letter."),
+    message_id: PublicText.optional().describe("Of the dead letter."),
     outcome: JobOutcome,
     detail,
-    other_job_id: z
-      .string()
-      .optional()
-      .describe("With `conflict`: the job that changed it, and has its result."),
-    error: z.string().optional().describe("With `came_back`. For operators."),
+    other_job_id: PublicText.optional().describe(
+      "With `conflict`: the job that changed it, and has its result.",
+    ),
+    error: PayloadText.optional().describe("With `came_back`. For operators."),
     at: Instant,
   })
   .openapi("JobResult");

@@ -1,5 +1,6 @@
 import { z } from "@hono/zod-openapi";
 import { Role } from "./common.ts";
+import { PublicText } from "./visibility.ts";
 
 /** The stable code of each kind of failure, with its HTTP status. */
 export const problemCodes = {
@@ -29,14 +30,14 @@ export type ProblemCode = keyof typeof problemCodes;
 /** RFC 9457, as application/problem+json. */
 export const Problem = z
   .object({
-    title: z.string(),
+    title: PublicText,
     status: z.number().int(),
     code: z.enum(Object.keys(problemCodes) as [ProblemCode, ...ProblemCode[]]),
-    detail: z.string().optional().describe("In English. Never contains AWS's messages."),
-    request_id: z.string(),
+    detail: PublicText.optional().describe("In English. Never contains AWS's messages."),
+    request_id: PublicText,
     role: Role.optional().describe("For `forbidden`: the required role."),
     issues: z
-      .array(z.object({ path: z.string(), message: z.string() }))
+      .array(z.object({ path: PublicText, message: PublicText }))
       .optional()
       .describe("For `invalid_request`: the error of each field."),
   })

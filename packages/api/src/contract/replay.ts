@@ -1,6 +1,7 @@
 import { z } from "@hono/zod-openapi";
 import { Instant, nextCursor, PageQuery, Whole } from "./common.ts";
 import { EventFilter } from "./events.ts";
+import { PublicText } from "./visibility.ts";
 
 export const SubscriberName = z.string().min(1).max(200).describe("As given to `subscribe`.");
 
@@ -32,7 +33,7 @@ export type ReplayCountQuery = z.infer<typeof ReplayCountQuery>;
 export const ReplayCount = z
   .object({
     items: z
-      .array(z.object({ event_type: z.string(), skip: ReplaySkip.optional(), count: Whole }))
+      .array(z.object({ event_type: PublicText, skip: ReplaySkip.optional(), count: Whole }))
       .describe(
         "Of this request only: follow `next_cursor`, and add up the answers. A replay would send those without `skip`.",
       ),

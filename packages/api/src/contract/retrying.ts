@@ -1,5 +1,8 @@
 import { z } from "@hono/zod-openapi";
+import { isWait } from "@todoke/core/retrying/rows";
+import { classOfError, functionAndClassOf } from "@todoke/core/upgrades/stored-errors";
 import { EventId, Instant, nextCursor, PageQuery, Whole } from "./common.ts";
+import { errorText, markPublic, PayloadText, PublicText, type Shorten } from "./visibility.ts";
 
 export const RetryReason = z
   .enum([
@@ -40,30 +43,37 @@ const Reader = z
   .regex(/^(consumer|subscriber:.+)$/, "must be consumer or subscriber:NAME")
   .describe("The function that reads the queue: `consumer`, or `subscriber:NAME`.");
 
+const WAITS: readonly unknown[] = RetryReason.options.filter(isWait);
+
+/** The error of a wait has no class, and can name the missing row. */
+const shortenRetryError: Shorten = (error, { reason }) =>
+  WAITS.includes(reason) ? undefined : (functionAndClassOf(error) ?? classOfError(error));
+
 export const RetryingEvent = z
   .object({
-    id: z.string().describe("Of this row. Two copies of an event have two rows."),
-    reader: Reader,
-    message_id: z.string().describe("SQS's id of the message."),
-    event_id: z.string().optional().describe("Absent if the attempt did not get to read it."),
-    event_type: z.string().optional(),
+    id: PublicText.describe("Of this row. Two copies of an event have two rows."),
+    reader: markPublic(Reader),
+    message_id: PublicText.describe("SQS's id of the message."),
+    event_id: PublicText.optional().describe("Absent if the attempt did not get to read it."),
+    event_type: PublicText.optional(),
     reason: RetryReason,
     dependency: z.literal("postgres").optional().describe("Postgres is what is `unavailable`."),
-    error: z.string().optional().describe("The last error. Viewers get only its class."),
-    waits_for: z.string().optional().describe("The text of `NotYet`. For operators."),
+    error: errorText(shortenRetryError)
+      .optional()
+      .describe("The last error. Viewers get only its class."),
+    waits_for: PayloadText.optional().describe("The text of `NotYet`. For operators."),
     attempts: Whole.describe("SQS's receives of the message."),
     first_at: Instant.describe("The first attempt that is known."),
     last_at: Instant,
     next_at: Instant.describe("From then on, SQS can deliver it again."),
     deadline: Instant.describe("At about this time it becomes a dead letter, or undelivered."),
-    message_group_id: z.string().optional().describe("On a FIFO queue. For operators."),
+    message_group_id: PayloadText.optional().describe("On a FIFO queue. For operators."),
     holds_group: z
       .boolean()
       .describe("The later messages of its FIFO group wait until it is finished."),
-    behind_event_id: z
-      .string()
-      .optional()
-      .describe("With `behind_a_failure`, in the list: the event that holds back its FIFO group."),
+    behind_event_id: PublicText.optional().describe(
+      "With `behind_a_failure`, in the list: the event that holds back its FIFO group.",
+    ),
   })
   .openapi("RetryingEvent");
 export type RetryingEvent = z.infer<typeof RetryingEvent>;
@@ -86,7 +96,7 @@ export type RetryingQuery = z.infer<typeof RetryingQuery>;
 
 export const RetryingQueue = z
   .object({
-    reader: Reader,
+    reader: markPublic(Reader),
     retrying: Whole.describe("Its retrying events, whatever the other filters are."),
     capped: z
       .boolean()

@@ -3,6 +3,7 @@ import { EventId, Instant, nextCursor, PageQuery, Whole } from "./common.ts";
 import { DeadLetter } from "./dead-letters.ts";
 import { Event, Receipt } from "./events.ts";
 import { RetryingEvent } from "./retrying.ts";
+import { markPayload } from "./visibility.ts";
 
 export const SearchQuery = z.object({
   text: z
@@ -64,7 +65,7 @@ const Unsearched = z
 export type Unsearched = z.infer<typeof Unsearched>;
 
 export const EventHits = z
-  .object({ items: z.array(Event), unsearched: Unsearched.optional(), ...progress })
+  .object({ items: z.array(Event), unsearched: markPayload(Unsearched.optional()), ...progress })
   .openapi("EventHits", {
     description:
       "Events with the text in their id, the key of a business row in DynamoDB, their FIFO message group or a value of their notification. " +

@@ -1,14 +1,24 @@
 import { z } from "@hono/zod-openapi";
+import { classOfError, functionAndClassOf } from "@todoke/core/upgrades/stored-errors";
 import { Count, Instant, Time, Whole } from "./common.ts";
 import { DeadLetterGroup, DeadLetters } from "./dead-letters.ts";
 import { Pause, Sweeper, SweepRun } from "./sweeper.ts";
+import {
+  AwsError,
+  errorText,
+  markPublic,
+  PayloadText,
+  PublicText,
+  type Shorten,
+  withoutAwsMessage,
+} from "./visibility.ts";
 
 export const Deploy = z
   .object({
     at: Instant.describe(
       "When the consumer's code or configuration changed. Two deploys within a minute can appear as one.",
     ),
-    code_sha256: z.string().describe("Lambda's hash of the code."),
+    code_sha256: PublicText.describe("Lambda's hash of the code."),
   })
   .openapi("Deploy");
 export type Deploy = z.infer<typeof Deploy>;
@@ -20,7 +30,7 @@ export const Consumer = z
       .describe("While it is `pausing`, the consumer may still process messages."),
     pause: Pause.optional().describe("Left out if it was paused outside this API."),
     resumed_at: Instant.optional().describe("When it was last resumed through this API."),
-    error: z.string().optional().describe("Why Lambda refused the change. It is retried."),
+    error: AwsError.optional().describe("Why Lambda refused the change. It is retried."),
   })
   .openapi("Consumer");
 export type Consumer = z.infer<typeof Consumer>;
@@ -61,9 +71,9 @@ export type Progress = z.infer<typeof Progress>;
 
 export const Subscriber = z
   .object({
-    name: z.string().describe("As given to `subscribe`, or a short form of the endpoint."),
-    protocol: z.string(),
-    types: z.array(z.string()).optional().describe("Only for a subscriber that has `types`."),
+    name: PublicText.describe("As given to `subscribe`, or a short form of the endpoint."),
+    protocol: PublicText,
+    types: z.array(PublicText).optional().describe("Only for a subscriber that has `types`."),
     state: z
       .enum(["ok", "failing", "behind", "undelivered", "unconfirmed", "unknown"])
       .describe("`failing`: it reports errors, or is stalled. `unknown`: its figures are missing."),
@@ -71,7 +81,12 @@ export const Subscriber = z
     waiting: Whole.optional().describe("Messages in its queue, including those in flight."),
     oldest_at: Instant.optional().describe("From CloudWatch, a few minutes late."),
     failing: z
-      .object({ since: Instant, failed_at: Instant, failures: Whole, error: z.string() })
+      .object({
+        since: Instant,
+        failed_at: Instant,
+        failures: Whole,
+        error: errorText(classOfError),
+      })
       .optional()
       .describe("Known only for subscribers made with `subscribe` and `createSubscriber`."),
     undelivered: Whole,
@@ -92,6 +107,22 @@ const Source = z
     "What fails. `consumer`: it cannot start. `lambda`: Lambda does not run it. `dead_letters`: they cannot be stored.",
   );
 export type Source = z.infer<typeof Source>;
+
+const AWS_SOURCES: readonly unknown[] = ["lambda", "dynamodb", "dead_letters", "sns"];
+const AWS_CAUSES: readonly unknown[] = [
+  "not_announcing",
+  "consumer_paused",
+  "sweeper_failing",
+  "alerts_failing",
+];
+
+/** An error can quote a payload unless it is known to be AWS's. So a new cause shows only its class. */
+const shortenCauseError: Shorten = (error, { code, source }) => {
+  if (code === "not_yet") return undefined;
+  if (code === "load_failing") return functionAndClassOf(error);
+  const isOfAws = AWS_SOURCES.includes(source) || AWS_CAUSES.includes(code);
+  return isOfAws ? withoutAwsMessage(error) : classOfError(error);
+};
 
 /** One problem. Its figures are in the rest of the overview, such as `backlog` or `groups`. */
 export const Cause = z
@@ -143,24 +174,22 @@ export const Cause = z
     source: Source.optional(),
     since: Instant.optional(),
     failed_at: Instant.optional().describe("The last failed attempt. No success is known since."),
-    error: z
-      .string()
+    error: errorText(shortenCauseError)
       .optional()
       .describe(
         "Viewers get only the error's class. For `not_yet`: the text of `NotYet`, for operators.",
       ),
     event_types: z
-      .array(z.string())
+      .array(PublicText)
       .optional()
       .describe("Those that were seen to fail or to wait."),
-    subscriber: z.string().optional(),
-    reason: z.string().optional().describe("The most common reason of its retrying events."),
+    subscriber: PublicText.optional(),
+    reason: PublicText.optional().describe("The most common reason of its retrying events."),
     count: Whole.optional().describe("How many events are retried for this cause."),
-    event_id: z.string().optional().describe("For `not_yet`: the event that has waited longest."),
-    message_group_id: z
-      .string()
-      .optional()
-      .describe("The FIFO group that this event holds back, for operators."),
+    event_id: PublicText.optional().describe("For `not_yet`: the event that has waited longest."),
+    message_group_id: PayloadText.optional().describe(
+      "The FIFO group that this event holds back, for operators.",
+    ),
     failed_minutes: Whole.optional().describe(
       "Of a fault that recurs: in how many of the last ten minutes `source` failed at times.",
     ),
@@ -188,7 +217,7 @@ export const Overview = z
       .describe("Services that did not answer the API. `causes` may then be incomplete."),
     consumer: Consumer.optional(),
     deployed_at: Instant.optional().describe("The consumer's last deploy."),
-    log_url: z.string().optional().describe("The consumer's log in AWS's console. For operators."),
+    log_url: PayloadText.optional().describe("The consumer's log in AWS's console. For operators."),
     groups: z.array(DeadLetterGroup).describe("Up to five of each kind: ongoing, then largest."),
     subscribers: z.array(Subscriber).optional(),
     fifo: z.boolean().optional().describe("Present if the event queue is a FIFO queue."),
@@ -208,7 +237,7 @@ export const Overview = z
         pending: Count,
         stale: Count.describe("The overdue ones among them."),
         oldest_at: Instant.optional().describe("When the oldest pending one was recorded."),
-        last_error: z.string().optional().describe("SNS's last error for one of the oldest."),
+        last_error: AwsError.optional().describe("SNS's last error for one of the oldest."),
         parked: Count,
       })
       .describe("Read from the rows themselves."),
@@ -273,7 +302,7 @@ export const Metrics = z
     ),
     total: Figures.describe("All points together."),
     latency: Latency,
-    latency_by_type: z.array(Latency.extend({ event_type: z.string() })),
+    latency_by_type: z.array(Latency.extend({ event_type: PublicText })),
     deploys: z.array(Deploy).describe("Newest first."),
     waiting: z
       .array(z.object({ at: Instant, consumer: Whole, publishing: Whole, subscribers: Whole }))
@@ -302,16 +331,16 @@ export const Check = z
     result: z
       .enum(["ok", "note", "warning", "failure", "unknown"])
       .describe("`note`: for information only. `unknown`: AWS did not answer."),
-    facts: z
-      .record(z.string(), z.union([z.string(), z.number()]))
-      .describe("Names include the unit."),
+    facts: markPublic(z.record(z.string(), z.union([z.string(), z.number()]))).describe(
+      "Names include the unit.",
+    ),
   })
   .openapi("Check");
 export type Check = z.infer<typeof Check>;
 export const Checks = z
   .object({
     checks: z.array(Check),
-    version: z.string().describe("Of Todoke's build."),
+    version: PublicText.describe("Of Todoke's build."),
     deploys: z.array(Deploy).describe("The last ten, newest first."),
   })
   .openapi("Checks");

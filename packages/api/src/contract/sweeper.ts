@@ -1,9 +1,10 @@
 import { z } from "@hono/zod-openapi";
 import { Instant, nextCursor, Reason, Time, Whole } from "./common.ts";
+import { AwsError, PublicText } from "./visibility.ts";
 
 export const SweepRun = z
   .object({
-    id: z.string(),
+    id: PublicText,
     trigger: z.enum(["schedule", "operator"]),
     status: z
       .enum(["running", "done", "out_of_time", "topic_fault", "paused", "failed"])
@@ -18,13 +19,13 @@ export const SweepRun = z
     remaining: Whole,
     oldest_pending_seconds: z.number(),
     parked_now: Whole.optional(),
-    error: z.string().optional(),
+    error: AwsError.optional(),
   })
   .openapi("SweepRun");
 export type SweepRun = z.infer<typeof SweepRun>;
 
 export const Pause = z
-  .object({ by: z.string(), at: Instant, reason: z.string(), until: Instant.optional() })
+  .object({ by: PublicText, at: Instant, reason: PublicText, until: Instant.optional() })
   .openapi("Pause");
 export type Pause = z.infer<typeof Pause>;
 

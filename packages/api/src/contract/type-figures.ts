@@ -1,5 +1,6 @@
 import { z } from "@hono/zod-openapi";
 import { Instant, Whole } from "./common.ts";
+import { PublicText } from "./visibility.ts";
 
 export const TypeFiguresQuery = z.object({
   range: z
@@ -11,12 +12,9 @@ export type TypeFiguresQuery = z.infer<typeof TypeFiguresQuery>;
 
 export const FiguresOfType = z
   .object({
-    event_type: z
-      .string()
-      .optional()
-      .describe(
-        "Absent for messages without a defined type, and for events that were counted without theirs.",
-      ),
+    event_type: PublicText.optional().describe(
+      "Absent for messages without a defined type, and for events that were counted without theirs.",
+    ),
     recorded: Whole.describe(
       "Since `from`, with or without a notification, and including expired events. " +
         "Ignored, superseded and rolled-back events are not counted. " +

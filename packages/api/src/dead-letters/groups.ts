@@ -1,12 +1,10 @@
 import type { GroupCounter } from "@todoke/core/dead-letters/items";
 import type { DeadLetterKind } from "@todoke/core/dead-letters/row";
 import { normalizeError } from "@todoke/core/dead-letters/text";
-import { functionAndClassOf } from "@todoke/core/upgrades/stored-errors";
 import pMap from "p-map";
 import { listDeploys } from "../activity/deploys.ts";
 import type { Cache } from "../base/cache.ts";
 import type { OperationsContext } from "../base/context.ts";
-import { type Caller, may } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
 import { withLaterDeploy, withTraffic } from "./evidence.ts";
 import { readExamples } from "./examples.ts";
@@ -25,7 +23,7 @@ const latestOf = (counters: readonly GroupCounter[]): GroupCounter =>
 const GROUPS_WITH_TRAFFIC = 10;
 
 interface Groups {
-  /** All open groups, the largest first. Their errors are not for viewers. */
+  /** All open groups, the largest first. */
   readonly all: readonly c.DeadLetterGroup[];
   /** Completes the groups that an answer shows. */
   show(groups: readonly c.DeadLetterGroup[]): Promise<c.DeadLetterGroup[]>;
@@ -34,7 +32,6 @@ interface Groups {
 /** The open dead letters by cause. It takes one query, and a second for the deploys. */
 export async function readGroups(
   kind: DeadLetterKind,
-  caller: Caller,
   cache: Cache,
   context: OperationsContext,
 ): Promise<Groups> {
@@ -62,19 +59,16 @@ export async function readGroups(
   const isOfConsumer = kind === "dead_letter";
   const deploys = isOfConsumer && groups.length > 0 ? await listDeploys(context) : [];
   const surroundings = { groups, deploys, now, countSuccesses: successCounter(cache, context) };
-  const isOperator = may(caller, "operator");
 
   async function show(shown: readonly c.DeadLetterGroup[]): Promise<c.DeadLetterGroup[]> {
     const counters = shown.map(({ id }) => latestOf(byGroup.get(id) ?? []));
     const [examples, completed] = await Promise.all([
-      readExamples(isOperator ? counters : [], context),
+      readExamples(counters, context),
       pMap(shown, (group, index) =>
         isOfConsumer && index < GROUPS_WITH_TRAFFIC ? withTraffic(group, surroundings) : group,
       ),
     ]);
     return completed.map((group) => {
-      // An error can quote the payload, which viewers must not see.
-      if (!isOperator) return { ...group, error: functionAndClassOf(group.error) };
       const example = examples.get(group.id);
       return example ? { ...group, example, error: normalizeError(group.reason, example) } : group;
     });
@@ -85,11 +79,10 @@ export async function readGroups(
 /** One page of groups, the largest first. */
 export async function pageOfGroups(
   { kind, limit, cursor }: { kind: DeadLetterKind; limit: number; cursor?: string | undefined },
-  caller: Caller,
   cache: Cache,
   context: OperationsContext,
 ): Promise<c.DeadLetterGroupPage> {
-  const { all, show } = await readGroups(kind, caller, cache, context);
+  const { all, show } = await readGroups(kind, cache, context);
   const start = Number(cursor) || 0;
   const end = start + limit;
   return {
@@ -103,11 +96,10 @@ export async function pageOfGroups(
 /** The most urgent groups: ongoing ones first, then the largest. `count` is that of all groups. */
 export async function urgentGroups(
   { kind, limit }: { kind: DeadLetterKind; limit: number },
-  caller: Caller,
   cache: Cache,
   context: OperationsContext,
 ): Promise<Pick<c.DeadLetterGroupPage, "items" | "count">> {
-  const { all, show } = await readGroups(kind, caller, cache, context);
+  const { all, show } = await readGroups(kind, cache, context);
   const urgent = all.toSorted((a, b) => Number(b.ongoing) - Number(a.ongoing));
   return { items: await show(urgent.slice(0, limit)), count: sumOf(all) };
 }

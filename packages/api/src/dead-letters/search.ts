@@ -33,8 +33,10 @@ export async function deadLettersOfEvent(
   { bodies = false } = {},
 ): Promise<c.DeadLetter[]> {
   const rows = await queryByEvent(eventId, EVENT_ROWS, context);
-  const visible = rows.filter((row) => may(caller, "operator") || !row.event_id_guessed);
-  return withBodies(visible, bodies ? EVENT_BODY_BYTES : 0, caller, context);
+  const isOperator = may(caller, "operator");
+  // A match with an id from the body would confirm a viewer's guess about the payload.
+  const visible = rows.filter((row) => isOperator || !row.event_id_guessed);
+  return withBodies(visible, bodies && isOperator ? EVENT_BODY_BYTES : 0, context);
 }
 
 const Progress = z.object({
@@ -95,7 +97,7 @@ export async function searchDeadLetters(
     partitions: rest,
   };
   return {
-    items: await toDeadLetters(rows, caller, context),
+    items: await toDeadLetters(rows, context),
     scanned: progress.scanned,
     total,
     next_cursor:

@@ -36,23 +36,19 @@ export async function findRecorded(eventIds: readonly string[], context: Operati
   };
 }
 
-/** Rows as this caller may see them, without bodies. */
+/** Rows as the API shows them, without bodies. */
 export async function toDeadLetters(
   rows: readonly DeadLetterRow[],
-  caller: Caller,
   context: OperationsContext,
-): Promise<c.DeadLetter[]> {
-  const isOperator = may(caller, "operator");
-  const idOf = (row: DeadLetterRow) =>
-    isOperator || !row.event_id_guessed ? row.event_id : undefined;
+): Promise<(c.DeadLetter & c.IdOrigin)[]> {
   const recordedOf = await findRecorded(
-    rows.flatMap((row) => idOf(row) ?? []),
+    rows.flatMap((row) => row.event_id ?? []),
     context,
   );
   return rows.map((row) => {
     const { message_id, kind, status, group, reason, event_type, subscriber } = row;
     const { sent_at, failed_at, closed_at, receive_count, version } = row;
-    const event = recordedOf(idOf(row));
+    const event = recordedOf(row.event_id);
     const queued = status === "open" && row.job?.outcome === "moved";
     const needsDecision = kind === "dead_letter" && status === "open" && !queued;
     return {
@@ -69,9 +65,10 @@ export async function toDeadLetters(
       closed_at,
       receive_count,
       version,
-      event_id: idOf(row),
-      event_id_guessed: (isOperator && isGuess(row)) || undefined,
-      detail: isOperator ? row.detail : undefined,
+      event_id: row.event_id,
+      id_from_body: row.event_id_guessed,
+      event_id_guessed: isGuess(row) || undefined,
+      detail: row.detail,
       corrected: row.corrected !== undefined,
       erased_at: row.erased_at,
       state: event?.state,
@@ -90,7 +87,6 @@ function compareWithRecorded(row: DeadLetterRow, event: RecordedEvent): c.DeadLe
 
 export async function listDeadLetters(
   { limit, cursor, kind = "dead_letter", ...conditions }: c.DeadLetterQuery,
-  caller: Caller,
   context: OperationsContext,
 ): Promise<c.DeadLetterPage> {
   const filter = { ...conditions, kind };
@@ -98,7 +94,7 @@ export async function listDeadLetters(
     queryRows(filter, { limit, cursor }, context),
     cursor === undefined ? countMatches(filter, context) : undefined,
   ]);
-  return { items: await toDeadLetters(rows, caller, context), total, next_cursor };
+  return { items: await toDeadLetters(rows, context), total, next_cursor };
 }
 
 /**
@@ -121,10 +117,10 @@ export async function viewDeadLetter(
   context: OperationsContext,
 ): Promise<c.DeadLetterDetail> {
   const row = await getDeadLetter(id, context);
-  const isOperator = may(caller, "operator");
   const [[summary], messages, deploys] = await Promise.all([
-    toDeadLetters([row], caller, context),
-    readMessages(isOperator ? [row] : [], context),
+    toDeadLetters([row], context),
+    // Saves the read of a body that a viewer would not get.
+    readMessages(may(caller, "operator") ? [row] : [], context),
     row.kind === "dead_letter" ? listDeploys(context) : [],
   ]);
   if (summary === undefined) throw new ApiProblem("not_found");
@@ -140,7 +136,7 @@ export async function viewDeadLetter(
     attributes: message && Object.fromEntries(attributes),
     code_sha256: deployBefore(deploys, row.failed_at)?.code_sha256,
     body_expires_at: ttl === undefined || row.erased_at ? undefined : isoTime(ttl * 1_000),
-    history: row.history.map((entry) => (isOperator ? entry : { ...entry, detail: undefined })),
+    history: [...row.history],
   };
 }
 
@@ -167,11 +163,10 @@ export const BODY_BATCH = {
 export async function withBodies(
   rows: readonly DeadLetterRow[],
   roomBytes: number,
-  caller: Caller,
   context: OperationsContext,
-): Promise<c.DeadLetter[]> {
+): Promise<(c.DeadLetter & c.IdOrigin)[]> {
   const bodies = new Map<string, string>();
-  let room = may(caller, "operator") ? roomBytes : 0;
+  let room = roomBytes;
   for (const batch of inBatches(rows, BODY_BATCH)) {
     if (room <= 0) break;
     for (const [id, message] of await readMessages(batch, context)) {
@@ -181,7 +176,7 @@ export async function withBodies(
       bodies.set(id, body);
     }
   }
-  const deadLetters = await toDeadLetters(rows, caller, context);
+  const deadLetters = await toDeadLetters(rows, context);
   return deadLetters.map((one) => ({ ...one, body: bodies.get(one.message_id) }));
 }
 
@@ -196,7 +191,6 @@ function indent(body: string): string {
 /** Many open dead letters with their bodies, in one answer. */
 export async function peek(
   { message_ids, search }: c.LookBody,
-  caller: Caller,
   context: OperationsContext,
 ): Promise<c.Letters> {
   const open = { kind: "dead_letter", status: "open" } as const;
@@ -212,7 +206,7 @@ export async function peek(
     .reverse();
   // Each is returned under the id by which it was asked for.
   const askedAs = new Map(Array.from(named, ([id, row]) => [row.message_id, id]));
-  const all = (await withBodies(rows, ANSWER_BYTES / 2, caller, context)).map((one) => ({
+  const all = (await withBodies(rows, ANSWER_BYTES / 2, context)).map((one) => ({
     ...one,
     message_id: askedAs.get(one.message_id) ?? one.message_id,
   }));

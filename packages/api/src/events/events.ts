@@ -12,7 +12,6 @@ import * as z from "zod";
 import type { OperationsContext } from "../base/context.ts";
 import { type PageRequest, readCursor, writeCursor } from "../base/cursor.ts";
 import { inboxOf, readItems, unreadAsUnavailable } from "../base/items.ts";
-import { type Caller, errorFor } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
 
 /** @param now epoch milliseconds */
@@ -23,24 +22,6 @@ export function stateOf(row: InboxRow, now: number): c.EventState {
   if (row.parked_at !== undefined) return "parked";
   return row.due_at === undefined || row.due_at <= isoTime(now) ? "stale" : "pending";
 }
-
-/** Names each column, so that a new column never reaches viewers by accident. */
-export const toEvent = (row: InboxRow, now: number, caller: Caller): c.Event => ({
-  event_id: row.event_id,
-  state: stateOf(row, now),
-  event_type: row.event_type,
-  recorded_at: row.recorded_at,
-  due_at: row.due_at,
-  sent_at: row.sent_at,
-  parked_at: row.parked_at,
-  erased_at: row.erased_at,
-  attempts: row.attempts,
-  last_error: errorFor(caller, row.last_error),
-  sent_by: row.sent_by,
-  message_id: row.message_id,
-  keep: row.keep,
-  ttl: row.ttl,
-});
 
 /** The columns that lists read. A page of whole rows could hold 25 MB of notifications. */
 const SUMMARY = [

@@ -59,8 +59,7 @@ async function subscriptions(
 }
 
 async function schedule(context: ScheduleContext): Promise<Result> {
-  const caller = { name: "checks", role: "viewer" } as const;
-  const { state, missed_runs, interval_seconds } = await readSweeper(caller, context);
+  const { state, missed_runs, interval_seconds } = await readSweeper(context);
   const results = {
     on_schedule: "ok",
     never_ran: "note",

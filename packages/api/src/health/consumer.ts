@@ -15,7 +15,6 @@ import { type Cache, noCache } from "../base/cache.ts";
 import type { ConsumerFunction, OperationsContext } from "../base/context.ts";
 import { setColumns } from "../base/items.ts";
 import { ApiProblem } from "../base/problem.ts";
-import { type Caller, errorFor } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
 
 // Pausing the consumer disables its event source mapping. A call to Lambda cannot be part of a
@@ -91,7 +90,6 @@ const STATES: Readonly<Record<string, c.Consumer["state"]>> = {
 
 /** Whether Lambda delivers messages to the consumer, and who paused it. */
 export async function readConsumer(
-  caller: Caller,
   context: OperationsContext,
   cache: Cache = noCache,
 ): Promise<c.Consumer> {
@@ -101,7 +99,7 @@ export async function readConsumer(
     ? { by: request.by, at: request.at, reason: request.reason }
     : undefined;
   if (request?.applied === false) {
-    return { state: pause ? "pausing" : "resuming", pause, error: errorFor(caller, request.error) };
+    return { state: pause ? "pausing" : "resuming", pause, error: request.error };
   }
   const { State = "" } = await cache(
     // Each request has its own entry, so it shows at once, whichever process has made it.

@@ -3,13 +3,11 @@ import { isoTime } from "@todoke/core/base/time";
 import { flags, kinds } from "@todoke/core/ops/kinds";
 import { getOpsRow } from "@todoke/core/ops/store";
 import { pauseOf, type SweepRun } from "@todoke/core/sweeper/runs";
-import { functionAndClassOf } from "@todoke/core/upgrades/stored-errors";
 import { listNewest } from "../activity/activity.ts";
 import { recordDeploy } from "../activity/deploys.ts";
 import { type Cache, noCache } from "../base/cache.ts";
 import type { HealthContext, ScheduleContext } from "../base/context.ts";
 import { within } from "../base/deadline.ts";
-import { type Caller, errorFor, may } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
 import { countDeadLetters, urgentGroups } from "../dead-letters/groups.ts";
 import { logUrl } from "../lookup/event-detail.ts";
@@ -21,7 +19,7 @@ import { CONSUMER_LIMITS, judgeConsumer, judgePublishing, readWork } from "./pip
 import type { Prober } from "./prober.ts";
 import { failuresOf } from "./retries.ts";
 import { readQueueState } from "./samples.ts";
-import { appErrorFor, countNewUndelivered, readSubscribers } from "./subscribers.ts";
+import { countNewUndelivered, readSubscribers } from "./subscribers.ts";
 import { readIgnoresSince, readLastEventAt } from "./traffic.ts";
 import type { Watcher } from "./watch.ts";
 
@@ -46,7 +44,6 @@ export interface Kept {
  */
 export async function readOverview(
   { counts }: c.OverviewQuery,
-  caller: Caller,
   { probe, cache, watcher }: Kept,
   context: HealthContext,
 ): Promise<c.Overview> {
@@ -67,12 +64,12 @@ export async function readOverview(
     deploys,
   ] = await Promise.all([
     required(opening),
-    required(readTables(caller, counts === "cached" ? cache : noCache, context)),
+    required(readTables(counts === "cached" ? cache : noCache, context)),
     required(readWork(context)),
     optional("SQS", readQueueState(context.queues.events, "consumer", cache, context)),
     optional("SQS", countNewUndelivered(context)),
-    optional("SNS", readSubscribers(caller, opening, cache, context)),
-    context.consumer && optional("Lambda", readConsumer(caller, context, cache)),
+    optional("SNS", readSubscribers(opening, cache, context)),
+    context.consumer && optional("Lambda", readConsumer(context, cache)),
     optional("Lambda", recordDeploy(context, cache)),
   ]);
   // Before the probe, which can take longer than a timeout.
@@ -137,38 +134,24 @@ export async function readOverview(
     now: context.clock(),
   });
   return {
-    causes: causes.map((cause) => ({
-      ...cause,
-      error: errorOf(cause, caller),
-      // A group is often a customer's id.
-      message_group_id: may(caller, "operator") ? cause.message_group_id : undefined,
-    })),
+    causes,
     unanswered: [...unanswered].toSorted(),
     fifo: isFifo || undefined,
     is_new: lastEventAt === undefined && !hasMessages && backlog.pending.count === 0,
     ...state,
-    backlog: { ...backlog, last_error: errorFor(caller, backlog.last_error) },
     deployed_at: deployedAt,
-    log_url: logUrl(caller, context),
+    log_url: logUrl(context),
   };
 }
 
-function errorOf({ code, source, error }: c.Cause, caller: Caller): string | undefined {
-  // The app's own text can hold payload.
-  if (code === "not_yet") return may(caller, "operator") ? error : undefined;
-  if (code === "load_failing") return may(caller, "operator") ? error : functionAndClassOf(error);
-  const isOfApp = source === "consumer" || source === "postgres";
-  return isOfApp && error !== undefined ? appErrorFor(caller, error) : errorFor(caller, error);
-}
-
-async function readTables(caller: Caller, cache: Cache, context: HealthContext) {
+async function readTables(cache: Cache, context: HealthContext) {
   const [backlog, sweeper, runs, dead_letters, failed, undelivered] = await Promise.all([
     readBacklog(cache, context),
-    readSweeper(caller, context),
+    readSweeper(context),
     listNewest(kinds.run, { limit: 3 }, context),
     countDeadLetters(context),
-    urgentGroups({ kind: "dead_letter", limit: GROUPS }, caller, cache, context),
-    urgentGroups({ kind: "undelivered", limit: GROUPS }, caller, cache, context),
+    urgentGroups({ kind: "dead_letter", limit: GROUPS }, cache, context),
+    urgentGroups({ kind: "undelivered", limit: GROUPS }, cache, context),
   ]);
   return {
     backlog,
@@ -187,7 +170,7 @@ const wasKilled = (run: SweepRun, now: number): boolean =>
   now - Date.parse(run.started_at) > limits.sweeperTimeoutSeconds * 1_000;
 
 /** The sweeper's state, from its last runs and its pause. */
-export async function readSweeper(caller: Caller, context: ScheduleContext): Promise<c.Sweeper> {
+export async function readSweeper(context: ScheduleContext): Promise<c.Sweeper> {
   const { clock, settings } = context;
   const [stored, { rows }] = await Promise.all([
     getOpsRow(flags.sweeper, context),
@@ -215,7 +198,7 @@ export async function readSweeper(caller: Caller, context: ScheduleContext): Pro
   return {
     state: state(),
     pause,
-    last_run: last && { ...last, error: errorFor(caller, last.error) },
+    last_run: last,
     missed_runs: missed,
     next_run_at: last && isoTime(startedAt + interval),
     interval_seconds: settings.sweepIntervalSeconds,

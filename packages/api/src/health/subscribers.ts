@@ -1,14 +1,12 @@
 import { flags, kinds, type OpsKind } from "@todoke/core/ops/kinds";
 import { opsKey, readOpsItem } from "@todoke/core/ops/store";
 import { deliveryOf } from "@todoke/core/subscriber/delivery";
-import { classOfError } from "@todoke/core/upgrades/stored-errors";
 import { listNewest } from "../activity/activity.ts";
 import { type Cache, noCache } from "../base/cache.ts";
 import type { HealthContext } from "../base/context.ts";
 import { readItems } from "../base/items.ts";
 import { countMessages } from "../base/queues.ts";
 import { listSubscriptions, type Subscription } from "../base/subscriptions.ts";
-import { type Caller, may } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
 import { readGroups } from "../dead-letters/groups.ts";
 import { sumOf } from "../dead-letters/query.ts";
@@ -16,10 +14,6 @@ import { errorsOf, type Reader } from "./reader.ts";
 import { failingOf } from "./retries.ts";
 import { type QueueState, queueLimits, queueSample, readQueueState } from "./samples.ts";
 import type { Watch } from "./watch.ts";
-
-/** An error of the app's own code can quote a payload, so viewers get only its class. */
-export const appErrorFor = (caller: Caller, error: string): string =>
-  may(caller, "operator") ? error : classOfError(error);
 
 export interface Subscribers {
   readonly items: c.Subscriber[];
@@ -31,7 +25,6 @@ export interface Subscribers {
 
 /** Every subscriber of the topic, with its progress, its failures and its undelivered notifications. */
 export async function readSubscribers(
-  caller: Caller,
   opening: Promise<Watch>,
   cache: Cache,
   context: HealthContext,
@@ -43,7 +36,7 @@ export async function readSubscribers(
     listSubscriptions(context),
     all(kinds.subscriberProgress),
     all(kinds.subscriberInbox),
-    readGroups("undelivered", caller, noCache, context),
+    readGroups("undelivered", noCache, context),
   ]);
 
   const readers = new Map<string, Reader>();
@@ -95,7 +88,6 @@ export async function readSubscribers(
     const failing = failure && {
       ...failure,
       failures: errors.reduce((sum, { attempts }) => sum + attempts, 0),
-      error: appErrorFor(caller, failure.error),
     };
     return {
       name,

@@ -11,7 +11,8 @@ import { lambdaBytes, MAX_ANSWER_BYTES } from "../base/answer-size.ts";
 import type { Access, ApiContext } from "../base/context.ts";
 import { ApiProblem } from "../base/problem.ts";
 import type { Caller } from "../contract/caller.ts";
-import { type Problem, type ProblemCode, problemCodes } from "../contract.ts";
+import { forRole } from "../contract/visibility.ts";
+import { Problem, type ProblemCode, problemCodes } from "../contract.ts";
 import { isCrossSite } from "./local-origin.ts";
 
 /** Values that handlers read from Hono's context. */
@@ -208,7 +209,8 @@ export function problem(http: Context<Env>, { code, more }: ApiProblem): Respons
   const status = problemCodes[code];
   const title = code.replaceAll("_", " ");
   const body: Problem = { title, status, code, request_id: http.get("request_id"), ...more };
-  return http.body(JSON.stringify(body), status, {
+  // The caller may be unknown, so every role gets what a viewer sees.
+  return http.body(JSON.stringify(forRole(Problem, body, "viewer")), status, {
     "content-type": "application/problem+json",
     ...(status === 401 ? { "www-authenticate": 'Bearer realm="todoke"' } : {}),
     ...(status === 405 ? { allow: "GET, HEAD" } : {}),

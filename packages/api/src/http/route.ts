@@ -3,6 +3,7 @@ import type { Context, MiddlewareHandler } from "hono";
 import type { Actor } from "../activity/activity.ts";
 import { ApiProblem } from "../base/problem.ts";
 import { may } from "../contract/caller.ts";
+import { forRole } from "../contract/visibility.ts";
 import * as c from "../contract.ts";
 import type { Env } from "./middleware.ts";
 
@@ -16,19 +17,37 @@ const problem = {
   content: { "application/problem+json": { schema: c.Problem } },
 };
 
-/** Authenticates the caller and requires at least this role. */
-const allow =
-  (role: c.Role): MiddlewareHandler<Env> =>
+/** Authenticates the caller and requires at least this role. @returns the caller's own role */
+async function allow(http: Context<Env>, role: c.Role): Promise<c.Role> {
+  const caller = await http.get("access").authenticate(http.req.raw.headers);
+  http.set("caller", caller);
+  if (!may(caller, role)) throw new ApiProblem("forbidden", { role });
+  return caller.role;
+}
+
+/** Checks the role before the handler runs, and applies the marks of `answer` to its result. */
+const guard =
+  (required: c.Role | "public", answer: z.ZodType): MiddlewareHandler<Env> =>
   async (http, next) => {
-    const caller = await http.get("access").authenticate(http.req.raw.headers);
-    http.set("caller", caller);
-    if (!may(caller, role)) throw new ApiProblem("forbidden", { role });
+    const role = required === "public" ? "viewer" : await allow(http, required);
+    // Replaces `json`, because the finished answer can have 6 MB and would have to be parsed again.
+    const json: (value: unknown, status: 200) => Response = http.json;
+    let isApplied = false;
+    Object.assign(http, {
+      json(value: unknown, status: 200) {
+        isApplied = true;
+        return json(forRole(answer, value, role), status);
+      },
+    });
     await next();
+    if (!isApplied && http.error === undefined)
+      throw new Error("A route must answer with http.json(), which hides payloads from viewers");
   };
 
 /**
  * Declares a route that answers with JSON or a problem. The role is checked before the request is
- * validated, and appears in the OpenAPI document as `x-role`.
+ * validated, and appears in the OpenAPI document as `x-role`. The handler returns everything, and
+ * the caller gets what the marks of `answer` allow.
  */
 export function route<
   M extends Method,
@@ -51,7 +70,7 @@ export function route<
     },
     security: role === "public" ? [] : [{ bearer: [] }, { opsToken: [] }],
     "x-role": role,
-    ...(role === "public" ? {} : { middleware: allow(role) }),
+    middleware: guard(role, answer),
   };
   // Drops only the middleware's type, which handlers do not need.
   return createRoute(config as Omit<typeof config, "middleware">);

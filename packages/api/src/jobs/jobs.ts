@@ -51,7 +51,7 @@ export async function createJob(
   const effects = await newJobWrites(id, request, entry, timeLeft, context);
   await commit({ entry, effects, key }, timeLeft, context);
   await runJob(id, timeLeft, context);
-  return getJob(id, caller, context);
+  return getJob(id, context);
 }
 
 /** The writes that create a job, for the transaction of its audit row. */
@@ -118,11 +118,10 @@ async function totalOf(
 export async function stopJob(
   id: string,
   by: Actor,
-  caller: Caller,
   timeLeft: TimeLeft,
   context: OperationsContext,
 ): Promise<c.Job> {
-  await getJob(id, caller, context);
+  await getJob(id, context);
   const entry = entryOf("job.stop", by, context, { job_id: id });
   const Update = {
     TableName: context.tables.Ops,
@@ -132,7 +131,7 @@ export async function stopJob(
   };
   const effects = [{ Update }, changeOpenJobs("DELETE", id, context)];
   await commit({ entry, effects, key: by.key }, timeLeft, context);
-  return getJob(id, caller, context);
+  return getJob(id, context);
 }
 
 /** Works on one job until it ends or the time is up, unless another worker has it. */

@@ -9,7 +9,7 @@ import type { OperationsContext } from "../base/context.ts";
 import type { PageRequest } from "../base/cursor.ts";
 import { readItems } from "../base/items.ts";
 import { ApiProblem } from "../base/problem.ts";
-import { type Caller, errorFor, may } from "../contract/caller.ts";
+import { type Caller, may } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
 import { sumOf } from "../dead-letters/query.ts";
 import {
@@ -23,7 +23,7 @@ import {
   toJobRow,
 } from "./rows.ts";
 
-function toJob(row: JobRow, outcomes: c.Job["outcomes"], caller: Caller): c.Job {
+function toJob(row: JobRow, outcomes: c.Job["outcomes"]): c.Job {
   const { id, action, replay, actor, reason, created_at, ended_at, rate_per_second } = row;
   // The last result can arrive while no worker is running.
   const state = row.state === "watching" && !hasQueued(outcomes) ? "done" : row.state;
@@ -44,47 +44,38 @@ function toJob(row: JobRow, outcomes: c.Job["outcomes"], caller: Caller): c.Job 
     rate_per_second,
     total,
     outcomes: mergeOutcomes([...outcomes, { outcome: "not_found", count: missing }]),
-    error: state === "done" ? undefined : errorFor(caller, row.error || undefined),
+    error: state === "done" ? undefined : row.error || undefined,
   };
 }
 
-const toJobs = (rows: readonly JobRow[], caller: Caller, context: OperationsContext) =>
-  pMap(rows, async (row) => toJob(row, await readOutcomes(row, context), caller), {
+const toJobs = (rows: readonly JobRow[], context: OperationsContext) =>
+  pMap(rows, async (row) => toJob(row, await readOutcomes(row, context)), {
     concurrency: 16,
   });
 
 export async function readJobs(
   ids: readonly string[],
-  caller: Caller,
   context: OperationsContext,
 ): Promise<ReadonlyMap<string, c.Job>> {
   const items = await readItems(context, context.tables.Ops, ids.map(jobKey));
-  const jobs = await toJobs(items.map(toJobRow), caller, context);
+  const jobs = await toJobs(items.map(toJobRow), context);
   return new Map(jobs.map((job) => [job.id, job]));
 }
 
 /** @throws ApiProblem `not_found` */
-export async function getJob(
-  id: string,
-  caller: Caller,
-  context: OperationsContext,
-): Promise<c.Job> {
-  const job = (await readJobs([id], caller, context)).get(id);
+export async function getJob(id: string, context: OperationsContext): Promise<c.Job> {
+  const job = (await readJobs([id], context)).get(id);
   if (job === undefined) throw new ApiProblem("not_found");
   return job;
 }
 
-export async function listJobs(
-  page: PageRequest,
-  caller: Caller,
-  context: OperationsContext,
-): Promise<c.JobPage> {
+export async function listJobs(page: PageRequest, context: OperationsContext): Promise<c.JobPage> {
   const [{ rows, next_cursor }, total] = await Promise.all([
     listNewest(kinds.job, page, context),
     page.cursor ? undefined : countRows(kinds.job, context),
   ]);
   // Only `newJobWrites` and the worker write these rows.
-  return { items: await toJobs(rows as JobRow[], caller, context), total, next_cursor };
+  return { items: await toJobs(rows as JobRow[], context), total, next_cursor };
 }
 
 export async function listResults(
@@ -97,12 +88,13 @@ export async function listResults(
   const [item] = await readItems(context, context.tables.Ops, [jobKey(id)]);
   if (item === undefined) throw new ApiProblem("not_found");
   const listed = await readOutcomes(toJobRow(item), context);
-  const job = toJob(toJobRow(item), listed, caller);
+  const job = toJob(toJobRow(item), listed);
   const { rows, next_cursor } = await readResults(id, page, context);
+  // Saves the reads of errors and ids that a viewer would not get.
   const results = may(caller, "operator") ? await withContent(id, rows, context) : rows;
   return {
     job,
-    items: results.map((row) => toResult(row, caller)),
+    items: results.map(toResult),
     total: sumOf(listed),
     next_cursor,
   };
@@ -129,7 +121,7 @@ async function withContent(
   });
 }
 
-function toResult(row: ResultRow, caller: Caller): c.JobResult {
+function toResult(row: ResultRow): c.JobResult & c.IdOrigin {
   const {
     event_id = row.unsent_event_id,
     message_id,
@@ -139,10 +131,17 @@ function toResult(row: ResultRow, caller: Caller): c.JobResult {
     error,
     at,
   } = row;
-  const forAll = { message_id, outcome, detail, other_job_id, at };
-  // An id that was taken from the body is payload.
   const isFromBody = row.event_id_guessed ?? mayHaveGuessedId(message_id, outcome);
-  if (!may(caller, "operator")) return { event_id: isFromBody ? undefined : event_id, ...forAll };
   const event_id_guessed = isGuess({ ...row, event_id_guessed: isFromBody }) || undefined;
-  return { event_id, event_id_guessed, ...forAll, error };
+  return {
+    event_id,
+    event_id_guessed,
+    id_from_body: isFromBody,
+    message_id,
+    outcome,
+    detail,
+    other_job_id,
+    at,
+    error,
+  };
 }

@@ -13,10 +13,11 @@ import { type AuditRow, entriesOfEvent } from "../activity/activity.ts";
 import { answerBytes } from "../base/answer-size.ts";
 import type { ApiContext, HealthContext } from "../base/context.ts";
 import { ApiProblem } from "../base/problem.ts";
-import { type Caller, errorFor, may } from "../contract/caller.ts";
+import { type Caller, may } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
 import { deadLettersOfEvent } from "../dead-letters/search.ts";
-import { getRow, readReceipts, showJson, toEvent } from "../events/events.ts";
+import { getRow, readReceipts, showJson } from "../events/events.ts";
+import { toEvent } from "../events/view.ts";
 
 /**
  * Reads one event with its timeline, and for operators its payload.
@@ -34,7 +35,7 @@ export async function viewEvent(
     entriesOfEvent(eventId, context),
     deadLettersOfEvent(eventId, caller, context),
   ]);
-  const common = { event_id: eventId, dead_letters, log_url: logUrl(caller, context, eventId) };
+  const common = { event_id: eventId, dead_letters, log_url: logUrl(context, eventId) };
   // Only on request: existing scripts expect 404 for an expired event, not an answer without `event`.
   const [receipt] = item || include !== "receipt" ? [] : await readReceipts([eventId], context);
   // The event may have been recorded between the two reads. It has not expired then.
@@ -46,15 +47,16 @@ export async function viewEvent(
     return {
       ...common,
       receipt,
-      timeline: [...recorded, ...timelineOf(undefined, entries, caller)],
+      timeline: [...recorded, ...timelineOf(undefined, entries)],
     };
   }
   const row = readRow(current);
   return {
     ...common,
-    event: toEvent(row, context.clock(), caller),
-    timeline: timelineOf(row, entries, caller),
+    event: toEvent(row, context.clock()),
+    timeline: timelineOf(row, entries),
     source: { message_id: row.source.message_id, trace_id: row.source.trace_id },
+    // Saves the reads of business rows that a viewer would not get.
     payload: may(caller, "operator") ? await payloadOf(row, current, context) : undefined,
   };
 }
@@ -137,16 +139,12 @@ function showItem(item: Item): string {
 }
 
 /**
- * For operators: the consumer's log in AWS's console, or only the lines of one event.
+ * The consumer's log in AWS's console, or only the lines of one event.
  *
  * @see https://docs.aws.amazon.com/AmazonCloudWatch/latest/logs/FilterAndPatternSyntax.html
  */
-export function logUrl(
-  caller: Caller,
-  context: HealthContext,
-  eventId?: string,
-): string | undefined {
-  if (context.settings.logs === undefined || !may(caller, "operator")) return undefined;
+export function logUrl(context: HealthContext, eventId?: string): string | undefined {
+  if (context.settings.logs === undefined) return undefined;
   const { region, group } = context.settings.logs;
   // The console encodes its fragment twice, with `$` for `%`.
   const encode = (text: string) =>
@@ -162,22 +160,18 @@ export function logUrl(
  * Builds the timeline, oldest first. If a manual action overwrote a state of the inbox row, its
  * audit row holds that state.
  */
-function timelineOf(
-  row: InboxRow | undefined,
-  entries: readonly AuditRow[],
-  caller: Caller,
-): c.Step[] {
+function timelineOf(row: InboxRow | undefined, entries: readonly AuditRow[]): c.Step[] {
   // A job also has a row for an event that it skipped. That row has overwritten nothing.
   const applied = entries.filter(({ action, before }) => action !== "event.republish" || before);
   const past = applied.flatMap(
     ({ at, action, actor, reason, job_id, subscriber, before }): c.Step[] => [
-      ...(before ? stepsOf(before, caller) : []),
+      ...(before ? stepsOf(before) : []),
       { kind: "action", at, action, actor, reason, job_id, subscriber },
     ],
   );
   // An event that was erased while pending has `no_notification`, but was not recorded that way.
   const isGivenUp = applied.some(({ action, before }) => action === "event.erase" && before);
-  const present = row && !isGivenUp ? stepsOf(row, caller) : [];
+  const present = row && !isGivenUp ? stepsOf(row) : [];
   const later = [...past, ...present].toSorted((a, b) => ((a.at ?? "~") < (b.at ?? "~") ? -1 : 1));
   if (row === undefined) return later;
   const { envelope, receive_count, received_at: at } = row.source;
@@ -189,9 +183,9 @@ function timelineOf(
 }
 
 /** The steps for a row's publishing state. */
-function stepsOf(row: Partial<InboxRow>, caller: Caller): c.Step[] {
+function stepsOf(row: Partial<InboxRow>): c.Step[] {
   const { attempts, due_at, parked_at, sent_at, sent_by, message_id, ttl } = row;
-  const facts = { attempts, last_error: errorFor(caller, row.last_error) };
+  const facts = { attempts, last_error: row.last_error };
   if (row.status === "sent") {
     const final: c.Step = row.no_notification
       ? { kind: "no_notification", at: row.recorded_at }

@@ -20,9 +20,9 @@ import {
   readProgress,
   readRows,
   type ShardPosition,
-  toEvent,
   writeProgress,
 } from "../events/events.ts";
+import { toEvent } from "../events/view.ts";
 import { retriesOfEvent } from "../retrying/of-event.ts";
 import { keyText } from "./event-detail.ts";
 import { searchTerms } from "./search-terms.ts";
@@ -47,7 +47,7 @@ export async function lookUp(
     Promise.all(
       terms.map((id) => deadLettersOfEvent(id, caller, context, { bodies: id === text })),
     ),
-    Promise.all(terms.map((id) => retriesOfEvent(id, caller, context))),
+    Promise.all(terms.map((id) => retriesOfEvent(id, context))),
     // The hits are still useful while SQS is unavailable.
     countMessages(context.queues.events, context).catch(() => undefined),
   ]);
@@ -58,7 +58,7 @@ export async function lookUp(
   const hits = [...ids].flatMap((id) => rows.get(id) ?? []).slice(0, MAX_LOOKUP_HITS);
   const withoutRow = receipts.filter(({ event_id }) => !rows.has(event_id));
   return {
-    events: hits.map((row) => toEvent(row, context.clock(), caller)),
+    events: hits.map((row) => toEvent(row, context.clock())),
     exact: rows.has(text),
     expired: withoutRow.filter(({ superseded }) => !superseded).map(toReceipt),
     superseded: withoutRow.filter(({ superseded }) => superseded).map(toReceipt),
@@ -193,8 +193,8 @@ export async function searchEvents(
   const unfinished = await pMap(progress.shards, searchShard, { concurrency: 4 });
   const rows = [...(await readRows(hits, context)).values()].toSorted(newestFirst);
   return {
-    items: rows.map((row) => toEvent(row, now, caller)),
-    unsearched: isOperator ? unsearched : undefined,
+    items: rows.map((row) => toEvent(row, now)),
+    unsearched,
     scanned,
     // Skipped shards go first, so that all shards advance at the same pace.
     next_cursor: writeProgress({ count: scanned, shards: [...skipped, ...unfinished.flat()] }),

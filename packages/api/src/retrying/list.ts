@@ -61,7 +61,7 @@ export async function listRetrying(
     .toSorted((a, b) => (a.position < b.position ? -1 : 1));
   const page = rest.slice(0, filter.limit);
   return {
-    items: await readEvents(page, caller, context),
+    items: await readEvents(page, context),
     total: matches.length,
     next_cursor:
       rest.length > page.length ? writeCursor({ after: page.at(-1)?.position }) : undefined,
@@ -118,7 +118,6 @@ function matcherOf({ reason, type, group, terms }: RetryingFilter): (row: Retry)
 /** Reads the whole rows. An event that has finished meanwhile is left out. */
 async function readEvents(
   matches: readonly Match[],
-  caller: Caller,
   context: OperationsContext,
 ): Promise<c.RetryingEvent[]> {
   const rowOf = ({ reader, id }: Match) => retryRow(reader.key, id);
@@ -127,7 +126,7 @@ async function readEvents(
     const row = rowOf(match);
     const item = items.find(({ kind, id }) => kind?.S === row.kind && id?.S === row.id);
     if (item === undefined) return [];
-    const event = toRetryingEvent(readOpsItem(row, item), match.reader, caller);
+    const event = toRetryingEvent(readOpsItem(row, item), match.reader);
     return { ...event, behind_event_id: match.behind_event_id };
   });
 }

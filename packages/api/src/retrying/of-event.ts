@@ -5,7 +5,6 @@ import { readOpsItem, type Stored } from "@todoke/core/ops/store";
 import { retryKinds } from "@todoke/core/retrying/rows";
 import type { OperationsContext } from "../base/context.ts";
 import { readOpsItemsOfEvent } from "../base/event-index.ts";
-import type { Caller } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
 import { consumerOf, listSubscribers } from "./readers.ts";
 import { isRetrying } from "./rows.ts";
@@ -17,14 +16,13 @@ import { toRetryingEvent } from "./view.ts";
  */
 export async function retriesOfEvent(
   eventId: string,
-  caller: Caller,
   context: OperationsContext,
 ): Promise<c.RetryingEvent[]> {
   const items = await readOpsItemsOfEvent(eventId, "retry", context);
   if (items.length === 0) return [];
   const readers = [consumerOf(context), ...((await listSubscribers(context)) ?? [])];
   return readers.flatMap((reader) =>
-    rowsOf(reader.key, items, context).map((row) => toRetryingEvent(row, reader, caller)),
+    rowsOf(reader.key, items, context).map((row) => toRetryingEvent(row, reader)),
   );
 }
 

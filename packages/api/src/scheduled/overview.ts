@@ -1,13 +1,12 @@
 import { createCache } from "../base/cache.ts";
 import type { HealthContext } from "../base/context.ts";
+import { Overview } from "../contract/status.ts";
+import { forRole } from "../contract/visibility.ts";
 import type * as c from "../contract.ts";
 import { readOverview } from "../health/overview.ts";
 import { createProber, NOT_PROBED, type Prober } from "../health/prober.ts";
 import { saveWaiting } from "../health/waiting.ts";
 import { createWatcher } from "../health/watch.ts";
-
-/** Alerts leave the AWS account, so they get what a viewer sees. */
-const VIEWER = { name: "sweeper", role: "viewer" } as const;
 
 /**
  * The overview for each run of the sweeper. Its samples let the rule find a stall while no page is open.
@@ -27,8 +26,9 @@ export function createScheduledOverview(
   const watcher = createWatcher(context, { savesIdle: true });
   const kept = { probe, watcher, cache: createCache(context.clock) };
   return async () => {
-    const overview = await readOverview({ counts: "cached" }, VIEWER, kept, context);
+    const overview = await readOverview({ counts: "cached" }, kept, context);
     await saveWaiting(overview, context).catch(() => {});
-    return overview;
+    // Alerts leave the AWS account, so they get what a viewer sees.
+    return forRole(Overview, overview, "viewer");
   };
 }

@@ -326,6 +326,6 @@ async function redriveEnded(system: System, progress: Progress): Promise<void> {
   while (job.state === "running" && Date.now() < started + 600_000) {
     progress("Redriving the messages that became dead letters because of the crashes");
     await wait(100);
-    job = await getJob(job.id, caller, context);
+    job = await getJob(job.id, context);
   }
 }

@@ -22,18 +22,13 @@ export const deadLetterRoutes = (context: ApiContext, cache: Cache = createCache
       route("get", "/dead-letters/groups", "viewer", "List the causes", c.DeadLetterGroupPage, {
         query: c.DeadLetterGroupQuery,
       }),
-      async (http) =>
-        http.json(
-          await pageOfGroups(http.req.valid("query"), http.var.caller, cache, context),
-          200,
-        ),
+      async (http) => http.json(await pageOfGroups(http.req.valid("query"), cache, context), 200),
     )
     .openapi(
       route("get", "/dead-letters/list", "viewer", "List dead letters", c.DeadLetterPage, {
         query: c.DeadLetterQuery,
       }),
-      async (http) =>
-        http.json(await listDeadLetters(http.req.valid("query"), http.var.caller, context), 200),
+      async (http) => http.json(await listDeadLetters(http.req.valid("query"), context), 200),
     )
     .openapi(
       route(
@@ -44,7 +39,7 @@ export const deadLetterRoutes = (context: ApiContext, cache: Cache = createCache
         c.Letters,
         { body: c.LookBody },
       ),
-      async (http) => http.json(await peek(http.req.valid("json"), http.var.caller, context), 200),
+      async (http) => http.json(await peek(http.req.valid("json"), context), 200),
     )
     .openapi(
       route(
@@ -97,11 +92,11 @@ export const deadLetterRoutes = (context: ApiContext, cache: Cache = createCache
         { params, body: c.CorrectBody },
       ),
       async (http) => {
-        const { caller, timeLeft } = http.var;
+        const { timeLeft } = http.var;
         const { message_id } = http.req.valid("param");
         const request = http.req.valid("json");
         const jobId = await correct(message_id, request, actorOf(http, request), timeLeft, context);
-        return http.json(await getJob(jobId, caller, context), 200);
+        return http.json(await getJob(jobId, context), 200);
       },
     )
     .route("/", jobRoutes(context));

@@ -2,7 +2,8 @@ import { OpenAPIHono, z } from "@hono/zod-openapi";
 import type { ApiContext } from "../../base/context.ts";
 import * as c from "../../contract.ts";
 import { republish, unpark } from "../../events/actions.ts";
-import { countStep, listRows, toEvent } from "../../events/events.ts";
+import { countStep, listRows } from "../../events/events.ts";
+import { toEvent } from "../../events/view.ts";
 import { readDeliveries } from "../../lookup/deliveries.ts";
 import { viewBusinessRow, viewEvent } from "../../lookup/event-detail.ts";
 import type { Env } from "../middleware.ts";
@@ -18,7 +19,7 @@ export const eventsRoutes = (context: ApiContext) =>
         const { limit, cursor, ...filter } = http.req.valid("query");
         const now = context.clock();
         const { rows, next_cursor } = await listRows(filter, { limit, cursor }, now, context);
-        const items = rows.map((row) => toEvent(row, context.clock(), http.var.caller));
+        const items = rows.map((row) => toEvent(row, context.clock()));
         return http.json({ items, ...(next_cursor && { next_cursor }) }, 200);
       },
     )

@@ -13,8 +13,7 @@ export const jobRoutes = (context: ApiContext) =>
   new OpenAPIHono<Env>()
     .openapi(
       route("get", "/jobs", "viewer", "List jobs, newest first", c.JobPage, { query: c.PageQuery }),
-      async (http) =>
-        http.json(await listJobs(http.req.valid("query"), http.var.caller, context), 200),
+      async (http) => http.json(await listJobs(http.req.valid("query"), context), 200),
     )
     .openapi(
       route(
@@ -58,10 +57,10 @@ export const jobRoutes = (context: ApiContext) =>
         body: c.ActionBody,
       }),
       async (http) => {
-        const { caller, timeLeft } = http.var;
+        const { timeLeft } = http.var;
         const { job_id } = http.req.valid("param");
         const actor = actorOf(http, http.req.valid("json"));
-        return http.json(await stopJob(job_id, actor, caller, timeLeft, context), 200);
+        return http.json(await stopJob(job_id, actor, timeLeft, context), 200);
       },
     )
     .openapi(

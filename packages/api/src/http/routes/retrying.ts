@@ -34,6 +34,6 @@ export const retryingRoutes = (context: ApiContext, cache: Cache) =>
       ),
       async (http) => {
         const { event_id } = http.req.valid("param");
-        return http.json({ items: await retriesOfEvent(event_id, http.var.caller, context) }, 200);
+        return http.json({ items: await retriesOfEvent(event_id, context) }, 200);
       },
     );

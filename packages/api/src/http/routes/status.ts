@@ -22,8 +22,7 @@ export function statusRoutes(context: ApiContext, cache: Cache) {
       route("get", "/overview", "viewer", "List current problems by cause", c.Overview, {
         query: c.OverviewQuery,
       }),
-      async (http) =>
-        http.json(await readOverview(http.req.valid("query"), http.var.caller, kept, context), 200),
+      async (http) => http.json(await readOverview(http.req.valid("query"), kept, context), 200),
     )
     .openapi(
       route("get", "/metrics", "viewer", "Read counters, latency and deploys", c.Metrics, {
@@ -35,14 +34,14 @@ export function statusRoutes(context: ApiContext, cache: Cache) {
       route("get", "/subscribers", "viewer", "List the topic's subscribers", c.Subscribers),
       async (http) => {
         const watch = watcher();
-        const { items } = await readSubscribers(http.var.caller, watch, kept.cache, context);
+        const { items } = await readSubscribers(watch, kept.cache, context);
         await (await watch).save();
         return http.json({ items, total: items.length }, 200);
       },
     )
     .openapi(
       route("get", "/consumer", "viewer", "Say whether the consumer is paused", c.Consumer),
-      async (http) => http.json(await readConsumer(http.var.caller, context), 200),
+      async (http) => http.json(await readConsumer(context), 200),
     )
     .openapi(
       route("post", "/consumer/pause", "operator", "Pause the consumer", c.Done, {

@@ -2,7 +2,6 @@ import { OpenAPIHono } from "@hono/zod-openapi";
 import { kinds } from "@todoke/core/ops/kinds";
 import { countRows, listNewest } from "../../activity/activity.ts";
 import type { ApiContext } from "../../base/context.ts";
-import { errorFor } from "../../contract/caller.ts";
 import * as c from "../../contract.ts";
 import { readSweeper } from "../../health/overview.ts";
 import { setPause, sweepNow } from "../../health/sweeper.ts";
@@ -17,7 +16,7 @@ export const sweeperRoutes = (context: ApiContext) =>
     )
     .openapi(
       route("get", "/sweeper", "viewer", "Get the sweeper's status", c.Sweeper),
-      async (http) => http.json(await readSweeper(http.var.caller, context), 200),
+      async (http) => http.json(await readSweeper(context), 200),
     )
     .openapi(
       route("get", "/sweeper/runs", "viewer", "List sweeper runs, newest first", c.SweepRunPage, {
@@ -26,10 +25,7 @@ export const sweeperRoutes = (context: ApiContext) =>
       async (http) => {
         const page = http.req.valid("query");
         const { rows, next_cursor } = await listNewest(kinds.run, page, context);
-        const items = rows.map(({ error, ...run }) => {
-          const shown = errorFor(http.var.caller, error);
-          return { ...run, ...(shown && { error: shown }) };
-        });
+        const items = rows.map(({ error, ...run }) => ({ ...run, ...(error && { error }) }));
         return http.json({ items, ...(next_cursor && { next_cursor }) }, 200);
       },
     )

@@ -1,0 +1,21 @@
+import type { InboxRow } from "@todoke/core/inbox/row";
+import type * as c from "../contract.ts";
+import { stateOf } from "./events.ts";
+
+/** @param now epoch milliseconds */
+export const toEvent = (row: InboxRow, now: number): c.Event => ({
+  event_id: row.event_id,
+  state: stateOf(row, now),
+  event_type: row.event_type,
+  recorded_at: row.recorded_at,
+  due_at: row.due_at,
+  sent_at: row.sent_at,
+  parked_at: row.parked_at,
+  erased_at: row.erased_at,
+  attempts: row.attempts,
+  last_error: row.last_error,
+  sent_by: row.sent_by,
+  message_id: row.message_id,
+  keep: row.keep,
+  ttl: row.ttl,
+});
