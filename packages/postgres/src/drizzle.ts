@@ -1,3 +1,5 @@
+import { asObject } from "@todoke/core/base/object";
+import type { Pool } from "pg";
 import { currentCaller } from "./attempt.ts";
 import { type SenderDatabase, senderDatabase } from "./commits.ts";
 import { connect } from "./connect.ts";
@@ -47,18 +49,20 @@ export function database<Tx extends DrizzleTransaction>(db: Drizzle<Tx>): Sender
   return senderDatabase(databaseOf(db));
 }
 
+const isPgPool = (client: object): client is Pool => "idleCount" in client;
+
 function databaseOf<Tx extends DrizzleTransaction>(db: Drizzle<Tx>): Database {
   // withReplicas() wraps the database that takes the writes.
-  const primary = Object(db).$primary ?? db;
-  const client = Object(primary.$client);
-  if ("idleCount" in client) guardPool(client);
+  const primary = asObject(asObject(db).$primary ?? db);
+  const client = asObject(primary.$client);
+  if (isPgPool(client)) guardPool(client);
   const isPostgresJs = "unsafe" in client;
   const isSingleClient = "connectionParameters" in client;
   return connect<Tx>(db, {
     transaction(body, isolationLevel) {
       // On a single Client, all transactions would share one session, and so one gate.
       const own = isSingleClient
-        ? Object.create(primary, { session: { value: Object.create(primary.session) } })
+        ? Object.create(primary, { session: { value: Object.create(asObject(primary.session)) } })
         : db;
       return own.transaction(
         isPostgresJs ? stopAfterDisconnect(body) : body,
@@ -67,7 +71,8 @@ function databaseOf<Tx extends DrizzleTransaction>(db: Drizzle<Tx>): Database {
     },
     async query(tx, text) {
       const result = await tx.execute(text);
-      return Array.isArray(result) ? result : Object(result).rows;
+      // Each driver returns its rows in one of these two ways.
+      return Array.isArray(result) ? result : (asObject(result).rows as unknown[]);
     },
     gate: gateTransaction,
     needsOwnCommit: isPostgresJs,
@@ -76,14 +81,15 @@ function databaseOf<Tx extends DrizzleTransaction>(db: Drizzle<Tx>): Database {
       : "send" in client
         ? { code: "unsupported_driver" }
         : undefined,
-    port: [client.options?.port].flat()[0],
+    // `pg` has one port, and postgres.js a list of them.
+    port: [asObject(client.options).port].flat()[0] as number | undefined,
   });
 }
 
 /** All builders of a transaction, also nested and relational ones, use the client of its session. */
 function gateTransaction(tx: DrizzleTransaction, gate: Gate): DrizzleTransaction {
-  const { session } = Object(tx);
-  const client = Object(session?.client);
+  const { session } = asObject(tx);
+  const client = asObject(asObject(session).client);
   if (!("unsafe" in client || "query" in client)) {
     // The gate cannot see this driver's queries, so it must not report that there were none.
     gate.admit("");
@@ -101,10 +107,10 @@ function gateTransaction(tx: DrizzleTransaction, gate: Gate): DrizzleTransaction
   });
   watchBuilders(tx, ["insert", "update", "delete"], gate);
   intercept(tx, "execute", (build, args) => {
-    const query = Object(build(...args));
+    const query: { getQuery?(): { sql: string } } = asObject(build(...args));
     const text = query.getQuery?.().sql ?? "";
     // A builder, alone or inside WITH, has been counted already.
-    const mayBeCounted = "then" in Object(args[0]) || /^\s*with\b/i.test(text);
+    const mayBeCounted = "then" in asObject(args[0]) || /^\s*with\b/i.test(text);
     if (!gate.isClosed && !mayBeCounted && isWrite(text)) gate.expectWrite();
     return query;
   });

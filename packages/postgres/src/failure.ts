@@ -5,6 +5,7 @@ import {
   type Thrown,
   WriteRefused,
 } from "@todoke/core/base/errors";
+import { asObject } from "@todoke/core/base/object";
 import { mistakes } from "./messages.ts";
 
 /** Why a transaction did not commit, or may not have committed. */
@@ -47,9 +48,9 @@ export const ABORTED = "25P02";
 function causesOf(error: unknown): Record<string, unknown>[] {
   const causes: Record<string, unknown>[] = [];
   for (let next = error; next && causes.length < 10; ) {
-    const one = Object(next);
+    const one = asObject(next);
     causes.push(one);
-    next = one.cause ?? one.meta?.driverAdapterError ?? one.errors?.[0];
+    next = one.cause ?? asObject(one.meta).driverAdapterError ?? asObject(one.errors)[0];
   }
   return causes;
 }
@@ -163,10 +164,11 @@ export const isConnectionError = (error: unknown): boolean =>
 
 /** For an error of the app's function that did not come from the server or the connection. */
 export function definitionFailure(error: unknown): TransactionFailure {
-  const { name, code, params, cause, message } = Object(error);
+  const { name, code, params, cause, message } = asObject(error);
   const fault = causesOf(error).find((one) => one instanceof DefinitionFault);
   // Prisma's messages show the query's arguments before the last line. Drizzle's list them.
-  const ofPrisma = String(name).startsWith("PrismaClient") && `${name}: ${lastLine(message)}`;
+  const ofPrisma =
+    String(name).startsWith("PrismaClient") && `${name}: ${lastLine(String(message))}`;
   return {
     kind: "refused",
     // Prisma's update() and delete() found no row.
@@ -182,7 +184,7 @@ export function definitionFailure(error: unknown): TransactionFailure {
  */
 export function isRefusalOfApp(error: unknown): boolean {
   if (error instanceof WriteRefused) return error.isFinal;
-  const { name, code, message, node } = Object(error);
+  const { name, code, message, node } = asObject(error);
   const isDrizzleRollback = name === "DrizzleError" && message === "Rollback";
   const isKyselyNoResult = message === "no result" && node !== undefined;
   return code === "P2025" || isDrizzleRollback || isKyselyNoResult;

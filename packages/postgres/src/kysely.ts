@@ -1,3 +1,4 @@
+import { asObject } from "@todoke/core/base/object";
 import { CompiledQuery, type Kysely, type Transaction } from "kysely";
 import { type SenderDatabase, senderDatabase } from "./commits.ts";
 import { connect } from "./connect.ts";
@@ -57,21 +58,22 @@ function databaseOf<Tables>(db: Kysely<Tables>): Database {
 function watchWrites(tx: object, gate: Gate): object {
   watchBuilders(tx, ["insertInto", "updateTable", "deleteFrom", "mergeInto"], gate);
   for (const name of ["with", "withRecursive", "withSchema", "withPlugin", "withoutPlugins"])
-    intercept(tx, name, (derive, args) => watchWrites(Object(derive(...args)), gate));
+    intercept(tx, name, (derive, args) => watchWrites(asObject(derive(...args)), gate));
   return tx;
 }
 
 /** Plugins see neither compiled queries nor errors. The executor sees both. */
 function gateExecutor(executor: object, gate: Gate): object {
+  // Both methods take a compiled query first.
   intercept(executor, "executeQuery", (execute, args) => {
-    const { sql, parameters } = Object(args[0]);
+    const { sql, parameters } = args[0] as CompiledQuery;
     return gate.send(sql, parameters, async () => execute(...args));
   });
   intercept(executor, "stream", (stream, args) => {
-    gate.admit(Object(args[0]).sql);
+    gate.admit((args[0] as CompiledQuery).sql);
     return stream(...args);
   });
   for (const name of ["withPlugin", "withPlugins", "withPluginAtFront", "withoutPlugins"])
-    intercept(executor, name, (derive, args) => gateExecutor(Object(derive(...args)), gate));
+    intercept(executor, name, (derive, args) => gateExecutor(asObject(derive(...args)), gate));
   return executor;
 }

@@ -1,12 +1,18 @@
+import { asObject } from "@todoke/core/base/object";
 import type { Gate } from "./gate.ts";
+
+interface Queryable {
+  query(...args: unknown[]): Promise<unknown>;
+}
 
 /** A copy of a client of `pg`, or of a transaction of PGlite, whose queries pass the gate. */
 export function gateClient<Client extends object>(client: Client, gate: Gate): Client {
   const query = (...args: unknown[]): unknown => {
-    const config = Object(args[0]);
+    const config = asObject(args[0]);
     const text = String(config.text ?? args[0]);
     const values = [args[1], config.values].find(Array.isArray);
-    const start = (given: readonly unknown[] = args) => Object(client).query(...given);
+    // Both drivers have this method.
+    const start = (given: readonly unknown[] = args) => (client as Queryable).query(...given);
     // A cursor or a stream has no promise. The client finishes it before it sends COMMIT.
     if ("submit" in config) {
       gate.admit(text, values);

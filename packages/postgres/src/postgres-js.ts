@@ -1,6 +1,7 @@
 // What `todoke/postgres` and Drizzle on postgres.js have in common.
 import { readFileSync } from "node:fs";
 import { setImmediate as nextTurn } from "node:timers/promises";
+import { asObject } from "@todoke/core/base/object";
 import { currentCaller } from "./attempt.ts";
 import { type Gate, intercept } from "./gate.ts";
 import { isWrite } from "./sql-text.ts";
@@ -36,6 +37,10 @@ interface Query extends Promise<unknown> {
   reject(error: unknown): void;
 }
 
+/** For `sql` and the body of a savepoint, which the types of postgres.js require to be functions. */
+const callWith = (target: unknown, args: readonly unknown[]): unknown =>
+  (target as (...args: unknown[]) => unknown)(...args);
+
 const isQuery = (value: unknown): value is Query => value instanceof Promise && "handler" in value;
 
 /**
@@ -49,10 +54,11 @@ export function gateSql<Sql extends object>(sql: Sql, gate: Gate, { isLazy = tru
     if (isLazy && isWrite(query.strings[0] ?? "")) gate.expectWrite();
     return gateQuery(query, gate, file);
   };
-  const gated = Object.assign((...args: unknown[]) => watch(Object(sql)(...args)), sql);
+  const gated = Object.assign((...args: unknown[]) => watch(callWith(sql, args)), sql);
   for (const name of ["unsafe", "batch"])
     intercept(gated, name, (build, args) => watch(build(...args)));
-  intercept(gated, "file", (build, args) => watch(build(...args), Object(args)[0]));
+  // sql.file() takes the path first.
+  intercept(gated, "file", (build, args) => watch(build(...args), args[0] as string));
   for (const name of ["notify", "rollback"])
     intercept(gated, name, (call, args) => gate.send(name, [], async () => call(...args)));
   intercept(gated, "prepare", () => gate.admit("prepare transaction ''"));
@@ -61,7 +67,7 @@ export function gateSql<Sql extends object>(sql: Sql, gate: Gate, { isLazy = tru
       const isTemplate = Array.isArray(args[0]);
       const body = stopAfterDisconnect(async (inner: object) => {
         const tx = gateSql(inner, gate, { isLazy });
-        const result = isTemplate ? Object(tx)(...args) : Object(args.at(-1))(tx);
+        const result = isTemplate ? callWith(tx, args) : callWith(args.at(-1), [tx]);
         return Array.isArray(result) ? Promise.all(result) : result;
       });
       const options = isTemplate ? [] : args.slice(0, -1);
@@ -97,7 +103,7 @@ function textOf({ strings, args, tagged }: Query, values: unknown[]): string {
     if (isQuery(value)) return textOf(value, values);
     if (Array.isArray(value) && isQuery(value[0])) return value.map(inline).join(" ");
     // postgres.js does not export the class of identifiers. Unlike a parameter, they have no type.
-    const identifier = Object(value).value;
+    const identifier = asObject(value).value;
     const isIdentifier = value instanceof Object && "then" in value && !("type" in value);
     return isIdentifier && typeof identifier === "string" ? identifier : `$${values.push(value)}`;
   };

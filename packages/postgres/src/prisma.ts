@@ -1,3 +1,4 @@
+import { asObject } from "@todoke/core/base/object";
 import { type SenderDatabase, senderDatabase } from "./commits.ts";
 import { connect } from "./connect.ts";
 import type { Database } from "./database.ts";
@@ -91,17 +92,22 @@ function statementOf(method: string, [first, ...values]: readonly unknown[]): St
   if (typeof first === "string") return [first, values];
   if (Array.isArray(first))
     return [first.reduce((text, part, at) => `${text}$${at}${part}`), values];
-  return [Object(first).text ?? "", Object(first).values ?? []];
+  // What remains is a result of Prisma.sql.
+  const sql: { text?: string; values?: unknown[] } = asObject(first);
+  return [sql.text ?? "", sql.values ?? []];
 }
+
+const isThenable = (value: unknown): value is PromiseLike<unknown> =>
+  typeof asObject(value).then === "function";
 
 /** Prisma sends a query when it is awaited. */
 function gateQuery(query: unknown, [text, values]: Statement, gate: Gate): unknown {
-  if (typeof Object(query).then !== "function") return query;
+  if (!isThenable(query)) return query;
   if (isWrite(text)) gate.expectWrite();
   // An async method of an extension has already started.
   if (query instanceof Promise) return gate.send(text, values, () => query);
   let sent: Promise<unknown> | undefined;
-  return new Proxy(Object(query), {
+  return new Proxy(query, {
     get(target, name) {
       const member = Reflect.get(target, name);
       if (typeof member !== "function" || name in Object.prototype) return member;

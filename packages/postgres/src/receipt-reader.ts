@@ -1,3 +1,5 @@
+import { asObject } from "@todoke/core/base/object";
+
 /** Reads `todoke_receipts` for `todoke recover`. It never writes. */
 export interface ReceiptReader {
   /** The event types of the receipts whose id starts with `prefix`. */
@@ -24,7 +26,7 @@ export async function openReceiptReader(connectionString: string): Promise<Recei
     try {
       return (await pool.query<Row>({ text, values, rowMode: "array" })).rows;
     } catch (cause) {
-      const { message, code } = Object(cause);
+      const { message, code } = asObject(cause);
       throw new Error(`Cannot read todoke_receipts: ${message || code}. Check DATABASE_URL`, {
         cause,
       });

@@ -1,3 +1,5 @@
+import { asObject } from "@todoke/core/base/object";
+
 /** The table that every app with Postgres needs. `npx todoke sql` prints this text. */
 export const receiptsTable = `-- One row for each event that Todoke has applied to this database. Do not delete rows.
 create table if not exists todoke_receipts (
@@ -96,4 +98,4 @@ export function literal(text: string | undefined): string {
 
 /** Parses the JSON that a statement returns. By position, because clients can rename columns. */
 export const firstValue = <Value>(rows: readonly unknown[]): Value =>
-  JSON.parse(String(Object.values(Object(rows[0]))[0]));
+  JSON.parse(String(Object.values(asObject(rows[0]))[0]));

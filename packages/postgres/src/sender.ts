@@ -1,5 +1,6 @@
 // The SQL of `send` with `tx`. It imports no client: it tells them apart by their methods.
 
+import { asObject } from "@todoke/core/base/object";
 import type { StampOrigin } from "@todoke/core/messages/stamp";
 import type { SenderTransaction } from "@todoke/core/sending/in-transaction";
 import { SendRefused } from "@todoke/core/sending/outgoing-event";
@@ -23,7 +24,7 @@ export function senderTransaction(given: unknown): SenderTransaction {
 
   async function insert(key: string, eventType: string): Promise<StampOrigin | undefined> {
     const rows = await query(begin + insertStamp(key, eventType, isIn(transaction)));
-    const text = String(Object.values(Object(rows.at(-1)))[0]);
+    const text = String(Object.values(asObject(rows.at(-1)))[0]);
     const [, count, id = "", at = "", identity = ""] = /^(\d) (\d+) (\S+) (.+)$/s.exec(text) ?? [];
     if (count === undefined) throw new SendRefused(NO_TRANSACTION);
     transaction ??= id;
@@ -101,28 +102,30 @@ const ADVICE: Readonly<Record<string, string>> = {
 const BEGIN = "savepoint todoke; release todoke; select txid_current(); ";
 
 function clientOf(given: unknown): { query: Query; begin?: string } {
-  const tx = Object(given);
+  const tx = asObject(given);
   const has = (method: string) => typeof tx[method] === "function";
+  // Only for a method that `has` has found.
+  const rowsFrom = async (method: string, query: unknown) =>
+    rowsOf(await (tx[method] as (query: unknown) => unknown)(query));
   // Prisma
   if (has("$queryRawUnsafe") && !has("$connect"))
-    return { query: async (text) => rowsOf(await tx.$queryRawUnsafe(text)) };
+    return { query: (text) => rowsFrom("$queryRawUnsafe", text) };
   // Kysely. The argument is what its CompiledQuery.raw() returns.
   if (tx.isTransaction === true && has("executeQuery")) {
     const raw = { query: { kind: "RawNode", sqlFragments: [], parameters: [] }, parameters: [] };
-    return { query: async (sql) => rowsOf(await tx.executeQuery({ ...raw, sql, queryId: {} })) };
+    return { query: (sql) => rowsFrom("executeQuery", { ...raw, sql, queryId: {} }) };
   }
   // Drizzle
-  if (has("rollback") && has("execute"))
-    return { query: async (text) => rowsOf(await tx.execute(text)) };
+  if (has("rollback") && has("execute")) return { query: (text) => rowsFrom("execute", text) };
   // postgres.js
   if (has("unsafe") && !has("end"))
-    return { query: async (text) => rowsOf(await tx.unsafe(text)), begin: BEGIN };
+    return { query: (text) => rowsFrom("unsafe", text), begin: BEGIN };
   // pg
   if (has("query") && !("idleCount" in tx))
-    return { query: async (text) => rowsOf(await tx.query(text)), begin: BEGIN };
+    return { query: (text) => rowsFrom("query", text), begin: BEGIN };
   throw new SendRefused(NO_TRANSACTION);
 }
 
 /** A result is a list of rows or has `rows`. For several statements, it is a list of such results. */
 const rowsOf = (result: unknown): unknown[] =>
-  [result].flat(2).flatMap((one) => Object(one).rows ?? one);
+  [result].flat(2).flatMap((one) => asObject(one).rows ?? one);

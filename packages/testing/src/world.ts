@@ -147,7 +147,7 @@ export function strictClients(endpoint: string, maxAttempts?: number) {
   for (const [name, client] of Object.entries(clients)) {
     const send = async (command: object, options?: { abortSignal?: AbortSignal }) => {
       if (!options?.abortSignal) throw new Error(`${command.constructor.name} has no timeout`);
-      return Object(client).send(command, options);
+      return Reflect.apply(client.send, client, [command, options]);
     };
     Object.assign(clients, { [name]: Object.create(client, { send: { value: send } }) });
   }

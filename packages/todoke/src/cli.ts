@@ -1,4 +1,5 @@
 #!/usr/bin/env node
+import { asObject } from "@todoke/core/base/object";
 import { version } from "@todoke/core/base/version";
 import { UsageError } from "@todoke/local/base/usage-error";
 import { notificationsTable } from "@todoke/postgres/notifications";
@@ -87,7 +88,7 @@ try {
   }
 } catch (error) {
   // The messages of SST and of `parseArgs` are meant for users.
-  const { stderr, message } = Object(error);
+  const { stderr, message } = asObject(error);
   process.stderr.write(`${String(stderr || message).trim()}\n`);
   process.exitCode = 2;
 }

@@ -1,5 +1,7 @@
 // Values that `sst.config.ts` cannot know without AWS. The local system has some of them when it runs,
 // such as the URL of its queue. It names the others.
+
+import { asObject } from "@todoke/core/base/object";
 import { LINK_PREFIX } from "@todoke/functions/variables";
 import type { Variables } from "./state.ts";
 
@@ -47,8 +49,8 @@ export function fillIn<Given extends WithLateValues>(given: Given, sources: Sour
 
 function withValue(json: unknown, [step, ...rest]: readonly string[], value: unknown): unknown {
   if (step === undefined) return value;
-  const copy = Array.isArray(json) ? [...json] : { ...Object(json) };
-  return Object.assign(copy, { [step]: withValue(copy[step], rest, value) });
+  const copy = Array.isArray(json) ? [...json] : { ...asObject(json) };
+  return Object.assign(copy, { [step]: withValue(asObject(copy)[step], rest, value) });
 }
 
 /** @returns one line that names each value that is still late, or undefined if there is none */

@@ -9,6 +9,7 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
+import { asObject } from "@todoke/core/base/object";
 import { findProcess } from "./own-process.ts";
 import { messageOf, UsageError } from "./usage-error.ts";
 
@@ -65,7 +66,7 @@ export async function openState(directory: string, fresh: boolean) {
   } catch (error) {
     const causes: Variables = { EEXIST: "it is a file", ENOTDIR: "its parent is a file" };
     throw new UsageError(
-      `${directory} cannot be the state folder: ${causes[Object(error).code] ?? messageOf(error)}. Choose another: --state DIR`,
+      `${directory} cannot be the state folder: ${causes[String(asObject(error).code)] ?? messageOf(error)}. Choose another: --state DIR`,
     );
   }
   const variables: Record<string, string> = {};

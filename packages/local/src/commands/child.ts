@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { constants } from "node:os";
 import { delimiter } from "node:path";
 import { isatty } from "node:tty";
+import { asObject } from "@todoke/core/base/object";
 import { messageOf } from "../base/usage-error.ts";
 
 /**
@@ -32,7 +33,7 @@ export async function runChild(
   try {
     await once(child, "exit");
   } catch (error) {
-    const isMissing = Object(error).code === "ENOENT";
+    const isMissing = asObject(error).code === "ENOENT";
     process.stderr.write(
       isMissing
         ? `There is no command "${command}" in node_modules/.bin or on the PATH. Check its name, or install it. For a line of shell code, use: npx todoke exec -- sh -c 'LINE'\n`

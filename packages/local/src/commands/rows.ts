@@ -102,8 +102,8 @@ const isBase64 = (value: unknown): value is string =>
 const toBytes = (base64: string) => Buffer.from(base64, "base64");
 
 function fromTyped(value: Json): AttributeValue {
-  const { S, N, B, BOOL, NULL, L, M, SS, NS, BS } =
-    isObject(value) && Object.keys(value).length === 1 ? value : Object();
+  const { S, N, B, BOOL, NULL, L, M, SS, NS, BS }: JsonObject =
+    isObject(value) && Object.keys(value).length === 1 ? value : {};
   if (isText(S)) return { S };
   if (isText(N)) return { N };
   if (isBase64(B)) return { B: toBytes(B) };

@@ -1,5 +1,6 @@
 import { resolve } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
+import { asObject } from "@todoke/core/base/object";
 import { version } from "@todoke/core/base/version";
 import { type App, defaultIdentity } from "../base/app.ts";
 import { UsageError } from "../base/usage-error.ts";
@@ -95,7 +96,7 @@ async function main(program: Program, args: readonly string[]): Promise<number> 
     const app = await program.app(flags.stage, !flags.once);
     return await (flags.once ? once(flags, app, program) : live(flags, app, program));
   } catch (error) {
-    const { code, port } = Object(error);
+    const { code, port } = asObject(error);
     if (typeof port !== "number" || (code !== "EADDRINUSE" && code !== "EACCES")) throw error;
     const flag = port === flags.dashboardPort ? "--dashboard-port" : "--port";
     throw new UsageError(
@@ -285,7 +286,9 @@ function explain(error: unknown): number {
     return error instanceof Stuck ? 1 : 2;
   }
   // An error in the app's sources, from esbuild or Node. Its message names the file.
-  const isMissing = /^ERR_(MODULE_NOT_FOUND|PACKAGE_PATH_NOT_EXPORTED)$/.test(Object(error).code);
+  const isMissing = /^ERR_(MODULE_NOT_FOUND|PACKAGE_PATH_NOT_EXPORTED)$/.test(
+    String(asObject(error).code),
+  );
   if (error instanceof Error && (isMissing || "warnings" in error)) {
     process.stderr.write(`${error.message}\n`);
     return 2;

@@ -1,5 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { DynamoDB, TransactionCanceledException } from "@aws-sdk/client-dynamodb";
+import { asObject } from "@todoke/core/base/object";
 import { clientConfig } from "../base/clients.ts";
 import { messageOf, UsageError } from "../base/usage-error.ts";
 import { commaClauses, type PartiqlDialect } from "../faults/strict.ts";
@@ -82,7 +83,8 @@ export async function checkEngine(endpoint: string): Promise<PartiqlDialect> {
   );
 }
 
-const firstLine = (error: unknown): string => messageOf(error).split("\n")[0] || Object(error).code;
+const firstLine = (error: unknown): string =>
+  messageOf(error).split("\n")[0] || String(asObject(error).code);
 
 const returnsStoredItem = (error: unknown): boolean =>
   error instanceof TransactionCanceledException &&

@@ -8,6 +8,7 @@ import type {
   ReceiveMessageResult,
   SendMessageRequest,
 } from "@aws-sdk/client-sqs";
+import { asObject } from "@todoke/core/base/object";
 import type { BuildAppOptions } from "fauxqs";
 
 // Corrects fauxqs where it differs from SQS and Todoke relies on SQS's behaviour. fauxqs takes its
@@ -126,8 +127,8 @@ const sending = new AsyncLocalStorage<Sent[]>();
 
 /** Handles a request so that {@link keepGroups} finds its messages. */
 export function withSentMessages(request: unknown, handle: () => void): void {
-  const { Entries } = Object(request);
-  sending.run(Array.isArray(Entries) ? [...Entries] : [Object(request)], handle);
+  const { Entries } = asObject(request);
+  sending.run(Array.isArray(Entries) ? [...Entries] : [asObject(request)], handle);
 }
 
 /**

@@ -3,6 +3,7 @@ import { readFileSync } from "node:fs";
 import { delimiter, resolve } from "node:path";
 // Unlike decodeURIComponent, it accepts a password such as `50%off`.
 import { unescape as unescapeUrlPart } from "node:querystring";
+import { asObject } from "@todoke/core/base/object";
 import { type App, type AppFunction, defaultIdentity } from "../base/app.ts";
 import { fillIn, type WithLateValues } from "../base/late-values.ts";
 import { withLinkVariables, withShellProofLinks } from "../base/links.ts";
@@ -52,7 +53,7 @@ export async function providePostgres(options: PostgresOptions): Promise<LocalPo
     ? { url: named, stop: async () => undefined }
     : await startPglite(directory, PGLITE_PORT).catch((error: unknown) => {
         throw new UsageError(
-          `PGlite did not start: ${Object(error).message}. If ${directory} is damaged, start with --fresh.`,
+          `PGlite did not start: ${asObject(error).message}. If ${directory} is damaged, start with --fresh.`,
         );
       });
   onProblem(

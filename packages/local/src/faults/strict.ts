@@ -1,5 +1,6 @@
 import { isJsonObject } from "@todoke/core/base/json";
 import { limits } from "@todoke/core/base/limits";
+import { asObject } from "@todoke/core/base/object";
 import { countOperators } from "@todoke/core/dynamodb/operators";
 import { localRegion } from "../base/clients.ts";
 import {
@@ -128,13 +129,13 @@ function updatePathFaults({
   ExpressionAttributeNames,
   Key,
 }: Params): string[] {
-  const names: Params = Object(ExpressionAttributeNames);
+  const names: Params = asObject(ExpressionAttributeNames);
   const paths = changedPaths(String(UpdateExpression)).map((path) =>
     path.map((part) => (part.startsWith("#") ? String(names[part]) : part)),
   );
   return paths.flatMap((path, index) => {
     const [attribute = ""] = path;
-    if (Object.hasOwn(Object(Key), attribute))
+    if (Object.hasOwn(asObject(Key), attribute))
       return `Cannot update attribute ${attribute}. This attribute is part of the key`;
     const isInside = (other: readonly string[]) => other.every((part, at) => part === path[at]);
     return paths.toSpliced(index, 1).some(isInside)

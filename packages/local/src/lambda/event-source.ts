@@ -7,6 +7,7 @@ import {
   type SQSClient,
 } from "@aws-sdk/client-sqs";
 import { inBatches } from "@todoke/core/base/batches";
+import { asObject } from "@todoke/core/base/object";
 import { backoffMilliseconds } from "@todoke/core/base/time";
 import { type Chain, chainOf, isTooLong, traceHeaderOf, withSameChain } from "./chains.ts";
 import type { InvocationOutcome, Pool, Worker } from "./lambda.ts";
@@ -313,8 +314,8 @@ export function readOutcome(
   if (typeof answer !== "object" || Array.isArray(answer)) return [];
   const failures: unknown = Reflect.get(answer, "batchItemFailures") ?? [];
   if (!Array.isArray(failures)) return [];
-  const failed = failures.map((one: unknown) => Reflect.get(Object(one), "itemIdentifier"));
-  if (!failed.every((id) => messageIds.includes(id))) return [];
+  const failed = failures.map((one: unknown) => asObject(one).itemIdentifier);
+  if (!failed.every((id) => typeof id === "string" && messageIds.includes(id))) return [];
   return messageIds.filter((id) => !failed.includes(id));
 }
 

@@ -3,6 +3,7 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import type { Server } from "node:http";
 import { createAdaptorServer } from "@hono/node-server";
 import { isCrossSite } from "@todoke/api/http/local-origin";
+import { asObject } from "@todoke/core/base/object";
 import { type Clock, isoTime } from "@todoke/core/base/time";
 import { type Context, Hono } from "hono";
 import { localRegion } from "../base/clients.ts";
@@ -159,7 +160,7 @@ async function invoke({ pool }: LocalFunction, http: Context): Promise<Response>
         return failed({ errorType: "Runtime.ExitError", errorMessage: "The process was killed" });
     }
   } catch (error) {
-    if (error instanceof InitFailed) return failed(Object(error.cause));
+    if (error instanceof InitFailed) return failed(asObject(error.cause));
     return http.json({ message: String(error) }, 500, { "x-amzn-errortype": "ServiceException" });
   }
 }

@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { DynamoDBClient, PutItemCommand } from "@aws-sdk/client-dynamodb";
 import { createSubscriber } from "@todoke/functions/create-subscriber";
 import { handler } from "./consumer.ts";
+import { firstRecord } from "./first-record.ts";
 
 // The file `FAULT_FILE` names what is wrong with these functions.
 
@@ -11,7 +12,7 @@ if (has("throws at its start")) throw new ReferenceError("Stripe is not defined"
 
 /** Its wrapper reads `Records[0]`. */
 export const consumer: typeof handler = async (event, ...rest) => {
-  const body = JSON.parse(Object(event).Records[0].body);
+  const body = JSON.parse(firstRecord(event).body);
   if (has("needs a real message")) JSON.parse(body.Message);
   const result = await handler(event, ...rest);
   return has("drops the result") ? undefined : result;
@@ -27,7 +28,9 @@ export async function mailer(...[event, context]: Parameters<typeof subscriber>)
   if (has("returns nothing")) return undefined;
   if (has("drops the result")) return void (await subscriber(event, context));
   if (!has("writes a row for Records[0]")) return subscriber(event, context);
-  const Item = { event_id: { S: Object(event).Records[0].messageId } };
+  // The subscriber reads a queue, so its records are those of SQS.
+  const record = firstRecord<object>(event) as { messageId: string };
+  const Item = { event_id: { S: record.messageId } };
   return new DynamoDBClient().send(new PutItemCommand({ TableName: "MailerInbox", Item }));
 }
 

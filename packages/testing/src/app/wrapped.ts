@@ -1,4 +1,5 @@
 import { handler } from "./consumer.ts";
+import { firstRecord } from "./first-record.ts";
 
 // Wrappers that apps put around the consumer's handler.
 
@@ -16,7 +17,7 @@ const wrap =
   };
 
 /** Throws for an empty batch. */
-const firstBody = ({ Records }: Batch) => JSON.parse(Object(Records)[0].body);
+const firstBody = (event: Batch) => JSON.parse(firstRecord(event).body);
 
 export const readsFirst = wrap(firstBody);
 export const passesRecords = wrap(firstBody, ({ Records }) => ({ Records }));

@@ -1,4 +1,5 @@
 import { runSimulation } from "@cloud-copilot/iam-simulate";
+import { asObject } from "@todoke/core/base/object";
 import { type CallListener, pass } from "@todoke/local/faults/gateway";
 import { errorAnswer, type Service } from "@todoke/local/faults/wire";
 import { keyActionsOf, type Need, neededBy } from "./needs.ts";
@@ -165,7 +166,7 @@ function contextOf({ inputs }: Described, items: readonly unknown[]): Context {
     `aws:ResourceTag/${key}`,
     value,
   ]);
-  const keys = items.flatMap((item) => Object.values(Object(item)[inputs.hashKey] ?? {}));
+  const keys = items.flatMap((item) => Object.values(asObject(item)[inputs.hashKey] ?? {}));
   return { ...Object.fromEntries(tags), ...(keys.length > 0 && { "dynamodb:LeadingKeys": keys }) };
 }
 

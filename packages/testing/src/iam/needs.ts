@@ -1,5 +1,7 @@
 // Which permissions AWS asks for when it gets a call.
 // https://docs.aws.amazon.com/service-authorization/latest/reference/reference_policies_actions-resources-contextkeys.html
+
+import { asObject } from "@todoke/core/base/object";
 import { type Call, recordsIn, transactItems } from "@todoke/local/faults/wire";
 import { account, region } from "./resource.ts";
 
@@ -41,7 +43,7 @@ export function neededBy(call: Call): readonly Need[] {
   }
   if (operation === "TransactGetItems") {
     return recordsIn(parsed.TransactItems).map(({ Get }) =>
-      onTable("GetItem", Object(Get).TableName, [Object(Get).Key]),
+      onTable("GetItem", asObject(Get).TableName, [asObject(Get).Key]),
     );
   }
   if (operation === "BatchExecuteStatement") {
@@ -51,11 +53,12 @@ export function neededBy(call: Call): readonly Need[] {
     });
   }
   if (operation === "BatchGetItem" || operation === "BatchWriteItem") {
-    return Object.entries(Object(parsed.RequestItems)).map(([table, request]) => {
+    return Object.entries(asObject(parsed.RequestItems)).map(([table, request]) => {
       const written = recordsIn(request).map(
-        ({ PutRequest, DeleteRequest }) => Object(PutRequest).Item ?? Object(DeleteRequest).Key,
+        ({ PutRequest, DeleteRequest }) => asObject(PutRequest).Item ?? asObject(DeleteRequest).Key,
       );
-      return onTable(operation, table, Object(request).Keys ?? written);
+      const { Keys } = asObject(request);
+      return onTable(operation, table, Array.isArray(Keys) ? Keys : written);
     });
   }
   if (parsed.TableName === undefined) return [{ action: `dynamodb:${operation}`, resource: "*" }];

@@ -1,5 +1,6 @@
 import { once } from "node:events";
 import { connect, createServer, type Socket } from "node:net";
+import { asObject } from "@todoke/core/base/object";
 
 type Fault =
   /** The connection closes before the server gets the statement. */
@@ -50,7 +51,7 @@ export async function startRelay(target: string) {
   await once(server.listen(0, "127.0.0.1"), "listening");
   const sent: string[] = [];
   const relay = {
-    url: Object.assign(new URL(target), { port: Object(server.address()).port }).href,
+    url: Object.assign(new URL(target), { port: asObject(server.address()).port }).href,
     /** Refuses new connections. */
     isDown: false,
     /** Added to each round trip. */

@@ -5,6 +5,7 @@ import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { promisify } from "node:util";
+import { asObject } from "@todoke/core/base/object";
 import { spawnOwn } from "@todoke/local/base/own-process";
 import { type EmbeddedPostgres, startPglite } from "@todoke/local/engines/pglite";
 import { notificationsTable } from "@todoke/postgres/notifications";
@@ -146,7 +147,7 @@ async function startProcess(file: string, args: string[], { directory, ready }: 
 export async function freePort(): Promise<number> {
   const server = createServer().listen(0, "127.0.0.1");
   await once(server, "listening");
-  const { port } = Object(server.address());
+  const port = Number(asObject(server.address()).port);
   await once(server.close(), "close");
   return port;
 }

@@ -1,5 +1,7 @@
 // Mistakes in the arguments of the component. A deploy and the local system report them in the same
 // words. sst/checks.ts makes the compiler compare each list of names with its type.
+
+import { asObject } from "@todoke/core/base/object";
 import {
   nearestName,
   unknownNames,
@@ -116,8 +118,8 @@ export const notATable = (index: number): string =>
 
 /** @returns what makes `new Todoke` impossible, if anything */
 export function componentFault(args: unknown): string | undefined {
-  const { consumer, tables, retentionDays, quickRetries }: Record<string, unknown> = Object(args);
-  if (typeof consumer !== "string" && Object(consumer).handler === undefined) {
+  const { consumer, tables, retentionDays, quickRetries } = asObject(args);
+  if (typeof consumer !== "string" && asObject(consumer).handler === undefined) {
     return 'consumer needs the path of a handler, such as consumer: "src/consumer.handler".';
   }
   if (
@@ -130,7 +132,7 @@ export function componentFault(args: unknown): string | undefined {
 
 /** @returns what makes `subscribe` impossible, if anything */
 export function subscriberFault(args: unknown): string | undefined {
-  const { handler, tables }: Record<string, unknown> = Object(args);
+  const { handler, tables } = asObject(args);
   if (handler !== undefined) return tablesFault(tables);
   const path = JSON.stringify(typeof args === "string" ? args : "src/mail.handler");
   return `the second argument of subscribe must be an object with a handler: { handler: ${path} }.`;

@@ -2,6 +2,7 @@ import { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import { type InvokeCommand, LambdaClient } from "@aws-sdk/client-lambda";
 import { SNSClient } from "@aws-sdk/client-sns";
 import { SQSClient } from "@aws-sdk/client-sqs";
+import { asObject } from "@todoke/core/base/object";
 import type { Variables } from "@todoke/local/base/state";
 
 /** They have the user's credentials. */
@@ -43,7 +44,7 @@ export function createClients(variables: Variables, region: string): Clients {
         (error: unknown) => {
           const name = command.constructor.name.replace(/Command$/, "");
           const action = `${service}:${name === "Invoke" ? "InvokeFunction" : name}`;
-          throw Object.assign(Object(error), { action });
+          throw Object.assign(asObject(error), { action });
         },
       );
     Object.assign(client, { send: limited });

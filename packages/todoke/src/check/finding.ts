@@ -1,5 +1,6 @@
 import type { Check } from "@todoke/api/contract";
 import { errorName, errorText } from "@todoke/core/base/errors";
+import { asObject } from "@todoke/core/base/object";
 import { printable } from "@todoke/core/base/text";
 
 /** The results of the System page. `unknown`: it could not be checked, so the stage may be fine. */
@@ -82,7 +83,7 @@ export const isMissing = (error: unknown): boolean =>
 /** Explains a failed call of the command itself. */
 export function findingOf(error: unknown): Finding {
   const name = errorName(error);
-  const { action = "A call" } = Object(error);
+  const { action = "A call" } = asObject(error);
   const text = sentence(errorText(error));
   if (/^(AccessDenied|AuthorizationError)/.test(name)) {
     return unknown(`Your credentials do not allow ${action}.`, "Allow it: see docs/checking.md.");

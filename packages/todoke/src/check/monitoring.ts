@@ -2,6 +2,7 @@ import { setTimeout as wait } from "node:timers/promises";
 import type { SNSClient } from "@aws-sdk/client-sns";
 import { countSubscriptions } from "@todoke/api/health/checks";
 import { errorText } from "@todoke/core/base/errors";
+import { asObject } from "@todoke/core/base/object";
 import { type Findings, failure, note, ok, sentence, warning } from "./finding.ts";
 
 // What tells people about the stage: its alarms and its dashboard.
@@ -48,6 +49,6 @@ async function faultOf(url: string, expected: string): Promise<string | undefine
     if (!response.ok) return `${url} answers with status ${response.status}.`;
     return text.includes(expected) ? undefined : `${url} answers, but it is not the dashboard.`;
   } catch (error) {
-    return `${url} does not answer. ${sentence(errorText(Object(error).cause ?? error))}`;
+    return `${url} does not answer. ${sentence(errorText(asObject(error).cause ?? error))}`;
   }
 }

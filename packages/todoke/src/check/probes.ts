@@ -3,6 +3,7 @@ import { isStubAnswer } from "@todoke/api/base/dev-stub";
 import { cannotRun, type Invoked, sendProbe } from "@todoke/api/base/invoke";
 import type { Check } from "@todoke/api/contract";
 import { errorName, errorText } from "@todoke/core/base/errors";
+import { asObject } from "@todoke/core/base/object";
 import {
   PROBE_REACHED,
   type Probe,
@@ -79,7 +80,7 @@ async function read(invoked: Invoked, isTodokes: () => Promise<boolean>): Promis
   if (isStubAnswer(invoked.answer)) {
     return only(failure("sst dev is not running, so its messages wait.", "Start sst dev."));
   }
-  const answer: NonNullable<Probed["answer"]> = Object(invoked.answer);
+  const answer: NonNullable<Probed["answer"]> = asObject(invoked.answer);
   const { reach, postgres } = answer;
   if (reach === undefined && !("batchItemFailures" in answer) && (await isTodokes())) {
     return only(

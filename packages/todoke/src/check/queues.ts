@@ -1,5 +1,6 @@
 import { GetQueueAttributesCommand, type SQSClient } from "@aws-sdk/client-sqs";
 import { daysToSeconds, limits } from "@todoke/core/base/limits";
+import { asObject } from "@todoke/core/base/object";
 import { type Findings, failure, ok, REDEPLOY, warning } from "./finding.ts";
 
 export interface Queue {
@@ -123,7 +124,7 @@ function allowsTopic(policy: string | undefined, topic: string): boolean {
   return statements.some(({ Effect, Principal, Action, Condition = {} }) => {
     const sources = Object.entries(Condition)
       .filter(([test]) => !test.includes("Not"))
-      .flatMap(([, keys]) => Object.entries(Object(keys)))
+      .flatMap(([, keys]) => Object.entries(asObject(keys)))
       .filter(([key]) => key.toLowerCase() === "aws:sourcearn");
     return (
       Effect === "Allow" &&

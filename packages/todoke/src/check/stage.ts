@@ -1,5 +1,6 @@
 import { existsSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
+import { asObject } from "@todoke/core/base/object";
 import { COMPONENT_TYPE } from "@todoke/functions/linked-queue";
 import { withLinkVariables } from "@todoke/local/base/links";
 import { readEnvironment, type Variables } from "@todoke/local/base/state";
@@ -91,7 +92,7 @@ function stageVariables(stage: string): Variables {
     output = runSst(["shell", "--stage", stage, "--", "node"], script);
   } catch (error) {
     // Not its standard output, which may hold the credentials.
-    const { stderr, message } = Object(error);
+    const { stderr, message } = asObject(error);
     throw new UsageError(
       `SST could not open the stage ${stage}. Check that it is deployed, and run this in the app's folder with AWS credentials.\n${String(stderr || message).trim()}`,
     );

@@ -1,5 +1,6 @@
 // From the declarations of `sst.config.ts` to the app that the local system runs.
 import { createRequire } from "node:module";
+import { asObject } from "@todoke/core/base/object";
 import type { Table } from "@todoke/core/dynamodb/tables";
 import { readDeliveryOptions } from "@todoke/core/subscriber/delivery";
 import { alertsFault } from "@todoke/functions/alerts/settings";
@@ -57,10 +58,10 @@ function generatedNamesOf(component: Component, declarations: Declarations): str
   const mayName = (transform: unknown) =>
     transform !== undefined && !(isPlain(transform) && transform.name === undefined);
   const tables = declaredTables(declarations).filter(
-    ({ args }) => !mayName(Object(args?.transform).table),
+    ({ args }) => !mayName(asObject(args?.transform).table),
   );
   const inboxes = [...component.subscribers].filter(
-    ([, { given }]) => !given.inbox && !mayName(Object(given.transform).inbox),
+    ([, { given }]) => !given.inbox && !mayName(asObject(given.transform).inbox),
   );
   return [...tables.map(({ name }) => name), ...inboxes.map(([name]) => inboxOf(name))];
 }

@@ -1,6 +1,7 @@
 // A function's code: its handler, `nodejs` and `copyFiles`.
 import { existsSync } from "node:fs";
 import { isAbsolute, join, normalize, resolve } from "node:path";
+import { asObject } from "@todoke/core/base/object";
 import type { FunctionCode, NodeSettings } from "@todoke/local/base/app";
 import { isPlain } from "../args/function-args.ts";
 import { findHandler } from "../args/handler.ts";
@@ -32,7 +33,7 @@ export function codeOf(
 /** @returns undefined if nothing differs from the defaults, so that one build can make all bundles */
 function nodeSettingsOf(root: string, nodejs: Args, warn: Warn): NodeSettings | undefined {
   const pick = (given: unknown, path: string, names: readonly string[]): Args => {
-    const entries = Object.entries(Object(given)).filter(([name, value]) => {
+    const entries = Object.entries(asObject(given)).filter(([name, value]) => {
       const isKnown = unknownsIn(value).length === 0;
       if (!isKnown)
         warn(`${path}.${name} has a value that only AWS knows, and is not applied here`);
@@ -46,7 +47,7 @@ function nodeSettingsOf(root: string, nodejs: Args, warn: Warn): NodeSettings | 
   const settings = {
     ...rest,
     ...(install !== undefined && {
-      install: Array.isArray(install) ? install : Object.keys(Object(install)),
+      install: Array.isArray(install) ? install : Object.keys(asObject(install)),
     }),
     ...(typeof plugins === "string" && { plugins: resolve(root, plugins) }),
     ...(Object.keys(esbuild).length > 0 && { esbuild }),

@@ -1,5 +1,7 @@
 // The values of SST's components on this machine: what is known from their arguments, and what the
 // local system provides instead.
+
+import { asObject } from "@todoke/core/base/object";
 import { OWN_LINKS } from "@todoke/functions/variables";
 import type { Source } from "@todoke/local/base/late-values";
 import { isPlain } from "../args/function-args.ts";
@@ -54,8 +56,8 @@ function serverOf({ type, args = {} }: Resource): Args {
 
 /** A queue or topic of the component that runs, also one that the app has passed to it. */
 function roleOf({ instance }: Resource, { running }: Declarations) {
-  const component: Args = Object(running.component?.resource.instance);
-  if (instance === Object(component.nodes).undelivered) return "undelivered";
+  const component: Args = asObject(running.component?.resource.instance);
+  if (instance === asObject(component.nodes).undelivered) return "undelivered";
   return (["queue", "deadLetterQueue", "topic"] as const).find(
     (one) => component[one] === instance,
   );

@@ -42,6 +42,10 @@ export interface LinkDefinition {
   readonly include?: unknown;
 }
 
+/** Only for a linkable resource, which has this method. It can run code of the app, and throw. */
+export const linkOf = (instance: object): LinkDefinition =>
+  (instance as { getSSTLink(): LinkDefinition }).getSSTLink();
+
 export type Declarations = ReturnType<typeof createDeclarations>;
 
 /** @param locate finds the file and line of the configuration in an error's stack */

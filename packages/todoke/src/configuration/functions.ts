@@ -1,4 +1,6 @@
 // What SST would give a function: its variables, its links and its runtime.
+
+import { asObject } from "@todoke/core/base/object";
 import { LINK_PREFIX } from "@todoke/functions/variables";
 import { inOrder, isPlain } from "../args/function-args.ts";
 import { hiddenLinkWarning } from "../args/mistakes.ts";
@@ -105,17 +107,17 @@ async function transformLambda(
   values: Args,
   { outputs, transforms, warn }: Declarations,
 ): Promise<{ readonly runtime: unknown; readonly variables: Args }> {
-  const all = [Object(args.transform).function, ...(transforms.get("aws.lambda.Function") ?? [])];
+  const all = [asObject(args.transform).function, ...(transforms.get("aws.lambda.Function") ?? [])];
   const own = Object.entries(values).filter(([variable]) => !variable.startsWith(LINK_PREFIX));
   const environment = { variables: outputs.functions.output(Object.fromEntries(own)) };
-  const lambda: Args = Object(standInWith({ runtime: args.runtime, environment }));
+  const lambda: Args = asObject(standInWith({ runtime: args.runtime, environment }));
   try {
     inOrder(...all)(lambda, standInWith({}), `${name}Function`);
   } catch (error) {
     warn(`A transform of ${name}'s Lambda function has failed here: ${error}`, error);
     return { runtime: new Unknown(), variables: {} };
   }
-  const { variables }: Args = Object(await outputs.resolve(lambda.environment));
+  const { variables } = asObject(await outputs.resolve(lambda.environment));
   return {
     runtime: await outputs.resolve(lambda.runtime),
     variables: isPlain(variables) ? variables : {},

@@ -1,4 +1,6 @@
 // SST's globals. Their constructors create nothing, and add what they are given to the declarations.
+
+import { asObject } from "@todoke/core/base/object";
 import { COMPONENT_TYPE } from "@todoke/functions/linked-queue";
 import { linkVariables } from "@todoke/functions/variables";
 import { copyOf, inOrder, isPlain } from "../args/function-args.ts";
@@ -90,7 +92,7 @@ export function createGlobals(declarations: Declarations, root: string): Globals
   }
 
   function declareOwn(kind: string, name: string, args: Args): Resource {
-    const instance = Object.create(Object(sst).aws[kind].prototype);
+    const instance = Object.create(memberAt(sst, ["aws", kind, "prototype"]));
     return declare(`sst.aws.${kind}`, instance, [name, args], { isOwn: true });
   }
 
@@ -147,7 +149,7 @@ export function createGlobals(declarations: Declarations, root: string): Globals
       const steps = (name === "pulumi" ? "$util" : name).split("/");
       // The bundler copies a module's own properties, and keeps its prototype.
       const [first = "", ...rest] = steps;
-      return Object.create(rest.reduce((one, step) => Object(one)[step], providerOf(first)));
+      return Object.create(memberAt(providerOf(first), rest));
     },
     variables: {
       sst,
@@ -155,7 +157,7 @@ export function createGlobals(declarations: Declarations, root: string): Globals
       $util: providerOf("$util"),
       $config: (config: unknown) => config,
       $transform(component: unknown, transform: unknown) {
-        const path = paths.get(Object(Object(component).prototype));
+        const path = paths.get(asObject(asObject(component).prototype));
         if (path) transforms.set(path, [...(transforms.get(path) ?? []), transform]);
       },
       $dev: true,
@@ -171,3 +173,6 @@ export function createGlobals(declarations: Declarations, root: string): Globals
     },
   };
 }
+
+const memberAt = (provider: unknown, path: readonly string[]): object =>
+  path.reduce((one, step) => asObject(one[step]), asObject(provider));

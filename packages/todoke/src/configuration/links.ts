@@ -1,9 +1,11 @@
 // Turns resolved links and values into the variables of a function.
+
+import { asObject } from "@todoke/core/base/object";
 import { LINK_PREFIX } from "@todoke/functions/variables";
 import type { LateValue } from "@todoke/local/base/late-values";
 import { isPlain } from "../args/function-args.ts";
 import { placeholdersOf } from "./components.ts";
-import { type Args, type Declarations, isLinkable, type Resource } from "./declarations.ts";
+import { type Args, type Declarations, isLinkable, linkOf, type Resource } from "./declarations.ts";
 import { Unknown, unknownsIn } from "./outputs.ts";
 import { isStandIn } from "./stand-ins.ts";
 
@@ -46,22 +48,23 @@ export async function resolveLink(resource: Resource, declarations: Declarations
   const { name, type, instance } = resource;
   const { outputs, warn } = declarations;
   const read = async () => {
-    const { properties, include } = Object(instance).getSSTLink();
+    const { properties, include } = linkOf(instance);
     const list: unknown[] = Array.isArray(include) ? include : [];
     // Permissions are not enforced, so their outputs are not resolved.
     const variables = list.filter(isPlain).filter((one) => one.type === "environment");
     return outputs.resolve({ properties, included: variables.map(({ env }) => env) });
   };
-  const { properties = {}, included = [] }: { properties?: unknown; included?: unknown[] } = Object(
-    await read().catch((error: unknown) => {
-      warn(`The link of ${name} has failed: ${error}`, error);
-      return { properties: new Unknown() };
-    }),
-  );
+  const { properties = {}, included = [] }: { properties?: unknown; included?: unknown[] } =
+    asObject(
+      await read().catch((error: unknown) => {
+        warn(`The link of ${name} has failed: ${error}`, error);
+        return { properties: new Unknown() };
+      }),
+    );
   const json =
     properties instanceof Unknown
-      ? new Unknown({ placeholder: { ...Object(properties.facts.placeholder), type } })
-      : { ...withPlaceholders(resource, Object(properties)), type };
+      ? new Unknown({ placeholder: { ...asObject(properties.facts.placeholder), type } })
+      : { ...withPlaceholders(resource, asObject(properties)), type };
   return { ...Object.assign({}, ...included.filter(isPlain)), [LINK_PREFIX + name]: toJson(json) };
 }
 

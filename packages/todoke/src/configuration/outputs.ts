@@ -1,6 +1,7 @@
 // Pulumi's `Output`, without an engine. A callback of `apply` runs only when a function needs its
 // result: other callbacks may migrate a database or call AWS.
 import { setTimeout as wait } from "node:timers/promises";
+import { asObject } from "@todoke/core/base/object";
 import type { Template } from "@todoke/local/base/late-values";
 import { isPlain } from "../args/function-args.ts";
 import { isStandIn, UNKNOWN_TEXT } from "./stand-ins.ts";
@@ -80,12 +81,12 @@ export type Outputs = ReturnType<typeof createOutputs>;
 
 export function createOutputs({ warn, isResource }: OutputHooks) {
   const results = new WeakMap<object, () => Promise<unknown>>();
-  const isOutput = (value: unknown): boolean => results.has(Object(value));
+  const isOutput = (value: unknown): boolean => results.has(asObject(value));
 
   /** @returns plain data, resources and {@link Unknown}s */
   async function resolve(value: unknown): Promise<unknown> {
-    if (originals.has(Object(value))) return originals.get(Object(value));
-    const result = results.get(Object(value));
+    if (originals.has(asObject(value))) return originals.get(asObject(value));
+    const result = results.get(asObject(value));
     if (result) return result();
     if (isResource(value)) return value;
     if (isStandIn(value) || Number.isNaN(value)) return new Unknown();
@@ -120,7 +121,7 @@ export function createOutputs({ warn, isResource }: OutputHooks) {
         if (key === "then" || typeof key === "symbol") return undefined;
         return lazy(async () => {
           const whole = await resolve(output);
-          return whole instanceof Unknown ? new Unknown() : Object(whole)[key];
+          return whole instanceof Unknown ? new Unknown() : asObject(whole)[key];
         });
       },
     });

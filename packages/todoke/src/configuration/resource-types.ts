@@ -1,7 +1,7 @@
 import { type Dirent, existsSync, globSync, readFileSync, writeFileSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
 import { isPlain } from "../args/function-args.ts";
-import { isLinkable, type Resource } from "./declarations.ts";
+import { isLinkable, linkOf, type Resource } from "./declarations.ts";
 import { linkPropertiesOf } from "./link-properties.ts";
 import type { Configuration } from "./run.ts";
 
@@ -51,7 +51,7 @@ function exampleOf({ type, instance }: Resource): object | undefined {
   const names = linkPropertiesOf(type);
   let properties: unknown;
   try {
-    ({ properties } = Object(instance).getSSTLink());
+    ({ properties } = linkOf(instance));
   } catch {
     // A function that links it gets a warning.
   }

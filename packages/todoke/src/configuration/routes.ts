@@ -1,9 +1,11 @@
 // The app's own functions that the local system serves: those with a URL that link the component.
+
+import { asObject } from "@todoke/core/base/object";
 import type { Cors, Route } from "@todoke/local/base/app";
 import { isPlain } from "../args/function-args.ts";
 import { functionWarnings } from "../args/mistakes.ts";
 import type { codeOf } from "./code.ts";
-import type { Args, Component, Declarations, Resource } from "./declarations.ts";
+import type { Component, Declarations, Resource } from "./declarations.ts";
 import { type FunctionSettings, resolveArgs } from "./functions.ts";
 import { unknownsIn } from "./outputs.ts";
 
@@ -52,7 +54,7 @@ export async function readRoutes(
       declarations.warn(`${resource.name} is not served: ${code}`, resource.at);
       return;
     }
-    const { cors = true }: Args = Object(url);
+    const { cors = true } = asObject(url);
     const [, count, unit] = /^([\d.]+) (second|minute)/.exec(`${timeout}`) ?? [];
     return {
       ...code,

@@ -4,6 +4,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node
 import { SourceMap } from "node:module";
 import { basename, join } from "node:path";
 import { pathToFileURL } from "node:url";
+import { asObject } from "@todoke/core/base/object";
 import { sourceLocation } from "@todoke/core/diagnostics/source-location";
 import { type AppSettings, defaultIdentity } from "@todoke/local/base/app";
 import { messageOf, UsageError } from "@todoke/local/base/usage-error";
@@ -85,7 +86,7 @@ async function run(
     return { root, stage, app, files, declarations };
   } catch (error) {
     // Only SST knows the global name of a provider. Learn it from the error, and run again.
-    const name = /^(\S+) is not defined$/.exec(Object(error).message)?.[1];
+    const name = /^(\S+) is not defined$/.exec(String(asObject(error).message))?.[1];
     if (error instanceof ReferenceError && name && !undefinedNames.has(name))
       return run(bundle, root, stage, new Map([...undefinedNames, [name, error]]));
     const cause =
@@ -110,7 +111,7 @@ function providerNamesOf({ providers = {} }: AppSettings, root: string): string[
 function adviceFor(error: unknown, stage: string, hasAskedAws: boolean): string {
   if (error instanceof TypeError && /Todoke\d* is not a constructor/.test(error.message))
     return '\nThe component is in "todoke/sst": const { Todoke } = await import("todoke/sst");';
-  const { name, $metadata } = Object(error);
+  const { name, $metadata } = asObject(error);
   const mayNeedAws = hasAskedAws || $metadata !== undefined || name === "CredentialsProviderError";
   return mayNeedAws
     ? `\nIf that code needs AWS, put it behind \`if ($app.stage !== "${stage}")\`.`

@@ -1,4 +1,5 @@
 // Stand-ins for the parts of SST, Pulumi and the providers that the local system does not run.
+import { asObject } from "@todoke/core/base/object";
 
 /** A stand-in as text. It is invisible, and shows later that the text has an unknown part. */
 export const UNKNOWN_TEXT = "\u2063";
@@ -42,7 +43,7 @@ function answer(next?: (value: object) => unknown): object {
 const NO_PROPERTY = Symbol();
 
 /** Only a stand-in has every property. */
-export const isStandIn = (value: unknown): boolean => Object(value)[NO_PROPERTY] === anything;
+export const isStandIn = (value: unknown): boolean => asObject(value)[NO_PROPERTY] === anything;
 
 /** A stand-in with some real properties. */
 export const standInWith = (properties: object): object =>

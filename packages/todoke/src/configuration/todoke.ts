@@ -1,5 +1,7 @@
 // `new Todoke` and `subscribe` on this machine. They declare their functions as a deploy does, so that
 // each transform applies in the same order.
+
+import { asObject } from "@todoke/core/base/object";
 import { inboxOf } from "@todoke/functions/variables";
 import { UsageError } from "@todoke/local/base/usage-error";
 import { isPlain, withTransform } from "../args/function-args.ts";
@@ -51,7 +53,9 @@ export function declareTodoke(
         { logging: {}, ...given },
         {},
         transform,
-        (both, combine) => Object(outputs.functions.output(both)).apply(combine),
+        // An output is a proxy that has `apply`.
+        (both, combine) =>
+          (outputs.functions.output(both) as { apply(callback: unknown): object }).apply(combine),
       );
     } catch (error) {
       warn(`The transform of ${functionName} has failed, and is not applied here: ${error}`, error);
@@ -67,7 +71,7 @@ export function declareTodoke(
     resource,
     consumer: declareFunction(
       `${name}Consumer`,
-      { ...Object(given), tables: args.tables },
+      { ...asObject(given), tables: args.tables },
       transform.consumer,
     ),
     sweeper: declareFunction(`${name}SweeperHandler`, { handler: "" }, transform.sweeper),

@@ -1,5 +1,6 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { parseJson } from "@todoke/core/base/json";
+import { asObject } from "@todoke/core/base/object";
 import { UsageError } from "@todoke/local/base/usage-error";
 import { z } from "zod";
 
@@ -39,7 +40,7 @@ export function writeList(file: string, events: readonly LostEvent[]): void {
   try {
     writeFileSync(file, text, { flag: "wx", mode: 0o600, flush: true });
   } catch (error) {
-    if (Object(error).code !== "EEXIST") throw error;
+    if (asObject(error).code !== "EEXIST") throw error;
     throw new UsageError(
       `${file} exists, and may list forgotten events. Keep it, and use another name`,
     );

@@ -1,6 +1,8 @@
 // Creates a function in three steps: the component's `transform`, the app's `$transform`, and last
 // what Todoke needs. The transforms see only the app's own variables, links and permissions. So an
 // assignment cannot remove Todoke's, and a default with `??=` applies.
+
+import { asObject } from "@todoke/core/base/object";
 import {
   addArgs,
   copyOf,
@@ -76,7 +78,7 @@ export function createScheduledFunction(
   // The schedule would create the function from a copy of its arguments, which `createFunction` cannot
   // reach. So it gets the ARN of a function that is its own child.
   afterGlobalTransforms(sst.aws.CronV2, cron, () => {
-    if (isPlain(cron.function)) args = { ...given, ...Object(cron.function) };
+    if (isPlain(cron.function)) args = { ...given, ...asObject(cron.function) };
     cron.function = arn;
   });
   const parent = new sst.aws.CronV2(name, cron, opts);

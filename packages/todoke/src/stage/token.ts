@@ -1,6 +1,7 @@
 import { parseArgs } from "node:util";
 import { Role, roles } from "@todoke/api/contract";
 import { createToken, type HashedToken, parseTokens } from "@todoke/api/http/access";
+import { asObject } from "@todoke/core/base/object";
 import { UsageError } from "@todoke/local/base/usage-error";
 import { runSst } from "./sst-cli.ts";
 
@@ -23,7 +24,7 @@ function readTokens(stage: string): readonly HashedToken[] {
     const secret = lines.findLast((line) => line.startsWith(SECRET));
     return secret === undefined ? [] : parseTokens(secret.slice(SECRET.length));
   } catch (error) {
-    if (String(Object(error).stderr).includes("No secrets found")) return [];
+    if (String(asObject(error).stderr).includes("No secrets found")) return [];
     throw error;
   }
 }
