@@ -1,3 +1,5 @@
+import { asObject } from "@todoke/core/base/object";
+
 /**
  * `sst dev` replaces a function with a stub that forwards invocations to the developer's machine.
  * Without an answer from there, the stub waits this long and then reports a success.
@@ -8,7 +10,7 @@ export const STUB_WAIT_SECONDS = 16;
 
 /** Whether a function's answer is the stub's: `{ statusCode: "500", body: "sst dev is not running …" }`. */
 export function isStubAnswer(answer: unknown): boolean {
-  const { batchItemFailures, statusCode, body } = Object(answer);
+  const { batchItemFailures, statusCode, body } = asObject(answer);
   // Either sign is enough, in case a later SST changes the other.
   const hasSign = statusCode === "500" || /sst dev is not running/i.test(String(body));
   return batchItemFailures === undefined && hasSign;

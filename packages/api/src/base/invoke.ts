@@ -1,6 +1,7 @@
 import { InvokeCommand, type LambdaClient } from "@aws-sdk/client-lambda";
 import { errorName } from "@todoke/core/base/errors";
 import { parseJson } from "@todoke/core/base/json";
+import { asObject } from "@todoke/core/base/object";
 import { type Probe, probeEvent } from "@todoke/core/telemetry/probe";
 
 export interface ProbeRequest {
@@ -39,7 +40,7 @@ export async function sendProbe(
     );
     const answer = parseJson(Payload?.transformToString() ?? "");
     if (!FunctionError) return { kind: "answered", answer };
-    const { errorType = "Error", errorMessage = "" } = Object(answer);
+    const { errorType = "Error", errorMessage = "" } = asObject(answer);
     return { kind: "failed", error: `${errorType}: ${errorMessage}` };
   }
 

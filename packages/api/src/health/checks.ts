@@ -1,5 +1,6 @@
 import { GetItemCommand } from "@aws-sdk/client-dynamodb";
 import { GetTopicAttributesCommand } from "@aws-sdk/client-sns";
+import { asObject } from "@todoke/core/base/object";
 import { flags } from "@todoke/core/ops/kinds";
 import { opsKey } from "@todoke/core/ops/store";
 import type { ApiContext, ScheduleContext } from "../base/context.ts";
@@ -88,7 +89,8 @@ async function clock({ dynamodb, tables }: ScheduleContext): Promise<Result> {
     (next) => async (args) => {
       const result = await next(args);
       // The SDK types it as unknown; over HTTP it is an HttpResponse, with lower-case names.
-      sentAt = Date.parse(Object(result.response).headers?.date ?? "");
+      const { date } = asObject(asObject(result.response).headers);
+      sentAt = Date.parse(String(date ?? ""));
       return result;
     },
     { step: "deserialize" },

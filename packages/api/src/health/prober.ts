@@ -1,5 +1,6 @@
 import { setTimeout as wait } from "node:timers/promises";
 import { errorText } from "@todoke/core/base/errors";
+import { asObject } from "@todoke/core/base/object";
 import { printable } from "@todoke/core/base/text";
 import { isoTime } from "@todoke/core/base/time";
 import { type DatabaseProbe, needsRecord, type ProbeAnswer } from "@todoke/core/telemetry/probe";
@@ -129,7 +130,7 @@ async function invoke(target: ConsumerFunction, withRecord: boolean): Promise<Re
     if (invoked.kind === "failed") return { lambda: {}, consumer: { error: invoked.error } };
     if (invoked.kind === "rejected") return { lambda: {}, consumer: {}, isRejected: true };
     if (isStubAnswer(invoked.answer)) return { lambda: {}, isDevStopped: true };
-    const { dynamodb, postgres }: ProbeAnswer = Object(invoked.answer);
+    const { dynamodb, postgres }: ProbeAnswer = asObject(invoked.answer);
     return { lambda: {}, consumer: {}, dynamodb, postgres };
   } catch (error) {
     return cannotRun(error) ? { lambda: { error: errorText(error) } } : undefined;

@@ -1,5 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { errorName, errorText } from "@todoke/core/base/errors";
+import { asObject } from "@todoke/core/base/object";
 import { isoTime, type TimeLeft } from "@todoke/core/base/time";
 import type { Context, ErrorHandler, MiddlewareHandler } from "hono";
 import { bodyLimit } from "hono/body-limit";
@@ -192,7 +193,7 @@ const honoCodes: Readonly<Record<number, ProblemCode>> = {
 
 /** Whether AWS or the network failed, so that a retry may succeed. */
 function isTransient(error: unknown): boolean {
-  const { code, $fault } = Object(error) as { readonly code?: unknown; readonly $fault?: unknown };
+  const { code, $fault } = asObject(error);
   return (
     $fault === "server" ||
     /^E[A-Z]+$/.test(String(code)) ||

@@ -7,6 +7,7 @@ import {
   WriteRefused,
 } from "../base/errors.ts";
 import { type Json, type JsonObject, parseJson } from "../base/json.ts";
+import { asObject } from "../base/object.ts";
 import { isoTime } from "../base/time.ts";
 import type { EventType, ReadPayload, Registry } from "../definition/event.ts";
 import { eventIdFault, toEventId } from "../definition/event-id.ts";
@@ -120,7 +121,8 @@ function valuesOf({ payload, message, json }: UnwrappedEvent): Json {
   const { type: _, ...body } = message.body;
   const { event_type: __, ...attributes } = message.attributes;
   // Also as it was sent: the app's code may have taken a value out of the payload.
-  const { type: ___, ...sent }: JsonObject = Object(parseJson(json));
+  // The fields of parsed JSON are JSON.
+  const { type: ___, ...sent } = asObject(parseJson(json)) as JsonObject;
   return [payload, body, attributes, sent];
 }
 

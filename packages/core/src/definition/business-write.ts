@@ -2,6 +2,7 @@
 import type { Entity, Schema, TransactWriteEntity } from "electrodb";
 import { DefinitionFault } from "../base/errors.ts";
 import { isJsonObject } from "../base/json.ts";
+import { asObject } from "../base/object.ts";
 import { kindOf } from "../values/plain-data.ts";
 
 /**
@@ -103,7 +104,7 @@ export function unlessSuperseded(input: WriteInput, second?: unknown): BusinessW
     throw new DefinitionFault("unlessSuperseded() takes one write. Call it for each");
   }
   const write = toBusinessWrite(input);
-  return { ...write, params: () => ({ ...Object(write.params()), [SUPERSEDABLE]: true }) };
+  return { ...write, params: () => ({ ...asObject(write.params()), [SUPERSEDABLE]: true }) };
 }
 
 /** @throws DefinitionFault if it is not an array of writes */

@@ -2,6 +2,7 @@ import { unmarshall } from "@aws-sdk/util-dynamodb";
 import type { StandardSchemaV1 } from "@standard-schema/spec";
 import type { Entity, ResponseItem, Schema, TransactWriteEntity } from "electrodb";
 import { DefinitionFault, errorName, errorText } from "../base/errors.ts";
+import type { Json } from "../base/json.ts";
 import { isJsonObject } from "../base/json.ts";
 import { describeIssues, quoting } from "../diagnostics/redact.ts";
 import { type KnownNames, unknownNames, withNearestNames } from "../diagnostics/unknown-names.ts";
@@ -275,7 +276,8 @@ function ofTable(
       }
       if (result.issues) {
         // This text is logged. describeIssues names the types of the row's values, not the values.
-        const issues = describeIssues(result.issues, Object(row));
+        // So it also takes sets and bytes, which are not JSON.
+        const issues = describeIssues(result.issues, row as Json);
         throw new RowInvalid(`A row of ${table} does not match the schema of get(): ${issues}`);
       }
       return result.value;

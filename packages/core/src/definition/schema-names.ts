@@ -1,4 +1,5 @@
 // Which attributes does the schema of a `get` name? A Standard Schema cannot list them.
+import { asObject } from "../base/object.ts";
 
 export interface WatchedRow {
   /** Give this to the schema. */
@@ -70,8 +71,8 @@ function declaredNames(schema: unknown): string[] {
   const open = new Set([schema]);
   for (const one of open) {
     if (typeof one !== "object" || one === null) continue;
-    const { _zod, _def } = Object(one);
-    const definition = _zod?.def ?? _def ?? one;
+    const { _zod, _def } = asObject(one);
+    const definition = asObject(asObject(_zod).def ?? _def ?? one);
     const { shape, entries, getter } = definition;
     names.push(...Object.keys((typeof shape === "function" ? shape() : (shape ?? entries)) ?? {}));
     for (const inner of INNER_SCHEMAS.flatMap((field) => definition[field])) open.add(inner);

@@ -4,6 +4,7 @@ import { NumberValueImpl as NumberValue, unmarshall } from "@aws-sdk/util-dynamo
 import { normalNumber } from "../base/decimal.ts";
 import { DefinitionFault, WriteRefused } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
+import { asObject } from "../base/object.ts";
 import { utf8Bytes } from "../base/text.ts";
 import { shownKey } from "../diagnostics/payload-values.ts";
 import { quoting } from "../diagnostics/redact.ts";
@@ -69,7 +70,7 @@ export function toValue(value: unknown, place: string, warn?: Warn, depth = 0): 
   // Such as a Decimal, which has its constructor as a field.
   if (
     kindOf(value) === "instance" &&
-    Object.values(Object(value)).some((one) => typeof one === "function")
+    Object.values(asObject(value)).some((one) => typeof one === "function")
   ) {
     throw faultAt(
       place,
@@ -110,7 +111,7 @@ export const isExact = (value: AttributeValue): boolean => exactValues.has(value
 
 /** The SDK's `NumberValue`. The app may have another copy of that class. */
 export const isNumberValue = (value: unknown): boolean =>
-  typeof Object.getPrototypeOf(Object(value))?.toAttributeValue === "function";
+  typeof Object.getPrototypeOf(asObject(value))?.toAttributeValue === "function";
 
 /** ElectroDB's form of a set, for an entity without a client. */
 const isElectroSet = (value: unknown): value is { readonly values: readonly unknown[] } =>

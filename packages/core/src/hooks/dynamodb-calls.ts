@@ -1,6 +1,7 @@
 // Calls to DynamoDB that an app's code makes with its own client. Todoke can see them, but not stop them.
 import { AsyncLocalStorage } from "node:async_hooks";
 import { subscribe } from "node:diagnostics_channel";
+import type { ClientRequest } from "node:http";
 
 let operations: AsyncLocalStorage<Set<string>> | undefined;
 
@@ -14,7 +15,9 @@ function listen(): AsyncLocalStorage<Set<string>> {
   const storage = new AsyncLocalStorage<Set<string>>();
   subscribe("http.client.request.created", (message) => {
     const seen = storage.getStore();
-    const target = seen && Object(message).request.getHeader("x-amz-target");
+    // Node documents the message of this channel.
+    const target =
+      seen && (message as { request: ClientRequest }).request.getHeader("x-amz-target");
     const [, operation] = /^DynamoDB_\d+\.(\w+)$/.exec(String(target)) ?? [];
     if (operation) seen?.add(operation);
   });

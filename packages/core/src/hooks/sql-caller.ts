@@ -21,5 +21,6 @@ export function trackSqlCallers<Caller>(): SqlCallers<Caller> {
 
 /** Calls `listener` for each socket that any code of this process opens, before it connects. */
 export function onNewSocket(listener: (socket: Socket) => void): void {
-  subscribe("net.client.socket", (message) => listener(Object(message).socket));
+  // Node documents the message of this channel.
+  subscribe("net.client.socket", (message) => listener((message as { socket: Socket }).socket));
 }

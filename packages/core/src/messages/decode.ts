@@ -3,6 +3,7 @@ import { gunzipSync } from "node:zlib";
 import type { Refusal } from "../base/errors.ts";
 import { parseJson } from "../base/json.ts";
 import { limits } from "../base/limits.ts";
+import { asObject } from "../base/object.ts";
 import { definitionErrorText } from "../diagnostics/redact.ts";
 import type { Warn } from "../diagnostics/warnings.ts";
 import { toJsonText } from "../values/json-text.ts";
@@ -47,7 +48,7 @@ export function decodeBody(
     if (isUtf8(bytes)) return checked(bytes.toString("utf8"));
     return { reason: "not_json", detail: "decode() returned bytes that are not UTF-8" };
   } catch (error) {
-    if (Object(error).code === "ERR_BUFFER_TOO_LARGE") return TOO_LARGE;
+    if (asObject(error).code === "ERR_BUFFER_TOO_LARGE") return TOO_LARGE;
     // A parser's error may quote the decoded payload, which is not known here.
     const cause = definitionErrorText(error, [text, attributes]);
     const detail = error instanceof SyntaxError ? cause.replace(/".*"/s, '"…"') : cause;

@@ -25,7 +25,8 @@ export function watchReads({ message, payloadField }: Reading, reads: FieldReads
     };
     return new Proxy(target, {
       get(_, key) {
-        const value: Json | undefined | (() => unknown) = Reflect.get(Object(target), key);
+        // The target is JSON, and inherits methods.
+        const value = Reflect.get(target, key) as Json | undefined | (() => unknown);
         if (!counts(key) || typeof value === "function") return value;
         const place = `${path}.${JSON.stringify(key)}`;
         if (typeof value !== "object" || value === null) return note(place, value);

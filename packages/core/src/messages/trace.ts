@@ -1,6 +1,7 @@
 // W3C Trace Context. Todoke passes it on unchanged, and creates no spans.
 // https://www.w3.org/TR/trace-context/
 import { isJsonObject } from "../base/json.ts";
+import { asObject } from "../base/object.ts";
 
 /** The trace of an event. It is a carrier for OpenTelemetry's `propagation.extract`. */
 export type Trace = { readonly traceparent: string; readonly tracestate?: string };
@@ -17,7 +18,7 @@ function fieldOf(carrier: object, name: keyof Trace): string {
   const found = Object.keys(carrier).find(
     (key) => key.length === name.length && key.toLowerCase() === name,
   );
-  const value: unknown = found && Object(carrier)[found];
+  const value = found && asObject(carrier)[found];
   return typeof value === "string" ? value.trim() : "";
 }
 

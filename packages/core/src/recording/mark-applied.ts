@@ -4,6 +4,7 @@ import pMap from "p-map";
 import { inBatches } from "../base/batches.ts";
 import { errorText } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
+import { asObject } from "../base/object.ts";
 import { backoffMilliseconds } from "../base/time.ts";
 import { toItem } from "../dynamodb/attribute-value.ts";
 import { getItems, KeysUnread, type TableClient } from "../dynamodb/get-items.ts";
@@ -160,9 +161,10 @@ const TRANSIENT = new Set([
 
 /** A wrong endpoint or wrong credentials must fail at once, and not after minutes. */
 function isTransient(error: unknown): boolean {
-  const { name, code, $metadata } = Object(error);
+  const { name, code, $metadata } = asObject(error);
   if (code === "ECONNRESET") return true;
-  return error instanceof KeysUnread || TRANSIENT.has(name) || $metadata?.httpStatusCode >= 500;
+  const status = Number(asObject($metadata).httpStatusCode);
+  return error instanceof KeysUnread || TRANSIENT.has(String(name)) || status >= 500;
 }
 
 async function pauseOrGiveUp(error: string, attempt: number, marking: Marking): Promise<void> {

@@ -2,6 +2,7 @@
 // the value that transaction() returns, so apps without Postgres do not bundle it.
 
 import { DefinitionFault } from "../base/errors.ts";
+import { asObject } from "../base/object.ts";
 import type { TimeLeft } from "../base/time.ts";
 import type { BusinessWrite } from "../definition/business-write.ts";
 import { noteTransactionUsed } from "../hooks/unused-transactions.ts";
@@ -67,7 +68,7 @@ export function splitWrites(writes: readonly BusinessWrite[]): {
   );
 }
 
-const isSqlWrite = (write: unknown): write is SqlWrite => "createSqlRecorder" in Object(write);
+const isSqlWrite = (write: unknown): write is SqlWrite => "createSqlRecorder" in asObject(write);
 
 /** Adds Postgres to a recorder. The first event that needs it brings the implementation. */
 export function withSql(inbox: Recorder, options: SqlOptions): Recorder & SqlRecorder {

@@ -2,6 +2,7 @@ import type { StandardSchemaV1 } from "@standard-schema/spec";
 import { errorText } from "../base/errors.ts";
 import { escapeForQueue, isJsonObject } from "../base/json.ts";
 import { limits } from "../base/limits.ts";
+import { asObject } from "../base/object.ts";
 import { printable, textFault } from "../base/text.ts";
 import { defineEvent, type EventType } from "../definition/event.ts";
 import { eventIdFault, toEventId } from "../definition/event-id.ts";
@@ -145,10 +146,13 @@ export function toOutgoingEvents<Payload, Output>(
 }
 
 function toDefinition(given: unknown): EventType {
-  const { read, type, schema, eventId, identity } = Object(given);
-  if (typeof read === "function") return Object(given);
-  if (typeof type === "string" && schema?.["~standard"] && typeof eventId === "function")
-    return defineEvent({ type, schema, eventId, identity });
+  const { read, type, schema, eventId, identity } = asObject(given);
+  // Only a result of defineEvent() has `read`.
+  if (typeof read === "function") return given as EventType;
+  if (typeof type === "string" && asObject(schema)["~standard"] && typeof eventId === "function") {
+    // The signature of send() has the types of these functions, which no check can see.
+    return defineEvent({ type, schema, eventId, identity } as Parameters<typeof defineEvent>[0]);
+  }
   throw new SendRefused(
     "The first argument of send() must be a result of defineEvent(), or an object with type, schema and eventId",
   );

@@ -1,5 +1,6 @@
 import { setImmediate } from "node:timers/promises";
 import { errorText, GiveUp, isMeantToBeThrown, WriteRefused } from "../base/errors.ts";
+import { asObject } from "../base/object.ts";
 import { sourceLocation } from "../diagnostics/source-location.ts";
 import { type Warn, type Warning, warningText } from "../diagnostics/warnings.ts";
 import { catchBackgroundErrors } from "../hooks/background-errors.ts";
@@ -130,8 +131,10 @@ export async function runHandler(
 
 const looksLikeWrites = (result: unknown): boolean =>
   [result].flat().some((one) => {
-    const { params, Put, Update, Delete } = Object(one);
-    return typeof params === "function" || (Put ?? Update ?? Delete)?.TableName !== undefined;
+    const { params, Put, Update, Delete } = asObject(one);
+    return (
+      typeof params === "function" || asObject(Put ?? Update ?? Delete).TableName !== undefined
+    );
   });
 
 /** Waits until the set is empty. The end of one step can start another. */

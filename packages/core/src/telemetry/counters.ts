@@ -2,6 +2,7 @@ import { type DynamoDBClient, UpdateItemCommand } from "@aws-sdk/client-dynamodb
 import { inBatches } from "../base/batches.ts";
 import { errorText } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
+import { asObject } from "../base/object.ts";
 import { type Clock, isoTime, type TimeLeft } from "../base/time.ts";
 import { kinds, type OpsRow } from "../ops/kinds.ts";
 import { opsKey, opsTtl } from "../ops/store.ts";
@@ -222,7 +223,7 @@ export function createCounters(options: CountersOptions): Counters {
         updates.map((update) =>
           write(update, options).catch((thrown: unknown) => {
             // A row that has reached 400 KB would refuse this update forever.
-            if (Object(thrown).name !== "ValidationException") failed.push(update);
+            if (asObject(thrown).name !== "ValidationException") failed.push(update);
             error = errorText(thrown);
           }),
         ),

@@ -5,6 +5,7 @@ import {
   UpdateItemCommand,
 } from "@aws-sdk/client-dynamodb";
 import { errorText } from "../base/errors.ts";
+import { asObject } from "../base/object.ts";
 import { flags } from "../ops/kinds.ts";
 import { getOpsRow, opsKey, opsTableOf } from "../ops/store.ts";
 
@@ -66,11 +67,11 @@ export function probeEvent(todokeProbe: Probe, withRecord: boolean): object {
 
 /** @returns undefined for any other event */
 export function readProbe(event: unknown): Probe | undefined {
-  const { todokeProbe, Records } = Object(event);
+  const { todokeProbe, Records } = asObject(event);
   // Version 0.2 sends `true`.
-  if (todokeProbe !== undefined) return Object(todokeProbe);
+  if (todokeProbe !== undefined) return asObject(todokeProbe);
   const [first] = Array.isArray(Records) ? Records : [];
-  return first?.messageId === PROBE_MESSAGE_ID ? Object(first.todokeProbe) : undefined;
+  return first?.messageId === PROBE_MESSAGE_ID ? asObject(first.todokeProbe) : undefined;
 }
 
 /**

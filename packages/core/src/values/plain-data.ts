@@ -1,6 +1,7 @@
 // What plain data is. Rows, notifications, `send`, `remember` and copies all ask this file.
 import { types } from "node:util";
 import { DefinitionFault } from "../base/errors.ts";
+import { asObject } from "../base/object.ts";
 import { printable } from "../base/text.ts";
 import { quoting } from "../diagnostics/redact.ts";
 import type { Warn, Warning } from "../diagnostics/warnings.ts";
@@ -68,7 +69,7 @@ export function opaqueName(value: unknown): string | undefined {
   if (kind === "promise") return "a promise";
   if (kind === "set") return "a Set";
   if (kind === "map") return "a Map";
-  if (types.isBoxedPrimitive(value) || Object.keys(Object(value)).length > 0) return undefined;
+  if (types.isBoxedPrimitive(value) || Object.keys(asObject(value)).length > 0) return undefined;
   const tag = Object.prototype.toString.call(value).slice("[object ".length, -1);
   if (tag !== "Object") return `${/^[AEIO]/.test(tag) ? "an" : "a"} ${tag}`;
   return usesPrivateFields(Object.getPrototypeOf(value))
@@ -84,7 +85,7 @@ export function partialLoss(value: unknown, place: string): Warning | undefined 
     return hasNamedField(value) ? { code: "array_with_fields", place } : undefined;
   if (kind === "bytes") return { code: "bytes_as_object", place };
   if (kind !== "object") return { code: "class_instance", place, name: classOf(value) };
-  const hidden = types.isProxy(value) ? undefined : hiddenField(Object(value));
+  const hidden = types.isProxy(value) ? undefined : hiddenField(asObject(value));
   return hidden ? { code: "hidden_field", place, field: printable(hidden, 50) } : undefined;
 }
 

@@ -41,7 +41,7 @@ export function choose(change: Partial<Settings>): void {
 function readSettings(): Settings {
   let stored: Readonly<Record<string, unknown>> = {};
   try {
-    stored = Object(JSON.parse(localStorage.getItem(KEY) ?? "{}"));
+    stored = { ...JSON.parse(localStorage.getItem(KEY) ?? "{}") };
   } catch {
     // Storage is blocked, or the value is not JSON.
   }

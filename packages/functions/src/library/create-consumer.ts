@@ -1,3 +1,4 @@
+import { asObject } from "@todoke/core/base/object";
 import { dryRun, isDryRun } from "@todoke/core/consumer/dry-run";
 import type { EventResult } from "@todoke/core/consumer/result";
 import { createRegistry } from "@todoke/core/definition/event";
@@ -62,7 +63,7 @@ export function createConsumer(options: ConsumerOptions): ConsumerHandler {
   for (const warning of checkConsumerOptions(call, options)) warn(warning);
   const { events, onError, database, ...registryOptions } = options;
   assertOnError(onError);
-  if (database !== undefined && typeof Object(database).readStates !== "function") {
+  if (database !== undefined && typeof asObject(database).readStates !== "function") {
     throw new TypeError(
       "The option database must be database(db). Import that function beside transaction, for example from todoke/drizzle",
     );

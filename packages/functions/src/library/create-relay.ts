@@ -1,5 +1,6 @@
 import { InvokeCommand, type LambdaClient } from "@aws-sdk/client-lambda";
 import { isStubAnswer } from "@todoke/api/base/dev-stub";
+import { asObject } from "@todoke/core/base/object";
 import type { Clock } from "@todoke/core/base/time";
 import type { SQSEvent } from "aws-lambda";
 
@@ -34,8 +35,8 @@ export function createRelay(
     }
     skipUntil = 0;
     if (!FunctionError) return answer;
-    const { errorType = "Error", errorMessage = "" } = Object(answer);
-    throw Object.assign(new Error(errorMessage), { name: errorType });
+    const { errorType = "Error", errorMessage = "" } = asObject(answer);
+    throw Object.assign(new Error(String(errorMessage)), { name: errorType });
   };
 }
 

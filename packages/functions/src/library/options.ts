@@ -1,6 +1,7 @@
 // The options of createConsumer and createSubscriber, and their checks. `todoke/test` imports this
 // before its stand-ins exist, so it must not import a file that reads `Resource`.
 
+import { asObject } from "@todoke/core/base/object";
 import type { SenderDatabase } from "@todoke/core/consumer/commits";
 import type { EventType, RegistryOptions } from "@todoke/core/definition/event";
 import type { OnError } from "@todoke/core/diagnostics/on-error";
@@ -65,7 +66,7 @@ const SUBSCRIBER = {
 
 /** @throws TypeError if `events` is not a list of definitions */
 export function checkConsumerOptions(call: Call, options: unknown): Warning[] {
-  const { events } = Object(options);
+  const { events } = asObject(options);
   if (!Array.isArray(events))
     throw missingOption(call, "events, a list of definitions", options, CONSUMER);
   const index = events.findIndex((event) => event === undefined || event === null);
@@ -88,7 +89,7 @@ export function checkSubscriberOptions(
   options: unknown,
   { needsInbox }: { readonly needsInbox: boolean },
 ): Warning[] {
-  const { name, inbox, on } = Object(options);
+  const { name, inbox, on } = asObject(options);
   if (on === undefined || on === null)
     throw missingOption(call, "on, a handler or handlers by event type", options, SUBSCRIBER);
   const warnings = unknownOptions(call, options, SUBSCRIBER, suspiciousNames(options, SUBSCRIBER));
@@ -111,7 +112,7 @@ function missingOption({ name }: Call, option: string, given: unknown, known: ob
  */
 function suspiciousNames(given: unknown, known: object): string[] {
   const names = unknownNames(given, known);
-  const options = Object(given);
+  const options = asObject(given);
   if (!isModule(options)) return names;
   const absent = Object.keys(known).filter((name) => !(name in options));
   return names.filter((name) => nearestName(name, absent) !== undefined);

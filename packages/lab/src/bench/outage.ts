@@ -1,5 +1,6 @@
 import { PurgeQueueCommand, ReceiveMessageCommand } from "@aws-sdk/client-sqs";
 import { limits } from "@todoke/core/base/limits";
+import { asObject } from "@todoke/core/base/object";
 import { kinds } from "@todoke/core/ops/kinds";
 import { QUICK_PAUSES_SECONDS } from "@todoke/core/retrying/policy";
 import { retryKinds } from "@todoke/core/retrying/rows";
@@ -69,5 +70,7 @@ async function attempt({ clients, messaging, consumer }: System): Promise<void> 
 const OF_ONE_EVENT = [kinds.crash, ...retryKinds("consumer")].map(({ kind }) => kind);
 
 /** The dashboard's counters and signals. A process writes them by time, not for each event. */
-const isOfProcess = ({ parsed }: Call): boolean =>
-  parsed.TableName === "Ops" && !OF_ONE_EVENT.includes(Object(parsed.Key ?? parsed.Item).kind?.S);
+const isOfProcess = ({ parsed }: Call): boolean => {
+  const { kind } = asObject(parsed.Key ?? parsed.Item);
+  return parsed.TableName === "Ops" && !OF_ONE_EVENT.some((one) => one === asObject(kind).S);
+};

@@ -1,4 +1,5 @@
 import { randomUUID } from "node:crypto";
+import { asObject } from "@todoke/core/base/object";
 import { flags } from "@todoke/core/ops/kinds";
 import { pass } from "@todoke/local/faults/gateway";
 import { type Call, recordsIn } from "@todoke/local/faults/wire";
@@ -78,8 +79,8 @@ export async function* sendWithTx({
   services.gateway.onCall(({ phase, parsed }) => {
     // A batch with only rollbacks updates the same row, and adds its stamps.
     const isOfCommit =
-      Object(parsed.Key).id?.S === flags.rollbacks.id &&
-      !(":stamps" in Object(parsed.ExpressionAttributeValues));
+      asObject(asObject(parsed.Key).id).S === flags.rollbacks.id &&
+      !(":stamps" in asObject(parsed.ExpressionAttributeValues));
     if (phase === "request" && isOfCommit) commitWrites += 1;
     return pass;
   });

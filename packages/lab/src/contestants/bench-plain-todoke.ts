@@ -1,3 +1,4 @@
+import { asObject } from "@todoke/core/base/object";
 import { defineEvent } from "@todoke/core/definition/event";
 import { createConsumer } from "@todoke/functions/create-consumer";
 
@@ -26,9 +27,9 @@ const schema: Schema<CounterRaised> = {
     version: 1,
     vendor: "lab",
     validate(payload) {
-      const { id, counter, by } = Object(payload);
+      const { id, counter, by } = asObject(payload);
       return typeof id === "string" && typeof counter === "string" && Number.isSafeInteger(by)
-        ? { value: { id, counter, by } }
+        ? { value: { id, counter, by: Number(by) } }
         : { issues: [{ message: "Expected the strings id and counter, and the integer by" }] };
     },
   },

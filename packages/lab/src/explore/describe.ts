@@ -1,3 +1,4 @@
+import type { GetItemInput, PutItemInput } from "@aws-sdk/client-dynamodb";
 import {
   type AttributeValue,
   BatchExecuteStatementCommand,
@@ -8,6 +9,7 @@ import {
 } from "@aws-sdk/client-dynamodb";
 import { PublishBatchCommand } from "@aws-sdk/client-sns";
 import { SendMessageBatchCommand } from "@aws-sdk/client-sqs";
+import { asObject } from "@todoke/core/base/object";
 import { Statement as SqlStatement } from "./postgres.ts";
 import type { Response } from "./state.ts";
 
@@ -60,8 +62,9 @@ export function describeCall(service: string, command: unknown): string {
     const { Entries = [], QueueUrl } = command.input;
     return `sends [${Entries.map(({ MessageBody }) => MessageBody).join(", ")}] to ${QueueUrl}`;
   }
-  const { TableName, Key, Item } = Object(command).input;
-  const operation = Object(command).constructor.name.replace("Command", "");
+  // Each command has an input, and only those of DynamoDB have these fields.
+  const { TableName, Key, Item } = asObject(command).input as Partial<GetItemInput & PutItemInput>;
+  const operation = asObject(command).constructor.name.replace("Command", "");
   return ["calls", operation, TableName, describeKey(Key ?? Item)].filter(Boolean).join(" ");
 }
 

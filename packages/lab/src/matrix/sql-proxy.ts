@@ -1,5 +1,6 @@
 import { once } from "node:events";
 import { connect, createServer, type Socket } from "node:net";
+import { asObject } from "@todoke/core/base/object";
 import type { OnExchange } from "./exchange.ts";
 
 export interface SqlProxy {
@@ -29,7 +30,7 @@ export async function startSqlProxy(target: string, onExchange: OnExchange): Pro
     relay(client, upstream, onExchange).then(close, close);
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
-  const { port } = Object(server.address());
+  const { port } = asObject(server.address());
   return {
     urlFor: (caller) =>
       Object.assign(new URL(target), { port, search: `application_name=${caller}` }).href,

@@ -1,3 +1,5 @@
+import { asObject } from "@todoke/core/base/object";
+
 /** The variable `TODOKE_ALERTS`, as the component or the local system writes it. */
 export interface AlertSettings {
   /** The app, the stage and the component. */
@@ -27,11 +29,11 @@ export function alertsFault(
   alerts: unknown,
   typeOf: (resource: unknown) => string | undefined,
 ): string | undefined {
-  const { slack, topic, language = "en", timeZone } = Object(alerts);
+  const { slack, topic, language = "en", timeZone } = asObject(alerts);
   if ((slack === undefined) === (topic === undefined)) {
     return 'alerts needs either slack or topic. For example: alerts: { slack: new sst.Secret("AlertWebhook") }';
   }
-  const unknown = Object.keys(Object(alerts)).find((key) => !KEYS.includes(key));
+  const unknown = Object.keys(asObject(alerts)).find((key) => !KEYS.includes(key));
   if (unknown !== undefined) return `alerts.${unknown} is unknown. Use ${KEYS.join(", ")}.`;
   if (slack !== undefined && typeOf(slack) !== "sst.sst.Secret") {
     return "alerts.slack is not a secret. Pass the result of new sst.Secret(…), and set the webhook's URL with sst secret set.";
@@ -41,7 +43,8 @@ export function alertsFault(
   }
   if (language !== "en" && language !== "ja") return 'alerts.language must be "en" or "ja".';
   try {
-    new Intl.DateTimeFormat("en", { timeZone });
+    // Intl converts any value to a text, and checks it.
+    new Intl.DateTimeFormat("en", { timeZone: timeZone as string | undefined });
     return undefined;
   } catch {
     return 'alerts.timeZone is not a time zone. Use a name such as "Asia/Tokyo".';
