@@ -12,7 +12,7 @@ import {
   Whole,
 } from "./common.ts";
 import { EventState } from "./events.ts";
-import { errorText, markPayload, PayloadText, PublicText, type Shorten } from "./visibility.ts";
+import { markError, markPayload, PayloadText, PublicText, type Shorten } from "./visibility.ts";
 
 const DeadLetterReason = PublicText.describe("docs/dead-letters.md lists the reasons.");
 const Kind = z
@@ -47,7 +47,7 @@ export const DeadLetterGroup = z
     id: PublicText,
     kind: Kind,
     reason: DeadLetterReason,
-    error: errorText(shortenGroupError)
+    error: markError(shortenGroupError)
       .optional()
       .describe("Without ids and numbers. Viewers get at most the function and the error's class."),
     example: PayloadText.optional().describe(

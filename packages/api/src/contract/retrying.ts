@@ -2,7 +2,7 @@ import { z } from "@hono/zod-openapi";
 import { isWait } from "@todoke/core/retrying/rows";
 import { classOfError, functionAndClassOf } from "@todoke/core/upgrades/stored-errors";
 import { EventId, Instant, nextCursor, PageQuery, Whole } from "./common.ts";
-import { errorText, markPublic, PayloadText, PublicText, type Shorten } from "./visibility.ts";
+import { markError, markPublic, PayloadText, PublicText, type Shorten } from "./visibility.ts";
 
 export const RetryReason = z
   .enum([
@@ -58,7 +58,7 @@ export const RetryingEvent = z
     event_type: PublicText.optional(),
     reason: RetryReason,
     dependency: z.literal("postgres").optional().describe("Postgres is what is `unavailable`."),
-    error: errorText(shortenRetryError)
+    error: markError(shortenRetryError)
       .optional()
       .describe("The last error. Viewers get only its class."),
     waits_for: PayloadText.optional().describe("The text of `NotYet`. For operators."),

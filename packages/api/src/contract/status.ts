@@ -5,7 +5,7 @@ import { DeadLetterGroup, DeadLetters } from "./dead-letters.ts";
 import { Pause, Sweeper, SweepRun } from "./sweeper.ts";
 import {
   AwsError,
-  errorText,
+  markError,
   markPublic,
   PayloadText,
   PublicText,
@@ -85,7 +85,7 @@ export const Subscriber = z
         since: Instant,
         failed_at: Instant,
         failures: Whole,
-        error: errorText(classOfError),
+        error: markError(classOfError),
       })
       .optional()
       .describe("Known only for subscribers made with `subscribe` and `createSubscriber`."),
@@ -174,7 +174,7 @@ export const Cause = z
     source: Source.optional(),
     since: Instant.optional(),
     failed_at: Instant.optional().describe("The last failed attempt. No success is known since."),
-    error: errorText(shortenCauseError)
+    error: markError(shortenCauseError)
       .optional()
       .describe(
         "Viewers get only the error's class. For `not_yet`: the text of `NotYet`, for operators.",

@@ -44,7 +44,7 @@ export const markPayload = <S extends Schema>(
 ): S => withMark(schema, { kind: "payload", when });
 
 /** An error, of which viewers get a part. */
-export const errorText = (shorten: Shorten) => withMark(z.string(), { kind: "error", shorten });
+export const markError = (shorten: Shorten) => withMark(z.string(), { kind: "error", shorten });
 
 /**
  * AWS's messages name resources and accounts. Of `ThrottlingException: …` this keeps the name, and
@@ -55,7 +55,7 @@ export const withoutAwsMessage = (error: string): string =>
 
 export const PublicText = markPublic(z.string());
 export const PayloadText = markPayload(z.string());
-export const AwsError = errorText(withoutAwsMessage);
+export const AwsError = markError(withoutAwsMessage);
 
 /**
  * Copies what this role may see of a value. A second call with the result changes nothing.
