@@ -93,14 +93,14 @@ export function wire(given: Ports, registry: Registry, decorators: Decorators): 
   const publishing = wirePublishing(host, decorate);
   const consumer = wireConsumer(publishing, decorate);
   decorate("handler", {
-    process: (records: readonly QueueRecord[]) => consumer.process(records, given.timeLeft),
+    process: (records: readonly QueueRecord[]) => consumer.handle(records, given.timeLeft),
   });
   decorate("producer", { send: sendInTransaction });
   const system: System = {
     ...publishing,
     // Each component has passed `decorate` by now.
     ...(components as Components),
-    // No guarantee depends on the dashboard's counters.
+    // For the sweeper and the API. The consumer has the real counters.
     counters: { add: () => {}, addLatency: () => {}, flushIfDue: async () => undefined },
   };
   return system;

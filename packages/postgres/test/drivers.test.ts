@@ -66,7 +66,7 @@ test("a driver without transactions is explained, and is no outage", async () =>
         detail: expect.stringMatching(/cannot keep a transaction open.*`pg`/),
       },
     ]);
-    expect(await deliver.processor.recheckDatabases(() => 30_000)).toBeUndefined();
+    expect(await deliver.processor.recorder.recheckDatabases(() => 30_000)).toBeUndefined();
   }
 });
 

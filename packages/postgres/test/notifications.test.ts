@@ -328,13 +328,13 @@ test("a stored notification is deleted after an hour, but only if DynamoDB has i
     "update todoke_notifications set checked_at = now() - interval '61 minutes'",
   );
   await deliver(recent);
-  expect(await deliver.processor.deleteOldNotifications(() => 30_000)).toBeUndefined();
+  expect(await deliver.processor.recorder.deleteOldNotifications(() => 30_000)).toBeUndefined();
   const left = await world.postgres.query("select event_id from todoke_notifications");
   expect(left.map(({ event_id }) => event_id).sort()).toEqual([interrupted, recent].sort());
   expect(summary(await deliver(recorded, interrupted))).toEqual(["skipped", "sent"]);
 
   world.relay.sent.length = 0;
-  await deliver.processor.deleteOldNotifications(() => 30_000);
+  await deliver.processor.recorder.deleteOldNotifications(() => 30_000);
   expect(world.relay.sent).toEqual([]);
 });
 
@@ -344,7 +344,7 @@ test("another component's notification with the same id is not deleted", async (
   await deliver(id);
   await world.postgres.query(`insert into todoke_notifications values ('shop/Refunds', '${id}', '{}');
     update todoke_notifications set checked_at = now() - interval '2 hours'`);
-  await deliver.processor.deleteOldNotifications(() => 30_000);
+  await deliver.processor.recorder.deleteOldNotifications(() => 30_000);
   expect(await world.postgres.query("select component from todoke_notifications")).toEqual([
     { component: "shop/Refunds" },
   ]);
@@ -389,7 +389,7 @@ describe("in a large table", () => {
     for (let runs = 0; runs < 60 && (await countOld()) > 0; runs += 1) {
       const deliver = consumer(changed);
       await deliver(randomUUID());
-      expect(await deliver.processor.deleteOldNotifications(() => 30_000)).toBeUndefined();
+      expect(await deliver.processor.recorder.deleteOldNotifications(() => 30_000)).toBeUndefined();
     }
     const left = "select from todoke_notifications where event_id = any($1)";
     expect(await world.postgres.query(left, [ids])).toEqual([]);
@@ -400,7 +400,7 @@ describe("in a large table", () => {
     const isSearching = async () => {
       await deliver(randomUUID());
       world.relay.sent.length = 0;
-      await deliver.processor.deleteOldNotifications(() => 30_000);
+      await deliver.processor.recorder.deleteOldNotifications(() => 30_000);
       return world.relay.sent.length > 0;
     };
     await fill(15, "2 hours");

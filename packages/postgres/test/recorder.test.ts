@@ -338,7 +338,7 @@ test("a deferred trigger sees the function's settings", async () => {
 
 test("without Todoke's table, events wait and the error names the command", async () => {
   const [deliver, one] = [world.consumer(write), invoice()];
-  const recheck = () => deliver.processor.recheckDatabases(() => 30_000);
+  const recheck = () => deliver.processor.recorder.recheckDatabases(() => 30_000);
   const error = expect.stringContaining("npx todoke sql");
   await world.postgres.query("alter table todoke_receipts rename to away");
   expect(await deliver([one], { receiveCount: 50 })).toMatchObject([{ why: "unavailable", error }]);

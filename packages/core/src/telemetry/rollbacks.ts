@@ -1,13 +1,17 @@
 // A physical copy of a server, such as a branch, looks like the original. A consumer that is connected to
 // one finds no commit, and drops every event that was sent with `tx`. One event cannot show that. So a row
 // in Ops counts the rollbacks since the last commit.
-import { ConditionalCheckFailedException, UpdateItemCommand } from "@aws-sdk/client-dynamodb";
+import { ConditionalCheckFailedException } from "@aws-sdk/client-dynamodb";
 import { isoTime, type TimeLeft } from "../base/time.ts";
-import { toItem } from "../dynamodb/attribute-value.ts";
 import type { RollbackColumns } from "../ops/columns.ts";
 import { flags } from "../ops/kinds.ts";
-import { type OpsTable, opsKey, opsTableOf } from "../ops/store.ts";
-import type { SignalTable } from "./signals.ts";
+import type { OpsTable } from "../ops/store.ts";
+import {
+  createThrottle,
+  type ReportTable,
+  TIMEOUT_MILLISECONDS,
+  updateReport,
+} from "./reporting.ts";
 
 /** So many transactions in a row. An app can roll back a few times before it commits. */
 const MANY = 5;
@@ -15,7 +19,6 @@ const MANY = 5;
 const REPEAT_MILLISECONDS = 10_000;
 /** After a deploy, instances with the old database can still finish their batches. */
 const ROLLOUT_MILLISECONDS = 60_000;
-const TIMEOUT_MILLISECONDS = 1_000;
 
 const HAS_FEW = "(attribute_not_exists(stamps) OR size(stamps) < :many)";
 
@@ -30,28 +33,29 @@ export interface Ended {
 }
 
 /** @returns the function that saves a batch's result; it never throws */
-export function createRollbackCounter({ dynamodb, tableName, clock }: SignalTable) {
-  const table = opsTableOf(dynamodb, tableName);
-  let commitSavedAt = 0;
-  return async ({ committed, rolledBack }: Ended, timeLeft: TimeLeft): Promise<void> => {
-    if (timeLeft() < 3 * TIMEOUT_MILLISECONDS) return;
-    const now = clock();
-    try {
-      if (committed.length === 0) return await saveRollbacks(rolledBack, now, table);
-      if (Math.abs(now - commitSavedAt) < REPEAT_MILLISECONDS) return;
-      await saveCommit(now, table);
-      commitSavedAt = now;
-    } catch {
-      // The next batch tries again.
-    }
+export function createRollbackCounter(table: ReportTable) {
+  // A commit can take two calls.
+  const neededMilliseconds = 3 * TIMEOUT_MILLISECONDS;
+  const throttleRollbacks = createThrottle(table.clock, neededMilliseconds);
+  const throttleCommits = createThrottle(table.clock, neededMilliseconds, REPEAT_MILLISECONDS);
+  // If the write of a commit fails, the next commit is urgent.
+  let hasUnsavedCommit = false;
+  const reportCommit = async (now: number) => {
+    hasUnsavedCommit = true;
+    await saveCommit(now, table);
+    hasUnsavedCommit = false;
   };
+  return ({ committed, rolledBack }: Ended, timeLeft: TimeLeft): Promise<void> =>
+    committed.length > 0
+      ? throttleCommits(timeLeft, reportCommit, hasUnsavedCommit)
+      : throttleRollbacks(timeLeft, (now) => saveRollbacks(rolledBack, now, table));
 }
 
 /** Shortly after a saved commit, a rollback does not count: a later commit may not be saved. */
 async function saveRollbacks(
   transactions: readonly string[],
   now: number,
-  table: OpsTable,
+  table: ReportTable,
 ): Promise<void> {
   if (transactions.length === 0) return;
   await update(table, {
@@ -69,7 +73,7 @@ async function saveRollbacks(
 }
 
 /** After many rollbacks, the same write asks for the second check. So the problem never ends without it. */
-async function saveCommit(now: number, table: OpsTable): Promise<void> {
+async function saveCommit(now: number, table: ReportTable): Promise<void> {
   const hadFew = await update(table, {
     change: "SET committed_at = :now REMOVE stamps, since",
     condition: HAS_FEW,
@@ -85,7 +89,8 @@ async function saveCommit(now: number, table: OpsTable): Promise<void> {
 }
 
 /** @param to as it was read. If more events were dropped since, the request stays. */
-export async function endRecheck(to: string, table: OpsTable): Promise<void> {
+export async function endRecheck(to: string, { dynamodb, tables }: OpsTable): Promise<void> {
+  const table = { dynamodb, tableName: tables.Ops };
   await update(table, {
     change: "REMOVE recheck_from, recheck_to",
     condition: "recheck_to = :to",
@@ -101,18 +106,15 @@ interface Update {
 
 /** @returns false if the condition has failed */
 async function update(
-  { dynamodb, tables }: OpsTable,
+  table: Omit<ReportTable, "clock">,
   { change, condition, values }: Update,
 ): Promise<boolean> {
-  const command = new UpdateItemCommand({
-    TableName: tables.Ops,
-    Key: opsKey(flags.rollbacks),
-    UpdateExpression: change,
-    ConditionExpression: condition,
-    ExpressionAttributeValues: toItem(values, "Ops"),
-  });
   try {
-    await dynamodb.send(command, { abortSignal: AbortSignal.timeout(TIMEOUT_MILLISECONDS) });
+    await updateReport(table, flags.rollbacks, {
+      UpdateExpression: change,
+      ConditionExpression: condition,
+      values,
+    });
     return true;
   } catch (error) {
     if (error instanceof ConditionalCheckFailedException) return false;

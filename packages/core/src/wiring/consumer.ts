@@ -1,24 +1,23 @@
-import type { TimeLeft } from "../base/time.ts";
+import {
+  type BatchContext,
+  type BatchHandler,
+  createBatchHandler,
+  settleMessages,
+} from "../consumer/batch.ts";
 import { createCrashes } from "../consumer/crashes.ts";
-import { type Processor, processBatch } from "../consumer/process.ts";
-import { trackRedrives } from "../consumer/redrives.ts";
-import type { BatchResult } from "../consumer/result.ts";
-import { endOfBatch } from "../consumer/retrying.ts";
 import { createSqlCommits } from "../consumer/sql-commits.ts";
 import { createWaits } from "../consumer/waits.ts";
 import { createDeadLetters } from "../dead-letters/send.ts";
-import type { QueueRecord } from "../messages/message.ts";
 import { createRecorder } from "../recording/record.ts";
-import { type SqlOptions, type SqlRecorder, withSql } from "../recording/sql.ts";
+import { type SqlOptions, withSql } from "../recording/sql.ts";
 import type { LazySqs } from "../retrying/client.ts";
 import { DEFAULT_RETRY_POLICY, type RetryPolicy } from "../retrying/policy.ts";
-import { retryLater } from "../retrying/retry-later.ts";
 import { createRetryRows } from "../retrying/rows.ts";
 import type { Decorate, Publishing } from "./publishing.ts";
 
 export interface ConsumerHost
   extends Publishing,
-    Pick<Processor, "registry" | "warn" | "database">,
+    Pick<BatchContext, "registry" | "warn" | "database" | "onError">,
     Pick<SqlOptions, "component" | "tableKeys"> {
   readonly sqs: LazySqs;
   /** @default no quick retries */
@@ -29,8 +28,11 @@ export interface ConsumerHost
   readonly queues: { readonly deadLetters: string };
 }
 
-export interface Consumer extends Processor, Omit<SqlRecorder, "commitSql"> {
-  process(records: readonly QueueRecord[], timeLeft: TimeLeft): Promise<BatchResult>;
+export interface Consumer extends BatchContext {
+  /** A whole batch. Lambda and the lab call this. */
+  readonly handle: BatchHandler;
+  /** Only the part of `handle` that decides the result, without reports and clean-up. For tests. */
+  readonly process: BatchHandler;
 }
 
 /** Builds one instance of the consumer. */
@@ -42,25 +44,20 @@ export function wireConsumer(
   const inbox = { ...host, tableName: tables.ProcessedEvents };
   const ops = { ...host, tableName: tables.Ops };
   const recorder = decorate("recorder", withSql(createRecorder(inbox), inbox));
-  const retrying = { ...host, retryPolicy, retryRows: createRetryRows(ops) };
-  const consumer: Consumer = {
+  const context: BatchContext = {
     ...host,
     recorder,
     ops,
-    recheckDatabases: recorder.recheckDatabases,
-    deleteOldNotifications: recorder.deleteOldNotifications,
+    retryPolicy,
+    retryRows: createRetryRows(ops),
     deadLetters: createDeadLetters(sqs, queues.deadLetters, host),
     crashes: decorate("crashes", createCrashes(ops, clock)),
     waits: createWaits(ops, retryPolicy, host.clockAhead),
     openSqlCommits: (timeLeft) => createSqlCommits(ops, clock, timeLeft),
-    async process(received, timeLeft) {
-      const receivedAt = clock();
-      const result = await trackRedrives(received, timeLeft, host, (records) =>
-        processBatch(records, timeLeft, consumer),
-      );
-      await retryLater(endOfBatch(received, result, receivedAt), timeLeft, retrying);
-      return result;
-    },
   };
-  return consumer;
+  return {
+    ...context,
+    handle: createBatchHandler(context),
+    process: (records, timeLeft) => settleMessages(records, timeLeft, context),
+  };
 }

@@ -2,36 +2,22 @@ import { asObject } from "@todoke/core/base/object";
 import { dryRun, isDryRun } from "@todoke/core/consumer/dry-run";
 import type { EventResult } from "@todoke/core/consumer/result";
 import { createRegistry } from "@todoke/core/definition/event";
-import { type AppError, assertOnError, reportErrors } from "@todoke/core/diagnostics/on-error";
+import { assertOnError } from "@todoke/core/diagnostics/on-error";
 import { endProcess, mayBeBroken } from "@todoke/core/hooks/background-errors";
-import { assertTextBodies, receiveCount } from "@todoke/core/messages/message";
-import { flags } from "@todoke/core/ops/kinds";
-import { DEFAULT_RETRY_POLICY } from "@todoke/core/retrying/policy";
-import { createNoNotificationFlag } from "@todoke/core/telemetry/no-notification";
+import { assertTextBodies } from "@todoke/core/messages/message";
 import {
   type ProbeAnswer,
   probeDynamoDb,
   readProbe,
   saveNeedsRecord,
 } from "@todoke/core/telemetry/probe";
-import { createProgressReporter, isLate } from "@todoke/core/telemetry/progress";
-import { createRollbackCounter } from "@todoke/core/telemetry/rollbacks";
-import { createSnsSignal } from "@todoke/core/telemetry/signals";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
 import type { Context, SQSEvent, SQSHandler } from "aws-lambda";
 import { Resource } from "sst";
-import { createBatchCounter } from "./counting.ts";
 import { logWarnings } from "./log.ts";
 import { type ConsumerOptions, checkConsumerOptions } from "./options.ts";
 import { reachAsConsumer } from "./reach-component.ts";
-import {
-  countBatch,
-  endedOf,
-  progressOf,
-  reportBatch,
-  snsErrorOf,
-  typedEventsOf,
-} from "./report.ts";
+import { reportBatch } from "./report.ts";
 import { failIfReturned } from "./returned-handler.ts";
 import { clockAhead, component, retryPolicy, tableKeys } from "./settings.ts";
 import { links, publishing } from "./wiring.ts";
@@ -81,12 +67,8 @@ export function createConsumer(options: ConsumerOptions): ConsumerHandler {
     component,
     tableKeys,
     warn,
+    onError,
   });
-  const saveSnsError = createSnsSignal({ ...publishing, tableName: tables.Ops });
-  const reportProgress = createProgressReporter({ ...publishing, tableName: tables.Ops });
-  const countRollbacks = createRollbackCounter({ ...publishing, tableName: tables.Ops });
-  const addCounts = createBatchCounter(publishing);
-  const flagNoNotification = createNoNotificationFlag(dynamodb, tables.Ops);
   const handler: ConsumerHandler = async (event, context) => {
     const timeLeft = () => context.getRemainingTimeInMillis();
     if (isDryRun(event))
@@ -103,7 +85,7 @@ export function createConsumer(options: ConsumerOptions): ConsumerHandler {
       const inbox = probeDynamoDb(dynamodb, tables.ProcessedEvents);
       const [table, postgres, reach] = await Promise.all([
         inbox,
-        consumer.recheckDatabases(timeLeft),
+        consumer.recorder.recheckDatabases(timeLeft),
         probe.check ? reachAsConsumer(inbox) : undefined,
         counters.flushIfDue(timeLeft),
         probe.remember && saveNeedsRecord(dynamodb, tables.Ops, event.Records.length > 0),
@@ -114,33 +96,7 @@ export function createConsumer(options: ConsumerOptions): ConsumerHandler {
     // An uncaught exception in an earlier invocation may have broken a client of the app. If this
     // batch fails too, the process ends below, and Lambda starts a new one.
     const wasSuspect = mayBeBroken();
-    const [result] = await Promise.all([
-      consumer.process(event.Records, timeLeft),
-      // Saves the counts that earlier invocations have left in memory.
-      counters.flushIfDue(timeLeft),
-    ]);
-    const counts = countBatch(result);
-    const progress = progressOf(result, event.Records);
-    const batch = {
-      isProgress: progress.finished.length > 0,
-      milliseconds: performance.now() - begun,
-      typed: typedEventsOf(result),
-    };
-    const hasRetries =
-      result.failedMessageIds.length > 0 || event.Records.some((one) => receiveCount(one) > 1);
-    // The counters hold the progress of an ordinary batch.
-    const isUnusual = hasRetries || isLate(progress, publishing.clock());
-    const snsError = snsErrorOf(result);
-    const [error] = await Promise.all([
-      consumer.deleteOldNotifications(timeLeft),
-      addCounts(counts, batch, timeLeft),
-      isUnusual && reportProgress(flags.consumerProgress, progress, timeLeft),
-      snsError !== undefined && saveSnsError(snsError, timeLeft),
-      countRollbacks(endedOf(result), timeLeft),
-      counts.no_notification && flagNoNotification(timeLeft),
-      reportErrors(result.events.flatMap(appErrorOf), onError, timeLeft, consumer.warn),
-    ]);
-    if (error) consumer.warn?.({ code: "old_notifications_not_deleted", cause: error });
+    const result = await consumer.handle(event.Records, timeLeft);
     reportBatch(result, context.awsRequestId, performance.now() - begun);
     if (wasSuspect && result.events.some(mayBeFaultOfProcess)) await endProcess();
     return {
@@ -148,14 +104,6 @@ export function createConsumer(options: ConsumerOptions): ConsumerHandler {
     };
   };
   return failIfReturned(handler, call, warn);
-}
-
-function appErrorOf(event: EventResult): AppError | [] {
-  const { thrown, eventId, eventType, isRefused, receiveCount: attempt } = event;
-  const { maxAttempts } = retryPolicy ?? DEFAULT_RETRY_POLICY;
-  return thrown
-    ? { thrown, eventId, eventType, willRetry: !isRefused && attempt < maxAttempts }
-    : [];
 }
 
 /** A broken client of the app makes `load()` fail, or the function of a transaction. */

@@ -1,15 +1,8 @@
+import { countBatch } from "@todoke/core/consumer/counting";
 import type { EventResult, Outcome } from "@todoke/core/consumer/result";
 import type { SweepRun } from "@todoke/core/sweeper/runs";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import {
-  countBatch,
-  progressOf,
-  reportBatch,
-  reportDeadLetters,
-  reportSubscribers,
-  reportSweep,
-  snsErrorOf,
-} from "./report.ts";
+import { reportBatch, reportDeadLetters, reportSubscribers, reportSweep } from "./report.ts";
 
 let written: string;
 beforeEach(() => {
@@ -64,12 +57,6 @@ test("an event's warning is logged as a text and a code", () => {
   ]);
 });
 
-test("an event without a notification counts as recorded", () => {
-  expect(
-    countBatch({ events: [resultOf({ kind: "recorded" }, 0)], failedMessageIds: [] }),
-  ).toMatchObject({ recorded: 1, no_notification: 1 });
-});
-
 test("a failing load counts for the alarm, and NotYet does not", () => {
   const events = (["load_failed", "not_yet", "behind_a_failure"] as const).map((why, index) => ({
     ...resultOf({ kind: "given-back", why, recorded: false, error: "text" }, index),
@@ -85,32 +72,6 @@ test("an event that succeeds after a long wait does not count for the alarm", ()
   const events = [{ ...resultOf({ kind: "sent" }, 0), receiveCount: 40 }];
   reportBatch({ events, failedMessageIds: [] }, "r-1", 1);
   expect(linesWritten().metrics).toMatchObject([{ MostReceives: 1 }]);
-});
-
-test("the failures of each database are counted, and the error of SNS is found", () => {
-  const failed = { kind: "given-back", recorded: false, error: "text" } as const;
-  const outcomes: Outcome[] = [
-    { ...failed, why: "throttled" },
-    { ...failed, why: "unavailable" },
-    { ...failed, why: "unavailable", dependency: "postgres" },
-    { ...failed, why: "load_failed" },
-    { kind: "left-pending", why: "not_published", recorded: true, error: "InternalError" },
-  ];
-  const result = { events: outcomes.map(resultOf), failedMessageIds: [] };
-  expect(countBatch(result)).toMatchObject({ failed_dynamodb: 2, failed_postgres: 1 });
-  expect(snsErrorOf(result)).toBe("InternalError");
-});
-
-test("neither a wait nor a dead letter after crashes is progress", () => {
-  const retried = (["not_yet", "row_missing", "unavailable", "behind_a_failure"] as const).map(
-    (why) => ({ kind: "given-back", why, recorded: false }) as const,
-  );
-  const events = [...retried, invalid, { ...invalid, reason: "ended_process" } as const].map(
-    resultOf,
-  );
-  const failedMessageIds = ["m-0", "m-1", "m-2", "m-3"];
-  // Only the id of a record is read.
-  expect(progressOf({ events, failedMessageIds }, Object(events)).finished).toEqual([events[4]]);
 });
 
 test("only a subscriber that is stalled or behind has the metric of an alarm", () => {

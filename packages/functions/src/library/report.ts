@@ -1,17 +1,8 @@
 import type { Overview } from "@todoke/api/contract";
-import { limits } from "@todoke/core/base/limits";
-import {
-  type BatchResult,
-  type Outcome,
-  type TransactionState,
-  wasRecorded,
-} from "@todoke/core/consumer/result";
-import type { QueueRecord } from "@todoke/core/messages/message";
+import { countOutcomes, WAITS } from "@todoke/core/consumer/counting";
+import type { BatchResult } from "@todoke/core/consumer/result";
 import type { SweepReport } from "@todoke/core/sweeper/sweep";
-import type { Counts, TypedEvent } from "@todoke/core/telemetry/counters";
 import { areMetricsOff, metrics } from "@todoke/core/telemetry/metrics";
-import type { BatchProgress } from "@todoke/core/telemetry/progress";
-import type { Ended } from "@todoke/core/telemetry/rollbacks";
 import { detailFields, log, logLine, passingFields } from "./log.ts";
 import { links } from "./wiring.ts";
 
@@ -35,92 +26,6 @@ function metricLine(
   ];
   const line = { _aws: { Timestamp: Date.now(), CloudWatchMetrics }, ...dimensions, ...values };
   return `${JSON.stringify({ ...line, ...passingFields() })}\n`;
-}
-
-/** Waiting with NotYet, or for a commit, is no failure. */
-const WAITS: readonly string[] = ["not_yet", "not_committed"];
-
-function countOutcomes({ events }: BatchResult) {
-  const counts: Partial<Record<Outcome["kind"] | "written" | "unrecorded", number>> = {};
-  const count = (name: keyof typeof counts) => {
-    counts[name] = (counts[name] ?? 0) + 1;
-  };
-  for (const { outcome } of events) {
-    count(outcome.kind);
-    if (wasRecorded(outcome)) count("written");
-    else if (outcome.kind === "given-back" && !WAITS.includes(outcome.why)) count("unrecorded");
-  }
-  return counts;
-}
-
-const wasAcknowledged = (outcome: Outcome): boolean =>
-  outcome.kind === "sent" || ("why" in outcome && outcome.why === "not_marked");
-
-const isUncounted = (outcome: Outcome): boolean =>
-  wasRecorded(outcome) && !wasAcknowledged(outcome);
-
-/** What one batch adds to the dashboard's counters, besides what `countingPublisher` has counted. */
-export function countBatch(result: BatchResult): Counts {
-  const counts = countOutcomes(result);
-  const failed = result.events.map(({ outcome }) => failedDatabaseOf(outcome));
-  return {
-    recorded: result.events.filter(({ outcome }) => isUncounted(outcome)).length,
-    no_notification: counts.recorded ?? 0,
-    duplicates: counts.skipped ?? 0,
-    superseded: counts.superseded ?? 0,
-    ignored: counts.ignored ?? 0,
-    dead_lettered: counts["dead-lettered"] ?? 0,
-    given_back: counts.unrecorded ?? 0,
-    failed_dynamodb: failed.filter((database) => database === "dynamodb").length,
-    failed_postgres: failed.filter((database) => database === "postgres").length,
-    left_pending: counts["left-pending"] ?? 0,
-  };
-}
-
-/** The events behind `recorded` and `duplicates` of {@link countBatch}. */
-export const typedEventsOf = ({ events }: BatchResult): TypedEvent[] =>
-  events.flatMap(({ eventType, outcome }): TypedEvent | [] => {
-    if (eventType === undefined) return [];
-    if (outcome.kind === "skipped") return { eventType, as: "duplicates" };
-    return isUncounted(outcome) ? { eventType, as: "recorded" } : [];
-  });
-
-function failedDatabaseOf(outcome: Outcome): "dynamodb" | "postgres" | undefined {
-  if (outcome.kind !== "given-back") return undefined;
-  const { why, dependency = "dynamodb" } = outcome;
-  return why === "throttled" || why === "unavailable" ? dependency : undefined;
-}
-
-/** Why SNS did not take a notification of the batch, if that happened. */
-export function snsErrorOf({ events }: BatchResult): string | undefined {
-  for (const { outcome } of events) {
-    if (outcome.kind !== "given-back" && outcome.kind !== "left-pending") continue;
-    if (outcome.why === "not_published") return outcome.error ?? outcome.why;
-  }
-  return undefined;
-}
-
-/** The producers' transactions that have ended. */
-export function endedOf({ events }: BatchResult): Ended {
-  const withState = (state: TransactionState) =>
-    events.flatMap(({ sentIn }) => (sentIn?.state === state ? sentIn.transaction : []));
-  return { committed: withState("committed"), rolledBack: [...new Set(withState("rolled_back"))] };
-}
-
-/** What a batch says about the consumer's progress. */
-export function progressOf(
-  { events, failedMessageIds }: BatchResult,
-  records: readonly QueueRecord[],
-): BatchProgress {
-  // A consumer that crashes on every message makes dead letters of them. That is no progress.
-  const crashed = events
-    .filter(({ outcome }) => outcome.kind === "dead-lettered" && outcome.reason === "ended_process")
-    .map(({ messageId }) => messageId);
-  const unfinished = new Set([...failedMessageIds, ...crashed]);
-  return {
-    finished: records.filter(({ messageId }) => !unfinished.has(messageId)),
-    retrySeconds: limits.visibilitySeconds,
-  };
 }
 
 /** The messages that wait on purpose, and those that wait behind another one. */

@@ -1,10 +1,10 @@
 import { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import { SNSClient } from "@aws-sdk/client-sns";
 import { sleep } from "@todoke/core/base/time";
+import { countingPublisher } from "@todoke/core/consumer/counting";
 import { wirePublishing } from "@todoke/core/wiring/publishing";
 import { Resource } from "sst";
 import { withCachedMiddleware } from "./cached-client.ts";
-import { countingPublisher } from "./counting.ts";
 import { retentionDays } from "./settings.ts";
 import type { OwnLinks } from "./variables.ts";
 
@@ -47,4 +47,7 @@ const wired = wirePublishing({
   retentionDays,
 });
 
-export const publishing = { ...wired, publisher: countingPublisher(wired) };
+export const publishing = {
+  ...wired,
+  publisher: countingPublisher(wired.publisher, wired.counters),
+};

@@ -143,7 +143,6 @@ export async function startConsumer(
     if (process.isCrashing) return;
     world.log(process.name, () => result.events.map(describeResult).join(", "));
     checkBatch(world.judge, process, messages, result);
-    await system.recorder.deleteOldNotifications(system.timeLeft);
     const done = messages.map(({ id }) => id).filter((id) => !result.failedMessageIds.includes(id));
     // If the deletion fails, SQS redelivers the messages.
     await world.call(process, "acknowledge", done).catch(() => undefined);

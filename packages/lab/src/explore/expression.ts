@@ -27,7 +27,7 @@ export function updatedByStatement(text: string, row: Row, parameters: readonly 
 }
 
 // A quoted name or text is one token. `<>`, `<=` and `>=` must match before `<` and `>`.
-const TOKEN = /"[^"]*"|'(?:[^']|'')*'|[#:]?[A-Za-z_]\w*|\d+|<>|<=|>=|[=<>()?,+-]/g;
+const TOKEN = /"[^"]*"|'(?:[^']|'')*'|[#:A-Za-z_]\w*|\d+|<>|<=|>=|[=<>()?,+-]/g;
 
 /** Evaluates while it parses. Todoke's expressions are short, so no syntax tree is kept. */
 function read(text: string, row: Row | undefined, bindings: Bindings) {
@@ -62,6 +62,12 @@ function read(text: string, row: Row | undefined, bindings: Bindings) {
       const otherwise = operand();
       expect(")");
       return old ?? otherwise;
+    }
+    if (tokens[at + 1] === "(" && take("SIZE")) {
+      expect("(");
+      const value = attribute();
+      expect(")");
+      return value && { N: String(value.SS?.length ?? fail("a set of texts")) };
     }
     const [first = ""] = tokens[at] ?? "";
     if (first === ":") return bindings.values?.[next()];

@@ -76,6 +76,7 @@ export const parts = {
     files: [
       "lab/test/commands.test.ts",
       "lab/test/costs.test.ts",
+      "lab/test/end-of-batch.test.ts",
       "lab/test/interruptions.test.ts",
       "lab/test/store.test.ts",
     ],

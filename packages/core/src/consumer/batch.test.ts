@@ -1,0 +1,64 @@
+import { expect, test } from "vitest";
+import { progressOf, snsErrorOf } from "./batch.ts";
+import { countBatch, createBatchCounter } from "./counting.ts";
+import type { EventResult, Outcome } from "./result.ts";
+
+const resultOf = (outcome: Outcome, index: number): EventResult => ({
+  messageId: `m-${index}`,
+  receiveCount: 1,
+  eventId: `e-${index}`,
+  eventType: "order.placed",
+  outcome,
+});
+
+const invalid = { kind: "dead-lettered", reason: "not_json", detail: "because" } as const;
+
+test("an event without a notification counts as recorded", () => {
+  expect(
+    countBatch({ events: [resultOf({ kind: "recorded" }, 0)], failedMessageIds: [] }),
+  ).toMatchObject({ recorded: 1, no_notification: 1 });
+});
+
+test("the failures of each database are counted, and the error of SNS is found", () => {
+  const failed = { kind: "given-back", recorded: false, error: "text" } as const;
+  const outcomes: Outcome[] = [
+    { ...failed, why: "throttled" },
+    { ...failed, why: "unavailable" },
+    { ...failed, why: "unavailable", dependency: "postgres" },
+    { ...failed, why: "load_failed" },
+    { kind: "left-pending", why: "not_published", recorded: true, error: "InternalError" },
+  ];
+  const result = { events: outcomes.map(resultOf), failedMessageIds: [] };
+  expect(countBatch(result)).toMatchObject({ failed_dynamodb: 2, failed_postgres: 1 });
+  expect(snsErrorOf(result)).toBe("InternalError");
+});
+
+test("neither a wait nor a dead letter after crashes is progress", () => {
+  const retried = (["not_yet", "row_missing", "unavailable", "behind_a_failure"] as const).map(
+    (why) => ({ kind: "given-back", why, recorded: false }) as const,
+  );
+  const events = [...retried, invalid, { ...invalid, reason: "ended_process" } as const].map(
+    resultOf,
+  );
+  const failedMessageIds = ["m-0", "m-1", "m-2", "m-3"];
+  const records = events.map(({ messageId }) => ({
+    messageId,
+    body: "",
+    eventSourceARN: "",
+    attributes: { ApproximateReceiveCount: "1" },
+    messageAttributes: {},
+  }));
+  expect(progressOf({ events, failedMessageIds }, records).finished).toEqual([records[4]]);
+});
+
+test("a slow batch with nothing to publish saves its progress at once, and a quick one does not", async () => {
+  let saves = 0;
+  const counters = { add() {}, addLatency() {}, flushIfDue: async () => void saves++ };
+  const addCounts = createBatchCounter(counters, () => 0);
+  const result = { events: [resultOf({ kind: "recorded" }, 0)], failedMessageIds: [] };
+  const savesAfter = async (milliseconds: number) => {
+    await addCounts(result, true, milliseconds, () => 10_000);
+    return saves;
+  };
+  expect([await savesAfter(50), await savesAfter(50), await savesAfter(9_000)]).toEqual([1, 1, 2]);
+});

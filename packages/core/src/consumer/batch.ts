@@ -1,0 +1,130 @@
+// A batch from its receive to its answer. Lambda and the lab's explorer both run `createBatchHandler`.
+// So add new work at the end of a batch here: the explorer then interrupts it too.
+import { limits } from "../base/limits.ts";
+import type { TimeLeft } from "../base/time.ts";
+import type { DeadLetterTable } from "../dead-letters/table.ts";
+import { type AppError, type OnError, reportErrors } from "../diagnostics/on-error.ts";
+import { type QueueRecord, receiveCount } from "../messages/message.ts";
+import { flags } from "../ops/kinds.ts";
+import type { SqlRecorder } from "../recording/sql.ts";
+import { type Retrying, retryLater } from "../retrying/retry-later.ts";
+import type { Counters } from "../telemetry/counters.ts";
+import { createNoNotificationFlag } from "../telemetry/no-notification.ts";
+import { type BatchProgress, createProgressReporter, isLate } from "../telemetry/progress.ts";
+import type { ReportTable } from "../telemetry/reporting.ts";
+import { createRollbackCounter, type Ended } from "../telemetry/rollbacks.ts";
+import { createSnsSignal } from "../telemetry/signals.ts";
+import { createBatchCounter } from "./counting.ts";
+import { type Processor, processBatch } from "./process.ts";
+import { trackRedrives } from "./redrives.ts";
+import type { BatchResult, TransactionState } from "./result.ts";
+import { endOfBatch } from "./retrying.ts";
+
+export type BatchContext = Processor &
+  Retrying &
+  DeadLetterTable & {
+    readonly recorder: SqlRecorder;
+    readonly ops: ReportTable;
+    readonly counters: Counters;
+    readonly onError?: OnError | undefined;
+  };
+
+export type BatchHandler = (
+  records: readonly QueueRecord[],
+  timeLeft: TimeLeft,
+) => Promise<BatchResult>;
+
+/** Call it once in a process: the reports remember when they last wrote. */
+export function createBatchHandler(context: BatchContext): BatchHandler {
+  const { ops, counters, clock, warn } = context;
+  const addCounts = createBatchCounter(counters, clock);
+  const reportProgress = createProgressReporter(ops);
+  const saveSnsError = createSnsSignal(ops);
+  const countRollbacks = createRollbackCounter(ops);
+  const flagNoNotification = createNoNotificationFlag(ops.dynamodb, ops.tableName);
+  return async (records, timeLeft) => {
+    const begunAt = clock();
+    const [result] = await Promise.all([
+      settleMessages(records, timeLeft, context),
+      // Saves the counts that earlier invocations have left in memory.
+      counters.flushIfDue(timeLeft),
+    ]);
+
+    // The result is final. No task below may throw or use up the time: SQS would deliver the whole
+    // batch again.
+    const progress = progressOf(result, records);
+    const hasRetries =
+      result.failedMessageIds.length > 0 || records.some((one) => receiveCount(one) > 1);
+    // The counters hold the progress of an ordinary batch.
+    const isUnusual = hasRetries || isLate(progress, clock());
+    const snsError = snsErrorOf(result);
+    const lacksNotification = result.events.some(({ outcome }) => outcome.kind === "recorded");
+    const [error] = await Promise.all([
+      context.recorder.deleteOldNotifications(timeLeft),
+      addCounts(result, progress.finished.length > 0, clock() - begunAt, timeLeft),
+      isUnusual && reportProgress(flags.consumerProgress, progress, timeLeft),
+      snsError !== undefined && saveSnsError(snsError, timeLeft),
+      countRollbacks(endedOf(result), timeLeft),
+      lacksNotification && flagNoNotification(timeLeft),
+      reportErrors(
+        appErrorsOf(result, context.retryPolicy.maxAttempts),
+        context.onError,
+        timeLeft,
+        warn,
+      ),
+    ]);
+    if (error) warn?.({ code: "old_notifications_not_deleted", cause: error });
+    return result;
+  };
+}
+
+/** Processes the messages, resolves the dead letters of redrives, and plans the retries. */
+export async function settleMessages(
+  received: readonly QueueRecord[],
+  timeLeft: TimeLeft,
+  context: BatchContext,
+): Promise<BatchResult> {
+  const receivedAt = context.clock();
+  const result = await trackRedrives(received, timeLeft, context, (records) =>
+    processBatch(records, timeLeft, context),
+  );
+  await retryLater(endOfBatch(received, result, receivedAt), timeLeft, context);
+  return result;
+}
+
+/** Why SNS did not take a notification of the batch, if that happened. */
+export function snsErrorOf({ events }: BatchResult): string | undefined {
+  for (const { outcome } of events) {
+    if (outcome.kind !== "given-back" && outcome.kind !== "left-pending") continue;
+    if (outcome.why === "not_published") return outcome.error ?? outcome.why;
+  }
+  return undefined;
+}
+
+/** The producers' transactions that have ended. */
+function endedOf({ events }: BatchResult): Ended {
+  const withState = (state: TransactionState) =>
+    events.flatMap(({ sentIn }) => (sentIn?.state === state ? sentIn.transaction : []));
+  return { committed: withState("committed"), rolledBack: [...new Set(withState("rolled_back"))] };
+}
+
+/** What a batch says about the consumer's progress. */
+export function progressOf(
+  { events, failedMessageIds }: BatchResult,
+  records: readonly QueueRecord[],
+): BatchProgress {
+  // A consumer that crashes on every message makes dead letters of them. That is no progress.
+  const crashed = events
+    .filter(({ outcome }) => outcome.kind === "dead-lettered" && outcome.reason === "ended_process")
+    .map(({ messageId }) => messageId);
+  const unfinished = new Set([...failedMessageIds, ...crashed]);
+  return {
+    finished: records.filter(({ messageId }) => !unfinished.has(messageId)),
+    retrySeconds: limits.visibilitySeconds,
+  };
+}
+
+const appErrorsOf = ({ events }: BatchResult, maxAttempts: number): AppError[] =>
+  events.flatMap(({ thrown, eventId, eventType, isRefused, receiveCount: attempt }) =>
+    thrown ? { thrown, eventId, eventType, willRetry: !isRefused && attempt < maxAttempts } : [],
+  );

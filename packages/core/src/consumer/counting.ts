@@ -1,0 +1,114 @@
+// What a batch adds to the dashboard's counters, and when they are saved.
+import type { Clock, TimeLeft } from "../base/time.ts";
+import type { Sender } from "../inbox/row.ts";
+import type { Publisher } from "../publishing/publisher.ts";
+import type { Counters, Counts, TypedEvent } from "../telemetry/counters.ts";
+import { type BatchResult, type Outcome, wasRecorded } from "./result.ts";
+
+/**
+ * Counts the consumer's events when SNS has acknowledged them, and saves the counts while the rows
+ * are marked. After the batch, saving would be a fourth sequential call. `countBatch` counts the
+ * other outcomes.
+ */
+export const countingPublisher = (publisher: Publisher, counters: Counters): Publisher => ({
+  ...publisher,
+  publish: (groups, timeLeft) =>
+    publisher.publish(groups, timeLeft, async (acknowledged) => {
+      const count = (sender: Sender) => acknowledged.filter((one) => one.sentBy === sender).length;
+      const [recorded, redelivered] = [count("consumer"), count("redelivery")];
+      // The sweeper and the API count at the end of their work.
+      if (recorded + redelivered === 0) return;
+      const counts = { recorded, sent_consumer: recorded, sent_redelivery: redelivered };
+      const typed = acknowledged
+        .filter(({ sentBy }) => sentBy === "consumer")
+        .map(({ eventType }): TypedEvent => ({ eventType, as: "recorded" }));
+      counters.add(counts, { isProgress: true, typed });
+      await counters.flushIfDue(timeLeft);
+    }),
+});
+
+const SEQUENTIAL_SAVE_MILLISECONDS = 60_000;
+/** Such a batch must report its progress at once, or the overview could take the next one for a stall. */
+const SLOW_MILLISECONDS = 5_000;
+
+/**
+ * For counts that have no marking to be saved with, such as those of duplicates and of events
+ * without a notification. Saving them now is a sequential call, so that happens only for failures,
+ * for slow batches, and once a minute. Otherwise the next invocation saves them, in parallel with its batch.
+ *
+ * @returns the function that adds the counts of one batch; it never throws
+ */
+export function createBatchCounter(counters: Counters, clock: Clock) {
+  let savedAt = Number.NEGATIVE_INFINITY;
+  return async (
+    result: BatchResult,
+    /** The batch has finished messages. */
+    isProgress: boolean,
+    milliseconds: number,
+    timeLeft: TimeLeft,
+  ): Promise<void> => {
+    const counts = countBatch(result);
+    counters.add(counts, { isProgress, typed: typedEventsOf(result) });
+    const hasFailure = counts.dead_lettered || counts.given_back || counts.left_pending;
+    const isDue =
+      Object.values(counts).some(Boolean) &&
+      (milliseconds >= SLOW_MILLISECONDS || clock() - savedAt >= SEQUENTIAL_SAVE_MILLISECONDS);
+    if (!hasFailure && !isDue) return;
+    savedAt = clock();
+    await counters.flushIfDue(timeLeft);
+  };
+}
+
+/** Waiting with NotYet, or for a commit, is no failure. */
+export const WAITS: readonly string[] = ["not_yet", "not_committed"];
+
+export function countOutcomes({ events }: BatchResult) {
+  const counts: Partial<Record<Outcome["kind"] | "written" | "unrecorded", number>> = {};
+  const count = (name: keyof typeof counts) => {
+    counts[name] = (counts[name] ?? 0) + 1;
+  };
+  for (const { outcome } of events) {
+    count(outcome.kind);
+    if (wasRecorded(outcome)) count("written");
+    else if (outcome.kind === "given-back" && !WAITS.includes(outcome.why)) count("unrecorded");
+  }
+  return counts;
+}
+
+const wasAcknowledged = (outcome: Outcome): boolean =>
+  outcome.kind === "sent" || ("why" in outcome && outcome.why === "not_marked");
+
+const isUncounted = (outcome: Outcome): boolean =>
+  wasRecorded(outcome) && !wasAcknowledged(outcome);
+
+/** What one batch adds to the dashboard's counters, besides what `countingPublisher` has counted. */
+export function countBatch(result: BatchResult): Counts {
+  const counts = countOutcomes(result);
+  const failed = result.events.map(({ outcome }) => failedDatabaseOf(outcome));
+  return {
+    recorded: result.events.filter(({ outcome }) => isUncounted(outcome)).length,
+    no_notification: counts.recorded ?? 0,
+    duplicates: counts.skipped ?? 0,
+    superseded: counts.superseded ?? 0,
+    ignored: counts.ignored ?? 0,
+    dead_lettered: counts["dead-lettered"] ?? 0,
+    given_back: counts.unrecorded ?? 0,
+    failed_dynamodb: failed.filter((database) => database === "dynamodb").length,
+    failed_postgres: failed.filter((database) => database === "postgres").length,
+    left_pending: counts["left-pending"] ?? 0,
+  };
+}
+
+/** The events behind `recorded` and `duplicates` of {@link countBatch}. */
+const typedEventsOf = ({ events }: BatchResult): TypedEvent[] =>
+  events.flatMap(({ eventType, outcome }): TypedEvent | [] => {
+    if (eventType === undefined) return [];
+    if (outcome.kind === "skipped") return { eventType, as: "duplicates" };
+    return isUncounted(outcome) ? { eventType, as: "recorded" } : [];
+  });
+
+function failedDatabaseOf(outcome: Outcome): "dynamodb" | "postgres" | undefined {
+  if (outcome.kind !== "given-back") return undefined;
+  const { why, dependency = "dynamodb" } = outcome;
+  return why === "throttled" || why === "unavailable" ? dependency : undefined;
+}
