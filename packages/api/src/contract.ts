@@ -1,6 +1,7 @@
 // The schemas of all requests and answers. A field has the name of its column, from the table to
 // the screen. A missing value is left out, never null.
 
+export type { KnownReason, OwnTextReason, UndeliveredReason } from "@todoke/core/base/reasons";
 export * from "./contract/activity.ts";
 export * from "./contract/chain.ts";
 export * from "./contract/common.ts";

@@ -1,4 +1,5 @@
 import { z } from "@hono/zod-openapi";
+import { deployReasons } from "@todoke/core/base/reasons";
 import { deadLetterKinds, deadLetterStatuses, historyActions } from "@todoke/core/dead-letters/row";
 import { functionAndClassOf } from "@todoke/core/upgrades/stored-errors";
 import {
@@ -70,8 +71,7 @@ export const DeadLetterGroup = z
       ),
     quiet_since_deploy_at: Instant.optional().describe(
       "The consumer's first deploy after `last_at`, if a deploy can fix this reason. A redrive shows whether it did. " +
-        "Those reasons are `definition_failed`, `notification_refused`, `notification_too_large`, `row_too_large`, " +
-        "`write_refused`, `ended_process`, `schema_failed`, `unknown_type` and `invalid_event_id`.",
+        `Those reasons are \`${deployReasons.join("`, `")}\`.`,
     ),
     latest_message_id: PublicText,
     first_version: PublicText.optional().describe("Todoke's version at the first failure."),

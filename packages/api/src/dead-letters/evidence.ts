@@ -1,3 +1,4 @@
+import { codeReasons, deployReasons } from "@todoke/core/base/reasons";
 import {
   placeOfError,
   unknownTypeOf,
@@ -20,18 +21,6 @@ export interface Surroundings {
   readonly now: number;
 }
 
-/** The app's code failed on a valid event. */
-const CODE_REASONS = [
-  "definition_failed",
-  "notification_refused",
-  "notification_too_large",
-  "row_too_large",
-  "write_refused",
-  "ended_process",
-];
-/** The definition and the event disagree, and either may be wrong. No deploy explains other reasons. */
-const CONTRACT_REASONS = ["schema_failed", "unknown_type", "invalid_event_id"];
-
 const MINUTE_MILLISECONDS = 60_000;
 /** After a deploy, Lambda can run the old code for a few more seconds. */
 const ROLLOUT_MILLISECONDS = 10_000;
@@ -42,8 +31,7 @@ const RARE_ONE_IN = 100;
 const MARGIN_MILLISECONDS = 5 * MINUTE_MILLISECONDS;
 const DAY_MILLISECONDS = 24 * 60 * MINUTE_MILLISECONDS;
 
-const dependsOnCode = ({ reason }: Group): boolean =>
-  CODE_REASONS.includes(reason) || CONTRACT_REASONS.includes(reason);
+const dependsOnCode = ({ reason }: Group): boolean => deployReasons.includes(reason);
 
 const spanOf = ({ first_at, last_at }: Group): Span => ({
   from: Date.parse(first_at),
@@ -128,7 +116,7 @@ async function likelyDeploy(group: Group, { groups, deploys, countSuccesses }: S
   if (at === undefined || !dependsOnCode(group) || out_of > count * RARE_ONE_IN) return undefined;
   if (groups.some((one) => one.first_at < at && mayBeSameThrow(one, group))) return undefined;
   const between = { from: Date.parse(at), to: spanOf(group).from };
-  const isOfCode = CODE_REASONS.includes(group.reason);
+  const isOfCode = codeReasons.includes(group.reason);
   if (isOfCode && between.to - between.from < SOON_MILLISECONDS) return at;
 
   // Otherwise the type must have worked until the deploy, and not since.

@@ -1,4 +1,5 @@
 import type { Message } from "@aws-sdk/client-sqs";
+import type { KnownReason, UndeliveredReason } from "@todoke/core/base/reasons";
 import type { DeadLetterRow } from "@todoke/core/dead-letters/row";
 import { rowOf } from "@todoke/core/dead-letters/send";
 import type { Failure } from "@todoke/core/dead-letters/store";
@@ -136,7 +137,7 @@ export async function readDeadLetterMessages(
       ...(sourceFrom === "label" && label && { sourceMessageId: label.source_message_id }),
       at: arrivalOf(message, isMoved, context),
       kind: "dead_letter",
-      reason: (!isMoved && reason?.stringValue) || "too_many_receives",
+      reason: (!isMoved && reason?.stringValue) || ("too_many_receives" satisfies KnownReason),
       detail: isMoved ? undefined : detail?.stringValue,
       eventId: label?.event_id,
       eventType: label?.event_type,
@@ -184,14 +185,14 @@ export async function readUndeliveredMessages(
       ...(isCopy && { id: row.message_id, sourceMessageId: row.last_message_id }),
       kind: "undelivered",
       message: { body, messageAttributes: Object.fromEntries(original) },
-      reason: isMoved ? "subscriber_failed" : "delivery_failed",
+      reason: (isMoved ? "subscriber_failed" : "delivery_failed") satisfies UndeliveredReason,
       detail: error || attempt?.error,
       // A subscriber that dies after it has sent its copy sends a second one. Both have this id.
       ...(!isMoved &&
         label?.given_up_in && {
           id: label.source_message_id,
           sourceMessageId: label.source_message_id,
-          reason: "subscriber_gave_up",
+          reason: "subscriber_gave_up" satisfies UndeliveredReason,
           detail: messageAttributes.detail?.stringValue,
         }),
       subscriber: subscription?.name ?? queueArn?.split(":").at(-1),

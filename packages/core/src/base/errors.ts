@@ -1,34 +1,7 @@
 import { limits } from "./limits.ts";
+import type { DeadLetterReason } from "./reasons.ts";
 
-/**
- * Why an event cannot succeed as it is: a dead letter's `reason`. Operators filter and count by
- * these values, so they are never renamed.
- */
-export const deadLetterReasons = [
-  "not_json",
-  "not_an_object",
-  "unreadable_envelope",
-  "unknown_type",
-  "schema_failed",
-  "invalid_event_id",
-  "invalid_text",
-  "definition_failed",
-  "notification_refused",
-  "notification_too_large",
-  "row_too_large",
-  "payload_mismatch",
-  "business_conflict",
-  "row_missing",
-  "write_refused",
-  "ended_process",
-  "not_yet",
-  "notification_missing",
-  "given_up",
-  "rolled_back",
-  "commit_unknown",
-] as const;
-
-export type DeadLetterReason = (typeof deadLetterReasons)[number];
+export type { DeadLetterReason };
 
 /** Why one event becomes a dead letter. `detail` never holds payload. */
 export interface Refusal {

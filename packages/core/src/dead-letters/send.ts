@@ -1,5 +1,6 @@
-import { deadLetterReasons, errorText, type Refusal } from "../base/errors.ts";
+import { errorText, type Refusal } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
+import { deadLetterReasons } from "../base/reasons.ts";
 import type { TimeLeft } from "../base/time.ts";
 import { version } from "../base/version.ts";
 import { isReference, originalMessage, readLabel } from "../messages/attributes.ts";

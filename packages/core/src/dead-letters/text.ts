@@ -1,9 +1,10 @@
 import { isJsonObject, type Json, parseJson } from "../base/json.ts";
 import { limits } from "../base/limits.ts";
+import { adviceReasons } from "../base/reasons.ts";
 import { lineFault, printable, utf8Bytes } from "../base/text.ts";
 import type { QueueMessage } from "../messages/attributes.ts";
 import { unwrap } from "../messages/message.ts";
-import { hasAdvice, withoutAdvice } from "../upgrades/stored-errors.ts";
+import { withoutAdvice } from "../upgrades/stored-errors.ts";
 
 // The texts by which dead letters are grouped and found.
 
@@ -12,7 +13,7 @@ export function normalizeError(reason: string, detail: string): string {
   // A deploy changes line numbers without changing the cause.
   const text = printable(detail, 1_000).replace(/; and \d+ more$|:\d+(?=\)$)/, "");
   // Digits stay: the types `order.v2` and `order.v3` are two problems.
-  if (hasAdvice(reason)) return printable(withoutAdvice(reason, text), 300);
+  if (adviceReasons.includes(reason)) return printable(withoutAdvice(reason, text), 300);
   const withoutValues = text
     .replace(/https?:\/\/\S+|[^\s@"']+@[\w-]+\.[\w.]+/g, "#")
     .replace(/\{.*\}/g, "{…}")

@@ -1,26 +1,16 @@
 // Dead letters and signals store an error only as a text, in every released version. So the parts of
 // a stored error can only be found by their wording. This file has the server's patterns for them,
 // and the dashboard has a file of the same name. If a message gets new words, keep the old pattern.
-
-/** In the errors of these reasons, the first sentence is the cause and the rest is advice. */
-export const hasAdvice = (reason: string): boolean =>
-  reason === "unknown_type" || reason === "payload_mismatch";
+import { adviceReasons, thrownReasons } from "../base/reasons.ts";
 
 /** An error as it was, but without advice that the dashboard gives in its own words. */
 export const withoutAdvice = (reason: string, detail: string): string =>
-  hasAdvice(reason) ? detail.replace(/[.;] .*/, "") : detail;
+  adviceReasons.includes(reason) ? detail.replace(/[.;] .*/, "") : detail;
 
 /** The type that a message stated, from the error of `unknown_type`. It is any text that a producer sent. */
 export const unknownTypeOf = (reason: string, detail = ""): string | undefined =>
   reason === "unknown_type" ? /^"([^"]+)" is not registered/.exec(detail)?.[1] : undefined;
 
-const THROWN_REASONS = [
-  "definition_failed",
-  "not_yet",
-  "subscriber_failed",
-  "given_up",
-  "subscriber_gave_up",
-];
 /** `notify() failed: TypeError: `. The error of a subscriber or of SQL starts with its class. */
 const THROWER = /^(?:[^:]*\(\) failed: )?[A-Za-z_$][\w$.]*(?=: )/;
 const LOCATION = / \((?:at )?([^()]+)\)$/;
@@ -34,8 +24,7 @@ const LOCATION = / \((?:at )?([^()]+)\)$/;
  */
 export function placeOfError(reason: string, detail = ""): string | undefined {
   const location = LOCATION.exec(detail)?.[1] ?? "";
-  if (!THROWN_REASONS.includes(reason) || !/\.[cm]?[jt]sx?(:\d+)?$/.test(location))
-    return undefined;
+  if (!thrownReasons.includes(reason) || !/\.[cm]?[jt]sx?(:\d+)?$/.test(location)) return undefined;
   const thrower = reason === "not_yet" ? "NotYet" : THROWER.exec(detail)?.[0];
   return thrower && `${thrower} (at ${location})`;
 }

@@ -2,7 +2,7 @@
 
 import type { Cause, DeadLetterGroup, Overview, Progress } from "@todoke/api/contract";
 import type { Format } from "./format.ts";
-import { adviceOf, titleOfReason } from "./reasons.ts";
+import { adviceOf, hasOwnText, titleOfReason } from "./reasons.ts";
 
 /** One problem in words: its cause, its effect and what to do. */
 export interface Card {
@@ -372,9 +372,6 @@ function describeGroups(
   return [...groups.map((group) => describeGroup(group, format)), ...(others > 0 ? [rest] : [])];
 }
 
-/** The error of these reasons is the app's own text, which may not say what has happened. */
-const OWN_TEXTS = ["not_yet", "given_up", "subscriber_gave_up"];
-
 /** The cause is said once: by the error, or else by the name of the reason. */
 function describeGroup(group: DeadLetterGroup, format: Format): Wording {
   const { t, number, moment, relative } = format;
@@ -394,7 +391,7 @@ function describeGroup(group: DeadLetterGroup, format: Format): Wording {
   const text = group.example ?? group.error;
   // The title names a crash. For a viewer, nothing may be left after "write() failed:".
   const error = isCrash || text?.endsWith(":") ? undefined : text;
-  const isSaid = isCrash || (error && !OWN_TEXTS.includes(reason));
+  const isSaid = isCrash || (error && !hasOwnText(reason));
   return {
     title: titleOf(),
     effect: isSaid ? "" : t().overview.state.sentence(titleOfReason(reason, format)),

@@ -1,11 +1,26 @@
-import type { DeadLetterGroup } from "@todoke/api/contract";
+import type { DeadLetterGroup, OwnTextReason } from "@todoke/api/contract";
 import { isUnconfirmedSubscription } from "../upgrades/stored-errors.ts";
+import type { ReasonWords } from "../words/en/dead-letters.ts";
 import type { Format } from "./format.ts";
 
 export type Advised = Pick<DeadLetterGroup, "reason" | "error" | "quiet_since_deploy_at">;
 
-const textsOf = (reason: string, { t }: Format) =>
-  t().deadLetters.reasons[reason] ?? t().deadLetters.undeliveredReasons[reason];
+/** @returns undefined for a reason that this version does not know */
+function textsOf(reason: string, { t }: Format) {
+  const { reasons, undeliveredReasons } = t().deadLetters;
+  const all: ReasonWords<string> = { ...reasons, ...undeliveredReasons };
+  return all[reason];
+}
+
+/** The page imports only types from the server. The compiler keeps this equal to core's table. */
+const OWN_TEXTS: Readonly<Record<OwnTextReason, true>> = {
+  not_yet: true,
+  given_up: true,
+  subscriber_gave_up: true,
+};
+
+/** Whether the error is the app's own text, which may not say what has happened. */
+export const hasOwnText = (reason: string): boolean => Object.hasOwn(OWN_TEXTS, reason);
 
 export const titleOfReason = (reason: string, format: Format): string =>
   textsOf(reason, format)?.title ?? reason;

@@ -1,7 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { problemCodes } from "@todoke/api/contract";
-import { deadLetterReasons } from "@todoke/core/base/errors";
 import { expect, test } from "vitest";
 import { words as en } from "./en.ts";
 import { words as ja } from "./ja.ts";
@@ -32,11 +31,8 @@ test("every Japanese text is translated", () => {
   ).toEqual([]);
 });
 
-test("every problem code and dead-letter reason has a text", () => {
+test("every problem code has a text", () => {
   expect(Object.keys(en.problems)).toEqual(expect.arrayContaining(Object.keys(problemCodes)));
-  expect(Object.keys(en.deadLetters.reasons).sort()).toEqual(
-    [...deadLetterReasons, "too_many_receives"].sort(),
-  );
 });
 
 test("every text is used by a page or an alert", () => {

@@ -1,10 +1,12 @@
-export type Reasons = Readonly<
-  Record<string, Readonly<Record<"title" | "means" | "action", string>>>
+import type { KnownReason, UndeliveredReason } from "@todoke/api/contract";
+
+export type ReasonWords<Reason extends string> = Readonly<
+  Record<Reason, Readonly<Record<"title" | "means" | "action", string>>>
 >;
 
 // The tables in docs/dead-letters.md are generated from these reasons: see ../reasons.test.ts.
 
-const reasons: Reasons = {
+const reasons: ReasonWords<Exclude<KnownReason, UndeliveredReason>> = {
   not_json: {
     title: "Not JSON",
     means: "The body is not JSON. It may be truncated.",
@@ -134,7 +136,7 @@ const reasons: Reasons = {
   },
 };
 
-const undeliveredReasons: Reasons = {
+const undeliveredReasons: ReasonWords<UndeliveredReason> = {
   subscriber_failed: {
     title: "The subscriber failed",
     means:

@@ -1,6 +1,7 @@
-import type { words as english, Reasons } from "../en/dead-letters.ts";
+import type { KnownReason, UndeliveredReason } from "@todoke/api/contract";
+import type { words as english, ReasonWords } from "../en/dead-letters.ts";
 
-const reasons: Reasons = {
+const reasons: ReasonWords<Exclude<KnownReason, UndeliveredReason>> = {
   not_json: {
     title: "JSON ではない",
     means: "本文が JSON ではありません。途中で切れた可能性があります。",
@@ -129,7 +130,7 @@ const reasons: Reasons = {
   },
 };
 
-const undeliveredReasons: Reasons = {
+const undeliveredReasons: ReasonWords<UndeliveredReason> = {
   subscriber_failed: {
     title: "サブスクライバーの処理に失敗",
     means: "毎回処理に失敗したため、SQS が移動しました。自動では再送されません。",
