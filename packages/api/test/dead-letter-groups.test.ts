@@ -1,6 +1,6 @@
 import type { DeadLetterGroup } from "@todoke/api/contract";
 import { isoTime } from "@todoke/core/base/time";
-import { type Failure, storeFailures } from "@todoke/core/dead-letters/store";
+import { type FailedMessage, storeFailures } from "@todoke/core/dead-letters/store";
 import { failure, putRows } from "@todoke/testing/fill";
 import { useWorld } from "@todoke/testing/use-world";
 import { expect, test } from "vitest";
@@ -28,7 +28,7 @@ function startDay() {
       };
       return put(row("minute", 16), row("hour", 13));
     },
-    async fail(minute: number, ...changes: Partial<Failure>[]) {
+    async fail(minute: number, ...changes: Partial<FailedMessage>[]) {
       const at = noon + minute * MINUTE;
       const failures = changes.map((change) => ({ ...failure("O-1"), at, ...change }));
       await storeFailures(failures, () => 60_000, { ...world.context, random: () => 0 });
@@ -41,12 +41,12 @@ function startDay() {
   };
 }
 
-const thrown = (name = "Sato", line = 12): Partial<Failure> => ({
+const thrown = (name = "Sato", line = 12): Partial<FailedMessage> => ({
   reason: "definition_failed",
   detail: `notify() failed: Error: no address for ${name} (at src/events.ts:${line})`,
 });
-const SCHEMA: Partial<Failure> = { detail: "currency: is not an ISO 4217 code" };
-const NOT_JSON: Partial<Failure> = { reason: "not_json", detail: "", eventType: undefined };
+const SCHEMA: Partial<FailedMessage> = { detail: "currency: is not an ISO 4217 code" };
+const NOT_JSON: Partial<FailedMessage> = { reason: "not_json", detail: "", eventType: undefined };
 
 test("a group is quiet after a later deploy, unless only the producer can fix it", async () => {
   const { time, deploy, fail, groups } = startDay();

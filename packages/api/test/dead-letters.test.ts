@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { type Failure, storeFailures } from "@todoke/core/dead-letters/store";
+import { type FailedMessage, storeFailures } from "@todoke/core/dead-letters/store";
 import { order, probing } from "@todoke/testing/domain";
 import { useWorld } from "@todoke/testing/use-world";
 import { expect, test } from "vitest";
@@ -7,7 +7,7 @@ import { startDeadLetterWorld } from "./dead-letter-world.ts";
 
 const world = useWorld(startDeadLetterWorld);
 
-const failure = (index: number, changes: Partial<Failure> = {}): Failure => ({
+const failure = (index: number, changes: Partial<FailedMessage> = {}): FailedMessage => ({
   id: `m-${index}`,
   sourceMessageId: `m-${index}`,
   eventId: `E-${index}`,
@@ -18,7 +18,7 @@ const failure = (index: number, changes: Partial<Failure> = {}): Failure => ({
   at: Date.UTC(2026, 0, 1) + index * 1_000,
   ...changes,
 });
-const store = (failures: readonly Failure[]) =>
+const store = (failures: readonly FailedMessage[]) =>
   storeFailures(failures, () => 60_000, world.context);
 
 async function search(term: string, role: "viewer" | "operator" = "operator") {

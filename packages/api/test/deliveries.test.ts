@@ -1,6 +1,6 @@
 import { SubscribeCommand } from "@aws-sdk/client-sns";
 import { CreateQueueCommand } from "@aws-sdk/client-sqs";
-import { type Failure, storeFailures } from "@todoke/core/dead-letters/store";
+import { type FailedMessage, storeFailures } from "@todoke/core/dead-letters/store";
 import { subscriberInbox } from "@todoke/core/dynamodb/tables";
 import { createTables } from "@todoke/local/engines/tables";
 import { pass } from "@todoke/local/faults/gateway";
@@ -31,7 +31,7 @@ async function delivery(eventId: string, name: string) {
 }
 
 const storeUndelivered = (eventId: string, subscriber: string) => {
-  const failure: Failure = {
+  const failure: FailedMessage = {
     id: `m-${eventId}`,
     sourceMessageId: `m-${eventId}`,
     eventId,

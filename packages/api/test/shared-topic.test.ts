@@ -1,6 +1,6 @@
 import { SubscribeCommand } from "@aws-sdk/client-sns";
 import { CreateQueueCommand } from "@aws-sdk/client-sqs";
-import { type Failure, storeFailures } from "@todoke/core/dead-letters/store";
+import { type FailedMessage, storeFailures } from "@todoke/core/dead-letters/store";
 import { subscriberInbox } from "@todoke/core/dynamodb/tables";
 import { createTables } from "@todoke/local/engines/tables";
 import { startApiWorld } from "@todoke/testing/api-world";
@@ -47,7 +47,7 @@ test("the subscribers of other components are untracked, and do not share a name
 
 test("deliveries ignore another component's event with the same id", async () => {
   await world.rows.put("MailInbox", { event_id: "mail/O-1", event_type: "refund", done_at: 1 });
-  const failure: Failure = {
+  const failure: FailedMessage = {
     id: "m",
     sourceMessageId: "m",
     eventId: "O-1",

@@ -4,7 +4,7 @@ import { BatchWriteItemCommand, type DynamoDBClient } from "@aws-sdk/client-dyna
 import { inBatches } from "@todoke/core/base/batches";
 import { isoTime } from "@todoke/core/base/time";
 import { SHARD_COUNT } from "@todoke/core/dead-letters/items";
-import { type Failure, storeFailures } from "@todoke/core/dead-letters/store";
+import { type FailedMessage, storeFailures } from "@todoke/core/dead-letters/store";
 import { toItem } from "@todoke/core/dynamodb/attribute-value";
 import { shardOf } from "@todoke/core/inbox/row";
 import type { RetryColumns } from "@todoke/core/ops/columns";
@@ -62,7 +62,7 @@ export async function putRows(
 }
 
 /** An order that failed its schema. */
-export function failure(eventId: string, customerId = "C-42"): Failure {
+export function failure(eventId: string, customerId = "C-42"): FailedMessage {
   const id = randomUUID();
   const body = JSON.stringify(order(eventId, { customerId, currency: "yen" }));
   return {
@@ -80,7 +80,7 @@ export function failure(eventId: string, customerId = "C-42"): Failure {
 }
 
 /** A notification that the subscriber Mailer did not get. */
-export const undelivered = (eventId: string, customerId?: string): Failure => ({
+export const undelivered = (eventId: string, customerId?: string): FailedMessage => ({
   ...failure(eventId, customerId),
   kind: "undelivered",
   subscriber: "Mailer",
@@ -88,7 +88,7 @@ export const undelivered = (eventId: string, customerId?: string): Failure => ({
   detail: "Error: The mailbox is full",
 });
 
-export async function putFailures(dynamodb: DynamoDBClient, failures: Failure[]) {
+export async function putFailures(dynamodb: DynamoDBClient, failures: FailedMessage[]) {
   const tables = { TodokeDeadLetters: "TodokeDeadLetters", Ops: "Ops" };
   for (const [index, batch] of inBatches(failures, { maxEntries: 25 }).entries()) {
     // The batches use the shards in turn, so every run has the same counters and partitions.

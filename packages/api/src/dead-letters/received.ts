@@ -2,7 +2,7 @@ import type { Message } from "@aws-sdk/client-sqs";
 import type { KnownReason, UndeliveredReason } from "@todoke/core/base/reasons";
 import type { DeadLetterRow } from "@todoke/core/dead-letters/row";
 import { rowOf } from "@todoke/core/dead-letters/send";
-import type { Failure } from "@todoke/core/dead-letters/store";
+import type { FailedMessage } from "@todoke/core/dead-letters/store";
 import { readDeadLetters } from "@todoke/core/dead-letters/table";
 import {
   producersAttributes,
@@ -21,7 +21,7 @@ import type { Subscription } from "../base/subscriptions.ts";
 /** A message in the dead-letter queue or the undelivered queue that belongs to this component. */
 export interface OwnMessage {
   readonly message: Message;
-  readonly failure: Failure;
+  readonly failure: FailedMessage;
   /** Its failure is already stored. */
   readonly isCopy: boolean;
   /** SQS has moved it here. */
@@ -130,7 +130,7 @@ export async function readDeadLetterMessages(
 
     const { isMoved, isCopy, rowFrom, sourceFrom } = CASES[name];
     const { reason, detail } = record.messageAttributes;
-    const failure: Failure = {
+    const failure: FailedMessage = {
       ...common,
       ...place,
       ...(rowFrom === "label" && { id: label?.message_id ?? place.id }),
@@ -180,7 +180,7 @@ export async function readUndeliveredMessages(
     const original = attributes.filter(([name]) => !error || !FAILURE_ATTRIBUTE.test(name));
     const row = isMoved ? undefined : rows.get(label?.message_id ?? "");
     const isCopy = row?.kind === "undelivered";
-    const failure: Failure = {
+    const failure: FailedMessage = {
       ...commonFields(message),
       ...(isCopy && { id: row.message_id, sourceMessageId: row.last_message_id }),
       kind: "undelivered",

@@ -22,7 +22,7 @@ import {
 import { bodiesOf } from "./items.ts";
 import { type Labelled, sendLabelled } from "./labelled.ts";
 import type { DeadLetterRow } from "./row.ts";
-import { type Failure, storeFailures } from "./store.ts";
+import { type FailedMessage, storeFailures } from "./store.ts";
 import { type DeadLetterTable, readDeadLetters } from "./table.ts";
 
 /** What decides the id of an event's dead letter. */
@@ -236,7 +236,7 @@ type Rows = ReadonlyMap<string, DeadLetterRow>;
 export function rowOf(
   { record, body, occurrence = 0 }: Omit<EventInMessage, "record"> & { readonly record: Received },
   redriven: Rows,
-): Pick<Failure, "id" | "message"> {
+): Pick<FailedMessage, "id" | "message"> {
   const whole = originalMessage(record);
   const message = body === record.body ? whole : { ...whole, body };
   const hash = sha256Hex(message.body);
@@ -276,7 +276,7 @@ function sharedRowOf(event: EventInMessage, { redriven, firstIds }: Known) {
   return rowOf({ ...event, record: { ...event.record, messageId } }, redriven);
 }
 
-function toFailure(deadLetter: DeadLetter, known: Known, at: number): Failure {
+function toFailure(deadLetter: DeadLetter, known: Known, at: number): FailedMessage {
   const { record, reason, detail, eventId, uncheckedId, eventType } = deadLetter;
   return {
     ...(decidesForCopies(deadLetter)
@@ -299,7 +299,7 @@ function toFailure(deadLetter: DeadLetter, known: Known, at: number): Failure {
 }
 
 /** The message that stands for a dead letter in its queue. */
-export function toCopy(failure: Omit<Failure, "kind" | "receiveCount" | "at">): Labelled {
+export function toCopy(failure: Omit<FailedMessage, "kind" | "receiveCount" | "at">): Labelled {
   const { id, message, sourceMessageId, reason, detail = "" } = failure;
   const label = {
     source_message_id: sourceMessageId,

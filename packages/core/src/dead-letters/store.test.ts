@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { DynamoDBClient, TransactWriteItemsCommand } from "@aws-sdk/client-dynamodb";
 import { expect, test } from "vitest";
 import type { Item } from "../dynamodb/attribute-value.ts";
-import { type Failure, storeFailures } from "./store.ts";
+import { type FailedMessage, storeFailures } from "./store.ts";
 
 const COUNT = 5_000;
 
@@ -23,7 +23,7 @@ test("5,000 dead letters of one cause in a minute are spread over keys", async (
   };
   // The worst case: each comes in a batch of its own.
   for (let index = 0; index < COUNT; index++) {
-    const failure: Failure = {
+    const failure: FailedMessage = {
       id: `m-${index}`,
       sourceMessageId: `m-${index}`,
       at: (index * 60_000) / COUNT,

@@ -18,7 +18,7 @@ import { type DeadLetterTable, type Decide, updateDeadLetters } from "./table.ts
 import { guessEventId, normalizeError, usableId } from "./text.ts";
 
 /** One failure of a message. The first creates the row; the failure of a redrive updates it. */
-export interface Failure {
+export interface FailedMessage {
   /** The id of the row. */
   readonly id: string;
   readonly kind: DeadLetterKind;
@@ -50,7 +50,8 @@ export interface Failure {
  * A rollback is no fault, so its dead letter is discarded at once, and gets no copy that could raise
  * an alarm. It is stored because a consumer on a copy of the server sees only rollbacks.
  */
-const needsNoAction = ({ reason }: Pick<Failure, "reason">): boolean => reason === "rolled_back";
+const needsNoAction = ({ reason }: Pick<FailedMessage, "reason">): boolean =>
+  reason === "rolled_back";
 
 /**
  * Stores failures as rows. Storing the same failure again changes nothing.
@@ -59,7 +60,7 @@ const needsNoAction = ({ reason }: Pick<Failure, "reason">): boolean => reason =
  * @throws if DynamoDB is unavailable or the time runs out
  */
 export function storeFailures(
-  failures: readonly Failure[],
+  failures: readonly FailedMessage[],
   timeLeft: TimeLeft,
   table: DeadLetterTable,
 ): Promise<Map<string, DeadLetterRow>> {
@@ -83,13 +84,13 @@ export function storeFailures(
  * an operator has discarded the row or redriven it again while this redrive was in the queue: the
  * old failure must not become the result of the new action.
  */
-function isNewFailure(row: DeadLetterRow, { jobId, sourceMessageId }: Failure): boolean {
+function isNewFailure(row: DeadLetterRow, { jobId, sourceMessageId }: FailedMessage): boolean {
   if (row.status !== "open") return false;
   if (jobId !== undefined) return row.job?.id === jobId && row.job.outcome === "moved";
   return sourceMessageId !== row.source_message_id && sourceMessageId !== row.last_message_id;
 }
 
-function newRow(failure: Failure, index: number, shard: number) {
+function newRow(failure: FailedMessage, index: number, shard: number) {
   const { id, kind, message } = failure;
   const { stored, packed } = packMessage(message);
   const columns = failureColumns(failure);
@@ -118,7 +119,7 @@ function newRow(failure: Failure, index: number, shard: number) {
   return { after, packed };
 }
 
-function failedAgain(row: DeadLetterRow, failure: Failure): DeadLetterRow {
+function failedAgain(row: DeadLetterRow, failure: FailedMessage): DeadLetterRow {
   const columns = failureColumns({ ...failure, eventType: failure.eventType ?? row.event_type });
   const stated = statedId(failure);
   // The id of a valid payload is never replaced by that of an invalid one.
@@ -129,7 +130,7 @@ function failedAgain(row: DeadLetterRow, failure: Failure): DeadLetterRow {
 }
 
 /** @returns the id that the definition or the notification has given, if there is one */
-function statedId({ eventId, uncheckedId }: Failure): IdColumns | undefined {
+function statedId({ eventId, uncheckedId }: FailedMessage): IdColumns | undefined {
   const known = usableId(eventId);
   if (known !== undefined) return { event_id: known, event_id_guessed: false };
   const event_id = usableId(uncheckedId);
@@ -138,7 +139,7 @@ function statedId({ eventId, uncheckedId }: Failure): IdColumns | undefined {
   return { event_id, event_id_guessed: true, event_id_by_definition: true };
 }
 
-function failureColumns(failure: Failure) {
+function failureColumns(failure: FailedMessage) {
   const { kind, subscriber, version } = failure;
   const reason = printable(failure.reason, 100);
   const event_type = failure.eventType && printable(failure.eventType, 200);
@@ -163,7 +164,7 @@ function failureColumns(failure: Failure) {
 
 const historyEntry = (
   { failed_at, reason, detail, version }: ReturnType<typeof failureColumns>,
-  { jobId }: Failure,
+  { jobId }: FailedMessage,
 ): HistoryEntry => ({
   at: failed_at,
   action: "failed",

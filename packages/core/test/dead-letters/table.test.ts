@@ -8,7 +8,7 @@ import {
   withHistory,
   withResult,
 } from "@todoke/core/dead-letters/row";
-import { type Failure, storeFailures } from "@todoke/core/dead-letters/store";
+import { type FailedMessage, storeFailures } from "@todoke/core/dead-letters/store";
 import {
   readDeadLetters,
   readMessages,
@@ -27,7 +27,7 @@ afterEach(() => world.rows.clear("TodokeDeadLetters", "Ops"));
 const timeLeft = () => 30_000;
 const in400Days = 1_813_795_200;
 const messageOf = (body: string) => ({ body, messageAttributes: {} });
-const failure = (id: string, changes: Partial<Failure> = {}): Failure => ({
+const failure = (id: string, changes: Partial<FailedMessage> = {}): FailedMessage => ({
   id,
   sourceMessageId: id,
   message: messageOf("Tea"),
@@ -37,7 +37,7 @@ const failure = (id: string, changes: Partial<Failure> = {}): Failure => ({
   reason: "not_json",
   ...changes,
 });
-const store = (...failures: Failure[]) => storeFailures(failures, timeLeft, world.host);
+const store = (...failures: FailedMessage[]) => storeFailures(failures, timeLeft, world.host);
 const read = async (id: string) =>
   (await readDeadLetters([id], world.host)).get(id) as DeadLetterRow;
 const change = (id: string, to: (row: DeadLetterRow) => DeadLetterRow, packed?: Uint8Array) =>
