@@ -75,11 +75,11 @@ export function countOutcomes({ events }: BatchResult) {
   return counts;
 }
 
-const wasAcknowledged = (outcome: Outcome): boolean =>
-  outcome.kind === "sent" || ("why" in outcome && outcome.why === "not_marked");
-
+/** `countingPublisher` has counted the events that SNS acknowledged, also if their mark failed. */
 const isUncounted = (outcome: Outcome): boolean =>
-  wasRecorded(outcome) && !wasAcknowledged(outcome);
+  wasRecorded(outcome) &&
+  outcome.kind !== "sent" &&
+  !("why" in outcome && outcome.why === "not_marked");
 
 /** What one batch adds to the dashboard's counters, besides what `countingPublisher` has counted. */
 export function countBatch(result: BatchResult): Counts {

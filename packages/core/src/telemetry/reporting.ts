@@ -50,8 +50,6 @@ interface Update extends Omit<UpdateItemInput, "TableName" | "Key" | "Expression
   readonly values: Readonly<Record<string, unknown>>;
 }
 
-export const reportTimeout = (): AbortSignal => AbortSignal.timeout(TIMEOUT_MILLISECONDS);
-
 /**
  * One UpdateItem. It throws the error of DynamoDB.
  *
@@ -61,7 +59,7 @@ export const updateReport = (
   { dynamodb, tableName }: Omit<ReportTable, "clock">,
   row: OpsRow,
   { values, ...input }: Update,
-  abortSignal = reportTimeout(),
+  abortSignal = AbortSignal.timeout(TIMEOUT_MILLISECONDS),
 ) =>
   dynamodb.send(
     new UpdateItemCommand({

@@ -9,7 +9,6 @@ import { opsTtl } from "../ops/store.ts";
 import {
   createThrottle,
   type ReportTable,
-  reportTimeout,
   TIMEOUT_MILLISECONDS,
   updateReport,
 } from "./reporting.ts";
@@ -28,7 +27,7 @@ export function createSnsSignal(table: ReportTable) {
 
 async function save(error: string, now: number, table: ReportTable) {
   const row = kinds.consumerSignal.row("sns");
-  const abortSignal = reportTimeout();
+  const abortSignal = AbortSignal.timeout(TIMEOUT_MILLISECONDS);
   const values = {
     ":error": printable(error, 500),
     ":now": isoTime(now),
