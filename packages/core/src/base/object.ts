@@ -7,7 +7,5 @@ export type UnknownObject = Readonly<Record<PropertyKey, unknown>>;
  *
  * @returns an object, array, function or proxy itself, without reading from it; `{}` for null and
  *   undefined; and a wrapper such as `new String("a")` for any other value
- * @example
- * const isMissing = asObject(error).code === "ENOENT";
  */
 export const asObject: (value: unknown) => UnknownObject = Object;
