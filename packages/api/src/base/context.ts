@@ -1,6 +1,6 @@
 import type { LambdaClient } from "@aws-sdk/client-lambda";
 import type { SQSClient } from "@aws-sdk/client-sqs";
-import type { Publishing } from "@todoke/core/wiring/publishing";
+import type { Sweeping } from "@todoke/core/wiring/publishing";
 import type { Caller } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
 
@@ -15,7 +15,7 @@ export interface ConsumerFunction {
 }
 
 /** The dependencies of manual actions and jobs, in the API and in the sweeper function. */
-export interface OperationsContext extends Publishing {
+export interface OperationsContext extends Sweeping {
   readonly sqs: SQSClient;
   /** Undefined where the consumer is not a Lambda function, as in the lab. */
   readonly consumer?: ConsumerFunction | undefined;

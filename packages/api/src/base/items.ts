@@ -26,11 +26,11 @@ export function unreadAsUnavailable(error: unknown): never {
   throw error instanceof KeysUnread ? new ApiProblem("unavailable") : error;
 }
 
-/** The consumer's inbox, for the functions of `@todoke/core/inbox`. */
-export const inboxOf = (context: OperationsContext): TableClient => ({
-  ...context,
-  tableName: context.tables.ProcessedEvents,
-});
+/** For the functions of `@todoke/core/inbox`. @param tableName by default the consumer's inbox */
+export const inboxOf = (
+  context: OperationsContext,
+  tableName = context.tables.ProcessedEvents,
+): TableClient => ({ ...context, tableName });
 
 /**
  * Builds an update that sets the given columns. Undefined values are skipped.

@@ -1,12 +1,13 @@
-import { ScanCommand } from "@aws-sdk/client-dynamodb";
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
+import { findItems } from "@todoke/core/inbox/reads";
+import { sampleKeys } from "@todoke/core/inbox/subscriber-items";
 import { kinds } from "@todoke/core/ops/kinds";
 import { getOpsRow } from "@todoke/core/ops/store";
 import { isOfType, subscriberKeys } from "@todoke/core/subscriber/key";
 import { hasAllNames, storedNames } from "@todoke/core/telemetry/subscriber-names";
 import { isDenied } from "@todoke/core/upgrades/old-role";
 import type { OperationsContext } from "./context.ts";
-import { readItems } from "./items.ts";
+import { inboxOf, unreadAsUnavailable } from "./items.ts";
 import type { Subscription } from "./subscriptions.ts";
 
 interface Event {
@@ -49,12 +50,7 @@ export async function openSubscriberInbox(
     names.flatMap((name) => subscriberKeys(name, { eventId: event_id, eventType: event_type }));
   return async (events) => {
     const keys = events.flatMap((event) => keysOf([...own, ...unknown], event));
-    const items = await readItems(
-      context,
-      inbox,
-      keys.map((S) => ({ event_id: { S } })),
-    );
-    const byKey = new Map(items.map((item) => [item.event_id?.S, item]));
+    const byKey = await findItems(inboxOf(context, inbox), keys).catch(unreadAsUnavailable);
     const itemsOf = (names: readonly string[], event: Event) =>
       keysOf(names, event)
         .map((key) => byKey.get(key))
@@ -73,11 +69,10 @@ const simplify = (name: string): string => name.toLowerCase().replace(/[-_. ]/g,
  * @returns undefined if that is denied. Subscribers of another component look like ours until that
  *   component is upgraded from 0.2.
  */
-async function sampleNames(TableName: string, { dynamodb }: OperationsContext) {
+async function sampleNames(table: string, context: OperationsContext) {
   try {
-    const scan = new ScanCommand({ TableName, ProjectionExpression: "event_id", Limit: 10 });
-    const { Items = [] } = await dynamodb.send(scan);
-    return [...new Set(Items.map(({ event_id }) => event_id?.S?.split("/")[0] ?? ""))];
+    const keys = await sampleKeys(inboxOf(context, table), 10);
+    return [...new Set(keys.map((key) => key.split("/")[0] ?? ""))];
   } catch (error) {
     if (!isDenied(error)) throw error;
     return undefined;

@@ -1,5 +1,5 @@
 import type { TransactWriteItem } from "@aws-sdk/client-dynamodb";
-import { toItem } from "@todoke/core/dynamodb/attribute-value";
+import { eraseContent } from "@todoke/core/inbox/changes";
 import { type InboxRow, readRow } from "@todoke/core/inbox/row";
 import { flags } from "@todoke/core/ops/kinds";
 import { opsKey } from "@todoke/core/ops/store";
@@ -58,13 +58,7 @@ function hitOf(row: InboxRow, find: Find): c.ContentHit | [] {
   };
 }
 
-/**
- * Removes the content from an inbox row. The row stays, because some rows have no receipt: those of
- * version 0.1 at first, and those whose transaction had no room for one.
- *
- * A pending row becomes an event without a notification, which no version publishes. It gets no
- * TTL, because its receipt would then say that it was sent.
- */
+/** Removes the content from an inbox row. A pending row needs `force`, and is then never published. */
 export const planEvent: PlanErasure = async ({ item, entry }, context) => {
   const stored = c.EventId.safeParse(item.id).success ? await getRow(item.id, context) : undefined;
   if (stored === undefined) return "not_found";
@@ -73,34 +67,14 @@ export const planEvent: PlanErasure = async ({ item, entry }, context) => {
   const isPending = status === "pending";
   if (isPending && !item.force) return "unfinished";
 
-  const set = [
-    "erased_at = :now",
-    ...(isPending ? ["#status = :sent", "no_notification = :yes"] : []),
-  ];
-  const removed = ["notification", "wrote", "last_error"];
-  if (isPending) removed.push("pending_shard", "due_at", "parked_at");
-  const ofSource = ["group_id", "caused_by"].filter((name) => stored.source?.M?.[name]);
-  removed.push(...ofSource.map((name) => `#source.${name}`));
-  const values = { ":now": entry.at, ":sent": "sent", ":yes": isPending || undefined };
-  const Update = {
-    TableName: context.tables.ProcessedEvents,
-    Key: { event_id: { S: event_id } },
-    UpdateExpression: `SET ${set.join(", ")} REMOVE ${removed.join(", ")}`,
-    // A republish can make a sent row pending in between.
-    ConditionExpression: `attribute_exists(event_id) AND attribute_not_exists(erased_at) AND #status ${isPending ? "<>" : "="} :sent`,
-    ExpressionAttributeNames: {
-      "#status": "status",
-      ...(ofSource.length > 0 && { "#source": "source" }),
-    },
-    ExpressionAttributeValues: toItem(values, "row"),
-  };
+  const erase = eraseContent(context.tables.ProcessedEvents, stored, entry.at);
   const flag: TransactWriteItem = {
     Put: { TableName: context.tables.Ops, Item: opsKey(flags.noNotification) },
   };
   return isPending
     ? {
         entry: { ...entry, event_id, before: { status, attempts, parked_at } },
-        effects: [{ Update }, flag],
+        effects: [erase, flag],
       }
-    : { entry: { ...entry, event_id }, effects: [{ Update }] };
+    : { entry: { ...entry, event_id }, effects: [erase] };
 };

@@ -1,12 +1,13 @@
-import { ScanCommand } from "@aws-sdk/client-dynamodb";
 import { errorName } from "@todoke/core/base/errors";
+import { findItems } from "@todoke/core/inbox/reads";
+import { replaceRemembered, scanRemembered } from "@todoke/core/inbox/subscriber-items";
 import { kinds } from "@todoke/core/ops/kinds";
 import { queryOpsRows } from "@todoke/core/ops/store";
 import { eventIdOf } from "@todoke/core/subscriber/key";
 import { ERASED_RESULT } from "@todoke/core/subscriber/remember";
 import { isDenied } from "@todoke/core/upgrades/old-role";
 import type { OperationsContext } from "../base/context.ts";
-import { readItems } from "../base/items.ts";
+import { inboxOf, unreadAsUnavailable } from "../base/items.ts";
 import { ApiProblem } from "../base/problem.ts";
 import { listSubscriptions } from "../base/subscriptions.ts";
 import type * as c from "../contract.ts";
@@ -45,16 +46,11 @@ export const searchRemembered: SearchStep = async (find, cursor, context) => {
   const [from, after] = cursor === undefined ? ["", START] : readPair(cursor);
   const [table, nextTable] = all.filter((name) => name >= from);
   if (table === undefined) return { items: [] };
-  const scan = new ScanCommand({
-    TableName: table,
-    ConsistentRead: true,
-    FilterExpression: "attribute_exists(remembered)",
-    ExclusiveStartKey: table === from && after !== START ? { event_id: { S: after } } : undefined,
-  });
-  const page = await context.dynamodb
-    .send(scan)
-    .catch((error: unknown) => skipIfNotOurs(error, table, deployed));
-  const items = (page?.Items ?? []).flatMap((item): c.ContentHit | [] => {
+  const afterKey = table === from && after !== START ? after : undefined;
+  const page = await scanRemembered(inboxOf(context, table), afterKey).catch((error: unknown) =>
+    skipIfNotOurs(error, table, deployed),
+  );
+  const items = (page?.items ?? []).flatMap((item): c.ContentHit | [] => {
     const text = item.remembered?.S;
     const excerpt = text === ERASED_RESULT ? undefined : find(text);
     if (excerpt === undefined) return [];
@@ -68,7 +64,7 @@ export const searchRemembered: SearchStep = async (find, cursor, context) => {
       in_event_id: find(event_id) !== undefined,
     };
   });
-  const lastKey = page?.LastEvaluatedKey?.event_id?.S;
+  const lastKey = page?.lastKey?.event_id?.S;
   const next_cursor = lastKey
     ? writePair(table, lastKey)
     : nextTable && writePair(nextTable, START);
@@ -77,22 +73,15 @@ export const searchRemembered: SearchStep = async (find, cursor, context) => {
 
 /** Replaces the result. If it were removed, the next delivery would repeat the paid call. */
 export const planRemembered: PlanErasure = async ({ item, entry }, context) => {
-  const [TableName, key] = readPair(item.id);
-  if (!(await listInboxes(context)).all.includes(TableName)) return "not_found";
-  const Key = { event_id: { S: key } };
-  const [stored] = await readItems(context, TableName, [Key]);
+  const [table, key] = readPair(item.id);
+  if (!(await listInboxes(context)).all.includes(table)) return "not_found";
+  const items = await findItems(inboxOf(context, table), [key]).catch(unreadAsUnavailable);
+  const stored = items.get(key);
   if (stored?.remembered === undefined) return "not_found";
   if (stored.remembered.S === ERASED_RESULT) return "already_erased";
   if (!item.force) return "unfinished";
-  const Update = {
-    TableName,
-    Key,
-    UpdateExpression: "SET remembered = :erased",
-    ConditionExpression: "attribute_exists(remembered) AND remembered <> :erased",
-    ExpressionAttributeValues: { ":erased": { S: ERASED_RESULT } },
-  };
   return {
     entry: { ...entry, event_id: eventIdOf(stored), target: item.id },
-    effects: [{ Update }],
+    effects: [replaceRemembered(table, key, ERASED_RESULT)],
   };
 };

@@ -1,8 +1,7 @@
 import { limits } from "@todoke/core/base/limits";
 import { isoTime, type TimeLeft } from "@todoke/core/base/time";
-import { toWrite } from "@todoke/core/definition/write";
-import { Inbox } from "@todoke/core/inbox/entity";
-import { type InboxRow, readRow, shardOf } from "@todoke/core/inbox/row";
+import { claimToRepublish, restartStopped } from "@todoke/core/inbox/changes";
+import { type InboxRow, readRow } from "@todoke/core/inbox/row";
 import { type Actor, type AuditRow, entryOf } from "../activity/activity.ts";
 import { commit } from "../activity/commit.ts";
 import type { OperationsContext } from "../base/context.ts";
@@ -54,21 +53,7 @@ export async function republish(
     before: publishState(row),
     ...more,
   });
-  const effect = toWrite(
-    Inbox.patch({ event_id: eventId })
-      // Compute the shard: a row written by another program has none, and the sweeper would not
-      // find it.
-      .set({ status: "pending", pending_shard: shardOf(eventId), due_at: dueAt, attempts })
-      .remove(["ttl", "sent_at", "sent_by", "message_id", "parked_at"])
-      .where((is, { eq, notExists }) => {
-        // The row must be unchanged since it was read. Each publish has its own SNS message id.
-        const name = row.status === "sent" ? "message_id" : "due_at";
-        const value = row[name];
-        const asSeen = value === undefined ? notExists(is[name]) : eq(is[name], value);
-        return `${eq(is.status, row.status)} AND ${asSeen} AND ${notExists(is.erased_at)}`;
-      })
-      .params({ table: context.tables.ProcessedEvents }),
-  ).item;
+  const effect = claimToRepublish(context.tables.ProcessedEvents, row, { due_at: dueAt, attempts });
   await commit({ entry, effects: [effect], key: by.key }, timeLeft, context);
 
   const pending = {
@@ -121,12 +106,6 @@ export async function unpark(
     event_id: eventId,
     before: publishState(row),
   });
-  const effect = toWrite(
-    Inbox.patch({ event_id: eventId })
-      .set({ pending_shard: shardOf(eventId), due_at: entry.at, attempts: 0 })
-      .remove(["parked_at"])
-      .where((is, { eq }) => `${eq(is.status, "pending")} AND ${eq(is.parked_at, parked_at)}`)
-      .params({ table: context.tables.ProcessedEvents }),
-  ).item;
+  const effect = restartStopped(context.tables.ProcessedEvents, { ...row, parked_at }, entry.at);
   await commit({ entry, effects: [effect], key: by.key }, timeLeft, context);
 }

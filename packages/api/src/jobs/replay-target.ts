@@ -1,10 +1,11 @@
+import { findItems } from "@todoke/core/inbox/reads";
 import { kinds } from "@todoke/core/ops/kinds";
 import { getOpsRow } from "@todoke/core/ops/store";
 import { type EventName, isOfType, subscriberKeys } from "@todoke/core/subscriber/key";
 import { hasAllNames, storedNames } from "@todoke/core/telemetry/subscriber-names";
 import { isDenied } from "@todoke/core/upgrades/old-role";
 import type { OperationsContext } from "../base/context.ts";
-import { readItems } from "../base/items.ts";
+import { inboxOf, unreadAsUnavailable } from "../base/items.ts";
 import { ApiProblem } from "../base/problem.ts";
 import { listSubscriptions } from "../base/subscriptions.ts";
 
@@ -43,17 +44,11 @@ export async function findTarget(name: string, context: OperationsContext): Prom
     async handledBy(at, events) {
       if (names.length === 0) return new Set();
       const keys = events.flatMap((event) => names.flatMap((one) => subscriberKeys(one, event)));
-      const items = await readItems(
-        context,
-        inbox,
-        keys.map((S) => ({ event_id: { S } })),
-        ["event_id", "event_type", "done_at"],
-      ).catch(explainDenial);
-      const receipts = new Map(
-        items
-          .filter(({ done_at }) => Number(done_at?.N) <= at)
-          .map((one) => [one.event_id?.S, one]),
-      );
+      const columns = ["event_id", "event_type", "done_at"];
+      const items = await findItems(inboxOf(context, inbox), keys, { columns })
+        .catch(unreadAsUnavailable)
+        .catch(explainDenial);
+      const receipts = new Map([...items].filter(([, { done_at }]) => Number(done_at?.N) <= at));
       const hasReceipt = (one: string, event: EventName) =>
         subscriberKeys(one, event).some((key) => {
           const receipt = receipts.get(key);

@@ -1,6 +1,10 @@
-// The consumer imports only the type from here: building an entity slows down its cold start.
+// The consumer imports only types from here: ElectroDB would add 250 KB to its bundle.
 import { Entity, type EntityItem } from "electrodb";
 import { senders } from "./row.ts";
+
+const byId = {
+  pk: { field: "event_id", composite: ["event_id"], template: "${event_id}", casing: "none" },
+} as const;
 
 /**
  * An inbox row: an event was recorded, and this is its notification. Attributes have the names of
@@ -8,7 +12,7 @@ import { senders } from "./row.ts";
  * "none"` and bare templates). By default ElectroDB would lower-case it, and two ids could become
  * one.
  *
- * Name the table with each request: `.params({ table })`.
+ * The entities have no table and no client: see requests.ts.
  */
 export const Inbox = new Entity({
   model: { service: "todoke", entity: "processed_event", version: "1" },
@@ -66,9 +70,7 @@ export const Inbox = new Entity({
     pending_shard: { type: "string" },
   },
   indexes: {
-    byId: {
-      pk: { field: "event_id", composite: ["event_id"], template: "${event_id}", casing: "none" },
-    },
+    byId,
     pending: {
       index: "pending",
       condition: (row: { pending_shard?: string }) => row.pending_shard !== undefined,
@@ -94,3 +96,38 @@ export const Inbox = new Entity({
 });
 
 export type NewRow = EntityItem<typeof Inbox>;
+
+/** The receipts, which share the table with the rows. See receipt.ts. */
+export const Receipts = new Entity({
+  model: { service: "todoke", entity: "receipt", version: "1" },
+  attributes: {
+    /** The `receiptKey`. With a template, ElectroDB would store the id in a second column. */
+    event_id: { type: "string", required: true },
+    event_type: { type: "string" },
+    fingerprint: { type: "string" },
+    digest: { type: "string" },
+    recorded_at: { type: "string" },
+    no_notification: { type: "boolean" },
+    superseded: { type: "boolean" },
+  },
+  indexes: { byId },
+});
+
+export type StoredReceipt = EntityItem<typeof Receipts>;
+
+/** A subscriber's claims and receipts. It has only the columns that subscriber-items.ts needs. */
+export const SubscriberItems = new Entity({
+  model: { service: "todoke", entity: "subscriber_item", version: "1" },
+  attributes: {
+    /** See subscriber/key.ts. */
+    event_id: { type: "string", required: true },
+    /** Epoch milliseconds. It is 0 in a released claim. */
+    claimed_until: { type: "number" },
+    /** Epoch milliseconds. It makes the item a receipt. */
+    done_at: { type: "number" },
+    remembered: { type: "string" },
+    /** Only version 0.1 set it. */
+    ttl: { type: "number" },
+  },
+  indexes: { byId },
+});

@@ -2,7 +2,7 @@
 import { QueryCommand } from "@aws-sdk/client-dynamodb";
 import type { Item } from "../dynamodb/attribute-value.ts";
 import { Inbox } from "./entity.ts";
-import { type CallOptions, type InboxTable, inTable, type Params, toInput } from "./requests.ts";
+import { type CallOptions, type InboxTable, toInput } from "./requests.ts";
 
 /** ISO 8601. Both ends are included, and a missing end is open. */
 export interface Period {
@@ -70,9 +70,9 @@ export async function queryIndex(
         idTerms.map((term, at) => (at === 0 ? begins : contains)(event_id, term)).join(" OR "),
       )
     : all;
-  const order = isNewestFirst ? "desc" : "asc";
   const command = new QueryCommand({
-    ...toInput(query.params<Params>({ ...inTable(tableName), order })),
+    ...toInput(query, tableName),
+    ScanIndexForward: !isNewestFirst,
     ExclusiveStartKey: startKey,
     Limit: limit,
     Select: isCount ? "COUNT" : undefined,

@@ -7,14 +7,7 @@ import type { Item } from "../dynamodb/attribute-value.ts";
 import { batchGet, type ReadOptions, type TableClient } from "../dynamodb/get-items.ts";
 import { Inbox } from "./entity.ts";
 import { isReceiptKey, type Receipt, readReceipt, receiptKey } from "./receipt.ts";
-import {
-  type BatchParams,
-  type InboxTable,
-  inTable,
-  type Params,
-  toInput,
-  toKeys,
-} from "./requests.ts";
+import { type InboxTable, toInput, toKeys } from "./requests.ts";
 import { type InboxRow, readRow } from "./row.ts";
 
 /** Ends each call of a batch half a second before the time is over. */
@@ -36,8 +29,7 @@ export async function findItems(
 ): Promise<ReadonlyMap<string, Item>> {
   if (keys.length === 0) return new Map();
   const get = Inbox.get(keys.map((event_id) => ({ event_id })));
-  const batches = get.params<BatchParams>(inTable(inbox.tableName));
-  const items = await batchGet(inbox, toKeys(batches), options);
+  const items = await batchGet(inbox, toKeys(get, inbox.tableName), options);
   return new Map(items.map((item) => [item.event_id?.S ?? "", item]));
 }
 
@@ -71,12 +63,12 @@ export async function findStoredRow(
   eventId: string,
 ): Promise<Item | undefined> {
   if (isReceiptKey(eventId)) return undefined;
-  const get = Inbox.get({ event_id: eventId }).params<Params>(inTable(tableName));
-  return (await dynamodb.send(new GetItemCommand({ ...toInput(get), ConsistentRead: true }))).Item;
+  const get = toInput(Inbox.get({ event_id: eventId }), tableName);
+  return (await dynamodb.send(new GetItemCommand({ ...get, ConsistentRead: true }))).Item;
 }
 
 /** All items of a consumer's or a subscriber's inbox, page by page. */
 export async function* scanItems({ dynamodb, tableName }: InboxTable): AsyncGenerator<Item[]> {
-  const scan = { ...toInput(Inbox.scan.params<Params>(inTable(tableName))), ConsistentRead: true };
+  const scan = { ...toInput(Inbox.scan, tableName), ConsistentRead: true };
   for await (const { Items = [] } of paginateScan({ client: dynamodb }, scan)) yield Items;
 }

@@ -2,6 +2,7 @@ import { ConditionalCheckFailedException, PutItemCommand } from "@aws-sdk/client
 import { abortBefore, type TimeLeft } from "../base/time.ts";
 import { type Item, toItem } from "../dynamodb/attribute-value.ts";
 import { getItems, type TableClient } from "../dynamodb/get-items.ts";
+import type { StoredReceipt } from "./entity.ts";
 import { type InboxRow, readRow } from "./row.ts";
 
 /** The columns that a receipt copies from its inbox row. None holds payload. */
@@ -30,9 +31,7 @@ export const receiptKey = (eventId: string): string => PREFIX + eventId;
 export const isReceiptKey = (key: string): boolean => key.startsWith(PREFIX);
 
 /** The receipt of an inbox row, as it is stored. */
-export const receiptOf = (
-  row: Partial<Receipt> & Pick<Receipt, "event_id">,
-): Record<string, unknown> => ({
+export const receiptOf = (row: Partial<Receipt> & Pick<Receipt, "event_id">): StoredReceipt => ({
   event_id: receiptKey(row.event_id),
   ...Object.fromEntries(RECEIPT_COLUMNS.map((column) => [column, row[column]])),
   ...(row.no_notification && { no_notification: true }),
@@ -44,7 +43,7 @@ export const receiptOf = (
  *
  * @param at when it is marked, in ISO 8601
  */
-export const markedReceipt = (eventId: string, at: string): Record<string, unknown> =>
+export const markedReceipt = (eventId: string, at: string): StoredReceipt =>
   receiptOf({ event_id: eventId, recorded_at: at, no_notification: true });
 
 export function readReceipt(item: Item): Receipt {
@@ -88,6 +87,8 @@ export async function putSupersededReceipt(
 }
 
 /**
+ * For the consumer, which does not load the entities. Other code uses `findReceipts`.
+ *
  * @returns the receipts that exist, by event id
  * @throws Error if DynamoDB does not answer
  */

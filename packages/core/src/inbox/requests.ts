@@ -13,11 +13,11 @@ export interface CallOptions {
 }
 
 /** The result of `.params()`. Its values are plain. */
-export interface Params {
+interface Params {
   readonly TableName: string;
   readonly Key?: object;
   readonly Item?: object;
-  readonly ConditionExpression?: string;
+  readonly ConditionExpression: string | undefined;
   readonly UpdateExpression?: string;
   readonly ExpressionAttributeNames?: Record<string, string>;
   readonly ExpressionAttributeValues?: object;
@@ -27,25 +27,57 @@ export interface Params {
  * The options of every request. Receipts, index entries and rows of other programs do not name their
  * entity. Without `ignoreOwnership`, ElectroDB would add a filter that hides them.
  */
-export const inTable = (table: string) => ({ table, ignoreOwnership: true });
+const inTable = (table: string) => ({ table, ignoreOwnership: true });
 
-/** Converts the values to DynamoDB's format. */
-export function toInput({ Key, Item, ExpressionAttributeValues: values, ...rest }: Params) {
+/** A read or a write of an entity, before `.params()`. */
+export interface Operation {
+  params<Result>(options: { table: string }): Result;
+}
+
+/** The input of a read, with values in DynamoDB's format. */
+export function toInput(operation: Operation, table: string) {
+  const params = operation.params<Params>(inTable(table));
+  const { Key, Item, ExpressionAttributeValues: values } = params;
   return {
-    ...rest,
-    Key: Key && toItem(Key, rest.TableName),
-    Item: Item && toItem(Item, rest.TableName),
-    ExpressionAttributeValues: values && toItem(values, rest.TableName),
+    ...params,
+    Key: Key && toItem(Key, table),
+    Item: Item && toItem(Item, table),
+    ExpressionAttributeValues: values && toItem(values, table),
   };
 }
 
+/** ElectroDB ends each SET clause with these two. They can also be the whole clause. */
+const SETS_ENTITY = /(^SET|,) #__edb_e__ = :\w+, #__edb_v__ = :\w+/;
+
+/**
+ * The input of a write. ElectroDB adds the entity's name and version to each put and update, and has
+ * no option against it. They are taken out: receipts are stored for ever, and must stay small.
+ */
+export function toChange(operation: Operation, table: string) {
+  const input = toInput(operation, table);
+  return {
+    ...input,
+    Item: withoutEntity(input.Item),
+    UpdateExpression: input.UpdateExpression?.replace(SETS_ENTITY, "").trim(),
+    ExpressionAttributeNames: withoutEntity(input.ExpressionAttributeNames),
+    ExpressionAttributeValues: withoutEntity(input.ExpressionAttributeValues),
+  };
+}
+
+function withoutEntity<Value>(map: Readonly<Record<string, Value>> = {}) {
+  const kept = Object.entries(map).filter(([name]) => !name.includes("__edb_"));
+  // DynamoDB refuses an empty map of names or values.
+  return kept.length === 0 ? undefined : Object.fromEntries(kept);
+}
+
 /** The result of `.get([…]).params()`. */
-export type BatchParams = readonly {
+type BatchParams = readonly {
   readonly RequestItems: Readonly<Record<string, { readonly Keys: readonly object[] }>>;
 }[];
 
 /** For `batchGet`, which also repeats what DynamoDB leaves unread. ElectroDB does not. */
-export const toKeys = (batches: BatchParams) =>
-  batches
+export const toKeys = (get: Operation, table: string) =>
+  get
+    .params<BatchParams>(inTable(table))
     .flatMap(({ RequestItems }) => Object.values(RequestItems))
     .flatMap(({ Keys }) => Keys.map((key) => toItem(key, "key")));

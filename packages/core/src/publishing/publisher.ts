@@ -1,6 +1,6 @@
 import type { TimeLeft } from "../base/time.ts";
 import type { Sender } from "../inbox/row.ts";
-import type { Backlog } from "./backlog.ts";
+import type { Marks } from "./marks.ts";
 import type { Topic, TopicEntry } from "./topic.ts";
 
 /** The notification of an event that is recorded but not yet sent. */
@@ -51,7 +51,7 @@ export interface Publisher extends Pick<Topic, "sizeLimit"> {
 
 export interface PublisherOptions {
   readonly topic: Topic;
-  readonly backlog: Pick<Backlog, "markSent">;
+  readonly backlog: Marks;
   readonly onAcknowledged?: ((notification: PendingNotification) => void) | undefined;
 }
 

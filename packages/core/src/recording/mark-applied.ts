@@ -1,4 +1,5 @@
 // Stores receipts for events that another program has applied, so that the consumer skips them.
+
 import type { TransactWriteItem } from "@aws-sdk/client-dynamodb";
 import pMap from "p-map";
 import { inBatches } from "../base/batches.ts";
@@ -6,10 +7,11 @@ import { errorText } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
 import { asObject } from "../base/object.ts";
 import { backoffMilliseconds } from "../base/time.ts";
-import { toItem } from "../dynamodb/attribute-value.ts";
-import { getItems, KeysUnread, type TableClient } from "../dynamodb/get-items.ts";
+import { KeysUnread, type TableClient } from "../dynamodb/get-items.ts";
 import { transact } from "../dynamodb/transaction.ts";
-import { markedReceipt, readReceipt, receiptKey } from "../inbox/receipt.ts";
+import { markApplied } from "../inbox/changes.ts";
+import { findItems, within } from "../inbox/reads.ts";
+import { readReceipt, receiptKey } from "../inbox/receipt.ts";
 
 /**
  * - `new`: it had no receipt before this run.
@@ -83,7 +85,10 @@ async function markBatch(
   let stored: ReadonlyMap<string, IdState> = new Map();
   for (let attempt = 1; ; attempt++) {
     const open = ids.filter((id) => !stored.has(id));
-    const items = [...open.flatMap((id) => writesOf(id, marking)), ...extra];
+    const items = [
+      ...open.flatMap((id) => markApplied(marking.tableName, id, marking.at)),
+      ...extra,
+    ];
     if (items.length === 0) break;
     const result = await transact(marking.dynamodb, items, timeLeft);
     if (result.kind === "committed") break;
@@ -102,29 +107,7 @@ async function markBatch(
   return ids.map((id) => [id, stored.get(id) ?? "new"]);
 }
 
-/**
- * Only Todoke's own inbox rows have a `shard`. One without a receipt never expires, or gets a receipt
- * with its fingerprint from the sweeper. Another program's row can expire without one, so it needs ours.
- */
-const writesOf = (eventId: string, { tableName, at }: Marking): TransactWriteItem[] => [
-  {
-    ConditionCheck: {
-      TableName: tableName,
-      Key: { event_id: { S: eventId } },
-      ConditionExpression: "attribute_not_exists(#shard)",
-      ExpressionAttributeNames: { "#shard": "shard" },
-    },
-  },
-  {
-    Put: {
-      TableName: tableName,
-      Item: toItem(markedReceipt(eventId, at), tableName),
-      ConditionExpression: "attribute_not_exists(event_id)",
-    },
-  },
-];
-
-/** @returns only the ids for which a condition of {@link writesOf} would fail */
+/** @returns only the ids for which a condition of {@link markApplied} would fail */
 async function readStates(
   ids: readonly string[],
   marking: Marking,
@@ -143,7 +126,7 @@ async function readStates(
 async function readPatiently(keys: readonly string[], marking: Marking) {
   for (let attempt = 1; ; attempt++) {
     try {
-      return await getItems(marking, keys, timeLeft);
+      return await findItems(marking, keys, within(timeLeft));
     } catch (error) {
       if (!isTransient(error)) throw new Error(errorText(error));
       await pauseOrGiveUp(errorText(error), attempt, marking);

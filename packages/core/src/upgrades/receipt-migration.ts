@@ -1,13 +1,7 @@
-import {
-  BatchWriteItemCommand,
-  QueryCommand,
-  ScanCommand,
-  UpdateItemCommand,
-  type WriteRequest,
-} from "@aws-sdk/client-dynamodb";
+import { BatchWriteItemCommand } from "@aws-sdk/client-dynamodb";
 import pMap from "p-map";
 import { inBatches } from "../base/batches.ts";
-import { errorName, errorText } from "../base/errors.ts";
+import { errorText } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
 import {
   abortBefore,
@@ -16,10 +10,13 @@ import {
   isoTime,
   type TimeLeft,
 } from "../base/time.ts";
-import { type Item, toItem } from "../dynamodb/attribute-value.ts";
-import { getItems, type TableClient } from "../dynamodb/get-items.ts";
-import { getReceipts, receiptOf } from "../inbox/receipt.ts";
+import type { Item } from "../dynamodb/attribute-value.ts";
+import type { TableClient } from "../dynamodb/get-items.ts";
+import { addReceipt } from "../inbox/changes.ts";
+import { queryIndex, timelineOf } from "../inbox/indexes.ts";
+import { findItems, findReceipts, within } from "../inbox/reads.ts";
 import { allShards, readRow } from "../inbox/row.ts";
+import { makePermanent, scanExpiring } from "../inbox/subscriber-items.ts";
 import { kinds } from "../ops/kinds.ts";
 import { getOpsRow, opsItem, opsTableOf, putOpsItem, queryOpsRows } from "../ops/store.ts";
 
@@ -99,6 +96,7 @@ interface Range {
 }
 
 async function migrateInbox(run: Run): Promise<void> {
+  const inbox = { ...run, tableName: run.inbox };
   const ranges = (from: number, to: number) =>
     allShards().map((shard): Range => ({ shard, from: isoTime(from), to: isoTime(to) }));
   await continuePass<Range>(run.inbox, INBOX_PASS_INTERVAL, run, {
@@ -108,25 +106,14 @@ async function migrateInbox(run: Run): Promise<void> {
         ? [...ranges(now - EXPIRING_AGE, now + MINUTE), ...ranges(0, now - EXPIRING_AGE)]
         : ranges(previous - OVERLAP, now + MINUTE),
     async step(range) {
-      const query = new QueryCommand({
-        TableName: run.inbox,
-        IndexName: "timeline",
-        KeyConditionExpression: "#shard = :shard AND recorded_at BETWEEN :from AND :to",
-        ExpressionAttributeNames: { "#shard": "shard" },
-        ExpressionAttributeValues: {
-          ":shard": { S: range.shard },
-          ":from": { S: range.from },
-          ":to": { S: range.to },
-        },
-        ExclusiveStartKey: range.lastKey,
-        Limit: limits.batchGetKeys,
-      });
-      const { Items = [], LastEvaluatedKey } = await run.dynamodb.send(query, abort(run));
+      const timeline = timelineOf(range.shard, range);
+      const page = { startKey: range.lastKey, limit: limits.batchGetKeys };
+      const { entries, lastKey } = await queryIndex(inbox, timeline, page, abort(run));
       await addMissingReceipts(
-        Items.flatMap((item) => item.event_id?.S ?? []),
+        entries.map(({ id }) => id),
         run,
       );
-      return LastEvaluatedKey && { ...range, lastKey: LastEvaluatedKey };
+      return lastKey && { ...range, lastKey };
     },
   });
 }
@@ -137,13 +124,11 @@ async function migrateInbox(run: Run): Promise<void> {
  */
 async function addMissingReceipts(eventIds: readonly string[], run: Run): Promise<void> {
   const inbox = { ...run, tableName: run.inbox };
-  const receipts = await getReceipts(inbox, eventIds, run.timeLeft);
+  const receipts = await findReceipts(inbox, eventIds, within(run.timeLeft));
   const missing = eventIds.filter((id) => !receipts.has(id));
   for (const ids of inBatches(missing, { maxEntries: limits.batchWriteItems })) {
-    const rows = await getItems(inbox, ids, run.timeLeft);
-    let unwritten = [...rows.values()].map(
-      (row): WriteRequest => ({ PutRequest: { Item: toItem(receiptOf(readRow(row)), run.inbox) } }),
-    );
+    const rows = await findItems(inbox, ids, within(run.timeLeft));
+    let unwritten = [...rows.values()].map((row) => addReceipt(run.inbox, readRow(row)));
     for (let attempt = 0; unwritten.length > 0; attempt++) {
       if (attempt > 0) {
         if (!hasTime(run)) throw new Error(`DynamoDB left ${unwritten.length} receipts unwritten`);
@@ -163,31 +148,17 @@ async function listSubscriberInboxes(run: Run): Promise<readonly string[]> {
   return rows.map(({ id }) => id);
 }
 
-async function migrateSubscriberInbox(TableName: string, run: Run): Promise<void> {
-  const table = { TableName, ExpressionAttributeNames: { "#ttl": "ttl" } };
-  const expires = "attribute_exists(done_at) AND attribute_exists(#ttl)";
-  const removeTtl = async (Key: Item) => {
-    const update = { ...table, Key, UpdateExpression: "REMOVE #ttl", ConditionExpression: expires };
-    try {
-      await run.dynamodb.send(new UpdateItemCommand(update), abort(run));
-      run.written += 1;
-    } catch (error) {
-      if (errorName(error) !== "ConditionalCheckFailedException") throw error;
-    }
+async function migrateSubscriberInbox(tableName: string, run: Run): Promise<void> {
+  const inbox = { ...run, tableName };
+  const removeTtl = async (key: string) => {
+    if (await makePermanent(inbox, key, abort(run))) run.written += 1;
   };
-  await continuePass<{ readonly lastKey?: Item }>(TableName, SUBSCRIBER_PASS_INTERVAL, run, {
+  await continuePass<{ readonly lastKey?: Item }>(tableName, SUBSCRIBER_PASS_INTERVAL, run, {
     start: () => [{}],
-    async step({ lastKey }) {
-      const scan = new ScanCommand({
-        ...table,
-        FilterExpression: expires,
-        ProjectionExpression: "event_id",
-        ExclusiveStartKey: lastKey,
-        Limit: 1_000,
-      });
-      const { Items = [], LastEvaluatedKey } = await run.dynamodb.send(scan, abort(run));
-      await pMap(Items, removeTtl, CONCURRENCY);
-      return LastEvaluatedKey && { lastKey: LastEvaluatedKey };
+    async step(cursor) {
+      const { keys, lastKey } = await scanExpiring(inbox, cursor.lastKey, abort(run));
+      await pMap(keys, removeTtl, CONCURRENCY);
+      return lastKey && { lastKey };
     },
   });
 }

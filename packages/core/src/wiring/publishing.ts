@@ -1,45 +1,23 @@
-import type { SNSClient } from "@aws-sdk/client-sns";
-import type { TableNames } from "../dynamodb/tables.ts";
-import { type BacklogOptions, createBacklog } from "../publishing/backlog.ts";
-import { createPublisher } from "../publishing/publisher.ts";
-import { createTopic } from "../publishing/topic.ts";
+import { createBacklog } from "../publishing/backlog.ts";
 import type { Sweeper } from "../sweeper/round.ts";
 import { createSweepRuns } from "../sweeper/runs.ts";
-import { type Counters, createCounters } from "../telemetry/counters.ts";
+import { type Decorate, type Host, type Publishing, wirePublisher } from "./publisher.ts";
 
-/** What every function gets from its host: Lambda, the local system, the lab or a test. */
-export interface Host extends Omit<BacklogOptions, "tableName"> {
-  readonly sns: SNSClient;
-  readonly topicArn: string;
-  readonly tables: TableNames;
-}
+export type { Decorate, Host, Publishing };
 
-/** Can replace a component before others use it. The lab plants its bugs this way. */
-export type Decorate<Name> = <Component extends object>(name: Name, real: Component) => Component;
+/** What the sweeper and the API share. It is all that a sweep needs. */
+export interface Sweeping extends Publishing, Sweeper {}
 
-/** What the consumer, the sweeper and the API share. It is all that a sweep needs. */
-export interface Publishing extends Host, Sweeper {
-  /** Collected over several invocations. No guarantee depends on them. */
-  readonly counters: Counters;
-}
-
+/** The publisher, and what finds and claims pending rows for it. */
 export function wirePublishing<Given extends Host>(
   host: Given,
   decorate: Decorate<"topic" | "backlog"> = (_, real) => real,
-): Given & Publishing {
-  const { dynamodb, sns, topicArn, tables, clock } = host;
-  const counters = createCounters({ dynamodb, tableName: tables.Ops, clock });
-  const topic = decorate("topic", createTopic(sns, topicArn, clock));
+): Given & Sweeping {
+  const { dynamodb, tables } = host;
   const backlog = decorate(
     "backlog",
     createBacklog({ ...host, tableName: tables.ProcessedEvents }),
   );
-  return {
-    ...host,
-    counters,
-    backlog,
-    publisher: createPublisher({ topic, backlog, onAcknowledged: counters.addLatency }),
-    runs: createSweepRuns(dynamodb, tables.Ops),
-    fifo: topicArn.endsWith(".fifo"),
-  };
+  const runs = createSweepRuns(dynamodb, tables.Ops);
+  return { ...wirePublisher(host, backlog, decorate), backlog, runs };
 }

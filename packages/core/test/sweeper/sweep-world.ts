@@ -1,6 +1,6 @@
 import type { Clock, TimeLeft } from "@todoke/core/base/time";
 import { type Sweeper, type SweepReport, sweep } from "@todoke/core/sweeper/sweep";
-import { type Publishing, wirePublishing } from "@todoke/core/wiring/publishing";
+import { type Sweeping, wirePublishing } from "@todoke/core/wiring/publishing";
 import { startWorld, strictClients } from "@todoke/testing/world";
 import { sweepTime } from "./rows.ts";
 import { tablesBehind } from "./table.ts";
@@ -20,7 +20,7 @@ export async function startSweepWorld({ fifo = false } = {}) {
     /** Epoch milliseconds: the sweeper's clock stands still until a test moves it. */
     now: sweepTime,
     /** Without real time, jitter or the SDK's retries. @param caller its name at the gateway */
-    sweeper: (caller = "sweeper", clock?: Clock): Publishing =>
+    sweeper: (caller = "sweeper", clock?: Clock): Sweeping =>
       wirePublishing({
         ...base.host,
         ...strictClients(base.gateway.endpointFor(caller), 1),

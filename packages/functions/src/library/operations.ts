@@ -1,4 +1,5 @@
 import type { OperationsContext } from "@todoke/api/base/context";
+import { wirePublishing } from "@todoke/core/wiring/publishing";
 import { Resource } from "sst";
 import { consumer } from "./consumer-function.ts";
 import { sqs } from "./sqs.ts";
@@ -6,7 +7,7 @@ import { publishing } from "./wiring.ts";
 
 /** What manual actions and jobs need, in the API function and in the sweeper function. */
 export const operations: OperationsContext = {
-  ...publishing,
+  ...wirePublishing(publishing),
   sqs,
   queues: {
     events: Resource.EventQueue.url,

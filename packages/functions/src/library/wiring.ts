@@ -2,7 +2,7 @@ import { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import { SNSClient } from "@aws-sdk/client-sns";
 import { sleep } from "@todoke/core/base/time";
 import { countingPublisher } from "@todoke/core/consumer/counting";
-import { wirePublishing } from "@todoke/core/wiring/publishing";
+import { wirePublisher } from "@todoke/core/wiring/publisher";
 import { Resource } from "sst";
 import { withCachedMiddleware } from "./cached-client.ts";
 import { retentionDays } from "./settings.ts";
@@ -32,7 +32,7 @@ export const links =
       };
 
 /** Region, credentials and endpoints come from variables, which Lambda or the local system sets. */
-const wired = wirePublishing({
+const wired = wirePublisher({
   dynamodb: withCachedMiddleware(new DynamoDBClient({ cacheMiddleware: true })),
   sns: withCachedMiddleware(new SNSClient({ cacheMiddleware: true })),
   topicArn: links.Notifications.arn,

@@ -1,6 +1,6 @@
-import { type DynamoDBClient, paginateScan } from "@aws-sdk/client-dynamodb";
+import type { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import { isoTime, sleep } from "@todoke/core/base/time";
-import { getItems } from "@todoke/core/dynamodb/get-items";
+import { findItems, scanItems, within } from "@todoke/core/inbox/reads";
 import { isReceiptKey, readReceipt } from "@todoke/core/inbox/receipt";
 import { type InboxRow, readRow } from "@todoke/core/inbox/row";
 import { isOfType, subscriberKeys } from "@todoke/core/subscriber/key";
@@ -126,9 +126,8 @@ function whyUnsure(event: Recorded, row?: InboxRow, period?: Period): LostEvent[
 
 /** Reads receipts and not the timeline, because receipts outlive their inbox rows. */
 async function* recordedEvents(search: Search): AsyncGenerator<readonly Recorded[]> {
-  const scan = { TableName: search.inbox, ConsistentRead: true };
-  for await (const { Items = [] } of paginateScan({ client: search.dynamodb }, scan)) {
-    const events = Items.flatMap((item): Recorded | [] => {
+  for await (const items of scanItems({ dynamodb: search.dynamodb, tableName: search.inbox })) {
+    const events = items.flatMap((item): Recorded | [] => {
       if (!isReceiptKey(item.event_id?.S ?? "") || item.superseded?.BOOL) return [];
       const { event_id, event_type, recorded_at, digest } = readReceipt(item);
       // Version 0.1 stored no digest, and could not write to Postgres.
@@ -160,4 +159,8 @@ async function asHandled(
 }
 
 const read = (tableName: string, keys: readonly string[], { dynamodb }: Search) =>
-  getItems({ dynamodb, tableName, sleep, random: Math.random }, keys, () => 60_000);
+  findItems(
+    { dynamodb, tableName, sleep, random: Math.random },
+    keys,
+    within(() => 60_000),
+  );

@@ -1,10 +1,10 @@
 import {
   type DynamoDBClient,
   TransactionCanceledException,
-  type TransactWriteItem,
   TransactWriteItemsCommand,
 } from "@aws-sdk/client-dynamodb";
-import { receiptKey } from "@todoke/core/inbox/receipt";
+import { forgetEvent } from "@todoke/core/inbox/changes";
+import { forgetHandled } from "@todoke/core/inbox/subscriber-items";
 import { keyOf, type LostEvent } from "./list.ts";
 
 /**
@@ -20,7 +20,11 @@ export async function forget(
   event: LostEvent,
   dynamodb: DynamoDBClient,
 ): Promise<"forgotten" | "changed" | "pending"> {
-  const TransactItems = event.subscriber === undefined ? inConsumer(event) : inSubscriber(event);
+  const { table, event_id, recorded_at } = event;
+  const TransactItems =
+    event.subscriber === undefined
+      ? forgetEvent(table, event_id, recorded_at)
+      : [forgetHandled(table, keyOf(event), Date.parse(recorded_at))];
   try {
     await dynamodb.send(new TransactWriteItemsCommand({ TransactItems }));
     return "forgotten";
@@ -32,43 +36,3 @@ export async function forget(
     throw error;
   }
 }
-
-const inConsumer = ({ table, event_id, recorded_at }: LostEvent): TransactWriteItem[] => [
-  {
-    Delete: {
-      TableName: table,
-      Key: { event_id: { S: receiptKey(event_id) } },
-      ConditionExpression: "attribute_not_exists(event_id) OR recorded_at = :time",
-      ExpressionAttributeValues: { ":time": { S: recorded_at } },
-    },
-  },
-  {
-    Delete: {
-      TableName: table,
-      Key: { event_id: { S: event_id } },
-      ConditionExpression:
-        "attribute_not_exists(event_id) OR (#status = :sent AND recorded_at = :time)",
-      ExpressionAttributeNames: { "#status": "status" },
-      ExpressionAttributeValues: { ":sent": { S: "sent" }, ":time": { S: recorded_at } },
-    },
-  },
-];
-
-/**
- * The receipt becomes a released claim, and keeps its type. If it were deleted, another component's
- * event with this id would take its key, and be handled again.
- */
-const inSubscriber = (event: LostEvent): TransactWriteItem[] => [
-  {
-    Update: {
-      TableName: event.table,
-      Key: { event_id: { S: keyOf(event) } },
-      UpdateExpression: "SET claimed_until = :none REMOVE done_at",
-      ConditionExpression: "done_at = :time OR claimed_until = :none",
-      ExpressionAttributeValues: {
-        ":time": { N: String(Date.parse(event.recorded_at)) },
-        ":none": { N: "0" },
-      },
-    },
-  },
-];

@@ -1,12 +1,11 @@
 import {
   DescribeTableCommand,
   type DynamoDBClient,
-  paginateScan,
   ResourceNotFoundException,
 } from "@aws-sdk/client-dynamodb";
 import { sleep } from "@todoke/core/base/time";
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
-import { getItems } from "@todoke/core/dynamodb/get-items";
+import { findItems, scanItems, within } from "@todoke/core/inbox/reads";
 import { isReceiptKey, readReceipt, receiptKey } from "@todoke/core/inbox/receipt";
 import { eventIdOf } from "@todoke/core/subscriber/key";
 import { UsageError } from "@todoke/local/base/usage-error";
@@ -52,11 +51,14 @@ export async function findMissing(
   }
   const copy = { dynamodb, tableName: restored, sleep, random: Math.random };
   const missing: Proof[] = [];
-  const scan = { TableName: old, ConsistentRead: true };
-  for await (const { Items = [] } of paginateScan({ client: dynamodb }, scan)) {
-    const proofs = Items.flatMap((item) => asProof(item) ?? []);
+  for await (const items of scanItems({ dynamodb, tableName: old })) {
+    const proofs = items.flatMap((item) => asProof(item) ?? []);
     const keys = proofs.flatMap((proof) => proof.keys);
-    const found = await getItems(copy, keys, () => 60_000);
+    const found = await findItems(
+      copy,
+      keys,
+      within(() => 60_000),
+    );
     const isProof = (key: string) => asProof(found.get(key) ?? {}) !== undefined;
     missing.push(...proofs.filter((proof) => !proof.keys.some(isProof)));
   }

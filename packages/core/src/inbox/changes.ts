@@ -1,0 +1,108 @@
+// What operators and commands change in the inbox. These functions only build items: the caller
+// commits them, usually in one transaction with an audit row. Times are ISO 8601.
+import type { TransactWriteItem, WriteRequest } from "@aws-sdk/client-dynamodb";
+import type { Item } from "../dynamodb/attribute-value.ts";
+import { Inbox, Receipts } from "./entity.ts";
+import { markedReceipt, receiptKey, receiptOf } from "./receipt.ts";
+import { toChange } from "./requests.ts";
+import { type InboxRow, readRow, shardOf } from "./row.ts";
+
+/** Makes a row pending until `due_at`, also a sent one. It fails if the row has changed since it was read. */
+export function claimToRepublish(
+  table: string,
+  row: InboxRow,
+  { due_at, attempts }: { readonly due_at: string; readonly attempts: number },
+): TransactWriteItem {
+  const patch = Inbox.patch({ event_id: row.event_id })
+    // Compute the shard: a row written by another program has none, and the sweeper would not
+    // find it.
+    .set({ status: "pending", pending_shard: shardOf(row.event_id), due_at, attempts })
+    .remove(["ttl", "sent_at", "sent_by", "message_id", "parked_at"])
+    .where((is, { eq, notExists }) => {
+      // Each publish has its own SNS message id.
+      const name = row.status === "sent" ? "message_id" : "due_at";
+      const value = row[name];
+      const asSeen = value === undefined ? notExists(is[name]) : eq(is[name], value);
+      return `${eq(is.status, row.status)} AND ${asSeen} AND ${notExists(is.erased_at)}`;
+    });
+  return { Update: { ...toChange(patch, table), ReturnValuesOnConditionCheckFailure: "ALL_OLD" } };
+}
+
+/** Gives a stopped row back to the sweeper. It fails unless the row still has this `parked_at`. */
+export function restartStopped(
+  table: string,
+  { event_id, parked_at }: { readonly event_id: string; readonly parked_at: string },
+  due_at: string,
+): TransactWriteItem {
+  const patch = Inbox.patch({ event_id })
+    .set({ pending_shard: shardOf(event_id), due_at, attempts: 0 })
+    .remove(["parked_at"])
+    .where((is, { eq }) => `${eq(is.status, "pending")} AND ${eq(is.parked_at, parked_at)}`);
+  return { Update: { ...toChange(patch, table), ReturnValuesOnConditionCheckFailure: "ALL_OLD" } };
+}
+
+/**
+ * Removes the content from a row. The row stays, because some rows have no receipt: those of
+ * version 0.1 at first, and those whose transaction had no room for one.
+ *
+ * A pending row becomes an event without a notification, which no version publishes. It gets no
+ * TTL, because its receipt would then say that it was sent.
+ */
+export function eraseContent(table: string, stored: Item, erased_at: string): TransactWriteItem {
+  const { event_id, status } = readRow(stored);
+  const isPending = status === "pending";
+  const patch = Inbox.patch({ event_id })
+    .set(isPending ? { erased_at, status: "sent", no_notification: true } : { erased_at })
+    .remove(["notification", "wrote", "last_error"])
+    .remove(isPending ? ["pending_shard", "due_at", "parked_at"] : [])
+    .data(({ source }, { remove }) => {
+      // DynamoDB refuses a path into a map that the row does not have.
+      if (stored.source?.M?.group_id) remove(source.group_id);
+      if (stored.source?.M?.caused_by) remove(source.caused_by);
+    })
+    // A republish can make a sent row pending in between.
+    .where(
+      (is, { eq, ne, notExists }) =>
+        `${notExists(is.erased_at)} AND ${(isPending ? ne : eq)(is.status, "sent")}`,
+    );
+  return { Update: toChange(patch, table) };
+}
+
+/**
+ * Stores the receipt of an event that another program has applied. It fails if Todoke knows the id.
+ *
+ * Only Todoke's own inbox rows have a `shard`. One without a receipt never expires, or gets a receipt
+ * with its fingerprint from the sweeper. Another program's row can expire without one, so it needs ours.
+ */
+export function markApplied(table: string, event_id: string, at: string): TransactWriteItem[] {
+  // ElectroDB's types have `check` only inside its own transactions. A delete has the same parameters.
+  const hasNoRow = Inbox.delete({ event_id }).where((is, { notExists }) => notExists(is.shard));
+  return [
+    { ConditionCheck: toChange(hasNoRow, table) },
+    { Put: toChange(Receipts.create(markedReceipt(event_id, at)), table) },
+  ];
+}
+
+/** Gives a row its receipt, as one entry of a BatchWriteItem. */
+export const addReceipt = (table: string, row: InboxRow): WriteRequest => ({
+  PutRequest: { Item: toChange(Receipts.put(receiptOf(row)), table).Item },
+});
+
+/**
+ * Deletes an event's receipt and row, if they exist. Each delete fails if the event was recorded at
+ * another time. That of the row also fails if the row is not sent.
+ */
+export function forgetEvent(
+  table: string,
+  event_id: string,
+  recordedAt: string,
+): [receipt: TransactWriteItem, row: TransactWriteItem] {
+  const receipt = Receipts.delete({ event_id: receiptKey(event_id) }).where(
+    (is, { eq, notExists }) => `${notExists(is.event_id)} OR ${eq(is.recorded_at, recordedAt)}`,
+  );
+  const row = Inbox.delete({ event_id }).where(
+    (is, { eq, notExists }) =>
+      `${notExists(is.event_id)} OR (${eq(is.status, "sent")} AND ${eq(is.recorded_at, recordedAt)})`,
+  );
+  return [{ Delete: toChange(receipt, table) }, { Delete: toChange(row, table) }];
+}

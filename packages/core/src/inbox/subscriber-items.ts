@@ -1,0 +1,99 @@
+// What the sweeper, the API and the commands do in a subscriber's inbox. The subscriber's own
+// writes are in subscriber/claim.ts. Each call throws the error of DynamoDB.
+import {
+  ScanCommand,
+  type ScanCommandInput,
+  type TransactWriteItem,
+  UpdateItemCommand,
+} from "@aws-sdk/client-dynamodb";
+import { errorName } from "../base/errors.ts";
+import type { Item } from "../dynamodb/attribute-value.ts";
+import { SubscriberItems } from "./entity.ts";
+import {
+  type CallOptions,
+  type InboxTable,
+  type Operation,
+  toChange,
+  toInput,
+} from "./requests.ts";
+
+const KEYS_ONLY = { ProjectionExpression: "event_id" };
+
+async function scanPage(
+  { dynamodb, tableName }: InboxTable,
+  scan: Operation,
+  page: Partial<ScanCommandInput>,
+  options: CallOptions = {},
+) {
+  const command = new ScanCommand({ ...toInput(scan, tableName), ...page });
+  const { Items: items = [], LastEvaluatedKey: lastKey } = await dynamodb.send(command, options);
+  return { items, keys: items.map(({ event_id }) => event_id?.S ?? ""), lastKey };
+}
+
+/** The keys of any few items. */
+export const sampleKeys = async (inbox: InboxTable, Limit: number): Promise<string[]> =>
+  (await scanPage(inbox, SubscriberItems.scan, { ...KEYS_ONLY, Limit })).keys;
+
+/** Reads one megabyte, strongly consistent. @returns the items that have a result of `remember` */
+export function scanRemembered(inbox: InboxTable, afterKey: string | undefined) {
+  const scan = SubscriberItems.scan.where((is, { exists }) => exists(is.remembered));
+  const ExclusiveStartKey = afterKey === undefined ? undefined : { event_id: { S: afterKey } };
+  return scanPage(inbox, scan, { ConsistentRead: true, ExclusiveStartKey });
+}
+
+/** Replaces a result of `remember`. It fails if the item has none, or already has this one. */
+export function replaceRemembered(
+  table: string,
+  key: string,
+  remembered: string,
+): TransactWriteItem {
+  const update = SubscriberItems.update({ event_id: key })
+    .set({ remembered })
+    .where((is, { exists, ne }) => `${exists(is.remembered)} AND ${ne(is.remembered, remembered)}`);
+  return { Update: toChange(update, table) };
+}
+
+/**
+ * Turns a receipt into a released claim, which keeps its type. If it were deleted, another
+ * component's event with this id would take its key, and be handled again.
+ *
+ * @param doneAt epoch milliseconds. It fails if the notification was handled at another time.
+ */
+export function forgetHandled(table: string, key: string, doneAt: number): TransactWriteItem {
+  const update = SubscriberItems.update({ event_id: key })
+    .set({ claimed_until: 0 })
+    .remove(["done_at"])
+    .where((is, { eq }) => `${eq(is.done_at, doneAt)} OR ${eq(is.claimed_until, 0)}`);
+  return { Update: toChange(update, table) };
+}
+
+/** Reads 1,000 items. @returns the keys of the receipts that have a TTL */
+export function scanExpiring(inbox: InboxTable, startKey: Item | undefined, options: CallOptions) {
+  const scan = SubscriberItems.scan.where(
+    (is, { exists }) => `${exists(is.done_at)} AND ${exists(is.ttl)}`,
+  );
+  return scanPage(
+    inbox,
+    scan,
+    { ...KEYS_ONLY, ExclusiveStartKey: startKey, Limit: 1_000 },
+    options,
+  );
+}
+
+/** Removes the TTL of a receipt. @returns false if the item is not a receipt with a TTL */
+export async function makePermanent(
+  { dynamodb, tableName }: InboxTable,
+  key: string,
+  options: CallOptions,
+): Promise<boolean> {
+  const update = SubscriberItems.update({ event_id: key })
+    .remove(["ttl"])
+    .where((is, { exists }) => `${exists(is.done_at)} AND ${exists(is.ttl)}`);
+  try {
+    await dynamodb.send(new UpdateItemCommand(toChange(update, tableName)), options);
+    return true;
+  } catch (error) {
+    if (errorName(error) === "ConditionalCheckFailedException") return false;
+    throw error;
+  }
+}

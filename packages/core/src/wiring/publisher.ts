@@ -1,0 +1,41 @@
+// The consumer's bundle has this file and not publishing.ts, which imports ElectroDB.
+
+import type { SNSClient } from "@aws-sdk/client-sns";
+import type { TableNames } from "../dynamodb/tables.ts";
+import { type BacklogOptions, createMarks, type Marks } from "../publishing/marks.ts";
+import { createPublisher } from "../publishing/publisher.ts";
+import { createTopic } from "../publishing/topic.ts";
+import type { Sweeper } from "../sweeper/round.ts";
+import { type Counters, createCounters } from "../telemetry/counters.ts";
+
+/** What every function gets from its host: Lambda, the local system, the lab or a test. */
+export interface Host extends Omit<BacklogOptions, "tableName"> {
+  readonly sns: SNSClient;
+  readonly topicArn: string;
+  readonly tables: TableNames;
+}
+
+/** Can replace a component before others use it. The lab plants its bugs this way. */
+export type Decorate<Name> = <Component extends object>(name: Name, real: Component) => Component;
+
+/** What the consumer, the sweeper and the API share. */
+export interface Publishing extends Host, Pick<Sweeper, "publisher" | "fifo"> {
+  /** Collected over several invocations. No guarantee depends on them. */
+  readonly counters: Counters;
+}
+
+export function wirePublisher<Given extends Host>(
+  host: Given,
+  backlog: Marks = createMarks({ ...host, tableName: host.tables.ProcessedEvents }),
+  decorate: Decorate<"topic"> = (_, real) => real,
+): Given & Publishing {
+  const { dynamodb, sns, topicArn, tables, clock } = host;
+  const counters = createCounters({ dynamodb, tableName: tables.Ops, clock });
+  const topic = decorate("topic", createTopic(sns, topicArn, clock));
+  return {
+    ...host,
+    counters,
+    publisher: createPublisher({ topic, backlog, onAcknowledged: counters.addLatency }),
+    fifo: topicArn.endsWith(".fifo"),
+  };
+}
