@@ -2,13 +2,17 @@
 // batch also `KeysUnread`.
 
 import { GetItemCommand, paginateScan } from "@aws-sdk/client-dynamodb";
+import { createConversions } from "electrodb";
 import { abortBefore, type TimeLeft } from "../base/time.ts";
-import type { Item } from "../dynamodb/attribute-value.ts";
+import { type Item, toItem } from "../dynamodb/attribute-value.ts";
 import { batchGet, type ReadOptions, type TableClient } from "../dynamodb/get-items.ts";
 import { Inbox } from "./entity.ts";
 import { isReceiptKey, type Receipt, readReceipt, receiptKey } from "./receipt.ts";
-import { type InboxTable, toInput, toKeys } from "./requests.ts";
+import { type InboxTable, toInput } from "./requests.ts";
 import { type InboxRow, readRow } from "./row.ts";
+
+/** `Inbox.get([…])` gives the same keys, but would add up to a third to the sweeper's CPU time. */
+const { toKeys } = createConversions(Inbox).byAccessPattern.byId.fromComposite;
 
 /** Ends each call of a batch half a second before the time is over. */
 export const within = (timeLeft: TimeLeft): ReadOptions => ({
@@ -27,9 +31,8 @@ export async function findItems(
   keys: readonly string[],
   options?: ReadOptions,
 ): Promise<ReadonlyMap<string, Item>> {
-  if (keys.length === 0) return new Map();
-  const get = Inbox.get(keys.map((event_id) => ({ event_id })));
-  const items = await batchGet(inbox, toKeys(get, inbox.tableName), options);
+  const stored = keys.map((event_id) => toItem(toKeys({ event_id }), "key"));
+  const items = await batchGet(inbox, stored, options);
   return new Map(items.map((item) => [item.event_id?.S ?? "", item]));
 }
 

@@ -69,15 +69,3 @@ function withoutEntity<Value>(map: Readonly<Record<string, Value>> = {}) {
   // DynamoDB refuses an empty map of names or values.
   return kept.length === 0 ? undefined : Object.fromEntries(kept);
 }
-
-/** The result of `.get([…]).params()`. */
-type BatchParams = readonly {
-  readonly RequestItems: Readonly<Record<string, { readonly Keys: readonly object[] }>>;
-}[];
-
-/** For `batchGet`, which also repeats what DynamoDB leaves unread. ElectroDB does not. */
-export const toKeys = (get: Operation, table: string) =>
-  get
-    .params<BatchParams>(inTable(table))
-    .flatMap(({ RequestItems }) => Object.values(RequestItems))
-    .flatMap(({ Keys }) => Keys.map((key) => toItem(key, "key")));
