@@ -66,10 +66,12 @@ export const ownTables = {
   },
   /** Operational data: see ops/kinds.ts. `by_event` finds the audit rows and retry rows of one event. */
   Ops: {
-    fields: { kind: "string", id: "string", event_id: "string" },
+    fields: { kind: "string", id: "string", event_id: "string", failing_since: "string" },
     primaryIndex: { hashKey: "kind", rangeKey: "id" },
     globalIndexes: {
       by_event: { hashKey: "event_id", rangeKey: "id", projection: "keys-only" },
+      // The retry rows that fail. Further attempts keep `failing_since`, so they do not write to it.
+      failing: { hashKey: "kind", rangeKey: "failing_since", projection: "keys-only" },
     },
     ttl: "ttl",
   },

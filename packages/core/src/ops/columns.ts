@@ -56,6 +56,15 @@ export interface WaitColumns {
   readonly clock_ahead_ms: number;
 }
 
+export interface RetrySnapshotColumns {
+  /** Epoch milliseconds. All parts of one snapshot have the same. */
+  readonly read_at: number;
+  /** The sweeper has not read all rows. */
+  readonly capped: boolean;
+  /** JSON, compressed with gzip. */
+  readonly rows: Uint8Array;
+}
+
 export interface Signal {
   readonly since: string;
   readonly failed_at: string;

@@ -9,6 +9,7 @@ const read = (path: string) => readFileSync(resolve(root, path), "utf8");
 
 const NOW = 1_800_000_000_999;
 const TTL = {
+  1: "1800086400",
   7: "1800604800",
   8: "1800691200",
   14: "1801209600",
@@ -22,6 +23,7 @@ type Expected = readonly [row: OpsRow, kind: string, id: string, days?: keyof ty
 // Released versions have stored these keys. The compiler asks for a line for each new kind.
 const expected: Record<keyof typeof kinds | keyof typeof flags, Expected> = {
   retry: [kinds.retry("consumer", 0).row("MESSAGE"), "retry 0", "MESSAGE", 15],
+  retrySnapshot: [kinds.retrySnapshot(kinds.retry("consumer", 0)), "snapshot retry 0", "-", 1],
   crash: [kinds.crash.row("MESSAGE"), "crash", "MESSAGE", 14],
   crashProgress: [kinds.crashProgress.row("MESSAGE"), "crash_progress", "MESSAGE", 14],
   missingRow: [kinds.missingRow.row("MESSAGE"), "missing_row", "MESSAGE", 14],

@@ -16,6 +16,7 @@ import type {
   ProgressColumns,
   RedriveResultColumns,
   RetryColumns,
+  RetrySnapshotColumns,
   RollbackColumns,
   Signal,
   SweeperColumns,
@@ -82,6 +83,13 @@ export const kinds = {
       days: SIGNAL_DAYS,
       columns: columns<RetryColumns>(),
     }),
+  /** A part of the sweeper's snapshot of a long list. There are as many parts as kinds of `retry`. */
+  retrySnapshot: ({ kind }: OpsKind): OpsRow<RetrySnapshotColumns> => ({
+    kind: `snapshot ${kind}`,
+    id: "-",
+    days: 1,
+    columns: undefined,
+  }),
 
   // The consumer
 

@@ -73,6 +73,14 @@ export const opsRangeQuery = ({ kind }: OpsKind, from: string, to: string, table
   ExpressionAttributeValues: { ":kind": { S: kind }, ":from": { S: from }, ":to": { S: `${to}~` } },
 });
 
+/** The input of a query for the keys of the retry rows that have begun to fail since a time. */
+export const opsFailingQuery = ({ kind }: OpsKind, since: string, { tables }: OpsTable) => ({
+  TableName: tables.Ops,
+  IndexName: "failing",
+  KeyConditionExpression: "kind = :kind AND failing_since >= :since",
+  ExpressionAttributeValues: { ":kind": { S: kind }, ":since": { S: since } },
+});
+
 // Each of these makes one call, and throws the error of DynamoDB.
 
 /** GetItem. It is strongly consistent by default. */

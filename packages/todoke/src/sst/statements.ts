@@ -128,6 +128,8 @@ function actionGrants(own: Resources, { consumer, mapping, hasFilters }: Operate
       deadLetters,
     ),
     dynamodb(["Query"], ...[inbox, ops, deadLetters].map(indexesOf)),
+    // The overview reads a short backlog with one call.
+    dynamodb(["Scan"], indexesOf(inbox)),
     sqs(["SendMessage"], queue),
     sqs(
       ["ReceiveMessage", "ChangeMessageVisibility", "DeleteMessage", "SendMessage"],
