@@ -40,6 +40,20 @@ async function keysOfFourPolls(): Promise<number> {
   return keys;
 }
 
+test("a short backlog takes one call, and is also counted if the role may not scan", async () => {
+  await addPending(30);
+  const calls: string[] = [];
+  const stop = world.gateway.onCall(({ phase, parsed, operation }) => {
+    if (phase === "request" && parsed.IndexName === "pending") calls.push(operation);
+    return pass;
+  });
+  const backlog = await poll().finally(stop);
+  expect(calls).toEqual(["Scan"]);
+  expect(backlog.pending).toEqual({ count: 30, capped: false });
+  world.faults.add({ operation: "Scan", fault: { kind: "refuse" } });
+  expect(await poll()).toEqual(backlog);
+});
+
 test("polling reads no more keys for a backlog that is twice as large", async () => {
   await addPending(1_900);
   const small = await keysOfFourPolls();
@@ -49,7 +63,7 @@ test("polling reads no more keys for a backlog that is twice as large", async ()
 
 test("without counts=cached every count is new, and the end of a backlog always shows at once", async () => {
   await addPending(1_000);
-  await poll();
+  expect((await world.get("/overview?counts=cached")).counted_at).toBeDefined();
   await addPending(1);
   expect((await world.get("/overview")).backlog.pending).toEqual({ count: events, capped: false });
   await world.direct.send(new DeleteTableCommand({ TableName: "ProcessedEvents" }));

@@ -14,16 +14,14 @@ import { toItem } from "@todoke/core/dynamodb/attribute-value";
 import { withStamp } from "@todoke/core/messages/stamp";
 import type { RetryColumns } from "@todoke/core/ops/columns";
 import type { QueueReader } from "@todoke/core/ops/kinds";
+import { kinds } from "@todoke/core/ops/kinds";
+import { opsItem, putOpsItem } from "@todoke/core/ops/store";
 import { createRetryRows, retryRow } from "@todoke/core/retrying/rows";
 import type { Counts } from "@todoke/core/telemetry/counters";
 import { startApiWorld } from "@todoke/testing/api-world";
 import { counting, order } from "@todoke/testing/domain";
 import { useWorld } from "@todoke/testing/use-world";
 import { expect, test } from "vitest";
-import { noCache } from "../src/base/cache.ts";
-import { readWork } from "../src/health/pipeline.ts";
-import { readIgnoresSince } from "../src/health/traffic.ts";
-import { readRetries } from "../src/retrying/rows.ts";
 import { createScheduledOverview } from "../src/scheduled/overview.ts";
 
 const world = useWorld(startApiWorld);
@@ -79,6 +77,17 @@ async function retry(
   await createRetryRows({ ...world.owner, tableName: "Ops" }).save([update], () => 10_000);
 }
 
+/** Empties the event queue, and leaves so many messages in flight. */
+async function leaveInFlight(count: number): Promise<void> {
+  const { sqs, queues } = world.owner;
+  const QueueUrl = queues.events;
+  await sqs.send(new PurgeQueueCommand({ QueueUrl }));
+  for (let index = 0; index < count; index++) {
+    await sqs.send(new SendMessageCommand({ QueueUrl, MessageBody: "{}" }));
+    await sqs.send(new ReceiveMessageCommand({ QueueUrl, VisibilityTimeout: 3_600 }));
+  }
+}
+
 async function failToRecord(id: string): Promise<void> {
   const fault = world.faults.add({
     operation: "TransactWriteItems",
@@ -110,7 +119,8 @@ test("a failure to record lasts until an event of the same type is recorded", as
 });
 
 test("a failing load and waiting events are named by type, and are not an outage", async () => {
-  // The test above has left two messages in the queue. This consumer reports nothing by itself.
+  await leaveInFlight(2);
+  // This consumer reports nothing by itself.
   const progress = async (hasProgress: boolean) => {
     world.context.counters.add({ recorded: 1 }, { isProgress: hasProgress });
     await world.context.counters.flushIfDue(() => 10_000);
@@ -308,11 +318,11 @@ test("a deploy does not ignore all events if the others fail or wait", async () 
   minutes(1);
   await retry("consumer", "waited before", { reason: "not_yet" }, 3_600);
   const deployedAt = isoTime(world.clock());
-  const ignoresSince = async () => {
-    const { rows } = await readRetries("consumer", noCache, context);
-    const evidence = { minutes: (await readWork(context)).minutes, rows, deployedAt };
-    return readIgnoresSince(evidence, noCache, context);
-  };
+  const deploy = { at: deployedAt, code_sha256: "" };
+  await putOpsItem(opsItem(kinds.deploy.row(deployedAt), deploy, world.clock()), world.owner);
+  await leaveInFlight(1);
+  const ignoresSince = async () =>
+    (await overview()).causes.find(({ code }: { code: string }) => code === "all_ignored")?.since;
   minutes(2);
   await count({ ignored: 50 });
   expect(await ignoresSince()).toBe(deployedAt);

@@ -1,20 +1,16 @@
-// A model of SQS, Lambda, CloudWatch and a consumer, in steps of one second. The overview's rules
+// A model of SQS, Lambda, CloudWatch and one function, in steps of one second. `judge`
 // and the alerts get only what AWS would tell them: counts that are up to a minute late, the
 // function's own rows and counters, and an age that is minutes late.
+import { inBatches } from "@todoke/core/base/batches";
 import { limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
-import { cardsOf } from "../../dashboard/src/sentences/cards.ts";
 import { activityOf } from "../../dashboard/src/sentences/heading.ts";
 import { formatOf } from "../../functions/src/library/alerts/message.ts";
-import { type Problems, planAlerts, withSent } from "../../functions/src/library/alerts/plan.ts";
-import type * as c from "../src/contract.ts";
-import { causesOf } from "../src/health/causes.ts";
-import { outagesOf, recurringOf } from "../src/health/outages.ts";
-import { NOT_PROBED } from "../src/health/prober.ts";
-import { judge, type Memory, observe } from "../src/health/progress.ts";
-import { failuresOf } from "../src/health/retries.ts";
-import { queueLimits, queueSample } from "../src/health/samples.ts";
+import type { Facts } from "../src/health/facts.ts";
+import { judge } from "../src/health/judge/judge.ts";
+import type { Memory } from "../src/health/judge/parts.ts";
 import type { Retry } from "../src/retrying/rows.ts";
+import { createAlerts, factsAt, minuteAt, queueAt } from "./facts.ts";
 
 const START = 1_800_000_000;
 export const TIMEOUT = limits.consumerTimeoutSeconds;
@@ -35,10 +31,14 @@ interface Message {
   habit: Habit | undefined;
   visibleAt: number;
   receives: number;
-  row?: Retry;
+  readonly group: string | undefined;
+  row?: Retry & { readonly expires_at: string };
 }
 
-interface Options {
+export interface Options {
+  /** The function is the subscriber Mail, behind a consumer that works. */
+  readonly isSubscriber?: boolean;
+  readonly isFifo?: boolean;
   readonly pollSeconds?: number;
   readonly concurrency?: number;
   /** The function reports nothing. */
@@ -52,14 +52,15 @@ const iso = (second: number) => isoTime(second * 1_000);
 
 export function createModel(options: Options = {}) {
   const { pollSeconds = 5, concurrency = 1_000, isSilent = false, isQuick = false } = options;
+  const { isSubscriber = false, isFifo = false } = options;
   const messages = new Set<Message>();
   let running: { endsAt: number; batch: Message[]; mode: Mode }[] = [];
   const counts: { waiting: number; in_flight: number }[] = [];
   const ages: { at: number; ageSeconds: number; knownAt: number }[] = [];
-  const minutes: { at: string; recorded: number; failed_dynamodb: number; failed_postgres: 0 }[] =
-    [];
-  let memory: Memory | undefined;
-  let problems: Problems = {};
+  const minutes: ReturnType<typeof minuteAt>[] = [];
+  const report = { finished: 0, late_at: 0 };
+  const alertsOf = createAlerts();
+  let memory: Memory = {};
   let sent = 0;
   /** `oldestAt` is of the messages that do not wait on purpose. */
   const truth = { now: START, finishedAt: 0, oldestAt: Infinity };
@@ -69,14 +70,15 @@ export function createModel(options: Options = {}) {
     const at = iso(truth.now - (truth.now % 60));
     const last = minutes.at(-1);
     if (last?.at === at) return last;
-    const next = { at, recorded: 0, failed_dynamodb: 0, failed_postgres: 0 as const };
+    const next = minuteAt(truth.now * 1_000);
     minutes.push(next);
     return next;
   }
 
   function reasonOf({ habit }: Message, mode: Mode): Retry["reason"] | undefined {
-    if (habit === "throws") return "load_failed";
-    if (mode === "throws" || (mode === "recurs" && truth.now % 60 < 20)) return "unavailable";
+    if (habit === "throws") return isSubscriber ? "handler_failed" : "load_failed";
+    if (mode === "throws" || (mode === "recurs" && truth.now % 60 < 20))
+      return isSubscriber ? "handler_failed" : "unavailable";
     if (habit === "waits") return "not_yet";
     return mode === "hot row" && truth.now - truth.finishedAt < 4 ? "row_changed" : undefined;
   }
@@ -86,14 +88,21 @@ export function createModel(options: Options = {}) {
       habit === "exits" || (habit === undefined && (mode === "exits" || mode === "loops"));
     if (mode === "cannot start" || batch.some(crashes)) return;
     const { now } = truth;
+    let isHeld = false;
     for (const one of batch) {
-      const reason = reasonOf(one, mode);
+      const reason = isHeld ? "behind_a_failure" : reasonOf(one, mode);
       if (reason === undefined) {
         messages.delete(one);
         truth.finishedAt = now;
         minute().recorded += 1;
+        minute().sent_consumer += 1;
+        report.finished += 1;
+        if (isFifo && one.receives === 1 && now - one.sentAt > TIMEOUT)
+          report.late_at = now * 1_000;
         continue;
       }
+      isHeld = isFifo;
+      const hasFailed = reason !== "not_yet" && reason !== "behind_a_failure";
       if (reason === "unavailable") minute().failed_dynamodb += 1;
       const pause = isQuick ? QUICK[one.receives - 1] : undefined;
       if (pause) one.visibleAt = now + pause;
@@ -106,15 +115,17 @@ export function createModel(options: Options = {}) {
         attempts: one.receives,
         sent_at: iso(one.sentAt),
         first_at: one.row?.first_at ?? iso(now),
-        failing_since: reason === "not_yet" ? undefined : (one.row?.failing_since ?? iso(now)),
+        failing_since: hasFailed ? (one.row?.failing_since ?? iso(now)) : undefined,
         last_at: iso(now),
+        next_at: iso(one.visibleAt),
+        message_group_id: one.group,
         deadline: iso(now + 86_400),
         expires_at: iso(one.visibleAt + 160),
       };
     }
   }
 
-  function readOverview(): c.Overview {
+  function readFacts(): Facts {
     const now = truth.now * 1_000;
     const late = counts.at(-1 - (options.lateSeconds?.() ?? 0)) ?? { waiting: 0, in_flight: 0 };
     const isEmpty = late.waiting + late.in_flight === 0;
@@ -123,87 +134,58 @@ export function createModel(options: Options = {}) {
     const rows = [...messages].flatMap(({ row }) =>
       row && row.expires_at > expired && !isEmpty && !isSilent ? row : [],
     );
-    const queue = {
-      ...late,
-      delayed: 0,
-      visibilitySeconds: RETRY,
-      oldest: !isEmpty && age?.ageSeconds ? age : undefined,
-      oldest_at: undefined,
-      retries: { rows, isCapped: false, storedCount: rows.length, readAt: now },
-    };
-    const part = queueLimits(TIMEOUT, RETRY);
-    const report = isSilent ? {} : { finished_at: truth.finishedAt * 1_000 };
-    const sample = { ...queueSample(queue, report, part, now), mayBeSilent: isSilent };
-    const recorded = minutes.slice(-2).reduce((sum, one) => sum + one.recorded, 0);
-    const perMinute = recorded / (1 + (truth.now % 60) / 60);
-    memory = observe(memory, sample, part, now, perMinute);
-    const progress = judge(memory, sample, part, perMinute);
-
-    const none = { count: 0, capped: false };
-    const backlog = { pending: none, stale: none, parked: none };
-    const publishing = { state: "idle", finished_per_minute: Math.ceil(perMinute) } as const;
-    const state = {
-      pipeline: { consumer: progress, publishing, recorded_per_minute: Math.ceil(perMinute) },
-      groups: [],
-      subscribers: [],
-      backlog,
-      sweeper: {
-        state: "on_schedule" as const,
-        missed_runs: 0,
-        interval_seconds: 60,
-        max_attempts: 10,
-      },
-    };
-    const evidence = { probed: NOT_PROBED, failures: failuresOf(rows), backlog, runs: [] };
-    const newest = [{ event_type: "order", recorded_at: iso(truth.finishedAt) }];
-    const causes = causesOf({
-      ...state,
-      ...evidence,
-      ...outagesOf(evidence, { signal: undefined, newest }, now),
+    const queue = queueAt(
       now,
-      consumerReader: {
-        progress,
-        rows,
-        inFlight: late.in_flight,
-        behindSeconds: 400,
-        isFifo: false,
+      { ...late, rows, oldest: !isEmpty && age?.ageSeconds ? age : undefined },
+      {
+        isFifo,
+        report: isSilent ? undefined : { ...report, finished_at: truth.finishedAt * 1_000 },
       },
-      subscriberReaders: new Map(),
-      recurring: recurringOf(minutes.slice(-10)),
-      ignoresSince: undefined,
-      rolledBackSince: undefined,
-      alertError: undefined,
-      missing: [],
-    });
-    return { ...state, causes, unanswered: [], is_new: false };
+    );
+    if (isSubscriber) return factsAt(now, { consumer: queueAt(now, {}, { isFifo }), mail: queue });
+    return {
+      ...factsAt(now, { consumer: queue }),
+      minutes: minutes.slice(-10),
+      newestRows: [{ event_type: "order", recorded_at: iso(truth.finishedAt) }],
+    };
   }
 
-  function alertsOf(overview: c.Overview) {
-    const cards = cardsOf(overview, format);
-    const now = truth.now * 1_000;
-    const plan = planAlerts(problems, { overview, cards, openGroups: new Set(), now });
-    problems = plan.alerts.reduce(withSent, plan.problems);
-    return plan.alerts;
+  /** A FIFO queue delivers nothing of a group that has a message in flight. */
+  function deliverable(): Message[] {
+    const all = [...messages];
+    const visible = all.filter(({ visibleAt }) => visibleAt <= truth.now);
+    if (!isFifo) return visible;
+    const busy = new Set(all.filter((one) => one.visibleAt > truth.now).map(({ group }) => group));
+    return visible.filter(({ group }) => !busy.has(group));
+  }
+
+  function batchesOf(some: readonly Message[]): Message[][] {
+    const maxEntries = limits.batchSize;
+    if (isFifo)
+      return Array.from(Map.groupBy(some, ({ group }) => group).values(), (same) =>
+        same.slice(0, maxEntries),
+      );
+    // Waiting events get batches of their own, so they are also handled while orders crash.
+    return [...Map.groupBy(some, ({ habit }) => habit === "waits").values()].flatMap((same) =>
+      inBatches(same, { maxEntries }),
+    );
   }
 
   function deliver(mode: Mode): void {
     const { now } = truth;
-    const visible = [...messages].filter(({ visibleAt }) => visibleAt <= now);
-    // Waiting events get batches of their own, so they are also handled while orders crash.
-    for (const some of Map.groupBy(visible, ({ habit }) => habit === "waits").values()) {
-      while (some.length > 0 && running.length < concurrency) {
-        const batch = some.splice(0, limits.batchSize);
-        for (const one of batch)
-          Object.assign(one, { visibleAt: now + RETRY, receives: one.receives + 1 });
-        const seconds = mode === "slow" ? TIMEOUT - 1 : mode === "loops" ? TIMEOUT : 1;
-        running.push({ endsAt: now + seconds, batch, mode });
-      }
+    for (const batch of batchesOf(deliverable()).slice(0, concurrency - running.length)) {
+      for (const one of batch)
+        Object.assign(one, { visibleAt: now + RETRY, receives: one.receives + 1 });
+      const seconds = mode === "slow" ? TIMEOUT - 1 : mode === "loops" ? TIMEOUT : 1;
+      running.push({ endsAt: now + seconds, batch, mode });
     }
   }
 
-  function send(habit?: Habit): void {
+  /** On FIFO, the orders share a hundred groups, and an event with a habit has its own. */
+  function send(habit?: Habit, name = habit ? `own ${sent}` : String(sent % 100)): void {
     const { now } = truth;
-    messages.add({ id: String(sent++), sentAt: now, visibleAt: now, receives: 0, habit });
+    const group = isFifo ? name : undefined;
+    messages.add({ id: String(sent++), sentAt: now, visibleAt: now, receives: 0, habit, group });
   }
 
   /**
@@ -231,13 +213,17 @@ export function createModel(options: Options = {}) {
     const waits = ({ row }: Message) => row?.reason === "not_yet" && row.expires_at > time;
     truth.oldestAt = all.find((one) => !waits(one))?.sentAt ?? Infinity;
     if (now % pollSeconds !== 0) return undefined;
-    const overview = readOverview();
-    const { state, slow } = overview.pipeline.consumer;
+    const { overview, memory: next } = judge(readFacts(), memory);
+    memory = next;
+    const progress = isSubscriber
+      ? overview.subscribers?.[0]?.progress
+      : overview.pipeline.consumer;
+    const { state = "unknown", slow } = progress ?? {};
     return {
       state: slow ? "flowing slowly" : state,
       causes: overview.causes,
       activity: activityOf(overview, format),
-      alerts: now % 60 === 0 ? alertsOf(overview) : [],
+      alerts: now % 60 === 0 ? alertsOf(overview, now * 1_000) : [],
     };
   }
 

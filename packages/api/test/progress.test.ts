@@ -1,8 +1,8 @@
 import { expect, test, vi } from "vitest";
 import { seededRandom } from "../../lab/src/explore/random.ts";
-import { judge, observe } from "../src/health/progress.ts";
-import { queueLimits } from "../src/health/samples.ts";
-import { createModel, FAULTS, type Mode, RETRY, TIMEOUT } from "./pipeline-model.ts";
+import { observe, progressOf } from "../src/health/judge/progress.ts";
+import { queueLimits } from "../src/health/judge/samples.ts";
+import { createModel, FAULTS, type Mode, type Options, RETRY, TIMEOUT } from "./pipeline-model.ts";
 
 // local/test/system/progress.test.ts does the same with real processes.
 
@@ -18,13 +18,13 @@ const WATCHERS = [
   { watcher: "the sweeper alone", pollSeconds: 60, withinSeconds: 240 },
 ];
 
-function createRandomModel(seed: number, pollSeconds: number, concurrency = 1_000) {
+function createRandomModel(seed: number, pollSeconds: number, options: Options = {}) {
   const random = seededRandom(seed);
   const pick = <T>(all: readonly T[]) => all[Math.floor(random() * all.length)] as T;
   const never = () => 0;
   const lateSeconds = pick([never, () => 60, () => Math.floor(random() * 61)]);
   const isQuick = random() < 0.7;
-  const model = createModel({ pollSeconds, concurrency, isQuick, lateSeconds });
+  const model = createModel({ ...options, pollSeconds, isQuick, lateSeconds });
   return { ...model, random, pick, areCountsLate: lateSeconds !== never };
 }
 
@@ -73,11 +73,22 @@ test.each(WATCHERS)("random faults and recoveries, seen by $watcher", (watcher) 
   expect(stalls).toBeGreaterThan(3);
 });
 
-test.each([5, 60])(
-  "what works never needs action, with a sample every %i seconds",
-  (pollSeconds) => {
+/** With a sample every 30 seconds, as on a page that shows only badges. */
+const OTHER_QUEUES = [
+  { pollSeconds: 30, isFifo: true },
+  { pollSeconds: 30, isSubscriber: true },
+  { pollSeconds: 60, isFifo: true, isSubscriber: true },
+];
+
+test.each([{ pollSeconds: 5 }, { pollSeconds: 60 }, ...OTHER_QUEUES])(
+  "what works never needs action: %o",
+  (options) => {
     for (const seed of SEEDS) {
-      const { step, send, release, random, pick } = createRandomModel(seed, pollSeconds);
+      const { step, send, release, random, pick } = createRandomModel(
+        seed,
+        options.pollSeconds,
+        options,
+      );
       const mode = pick<Mode>(["healthy", "healthy", "slow"]);
       const share = pick([0, 0.003, 0.02, 0.5]);
       const waitShare = pick([0, 0.003, 0.3]);
@@ -125,6 +136,35 @@ test.each(WATCHERS)("each fault has one alert and one end, seen by $watcher", ({
     }
   }
 });
+
+test.each(OTHER_QUEUES)("each fault has one alert and one end: %o", (options) => {
+  const subject = options.isSubscriber ? "subscriber Mail" : "consumer";
+  for (const seed of SEEDS) {
+    const { step, pick } = createRandomModel(seed, options.pollSeconds, options);
+    const pass = (minutes: number, mode: Mode) =>
+      Array.from({ length: minutes * 60 }, (_, second) => step(mode, second % 2)?.alerts ?? [])
+        .flat()
+        .map((alert) => `${alert.kind} ${alert.subject.replace(/#.*/, "")}`);
+    const mode = pick(FAULTS);
+    expect(
+      [pass(3, "healthy"), pass(6, mode), pass(12, "healthy")],
+      `seed ${seed}, ${mode}`,
+    ).toEqual([[], [`problem ${subject}`], [`over ${subject}`]]);
+  }
+});
+
+test.each([false, true])(
+  "the messages behind a wait in its FIFO group are no stall; subscriber: %s",
+  (isSubscriber) => {
+    const { send, run, step } = createModel({ isFifo: true, isSubscriber });
+    send("waits", "K-1");
+    for (let index = 0; index < 50; index++) send(undefined, "K-1");
+    expect(run(904, "healthy")).toEqual(["idle"]);
+    expect(step("healthy", 0)?.causes).toMatchObject([
+      { code: "not_yet", message_group_id: "K-1" },
+    ]);
+  },
+);
 
 test("after a burst, late counts are no stall", () => {
   const { step, run } = createModel({ concurrency: 5, lateSeconds: () => 60 });
@@ -263,7 +303,7 @@ test("a stalled part has no rate from before its stall", () => {
   const part = queueLimits(TIMEOUT, RETRY);
   const sample = { waiting: 50, taken: 0, finishedAt: 1, isFailing: false, oldest: undefined };
   const memory = observe(observe(undefined, sample, part, 61_000), sample, part, 101_000);
-  expect(judge(memory, sample, part, 37)).toMatchObject({
+  expect(progressOf(memory, sample, part, 37)).toMatchObject({
     state: "stalled",
     finished_per_minute: 0,
   });

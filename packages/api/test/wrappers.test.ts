@@ -1,4 +1,4 @@
-import { createProber } from "@todoke/api/health/prober";
+import { createProber } from "@todoke/api/health/read/prober";
 import { sendMessages, toMessage } from "@todoke/local/system/producer";
 import { createOperationsContext } from "@todoke/local/web/web";
 import { app, appFile } from "@todoke/testing/app/app";
@@ -37,7 +37,7 @@ test.each(["readsFirst", "passesRecords"])(
     // Another instance of the API. Its probe reaches the handler, which tries DynamoDB.
     system.faults.add({ operation: "TransactWriteItems", fault: { kind: "unavailable" } });
     const { failing } = await createProber(createOperationsContext(system))(waiting);
-    expect([...failing.keys()]).toEqual(["dynamodb"]);
+    expect(failing.map(({ source }) => source)).toEqual(["dynamodb"]);
     expect(batchSizes.slice(3)).not.toContain(0);
   },
 );
@@ -62,7 +62,7 @@ test("a wrapper that accepts an empty batch never gets an invented message", asy
 test("a wrapper that accepts no probe causes no problem, and is not probed again", async () => {
   const { system, batchSizes } = await start("needsCity");
   const probe = createProber(createOperationsContext(system));
-  expect((await probe(waiting)).failing.size).toBe(0);
+  expect((await probe(waiting)).failing.length).toBe(0);
   system.clock.advance(60_000);
   await probe(waiting);
   await expect.poll(() => batchSizes).toEqual([0, 0, 1]);

@@ -94,7 +94,7 @@ const pages: readonly Timed[] = [
 
 /** Their first load finds the cache empty. The later ones use the rows that it has read. */
 const FILL_CACHE = ["With retries: Overview", "With retries: Retrying"];
-const CACHE_SECONDS = 30;
+const CACHE_SECONDS = 60;
 
 const pagesWithRetries: readonly Timed[] = [
   ["With retries: Overview", "/", /20,000/],
@@ -144,7 +144,11 @@ print(`Median of ${LOADS} loads in milliseconds, on ${cpus().length} × ${cpus()
 print("| page | useful | complete |\n| --- | ---: | ---: |");
 const slow: string[] = [];
 async function measure([name, path, useful, complete]: Timed): Promise<void> {
-  if (FILL_CACHE.includes(name)) system.moveClock(CACHE_SECONDS);
+  if (FILL_CACHE.includes(name)) {
+    system.moveClock(CACHE_SECONDS);
+    // The moved clock has skipped a run.
+    await system.sweeper.run();
+  }
   const loads: number[][] = [];
   while (loads.length < LOADS)
     loads.push(await load(path, complete ? [useful, complete] : [useful]));

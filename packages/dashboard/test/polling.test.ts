@@ -2,6 +2,7 @@ import { setTimeout as wait } from "node:timers/promises";
 import { isoTime } from "@todoke/core/base/time";
 import { pass } from "@todoke/local/faults/gateway";
 import { failure, putFailures, putRetries, putRows, retry, sentRow } from "@todoke/testing/fill";
+import { countRowsRead } from "@todoke/testing/rows-read";
 import type { Page, Request } from "playwright-core";
 import { expect, test } from "vitest";
 import { POLLS } from "../../lab/src/bench/polls.ts";
@@ -67,9 +68,7 @@ async function watch(path: string, loaded: string | RegExp) {
       let items = 0;
       asked.length = 0;
       const stop = system.gateway.onCall((call) => {
-        if (call.phase !== "response" || call.service !== "dynamodb") return pass;
-        const { ScannedCount = 0, Responses = {} } = JSON.parse(call.responseBody.toString());
-        items += ScannedCount + Object.values(Responses).flat().length;
+        items += countRowsRead(call);
         return pass;
       });
       await page.clock.fastForward(milliseconds);
@@ -82,14 +81,21 @@ async function watch(path: string, loaded: string | RegExp) {
 
 test.each([
   ["/", "No events yet", POLLS.overview],
-  ["/events", "0 events", POLLS.events],
+  ["/events", "1 event", POLLS.events],
 ])("%s makes the requests whose cost the manual gives", async (path, loaded, expected) => {
+  if (path === "/events") {
+    const row = sentRow(`order-${++events}`, undefined, Date.now() - 60_000);
+    await putRows(system.clients.dynamodb, "ProcessedEvents", [row]);
+  }
   const { skip } = await watch(path, loaded);
   await skip(600_000);
   const requests: Record<string, number> = {};
   for (let seconds = 0; seconds < 60; seconds += 5) {
     for (const url of (await skip(5_000)).asked) {
-      const route = url.replace(/from=[^&]*&/, "").replace(/\?$/, "");
+      const route = url
+        .replace(/from=[^&]*&/, "")
+        .replace(/from=.*/, "from=RECENT")
+        .replace(/\?$/, "");
       requests[route] = (requests[route] ?? 0) + 1;
     }
   }
@@ -109,7 +115,8 @@ async function itemsOfOnePoll(): Promise<Record<string, number>> {
     const { page, skip } = await watch(path, loaded);
     // Everything is due once, so that all pauses begin now.
     await skip(600_000);
-    items[path] = (await skip(11_000)).items;
+    // Events reads its whole page once a minute.
+    items[path] = (await skip(path === "/events" ? 61_000 : 11_000)).items;
     await page.close();
   }
   return items;

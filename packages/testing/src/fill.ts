@@ -9,7 +9,13 @@ import { toItem } from "@todoke/core/dynamodb/attribute-value";
 import { shardOf } from "@todoke/core/inbox/row";
 import type { RetryColumns } from "@todoke/core/ops/columns";
 import type { QueueReader } from "@todoke/core/ops/kinds";
-import { createRetryRows, type RetryUpdate, retryRow } from "@todoke/core/retrying/rows";
+import {
+  createRetryRows,
+  isUntried,
+  isWait,
+  type RetryUpdate,
+  retryRow,
+} from "@todoke/core/retrying/rows";
 import { createCounters } from "@todoke/core/telemetry/counters";
 import { order } from "./domain.ts";
 
@@ -130,6 +136,21 @@ export async function putRetries(dynamodb: DynamoDBClient, retries: readonly Ret
     );
   }
 }
+
+/** The same rows after a first attempt, written in batches. */
+export const putManyRetries = (dynamodb: DynamoDBClient, retries: readonly RetryUpdate[]) =>
+  putRows(
+    dynamodb,
+    "Ops",
+    retries.map(({ row: { kind, id }, columns }) => ({
+      ...columns,
+      kind,
+      id,
+      first_at: columns.last_at,
+      ...(!isWait(columns.reason) &&
+        !isUntried(columns.reason) && { failing_since: columns.last_at }),
+    })),
+  );
 
 /** Counts sent events of each type as the consumer does, with latencies that differ by 10 ms. */
 export async function putCounters(

@@ -71,6 +71,10 @@ export const Count = z
   .openapi("Count");
 export type Count = z.infer<typeof Count>;
 
+export const CountedAt = Instant.optional().describe(
+  "Large counts of retrying or unsent events are from this time, about a minute ago at most. Absent if all are current.",
+);
+
 export const ActionBody = z.object({ reason: Reason }).openapi("ActionBody");
 export const Done = z.object({ done: z.literal(true) }).openapi("Done");
 

@@ -1,7 +1,7 @@
 import { z } from "@hono/zod-openapi";
 import { isWait } from "@todoke/core/retrying/rows";
 import { classOfError, functionAndClassOf } from "@todoke/core/upgrades/stored-errors";
-import { EventId, Instant, nextCursor, PageQuery, Whole } from "./common.ts";
+import { CountedAt, EventId, Instant, nextCursor, PageQuery, Whole } from "./common.ts";
 import { markError, markPublic, PayloadText, PublicText, type Shorten } from "./visibility.ts";
 
 export const RetryReason = z
@@ -118,6 +118,7 @@ export const RetryingPage = z
     total: Whole.describe("Of all pages. It is a lower bound if a queue is `capped`."),
     next_cursor: nextCursor,
     scanned: Whole.describe("The rows that were read for this answer."),
+    counted_at: CountedAt,
     queues: z.array(RetryingQueue),
     subscribers_unknown: z
       .boolean()
@@ -128,7 +129,8 @@ export const RetryingPage = z
       "The events that SQS will deliver again, as far as their attempts have stored a row. " +
       "Missing are messages that SQS has not delivered yet (see `waiting`), attempts that crashed or could not store " +
       "their row (see `in_flight` and `has_unlisted`), and events whose next attempt is long overdue, as during a pause. " +
-      "A request reads all rows, for about 65 read units per 1,000. " +
-      "From about 200 rows, that read is reused for 2 seconds per 1,000 rows, so a new event can be missing for that long.",
+      "From about 200 events, a new wait can be missing for a minute: see `counted_at`. " +
+      "With a filter other than `reader`, or a `limit` above 100, a request reads all rows, for about 65 read units per 1,000. " +
+      "That read is reused for 2 seconds per 1,000 rows.",
   });
 export type RetryingPage = z.infer<typeof RetryingPage>;

@@ -1,6 +1,7 @@
 import { z } from "@hono/zod-openapi";
 import { classOfError, functionAndClassOf } from "@todoke/core/upgrades/stored-errors";
-import { Count, Instant, Time, Whole } from "./common.ts";
+import { type CauseCode, type CauseRow, causeTable } from "./causes.ts";
+import { Count, CountedAt, Instant, Time, Whole } from "./common.ts";
 import { DeadLetterGroup, DeadLetters } from "./dead-letters.ts";
 import { Pause, Sweeper, SweepRun } from "./sweeper.ts";
 import {
@@ -109,18 +110,14 @@ const Source = z
 export type Source = z.infer<typeof Source>;
 
 const AWS_SOURCES: readonly unknown[] = ["lambda", "dynamodb", "dead_letters", "sns"];
-const AWS_CAUSES: readonly unknown[] = [
-  "not_announcing",
-  "consumer_paused",
-  "sweeper_failing",
-  "alerts_failing",
-];
+const causeRows: ReadonlyMap<unknown, CauseRow> = new Map(Object.entries(causeTable));
 
 /** An error can quote a payload unless it is known to be AWS's. So a new cause shows only its class. */
 const shortenCauseError: Shorten = (error, { code, source }) => {
-  if (code === "not_yet") return undefined;
-  if (code === "load_failing") return functionAndClassOf(error);
-  const isOfAws = AWS_SOURCES.includes(source) || AWS_CAUSES.includes(code);
+  const kind = causeRows.get(code)?.error;
+  if (kind === "payload") return undefined;
+  if (kind === "load") return functionAndClassOf(error);
+  const isOfAws = AWS_SOURCES.includes(source) || kind === "aws";
   return isOfAws ? withoutAwsMessage(error) : classOfError(error);
 };
 
@@ -128,45 +125,12 @@ const shortenCauseError: Shorten = (error, { code, source }) => {
 export const Cause = z
   .object({
     code: z
-      .enum([
-        "not_recording",
-        "not_announcing",
-        "sweeper_late",
-        "sweeper_failing",
-        "sweeper_paused",
-        "parked",
-        "dead_letters",
-        "undelivered",
-        "consumer_paused",
-        "awaiting_retry",
-        "catching_up",
-        "subscriber_failing",
-        "subscriber_behind",
-        "load_failing",
-        "not_yet",
-        "dev_not_running",
-        "consumer_behind",
-        "consumer_slow",
-        "subscriber_slow",
-        "subscriber_stalled",
-        "subscriber_missing",
-        "alerts_failing",
-        "all_ignored",
-        "all_rolled_back",
-        "no_database",
-        "commit_unknown",
-      ])
+      // Object.keys() forgets the type of the keys.
+      .enum(Object.keys(causeTable) as CauseCode[])
       .describe(
-        "`not_recording`: the consumer is stalled, or `source` fails. `not_announcing`: notifications are not published. " +
-          "`awaiting_retry`: an outage is over, and SQS has not retried yet. `catching_up`: the sweeper publishes a backlog. " +
-          "`parked`: there are stopped events. `subscriber_missing`: a subscriber has lost its subscription. " +
-          "`load_failing`: `load` throws or hangs. It is `info` until these events make the consumer behind or stalled. " +
-          "`not_yet`: events wait on purpose, in the consumer or in `subscriber`. Its `reason` is `not_yet`, `not_committed`, or on FIFO `row_missing`. " +
-          "These two come once for each event type, and last while such events are retried. " +
-          "`all_ignored`: the consumer has ignored every event since a deploy. " +
-          "`all_rolled_back`: it finds no commit for the events that were sent with `tx`. " +
-          "`no_database`: it lacks the option `database` to check them. " +
-          "`commit_unknown`: their producer has another table `todoke_receipts`.",
+        Object.entries(causeTable)
+          .map(([code, { meaning }]) => `\`${code}\`: ${meaning}.`)
+          .join(" "),
       ),
     severity: z
       .enum(["critical", "warning", "info"])
@@ -221,6 +185,7 @@ export const Overview = z
     groups: z.array(DeadLetterGroup).describe("Up to five of each kind: ongoing, then largest."),
     subscribers: z.array(Subscriber).optional(),
     fifo: z.boolean().optional().describe("Present if the event queue is a FIFO queue."),
+    counted_at: CountedAt,
     is_new: z.boolean().describe("No event has arrived yet."),
     event_queue: z
       .object({

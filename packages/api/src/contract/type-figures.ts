@@ -1,5 +1,5 @@
 import { z } from "@hono/zod-openapi";
-import { Instant, Whole } from "./common.ts";
+import { CountedAt, Instant, Whole } from "./common.ts";
 import { PublicText } from "./visibility.ts";
 
 export const TypeFiguresQuery = z.object({
@@ -45,6 +45,7 @@ export const TypeFigures = z
     from: Instant.describe("The start of the first minute or hour that is counted."),
     items: z.array(FiguresOfType).describe("By name. The item without a type is last."),
     gaps: z.array(TypeFiguresGap).describe("What is incomplete. Usually nothing."),
+    counted_at: CountedAt,
     scanned: Whole.describe("The counter rows that were read for this answer."),
     scanned_retrying: Whole.describe("The same for the rows of retrying events."),
   })

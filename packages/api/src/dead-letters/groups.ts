@@ -22,7 +22,8 @@ const latestOf = (counters: readonly GroupCounter[]): GroupCounter =>
 /** Each takes up to four queries of the counters, so further groups of an answer go without. */
 const GROUPS_WITH_TRAFFIC = 10;
 
-interface Groups {
+export interface Groups {
+  readonly counters: readonly GroupCounter[];
   /** All open groups, the largest first. */
   readonly all: readonly c.DeadLetterGroup[];
   /** Completes the groups that an answer shows. */
@@ -36,7 +37,8 @@ export async function readGroups(
   context: OperationsContext,
 ): Promise<Groups> {
   const now = context.clock();
-  const byGroup = Map.groupBy(await readCounters(kind, context), ({ group }) => group);
+  const stored = await readCounters(kind, context);
+  const byGroup = Map.groupBy(stored, ({ group }) => group);
   const groups = Array.from(byGroup, ([id, counters]): c.DeadLetterGroup => {
     const { reason, error, event_type, subscriber, first } = earliest(counters);
     const { latest } = latestOf(counters);
@@ -73,7 +75,11 @@ export async function readGroups(
       return example ? { ...group, example, error: normalizeError(group.reason, example) } : group;
     });
   }
-  return { all: groups.map((group) => withLaterDeploy(group, surroundings)), show };
+  return {
+    counters: stored,
+    all: groups.map((group) => withLaterDeploy(group, surroundings)),
+    show,
+  };
 }
 
 /** One page of groups, the largest first. */
@@ -93,21 +99,17 @@ export async function pageOfGroups(
   };
 }
 
-/** The most urgent groups: ongoing ones first, then the largest. `count` is that of all groups. */
-export async function urgentGroups(
-  { kind, limit }: { kind: DeadLetterKind; limit: number },
-  cache: Cache,
-  context: OperationsContext,
-): Promise<Pick<c.DeadLetterGroupPage, "items" | "count">> {
-  const { all, show } = await readGroups(kind, cache, context);
-  const urgent = all.toSorted((a, b) => Number(b.ongoing) - Number(a.ongoing));
-  return { items: await show(urgent.slice(0, limit)), count: sumOf(all) };
-}
+/** The most urgent groups: ongoing ones first, then the largest. */
+export const urgentGroups = ({ all, show }: Groups, limit: number): Promise<c.DeadLetterGroup[]> =>
+  show(all.toSorted((a, b) => Number(b.ongoing) - Number(a.ongoing)).slice(0, limit));
 
-/** The open dead letters by reason. */
-export async function countDeadLetters(context: OperationsContext): Promise<c.DeadLetters> {
+/** The open dead letters by reason. @param known their counters, if the caller has read them */
+export async function countDeadLetters(
+  context: OperationsContext,
+  known?: readonly GroupCounter[],
+): Promise<c.DeadLetters> {
   const open = { kind: "dead_letter", status: "open" } as const;
-  const counters = await readCounters(open.kind, context);
+  const counters = known ?? (await readCounters(open.kind, context));
   if (counters.length === 0) return { count: 0, reasons: [] };
   const { rows } = await queryRows(open, { limit: 1, oldestFirst: true }, context);
   const reasons = Array.from(

@@ -14,8 +14,9 @@ import type { Cache } from "../base/cache.ts";
 import type { OperationsContext } from "../base/context.ts";
 import type * as c from "../contract.ts";
 import { readCounters } from "../dead-letters/query.ts";
+import { countedAt } from "../retrying/counted-at.ts";
 import { listSubscribers, type Reader } from "../retrying/readers.ts";
-import { readRetries } from "../retrying/rows.ts";
+import { readRecentRetries } from "../retrying/recent.ts";
 import { periodOf, readCounterRows } from "./counter-rows.ts";
 import { latestOfEach, readKnownTypes } from "./known-types.ts";
 import { countStoredRows } from "./stored-rows.ts";
@@ -35,7 +36,7 @@ const MOST_TYPES = 2_000;
  * A type's name is cut to 200 characters, so the link of a longer one finds no events. One save of
  * the counters has room for about 80 types without a sent notification. The others count as untyped.
  *
- * @param cache see {@link readRetries}
+ * @param cache see {@link readRecentRetries}
  */
 export async function readTypeFigures(
   { range }: c.TypeFiguresQuery,
@@ -77,6 +78,7 @@ export async function readTypeFigures(
     gaps,
     scanned: counted.scanned,
     scanned_retrying: retrying.scanned,
+    counted_at: retrying.countedAt,
   };
 }
 
@@ -170,11 +172,11 @@ async function countOpen(kind: DeadLetterKind, context: OperationsContext): Prom
 async function countRetrying(cache: Cache, context: OperationsContext) {
   const readSubscribers = async () => {
     const subscribers = await listSubscribers(context);
-    const read = ({ key }: Reader) => readRetries(key, cache, context);
+    const read = ({ key }: Reader) => readRecentRetries(key, cache, context);
     return subscribers && pMap(subscribers, read, { concurrency: 8 });
   };
   const [consumer, subscribers] = await Promise.all([
-    readRetries("consumer", cache, context),
+    readRecentRetries("consumer", cache, context),
     readSubscribers(),
   ]);
   const all = [consumer, ...(subscribers ?? [])];
@@ -184,7 +186,8 @@ async function countRetrying(cache: Cache, context: OperationsContext) {
       new Map(),
       rows.map(({ event_type = NO_TYPE }) => [event_type, 1]),
     ),
+    countedAt: countedAt(all),
     isLowerBound: subscribers === undefined || all.some(({ isCapped }) => isCapped),
-    scanned: all.reduce((sum, { storedCount }) => sum + storedCount, 0),
+    scanned: all.reduce((sum, { scanned }) => sum + scanned, 0),
   };
 }

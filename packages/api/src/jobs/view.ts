@@ -70,10 +70,9 @@ export async function getJob(id: string, context: OperationsContext): Promise<c.
 }
 
 export async function listJobs(page: PageRequest, context: OperationsContext): Promise<c.JobPage> {
-  const [{ rows, next_cursor }, total] = await Promise.all([
-    listNewest(kinds.job, page, context),
-    page.cursor ? undefined : countRows(kinds.job, context),
-  ]);
+  const { rows, next_cursor } = await listNewest(kinds.job, page, context);
+  const count = () => (next_cursor === undefined ? rows.length : countRows(kinds.job, context));
+  const total = page.cursor ? undefined : await count();
   // Only `newJobWrites` and the worker write these rows.
   return { items: await toJobs(rows as JobRow[], context), total, next_cursor };
 }

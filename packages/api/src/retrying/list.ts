@@ -12,8 +12,10 @@ import { ApiProblem } from "../base/problem.ts";
 import { countMessages } from "../base/queues.ts";
 import { type Caller, may } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
+import { countedAt } from "./counted-at.ts";
 import { consumerOf, listSubscribers, OPTIONAL_READ_MILLISECONDS, type Reader } from "./readers.ts";
-import { type Retry, readRetries } from "./rows.ts";
+import { readRecentRetries } from "./recent.ts";
+import { type Retries, type Retry, readAllRetries } from "./rows.ts";
 import { holdsGroup, toRetryingEvent } from "./view.ts";
 
 export interface RetryingFilter extends Omit<c.RetryingQuery, "text"> {
@@ -27,15 +29,19 @@ interface Match {
   readonly id: string;
   /** Its place in the list. No attempt changes it. */
   readonly position: string;
-  readonly behind_event_id: string | undefined;
+  /** The id of the row that holds back its FIFO group. */
+  readonly holderId: string | undefined;
 }
+
+/** A larger page is part of an export, which must be complete. */
+const USUAL_PAGE_ROWS = 100;
 
 const Cursor = z.object({ after: z.string() });
 
 /**
  * One page of the retrying events of the consumer and the subscribers, the longest wait first.
  *
- * @param cache see {@link readRetries}
+ * @param cache see {@link readAllRetries}
  * @throws ApiProblem `forbidden` if a viewer filters by group, which would test a guess about a payload
  */
 export async function listRetrying(
@@ -52,36 +58,48 @@ export async function listRetrying(
   const readers = [consumerOf(context), ...(subscribers ?? [])].filter(
     ({ name }) => (filter.reader ?? name) === name,
   );
-  const parts = await pMap(readers, (one) => readQueue(one, filter, cache, context), {
-    concurrency: 8,
-  });
-  const matches = parts.flatMap((part) => part.matches);
-  const rest = matches
-    .filter(({ position }) => position > after)
-    .toSorted((a, b) => (a.position < b.position ? -1 : 1));
-  const page = rest.slice(0, filter.limit);
-  return {
-    items: await readEvents(page, context),
-    total: matches.length,
-    next_cursor:
-      rest.length > page.length ? writeCursor({ after: page.at(-1)?.position }) : undefined,
-    scanned: parts.reduce((sum, { scanned }) => sum + scanned, 0),
-    queues: parts.map(({ queue }) => queue),
-    subscribers_unknown: subscribers === undefined,
+  const readPage = async (read: typeof readAllRetries) => {
+    const readOne = (one: Reader) => readQueue(one, read(one.key, cache, context), filter, context);
+    const parts = await pMap(readers, readOne, { concurrency: 8 });
+    const lists = parts.map(({ retries }) => retries);
+    const matches = parts.flatMap((part) => part.matches);
+    const rest = matches
+      .filter(({ position }) => position > after)
+      .toSorted((a, b) => (a.position < b.position ? -1 : 1));
+    const chosen = rest.slice(0, filter.limit);
+    const page: c.RetryingPage = {
+      items: await readEvents(chosen, context),
+      total: matches.length,
+      next_cursor:
+        rest.length > chosen.length ? writeCursor({ after: chosen.at(-1)?.position }) : undefined,
+      scanned: lists.reduce((sum, { scanned }) => sum + scanned, 0),
+      queues: parts.map(({ queue }) => queue),
+      subscribers_unknown: subscribers === undefined,
+      counted_at: countedAt(lists),
+    };
+    return { page, isMostlyFinished: page.items.length < chosen.length / 2 };
   };
+  const { reason, type, group, terms, limit } = filter;
+  if ((reason ?? type ?? group ?? terms) === undefined && limit <= USUAL_PAGE_ROWS) {
+    const { page, isMostlyFinished } = await readPage(readRecentRetries);
+    // The oldest events often finish first. A long list must not look empty because of that.
+    if (!isMostlyFinished) return page;
+  }
+  return (await readPage(readAllRetries)).page;
 }
 
 async function readQueue(
   reader: Reader,
+  reading: Promise<Retries>,
   filter: RetryingFilter,
-  cache: Cache,
   context: OperationsContext,
 ) {
   const counting = countMessages(reader.queueUrl, context);
-  const [{ rows, storedCount, isCapped }, counts] = await Promise.all([
-    readRetries(reader.key, cache, context),
+  const [retries, counts] = await Promise.all([
+    reading,
     within(OPTIONAL_READ_MILLISECONDS, "SQS", counting).catch(() => undefined),
   ]);
+  const { rows, isCapped } = retries;
   const queue: c.RetryingQueue = {
     reader: reader.name,
     retrying: rows.length,
@@ -97,10 +115,10 @@ async function readQueue(
       id: row.id,
       // The messages of one batch have the same first attempt.
       position: `${row.first_at} ${row.sent_at} ${reader.name} ${row.id}`,
-      behind_event_id: holdsGroup(row) ? undefined : holders.get(row.message_group_id)?.event_id,
+      holderId: holdsGroup(row) ? undefined : holders.get(row.message_group_id)?.id,
     }),
   );
-  return { queue, matches, scanned: storedCount };
+  return { queue, matches, retries };
 }
 
 /** A few batches are always being processed, and SQS's counts can be a minute late. */
@@ -120,13 +138,19 @@ async function readEvents(
   matches: readonly Match[],
   context: OperationsContext,
 ): Promise<c.RetryingEvent[]> {
-  const rowOf = ({ reader, id }: Match) => retryRow(reader.key, id);
-  const items = await readItems(context, context.tables.Ops, matches.map(rowOf).map(opsKey));
-  return matches.flatMap((match) => {
-    const row = rowOf(match);
+  const keys = matches.flatMap(({ reader, id, holderId = id }) =>
+    [id, holderId].map((one) => opsKey(retryRow(reader.key, one))),
+  );
+  const items = await readItems(context, context.tables.Ops, keys);
+  const find = (reader: Reader, rowId: string) => {
+    const row = retryRow(reader.key, rowId);
     const item = items.find(({ kind, id }) => kind?.S === row.kind && id?.S === row.id);
-    if (item === undefined) return [];
-    const event = toRetryingEvent(readOpsItem(row, item), match.reader);
-    return { ...event, behind_event_id: match.behind_event_id };
+    return item && readOpsItem(row, item);
+  };
+  return matches.flatMap(({ reader, id, holderId }) => {
+    const row = find(reader, id);
+    if (row === undefined) return [];
+    const behind_event_id = holderId && find(reader, holderId)?.event_id;
+    return { ...toRetryingEvent(row, reader), behind_event_id };
   });
 }

@@ -1,6 +1,6 @@
 // Reads the rows of the events that a function retries, for the list and for the overview.
-// Their keys are message ids, which have no useful order. An index by time would make each attempt
-// pay twice. So all rows are read, and both share the read of a long list.
+// Their keys are message ids, which have no useful order, so all rows are read. For a long list,
+// recent.ts reads far fewer.
 import { QueryCommand } from "@aws-sdk/client-dynamodb";
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import type { RetryColumns } from "@todoke/core/ops/columns";
@@ -10,7 +10,7 @@ import { isCurrent, isWait, retryKinds } from "@todoke/core/retrying/rows";
 import type { Cache } from "../base/cache.ts";
 import type { OperationsContext } from "../base/context.ts";
 
-const COLUMNS = [
+export const COLUMNS = [
   "id",
   "message_id",
   "event_id",
@@ -25,22 +25,36 @@ const COLUMNS = [
   "first_at",
   "failing_since",
   "last_at",
+  "next_at",
   "deadline",
   "expires_at",
 ] as const;
-export type Retry = Pick<Stored<RetryColumns>, (typeof COLUMNS)[number]>;
+type StoredRetry = Pick<Stored<RetryColumns>, (typeof COLUMNS)[number]>;
+
+export interface Retry extends Omit<StoredRetry, "expires_at"> {
+  /** It has no event id and no texts, and its group has another name. */
+  readonly isFromSnapshot?: true;
+}
 
 export interface Retries {
   readonly rows: readonly Retry[];
   /** There are more rows. These are a random sample, because their ids are. */
   readonly isCapped: boolean;
-  /** With the rows that no longer count. */
-  readonly storedCount: number;
+  /** How many rows were read, with those that no longer count. */
+  readonly scanned: number;
   /** Epoch milliseconds. */
   readonly readAt: number;
+  /** A short list is always from the table. */
+  readonly source: "table" | "cache" | "snapshot";
 }
 
-export const NO_RETRIES: Retries = { rows: [], isCapped: false, storedCount: 0, readAt: 0 };
+export const NO_RETRIES: Retries = {
+  rows: [],
+  isCapped: false,
+  scanned: 0,
+  readAt: 0,
+  source: "table",
+};
 
 /** Per shard, of every request. */
 const FIRST_ROWS = 50;
@@ -50,34 +64,41 @@ const MOST_ROWS = 3_000;
 const MILLISECONDS_PER_ROW = 2;
 
 /** @param cache for a long list. A short one is always read again. */
-export async function readRetries(
+export async function readAllRetries(
   reader: QueueReader,
   cache: Cache,
   context: OperationsContext,
 ): Promise<Retries> {
-  const read = async (most: number) => {
-    const readAt = context.clock();
-    const shards = await Promise.all(
-      retryKinds(reader).map((kind) => readShard(kind, most, context)),
-    );
-    const stored = shards.flatMap(({ rows }) => rows);
-    return {
-      rows: stored.filter((row) => isRetrying(row, readAt)),
-      isCapped: shards.some(({ isCapped }) => isCapped),
-      readAt,
-      storedCount: stored.length,
-    };
-  };
-  const first = await read(FIRST_ROWS);
+  const first = await readFirstRetries(reader, FIRST_ROWS, context);
   if (!first.isCapped) return first;
-  return cache(
+  const all = await cache(
     `retries ${JSON.stringify(reader)}`,
-    () => read(MOST_ROWS),
-    ({ storedCount }) => storedCount * MILLISECONDS_PER_ROW,
+    () => readFirstRetries(reader, MOST_ROWS, context),
+    ({ scanned }) => scanned * MILLISECONDS_PER_ROW,
   );
+  return { ...all, source: "cache" };
 }
 
-export const isRetrying = (row: Retry, now: number): boolean =>
+export async function readFirstRetries(
+  reader: QueueReader,
+  perShard: number,
+  context: OperationsContext,
+): Promise<Retries> {
+  const readAt = context.clock();
+  const shards = await Promise.all(
+    retryKinds(reader).map((kind) => readShard(kind, perShard, context)),
+  );
+  const stored = shards.flatMap(({ rows }) => rows);
+  return {
+    rows: stored.filter((row) => isRetrying(row, readAt)),
+    isCapped: shards.some(({ isCapped }) => isCapped),
+    scanned: stored.length,
+    readAt,
+    source: "table",
+  };
+}
+
+export const isRetrying = (row: StoredRetry, now: number): boolean =>
   isCurrent(row, now) && !isGivenUp(row, now);
 
 /** SQS has moved its message, and no attempt is left to delete the row. A wait ends with an attempt. */
@@ -85,7 +106,7 @@ const isGivenUp = ({ reason, deadline }: Retry, now: number): boolean =>
   !isWait(reason) && Date.parse(deadline) < now;
 
 async function readShard(kind: OpsKind<RetryColumns>, most: number, context: OperationsContext) {
-  const rows: Retry[] = [];
+  const rows: StoredRetry[] = [];
   let ExclusiveStartKey: Item | undefined;
   do {
     const query = new QueryCommand({

@@ -9,7 +9,7 @@ import { retryKinds } from "@todoke/core/retrying/rows";
 import pMap from "p-map";
 import type { HealthContext } from "../base/context.ts";
 import { countMessages } from "../base/queues.ts";
-import { countNewUndelivered } from "../health/subscribers.ts";
+import { countNewUndelivered } from "../health/read/subscribers.ts";
 import { consumerOf, listSubscribers, type Reader } from "../retrying/readers.ts";
 
 // No attempt removes the retry rows of a purged queue. They would stay until their TTL, and the list

@@ -1,15 +1,20 @@
-import { createCache } from "../base/cache.ts";
+import type { QueueReader } from "@todoke/core/ops/kinds";
+import { createCache, noCache } from "../base/cache.ts";
 import type { HealthContext } from "../base/context.ts";
 import { Overview } from "../contract/status.ts";
 import { forRole } from "../contract/visibility.ts";
 import type * as c from "../contract.ts";
+import { NOT_PROBED } from "../health/facts.ts";
+import { createMemoryStore } from "../health/memory.ts";
 import { readOverview } from "../health/overview.ts";
-import { createProber, NOT_PROBED, type Prober } from "../health/prober.ts";
+import { createProber, type Prober } from "../health/read/prober.ts";
 import { saveWaiting } from "../health/waiting.ts";
-import { createWatcher } from "../health/watch.ts";
+import { readAllRetries } from "../retrying/rows.ts";
+import { saveSnapshot } from "../retrying/snapshot.ts";
 
 /**
  * The overview for each run of the sweeper. Its samples let the rule find a stall while no page is open.
+ * It reads all retrying events, and stores a snapshot of each long list for the API.
  *
  * @param probes a consumer that is stalled or has retrying events is probed. An alert can then name
  *   the error. And if most events only wait, nothing else shows an outage.
@@ -23,11 +28,19 @@ export function createScheduledOverview(
   // Under `sst dev`, a probe waits long for a machine that may be off.
   const mayProbe = probes && !context.consumer?.live;
   const probe: Prober = async (now) => (mayProbe && now.isHeldUp ? prober(now) : NOT_PROBED);
-  const watcher = createWatcher(context, { savesIdle: true });
-  const kept = { probe, watcher, cache: createCache(context.clock) };
+  const openMemory = createMemoryStore(context, { savesIdle: true });
+  const cache = createCache(context.clock);
   return async () => {
-    const overview = await readOverview({ counts: "cached" }, kept, context);
-    await saveWaiting(overview, context).catch(() => {});
+    const saves: Promise<void>[] = [];
+    const readRetries = async (reader: QueueReader) => {
+      const retries = await readAllRetries(reader, noCache, context);
+      // Without a snapshot, the API reads all rows itself.
+      saves.push(saveSnapshot(reader, retries, context).catch(() => {}));
+      return retries;
+    };
+    const sources = { probe, openMemory, cache, readRetries };
+    const overview = await readOverview({ counts: "cached" }, sources, context);
+    await Promise.all([...saves, saveWaiting(overview, context).catch(() => {})]);
     // Alerts leave the AWS account, so they get what a viewer sees.
     return forRole(Overview, overview, "viewer");
   };

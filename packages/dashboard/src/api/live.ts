@@ -1,4 +1,12 @@
-import { createEffect, createMemo, createRoot, createSignal, on, onCleanup } from "solid-js";
+import {
+  createComputed,
+  createEffect,
+  createMemo,
+  createRoot,
+  createSignal,
+  on,
+  onCleanup,
+} from "solid-js";
 import { createStore, reconcile, unwrap } from "solid-js/store";
 import { settings } from "../settings/settings.ts";
 import { reach, signedOut } from "./client.ts";
@@ -36,6 +44,9 @@ export const secondsForCounting = (rows = 0): number =>
 
 /** Reloads everything that is shown. */
 export const refresh = (): void => void setRefreshes((before) => before + 1);
+
+/** Calls `forget` when the user reloads or acts. It runs before the polls of that reload. */
+export const onRefresh = (forget: () => void): void => createComputed(on(refreshes, forget));
 
 /** Polls faster for a while, so that the effect of an action appears quickly. */
 export function boost(): void {
@@ -217,7 +228,7 @@ interface List<Item> {
  * @param options.seen the index of the first visible row, whose page is polled too
  * @param options.prepends for logs: new rows appear at once, at the top
  * @param options.drains rows leave this list when they are resolved
- * @param options.everySeconds by the list's total; undefined: only on `refresh`
+ * @param options.everySeconds by the list's total and its new rows; undefined: only on `refresh`
  */
 export function createList<Item extends object>(
   name: string,
@@ -227,7 +238,7 @@ export function createList<Item extends object>(
     readonly prepends?: boolean;
     readonly drains?: boolean;
     readonly seen?: () => number;
-    readonly everySeconds?: (total: number | undefined) => number | undefined;
+    readonly everySeconds?: (total: number | undefined, fresh: number) => number | undefined;
   } = {},
 ) {
   const nothing = (): List<Item> => ({
@@ -305,7 +316,7 @@ export function createList<Item extends object>(
         if (!left.signal.aborted) setList({ error });
       }
     },
-    () => (options.everySeconds ? options.everySeconds(list.total) : POLL_SECONDS),
+    () => (options.everySeconds ? options.everySeconds(list.total, list.fresh) : POLL_SECONDS),
     () => list.error !== undefined,
   );
 

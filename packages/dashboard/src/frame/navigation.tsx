@@ -1,7 +1,7 @@
 import { useLocation, useNavigate } from "@solidjs/router";
+import { causeTable } from "@todoke/api/contract/causes";
 import { type JSX, Show } from "solid-js";
 import { Icon, type IconName } from "../elements/icon.tsx";
-import { causePlaces } from "../sentences/cards.ts";
 import { me, overview, shownDeadLetters } from "../state/session.ts";
 import { number, t } from "../text/text.ts";
 
@@ -79,7 +79,7 @@ export function PlaceLink(props: { place: Place }): JSX.Element {
 function badgeOf({ path }: Place) {
   const { causes = [], backlog, dead_letters } = overview.data ?? {};
   const here = causes.find(
-    ({ code, severity }) => severity !== "info" && causePlaces[code].split("?")[0] === path,
+    ({ code, severity }) => severity !== "info" && causeTable[code].page.split("?")[0] === path,
   );
   if (here === undefined || path === "/") return undefined;
   const counts: Partial<Record<string, number | undefined>> = {

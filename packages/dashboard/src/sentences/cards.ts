@@ -1,6 +1,7 @@
 // The overview's problems in words. The page shows them, and the sweeper function sends them as alerts.
 
 import type { Cause, DeadLetterGroup, Overview, Progress } from "@todoke/api/contract";
+import { causeTable } from "@todoke/api/contract/causes";
 import type { Format } from "./format.ts";
 import { adviceOf, hasOwnText, titleOfReason } from "./reasons.ts";
 
@@ -22,36 +23,6 @@ export interface Card {
 }
 type Wording = Pick<Card, "title" | "advice"> & Partial<Card>;
 
-/** The page with the details of each cause. In the order of their effect: what stops all events comes first. */
-export const causePlaces: Readonly<Record<Cause["code"], string>> = {
-  not_recording: "/retrying",
-  consumer_paused: "/system",
-  dev_not_running: "/",
-  all_ignored: "/",
-  all_rolled_back: "/dead-letters?status=discarded&reason=rolled_back",
-  no_database: "/retrying",
-  commit_unknown: "/retrying",
-  awaiting_retry: "/retrying",
-  not_announcing: "/events?state=pending",
-  subscriber_missing: "/",
-  subscriber_stalled: "/subscribers",
-  consumer_behind: "/retrying",
-  sweeper_failing: "/sweeper",
-  sweeper_late: "/sweeper",
-  sweeper_paused: "/sweeper",
-  catching_up: "/events?state=pending",
-  subscriber_behind: "/subscribers",
-  load_failing: "/retrying",
-  subscriber_failing: "/subscribers",
-  parked: "/events?state=parked",
-  dead_letters: "/dead-letters",
-  undelivered: "/subscribers",
-  alerts_failing: "/",
-  consumer_slow: "/retrying",
-  subscriber_slow: "/subscribers",
-  not_yet: "/retrying",
-};
-
 /** The list of the events that the consumer, or a subscriber, retries. */
 export function retryingPath(
   subscriber: string | undefined,
@@ -64,19 +35,9 @@ export function retryingPath(
   return `/retrying?${query}`;
 }
 
-/** Without need of action, these concern only some events. */
-const OF_SOME_EVENTS: readonly Cause["code"][] = [
-  "not_recording",
-  "load_failing",
-  "subscriber_failing",
-  "sweeper_paused",
-];
-
 function rankOf({ code, severity }: Cause): number {
-  const codes = Object.keys(causePlaces);
-  return severity === "info" && OF_SOME_EVENTS.includes(code)
-    ? codes.indexOf("alerts_failing") + 0.5
-    : codes.indexOf(code);
+  const { rank, rankAsInfo = rank } = causeTable[code];
+  return severity === "info" ? rankAsInfo : rank;
 }
 
 /** Without a newer attempt, the page does not claim that a service still fails. */
@@ -93,7 +54,7 @@ export const cardsOf = (overview: Overview, format: Format): Card[] =>
         // A viewer's error can be cut down to "Postgres", which the title has said.
         error: cause.error && wording.title.includes(cause.error) ? undefined : cause.error,
         notes: [],
-        href: causePlaces[cause.code],
+        href: causeTable[cause.code].page,
         ...wording,
       })),
     );
@@ -200,12 +161,6 @@ function describe(cause: Cause, overview: Overview, format: Format): Wording | W
         ...toRetrying({ reason, type: types }),
       };
     }
-    case "all_ignored":
-      return {
-        title: cards.allIgnored,
-        effect: cards.noneSinceDeploy(since),
-        advice: cards.advice.ignored,
-      };
     case "no_database":
       return {
         title: cards.noDatabase,
@@ -219,13 +174,6 @@ function describe(cause: Cause, overview: Overview, format: Format): Wording | W
         effect: queued,
         advice: cards.advice.commitUnknown,
         ...toRetrying({ reason: "commit_unknown" }),
-      };
-    case "all_rolled_back":
-      return {
-        title: cards.allRolledBack,
-        effect: cards.noCommitSince(since),
-        advice: cards.advice.rolledBack,
-        button: buttons.discarded,
       };
     case "not_announcing": {
       const later = sweeper.pause ? cards.sentAfterResume : cards.sentLater;
@@ -299,10 +247,14 @@ function describe(cause: Cause, overview: Overview, format: Format): Wording | W
         title: cards.behind(subscriber, waited),
         ...describeBehind(subscriber, ofSubscriber.effect, cause, progress, overview, format),
       };
-    case "alerts_failing":
-      return { title: cards.alertsFailing, advice: cards.advice.alerts };
-    case "subscriber_missing":
-      return { title: cards.missing(subscriber), advice: cards.advice.missing };
+    // Any other cause needs only its words. Without them, this does not compile.
+    default:
+      return cards.byCause[cause.code]({
+        since,
+        subscriber,
+        types,
+        count: number(cause.count ?? 0),
+      });
   }
 }
 

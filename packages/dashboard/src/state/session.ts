@@ -1,8 +1,12 @@
 import type { Role } from "@todoke/api/contract";
-import { createRoot, createSignal } from "solid-js";
+import { createRoot, createSignal, onCleanup } from "solid-js";
 import { api, ask, until } from "../api/client.ts";
-import { createPolled } from "../api/live.ts";
+import { createPolled, POLL_SECONDS } from "../api/live.ts";
 import { t } from "../text/text.ts";
+
+/** The pause between two polls of the overview while only badges and banners show it. */
+const BADGE_SECONDS = 30;
+const [followers, setFollowers] = createSignal(0);
 
 // Every page needs these. They are requested on load, in parallel with the page's own requests.
 
@@ -10,10 +14,18 @@ export const { me, overview } = createRoot(() => ({
   /** The user and the stage. */
   me: createPolled("me", (signal) => ask(api.me.$get({}, until(signal))), 60),
   /** For the overview, the badges and the banners. */
-  overview: createPolled("overview", (signal) =>
-    ask(api.overview.$get({ query: { counts: "cached" } }, until(signal))),
+  overview: createPolled(
+    "overview",
+    (signal) => ask(api.overview.$get({ query: { counts: "cached" } }, until(signal))),
+    () => (followers() > 0 ? POLL_SECONDS : BADGE_SECONDS),
   ),
 }));
+
+/** For a page that shows the overview's figures. It is polled as often as a list while the page is open. */
+export function followOverview(): void {
+  setFollowers((count) => count + 1);
+  onCleanup(() => setFollowers((count) => count - 1));
+}
 
 /** The open dead letters as their page shows them. While it is open, the badge has the same number. */
 export const [shownDeadLetters, setShownDeadLetters] = createSignal<number>();

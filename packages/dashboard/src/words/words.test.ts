@@ -10,7 +10,8 @@ function flatten(words: object, path = ""): [string, string][] {
   return Object.entries(words).flatMap(([name, word]): [string, string][] => {
     const key = `${path}${name}`;
     if (typeof word === "object") return flatten(word, `${key}.`);
-    return [[key, String(typeof word === "function" ? word("1", "1") : word)]];
+    const text = typeof word === "function" ? word("1", "1") : word;
+    return typeof text === "object" ? flatten(text, `${key}.`) : [[key, String(text)]];
   });
 }
 

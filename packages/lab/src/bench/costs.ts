@@ -31,6 +31,7 @@ export async function* costs({
 
   // The first run also does what is due once an hour.
   await system.sweeper.run();
+  system.moveClock(limits.sweepIntervalSeconds);
   const sweep = await count(system, () => system.sweeper.run());
   const idle = { ...invoked(1, SECONDS.sweep, 3), schedules: 1, sqsCalls: EMPTY_RECEIVES_A_MINUTE };
 
@@ -56,11 +57,12 @@ export async function* costs({
 
   // A list reads more until its page is full.
   await consume(100);
+  const recent = new Date(system.clock.now() + 1).toISOString();
   const poll = async (name: string, polls: Readonly<Record<string, number>>) => {
     const total = nothing();
     for (const [path, times] of Object.entries(polls)) {
       const request = async () => {
-        const response = await fetch(`${web.url}/api/v1${path}`);
+        const response = await fetch(`${web.url}/api/v1${path.replace("RECENT", recent)}`);
         if (!response.ok) throw new Error(`${path}: ${await response.text()}`);
       };
       // The first request fills the API's caches.

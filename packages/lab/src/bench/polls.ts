@@ -1,11 +1,14 @@
-/** What the open page requests in a minute. The dashboard's tests compare it with the real page. */
+/**
+ * What the open page requests in a minute. `RECENT` stands for a time some seconds ago. The
+ * dashboard's tests compare it with the real page.
+ */
 export const POLLS = {
   overview: { "/overview?counts=cached": 12, "/me": 1, "/metrics?step=minute": 4 },
   events: {
-    "/overview?counts=cached": 12,
+    "/overview?counts=cached": 2,
     "/me": 1,
-    "/events": 12,
+    "/events": 1,
+    "/events?from=RECENT": 11,
     "/jobs?limit=10": 12,
-    "/event-types": 1,
   },
 } as const;

@@ -6,23 +6,28 @@ import type { ApiContext } from "../../base/context.ts";
 import * as c from "../../contract.ts";
 import { runChecks } from "../../health/checks.ts";
 import { readConsumer, setConsumerPaused } from "../../health/consumer.ts";
+import { createMemoryStore } from "../../health/memory.ts";
 import { readMetrics } from "../../health/metrics.ts";
-import { readOverview } from "../../health/overview.ts";
-import { createProber } from "../../health/prober.ts";
-import { readSubscribers } from "../../health/subscribers.ts";
-import { createWatcher } from "../../health/watch.ts";
+import { readOverview, readSubscribers } from "../../health/overview.ts";
+import { createProber } from "../../health/read/prober.ts";
+import type { Sources } from "../../health/read/sources.ts";
+import { readRecentRetries } from "../../retrying/recent.ts";
 import type { Env } from "../middleware.ts";
 import { actorOf, route } from "../route.ts";
 
 export function statusRoutes(context: ApiContext, cache: Cache) {
-  const watcher = createWatcher(context);
-  const kept = { probe: createProber(context), cache, watcher };
+  const sources: Sources = {
+    probe: createProber(context),
+    cache,
+    openMemory: createMemoryStore(context),
+    readRetries: (reader) => readRecentRetries(reader, cache, context),
+  };
   return new OpenAPIHono<Env>()
     .openapi(
       route("get", "/overview", "viewer", "List current problems by cause", c.Overview, {
         query: c.OverviewQuery,
       }),
-      async (http) => http.json(await readOverview(http.req.valid("query"), kept, context), 200),
+      async (http) => http.json(await readOverview(http.req.valid("query"), sources, context), 200),
     )
     .openapi(
       route("get", "/metrics", "viewer", "Read counters, latency and deploys", c.Metrics, {
@@ -33,9 +38,7 @@ export function statusRoutes(context: ApiContext, cache: Cache) {
     .openapi(
       route("get", "/subscribers", "viewer", "List the topic's subscribers", c.Subscribers),
       async (http) => {
-        const watch = watcher();
-        const { items } = await readSubscribers(watch, kept.cache, context);
-        await (await watch).save();
+        const items = await readSubscribers(sources, context);
         return http.json({ items, total: items.length }, 200);
       },
     )

@@ -11,7 +11,7 @@ import { Moment } from "../../elements/values.tsx";
 import { PageHead } from "../../frame/page-head.tsx";
 import { reasonTitle } from "../../rows/dead-letter-table.tsx";
 import { retryingPath } from "../../sentences/cards.ts";
-import { overview } from "../../state/session.ts";
+import { followOverview, overview } from "../../state/session.ts";
 import { number, relative, t } from "../../text/text.ts";
 import { JobsUnderWay } from "../activity/jobs.tsx";
 import { ResendButton } from "./actions.tsx";
@@ -41,6 +41,7 @@ function rankOf(one: Subscriber): number {
 const load = (signal: AbortSignal) => askCount(api.subscribers.$get({}, until(signal)));
 
 export function SubscribersPage(): JSX.Element {
+  followOverview();
   const subscribers = createPolled("subscribers", load);
   const [replayTo, setReplayTo] = createSignal<string>();
   const words = () => t().subscribers;

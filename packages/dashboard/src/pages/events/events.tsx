@@ -13,8 +13,8 @@ import {
   Show,
   Switch,
 } from "solid-js";
-import { api, ask, now, until } from "../../api/client.ts";
-import { createHold, createList, createPolled, POLL_SECONDS } from "../../api/live.ts";
+import { api, ask, askCount, now, until } from "../../api/client.ts";
+import { createHold, createList, createPolled, onRefresh, POLL_SECONDS } from "../../api/live.ts";
 import { STEPS_WITHOUT_ASKING } from "../../api/steps.ts";
 import { Button } from "../../elements/button.tsx";
 import { ExportButton } from "../../elements/export.tsx";
@@ -27,6 +27,7 @@ import { createRowKeys, createShortcuts } from "../../state/keyboard.ts";
 import { has } from "../../state/session.ts";
 import { countText, fromField, number, t, toField, zoneName } from "../../text/text.ts";
 import { JobsUnderWay, type Rate, RateField, startJob } from "../activity/jobs.tsx";
+import { createChangeReader } from "./changes.ts";
 import { RepublishDialog } from "./event.tsx";
 import { isFinal, readFilter, states, writeFilter } from "./filter.ts";
 import { createTotal, type Total } from "./total.ts";
@@ -50,6 +51,8 @@ export function EventsPage(): JSX.Element {
     const name = longList();
     return name === undefined ? undefined : createTotal(readFilter(name));
   });
+  const changes = createChangeReader();
+  onRefresh(changes.forget);
   /** A list of one page needs no count. */
   const count = () => {
     const page = firstPage();
@@ -91,13 +94,14 @@ export function EventsPage(): JSX.Element {
         }
       />
       <Filters filter={filter()} onChoose={choose} />
-      <JobsUnderWay about="event" />
+      <JobsUnderWay about="event" onProgress={changes.forget} />
       <Show keyed when={address()}>
         {(name) => (
           <EventList
             name={name}
             filter={readFilter(name)}
             total={count()}
+            changes={changes}
             onListed={(page) => setListed({ name, page })}
             onRecount={() => total()?.recount()}
             onClear={() => choose({})}
@@ -114,10 +118,12 @@ function Filters(props: { filter: EventFilter; onChoose: (filter: EventFilter) =
   const words = () => t().events.filters;
   const isOpen = () => Object.keys(props.filter).some((name) => name !== "state");
   const [opened, setOpened] = createSignal(false);
-  const types = createPolled(
-    "event types",
-    (signal) => ask(api["event-types"].$get({}, until(signal))),
-    60,
+  const isShown = createMemo(() => isOpen() || opened());
+  // It reads a page of rows, so only while its field is shown.
+  const types = createMemo(() =>
+    isShown()
+      ? createPolled("event types", (signal) => ask(api["event-types"].$get({}, until(signal))), 60)
+      : undefined,
   );
   /** Sets one condition of the filter. Undefined removes it. */
   const change = <N extends keyof EventFilter>(name: N, value: EventFilter[N]) => {
@@ -145,7 +151,7 @@ function Filters(props: { filter: EventFilter; onChoose: (filter: EventFilter) =
           ]}
           onChange={(state) => change("state", state === "all" ? undefined : state)}
         />
-        <Button look="quiet" expanded={isOpen() || opened()} onPress={() => setOpened(!opened())}>
+        <Button look="quiet" expanded={isShown()} onPress={() => setOpened(!opened())}>
           {words().more}
         </Button>
         <Show when={Object.keys(props.filter).length > 0}>
@@ -154,11 +160,11 @@ function Filters(props: { filter: EventFilter; onChoose: (filter: EventFilter) =
           </Button>
         </Show>
       </div>
-      <Show when={isOpen() || opened()}>
+      <Show when={isShown()}>
         <div class="panel more-filters">
           <TextField
             label={t().events.columns.event_type}
-            options={types.data?.event_types ?? []}
+            options={types()?.data?.event_types ?? []}
             value={props.filter.event_type ?? ""}
             onChange={(value) => change("event_type", value.trim() || undefined)}
           />
@@ -186,30 +192,35 @@ let opened: string | undefined;
 /** No index applies these filters, so a page reads up to five times as many rows as it shows. */
 const needsRows = ({ state, event_type, from, to }: EventFilter): boolean =>
   Boolean(event_type || (state && (isFinal(state) || from || to)));
-const FILTERED_POLL_SECONDS = 30;
+const SLOW_POLL_SECONDS = 30;
 
 function EventList(props: {
   name: string;
   filter: EventFilter;
   total: Total | undefined;
+  changes: ReturnType<typeof createChangeReader>;
   onListed: (firstPage: EventPage) => void;
   onRecount: () => void;
   onClear: () => void;
 }): JSX.Element {
   let table!: HTMLTableElement;
+  props.changes.forget();
+  const isUnfiltered = Object.keys(props.filter).length === 0;
   const { list, more, show, reload } = createList<Event>(
     `events ${props.name}`,
     async (cursor, signal) => {
-      const page = await ask(
-        api.events.$get({ query: { ...props.filter, cursor } }, until(signal)),
-      );
+      const load = (more: object) =>
+        askCount(api.events.$get({ query: { ...props.filter, ...more } }, until(signal)));
+      const page = await (isUnfiltered ? props.changes.read(cursor, load) : load({ cursor }));
       if (cursor === undefined) props.onListed(page);
       return page;
     },
     ({ event_id }) => event_id,
     {
       drains: props.filter.state !== undefined && !isFinal(props.filter.state),
-      everySeconds: () => (needsRows(props.filter) ? FILTERED_POLL_SECONDS : POLL_SECONDS),
+      // With a whole page of new events, a poll can change nothing on the first page.
+      everySeconds: (_, fresh) =>
+        needsRows(props.filter) || fresh >= 100 ? SLOW_POLL_SECONDS : POLL_SECONDS,
       seen: () => {
         const rows = [...table.querySelectorAll("tbody tr")];
         return rows.findIndex((row) => row.getBoundingClientRect().bottom > 0);
@@ -250,6 +261,7 @@ function EventList(props: {
   createEffect(on(mayNeedTotal, (isNeeded) => isNeeded && props.onRecount(), { defer: true }));
   const showNew = () => {
     props.onRecount();
+    props.changes.forget();
     void show();
   };
   return (

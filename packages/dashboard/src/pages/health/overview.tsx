@@ -1,6 +1,8 @@
+import { causeTable } from "@todoke/api/contract/causes";
 import { createMemo, Index, type JSX, Show } from "solid-js";
 import { aheadMilliseconds, now, Refused, reach } from "../../api/client.ts";
 import { paused } from "../../api/live.ts";
+import { CountedAt } from "../../elements/counted-at.tsx";
 import { Icon } from "../../elements/icon.tsx";
 import { Empty, Loaded } from "../../elements/loaded.tsx";
 import { Finding } from "../../elements/panel.tsx";
@@ -8,7 +10,7 @@ import { PageHead } from "../../frame/page-head.tsx";
 import { WithCode } from "../../rows/dead-letter-table.tsx";
 import { type Card, cardsOf } from "../../sentences/cards.ts";
 import { activityOf, headingOf } from "../../sentences/heading.ts";
-import { me, overview } from "../../state/session.ts";
+import { followOverview, me, overview } from "../../state/session.ts";
 import { format, moment, t } from "../../text/text.ts";
 import { ConsumerSwitch } from "./consumer-switch.tsx";
 import { OverviewFigures } from "./overview-figures.tsx";
@@ -24,6 +26,7 @@ const isOld = (): boolean => hasFailed() || now() - answeredAt() > CURRENT_MILLI
 
 /** The heading says whether to act, and why. */
 export function OverviewPage(): JSX.Element {
+  followOverview();
   const { metrics, range, setRange } = createMetrics();
   const cards = createMemo(() => (overview.data ? cardsOf(overview.data, format) : []));
   const sentence = createMemo(() => firstSentence(cards()));
@@ -56,6 +59,7 @@ export function OverviewPage(): JSX.Element {
         </ul>
       </Show>
       <Pipeline overview={overview.data} isOld={isOld()} />
+      <CountedAt at={overview.data?.counted_at} />
       <Loaded of={overview}>
         {(known) => (
           <Show when={!known().is_new || cards().length > 0} fallback={<NothingYet />}>
@@ -107,7 +111,7 @@ const tones = { critical: "bad", warning: "warn", info: "calm" } as const;
 
 function standingOf({ code, severity, error }: Card["cause"]): string {
   const words = t().overview;
-  if (code === "not_yet" || code.endsWith("_slow")) return words.waiting;
+  if (causeTable[code].isWait) return words.waiting;
   // An error of the app may never pass, however often it is retried.
   const isRetried = severity === "info" && error !== undefined && code !== "not_announcing";
   return isRetried ? words.retrying : words.severity[severity];

@@ -1,4 +1,5 @@
 import type { Cause, Overview, Progress, Subscriber } from "@todoke/api/contract";
+import { type CauseRow, causeTable } from "@todoke/api/contract/causes";
 import type { IconName } from "../../elements/icon.tsx";
 import { retryingPath } from "../../sentences/cards.ts";
 import { countText, number, t } from "../../text/text.ts";
@@ -35,39 +36,8 @@ export interface Parts {
   readonly others: { readonly count: number; readonly mark?: Mark | undefined };
 }
 
-type Place = "consumer" | "database" | "topic" | "subscriber" | "none";
+type Place = CauseRow["part"] | "database";
 
-/** Where each cause belongs. It has no mark if the state there says the same. */
-const places: Readonly<Record<Cause["code"], readonly [Place, Mark["kind"]?]>> = {
-  not_recording: ["consumer", "errors"],
-  consumer_paused: ["consumer", "paused"],
-  consumer_behind: ["consumer"],
-  consumer_slow: ["consumer", "slow"],
-  dev_not_running: ["consumer", "notRunning"],
-  awaiting_retry: ["consumer", "retrying"],
-  load_failing: ["consumer", "errors"],
-  not_yet: ["consumer"],
-  all_ignored: ["consumer", "ignoring"],
-  no_database: ["consumer", "errors"],
-  commit_unknown: ["consumer", "errors"],
-  all_rolled_back: ["consumer", "dropping"],
-  dead_letters: ["consumer", "deadLetters"],
-  not_announcing: ["topic", "errors"],
-  catching_up: ["topic", "catchingUp"],
-  parked: ["topic", "stopped"],
-  sweeper_late: ["topic", "sweeperLate"],
-  sweeper_failing: ["topic", "sweeperFailing"],
-  sweeper_paused: ["topic", "sweeperPaused"],
-  undelivered: ["subscriber", "undelivered"],
-  subscriber_failing: ["subscriber", "errors"],
-  subscriber_behind: ["subscriber"],
-  subscriber_slow: ["subscriber", "slow"],
-  subscriber_stalled: ["subscriber"],
-  subscriber_missing: ["subscriber"],
-  alerts_failing: ["none"],
-};
-
-const OF_SINGLE_EVENTS: readonly Cause["code"][] = ["dead_letters", "not_yet"];
 const DATABASES: readonly Cause["source"][] = ["dynamodb", "postgres", "dead_letters"];
 
 function placeOf({ code, source, subscriber }: Cause, { subscribers = [] }: Overview): Place {
@@ -75,16 +45,16 @@ function placeOf({ code, source, subscriber }: Cause, { subscribers = [] }: Over
   if (code === "not_recording" && DATABASES.includes(source)) return "database";
   // Their subscriber is known only after the sweeper's next run.
   if (code === "undelivered" && !subscribers.some((one) => one.undelivered > 0)) return "topic";
-  return places[code][0];
+  return causeTable[code].part;
 }
 
 /** @param causes the most urgent first */
 function markOf(causes: readonly Cause[]): Mark | undefined {
   return causes.flatMap(({ code, severity, source, error }) => {
-    const [, kind] = places[code];
+    const kind = causeTable[code].mark;
     // Without a source or an error, these only say that the part is stalled or behind.
     const isSilent = (code === "not_recording" || code === "not_announcing") && !source && !error;
-    return kind && !isSilent ? [{ kind, severity }] : [];
+    return kind !== "none" && !isSilent ? [{ kind, severity }] : [];
   })[0];
 }
 
@@ -150,7 +120,8 @@ function mainPartsOf(
   const isHeldBack =
     publishing.state === "stalled" &&
     !overview.causes.some(
-      (cause) => placeOf(cause, overview) === "consumer" && !OF_SINGLE_EVENTS.includes(cause.code),
+      (cause) =>
+        placeOf(cause, overview) === "consumer" && !causeTable[cause.code].isOfSingleEvents,
     );
   const recording = recorded > 0 ? "flowing" : "idle";
   return {

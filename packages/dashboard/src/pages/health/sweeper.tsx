@@ -13,7 +13,7 @@ import { ActionDialog } from "../../forms/action-dialog.tsx";
 import { Dialog } from "../../forms/dialog.tsx";
 import { TextField } from "../../forms/fields.tsx";
 import { PageHead } from "../../frame/page-head.tsx";
-import { overview } from "../../state/session.ts";
+import { followOverview, overview } from "../../state/session.ts";
 import { duration, fromField, milliseconds, number, t, zoneName } from "../../text/text.ts";
 
 const tones: Readonly<Record<Sweeper["state"], Tone>> = {
@@ -26,6 +26,7 @@ const tones: Readonly<Record<Sweeper["state"], Tone>> = {
 
 /** The sweeper's status, its runs, and the buttons to run, pause and resume it. */
 export function SweeperPage(): JSX.Element {
+  followOverview();
   const sweeper = () => overview.data?.sweeper;
   const [open, setOpen] = createSignal<"run" | "dryRun" | "pause" | "resume">();
   const close = () => setOpen(undefined);

@@ -9,7 +9,7 @@ import { Fact, Facts, Finding, Panel } from "../../elements/panel.tsx";
 import type { Tone } from "../../elements/pill.tsx";
 import { Moment } from "../../elements/values.tsx";
 import { PageHead } from "../../frame/page-head.tsx";
-import { me, overview } from "../../state/session.ts";
+import { followOverview, me, overview } from "../../state/session.ts";
 import { duration, number, t } from "../../text/text.ts";
 import { ConsumerSwitch } from "./consumer-switch.tsx";
 
@@ -25,6 +25,7 @@ const order = Object.keys(tones);
 
 /** Checks of the deployed system, the consumer with its deploys, and the version. */
 export function SystemPage(): JSX.Element {
+  followOverview();
   const checks = createPolled(
     "checks",
     (signal) => ask(api.system.checks.$get({}, until(signal))),

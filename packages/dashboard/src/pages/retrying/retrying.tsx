@@ -4,6 +4,7 @@ import { createEffect, createMemo, createSignal, type JSX, Show } from "solid-js
 import { api, ask, until } from "../../api/client.ts";
 import { createList, secondsForCounting } from "../../api/live.ts";
 import { Button } from "../../elements/button.tsx";
+import { CountedAt } from "../../elements/counted-at.tsx";
 import { ExportButton } from "../../elements/export.tsx";
 import { ListError, Skeleton } from "../../elements/loaded.tsx";
 import { More } from "../../elements/table.tsx";
@@ -11,7 +12,7 @@ import { Select, TextField } from "../../forms/fields.tsx";
 import { PageHead } from "../../frame/page-head.tsx";
 import { RetryingTable, readerName } from "../../rows/retrying-table.tsx";
 import { createRowKeys } from "../../state/keyboard.ts";
-import { has, me, overview } from "../../state/session.ts";
+import { followOverview, has, me, overview } from "../../state/session.ts";
 import { countText, number, t } from "../../text/text.ts";
 import { Gaps, NoRetries } from "./gaps.tsx";
 
@@ -52,6 +53,7 @@ const csvColumns = [
 
 /** The events that SQS will deliver again, to the consumer or to a subscriber. */
 export function RetryingPage(): JSX.Element {
+  followOverview();
   const route = useLocation();
   // While the router leaves this page, the query string is already that of the next one.
   const search = createMemo<string>(
@@ -87,6 +89,7 @@ export function RetryingPage(): JSX.Element {
         }
       />
       <Filters filter={filter()} />
+      <CountedAt at={firstPage()?.counted_at} />
       <Show when={firstPage()}>{(page) => <Gaps page={page()} />}</Show>
       <Show keyed when={filter()}>
         {(current) => (
@@ -152,7 +155,7 @@ function Filters(props: { filter: Filter }): JSX.Element {
 }
 
 const PAGE_ROWS = 50;
-/** A request reads all rows. They are small, so ten cost as much as one row of another list. */
+/** A request can read all rows. They are small, so ten cost as much as one row of another list. */
 const ROWS_PER_COUNTED_ROW = 10;
 
 function Matches(props: {

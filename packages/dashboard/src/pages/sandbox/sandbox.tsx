@@ -12,7 +12,7 @@ import { EventLink } from "../../elements/values.tsx";
 import { Dialog } from "../../forms/dialog.tsx";
 import { Checkbox, Slider, TextArea, TextField } from "../../forms/fields.tsx";
 import { PageHead } from "../../frame/page-head.tsx";
-import { me, overview } from "../../state/session.ts";
+import { followOverview, me, overview } from "../../state/session.ts";
 import { showToast } from "../../state/toasts.ts";
 import {
   countText,
@@ -26,6 +26,7 @@ import {
 
 /** Sends events and injects faults into the local system. */
 export function SandboxPage(): JSX.Element {
+  followOverview();
   return (
     <>
       <PageHead title={t().frame.places.sandbox} />

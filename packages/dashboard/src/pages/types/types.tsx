@@ -3,6 +3,7 @@ import type { FiguresOfType, TypeFigures } from "@todoke/api/contract";
 import { createMemo, For, type JSX, on, Show } from "solid-js";
 import { api, ask, until } from "../../api/client.ts";
 import { createPolled, secondsForCounting } from "../../api/live.ts";
+import { CountedAt } from "../../elements/counted-at.tsx";
 import { ExportButton } from "../../elements/export.tsx";
 import { Empty, Loaded } from "../../elements/loaded.tsx";
 import { Table } from "../../elements/table.tsx";
@@ -92,6 +93,7 @@ function OfRange(props: { range: Range; order: Order }): JSX.Element {
     <Loaded of={figures}>
       {(known) => (
         <>
+          <CountedAt at={known().counted_at} />
           <For each={known().gaps}>
             {(gap) => (
               <p class="caution" role="note">

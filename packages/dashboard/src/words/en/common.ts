@@ -35,6 +35,7 @@ export const words = {
     total: (figure: string) => `${figure} in total`,
     older: "Load more",
     end: "End of list.",
+    countedAt: (at: string) => `Large counts are from ${at}.`,
     atLeast: (figure: string) => `${figure}+`,
     ago: (duration: string) => `${duration} ago`,
     ahead: (duration: string) => `in ${duration}`,

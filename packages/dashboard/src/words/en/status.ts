@@ -1,5 +1,8 @@
 import { of } from "./plural.ts";
 
+/** The fields of a cause, as text. */
+type Details = Readonly<Record<"since" | "subscriber" | "types" | "count", string>>;
+
 const facts: Readonly<Record<string, string>> = {
   confirmed: "Confirmed",
   awaiting_confirmation: "Awaiting confirmation",
@@ -80,7 +83,6 @@ export const words = {
       subscribers: "Open Subscribers",
       system: "Open System",
       log: "Open the consumer's log",
-      discarded: "Show the dropped events",
       dead_letter: "Review and resolve",
       undelivered: "Review and send again",
     },
@@ -128,13 +130,9 @@ export const words = {
           "`createConsumer` lacks the option `database`. Add it and deploy. The events are kept, and are then handled.",
         commitUnknown:
           "They were sent with tx, and their commits are in another table `todoke_receipts` than the consumer reads. Give both the same server, database and schema. After an hour, the events become dead letters.",
-        rolledBack:
-          "The consumer's `database` may be a copy or a branch of the one that the producer writes to. If so, fix it within 30 days. After the next commit, the sweeper redrives the dropped events, or on FIFO restores them for you to decide. If the producer has really rolled back, only find out why.",
         subscriberWaits:
           "The subscriber threw NotYet. SQS retries these notifications, and they become undelivered when their waiting time is over.",
         hotRow: "Too many events change the same row. Spread them over more rows.",
-        ignored:
-          "Ignored messages are deleted. Check the consumer's `ignore`, or roll back. The producer must then send them again.",
         paused:
           "No event is recorded until it is resumed. SQS deletes messages after 14 days at most.",
         stopped: "SNS refused them repeatedly or permanently. Fix the cause, then republish.",
@@ -149,18 +147,38 @@ export const words = {
         slow: "The function is busy, or it crashes or times out on some messages. Check its log.",
         catchingUp: "The sweeper publishes them.",
         sweeper: "Check its schedule and its log.",
-        alerts:
-          "Check the Slack webhook or the topic in `alerts`. The sweeper retries every minute.",
         sweeperPaused: "Resume it when the pause is no longer needed.",
-        missing:
-          "It gets no notifications, and SNS keeps none for it. Run `todoke check`, which says how to restore it. Then republish the events that it has missed.",
+      },
+      byCause: {
+        all_ignored: ({ since }: Details) => ({
+          title: "All events are ignored",
+          effect: `Events were recorded until the deploy of ${since}, and none since. `,
+          advice:
+            "Ignored messages are deleted. Check the consumer's `ignore`, or roll back. The producer must then send them again.",
+        }),
+        all_rolled_back: ({ since }: Details) => ({
+          title: "All events sent with tx are dropped as rolled back",
+          effect: `The consumer has found no commit since ${since}. `,
+          advice:
+            "The consumer's `database` may be a copy or a branch of the one that the producer writes to. If so, fix it within 30 days. After the next commit, the sweeper redrives the dropped events, or on FIFO restores them for you to decide. If the producer has really rolled back, only find out why.",
+          button: "Show the dropped events",
+        }),
+        subscriber_missing: ({ subscriber }: Details) => ({
+          title: `${subscriber} has lost its subscription`,
+          advice:
+            "It gets no notifications, and SNS keeps none for it. Run `todoke check`, which says how to restore it. Then republish the events that it has missed.",
+        }),
+        alerts_failing: () => ({
+          title: "Alerts cannot be sent",
+          advice:
+            "Check the Slack webhook or the topic in `alerts`. The sweeper retries every minute.",
+        }),
       },
       fifo: {
         groupsWait: " Their message groups wait too.",
         hotRow: " Or use one message group for each row.",
         behind: " A message group is processed one batch at a time.",
       },
-      alertsFailing: "Alerts cannot be sent",
       consumerSlow: (time: string) => `Some events have waited ${time} for the consumer`,
       slow: (name: string, time: string) => `Some notifications have waited ${time} for ${name}`,
       consumerStalled: "The consumer is stalled",
@@ -177,17 +195,11 @@ export const words = {
       failedMinutes: (count: string) => `Writes failed in ${count} of the last ten minutes. `,
       holdsGroup: (event: string, group: string) =>
         `Event ${event} holds back the message group ${group}. `,
-      allIgnored: "All events are ignored",
       noDatabase: "The consumer cannot check events that were sent with tx",
       commitUnknown: "Events wait because their producer has another database or schema",
-      allRolledBack: "All events sent with tx are dropped as rolled back",
-      noCommitSince: (at: string) => `The consumer has found no commit since ${at}. `,
       notCommitted: (type: string) => `Events of type ${type} wait for the producer's commit`,
-      noneSinceDeploy: (at: string) =>
-        `Events were recorded until the deploy of ${at}, and none since. `,
       stalled: (name: string) => `${name} is stalled`,
       behind: (name: string, time: string) => `${name} is behind by ${time}`,
-      missing: (name: string) => `${name} has lost its subscription`,
       nothingFinished: (since: string) => `Nothing was finished since ${since}. `,
       oldestFrom: (at: string) => `The oldest is from ${at}. `,
       notRetried: (count: string) => `Pending events (${count}) are not retried. `,

@@ -79,7 +79,6 @@ export const words: typeof english = {
       subscribers: "サブスクライバーを開く",
       system: "システムを開く",
       log: "コンシューマーのログを開く",
-      discarded: "破棄されたイベントを表示",
       dead_letter: "確認して対処",
       undelivered: "確認して再送",
     },
@@ -128,13 +127,9 @@ export const words: typeof english = {
           "`createConsumer` に `database` オプションがありません。追加してデプロイしてください。イベントはキューに残り、その後に処理されます。",
         commitUnknown:
           "tx 付きで送信されましたが、コミットの記録先が、コンシューマーの参照する `todoke_receipts` とは別のテーブルです。サーバー、データベース、スキーマを両者で揃えてください。1 時間後にデッドレターになります。",
-        rolledBack:
-          "コンシューマーの `database` が、送信元の書き込み先のコピーやブランチである可能性があります。その場合は 30 日以内に修正してください。次のコミットの後、破棄されたイベントをスイーパーが再確認します（FIFO では復元だけを行うので、処理するかどうかを判断してください）。送信元が実際にロールバックしていた場合は、その原因を確認してください。",
         subscriberWaits:
           "サブスクライバーが NotYet で待機を指示しました。SQS が再試行し、待機時間を過ぎると未配信になります。",
         hotRow: "同じ行に更新が集中しています。更新先の行を分散してください。",
-        ignored:
-          "無視されたメッセージは削除されます。コンシューマーの `ignore` を確認するかロールバックし、送信元から再送してください。",
         paused: "再開するまでイベントは記録されません。SQS の保持期間は最長 14 日です。",
         stopped: "SNS に拒否されたため、再試行を止めました。原因を修正してから再送してください。",
         undelivered: "自動では再送されません。サブスクライバーの復旧後に再送してください。",
@@ -148,18 +143,38 @@ export const words: typeof english = {
         slow: "処理は進んでいますが、一部が残っています。関数が混み合っているか、一部のメッセージでクラッシュまたはタイムアウトしています。ログを確認してください。",
         catchingUp: "スイーパーが順に送信します。",
         sweeper: "スケジュールとログを確認してください。",
-        alerts:
-          "`alerts` に指定した Slack の Webhook またはトピックを確認してください。スイーパーが毎分再試行します。",
         sweeperPaused: "一時停止が不要になったら再開してください。",
-        missing:
-          "通知は届かず、SNS にも残りません。`todoke check` を実行して復旧方法を確認し、復旧後に届かなかったイベントを再送してください。",
+      },
+      byCause: {
+        all_ignored: ({ since }) => ({
+          title: "すべてのイベントが無視されています",
+          effect: `${since} のデプロイ以降、1 件も記録されていません。`,
+          advice:
+            "無視されたメッセージは削除されます。コンシューマーの `ignore` を確認するかロールバックし、送信元から再送してください。",
+        }),
+        all_rolled_back: ({ since }) => ({
+          title: "tx 付きのイベントがすべてロールバック扱いで破棄されています",
+          effect: `${since} 以降、コミットが 1 件も確認できていません。`,
+          advice:
+            "コンシューマーの `database` が、送信元の書き込み先のコピーやブランチである可能性があります。その場合は 30 日以内に修正してください。次のコミットの後、破棄されたイベントをスイーパーが再確認します（FIFO では復元だけを行うので、処理するかどうかを判断してください）。送信元が実際にロールバックしていた場合は、その原因を確認してください。",
+          button: "破棄されたイベントを表示",
+        }),
+        subscriber_missing: ({ subscriber }) => ({
+          title: `${subscriber} のサブスクリプションがありません`,
+          advice:
+            "通知は届かず、SNS にも残りません。`todoke check` を実行して復旧方法を確認し、復旧後に届かなかったイベントを再送してください。",
+        }),
+        alerts_failing: () => ({
+          title: "アラートを送信できません",
+          advice:
+            "`alerts` に指定した Slack の Webhook またはトピックを確認してください。スイーパーが毎分再試行します。",
+        }),
       },
       fifo: {
         groupsWait: "同じメッセージグループの後続も待機します。",
         hotRow: "行ごとにメッセージグループを分ける方法もあります。",
         behind: "同じメッセージグループは 1 バッチずつ処理されます。",
       },
-      alertsFailing: "アラートを送信できません",
       consumerSlow: (time) => `一部のイベントがコンシューマーの処理を ${time}待っています`,
       slow: (name, time) => `一部の通知が ${name} の処理を ${time}待っています`,
       consumerStalled: "コンシューマーの処理が止まっています",
@@ -173,16 +188,11 @@ export const words: typeof english = {
       failedMinutes: (count) => `直近 10 分のうち ${count} 分で書き込みが失敗しました。`,
       holdsGroup: (event, group) =>
         `イベント ${event} がメッセージグループ ${group} の後続を止めています。`,
-      allIgnored: "すべてのイベントが無視されています",
       noDatabase: "コンシューマーが tx 付きのイベントのコミットを確認できません",
       commitUnknown: "送信元とデータベースまたはスキーマが異なるため、イベントが待機しています",
-      allRolledBack: "tx 付きのイベントがすべてロールバック扱いで破棄されています",
-      noCommitSince: (at) => `${at} 以降、コミットが 1 件も確認できていません。`,
       notCommitted: (type) => `${type} のイベントが、送信元のコミットを待っています`,
-      noneSinceDeploy: (at) => `${at} のデプロイ以降、1 件も記録されていません。`,
       stalled: (name) => `${name} の処理が止まっています`,
       behind: (name, time) => `${name} の処理が ${time}遅れています`,
-      missing: (name) => `${name} のサブスクリプションがありません`,
       nothingFinished: (since) => `${since} 以降、1 件も完了していません。`,
       oldestFrom: (at) => `最も古いものは ${at} からです。`,
       notRetried: (count) => `未送信のイベント（${count} 件）は再試行されません。`,

@@ -10,13 +10,13 @@ import { cardsOf } from "@todoke/dashboard/sentences/cards";
 import { SLACK_TIMEOUT_MILLISECONDS } from "../slack-webhook.ts";
 import type { Deliver } from "./deliver.ts";
 import { formatOf, messageOf } from "./message.ts";
-import { type Problems, planAlerts, withSent } from "./plan.ts";
+import { type KnownCauses, planAlerts, withSent } from "./plan.ts";
 import type { AlertSettings } from "./settings.ts";
 
 /** The flag `alerts` in Ops, with its problems parsed. */
 interface AlertState {
   readonly version: number;
-  readonly problems: Problems;
+  readonly problems: KnownCauses;
   readonly busyUntil: number;
   readonly error?: string | undefined;
 }
@@ -48,7 +48,7 @@ export function createAlerter(
     const flag = await getOpsRow(flags.alerts, context, abort());
     const version = flag?.version ?? 0;
     if (unsaved?.version === version) return unsaved;
-    const problems: Problems = JSON.parse(flag?.problems ?? "{}");
+    const problems: KnownCauses = JSON.parse(flag?.problems ?? "{}");
     return { version, problems, busyUntil: flag?.busy_until ?? 0, error: flag?.error };
   }
 

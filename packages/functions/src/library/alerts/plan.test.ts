@@ -2,12 +2,12 @@ import type { Overview } from "@todoke/api/contract";
 import { cardsOf } from "@todoke/dashboard/sentences/cards";
 import { expect, test } from "vitest";
 import { formatOf } from "./message.ts";
-import { type Problems, planAlerts, withSent } from "./plan.ts";
+import { type KnownCauses, planAlerts, withSent } from "./plan.ts";
 
 const at = (minute: number) => new Date(minute * 60_000).toISOString();
 
 /** @returns a function for each run of the sweeper, which returns the alerts of that run */
-function createRuns(stored: Problems = {}) {
+function createRuns(stored: KnownCauses = {}) {
   let problems = stored;
   return (change: object, hiddenGroups: readonly string[] = []): string[] => {
     // Only what the cards and the plan read.

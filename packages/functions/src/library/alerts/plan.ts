@@ -1,6 +1,9 @@
 // Decides which alerts to send: one when a problem needs action, and one when it is over.
+
 import type { Cause, Overview, Progress } from "@todoke/api/contract";
+import type { CauseRow } from "@todoke/api/contract/causes";
 import type { Card } from "@todoke/dashboard/sentences/cards";
+import { isAboutSame, readSubject, subjectOf } from "./subject.ts";
 
 /** A problem as earlier runs have seen it. Times are epoch milliseconds. */
 export interface Known {
@@ -16,11 +19,8 @@ export interface Known {
   readonly lastAt?: number | undefined;
 }
 
-/**
- * By subject: a part, such as `consumer` or `subscriber Mail`, and for a problem other than a stall
- * its name after `#`. Version 0.3 stored each problem under its part alone.
- */
-export type Problems = Readonly<Record<string, Known>>;
+/** By subject: see subject.ts. */
+export type KnownCauses = Readonly<Record<string, Known>>;
 
 export type Alert = { readonly subject: string } & (
   | { readonly kind: "problem"; readonly card: Card; readonly reported: Known }
@@ -45,7 +45,10 @@ const PAUSE_MILLISECONDS = 3_600_000;
  *
  * @returns `problems` as they are while none of the alerts is sent
  */
-export function planAlerts(stored: Problems, seen: Seen): { problems: Problems; alerts: Alert[] } {
+export function planAlerts(
+  stored: KnownCauses,
+  seen: Seen,
+): { problems: KnownCauses; alerts: Alert[] } {
   const problems: Record<string, Known> = {};
   const alerts: Alert[] = [];
   const urgent = urgentCards(seen.cards);
@@ -69,7 +72,7 @@ export function planAlerts(stored: Problems, seen: Seen): { problems: Problems; 
   }
   for (const [subject, known] of Object.entries(before)) {
     if (subject in problems || known.state === "seen") continue;
-    const others = [...urgent.keys()].filter((other) => partOf(other) === partOf(subject));
+    const others = [...urgent.keys()].filter((other) => isAboutSame(other, subject));
     const hasOthers = others.length > 0 && others.every((other) => isReported(before[other]));
     const hasEnded = isOver(subject, known, hasOthers, seen);
     problems[subject] = { ...known, isWorse: false, state: hasEnded ? "ending" : "reported" };
@@ -97,7 +100,7 @@ const isReported = (known: Known | undefined): boolean =>
  * A problem is the same if only its explanation changes: a probe finds the error of a stall, or a
  * stall leaves a backlog. It then gets the new subject, in place of a second alert.
  */
-function withContinued(stored: Problems, urgent: ReadonlyMap<string, Card>): Problems {
+function withContinued(stored: KnownCauses, urgent: ReadonlyMap<string, Card>): KnownCauses {
   const problems = new Map(Object.entries(stored));
   for (const [subject, { cause }] of urgent) {
     if (problems.get(subject)?.state !== "seen") continue;
@@ -105,8 +108,8 @@ function withContinued(stored: Problems, urgent: ReadonlyMap<string, Card>): Pro
       ([other, known]) =>
         isReported(known) &&
         !urgent.has(other) &&
-        partOf(other) === partOf(subject) &&
-        (isUnexplained(other) || isUnexplained(subject)) &&
+        isAboutSame(other, subject) &&
+        (readSubject(other).isUnexplained || readSubject(subject).isUnexplained) &&
         (known.severity === "critical" || cause.severity !== "critical"),
     );
     if (earlier === undefined) continue;
@@ -116,97 +119,58 @@ function withContinued(stored: Problems, urgent: ReadonlyMap<string, Card>): Pro
   return Object.fromEntries(problems);
 }
 
-const partOf = (subject: string): string =>
-  subject.startsWith("group ") ? subject : subject.replace(/#.*/s, "");
-
-const isUnexplained = (subject: string): boolean =>
-  [partOf(subject), `${partOf(subject)}#behind`].includes(subject);
-
 /** The problems after an alert was sent. */
-export function withSent(problems: Problems, alert: Alert): Problems {
+export function withSent(problems: KnownCauses, alert: Alert): KnownCauses {
   const { [alert.subject]: _, ...others } = problems;
   return alert.kind === "problem" ? { ...others, [alert.subject]: alert.reported } : others;
 }
 
-/** Each problem has its own, so that an open one hides no other. @returns undefined for no alert */
-function subjectOf({ cause, group }: Card): string | undefined {
-  const subscriber = `subscriber ${cause.subscriber}`;
-  switch (cause.code) {
-    case "not_recording":
-      return cause.source ? `consumer#${cause.source}` : "consumer";
-    case "consumer_behind":
-      return "consumer#behind";
-    case "consumer_paused":
-    case "dev_not_running":
-      return "consumer#paused";
-    case "load_failing":
-      return `consumer#load ${cause.event_types}`;
-    case "no_database":
-      return "consumer#database";
-    case "commit_unknown":
-      return "consumer#commits";
-    case "all_ignored":
-      return "ignored";
-    case "all_rolled_back":
-      return "rollbacks";
-    case "not_announcing":
-    case "catching_up":
-      return "publishing";
-    case "subscriber_stalled":
-      return subscriber;
-    case "subscriber_behind":
-      return `${subscriber}#behind`;
-    case "subscriber_failing":
-      return `${subscriber}#failing`;
-    case "subscriber_missing":
-      return `${subscriber}#missing`;
-    case "sweeper_failing":
-    case "sweeper_paused":
-      return "sweeper";
-    case "parked":
-      return "stopped";
-    case "dead_letters":
-    case "undelivered":
-      return group && `group ${group.id}`;
-    // These never need action.
-    case "consumer_slow":
-    case "subscriber_slow":
-    case "awaiting_retry":
-    case "not_yet":
-      return undefined;
-    // The sweeper is running this, and an alert cannot report that alerts fail.
-    case "sweeper_late":
-    case "alerts_failing":
-      return undefined;
-  }
-}
-
 /**
- * A problem that the overview no longer shows is over only with evidence. A function must be idle or
- * flowing, without a backlog, and after a stall it must have finished something. All dead letters of
- * a group must be resolved or discarded. After a deploy that ignored all events, one must be recorded.
+ * A cause that the overview no longer shows is over only with the evidence that its row asks for.
  *
- * @param hasOthers its part has other problems, and all of them are reported
+ * @param hasOthers its part has other causes, and all of them are reported
  */
 function isOver(subject: string, known: Known, hasOthers: boolean, seen: Seen): boolean {
-  const { pipeline, subscribers, unanswered } = seen.overview;
-  const works = ({ state, caught_up }: Progress) =>
+  const { part, endsWith, owner } = readSubject(subject);
+  const flows = ({ state, caught_up }: Progress) =>
     state === "behind"
       ? hasOthers
       : (state === "idle" || state === "flowing") && caught_up !== false;
   // A queue also gets empty if a broken function's messages become dead letters, or undelivered.
-  const needsProgress = known.severity === "critical" && !/#(paused|missing)$/.test(subject);
-  const hasRecovered = (progress: Progress) =>
-    works(progress) && (!needsProgress || Date.parse(progress.finished_at ?? "") > known.since);
-  const [kind, name = ""] = partOf(subject).split(/ (.*)/s);
-  if (kind === "consumer") return hasRecovered(pipeline.consumer) && !unanswered.includes("Lambda");
-  if (kind === "publishing") return works(pipeline.publishing);
-  if (kind === "ignored") return pipeline.recorded_per_minute > 0;
-  if (kind === "group") return !seen.openGroups.has(name);
-  if (kind !== "subscriber") return true;
-  // A subscriber that the app has removed is in no list.
-  return (
-    subscribers?.every((one) => one.name !== name || !one.progress || hasRecovered(one.progress)) ??
-    false
-  );
+  const hasFinished = ({ finished_at = "" }: Progress) =>
+    known.severity !== "critical" || Date.parse(finished_at) > known.since;
+  const progress = progressOf(part, owner, seen.overview);
+  switch (endsWith) {
+    case "flow":
+      return progress.every(flows);
+    case "progress":
+      return progress.every(flows) && progress.every(hasFinished);
+    case "recording":
+      return seen.overview.pipeline.recorded_per_minute > 0;
+    case "closing":
+      return !seen.openGroups.has(owner);
+    case "absence":
+      return true;
+  }
+}
+
+const UNKNOWN: Progress = { state: "unknown" };
+
+/** @returns nothing for a subscriber that the app has removed */
+function progressOf(
+  part: CauseRow["part"],
+  subscriber: string,
+  { pipeline, subscribers, unanswered }: Overview,
+): Progress[] {
+  switch (part) {
+    case "consumer":
+      return [unanswered.includes("Lambda") ? UNKNOWN : pipeline.consumer];
+    case "topic":
+      return [pipeline.publishing];
+    case "subscriber":
+      if (subscribers === undefined) return [UNKNOWN];
+      return subscribers.flatMap(({ name, progress }) => (name === subscriber && progress) || []);
+    case "none":
+      return [];
+  }
 }

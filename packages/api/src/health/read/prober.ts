@@ -4,10 +4,10 @@ import { asObject } from "@todoke/core/base/object";
 import { printable } from "@todoke/core/base/text";
 import { isoTime } from "@todoke/core/base/time";
 import { type DatabaseProbe, needsRecord, type ProbeAnswer } from "@todoke/core/telemetry/probe";
-import type { ConsumerFunction, OperationsContext } from "../base/context.ts";
-import { isStubAnswer, STUB_WAIT_SECONDS } from "../base/dev-stub.ts";
-import { cannotRun, sendProbe } from "../base/invoke.ts";
-import type * as c from "../contract.ts";
+import type { ConsumerFunction, OperationsContext } from "../../base/context.ts";
+import { isStubAnswer, STUB_WAIT_SECONDS } from "../../base/dev-stub.ts";
+import { cannotRun, sendProbe } from "../../base/invoke.ts";
+import { NOT_PROBED, type Probed } from "../facts.ts";
 
 /** Together with the page's polling, these stay below 30 seconds. */
 const HEALTHY_MILLISECONDS = 10_000;
@@ -31,33 +31,12 @@ type Results = { readonly [Source in (typeof SOURCES)[number]]?: DatabaseProbe |
   readonly isDevStopped?: boolean;
 };
 
-/** What the probes of this process have found. Times are ISO 8601. */
-export interface Probed {
-  readonly failing: ReadonlyMap<c.Source, { since: string; failed_at: string; error: string }>;
-  /** When a source that had failed a probe passed one again. */
-  readonly recovered: ReadonlyMap<c.Source, string>;
-  /** False if the last probe got no answer. */
-  readonly isKnown: boolean;
-  /**
-   * The consumer is a stub of `sst dev`, and no machine answers. Subscribers are not probed. So if
-   * the consumer has `dev: false`, a stopped `sst dev` shows only as stalled subscribers.
-   */
-  readonly isDevStopped: boolean;
-}
-
 export type Prober = (now: {
   readonly hasMessages: boolean;
   readonly deployedAt: string | undefined;
   /** The consumer is stalled, or has retrying events. */
   readonly isHeldUp?: boolean;
 }) => Promise<Probed>;
-
-export const NOT_PROBED: Probed = {
-  failing: new Map(),
-  recovered: new Map(),
-  isKnown: true,
-  isDevStopped: false,
-};
 
 /**
  * Invokes the consumer with a probe: once after each deploy, and regularly while messages wait or
@@ -69,12 +48,15 @@ export function createProber({ consumer, clock, dynamodb, tables }: OperationsCo
   let running: Promise<void> | undefined;
 
   async function probe(target: ConsumerFunction, deployedAt: string | undefined): Promise<void> {
-    if (last && clock() - last.at > GAP_MILLISECONDS) probed = { ...probed, failing: new Map() };
+    if (last && clock() - last.at > GAP_MILLISECONDS) probed = { ...probed, failing: [] };
     const attempt = async () => invoke(target, await needsRecord(dynamodb, tables.Ops));
     let results = await attempt();
     // A single failure can be one throttled call. `sendProbe` has repeated the consumer's own.
     const isNew = SOURCES.some(
-      (one) => one !== "consumer" && results?.[one]?.error && !probed.failing.has(one),
+      (one) =>
+        one !== "consumer" &&
+        results?.[one]?.error &&
+        !probed.failing.some(({ source }) => source === one),
     );
     if (isNew) results = await attempt();
     last = { at: clock(), deployedAt, isRejected: results?.isRejected === true };
@@ -82,7 +64,7 @@ export function createProber({ consumer, clock, dynamodb, tables }: OperationsCo
   }
 
   return async ({ hasMessages, deployedAt }) => {
-    const isHealthy = probed.isKnown && !probed.isDevStopped && probed.failing.size === 0;
+    const isHealthy = probed.isKnown && !probed.isDevStopped && probed.failing.length === 0;
     // A reset of the sandbox moves the clock back.
     const age = Math.abs(clock() - (last?.at ?? 0));
     const isDue = isHealthy
@@ -99,25 +81,30 @@ export function createProber({ consumer, clock, dynamodb, tables }: OperationsCo
       // A later request gets the result.
       await (probed.isDevStopped ? Promise.race([running, wait(patience)]) : running);
     }
-    if (!hasMessages) probed = { ...probed, recovered: new Map() };
+    if (!hasMessages) probed = { ...probed, recovered: {} };
     return probed;
   };
 }
 
 function advance(before: Probed, results: Results | undefined, now: string): Probed {
-  const failing = new Map(before.failing);
-  const recovered = new Map(before.recovered);
+  const failing = new Map(before.failing.map((one) => [one.source, one]));
+  const recovered = { ...before.recovered };
   for (const source of SOURCES) {
     const result = results?.[source];
     if (result?.error !== undefined) {
       const since = failing.get(source)?.since ?? now;
-      failing.set(source, { since, failed_at: now, error: printable(result.error, 500) });
-      recovered.delete(source);
-    } else if (failing.delete(source) && result) recovered.set(source, now);
+      failing.set(source, { source, since, failed_at: now, error: printable(result.error, 500) });
+      delete recovered[source];
+    } else if (failing.delete(source) && result) recovered[source] = now;
   }
   // Lambda can freeze the API during a probe, which then ends without an answer.
   const isDevStopped = results ? results.isDevStopped === true : before.isDevStopped;
-  return { failing, recovered, isKnown: results !== undefined || isDevStopped, isDevStopped };
+  return {
+    failing: [...failing.values()],
+    recovered,
+    isKnown: results !== undefined || isDevStopped,
+    isDevStopped,
+  };
 }
 
 /** @returns undefined if Lambda did not answer */

@@ -50,7 +50,7 @@ test("a failure after minutes without a probe does not get the start of an earli
   const sinceAt = async (minute: number) => {
     now = minute * 60_000;
     const { failing } = await probe({ hasMessages: true, deployedAt: "once" });
-    return Date.parse(failing.get("dynamodb")?.since ?? "") / 60_000;
+    return Date.parse(failing[0]?.since ?? "") / 60_000;
   };
   expect([await sinceAt(1), await sinceAt(2), await sinceAt(5)]).toEqual([1, 1, 5]);
 });

@@ -1,13 +1,8 @@
 import { isoTime } from "@todoke/core/base/time";
-import type { InboxRow } from "@todoke/core/inbox/row";
-import { kinds } from "@todoke/core/ops/kinds";
-import { getOpsRow } from "@todoke/core/ops/store";
 import type { SweepRun } from "@todoke/core/sweeper/runs";
-import type { OperationsContext } from "../base/context.ts";
-import type * as c from "../contract.ts";
-import { listRows } from "../events/events.ts";
-import type { Probed } from "./prober.ts";
-import { type Failing, type Failure, failingOf } from "./retries.ts";
+import type * as c from "../../contract.ts";
+import type { Facts } from "../facts.ts";
+import { type FailedRetry, type Failing, failingOf } from "./retries.ts";
 
 /** A service that failed, and has not been seen to work since. */
 export interface Outage extends Failing {
@@ -19,22 +14,6 @@ export interface Outages {
   readonly outages: readonly Outage[];
   /** It is read only while events wait. */
   readonly lastSentAt: string | undefined;
-}
-
-interface Evidence {
-  readonly probed: Probed;
-  /** Of the consumer. */
-  readonly failures: readonly Failure[];
-  readonly backlog: c.Overview["backlog"];
-  /** Newest first. */
-  readonly runs: readonly SweepRun[];
-}
-
-interface Stored {
-  /** The consumer's last failure to publish. */
-  readonly signal: Failing | undefined;
-  /** The newest inbox rows. The consumer does not report successes, so they are read there. */
-  readonly newest: readonly Partial<Pick<InboxRow, "event_type" | "recorded_at" | "sent_at">>[];
 }
 
 /** A success ends an outage only after this time without a failure: some calls pass in most outages. */
@@ -49,34 +28,17 @@ const latest = (times: readonly (string | undefined)[]): string | undefined =>
 const endOf = (run: SweepRun): string => isoTime(Date.parse(run.started_at) + run.duration_ms);
 
 /** The service that an event of the consumer waits for, if any. */
-export function sourceOf({ reason, dependency }: Failure): c.Source | undefined {
+export function sourceOf({ reason, dependency }: FailedRetry): c.Source | undefined {
   if (reason === "not_dead_lettered") return "dead_letters";
   return reason === "throttled" || reason === "unavailable"
     ? (dependency ?? "dynamodb")
     : undefined;
 }
 
-/** It reads nothing while no event is pending and no service has failed. */
-export async function readOutages(
-  evidence: Evidence,
-  context: OperationsContext,
-): Promise<Outages> {
-  const now = context.clock();
-  const hasPending = evidence.backlog.pending.count > 0;
-  const [signal, { rows: newest }] = await Promise.all([
-    hasPending ? getOpsRow(kinds.consumerSignal.row("sns"), context) : undefined,
-    hasPending || evidence.failures.some(sourceOf)
-      ? listRows({}, { limit: 50 }, now, context)
-      : { rows: [] },
-  ]);
-  return outagesOf(evidence, { signal, newest }, now);
-}
-
 /** Finds the outages that still last. Failures come from retrying events, probes and sweeps. */
 export function outagesOf(
-  { probed, failures, backlog, runs }: Evidence,
-  { signal, newest }: Stored,
-  now: number,
+  { probed, backlog, sweeper: { runs }, publishFailure: signal, newestRows: newest, now }: Facts,
+  failures: readonly FailedRetry[],
 ): Outages {
   const lastSentAt = latest([
     ...newest.map(({ sent_at }) => sent_at),
@@ -85,7 +47,7 @@ export function outagesOf(
   const worksAgain = (failedAt: string, workedAt = "") =>
     workedAt > failedAt && now - Date.parse(failedAt) > QUIET_MILLISECONDS;
 
-  const found: Outage[] = Array.from(probed.failing, ([source, one]) => ({ source, ...one }));
+  const found: Outage[] = [...probed.failing];
   for (const [source, ofSource] of Map.groupBy(failures, sourceOf)) {
     if (source === undefined) continue;
     // Event types can write to different tables, so only the same type shows a recovery.
@@ -94,8 +56,7 @@ export function outagesOf(
       // An event that could not become a dead letter can have any text as its type.
       const event_types = type === undefined || source === "dead_letters" ? [] : [type];
       const recordedAt = newest.find((row) => row.event_type === type)?.recorded_at;
-      if (worksAgain(failing.failed_at, latest([recordedAt, probed.recovered.get(source)])))
-        continue;
+      if (worksAgain(failing.failed_at, latest([recordedAt, probed.recovered[source]]))) continue;
       found.push({ source, ...failing, event_types });
     }
   }

@@ -1,12 +1,12 @@
 // Sorts the retrying events into failures and waits.
 import { isWait } from "@todoke/core/retrying/rows";
-import type { Retry } from "../retrying/rows.ts";
+import type { Retry } from "../../retrying/rows.ts";
 
-export type Failure = Retry & { readonly failing_since: string };
+export type FailedRetry = Retry & { readonly failing_since: string };
 
 /** The rows whose last attempt has failed. A conflict is a failure too. */
-export const failuresOf = (rows: readonly Retry[]): Failure[] =>
-  rows.filter((row): row is Failure => row.failing_since !== undefined);
+export const failuresOf = (rows: readonly Retry[]): FailedRetry[] =>
+  rows.filter((row): row is FailedRetry => row.failing_since !== undefined);
 
 /** The rows that wait on purpose, and those behind one in its message or its FIFO group. */
 export function waitsOf(rows: readonly Retry[]): Retry[] {
@@ -20,8 +20,10 @@ export const countMessagesOf = (rows: readonly Retry[]): number =>
   new Set(rows.map(({ message_id }) => message_id)).size;
 
 /** An attempt has failed although the event had been failing for too long already. */
-export const isOverdue = ({ failing_since, last_at }: Failure, behindSeconds: number): boolean =>
-  Date.parse(last_at) - Date.parse(failing_since) >= behindSeconds * 1_000;
+export const isOverdue = (
+  { failing_since, last_at }: FailedRetry,
+  behindSeconds: number,
+): boolean => Date.parse(last_at) - Date.parse(failing_since) >= behindSeconds * 1_000;
 
 /** Since when some events have failed, and their last error. Times are ISO 8601. */
 export interface Failing {
@@ -31,8 +33,22 @@ export interface Failing {
 }
 
 /** @param failures at least one */
-export function failingOf(failures: readonly Failure[]): Failing {
+export function failingOf(failures: readonly FailedRetry[]): Failing {
   const first = failures.reduce((a, b) => (a.failing_since <= b.failing_since ? a : b));
-  const last = failures.reduce((a, b) => (a.last_at >= b.last_at ? a : b));
-  return { since: first.failing_since, failed_at: last.last_at, error: last.error ?? last.reason };
+  const { error, reason } = lastTried(withTexts(failures));
+  return {
+    since: first.failing_since,
+    failed_at: lastTried(failures).last_at,
+    error: error ?? reason,
+  };
+}
+
+/** @param rows at least one */
+export const lastTried = (rows: readonly Retry[]): Retry =>
+  rows.reduce((a, b) => (a.last_at >= b.last_at ? a : b));
+
+/** The rows that can serve as an example. Each reason and type has some: see retrying/recent.ts. */
+export function withTexts(rows: readonly Retry[]): readonly Retry[] {
+  const read = rows.filter(({ isFromSnapshot }) => !isFromSnapshot);
+  return read.length > 0 ? read : rows;
 }

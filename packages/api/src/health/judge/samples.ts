@@ -2,37 +2,10 @@
 import { behindSeconds, limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
 import type { ProgressColumns } from "@todoke/core/ops/columns";
-import type { QueueReader } from "@todoke/core/ops/kinds";
-import type { Cache } from "../base/cache.ts";
-import type { HealthContext } from "../base/context.ts";
-import { countMessages } from "../base/queues.ts";
-import { NO_RETRIES, type Retries, type Retry, readRetries } from "../retrying/rows.ts";
+import type { Retries, Retry } from "../../retrying/rows.ts";
+import type { QueueContent } from "../facts.ts";
 import { type Limits, limitOf, type Sample } from "./progress.ts";
 import { countMessagesOf, failingOf, failuresOf, isOverdue, waitsOf } from "./retries.ts";
-
-export type QueueState = Awaited<ReturnType<typeof readQueueState>>;
-
-/**
- * An empty queue takes one call. Its age would describe the past, because CloudWatch is minutes
- * late, and so would any rows.
- *
- * @param reader undefined for the queue of another app
- */
-export async function readQueueState(
-  queueUrl: string,
-  reader: QueueReader | undefined,
-  cache: Cache,
-  context: HealthContext,
-) {
-  const counts = await countMessages(queueUrl, context);
-  const isEmpty = counts.waiting + counts.in_flight === 0;
-  const [oldest, retries] = await Promise.all([
-    isEmpty ? undefined : context.oldestMessage?.(queueUrl).catch(() => undefined),
-    // Without them, the messages look like any others that are not finished.
-    isEmpty || !reader ? NO_RETRIES : readRetries(reader, cache, context).catch(() => NO_RETRIES),
-  ]);
-  return { ...counts, oldest, oldest_at: oldest && isoTime(oldest.at), retries };
-}
 
 export const queueLimits = (timeoutSeconds: number, retrySeconds: number): Limits => ({
   timeoutSeconds,
@@ -46,16 +19,16 @@ export const queueLimits = (timeoutSeconds: number, retrySeconds: number): Limit
 const AGELESS_RECEIVES = 3;
 /** About as long as a first attempt takes. */
 const ATTEMPT_MILLISECONDS = 10_000;
+/** Waits are guessed for this long after a read at most, because a guess can hide a stall. */
+const GUESS_MILLISECONDS = 24_000;
 
-/** @param now epoch milliseconds */
 export function queueSample(
-  queue: QueueState,
+  queue: QueueContent,
   report: ProgressColumns,
   partLimits: Limits,
-  now: number,
 ): Sample {
   const { behindSeconds, lateSeconds, timeoutSeconds } = partLimits;
-  const { delayed, in_flight, retries } = queue;
+  const { delayed, in_flight, retries, readAt: now } = queue;
   const visible = queue.waiting - delayed;
   const waits = waitsOf(retries.rows);
   const failures = failuresOf(retries.rows);
@@ -108,9 +81,11 @@ function countWaits(
   if (isCapped)
     return { known: Math.round((inFlight * waits.length) / Math.max(1, rows.length)), begun: 0 };
   const attemptMilliseconds = Math.min(timeoutSeconds * 1_000, firstAttemptMilliseconds(waits));
-  // If waits keep arriving, some always have no row yet, or none in the cache. They would look like
-  // a stall. About as many have begun in the same time before the read. Twice as long allows for chance.
-  const from = isoTime(readAt - (now - readAt) - ATTEMPT_MILLISECONDS - 2 * attemptMilliseconds);
+  // If waits keep arriving, some have no row in `rows`, and would look like a stall: those that
+  // began after the read, and those in their first attempt. We take their number from an equally
+  // long time before the read. The attempt counts twice, because waits do not arrive evenly.
+  const sinceRead = Math.min(now - readAt, GUESS_MILLISECONDS);
+  const from = isoTime(readAt - sinceRead - ATTEMPT_MILLISECONDS - 2 * attemptMilliseconds);
   const begun = waits.filter(({ first_at }) => first_at > from);
   return { known: countMessagesOf(waits), begun: countMessagesOf(begun) };
 }

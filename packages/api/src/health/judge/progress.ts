@@ -1,10 +1,10 @@
 // The one rule for the consumer, the publishing and each subscriber: does work wait, and is work
-// finished? It knows no errors, so a fault that reports nothing is found like any other.
+// finished? It needs no error to see that, so it also finds a fault that reports nothing.
 // docs/adr/0021-progress.md has the limits of each part, and what the rule cannot see.
 // Times are epoch milliseconds.
 import { isoTime } from "@todoke/core/base/time";
-import type { OldestMessage } from "../base/context.ts";
-import type * as c from "../contract.ts";
+import type { OldestMessage } from "../../base/context.ts";
+import type * as c from "../../contract.ts";
 import { addToTally, rateOfTally, type Tally } from "./rates.ts";
 
 /** What is known about one part of the pipeline at one moment. */
@@ -52,7 +52,7 @@ export interface Limits {
 }
 
 /** What earlier samples have shown. SQS has no current figure for how long messages have waited. */
-export interface Memory {
+export interface PartMemory {
   readonly at: number;
   /** The backlog, and the part of it that is taken. */
   readonly waiting: number;
@@ -96,12 +96,12 @@ const RISES = 3;
  * @param finishedPerMinute for a sample without `finished`
  */
 export function observe(
-  before: Memory | undefined,
+  before: PartMemory | undefined,
   sample: Sample,
   limits: Limits,
   now: number,
   finishedPerMinute?: number,
-): Memory {
+): PartMemory {
   const { onPurpose = 0, failedEarlier = 0, isFailing } = sample;
   const waiting = Math.max(0, sample.waiting - onPurpose);
   const taken = Math.max(0, sample.taken - onPurpose);
@@ -158,11 +158,11 @@ export function observe(
  * time starts again: the messages that look stuck now are newer, and have their own timeout.
  */
 function stuckOf(
-  before: Memory | undefined,
+  before: PartMemory | undefined,
   stuck: number,
   { guessed = 0, countFirstAttempts = () => 0 }: Sample,
   now: number,
-): Pick<Memory, "stuckSince" | "stuckCount"> {
+): Pick<PartMemory, "stuckSince" | "stuckCount"> {
   const { stuckSince, stuckCount } = before ?? {};
   const isNew =
     stuckSince === undefined || countFirstAttempts(stuckSince) >= (stuckCount ?? Infinity);
@@ -188,8 +188,8 @@ function oldestOf({ oldest }: Sample, emptyAt: number): OldestMessage | undefine
  * @param memory with this sample observed
  * @param finishedPerMinute for a sample without `finished`
  */
-export function judge(
-  memory: Memory,
+export function progressOf(
+  memory: PartMemory,
   sample: Sample,
   limits: Limits,
   finishedPerMinute?: number,
@@ -247,7 +247,7 @@ const isOld = (oldest: Sample["oldest"], limits: Limits): boolean =>
 
 /** @returns since when work has waited without progress, if that is longer than the timeout */
 function stallOf(
-  { at: now, stuckSince, finishedAt }: Memory,
+  { at: now, stuckSince, finishedAt }: PartMemory,
   { oldest, isFailing, failingSince = Infinity }: Sample,
   limits: Limits,
 ): number | undefined {
@@ -261,7 +261,7 @@ function stallOf(
 }
 
 function ratesOf(
-  { at, earlier: [from] }: Pick<Memory, "at" | "earlier">,
+  { at, earlier: [from] }: Pick<PartMemory, "at" | "earlier">,
   sample: Sample,
   finishedPerMinute: number | undefined,
 ): Pick<c.Progress, "finished_per_minute" | "arriving_per_minute"> {

@@ -1,34 +1,33 @@
 // What the retrying events of one function say about its state: which of them are the cause, and
 // which only wait. The consumer and the subscribers follow the same rules.
-import { isWait } from "@todoke/core/retrying/rows";
-import type * as c from "../contract.ts";
-import type { Retry } from "../retrying/rows.ts";
-import { type Failure, failuresOf, isOverdue } from "./retries.ts";
 
-/** A function and its queue. */
-export interface Reader {
-  readonly progress: c.Progress;
-  readonly rows: readonly Retry[];
-  readonly inFlight: number;
-  readonly behindSeconds: number;
-  readonly isFifo: boolean;
-}
+import { isWait } from "@todoke/core/retrying/rows";
+import type * as c from "../../contract.ts";
+import type { Retry } from "../../retrying/rows.ts";
+import type { JudgedQueue } from "./parts.ts";
+import { type FailedRetry, failuresOf, isOverdue, lastTried, withTexts } from "./retries.ts";
 
 /** An error needs no action while the function makes progress and the retries succeed in time. */
-export function severityOfFailures(some: readonly Failure[], reader: Reader): c.Cause["severity"] {
-  if (explainStall(some, reader)) return "critical";
-  const areOverdue = some.some((row) => isOverdue(row, reader.behindSeconds));
-  return areOverdue || explainGrowth(some, reader) ? "warning" : "info";
+export function severityOfFailures(
+  some: readonly FailedRetry[],
+  queue: JudgedQueue,
+): c.Cause["severity"] {
+  if (explainStall(some, queue)) return "critical";
+  const areOverdue = some.some((row) => isOverdue(row, queue.behindSeconds));
+  return areOverdue || explainGrowth(some, queue) ? "warning" : "info";
 }
 
 /** Not if they failed before the last progress, or if more messages were taken and left no row. */
-function explainStall(some: readonly Failure[], { progress, rows, inFlight }: Reader): boolean {
+function explainStall(
+  some: readonly FailedRetry[],
+  { progress, rows, inFlight }: JudgedQueue,
+): boolean {
   const fresh = some.filter(({ failing_since }) => failing_since > (progress.finished_at ?? ""));
   return progress.state === "stalled" && fresh.length >= Math.max(1, inFlight - rows.length);
 }
 
 /** On a FIFO queue, one failure can hold back any number of messages. */
-function explainGrowth(some: readonly Failure[], { progress, isFifo }: Reader): boolean {
+function explainGrowth(some: readonly FailedRetry[], { progress, isFifo }: JudgedQueue): boolean {
   const { growing_since, backlog = 0 } = progress;
   if (growing_since === undefined) return false;
   return isFifo
@@ -41,16 +40,16 @@ function explainGrowth(some: readonly Failure[], { progress, isFifo }: Reader): 
  *
  * @param reported the failures that have an urgent cause of their own
  */
-export const isBehindBesides = (reported: readonly Failure[], reader: Reader): boolean =>
-  reader.progress.state === "behind" &&
+export const isBehindBesides = (reported: readonly FailedRetry[], queue: JudgedQueue): boolean =>
+  queue.progress.state === "behind" &&
   (reported.length === 0 ||
-    (reader.progress.growing_since !== undefined && !explainGrowth(reported, reader)));
+    (queue.progress.growing_since !== undefined && !explainGrowth(reported, queue)));
 
 const typesOf = (rows: readonly Retry[]): string[] =>
   [...new Set(rows.flatMap(({ event_type }) => event_type ?? []))].toSorted().slice(0, 5);
 
 /** The details of a function that is behind: since when, and the most common reason for a retry. */
-export function describeBehind({ progress, rows }: Reader, reported: readonly Failure[]) {
+export function describeBehind({ progress, rows }: JudgedQueue, reported: readonly FailedRetry[]) {
   const known = new Set(reported);
   const others = failuresOf(rows).filter((row) => !known.has(row));
   const byReason = Map.groupBy(others, ({ reason }) => reason);
@@ -61,19 +60,22 @@ export function describeBehind({ progress, rows }: Reader, reported: readonly Fa
   };
 }
 
+const oldestOf = (rows: readonly Retry[]): Retry =>
+  rows.reduce((a, b) => (a.first_at <= b.first_at ? a : b));
+
 /** One cause for each type that waits. A missing row is part of normal work, unless it holds a group back. */
-export function describeWaits({ rows }: Reader): c.Cause[] {
+export function describeWaits({ rows }: JudgedQueue): c.Cause[] {
   const waits = rows.filter(
     ({ reason, message_group_id }) =>
       isWait(reason) && (reason !== "row_missing" || message_group_id !== undefined),
   );
   return Array.from(Map.groupBy(waits, ({ event_type }) => event_type).values(), (same) => {
-    const first = same.reduce((a, b) => (a.first_at <= b.first_at ? a : b));
+    const first = oldestOf(withTexts(same));
     return {
       code: "not_yet",
       severity: "info",
-      since: first.first_at,
-      failed_at: same.reduce((a, b) => (a.last_at >= b.last_at ? a : b)).last_at,
+      since: oldestOf(same).first_at,
+      failed_at: lastTried(same).last_at,
       error: first.waits_for,
       reason: first.reason,
       count: same.length,
@@ -91,5 +93,5 @@ const CONFLICTS: readonly Retry["reason"][] = [
 ];
 
 /** A conflict, or a lack of time, is no error. */
-export const errorsOf = (rows: readonly Retry[]): Failure[] =>
+export const errorsOf = (rows: readonly Retry[]): FailedRetry[] =>
   failuresOf(rows).filter(({ reason }) => !CONFLICTS.includes(reason));

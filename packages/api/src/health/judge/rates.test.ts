@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { judge, type Memory, observe } from "./progress.ts";
+import { observe, type PartMemory, progressOf } from "./progress.ts";
 import { perMinuteOf } from "./rates.ts";
 import { queueLimits } from "./samples.ts";
 
@@ -14,7 +14,7 @@ const part = queueLimits(30, 200);
  * @returns the rates of the topic and of the subscriber, at each sample
  */
 function ratesAt(sent: readonly number[], samples: readonly number[]) {
-  let memory: Memory | undefined;
+  let memory: PartMemory | undefined;
   return samples.map((second) => {
     const now = (START + second) * 1_000;
     const done = sent.filter((at) => at <= second);
@@ -29,7 +29,10 @@ function ratesAt(sent: readonly number[], samples: readonly number[]) {
     };
     memory = observe(memory, sample, part, now);
     const counted = done.filter((at) => at >= second - (second % 60) - 60).length;
-    return [Math.ceil(perMinuteOf(counted, now)), judge(memory, sample, part).finished_per_minute];
+    return [
+      Math.ceil(perMinuteOf(counted, now)),
+      progressOf(memory, sample, part).finished_per_minute,
+    ];
   });
 }
 

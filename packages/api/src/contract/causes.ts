@@ -1,0 +1,293 @@
+// Every cause that the overview can show. The API's schema, the page and the alerts all read this
+// table. The page's script includes this file, so it imports nothing.
+
+export interface CauseRow {
+  /** For the OpenAPI document. */
+  readonly meaning: string;
+  /** Where the pipeline picture shows it. A cause with a `subscriber` is shown at that subscriber. */
+  readonly part: "consumer" | "topic" | "subscriber" | "none";
+  /** Its label there: a key of the words `pipeline.marks`, or `none` if the part's state says the same. */
+  readonly mark: string;
+  /** The order of the cards. What stops all events has the lowest rank. */
+  readonly rank: number;
+  /** Its rank while it needs no action, if that is another. */
+  readonly rankAsInfo?: number;
+  /** The page with its details, which gets a badge. */
+  readonly page: `/${string}`;
+  /** `never` is for a cause that never needs action, or that no alert can report. */
+  readonly alert: AlertRule | "never";
+  /**
+   * What its `error` is, if `source` does not say. Viewers get no `payload`, the name of an error of
+   * `aws`, and the function and class of one of `load`. Of any other error they get the class.
+   */
+  readonly error?: "payload" | "aws" | "load";
+  /** It never explains a stall. */
+  readonly isOfSingleEvents?: true;
+  /** Nothing has failed. */
+  readonly isWait?: true;
+}
+
+/**
+ * `about`, `name` and `per` make up the subject of an alert. Each subject gets one alert and one end.
+ * Open alerts are stored by subject, so a changed subject would be sent again after an upgrade.
+ */
+export interface AlertRule {
+  /** One word. `subscriber` and `group` have a subject for each subscriber, or group of dead letters. */
+  readonly about: string;
+  /** One word, which tells apart the causes that are about the same thing. */
+  readonly name?: string;
+  /** Each value of this field of the cause has its own subject. */
+  readonly per?: "source" | "event_types";
+  /** It says only that work waits. Another cause may explain that later, and continues its alert. */
+  readonly isUnexplained?: true;
+  /**
+   * The evidence that it is over, once the overview no longer shows it.
+   *
+   * - `flow`: its part is idle or flowing, without a backlog.
+   * - `progress`: the same, and after a critical alert the part has also finished something.
+   * - `recording`: events are recorded.
+   * - `closing`: all dead letters of the group are resolved or discarded.
+   * - `absence`: nothing more. Use it only if the overview fails when the cause's facts cannot be read.
+   */
+  readonly endsWith: "flow" | "progress" | "recording" | "closing" | "absence";
+}
+
+/** After all causes that need action, and before the waits. */
+const OF_SOME_EVENTS = 250;
+
+const rows = {
+  not_recording: {
+    meaning: "the consumer is stalled, or `source` fails",
+    part: "consumer",
+    mark: "errors",
+    rank: 10,
+    rankAsInfo: OF_SOME_EVENTS,
+    page: "/retrying",
+    alert: { about: "consumer", per: "source", endsWith: "progress" },
+  },
+  consumer_paused: {
+    meaning: "the consumer is paused, or was just resumed",
+    part: "consumer",
+    mark: "paused",
+    rank: 20,
+    page: "/system",
+    alert: { about: "consumer", name: "paused", endsWith: "flow" },
+    error: "aws",
+  },
+  dev_not_running: {
+    meaning: "the consumer needs `sst dev`, which is stopped",
+    part: "consumer",
+    mark: "notRunning",
+    rank: 30,
+    page: "/",
+    alert: { about: "consumer", name: "paused", endsWith: "flow" },
+  },
+  all_ignored: {
+    meaning: "the consumer has ignored every event since a deploy",
+    part: "consumer",
+    mark: "ignoring",
+    rank: 40,
+    page: "/",
+    alert: { about: "ignored", endsWith: "recording" },
+  },
+  all_rolled_back: {
+    meaning: "the consumer finds no commit for the events that were sent with `tx`",
+    part: "consumer",
+    mark: "dropping",
+    rank: 50,
+    page: "/dead-letters?status=discarded&reason=rolled_back",
+    alert: { about: "rollbacks", endsWith: "absence" },
+  },
+  no_database: {
+    meaning: "the consumer lacks the option `database` to check events that were sent with `tx`",
+    part: "consumer",
+    mark: "errors",
+    rank: 60,
+    page: "/retrying",
+    alert: { about: "consumer", name: "database", endsWith: "progress" },
+  },
+  commit_unknown: {
+    meaning: "a producer has another table `todoke_receipts` than the consumer",
+    part: "consumer",
+    mark: "errors",
+    rank: 70,
+    page: "/retrying",
+    alert: { about: "consumer", name: "commits", endsWith: "progress" },
+  },
+  awaiting_retry: {
+    meaning: "an outage is over, and SQS has not retried yet",
+    part: "consumer",
+    mark: "retrying",
+    rank: 80,
+    page: "/retrying",
+    alert: "never",
+  },
+  not_announcing: {
+    meaning: "notifications are not published",
+    part: "topic",
+    mark: "errors",
+    rank: 90,
+    page: "/events?state=pending",
+    alert: { about: "publishing", endsWith: "flow" },
+    error: "aws",
+  },
+  subscriber_missing: {
+    meaning: "a subscriber has lost its subscription",
+    part: "subscriber",
+    mark: "none",
+    rank: 100,
+    page: "/",
+    alert: { about: "subscriber", name: "missing", endsWith: "flow" },
+  },
+  subscriber_stalled: {
+    meaning: "a subscriber is stalled",
+    part: "subscriber",
+    mark: "none",
+    rank: 110,
+    page: "/subscribers",
+    alert: { about: "subscriber", endsWith: "progress" },
+  },
+  consumer_behind: {
+    meaning: "the consumer is behind",
+    part: "consumer",
+    mark: "none",
+    rank: 120,
+    page: "/retrying",
+    alert: { about: "consumer", name: "behind", endsWith: "progress", isUnexplained: true },
+  },
+  sweeper_failing: {
+    meaning: "the sweeper's last run failed",
+    part: "topic",
+    mark: "sweeperFailing",
+    rank: 130,
+    page: "/sweeper",
+    alert: { about: "sweeper", endsWith: "absence" },
+    error: "aws",
+  },
+  sweeper_late: {
+    meaning: "the sweeper does not run",
+    part: "topic",
+    mark: "sweeperLate",
+    rank: 140,
+    page: "/sweeper",
+    // The sweeper sends the alerts, so it is running.
+    alert: "never",
+  },
+  sweeper_paused: {
+    meaning: "the sweeper is paused",
+    part: "topic",
+    mark: "sweeperPaused",
+    rank: 150,
+    rankAsInfo: OF_SOME_EVENTS,
+    page: "/sweeper",
+    alert: { about: "sweeper", endsWith: "absence" },
+  },
+  catching_up: {
+    meaning: "the sweeper publishes a backlog",
+    part: "topic",
+    mark: "catchingUp",
+    rank: 160,
+    page: "/events?state=pending",
+    alert: "never",
+  },
+  subscriber_behind: {
+    meaning: "a subscriber is behind",
+    part: "subscriber",
+    mark: "none",
+    rank: 170,
+    page: "/subscribers",
+    alert: { about: "subscriber", name: "behind", endsWith: "progress", isUnexplained: true },
+  },
+  load_failing: {
+    meaning:
+      "`load` of one event type throws or hangs. It is `info` until these events make the consumer behind or stalled, and lasts while they are retried",
+    part: "consumer",
+    mark: "errors",
+    rank: 180,
+    rankAsInfo: OF_SOME_EVENTS,
+    page: "/retrying",
+    alert: { about: "consumer", name: "load", per: "event_types", endsWith: "progress" },
+    error: "load",
+  },
+  subscriber_failing: {
+    meaning: "a subscriber reports errors",
+    part: "subscriber",
+    mark: "errors",
+    rank: 190,
+    rankAsInfo: OF_SOME_EVENTS,
+    page: "/subscribers",
+    alert: { about: "subscriber", name: "failing", endsWith: "progress" },
+  },
+  parked: {
+    meaning: "there are stopped events",
+    part: "topic",
+    mark: "stopped",
+    rank: 200,
+    page: "/events?state=parked",
+    alert: { about: "stopped", endsWith: "absence" },
+  },
+  dead_letters: {
+    meaning: "there are open dead letters",
+    part: "consumer",
+    mark: "deadLetters",
+    rank: 210,
+    page: "/dead-letters",
+    alert: { about: "group", endsWith: "closing" },
+    isOfSingleEvents: true,
+  },
+  undelivered: {
+    meaning: "there are open undelivered notifications",
+    part: "subscriber",
+    mark: "undelivered",
+    rank: 220,
+    page: "/subscribers",
+    alert: { about: "group", endsWith: "closing" },
+  },
+  alerts_failing: {
+    meaning: "the sweeper cannot send an alert",
+    part: "none",
+    mark: "none",
+    rank: 230,
+    page: "/",
+    // An alert cannot report that alerts fail.
+    alert: "never",
+    error: "aws",
+  },
+  consumer_slow: {
+    meaning: "some events wait long for the consumer",
+    part: "consumer",
+    mark: "slow",
+    rank: 260,
+    page: "/retrying",
+    alert: "never",
+    isWait: true,
+  },
+  subscriber_slow: {
+    meaning: "some notifications wait long for a subscriber",
+    part: "subscriber",
+    mark: "slow",
+    rank: 270,
+    page: "/subscribers",
+    alert: "never",
+    isWait: true,
+  },
+  not_yet: {
+    meaning:
+      "events of one type wait on purpose, in the consumer or in `subscriber`. Its `reason` is `not_yet`, `not_committed`, or on FIFO `row_missing`",
+    part: "consumer",
+    mark: "none",
+    rank: 280,
+    page: "/retrying",
+    alert: "never",
+    isOfSingleEvents: true,
+    isWait: true,
+    error: "payload",
+  },
+} as const satisfies Record<string, CauseRow>;
+
+export type CauseCode = keyof typeof rows;
+
+/** Its `mark` has the exact type, so that a mark without words does not compile. */
+export const causeTable: Readonly<
+  Record<CauseCode, CauseRow & Pick<(typeof rows)[CauseCode], "mark">>
+> = rows;

@@ -1,0 +1,127 @@
+// What read/ gives to judge/. All of it is plain data, which a test can write by hand.
+// A number that is a time has epoch milliseconds, and a text is ISO 8601.
+import type { ProgressColumns, Signal, SweeperColumns, SweepRun } from "@todoke/core/ops/columns";
+import type { OldestMessage } from "../base/context.ts";
+import type * as c from "../contract.ts";
+import type { Retries } from "../retrying/rows.ts";
+
+/** The first round of reads. It decides what the second round must read. */
+export interface FirstFacts {
+  readonly unanswered: c.Overview["unanswered"];
+  /** The consumer's, and that of each subscriber which `subscribe` has made. */
+  readonly queues: readonly [consumer: QueueFacts, ...subscribers: QueueFacts[]];
+  /** Undefined if SNS did not answer. */
+  readonly topic: TopicFacts | undefined;
+  /** Whether Lambda delivers messages to the consumer. */
+  readonly consumer: c.Consumer | undefined;
+  readonly deployedAt: string | undefined;
+  readonly logUrl: string | undefined;
+  /** The counters of the last ten minutes, oldest first. */
+  readonly minutes: c.Metrics["points"];
+  readonly minutesReadAt: number;
+  readonly backlog: c.Overview["backlog"];
+  /** Set if a count of the backlog is from an earlier request. */
+  readonly backlogCountedAt: number | undefined;
+  readonly sweeper: SweeperFacts;
+  readonly deadLetters: c.DeadLetters;
+  /** The open rows, and the messages that the sweeper has not turned into rows yet. */
+  readonly undelivered: { readonly stored: number; readonly queued: number };
+  readonly groups: c.Overview["groups"];
+  /** Since then, many events were sent with `tx`, and none had a commit. */
+  readonly rolledBackSince: string | undefined;
+  /** Why the sweeper could not send an alert. */
+  readonly alertError: string | undefined;
+}
+
+export interface Facts extends FirstFacts {
+  readonly now: number;
+  readonly probed: Probed;
+  /** The consumer's last failure to publish. It is read only while events are pending. */
+  readonly publishFailure: Signal | undefined;
+  /** The consumer reports no successes. So these inbox rows are read while something may fail. */
+  readonly newestRows: readonly NewestRow[];
+  /** The end of the last period that has counters. It is read only if `minutes` has no event. */
+  readonly countedUntil: number | undefined;
+  /** It is read only if all events of the last minutes were ignored. */
+  readonly aroundDeploy: AroundDeploy | undefined;
+}
+
+/** A queue, and the function that reads it. */
+export interface QueueFacts {
+  /** Undefined for the consumer. */
+  readonly subscriber: { readonly name: string; readonly queueArn: string } | undefined;
+  readonly isFifo: boolean;
+  readonly timeoutSeconds: number;
+  readonly visibilitySeconds: number;
+  /** Undefined for a subscriber that has never run, or is not made with `createSubscriber`. */
+  readonly report: ProgressColumns | undefined;
+  /** Undefined if SQS did not answer. */
+  readonly content: QueueContent | undefined;
+}
+
+export interface QueueContent {
+  /** The queue is judged at this time, because a probe can take longer than a timeout. */
+  readonly readAt: number;
+  readonly waiting: number;
+  /** The part of `waiting` that SQS does not deliver yet. */
+  readonly delayed: number;
+  readonly in_flight: number;
+  readonly oldest: OldestMessage | undefined;
+  readonly retries: Retries;
+}
+
+export interface TopicFacts {
+  readonly subscriptions: readonly SubscriptionFacts[];
+  /** The inbox tables of all deployed subscribers. */
+  readonly inboxes: readonly string[];
+}
+
+export interface SubscriptionFacts
+  extends Pick<
+    c.Subscriber,
+    "name" | "protocol" | "types" | "waiting" | "oldest_at" | "undelivered" | "groups"
+  > {
+  readonly isConfirmed: boolean;
+  /** Only if `subscribe` has made it. */
+  readonly queueArn: string | undefined;
+  readonly inbox: string | undefined;
+}
+
+export interface SweeperFacts {
+  readonly flag: SweeperColumns | undefined;
+  /** The last three, newest first. */
+  readonly runs: readonly SweepRun[];
+  readonly intervalSeconds: number;
+}
+
+/** What the probes of this process have found. */
+export interface Probed {
+  readonly failing: readonly (Signal & { readonly source: c.Source })[];
+  /** When a source that had failed a probe passed one again. */
+  readonly recovered: Readonly<Partial<Record<c.Source, string>>>;
+  /** False if the last probe got no answer. */
+  readonly isKnown: boolean;
+  /**
+   * The consumer is a stub of `sst dev`, and no machine answers. Subscribers are not probed. So if
+   * the consumer has `dev: false`, a stopped `sst dev` shows only as stalled subscribers.
+   */
+  readonly isDevStopped: boolean;
+}
+
+export const NOT_PROBED: Probed = {
+  failing: [],
+  recovered: {},
+  isKnown: true,
+  isDevStopped: false,
+};
+
+export interface NewestRow {
+  readonly event_type?: string | undefined;
+  readonly recorded_at?: string | undefined;
+  readonly sent_at?: string | undefined;
+}
+
+export interface AroundDeploy {
+  readonly hourBefore: Pick<c.Figures, "recorded" | "ignored">;
+  readonly lastRecordedAt: string | undefined;
+}

@@ -1,0 +1,84 @@
+import { isoTime } from "@todoke/core/base/time";
+import type * as c from "../../contract.ts";
+import { countedAt } from "../../retrying/counted-at.ts";
+import type { Facts, QueueFacts } from "../facts.ts";
+import { causesOf } from "./causes.ts";
+import { outagesOf } from "./outages.ts";
+import { judgePublishing, judgeQueue, type Memory, nextMemory } from "./parts.ts";
+import { failuresOf } from "./retries.ts";
+import { judgeSubscriber } from "./subscribers.ts";
+import { judgeSweeper } from "./sweeper.ts";
+import { lastEventAt, workOf } from "./traffic.ts";
+
+/**
+ * The overview, for the page and for the alerts. It is pure: nothing in this folder makes a call,
+ * reads a clock or changes an argument. The result holds payload, which `forRole` hides from viewers.
+ *
+ * @param before the `memory` of the last result, or `{}`
+ */
+export function judge(facts: Facts, before: Memory): { overview: c.Overview; memory: Memory } {
+  const { queues, topic, backlog, probed, now } = facts;
+  const [events, ...others] = queues;
+  const work = workOf(facts);
+  const consumerQueue = judgeQueue(events, before, work.perMinute.finished);
+  const subscriberQueues = others.map((queue) => judgeQueue(queue, before));
+  const outages = outagesOf(facts, failuresOf(consumerQueue.rows));
+  const publishing = judgePublishing(facts, outages, before);
+  const sweeper = judgeSweeper(facts.sweeper, now);
+  // Not their sum: during an import a notification is in both.
+  const undelivered = Math.max(facts.undelivered.stored, facts.undelivered.queued);
+  const last_event_at = lastEventAt(facts);
+  const unanswered = new Set(facts.unanswered);
+  if (!probed.isKnown) unanswered.add("Lambda");
+
+  const overview: c.Overview = {
+    causes: causesOf({
+      ...facts,
+      ...outages,
+      consumerQueue,
+      subscriberQueues,
+      publishing: publishing.progress,
+      sweeper,
+      runs: facts.sweeper.runs,
+      undelivered,
+    }),
+    unanswered: [...unanswered].toSorted(),
+    fifo: events.isFifo || undefined,
+    is_new: last_event_at === undefined && !mayHaveMessages(events) && backlog.pending.count === 0,
+    pipeline: {
+      consumer: consumerQueue.progress,
+      publishing: publishing.progress,
+      recorded_per_minute: Math.ceil(work.perMinute.recorded),
+      ignored_per_minute: Math.ceil(work.perMinute.ignored),
+      last_event_at,
+    },
+    event_queue: events.content && {
+      waiting: events.content.waiting,
+      in_flight: events.content.in_flight,
+      oldest_at: consumerQueue.progress.oldest_at,
+      recorded: work.recorded,
+      refused: work.refused,
+    },
+    subscribers: topic?.subscriptions.map((one) => judgeSubscriber(one, subscriberQueues)),
+    consumer: facts.consumer,
+    backlog,
+    sweeper,
+    dead_letters: facts.deadLetters,
+    undelivered,
+    groups: facts.groups,
+    deployed_at: facts.deployedAt,
+    log_url: facts.logUrl,
+    counted_at: oldestCountAt(facts),
+  };
+  return { overview, memory: nextMemory(before, [consumerQueue, publishing, ...subscriberQueues]) };
+}
+
+export const mayHaveMessages = ({ content }: QueueFacts): boolean =>
+  content === undefined || content.waiting + content.in_flight > 0;
+
+function oldestCountAt({ queues, backlogCountedAt }: Facts): string | undefined {
+  const ofRetries = countedAt(queues.flatMap(({ content }) => content?.retries ?? []));
+  const ofBacklog = backlogCountedAt === undefined ? undefined : isoTime(backlogCountedAt);
+  // Undefined sorts last.
+  return [ofRetries, ofBacklog].toSorted()[0];
+}

@@ -1,0 +1,104 @@
+// Applies the rule of progress.ts to each part of the pipeline: the queues, and the publishing.
+import { limits } from "@todoke/core/base/limits";
+import type * as c from "../../contract.ts";
+import type { Retry } from "../../retrying/rows.ts";
+import type { Facts, QueueFacts } from "../facts.ts";
+import type { Outages } from "./outages.ts";
+import {
+  type Limits,
+  limitOf,
+  observe,
+  type PartMemory,
+  progressOf,
+  type Sample,
+} from "./progress.ts";
+import { queueLimits, queueSample } from "./samples.ts";
+import { workOf } from "./traffic.ts";
+
+/** By part: `consumer`, `publishing`, or the ARN of a subscriber's queue. */
+export type Memory = Readonly<Record<string, PartMemory>>;
+
+export interface JudgedPart {
+  readonly key: string;
+  readonly progress: c.Progress;
+  /** With this sample. Undefined if the part could not be read. */
+  readonly memory?: PartMemory;
+}
+
+export interface JudgedQueue extends JudgedPart, Pick<QueueFacts, "subscriber" | "isFifo"> {
+  readonly rows: readonly Retry[];
+  readonly inFlight: number;
+  readonly behindSeconds: number;
+}
+
+export const nextMemory = (before: Memory, parts: readonly JudgedPart[]): Memory => ({
+  ...before,
+  ...Object.fromEntries(parts.flatMap(({ key, memory }) => (memory ? [[key, memory]] : []))),
+});
+
+const limitsOf = (queue: QueueFacts): Limits =>
+  queueLimits(queue.timeoutSeconds, queue.visibilitySeconds);
+
+/** @param perMinute the consumer's rate, from its counters. A subscriber reports only a total. */
+export function judgeQueue(queue: QueueFacts, before: Memory, perMinute?: number): JudgedQueue {
+  const { subscriber, isFifo, report, content } = queue;
+  const partLimits = limitsOf(queue);
+  const key = subscriber?.queueArn ?? "consumer";
+  const known = { key, subscriber, isFifo, behindSeconds: partLimits.behindSeconds };
+  if (content === undefined)
+    return { ...known, progress: { state: "unknown" }, rows: [], inFlight: 0 };
+  const { rows } = content.retries;
+  const sample: Sample = {
+    ...queueSample(content, report ?? {}, partLimits),
+    finished: subscriber && report?.finished,
+    mayBeSilent: report === undefined && rows.length === 0,
+  };
+  const memory = observe(before[key], sample, partLimits, content.readAt, perMinute);
+  const progress = progressOf(memory, sample, partLimits, perMinute);
+  return { ...known, progress, memory, rows, inFlight: content.in_flight };
+}
+
+/**
+ * The sweeper's snapshot lacks the waits that began after it, and their messages look stuck. So all
+ * rows must be read before that is called a stall, unless the snapshot has already confirmed one.
+ */
+export function needsAllRetries(queue: QueueFacts, before: Memory): boolean {
+  if (queue.content?.retries.source !== "snapshot") return false;
+  const { readAt: now, retries } = queue.content;
+  const { memory, progress } = judgeQueue(queue, before);
+  if (memory?.stuckSince === undefined) return false;
+  const limit = limitOf(limitsOf(queue));
+  const isNear = progress.state === "stalled" || now - memory.stuckSince > limit / 2;
+  return isNear && retries.readAt < memory.stuckSince + limit;
+}
+
+/** Pending events are its work. One that is not due yet is being published, or waits for a retry. */
+export function judgePublishing(
+  facts: Facts,
+  { outages, lastSentAt }: Outages,
+  before: Memory,
+): JudgedPart {
+  const { backlog, sweeper, now } = facts;
+  const { pending, stale, oldest_at, last_error } = backlog;
+  const isRefused = outages.some(({ source }) => source === "sns");
+  const oldestAt = Date.parse(oldest_at ?? "");
+  const sample = {
+    waiting: pending.count,
+    taken: pending.count - stale.count,
+    finishedAt: lastSentAt === undefined ? undefined : Date.parse(lastSentAt),
+    isFailing: isRefused || last_error !== undefined,
+    oldest: oldestAt ? { at: oldestAt, ageSeconds: (now - oldestAt) / 1_000 } : undefined,
+  };
+  // What a consumer has not even tried, the next run of the sweeper publishes.
+  const nextSweepSeconds =
+    limits.sweepGraceSeconds + sweeper.intervalSeconds + limits.sweeperTimeoutSeconds;
+  const partLimits = {
+    timeoutSeconds: isRefused ? limits.consumerTimeoutSeconds : nextSweepSeconds,
+    behindSeconds: limits.pendingBehindSeconds,
+    batchSize: limits.batchSize,
+    lateSeconds: 0,
+  };
+  const { sent } = workOf(facts).perMinute;
+  const memory = observe(before.publishing, sample, partLimits, now, sent);
+  return { key: "publishing", progress: progressOf(memory, sample, partLimits, sent), memory };
+}

@@ -1,0 +1,46 @@
+import type * as c from "../../contract.ts";
+import type { SubscriptionFacts, TopicFacts } from "../facts.ts";
+import { errorsOf } from "./explain.ts";
+import type { JudgedQueue } from "./parts.ts";
+import { failingOf } from "./retries.ts";
+
+/** A subscription of the topic, with its progress, its failures and its undelivered notifications. */
+export function judgeSubscriber(
+  { isConfirmed, queueArn, inbox, ...shown }: SubscriptionFacts,
+  queues: readonly JudgedQueue[],
+): c.Subscriber {
+  // Another app's queue has no progress: that app may read it once a day on purpose.
+  const queue = queues.find(({ key }) => key === queueArn);
+  const progress = queue?.progress;
+  const failing = queue && failingOfSubscriber(queue);
+  const stateOf = (): c.Subscriber["state"] => {
+    if (!isConfirmed) return "unconfirmed";
+    if (failing || progress?.state === "stalled") return "failing";
+    if (progress?.state === "behind") return "behind";
+    if (shown.undelivered > 0) return "undelivered";
+    return shown.waiting !== undefined && progress?.state !== "unknown" ? "ok" : "unknown";
+  };
+  return {
+    ...shown,
+    state: stateOf(),
+    progress,
+    oldest_at: (progress ?? shown).oldest_at,
+    failing,
+  };
+}
+
+export function failingOfSubscriber({ rows }: JudgedQueue): c.Subscriber["failing"] {
+  const errors = errorsOf(rows);
+  if (errors.length === 0) return undefined;
+  return {
+    ...failingOf(errors),
+    failures: errors.reduce((sum, { attempts }) => sum + attempts, 0),
+  };
+}
+
+/** The names of those that `subscribe` has made, and whose subscription or queue is gone. */
+export const missingSubscribers = ({ inboxes, subscriptions }: TopicFacts): string[] =>
+  inboxes
+    .filter((table) => !subscriptions.some(({ inbox }) => inbox === table))
+    // SST names the table APP-STAGE-NAMEInboxTable-SUFFIX.
+    .map((table) => /(\w+)Inbox(Table-\w+)?$/.exec(table)?.[1] ?? table);

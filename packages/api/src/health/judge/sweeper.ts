@@ -1,0 +1,44 @@
+import { limits } from "@todoke/core/base/limits";
+import { isoTime } from "@todoke/core/base/time";
+import { pauseOf, type SweepRun } from "@todoke/core/sweeper/runs";
+import type * as c from "../../contract.ts";
+import type { SweeperFacts } from "../facts.ts";
+
+/** A run that timed out keeps the status `running`. */
+const wasKilled = (run: SweepRun, now: number): boolean =>
+  run.status === "running" &&
+  now - Date.parse(run.started_at) > limits.sweeperTimeoutSeconds * 1_000;
+
+/** The sweeper's state, from its last runs and its pause. */
+export function judgeSweeper(
+  { flag, runs, intervalSeconds }: SweeperFacts,
+  now: number,
+): c.Sweeper {
+  const pause = pauseOf(flag, now);
+  const [last, before] = runs;
+  const interval = intervalSeconds * 1_000;
+  const startedAt = Date.parse(last?.started_at ?? "");
+  const missed = Math.max(0, Math.floor((now - startedAt) / interval) - 1) || 0;
+  // One run may be skipped, and a run may write its row only at its end.
+  const isLate = now - startedAt > 2 * interval + limits.sweeperTimeoutSeconds * 1_000;
+  // A run in progress has no result yet.
+  const ended = last?.status === "running" && !wasKilled(last, now) ? before : last;
+  const state = (): c.Sweeper["state"] => {
+    if (pause) return "paused";
+    if (last === undefined) return "never_ran";
+    if (isLate) return "late";
+    // `topic_fault` is an outage of SNS, not a failure of the sweeper.
+    return ended && (ended.status === "failed" || wasKilled(ended, now))
+      ? "failing"
+      : "on_schedule";
+  };
+  return {
+    state: state(),
+    pause,
+    last_run: last,
+    missed_runs: missed,
+    next_run_at: last && isoTime(startedAt + interval),
+    interval_seconds: intervalSeconds,
+    max_attempts: limits.maxAttempts,
+  };
+}

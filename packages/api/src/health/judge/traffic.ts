@@ -1,0 +1,75 @@
+// What the counters of the last minutes say.
+import { isoTime } from "@todoke/core/base/time";
+import type * as c from "../../contract.ts";
+import type { Facts, FirstFacts } from "../facts.ts";
+import { perMinuteOf } from "./rates.ts";
+
+/** After a deploy, Lambda can run the old code for a few more seconds. */
+const ROLLOUT_MILLISECONDS = 10_000;
+/** Some apps ignore most events. With fewer missing than this, the others may just not have come. */
+const MISSING_EVENTS = 10;
+
+const handledIn = (one: c.Figures): number =>
+  one.recorded + one.duplicates + one.superseded + one.dead_lettered;
+
+export type Counters = Pick<Facts, "minutes" | "minutesReadAt">;
+
+/** What the consumer and the sweeper have done in this minute and the one before. */
+export function workOf({ minutes, minutesReadAt }: Counters) {
+  const sum = (countOf: (one: c.Figures) => number) =>
+    minutes.slice(-2).reduce((all, one) => all + countOf(one), 0);
+  const rate = (countOf: (one: c.Figures) => number) => perMinuteOf(sum(countOf), minutesReadAt);
+  return {
+    recorded: sum((one) => one.recorded + one.duplicates + one.superseded),
+    refused: sum((one) => one.given_back),
+    perMinute: {
+      finished: rate((one) => handledIn(one) + one.ignored),
+      recorded: rate((one) => one.recorded),
+      ignored: rate((one) => one.ignored),
+      sent: rate(
+        (one) => one.sent_consumer + one.sent_redelivery + one.sent_sweeper + one.sent_operator,
+      ),
+    },
+  };
+}
+
+export const hadEvents = (one: c.Figures): boolean =>
+  handledIn(one) + one.ignored + one.given_back > 0;
+
+/** The end of the last minute in which the consumer had an event, or of the hour if that has expired. */
+export function lastEventAt({ minutes, countedUntil, now }: Facts): string | undefined {
+  const recent = minutes.findLast(hadEvents);
+  const end = recent ? Date.parse(recent.at) + 60_000 : countedUntil;
+  return end === undefined ? undefined : isoTime(Math.min(now, end));
+}
+
+type Traffic = Pick<FirstFacts, "minutes" | "queues" | "deployedAt">;
+
+const isAfterDeploy = (time: string | undefined, { deployedAt }: Traffic): boolean =>
+  Date.parse(time ?? "") > Date.parse(deployedAt ?? "") + ROLLOUT_MILLISECONDS;
+
+/** @returns the ignored events since the last deploy; 0 if they are few, or if there were others */
+export function countOnlyIgnored(facts: Traffic): number {
+  const after = facts.minutes.filter(({ at }) => isAfterDeploy(at, facts));
+  const ignored = after.reduce((sum, one) => sum + one.ignored, 0);
+  if (ignored < MISSING_EVENTS || after.some((one) => handledIn(one) > 0)) return 0;
+  // An event that fails or waits is not ignored. No counter has the waits, and an outage has no rows.
+  const hasRetries =
+    after.some((one) => one.given_back > 0) ||
+    facts.queues[0].content?.retries.rows.some(({ first_at }) => isAfterDeploy(first_at, facts));
+  return hasRetries ? 0 : ignored;
+}
+
+/**
+ * Finds a deploy that ignores the events which were recorded before it. SQS deletes ignored
+ * messages, so they are lost.
+ *
+ * @returns the time of that deploy
+ */
+export function ignoresSince(facts: Traffic & Pick<Facts, "aroundDeploy">): string | undefined {
+  const { aroundDeploy, deployedAt } = facts;
+  if (!aroundDeploy || isAfterDeploy(aroundDeploy.lastRecordedAt, facts)) return undefined;
+  const { recorded, ignored } = aroundDeploy.hourBefore;
+  const share = recorded / Math.max(1, recorded + ignored);
+  return countOnlyIgnored(facts) * share >= MISSING_EVENTS ? deployedAt : undefined;
+}

@@ -1,0 +1,54 @@
+import { flags } from "@todoke/core/ops/kinds";
+import { getOpsRow, opsItem, putOpsItem } from "@todoke/core/ops/store";
+import type { OperationsContext } from "../base/context.ts";
+import type { Memory } from "./judge/parts.ts";
+import type { PartMemory } from "./judge/progress.ts";
+
+/** An older memory could have missed some progress. */
+const MEMORY_MILLISECONDS = 5 * 60_000;
+const TIMEOUT_MILLISECONDS = 1_000;
+
+/** Reads the memory for one request or one run. */
+export type MemoryStore = () => Promise<{
+  readonly memory: Memory;
+  /** It never throws. @param hasWork some part has unfinished work */
+  save(next: Memory, hasWork: boolean): Promise<void>;
+}>;
+
+/**
+ * Remembers the samples of the pipeline in one row of Ops. The sweeper adds one every minute, and an
+ * open page more often, so a page that is opened during a stall knows of it at once. When two
+ * processes write at the same time, one sample is lost. That only delays a verdict.
+ *
+ * @param savesIdle the sweeper also saves the samples of an idle pipeline, for the rates
+ */
+export function createMemoryStore(
+  context: OperationsContext,
+  { savesIdle = false } = {},
+): MemoryStore {
+  /** It is the only memory while DynamoDB refuses writes. */
+  let own: Memory = {};
+  return async () => {
+    const flag = await getOpsRow(flags.watch, context);
+    const stored: Memory = JSON.parse(flag?.stages ?? "{}");
+    const now = context.clock();
+    const memory: Record<string, PartMemory> = {};
+    for (const [key, part] of [...Object.entries(own), ...Object.entries(stored)]) {
+      // A reset of the sandbox moves the clock back.
+      const isCurrent = now - part.at < MEMORY_MILLISECONDS && part.at - now < 5_000;
+      if (isCurrent && part.at >= (memory[key]?.at ?? 0)) memory[key] = part;
+    }
+    return {
+      memory,
+      async save(next, hasWork) {
+        own = next;
+        const sampled = Object.keys(next).filter((key) => next[key] !== memory[key]);
+        const hadWork = sampled.some((key) => stored[key]?.waiting);
+        if (!savesIdle && !hasWork && !hadWork) return;
+        const item = opsItem(flags.watch, { stages: JSON.stringify(next) }, now);
+        const abortSignal = AbortSignal.timeout(TIMEOUT_MILLISECONDS);
+        await putOpsItem(item, context, { abortSignal }).catch(() => {});
+      },
+    };
+  };
+}

@@ -1,0 +1,104 @@
+import { isoTime } from "@todoke/core/base/time";
+import { readFewUnsent } from "@todoke/core/inbox/few-unsent";
+import type { IndexEntry } from "@todoke/core/inbox/indexes";
+import { allShards } from "@todoke/core/inbox/row";
+import type { Cache } from "../../base/cache.ts";
+import type { OperationsContext } from "../../base/context.ts";
+import { inboxOf } from "../../base/items.ts";
+import type * as c from "../../contract.ts";
+import { readKeys, readRows } from "../../events/events.ts";
+import type { Facts } from "../facts.ts";
+
+/** Per shard. Ids are spread evenly, so about 16,000 pending and 32,000 stopped events are counted. */
+const MOST_KEYS = { pending: 1_000, parked: 2_000 } as const;
+/** Per shard, of every request. They fit into the 4 KB that even an empty query costs. */
+const FIRST_KEYS = 40;
+/** A cached count is used this long per event, so that counting reads about 200 keys a second. */
+const MILLISECONDS_PER_KEY = 5;
+const LONGEST_CACHE_MILLISECONDS = 60_000;
+/** So many are read with one call. More take a query for each shard. */
+const FEW_KEYS = 200;
+const OLDEST_ROWS = 100;
+
+/**
+ * Counts the unsent events, and reads the rows that are due first. An attempt postpones a row by
+ * about ten minutes at most, so the oldest events are among them.
+ *
+ * @param cache for the counts of a large backlog. A small one is always counted again.
+ */
+export async function readBacklog(
+  cache: Cache,
+  context: OperationsContext,
+): Promise<Pick<Facts, "backlog" | "backlogCountedAt">> {
+  const few = await readFewUnsent(inboxOf(context), FEW_KEYS);
+  const read = async (state: State): Promise<Counted> =>
+    few
+      ? countKeys([{ keys: few[state], rest: [] }], context.clock())
+      : countMany(state, cache, context);
+  const [{ all, due, firstIds, cachedAt }, parked] = await Promise.all([
+    read("pending"),
+    read("parked"),
+  ]);
+  const pending = [...(await readRows(firstIds, context)).values()]
+    .filter(({ status, parked_at }) => status === "pending" && parked_at === undefined)
+    .toSorted((a, b) => ((a.recorded_at ?? "") < (b.recorded_at ?? "") ? -1 : 1));
+  const times = [cachedAt, parked.cachedAt].filter((at) => at !== undefined);
+  return {
+    backlog: {
+      pending: all,
+      stale: due,
+      oldest_at: pending[0]?.recorded_at,
+      last_error: pending.find(({ last_error }) => last_error)?.last_error,
+      parked: parked.all,
+    },
+    backlogCountedAt: times.length > 0 ? Math.min(...times) : undefined,
+  };
+}
+
+type State = "pending" | "parked";
+
+interface Counted {
+  readonly all: c.Count;
+  readonly due: c.Count;
+  readonly firstIds: readonly string[];
+  /** Epoch milliseconds. Only for counts that went through the cache. */
+  readonly cachedAt?: number;
+}
+
+async function countMany(state: State, cache: Cache, context: OperationsContext): Promise<Counted> {
+  const now = context.clock();
+  const read = async (Limit: number) => {
+    const shards = allShards().map((shard) =>
+      readKeys({ state }, { shard }, { Limit }, now, context),
+    );
+    return countKeys(await Promise.all(shards), now);
+  };
+  const first = await read(FIRST_KEYS);
+  if (!first.all.capped) return first;
+  const { all, due, cachedAt } = await cache(
+    state,
+    async () => ({ ...(await read(MOST_KEYS[state])), cachedAt: now }),
+    ({ all }) => Math.min(all.count * MILLISECONDS_PER_KEY, LONGEST_CACHE_MILLISECONDS),
+  );
+  const best = (fresh: c.Count, cached: c.Count) =>
+    fresh.capped && cached.count >= fresh.count ? cached : fresh;
+  return { ...first, all: best(first.all, all), due: best(first.due, due), cachedAt };
+}
+
+/** @param pages the first keys of each shard. One that has a `rest` has more. */
+function countKeys(
+  pages: readonly { keys: readonly IndexEntry[]; rest: readonly unknown[] }[],
+  now: number,
+): Counted {
+  const isDue = ({ time }: IndexEntry) => time <= isoTime(now);
+  const keys = pages.flatMap((page) => page.keys);
+  const cut = pages.filter(({ rest }) => rest.length > 0);
+  return {
+    all: { count: keys.length, capped: cut.length > 0 },
+    due: { count: keys.filter(isDue).length, capped: cut.some((page) => page.keys.every(isDue)) },
+    firstIds: keys
+      .toSorted((a, b) => (a.time < b.time ? -1 : 1))
+      .slice(0, OLDEST_ROWS)
+      .map(({ id }) => id),
+  };
+}

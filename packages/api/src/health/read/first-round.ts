@@ -1,0 +1,131 @@
+// What every overview reads, all at once.
+import { limits } from "@todoke/core/base/limits";
+import { flags, kinds, type OpsRow } from "@todoke/core/ops/kinds";
+import { getOpsRow, opsKey, readOpsItem } from "@todoke/core/ops/store";
+import { allRolledBackSince } from "@todoke/core/telemetry/rollbacks";
+import { listNewest } from "../../activity/activity.ts";
+import { recordDeploy } from "../../activity/deploys.ts";
+import { type Cache, noCache } from "../../base/cache.ts";
+import type { HealthContext, ScheduleContext } from "../../base/context.ts";
+import { within } from "../../base/deadline.ts";
+import { readItems } from "../../base/items.ts";
+import type * as c from "../../contract.ts";
+import {
+  countDeadLetters,
+  type Groups,
+  readGroups,
+  urgentGroups,
+} from "../../dead-letters/groups.ts";
+import { sumOf } from "../../dead-letters/query.ts";
+import { logUrl } from "../../lookup/event-detail.ts";
+import { readConsumer } from "../consumer.ts";
+import type { FirstFacts, QueueFacts, SweeperFacts } from "../facts.ts";
+import { readFigures } from "../metrics.ts";
+import { readBacklog } from "./backlog.ts";
+import { readQueueContent } from "./queues.ts";
+import { READ_TIMEOUT_MILLISECONDS, required, type Sources } from "./sources.ts";
+import { countNewUndelivered, readTopic } from "./subscribers.ts";
+
+/** More cards would hide the other causes. The Dead letters page lists all groups. */
+const GROUPS = 5;
+
+export async function readFirstRound(
+  { counts }: c.OverviewQuery,
+  sources: Sources,
+  context: HealthContext,
+): Promise<FirstFacts> {
+  const { cache } = sources;
+  const countCache = counts === "cached" ? cache : noCache;
+  const unanswered = new Set<c.Overview["unanswered"][number]>();
+  const optional = <T>(service: "SQS" | "SNS" | "Lambda", read: Promise<T>) =>
+    within(READ_TIMEOUT_MILLISECONDS, service, read).catch(() => void unanswered.add(service));
+
+  const undelivered = readGroups("undelivered", countCache, context);
+  const [
+    { report, ...reported },
+    backlog,
+    sweeper,
+    open,
+    content,
+    queued = 0,
+    subscribed,
+    consumer,
+    deploys,
+  ] = await Promise.all([
+    required(readReports(context)),
+    required(readBacklog(countCache, context)),
+    required(readSweeperFacts(context)),
+    required(readDeadLetters(undelivered, countCache, context)),
+    optional("SQS", readQueueContent(context.queues.events, "consumer", sources, context)),
+    optional("SQS", countNewUndelivered(context)),
+    optional("SNS", readTopic(undelivered, sources, context)),
+    context.consumer && optional("Lambda", readConsumer(context, cache)),
+    optional("Lambda", recordDeploy(context, cache)),
+  ]);
+  const events: QueueFacts = {
+    subscriber: undefined,
+    isFifo: context.queues.events.endsWith(".fifo"),
+    timeoutSeconds: limits.consumerTimeoutSeconds,
+    visibilitySeconds: limits.visibilitySeconds,
+    report,
+    content,
+  };
+  return {
+    ...reported,
+    ...backlog,
+    unanswered: [...unanswered],
+    queues: [events, ...(subscribed?.queues ?? [])],
+    topic: subscribed?.topic,
+    consumer,
+    deployedAt: deploys?.[0]?.at,
+    logUrl: logUrl(context),
+    sweeper,
+    deadLetters: open.deadLetters,
+    undelivered: { stored: open.undelivered, queued },
+    groups: open.groups,
+  };
+}
+
+/** The counters and flags that the functions have written. */
+async function readReports(context: HealthContext) {
+  const now = context.clock();
+  const keys = [flags.consumerProgress, flags.alerts, flags.rollbacks].map(opsKey);
+  const [{ points, finishedAt }, items] = await Promise.all([
+    readFigures("minute", now - (limits.recentMinutes - 1) * 60_000, now, context),
+    readItems(context, context.tables.Ops, keys),
+  ]);
+  const read = <Columns>(flag: OpsRow<Columns>) => {
+    const item = items.find(({ id }) => id?.S === flag.id);
+    return item && readOpsItem(flag, item);
+  };
+  const progress = read(flags.consumerProgress);
+  return {
+    report: { ...progress, finished_at: Math.max(finishedAt, progress?.finished_at ?? 0) },
+    alertError: read(flags.alerts)?.error,
+    rolledBackSince: allRolledBackSince(read(flags.rollbacks)),
+    minutes: points,
+    minutesReadAt: now,
+  };
+}
+
+export async function readSweeperFacts(context: ScheduleContext): Promise<SweeperFacts> {
+  const [flag, { rows }] = await Promise.all([
+    getOpsRow(flags.sweeper, context),
+    listNewest(kinds.run, { limit: 3 }, context),
+  ]);
+  return { flag, runs: rows, intervalSeconds: context.settings.sweepIntervalSeconds };
+}
+
+async function readDeadLetters(reading: Promise<Groups>, cache: Cache, context: HealthContext) {
+  const [failed, undelivered] = await Promise.all([
+    readGroups("dead_letter", cache, context),
+    reading,
+  ]);
+  const [deadLetters, ...groups] = await Promise.all([
+    // From the same read as the groups, so that the cards and the tile agree.
+    countDeadLetters(context, failed.counters),
+    urgentGroups(failed, GROUPS),
+    urgentGroups(undelivered, GROUPS),
+  ]);
+  return { deadLetters, undelivered: sumOf(undelivered.all), groups: groups.flat() };
+}

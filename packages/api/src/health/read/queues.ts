@@ -1,0 +1,46 @@
+import type { QueueReader } from "@todoke/core/ops/kinds";
+import type { HealthContext } from "../../base/context.ts";
+import { countMessages } from "../../base/queues.ts";
+import { NO_RETRIES, readAllRetries } from "../../retrying/rows.ts";
+import type { QueueContent, QueueFacts } from "../facts.ts";
+import { type Memory, needsAllRetries } from "../judge/parts.ts";
+import { required, type Sources } from "./sources.ts";
+
+/**
+ * An empty queue takes one call. Its age would describe the past, because CloudWatch is minutes
+ * late, and so would any rows.
+ *
+ * @param reader undefined for the queue of another app
+ */
+export async function readQueueContent(
+  queueUrl: string,
+  reader: QueueReader | undefined,
+  { readRetries }: Sources,
+  context: HealthContext,
+): Promise<QueueContent> {
+  const { waiting, delayed, in_flight } = await countMessages(queueUrl, context);
+  const isEmpty = waiting + in_flight === 0;
+  const [oldest, retries] = await Promise.all([
+    isEmpty ? undefined : context.oldestMessage?.(queueUrl).catch(() => undefined),
+    // Without them, the messages look like any others that are not finished.
+    isEmpty || !reader ? NO_RETRIES : readRetries(reader).catch(() => NO_RETRIES),
+  ]);
+  return { readAt: context.clock(), waiting, delayed, in_flight, oldest, retries };
+}
+
+/** Reads all retrying events of a queue whose state depends on them. */
+export async function completeQueue(
+  queue: QueueFacts,
+  memory: Memory,
+  { cache }: Sources,
+  context: HealthContext,
+): Promise<QueueFacts> {
+  const { content, subscriber } = queue;
+  if (content === undefined || !needsAllRetries(queue, memory)) return queue;
+  const reader = subscriber ? { queueArn: subscriber.queueArn } : "consumer";
+  // If that fails, the messages still look stuck.
+  const retries = await required(readAllRetries(reader, cache, context)).catch(
+    () => content.retries,
+  );
+  return { ...queue, content: { ...content, retries } };
+}

@@ -1,0 +1,79 @@
+// What is read only if the first round calls for it.
+
+import { kinds } from "@todoke/core/ops/kinds";
+import { getOpsRow } from "@todoke/core/ops/store";
+import { STEPS } from "@todoke/core/telemetry/counters";
+import { listNewest } from "../../activity/activity.ts";
+import type { Cache } from "../../base/cache.ts";
+import type { HealthContext } from "../../base/context.ts";
+import { listRows } from "../../events/events.ts";
+import type { AroundDeploy, Facts, FirstFacts, NewestRow } from "../facts.ts";
+import { mayHaveMessages } from "../judge/judge.ts";
+import { sourceOf } from "../judge/outages.ts";
+import { judgeQueue, type Memory } from "../judge/parts.ts";
+import { failuresOf } from "../judge/retries.ts";
+import { countOnlyIgnored, hadEvents } from "../judge/traffic.ts";
+import { readFigures } from "../metrics.ts";
+import { completeQueue } from "./queues.ts";
+import { required, type Sources } from "./sources.ts";
+
+export async function readSecondRound(
+  first: FirstFacts,
+  memory: Memory,
+  sources: Sources,
+  context: HealthContext,
+): Promise<Facts> {
+  const { deployedAt, backlog, minutes } = first;
+  const [events, ...others] = first.queues;
+  const queues = await Promise.all([
+    completeQueue(events, memory, sources, context),
+    ...others.map((queue) => completeQueue(queue, memory, sources, context)),
+  ]);
+  const { progress, rows } = judgeQueue(queues[0], memory);
+  const probed = await sources.probe({
+    hasMessages: mayHaveMessages(events),
+    deployedAt,
+    isHeldUp: progress.state === "stalled" || rows.length > 0,
+  });
+  const hasPending = backlog.pending.count > 0;
+  const [publishFailure, newestRows, countedUntil, aroundDeploy] = await required(
+    Promise.all([
+      hasPending ? getOpsRow(kinds.consumerSignal.row("sns"), context) : undefined,
+      hasPending || failuresOf(rows).some(sourceOf) ? readNewestRows(50, context) : [],
+      minutes.some(hadEvents) ? undefined : readCountedUntil(context),
+      deployedAt && countOnlyIgnored({ ...first, queues }) > 0
+        ? readAroundDeploy(deployedAt, sources.cache, context)
+        : undefined,
+    ]),
+  );
+  const now = context.clock();
+  return { ...first, now, queues, probed, publishFailure, newestRows, countedUntil, aroundDeploy };
+}
+
+async function readNewestRows(limit: number, context: HealthContext): Promise<NewestRow[]> {
+  const { rows } = await listRows({}, { limit }, context.clock(), context);
+  return rows.map(({ event_type, recorded_at, sent_at }) => ({ event_type, recorded_at, sent_at }));
+}
+
+async function readCountedUntil(context: HealthContext): Promise<number | undefined> {
+  const [minute] = (await listNewest(kinds.minute, { limit: 1 }, context)).rows;
+  if (minute) return Date.parse(`${minute.id.slice(0, 16)}:00Z`) + STEPS.minute.milliseconds;
+  const [hour] = (await listNewest(kinds.hour, { limit: 1 }, context)).rows;
+  return hour && Date.parse(`${hour.id.slice(0, 13)}:00:00Z`) + STEPS.hour.milliseconds;
+}
+
+function readAroundDeploy(
+  deployedAt: string,
+  cache: Cache,
+  context: HealthContext,
+): Promise<AroundDeploy> {
+  const deploy = Date.parse(deployedAt);
+  const read = async () => {
+    const [[newest], { total }] = await Promise.all([
+      readNewestRows(1, context),
+      readFigures("minute", deploy - STEPS.hour.milliseconds, deploy, context),
+    ]);
+    return { hourBefore: total, lastRecordedAt: newest?.recorded_at };
+  };
+  return cache(`around deploy ${deployedAt}`, read, () => STEPS.minute.milliseconds);
+}

@@ -1,0 +1,20 @@
+import type { QueueReader } from "@todoke/core/ops/kinds";
+import type { Cache } from "../../base/cache.ts";
+import { within } from "../../base/deadline.ts";
+import type { Retries } from "../../retrying/rows.ts";
+import type { MemoryStore } from "../memory.ts";
+import type { Prober } from "./prober.ts";
+
+/** How one process reads. The API and the sweeper function each make their own, and keep it. */
+export interface Sources {
+  readonly probe: Prober;
+  readonly cache: Cache;
+  readonly openMemory: MemoryStore;
+  readonly readRetries: (reader: QueueReader) => Promise<Retries>;
+}
+
+export const READ_TIMEOUT_MILLISECONDS = 8_000;
+
+/** A read of DynamoDB, without which there is no overview. */
+export const required = <T>(read: Promise<T>): Promise<T> =>
+  within(READ_TIMEOUT_MILLISECONDS, "DynamoDB", read);

@@ -1,0 +1,84 @@
+import { isoTime } from "@todoke/core/base/time";
+import { flags, kinds, type OpsKind } from "@todoke/core/ops/kinds";
+import { opsKey, readOpsItem } from "@todoke/core/ops/store";
+import { deliveryOf } from "@todoke/core/subscriber/delivery";
+import { listNewest } from "../../activity/activity.ts";
+import type { HealthContext } from "../../base/context.ts";
+import { readItems } from "../../base/items.ts";
+import { countMessages } from "../../base/queues.ts";
+import { listSubscriptions, type Subscription } from "../../base/subscriptions.ts";
+import type { Groups } from "../../dead-letters/groups.ts";
+import { sumOf } from "../../dead-letters/query.ts";
+import type { QueueFacts, SubscriptionFacts, TopicFacts } from "../facts.ts";
+import { readQueueContent } from "./queues.ts";
+import type { Sources } from "./sources.ts";
+
+/** Every subscription of the topic, and the queues of those that `subscribe` has made. */
+export async function readTopic(
+  undelivered: Promise<Groups>,
+  sources: Sources,
+  context: HealthContext,
+): Promise<{ topic: TopicFacts; queues: QueueFacts[] }> {
+  const all = <Columns>(kind: OpsKind<Columns>) =>
+    listNewest(kind, { limit: 200 }, context).then(({ rows }) => rows);
+  const [subscriptions, reports, inboxes, groups] = await Promise.all([
+    listSubscriptions(context),
+    all(kinds.subscriberProgress),
+    all(kinds.subscriberInbox),
+    undelivered,
+  ]);
+
+  async function read(one: Subscription) {
+    const { name, protocol, endpoint, queueUrl, own, inbox } = one;
+    const reader = own ? { queueArn: endpoint } : undefined;
+    const content =
+      queueUrl === undefined
+        ? undefined
+        : await readQueueContent(queueUrl, reader, sources, context).catch(() => undefined);
+    const its = groups.all.filter(({ subscriber }) => subscriber === name);
+    const subscription: SubscriptionFacts = {
+      name,
+      protocol,
+      types: one.types && [...one.types],
+      isConfirmed: one.subscriptionArn.startsWith("arn:"),
+      queueArn: reader?.queueArn,
+      inbox,
+      waiting: content && content.waiting + content.in_flight,
+      oldest_at: content?.oldest && isoTime(content.oldest.at),
+      undelivered: sumOf(its),
+      groups: await groups.show(its.slice(0, 5)),
+    };
+    if (!own) return { subscription };
+    const { timeoutSeconds, visibilitySeconds } = deliveryOf({
+      timeoutSeconds: one.timeoutSeconds,
+    });
+    const queue: QueueFacts = {
+      subscriber: { name, queueArn: endpoint },
+      isFifo: endpoint.endsWith(".fifo"),
+      timeoutSeconds,
+      visibilitySeconds,
+      report: reports.find(({ id }) => id === endpoint),
+      content,
+    };
+    return { subscription, queue };
+  }
+  const found = await Promise.all(subscriptions.map(read));
+  return {
+    topic: {
+      subscriptions: found.map(({ subscription }) => subscription),
+      inboxes: inboxes.map(({ id }) => id),
+    },
+    queues: found.flatMap(({ queue }) => queue ?? []),
+  };
+}
+
+/** Undelivered notifications that have arrived since the sweeper last turned them into rows. */
+export async function countNewUndelivered(context: HealthContext): Promise<number> {
+  const { queues } = context;
+  if (queues.undelivered === undefined) return 0;
+  const { waiting } = await countMessages(queues.undelivered, context);
+  if (waiting === 0) return 0;
+  const flag = flags.lastImport("undelivered");
+  const [item = {}] = await readItems(context, context.tables.Ops, [opsKey(flag)]);
+  return Math.max(0, waiting - (readOpsItem(flag, item).left ?? 0));
+}

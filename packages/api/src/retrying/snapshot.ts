@@ -1,0 +1,84 @@
+// A long list of retrying events, as the sweeper last read it. It has each row's reason, type and
+// times, so the overview's rules need no second form of them. It has nothing that a viewer may not
+// see, and nothing to erase: no event id, no text, and no group's name.
+import { promisify } from "node:util";
+import { gunzip, gzip } from "node:zlib";
+import { kinds, type QueueReader } from "@todoke/core/ops/kinds";
+import { getOpsRow, opsItem, putOpsItem } from "@todoke/core/ops/store";
+import { retryKinds } from "@todoke/core/retrying/rows";
+import type { OperationsContext } from "../base/context.ts";
+import type { Retries, Retry } from "./rows.ts";
+
+/** A shorter list is read by each request, so that its counts are exact. */
+const LEAST_ROWS = 200;
+const TIMEOUT_MILLISECONDS = 3_000;
+
+/** An item holds 400 KB, and a quarter of the longest list takes about half of that. */
+const partsOf = (reader: QueueReader) => retryKinds(reader).map(kinds.retrySnapshot);
+
+/** @throws the error of DynamoDB */
+export async function saveSnapshot(
+  reader: QueueReader,
+  { rows, isCapped, readAt }: Retries,
+  context: OperationsContext,
+): Promise<void> {
+  if (rows.length < LEAST_ROWS) return;
+  const parts = partsOf(reader);
+  const kept = withoutTexts(rows);
+  const size = Math.ceil(kept.length / parts.length);
+  const saves = parts.map(async (part, index) => {
+    const json = JSON.stringify(kept.slice(index * size, (index + 1) * size));
+    const columns = { read_at: readAt, capped: isCapped, rows: await promisify(gzip)(json) };
+    const abortSignal = AbortSignal.timeout(TIMEOUT_MILLISECONDS);
+    await putOpsItem(opsItem(part, columns, readAt), context, { abortSignal });
+  });
+  await Promise.all(saves);
+}
+
+/** Names each column, so that a new one is not stored by accident. */
+function withoutTexts(rows: readonly Retry[]): Retry[] {
+  // A group is named after one of its rows.
+  const groupNames = new Map(rows.map(({ message_group_id, id }) => [message_group_id, id]));
+  return rows.map((row) => ({
+    id: row.id,
+    message_id: row.message_id,
+    message_group_id: row.message_group_id && groupNames.get(row.message_group_id),
+    isFromSnapshot: true,
+    event_type: row.event_type,
+    reason: row.reason,
+    dependency: row.dependency,
+    attempts: row.attempts,
+    sent_at: row.sent_at,
+    first_at: row.first_at,
+    failing_since: row.failing_since,
+    last_at: row.last_at,
+    next_at: row.next_at,
+    deadline: row.deadline,
+  }));
+}
+
+/**
+ * @param isCurrent by the time of the sweeper's read, in epoch milliseconds
+ * @returns undefined if there is no current one, or if its parts are from different runs
+ */
+export async function readSnapshot(
+  reader: QueueReader,
+  isCurrent: (readAt: number) => boolean,
+  context: OperationsContext,
+): Promise<Retries | undefined> {
+  const [firstPart, ...otherParts] = partsOf(reader);
+  const options = { isConsistent: false };
+  const first = firstPart && (await getOpsRow(firstPart, context, options));
+  if (first === undefined || !isCurrent(first.read_at)) return undefined;
+  const parts = [
+    first,
+    ...(await Promise.all(otherParts.map((one) => getOpsRow(one, context, options)))),
+  ];
+  const rows: Retry[][] = [];
+  for (const part of parts) {
+    if (part?.read_at !== first.read_at) return undefined;
+    rows.push(JSON.parse(String(await promisify(gunzip)(part.rows))));
+  }
+  const { capped: isCapped, read_at: readAt } = first;
+  return { rows: rows.flat(), isCapped, readAt, scanned: parts.length, source: "snapshot" };
+}

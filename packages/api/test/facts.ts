@@ -1,0 +1,117 @@
+// Facts for `judge`, and what the page and the alerts make of them.
+import { limits } from "@todoke/core/base/limits";
+import { isoTime } from "@todoke/core/base/time";
+import type { SweepRun } from "@todoke/core/sweeper/runs";
+import { counterNames } from "@todoke/core/telemetry/counters";
+import { cardsOf } from "../../dashboard/src/sentences/cards.ts";
+import { formatOf } from "../../functions/src/library/alerts/message.ts";
+import { type KnownCauses, planAlerts, withSent } from "../../functions/src/library/alerts/plan.ts";
+import { forRole } from "../src/contract/visibility.ts";
+import * as c from "../src/contract.ts";
+import { type Facts, NOT_PROBED, type QueueContent, type QueueFacts } from "../src/health/facts.ts";
+import type { Retry } from "../src/retrying/rows.ts";
+
+const zeros = Object.fromEntries(counterNames.map((name) => [name, 0])) as c.Figures;
+
+export const minuteAt = (time: number, counts: Partial<c.Figures> = {}) => ({
+  at: isoTime(time - (time % 60_000)),
+  ...zeros,
+  ...counts,
+});
+
+export const runAt = (time: number, change: Partial<SweepRun> = {}): SweepRun => ({
+  id: "run",
+  trigger: "schedule",
+  status: "done",
+  started_at: isoTime(time),
+  duration_ms: 1,
+  scanned: 0,
+  claimed: 0,
+  sent: 0,
+  failed: 0,
+  parked: 0,
+  remaining: 0,
+  oldest_pending_seconds: 0,
+  ...change,
+});
+
+export interface QueueState extends Partial<QueueContent> {
+  readonly rows?: readonly Retry[];
+}
+
+/** By default it is empty, and its function has just finished something. */
+export const queueAt = (
+  now: number,
+  { rows = [], ...content }: QueueState = {},
+  change: Partial<QueueFacts> = {},
+): QueueFacts => ({
+  subscriber: undefined,
+  isFifo: false,
+  timeoutSeconds: limits.consumerTimeoutSeconds,
+  visibilitySeconds: limits.visibilitySeconds,
+  report: { finished_at: now },
+  content: {
+    readAt: now,
+    waiting: 0,
+    delayed: 0,
+    in_flight: rows.length,
+    oldest: undefined,
+    retries: { rows, isCapped: false, scanned: rows.length, readAt: now, source: "table" },
+    ...content,
+  },
+  ...change,
+});
+
+/** A pipeline with the subscriber Mail. Apart from the given queues, it works. */
+export function factsAt(now: number, { consumer = queueAt(now), mail = queueAt(now) } = {}): Facts {
+  const none = { count: 0, capped: false };
+  const subscriber = { name: "Mail", queueArn: mail.isFifo ? "mail.fifo" : "mail" };
+  const subscription = {
+    ...subscriber,
+    protocol: "sqs",
+    isConfirmed: true,
+    inbox: "MailInbox",
+    waiting: mail.content && mail.content.waiting + mail.content.in_flight,
+    undelivered: 0,
+    groups: [],
+  };
+  return {
+    now,
+    unanswered: [],
+    queues: [consumer, { ...mail, subscriber }],
+    topic: { subscriptions: [subscription], inboxes: ["MailInbox"] },
+    consumer: { state: "running" },
+    deployedAt: undefined,
+    logUrl: undefined,
+    minutes: [minuteAt(now, { recorded: 1, sent_consumer: 1 })],
+    minutesReadAt: now,
+    backlog: { pending: none, stale: none, parked: none },
+    backlogCountedAt: undefined,
+    sweeper: { flag: undefined, runs: [runAt(now)], intervalSeconds: 60 },
+    deadLetters: { count: 0, reasons: [] },
+    undelivered: { stored: 0, queued: 0 },
+    groups: [],
+    rolledBackSince: undefined,
+    alertError: undefined,
+    probed: NOT_PROBED,
+    publishFailure: undefined,
+    newestRows: [],
+    countedUntil: undefined,
+    aroundDeploy: undefined,
+  };
+}
+
+/** @returns a function for each run of the sweeper, which returns the alerts of that run */
+export function createAlerts(stored: KnownCauses = {}) {
+  let known = stored;
+  let time = 0;
+  const format = formatOf({ name: "" }, () => time);
+  return (whole: c.Overview, now: number) => {
+    time = now;
+    const overview = forRole(c.Overview, whole, "viewer");
+    const openGroups = new Set(overview.groups.map(({ id }) => id));
+    const plan = planAlerts(known, { overview, cards: cardsOf(overview, format), openGroups, now });
+    known = plan.alerts.reduce(withSent, plan.problems);
+    return plan.alerts;
+  };
+}

@@ -1,0 +1,337 @@
+// From plain facts to the page's first sentence and the alerts, without a browser or a server.
+import { globSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { isoTime } from "@todoke/core/base/time";
+import { describe, expect, test } from "vitest";
+import { cardsOf } from "../../dashboard/src/sentences/cards.ts";
+import { headingOf } from "../../dashboard/src/sentences/heading.ts";
+import { formatOf } from "../../functions/src/library/alerts/message.ts";
+import { type CauseCode, causeTable } from "../src/contract/causes.ts";
+import { type Facts, NOT_PROBED } from "../src/health/facts.ts";
+import { judge } from "../src/health/judge/judge.ts";
+import type { Memory } from "../src/health/judge/parts.ts";
+import type { Retry } from "../src/retrying/rows.ts";
+import { createAlerts, factsAt, minuteAt, queueAt, runAt } from "./facts.ts";
+
+const MINUTE = 60_000;
+const BEGAN = Date.parse("2026-05-20T09:00:00Z");
+const NOW = BEGAN + 10 * MINUTE;
+const began = isoTime(BEGAN);
+
+type Change = (now: number) => Partial<Facts>;
+type Queue = typeof queueAt;
+
+const inConsumer =
+  (queue: Queue): Change =>
+  (now) =>
+    factsAt(now, { consumer: queue(now) });
+const inMail =
+  (queue: Queue): Change =>
+  (now) =>
+    factsAt(now, { mail: queue(now) });
+
+const aged =
+  (seconds: number): Queue =>
+  (now) =>
+    queueAt(now, { waiting: 50, oldest: { at: now - seconds * 1_000, ageSeconds: seconds } });
+const stalled: Queue = (now) => ({ ...aged(600)(now), report: { finished_at: 1 } });
+const retrying =
+  (reason: Retry["reason"]): Queue =>
+  (now) => {
+    const row: Retry = {
+      id: "m",
+      message_id: "m",
+      event_type: "order.placed",
+      reason,
+      error: "TypeError: no price",
+      attempts: 5,
+      first_at: began,
+      failing_since: reason === "not_yet" ? undefined : began,
+      last_at: isoTime(now),
+      next_at: isoTime(now + MINUTE),
+      deadline: isoTime(now + 60 * MINUTE),
+    };
+    return queueAt(now, { rows: [row] });
+  };
+
+const count = (count: number) => ({ count, capped: false });
+const backlog = { pending: count(3), stale: count(3), parked: count(0), oldest_at: began };
+const sweeper = (change: Partial<Facts["sweeper"]>) => ({
+  sweeper: { flag: undefined, runs: [], intervalSeconds: 60, ...change },
+});
+const group = {
+  id: "g",
+  reason: "not_json",
+  count: 2,
+  first_at: began,
+  last_at: began,
+  latest_message_id: "m",
+  ongoing: false,
+};
+const tenMinutes = (now: number, counts: object) =>
+  Array.from({ length: 10 }, (_, index) => minuteAt(now - (9 - index) * MINUTE, counts));
+
+/** The subjects are those that version 0.4 has stored. Without one, there is no alert. */
+const examples: [code: CauseCode, change: Change, title: string, subject?: string][] = [
+  ["not_recording", inConsumer(stalled), "The consumer is stalled", "consumer"],
+  [
+    "not_recording",
+    inConsumer(retrying("throttled")),
+    "DynamoDB has refused writes since 09:00:00",
+    "consumer#dynamodb",
+  ],
+  [
+    "not_recording",
+    (now) => ({ minutes: tenMinutes(now, { recorded: 9, failed_postgres: 1 }) }),
+    "Postgres fails again and again",
+    "consumer#postgres",
+  ],
+  [
+    "consumer_paused",
+    () => ({ consumer: { state: "paused", pause: { by: "Aoi", at: began, reason: "" } } }),
+    "Aoi paused the consumer at 09:00:00",
+    "consumer#paused",
+  ],
+  [
+    "dev_not_running",
+    () => ({ probed: { ...NOT_PROBED, isDevStopped: true } }),
+    "sst dev is not running",
+    "consumer#paused",
+  ],
+  [
+    "all_ignored",
+    (now) => ({
+      deployedAt: began,
+      minutes: tenMinutes(now, { ignored: 5 }),
+      aroundDeploy: { hourBefore: { recorded: 50, ignored: 50 }, lastRecordedAt: began },
+    }),
+    "All events are ignored",
+    "ignored",
+  ],
+  [
+    "all_rolled_back",
+    () => ({ rolledBackSince: began }),
+    "All events sent with tx are dropped as rolled back",
+    "rollbacks",
+  ],
+  [
+    "no_database",
+    inConsumer(retrying("no_database")),
+    "The consumer cannot check events that were sent with tx",
+    "consumer#database",
+  ],
+  [
+    "commit_unknown",
+    inConsumer(retrying("commit_unknown")),
+    "Events wait because their producer has another database or schema",
+    "consumer#commits",
+  ],
+  [
+    "awaiting_retry",
+    (now) => ({
+      ...inConsumer(stalled)(now),
+      probed: { ...NOT_PROBED, recovered: { dynamodb: isoTime(now) } },
+    }),
+    "Events can be recorded again",
+  ],
+  [
+    "not_announcing",
+    (now) => ({
+      backlog,
+      publishFailure: { since: began, failed_at: isoTime(now), error: "KMSDisabled" },
+    }),
+    "SNS has refused notifications since 09:00:00",
+    "publishing",
+  ],
+  [
+    "subscriber_missing",
+    (now) => ({
+      queues: [queueAt(now)],
+      topic: { subscriptions: [], inboxes: ["shop-dev-MailInboxTable-abc"] },
+    }),
+    "Mail has lost its subscription",
+    "subscriber Mail#missing",
+  ],
+  ["subscriber_stalled", inMail(stalled), "Mail is stalled", "subscriber Mail"],
+  ["consumer_behind", inConsumer(aged(600)), "The consumer is behind by 10m", "consumer#behind"],
+  [
+    "sweeper_failing",
+    (now) => sweeper({ runs: [runAt(now, { status: "failed" })] }),
+    "The sweeper fails",
+    "sweeper",
+  ],
+  [
+    "sweeper_late",
+    () => sweeper({ runs: [runAt(BEGAN)] }),
+    "The sweeper has not run since 09:00:00",
+  ],
+  [
+    "sweeper_paused",
+    () => sweeper({ flag: { paused: true, paused_by: "Aoi", paused_at: began } }),
+    "Aoi paused the sweeper at 09:00:00",
+    "sweeper",
+  ],
+  [
+    "catching_up",
+    (now) => ({ backlog, newestRows: [{ sent_at: isoTime(now) }] }),
+    "Catching up: 3 notifications left, about 1m",
+  ],
+  ["subscriber_behind", inMail(aged(600)), "Mail is behind by 10m", "subscriber Mail#behind"],
+  [
+    "load_failing",
+    inConsumer(retrying("load_failed")),
+    "load() of order.placed has been failing since 09:00:00",
+    "consumer#load order.placed",
+  ],
+  [
+    "subscriber_failing",
+    inMail(retrying("handler_failed")),
+    "Mail has been failing since 09:00:00",
+    "subscriber Mail#failing",
+  ],
+  [
+    "parked",
+    () => ({ backlog: { pending: count(0), stale: count(0), parked: count(2) } }),
+    "Publishing has stopped for 2 events",
+    "stopped",
+  ],
+  [
+    "dead_letters",
+    () => ({ deadLetters: { count: 2, reasons: [] }, groups: [{ ...group, kind: "dead_letter" }] }),
+    "2 messages failed",
+    "group g",
+  ],
+  [
+    "undelivered",
+    () => ({
+      undelivered: { stored: 2, queued: 1 },
+      groups: [{ ...group, kind: "undelivered", subscriber: "Mail" }],
+    }),
+    "2 notifications did not reach Mail",
+    "group g",
+  ],
+  ["alerts_failing", () => ({ alertError: "Slack answered 404" }), "Alerts cannot be sent"],
+  ["consumer_slow", inConsumer(aged(120)), "Some events have waited 2m for the consumer"],
+  ["subscriber_slow", inMail(aged(120)), "Some notifications have waited 2m for Mail"],
+  [
+    "not_yet",
+    inConsumer(retrying("not_yet")),
+    "Events of type order.placed wait for something that has not arrived",
+  ],
+];
+
+const factsOf = (change: Change, now = NOW): Facts => ({ ...factsAt(now), ...change(now) });
+
+function pageOf(change: Change, language: "en" | "ja" = "en") {
+  const { overview } = judge(factsOf(change), {});
+  const format = formatOf({ name: "", language }, () => NOW);
+  const cards = cardsOf(overview, format);
+  return { cards, heading: headingOf(overview, cards, format) };
+}
+
+/** Runs the sweeper three times for each change. @returns the alerts of each change */
+function alertsOf(changes: readonly Change[], alert = createAlerts()): string[] {
+  let memory: Memory = {};
+  return changes.map((change, index) =>
+    [0, 1, 2]
+      .flatMap((run) => {
+        const now = NOW + (3 * index + run) * MINUTE;
+        const result = judge(factsOf(change, now), memory);
+        memory = result.memory;
+        return alert(result.overview, now).map(({ kind, subject }) => `${kind} ${subject}`);
+      })
+      .join(),
+  );
+}
+
+const healthy: Change = () => ({});
+const frozenCopy = <T>(value: T): T =>
+  JSON.parse(JSON.stringify(value), (_, one) => Object.freeze(one));
+
+describe.each(examples)("%s", (code, change, title, subject) => {
+  test("has one card, in both languages", () => {
+    expect(pageOf(change).cards).toMatchObject([{ cause: { code }, title }]);
+    expect(pageOf(change, "ja").cards[0]?.title).toMatch(/\p{Script=Hiragana}/u);
+  });
+
+  test(subject ? "has one alert and one end, also across an upgrade" : "has no alert", () => {
+    const alerts = alertsOf([change, healthy]);
+    if (subject === undefined) return expect(alerts).toEqual(["", ""]);
+    expect(alerts).toEqual([`problem ${subject}`, `over ${subject}`]);
+    const open = createAlerts({
+      [subject]: { state: "reported", severity: "critical", title, href: "/", since: BEGAN },
+    });
+    expect(alertsOf([change, healthy], open)).toEqual(["", `over ${subject}`]);
+  });
+
+  test("is judged the same from a frozen copy in JSON", () => {
+    const { memory } = judge(factsOf(change), {});
+    const later = factsOf(change, NOW + MINUTE);
+    expect(judge(frozenCopy(later), frozenCopy(memory))).toEqual(judge(later, memory));
+  });
+});
+
+test("each cause has an example, and so a rule", () => {
+  expect(new Set(examples.map(([code]) => code))).toEqual(new Set(Object.keys(causeTable)));
+});
+
+test("only the causes that no alert can report need action without one", () => {
+  const silent = examples.filter(
+    ([, change, , subject]) => !subject && pageOf(change).heading.startsWith("Action needed"),
+  );
+  expect(silent.map(([code]) => code)).toEqual(["sweeper_late", "alerts_failing"]);
+});
+
+test("a stored subject leads to one part and one evidence of its end", () => {
+  const rules = Object.values(causeTable).flatMap(({ part, alert }) =>
+    alert === "never" || alert.about === "group" ? [] : { ...alert, part },
+  );
+  for (const [key, same] of Map.groupBy(rules, ({ about, name }) => `${about}#${name}`)) {
+    expect(key).toMatch(/^\w+#\w+$/);
+    for (const rule of same) expect(rule).toEqual(same[0]);
+  }
+});
+
+const withoutQueue: Change = (now) => ({
+  ...factsAt(now, { consumer: queueAt(now, {}, { content: undefined }) }),
+  unanswered: ["SQS"],
+});
+const withoutTopic: Change = (now) => ({
+  queues: [queueAt(now)],
+  topic: undefined,
+  unanswered: ["SNS"],
+});
+const withoutProbe: Change = () => ({ probed: { ...NOT_PROBED, isKnown: false } });
+const mailUnread = inMail((now) => queueAt(now, {}, { content: undefined }));
+
+test.each([
+  ["No problems.", healthy],
+  ["State unknown. SQS does not answer.", withoutQueue],
+  ["State unknown. SNS does not answer.", withoutTopic],
+  ["State unknown. Lambda does not answer.", withoutProbe],
+  ["State unknown. There are no current figures for Mail.", mailUnread],
+])("the heading says: %s", (heading, change) => {
+  expect(pageOf(change).heading).toBe(heading);
+});
+
+test("a stall is not over while its part is unknown, or only its queue is empty", () => {
+  const emptied: Queue = (now) => queueAt(now, {}, { report: { finished_at: 1 } });
+  expect(
+    alertsOf([inConsumer(stalled), withoutQueue, inConsumer(emptied), withoutProbe, healthy]),
+  ).toEqual(["problem consumer", "", "", "", "over consumer"]);
+  expect(alertsOf([inMail(stalled), withoutTopic, mailUnread, inMail(emptied), healthy])).toEqual([
+    "problem subscriber Mail",
+    "",
+    "",
+    "",
+    "over subscriber Mail",
+  ]);
+});
+
+test("no file of judge/ waits, reads a clock or has a client", () => {
+  const files = globSync(join(import.meta.dirname, "../src/health/judge/*.ts"));
+  expect(files.length).toBeGreaterThan(5);
+  const impure =
+    /\b(async|await|Promise|Date\.now|Math\.random|\w+Context)\b|new Date\(\)|@aws-sdk|\/read\//;
+  expect(files.filter((file) => impure.test(readFileSync(file, "utf8")))).toEqual([]);
+});
