@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { coldStarts } from "./cold.ts";
 import { costs } from "./costs.ts";
 import { growth } from "./growth.ts";
+import { longListCosts } from "./long-list.ts";
 import type { Benchmark, BenchSettings, ResultTable } from "./measure.ts";
 import { postgresBatches } from "./postgres.ts";
 import { recovery } from "./recovery.ts";
@@ -18,7 +19,10 @@ export const benchmarks: Readonly<Record<string, Benchmark>> = {
   send: sendWithTx,
   recovery,
   growth,
-  costs,
+  async *costs(settings) {
+    yield* costs(settings);
+    yield await longListCosts(settings);
+  },
 };
 
 /** What `--only` can choose. A whole run leaves out `single`: `warm` and `cold` have its tables. */
