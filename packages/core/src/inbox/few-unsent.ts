@@ -1,7 +1,7 @@
 import { ScanCommand } from "@aws-sdk/client-dynamodb";
 import { Inbox } from "./entity.ts";
 import type { IndexEntry } from "./indexes.ts";
-import { type InboxTable, inTable, type Params, toInput } from "./requests.ts";
+import { type InboxTable, toInput } from "./requests.ts";
 import { allShards, stoppedPartition } from "./row.ts";
 
 /**
@@ -16,7 +16,7 @@ export async function readFewUnsent(
   limit: number,
 ): Promise<Record<"pending" | "parked", IndexEntry[]> | undefined> {
   const { index, pk, sk } = Inbox.schema.indexes.pending;
-  const scan = toInput(Inbox.scan.params<Params>(inTable(tableName)));
+  const scan = toInput(Inbox.scan, tableName);
   const page = await dynamodb
     .send(new ScanCommand({ ...scan, IndexName: index, Limit: limit }))
     .catch(() => undefined);
