@@ -10,7 +10,7 @@ export const tables = Object.entries(definitions).map(
 );
 
 export const events = new Todoke("Events", {
-  consumer: "packages/functions/src/example/consumer.handler",
+  consumer: "packages/functions/src/consumer.handler",
   tables,
   onCall: stage.onCall ?? [],
   alerts: stage.alerts && { slack: new sst.Secret("AlertWebhook"), language: stage.alerts },

@@ -4,14 +4,11 @@ import { stage } from "./stage.ts";
 const { emails = [], slack = false } = stage;
 
 // The subscriber that the domain exports.
-events.subscribe("Subscriber", {
-  handler: "packages/functions/src/example/subscriber.handler",
-  tables,
-});
+events.subscribe("Subscriber", { handler: "packages/functions/src/subscriber.handler", tables });
 
 if (slack) {
   events.subscribe("Slack", {
-    handler: "packages/functions/src/example/slack.handler",
+    handler: "packages/functions/src/slack.handler",
     link: [new sst.Secret("SlackWebhook")],
     // Slack accepts about one message a second: https://docs.slack.dev/apis/web-api/rate-limits
     maximumConcurrency: 2,

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 
 test("without a secret the API starts, and its webhook accepts nothing", () => {
   // In a process of its own, because `Resource` reads the links only once.
-  const script = `const { app } = await import("${import.meta.resolve("../src/example/server.ts")}");
+  const script = `const { app } = await import("${import.meta.resolve("../src/server.ts")}");
     const answers = [await app.request("/"), await app.request("/webhooks/shop", { method: "POST" })];
     console.log(answers.map(({ status }) => status).join(), await answers[1].text());`;
   const env = { ...process.env, SST_RESOURCE_ShopWebhookSecret: '{"value":""}' };

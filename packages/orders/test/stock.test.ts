@@ -16,7 +16,7 @@ import { tables } from "../src/tables.ts";
 async function bundleSubscriber(): Promise<string> {
   const outDirectory = mkdtempSync(join(tmpdir(), "todoke-stock-"));
   onTestFinished(() => rmSync(outDirectory, { recursive: true }));
-  const entry = join(import.meta.dirname, "../../functions/src/example/subscriber.ts");
+  const entry = join(import.meta.dirname, "../../functions/src/subscriber.ts");
   return (await bundleHandler({ entry, outDirectory })).file;
 }
 

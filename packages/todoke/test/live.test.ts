@@ -50,7 +50,7 @@ const sources = (webhook: string) => ({
       on: ({ eventId }, { once }) =>
         once([{ params: () => ({ TableName: Resource.Billing.name, Item: { pk: "points " + eventId } }) }]),
     });`,
-  "slack.ts": `export { handler } from ${JSON.stringify(join(repository, "packages/functions/src/example/slack.ts"))};`,
+  "slack.ts": `export { handler } from ${JSON.stringify(join(repository, "packages/functions/src/slack.ts"))};`,
 });
 
 const { token, hashed } = createToken({ name: "hanako", role: "operator" });

@@ -7,7 +7,6 @@ import { expect, test } from "vitest";
 const orders = {
   core: "base hooks diagnostics values dynamodb messages definition inbox ops upgrades retrying recording publishing telemetry dead-letters consumer sweeper sending webhooks subscriber wiring",
   api: "contract base activity events retrying dead-letters figures jobs erasing lookup health scheduled http",
-  functions: "library example",
   local: "base faults engines lambda system web commands",
   dashboard:
     "words upgrades sentences styles settings api text state elements forms frame rows pages",

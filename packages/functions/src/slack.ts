@@ -1,7 +1,7 @@
 import { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import { sleep, type TimeLeft } from "@todoke/core/base/time";
 import { Resource } from "sst";
-import { createSubscriber } from "../library/create-subscriber.ts";
+import { createSubscriber } from "./library/create-subscriber.ts";
 import { createPace } from "./slack/pace.ts";
 import { postTo } from "./slack/post.ts";
 

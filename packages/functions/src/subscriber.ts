@@ -1,7 +1,7 @@
 import type { events } from "@todoke/domain";
 import { on } from "@todoke/domain/subscriber";
 import { Resource } from "sst";
-import { createSubscriber } from "../library/create-subscriber.ts";
+import { createSubscriber } from "./library/create-subscriber.ts";
 
 declare module "sst" {
   export interface Resource {

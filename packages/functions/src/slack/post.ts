@@ -5,7 +5,7 @@ import {
   escapeForSlack,
   postToWebhook,
   SLACK_TIMEOUT_MILLISECONDS,
-} from "../../library/slack-webhook.ts";
+} from "../library/slack-webhook.ts";
 import type { Pace } from "./pace.ts";
 
 /** Slack cuts a text off after 40,000 characters; about one screen is enough for a channel. */
