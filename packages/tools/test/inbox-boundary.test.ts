@@ -17,7 +17,7 @@ const BY_HAND = [
 ];
 
 const EXCEPTIONS = {
-  "functions/src/example/slack/pace.ts": "a subscriber's own item, which is no event",
+  "functions/src/slack/pace.ts": "a subscriber's own item, which is no event",
   "local/src/lambda/claims.ts": "stands in for the time that passes on AWS",
   "local/src/system/ledger.ts": "checks the result of a run, independently of core",
   "postgres/src/old-notifications.ts": "runs in the consumer",
