@@ -4,7 +4,7 @@ import { readRecentRetries } from "@todoke/api/retrying/recent";
 import { readAllRetries } from "@todoke/api/retrying/rows";
 import { createScheduledOverview } from "@todoke/api/scheduled/overview";
 import type { RetryColumns } from "@todoke/core/ops/columns";
-import { kinds } from "@todoke/core/ops/kinds";
+import { flags, kinds } from "@todoke/core/ops/kinds";
 import { getOpsRow, opsItem, putOpsItem } from "@todoke/core/ops/store";
 import { createRetryRows, type RetryUpdate, retryKinds } from "@todoke/core/retrying/rows";
 import { pass } from "@todoke/local/faults/gateway";
@@ -88,7 +88,7 @@ test("a request reads 300 rows at most, and says how old its counts are", async 
 });
 
 test("a few failures among many waits show and end at once, also of an event that had waited", async () => {
-  const waits = await add(600, WAIT);
+  const waits = await add(2_000, WAIT);
   const earlier = await add(9, {});
   await sweep();
   seconds(15);
@@ -98,13 +98,13 @@ test("a few failures among many waits show and end at once, also of an event tha
   await putRetries(world.direct, changed);
   await add(4, {}, 0);
   await finish(earlier.slice(1, 7));
-  expect(await counts()).toEqual(["load_failing 10", "not_yet 597"]);
+  expect(await counts()).toEqual(["load_failing 10", "not_yet 1997"]);
   expect(await rowsReadBy("/overview")).toBeLessThan(300);
 });
 
 test("new waits are no stall, and messages without a row are one", async () => {
-  await add(400, WAIT);
-  await putInFlight(399);
+  await add(1_000, WAIT);
+  await putInFlight(999);
   const statesUntilNextSweep = async (arrive: () => Promise<unknown>) => {
     await sweep();
     await putInFlight(30);
@@ -119,6 +119,52 @@ test("new waits are no stall, and messages without a row are one", async () => {
   expect((await statesUntilNextSweep(async () => {})).at(-1)).toBe("stalled");
 });
 
+test.each([
+  { outcome: "stalled", hasProgress: true, stuck: 20, sweeps: 3 },
+  { outcome: "flowing", hasProgress: false, stuck: 1, sweeps: 1 },
+])(
+  "a page that has missed new waits leaves the sweeper's verdict $outcome",
+  async ({ outcome, hasProgress, stuck, sweeps }) => {
+    await add(1_000, WAIT);
+    await putInFlight(999);
+    await sweep();
+    await putInFlight(100);
+    await add(100, WAIT, 0);
+    for (let poll = 0; poll < 3; poll++) {
+      seconds(3);
+      const report = opsItem(flags.consumerProgress, { finished_at: world.clock() }, 0);
+      if (hasProgress) await putOpsItem(report, world.owner);
+      await overview();
+    }
+    await putInFlight(stuck);
+    let state = "";
+    for (let run = 0; run < sweeps; run++) {
+      seconds(55);
+      state = (await sweep()).pipeline.consumer.state;
+    }
+    expect(state).toBe(outcome);
+  },
+);
+
+test("a conflict that turns into an error shows at once", async () => {
+  const conflicts = await add(1_000, { reason: "row_changed" });
+  await sweep();
+  const ids = conflicts.slice(500, 503).map(({ row }) => row.id);
+  await putRetries(
+    world.direct,
+    ids.map((message_id) => retry("changed", { message_id }, { at: world.clock() })),
+  );
+  expect(await counts()).toEqual(["load_failing 3"]);
+});
+
+test("a count that has become small is exact", async () => {
+  await add(1_000, WAIT);
+  const failures = await add(70, {});
+  await sweep();
+  await finish(failures.slice(1));
+  expect(await counts()).toEqual(["load_failing 1", "not_yet 1000"]);
+});
+
 test.each<[string, () => unknown]>([
   ["the sweeper has stopped", () => seconds(71)],
   [
@@ -131,15 +177,15 @@ test.each<[string, () => unknown]>([
   ],
   ["many events have begun to fail", () => add(500, {}, 0)],
 ])("all rows are read if %s", async (_, change) => {
-  await add(300, WAIT);
+  await add(1_000, WAIT);
   await sweep();
   await add(50, WAIT, 0);
   await change();
-  expect(await counts()).toContain("not_yet 350");
+  expect(await counts()).toContain("not_yet 1050");
 });
 
 test("all rows are read while the index of failures is missing", async () => {
-  await add(300, WAIT);
+  await add(1_000, WAIT);
   await sweep();
   await add(20, {}, 0);
   const stop = world.gateway.onCall(({ phase, parsed }) => {
@@ -147,17 +193,17 @@ test("all rows are read while the index of failures is missing", async () => {
     const body = Buffer.from(JSON.stringify({ ...parsed, IndexName: "missing" }));
     return { kind: "change", body, mapAnswer: (answer) => answer };
   });
-  expect(await counts().finally(stop)).toEqual(["load_failing 20", "not_yet 300"]);
+  expect(await counts().finally(stop)).toEqual(["load_failing 20", "not_yet 1000"]);
 });
 
 test("a filter and an export have the new waits, and finished events leave no empty page", async () => {
-  const waits = await add(300, WAIT);
+  const waits = await add(1_000, WAIT);
   await sweep();
   const newer = await add(50, WAIT, 0);
   for (const query of ["reason=not_yet", "limit=200"])
-    expect((await world.get(`/retrying?${query}`)).total).toBe(350);
+    expect((await world.get(`/retrying?${query}`)).total).toBe(1_050);
   await finish(waits.slice(0, 60));
-  seconds(2);
+  seconds(3);
   expect((await world.get("/retrying?limit=50")).items[0].event_id).toBe("event-60");
   await finish([...waits.slice(60), ...newer.slice(5)]);
   expect(await counts()).toEqual(["not_yet 5"]);
@@ -167,7 +213,7 @@ test("a filter and an export have the new waits, and finished events leave no em
 test("the snapshot has no event id, text or group, and operators still get them", async () => {
   const group = { message_group_id: "Yamada's group" };
   await add(1, { ...WAIT, ...group }, 130);
-  await add(300, { reason: "behind_a_failure", ...group });
+  await add(1_000, { reason: "behind_a_failure", ...group });
   await sweep();
   const parts = await Promise.all(PARTS.map((part) => getOpsRow(part, world.owner)));
   const stored = parts.map((part) => gunzipSync(part?.rows ?? "")).join();
@@ -200,9 +246,9 @@ test.each([1, 2, 3, 4])(
         { at },
       );
     };
-    const failure = () => pick<RetryColumns["reason"]>("load_failed", "throttled", "row_changed");
+    const failure = () => pick<RetryColumns["reason"]>("load_failed", "throttled", "no_database");
     const start = world.clock();
-    const old = Array.from({ length: 400 }, (_, index) =>
+    const old = Array.from({ length: 1_000 }, (_, index) =>
       make(
         index,
         start - 20_000 - index * 100,
@@ -213,7 +259,7 @@ test.each([1, 2, 3, 4])(
     await sweep();
     await putManyRetries(
       world.direct,
-      [400, 401, 402].map((index) => make(index, start + index, failure())),
+      [1_000, 1_001, 1_002].map((index) => make(index, start + index, failure())),
     );
     const recent = await readRecentRetries("consumer", createCache(world.clock), world.context);
     const all = await readAllRetries("consumer", noCache, world.context);

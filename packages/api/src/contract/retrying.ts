@@ -129,7 +129,7 @@ export const RetryingPage = z
       "The events that SQS will deliver again, as far as their attempts have stored a row. " +
       "Missing are messages that SQS has not delivered yet (see `waiting`), attempts that crashed or could not store " +
       "their row (see `in_flight` and `has_unlisted`), and events whose next attempt is long overdue, as during a pause. " +
-      "From about 200 events, a new wait can be missing for a minute: see `counted_at`. " +
+      "From 1,000 events, a new wait can be missing for a minute: see `counted_at`. " +
       "With a filter other than `reader`, or a `limit` above 100, a request reads all rows, for about 65 read units per 1,000. " +
       "That read is reused for 2 seconds per 1,000 rows.",
   });

@@ -4,7 +4,7 @@ import { QueryCommand } from "@aws-sdk/client-dynamodb";
 import { isoTime } from "@todoke/core/base/time";
 import { kinds, type QueueReader } from "@todoke/core/ops/kinds";
 import { opsFailingQuery, opsKey, readOpsItem } from "@todoke/core/ops/store";
-import { retryKinds, retryRow } from "@todoke/core/retrying/rows";
+import { isConflict, retryKinds, retryRow } from "@todoke/core/retrying/rows";
 import type { Cache } from "../base/cache.ts";
 import type { OperationsContext } from "../base/context.ts";
 import { readItems } from "../base/items.ts";
@@ -24,10 +24,10 @@ const SWEEP_MILLISECONDS = 60_000;
 const GRACE_MILLISECONDS = 10_000;
 /** A row is written a moment after its `failing_since`, so a snapshot can lack an earlier failure. */
 const OVERLAP_MILLISECONDS = 10_000;
-/** Per shard. They show that the list is still long, and give the large sets more examples. */
+/** Per shard. They show whether the list is long, and give the large sets more examples. */
 const SAMPLE_ROWS = 16;
-/** Per shard. With more, it is cheaper to read all rows. */
-const MOST_NEW_FAILURES = 100;
+/** A row that is read by its key costs as much as about 20 in a query. A list has four shards. */
+const ROWS_PER_NEW_FAILURE = 4 * 20;
 /** The smallest sets are read whole, up to this many rows, so that their counts are exact. */
 const EXACT_ROWS = 60;
 
@@ -37,9 +37,11 @@ export async function readRecentRetries(
   cache: Cache,
   context: OperationsContext,
 ): Promise<Retries> {
+  const sample = await readFirstRetries(reader, SAMPLE_ROWS, context);
+  if (!sample.isCapped) return sample;
   const readUpdated = async () => {
     const snapshot = await currentSnapshot(reader, cache, context);
-    return snapshot && update(snapshot, reader, context);
+    return snapshot && update(snapshot, sample, reader, context);
   };
   // It also fails after an upgrade, while DynamoDB builds the index of failures.
   const updated = await readUpdated().catch(() => undefined);
@@ -61,24 +63,26 @@ function currentSnapshot(reader: QueueReader, cache: Cache, context: OperationsC
 /** @returns undefined if too much has changed since the snapshot */
 async function update(
   snapshot: Retries,
+  sample: Retries,
   reader: QueueReader,
   context: OperationsContext,
 ): Promise<Retries | undefined> {
   const now = context.clock();
-  const [sample, failures] = await Promise.all([
-    readFirstRetries(reader, SAMPLE_ROWS, context),
-    readFailureKeys(reader, snapshot.readAt - OVERLAP_MILLISECONDS, context),
-  ]);
-  if (!sample.isCapped) return sample;
+  const { whole, examples } = toReadAgain(snapshot.rows, now);
+  // A conflict can turn into an error and keep its `failing_since`. No card would show that.
+  if (examples.flat().some(({ reason }) => isConflict(reason))) return undefined;
+  const failures = await readFailureKeys(reader, snapshot, context);
   if (failures === undefined) return undefined;
-  const ids = new Set([...failures, ...toReadAgain(snapshot.rows, now).map(({ id }) => id)]);
+  const ids = new Set([...failures, ...[...whole, ...examples.flat()].map(({ id }) => id)]);
   const keys = [...ids].map((id) => opsKey(retryRow(reader, id)));
   const items = await readItems(context, context.tables.Ops, keys, COLUMNS);
   const found = items.map((item) => readOpsItem(kinds.retry(reader, 0), item));
-  const fresh = [...sample.rows, ...found.filter((row) => isRetrying(row, now))];
-  const rows = merge(snapshot.rows, ids, new Map(fresh.map((row) => [row.id, row])));
-  // A set without a row in the table has no text to show, and may be finished.
-  if (setsOf(rows).some((set) => set.every((row) => row.isFromSnapshot))) return undefined;
+  const current = [...sample.rows, ...found.filter((row) => isRetrying(row, now))];
+  const fresh = new Map(current.map((row) => [row.id, row]));
+  // A set that has lost most of its examples may now be small, or finished.
+  const hasStayed = (row: Retry) => setOf(row) === setOf(fresh.get(row.id));
+  if (examples.some((some) => some.filter(hasStayed).length < some.length / 2)) return undefined;
+  const rows = merge(snapshot.rows, ids, fresh);
   return {
     ...snapshot,
     rows,
@@ -86,42 +90,46 @@ async function update(
   };
 }
 
-/** @returns the ids of the rows that have begun to fail since then, or undefined if they are many */
+/** @returns the ids of the rows that have begun to fail since; undefined if all rows cost less */
 async function readFailureKeys(
   reader: QueueReader,
-  since: number,
+  { readAt, rows }: Retries,
   context: OperationsContext,
 ): Promise<string[] | undefined> {
+  const Limit = Math.ceil(rows.length / ROWS_PER_NEW_FAILURE);
   const pages = await Promise.all(
     retryKinds(reader).map((kind) => {
-      const query = opsFailingQuery(kind, isoTime(since), context);
-      return context.dynamodb.send(new QueryCommand({ ...query, Limit: MOST_NEW_FAILURES }));
+      const query = opsFailingQuery(kind, isoTime(readAt - OVERLAP_MILLISECONDS), context);
+      return context.dynamodb.send(new QueryCommand({ ...query, Limit }));
     }),
   );
   if (pages.some(({ LastEvaluatedKey }) => LastEvaluatedKey)) return undefined;
   return pages.flatMap(({ Items = [] }) => Items.flatMap(({ id }) => id?.S ?? []));
 }
 
-/** The rows that can share a card: those with one reason and one type. */
-const setsOf = (rows: readonly Retry[]): Retry[][] => [
-  ...Map.groupBy(rows, (row) => `${row.reason} ${row.dependency} ${row.event_type}`).values(),
-];
+/** A set has the rows that can share a card: those with one reason and one type. */
+const setOf = (row: Retry | undefined) =>
+  row && `${row.reason} ${row.dependency} ${row.event_type}`;
 
-/** Of a large set, a card shows the oldest row and the last attempt. */
-function toReadAgain(rows: readonly Retry[], now: number): Retry[] {
+/** The rows of the smallest sets, and some examples of each other set. */
+function toReadAgain(rows: readonly Retry[], now: number): { whole: Retry[]; examples: Retry[][] } {
   const time = isoTime(now);
   const lastAttemptOf = ({ last_at, next_at }: Retry) => (next_at < time ? next_at : last_at);
-  let room = EXACT_ROWS;
-  return setsOf(rows)
-    .toSorted((a, b) => a.length - b.length)
-    .flatMap((set) => {
-      room -= set.length;
-      if (room >= 0) return set;
-      return [
-        set.reduce((a, b) => (a.first_at <= b.first_at ? a : b)),
-        set.reduce((a, b) => (lastAttemptOf(a) >= lastAttemptOf(b) ? a : b)),
-      ];
-    });
+  const whole: Retry[] = [];
+  const examples: Retry[][] = [];
+  for (const set of [...Map.groupBy(rows, setOf).values()].toSorted(
+    (a, b) => a.length - b.length,
+  )) {
+    if (whole.length + set.length <= EXACT_ROWS) {
+      whole.push(...set);
+      continue;
+    }
+    // A card shows the oldest row and the last attempt. The other two are random, as their ids are.
+    const oldest = set.reduce((a, b) => (a.first_at <= b.first_at ? a : b));
+    const last = set.reduce((a, b) => (lastAttemptOf(a) >= lastAttemptOf(b) ? a : b));
+    examples.push([...new Set([oldest, last, ...set.slice(-2)])]);
+  }
+  return { whole, examples };
 }
 
 /** @param asked the ids that were read again. One that is not in `fresh` is finished. */

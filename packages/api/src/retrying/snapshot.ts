@@ -9,8 +9,8 @@ import { retryKinds } from "@todoke/core/retrying/rows";
 import type { OperationsContext } from "../base/context.ts";
 import type { Retries, Retry } from "./rows.ts";
 
-/** A shorter list is read by each request, so that its counts are exact. */
-const LEAST_ROWS = 200;
+/** A shorter list is cheap enough to read whole. */
+const LEAST_ROWS = 1_000;
 const TIMEOUT_MILLISECONDS = 3_000;
 
 /** An item holds 400 KB, and a quarter of the longest list takes about half of that. */

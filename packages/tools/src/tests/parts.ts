@@ -43,6 +43,7 @@ export const parts = {
       "api/test/dead-letter-kills.test.ts",
       "api/test/erasing-long.test.ts",
       "api/test/replay-kills.test.ts",
+      "api/test/retry-snapshot.test.ts",
       "api/test/wrappers.test.ts",
       "core/test/consumer/large.test.ts",
       "core/test/sweeper/kills.test.ts",

@@ -1,7 +1,7 @@
 // What the retrying events of one function say about its state: which of them are the cause, and
 // which only wait. The consumer and the subscribers follow the same rules.
 
-import { isWait } from "@todoke/core/retrying/rows";
+import { isConflict, isWait } from "@todoke/core/retrying/rows";
 import type * as c from "../../contract.ts";
 import type { Retry } from "../../retrying/rows.ts";
 import type { JudgedQueue } from "./parts.ts";
@@ -86,12 +86,6 @@ export function describeWaits({ rows }: JudgedQueue): c.Cause[] {
   });
 }
 
-const CONFLICTS: readonly Retry["reason"][] = [
-  "transaction_conflict",
-  "row_changed",
-  "out_of_time",
-];
-
 /** A conflict, or a lack of time, is no error. */
 export const errorsOf = (rows: readonly Retry[]): FailedRetry[] =>
-  failuresOf(rows).filter(({ reason }) => !CONFLICTS.includes(reason));
+  failuresOf(rows).filter(({ reason }) => !isConflict(reason));

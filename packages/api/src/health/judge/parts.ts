@@ -21,7 +21,7 @@ export type Memory = Readonly<Record<string, PartMemory>>;
 export interface JudgedPart {
   readonly key: string;
   readonly progress: c.Progress;
-  /** With this sample. Undefined if the part could not be read. */
+  /** With this sample. Undefined if the part could not be read, or only from a snapshot. */
   readonly memory?: PartMemory;
 }
 
@@ -29,20 +29,22 @@ export interface JudgedQueue extends JudgedPart, Pick<QueueFacts, "subscriber" |
   readonly rows: readonly Retry[];
   readonly inFlight: number;
   readonly behindSeconds: number;
+  /** Its rows are from the sweeper's snapshot, and only all rows can tell a stall from new waits. */
+  readonly needsAllRetries?: boolean;
 }
+
+/** Two polls of the page. */
+const QUIET_MILLISECONDS = 10_000;
 
 export const nextMemory = (before: Memory, parts: readonly JudgedPart[]): Memory => ({
   ...before,
   ...Object.fromEntries(parts.flatMap(({ key, memory }) => (memory ? [[key, memory]] : []))),
 });
 
-const limitsOf = (queue: QueueFacts): Limits =>
-  queueLimits(queue.timeoutSeconds, queue.visibilitySeconds);
-
 /** @param perMinute the consumer's rate, from its counters. A subscriber reports only a total. */
 export function judgeQueue(queue: QueueFacts, before: Memory, perMinute?: number): JudgedQueue {
   const { subscriber, isFifo, report, content } = queue;
-  const partLimits = limitsOf(queue);
+  const partLimits = queueLimits(queue.timeoutSeconds, queue.visibilitySeconds);
   const key = subscriber?.queueArn ?? "consumer";
   const known = { key, subscriber, isFifo, behindSeconds: partLimits.behindSeconds };
   if (content === undefined)
@@ -55,21 +57,25 @@ export function judgeQueue(queue: QueueFacts, before: Memory, perMinute?: number
   };
   const memory = observe(before[key], sample, partLimits, content.readAt, perMinute);
   const progress = progressOf(memory, sample, partLimits, perMinute);
-  return { ...known, progress, memory, rows, inFlight: content.in_flight };
+  const judged = { ...known, progress, rows, inFlight: content.in_flight };
+  const { source, readAt } = content.retries;
+  if (source !== "snapshot") return { ...judged, memory };
+  // A snapshot lacks the newest waits, so their messages count as backlog. That must not be
+  // remembered: it could later look like the start of a stall, or like overtaken work that hides one.
+  return { ...judged, needsAllRetries: mayBeStalling(memory, sample, partLimits, readAt) };
 }
 
-/**
- * The sweeper's snapshot lacks the waits that began after it, and their messages look stuck. So all
- * rows must be read before that is called a stall, unless the snapshot has already confirmed one.
- */
-export function needsAllRetries(queue: QueueFacts, before: Memory): boolean {
-  if (queue.content?.retries.source !== "snapshot") return false;
-  const { readAt: now, retries } = queue.content;
-  const { memory, progress } = judgeQueue(queue, before);
-  if (memory?.stuckSince === undefined) return false;
-  const limit = limitOf(limitsOf(queue));
-  const isNear = progress.state === "stalled" || now - memory.stuckSince > limit / 2;
-  return isNear && retries.readAt < memory.stuckSince + limit;
+/** Work waits without recent progress, and the sweeper had not yet seen a stall at `snapshotAt`. */
+function mayBeStalling(
+  { at, waiting, finishedAt, stuckSince = Infinity }: PartMemory,
+  { failedEarlier = 0, isFailing }: Sample,
+  partLimits: Limits,
+  snapshotAt: number,
+): boolean {
+  const limit = limitOf(partLimits);
+  const hasWork = waiting > Math.max(failedEarlier, isFailing ? 1 : 0);
+  const isQuiet = at - finishedAt > Math.min(QUIET_MILLISECONDS, limit);
+  return hasWork && isQuiet && snapshotAt < stuckSince + limit;
 }
 
 /** Pending events are its work. One that is not due yet is being published, or waits for a retry. */

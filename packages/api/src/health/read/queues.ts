@@ -3,7 +3,7 @@ import type { HealthContext } from "../../base/context.ts";
 import { countMessages } from "../../base/queues.ts";
 import { NO_RETRIES, readAllRetries } from "../../retrying/rows.ts";
 import type { QueueContent, QueueFacts } from "../facts.ts";
-import { type Memory, needsAllRetries } from "../judge/parts.ts";
+import { judgeQueue, type Memory } from "../judge/parts.ts";
 import { required, type Sources } from "./sources.ts";
 
 /**
@@ -36,11 +36,8 @@ export async function completeQueue(
   context: HealthContext,
 ): Promise<QueueFacts> {
   const { content, subscriber } = queue;
-  if (content === undefined || !needsAllRetries(queue, memory)) return queue;
+  if (content === undefined || !judgeQueue(queue, memory).needsAllRetries) return queue;
   const reader = subscriber ? { queueArn: subscriber.queueArn } : "consumer";
-  // If that fails, the messages still look stuck.
-  const retries = await required(readAllRetries(reader, cache, context)).catch(
-    () => content.retries,
-  );
+  const retries = await required(readAllRetries(reader, cache, context));
   return { ...queue, content: { ...content, retries } };
 }

@@ -34,15 +34,15 @@ function createList(...seconds: number[]) {
   return { rows, pollAt, forget: reader.forget };
 }
 
-test("a poll reads new and unfinished events, also one that the index shows late", async () => {
+test("a poll reads new and unfinished events, also one of a slow batch", async () => {
   const { rows, pollAt } = createList(1, 2);
   rows.set(3, "pending");
   expect(await pollAt(100)).toBe("3? 2 1, read 3");
   rows.set(3, "sent");
   expect(await pollAt(105)).toBe("3 2 1, read 1");
   expect(await pollAt(110)).toBe("3 2 1, read 0");
-  rows.set(108, "sent");
-  expect(await pollAt(115)).toBe("108 3 2 1, read 1");
+  rows.set(81, "sent");
+  expect(await pollAt(115)).toBe("81 3 2 1, read 1");
 });
 
 test.each([undefined, "later"])(

@@ -4,8 +4,8 @@ import type { EventPage } from "@todoke/api/contract";
 import { isFinal } from "./filter.ts";
 
 const WHOLE_PAGE_MILLISECONDS = 60_000;
-/** An event appears in the index a moment after its `recorded_at`. */
-const OVERLAP_MILLISECONDS = 10_000;
+/** `recorded_at` is the start of an event's batch, which can take 30 seconds. */
+const OVERLAP_MILLISECONDS = 35_000;
 
 /** With the API's time, because this device's clock may be wrong. */
 type Page = EventPage & { readonly read_at: string };

@@ -35,7 +35,8 @@ export const words = {
     total: (figure: string) => `${figure} in total`,
     older: "Load more",
     end: "End of list.",
-    countedAt: (at: string) => `Large counts are from ${at}.`,
+    countedAt: (at: string) =>
+      `Large counts are from ${at}. Events that began to wait later can be missing.`,
     atLeast: (figure: string) => `${figure}+`,
     ago: (duration: string) => `${duration} ago`,
     ahead: (duration: string) => `in ${duration}`,

@@ -37,7 +37,8 @@ export const words: typeof english = {
     total: (figure) => `全 ${figure} 件`,
     older: "さらに読み込む",
     end: "以上です。",
-    countedAt: (at) => `件数が多いものは ${at} 時点の値です。`,
+    countedAt: (at) =>
+      `件数が多いものは ${at} 時点の値です。その後に待機を始めたイベントは、含まれないことがあります。`,
     atLeast: (figure) => `${figure}+`,
     ago: (duration) => `${duration}前`,
     ahead: (duration) => `${duration}後`,
