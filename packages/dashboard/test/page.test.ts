@@ -156,10 +156,13 @@ test("a page sends its requests in parallel", async () => {
     requested.add(new URL(route.request().url()).pathname.slice("/api/v1".length));
   });
   await page.goto("/events");
-  const all = ["/event-types", "/events", "/jobs", "/me", "/overview"];
+  const all = ["/events", "/jobs", "/me", "/overview"];
   await expect.poll(() => [...requested]).toEqual(expect.arrayContaining(all));
   // Only the total waits for the list, which it would otherwise slow down.
   expect([...requested]).not.toContain("/event-count");
+  // The types are read when their field is shown.
+  await page.getByRole("button", { name: "More filters" }).click();
+  await expect.poll(() => [...requested]).toContain("/event-types");
 });
 
 test("an error stays while its request is retried, and a refresh meanwhile is not lost", async () => {

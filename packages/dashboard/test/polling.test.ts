@@ -1,7 +1,14 @@
 import { setTimeout as wait } from "node:timers/promises";
 import { isoTime } from "@todoke/core/base/time";
 import { pass } from "@todoke/local/faults/gateway";
-import { failure, putFailures, putRetries, putRows, retry, sentRow } from "@todoke/testing/fill";
+import {
+  failure,
+  putFailures,
+  putManyRetries,
+  putRows,
+  retry,
+  sentRow,
+} from "@todoke/testing/fill";
 import { countRowsRead } from "@todoke/testing/rows-read";
 import type { Page, Request } from "playwright-core";
 import { expect, test } from "vitest";
@@ -147,7 +154,7 @@ test("a filter that matches nothing reads the table once, and then polls its fir
 test("the list of retrying events waits five seconds per thousand rows", async () => {
   const expires_at = "2999-01-01T00:00:00.000Z";
   const retries = Array.from({ length: 3_000 }, (_, index) => retry(`r-${index}`, { expires_at }));
-  await putRetries(system.clients.dynamodb, retries);
+  await putManyRetries(system.clients.dynamodb, retries);
   // The filter matches none, and the API still reads them all.
   const { skip } = await watch("/retrying?type=never.sent", "No event matches");
   await skip(600_000);
@@ -156,7 +163,8 @@ test("the list of retrying events waits five seconds per thousand rows", async (
 });
 
 test("the figures by type wait as long for the retrying events that they read", async () => {
-  const { skip } = await watch("/types", "3,000");
+  const { page, skip } = await watch("/types", "3,000");
+  await says(page.getByRole("main"), "Large counts are from");
   await skip(600_000);
   expect((await skip(14_000)).asked.join()).not.toContain("/type-figures");
   expect((await skip(3_000)).asked.join()).toContain("/type-figures");
@@ -178,6 +186,13 @@ test("the total is counted again when the user shows new events or selects all",
   await fill(4);
   await page.getByRole("checkbox", { name: "Select all loaded events" }).check();
   await says(main, `Select all ${events.toLocaleString("en")} that match`);
+});
+
+test("an old total says when it was counted", async () => {
+  const { page, skip } = await watch("/events", `${events.toLocaleString("en")} events`);
+  system.moveClock(30);
+  await skip(30_000);
+  await says(page.getByRole("main"), /events as of \d\d:\d\d/);
 });
 
 /** A headless browser shows all its tabs. */

@@ -25,12 +25,15 @@ import { PageHead } from "../../frame/page-head.tsx";
 import { csvColumns, EventColumns, EventRow } from "../../rows/event-row.tsx";
 import { createRowKeys, createShortcuts } from "../../state/keyboard.ts";
 import { has } from "../../state/session.ts";
-import { countText, fromField, number, t, toField, zoneName } from "../../text/text.ts";
+import { countText, fromField, moment, number, t, toField, zoneName } from "../../text/text.ts";
 import { JobsUnderWay, type Rate, RateField, startJob } from "../activity/jobs.tsx";
 import { createChangeReader } from "./changes.ts";
 import { RepublishDialog } from "./event.tsx";
 import { isFinal, readFilter, states, writeFilter } from "./filter.ts";
 import { createTotal, type Total } from "./total.ts";
+
+/** An older total is shown with its time. */
+const CURRENT_MILLISECONDS = 20_000;
 
 export function EventsPage(): JSX.Element {
   const route = useLocation();
@@ -54,11 +57,16 @@ export function EventsPage(): JSX.Element {
   const changes = createChangeReader();
   onRefresh(changes.forget);
   /** A list of one page needs no count. */
-  const count = () => {
+  const count = (): Total | undefined => {
     const page = firstPage();
     return page && !page.next_cursor
       ? { count: page.items.length, capped: false }
       : total()?.count();
+  };
+  /** The total of a long list is not polled. */
+  const oldCountAt = () => {
+    const at = Date.parse(count()?.read_at ?? "");
+    return now() - at > CURRENT_MILLISECONDS && moment(at);
   };
   return (
     <>
@@ -70,6 +78,9 @@ export function EventsPage(): JSX.Element {
               {(known) => (
                 <span class="quiet">{t().events.total(countText(known()), known().count)}</span>
               )}
+            </Show>
+            <Show when={oldCountAt()}>
+              {(at) => <span class="quiet small">{t().events.totalAt(at())}</span>}
             </Show>
             <Show when={total()?.isPaused()}>
               <Button small onPress={() => total()?.resume()}>

@@ -60,6 +60,7 @@ export const words = {
         "Subscribers get them again, with the same event_id. Without this, sent events are skipped.",
     },
     changed: "Changed",
+    totalAt: (at: string) => `as of ${at}`,
     countMore: "Continue counting",
   },
   search: {

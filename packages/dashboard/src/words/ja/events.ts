@@ -59,6 +59,7 @@ export const words: typeof english = {
         "サブスクライバーには同じ event_id でもう一度届きます。選ばない場合、送信済みのものはスキップします。",
     },
     changed: "変更あり",
+    totalAt: (at) => `${at} 時点`,
     countMore: "続きを数える",
   },
   search: {
