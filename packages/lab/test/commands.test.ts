@@ -95,7 +95,7 @@ test("all parts of the bench run together", SLOW, async () => {
   const figuresOf = (title: string) => tables.find((one) => one.title === title)?.figures;
   expect(figuresOf("after a fault of 5 s")).toMatchObject([{ name: "Todoke", events: 5 }]);
   expect(figuresOf("ten times the events")).toHaveLength(7);
-  expect(tables.at(-1)?.title).toBe("CloudWatch");
+  expect(tables.at(-1)?.title).toBe("with 10,000 retrying events");
 });
 
 test.each([
