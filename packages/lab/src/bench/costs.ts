@@ -29,6 +29,8 @@ export async function* costs({
   const web = await startWeb({ system, demo: undefined, auth: "none", ports: [0], page });
   cleanup.defer(web.stop);
 
+  // In the first minute of each hour, a run makes 16 more queries. This moves the clock to minute 10.
+  system.moveClock((70 - new Date().getUTCMinutes()) * 60);
   // The first run also does what is due once an hour.
   await system.sweeper.run();
   system.moveClock(limits.sweepIntervalSeconds);
