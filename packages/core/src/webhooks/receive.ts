@@ -5,23 +5,38 @@ import type { Endpoint } from "./endpoint.ts";
 import { readRequest } from "./events.ts";
 import { hasRightSignature, hasRightTime } from "./signature.ts";
 
-/** Why a request was not accepted. It holds no part of the request. */
+/** Why a request was not accepted. It holds no part of the request or of a secret. */
 export type NotAccepted =
-  | { readonly why: "no_signature" | "wrong_signature" | "wrong_time" | "too_large" }
+  | {
+      readonly why:
+        | "no_signature"
+        | "wrong_signature"
+        | "invalid_secret"
+        | "wrong_provider"
+        | "wrong_time"
+        | "too_large"
+        | "body_read";
+      /** A fixed text for the log: what to change. */
+      readonly advice?: string;
+    }
   | { readonly why: "not_sent"; readonly error: string };
 
 export interface Receiving {
   readonly clock: Clock;
   /** @throws if SQS has not accepted all events */
   send(events: readonly OutgoingEvent[]): Promise<void>;
-  report(notAccepted: NotAccepted): void;
+  /** The answer waits for it, because Lambda freezes a function that has answered. */
+  report(notAccepted: NotAccepted): void | Promise<void>;
 }
 
 const STATUS: Readonly<Record<NotAccepted["why"], number>> = {
   no_signature: 401,
   wrong_signature: 401,
+  invalid_secret: 401,
+  wrong_provider: 401,
   wrong_time: 401,
   too_large: 413,
+  body_read: 500,
   not_sent: 503,
 };
 
@@ -39,8 +54,8 @@ export async function receiveWebhook(
   { clock, send, report }: Receiving,
 ): Promise<Response> {
   assertUnread(request, endpoint);
-  const refuse = (notAccepted: NotAccepted) => {
-    report(notAccepted);
+  const refuse = async (notAccepted: NotAccepted) => {
+    await report(notAccepted);
     return new Response(null, { status: STATUS[notAccepted.why] });
   };
   const header = (name: string) => request.headers.get(name) ?? "";
