@@ -91,6 +91,7 @@ export function factsAt(now: number, { consumer = queueAt(now), mail = queueAt(n
     deadLetters: { count: 0, reasons: [] },
     undelivered: { stored: 0, queued: 0 },
     groups: [],
+    ignoredTypes: [],
     rolledBackSince: undefined,
     alertError: undefined,
     probed: NOT_PROBED,

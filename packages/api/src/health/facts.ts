@@ -1,6 +1,12 @@
 // What read/ gives to judge/. All of it is plain data, which a test can write by hand.
 // A number that is a time has epoch milliseconds, and a text is ISO 8601.
-import type { ProgressColumns, Signal, SweeperColumns, SweepRun } from "@todoke/core/ops/columns";
+import type {
+  IgnoredType,
+  ProgressColumns,
+  Signal,
+  SweeperColumns,
+  SweepRun,
+} from "@todoke/core/ops/columns";
 import type { OldestMessage } from "../base/context.ts";
 import type * as c from "../contract.ts";
 import type { Retries } from "../retrying/rows.ts";
@@ -27,6 +33,7 @@ export interface FirstFacts {
   /** The open rows, and the messages that the sweeper has not turned into rows yet. */
   readonly undelivered: { readonly stored: number; readonly queued: number };
   readonly groups: c.Overview["groups"];
+  readonly ignoredTypes: readonly IgnoredType[];
   /** Since then, many events were sent with `tx`, and none had a commit. */
   readonly rolledBackSince: string | undefined;
   /** Why the sweeper could not send an alert. */

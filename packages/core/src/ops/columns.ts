@@ -112,6 +112,17 @@ export interface LastOfType {
   readonly is_rough: boolean;
 }
 
+/** A type that has been recorded, and that a wildcard has ignored. Times are epoch milliseconds. */
+export interface IgnoredType {
+  readonly event_type: string;
+  /** The events that the wildcard has ignored from `since` to `last_at`. */
+  readonly count: number;
+  readonly since: number;
+  readonly last_at: number;
+  /** The last sign that the consumer defines the type or names it in `ignore`, or 0. */
+  readonly handled_at: number;
+}
+
 /** What became of a redriven dead letter. */
 export interface RedriveResultColumns {
   readonly row_id: string;

@@ -78,6 +78,7 @@ export async function readFirstRound(
     topic: subscribed?.topic,
     consumer,
     deployedAt: deploys?.[0]?.at,
+    ignoredTypes: [],
     logUrl: logUrl(context),
     sweeper,
     deadLetters: open.deadLetters,
