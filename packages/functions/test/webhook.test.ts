@@ -171,6 +171,7 @@ describe("a webhook", () => {
         inbox: "BillingInbox",
         WebhooksRefused: 1,
       },
+      { inbox: "BillingInbox", result: "stripe/wrong_signature", WebhookRequests: 1 },
       { why: "no_signature" },
     ]);
     expect(JSON.stringify(lines())).not.toContain("hanako");
@@ -178,13 +179,17 @@ describe("a webhook", () => {
   });
 
   test.each([
-    ["Gone", /were not sent/],
-    ["Unlinked", /is not linked/],
-  ])("answers 503 if it cannot send to %s", async (to, error) => {
+    ["Gone", /were not sent/, [{ WebhooksRefused: 1 }, { result: "stripe/not_sent" }]],
+    ["Unlinked", /is not linked/, []],
+  ])("answers 503 if it cannot send to %s", async (to, error, counts) => {
     const lines = watchLog();
     const response = await webhook("stripe", { secret, to })(signed(payment("evt_5", "C-5")));
     expect(response.status).toBe(503);
-    expect(lines()).toMatchObject([{ level: "ERROR", error: expect.stringMatching(error) }]);
+    expect(lines()).toMatchObject([
+      { level: "ERROR", error: expect.stringMatching(error) },
+      ...counts,
+    ]);
+    expect("uncounted" in lines()[0]).toBe(to === "Unlinked");
   });
 
   describe.each([

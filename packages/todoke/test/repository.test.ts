@@ -87,7 +87,8 @@ describe("production", () => {
       expect(JSON.stringify(inputs.assumeRolePolicy), name).not.toContain("AWS");
       for (const { actions, resources } of statementsOf(inputs)) {
         expect(actions.filter((action) => action.endsWith("*"))).toEqual([]);
-        if (resources.includes("*")) expect(actions).toEqual(["cloudwatch:GetMetricStatistics"]);
+        if (resources.includes("*"))
+          expect(actions.join()).toMatch(/^cloudwatch:GetMetric(Statistics|Data)$/);
       }
     }
   });

@@ -211,6 +211,30 @@ export interface AlertsColumns {
   readonly error?: string;
 }
 
+/** What the sweeper has read of the webhooks' metrics. Times are epoch milliseconds. */
+export interface WebhooksColumns {
+  readonly read_at: number;
+  readonly refusals: readonly WebhookRefusals[];
+  /** Each read has failed since then. */
+  readonly failure?: { readonly since: number; readonly error: string };
+}
+
+/** The requests that one webhook has refused for one reason. Each time is the start of a minute. */
+export interface WebhookRefusals {
+  /** Both are missing for refusals that only the alarm's metric has. */
+  readonly webhook?: string;
+  readonly reason?: string;
+  readonly count: number;
+  readonly since: number;
+  readonly last_at: number;
+  /** The webhook's last accepted request, or 0. */
+  readonly accepted_at: number;
+  /** It has accepted a request between two of these. */
+  readonly is_mixed: boolean;
+  /** What `count` has of the minutes that will be read again. */
+  readonly minutes: readonly { readonly at: number; readonly count: number }[];
+}
+
 /** The last request to pause or resume the consumer. */
 export interface ConsumerPause {
   readonly audit_id: string;

@@ -64,6 +64,7 @@ const expected: Record<keyof typeof kinds | keyof typeof flags, Expected> = {
   probe: [flags.probe, "flag", "probe"],
   knownTypes: [flags.knownTypes, "flag", "types"],
   rollbacks: [flags.rollbacks, "flag", "rollbacks"],
+  webhooks: [flags.webhooks, "flag", "webhooks"],
   noNotification: [flags.noNotification, "flag", "no notification"],
   openJobs: [flags.openJobs, "flag", "jobs"],
   watch: [flags.watch, "flag", "watch"],

@@ -21,6 +21,7 @@ import type {
   Signal,
   SweeperColumns,
   SweepRun,
+  WebhooksColumns,
 } from "./columns.ts";
 
 /** The rows with one partition key. */
@@ -301,6 +302,7 @@ export const flags = {
   openJobs: flag<{ open?: ReadonlySet<string> }>("jobs"),
   /** The latest sample of each part of the pipeline, as JSON. `stages` does not mean SST's stages. */
   watch: flag<{ stages: string }>("watch"),
+  webhooks: flag<WebhooksColumns>("webhooks"),
   alerts: flag<AlertsColumns>("alerts"),
   lastImport: (queue: "dead_letter" | "undelivered") => flag<LastImport>(`import ${queue}`),
 };

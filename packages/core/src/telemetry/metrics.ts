@@ -46,10 +46,15 @@ export const metrics = {
     subscriberBehind: "SubscriberBehind",
   },
   webhook: {
-    /** Requests with a wrong signature or time, or over 6 MiB. The app's own function writes it. */
+    /** Requests that have a signature and were not accepted. The app's own function writes it. */
     refused: "WebhooksRefused",
+    /** Has a third dimension, `result`, such as `stripe/accepted` or `stripe/wrong_signature`. */
+    requests: "WebhookRequests",
   },
 } as const;
+
+/** The result of a request whose events are in SQS. Any other result is the reason of a refusal. */
+export const WEBHOOK_ACCEPTED = "accepted";
 
 /** Apps switch metrics off with Powertools' variable, and the values that Powertools takes for true. */
 export const areMetricsOff = (variables: Readonly<Record<string, string | undefined>>): boolean =>

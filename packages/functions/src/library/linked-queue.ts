@@ -6,10 +6,16 @@ export const COMPONENT_TYPE = "todoke.index.Todoke";
 const componentsOf = (links: object) =>
   Object.entries(links).filter(([, link]) => String(link?.type).endsWith(COMPONENT_TYPE));
 
-/** @returns the inbox table of the component that {@link linkedQueueUrl} chooses, if it finds one */
-export function linkedInboxName(links: object, to: string | undefined): string | undefined {
+interface ComponentLink {
+  readonly inbox?: string;
+  /** Only the local system has it: the URL that takes metric lines. */
+  readonly localMetrics?: string;
+}
+
+/** @returns the component that {@link linkedQueueUrl} chooses, if it finds one */
+export function linkedComponent(links: object, to: string | undefined): ComponentLink | undefined {
   const [chosen, other] = componentsOf(links).filter(([name]) => to === undefined || name === to);
-  return other ? undefined : chosen?.[1].inbox;
+  return other ? undefined : chosen?.[1];
 }
 
 /**

@@ -1,12 +1,11 @@
 import type { KnownNames } from "@todoke/core/diagnostics/unknown-names";
 import { unknownOptions } from "@todoke/core/diagnostics/unknown-options";
-import { areMetricsOff, metrics } from "@todoke/core/telemetry/metrics";
+import { WEBHOOK_ACCEPTED } from "@todoke/core/telemetry/metrics";
 import { type EndpointOptions, toEndpoint } from "@todoke/core/webhooks/endpoint";
 import { type NotAccepted, receiveWebhook } from "@todoke/core/webhooks/receive";
-import { Resource } from "sst";
-import { linkedInboxName } from "./linked-queue.ts";
-import { log, logWarnings, passingFields } from "./log.ts";
+import { log, logWarnings } from "./log.ts";
 import { sendToComponent, shortTimeFor } from "./send.ts";
+import { countRequest, whyUncounted } from "./webhook-metrics.ts";
 
 export interface WebhookOptions extends EndpointOptions {
   /** The name of a linked component. Needed only to choose between several. */
@@ -49,33 +48,25 @@ export function webhook(
   return (request) =>
     receiveWebhook(request, endpoint, {
       clock: Date.now,
-      // The route must answer 503, and log why, before its function times out.
-      send: (events) => sendToComponent(events, shortTimeFor(events), to),
+      async send(events) {
+        // The route must answer 503, and log why, before its function times out.
+        await sendToComponent(events, shortTimeFor(events), to);
+        await countRequest(name, WEBHOOK_ACCEPTED, to);
+      },
       report: (notAccepted) => report(name, notAccepted, to),
     });
 }
 
-function report(name: string, notAccepted: NotAccepted, to: string | undefined): void {
+async function report(
+  name: string,
+  notAccepted: NotAccepted,
+  to: string | undefined,
+): Promise<void> {
   const fields = { webhook: name, ...notAccepted };
-  if (notAccepted.why === "not_sent") {
-    log("webhook", "ERROR", "not sent", fields);
-    return;
-  }
-  log("webhook", "WARN", "refused", fields);
   // Scanners send no signature, and must not raise the alarm.
-  if (notAccepted.why !== "no_signature") countRefusal(linkedInboxName(Resource, to));
-}
-
-/** Writes a log line that CloudWatch turns into the metric of the component's alarm. */
-function countRefusal(inbox: string | undefined): void {
-  if (inbox === undefined || areMetricsOff(process.env)) return;
-  const Name = metrics.webhook.refused;
-  const metric = {
-    Namespace: metrics.namespace,
-    Dimensions: [["service", "inbox"]],
-    Metrics: [{ Name, Unit: "Count" }],
-  };
-  const _aws = { Timestamp: Date.now(), CloudWatchMetrics: [metric] };
-  const line = { _aws, service: "webhook", inbox, [Name]: 1, ...passingFields() };
-  process.stdout.write(`${JSON.stringify(line)}\n`);
+  if (notAccepted.why === "no_signature") return log("webhook", "WARN", "refused", fields);
+  const uncounted = whyUncounted(to);
+  if (notAccepted.why === "not_sent") log("webhook", "ERROR", "not sent", { ...fields, uncounted });
+  else log("webhook", "WARN", "refused", { ...fields, uncounted });
+  await countRequest(name, notAccepted.why, to);
 }

@@ -51,6 +51,9 @@ export type CallerFilter = string | ((caller: string) => boolean);
 export const includesCaller = (filter: CallerFilter | undefined, caller: string): boolean =>
   typeof filter === "function" ? filter(caller) : filter === undefined || filter === caller;
 
+/** Routes post their metric lines here. On AWS, CloudWatch finds them in the log. */
+export const METRICS_PATH = "/metrics";
+
 export interface GatewayOptions {
   /** @default a free one */
   readonly port?: number | undefined;
@@ -68,6 +71,7 @@ export interface GatewayOptions {
  */
 export async function startGateway(options: GatewayOptions) {
   const listeners = new Set<CallListener>();
+  const metricsListeners: ((lines: string) => void)[] = [];
   const listenerErrors: unknown[] = [];
   const stopping = new AbortController();
   const byCaller = new Map<string, Map<string, number>>();
@@ -125,6 +129,10 @@ export async function startGateway(options: GatewayOptions) {
       return refuse(response, 403, "Requests from web pages are refused.");
     const headers = plainHeaders(request);
     const body = await buffer(request);
+    if (request.url === METRICS_PATH) {
+      for (const listener of metricsListeners) listener(String(body));
+      return void response.writeHead(204).end();
+    }
     const subject = recognise(headers["x-amz-target"], headers["content-type"], body);
     if (subject === undefined) return refuseOtherService(response, headers.authorization);
     // `/caller/consumer-3/` is consumer-3.
@@ -161,6 +169,7 @@ export async function startGateway(options: GatewayOptions) {
       listeners.add(listener);
       return () => listeners.delete(listener);
     },
+    onMetrics: (listener: (lines: string) => void) => metricsListeners.push(listener),
     /** Counts requests by operation, successful or not. @param callers all by default */
     counts: (callers?: CallerFilter) => {
       const total: Record<string, number> = {};

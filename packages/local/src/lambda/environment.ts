@@ -11,6 +11,7 @@ import { localCredentials } from "../base/clients.ts";
 import type { Sources } from "../base/late-values.ts";
 import type { Variables } from "../base/state.ts";
 import type { Messaging } from "../engines/messaging.ts";
+import { METRICS_PATH } from "../faults/gateway.ts";
 
 export { inboxOf } from "@todoke/functions/variables";
 
@@ -108,6 +109,8 @@ export function componentLink(
     deadLetters: "TodokeDeadLetters",
     consumer: "consumer",
     sweeper: "sweeper",
+    // The queue's URL is the gateway's, whose port stays the same after a restart.
+    localMetrics: new URL(METRICS_PATH, messaging.events.url).href,
     url,
   };
   return linkVariables({ [identity.component]: link });

@@ -114,9 +114,10 @@ function outputOf(line: string, json: unknown): string | undefined {
   if (!isJsonObject(json)) return line;
   if ("_aws" in json) return undefined;
   if (json.version !== version || typeof json.service !== "string") return line;
-  const { webhook, message, why, error } = json;
+  const { webhook, message, why, error, advice, uncounted } = json;
   if (json.service !== "webhook" || webhook === undefined) return undefined;
-  return [`Webhook ${webhook}: ${message}`, why, error].filter(Boolean).join(": ");
+  const text = [`Webhook ${webhook}: ${message}`, why, error, advice].filter(Boolean).join(": ");
+  return uncounted ? `${text}. The dashboard cannot show this, because ${uncounted}` : text;
 }
 
 /** The app's own code writes to the same log, and may use the word "outcome" too. */

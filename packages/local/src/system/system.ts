@@ -173,6 +173,7 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
   const log = own(openFunctionLog(state.path("functions.log")));
   settings.onLogOpened?.(log);
   const cloudWatch = own(await startCloudWatch(aws, clock));
+  gateway.onMetrics(cloudWatch.metrics.add);
   const deployed: LocalFunction[] = [];
   const lambdaApi: LambdaApi = own(
     await startLambdaApi({
@@ -503,6 +504,7 @@ async function reset(system: System, killAll: () => void): Promise<void> {
     await clients.sqs.send(new PurgeQueueCommand({ QueueUrl: queue.url }));
   }
   system.notifications.forget();
+  system.cloudWatch.metrics.forget();
   system.clock.reset();
   // Recreating a table is much faster than deleting its rows.
   for (const TableName of Object.keys(tables)) {

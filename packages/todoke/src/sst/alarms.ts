@@ -289,7 +289,7 @@ function alarmsOf({ queue, nodes }: Watched, hasQuickRetries: boolean): Record<s
     },
     WebhooksRefused: {
       description:
-        "A webhook refused a request because of its signature, time or size. If the provider sent it, its event is not in the queue. Read the route's log, and check the secret.",
+        "A webhook did not accept a request that has a signature. If the provider sent it, its event is not in the queue. The dashboard and the route's log name the webhook and the reason.",
       metric: counted("webhook", metrics.webhook.refused),
       statistic: "Sum",
       periodSeconds: 300,

@@ -177,6 +177,8 @@ export const sweeperStatements = (
       // It writes the receipts of inbox rows that have none.
       dynamodb(["BatchWriteItem"], own.inbox),
       sns(["Publish"], ...alertTopics),
+      // For the names of refused webhooks.
+      allow("cloudwatch")(["GetMetricData"], { arn: "*" }),
     ],
     onSubscribers(operated),
   );

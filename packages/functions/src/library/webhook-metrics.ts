@@ -1,0 +1,46 @@
+// Counts the requests of a webhook in CloudWatch's embedded metric format. A log line needs no
+// permission, and a request without a valid signature must not write to a queue or a table.
+import { areMetricsOff, metrics, WEBHOOK_ACCEPTED } from "@todoke/core/telemetry/metrics";
+import { Resource } from "sst";
+import { linkedComponent } from "./linked-queue.ts";
+import { passingFields } from "./log.ts";
+
+const LOCAL_TIMEOUT_MILLISECONDS = 2_000;
+
+/** @returns why the overview and the alarm cannot see this webhook, if they cannot */
+export function whyUncounted(to: string | undefined): string | undefined {
+  if (areMetricsOff(process.env)) return "POWERTOOLS_METRICS_DISABLED is set";
+  return linkedComponent(Resource, to)?.inbox ? undefined : "the route has not found its component";
+}
+
+/** It never throws. @param result `WEBHOOK_ACCEPTED`, or why the request was refused */
+export async function countRequest(
+  name: string,
+  result: string,
+  to: string | undefined,
+): Promise<void> {
+  if (whyUncounted(to)) return;
+  const { inbox, localMetrics } = linkedComponent(Resource, to) ?? {};
+  // One time for both lines: the sweeper compares them by minute.
+  const Timestamp = Date.now();
+  const lineOf = (Name: string, more = {}) => {
+    const dimensions = { service: "webhook", inbox, ...more };
+    const metric = {
+      Namespace: metrics.namespace,
+      Dimensions: [Object.keys(dimensions)],
+      Metrics: [{ Name, Unit: "Count" }],
+    };
+    const _aws = { Timestamp, CloudWatchMetrics: [metric] };
+    return `${JSON.stringify({ _aws, ...dimensions, [Name]: 1, ...passingFields() })}\n`;
+  };
+  const forAlarm = result === WEBHOOK_ACCEPTED ? "" : lineOf(metrics.webhook.refused);
+  const named = lineOf(metrics.webhook.requests, { result: `${name}/${result}` });
+  if (forAlarm) process.stdout.write(forAlarm);
+  if (localMetrics === undefined) {
+    process.stdout.write(named);
+    return;
+  }
+  // The local system cannot read the output of a server that `todoke exec` runs.
+  const signal = AbortSignal.timeout(LOCAL_TIMEOUT_MILLISECONDS);
+  await fetch(localMetrics, { method: "POST", body: forAlarm + named, signal }).catch(() => {});
+}

@@ -1,0 +1,53 @@
+import { parseJson } from "@todoke/core/base/json";
+import { asObject } from "@todoke/core/base/object";
+import type { Clock } from "@todoke/core/base/time";
+
+type Dimensions = Readonly<Record<string, unknown>>;
+
+interface Series {
+  readonly namespace: unknown;
+  readonly name: unknown;
+  readonly dimensions: Dimensions;
+  /** By epoch seconds. */
+  readonly sums: Map<number, number>;
+}
+
+const listOf = (value: unknown): unknown[] => (Array.isArray(value) ? value : []);
+
+/**
+ * Sums up lines in CloudWatch's embedded metric format, in memory. It sums by second, where AWS sums
+ * by minute: on a laptop, a refusal and its fix are often in the same minute.
+ *
+ * @param now a line gets this time, because a route does not have the moved clock
+ */
+export function createCustomMetrics(now: Clock) {
+  const all = new Map<string, Series>();
+  function addLine(line: Dimensions, second: number): void {
+    for (const metric of listOf(asObject(line._aws).CloudWatchMetrics).map(asObject)) {
+      const names = listOf(listOf(metric.Dimensions)[0]).map(String);
+      const dimensions = Object.fromEntries(names.map((name) => [name, line[name]]));
+      for (const { Name: name } of listOf(metric.Metrics).map(asObject)) {
+        const identity = { namespace: metric.Namespace, name, dimensions };
+        const key = JSON.stringify(identity);
+        const series: Series = all.get(key) ?? { ...identity, sums: new Map() };
+        series.sums.set(second, (series.sums.get(second) ?? 0) + Number(line[String(name)]));
+        all.set(key, series);
+      }
+    }
+  }
+  return {
+    add(lines: string): void {
+      const second = Math.floor(now() / 1_000);
+      for (const line of lines.split("\n")) addLine(asObject(parseJson(line)), second);
+    },
+    /** @returns each series of a metric with its points. Times are epoch seconds. */
+    read: (namespace: unknown, name: unknown, from: number, to: number) =>
+      [...all.values()]
+        .filter((one) => one.namespace === namespace && one.name === name)
+        .map(({ dimensions, sums }) => ({
+          dimensions,
+          points: [...sums].filter(([at]) => from <= at && at < to),
+        })),
+    forget: (): void => all.clear(),
+  };
+}
