@@ -35,6 +35,19 @@ export const runAt = (time: number, change: Partial<SweepRun> = {}): SweepRun =>
   ...change,
 });
 
+/** An event that has just thrown `NotYet` again. It may wait an hour. */
+export const waitAt = (now: number, id: string, since: number): Retry => ({
+  id,
+  message_id: id,
+  event_type: "order.paid",
+  reason: "not_yet",
+  attempts: 5,
+  first_at: isoTime(since),
+  last_at: isoTime(now),
+  next_at: isoTime(now + 60_000),
+  deadline: isoTime(since + 3_600_000),
+});
+
 export interface QueueState extends Partial<QueueContent> {
   readonly rows?: readonly Retry[];
 }
@@ -93,6 +106,7 @@ export function factsAt(now: number, { consumer = queueAt(now), mail = queueAt(n
     groups: [],
     ignoredTypes: [],
     rolledBackSince: undefined,
+    webhooks: undefined,
     alertError: undefined,
     probed: NOT_PROBED,
     publishFailure: undefined,

@@ -11,7 +11,7 @@ import { type Facts, NOT_PROBED } from "../src/health/facts.ts";
 import { judge } from "../src/health/judge/judge.ts";
 import type { Memory } from "../src/health/judge/parts.ts";
 import type { Retry } from "../src/retrying/rows.ts";
-import { createAlerts, factsAt, minuteAt, queueAt, runAt } from "./facts.ts";
+import { createAlerts, factsAt, minuteAt, queueAt, runAt, waitAt } from "./facts.ts";
 
 const MINUTE = 60_000;
 const BEGAN = Date.parse("2026-05-20T09:00:00Z");
@@ -54,6 +54,26 @@ const retrying =
     return queueAt(now, { rows: [row] });
   };
 
+/** At `NOW`, they have waited so many of their 60 minutes. */
+const waiting =
+  (length: number, minutes: number, change: Partial<Retry> = {}): Queue =>
+  (now) => {
+    const rows = Array.from({ length }, (_, index) =>
+      waitAt(now, `m${index}`, NOW - minutes * MINUTE + index * 1_000),
+    );
+    return queueAt(now, { rows: rows.map((row) => ({ ...row, ...change })) });
+  };
+
+const refusals = {
+  webhook: "stripe",
+  reason: "wrong_signature",
+  count: 12,
+  since: BEGAN,
+  last_at: BEGAN,
+  accepted_at: 0,
+  is_mixed: false,
+  minutes: [],
+};
 const count = (count: number) => ({ count, capped: false });
 const backlog = { pending: count(3), stale: count(3), parked: count(0), oldest_at: began };
 const sweeper = (change: Partial<Facts["sweeper"]>) => ({
@@ -71,7 +91,7 @@ const group = {
 const tenMinutes = (now: number, counts: object) =>
   Array.from({ length: 10 }, (_, index) => minuteAt(now - (9 - index) * MINUTE, counts));
 
-/** The subjects are those that version 0.4 has stored. Without one, there is no alert. */
+/** The subjects are stored, so they must not change. Without one, there is no alert. */
 const examples: [code: CauseCode, change: Change, title: string, subject?: string][] = [
   ["not_recording", inConsumer(stalled), "The consumer is stalled", "consumer"],
   [
@@ -210,6 +230,48 @@ const examples: [code: CauseCode, change: Change, title: string, subject?: strin
     "2 notifications did not reach Mail",
     "group g",
   ],
+  [
+    "webhook_refused",
+    (now) => ({ webhooks: { read_at: now, refusals: [refusals] } }),
+    "The webhook stripe refuses requests: wrong signature",
+    "webhook#refused stripe",
+  ],
+  [
+    "webhooks_unknown",
+    () => ({
+      webhooks: { read_at: BEGAN, refusals: [], failure: { since: BEGAN, error: "AccessDenied" } },
+    }),
+    "Refused webhooks cannot be checked",
+    "metrics",
+  ],
+  [
+    "type_ignored",
+    () => ({
+      ignoredTypes: [
+        {
+          event_type: "stripe.invoice.paid",
+          count: 15,
+          since: BEGAN,
+          last_at: BEGAN,
+          handled_at: 1,
+        },
+      ],
+    }),
+    "Events of type stripe.invoice.paid are no longer recorded",
+    "type#ignored stripe.invoice.paid",
+  ],
+  [
+    "not_yet",
+    inConsumer(waiting(12, 58)),
+    "12 order.paid events have used over half of the waiting time",
+    "wait#late order.paid",
+  ],
+  [
+    "not_yet",
+    inMail(waiting(3, 31)),
+    "3 order.paid events have used over half of the waiting time in Mail",
+    "wait Mail#late order.paid",
+  ],
   ["alerts_failing", () => ({ alertError: "Slack answered 404" }), "Alerts cannot be sent"],
   ["consumer_slow", inConsumer(aged(120)), "Some events have waited 2m for the consumer"],
   ["subscriber_slow", inMail(aged(120)), "Some notifications have waited 2m for Mail"],
@@ -222,11 +284,11 @@ const examples: [code: CauseCode, change: Change, title: string, subject?: strin
 
 const factsOf = (change: Change, now = NOW): Facts => ({ ...factsAt(now), ...change(now) });
 
-function pageOf(change: Change, language: "en" | "ja" = "en") {
-  const { overview } = judge(factsOf(change), {});
+function pageOf(change: Change, language: "en" | "ja" = "en", memory: Memory = {}) {
+  const { overview } = judge(factsOf(change), memory);
   const format = formatOf({ name: "", language }, () => NOW);
   const cards = cardsOf(overview, format);
-  return { cards, heading: headingOf(overview, cards, format) };
+  return { overview, cards, heading: headingOf(overview, cards, format) };
 }
 
 /** Runs the sweeper three times for each change. @returns the alerts of each change */
@@ -326,6 +388,109 @@ test("a stall is not over while its part is unknown, or only its queue is empty"
     "",
     "over subscriber Mail",
   ]);
+});
+
+test("a problem is not over while the same events still fail, although a healthy one has passed", () => {
+  const failing =
+    (finishedAt: (now: number) => number): Queue =>
+    (now) => {
+      const [row] = retrying("load_failed")(now).content?.retries.rows ?? [];
+      const rows = ["a", "b", "c"].map((id) => ({
+        ...Object(row),
+        id,
+        message_id: id,
+        failing_since: isoTime(NOW),
+      }));
+      return queueAt(now, { rows }, { report: { finished_at: finishedAt(now) } });
+    };
+  const afterOne = inConsumer(failing((now) => now));
+  expect(pageOf(afterOne).cards).toMatchObject([
+    { effect: "3 events have failed and will be retried. " },
+  ]);
+  expect(alertsOf([inConsumer(failing(() => 0)), afterOne, healthy])).toEqual([
+    "problem consumer#load order.placed",
+    "",
+    "over consumer#load order.placed",
+  ]);
+});
+
+describe("a wait", () => {
+  const late = inConsumer(waiting(12, 31));
+  const [problem, over] = ["problem wait#late order.paid", "over wait#late order.paid"];
+
+  test.each([
+    [58, "Action needed.", "12 events wait. First deadline: 09:12:00 (in 2m). "],
+    [29, "No action needed yet.", "12 events wait. First deadline: 09:41:00 (in 31m). "],
+  ])("of %i minutes has its count and its first deadline", (minutes, verdict, effect) => {
+    const { cards, heading } = pageOf(inConsumer(waiting(12, minutes)));
+    expect([heading.slice(0, verdict.length), cards[0]?.effect]).toEqual([verdict, effect]);
+  });
+
+  test.each([
+    ["two events", waiting(2, 58), ["info"]],
+    ["an outage, which does not count", waiting(12, 40, { waiting_since: began }), ["info"]],
+    ["no attempt since half of the time", waiting(12, 31, { last_at: began }), ["info"]],
+    ["a missing row, early", waiting(12, 1, { reason: "row_missing" }), []],
+    ["a missing row, late", waiting(12, 31, { reason: "row_missing" }), ["warning"]],
+    ["an open transaction", waiting(12, 31, { reason: "not_committed" }), ["warning"]],
+  ])("with %s", (_, queue, severities) => {
+    expect(pageOf(inConsumer(queue)).cards.map(({ cause }) => cause.severity)).toEqual(severities);
+  });
+
+  test("is not over while a late one is left, or its queue is unknown", () => {
+    const changes = [late, inConsumer(waiting(1, 31)), withoutQueue, inConsumer(waiting(5, 0))];
+    expect(alertsOf(changes)).toEqual([problem, "", "", over]);
+    expect(alertsOf([inMail(waiting(3, 31)), mailUnread]).at(-1)).toBe("");
+  });
+
+  const ended: Change = () => ({
+    deadLetters: { count: 2, reasons: [] },
+    groups: [{ ...group, kind: "dead_letter", reason: "not_yet", event_type: "order.paid" }],
+  });
+
+  test("that has ended as a dead letter is over only when that is closed", () => {
+    expect(alertsOf([late, ended, healthy])).toEqual([
+      problem,
+      "problem group g",
+      `over group g,${over}`,
+    ]);
+  });
+
+  test("has an alert although the dead letters of earlier ones are still open", () => {
+    const again: Change = (now) => ({ ...late(now), ...ended(now) });
+    expect(alertsOf([late, ...Array(6).fill(ended), again]).at(-1)).toBe(problem);
+  });
+});
+
+describe("the heading and the picture say the same", () => {
+  test.each([
+    [2, "No action needed yet.", true],
+    [6, "Action needed.", undefined],
+  ])("when SNS has been down for %i minutes", (minutes, verdict, recovering) => {
+    const since = isoTime(NOW - minutes * MINUTE);
+    const down: Change = (now) => ({
+      backlog: { ...backlog, oldest_at: since },
+      publishFailure: { since, failed_at: isoTime(now), error: "ServiceUnavailable" },
+    });
+    const { memory } = judge(factsOf(down, NOW - MINUTE), {});
+    const { overview, heading } = pageOf(down, "en", memory);
+    const { publishing } = overview.pipeline;
+    expect([heading.slice(0, verdict.length), publishing.state, publishing.recovering]).toEqual([
+      verdict,
+      "stalled",
+      recovering,
+    ]);
+  });
+
+  test.each(examples)("with %s", (_, change) => {
+    const { overview, heading } = pageOf(change);
+    const { consumer, publishing } = overview.pipeline;
+    const needAction = heading.startsWith("Action needed");
+    for (const part of [consumer, publishing, overview.subscribers?.[0]?.progress]) {
+      const isLate = part?.state === "stalled" || part?.state === "behind";
+      expect(Boolean(part?.recovering)).toBe(isLate && !needAction);
+    }
+  });
 });
 
 test("no file of judge/ waits, reads a clock or has a client", () => {

@@ -32,12 +32,12 @@ export interface CauseRow {
  * Open alerts are stored by subject, so a changed subject would be sent again after an upgrade.
  */
 export interface AlertRule {
-  /** One word. `subscriber` and `group` have a subject for each subscriber, or group of dead letters. */
+  /** One word. Each subscriber has its own subject, and with `group` each group of dead letters. */
   readonly about: string;
   /** One word, which tells apart the causes that are about the same thing. */
   readonly name?: string;
   /** Each value of this field of the cause has its own subject. */
-  readonly per?: "source" | "event_types";
+  readonly per?: "source" | "event_types" | "webhook";
   /** It says only that work waits. Another cause may explain that later, and continues its alert. */
   readonly isUnexplained?: true;
   /**
@@ -45,11 +45,12 @@ export interface AlertRule {
    *
    * - `flow`: its part is idle or flowing, without a backlog.
    * - `progress`: the same, and after a critical alert the part has also finished something.
+   * - `waiting`: as `flow`, and the dead letters that the waits have become are closed.
    * - `recording`: events are recorded.
    * - `closing`: all dead letters of the group are resolved or discarded.
    * - `absence`: nothing more. Use it only if the overview fails when the cause's facts cannot be read.
    */
-  readonly endsWith: "flow" | "progress" | "recording" | "closing" | "absence";
+  readonly endsWith: "flow" | "progress" | "waiting" | "recording" | "closing" | "absence";
 }
 
 /** After all causes that need action, and before the waits. */
@@ -82,6 +83,14 @@ const rows = {
     page: "/",
     alert: { about: "consumer", name: "paused", endsWith: "flow" },
   },
+  webhook_refused: {
+    meaning: "`webhook` has not accepted requests that have a signature",
+    part: "none",
+    mark: "none",
+    rank: 35,
+    page: "/",
+    alert: { about: "webhook", name: "refused", per: "webhook", endsWith: "absence" },
+  },
   all_ignored: {
     meaning: "the consumer has ignored every event since a deploy",
     part: "consumer",
@@ -89,6 +98,15 @@ const rows = {
     rank: 40,
     page: "/",
     alert: { about: "ignored", endsWith: "recording" },
+  },
+  type_ignored: {
+    meaning: "only a wildcard ignores a type that used to be recorded",
+    part: "consumer",
+    mark: "none",
+    rank: 45,
+    page: "/types",
+    alert: { about: "type", name: "ignored", per: "event_types", endsWith: "absence" },
+    isOfSingleEvents: true,
   },
   all_rolled_back: {
     meaning: "the consumer finds no commit for the events that were sent with `tx`",
@@ -243,6 +261,15 @@ const rows = {
     page: "/subscribers",
     alert: { about: "group", endsWith: "closing" },
   },
+  webhooks_unknown: {
+    meaning: "the sweeper cannot read the webhooks' metrics",
+    part: "none",
+    mark: "none",
+    rank: 225,
+    page: "/",
+    alert: { about: "metrics", endsWith: "absence" },
+    error: "aws",
+  },
   alerts_failing: {
     meaning: "the sweeper cannot send an alert",
     part: "none",
@@ -273,12 +300,13 @@ const rows = {
   },
   not_yet: {
     meaning:
-      "events of one type wait on purpose, in the consumer or in `subscriber`. Its `reason` is `not_yet`, `not_committed`, or on FIFO `row_missing`",
+      "events of one type wait on purpose, in the consumer or in `subscriber`. Its `reason` is `not_yet`, `not_committed` or `row_missing`. It is a `warning` when several have used half of their time",
     part: "consumer",
     mark: "none",
-    rank: 280,
+    rank: 195,
+    rankAsInfo: 280,
     page: "/retrying",
-    alert: "never",
+    alert: { about: "wait", name: "late", per: "event_types", endsWith: "waiting" },
     isOfSingleEvents: true,
     isWait: true,
     error: "payload",

@@ -45,6 +45,10 @@ export const Progress = z
           "`behind`: work has waited or failed longer than its alarm allows, or the backlog keeps growing. " +
           "`stalled`: work waits, and none was finished for longer than the timeout. `unknown`: figures are missing.",
       ),
+    recovering: z
+      .boolean()
+      .optional()
+      .describe("It is stalled or behind, but a retry is due, and no action is needed yet."),
     slow: z
       .boolean()
       .optional()
@@ -137,7 +141,7 @@ export const Cause = z
       .describe("`critical`: act now. `warning`: act soon. `info`: no action is needed yet."),
     source: Source.optional(),
     since: Instant.optional(),
-    failed_at: Instant.optional().describe("The last failed attempt. No success is known since."),
+    failed_at: Instant.optional().describe("The last failed attempt."),
     error: markError(shortenCauseError)
       .optional()
       .describe(
@@ -148,8 +152,14 @@ export const Cause = z
       .optional()
       .describe("Those that were seen to fail or to wait."),
     subscriber: PublicText.optional(),
-    reason: PublicText.optional().describe("The most common reason of its retrying events."),
-    count: Whole.optional().describe("How many events are retried for this cause."),
+    reason: PublicText.optional().describe(
+      "The most common reason of its retrying events, or why `webhook` has refused requests.",
+    ),
+    count: Whole.optional().describe("How many events or requests it concerns."),
+    webhook: PublicText.optional().describe("For `webhook_refused`, if its name is known."),
+    accepted_at: Instant.optional().describe("`webhook` has accepted a request after `failed_at`."),
+    deadline: Instant.optional().describe("For `not_yet`: about when the first wait ends."),
+    past_half: Whole.optional().describe("For `not_yet`: how many have used half of their time."),
     event_id: PublicText.optional().describe("For `not_yet`: the event that has waited longest."),
     message_group_id: PayloadText.optional().describe(
       "The FIFO group that this event holds back, for operators.",

@@ -6,6 +6,7 @@ import type {
   Signal,
   SweeperColumns,
   SweepRun,
+  WebhooksColumns,
 } from "@todoke/core/ops/columns";
 import type { OldestMessage } from "../base/context.ts";
 import type * as c from "../contract.ts";
@@ -36,6 +37,8 @@ export interface FirstFacts {
   readonly ignoredTypes: readonly IgnoredType[];
   /** Since then, many events were sent with `tx`, and none had a commit. */
   readonly rolledBackSince: string | undefined;
+  /** Undefined until the sweeper has run. */
+  readonly webhooks: WebhooksColumns | undefined;
   /** Why the sweeper could not send an alert. */
   readonly alertError: string | undefined;
 }

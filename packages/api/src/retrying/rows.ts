@@ -23,6 +23,7 @@ export const COLUMNS = [
   "attempts",
   "sent_at",
   "first_at",
+  "waiting_since",
   "failing_since",
   "last_at",
   "next_at",

@@ -50,6 +50,7 @@ function withoutTexts(rows: readonly Retry[]): Retry[] {
     attempts: row.attempts,
     sent_at: row.sent_at,
     first_at: row.first_at,
+    ...(row.waiting_since && { waiting_since: row.waiting_since }),
     failing_since: row.failing_since,
     last_at: row.last_at,
     next_at: row.next_at,

@@ -14,6 +14,8 @@ export interface Card {
   readonly effect: string;
   /** It marks code with backticks. */
   readonly advice: string;
+  /** What is left to do when it is over. The alert of its end says it. */
+  readonly afterwards?: string;
   readonly group?: DeadLetterGroup;
   readonly error: string | undefined;
   /** Times and other facts, in small print. */
@@ -144,23 +146,62 @@ function describe(cause: Cause, overview: Overview, format: Format): Wording | W
     case "load_failing":
       return {
         title: outageTitle(cards.failing(cards.loadOf(types), since), cards.loadOf(types)),
-        effect: queued,
+        effect: cards.retried(number(cause.count ?? 0)),
         advice: cards.advice.load,
         notes: [lastDeploy],
         ...toRetrying({ reason: "load_failed", type: types }),
       };
     case "not_yet": {
-      const { message_group_id: group, event_id = "", reason } = cause;
+      const {
+        message_group_id: group,
+        event_id = "",
+        reason,
+        count = 0,
+        past_half = 0,
+        deadline,
+      } = cause;
+      const usual = reason === "not_committed" ? cards.notCommitted(types) : cards.notYet(types);
       return {
-        title: reason === "not_committed" ? cards.notCommitted(types) : cards.notYet(types),
-        effect: group === undefined ? "" : cards.holdsGroup(event_id, group),
+        title:
+          cause.severity === "info" ? usual : cards.waitEnds(number(past_half), types, subscriber),
+        effect:
+          (deadline ? cards.waits(number(count), moment(deadline), relative(deadline, 1)) : "") +
+          (group === undefined ? "" : cards.holdsGroup(event_id, group)),
         // Viewers are not told the group.
         advice:
-          adviceForWait(cause, format) + (overview.fifo && !group ? cards.fifo.groupsWait : ""),
+          (cause.severity === "info" ? "" : cards.advice.waitEnds) +
+          adviceForWait(cause, format) +
+          (overview.fifo && !group ? cards.fifo.groupsWait : ""),
         notes: [subscriber, cards.since(since), latest],
         ...toRetrying({ reason, type: types }),
       };
     }
+    case "webhook_refused": {
+      const { webhook, reason = "", count = 0, accepted_at } = cause;
+      const words = cards.webhook;
+      const [why, advice] = new Map(Object.entries(words.reasons)).get(reason) ?? words.unknown;
+      return {
+        title: webhook === undefined ? words.unnamed : words.title(webhook, why),
+        effect: words.effect(number(count)),
+        advice: advice + cards.sendAgain + (webhook === undefined ? "" : words.ends),
+        afterwards: cards.sendAgain,
+        notes: [
+          reason,
+          cards.since(since),
+          latest,
+          accepted_at && words.accepted(moment(accepted_at)),
+        ],
+      };
+    }
+    case "type_ignored":
+      return {
+        title: cards.typeIgnored(types),
+        effect: cards.deleted(number(cause.count ?? 0)),
+        advice: cards.advice.typeIgnored,
+        afterwards: cards.sendAgain,
+        notes: [cards.since(since), latest, lastDeploy],
+        button: buttons.types,
+      };
     case "no_database":
       return {
         title: cards.noDatabase,

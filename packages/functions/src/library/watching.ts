@@ -1,5 +1,6 @@
 import { within } from "@todoke/api/base/deadline";
 import { createScheduledOverview } from "@todoke/api/scheduled/overview";
+import { watchWebhooks } from "@todoke/api/scheduled/webhooks";
 import { errorText } from "@todoke/core/base/errors";
 import { limits } from "@todoke/core/base/limits";
 import type { TimeLeft } from "@todoke/core/base/time";
@@ -11,6 +12,7 @@ import { log } from "./log.ts";
 import { operations } from "./operations.ts";
 import { createQueueAge } from "./queue-age.ts";
 import { reportSubscribers } from "./report.ts";
+import { createWebhookCounts } from "./webhook-counts.ts";
 
 const { TODOKE_ALERTS } = process.env;
 const settings: AlertSettings | undefined = TODOKE_ALERTS ? JSON.parse(TODOKE_ALERTS) : undefined;
@@ -31,11 +33,14 @@ const readOverview = createScheduledOverview(
   },
   { probes: settings !== undefined },
 );
+const webhookCounts = createWebhookCounts(operations.tables.ProcessedEvents);
 const alert = settings && createAlerter(settings, deliver, operations);
 
 /** The sweeper function's look at the pipeline, with its metrics and alerts. It never throws. */
 export async function watchPipeline(timeLeft: TimeLeft): Promise<void> {
   const watch = async () => {
+    const unread = await watchWebhooks(webhookCounts, operations).catch(errorText);
+    if (unread !== undefined) log("sweeper", "WARN", "webhooks not read", { error: unread });
     const overview = await readOverview();
     reportSubscribers(overview);
     const error = await alert?.(overview, timeLeft);

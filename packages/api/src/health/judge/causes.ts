@@ -5,18 +5,15 @@ import { limits } from "@todoke/core/base/limits";
 import type { SweepRun } from "@todoke/core/sweeper/runs";
 import type * as c from "../../contract.ts";
 import type { Facts } from "../facts.ts";
-import {
-  describeBehind,
-  describeWaits,
-  errorsOf,
-  isBehindBesides,
-  severityOfFailures,
-} from "./explain.ts";
+import { describeBehind, errorsOf, isBehindBesides, severityOfFailures } from "./explain.ts";
+import { newlyIgnored } from "./ignored.ts";
 import { type Outage, type Outages, recurringOf, sourceOf } from "./outages.ts";
 import type { JudgedQueue } from "./parts.ts";
 import { type FailedRetry, failingOf, failuresOf } from "./retries.ts";
 import { failingOfSubscriber, missingSubscribers } from "./subscribers.ts";
 import { ignoresSince } from "./traffic.ts";
+import { describeWaits } from "./waits.ts";
+import { describeWebhooks } from "./webhooks.ts";
 
 /** The facts, and what is already judged. */
 export interface Situation extends Omit<Facts, "sweeper" | "undelivered">, Outages {
@@ -41,6 +38,7 @@ const SEVERITIES = ["critical", "warning", "info"];
 export const causesOf = (situation: Situation): c.Cause[] =>
   [
     ...recording(situation),
+    ...describeWebhooks(situation),
     ...describeWaits(situation.consumerQueue),
     ...ignoring(situation),
     ...dropping(situation),
@@ -173,7 +171,17 @@ function unexplained(situation: Situation, reported: readonly FailedRetry[]): c.
 
 function ignoring(situation: Situation): c.Cause[] {
   const since = ignoresSince(situation);
-  return since === undefined ? [] : [{ code: "all_ignored", severity: "warning", since }];
+  const types = newlyIgnored(situation).map(
+    ({ event_type, last_at, ...details }): c.Cause => ({
+      code: "type_ignored",
+      severity: "warning",
+      event_types: [event_type],
+      failed_at: last_at,
+      ...details,
+    }),
+  );
+  if (since === undefined || types.some((one) => (one.since ?? "") >= since)) return types;
+  return [{ code: "all_ignored", severity: "warning", since }, ...types];
 }
 
 const dropping = ({ rolledBackSince: since }: Situation): c.Cause[] =>

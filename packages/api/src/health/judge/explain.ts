@@ -1,11 +1,11 @@
 // What the retrying events of one function say about its state: which of them are the cause, and
 // which only wait. The consumer and the subscribers follow the same rules.
 
-import { isConflict, isWait } from "@todoke/core/retrying/rows";
+import { isConflict } from "@todoke/core/retrying/rows";
 import type * as c from "../../contract.ts";
 import type { Retry } from "../../retrying/rows.ts";
 import type { JudgedQueue } from "./parts.ts";
-import { type FailedRetry, failuresOf, isOverdue, lastTried, withTexts } from "./retries.ts";
+import { type FailedRetry, failuresOf, isOverdue } from "./retries.ts";
 
 /** An error needs no action while the function makes progress and the retries succeed in time. */
 export function severityOfFailures(
@@ -58,32 +58,6 @@ export function describeBehind({ progress, rows }: JudgedQueue, reported: readon
     since: progress.growing_since ?? progress.oldest_at,
     ...(most[0] && { reason: most[0].reason, count: most.length, event_types: typesOf(most) }),
   };
-}
-
-const oldestOf = (rows: readonly Retry[]): Retry =>
-  rows.reduce((a, b) => (a.first_at <= b.first_at ? a : b));
-
-/** One cause for each type that waits. A missing row is part of normal work, unless it holds a group back. */
-export function describeWaits({ rows }: JudgedQueue): c.Cause[] {
-  const waits = rows.filter(
-    ({ reason, message_group_id }) =>
-      isWait(reason) && (reason !== "row_missing" || message_group_id !== undefined),
-  );
-  return Array.from(Map.groupBy(waits, ({ event_type }) => event_type).values(), (same) => {
-    const first = oldestOf(withTexts(same));
-    return {
-      code: "not_yet",
-      severity: "info",
-      since: oldestOf(same).first_at,
-      failed_at: lastTried(same).last_at,
-      error: first.waits_for,
-      reason: first.reason,
-      count: same.length,
-      event_types: typesOf(same),
-      event_id: first.event_id,
-      message_group_id: first.message_group_id,
-    };
-  });
 }
 
 /** A conflict, or a lack of time, is no error. */

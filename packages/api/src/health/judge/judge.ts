@@ -5,6 +5,7 @@ import type { Facts, QueueFacts } from "../facts.ts";
 import { causesOf } from "./causes.ts";
 import { outagesOf } from "./outages.ts";
 import { judgePublishing, judgeQueue, type Memory, nextMemory } from "./parts.ts";
+import { withRecovering } from "./recovering.ts";
 import { failuresOf } from "./retries.ts";
 import { judgeSubscriber } from "./subscribers.ts";
 import { judgeSweeper } from "./sweeper.ts";
@@ -30,24 +31,25 @@ export function judge(facts: Facts, before: Memory): { overview: c.Overview; mem
   const last_event_at = lastEventAt(facts);
   const unanswered = new Set(facts.unanswered);
   if (!probed.isKnown) unanswered.add("Lambda");
+  const causes = causesOf({
+    ...facts,
+    ...outages,
+    consumerQueue,
+    subscriberQueues,
+    publishing: publishing.progress,
+    sweeper,
+    runs: facts.sweeper.runs,
+    undelivered,
+  });
 
   const overview: c.Overview = {
-    causes: causesOf({
-      ...facts,
-      ...outages,
-      consumerQueue,
-      subscriberQueues,
-      publishing: publishing.progress,
-      sweeper,
-      runs: facts.sweeper.runs,
-      undelivered,
-    }),
+    causes,
     unanswered: [...unanswered].toSorted(),
     fifo: events.isFifo || undefined,
     is_new: last_event_at === undefined && !mayHaveMessages(events) && backlog.pending.count === 0,
     pipeline: {
-      consumer: consumerQueue.progress,
-      publishing: publishing.progress,
+      consumer: withRecovering(consumerQueue.progress, "consumer", causes),
+      publishing: withRecovering(publishing.progress, "topic", causes),
       recorded_per_minute: Math.ceil(work.perMinute.recorded),
       ignored_per_minute: Math.ceil(work.perMinute.ignored),
       last_event_at,

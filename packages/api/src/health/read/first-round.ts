@@ -90,7 +90,7 @@ export async function readFirstRound(
 /** The counters and flags that the functions have written. */
 async function readReports(context: HealthContext) {
   const now = context.clock();
-  const keys = [flags.consumerProgress, flags.alerts, flags.rollbacks].map(opsKey);
+  const keys = [flags.consumerProgress, flags.alerts, flags.webhooks, flags.rollbacks].map(opsKey);
   const [{ points, finishedAt }, items] = await Promise.all([
     readFigures("minute", now - (limits.recentMinutes - 1) * 60_000, now, context),
     readItems(context, context.tables.Ops, keys),
@@ -102,6 +102,7 @@ async function readReports(context: HealthContext) {
   const progress = read(flags.consumerProgress);
   return {
     report: { ...progress, finished_at: Math.max(finishedAt, progress?.finished_at ?? 0) },
+    webhooks: read(flags.webhooks),
     alertError: read(flags.alerts)?.error,
     rolledBackSince: allRolledBackSince(read(flags.rollbacks)),
     minutes: points,

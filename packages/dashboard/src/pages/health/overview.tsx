@@ -111,7 +111,7 @@ const tones = { critical: "bad", warning: "warn", info: "calm" } as const;
 
 function standingOf({ code, severity, error }: Card["cause"]): string {
   const words = t().overview;
-  if (causeTable[code].isWait) return words.waiting;
+  if (causeTable[code].isWait && severity === "info") return words.waiting;
   // An error of the app may never pass, however often it is retried.
   const isRetried = severity === "info" && error !== undefined && code !== "not_announcing";
   return isRetried ? words.retrying : words.severity[severity];

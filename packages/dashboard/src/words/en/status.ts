@@ -3,6 +3,8 @@ import { of } from "./plural.ts";
 /** The fields of a cause, as text. */
 type Details = Readonly<Record<"since" | "subscriber" | "types" | "count", string>>;
 
+const refusal = (why: string, advice: string): readonly [string, string] => [why, advice];
+
 const facts: Readonly<Record<string, string>> = {
   confirmed: "Confirmed",
   awaiting_confirmation: "Awaiting confirmation",
@@ -82,6 +84,7 @@ export const words = {
       sweeper: "Open Sweeper",
       subscribers: "Open Subscribers",
       system: "Open System",
+      types: "Open Types",
       log: "Open the consumer's log",
       dead_letter: "Review and resolve",
       undelivered: "Review and send again",
@@ -123,6 +126,9 @@ export const words = {
         load: "SQS retries these events, and other events continue. Check what load() reads or calls. If the error is a bug, deploy a fix.",
         notYet:
           "Their definition threw NotYet. SQS retries them, and they become dead letters when their waiting time is over.",
+        waitEnds: "Find out why what they wait for does not arrive. ",
+        typeIgnored:
+          "Check the spelling of its definition, or roll back. The sender must then deliver them again. If you no longer need the type, add its full name to `ignore`.",
         rowMissing: "It changes a row that does not exist yet. SQS retries it until its deadline.",
         notCommitted:
           "They were sent with tx, and that transaction is still open. They are handled after its commit. If it does not end, look for it in `pg_stat_activity`.",
@@ -168,12 +174,58 @@ export const words = {
           advice:
             "It gets no notifications, and SNS keeps none for it. Run `todoke check`, which says how to restore it. Then republish the events that it has missed.",
         }),
+        webhooks_unknown: () => ({
+          title: "Refused webhooks cannot be checked",
+          advice:
+            "The sweeper cannot read CloudWatch's metrics. Check AWS Health, then the sweeper's permissions and VPC.",
+        }),
         alerts_failing: () => ({
           title: "Alerts cannot be sent",
           advice:
             "Check the Slack webhook or the topic in `alerts`. The sweeper retries every minute.",
         }),
       },
+      webhook: {
+        title: (name: string, why: string) => `The webhook ${name} refuses requests: ${why}`,
+        unnamed: "A webhook refuses requests",
+        effect: (count: string) =>
+          `${of(count, "request was", "requests were")} refused, and did not reach the queue. `,
+        ends: " This ends when the webhook accepts an event, and the refusals have stopped.",
+        accepted: (at: string) => `Accepted an event at ${at}`,
+        reasons: {
+          wrong_signature: refusal(
+            "wrong signature",
+            "Compare its secret with the provider's, and check that nothing changes the body. ",
+          ),
+          invalid_secret: refusal(
+            "its secret has a wrong form",
+            "The route's log names the right form. ",
+          ),
+          wrong_provider: refusal(
+            "another provider's signature",
+            "Check its option `provider`, and the URL at the provider. ",
+          ),
+          wrong_time: refusal(
+            "wrong time",
+            "Check the server's clock, and proxies that delay requests. ",
+          ),
+          too_large: refusal("over 6 MiB", "Have the provider send less data. "),
+          body_read: refusal(
+            "the body was already read",
+            "Remove the middleware that reads it from this route. ",
+          ),
+          not_sent: refusal("it cannot send to SQS", "The route's log has the error. "),
+        },
+        unknown: refusal("see its log", "Search the logs of your routes for `refused`. "),
+      },
+      typeIgnored: (type: string) => `Events of type ${type} are no longer recorded`,
+      deleted: (count: string) =>
+        `A wildcard has ignored ${of(count, "event")}. Ignored events are deleted. `,
+      sendAgain: "Have the sender deliver the missing events again.",
+      waits: (count: string, at: string, when: string) =>
+        `${of(count, "event waits", "events wait")}. First deadline: ${at} (${when}). `,
+      waitEnds: (count: string, type: string, subscriber: string) =>
+        `${of(count, `${type} event has`, `${type} events have`)} used over half of the waiting time${subscriber && ` in ${subscriber}`}`,
       fifo: {
         groupsWait: " Their message groups wait too.",
         hotRow: " Or use one message group for each row.",

@@ -81,6 +81,7 @@ export const words: typeof english = {
       log: "コンシューマーのログを開く",
       dead_letter: "確認して対処",
       undelivered: "確認して再送",
+      types: "イベント種別を開く",
     },
     alerts: {
       over: "次の問題は解消しました：",
@@ -120,6 +121,9 @@ export const words: typeof english = {
         load: "該当するイベントは SQS が再試行し、ほかのイベントの処理は続きます。load() の読み取り先や呼び出し先を確認し、不具合であれば修正をデプロイしてください。",
         notYet:
           "イベント定義が NotYet で待機を指示しました。SQS が再試行し、待機時間を過ぎるとデッドレターになります。",
+        waitEnds: "待っているデータが届かない原因を調べてください。",
+        typeIgnored:
+          "定義のスペルを確認するかロールバックし、送信元から再送してください。不要になった種別なら、`ignore` に完全な名前を追加してください。",
         rowMissing: "更新対象の行がまだありません。期限まで SQS が再試行します。",
         notCommitted:
           "tx 付きで送信されましたが、そのトランザクションがまだ終わっていません。コミット後に処理されます。終わらない場合は `pg_stat_activity` で確認してください。",
@@ -164,12 +168,49 @@ export const words: typeof english = {
           advice:
             "通知は届かず、SNS にも残りません。`todoke check` を実行して復旧方法を確認し、復旧後に届かなかったイベントを再送してください。",
         }),
+        webhooks_unknown: () => ({
+          title: "Webhook の拒否を確認できません",
+          advice:
+            "スイーパーが CloudWatch のメトリクスを取得できません。AWS Health と、スイーパーの権限・VPC を確認してください。",
+        }),
         alerts_failing: () => ({
           title: "アラートを送信できません",
           advice:
             "`alerts` に指定した Slack の Webhook またはトピックを確認してください。スイーパーが毎分再試行します。",
         }),
       },
+      webhook: {
+        title: (name, why) => `Webhook ${name} がリクエストを拒否しています（${why}）`,
+        unnamed: "Webhook がリクエストを拒否しています",
+        effect: (count) => `${count} 件のリクエストが拒否され、キューに届いていません。`,
+        ends: "Webhook がイベントを受け付け、拒否が止まると解消します。",
+        accepted: (at) => `${at} にイベントを受け付けました`,
+        reasons: {
+          wrong_signature: [
+            "署名の不一致",
+            "シークレットが送信元と同じか、ボディが途中で変更されていないかを確認してください。",
+          ],
+          invalid_secret: ["シークレットの形式が不正", "正しい形式はルートのログで確認できます。"],
+          wrong_provider: [
+            "別のプロバイダーの署名",
+            "`provider` の指定と、送信元に登録した URL を確認してください。",
+          ],
+          wrong_time: ["時刻のずれ", "サーバーの時刻と、プロキシでの遅延を確認してください。"],
+          too_large: ["6 MiB 超過", "送信元でデータ量を減らしてください。"],
+          body_read: [
+            "ボディが読み取り済み",
+            "ボディを読むミドルウェアをこのルートから外してください。",
+          ],
+          not_sent: ["SQS への送信失敗", "エラーはルートのログで確認できます。"],
+        },
+        unknown: ["ログを参照", "ルートのログで `refused` を検索してください。"],
+      },
+      typeIgnored: (type) => `${type} のイベントが記録されなくなりました`,
+      deleted: (count) => `${count} 件がワイルドカードで無視され、削除されました。`,
+      sendAgain: "欠けているイベントは、送信元から再送してください。",
+      waits: (count, at, when) => `${count} 件が待機中です。最初の期限は ${at}（${when}）です。`,
+      waitEnds: (count, type, subscriber) =>
+        `${subscriber && `${subscriber} で `}${type} のイベント ${count} 件が、待機時間の半分を過ぎました`,
       fifo: {
         groupsWait: "同じメッセージグループの後続も待機します。",
         hotRow: "行ごとにメッセージグループを分ける方法もあります。",

@@ -44,10 +44,10 @@ export function messageOf(alert: Alert, settings: AlertSettings, format: Format)
     path,
   });
   if (alert.kind === "over") {
-    const { title, since, href } = alert.known;
+    const { title, since, href, afterwards } = alert.known;
     return message(
       alerts.over + state.sentence(title),
-      [`${alerts.began(format.moment(since))} · ${zone}`],
+      [afterwards, `${alerts.began(format.moment(since))} · ${zone}`],
       href,
     );
   }

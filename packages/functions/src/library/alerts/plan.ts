@@ -17,6 +17,12 @@ export interface Known {
   readonly isWorse?: boolean | undefined;
   /** The latest failure of a group of dead letters. */
   readonly lastAt?: number | undefined;
+  /** See {@link Card.afterwards}. */
+  readonly afterwards?: string | undefined;
+  /** The first run that no longer saw a need for action. */
+  readonly calmAt?: number | undefined;
+  /** The ids of the groups of dead letters that its waits have become. */
+  readonly groups?: readonly string[] | undefined;
 }
 
 /** By subject: see subject.ts. */
@@ -37,11 +43,13 @@ export interface Seen {
 
 /** Dead letters after this long a pause are a new problem, although older ones are still open. */
 const PAUSE_MILLISECONDS = 3_600_000;
+/** The same for late waits. It is less than half of the usual waiting time. */
+const WAIT_PAUSE_MILLISECONDS = 15 * 60_000;
 
 /**
  * Two runs in a row must agree, so that a single wrong figure wakes no one. A problem gets one alert
  * however many events it concerns, and its count is not updated. A second alert follows only if a
- * warning becomes critical, or if a group of dead letters grows again after a pause.
+ * warning becomes critical, or if dead letters or late waits return after a pause.
  *
  * @returns `problems` as they are while none of the alerts is sent
  */
@@ -54,28 +62,38 @@ export function planAlerts(
   const urgent = urgentCards(seen.cards);
   const before = withContinued(stored, urgent);
   for (const [subject, card] of urgent) {
-    const { title, href, cause, group } = card;
+    const { title, href, cause, group, afterwards } = card;
     const known = before[subject];
     const lastAt = group && Date.parse(group.last_at);
     const since = known?.since ?? (Date.parse(group?.first_at ?? cause.since ?? "") || seen.now);
-    const current = { severity: cause.severity, title, href, since, lastAt };
+    const current = { severity: cause.severity, title, href, since, lastAt, afterwards };
     if (known === undefined) {
       problems[subject] = { ...current, state: "seen" };
       continue;
     }
     const isWorse = cause.severity === "critical" && known.severity !== "critical";
     const hasReturned = (lastAt ?? 0) - (known.lastAt ?? Infinity) > PAUSE_MILLISECONDS;
-    if (known.state === "seen" || (isWorse && known.isWorse) || hasReturned) {
+    // Only the dead letters of earlier waits keep it open, and must not hide new ones.
+    const waitsAgain =
+      Boolean(known.groups?.length) &&
+      known.calmAt !== undefined &&
+      seen.now - known.calmAt > WAIT_PAUSE_MILLISECONDS;
+    if (known.state === "seen" || (isWorse && known.isWorse) || hasReturned || waitsAgain) {
       problems[subject] = known;
       alerts.push({ subject, kind: "problem", card, reported: { ...current, state: "reported" } });
-    } else problems[subject] = { ...known, lastAt, isWorse, state: "reported" };
+    } else problems[subject] = { ...known, lastAt, isWorse, calmAt: undefined, state: "reported" };
   }
   for (const [subject, known] of Object.entries(before)) {
     if (subject in problems || known.state === "seen") continue;
     const others = [...urgent.keys()].filter((other) => isAboutSame(other, subject));
     const hasOthers = others.length > 0 && others.every((other) => isReported(before[other]));
-    const hasEnded = isOver(subject, known, hasOthers, seen);
-    problems[subject] = { ...known, isWorse: false, state: hasEnded ? "ending" : "reported" };
+    const calm = {
+      ...known,
+      calmAt: known.calmAt ?? seen.now,
+      groups: endedIn(subject, known, seen),
+    };
+    const hasEnded = isOver(subject, calm, hasOthers, seen);
+    problems[subject] = { ...calm, isWorse: false, state: hasEnded ? "ending" : "reported" };
     if (hasEnded && known.state === "ending") alerts.push({ subject, kind: "over", known });
   }
   return { problems, alerts };
@@ -125,6 +143,28 @@ export function withSent(problems: KnownCauses, alert: Alert): KnownCauses {
   return alert.kind === "problem" ? { ...others, [alert.subject]: alert.reported } : others;
 }
 
+/** The reasons of a dead letter, or an undelivered notification, whose waiting time was over. */
+const AFTER_A_WAIT: readonly string[] = [
+  "not_yet",
+  "row_missing",
+  "too_many_receives",
+  "subscriber_failed",
+];
+
+/** They are remembered, because newer groups can take their place on the overview. */
+function endedIn(subject: string, { since, groups = [] }: Known, seen: Seen): string[] | undefined {
+  const { endsWith, owner, value } = readSubject(subject);
+  if (endsWith !== "waiting") return undefined;
+  const current = seen.overview.groups.filter(
+    ({ subscriber = "", event_type = value, reason, last_at }) =>
+      subscriber === owner &&
+      event_type === value &&
+      AFTER_A_WAIT.includes(reason) &&
+      Date.parse(last_at) >= since,
+  );
+  return [...new Set([...groups, ...current.map(({ id }) => id)])];
+}
+
 /**
  * A cause that the overview no longer shows is over only with the evidence that its row asks for.
  *
@@ -140,11 +180,22 @@ function isOver(subject: string, known: Known, hasOthers: boolean, seen: Seen): 
   const hasFinished = ({ finished_at = "" }: Progress) =>
     known.severity !== "critical" || Date.parse(finished_at) > known.since;
   const progress = progressOf(part, owner, seen.overview);
+  // One healthy event can end a stall, and lower its cause to `info`, while the same events still fail.
+  // A wait counts only if it is late.
+  const remains = seen.cards
+    .filter((card) => subjectOf(card) === subject)
+    .some(
+      ({ cause }) => cause.past_half !== 0 && Date.parse(cause.since ?? "") < (known.calmAt ?? 0),
+    );
   switch (endsWith) {
     case "flow":
       return progress.every(flows);
     case "progress":
-      return progress.every(flows) && progress.every(hasFinished);
+      return !remains && progress.every(flows) && progress.every(hasFinished);
+    case "waiting":
+      return (
+        !remains && progress.every(flows) && !known.groups?.some((id) => seen.openGroups.has(id))
+      );
     case "recording":
       return seen.overview.pipeline.recorded_per_minute > 0;
     case "closing":

@@ -11,7 +11,7 @@ export function subjectOf({ cause, group }: Card): string | undefined {
   const { about, name, per } = alert;
   // A card without a group only counts the groups for which the overview has no room.
   if (about === "group") return group && `group ${group.id}`;
-  const start = about === "subscriber" ? `subscriber ${cause.subscriber}` : about;
+  const start = cause.subscriber === undefined ? about : `${about} ${cause.subscriber}`;
   const details = [name, per && cause[per]].filter((one) => one !== undefined);
   return details.length === 0 ? start : `${start}#${details.join(" ")}`;
 }
@@ -24,6 +24,8 @@ export const isAboutSame = (a: string, b: string): boolean => startOf(a) === sta
 interface Subject extends Pick<CauseRow, "part">, Pick<AlertRule, "endsWith"> {
   /** The subscriber's name or the group's id, if it is about one. */
   readonly owner: string;
+  /** Of the field in its row's `per`. */
+  readonly value: string;
   readonly isUnexplained: boolean;
 }
 
@@ -35,7 +37,7 @@ const rules = Object.values(causeTable).flatMap(({ part, alert }) =>
 export function readSubject(subject: string): Subject {
   const start = startOf(subject);
   const [about, owner = ""] = start.split(/ (.*)/s);
-  const [name] = subject.slice(start.length + 1).split(" ");
+  const [name, value = ""] = subject.slice(start.length + 1).split(/ (.*)/s);
   const ruleNamed = (wanted: string | undefined) =>
     rules.find((rule) => rule.about === about && rule.name === wanted);
   // Only a later version can have stored a subject without a row. This one cannot watch its cause.
@@ -44,5 +46,11 @@ export function readSubject(subject: string): Subject {
     endsWith = "absence",
     isUnexplained = false,
   } = ruleNamed(name) ?? ruleNamed(undefined) ?? {};
-  return { part, endsWith, owner, isUnexplained: isUnexplained || subject === start };
+  return {
+    part: owner && about !== "group" ? "subscriber" : part,
+    endsWith,
+    owner,
+    value,
+    isUnexplained: isUnexplained || subject === start,
+  };
 }

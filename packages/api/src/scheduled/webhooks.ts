@@ -1,0 +1,151 @@
+// A refused webhook leaves only a metric. The sweeper copies it into one row of Ops, where every
+// overview finds it without a call of its own. Times are epoch milliseconds.
+import { errorText } from "@todoke/core/base/errors";
+import type { WebhookRefusals, WebhooksColumns } from "@todoke/core/ops/columns";
+import { flags } from "@todoke/core/ops/kinds";
+import { getOpsRow, opsItem, putOpsItem } from "@todoke/core/ops/store";
+import { WEBHOOK_ACCEPTED } from "@todoke/core/telemetry/metrics";
+import type { OperationsContext } from "../base/context.ts";
+import { withoutForgotten } from "../health/judge/webhooks.ts";
+
+/** The sum of the minute that begins at `at`. */
+interface Point {
+  readonly at: number;
+  readonly count: number;
+}
+
+export interface RequestPoint extends Point {
+  readonly webhook: string;
+  /** `WEBHOOK_ACCEPTED`, or why the requests were refused. */
+  readonly result: string;
+}
+
+/** Both throw if CloudWatch does not answer. */
+export interface WebhookCounts {
+  /** The alarm's metric, which has no names. */
+  refused(from: number, to: number): Promise<readonly Point[]>;
+  /** It costs more. */
+  requests(from: number, to: number): Promise<readonly RequestPoint[]>;
+}
+
+const MINUTE = 60_000;
+/** A minute's sum can still grow for this long, so it is read again. */
+const LATE_MILLISECONDS = 15 * MINUTE;
+/** One answer has 1,440 points at most. */
+const LONGEST_MILLISECONDS = 1_438 * MINUTE;
+/** The two metrics do not arrive together. After this time, a refusal is shown without its name. */
+const NAME_MILLISECONDS = 5 * MINUTE;
+/** Without refusals, the row is written this often. */
+const IDLE_MILLISECONDS = 60 * MINUTE;
+const TIMEOUT_MILLISECONDS = 2_000;
+
+/**
+ * Two runs at once are harmless: the next one reads again what the last write lacks.
+ *
+ * @returns the error of CloudWatch, if there is one
+ * @throws the error of DynamoDB
+ */
+export async function watchWebhooks(
+  counts: WebhookCounts,
+  context: OperationsContext,
+): Promise<string | undefined> {
+  const abort = () => ({ abortSignal: AbortSignal.timeout(TIMEOUT_MILLISECONDS) });
+  const stored = await getOpsRow(flags.webhooks, context, abort());
+  const now = context.clock();
+  const next = await readRefusals(stored, counts, now);
+  const isIdle =
+    stored !== undefined &&
+    [stored, next].every(({ refusals, failure }) => refusals.length === 0 && !failure) &&
+    now - stored.read_at < IDLE_MILLISECONDS;
+  if (!isIdle) await putOpsItem(opsItem(flags.webhooks, next, now), context, abort());
+  return next.failure?.error;
+}
+
+/** Adds what CloudWatch has counted since the last read. It never throws. */
+export async function readRefusals(
+  stored: WebhooksColumns | undefined,
+  counts: WebhookCounts,
+  now: number,
+): Promise<WebhooksColumns> {
+  const { read_at = now, refusals = [], failure: failed } = stored ?? {};
+  const before = withoutForgotten(refusals, read_at);
+  const failureOf = (error: unknown) => ({ since: failed?.since ?? now, error: errorText(error) });
+  const from = Math.max(
+    firstOpenMinute(Math.min(read_at, now)),
+    minuteOf(now - LONGEST_MILLISECONDS),
+  );
+  const to = minuteOf(now) + MINUTE;
+
+  const [totals] = await Promise.allSettled([counts.refused(from, to)]);
+  if (totals.status === "rejected")
+    return { read_at, refusals: before, failure: failureOf(totals.reason) };
+  if (totals.value.length === 0 && before.length === 0) return { read_at: now, refusals: [] };
+
+  const [requests] = await Promise.allSettled([counts.requests(from, to)]);
+  const named = requests.status === "fulfilled" ? withRequests(before, requests.value) : before;
+  const all = withUnnamed(named, totals.value, now);
+  return {
+    read_at: now,
+    refusals: all.map((one) => ({
+      ...one,
+      minutes: one.minutes.filter(({ at }) => at >= firstOpenMinute(now)),
+    })),
+    ...(requests.status === "rejected" && { failure: failureOf(requests.reason) }),
+  };
+}
+
+const minuteOf = (time: number): number => time - (time % MINUTE);
+
+const firstOpenMinute = (readAt: number): number => minuteOf(readAt - LATE_MILLISECONDS);
+
+type All = readonly WebhookRefusals[];
+
+function withRequests(before: All, requests: readonly RequestPoint[]): All {
+  const accepted = requests.filter(({ result }) => result === WEBHOOK_ACCEPTED);
+  return requests
+    .filter(({ result }) => result !== WEBHOOK_ACCEPTED)
+    .reduce((all, one) => withPoint(all, { webhook: one.webhook, reason: one.result }, one), before)
+    .map((one) => {
+      const times = accepted.filter(({ webhook }) => webhook === one.webhook).map(({ at }) => at);
+      const known = [one.accepted_at, ...times];
+      const is_mixed = one.is_mixed || known.some((at) => one.since < at && at < one.last_at);
+      return { ...one, accepted_at: known.reduce((a, b) => Math.max(a, b)), is_mixed };
+    });
+}
+
+/** A route with version 0.4 writes only the alarm's metric. The query for names can also fail. */
+function withUnnamed(before: All, totals: readonly Point[], now: number): All {
+  const named = before.flatMap(({ webhook, minutes }) => (webhook === undefined ? [] : minutes));
+  const byMinute = Map.groupBy(named, ({ at }) => at);
+  const namedAt = (at: number) => byMinute.get(at)?.reduce((sum, one) => sum + one.count, 0) ?? 0;
+  return totals
+    .filter(({ at }) => now - at >= NAME_MILLISECONDS)
+    .reduce((all, { at, count }) => withPoint(all, {}, { at, count: count - namedAt(at) }), before);
+}
+
+/** Adds only the part of a minute's sum that no earlier read has seen. */
+function withPoint(
+  all: All,
+  key: Pick<WebhookRefusals, "webhook" | "reason">,
+  { at, count }: Point,
+): All {
+  const found = all.find(({ webhook, reason }) => webhook === key.webhook && reason === key.reason);
+  const old = found ?? { ...key, ...NONE, since: at, last_at: at };
+  const added = count - (old.minutes.find((one) => one.at === at)?.count ?? 0);
+  if (added <= 0) return all;
+  const next = {
+    ...old,
+    count: old.count + added,
+    since: Math.min(old.since, at),
+    last_at: Math.max(old.last_at, at),
+    minutes: [...old.minutes.filter((one) => one.at !== at), { at, count }],
+  };
+  return found ? all.map((one) => (one === found ? next : one)) : [...all, next];
+}
+
+const NONE: Omit<WebhookRefusals, "since" | "last_at"> = {
+  count: 0,
+  accepted_at: 0,
+  is_mixed: false,
+  minutes: [],
+};
