@@ -105,6 +105,9 @@ catalogs:
     esbuild:
       specifier: 0.28.2
       version: 0.28.2
+    express:
+      specifier: 5.3.0
+      version: 5.3.0
     fast-check:
       specifier: 4.11.0
       version: 4.11.0
@@ -434,6 +437,9 @@ importers:
       '@types/aws-lambda':
         specifier: 'catalog:'
         version: 8.10.164
+      express:
+        specifier: 'catalog:'
+        version: 5.3.0
       hono5:
         specifier: 'catalog:'
         version: hono@5.0.6

@@ -36,6 +36,7 @@ catalog:
   drizzle-orm: 0.45.4
   electrodb: 3.9.3
   esbuild: 0.28.2
+  express: 5.3.0
   fast-check: 4.11.0
   fauxqs: 2.8.0
   hono: 4.13.27

@@ -59,15 +59,17 @@ const signers = {
 async function deliver(name: string, body: string, headers: HeaderValues, secrets = [secret]) {
   const sent: unknown[] = [];
   let why: string | undefined;
+  let advice: string | undefined;
   const request = new Request("http://127.0.0.1/hook", { method: "POST", body, headers });
   const response = await receiveWebhook(request, toEndpoint(name, { secret: secrets }), {
     clock: () => NOW * 1_000,
     send: async (events) => void sent.push(...events.map((event) => JSON.parse(event.body))),
     report(notAccepted) {
       why = notAccepted.why;
+      if ("advice" in notAccepted) advice = notAccepted.advice;
     },
   });
-  return { status: response.status, text: await response.text(), sent, why };
+  return { status: response.status, text: await response.text(), sent, why, advice };
 }
 
 async function deliverSigned(name: ProviderName, body: string | object, seconds = NOW) {
@@ -75,7 +77,21 @@ async function deliverSigned(name: ProviderName, body: string | object, seconds 
   return deliver(name, text, await signers[name](text, seconds));
 }
 
-const refused = (why: string) => ({ status: 401, text: "", sent: [], why });
+const refused = (why: string, advice?: string) => ({
+  status: 401,
+  text: "",
+  sent: [],
+  why,
+  advice: advice && expect.stringContaining(advice),
+});
+
+const rewritten = (headers: HeaderValues, rewrite: (value: string) => string, names = /./) =>
+  Object.fromEntries(
+    Object.entries(headers).map(([name, value]) => [
+      name,
+      names.test(name) ? rewrite(value) : value,
+    ]),
+  );
 
 // An event of every provider. It has white space, which parsing would lose.
 const inner = { type: "paid", webhookEventId: "1" };
@@ -111,6 +127,47 @@ describe.each(["stripe", "github", "shopify", "slack", "line", "standard"] as co
       ]);
       expect(await deliver(name, body, Object.fromEntries(cut))).toEqual(
         refused("wrong_signature"),
+      );
+    });
+
+    test("headers that a proxy has spaced, repeated or joined give the same message", async () => {
+      const headers = await signers[name](body, NOW);
+      const plain = await deliver(name, body, headers);
+      for (const changed of [
+        rewritten(headers, (value) => value.replaceAll(",", ", ")),
+        rewritten(headers, (value) => value.replaceAll(",", " \t,\t")),
+        rewritten(headers, (value) => `${value}, ${value}`),
+        rewritten(headers, (value) => `${value},${value},\t${value},`),
+        rewritten(headers, (value) => `${value.slice(0, -4)}, ${value}`, /signature|hmac/),
+      ]) {
+        expect(await deliver(name, body, changed)).toEqual(plain);
+        expect(await deliver(name, `${body} `, changed)).toEqual(refused("wrong_signature"));
+      }
+    });
+
+    test.each(["", ",", "nonsense", "v9=00", "v1a,AAAA"])(
+      "the signature %j is wrong, and not absent",
+      async (value) => {
+        const headers = rewritten(await signers[name](body, NOW), () => value, /signature|hmac/);
+        expect(await deliver(name, body, headers)).toMatchObject({
+          status: 401,
+          why: "wrong_signature",
+        });
+      },
+    );
+
+    test("another provider's route names this one", async () => {
+      const route = name === "line" ? "stripe" : "line";
+      expect(await deliver(route, body, await signers[name](body, NOW))).toEqual(
+        refused("wrong_provider", `"${name}"`),
+      );
+    });
+
+    test("a secret in quotes is named, and does not stop the right one", async () => {
+      const headers = await signers[name](body, NOW);
+      expect(await deliver(name, body, headers, [`"${secret}"`, secret])).toMatchObject(accepted);
+      expect(await deliver(name, body, headers, [otherSecret, `"${secret}"`])).toEqual(
+        refused("invalid_secret", "Secret 2 of the list is in quotes"),
       );
     });
 
@@ -178,5 +235,86 @@ test("GitHub's type has the action, and Shopify's source is the shop", async () 
   ]);
   expect((await deliverSigned("shopify", {})).sent).toMatchObject([
     { source: "tea.myshopify.com" },
+  ]);
+});
+
+test.each<[ProviderName, string, string]>([
+  ["stripe", "sk_test_hanako", "starts with whsec_"],
+  ["stripe", "whsec_hanako\n", "line break"],
+  ["github", "ghp_hanako", "field Secret"],
+  ["shopify", "shpat_hanako", "client secret"],
+  ["slack", "xoxb-hanako", "Signing Secret"],
+  ["line", "hanako".repeat(28), "Channel secret"],
+  ["standard", "polar_whs_hanako", "btoa(secret)"],
+  ["standard", " whsec_hanako", "a space"],
+  ["standard", "v1,whsec_", "followed by base64"],
+])("%s names the wrong form of %j", async (name, wrong, advice) => {
+  const result = await deliver(name, body, await signers[name](body, NOW), [wrong]);
+  expect(result).toEqual(refused("invalid_secret", advice));
+  expect(result.advice).not.toContain("hanako");
+});
+
+test("a secret of a strange form works if the provider signs with it", async () => {
+  for (const strange of ['"quoted"', "line\n", "ghp_token"]) {
+    const headers = {
+      ...(await signers.github(body)),
+      "x-hub-signature-256": await sign(strange, body),
+    };
+    expect(await deliver("github", body, headers, [strange])).toMatchObject({ status: 200 });
+  }
+  for (const spelling of [`v1,${secret}`, `${secret}\n`, secret.replace("whsec_", "")]) {
+    const headers = signers.standard(body, NOW);
+    expect(await deliver("standard", body, headers, [spelling])).toMatchObject({ status: 200 });
+    expect(await deliver("standard", "{}", headers, [spelling])).toEqual(
+      refused("wrong_signature"),
+    );
+  }
+});
+
+test("a sender that does not decode its secret, as Polar, needs btoa", async () => {
+  const signature = `v1,${hmac(`1.${NOW}.${body}`).digest("base64")}`;
+  const headers = { ...signers.standard(body, NOW), "webhook-signature": signature };
+  expect(await deliver("standard", body, headers)).toEqual(refused("invalid_secret", "btoa"));
+  expect(await deliver("standard", body, headers, [btoa(secret)])).toMatchObject({ status: 200 });
+});
+
+test.each([
+  [{ type: "a", event_type: "b" }, "standard.a"],
+  [{ type: 1, event_type: "b" }, "standard.b"],
+  [{ type: "", eventType: "c" }, "standard.c"],
+  [{ kind: "d" }, "standard/untyped"],
+])("Svix's %j has the type %s", async (data, type) => {
+  expect((await deliverSigned("standard", data)).sent).toEqual([{ id: "standard/1", type, data }]);
+});
+
+test("Slack's rate limit is one event for each app, workspace and minute", async () => {
+  const data = { type: "app_rate_limited", api_app_id: "A", team_id: "T", minute_rate_limited: 60 };
+  expect((await deliverSigned("slack", data)).sent).toEqual([
+    { id: "slack/app_rate_limited/A/T/60", type: "slack.app_rate_limited", data },
+  ]);
+});
+
+test("GitHub's form gives the same message as its JSON", async () => {
+  const payload = '{"action":"opened","title":"1 + 1 & 100% = 𠮷"}';
+  const form = String(new URLSearchParams({ payload }));
+  expect(await deliverSigned("github", form)).toEqual(await deliverSigned("github", payload));
+});
+
+test.each<[ProviderName, string, string]>([
+  ["github", 'payload={"a":"%FF"}', "Content type to application/json"],
+  ["shopify", "<order/>", "format to JSON"],
+  ["slack", "command=%2Ftea", "Slash Commands"],
+  ["slack", "payload=%7B%7D", "Interactivity"],
+  ["standard", "a=1", "content type to application/json"],
+])("%s names the setting for %s", async (name, text, setting) => {
+  expect((await deliverSigned(name, text)).sent).toMatchObject([
+    { data: { why: expect.stringContaining(setting), body: text } },
+  ]);
+});
+
+test("a header that a proxy has removed is named", async () => {
+  const { "x-github-event": _, ...headers } = await signers.github(body);
+  expect((await deliver("github", body, headers)).sent).toMatchObject([
+    { data: { why: expect.stringMatching(/no type.*x-github-event/) } },
   ]);
 });

@@ -1,4 +1,10 @@
-import { type ProviderName, providers, type WebhookProvider } from "./providers.ts";
+import {
+  type KnownProvider,
+  type ProviderName,
+  pastingFault,
+  providers,
+  type WebhookProvider,
+} from "./providers.ts";
 
 export interface EndpointOptions {
   /** The signing secret. While you change it, pass the old one and the new one. */
@@ -11,7 +17,10 @@ export interface EndpointOptions {
 export interface Endpoint {
   readonly name: string;
   readonly provider: WebhookProvider;
-  /** One for each secret. None is empty. */
+  /** The same provider, if it is one of Todoke's. */
+  readonly known: KnownProvider | undefined;
+  readonly secrets: readonly string[];
+  /** At least one for each secret. None is empty. */
   readonly keys: readonly [Uint8Array, ...Uint8Array[]];
 }
 
@@ -24,7 +33,9 @@ export function toEndpoint(name: string, options: EndpointOptions): Endpoint {
     );
   }
   const provider = toProvider(name, options?.provider ?? name);
-  const [first, ...others] = [options?.secret].flat();
+  const known = Object.values(providers).find((one) => one === provider);
+  const secrets = [options?.secret].flat();
+  const [first, ...others] = known === providers.standard ? secrets.flatMap(spellings) : secrets;
   const toKey = (secret: unknown) => {
     const isText = typeof secret === "string" && secret.trim() !== "";
     const key = isText ? (provider.key?.(secret) ?? Buffer.from(secret)) : undefined;
@@ -33,7 +44,25 @@ export function toEndpoint(name: string, options: EndpointOptions): Endpoint {
       `The webhook ${name} has no secret, or an empty one. Anyone could sign a request with that. Pass the provider's signing secret`,
     );
   };
-  return { name, provider, keys: [toKey(first), ...others.map(toKey)] };
+  return { name, provider, known, secrets, keys: [toKey(first), ...others.map(toKey)] };
+}
+
+/** Some dashboards show `v1,whsec_…`. A sender that decodes this whole text is accepted too. */
+const spellings = (secret: string): string[] =>
+  /^v1,whsec_[\w+/-]{2}/.test(secret) ? [secret.slice("v1,".length), secret] : [secret];
+
+/**
+ * Asked only after no signature was right: a provider can really have a secret of a strange form.
+ *
+ * @returns what to change, without any part of a secret
+ */
+export function secretAdvice({ known, secrets }: Endpoint): string | undefined {
+  const faults = secrets.flatMap((secret, index) => {
+    const fault = (known?.secretFault ?? pastingFault)(secret);
+    const which = secrets.length === 1 ? "The secret" : `Secret ${index + 1} of the list`;
+    return fault ? `${which} ${fault}` : [];
+  });
+  return faults.join(". ") || undefined;
 }
 
 function toProvider(name: string, chosen: string | WebhookProvider): WebhookProvider {

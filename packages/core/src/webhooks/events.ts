@@ -3,7 +3,7 @@ import { isUtf8 } from "node:buffer";
 import { gzipSync } from "node:zlib";
 import { escapeForQueue, isJsonObject, parseJson, stringifyJson } from "../base/json.ts";
 import { limits } from "../base/limits.ts";
-import { printable, utf8Bytes } from "../base/text.ts";
+import { printable, textFault, utf8Bytes } from "../base/text.ts";
 import { toEventId } from "../definition/event-id.ts";
 import { definitionErrorText } from "../diagnostics/redact.ts";
 import {
@@ -32,13 +32,19 @@ export interface RequestContent {
 /** It never throws, because some providers do not retry. */
 export function readRequest(endpoint: Endpoint, request: SignedRequest): RequestContent {
   const unreadable = (fault: string) => toDeadLetter(endpoint, request, fault);
-  if (!isUtf8(request.body)) return { events: [unreadable("Its body is not UTF-8")] };
-  const body = parseJson(request.body.toString());
-  if (!isJsonObject(body)) return { events: [unreadable("Its body is not a JSON object")] };
+  const { formField, formatAdvice = SEND_JSON } = endpoint.known ?? {};
+  if (!isUtf8(request.body)) {
+    return { events: [unreadable(`Its body is not UTF-8. ${formatAdvice}`)] };
+  }
+  const text = request.body.toString();
+  const body = parseJson(fieldOfForm(text, formField) ?? text);
+  if (!isJsonObject(body)) {
+    return { events: [unreadable(`Its body is not a JSON object. ${formatAdvice}`)] };
+  }
   try {
     const found = endpoint.provider.read(body, request.header);
     if (typeof found === "string") return { events: [], answer: found };
-    const results = found.map((event) => toEvent(endpoint.name, event));
+    const results = found.map((event) => toEvent(endpoint, request, event));
     const events = results.filter((result) => typeof result !== "string");
     const faults = results.filter((result) => typeof result === "string");
     if (faults.length === 0) return { events };
@@ -49,30 +55,67 @@ export function readRequest(endpoint: Endpoint, request: SignedRequest): Request
   }
 }
 
+const SEND_JSON =
+  "At the provider, set the webhook's content type to application/json, with one object in each request";
+
+/** Not by the content type, which is not signed. `URLSearchParams` would replace invalid UTF-8. */
+function fieldOfForm(text: string, field: string | undefined): string | undefined {
+  if (field === undefined || !text.startsWith(`${field}=`)) return undefined;
+  try {
+    return decodeURIComponent(text.slice(field.length + 1).replaceAll("+", " "));
+  } catch {
+    return undefined;
+  }
+}
+
 /** @returns the event, or why it is none */
-function toEvent(name: string, { id, type, source, data }: WebhookEvent): OutgoingEvent | string {
+function toEvent(
+  endpoint: Endpoint,
+  request: SignedRequest,
+  { id, type, source, data }: WebhookEvent,
+): OutgoingEvent | string {
+  const { name, known } = endpoint;
+  const advice = known?.eventHeaders
+    ? `. Let proxies pass on these headers: ${known.eventHeaders.join(", ")}`
+    : "";
   const ownId = toEventId(id);
-  if (ownId === "") return "An event has no id";
+  if (ownId === "") return `An event has no id${advice}`;
   const eventId = `${name}/${ownId}`;
   const named = `The event ${printable(eventId, 100)}`;
-  if (typeof type !== "string" || type === "") return `${named} has no type`;
+  const hasType = typeof type === "string" && type !== "";
+  if (!hasType && known?.hasTypeHeader) return `${named} has no type${advice}`;
   if (!isJsonObject(data)) return `${named} has no object as its data`;
   // The provider's JSON stays inside `data`, where it cannot pose as another envelope, type or id.
-  const event = toOutgoing({
+  const envelope = {
     id: eventId,
-    type: `${name}.${type}`,
+    // Without a dot, so that no wildcard in `ignore` drops it.
+    type: hasType ? `${name}.${type}` : `${name}/untyped`,
     source: source || undefined,
     data,
-  });
-  return event ?? `${named} is too large for SQS`;
+  };
+  return toOutgoing(envelope, attributesOf(endpoint, request)) ?? `${named} is too large for SQS`;
+}
+
+type Attributes = QueueMessage["messageAttributes"];
+
+/** Far more than an id or a time needs. It leaves room for the body. */
+const MAX_ATTRIBUTE_LENGTH = 1_000;
+
+function attributesOf({ known }: Endpoint, { header }: SignedRequest): Attributes {
+  return Object.fromEntries(
+    Object.entries(known?.attributes?.(header) ?? {})
+      // SQS would refuse the whole message.
+      .filter(
+        ([, value]) => value !== "" && value.length <= MAX_ATTRIBUTE_LENGTH && !textFault(value),
+      )
+      .map(([name, stringValue]) => [name, { dataType: "String", stringValue }]),
+  );
 }
 
 /** Holds the request, or as much of its start as fits into a message. */
-function toDeadLetter(
-  { name, provider }: Endpoint,
-  { body, header }: SignedRequest,
-  fault: string,
-): OutgoingEvent {
+function toDeadLetter(endpoint: Endpoint, request: SignedRequest, fault: string): OutgoingEvent {
+  const { name, provider } = endpoint;
+  const { body, header } = request;
   const id = `${name}/${sha256Hex(body.toString("base64"))}`;
   // Never all headers: they can hold credentials.
   const headers = Object.fromEntries(
@@ -85,7 +128,11 @@ function toDeadLetter(
     const kept = length === text.length ? "the whole body" : "only the start of the body";
     const why = `The webhook ${name} got a signed request of ${body.length} bytes. ${printable(fault, 500)}. This dead letter has ${kept}`;
     const data = { why, headers, [field]: text.slice(0, length) };
-    const event = toOutgoing({ id, type: UNREADABLE_WEBHOOK, data });
+    // A corrected body is redriven with these attributes.
+    const event = toOutgoing(
+      { id, type: UNREADABLE_WEBHOOK, data },
+      attributesOf(endpoint, request),
+    );
     if (event) return event;
   }
 }
@@ -98,8 +145,8 @@ interface Envelope {
 }
 
 /** @returns undefined if it is too large for SQS */
-function toOutgoing(envelope: Envelope): OutgoingEvent | undefined {
-  const message = fitForQueue(escapeForQueue(stringifyJson(envelope)));
+function toOutgoing(envelope: Envelope, attributes: Attributes): OutgoingEvent | undefined {
+  const message = fitForQueue(escapeForQueue(stringifyJson(envelope)), attributes);
   if (message === undefined) return undefined;
   return {
     ...message,
@@ -116,15 +163,18 @@ function toOutgoing(envelope: Envelope): OutgoingEvent | undefined {
 /** The dashboard gets a dead letter's body from Lambda: escaped twice, in an answer of 6 MB. */
 const MAX_SHOWN_BYTES = 5.5 * 1_024 * 1_024;
 
-function fitForQueue(body: string): QueueMessage | undefined {
-  const bytes = utf8Bytes(body);
-  if (bytes <= limits.queueMessageBytes) return { body, messageAttributes: {} };
+function fitForQueue(body: string, attributes: Attributes): QueueMessage | undefined {
+  const plain = { body, messageAttributes: attributes };
+  if (messageBytes(plain) <= limits.queueMessageBytes) return plain;
   // The consumer decompresses no more.
-  if (bytes > limits.decodedBytes) return undefined;
+  if (utf8Bytes(body) > limits.decodedBytes) return undefined;
   if (utf8Bytes(JSON.stringify(JSON.stringify(body))) > MAX_SHOWN_BYTES) return undefined;
   const compressed = {
     body: gzipSync(body).toString("base64"),
-    messageAttributes: { [ENCODING_ATTRIBUTE]: { dataType: "String", stringValue: GZIP_BASE64 } },
+    messageAttributes: {
+      ...attributes,
+      [ENCODING_ATTRIBUTE]: { dataType: "String", stringValue: GZIP_BASE64 },
+    },
   };
   return messageBytes(compressed) <= limits.queueMessageBytes ? compressed : undefined;
 }

@@ -1,4 +1,5 @@
 import { isJsonObject, type Json, type JsonObject } from "../base/json.ts";
+import { toEventId } from "../definition/event-id.ts";
 
 /** Returns a header of the request, or "" if it is missing. */
 export type Header = (name: string) => string;
@@ -37,12 +38,43 @@ export interface Signed {
 export interface WebhookEvent {
   /** A text or an integer that is the same in each retry. */
   readonly id: Json | undefined;
+  /** If it is no text, the event gets the type `NAME/untyped`, and `overrideType` can name it. */
   readonly type: Json | undefined;
   /** The payload: an object without the fields that change between retries. */
   readonly data: Json | undefined;
   /** Becomes `message.source`: whose event it is, if the payload does not say so. */
   readonly source?: Json | undefined;
 }
+
+/** What Todoke also knows of its own providers. Apps cannot set these fields. */
+export interface KnownProvider extends WebhookProvider {
+  /** A request with none of them has no signature. */
+  readonly signatureHeaders: readonly string[];
+  /** @returns what is wrong with the secret's form, as a fixed text that follows "The secret" */
+  secretFault(secret: string): string | undefined;
+  /** The setting to change if a body is not a JSON object. */
+  readonly formatAdvice?: string;
+  /** The field of a form that holds the JSON. */
+  readonly formField?: string;
+  /** The body cannot tell the type, so the app could not name an event without one. */
+  readonly hasTypeHeader?: true;
+  /** Not part of the message's body, because a copy of a recorded event must have the same body. */
+  attributes?(header: Header): Readonly<Record<string, string>>;
+}
+
+/** Mistakes in copying a secret. @see KnownProvider.secretFault */
+export function pastingFault(secret: string): string | undefined {
+  if (secret !== secret.trim() || secret.endsWith("\\n")) {
+    return "starts or ends with a space or a line break. Remove that";
+  }
+  return /^["'`“‘].*["'`”’]$/s.test(secret) ? "is in quotes. Remove them" : undefined;
+}
+
+/** For another credential that the provider shows near the signing secret. */
+const mistakenFor = (form: RegExp, fault: string) => (secret: string) =>
+  form.test(secret) ? fault : pastingFault(secret);
+
+const fieldsOf = (header: string): string[] => header.split(/[\s,]+/);
 
 /** The rest of each text that has this start. */
 const after = (start: string, texts: readonly string[]): string[] =>
@@ -52,10 +84,16 @@ const after = (start: string, texts: readonly string[]): string[] =>
 // only `pending_webhooks` changes in Stripe's. If more changes, a retry becomes a `payload_mismatch`.
 
 /** https://docs.stripe.com/webhooks#verify-manually */
-const stripe: WebhookProvider = {
+const stripe: KnownProvider = {
   encoding: "hex",
+  signatureHeaders: ["stripe-signature"],
+  secretFault: (secret) =>
+    pastingFault(secret) ??
+    (secret.startsWith("whsec_")
+      ? undefined
+      : "is not a signing secret, which starts with whsec_. Pass that of the endpoint, and not an API key"),
   signed(header) {
-    const fields = header("stripe-signature").split(",");
+    const fields = fieldsOf(header("stripe-signature"));
     const [seconds = ""] = after("t=", fields);
     return { signatures: after("v1=", fields), prefix: `${seconds}.`, seconds };
   },
@@ -64,9 +102,18 @@ const stripe: WebhookProvider = {
 };
 
 /** https://docs.github.com/en/webhooks/using-webhooks/validating-webhook-deliveries */
-const github: WebhookProvider = {
+const github: KnownProvider = {
   encoding: "hex",
-  signed: (header) => ({ signatures: after("sha256=", [header("x-hub-signature-256")]) }),
+  // The second is of SHA-1, which is refused.
+  signatureHeaders: ["x-hub-signature-256", "x-hub-signature"],
+  secretFault: mistakenFor(
+    /^(gh[pousr]_|github_pat_|-----BEGIN)/,
+    "is an access token or a private key. Pass the text of the webhook's field Secret",
+  ),
+  formField: "payload",
+  formatAdvice: "At GitHub, set the webhook's Content type to application/json",
+  hasTypeHeader: true,
+  signed: (header) => ({ signatures: after("sha256=", fieldsOf(header("x-hub-signature-256"))) }),
   read(data, header) {
     const event = header("x-github-event");
     if (event === "ping") return [];
@@ -76,40 +123,74 @@ const github: WebhookProvider = {
   eventHeaders: ["x-github-delivery", "x-github-event"],
 };
 
+const shopifyNames = (name: string): string[] => [`x-shopify-${name}`, `shopify-${name}`];
+
+const shopifyHeader = (header: Header, name: string): string =>
+  shopifyNames(name).map(header).find(Boolean) ?? "";
+
 /** https://shopify.dev/docs/apps/build/webhooks/subscribe/https */
-const shopify: WebhookProvider = {
+const shopify: KnownProvider = {
   encoding: "base64",
-  signed: (header) => ({ signatures: [header("x-shopify-hmac-sha256")] }),
+  signatureHeaders: shopifyNames("hmac-sha256"),
+  secretFault: mistakenFor(
+    /^shp(at|ca|pa|ua)_/,
+    "is an access token. Pass the app's client secret, or the key on the shop's page Webhooks",
+  ),
+  formatAdvice: "At Shopify, set the subscription's format to JSON",
+  hasTypeHeader: true,
+  signed: (header) => ({ signatures: fieldsOf(shopifyHeader(header, "hmac-sha256")) }),
   read: (data, header) => [
     {
-      id: header("x-shopify-webhook-id"),
-      type: header("x-shopify-topic"),
-      source: header("x-shopify-shop-domain"),
+      id: shopifyHeader(header, "webhook-id"),
+      type: shopifyHeader(header, "topic"),
+      source: shopifyHeader(header, "shop-domain"),
       data,
     },
   ],
-  eventHeaders: ["x-shopify-webhook-id", "x-shopify-topic", "x-shopify-shop-domain"],
+  attributes: (header) => ({
+    "X-Shopify-Event-Id": shopifyHeader(header, "event-id"),
+    "X-Shopify-Triggered-At": shopifyHeader(header, "triggered-at"),
+    "X-Shopify-Test": shopifyHeader(header, "test"),
+  }),
+  eventHeaders: ["webhook-id", "topic", "shop-domain"].flatMap(shopifyNames),
 };
 
 /** https://docs.slack.dev/authentication/verifying-requests-from-slack */
-const slack: WebhookProvider = {
+const slack: KnownProvider = {
   encoding: "hex",
+  signatureHeaders: ["x-slack-signature"],
+  secretFault: mistakenFor(
+    /^(xox[a-z][-.]|xapp-|https:)/,
+    "is a token or a URL. Pass the app's Signing Secret",
+  ),
+  formatAdvice:
+    "At Slack, use this Request URL only for Event Subscriptions. Give Slash Commands and Interactivity a route of your own",
   signed(header) {
     const seconds = header("x-slack-request-timestamp");
-    const signatures = after("v0=", [header("x-slack-signature")]);
+    const signatures = after("v0=", fieldsOf(header("x-slack-signature")));
     return { signatures, prefix: `v0:${seconds}:`, seconds };
   },
   read(data) {
     const { type, challenge, event, event_id } = data;
     if (type === "url_verification" && typeof challenge === "string") return challenge;
+    if (type === "app_rate_limited") {
+      // It has no id. Slack sends one for each app, workspace and minute.
+      const parts = [type, data.api_app_id, data.team_id, data.minute_rate_limited].map(toEventId);
+      return [{ id: parts.every(Boolean) ? parts.join("/") : undefined, type, data }];
+    }
     return [{ id: event_id, type: isJsonObject(event) ? event.type : undefined, data }];
   },
 };
 
 /** https://developers.line.biz/en/docs/messaging-api/verify-webhook-signature/ */
-const line: WebhookProvider = {
+const line: KnownProvider = {
   encoding: "base64",
-  signed: (header) => ({ signatures: [header("x-line-signature")] }),
+  signatureHeaders: ["x-line-signature"],
+  secretFault: mistakenFor(
+    /^(\d{10}|\S{100,})$/,
+    "is a channel's id or access token. Pass the Channel secret",
+  ),
+  signed: (header) => ({ signatures: fieldsOf(header("x-line-signature")) }),
   read({ events, destination }) {
     if (!Array.isArray(events)) throw new TypeError("The body has no list of events");
     return events.map((event: Json) => {
@@ -125,15 +206,31 @@ const standardHeader = (header: Header, name: string): string =>
   header(`webhook-${name}`) || header(`svix-${name}`);
 
 /** https://github.com/standard-webhooks/standard-webhooks/blob/main/spec/standard-webhooks.md */
-const standard: WebhookProvider = {
+const standard: KnownProvider = {
   encoding: "base64",
+  signatureHeaders: ["webhook-signature", "svix-signature"],
+  secretFault(secret) {
+    // Decoding skips white space, and accepts base64url.
+    if (/^((v1,)?whsec_[\w+/-]+|\s*[a-zA-Z\d+/]+)={0,2}\s*$/.test(secret)) return undefined;
+    return (
+      pastingFault(secret) ??
+      "is not whsec_ followed by base64. Pass the signing secret in that form. If the provider signs with the secret's own text, as Polar may, pass btoa(secret)"
+    );
+  },
   key: (secret) => Buffer.from(secret.replace(/^whsec_/, ""), "base64"),
   signed(header) {
     const seconds = standardHeader(header, "timestamp");
-    const signatures = after("v1,", standardHeader(header, "signature").split(" "));
+    const fields = fieldsOf(standardHeader(header, "signature"));
+    const signatures = fields.filter((_, at) => fields[at - 1] === "v1");
     return { signatures, prefix: `${standardHeader(header, "id")}.${seconds}.`, seconds };
   },
-  read: (data, header) => [{ id: standardHeader(header, "id"), type: data.type, data }],
+  read(data, header) {
+    // Svix leaves the body to each sender.
+    const type = [data.type, data.event_type, data.eventType].find(
+      (one) => typeof one === "string" && one !== "",
+    );
+    return [{ id: standardHeader(header, "id"), type, data }];
+  },
   eventHeaders: ["webhook-id", "svix-id"],
 };
 

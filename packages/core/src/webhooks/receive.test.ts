@@ -93,7 +93,6 @@ describe("a signed request that is no event", () => {
     ["is not a JSON object", "[1]"],
     ["has no id", '{"type":"a"}'],
     ["has no id", '{"id":{},"type":"a"}'],
-    ["shop/1 has no type", '{"id":"1","type":7}'],
     ["Reading it failed", `{"id":"1","type":"a","b":${"[".repeat(50_000)}${"]".repeat(50_000)}}`],
   ])("is kept whole: %s", async (why, body) => {
     const { status, sent } = await deliver(signed(body, { "x-delivery": "D-1", cookie: "a=b" }));
@@ -157,4 +156,56 @@ test("no more than 6 MiB is read, and nothing if the length says so or no signat
   const length = { "x-signature": "a", "content-length": String(6 * MIB + 1) };
   expect(await readOf(length)).toEqual([413, "too_large", 0]);
   expect(await readOf({})).toEqual([401, "no_signature", 0]);
+});
+
+describe("an app's provider", () => {
+  const body = '{"id":"1","type":"a"}';
+  const versioned: Partial<WebhookProvider> = {
+    signed: (header) => ({
+      signatures: /,v1=(\w+)$/.exec(header("x-signature"))?.slice(1) ?? [],
+      prefix: header("Host"),
+    }),
+  };
+
+  test.each([
+    [{ host: "shop.test" }, ["no_signature"]],
+    [{ "x-signature": "a,v2=00" }, ["wrong_signature"]],
+    [{ "stripe-signature": "t=1" }, ["wrong_provider"]],
+    [{ "x-signature": `a, v1=${sign(body)}` }, []],
+  ])("reports %j as %j", async (headers, reasons) => {
+    const { reports } = await deliver(post(body, headers), versioned);
+    expect(reports.map(({ why }) => why)).toEqual(reasons);
+  });
+
+  test("gets the headers as they were sent, so that its ids stay", async () => {
+    const { sent } = await deliver(signed(body, { "x-delivery": "a, a" }), {
+      read: (data, header) => [{ id: header("x-delivery"), type: 7, data }],
+    });
+    expect(sent).toMatchObject([{ id: "shop/a, a", type: "shop/untyped" }]);
+  });
+});
+
+test("a request with a signature is reported before the handler throws", async () => {
+  async function reportsOf(request: Request, error: RegExp, own = provider) {
+    const reasons: string[] = [];
+    const answer = receiveWebhook(request, toEndpoint("shop", { secret, provider: own }), {
+      clock: () => 0,
+      send: async () => {},
+      async report({ why }) {
+        await new Promise(setImmediate);
+        reasons.push(why);
+      },
+    });
+    await expect(answer).rejects.toThrow(error);
+    return reasons;
+  }
+  const [real, scan] = [signed("{}"), post("{}", {})];
+  await Promise.all([real.json(), scan.json()]);
+  expect(await reportsOf(real, /already read/)).toEqual(["body_read"]);
+  expect(await reportsOf(scan, /already read/)).toEqual([]);
+  const parsing: WebhookProvider = {
+    ...provider,
+    signed: (header) => JSON.parse(header("x-signature")),
+  };
+  expect(await reportsOf(signed("{}"), /JSON/, parsing)).toEqual(["wrong_signature"]);
 });

@@ -1,8 +1,10 @@
 import { errorText } from "../base/errors.ts";
 import type { Clock } from "../base/time.ts";
 import type { OutgoingEvent } from "../sending/outgoing-event.ts";
-import type { Endpoint } from "./endpoint.ts";
+import { type Endpoint, secretAdvice } from "./endpoint.ts";
 import { readRequest } from "./events.ts";
+import { findSignature, type HeaderReading, signingProvider } from "./headers.ts";
+import { providers } from "./providers.ts";
 import { hasRightSignature, hasRightTime } from "./signature.ts";
 
 /** Why a request was not accepted. It holds no part of the request or of a secret. */
@@ -36,6 +38,7 @@ const STATUS: Readonly<Record<NotAccepted["why"], number>> = {
   wrong_provider: 401,
   wrong_time: 401,
   too_large: 413,
+  // The app's framework gives this answer, because the handler throws.
   body_read: 500,
   not_sent: 503,
 };
@@ -53,18 +56,31 @@ export async function receiveWebhook(
   endpoint: Endpoint,
   { clock, send, report }: Receiving,
 ): Promise<Response> {
-  assertUnread(request, endpoint);
+  assertRequest(request, endpoint);
   const refuse = async (notAccepted: NotAccepted) => {
     await report(notAccepted);
     return new Response(null, { status: STATUS[notAccepted.why] });
   };
-  const header = (name: string) => request.headers.get(name) ?? "";
 
-  const signed = endpoint.provider.signed(header);
-  if (!signed.signatures.some(Boolean)) return refuse({ why: "no_signature" });
+  const { readings, hasSignatureHeader, thrown } = findSignature(endpoint, request.headers);
+  if (request.bodyUsed || request.body?.locked) {
+    if (hasSignatureHeader || signingProvider(request.headers)) {
+      await report({ why: "body_read", advice: LEAVE_BODY });
+    }
+    throw new TypeError(
+      `The webhook ${endpoint.name} cannot check the signature, because the request's body was already read. ${LEAVE_BODY}`,
+    );
+  }
+  if (readings.length === 0) {
+    const response = await refuse(hasSignatureHeader ? UNREADABLE_HEADER : whyUnsigned(request));
+    if (thrown) throw thrown.error;
+    return response;
+  }
   const body = await readBody(request);
   if (body === undefined) return refuse({ why: "too_large" });
-  if (!hasRightSignature(endpoint, signed, body)) return refuse({ why: "wrong_signature" });
+  const right = readings.find(({ signed }) => hasRightSignature(endpoint, signed, body));
+  if (!right) return refuse(whyWrong(endpoint, readings, request, body));
+  const { signed, header } = right;
   if (!hasRightTime(signed, clock())) return refuse({ why: "wrong_time" });
 
   const { events, answer = "" } = readRequest(endpoint, { body, header });
@@ -78,17 +94,54 @@ export async function receiveWebhook(
 }
 
 /** Not `instanceof`: frameworks have their own classes. */
-function assertUnread(request: Request, { name }: Endpoint): void {
+function assertRequest(request: Request, { name }: Endpoint): void {
   if (typeof request?.headers?.get !== "function") {
     throw new TypeError(
       `The webhook ${name} needs a Request of the Fetch API. In Hono, pass c.req.raw`,
     );
   }
-  if (request.bodyUsed || request.body?.locked) {
-    throw new TypeError(
-      `The webhook ${name} cannot check the signature, because the request's body was already read. Remove the middleware or validator that reads it from this route, or let it read request.clone()`,
+}
+
+const LEAVE_BODY =
+  "Remove the middleware or validator that reads the body from this route, or let it read request.clone()";
+
+const UNREADABLE_HEADER: NotAccepted = {
+  why: "wrong_signature",
+  advice:
+    "The headers hold no signature of a known form and version. Let the provider sign with an HMAC, and let proxies pass its headers on unchanged",
+};
+
+function whyUnsigned({ headers }: Request): NotAccepted {
+  const other = signingProvider(headers);
+  if (other === undefined) return { why: "no_signature" };
+  const advice = `The request has the signature header of the provider "${other}". Set the option provider to that, or give the sender the URL of its own route`;
+  return { why: "wrong_provider", advice };
+}
+
+function whyWrong(
+  endpoint: Endpoint,
+  readings: readonly HeaderReading[],
+  { headers }: Request,
+  body: Buffer,
+): NotAccepted {
+  const ofSecret = secretAdvice(endpoint);
+  if (ofSecret) return { why: "invalid_secret", advice: ofSecret };
+
+  // Some of Polar's secrets look like whsec_ and base64, but must not be decoded.
+  const signsAsText = (secret: string) =>
+    readings.some(({ signed }) =>
+      hasRightSignature({ ...endpoint, keys: [Buffer.from(secret)] }, signed, body),
     );
+  if (endpoint.known === providers.standard && endpoint.secrets.some(signsAsText)) {
+    const advice = "The provider signs with the secret's own text. Pass btoa(secret)";
+    return { why: "invalid_secret", advice };
   }
+  if (Number(headers.get("content-length") ?? body.length) !== body.length) {
+    const advice =
+      "The body has another length than was sent. Pass its bytes unchanged. In Express, add this route before express.json()";
+    return { why: "wrong_signature", advice };
+  }
+  return { why: "wrong_signature" };
 }
 
 /** @returns undefined as soon as the body is known to be too large */

@@ -1,0 +1,62 @@
+// Finds the signature in a request's headers, also after a proxy has rewritten them.
+import type { Endpoint } from "./endpoint.ts";
+import { type Header, providers, type Signed } from "./providers.ts";
+
+/** One way to read the headers. The events are read in the way that gave the right signature. */
+export interface HeaderReading {
+  readonly header: Header;
+  readonly signed: Signed;
+}
+
+interface Found {
+  /** Each has a signature. */
+  readonly readings: readonly HeaderReading[];
+  /** Also true if the header holds nothing that the provider can read. */
+  readonly hasSignatureHeader: boolean;
+  /** Set if the app's `signed` has thrown. */
+  readonly thrown: { readonly error: unknown } | undefined;
+}
+
+/** A scheme may sign these, but a scanner or a proxy sends them too. */
+const ORDINARY_HEADER =
+  /^(host|date|via|origin|referer|user-agent|forwarded|content-(type|length|encoding)|x-(request-id|real-ip)|(accept|cloudfront-|x-forwarded-|x-original-|x-amzn-|x-amz-cf-).*)$/i;
+
+export function findSignature({ provider, known }: Endpoint, headers: Headers): Found {
+  const asked = new Set<string>();
+  const asSent: Header = (name) => {
+    asked.add(name);
+    return headers.get(name) ?? "";
+  };
+  const tidied: Header = (name) => tidy(asSent(name));
+  const readings: HeaderReading[] = [];
+  let thrown: Found["thrown"];
+  // An app's provider may need the spaces, as in a date.
+  for (const header of known ? [tidied, asSent] : [asSent, tidied]) {
+    try {
+      const signed = provider.signed(header);
+      const signatures = signed.signatures.filter(Boolean);
+      if (signatures.length > 0) readings.push({ header, signed: { ...signed, signatures } });
+    } catch (error) {
+      thrown ??= { error };
+    }
+  }
+  const names = known?.signatureHeaders ?? [...asked].filter((one) => !ORDINARY_HEADER.test(one));
+  const hasSignatureHeader = readings.length > 0 || hasAny(headers, names);
+  return { readings, hasSignatureHeader, thrown };
+}
+
+/** @returns the name of a known provider whose signature header is there */
+export const signingProvider = (headers: Headers): string | undefined =>
+  Object.entries(providers).find(([, one]) => hasAny(headers, one.signatureHeaders))?.[0];
+
+const hasAny = (headers: Headers, names: readonly string[]): boolean =>
+  names.some((name) => typeof headers.get(name) === "string");
+
+/** A proxy may put spaces around commas, or repeat a header: `a,b` then arrives as `a, b, a, b`. */
+function tidy(value: string): string {
+  const fields = value.split(",").flatMap((field) => field.trim() || []);
+  const repeatsAfter = (count: number) =>
+    fields.length % count === 0 && fields.every((field, at) => field === fields[at % count]);
+  const last = fields.findIndex((_, at) => repeatsAfter(at + 1));
+  return fields.slice(0, last + 1).join(",");
+}
