@@ -241,13 +241,14 @@ export interface RegistryOptions {
   readonly decode?: Decode | undefined;
   /**
    * Events that are counted and deleted, with no dead letter: a list of types, or a function.
-   * `line.*` stands for every type that starts with `line.` and has no definition.
+   * `line.*` stands for every type that starts with `line.` and has no definition. Prefer whole
+   * names: a wildcard also deletes the events of a misspelled definition.
    *
    * A list applies to every producer. `ignore` sees each element of a batch, and not the batch around
    * it. To ignore a whole batch, return an empty array from `split`.
    *
    * @example
-   * ignore: ["ping", "line.*"]
+   * ignore: ["ping", "line.unfollow"]
    */
   readonly ignore?: readonly string[] | ((payload: Json, message: Message) => boolean) | undefined;
 }

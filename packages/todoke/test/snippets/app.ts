@@ -75,6 +75,20 @@ export const app = {
       export function flush(timeout?: number): Promise<boolean>;
     }
   `,
+  // The same for Express. webhook-recipes.test.ts runs the example with the real package.
+  "express.d.ts": `
+    declare module "express" {
+      type Request = import("node:http").IncomingMessage & { body: Buffer<ArrayBuffer> };
+      interface Response { status(code: number): this; type(type: string): this; send(body: string): this }
+      type Handler = (req: Request, res: Response) => unknown;
+      const express: {
+        (): { post(path: string, ...handlers: Handler[]): void; use(handler: Handler): void };
+        raw(options: { type(): boolean; limit: string }): Handler;
+        json(): Handler;
+      };
+      export default express;
+    }
+  `,
   "links.d.ts": `
     import "sst";
     declare module "sst" {

@@ -50,6 +50,7 @@ export const parts = {
       "functions/test/alerts.test.ts",
       "functions/test/cached-connection.test.ts",
       "functions/test/retries.test.ts",
+      "functions/test/webhook-recipes.test.ts",
       "local/test/engines/external.test.ts",
       "local/test/system/chains.test.ts",
       "local/test/system/once-waiting.test.ts",
