@@ -19,8 +19,11 @@ const QUICK = [2, 5, 15, 45];
 
 /** In these modes no order is finished. `throws` is an outage of DynamoDB. */
 export const FAULTS = ["throws", "exits", "loops", "cannot start", "disabled"] as const;
-/** `hot row`: one order in four seconds is finished. `recurs`: `throws` for 20 seconds of each minute. */
-export type Mode = "healthy" | "slow" | "hot row" | "recurs" | (typeof FAULTS)[number];
+/**
+ * `hot row`: one order in four seconds is finished. `recurs`: `throws` for 20 seconds of each minute.
+ * `gives up`: each order becomes a dead letter, or undelivered. Their groups are not in the model.
+ */
+export type Mode = "healthy" | "slow" | "hot row" | "recurs" | "gives up" | (typeof FAULTS)[number];
 
 /** What an event does whatever the mode. `waits` is `NotYet`, and `throws` a failing `load`. */
 type Habit = "throws" | "exits" | "waits";
@@ -58,10 +61,11 @@ export function createModel(options: Options = {}) {
   const counts: { waiting: number; in_flight: number }[] = [];
   const ages: { at: number; ageSeconds: number; knownAt: number }[] = [];
   const minutes: ReturnType<typeof minuteAt>[] = [];
-  const report = { finished: 0, late_at: 0 };
+  const report = { finished: 0, late_at: 0, given_up: 0, gave_up_at: 0 };
   const alertsOf = createAlerts();
   let memory: Memory = {};
   let sent = 0;
+  let doneAt = 0;
   /** `oldestAt` is of the messages that do not wait on purpose. */
   const truth = { now: START, finishedAt: 0, oldestAt: Infinity };
   const format = formatOf({ name: "" }, () => truth.now * 1_000);
@@ -94,8 +98,15 @@ export function createModel(options: Options = {}) {
       if (reason === undefined) {
         messages.delete(one);
         truth.finishedAt = now;
-        minute().recorded += 1;
-        minute().sent_consumer += 1;
+        if (mode === "gives up") {
+          minute().dead_lettered += 1;
+          report.given_up += 1;
+          report.gave_up_at = now * 1_000;
+        } else {
+          minute().recorded += 1;
+          minute().sent_consumer += 1;
+          doneAt = now;
+        }
         report.finished += 1;
         if (isFifo && one.receives === 1 && now - one.sentAt > TIMEOUT)
           report.late_at = now * 1_000;
@@ -146,7 +157,7 @@ export function createModel(options: Options = {}) {
     return {
       ...factsAt(now, { consumer: queue }),
       minutes: minutes.slice(-10),
-      newestRows: [{ event_type: "order", recorded_at: iso(truth.finishedAt) }],
+      newestRows: [{ event_type: "order", recorded_at: iso(doneAt) }],
     };
   }
 
@@ -221,6 +232,7 @@ export function createModel(options: Options = {}) {
     const { state = "unknown", slow } = progress ?? {};
     return {
       state: slow ? "flowing slowly" : state,
+      progress,
       causes: overview.causes,
       activity: activityOf(overview, format),
       alerts: now % 60 === 0 ? alertsOf(overview, now * 1_000) : [],

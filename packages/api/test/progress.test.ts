@@ -153,6 +153,31 @@ test.each(OTHER_QUEUES)("each fault has one alert and one end: %o", (options) =>
   }
 });
 
+test.each([{ pollSeconds: 60 }, ...OTHER_QUEUES])(
+  "giving up is not done, no stall, and ends no alert: %o",
+  (options) => {
+    for (const seed of SEEDS) {
+      const { step, pick } = createRandomModel(seed, options.pollSeconds, options);
+      const pass = (minutes: number, mode: Mode, everySeconds = pick([2, 5])) => {
+        const samples = Array.from(
+          { length: minutes * 60 },
+          (_, second) => step(mode, Number((second + 1) % everySeconds === 0)) ?? [],
+        ).flat();
+        const alerts = samples.flatMap((one) => one.alerts).map(({ kind }) => kind);
+        return { alerts, ...samples.at(-1)?.progress };
+      };
+      const givingUp = { alerts: [], giving_up: true, finished_per_minute: 0 };
+      const where = `seed ${seed}`;
+      pass(2, "healthy");
+      expect(pass(4, "gives up"), where).toMatchObject(givingUp);
+      expect(pass(6, pick(FAULTS), 2).alerts, where).toEqual(["problem"]);
+      expect(pass(10, "gives up"), where).toMatchObject(givingUp);
+      expect(pass(14, "healthy", Infinity), where).toMatchObject({ alerts: [], state: "idle" });
+      expect(pass(4, "healthy").alerts, where).toEqual(["over"]);
+    }
+  },
+);
+
 test.each([false, true])(
   "the messages behind a wait in its FIFO group are no stall; subscriber: %s",
   (isSubscriber) => {

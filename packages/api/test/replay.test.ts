@@ -53,12 +53,13 @@ async function subscribe(world: World, name: string, more = {}, Attributes = {})
     },
     take,
     /** As its function does before its first batch. */
-    storeName: () =>
+    storeName: (report = {}) =>
       world.rows.put("Ops", {
         kind: "subscriber progress",
         id: Endpoint,
         names: new Set([`${inbox}/mail`]),
         names_as_of: 0,
+        ...report,
       }),
     takeIds: async () => (await take()).map(({ Body = "" }) => readNotification(Body, {})?.eventId),
     handle: (key: string, columns = {}) =>
@@ -317,6 +318,7 @@ describe("on standard queues", () => {
 
   test("a slow job does not send what was erased or has expired meanwhile, and can be stopped", async () => {
     const mail = await subscribe(world, "Mail");
+    await mail.storeName({ handlers: null });
     await fill(world, 6);
     const steps = [
       () => world.rows.putInbox({ ...sentRow("O-101", "C-42", TUESDAY + 1_000), erased_at: "now" }),

@@ -41,7 +41,7 @@ test("a search for an order lists what it found, and what it could not search", 
   expect(await region(page, "Not searched").getByRole("listitem").allInnerTexts()).toEqual([
     "The content of 2 events without a notification: it is not stored.",
     "The rows that 2 events wrote to Postgres or to an unknown table: their keys are not stored.",
-    "The content of 1 retrying event: only ids are searched.",
+    "The content of 1 retrying event: only ids, waits, errors and groups are searched.",
   ]);
   await says(main, "Open an event to see the events that it caused");
   await says(region(page, "Events"), "5 in total");

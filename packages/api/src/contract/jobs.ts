@@ -130,19 +130,27 @@ const detail = PublicText.optional().describe(
   "With `came_back`: the new reason. With `not_sent`: `no_queue`, `access_denied` or `refused`. " +
     "SQS usually refuses a message because of the queue's `MaximumMessageSize`. " +
     "With `ignored` in a replay: a `ReplaySkip`. " +
+    "With `sent` in a replay: `no_handler` (the subscriber skips this type), or `handler_unknown` (it had no handler when it last ran, and has not run since). " +
     "With `conflict`, what happened first: `resolved_by_job`, `resolved` (without a job), `discarded`, `restored` or `failed_again` (with another error).",
 );
+
+const LISTED_ACTIONS = [
+  "event.republish",
+  "dead_letters.redrive",
+  "dead_letters.discard",
+  "dead_letters.restore",
+  "undelivered.resend",
+] as const;
 
 export const Job = z
   .object({
     id: PublicText,
-    action: z.enum([
-      "event.republish",
-      "dead_letters.redrive",
-      "dead_letters.discard",
-      "dead_letters.restore",
-      "undelivered.resend",
-    ]),
+    kind: z
+      .enum([...LISTED_ACTIONS, "subscriber.replay"])
+      .describe("The `action` that started it."),
+    action: z
+      .enum(LISTED_ACTIONS)
+      .describe("As `kind`, but a replay has `undelivered.resend`, for older callers."),
     replay: z
       .object({
         subscriber: PublicText,
@@ -151,7 +159,7 @@ export const Job = z
         to: Instant.optional(),
       })
       .optional()
-      .describe("Only of `subscriber.replay`, whose `action` here is `undelivered.resend`."),
+      .describe("Only of `subscriber.replay`."),
     actor: PublicText,
     reason: PublicText,
     state: JobState,

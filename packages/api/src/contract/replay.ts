@@ -33,7 +33,19 @@ export type ReplayCountQuery = z.infer<typeof ReplayCountQuery>;
 export const ReplayCount = z
   .object({
     items: z
-      .array(z.object({ event_type: PublicText, skip: ReplaySkip.optional(), count: Whole }))
+      .array(
+        z.object({
+          event_type: PublicText,
+          skip: ReplaySkip.optional(),
+          count: Whole,
+          had_no_handler: z
+            .boolean()
+            .optional()
+            .describe(
+              "The subscriber had no handler for this type when it last ran. A deploy may have added one, so a replay sends them.",
+            ),
+        }),
+      )
       .describe(
         "Of this request only: follow `next_cursor`, and add up the answers. A replay would send those without `skip`.",
       ),

@@ -90,7 +90,9 @@ export const RetryingQuery = PageQuery.extend({
     .trim()
     .pipe(EventId)
     .optional()
-    .describe("A part of the event id. Case, character width and a label are ignored."),
+    .describe(
+      "A part of the event id, or a whole `message_id`. For operators also a part of `waits_for`, `error` or `message_group_id`. Case, character width and a label are ignored.",
+    ),
 });
 export type RetryingQuery = z.infer<typeof RetryingQuery>;
 

@@ -30,7 +30,17 @@ export const Found = z
       .array(DeadLetter)
       .describe("Open dead letters and undelivered notifications with this event id."),
     closed_letters: z.array(DeadLetter).describe("Those that are resolved or discarded."),
-    retrying: z.array(RetryingEvent).describe("Retrying events with this event id."),
+    retrying: z
+      .array(RetryingEvent)
+      .describe(
+        "Retrying events with this event id. For operators also the first 50 that `GET /retrying` finds with this text.",
+      ),
+    retrying_incomplete: z
+      .boolean()
+      .optional()
+      .describe(
+        "More retrying events may hold the text: there are over 50 hits, a list is too long to search at once, or SNS did not answer. Ask `GET /retrying`.",
+      ),
     waiting: Whole.optional().describe(
       "Messages in the event queue, which cannot be searched unless they are retrying. Absent if SQS is unavailable.",
     ),
@@ -39,7 +49,7 @@ export const Found = z
   .openapi("Found", {
     description:
       "What can be found at once. Beginnings of ids are compared for about the latest 150,000 events, for up to 2,000 read units. " +
-      "These need their whole id: expired and superseded events, retrying events, dead letters, and inbox rows that another program wrote.",
+      "These need their whole id: expired and superseded events, dead letters, and inbox rows that another program wrote.",
   });
 export type Found = z.infer<typeof Found>;
 

@@ -61,14 +61,27 @@ export const Progress = z
     caught_up: z
       .boolean()
       .optional()
-      .describe("The backlog is one batch at most, or what is finished within the timeout."),
+      .describe(
+        "The backlog is one batch at most, or what is finished within the timeout. False while its latest work was all given up.",
+      ),
     growing_since: Instant.optional().describe(
       "The backlog has kept growing, and half is not gone.",
     ),
     oldest_at: Instant.optional().describe("The oldest work has waited at least since then."),
     since: Instant.optional().describe("Of a stall."),
     finished_at: Instant.optional().describe("The last known progress."),
-    finished_per_minute: Whole.optional().describe("Over the last one or two minutes."),
+    finished_per_minute: Whole.optional().describe(
+      "Over the last one or two minutes, without what was given up.",
+    ),
+    given_up_per_minute: Whole.optional().describe(
+      "The consumer's dead letters, or a subscriber's `GiveUp`.",
+    ),
+    giving_up: z
+      .boolean()
+      .optional()
+      .describe(
+        "It is `flowing`, but nothing is done: all work becomes dead letters, or undelivered.",
+      ),
     arriving_per_minute: Whole.optional(),
   })
   .openapi("Progress");

@@ -17,7 +17,7 @@ import { type OwnMessage, readDeadLetterMessages, readUndeliveredMessages } from
 // and stays in the queue as the copy of that row while the row is open.
 //
 // If the app deletes a message that SQS has moved here before it is read, that message gets no row.
-// If the app moves an undelivered notification back with SQS, its row stays open until it is discarded.
+// If the app moves an undelivered notification back with SQS, its row stays open until it is handled.
 
 export const queueUrlOf = (kind: DeadLetterKind, { queues }: OperationsContext) =>
   kind === "dead_letter" ? queues.deadLetters : queues.undelivered;

@@ -3,8 +3,9 @@ import { noCache } from "../base/cache.ts";
 import type { HealthContext, ScheduleContext } from "../base/context.ts";
 import type * as c from "../contract.ts";
 import { readGroups } from "../dead-letters/groups.ts";
+import { judgeSubscriberQueue } from "./judge/give-ups.ts";
 import { judge } from "./judge/judge.ts";
-import { judgeQueue, nextMemory } from "./judge/parts.ts";
+import { nextMemory } from "./judge/parts.ts";
 import { judgeSubscriber } from "./judge/subscribers.ts";
 import { judgeSweeper } from "./judge/sweeper.ts";
 import { readFirstRound, readSweeperFacts } from "./read/first-round.ts";
@@ -50,7 +51,7 @@ export async function readSubscribers(
   const complete = await Promise.all(
     queues.map((one) => completeQueue(one, memory, sources, context)),
   );
-  const judged = complete.map((queue) => judgeQueue(queue, memory));
+  const judged = complete.map((queue) => judgeSubscriberQueue(queue, memory, topic));
   await save(nextMemory(memory, judged), judged.map((one) => one.progress).some(hasWork));
   return topic.subscriptions.map((one) => judgeSubscriber(one, judged));
 }

@@ -83,8 +83,8 @@ export async function newJobWrites(
 
 /**
  * Callers and pages of version 0.3 fail on a job with an action that they do not know. So a replay is
- * listed under the other action that sends to one subscriber. Workers go by the stored request, and
- * one of version 0.3 fails on that of a replay before it sends anything.
+ * listed under the other action that sends to one subscriber, and `kind` names it. Workers go by the
+ * stored request, and one of version 0.3 fails on that of a replay before it sends anything.
  */
 function actionColumns(request: c.JobBody): Pick<c.Job, "action" | "replay"> {
   if (request.action !== "subscriber.replay") return { action: request.action };

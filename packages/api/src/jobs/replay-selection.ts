@@ -10,6 +10,7 @@ import { inboxOf } from "../base/items.ts";
 import { Instant } from "../contract/common.ts";
 import type * as c from "../contract.ts";
 import { readRows } from "../events/events.ts";
+import { reportsNoHandler } from "./replay-handlers.ts";
 import { findTarget, type Target } from "./replay-target.ts";
 import { STEP_MILLISECONDS } from "./worker.ts";
 
@@ -125,9 +126,12 @@ export async function countReplay(
   const oldest = (await queryShards({}, 1, context)).flatMap(({ entries }) => entries);
   return {
     items: [...groups.values()].flatMap((some) =>
-      some
-        .slice(0, 1)
-        .map(({ eventType, skip }) => ({ event_type: eventType, skip, count: some.length })),
+      some.slice(0, 1).map(({ eventType, skip }) => ({
+        event_type: eventType,
+        skip,
+        count: some.length,
+        had_no_handler: (!skip && reportsNoHandler(target.report, eventType)) || undefined,
+      })),
     ),
     to,
     oldest_at: oldest.map(({ time }) => time).toSorted()[0],

@@ -14,6 +14,7 @@ import { readItems } from "../base/items.ts";
 import type * as c from "../contract.ts";
 import { sumOf } from "../dead-letters/query.ts";
 import { readRows } from "../events/events.ts";
+import { createHandlerCheck, type HandlerDetail } from "./replay-handlers.ts";
 import {
   countReplay,
   earliest,
@@ -26,15 +27,15 @@ import { type JobRow, readOutcomes } from "./rows.ts";
 import { STEP_MILLISECONDS, type Worker } from "./worker.ts";
 
 // A replay sends stored notifications straight to one subscriber's queue. It does not use the topic,
-// and it changes no inbox row. Nor does it close an undelivered notification of a replayed event: an
-// operator still sends that again, and the subscriber then skips it.
+// and it changes no inbox row. The sweeper closes an undelivered notification of a replayed event
+// when the subscriber has handled it.
 
 export type ReplayRequest = Extract<c.JobBody, { action: "subscriber.replay" }>;
 
 interface Result {
   readonly event: SelectedEvent;
   readonly outcome: "sent" | "ignored" | "not_sent" | "not_found";
-  readonly detail?: c.ReplaySkip | "refused" | undefined;
+  readonly detail?: c.ReplaySkip | HandlerDetail | "refused" | undefined;
 }
 
 const RESULTS_PER_TRANSACTION = 50;
@@ -68,6 +69,7 @@ export async function replayEvents(
 ): Promise<"running" | "done"> {
   const { job, context, timeLeft } = worker;
   const target = await findTarget(subscriber, context);
+  const checkHandlers = createHandlerCheck(target, worker);
   const selection = {
     event_types: events.event_types,
     to: earliest(earliest(job.created_at, events.to), confirmed?.at),
@@ -93,7 +95,11 @@ export async function replayEvents(
     for (const batch of inBatches(toSend, { maxEntries })) {
       if (!(await worker.pace(batch.length))) return "running";
       const { results, error } = await send(batch, target.queueUrl, worker);
-      await store(results, worker);
+      const sent = results.filter(({ outcome }) => outcome === "sent");
+      const details = await checkHandlers(sent.map(({ event }) => event.eventType));
+      const withDetail = (one: Result): Result =>
+        one.outcome === "sent" ? { ...one, detail: details.get(one.event.eventType) } : one;
+      await store(results.map(withDetail), worker);
       if (error !== undefined) throw new Error(error);
     }
     if (page.next === undefined) break;

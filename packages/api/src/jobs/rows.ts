@@ -10,7 +10,7 @@ import { queryAll, sumOf } from "../dead-letters/query.ts";
 // A job has four kinds of row in Ops: `job`, `jobRequest`, `jobResult` and `jobOutcome`.
 
 /** The stored columns, with the API's unions in place of texts. */
-export interface JobRow extends c.Job, Omit<JobColumns, keyof c.Job> {}
+export interface JobRow extends Omit<c.Job, "kind">, Omit<JobColumns, keyof c.Job> {}
 
 export interface ResultRow extends JobResultColumns {
   readonly id: string;

@@ -34,6 +34,7 @@ function toJob(row: JobRow, outcomes: c.Job["outcomes"]): c.Job {
   const missing = countsMissing && total !== undefined ? total - sumOf(outcomes) : 0;
   return {
     id,
+    kind: replay ? "subscriber.replay" : action,
     action,
     replay,
     actor,

@@ -4,10 +4,10 @@ import { GetQueueAttributesCommand } from "@aws-sdk/client-sqs";
 import { kinds } from "@todoke/core/ops/kinds";
 import { getOpsRow } from "@todoke/core/ops/store";
 import { REPEAT_MILLISECONDS } from "@todoke/core/telemetry/progress";
-import { storedNames } from "@todoke/core/telemetry/subscriber-names";
 import type { ApiContext } from "../base/context.ts";
 import type { Subscription } from "../base/subscriptions.ts";
 import type * as c from "../contract.ts";
+import { reportsNoHandler } from "../jobs/replay-handlers.ts";
 
 export interface PublishedEvent {
   readonly type: string;
@@ -39,13 +39,11 @@ async function lacksHandler(
   context: ApiContext,
 ): Promise<boolean> {
   const report = await getOpsRow(kinds.subscriberProgress.row(endpoint), context);
-  const { handlers, handlers_at = 0 } = report ?? {};
+  const { handlers_at = 0 } = report ?? {};
   // An older report may be from older code. A deploy that adds the handler and cannot start reports
   // nothing, and its notification waits in the queue. That must not look like a skip.
   const isCurrent = handlers_at >= recordedAt - REPEAT_MILLISECONDS;
-  // If the function calls several subscribers, the report has the handlers of only one.
-  const names = new Set(storedNames(report ?? {}).map(({ name }) => name));
-  return isCurrent && names.size <= 1 && handlers?.includes(type) === false;
+  return isCurrent && reportsNoHandler(report ?? {}, type);
 }
 
 /** @returns epoch milliseconds, or NaN if SQS does not answer. The other evidence is still useful. */

@@ -23,6 +23,7 @@ import {
   writeProgress,
 } from "../events/events.ts";
 import { toEvent } from "../events/view.ts";
+import { findRetrying } from "../retrying/list.ts";
 import { retriesOfEvent } from "../retrying/of-event.ts";
 import { keyText } from "./event-detail.ts";
 import { searchTerms } from "./search-terms.ts";
@@ -41,13 +42,14 @@ export async function lookUp(
 ): Promise<c.Found> {
   const terms = searchTerms(text);
   const isOperator = may(caller, "operator");
-  const [byPrefix, writers, deadLetters, retrying, queue] = await Promise.all([
+  const [byPrefix, writers, deadLetters, retrying, byText, queue] = await Promise.all([
     idsBeginningWith(terms, context),
     isOperator ? writersOf(terms, context) : [],
     Promise.all(
       terms.map((id) => deadLettersOfEvent(id, caller, context, { bodies: id === text })),
     ),
     Promise.all(terms.map((id) => retriesOfEvent(id, context))),
+    isOperator ? findRetrying(terms, caller, context) : undefined,
     // The hits are still useful while SQS is unavailable.
     countMessages(context.queues.events, context).catch(() => undefined),
   ]);
@@ -57,6 +59,7 @@ export async function lookUp(
   const rows = await readRows(ids, context);
   const hits = [...ids].flatMap((id) => rows.get(id) ?? []).slice(0, MAX_LOOKUP_HITS);
   const withoutRow = receipts.filter(({ event_id }) => !rows.has(event_id));
+  const retries = [...retrying.flat(), ...(byText?.items ?? [])];
   return {
     events: hits.map((row) => toEvent(row, context.clock())),
     exact: rows.has(text),
@@ -64,7 +67,8 @@ export async function lookUp(
     superseded: withoutRow.filter(({ superseded }) => superseded).map(toReceipt),
     letters: deadLetters.flat().filter(({ status }) => status === "open"),
     closed_letters: deadLetters.flat().filter(({ status }) => status !== "open"),
-    retrying: retrying.flat(),
+    retrying: [...new Map(retries.map((one) => [one.id, one])).values()],
+    retrying_incomplete: byText?.isIncomplete || undefined,
     waiting: queue && queue.waiting + queue.in_flight,
     since: byPrefix.since,
   };

@@ -15,11 +15,11 @@ import type * as c from "../contract.ts";
 import { countedAt } from "./counted-at.ts";
 import { consumerOf, listSubscribers, OPTIONAL_READ_MILLISECONDS, type Reader } from "./readers.ts";
 import { readRecentRetries } from "./recent.ts";
-import { type Retries, type Retry, readAllRetries } from "./rows.ts";
+import { FIRST_ROWS, type Retries, type Retry, readAllRetries, readFirstRetries } from "./rows.ts";
 import { holdsGroup, toRetryingEvent } from "./view.ts";
 
 export interface RetryingFilter extends Omit<c.RetryingQuery, "text"> {
-  /** The event id must hold one of them. */
+  /** One of them must be part of a text that the caller may search. */
   readonly terms?: readonly string[] | undefined;
 }
 
@@ -35,6 +35,7 @@ interface Match {
 
 /** A larger page is part of an export, which must be complete. */
 const USUAL_PAGE_ROWS = 100;
+const FOUND_ROWS = 50;
 
 const Cursor = z.object({ after: z.string() });
 
@@ -53,19 +54,19 @@ export async function listRetrying(
   if (filter.group !== undefined && !may(caller, "operator")) {
     throw new ApiProblem("forbidden", { role: "operator" });
   }
+  const isMatch = matcherOf(filter, caller);
   const after = readCursor(filter.cursor, Cursor)?.after ?? "";
   const subscribers = filter.reader === "consumer" ? [] : await listSubscribers(context);
   const readers = [consumerOf(context), ...(subscribers ?? [])].filter(
     ({ name }) => (filter.reader ?? name) === name,
   );
   const readPage = async (read: typeof readAllRetries) => {
-    const readOne = (one: Reader) => readQueue(one, read(one.key, cache, context), filter, context);
+    const readOne = (one: Reader) =>
+      readQueue(one, read(one.key, cache, context), isMatch, context);
     const parts = await pMap(readers, readOne, { concurrency: 8 });
     const lists = parts.map(({ retries }) => retries);
     const matches = parts.flatMap((part) => part.matches);
-    const rest = matches
-      .filter(({ position }) => position > after)
-      .toSorted((a, b) => (a.position < b.position ? -1 : 1));
+    const rest = matches.filter(({ position }) => position > after).toSorted(byPosition);
     const chosen = rest.slice(0, filter.limit);
     const page: c.RetryingPage = {
       items: await readEvents(chosen, context),
@@ -88,10 +89,35 @@ export async function listRetrying(
   return (await readPage(readAllRetries)).page;
 }
 
+/** For a search that must answer at once. It reads only the beginning of a long list. */
+export async function findRetrying(
+  terms: readonly string[],
+  caller: Caller,
+  context: OperationsContext,
+) {
+  const subscribers = await listSubscribers(context);
+  const isMatch = matcherOf({ terms }, caller);
+  const readOne = async (reader: Reader) => {
+    const { rows, isCapped } = await readFirstRetries(reader.key, FIRST_ROWS, context);
+    return { matches: matchesOf(reader, rows, isMatch), isCapped };
+  };
+  const parts = await pMap([consumerOf(context), ...(subscribers ?? [])], readOne, {
+    concurrency: 8,
+  });
+  const matches = parts.flatMap((part) => part.matches).toSorted(byPosition);
+  return {
+    items: await readEvents(matches.slice(0, FOUND_ROWS), context),
+    isIncomplete:
+      subscribers === undefined || matches.length > FOUND_ROWS || parts.some((one) => one.isCapped),
+  };
+}
+
+const byPosition = (a: Match, b: Match): number => (a.position < b.position ? -1 : 1);
+
 async function readQueue(
   reader: Reader,
   reading: Promise<Retries>,
-  filter: RetryingFilter,
+  isMatch: (row: Retry) => boolean,
   context: OperationsContext,
 ) {
   const counting = countMessages(reader.queueUrl, context);
@@ -108,8 +134,12 @@ async function readQueue(
     in_flight: counts?.in_flight,
     has_unlisted: !isCapped && isClearlyMore(counts?.in_flight ?? 0, rows.length),
   };
+  return { queue, matches: matchesOf(reader, rows, isMatch), retries };
+}
+
+function matchesOf(reader: Reader, rows: readonly Retry[], isMatch: (row: Retry) => boolean) {
   const holders = new Map(rows.filter(holdsGroup).map((row) => [row.message_group_id, row]));
-  const matches = rows.filter(matcherOf(filter)).map(
+  return rows.filter(isMatch).map(
     (row): Match => ({
       reader,
       id: row.id,
@@ -118,19 +148,27 @@ async function readQueue(
       holderId: holdsGroup(row) ? undefined : holders.get(row.message_group_id)?.id,
     }),
   );
-  return { queue, matches, retries };
 }
 
 /** A few batches are always being processed, and SQS's counts can be a minute late. */
 const isClearlyMore = (inFlight: number, listed: number): boolean => inFlight > 1.1 * listed + 50;
 
-function matcherOf({ reason, type, group, terms }: RetryingFilter): (row: Retry) => boolean {
+function matcherOf(
+  { reason, type, group, terms }: Partial<RetryingFilter>,
+  caller: Caller,
+): (row: Retry) => boolean {
   const parts = terms?.map(foldText);
+  // For a viewer, even the number of matches would confirm a guess about a hidden text.
+  const textsOf = ({ event_id, waits_for, error, message_group_id }: Retry) =>
+    may(caller, "operator") ? [event_id, waits_for, error, message_group_id] : [event_id];
+  const holds = (row: Retry, part: string) =>
+    // A message id is random digits, so some would hold any order's number.
+    part === row.message_id || textsOf(row).some((text = "") => foldText(text).includes(part));
   return (row) =>
     (reason === undefined || row.reason === reason) &&
     (type === undefined || row.event_type === type) &&
     (group === undefined || row.message_group_id === group) &&
-    (parts === undefined || parts.some((part) => foldText(row.event_id ?? "").includes(part)));
+    (parts === undefined || parts.some((part) => holds(row, part)));
 }
 
 /** Reads the whole rows. An event that has finished meanwhile is left out. */

@@ -58,7 +58,7 @@ export const NO_RETRIES: Retries = {
 };
 
 /** Per shard, of every request. */
-const FIRST_ROWS = 50;
+export const FIRST_ROWS = 50;
 /** Per shard. All are read, so that thousands of waits cannot hide a few failures. */
 const MOST_ROWS = 3_000;
 /** A cached read is used this long per row, so that it reads 500 rows a second at most. */

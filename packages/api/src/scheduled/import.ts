@@ -10,6 +10,7 @@ import { readItems } from "../base/items.ts";
 import { countMessages } from "../base/queues.ts";
 import { readCounters, sumOf } from "../dead-letters/query.ts";
 import { mayReceive, queueUrlOf, readQueue } from "../dead-letters/queue.ts";
+import { closeHandled } from "./handled-notifications.ts";
 import { resolveTaken } from "./taken-copies.ts";
 
 const MINUTE = 60_000;
@@ -54,9 +55,16 @@ export async function importQueues(context: OperationsContext, timeLeft: TimeLef
     const url = queueUrlOf(kind, context);
     if (url === undefined) return undefined;
     const count = () => readCounters(kind, context).catch(noteError);
+    // Before the queue is read, which then deletes the copies of the closed rows.
+    const closeAndCount = async () => {
+      const open = await count();
+      if (kind !== "undelivered" || open === undefined) return open;
+      const closed = await closeHandled(open, noteError, shorter, context).catch(noteError);
+      return closed === 0 ? open : count();
+    };
     const [counts, before] = await Promise.all([
       countMessages(url, context).catch(noteError),
-      count(),
+      closeAndCount(),
     ]);
     const depth = counts ? counts.waiting + counts.in_flight : 0;
     const queue = counts && before && { kind, url, depth, ...counts, open: sumOf(before) };

@@ -26,6 +26,8 @@ export const historyActions = [
   "discarded",
   "restored",
   "erased",
+  // The subscriber has a receipt for the event of an undelivered notification.
+  "handled",
   ...resolutions,
 ] as const;
 

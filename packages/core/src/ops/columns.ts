@@ -76,6 +76,10 @@ export interface ProgressColumns {
   /** A subscriber's finished messages. Those of the last seconds before a pause can be missing. */
   readonly finished?: number;
   readonly finished_at?: number;
+  /** The part of `finished` that it gave up. */
+  readonly given_up?: number;
+  /** `finished_at` of the last batch in which it gave up all that it finished. */
+  readonly gave_up_at?: number;
   /** Only on a FIFO queue: it finished a message whose first attempt came too late. */
   readonly late_at?: number;
   /** The event types for which a subscriber's code has a handler. Null if one handles all types. */

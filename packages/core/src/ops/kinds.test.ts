@@ -69,6 +69,7 @@ const expected: Record<keyof typeof kinds | keyof typeof flags, Expected> = {
   openJobs: [flags.openJobs, "flag", "jobs"],
   watch: [flags.watch, "flag", "watch"],
   alerts: [flags.alerts, "flag", "alerts"],
+  handledCheck: [flags.handledCheck, "flag", "handled check"],
   lastImport: [flags.lastImport("dead_letter"), "flag", "import dead_letter"],
 };
 

@@ -304,5 +304,7 @@ export const flags = {
   watch: flag<{ stages: string }>("watch"),
   webhooks: flag<WebhooksColumns>("webhooks"),
   alerts: flag<AlertsColumns>("alerts"),
+  /** The position of the undelivered notification that was last compared with the receipts. */
+  handledCheck: flag<{ cursor?: string | undefined }>("handled check"),
   lastImport: (queue: "dead_letter" | "undelivered") => flag<LastImport>(`import ${queue}`),
 };

@@ -16,6 +16,8 @@ import { type SubscriberName, toNameSet } from "./subscriber-names.ts";
 export interface BatchProgress {
   /** A message that waits, for example with `NotYet`, is not among them. */
   readonly finished: readonly QueueRecord[];
+  /** How many of them a subscriber gave up. */
+  readonly givenUp?: number;
   /** The visibility timeout of the queue. */
   readonly retrySeconds: number;
   /** Only of a subscriber. */
@@ -45,34 +47,48 @@ export const isLate = ({ finished, retrySeconds }: BatchProgress, now: number): 
 export function createProgressReporter(table: ReportTable) {
   const throttle = createThrottle(table.clock, TIMEOUT_MILLISECONDS + 200, REPEAT_MILLISECONDS);
   let lastWasLate = false;
+  let lastGaveUp = false;
   let unsaved = 0;
+  let unsavedGivenUp = 0;
   return async (
     row: OpsRow<ProgressColumns>,
     batch: BatchProgress,
     timeLeft: TimeLeft,
   ): Promise<void> => {
-    const { finished, handlers, name } = batch;
+    const { finished, givenUp = 0, handlers, name } = batch;
     if (finished.length === 0) return;
     unsaved += finished.length;
+    unsavedGivenUp += givenUp;
     const wasLate = isLate(batch, table.clock());
-    const isUrgent = wasLate && !lastWasLate;
+    const gaveUp = givenUp === finished.length;
+    // Without the first success after it, the subscriber would still seem to give up everything.
+    const isUrgent = (wasLate && !lastWasLate) || (lastGaveUp && !gaveUp);
     const save = (now: number) => {
       const set = [
         "finished_at = :now",
         ...(wasLate ? ["late_at = :now"] : []),
         ...(handlers === undefined ? [] : ["handlers = :handlers, handlers_at = :now"]),
         ...(name ? ["names_as_of = :now"] : []),
+        ...(gaveUp ? ["gave_up_at = :now"] : []),
+      ];
+      const add = [
+        "finished :finished",
+        ...(unsavedGivenUp > 0 ? ["given_up :givenUp"] : []),
+        ...(name ? ["#names :name"] : []),
       ];
       const values = {
         ":now": now,
         ":finished": unsaved,
+        ":givenUp": unsavedGivenUp || undefined,
         ":handlers": handlers,
         ":name": name && toNameSet(name),
       };
       lastWasLate = wasLate;
+      lastGaveUp = gaveUp;
       unsaved = 0;
+      unsavedGivenUp = 0;
       return updateReport(table, row, {
-        UpdateExpression: `SET ${set.join(", ")} ADD finished :finished${name ? ", #names :name" : ""}`,
+        UpdateExpression: `SET ${set.join(", ")} ADD ${add.join(", ")}`,
         ExpressionAttributeNames: name && { "#names": "names" },
         values,
       });

@@ -45,13 +45,16 @@ export function StatePill(props: { state: EventState | undefined }): JSX.Element
 export const progressTones = {
   idle: "idle",
   flowing: "good",
+  givingUp: "warn",
   behind: "warn",
   stalled: "bad",
   unknown: "unknown",
   missing: "bad",
 } as const;
 
+export const shownState = ({ state, giving_up }: Progress) => (giving_up ? "givingUp" : state);
+
 /** The state of a part of the pipeline. */
-export function ProgressPill(props: { state: Progress["state"] | "missing" }): JSX.Element {
+export function ProgressPill(props: { state: keyof typeof progressTones }): JSX.Element {
   return <Pill tone={progressTones[props.state]}>{t().pipeline.states[props.state]}</Pill>;
 }

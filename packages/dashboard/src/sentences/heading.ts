@@ -23,8 +23,8 @@ export function activityOf({ pipeline, event_queue }: Overview, format: Format):
     return publishing.finished_per_minute ? activity.sending : activity.recording;
   if (event_queue?.recorded) return activity.onlyKnown;
   if (ignored_per_minute) return activity.ignoring;
-  if (consumer.waiting || consumer.finished_per_minute || last_event_at === undefined)
-    return activity.notRecording;
+  const hasWork = consumer.waiting || consumer.finished_per_minute || consumer.given_up_per_minute;
+  if (hasWork || last_event_at === undefined) return activity.notRecording;
   return activity.silent(format.longDuration((format.now() - Date.parse(last_event_at)) / 1_000));
 }
 

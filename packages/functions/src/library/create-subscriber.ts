@@ -175,7 +175,14 @@ export function createSubscriber<Events extends readonly EventType[]>(
       outcome.kind === "given-back" ? [] : record,
     );
     const handlers = handledTypes(on) ?? null;
-    const progress = { finished, retrySeconds: visibilitySeconds, handlers, name: ownName };
+    const givenUp = handled.filter(({ outcome }) => outcome.kind === "given-up").length;
+    const progress = {
+      finished,
+      givenUp,
+      retrySeconds: visibilitySeconds,
+      handlers,
+      name: ownName,
+    };
     await Promise.all([
       retryLater(end, timeLeft, { ...inbox, sqs, retryPolicy: policy, retryRows, warn }),
       reportErrors(errors, onError, timeLeft, warn),

@@ -14,7 +14,7 @@ function work(name: string, eventId: string): void {
   const attempt = (attempts.get(eventId) ?? 0) + 1;
   attempts.set(eventId, attempt);
   if (existsSync(join(folder, "fixed"))) return;
-  if (eventId === `${name} gives up`) throw new GiveUp("400 for Yamada");
+  if (eventId.startsWith(`${name} gives up`)) throw new GiveUp("400 for Yamada");
   if (eventId === `${name} fails`) throw new RangeError("503 for Yamada");
   if (eventId === `${name} fails once` && attempt === 1) throw new RangeError("503 for Yamada");
 }

@@ -73,6 +73,10 @@ export interface PartMemory {
   readonly pile?: Pile | undefined;
   /** For the rate that is shown, if the caller does not know it. It decides no state. */
   readonly tally?: Tally | undefined;
+  /** For give-ups.ts: the part of `tally` that a subscriber gave up. */
+  readonly givenUp?: Tally | undefined;
+  /** For give-ups.ts: the consumer's latest events all became dead letters. */
+  readonly hasGivenUp?: true | undefined;
 }
 
 /** A backlog that is more than the part finishes within its timeout. */

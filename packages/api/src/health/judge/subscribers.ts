@@ -17,7 +17,7 @@ export function judgeSubscriber(
     if (!isConfirmed) return "unconfirmed";
     if (failing || progress?.state === "stalled") return "failing";
     if (progress?.state === "behind") return "behind";
-    if (shown.undelivered > 0) return "undelivered";
+    if (shown.undelivered > 0 || progress?.giving_up) return "undelivered";
     return shown.waiting !== undefined && progress?.state !== "unknown" ? "ok" : "unknown";
   };
   return {

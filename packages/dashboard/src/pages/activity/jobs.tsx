@@ -38,9 +38,6 @@ export async function untilAccepted(answer: Promise<unknown>): Promise<undefined
 export const startJob = (json: JobBody, once: Once): Promise<undefined> =>
   untilAccepted(ask(api.jobs.$post({ json, ...once })));
 
-/** The API lists a replay under another action, for older callers. */
-const actionOf = ({ action, replay }: Job) => (replay ? "subscriber.replay" : action);
-
 const isOpen = ({ state }: Job): boolean => state === "running" || state === "watching";
 
 const detailText = (detail: string | undefined): string | undefined =>
@@ -82,7 +79,6 @@ const UNSUCCESSFUL = [
   "expired",
   "not_found",
   "still_pending",
-  "conflict",
 ];
 
 /** The details of `conflict` which say that someone else has done what the job was for. */
@@ -94,8 +90,10 @@ const GOALS: Readonly<Record<Job["action"], readonly string[]>> = {
   "dead_letters.restore": ["restored"],
 };
 
-const isSuccess = ({ outcome, detail = "" }: Outcome, { action }: Job): boolean =>
-  !UNSUCCESSFUL.includes(outcome) || (outcome === "conflict" && GOALS[action].includes(detail));
+function isSuccess({ outcome, detail = "" }: Outcome, { action }: Job): boolean {
+  if (detail === "no_handler" || detail === "handler_unknown") return false;
+  return outcome === "conflict" ? GOALS[action].includes(detail) : !UNSUCCESSFUL.includes(outcome);
+}
 
 const countOf = (outcomes: Job["outcomes"]): number =>
   outcomes.reduce((sum, { count }) => sum + count, 0);
@@ -211,8 +209,7 @@ export function JobsUnderWay(props: {
   const shown = createMemo(() => {
     const related = (jobs.data?.items ?? []).filter(
       (job) =>
-        ACTIONS_ON[props.about].some((one) => one === actionOf(job)) &&
-        !dismissed().includes(job.id),
+        ACTIONS_ON[props.about].some((one) => one === job.kind) && !dismissed().includes(job.id),
     );
     const last = related.find((job) => !isOpen(job));
     const isRecent =
@@ -287,7 +284,7 @@ function JobResults(props: { id: string }): JSX.Element {
   return (
     <>
       <PageHead
-        title={polled.data ? t().activity.actions[actionOf(polled.data.job)] : t().jobs.one}
+        title={polled.data ? t().activity.actions[polled.data.job.kind] : t().jobs.one}
         above={
           <a class="above" href="/activity">
             {t().frame.places.activity}

@@ -139,6 +139,11 @@ export function ReplayDialog(props: { subscriber: string; onClose: () => void })
       <div class="whom" role="status">
         <Show when={isCounted()} fallback={`${words().counting} ${number(sumOf(items()))}`}>
           <strong>{countOf() > 0 ? words().toSend(number(countOf())) : words().nothing}</strong>
+          <For
+            each={chosenTypes().filter((type) => ofType(type).some((one) => one.had_no_handler))}
+          >
+            {(type) => <p>{words().hadNoHandler(subscriber, type)}</p>}
+          </For>
           <For each={SKIPS.filter((skip) => countOf(skip) > 0)}>
             {(skip) => <p>{words().toSkip(number(countOf(skip)), words().causes[skip])}</p>}
           </For>

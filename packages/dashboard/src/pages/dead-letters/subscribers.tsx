@@ -6,7 +6,7 @@ import { Button } from "../../elements/button.tsx";
 import { ExportButton } from "../../elements/export.tsx";
 import { Empty, Loaded } from "../../elements/loaded.tsx";
 import { Fact, Finding } from "../../elements/panel.tsx";
-import { Pill, progressTones } from "../../elements/pill.tsx";
+import { Pill, progressTones, shownState } from "../../elements/pill.tsx";
 import { Moment } from "../../elements/values.tsx";
 import { PageHead } from "../../frame/page-head.tsx";
 import { reasonTitle } from "../../rows/dead-letter-table.tsx";
@@ -21,7 +21,7 @@ const tones = { ...progressTones, unconfirmed: "warn", unmonitored: "idle" } as 
 
 /** The state that the overview shows. Errors and undelivered notifications are marks beside it. */
 const standingOf = ({ state, progress }: Subscriber) =>
-  state === "unconfirmed" ? state : (progress?.state ?? "unmonitored");
+  state === "unconfirmed" ? state : progress ? shownState(progress) : "unmonitored";
 
 /** Those with a problem come first. Idle and flowing have one rank, so that healthy ones keep their order. */
 function rankOf(one: Subscriber): number {
@@ -29,6 +29,7 @@ function rankOf(one: Subscriber): number {
   return [
     standing === "stalled",
     one.state === "failing",
+    standing === "givingUp",
     standing === "behind",
     one.undelivered > 0,
     standing === "unconfirmed",
@@ -73,7 +74,7 @@ export function SubscribersPage(): JSX.Element {
                 items: (await load(signal)).items.map((one) => ({
                   ...one,
                   ...one.failing,
-                  progress: one.progress?.state,
+                  progress: one.progress?.giving_up ? "giving_up" : one.progress?.state,
                 })),
               })}
             />
@@ -185,6 +186,7 @@ function SubscriberItem(props: {
         </Show>
         <Rate name={words().arriving} perMinute={one().progress?.arriving_per_minute} />
         <Rate name={words().finished} perMinute={one().progress?.finished_per_minute} />
+        <Rate name={t().pipeline.givenUpTitle} perMinute={one().progress?.given_up_per_minute} />
         <Fact name={words().states.undelivered}>{number(one().undelivered)}</Fact>
         <Fact name={words().protocol}>{one().protocol}</Fact>
       </dl>

@@ -1,6 +1,7 @@
 import type { Cause, Overview, Progress, Subscriber } from "@todoke/api/contract";
 import { type CauseRow, causeTable } from "@todoke/api/contract/causes";
 import type { IconName } from "../../elements/icon.tsx";
+import { shownState } from "../../elements/pill.tsx";
 import { retryingPath } from "../../sentences/cards.ts";
 import { countText, number, t } from "../../text/text.ts";
 
@@ -10,12 +11,13 @@ export interface Part {
   readonly icon: IconName;
   readonly href: string;
   /** `missing`: a subscriber whose subscription is gone. */
-  readonly state: Progress["state"] | "missing";
+  readonly state: Progress["state"] | "givingUp" | "missing";
   /** Events get no further than this. A part before it is stalled too, but is not the cause. */
   readonly isStuck: boolean;
   readonly waiting?: string | undefined;
   readonly inFlight?: string | undefined;
   readonly rate?: string | undefined;
+  readonly givenUp?: string | undefined;
   readonly mark?: Mark | undefined;
   /** A link of its own. */
   readonly retrying?: { readonly text: string; readonly href: string } | undefined;
@@ -132,10 +134,11 @@ function mainPartsOf(
       rate: figure(words.arriving, consumer.arriving_per_minute),
     },
     consumer: {
-      state: consumer.state,
+      state: shownState(consumer),
       isStuck: isStalled && !isDatabaseStuck && !isHeldBack,
       inFlight: figure(words.inFlight, overview.event_queue?.in_flight),
       rate: figure(words.finished, consumer.finished_per_minute),
+      givenUp: figure(words.givenUp, consumer.given_up_per_minute),
       mark: markAt("consumer"),
       retrying: retryingOf(consumer),
     },
@@ -156,7 +159,15 @@ function mainPartsOf(
 }
 
 /** Idle and flowing have one rank, so that healthy subscribers keep their order. */
-const RANKS = { stalled: 0, missing: 1, behind: 2, unknown: 4, flowing: 5, idle: 5 } as const;
+const RANKS = {
+  stalled: 0,
+  missing: 1,
+  givingUp: 2,
+  behind: 2,
+  unknown: 4,
+  flowing: 5,
+  idle: 5,
+} as const;
 const MARKED = 3;
 
 const rankOf = ({ state, mark }: Part): number => Math.min(RANKS[state], mark ? MARKED : Infinity);
@@ -170,10 +181,11 @@ function subscribersOf({ subscribers = [], causes }: Overview): Part[] {
     const { name, progress } = one;
     if (progress === undefined) return [];
     const status: Status = {
-      state: progress.state,
+      state: shownState(progress),
       isStuck: progress.state === "stalled",
       waiting: figure(words.waiting, progress.waiting),
       rate: figure(words.finished, progress.finished_per_minute),
+      givenUp: figure(words.givenUp, progress.given_up_per_minute),
       mark: markOf(causes.filter((cause) => isAbout(cause, one))),
       retrying: retryingOf(progress, name),
     };

@@ -84,7 +84,8 @@ function PartItem(props: { part: Part }): JSX.Element {
         <ProgressPill state={state()} />{" "}
         <span class="part-figures">
           <span class="part-waiting">{props.part.waiting}</span> <span>{props.part.inFlight}</span>{" "}
-          <span>{props.part.rate}</span> <MarkText mark={props.part.mark} />
+          <span>{props.part.rate}</span> <span>{props.part.givenUp}</span>{" "}
+          <MarkText mark={props.part.mark} />
         </span>{" "}
         <Show when={props.part.isStuck}>
           <strong class="part-flag">{t().pipeline.stuck}</strong>

@@ -134,7 +134,7 @@ function Filters(props: { filter: Filter }): JSX.Element {
         onChange={(type) => set({ type: type.trim() })}
       />
       <TextField
-        label={words().idPart}
+        label={words().text}
         value={props.filter.text ?? ""}
         onChange={(text) => set({ text: text.trim() })}
       />

@@ -259,6 +259,7 @@ export const words = {
       ignored: "Ignored",
       split: "Split: each failed event is now its own dead letter",
       sent: "Sent again",
+      handled: "Closed: the subscriber has handled this event",
     },
     correct: "Correct and redrive",
     check: "Check",

@@ -81,10 +81,10 @@ export const words = {
         `The rows that ${of(events, "event")} wrote to Postgres or to an unknown table: their keys are not stored.`,
       erased: (events: string) => `The content of ${of(events, "erased event")}.`,
       retrying: (events: string) =>
-        `The content of ${of(events, "retrying event")}: only ids are searched.`,
-      role: "Keys, notifications and bodies: viewers search only ids.",
+        `The content of ${of(events, "retrying event")}: only ids, waits, errors and groups are searched.`,
+      role: "Keys, notifications, errors and bodies: viewers search only ids.",
       queue: (messages: string) =>
-        `${of(messages, "message")} in the event queue, except for the ids of retrying events.`,
+        `${of(messages, "message")} in the event queue, except for what Retrying shows.`,
       queueUnknown: "The event queue: SQS did not say how many messages wait.",
       retryingCapped: "Some retrying events: their list is too long.",
       subscribersUnknown: "Events that subscribers retry: SNS or SQS did not answer.",

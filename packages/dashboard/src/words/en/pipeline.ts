@@ -10,6 +10,7 @@ export const words = {
     states: {
       idle: "Idle",
       flowing: "Flowing",
+      givingUp: "Giving up",
       behind: "Behind",
       stalled: "Stalled",
       unknown: "Unknown",
@@ -22,6 +23,8 @@ export const words = {
     pending: (count: string) => `${count} pending`,
     arriving: (count: string) => `${count} new/min`,
     finished: (count: string) => `${count} done/min`,
+    givenUp: (count: string) => `${count} given up/min`,
+    givenUpTitle: "Given up",
     recorded: (count: string) => `${count} recorded/min`,
     sent: (count: string) => `${count} sent/min`,
     marks: {

@@ -15,6 +15,8 @@ export const words = {
     counting: "Counting…",
     toSend: (events: string) => `${of(events, "event")} will be sent.`,
     toSkip: (events: string, cause: string) => `${events} will be skipped (${cause}).`,
+    hadNoHandler: (subscriber: string, type: string) =>
+      `${subscriber} had no handler for ${type} when it last ran. It skips these events unless you have deployed one.`,
     nothing: "There is nothing to send.",
     submit: (events: string) => `Replay ${events}`,
     to: (subscriber: string) => `To ${subscriber}`,
@@ -25,6 +27,9 @@ export const words = {
       erased: "content erased",
       no_notification: "no notification",
       pending: "not published yet",
+      no_handler: "but skipped: the subscriber has no handler for this type",
+      handler_unknown:
+        "result unknown: the subscriber had no handler for this type when it last ran",
       refused: "SQS refused it: check the queue's maximum message size",
     },
     instead: "To send events to only one subscriber, use Replay events on the Subscribers page.",

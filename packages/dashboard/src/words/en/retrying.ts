@@ -67,6 +67,6 @@ export const words = {
     notRecordedBody: "It is retrying: SQS has its message, and will deliver it again.",
     atSubscriber: (name: string) => `${name} is retrying it`,
     showAll: "Show all",
-    idPart: "Part of the id",
+    text: "Search text",
   },
 };

@@ -241,6 +241,7 @@ export const words: typeof english = {
       ignored: "対象外として無視",
       split: "分割（失敗したイベントは個別のデッドレター）",
       sent: "再送",
+      handled: "サブスクライバーが処理済みのため解決",
     },
     correct: "修正して再処理",
     check: "検証",

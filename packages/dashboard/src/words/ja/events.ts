@@ -79,10 +79,11 @@ export const words: typeof english = {
       keys_missing: (events) =>
         `イベント ${events} 件が Postgres や未登録のテーブルに書き込んだ行（キーが保存されていません）`,
       erased: (events) => `消去済みのイベント ${events} 件の内容`,
-      retrying: (events) => `再試行中のイベント ${events} 件の内容（ID のみ検索しました）`,
-      role: "キー、通知、本文（閲覧者は ID のみ検索できます）",
+      retrying: (events) =>
+        `再試行中のイベント ${events} 件の内容（ID、待機理由、エラー、グループのみ検索しました）`,
+      role: "キー、通知、エラー、本文（閲覧者は ID のみ検索できます）",
       queue: (messages) =>
-        `イベントキューのメッセージ ${messages} 件（再試行中のイベントの ID を除く）`,
+        `イベントキューのメッセージ ${messages} 件（再試行中の一覧にある情報を除く）`,
       queueUnknown: "イベントキュー（SQS から件数を取得できませんでした）",
       retryingCapped: "再試行中のイベントの一部（件数が多すぎます）",
       subscribersUnknown: "サブスクライバーが再試行中のイベント（SNS または SQS が応答しません）",

@@ -10,6 +10,7 @@ export const words: typeof english = {
     states: {
       idle: "待機中",
       flowing: "処理中",
+      givingUp: "すべて失敗",
       behind: "遅延",
       stalled: "停止",
       unknown: "不明",
@@ -22,6 +23,8 @@ export const words: typeof english = {
     pending: (count) => `未送信 ${count} 件`,
     arriving: (count) => `到着 ${count} 件/分`,
     finished: (count) => `完了 ${count} 件/分`,
+    givenUp: (count) => `失敗 ${count} 件/分`,
+    givenUpTitle: "失敗",
     recorded: (count) => `記録 ${count} 件/分`,
     sent: (count) => `送信 ${count} 件/分`,
     marks: {

@@ -17,6 +17,8 @@ export const words: typeof english.words = {
     counting: "集計中…",
     toSend: (events) => `${events} 件を送信します。`,
     toSkip: (events, cause) => `${events} 件はスキップします（${cause}）。`,
+    hadNoHandler: (subscriber, type) =>
+      `前回の実行時、${subscriber} に ${type} のハンドラーはありませんでした。追加してデプロイしていなければスキップされます。`,
     nothing: "送信するイベントはありません。",
     submit: (events) => `${events} 件をリプレイ`,
     to: (subscriber) => `宛先：${subscriber}`,
@@ -27,6 +29,8 @@ export const words: typeof english.words = {
       erased: "内容を消去済み",
       no_notification: "通知なし",
       pending: "未送信",
+      no_handler: "この種別のハンドラーがないため未処理",
+      handler_unknown: "結果は不明。前回の実行時はこの種別のハンドラーなし",
       refused: "SQS が拒否しました。キューの最大メッセージサイズを確認してください",
     },
     instead:

@@ -66,6 +66,6 @@ export const words: typeof english.words = {
     notRecordedBody: "再試行中です。メッセージは SQS にあり、再び配信されます。",
     atSubscriber: (name) => `${name} が再試行中`,
     showAll: "すべて表示",
-    idPart: "ID の一部",
+    text: "検索語",
   },
 };

@@ -1,0 +1,61 @@
+// Receipts that are certainly one subscriber's, so that an action can rely on them.
+// subscriber-inbox.ts also guesses whose they are, which is enough to show them.
+import type { Item } from "@todoke/core/dynamodb/attribute-value";
+import { findItems } from "@todoke/core/inbox/reads";
+import type { ProgressColumns } from "@todoke/core/ops/columns";
+import { type EventName, isOfType, subscriberKeys } from "@todoke/core/subscriber/key";
+import { hasAllNames, storedNames } from "@todoke/core/telemetry/subscriber-names";
+import { isDenied } from "@todoke/core/upgrades/old-role";
+import type { OperationsContext } from "./context.ts";
+import { inboxOf, unreadAsUnavailable } from "./items.ts";
+import { ApiProblem } from "./problem.ts";
+
+/** @returns the events that the subscriber has handled, with one receipt for each of its names */
+export type ReadReceipts = <Event extends EventName>(
+  events: readonly Event[],
+) => Promise<{ event: Event; receipts: Item[] }[]>;
+
+const COLUMNS = ["event_id", "event_type", "done_at", "attempts"];
+
+/**
+ * An event counts as handled only with a receipt under each name that the subscriber has stored:
+ * several names can be a change of `name`, or one function that calls several subscribers. The
+ * subscriber skips a copy, but it cannot make up for an event that was left out.
+ *
+ * A new name is unknown until the subscriber's next batch. Until then, its earlier receipts count.
+ *
+ * @returns undefined if a name may be missing, or has its receipts in another table
+ */
+export function receiptReader(
+  report: ProgressColumns,
+  inbox: string,
+  context: OperationsContext,
+): ReadReceipts | undefined {
+  const stored = storedNames(report);
+  const names = stored.flatMap((one) => (one.inbox === inbox ? one.name : []));
+  const areComplete = hasAllNames(report) && stored.every(({ name }) => names.includes(name));
+  if (!areComplete || names.length === 0) return undefined;
+  return async (events) => {
+    const keys = events.flatMap((event) => names.flatMap((name) => subscriberKeys(name, event)));
+    const items = await findItems(inboxOf(context, inbox), keys, { columns: COLUMNS })
+      .catch(unreadAsUnavailable)
+      .catch(explainDenial);
+    const receiptOf = (name: string, event: EventName) =>
+      subscriberKeys(name, event)
+        .map((key) => items.get(key))
+        .find((item) => item?.done_at && isOfType(item, event.eventType));
+    return events
+      .map((event) => ({
+        event,
+        receipts: names.map((name) => receiptOf(name, event)).filter((item) => item !== undefined),
+      }))
+      .filter(({ receipts }) => receipts.length === names.length);
+  };
+}
+
+function explainDenial(error: unknown): never {
+  if (!isDenied(error)) throw error;
+  const detail =
+    "Todoke may not read this subscriber's inbox. The API and the sweeper need BatchGetItem on it, which a deploy grants.";
+  throw new ApiProblem("unavailable", { detail });
+}

@@ -1,0 +1,44 @@
+// Whether a subscriber skips what a replay has sent, because it has no handler for the type.
+//
+// A subscriber reports its handlers when it finishes a batch. A replay often follows the deploy
+// that adds a handler, and the last report is then from the old code. So a replay never leaves an
+// event out for that. It sends, and reads the report that its own messages cause.
+import type { ProgressColumns } from "@todoke/core/ops/columns";
+import { REPEAT_MILLISECONDS } from "@todoke/core/telemetry/progress";
+import { storedNames } from "@todoke/core/telemetry/subscriber-names";
+import type { Target } from "./replay-target.ts";
+import { STEP_MILLISECONDS, type Worker } from "./worker.ts";
+
+export type HandlerDetail = "no_handler" | "handler_unknown";
+
+/** Enough for a cold start. A worker waits only once, because some subscribers never report. */
+const POLLS = 8;
+const POLL_MILLISECONDS = 500;
+
+/** False if unknown. If the function calls several subscribers, the report has the handlers of only one. */
+export const reportsNoHandler = (report: ProgressColumns, eventType: string): boolean =>
+  new Set(storedNames(report).map(({ name }) => name)).size <= 1 &&
+  report.handlers?.includes(eventType) === false;
+
+/** @returns a function for the types of a batch that was just sent. It never throws. */
+export function createHandlerCheck(target: Target, { context, timeLeft }: Worker) {
+  // A process does not report again within this time.
+  const since = context.clock() - REPEAT_MILLISECONDS;
+  let { report } = target;
+  let pollsLeft = POLLS;
+  const isCurrent = () => (report.handlers_at ?? 0) >= since;
+  const readAgain = async () => {
+    report = await target.readReport().catch(() => report);
+  };
+  return async (types: readonly string[]): Promise<ReadonlyMap<string, HandlerDetail>> => {
+    const lacking = () => types.filter((type) => reportsNoHandler(report, type));
+    const isInDoubt = () => !isCurrent() && (report.handlers === undefined || lacking().length > 0);
+    if (types.length === 0) return new Map();
+    if (!isCurrent() || lacking().length > 0) await readAgain();
+    for (; pollsLeft > 0 && isInDoubt() && timeLeft() > STEP_MILLISECONDS; pollsLeft--) {
+      await context.sleep(POLL_MILLISECONDS);
+      await readAgain();
+    }
+    return new Map(lacking().map((type) => [type, isCurrent() ? "no_handler" : "handler_unknown"]));
+  };
+}

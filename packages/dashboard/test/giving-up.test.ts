@@ -1,0 +1,48 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { app, appFile } from "@todoke/testing/app/app";
+import { afterAll, expect, test } from "vitest";
+import { act, send, system, useSystem } from "./system.ts";
+import { heading, open, says, updatesTo, useBrowser } from "./visit.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "todoke-giving-up-"));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const picky = (name: string) => ({
+  module: appFile("picky.ts"),
+  export: name,
+  environment: { FOLDER: folder },
+});
+useSystem({
+  app: { ...app, consumer: picky("consumer"), subscribers: { Mailer: picky("mailer") } },
+  sweepIntervalSeconds: 3,
+});
+useBrowser();
+
+test("giving up is not done, and a replay after the fix closes the undelivered notifications", async () => {
+  const page = await open("/");
+  const main = page.getByRole("main");
+  const ids = Array.from({ length: 8 }, (_, index) => `mailer gives up ${index}`);
+  await send(ids.map((id) => JSON.stringify({ id, name: "Yamada" })));
+  await updatesTo(heading(page), /8 notifications did not reach Mailer/);
+  await updatesTo(main, /Mailer Giving up 0 waiting 0 done\/min \d+ given up\/min/);
+  await page.goto("/subscribers");
+  await says(main, /Giving up Mailer.*Done 0.*Given up [1-9]/);
+
+  writeFileSync(join(folder, "fixed"), "");
+  const [{ message_id }] = (await act("GET", "/dead-letters/list?kind=undelivered")).items;
+  const events = { event_types: ["asked"] };
+  await act("POST", "/jobs", {
+    action: "subscriber.replay",
+    subscriber: "Mailer",
+    events,
+    reason: "fixed",
+  });
+  await page.goto("/");
+  await updatesTo(main, /No problems.*Mailer Flowing/);
+  await page.goto(`/dead-letters/${message_id}`);
+  await says(main, "Closed: the subscriber has handled this event");
+  const { messaging } = system;
+  await expect.poll(() => messaging.inspect(messaging.undelivered).ready).toBe(0);
+});
