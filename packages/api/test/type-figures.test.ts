@@ -19,7 +19,15 @@ import { startErasingWorld } from "./erasing-world.ts";
 const MINUTE = 60_000;
 const HOUR = 60 * MINUTE;
 const DAY = 24 * HOUR;
-const NONE = { recorded: 0, duplicates: 0, dead_letters: 0, retrying: 0, undelivered: 0 };
+const NONE = {
+  recorded: 0,
+  duplicates: 0,
+  dead_letters: 0,
+  retrying: 0,
+  undelivered: 0,
+  ignored: 0,
+  ignored_by_wildcard: 0,
+};
 
 const world = useWorld(startErasingWorld);
 /** Half past an hour, so that no test meets the end of one. */

@@ -28,10 +28,10 @@ test("each type has its figures, and they lead to lists with the same totals", a
   const main = page.getByRole("main");
   const row = (type: string) => page.getByRole("row", { name: new RegExp(`^${type}`) });
   await page.getByRole("navigation").getByRole("link", { name: "Types" }).click();
-  await updatesTo(row("season.opened"), /:\d\d 2 1 1 0 0$/);
-  await updatesTo(row("price.changed"), / 0 0 0 1 0$/);
-  await says(row("Type not known"), / 0 0 1 0 0$/);
-  await says(row(QUIET), /Quiet 0 0 0 0 0$/);
+  await updatesTo(row("season.opened"), /:\d\d 2 1 1 0 0 0$/);
+  await updatesTo(row("price.changed"), / 0 0 0 1 0 0$/);
+  await says(row("Type not known"), / 0 0 1 0 0 0$/);
+  await says(row(QUIET), /Quiet 0 0 0 0 0 0$/);
   expect(await textOf(main)).not.toContain("random");
   expect(await exportCsv(page)).toContainEqual(
     expect.stringMatching(/^"season.opened",2,1,1,0,0,"20/),
@@ -59,12 +59,12 @@ test("range and order are in the URL, and a changed figure moves no row", async 
     system.clients.dynamodb,
     ["A", "B"].map((id) => ({ ...failure(id), eventType: QUIET })),
   );
-  await updatesTo(page.getByRole("row").last(), /more .* Quiet 0 0 2 0 0$/);
+  await updatesTo(page.getByRole("row").last(), /more .* Quiet 0 0 2 0 0 0$/);
 
   await page.getByText("Longest quiet").click();
   await says(names, `${QUIET} season.opened price.changed Type not known`);
   await page.getByText("7 days").click();
-  await says(page.getByRole("row").nth(1), /:\d\d 5 0 2 0 0$/);
+  await says(page.getByRole("row").nth(1), /:\d\d 5 0 2 0 0 0$/);
   expect(new URL(page.url()).search).toBe("?order=silence&range=week");
 });
 
@@ -73,7 +73,23 @@ test("a type that fails only in a subscriber is first, and leads to its notifica
   await putFailures(system.clients.dynamodb, [...mails, undelivered("D")]);
   const page = await open("/types?order=failures");
   const first = page.getByRole("row").nth(1);
-  await says(first, /^user.invited .*0 0 0 0 3$/);
+  await says(first, /^user.invited .*0 0 0 0 3 0$/);
   await first.getByRole("link", { name: "3", exact: true }).click();
   await says(page.getByRole("main"), /List 3 in total.*The mailbox is full/);
+});
+
+test("ignored types are counted, and have no link to an empty list", async () => {
+  await send([event("line.follow", {}), event("line.follow", { again: true }), event("ping", {})]);
+  const page = await open("/types");
+  const row = (name: string) => page.getByRole("row", { name });
+  await updatesTo(row("line.follow"), /Ignored, not stored 0 0 0 0 0 2 2 by wildcard$/);
+  await updatesTo(row("ping"), /Ignored, not stored 0 0 0 0 0 1$/);
+  expect(await row("line.follow").getByRole("link").count()).toBe(0);
+  expect(await exportCsv(page)).toContainEqual(expect.stringMatching(/^"line.follow",0,.*,2,2$/));
+
+  await send(Array.from({ length: 70 }, (_, index) => event(`line.invented${index}`, {})));
+  await updatesTo(page.getByRole("main"), /Too many types are ignored/);
+  const phone = await open("/types", { width: 390, language: "ja" });
+  await says(phone.getByRole("row", { name: "line.follow" }), /保存なし.*うちワイルドカード 2$/);
+  expect(await phone.evaluate("document.documentElement.scrollWidth")).toBe(390);
 });

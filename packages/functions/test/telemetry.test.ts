@@ -2,6 +2,7 @@ import { join } from "node:path";
 import { noCache } from "@todoke/api/base/cache";
 import { readTypeFigures } from "@todoke/api/figures/by-type";
 import { readFigures } from "@todoke/api/health/metrics";
+import { probeEvent } from "@todoke/core/telemetry/probe";
 import { wirePublishing } from "@todoke/core/wiring/publishing";
 import { pass } from "@todoke/local/faults/gateway";
 import { handlerEnvironment } from "@todoke/local/lambda/environment";
@@ -53,6 +54,7 @@ async function startConsumer(variables: Record<string, string> = {}, name = "con
       const outcome = await worker.invoke({ Records: bodies.map((body) => message(body)) });
       expect(outcome).toMatchObject({ value: { batchItemFailures: [] } });
     },
+    probe: (types: string[]) => worker.invoke(probeEvent({ types }, false)),
     async types() {
       const clock = () => Date.now() + ahead;
       const context = wirePublishing({ ...world.host, dynamodb: world.direct, clock });
@@ -163,4 +165,11 @@ test.each(["WARN", "ERROR", "FATAL"])("metrics arrive at Lambda's log level %s",
   await expect
     .poll(() => consumer.log.map((line) => JSON.parse(line)))
     .toMatchObject([{ _aws: { CloudWatchMetrics: [{ Namespace: "Todoke" }] }, Recorded: 1 }]);
+});
+
+test("a probe learns which types are not left to a wildcard", async () => {
+  const consumer = await startConsumer({}, "gifts");
+  expect(await consumer.probe(["season.opened", "ping", "line.follow"])).toMatchObject({
+    value: { handledTypes: ["season.opened", "ping"] },
+  });
 });

@@ -6,7 +6,7 @@ export const TypeFiguresQuery = z.object({
   range: z
     .enum(["hour", "day", "week"])
     .default("day")
-    .describe("How far back `recorded` and `duplicates` count."),
+    .describe("How far back `recorded`, `duplicates` and `ignored` count."),
 });
 export type TypeFiguresQuery = z.infer<typeof TypeFiguresQuery>;
 
@@ -21,6 +21,10 @@ export const FiguresOfType = z
         "Up to about 1,000 events in the range, it is exact and at most a minute late. Above that, it can be too low.",
     ),
     duplicates: Whole.describe("Since `from`, including redeliveries. It can be too low."),
+    ignored: Whole.describe(
+      "Since `from`. They are deleted, so no list has them. It can be too low.",
+    ),
+    ignored_by_wildcard: Whole.describe("The part of `ignored` that only a wildcard covers."),
     dead_letters: Whole.describe("Open now, whatever the range is."),
     retrying: Whole.describe("Now, in the consumer or in a subscriber."),
     undelivered: Whole.describe("Open undelivered notifications, of all subscribers."),
@@ -45,6 +49,9 @@ export const TypeFigures = z
     from: Instant.describe("The start of the first minute or hour that is counted."),
     items: z.array(FiguresOfType).describe("By name. The item without a type is last."),
     gaps: z.array(TypeFiguresGap).describe("What is incomplete. Usually nothing."),
+    ignored_over_limit: Whole.describe(
+      "Ignored events that are in the item without a type, because there were too many types.",
+    ),
     counted_at: CountedAt,
     scanned: Whole.describe("The counter rows that were read for this answer."),
     scanned_retrying: Whole.describe("The same for the rows of retrying events."),

@@ -18,6 +18,7 @@ import { countedAt } from "../retrying/counted-at.ts";
 import { listSubscribers, type Reader } from "../retrying/readers.ts";
 import { readRecentRetries } from "../retrying/recent.ts";
 import { periodOf, readCounterRows } from "./counter-rows.ts";
+import { sumIgnored } from "./ignored-counts.ts";
 import { latestOfEach, readKnownTypes } from "./known-types.ts";
 import { countStoredRows } from "./stored-rows.ts";
 
@@ -49,10 +50,11 @@ export async function readTypeFigures(
     countOpen("undelivered", context),
     countRetrying(cache, context),
   ]);
+  const ignored = sumIgnored(counted.inRange, (name) => counted.lasts.has(name));
   const names = new Set(
-    [counted.types, counted.lasts, deadLetters, undelivered, retrying.types].flatMap((one) => [
-      ...one.keys(),
-    ]),
+    [counted.types, counted.lasts, ignored.all, deadLetters, undelivered, retrying.types].flatMap(
+      (one) => [...one.keys()],
+    ),
   );
   const items = [...names].map((name): c.FiguresOfType => {
     const last = counted.lasts.get(name);
@@ -60,6 +62,8 @@ export async function readTypeFigures(
       event_type: name === NO_TYPE ? undefined : name,
       recorded: counted.types.get(name)?.recorded ?? 0,
       duplicates: counted.types.get(name)?.duplicates ?? 0,
+      ignored: ignored.all.get(name) ?? 0,
+      ignored_by_wildcard: ignored.byWildcard.get(name) ?? 0,
       dead_letters: deadLetters.get(name) ?? 0,
       retrying: retrying.types.get(name) ?? 0,
       undelivered: undelivered.get(name) ?? 0,
@@ -76,6 +80,7 @@ export async function readTypeFigures(
     from: isoTime(counted.from),
     items: items.toSorted(byImportance).slice(0, MOST_TYPES).toSorted(byName),
     gaps,
+    ignored_over_limit: ignored.overLimit,
     scanned: counted.scanned,
     scanned_retrying: retrying.scanned,
     counted_at: retrying.countedAt,
@@ -121,7 +126,8 @@ async function readCounted(
   ]);
 
   const types = new Map<string, TypeCounts>();
-  for (const row of recent.rows.filter(({ start }) => start >= from)) {
+  const inRange = recent.rows.filter(({ start }) => start >= from);
+  for (const row of inRange) {
     for (const [name, counts] of row.types) {
       if (counts.recorded + counts.duplicates > 0) addToType(types, name, counts);
     }
@@ -136,6 +142,7 @@ async function readCounted(
   );
   return {
     from,
+    inRange,
     types: withUncounted(types, stored),
     lasts: new Map(lasts.map((last) => [last.event_type, last])),
     isShortened: recent.isCapped,

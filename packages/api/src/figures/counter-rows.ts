@@ -7,6 +7,11 @@ import { kinds } from "@todoke/core/ops/kinds";
 import { type OpsTable, opsRangeQuery } from "@todoke/core/ops/store";
 import { STEPS, type Step } from "@todoke/core/telemetry/counters";
 import {
+  type IgnoredCount,
+  readIgnoredColumns,
+  readIgnoredSamples,
+} from "@todoke/core/telemetry/ignored-columns";
+import {
   addToType,
   type ByType,
   NO_TYPE,
@@ -22,6 +27,11 @@ export interface CounterRow {
   readonly start: number;
   readonly types: ByType;
   readonly lasts: readonly LastOfType[];
+  readonly ignored: readonly IgnoredCount[];
+  /** Some of the events that `ignored` has under `NO_TYPE`. */
+  readonly samples: readonly IgnoredCount[];
+  /** Messages that state no type, and all that versions up to 0.4 have ignored. */
+  readonly ignoredWithoutType: number;
 }
 
 /** @param time epoch milliseconds */
@@ -61,7 +71,7 @@ export async function readCounterRows(
   return { rows, isCapped: ExclusiveStartKey !== undefined };
 }
 
-function toCounterRow(step: Step, item: Item): CounterRow {
+export function toCounterRow(step: Step, item: Item): CounterRow {
   const { idLength } = STEPS[step];
   const id = item.id?.S ?? "";
   const start = Date.parse(`${id.slice(0, idLength)}${step === "hour" ? ":00" : ""}Z`);
@@ -79,5 +89,15 @@ function toCounterRow(step: Step, item: Item): CounterRow {
   // The id does say that a notification of this type was sent in the period.
   const sentType = typeLabel(id.slice(idLength + 1));
   if (sentType !== "") lasts.push({ event_type: sentType, at: start, is_rough: true });
-  return { id, start, types, lasts };
+  const ignored = readIgnoredColumns(item, start, step === "minute");
+  const ignoredWithoutType = ignored.reduce((rest, one) => rest - one.count, numberIn("ignored"));
+  return {
+    id,
+    start,
+    types,
+    lasts,
+    ignored,
+    samples: readIgnoredSamples(item),
+    ignoredWithoutType,
+  };
 }

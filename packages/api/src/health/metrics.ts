@@ -1,6 +1,7 @@
 import { paginateQuery, QueryCommand } from "@aws-sdk/client-dynamodb";
 import { inBatches } from "@todoke/core/base/batches";
 import { isoTime } from "@todoke/core/base/time";
+import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import { kinds, type OpsKind } from "@todoke/core/ops/kinds";
 import { opsRangeQuery, readOpsItem } from "@todoke/core/ops/store";
 import {
@@ -43,7 +44,7 @@ export async function readMetrics(
     throw new ApiProblem("invalid_request", { issues: [{ path: "from", message }] });
   }
   const range = { from: isoTime(from), to: isoTime(to) };
-  const [{ finishedAt, ...figures }, runs, samples, deploys] = await Promise.all([
+  const [{ finishedAt, items, ...figures }, runs, samples, deploys] = await Promise.all([
     readFigures(step, from, to, context),
     readRuns(range, context),
     readOfRuns(kinds.waiting, range, context),
@@ -102,7 +103,7 @@ async function readRuns(range: Range, context: OperationsContext): Promise<c.Met
  * The counters between two times, oldest first, with zeros for periods that have no row.
  *
  * @param from epoch milliseconds, like `to`; the periods that contain them are included
- * @returns also the consumer's last progress in epoch milliseconds, or 0
+ * @returns also the consumer's last progress in epoch milliseconds, or 0, and the rows as they were read
  */
 export async function readFigures(
   step: Step,
@@ -112,6 +113,7 @@ export async function readFigures(
 ): Promise<
   Pick<c.Metrics, "points" | "total" | "latency" | "latency_by_type"> & {
     readonly finishedAt: number;
+    readonly items: readonly Item[];
   }
 > {
   const { idLength, milliseconds } = STEPS[step];
@@ -120,8 +122,10 @@ export async function readFigures(
   const total: Sums = new Map();
   const byPeriod = new Map<string, Sums>();
   const byType = new Map<string, Sums>();
+  const items: Item[] = [];
   let finishedAt = 0;
   for await (const { Items = [] } of paginateQuery({ client: context.dynamodb }, query)) {
+    items.push(...Items);
     for (const { kind, id: key, ttl, [FINISHED_AT]: progress, ...columns } of Items) {
       finishedAt = Math.max(finishedAt, Number(progress?.N ?? 0));
       const counts = Object.entries(columns).map(([name, { N }]) => [name, Number(N)] as const);
@@ -150,6 +154,7 @@ export async function readFigures(
     latency: latencyOf(total),
     latency_by_type,
     finishedAt,
+    items,
   };
 }
 

@@ -38,7 +38,7 @@ export function createScheduledOverview(
       saves.push(saveSnapshot(reader, retries, context).catch(() => {}));
       return retries;
     };
-    const sources = { probe, openMemory, cache, readRetries };
+    const sources = { probe, openMemory, cache, isSweeper: true, readRetries };
     const overview = await readOverview({ counts: "cached" }, sources, context);
     await Promise.all([...saves, saveWaiting(overview, context).catch(() => {})]);
     // Alerts leave the AWS account, so they get what a viewer sees.

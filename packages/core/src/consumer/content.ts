@@ -7,6 +7,7 @@ import type { ReadRow } from "../dynamodb/read-row.ts";
 import type { Stamp } from "../messages/stamp.ts";
 import type { NotRecorded, Retry } from "../recording/outcome.ts";
 import type { IdentifiedEvent, Prepared } from "../recording/prepared-event.ts";
+import type { IgnoredEvent } from "../telemetry/ignored-columns.ts";
 
 /** One event of a message, or a message that holds no event. */
 export interface ReceivedEvent extends EventInMessage {
@@ -21,7 +22,7 @@ export type EventContent =
   | Decided
   | Unloaded
   | RefusedEvent
-  | { readonly kind: "ignored"; readonly why: string }
+  | { readonly kind: "ignored"; readonly why: string; readonly counted?: IgnoredEvent }
   /** SNS is down, so it is unknown whether the notification fits the topic. */
   | (Retry & EventName);
 

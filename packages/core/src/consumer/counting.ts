@@ -2,7 +2,8 @@
 import type { Clock, TimeLeft } from "../base/time.ts";
 import type { Sender } from "../inbox/row.ts";
 import type { Publisher } from "../publishing/publisher.ts";
-import type { Counters, Counts, TypedEvent } from "../telemetry/counters.ts";
+import { type Counters, type Counts, STEPS, type TypedEvent } from "../telemetry/counters.ts";
+import { type IgnoredEvent, shortHash } from "../telemetry/ignored-columns.ts";
 import { type BatchResult, type Outcome, wasRecorded } from "./result.ts";
 
 /**
@@ -34,11 +35,13 @@ const SLOW_MILLISECONDS = 5_000;
 /**
  * For counts that have no marking to be saved with, such as those of duplicates and of events
  * without a notification. Saving them now is a sequential call, so that happens only for failures,
- * for slow batches, and once a minute. Otherwise the next invocation saves them, in parallel with its batch.
+ * for slow batches, for some ignored events, and once a minute. Otherwise the next invocation saves
+ * them, in parallel with its batch.
  *
  * @returns the function that adds the counts of one batch; it never throws
  */
 export function createBatchCounter(counters: Counters, clock: Clock) {
+  const isFirstOfType = createFirstOfType(clock);
   let savedAt = Number.NEGATIVE_INFINITY;
   return async (
     result: BatchResult,
@@ -48,14 +51,37 @@ export function createBatchCounter(counters: Counters, clock: Clock) {
     timeLeft: TimeLeft,
   ): Promise<void> => {
     const counts = countBatch(result);
-    counters.add(counts, { isProgress, typed: typedEventsOf(result) });
+    const ignored = result.events.flatMap((one) => one.ignored ?? []);
+    const byWildcard = ignored.filter((one) => one.byWildcard);
+    const isUrgent = byWildcard.filter(isFirstOfType).length > 0;
+    counters.add(counts, { isProgress, typed: typedEventsOf(result), ignored, isUrgent });
+    // Such a batch has made no call, so it has the time.
+    const isAllIgnored = ignored.length > 0 && counts.ignored === result.events.length;
     const hasFailure = counts.dead_lettered || counts.given_back || counts.left_pending;
     const isDue =
       Object.values(counts).some(Boolean) &&
       (milliseconds >= SLOW_MILLISECONDS || clock() - savedAt >= SEQUENTIAL_SAVE_MILLISECONDS);
-    if (!hasFailure && !isDue) return;
-    savedAt = clock();
-    await counters.flushIfDue(timeLeft);
+    if (hasFailure || isDue) savedAt = clock();
+    if (hasFailure || isDue || isUrgent || isAllIgnored) await counters.flushIfDue(timeLeft);
+  };
+}
+
+/** Of one process, and twice as many with suspects. Invented types must not make every batch save. */
+const URGENT_TYPES_PER_HOUR = 40;
+
+/** The first event that a wildcard ignores can be the only sign of a bad deploy. */
+function createFirstOfType(clock: Clock) {
+  const seen = new Set<string>();
+  let since = 0;
+  return ({ eventType, isSuspect }: IgnoredEvent): boolean => {
+    if (clock() - since >= STEPS.hour.milliseconds) {
+      seen.clear();
+      since = clock();
+    }
+    const hash = shortHash(eventType);
+    if (seen.has(hash) || seen.size >= URGENT_TYPES_PER_HOUR * (isSuspect ? 2 : 1)) return false;
+    seen.add(hash);
+    return true;
   };
 }
 

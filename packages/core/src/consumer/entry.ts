@@ -65,7 +65,7 @@ function outcomeOf(content: EventContent): SlotOutcome | undefined {
     case "unloaded":
       return undefined;
     case "ignored":
-      return content;
+      return { kind: "ignored", why: content.why };
     case "given-back":
       return retry(content.why, content.error);
     case "refused":

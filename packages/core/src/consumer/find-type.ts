@@ -6,6 +6,7 @@ import { unreadableWebhookDetail } from "../messages/unreadable-webhook.ts";
 import { kindOf } from "../values/plain-data.ts";
 import type { EventContent } from "./content.ts";
 import { type Run, refuse } from "./definition-run.ts";
+import { ignoreByWildcard, onlyWildcardIgnores } from "./wildcard.ts";
 
 /**
  * Runs `ignore()`, `overrideType()` and `typeOf()`, and sets `run.reading`.
@@ -21,7 +22,14 @@ export function findType(run: Run): EventType | EventContent {
   const { ignore = [], overrideType, typeOf } = registry;
   const isIgnored: unknown =
     typeof ignore === "function" && ignore(unwrapped.payload, unwrapped.message);
-  if (isIgnored === true) return { kind: "ignored", why: "ignore() returned true" };
+  if (isIgnored === true) {
+    // The other functions may rely on never seeing this event, so only a stated type is known. With
+    // overrideType(), that field can be any value of the payload.
+    return ignoredByApp(
+      "ignore() returned true",
+      overrideType ? undefined : unwrapped.message.type,
+    );
+  }
   if (isIgnored) run.warn?.({ code: "ignore_not_boolean" });
   run.step = "overrideType()";
   const chosen = overrideType?.(unwrapped.payload, unwrapped.message);
@@ -30,24 +38,20 @@ export function findType(run: Run): EventType | EventContent {
   run.step = "typeOf()";
   const name = chosen ?? message.type ?? typeOf?.(payload, message);
   if (name !== undefined && typeof ignore !== "function" && ignore.includes(name)) {
-    return { kind: "ignored", why: name };
+    return ignoredByApp(name, name);
   }
   const type = registry.find(name ?? "");
   if (type) return type;
-  if (typeof name === "string" && Array.isArray(ignore) && hasWildcardFor(name, ignore)) {
-    const withoutPrefix = name.slice(name.indexOf(".") + 1);
-    if (registry.find(withoutPrefix))
-      run.warn?.({ code: "ignored_similar_type", type: printable(name, 100) });
-    return { kind: "ignored", why: printable(name, 100) };
+  if (typeof name === "string" && onlyWildcardIgnores(name, registry)) {
+    return ignoreByWildcard(name, registry, run.warn);
   }
   return refuse("unknown_type", unknownType(name, name === message.type, registry), run);
 }
 
-/** `line.*` stands for every type that starts with `line.` and has no definition. */
-const hasWildcardFor = (type: string, ignore: readonly unknown[]): boolean =>
-  ignore.some(
-    (one) => typeof one === "string" && one.endsWith(".*") && type.startsWith(one.slice(0, -1)),
-  );
+const ignoredByApp = (why: string, eventType: unknown): EventContent =>
+  typeof eventType === "string" && eventType !== ""
+    ? { kind: "ignored", why, counted: { eventType, byWildcard: false } }
+    : { kind: "ignored", why };
 
 /**
  * Todoke decodes some payloads, such as a CloudEvent's `data_base64`. Version 0.1 did not, so an

@@ -239,17 +239,29 @@ test("a wildcard ignores only the types that have its start and no definition", 
   expect(kindOf("*", ["*"])).toBe("ignored");
 });
 
-test("a wildcard warns if it ignores a type whose definition lacks only the prefix", () => {
-  const warningsOf = (type: string, ignore: string[]) => {
+test.each([
+  ["invoice.paid", "stripe.invoice.paid", true],
+  ["app.stripe.paid", "stripe.paid", true],
+  ["github.release", "github.release.published", true],
+  ["github.push.created", "github.push", true],
+  ["shopify.orders", "shopify.orders/create", true],
+  ["shopify.orders/create", "shopify.orders", true],
+  ["orders/create", "shopify.orders/create", true],
+  ["stripe.invoice.paid", "stripe.invoice.created", false],
+  ["shopify.orders/paid", "shopify.orders/create", false],
+  ["github.pull_request", "github.pull_request_review", false],
+  ["stripe.customer", "stripe.customer.source.created", false],
+])("beside %s, a wildcard that ignores %s warns: %s", (defined, type, warns) => {
+  const warningsOf = (names: { type: string; aliases?: string[] }, ...named: string[]) => {
     const warnings: unknown[] = [];
-    receive({ type: "invoice.paid", ignore, warn: (one) => warnings.push(one) }, { type });
+    const ignore = ["stripe.*", "github.*", "shopify.*", ...named];
+    receive({ ...names, ignore, warn: (one) => warnings.push(one) }, { type });
     return warnings;
   };
-  expect(warningsOf("stripe.invoice.paid", ["stripe.*"])).toEqual([
-    { code: "ignored_similar_type", type: "stripe.invoice.paid" },
-  ]);
-  expect(warningsOf("stripe.invoice.sent", ["stripe.*"])).toEqual([]);
-  expect(warningsOf("stripe.invoice.paid", ["stripe.*", "stripe.invoice.paid"])).toEqual([]);
+  const expected = warns ? [{ code: "ignored_similar_type", type, defined }] : [];
+  expect(warningsOf({ type: defined })).toEqual(expected);
+  expect(warningsOf({ type: "other", aliases: [defined] })).toEqual(expected);
+  expect(warningsOf({ type: defined }, type)).toEqual([]);
 });
 
 test("an app with a definition for SubscriptionConfirmation gets it", () => {

@@ -209,8 +209,9 @@ const BEHIND: Outcome = { kind: "given-back", why: "behind_a_failure", recorded:
 
 /** @param hadItsTurn a refusal behind a failure of its group is not stored, so the event is tried again */
 function toResult(entry: Entry, hadItsTurn: boolean): EventResult {
-  const { record, eventId, eventType, occurrence, wait, sentIn } = entry;
+  const { record, eventId, eventType, occurrence, wait, sentIn, content } = entry;
   const outcome = entry.published ?? unpublishedOutcome(entry);
+  const ignored = outcome.kind === "ignored" && content.kind === "ignored" && content.counted;
   const thrown = thrownBy(entry);
   // An ordinary first delivery has no retry row, so it does not pay for the hash.
   const mayHaveRow = outcome.kind === "given-back" || receiveCount(record) > 1;
@@ -221,6 +222,7 @@ function toResult(entry: Entry, hadItsTurn: boolean): EventResult {
     eventType,
     outcome,
     ...(occurrence !== undefined && mayHaveRow && { retryId: retryIdOf(entry) }),
+    ...(ignored && { ignored }),
     ...(wait && { wait }),
     ...(sentIn && { sentIn }),
     ...(thrown && { thrown, isRefused: hadItsTurn }),

@@ -1,6 +1,7 @@
 // What the consumer reports about a batch, for SQS, logs and metrics. Only `thrown` can hold payload.
 import type { Refusal, RetryReason, Thrown } from "../base/errors.ts";
 import type { Warning } from "../diagnostics/warnings.ts";
+import type { IgnoredEvent } from "../telemetry/ignored-columns.ts";
 import type { Wait } from "./waits.ts";
 
 export interface BatchResult {
@@ -16,6 +17,8 @@ export interface EventResult {
   readonly eventId: string | undefined;
   readonly eventType: string | undefined;
   readonly outcome: Outcome;
+  /** Set if it is ignored, and its type is known. */
+  readonly ignored?: IgnoredEvent;
   /** The id of its retry row, if that is not the message's id. */
   readonly retryId?: string;
   readonly wait?: Wait;

@@ -41,9 +41,9 @@ const definitions = {
   /** Only for a registered type. See [batches](messages.md#types-batches-and-unwanted-events). */
   empty_split: () =>
     "split() returned an empty array for a message of this type, so it is deleted. Return undefined for messages that are not batches",
-  /** A webhook puts its name before the provider's type, and a definition can lack that name. */
-  ignored_similar_type: ({ type }: Parts<"type">) =>
-    `Events of the type ${type} are ignored and deleted, but a definition has this type without its prefix. Give that definition the whole type, or list ${type} in ignore`,
+  /** The two differ by a first or last part, such as the webhook's name or GitHub's action. */
+  ignored_similar_type: ({ type, defined }: Parts<"type" | "defined">) =>
+    `A wildcard ignores and deletes events of the type ${type}, but ${defined} is defined. Correct the definition's type or add an alias. If you do not want these events, list ${type} in ignore`,
   ignore_not_boolean: () =>
     "ignore() returned a promise or another value that is not a boolean. Only true ignores an event",
   /**

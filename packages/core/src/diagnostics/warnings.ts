@@ -39,17 +39,18 @@ export interface ReportedWarning {
   readonly text: string;
 }
 
-/** A text can name keys that come from payloads, so their number needs a limit. */
+/** A text can name keys that come from payloads, so their number needs a limit. Each code has its own. */
 const MAX_WARNINGS_PER_TYPE = 20;
 
 /** Passes each warning on once, with its event type, file and line. */
 export function createWarnings(report: (warning: ReportedWarning) => void): Warnings {
-  const byType = new Map<string | undefined, Set<string>>();
+  const byType = new Map<string, Set<string>>();
   return (warning, source) => {
     const text = warningText(warning);
-    const seen = byType.get(source?.type) ?? new Set();
+    const key = `${warning.code} ${source?.type}`;
+    const seen = byType.get(key) ?? new Set();
     if (seen.has(text) || seen.size >= MAX_WARNINGS_PER_TYPE) return;
-    byType.set(source?.type, seen.add(text));
+    byType.set(key, seen.add(text));
     const location = sourceLocation(warning.calledAt ?? source?.definedAt);
     report({
       code: warning.code,

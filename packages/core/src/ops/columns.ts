@@ -95,7 +95,7 @@ export interface ProgressColumns {
 /**
  * One column for each name in `counterNames` and each bucket of latencies. A minute also has
  * `finished_at`: the consumer's last progress, in epoch milliseconds. telemetry/type-columns.ts has
- * the columns of event types.
+ * the columns of event types, and telemetry/ignored-columns.ts those of ignored ones.
  */
 export type CounterColumns = Readonly<Record<string, number>>;
 
@@ -125,6 +125,26 @@ export interface IgnoredType {
   readonly last_at: number;
   /** The last sign that the consumer defines the type or names it in `ignore`, or 0. */
   readonly handled_at: number;
+}
+
+export interface TrackedType extends IgnoredType {
+  /** What `count` includes of each minute that may be read again, by the minute's start. */
+  readonly minutes: Readonly<Record<string, number>>;
+}
+
+/** Every overview reads it, so its long lists hold hashes of types. Times are epoch milliseconds. */
+export interface IgnoredColumns {
+  /** The types that were ever recorded. */
+  readonly recorded: readonly string[];
+  /** The ignored types that the sweeper has looked for in the hourly counters and the inbox. */
+  readonly checked: readonly string[];
+  readonly types: readonly TrackedType[];
+  /** Earlier minutes are not read again. */
+  readonly read_from: number;
+  /** When the sweeper last read all later ones, or 0. */
+  readonly read_at: number;
+  /** The last probe. `question` is a hash of the deploy and the types. */
+  readonly asked?: { readonly question: string; readonly again_at: number };
 }
 
 /** What became of a redriven dead letter. */

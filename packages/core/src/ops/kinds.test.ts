@@ -63,6 +63,7 @@ const expected: Record<keyof typeof kinds | keyof typeof flags, Expected> = {
   consumerProgress: [flags.consumerProgress, "flag", "consumer progress"],
   probe: [flags.probe, "flag", "probe"],
   knownTypes: [flags.knownTypes, "flag", "types"],
+  ignoredTypes: [flags.ignoredTypes, "flag", "ignored types"],
   rollbacks: [flags.rollbacks, "flag", "rollbacks"],
   webhooks: [flags.webhooks, "flag", "webhooks"],
   noNotification: [flags.noNotification, "flag", "no notification"],

@@ -9,6 +9,7 @@ import type {
   AuditColumns,
   ConsumerPause,
   CounterColumns,
+  IgnoredColumns,
   JobColumns,
   JobResultColumns,
   KnownTypesColumns,
@@ -297,6 +298,7 @@ export const flags = {
   /** It exists once the app has recorded an event without a notification. */
   noNotification: flag<NoColumns>("no notification"),
   knownTypes: flag<KnownTypesColumns>("types"),
+  ignoredTypes: flag<IgnoredColumns>("ignored types"),
   rollbacks: flag<RollbackColumns>("rollbacks"),
   /** The ids of all unfinished jobs, so that a minute without jobs costs one read. */
   openJobs: flag<{ open?: ReadonlySet<string> }>("jobs"),

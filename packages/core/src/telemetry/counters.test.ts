@@ -49,14 +49,22 @@ function startCounters(errorName?: string) {
   return { counters, expressions, time };
 }
 
-test.each([0, 1, 120])("500 types add no write beside %i latencies", async (latencies) => {
+test.each([0, 1, 60, 120])("500 types add no write beside %i latencies", async (latencies) => {
   const writesWith = async (types: number) => {
     const { counters, expressions, time } = startCounters();
     time.now = 86_400_000;
     const typed = Array.from({ length: types }, (_, index) => `種別.${index}`).flatMap(
       (eventType) => (["recorded", "duplicates"] as const).map((as) => ({ eventType, as })),
     );
-    counters.add({ recorded: 500, duplicates: 500 }, { isProgress: true, typed });
+    const ignored = typed.map(({ eventType }, index) => ({
+      eventType,
+      byWildcard: index % 2 === 0,
+      isSuspect: index % 3 === 0,
+    }));
+    counters.add(
+      { recorded: 500, duplicates: 500, ignored: 1_000 },
+      { isProgress: true, typed, ignored },
+    );
     for (let index = 0; index < latencies; index++) {
       const recordedAt = new Date(time.now - 1_000 * 1.03 ** index).toISOString();
       counters.addLatency({ eventType: "sent", recordedAt });

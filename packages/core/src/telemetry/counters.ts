@@ -1,11 +1,24 @@
-import { type DynamoDBClient, UpdateItemCommand } from "@aws-sdk/client-dynamodb";
+import {
+  ConditionalCheckFailedException,
+  type DynamoDBClient,
+  UpdateItemCommand,
+} from "@aws-sdk/client-dynamodb";
 import { inBatches } from "../base/batches.ts";
 import { errorText } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
 import { asObject } from "../base/object.ts";
 import { type Clock, isoTime, type TimeLeft } from "../base/time.ts";
+import type { Item } from "../dynamodb/attribute-value.ts";
 import { kinds, type OpsRow } from "../ops/kinds.ts";
 import { opsKey, opsTtl } from "../ops/store.ts";
+import {
+  addIgnored,
+  type Change,
+  HAS_ROOM,
+  type IgnoredCounts,
+  type IgnoredEvent,
+  ignoredChanges,
+} from "./ignored-columns.ts";
 import { bucketOf } from "./latency.ts";
 import {
   addToType,
@@ -59,6 +72,10 @@ interface AddOptions {
   readonly isProgress: boolean;
   /** The events behind the counts `recorded` and `duplicates`. */
   readonly typed?: readonly TypedEvent[] | undefined;
+  /** The events behind the count `ignored` whose type is known. */
+  readonly ignored?: readonly IgnoredEvent[] | undefined;
+  /** The next flush writes, even under load. */
+  readonly isUrgent?: boolean | undefined;
 }
 
 export interface Counters {
@@ -112,6 +129,8 @@ const RETRY_MILLISECONDS = 10_000;
 const COLUMNS_PER_UPDATE = 250;
 /** With the columns of types. So even a full update has room for two. */
 const ALL_COLUMNS_PER_UPDATE = COLUMNS_PER_UPDATE + 2 * COLUMNS_PER_TYPE;
+/** How many full rows a process remembers. */
+const FULL_ROWS = 200;
 
 export type Sums = Map<string, number>;
 
@@ -125,6 +144,7 @@ interface Minute {
   /** By event type. */
   readonly latencies: Map<string, Sums>;
   readonly types: Map<string, TypeCounts>;
+  readonly ignored: IgnoredCounts;
   finishedAt: number;
 }
 
@@ -132,6 +152,7 @@ interface Update {
   readonly row: OpsRow;
   readonly counts: readonly (readonly [string, number])[];
   readonly types: ByType;
+  readonly ignored: IgnoredCounts;
   /** 0 if there was no progress. */
   readonly finishedAt: number;
 }
@@ -148,6 +169,9 @@ export function createCounters(options: CountersOptions): Counters {
   /** By the minute's start in epoch milliseconds. */
   const minutes = new Map<number, Minute>();
   let failed: Update[] = [];
+  /** Rows without room for further ignored types, by id. */
+  const fullRows = new Map<string, Item>();
+  let isUrgent = false;
   let counted = 0;
   let lastFlush = Number.NEGATIVE_INFINITY;
   /** What was left of the burst after the last flush. */
@@ -159,6 +183,7 @@ export function createCounters(options: CountersOptions): Counters {
       counts: new Map(),
       latencies: new Map(),
       types: new Map(),
+      ignored: new Map(),
       finishedAt: 0,
     };
     minutes.set(start, minute);
@@ -168,7 +193,7 @@ export function createCounters(options: CountersOptions): Counters {
   function isDue(sinceLastFlush: number, allowed: number): boolean {
     if (failed.length > 0) return sinceLastFlush >= RETRY_MILLISECONDS;
     if (minutes.size === 0) return false;
-    if (allowed >= 1) return true;
+    if (allowed >= 1 || isUrgent) return true;
     let types = 1;
     for (const { latencies } of minutes.values()) types = Math.max(types, latencies.size);
     return (
@@ -178,17 +203,29 @@ export function createCounters(options: CountersOptions): Counters {
 
   return {
     add(counts, options) {
+      const now = clock();
       const sum = Object.values(counts).reduce((all, count) => all + count, 0);
-      if (sum > 0) addTo(minuteAt(clock()).counts, Object.entries(counts));
-      if (sum > 0 && options?.isProgress) minuteAt(clock()).finishedAt = clock();
+      if (sum > 0) addTo(minuteAt(now).counts, Object.entries(counts));
+      if (sum > 0 && options?.isProgress) minuteAt(now).finishedAt = now;
       for (const { eventType, as } of options?.typed ?? []) {
-        const minute = minuteAt(clock());
+        const minute = minuteAt(now);
         addTo(minute.counts, [[TYPED[as], 1]]);
         addToType(minute.types, eventType, {
           [as]: 1,
-          recordedAt: as === "recorded" ? clock() : 0,
+          recordedAt: as === "recorded" ? now : 0,
         });
       }
+      for (const one of options?.ignored ?? []) {
+        const eventType = typeLabel(one.eventType);
+        addIgnored(minuteAt(now).ignored, {
+          ...one,
+          eventType,
+          count: 1,
+          firstAt: now,
+          lastAt: now,
+        });
+      }
+      if (options?.isUrgent) isUrgent = true;
       // Dead letters are flushed early: even one must appear on the chart.
       counted += counts.dead_lettered ? Number.POSITIVE_INFINITY : sum;
     },
@@ -216,12 +253,14 @@ export function createCounters(options: CountersOptions): Counters {
       minutes.clear();
       failed = [];
       counted = 0;
+      isUrgent = false;
+      for (const id of [...fullRows.keys()].slice(0, -FULL_ROWS)) fullRows.delete(id);
       lastFlush = now;
       flushesLeft = Math.max(0, allowed - 1);
       let error: string | undefined;
       await Promise.all(
         updates.map((update) =>
-          write(update, options).catch((thrown: unknown) => {
+          write(update, fullRows, options).catch((thrown: unknown) => {
             // A row that has reached 400 KB would refuse this update forever.
             if (asObject(thrown).name !== "ValidationException") failed.push(update);
             error = errorText(thrown);
@@ -233,7 +272,7 @@ export function createCounters(options: CountersOptions): Counters {
   };
 }
 
-function updatesOf([start, { counts, latencies, types, finishedAt }]: readonly [
+function updatesOf([start, { counts, latencies, types, ignored, finishedAt }]: readonly [
   number,
   Minute,
 ]): Update[] {
@@ -251,6 +290,7 @@ function updatesOf([start, { counts, latencies, types, finishedAt }]: readonly [
       counts: [...sums],
       // The shared row can be in the list twice.
       types: new Map(eventType !== shared || sums === counts ? typesByRow.get(eventType) : []),
+      ignored: sums === counts ? ignored : new Map(),
       finishedAt: step === "minute" ? finishedAt : 0,
     }));
   });
@@ -261,7 +301,9 @@ function merge(updates: readonly Update[]): Update[] {
   return [...Map.groupBy(updates, ({ row }) => row.id).values()].flatMap((ofRow) => {
     const sums: Sums = new Map();
     const types = new Map<string, TypeCounts>();
+    const ignored: IgnoredCounts = new Map();
     for (const update of ofRow) {
+      for (const one of update.ignored.values()) addIgnored(ignored, one);
       addTo(sums, update.counts);
       for (const [name, counts] of update.types) addToType(types, typeLabel(name), counts);
     }
@@ -271,15 +313,40 @@ function merge(updates: readonly Update[]): Update[] {
     return batches.map((counts) => {
       const room = Math.floor((ALL_COLUMNS_PER_UPDATE - counts.length) / COLUMNS_PER_TYPE);
       const isLast = counts === batches.at(-1);
-      return { row, counts, types: isLast ? fitTypes(types, room) : new Map(), finishedAt };
+      return {
+        row,
+        counts,
+        types: isLast ? fitTypes(types, room) : new Map(),
+        ignored: isLast ? ignored : new Map(),
+        finishedAt,
+      };
     });
   });
 }
 
+/** One call. A process learns that a row is full from a refusal, so it repeats that one update. */
 async function write(
-  { row, counts, types, finishedAt }: Update,
-  { dynamodb, tableName, clock }: CountersOptions,
-) {
+  update: Update,
+  fullRows: Map<string, Item>,
+  options: CountersOptions,
+): Promise<void> {
+  const abortSignal = AbortSignal.timeout(FLUSH_TIMEOUT_MILLISECONDS);
+  const send = () =>
+    options.dynamodb.send(commandOf(update, fullRows.get(update.row.id), options), { abortSignal });
+  try {
+    await send();
+  } catch (error) {
+    if (!(error instanceof ConditionalCheckFailedException)) throw error;
+    fullRows.set(update.row.id, error.Item ?? {});
+    await send();
+  }
+}
+
+function commandOf(
+  { row, counts, types, ignored, finishedAt }: Update,
+  fullRow: Item | undefined,
+  { tableName, clock }: CountersOptions,
+): UpdateItemCommand {
   const added = [...counts, ...typeColumns(types, "recorded"), ...typeColumns(types, "duplicates")];
   // An update cannot keep the greater of two values. So a process that saves late can move a time
   // back, but not out of the row's period.
@@ -288,19 +355,32 @@ async function write(
     ...(finishedAt > 0 ? [[FINISHED_AT, finishedAt] as const] : []),
     ...typeColumns(types, "recordedAt"),
   ];
-  const columns = [...added, ...set];
-  const additions = added.map((_, index) => `#${index} :${index}`);
-  const settings = set.map((_, index) => `#${added.length + index} = :${added.length + index}`);
-  const update = new UpdateItemCommand({
+  // The ignored types are first: their clauses are the longest, and so get the shortest numbers.
+  const changes = [
+    ...ignoredChanges(ignored, row.kind === kinds.minute.kind, fullRow),
+    ...added.map(([name, value]): Change => ["add", name, { N: String(value) }]),
+    ...set.map(([name, value]): Change => ["set", name, { N: String(value) }]),
+  ];
+  const additions: string[] = [];
+  const settings: string[] = [];
+  for (const [index, [how]] of changes.entries()) {
+    const [name, value] = [`#${index}`, `:${index}`];
+    if (how === "add") additions.push(`${name} ${value}`);
+    else settings.push(`${name} = ${how === "set" ? value : `if_not_exists(${name}, ${value})`}`);
+  }
+  const condition = ignored.size > 0 && !fullRow ? HAS_ROOM : undefined;
+  return new UpdateItemCommand({
     TableName: tableName,
     Key: opsKey(row),
-    UpdateExpression: `ADD ${additions.join(", ")} SET ${settings.join(", ")}`,
+    UpdateExpression: `ADD ${additions.join(",")} SET ${settings.join(",")}`,
+    ConditionExpression: condition?.expression,
+    ReturnValuesOnConditionCheckFailure: condition && "ALL_OLD",
     ExpressionAttributeNames: Object.fromEntries(
-      columns.map(([name], index) => [`#${index}`, name]),
+      changes.map(([, name], index) => [`#${index}`, name]),
     ),
-    ExpressionAttributeValues: Object.fromEntries(
-      columns.map(([, value], index) => [`:${index}`, { N: String(value) }]),
-    ),
+    ExpressionAttributeValues: {
+      ...Object.fromEntries(changes.map(([, , value], index) => [`:${index}`, value])),
+      ...condition?.values,
+    },
   });
-  await dynamodb.send(update, { abortSignal: AbortSignal.timeout(FLUSH_TIMEOUT_MILLISECONDS) });
 }

@@ -26,6 +26,8 @@ export interface Probe {
   readonly identify?: boolean | undefined;
   /** The consumer stores whether this probe had a record: see {@link needsRecord}. */
   readonly remember?: boolean | undefined;
+  /** Event types that a wildcard has ignored. The consumer answers with `handledTypes`. */
+  readonly types?: readonly string[] | undefined;
 }
 
 /**
@@ -120,6 +122,8 @@ export interface ProbeAnswer {
   readonly dynamodb?: DatabaseProbe | undefined;
   readonly postgres?: DatabaseProbe | undefined;
   readonly reach?: readonly Reach[] | undefined;
+  /** Those of the probe's `types` that are not left to a wildcard now. */
+  readonly handledTypes?: readonly string[] | undefined;
   /** The event types for which a subscriber has a handler, unless one handles all types. */
   readonly handlers?: readonly string[] | undefined;
 }

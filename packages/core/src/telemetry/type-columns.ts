@@ -2,7 +2,7 @@
 // more calls for a type that publishes nothing. So the columns name their type, and go into a row
 // that is written anyway.
 //
-// Only the types that the app defines are counted. A producer cannot add columns.
+// Only the types that the app defines are counted here. ignored-columns.ts has the others.
 import { printable } from "../base/text.ts";
 
 export interface TypeCounts {

@@ -1,6 +1,7 @@
 import { asObject } from "@todoke/core/base/object";
 import { dryRun, isDryRun } from "@todoke/core/consumer/dry-run";
 import type { EventResult } from "@todoke/core/consumer/result";
+import { onlyWildcardIgnores } from "@todoke/core/consumer/wildcard";
 import { createRegistry } from "@todoke/core/definition/event";
 import { assertOnError } from "@todoke/core/diagnostics/on-error";
 import { endProcess, mayBeBroken } from "@todoke/core/hooks/background-errors";
@@ -90,7 +91,10 @@ export function createConsumer(options: ConsumerOptions): ConsumerHandler {
         counters.flushIfDue(timeLeft),
         probe.remember && saveNeedsRecord(dynamodb, tables.Ops, event.Records.length > 0),
       ]);
-      const answer: ProbeAnswer = { dynamodb: table, postgres, reach };
+      const handledTypes = probe.types?.filter(
+        (type) => !onlyWildcardIgnores(type, consumer.registry),
+      );
+      const answer: ProbeAnswer = { dynamodb: table, postgres, reach, handledTypes };
       return { batchItemFailures: [], ...answer };
     }
     // An uncaught exception in an earlier invocation may have broken a client of the app. If this

@@ -52,6 +52,7 @@ const priceChanged = defineEvent({
 });
 
 export const consumer = createConsumer({
+  ignore: ["ping", "line.*"],
   events: [seasonPlanned, seasonOpened, giftReceived, priceChanged],
 });
 

@@ -5,7 +5,7 @@ import type { Facts, FirstFacts } from "../facts.ts";
 import { perMinuteOf } from "./rates.ts";
 
 /** After a deploy, Lambda can run the old code for a few more seconds. */
-const ROLLOUT_MILLISECONDS = 10_000;
+export const ROLLOUT_MILLISECONDS = 10_000;
 /** Some apps ignore most events. With fewer missing than this, the others may just not have come. */
 const MISSING_EVENTS = 10;
 

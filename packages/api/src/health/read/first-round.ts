@@ -22,6 +22,7 @@ import { readConsumer } from "../consumer.ts";
 import type { FirstFacts, QueueFacts, SweeperFacts } from "../facts.ts";
 import { readFigures } from "../metrics.ts";
 import { readBacklog } from "./backlog.ts";
+import { readIgnoredTypes } from "./ignored.ts";
 import { readQueueContent } from "./queues.ts";
 import { READ_TIMEOUT_MILLISECONDS, required, type Sources } from "./sources.ts";
 import { countNewUndelivered, readTopic } from "./subscribers.ts";
@@ -42,7 +43,7 @@ export async function readFirstRound(
 
   const undelivered = readGroups("undelivered", countCache, context);
   const [
-    { report, ...reported },
+    { report, ignored, ...reported },
     backlog,
     sweeper,
     open,
@@ -78,7 +79,7 @@ export async function readFirstRound(
     topic: subscribed?.topic,
     consumer,
     deployedAt: deploys?.[0]?.at,
-    ignoredTypes: [],
+    ignoredTypes: await readIgnoredTypes(ignored, deploys?.[0]?.at, sources, context),
     logUrl: logUrl(context),
     sweeper,
     deadLetters: open.deadLetters,
@@ -90,8 +91,14 @@ export async function readFirstRound(
 /** The counters and flags that the functions have written. */
 async function readReports(context: HealthContext) {
   const now = context.clock();
-  const keys = [flags.consumerProgress, flags.alerts, flags.webhooks, flags.rollbacks].map(opsKey);
-  const [{ points, finishedAt }, items] = await Promise.all([
+  const keys = [
+    flags.consumerProgress,
+    flags.alerts,
+    flags.webhooks,
+    flags.ignoredTypes,
+    flags.rollbacks,
+  ].map(opsKey);
+  const [{ points, finishedAt, items: minuteItems }, items] = await Promise.all([
     readFigures("minute", now - (limits.recentMinutes - 1) * 60_000, now, context),
     readItems(context, context.tables.Ops, keys),
   ]);
@@ -105,6 +112,7 @@ async function readReports(context: HealthContext) {
     webhooks: read(flags.webhooks),
     alertError: read(flags.alerts)?.error,
     rolledBackSince: allRolledBackSince(read(flags.rollbacks)),
+    ignored: { flag: read(flags.ignoredTypes), minuteItems },
     minutes: points,
     minutesReadAt: now,
   };

@@ -21,14 +21,17 @@ export function TypeRow(props: { figures: FiguresOfType; from: string }): JSX.El
     lastAt() + (props.figures.last_is_rough ? HOUR_MILLISECONDS : 0) < Date.parse(props.from);
   // No index has the type. Without an end, the list would first read all later events of other types.
   const end = () => (isQuiet() ? { to: new Date(lastAt() + HOUR_MILLISECONDS).toISOString() } : {});
+  const isOnlyIgnored = () => props.figures.ignored > 0 && !props.figures.last_recorded_at;
   return (
     <tr class="type-row">
       <th scope="row">
         <Show when={props.figures.event_type} fallback={words().untyped}>
           {(type) => (
-            <a href={list("/events", "event_type", end())}>
-              <Id text={type()} whole />
-            </a>
+            <Show when={!isOnlyIgnored()} fallback={<Id text={type()} whole />}>
+              <a href={list("/events", "event_type", end())}>
+                <Id text={type()} whole />
+              </a>
+            </Show>
           )}
         </Show>
       </th>
@@ -37,6 +40,9 @@ export function TypeRow(props: { figures: FiguresOfType; from: string }): JSX.El
         <Moment at={props.figures.last_recorded_at} />{" "}
         <Show when={isQuiet()}>
           <Pill tone="idle">{words().silent}</Pill>
+        </Show>
+        <Show when={props.figures.event_type && isOnlyIgnored()}>
+          <Pill tone="idle">{words().notStored}</Pill>
         </Show>
       </td>
       <Count
@@ -55,6 +61,12 @@ export function TypeRow(props: { figures: FiguresOfType; from: string }): JSX.El
         href={list("/dead-letters", "event_type", { kind: "undelivered" })}
         tone="bad"
       />
+      <td class="number" classList={{ quiet: props.figures.ignored === 0 }}>
+        {number(props.figures.ignored)}
+        <Show when={props.figures.ignored_by_wildcard}>
+          {(count) => <div class="quiet small">{words().byWildcard(number(count()))}</div>}
+        </Show>
+      </td>
     </tr>
   );
 }

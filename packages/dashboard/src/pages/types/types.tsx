@@ -9,7 +9,7 @@ import { Empty, Loaded } from "../../elements/loaded.tsx";
 import { Table } from "../../elements/table.tsx";
 import { Segments } from "../../forms/fields.tsx";
 import { PageHead } from "../../frame/page-head.tsx";
-import { moment, t } from "../../text/text.ts";
+import { moment, number, t } from "../../text/text.ts";
 import { TypeRow } from "./type-row.tsx";
 
 const RANGES = ["hour", "day", "week"] as const;
@@ -34,6 +34,8 @@ const csvColumns = [
   "undelivered",
   "last_recorded_at",
   "last_is_rough",
+  "ignored",
+  "ignored_by_wildcard",
 ] as const;
 
 /** Rows of retrying events are small, so ten cost as much as one row of the counters. */
@@ -101,6 +103,13 @@ function OfRange(props: { range: Range; order: Order }): JSX.Element {
               </p>
             )}
           </For>
+          <Show when={known().ignored_over_limit}>
+            {(count) => (
+              <p class="caution" role="note">
+                {t().types.overLimit(number(count()))}
+              </p>
+            )}
+          </Show>
           <Show
             when={known().items.length > 0}
             fallback={<Empty kind="noMatch" title={t().types.nothing} />}
@@ -140,6 +149,9 @@ function TypeTable(props: { figures: TypeFigures; order: Order }): JSX.Element {
       </div>
       <p class="quiet small">
         {words().legend(moment(props.figures.from))}
+        <Show when={props.figures.items.some((one) => one.ignored > 0)}>
+          {words().ignoredLegend}
+        </Show>
         <Show when={byName().has(undefined)}>{words().untypedLegend}</Show>
       </p>
     </>

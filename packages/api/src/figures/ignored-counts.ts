@@ -1,0 +1,39 @@
+// The ignored events of a range, for the page Types.
+import { addTo, type Sums } from "@todoke/core/telemetry/counters";
+import { NO_TYPE } from "@todoke/core/telemetry/type-columns";
+import type { CounterRow } from "./counter-rows.ts";
+
+/** Each row can name other types, and invented ones must not hide the app's own. */
+const MOST_IGNORED_TYPES = 200;
+
+/**
+ * @param isRecorded such a type is always listed
+ * @returns `overLimit`: the events that are under `NO_TYPE` because there were too many types
+ */
+export function sumIgnored(rows: readonly CounterRow[], isRecorded: (type: string) => boolean) {
+  const counts = rows.flatMap((row) => row.ignored);
+  const totals = addTo(
+    new Map(),
+    counts.map(({ eventType, count }) => [eventType, count]),
+  );
+  const unlisted = new Set(
+    [...totals]
+      .filter(([name]) => name !== NO_TYPE && !isRecorded(name))
+      .toSorted(([, a], [, b]) => b - a)
+      .slice(MOST_IGNORED_TYPES)
+      .map(([name]) => name),
+  );
+  const all: Sums = new Map();
+  const byWildcard: Sums = new Map();
+  for (const one of counts) {
+    const entry = [unlisted.has(one.eventType) ? NO_TYPE : one.eventType, one.count] as const;
+    addTo(all, [entry]);
+    if (one.byWildcard) addTo(byWildcard, [entry]);
+  }
+  const overLimit = all.get(NO_TYPE) ?? 0;
+  addTo(
+    all,
+    rows.map((row) => [NO_TYPE, row.ignoredWithoutType]),
+  );
+  return { all, byWildcard, overLimit };
+}

@@ -1,0 +1,48 @@
+// A wildcard in `ignore` also hides mistakes: the events of a misspelled definition are deleted.
+import { printable } from "../base/text.ts";
+import type { Registry } from "../definition/event.ts";
+import type { Warnings } from "../diagnostics/warnings.ts";
+import type { EventContent } from "./content.ts";
+
+/** `line.*` stands for every type that starts with `line.`, has no definition, and is not named. */
+export const onlyWildcardIgnores = (type: string, { ignore, find }: Registry): boolean =>
+  Array.isArray(ignore) &&
+  !ignore.includes(type) &&
+  !find(type) &&
+  ignore.some(
+    (one) => typeof one === "string" && one.endsWith(".*") && type.startsWith(one.slice(0, -1)),
+  );
+
+/** Warns of each defined type or alias that has one part more or less. */
+export function ignoreByWildcard(
+  eventType: string,
+  { types, find }: Registry,
+  warn: Warnings | undefined,
+): EventContent {
+  const type = printable(eventType, 100);
+  const names = types.flatMap((one) => [one, ...(find(one)?.aliases ?? [])]);
+  const shorter = withoutOnePart(eventType);
+  const similar = names.filter(
+    (one) => shorter.includes(one) || withoutOnePart(one).includes(eventType),
+  );
+  for (const defined of similar) {
+    warn?.({ code: "ignored_similar_type", type, defined }, find(defined));
+  }
+  const isSuspect = similar.length > 0 || names.some((one) => mayBeTypo(one, eventType));
+  return { kind: "ignored", why: type, counted: { eventType, byWildcard: true, isSuspect } };
+}
+
+/** Without the first part, and without the last. Shopify's types have a slash: `orders/create`. */
+function withoutOnePart(type: string): string[] {
+  const last = Math.max(type.lastIndexOf("."), type.lastIndexOf("/"));
+  return last < 0 ? [] : [type.slice(type.search(/[./]/) + 1), type.slice(0, last)];
+}
+
+/** They differ in one place of up to three characters, as `paid` and `payed` do. */
+function mayBeTypo(a: string, b: string): boolean {
+  const shortest = Math.min(a.length, b.length);
+  let [start, end] = [0, 0];
+  while (start < shortest && a[start] === b[start]) start++;
+  while (start + end < shortest && a.at(-1 - end) === b.at(-1 - end)) end++;
+  return Math.max(a.length, b.length) - start - end <= 3;
+}
