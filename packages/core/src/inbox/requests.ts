@@ -51,7 +51,7 @@ const SETS_ENTITY = /(^SET|,) #__edb_e__ = :\w+, #__edb_v__ = :\w+/;
 
 /**
  * The input of a write. ElectroDB adds the entity's name and version to each put and update, and has
- * no option against it. They are taken out: receipts are stored for ever, and must stay small.
+ * no option against it. They are taken out: receipts are stored permanently, and must stay small.
  */
 export function toChange(operation: Operation, table: string) {
   const input = toInput(operation, table);
