@@ -42,6 +42,7 @@ export const parts = {
       "api/test/chain.test.ts",
       "api/test/dead-letter-kills.test.ts",
       "api/test/erasing-long.test.ts",
+      "api/test/ignored.test.ts",
       "api/test/judge-done.test.ts",
       "api/test/replay-kills.test.ts",
       "api/test/retry-snapshot.test.ts",
