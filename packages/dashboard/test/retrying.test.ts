@@ -53,7 +53,7 @@ test("an event that waits, its group and a failing subscriber can be seen until 
   await page.getByRole("link", { name: "plan-cancelled" }).click();
   await says(main, /The handler failed.*Sent by.*Opener is retrying it/);
 
-  await page.getByRole("searchbox").fill("GIFT");
+  await page.getByRole("searchbox").fill("GIFT-");
   await page.keyboard.press("Enter");
   await says(page.getByRole("region", { name: "Retrying" }), /1 in total.*gift-1/);
   await page.getByRole("link", { name: "gift-1" }).click();
