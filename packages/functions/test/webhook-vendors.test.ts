@@ -218,6 +218,11 @@ test("one right signature among several is enough", async () => {
   expect(await deliver("standard", body, svix)).toMatchObject({ sent: [{ id: "standard/1" }] });
 });
 
+test("an id that version 0.4 has accepted stays as it is", async () => {
+  const headers = { ...(await signers.github(body, NOW)), "x-github-delivery": "a, a" };
+  expect(await deliver("github", body, headers)).toMatchObject({ sent: [{ id: "github/a, a" }] });
+});
+
 test("the payload lacks what changes between retries", async () => {
   const stripe = await deliverSigned("stripe", { id: "evt_1", type: "a.b", pending_webhooks: 2 });
   expect(stripe.sent).toEqual([

@@ -30,8 +30,10 @@ export function findSignature({ provider, known }: Endpoint, headers: Headers): 
   const tidied: Header = (name) => tidy(asSent(name));
   const readings: HeaderReading[] = [];
   let thrown: Found["thrown"];
-  // An app's provider may need the spaces, as in a date.
-  for (const header of known ? [tidied, asSent] : [asSent, tidied]) {
+  // Other requests are first read as they are: a recorded id must not change, even one such as `a, a`.
+  // And an app's provider may need the spaces, as in a date.
+  const isRewritten = known?.signatureHeaders.some((name) => tidied(name) !== asSent(name));
+  for (const header of isRewritten ? [tidied, asSent] : [asSent, tidied]) {
     try {
       const signed = provider.signed(header);
       const signatures = signed.signatures.filter(Boolean);
