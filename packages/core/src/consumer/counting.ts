@@ -62,7 +62,9 @@ export function createBatchCounter(counters: Counters, clock: Clock) {
       Object.values(counts).some(Boolean) &&
       (milliseconds >= SLOW_MILLISECONDS || clock() - savedAt >= SEQUENTIAL_SAVE_MILLISECONDS);
     if (hasFailure || isDue) savedAt = clock();
-    if (hasFailure || isDue || isUrgent || isAllIgnored) await counters.flushIfDue(timeLeft);
+    // The deploy that fixes a wildcard ends this process, and nothing else knows of those events.
+    if (hasFailure || isDue || byWildcard.length > 0 || isAllIgnored)
+      await counters.flushIfDue(timeLeft);
   };
 }
 
