@@ -262,6 +262,11 @@ test("a real outage of SNS marks the topic, and shows in the chart of waiting me
   system.clock.advance(3 * 60_000);
   await system.sweeper.run();
   const page = await open("/");
+  await updatesTo(picture(page), /Topic Retrying 3 pending/);
+  await says(page.getByRole("main"), /^(?!.*(Stalled|Stuck here)).*No action needed yet/);
+  system.clock.advance(3 * 60_000);
+  await system.sweeper.run();
+  await updatesTo(page.getByRole("main"), /Action needed/);
   await updatesTo(stuck(page), /^Topic Stalled 3 pending/);
   await page.getByRole("img", { name: /Pending: last \d, at most 3;/ }).waitFor();
   await stuck(page).click();

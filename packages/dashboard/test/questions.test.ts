@@ -89,8 +89,8 @@ test("Which type fails, or has gone quiet?", async () => {
   const page = await open("/");
   await goTo(page, "Types");
   const row = (type: string) => page.getByRole("row", { name: new RegExp(`^${type}`) });
-  // Recorded, duplicates, dead letters, retrying and undelivered, after the time of the last one.
-  await updatesTo(row("payment.requested"), /:\d\d.* 1 0 0 0 0$/);
+  // Recorded, duplicates, ignored, dead letters, retrying and undelivered, after the time of the last one.
+  await updatesTo(row("payment.requested"), /:\d\d.* 1 0 0 0 0 0$/);
   await says(row("invoice.issued"), / 0 0 0 1 0$/);
   await says(row("points.granted"), / 0 0 1 0 0$/);
   await row("points.granted").getByRole("link", { name: "1", exact: true }).click();

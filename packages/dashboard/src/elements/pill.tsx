@@ -45,6 +45,7 @@ export function StatePill(props: { state: EventState | undefined }): JSX.Element
 export const progressTones = {
   idle: "idle",
   flowing: "good",
+  recovering: "calm",
   givingUp: "warn",
   behind: "warn",
   stalled: "bad",
@@ -52,9 +53,14 @@ export const progressTones = {
   missing: "bad",
 } as const;
 
-export const shownState = ({ state, giving_up }: Progress) => (giving_up ? "givingUp" : state);
+export type ShownState = keyof typeof progressTones;
+
+export function shownState({ state, giving_up, recovering }: Progress): ShownState {
+  if (recovering) return "recovering";
+  return giving_up ? "givingUp" : state;
+}
 
 /** The state of a part of the pipeline. */
-export function ProgressPill(props: { state: keyof typeof progressTones }): JSX.Element {
+export function ProgressPill(props: { state: ShownState }): JSX.Element {
   return <Pill tone={progressTones[props.state]}>{t().pipeline.states[props.state]}</Pill>;
 }

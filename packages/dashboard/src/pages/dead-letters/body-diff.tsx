@@ -1,4 +1,5 @@
-import { structuredPatch } from "diff";
+// The main entry would add every other kind of comparison to the script.
+import { structuredPatch } from "diff/lib/patch/create.js";
 import { createMemo, For, type JSX, Show } from "solid-js";
 import { readableBody } from "../../text/message-body.ts";
 import { t } from "../../text/text.ts";

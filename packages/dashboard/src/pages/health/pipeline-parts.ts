@@ -1,7 +1,7 @@
 import type { Cause, Overview, Progress, Subscriber } from "@todoke/api/contract";
 import { type CauseRow, causeTable } from "@todoke/api/contract/causes";
 import type { IconName } from "../../elements/icon.tsx";
-import { shownState } from "../../elements/pill.tsx";
+import { type ShownState, shownState } from "../../elements/pill.tsx";
 import { retryingPath } from "../../sentences/cards.ts";
 import { countText, number, t } from "../../text/text.ts";
 
@@ -11,7 +11,7 @@ export interface Part {
   readonly icon: IconName;
   readonly href: string;
   /** `missing`: a subscriber whose subscription is gone. */
-  readonly state: Progress["state"] | "givingUp" | "missing";
+  readonly state: ShownState;
   /** Events get no further than this. A part before it is stalled too, but is not the cause. */
   readonly isStuck: boolean;
   readonly waiting?: string | undefined;
@@ -116,7 +116,7 @@ function mainPartsOf(
   const { consumer, publishing, recorded_per_minute: recorded } = overview.pipeline;
   const markAt = (place: Place) =>
     markOf(overview.causes.filter((cause) => placeOf(cause, overview) === place));
-  const isStalled = consumer.state === "stalled";
+  const isStalled = shownState(consumer) === "stalled";
   const isDatabaseStuck = isStalled && markAt("database") !== undefined;
   // On a FIFO queue, an outage of SNS stalls the consumer too. It then has no cause of its own.
   const isHeldBack =
@@ -128,7 +128,7 @@ function mainPartsOf(
   const recording = recorded > 0 ? "flowing" : "idle";
   return {
     queue: {
-      state: consumer.state,
+      state: consumer.recovering ? "recovering" : consumer.state,
       isStuck: false,
       waiting: figure(words.waiting, consumer.waiting),
       rate: figure(words.arriving, consumer.arriving_per_minute),
@@ -149,8 +149,8 @@ function mainPartsOf(
       mark: markAt("database"),
     },
     topic: {
-      state: publishing.state,
-      isStuck: publishing.state === "stalled",
+      state: shownState(publishing),
+      isStuck: shownState(publishing) === "stalled",
       waiting: words.pending(countText(overview.backlog.pending)),
       rate: figure(words.sent, publishing.finished_per_minute),
       mark: markAt("topic"),
@@ -164,6 +164,7 @@ const RANKS = {
   missing: 1,
   givingUp: 2,
   behind: 2,
+  recovering: 3,
   unknown: 4,
   flowing: 5,
   idle: 5,

@@ -11,6 +11,7 @@ export const words = {
       idle: "Idle",
       flowing: "Flowing",
       givingUp: "Giving up",
+      recovering: "Retrying",
       behind: "Behind",
       stalled: "Stalled",
       unknown: "Unknown",

@@ -11,6 +11,7 @@ export const words: typeof english = {
       idle: "待機中",
       flowing: "処理中",
       givingUp: "すべて失敗",
+      recovering: "再試行中",
       behind: "遅延",
       stalled: "停止",
       unknown: "不明",
