@@ -219,7 +219,7 @@ test("one right signature among several is enough", async () => {
 });
 
 test("an id that version 0.4 has accepted stays as it is", async () => {
-  const headers = { ...(await signers.github(body, NOW)), "x-github-delivery": "a, a" };
+  const headers = { ...(await signers.github(body)), "x-github-delivery": "a, a" };
   expect(await deliver("github", body, headers)).toMatchObject({ sent: [{ id: "github/a, a" }] });
 });
 
