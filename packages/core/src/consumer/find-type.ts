@@ -25,10 +25,8 @@ export function findType(run: Run): EventType | EventContent {
   if (isIgnored === true) {
     // The other functions may rely on never seeing this event, so only a stated type is known. With
     // overrideType(), that field can be any value of the payload.
-    return ignoredByApp(
-      "ignore() returned true",
-      overrideType ? undefined : unwrapped.message.type,
-    );
+    const { type = "" } = unwrapped.message;
+    return ignoredByApp("ignore() returned true", !overrideType && TYPE_NAME.test(type) && type);
   }
   if (isIgnored) run.warn?.({ code: "ignore_not_boolean" });
   run.step = "overrideType()";
@@ -47,6 +45,9 @@ export function findType(run: Run): EventType | EventContent {
   }
   return refuse("unknown_type", unknownType(name, name === message.type, registry), run);
 }
+
+/** Viewers see it, and in another program's message the field `type` can hold any text. */
+const TYPE_NAME = /^[\p{L}\p{N}_.:/ -]{1,100}$/u;
 
 const ignoredByApp = (why: string, eventType: unknown): EventContent =>
   typeof eventType === "string" && eventType !== ""

@@ -19,7 +19,7 @@ interface Found {
 
 /** A scheme may sign these, but a scanner or a proxy sends them too. */
 const ORDINARY_HEADER =
-  /^(host|date|via|origin|referer|user-agent|forwarded|content-(type|length|encoding)|x-(request-id|real-ip)|(accept|cloudfront-|x-forwarded-|x-original-|x-amzn-|x-amz-cf-).*)$/i;
+  /^(host|authorization|date|via|origin|referer|user-agent|forwarded|content-(type|length|encoding)|x-(request-id|real-ip)|(accept|cloudfront-|x-forwarded-|x-original-|x-amzn-|x-amz-cf-).*)$/i;
 
 export function findSignature({ provider, known }: Endpoint, headers: Headers): Found {
   const asked = new Set<string>();

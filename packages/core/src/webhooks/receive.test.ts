@@ -209,3 +209,15 @@ test("a request with a signature is reported before the handler throws", async (
   };
   expect(await reportsOf(signed("{}"), /JSON/, parsing)).toEqual(["wrong_signature"]);
 });
+
+test("a scanner's Authorization header is no signature", async () => {
+  const signed: WebhookProvider["signed"] = (header) => ({
+    signatures: /^HMAC (.+)/.exec(header("authorization"))?.slice(1) ?? [],
+  });
+  const whyOf = async (authorization: string) =>
+    (await deliver(post("", { authorization }), { signed })).reports[0]?.why;
+  expect([await whyOf("Basic eDp5"), await whyOf("HMAC 00")]).toEqual([
+    "no_signature",
+    "wrong_signature",
+  ]);
+});
