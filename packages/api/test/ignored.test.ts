@@ -167,7 +167,8 @@ const fixes = [
 
 test.each(fixes)("an event ends it once the type is %s, and it can come back", async (_, fix) => {
   await misspell();
-  expect(await sweep()).toHaveLength(1);
+  expect([...(await sweep()), ...(await sweep())]).toHaveLength(2);
+  pass(MINUTE);
   await fix()(PAID);
   expect([await page(), await sweep()]).toEqual([[], []]);
   pass(MINUTE);
@@ -181,7 +182,7 @@ test.each(fixes)("without an event, only the answer that it is %s ends it", asyn
     pass(minutes * MINUTE);
     return `${(await sweep()).length} open, ${probes.count} asked`;
   };
-  expect(await after(0)).toBe("1 open, 0 asked");
+  for (const minutes of [0, 0, 0]) expect(await after(minutes)).toBe("1 open, 0 asked");
   expect([await after(1), await after(1)]).toEqual(["1 open, 1 asked", "1 open, 1 asked"]);
   fix();
   probes.answer = "none";
@@ -191,6 +192,28 @@ test.each(fixes)("without an event, only the answer that it is %s ends it", asyn
   fix();
   probes.answer = "whole";
   for (const minutes of [1, 10, 90, 90]) expect(await after(minutes)).toBe("0 open, 4 asked");
+});
+
+test.each([
+  ["a rollback", [15, 15, undefined, undefined]],
+  ["an instance with the old code", [15, 15, 15, 15]],
+])("a loss is reported although %s records an event before the sweep", async (what, expected) => {
+  const old = deploy([PAID]);
+  await old(PAID);
+  await sweep();
+  await deploy([TYPO])(...Array(15).fill(PAID));
+  pass(2_000);
+  await (what === "a rollback" ? deploy([PAID]) : old)(PAID);
+  await old("other");
+  for (const count of expected) {
+    pass(MINUTE);
+    expect((await sweep())[0]?.count).toBe(count);
+  }
+});
+
+test("a type that only a function has seen is not shown if it looks like data", async () => {
+  await deploy([], () => true)("reset for hanako@example.com", "Order Placed");
+  expect((await figures()).items.map((one) => one.event_type)).toEqual(["Order Placed", undefined]);
 });
 
 test("types that were never recorded, or only later, are no problem and cost no call", async () => {
@@ -237,7 +260,7 @@ test("2,000 invented types of 50 processes fill no row, and hide no misspelled t
   expect(await page()).toMatchObject([{ event_type: PAID }]);
 });
 
-test("a sweep that cannot read the earlier types fails, and the next one finds them", async () => {
+test("a sweep that cannot read the earlier types still has an overview, and the next one finds them", async () => {
   await putCounters(world.direct, now - 40 * DAY, [PAID], 1);
   await deploy([])(PAID);
   const { middlewareStack } = world.direct;
@@ -249,7 +272,7 @@ test("a sweep that cannot read the earlier types fails, and the next one finds t
     { step: "initialize", name: "throttle" },
   );
   const failing = read(true, world.direct).finally(() => middlewareStack.remove("throttle"));
-  await expect(failing).rejects.toThrow("Throttled");
+  expect(await failing).toEqual([]);
   expect(await sweep()).toHaveLength(1);
 });
 

@@ -1,4 +1,5 @@
 // The overview, and the pages behind it, never call a failure done.
+
 import type * as c from "@todoke/api/contract";
 import { isoTime } from "@todoke/core/base/time";
 import type { FailedMessage } from "@todoke/core/dead-letters/store";
@@ -15,6 +16,7 @@ import { beforeEach, describe, expect, test } from "vitest";
 import type { Facts } from "../src/health/facts.ts";
 import { judge } from "../src/health/judge/judge.ts";
 import type { Memory } from "../src/health/judge/parts.ts";
+import { importQueues } from "../src/scheduled/import.ts";
 import { createScheduledOverview } from "../src/scheduled/overview.ts";
 import { startErasingWorld } from "./erasing-world.ts";
 import { createAlerts, factsAt, minuteAt, queueAt } from "./facts.ts";
@@ -88,6 +90,15 @@ describe("giving up", () => {
     expect(mail?.giving_up).toBe(flag);
     expect(causes).toMatchObject([{ code: "undelivered" }]);
     expect(alerts).toEqual(["problem group g"]);
+  });
+
+  test("one dead letter does not keep the alert of a pause open", () => {
+    const { alerts } = watch(8, (now, minute) => ({
+      ...factsAt(now),
+      consumer: { state: minute < 3 ? "paused" : "running" },
+      minutes: [minuteAt(now, { dead_lettered: Number(minute === 3) })],
+    }));
+    expect(alerts).toEqual(["problem consumer#paused", "over consumer#paused"]);
   });
 
   test("the consumer's dead letters are not done", () => {
@@ -200,8 +211,16 @@ describe("at the routes", () => {
   });
 
   test("only the subscriber's own receipt for this handling closes one", async () => {
-    const stay = ["claimed", "earlier", "long-ago", "of-points", "other-type", "untyped"];
-    await fail([...stay, "before-import", "second-type"]);
+    const stay = [
+      "claimed",
+      "earlier",
+      "long-ago",
+      "of-points",
+      "other-type",
+      "retried",
+      "untyped",
+    ];
+    await fail([...stay, "second-type"]);
     await fail(["copy"], { reason: "delivery_failed" });
     await fail(["without-inbox"], { subscriber: "example.com" });
     const done_at = world.clock() - 2 * MINUTE;
@@ -212,7 +231,7 @@ describe("at the routes", () => {
     await receipt("mail/other-type", { event_type: "refund" });
     await receipt("mail/untyped", { done_at, attempts: 2, event_type: undefined });
     await receipt("mail/without-inbox");
-    await receipt("mail/before-import", { done_at, attempts: 4 });
+    await receipt("mail/retried", { done_at, attempts: 4 });
     await receipt("mail/second-type#type=order.placed");
     await receipt("mail/copy", { done_at });
 
@@ -221,6 +240,20 @@ describe("at the routes", () => {
     await report();
     await world.runImport();
     expect(await open()).toEqual([...stay, "without-inbox"]);
+  });
+
+  test("an inbox that hangs does not stop the import", async () => {
+    await fail(["A"]);
+    const real = world.context.dynamodb;
+    const send = (command: never, options: never) =>
+      Object(command).input.RequestItems?.MailerInbox
+        ? new Promise(() => {})
+        : real.send(command, options);
+    const dynamodb = Object.create(real, { send: { value: send } });
+    expect(await importQueues({ ...world.context, dynamodb }, () => 50_000)).toMatchObject({
+      undelivered: 1,
+      error: expect.any(String),
+    });
   });
 
   test("a run checks a part of a long list, and each row gets its turn", async () => {

@@ -11,8 +11,8 @@ import { createAlerts, factsAt, minuteAt, queueAt, waitAt } from "./facts.ts";
 
 const MINUTE = 60_000;
 const HOUR = 60;
-const PROBLEM = "problem webhook#refused stripe";
-const OVER = "over webhook#refused stripe";
+const PROBLEM = "problem webhook#refused stripe wrong_signature";
+const OVER = "over webhook#refused stripe wrong_signature";
 
 function start() {
   let now = Date.parse("2026-05-20T09:00:30Z");
@@ -84,7 +84,7 @@ test("a wrong secret is a problem until that webhook accepts an event", async ()
 
 test("a webhook that gets no more requests is dropped after three days", async () => {
   const world = start();
-  world.request("wrong_time");
+  world.request("wrong_signature");
   await world.minutes(2);
   world.skip(71 * HOUR);
   expect([await world.minutes(30), await world.minutes(HOUR)]).toEqual([[], [OVER]]);
@@ -101,12 +101,46 @@ test("a webhook that accepts only some requests has no alert for each retry", as
   expect(alerts).toEqual([PROBLEM, OVER]);
 });
 
-test("a refusal is found although the sweeper was down for hours", async () => {
+test("a refusal has its alert although it was fixed while the sweeper was down", async () => {
   const world = start();
   await world.minutes(1);
-  world.request("not_sent");
+  world.request("wrong_signature");
+  world.skip(2);
+  world.request("accepted");
   world.skip(10 * HOUR);
-  expect(await world.minutes(2)).toEqual([PROBLEM]);
+  expect(await world.minutes(5)).toEqual([PROBLEM, OVER]);
+});
+
+test.each([
+  ["wrong_provider", 1],
+  ["wrong_signature", 12],
+])("an old stray request does not hide a wrong secret: %s", async (reason, count) => {
+  const world = start();
+  world.request(reason);
+  await world.minutes(2);
+  world.skip(48 * HOUR);
+  world.request("wrong_signature", { count });
+  expect(await world.minutes(30)).toEqual([PROBLEM]);
+});
+
+test("refusals that keep coming back stay one problem, and an outage then has its own alert", async () => {
+  const world = start();
+  const alerts = [];
+  for (let minute = 0; minute < 12 * HOUR; minute++) {
+    world.request("accepted");
+    if (minute % 90 === 0) world.request("wrong_signature");
+    alerts.push(...(await world.minutes(1)));
+  }
+  expect(alerts).toEqual([PROBLEM, OVER, PROBLEM, OVER, PROBLEM]);
+  world.request("wrong_signature", { count: 50 });
+  expect(await world.minutes(30)).toEqual([PROBLEM]);
+});
+
+test("a refusal without a name is not over while the role may not read the names", async () => {
+  const world = start();
+  world.failing = "requests";
+  world.request("wrong_signature");
+  expect(await world.minutes(2 * HOUR)).toEqual(["problem webhook#refused", "problem metrics"]);
 });
 
 test.each(["refused", "requests"])(
@@ -118,7 +152,7 @@ test.each(["refused", "requests"])(
     world.failing = name;
     world.request("accepted");
     expect(await world.minutes(4)).toEqual([]);
-    expect(await world.minutes(6)).toEqual(["problem metrics"]);
+    expect(await world.minutes(30)).toEqual(["problem metrics"]);
     world.failing = "";
     expect((await world.minutes(2)).toSorted()).toEqual(["over metrics", OVER]);
   },

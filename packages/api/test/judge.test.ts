@@ -72,6 +72,9 @@ const refusals = {
   last_at: BEGAN,
   accepted_at: 0,
   is_mixed: false,
+  is_over: false,
+  returns: 0,
+  sweeps_left: 0,
   minutes: [],
 };
 const count = (count: number) => ({ count, capped: false });
@@ -234,7 +237,7 @@ const examples: [code: CauseCode, change: Change, title: string, subject?: strin
     "webhook_refused",
     (now) => ({ webhooks: { read_at: now, refusals: [refusals] } }),
     "The webhook stripe refuses requests: wrong signature",
-    "webhook#refused stripe",
+    "webhook#refused stripe wrong_signature",
   ],
   [
     "webhooks_unknown",
@@ -454,6 +457,12 @@ describe("a wait", () => {
       "problem group g",
       `over group g,${over}`,
     ]);
+  });
+
+  test("has an alert although one earlier wait is still late", () => {
+    expect(alertsOf([late, ...Array(6).fill(inConsumer(waiting(1, 31))), late]).at(-1)).toBe(
+      problem,
+    );
   });
 
   test("has an alert although the dead letters of earlier ones are still open", () => {

@@ -15,7 +15,7 @@ export type ReadReceipts = <Event extends EventName>(
   events: readonly Event[],
 ) => Promise<{ event: Event; receipts: Item[] }[]>;
 
-const COLUMNS = ["event_id", "event_type", "done_at", "attempts"];
+const COLUMNS = ["event_id", "event_type", "done_at"];
 
 /**
  * An event counts as handled only with a receipt under each name that the subscriber has stored:

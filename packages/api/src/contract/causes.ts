@@ -36,8 +36,8 @@ export interface AlertRule {
   readonly about: string;
   /** One word, which tells apart the causes that are about the same thing. */
   readonly name?: string;
-  /** Each value of this field of the cause has its own subject. */
-  readonly per?: "source" | "event_types" | "webhook";
+  /** Each value of these fields of the cause has its own subject. */
+  readonly per?: readonly ("source" | "event_types" | "webhook" | "reason")[];
   /** It says only that work waits. Another cause may explain that later, and continues its alert. */
   readonly isUnexplained?: true;
   /**
@@ -64,7 +64,7 @@ const rows = {
     rank: 10,
     rankAsInfo: OF_SOME_EVENTS,
     page: "/retrying",
-    alert: { about: "consumer", per: "source", endsWith: "progress" },
+    alert: { about: "consumer", per: ["source"], endsWith: "progress" },
   },
   consumer_paused: {
     meaning: "the consumer is paused, or was just resumed",
@@ -89,7 +89,7 @@ const rows = {
     mark: "none",
     rank: 35,
     page: "/",
-    alert: { about: "webhook", name: "refused", per: "webhook", endsWith: "absence" },
+    alert: { about: "webhook", name: "refused", per: ["webhook", "reason"], endsWith: "absence" },
   },
   all_ignored: {
     meaning: "the consumer has ignored every event since a deploy",
@@ -105,7 +105,7 @@ const rows = {
     mark: "none",
     rank: 45,
     page: "/types",
-    alert: { about: "type", name: "ignored", per: "event_types", endsWith: "absence" },
+    alert: { about: "type", name: "ignored", per: ["event_types"], endsWith: "absence" },
     isOfSingleEvents: true,
   },
   all_rolled_back: {
@@ -224,7 +224,7 @@ const rows = {
     rank: 180,
     rankAsInfo: OF_SOME_EVENTS,
     page: "/retrying",
-    alert: { about: "consumer", name: "load", per: "event_types", endsWith: "progress" },
+    alert: { about: "consumer", name: "load", per: ["event_types"], endsWith: "progress" },
     error: "load",
   },
   subscriber_failing: {
@@ -306,7 +306,7 @@ const rows = {
     rank: 195,
     rankAsInfo: 280,
     page: "/retrying",
-    alert: { about: "wait", name: "late", per: "event_types", endsWith: "waiting" },
+    alert: { about: "wait", name: "late", per: ["event_types"], endsWith: "waiting" },
     isOfSingleEvents: true,
     isWait: true,
     error: "payload",

@@ -45,6 +45,10 @@ export const Progress = z
           "`behind`: work has waited or failed longer than its alarm allows, or the backlog keeps growing. " +
           "`stalled`: work waits, and none was finished for longer than the timeout. `unknown`: figures are missing.",
       ),
+    gave_up_last: z
+      .boolean()
+      .optional()
+      .describe("Its latest work was given up, however long ago."),
     recovering: z
       .boolean()
       .optional()
@@ -61,9 +65,7 @@ export const Progress = z
     caught_up: z
       .boolean()
       .optional()
-      .describe(
-        "The backlog is one batch at most, or what is finished within the timeout. False while its latest work was all given up.",
-      ),
+      .describe("The backlog is one batch at most, or what is finished within the timeout."),
     growing_since: Instant.optional().describe(
       "The backlog has kept growing, and half is not gone.",
     ),
@@ -171,7 +173,9 @@ export const Cause = z
     count: Whole.optional().describe("How many events or requests it concerns."),
     webhook: PublicText.optional().describe("For `webhook_refused`, if its name is known."),
     accepted_at: Instant.optional().describe("`webhook` has accepted a request after `failed_at`."),
-    deadline: Instant.optional().describe("For `not_yet`: about when the first wait ends."),
+    deadline: Instant.optional().describe(
+      "For `not_yet`: about when the first wait ends. With `accepted_at`: when the problem ends.",
+    ),
     past_half: Whole.optional().describe("For `not_yet`: how many have used half of their time."),
     event_id: PublicText.optional().describe("For `not_yet`: the event that has waited longest."),
     message_group_id: PayloadText.optional().describe(

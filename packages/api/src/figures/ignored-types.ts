@@ -1,5 +1,6 @@
 // Follows the recorded types that a wildcard ignores through the rows of minutes. The same row may
 // be given any number of times.
+import { limits } from "@todoke/core/base/limits";
 import type { IgnoredColumns, LastOfType, TrackedType } from "@todoke/core/ops/columns";
 import { addTo, type Sums } from "@todoke/core/telemetry/counters";
 import { type IgnoredCount, shortHash } from "@todoke/core/telemetry/ignored-columns";
@@ -11,6 +12,8 @@ const MOST_RECORDED = 4_000;
 const MOST_TRACKED = 200;
 /** `handled_at` of a fixed type advances with each event, so it alone would keep the entry forever. */
 const ENDED_MILLISECONDS = 3_600_000;
+/** During a deploy, an instance with the old code can record an event this much later. */
+const OLD_CODE_MILLISECONDS = (10 + limits.consumerTimeoutSeconds) * 1_000;
 
 type InMinute = IgnoredCount & { readonly start: number };
 
@@ -35,16 +38,25 @@ export function trackIgnored(
     [...history, ...rows.flatMap((row) => row.lasts)],
     (one) => one.event_type,
   );
-  const recorded = new Set([...state.recorded, ...[...lasts.keys()].map(shortHash)]);
+  const known = new Set(state.recorded);
+  const recorded_by = [...lasts]
+    .flatMap(([name, ofType]) => (known.has(shortHash(name)) ? [] : ofType))
+    .reduce((latest, { at }) => Math.max(latest, at), state.recorded_by);
+  const recorded = new Set([...known, ...[...lasts.keys()].map(shortHash)]);
   const ignored = Map.groupBy(ignoredIn(rows), (one) => one.eventType);
   const tracked = new Map(state.types.map((one) => [one.event_type, one]));
   const found = wildcardTypesIn(rows).filter((name) => recorded.has(shortHash(name)));
   const types = [...new Set([...tracked.keys(), ...found])]
     .slice(0, MOST_TRACKED)
     .map((name) =>
-      advance(tracked.get(name) ?? untracked(name), ignored.get(name) ?? [], lasts.get(name) ?? []),
+      advance(
+        tracked.get(name) ?? untracked(name),
+        ignored.get(name) ?? [],
+        lasts.get(name) ?? [],
+        known.has(shortHash(name)) ? state.recorded_by : Infinity,
+      ),
     );
-  return { ...state, recorded: [...recorded].slice(-MOST_RECORDED), types };
+  return { ...state, recorded: [...recorded].slice(-MOST_RECORDED), recorded_by, types };
 }
 
 const untracked = (event_type: string): TrackedType => ({
@@ -53,25 +65,34 @@ const untracked = (event_type: string): TrackedType => ({
   since: 0,
   last_at: 0,
   handled_at: 0,
+  sweeps_left: 0,
   minutes: {},
 });
 
+/** @param recordedBy an event that was ignored earlier may be from before the type's first definition */
 function advance(
   before: TrackedType,
   ignored: readonly InMinute[],
   lasts: readonly LastOfType[],
+  recordedBy: number,
 ): TrackedType {
-  const handled_at = Math.max(
-    before.handled_at,
-    // A rough time can be that of an old event, which the sweeper has sent after an outage.
-    ...lasts.filter((one) => !one.is_rough).map((one) => one.at),
-    ...ignored.filter((one) => !one.byWildcard).map((one) => one.lastAt),
-  );
   const byWildcard = ignored.filter((one) => one.byWildcard);
   const last_at = Math.max(before.last_at, ...byWildcard.map((one) => one.lastAt));
+  const wasOpen = before.last_at > 0 && before.last_at >= before.handled_at;
+  const isUnreported = wasOpen
+    ? before.sweeps_left > 0
+    : last_at >= Math.max(recordedBy, before.handled_at);
+  const signs = [
+    // A rough time can be that of an old event, which the sweeper has sent after an outage.
+    ...lasts
+      .filter(({ is_rough, at }) => !is_rough && (!wasOpen || at > last_at + OLD_CODE_MILLISECONDS))
+      .map(({ at }) => at),
+    ...ignored.filter((one) => !one.byWildcard).map((one) => one.lastAt),
+  ];
+  const handled_at = Math.max(before.handled_at, ...(isUnreported ? [] : signs));
   const lost = byWildcard.filter((one) => one.lastAt >= handled_at);
   // A problem that has ended and comes back is counted from zero.
-  const kept = before.last_at >= handled_at ? before : untracked(before.event_type);
+  const kept = wasOpen ? before : untracked(before.event_type);
   const sums: Sums = addTo(
     new Map(),
     lost.map((one) => [String(one.start), one.count]),
@@ -87,7 +108,9 @@ function advance(
     kept.since || last_at,
     ...lost.map((one) => Math.max(one.firstAt, handled_at)),
   );
-  return { event_type: before.event_type, count, since, last_at, handled_at, minutes };
+  const sweeps_left =
+    !wasOpen && last_at >= handled_at ? limits.sweepsPerAlert : before.sweeps_left;
+  return { event_type: before.event_type, count, since, last_at, handled_at, sweeps_left, minutes };
 }
 
 /**

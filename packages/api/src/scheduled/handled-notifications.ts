@@ -20,9 +20,7 @@ const ROWS_PER_PAGE = 250;
 const UNHANDLED_PER_RUN = 500;
 /** No page is begun after this time, because the import of the queue follows. */
 const RUN_MILLISECONDS = 15_000;
-const SNS_MILLISECONDS = 3_000;
-/** A message that SQS has moved gets the time of its import, which can be this much later. */
-const IMPORT_MILLISECONDS = 16 * 60_000;
+const READ_MILLISECONDS = 3_000;
 
 /**
  * Closes the undelivered notifications whose subscriber has a receipt for the event. Two calls at
@@ -65,7 +63,7 @@ async function openInboxes(counters: readonly GroupCounter[], context: Operation
   const readers = new Map<string, ReadReceipts>();
   const names = new Set(counters.flatMap(({ subscriber }) => subscriber ?? []));
   if (names.size === 0) return readers;
-  const subscriptions = await within(SNS_MILLISECONDS, "SNS", listSubscriptions(context));
+  const subscriptions = await within(READ_MILLISECONDS, "SNS", listSubscriptions(context));
   for (const { name, endpoint, inbox } of subscriptions) {
     // A row has only the name, and a component of version 0.2 can have a subscriber with the same.
     const isUnique = subscriptions.filter((one) => one.name === name).length === 1;
@@ -87,8 +85,9 @@ async function closeRows(
     const { event_id: eventId, event_type: eventType, event_id_guessed } = row;
     return eventId && eventType && !event_id_guessed ? { row, eventId, eventType } : [];
   });
-  const ids = (await readReceipts(events)).flatMap(({ event: { row }, receipts }) =>
-    receipts.some((receipt) => settles(receipt, row)) ? row.message_id : [],
+  const ids = (await within(READ_MILLISECONDS, "DynamoDB", readReceipts(events))).flatMap(
+    ({ event: { row }, receipts }) =>
+      receipts.some((receipt) => settles(receipt, row)) ? row.message_id : [],
   );
   const entry = { at: isoTime(context.clock()), action: "handled" } as const;
   const decide: Decide = (row) =>
@@ -101,13 +100,9 @@ async function closeRows(
  * A message that fails although its receipt exists has failed outside the handler, for example in
  * the app's code around it. That work may still be undone, so an earlier receipt is rarely enough.
  */
-function settles({ done_at, event_type, attempts }: Item, row: DeadLetterRow): boolean {
-  const earlierBy = Date.parse(row.failed_at) - Number(done_at?.N);
-  if (earlierBy <= 0) return true;
-  // A receipt of version 0.1 or 0.2 may be for another component's event with this id.
-  if (event_type === undefined) return false;
-  // This copy has never reached the function.
-  if (row.reason === "delivery_failed") return true;
-  // The handler failed, and succeeded with another copy before this one was stored.
-  return Number(attempts?.N) > 1 && earlierBy < IMPORT_MILLISECONDS;
+function settles({ done_at, event_type }: Item, row: DeadLetterRow): boolean {
+  if (Number(done_at?.N) >= Date.parse(row.failed_at)) return true;
+  // This copy has never reached the function. But a receipt of version 0.1 or 0.2, which has no type,
+  // may be for another component's event with this id.
+  return row.reason === "delivery_failed" && event_type !== undefined;
 }

@@ -6,6 +6,7 @@ import type { LastImport } from "@todoke/core/ops/columns";
 import { flags } from "@todoke/core/ops/kinds";
 import { opsItem, opsKey, putOpsItem, readOpsItem } from "@todoke/core/ops/store";
 import type { OperationsContext } from "../base/context.ts";
+import { within } from "../base/deadline.ts";
 import { readItems } from "../base/items.ts";
 import { countMessages } from "../base/queues.ts";
 import { readCounters, sumOf } from "../dead-letters/query.ts";
@@ -59,7 +60,9 @@ export async function importQueues(context: OperationsContext, timeLeft: TimeLef
     const closeAndCount = async () => {
       const open = await count();
       if (kind !== "undelivered" || open === undefined) return open;
-      const closed = await closeHandled(open, noteError, shorter, context).catch(noteError);
+      const closing = closeHandled(open, noteError, shorter, context);
+      // The import and the alarms must get their time.
+      const closed = await within(shorter() * 0.6, "DynamoDB", closing).catch(noteError);
       return closed === 0 ? open : count();
     };
     const [counts, before] = await Promise.all([

@@ -1,12 +1,14 @@
 // A refused webhook leaves only a metric. The sweeper copies it into one row of Ops, where every
 // overview finds it without a call of its own. Times are epoch milliseconds.
+
 import { errorText } from "@todoke/core/base/errors";
+import { limits } from "@todoke/core/base/limits";
 import type { WebhookRefusals, WebhooksColumns } from "@todoke/core/ops/columns";
 import { flags } from "@todoke/core/ops/kinds";
 import { getOpsRow, opsItem, putOpsItem } from "@todoke/core/ops/store";
 import { WEBHOOK_ACCEPTED } from "@todoke/core/telemetry/metrics";
 import type { OperationsContext } from "../base/context.ts";
-import { withoutForgotten } from "../health/judge/webhooks.ts";
+import { isOpen } from "../health/judge/webhooks.ts";
 
 /** The sum of the minute that begins at `at`. */
 interface Point {
@@ -68,7 +70,7 @@ export async function readRefusals(
   now: number,
 ): Promise<WebhooksColumns> {
   const { read_at = now, refusals = [], failure: failed } = stored ?? {};
-  const before = withoutForgotten(refusals, read_at);
+  const before = afterSweep(refusals, read_at);
   const failureOf = (error: unknown) => ({ since: failed?.since ?? now, error: errorText(error) });
   const from = Math.max(
     firstOpenMinute(Math.min(read_at, now)),
@@ -79,18 +81,21 @@ export async function readRefusals(
   const [totals] = await Promise.allSettled([counts.refused(from, to)]);
   if (totals.status === "rejected")
     return { read_at, refusals: before, failure: failureOf(totals.reason) };
-  if (totals.value.length === 0 && before.length === 0) return { read_at: now, refusals: [] };
+  if (totals.value.length === 0 && before.every(({ is_over }) => is_over))
+    return { read_at: now, refusals: before };
 
   const [requests] = await Promise.allSettled([counts.requests(from, to)]);
   const named = requests.status === "fulfilled" ? withRequests(before, requests.value) : before;
   const all = withUnnamed(named, totals.value, now);
+  // Without the names, these minutes are read again.
+  const isRead = requests.status === "fulfilled";
   return {
-    read_at: now,
+    read_at: isRead ? now : read_at,
     refusals: all.map((one) => ({
       ...one,
-      minutes: one.minutes.filter(({ at }) => at >= firstOpenMinute(now)),
+      minutes: one.minutes.filter(({ at }) => at >= (isRead ? firstOpenMinute(now) : from)),
     })),
-    ...(requests.status === "rejected" && { failure: failureOf(requests.reason) }),
+    ...(!isRead && { failure: failureOf(requests.reason) }),
   };
 }
 
@@ -99,6 +104,16 @@ const minuteOf = (time: number): number => time - (time % MINUTE);
 const firstOpenMinute = (readAt: number): number => minuteOf(readAt - LATE_MILLISECONDS);
 
 type All = readonly WebhookRefusals[];
+
+/** One that is over is kept for a day, to see whether it comes back. */
+const afterSweep = (all: All, readAt: number): All =>
+  all
+    .map((one) => ({
+      ...one,
+      is_over: !isOpen(one, all, readAt),
+      sweeps_left: Math.max(0, one.sweeps_left - 1),
+    }))
+    .filter(({ is_over, last_at }) => !is_over || readAt - last_at < 24 * 60 * MINUTE);
 
 function withRequests(before: All, requests: readonly RequestPoint[]): All {
   const accepted = requests.filter(({ result }) => result === WEBHOOK_ACCEPTED);
@@ -137,6 +152,9 @@ function withPoint(
     ...old,
     count: old.count + added,
     since: Math.min(old.since, at),
+    ...(old.is_over && { count: added, since: at, is_mixed: false, returns: old.returns + 1 }),
+    is_over: false,
+    sweeps_left: limits.sweepsPerAlert,
     last_at: Math.max(old.last_at, at),
     minutes: [...old.minutes.filter((one) => one.at !== at), { at, count }],
   };
@@ -147,5 +165,8 @@ const NONE: Omit<WebhookRefusals, "since" | "last_at"> = {
   count: 0,
   accepted_at: 0,
   is_mixed: false,
+  is_over: false,
+  returns: 0,
+  sweeps_left: 0,
   minutes: [],
 };

@@ -84,6 +84,8 @@ export const limits = {
   pendingBehindSeconds: 300,
 
   sweepIntervalSeconds: 60,
+  /** So many sweeps in a row must see a problem before it gets an alert. */
+  sweepsPerAlert: 2,
   sweeperTimeoutSeconds: 50,
 
   /** How long other runs leave a claimed row alone. It is longer than a sweeper can run. */

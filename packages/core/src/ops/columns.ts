@@ -128,6 +128,8 @@ export interface IgnoredType {
 }
 
 export interface TrackedType extends IgnoredType {
+  /** An alert needs two sweeps. So a new loss stays open for this many, even if it is fixed. */
+  readonly sweeps_left: number;
   /** What `count` includes of each minute that may be read again, by the minute's start. */
   readonly minutes: Readonly<Record<string, number>>;
 }
@@ -136,6 +138,8 @@ export interface TrackedType extends IgnoredType {
 export interface IgnoredColumns {
   /** The types that were ever recorded. */
   readonly recorded: readonly string[];
+  /** Each of them had been recorded by this time. */
+  readonly recorded_by: number;
   /** The ignored types that the sweeper has looked for in the hourly counters and the inbox. */
   readonly checked: readonly string[];
   readonly types: readonly TrackedType[];
@@ -255,6 +259,12 @@ export interface WebhookRefusals {
   readonly accepted_at: number;
   /** It has accepted a request between two of these. */
   readonly is_mixed: boolean;
+  /** An alert needs two sweeps. So a new refusal stays open for this many, even if it is fixed. */
+  readonly sweeps_left: number;
+  /** A further refusal is then counted from zero. */
+  readonly is_over: boolean;
+  /** How often it has come back within a day of the last refusal. */
+  readonly returns: number;
   /** What `count` has of the minutes that will be read again. */
   readonly minutes: readonly { readonly at: number; readonly count: number }[];
 }

@@ -177,20 +177,19 @@ function describe(cause: Cause, overview: Overview, format: Format): Wording | W
       };
     }
     case "webhook_refused": {
-      const { webhook, reason = "", count = 0, accepted_at } = cause;
+      const { webhook, reason = "", count = 0, accepted_at, deadline } = cause;
       const words = cards.webhook;
       const [why, advice] = new Map(Object.entries(words.reasons)).get(reason) ?? words.unknown;
+      const end =
+        accepted_at && deadline
+          ? words.accepted(moment(accepted_at), moment(deadline))
+          : words.ends;
       return {
         title: webhook === undefined ? words.unnamed : words.title(webhook, why),
         effect: words.effect(number(count)),
-        advice: advice + cards.sendAgain + (webhook === undefined ? "" : words.ends),
+        advice: advice + cards.sendAgain + (webhook === undefined ? "" : end),
         afterwards: cards.sendAgain,
-        notes: [
-          reason,
-          cards.since(since),
-          latest,
-          accepted_at && words.accepted(moment(accepted_at)),
-        ],
+        notes: [reason, cards.since(since), latest],
       };
     }
     case "type_ignored":

@@ -72,8 +72,7 @@ function withGiveUps(
       ...progress,
       finished_per_minute: done,
       given_up_per_minute: rateOf(share) || undefined,
-      // An alert is over only when its part has caught up.
-      ...(isNothingDone && { caught_up: false }),
+      ...(isNothingDone && { gave_up_last: true }),
       ...(onlySeemsToFlow && (isSilent ? { state: "unknown" } : { giving_up: true })),
     },
   };

@@ -10,32 +10,43 @@ const MINUTE = 60_000;
 const QUIET_MILLISECONDS = 5 * MINUTE;
 /** As for the alarm. Providers retry after pauses, and each retry must not send an alert. */
 const LONG_QUIET_MILLISECONDS = 60 * MINUTE;
+const LONGEST_QUIET_MILLISECONDS = 6 * LONG_QUIET_MILLISECONDS;
 /** The app may have removed or renamed the webhook. Stripe retries for this long. */
 const SILENT_MILLISECONDS = 3 * 24 * 60 * MINUTE;
 /** The next read makes up for one that has failed. */
 const UNREAD_MILLISECONDS = 5 * MINUTE;
+/** So many refusals without an accepted request are an outage, and no stray request. */
+const OUTAGE_REQUESTS = 10;
 
 const hasAccepted = ({ accepted_at, last_at }: WebhookRefusals): boolean => accepted_at > last_at;
 
-function isOpen(one: WebhookRefusals, all: readonly WebhookRefusals[], readAt: number): boolean {
-  const quiet = readAt - one.last_at;
-  // Nothing can tell that such a webhook accepts again. It may be one whose name has come late.
-  if (one.webhook === undefined) {
-    const mayBeSame = (other: WebhookRefusals) => other !== one && other.since <= one.last_at;
-    const others = all.filter(mayBeSame);
-    return quiet < LONG_QUIET_MILLISECONDS || others.some((other) => isOpen(other, all, readAt));
-  }
-  if (!hasAccepted(one)) return quiet < SILENT_MILLISECONDS;
-  // With two endpoints and one secret, a webhook accepts some requests and is still broken.
-  return quiet < (one.is_mixed ? LONG_QUIET_MILLISECONDS : QUIET_MILLISECONDS);
+/** With two endpoints and one secret, a webhook accepts some requests and is still broken. */
+function quietNeeded({ is_mixed, returns, count }: WebhookRefusals): number {
+  if (!is_mixed && (returns === 0 || count >= OUTAGE_REQUESTS)) return QUIET_MILLISECONDS;
+  return returns < 2 ? LONG_QUIET_MILLISECONDS : LONGEST_QUIET_MILLISECONDS;
 }
 
-/** One that is over is kept for a while, so that a further refusal counts as the same problem. */
-export const withoutForgotten = (
+export function isOpen(
+  one: WebhookRefusals,
   all: readonly WebhookRefusals[],
   readAt: number,
-): WebhookRefusals[] =>
-  all.filter((one) => isOpen(one, all, readAt) || readAt - one.last_at < LONG_QUIET_MILLISECONDS);
+): boolean {
+  if (one.is_over) return false;
+  if (one.sweeps_left > 0) return true;
+  const quiet = readAt - one.last_at;
+  if (one.webhook !== undefined)
+    return quiet < (hasAccepted(one) ? quietNeeded(one) : SILENT_MILLISECONDS);
+  // Nothing can tell that such a webhook accepts again. It may be one whose name has come late.
+  const others = all.filter((other) => other !== one && other.since <= one.last_at);
+  return quiet < LONG_QUIET_MILLISECONDS || others.some((other) => isOpen(other, all, readAt));
+}
+
+/** An outage is critical, so that it has its alert although a stray request has already sent one. */
+function severityOf({ accepted_at, since, count, minutes }: WebhookRefusals): c.Cause["severity"] {
+  const later = minutes.filter(({ at }) => at > accepted_at);
+  const inRow = accepted_at <= since ? count : later.reduce((sum, one) => sum + one.count, 0);
+  return inRow >= OUTAGE_REQUESTS ? "critical" : "warning";
+}
 
 /** One cause for each webhook and reason. */
 export function describeWebhooks({ webhooks, now }: Pick<Facts, "webhooks" | "now">): c.Cause[] {
@@ -47,13 +58,16 @@ export function describeWebhooks({ webhooks, now }: Pick<Facts, "webhooks" | "no
     .map(
       (one): c.Cause => ({
         code: "webhook_refused",
-        severity: "warning",
+        severity: severityOf(one),
         webhook: one.webhook,
         reason: one.reason,
         count: one.count,
         since: isoTime(one.since),
         failed_at: isoTime(one.last_at),
-        accepted_at: hasAccepted(one) ? isoTime(one.accepted_at) : undefined,
+        ...(hasAccepted(one) && {
+          accepted_at: isoTime(one.accepted_at),
+          deadline: isoTime(one.last_at + quietNeeded(one)),
+        }),
       }),
     );
   if (failure === undefined || now - failure.since < UNREAD_MILLISECONDS) return refused;

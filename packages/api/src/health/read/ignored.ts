@@ -38,7 +38,14 @@ const ASK_AGAIN_MILLISECONDS = { unanswered: 5 * MINUTE, answered: 60 * MINUTE }
 const PROBE_MILLISECONDS = 12_000;
 const SAVE_MILLISECONDS = 1_000;
 
-const EMPTY: IgnoredColumns = { recorded: [], checked: [], types: [], read_from: 0, read_at: 0 };
+const EMPTY: IgnoredColumns = {
+  recorded: [],
+  recorded_by: 0,
+  checked: [],
+  types: [],
+  read_from: 0,
+  read_at: 0,
+};
 
 /** What every overview has read. */
 interface Reported {
@@ -46,11 +53,7 @@ interface Reported {
   readonly minuteItems: readonly Item[];
 }
 
-/**
- * The API makes no call here, except to save a new problem.
- *
- * @throws if DynamoDB does not answer a read
- */
+/** The API makes no call here, except to save a new problem. It never throws. */
 export async function readIgnoredTypes(
   { flag = EMPTY, minuteItems }: Reported,
   deployedAt: string | undefined,
@@ -59,7 +62,7 @@ export async function readIgnoredTypes(
 ): Promise<readonly TrackedType[]> {
   const recent = minuteItems.map((item) => toCounterRow("minute", item));
   const next = isSweeper
-    ? await askConsumer(await required(catchUp(flag, recent, context)), deployedAt, context)
+    ? await sweep(flag, recent, deployedAt, context)
     : trackIgnored(flag, recent);
   const mustSave = isSweeper
     ? !isDeepStrictEqual(next, flag)
@@ -73,7 +76,25 @@ export async function readIgnoredTypes(
   return next.types;
 }
 
-const openTypes = ({ types }: IgnoredColumns): string[] =>
+async function sweep(
+  state: IgnoredColumns,
+  recent: readonly CounterRow[],
+  deployedAt: string | undefined,
+  context: OperationsContext,
+): Promise<IgnoredColumns> {
+  // A failure must not stop all alerts. It ends no problem, and the next sweep makes the same reads.
+  const tracked = await required(catchUp(state, recent, context)).catch(() =>
+    trackIgnored(state, recent),
+  );
+  const next = await askConsumer(tracked, deployedAt, context).catch(() => tracked);
+  const types = next.types.map((one) => ({
+    ...one,
+    sweeps_left: Math.max(0, one.sweeps_left - 1),
+  }));
+  return { ...next, types };
+}
+
+const openTypes = ({ types }: Pick<IgnoredColumns, "types">): string[] =>
   types.filter(isStillIgnored).map(({ event_type }) => event_type);
 
 /** Every few minutes, it also reads the minutes before the recent ones. */
@@ -148,7 +169,8 @@ async function askConsumer(
   deployedAt: string | undefined,
   { consumer, dynamodb, tables, clock }: OperationsContext,
 ): Promise<IgnoredColumns> {
-  const [types, now] = [openTypes(state), clock()];
+  const types = openTypes({ types: state.types.filter((one) => one.sweeps_left === 0) });
+  const now = clock();
   // Under `sst dev`, a probe waits long for a machine that may be off.
   if (types.length === 0 || !consumer || consumer.live || deployedAt === undefined) return state;
   // The code before a bad deploy would answer that all is well.

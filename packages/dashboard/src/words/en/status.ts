@@ -191,7 +191,8 @@ export const words = {
         effect: (count: string) =>
           `${of(count, "request was", "requests were")} refused, and did not reach the queue. `,
         ends: " This ends when the webhook accepts an event, and the refusals have stopped.",
-        accepted: (at: string) => `Accepted an event at ${at}`,
+        accepted: (at: string, end: string) =>
+          ` It accepted an event at ${at}. Without a further refusal, this ends at about ${end}.`,
         reasons: {
           wrong_signature: refusal(
             "wrong signature",

@@ -184,7 +184,8 @@ export const words: typeof english = {
         unnamed: "Webhook がリクエストを拒否しています",
         effect: (count) => `${count} 件のリクエストが拒否され、キューに届いていません。`,
         ends: "Webhook がイベントを受け付け、拒否が止まると解消します。",
-        accepted: (at) => `${at} にイベントを受け付けました`,
+        accepted: (at, end) =>
+          `${at} にイベントを受け付けました。新たな拒否がなければ ${end} 頃に解消します。`,
         reasons: {
           wrong_signature: [
             "署名の不一致",

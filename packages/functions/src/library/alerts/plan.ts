@@ -13,7 +13,7 @@ export interface Known {
   readonly title: string;
   readonly href: string;
   readonly since: number;
-  /** The last run saw it as critical, and it was reported as a warning. */
+  /** The last run saw it as critical, and it was reported as a warning. Or it has come back. */
   readonly isWorse?: boolean | undefined;
   /** The latest failure of a group of dead letters. */
   readonly lastAt?: number | undefined;
@@ -43,13 +43,13 @@ export interface Seen {
 
 /** Dead letters after this long a pause are a new problem, although older ones are still open. */
 const PAUSE_MILLISECONDS = 3_600_000;
-/** The same for late waits. It is less than half of the usual waiting time. */
-const WAIT_PAUSE_MILLISECONDS = 15 * 60_000;
+/** The same for any other problem. It is less than half of the usual waiting time. */
+const CALM_MILLISECONDS = 15 * 60_000;
 
 /**
  * Two runs in a row must agree, so that a single wrong figure wakes no one. A problem gets one alert
  * however many events it concerns, and its count is not updated. A second alert follows only if a
- * warning becomes critical, or if dead letters or late waits return after a pause.
+ * warning becomes critical, or if the problem returns after a pause.
  *
  * @returns `problems` as they are while none of the alerts is sent
  */
@@ -71,17 +71,15 @@ export function planAlerts(
       problems[subject] = { ...current, state: "seen" };
       continue;
     }
-    const isWorse = cause.severity === "critical" && known.severity !== "critical";
+    // An alert that only lacks the evidence of its end must not hide the next problem.
+    const isBack = !group && seen.now - (known.calmAt ?? Infinity) > CALM_MILLISECONDS;
+    const isWorse = isBack || (cause.severity === "critical" && known.severity !== "critical");
     const hasReturned = (lastAt ?? 0) - (known.lastAt ?? Infinity) > PAUSE_MILLISECONDS;
-    // Only the dead letters of earlier waits keep it open, and must not hide new ones.
-    const waitsAgain =
-      Boolean(known.groups?.length) &&
-      known.calmAt !== undefined &&
-      seen.now - known.calmAt > WAIT_PAUSE_MILLISECONDS;
-    if (known.state === "seen" || (isWorse && known.isWorse) || hasReturned || waitsAgain) {
+    const calmAt = isBack ? known.calmAt : undefined;
+    if (known.state === "seen" || (isWorse && known.isWorse) || hasReturned) {
       problems[subject] = known;
       alerts.push({ subject, kind: "problem", card, reported: { ...current, state: "reported" } });
-    } else problems[subject] = { ...known, lastAt, isWorse, calmAt: undefined, state: "reported" };
+    } else problems[subject] = { ...known, lastAt, isWorse, calmAt, state: "reported" };
   }
   for (const [subject, known] of Object.entries(before)) {
     if (subject in problems || known.state === "seen") continue;
@@ -177,8 +175,8 @@ function isOver(subject: string, known: Known, hasOthers: boolean, seen: Seen): 
       ? hasOthers
       : (state === "idle" || state === "flowing") && caught_up !== false;
   // A queue also gets empty if a broken function's messages become dead letters, or undelivered.
-  const hasFinished = ({ finished_at = "" }: Progress) =>
-    known.severity !== "critical" || Date.parse(finished_at) > known.since;
+  const hasFinished = ({ finished_at = "", gave_up_last }: Progress) =>
+    !gave_up_last && (known.severity !== "critical" || Date.parse(finished_at) > known.since);
   const progress = progressOf(part, owner, seen.overview);
   // One healthy event can end a stall, and lower its cause to `info`, while the same events still fail.
   // A wait counts only if it is late.

@@ -8,11 +8,11 @@ import type { Card } from "@todoke/dashboard/sentences/cards";
 export function subjectOf({ cause, group }: Card): string | undefined {
   const { alert } = causeTable[cause.code];
   if (alert === "never") return undefined;
-  const { about, name, per } = alert;
+  const { about, name, per = [] } = alert;
   // A card without a group only counts the groups for which the overview has no room.
   if (about === "group") return group && `group ${group.id}`;
   const start = cause.subscriber === undefined ? about : `${about} ${cause.subscriber}`;
-  const details = [name, per && cause[per]].filter((one) => one !== undefined);
+  const details = [name, ...per.map((field) => cause[field])].filter((one) => one !== undefined);
   return details.length === 0 ? start : `${start}#${details.join(" ")}`;
 }
 
@@ -24,7 +24,7 @@ export const isAboutSame = (a: string, b: string): boolean => startOf(a) === sta
 interface Subject extends Pick<CauseRow, "part">, Pick<AlertRule, "endsWith"> {
   /** The subscriber's name or the group's id, if it is about one. */
   readonly owner: string;
-  /** Of the field in its row's `per`. */
+  /** Of the fields in its row's `per`. */
   readonly value: string;
   readonly isUnexplained: boolean;
 }
