@@ -89,10 +89,10 @@ test("Which type fails, or has gone quiet?", async () => {
   const page = await open("/");
   await goTo(page, "Types");
   const row = (type: string) => page.getByRole("row", { name: new RegExp(`^${type}`) });
-  // Recorded, duplicates, ignored, dead letters, retrying and undelivered, after the time of the last one.
+  // Recorded, duplicates, dead letters, retrying, undelivered and ignored, after the time of the last one.
   await updatesTo(row("payment.requested"), /:\d\d.* 1 0 0 0 0 0$/);
-  await says(row("invoice.issued"), / 0 0 0 1 0$/);
-  await says(row("points.granted"), / 0 0 1 0 0$/);
+  await says(row("invoice.issued"), / 0 0 0 1 0 0$/);
+  await says(row("points.granted"), / 0 0 1 0 0 0$/);
   await row("points.granted").getByRole("link", { name: "1", exact: true }).click();
   await says(page.getByRole("main"), /1 in total.*points-O-1001/);
 });

@@ -2,8 +2,6 @@
 // table. The page's script includes this file, so it imports nothing.
 
 export interface CauseRow {
-  /** For the OpenAPI document. */
-  readonly meaning: string;
   /** Where the pipeline picture shows it. A cause with a `subscriber` is shown at that subscriber. */
   readonly part: "consumer" | "topic" | "subscriber" | "none";
   /** Its label there: a key of the words `pipeline.marks`, or `none` if the part's state says the same. */
@@ -58,7 +56,6 @@ const OF_SOME_EVENTS = 250;
 
 const rows = {
   not_recording: {
-    meaning: "the consumer is stalled, or `source` fails",
     part: "consumer",
     mark: "errors",
     rank: 10,
@@ -67,7 +64,6 @@ const rows = {
     alert: { about: "consumer", per: ["source"], endsWith: "progress" },
   },
   consumer_paused: {
-    meaning: "the consumer is paused, or was just resumed",
     part: "consumer",
     mark: "paused",
     rank: 20,
@@ -76,7 +72,6 @@ const rows = {
     error: "aws",
   },
   dev_not_running: {
-    meaning: "the consumer needs `sst dev`, which is stopped",
     part: "consumer",
     mark: "notRunning",
     rank: 30,
@@ -84,7 +79,6 @@ const rows = {
     alert: { about: "consumer", name: "paused", endsWith: "flow" },
   },
   webhook_refused: {
-    meaning: "`webhook` has not accepted requests that have a signature",
     part: "none",
     mark: "none",
     rank: 35,
@@ -92,7 +86,6 @@ const rows = {
     alert: { about: "webhook", name: "refused", per: ["webhook", "reason"], endsWith: "absence" },
   },
   all_ignored: {
-    meaning: "the consumer has ignored every event since a deploy",
     part: "consumer",
     mark: "ignoring",
     rank: 40,
@@ -100,7 +93,6 @@ const rows = {
     alert: { about: "ignored", endsWith: "recording" },
   },
   type_ignored: {
-    meaning: "only a wildcard ignores a type that used to be recorded",
     part: "consumer",
     mark: "none",
     rank: 45,
@@ -109,7 +101,6 @@ const rows = {
     isOfSingleEvents: true,
   },
   all_rolled_back: {
-    meaning: "the consumer finds no commit for the events that were sent with `tx`",
     part: "consumer",
     mark: "dropping",
     rank: 50,
@@ -117,7 +108,6 @@ const rows = {
     alert: { about: "rollbacks", endsWith: "absence" },
   },
   no_database: {
-    meaning: "the consumer lacks the option `database` to check events that were sent with `tx`",
     part: "consumer",
     mark: "errors",
     rank: 60,
@@ -125,7 +115,6 @@ const rows = {
     alert: { about: "consumer", name: "database", endsWith: "progress" },
   },
   commit_unknown: {
-    meaning: "a producer has another table `todoke_receipts` than the consumer",
     part: "consumer",
     mark: "errors",
     rank: 70,
@@ -133,7 +122,6 @@ const rows = {
     alert: { about: "consumer", name: "commits", endsWith: "progress" },
   },
   awaiting_retry: {
-    meaning: "an outage is over, and SQS has not retried yet",
     part: "consumer",
     mark: "retrying",
     rank: 80,
@@ -141,7 +129,6 @@ const rows = {
     alert: "never",
   },
   not_announcing: {
-    meaning: "notifications are not published",
     part: "topic",
     mark: "errors",
     rank: 90,
@@ -150,7 +137,6 @@ const rows = {
     error: "aws",
   },
   subscriber_missing: {
-    meaning: "a subscriber has lost its subscription",
     part: "subscriber",
     mark: "none",
     rank: 100,
@@ -158,7 +144,6 @@ const rows = {
     alert: { about: "subscriber", name: "missing", endsWith: "flow" },
   },
   subscriber_stalled: {
-    meaning: "a subscriber is stalled",
     part: "subscriber",
     mark: "none",
     rank: 110,
@@ -166,7 +151,6 @@ const rows = {
     alert: { about: "subscriber", endsWith: "progress" },
   },
   consumer_behind: {
-    meaning: "the consumer is behind",
     part: "consumer",
     mark: "none",
     rank: 120,
@@ -174,7 +158,6 @@ const rows = {
     alert: { about: "consumer", name: "behind", endsWith: "progress", isUnexplained: true },
   },
   sweeper_failing: {
-    meaning: "the sweeper's last run failed",
     part: "topic",
     mark: "sweeperFailing",
     rank: 130,
@@ -183,7 +166,6 @@ const rows = {
     error: "aws",
   },
   sweeper_late: {
-    meaning: "the sweeper does not run",
     part: "topic",
     mark: "sweeperLate",
     rank: 140,
@@ -192,7 +174,6 @@ const rows = {
     alert: "never",
   },
   sweeper_paused: {
-    meaning: "the sweeper is paused",
     part: "topic",
     mark: "sweeperPaused",
     rank: 150,
@@ -201,7 +182,6 @@ const rows = {
     alert: { about: "sweeper", endsWith: "absence" },
   },
   catching_up: {
-    meaning: "the sweeper publishes a backlog",
     part: "topic",
     mark: "catchingUp",
     rank: 160,
@@ -209,7 +189,6 @@ const rows = {
     alert: "never",
   },
   subscriber_behind: {
-    meaning: "a subscriber is behind",
     part: "subscriber",
     mark: "none",
     rank: 170,
@@ -217,8 +196,6 @@ const rows = {
     alert: { about: "subscriber", name: "behind", endsWith: "progress", isUnexplained: true },
   },
   load_failing: {
-    meaning:
-      "`load` of one event type throws or hangs. It is `info` until these events make the consumer behind or stalled, and lasts while they are retried",
     part: "consumer",
     mark: "errors",
     rank: 180,
@@ -228,7 +205,6 @@ const rows = {
     error: "load",
   },
   subscriber_failing: {
-    meaning: "a subscriber reports errors",
     part: "subscriber",
     mark: "errors",
     rank: 190,
@@ -237,7 +213,6 @@ const rows = {
     alert: { about: "subscriber", name: "failing", endsWith: "progress" },
   },
   parked: {
-    meaning: "there are stopped events",
     part: "topic",
     mark: "stopped",
     rank: 200,
@@ -245,7 +220,6 @@ const rows = {
     alert: { about: "stopped", endsWith: "absence" },
   },
   dead_letters: {
-    meaning: "there are open dead letters",
     part: "consumer",
     mark: "deadLetters",
     rank: 210,
@@ -254,7 +228,6 @@ const rows = {
     isOfSingleEvents: true,
   },
   undelivered: {
-    meaning: "there are open undelivered notifications",
     part: "subscriber",
     mark: "undelivered",
     rank: 220,
@@ -262,7 +235,6 @@ const rows = {
     alert: { about: "group", endsWith: "closing" },
   },
   webhooks_unknown: {
-    meaning: "the sweeper cannot read the webhooks' metrics",
     part: "none",
     mark: "none",
     rank: 225,
@@ -271,7 +243,6 @@ const rows = {
     error: "aws",
   },
   alerts_failing: {
-    meaning: "the sweeper cannot send an alert",
     part: "none",
     mark: "none",
     rank: 230,
@@ -281,7 +252,6 @@ const rows = {
     error: "aws",
   },
   consumer_slow: {
-    meaning: "some events wait long for the consumer",
     part: "consumer",
     mark: "slow",
     rank: 260,
@@ -290,7 +260,6 @@ const rows = {
     isWait: true,
   },
   subscriber_slow: {
-    meaning: "some notifications wait long for a subscriber",
     part: "subscriber",
     mark: "slow",
     rank: 270,
@@ -299,8 +268,6 @@ const rows = {
     isWait: true,
   },
   not_yet: {
-    meaning:
-      "events of one type wait on purpose, in the consumer or in `subscriber`. Its `reason` is `not_yet`, `not_committed` or `row_missing`. It is a `warning` when several have used half of their time",
     part: "consumer",
     mark: "none",
     rank: 195,
@@ -319,3 +286,38 @@ export type CauseCode = keyof typeof rows;
 export const causeTable: Readonly<
   Record<CauseCode, CauseRow & Pick<(typeof rows)[CauseCode], "mark">>
 > = rows;
+
+/** For the OpenAPI document. Inside the rows, these texts would be in the page's script. */
+export const causeMeanings: Readonly<Record<CauseCode, string>> = {
+  not_recording: "the consumer is stalled, or `source` fails",
+  consumer_paused: "the consumer is paused, or was just resumed",
+  dev_not_running: "the consumer needs `sst dev`, which is stopped",
+  webhook_refused: "`webhook` has not accepted requests that have a signature",
+  all_ignored: "the consumer has ignored every event since a deploy",
+  type_ignored: "only a wildcard ignores a type that used to be recorded",
+  all_rolled_back: "the consumer finds no commit for the events that were sent with `tx`",
+  no_database: "the consumer lacks the option `database` to check events that were sent with `tx`",
+  commit_unknown: "a producer has another table `todoke_receipts` than the consumer",
+  awaiting_retry: "an outage is over, and SQS has not retried yet",
+  not_announcing: "notifications are not published",
+  subscriber_missing: "a subscriber has lost its subscription",
+  subscriber_stalled: "a subscriber is stalled",
+  consumer_behind: "the consumer is behind",
+  sweeper_failing: "the sweeper's last run failed",
+  sweeper_late: "the sweeper does not run",
+  sweeper_paused: "the sweeper is paused",
+  catching_up: "the sweeper publishes a backlog",
+  subscriber_behind: "a subscriber is behind",
+  load_failing:
+    "`load` of one event type throws or hangs. It is `info` until these events make the consumer behind or stalled, and lasts while they are retried",
+  subscriber_failing: "a subscriber reports errors",
+  parked: "there are stopped events",
+  dead_letters: "there are open dead letters",
+  undelivered: "there are open undelivered notifications",
+  webhooks_unknown: "the sweeper cannot read the webhooks' metrics",
+  alerts_failing: "the sweeper cannot send an alert",
+  consumer_slow: "some events wait long for the consumer",
+  subscriber_slow: "some notifications wait long for a subscriber",
+  not_yet:
+    "events of one type wait on purpose, in the consumer or in `subscriber`. Its `reason` is `not_yet`, `not_committed` or `row_missing`. It is a `warning` when several have used half of their time",
+};

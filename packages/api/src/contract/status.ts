@@ -1,6 +1,6 @@
 import { z } from "@hono/zod-openapi";
 import { classOfError, functionAndClassOf } from "@todoke/core/upgrades/stored-errors";
-import { type CauseCode, type CauseRow, causeTable } from "./causes.ts";
+import { type CauseCode, type CauseRow, causeMeanings, causeTable } from "./causes.ts";
 import { Count, CountedAt, Instant, Time, Whole } from "./common.ts";
 import { DeadLetterGroup, DeadLetters } from "./dead-letters.ts";
 import { Pause, Sweeper, SweepRun } from "./sweeper.ts";
@@ -147,8 +147,8 @@ export const Cause = z
       // Object.keys() forgets the type of the keys.
       .enum(Object.keys(causeTable) as CauseCode[])
       .describe(
-        Object.entries(causeTable)
-          .map(([code, { meaning }]) => `\`${code}\`: ${meaning}.`)
+        Object.entries(causeMeanings)
+          .map(([code, meaning]) => `\`${code}\`: ${meaning}.`)
           .join(" "),
       ),
     severity: z

@@ -42,7 +42,7 @@ export function TypeRow(props: { figures: FiguresOfType; from: string }): JSX.El
           <Pill tone="idle">{words().silent}</Pill>
         </Show>
         <Show when={props.figures.event_type && isOnlyIgnored()}>
-          <Pill tone="idle">{words().notStored}</Pill>
+          <span class="quiet small">{words().notStored}</span>
         </Show>
       </td>
       <Count
@@ -62,7 +62,12 @@ export function TypeRow(props: { figures: FiguresOfType; from: string }): JSX.El
         tone="bad"
       />
       <td class="number" classList={{ quiet: props.figures.ignored === 0 }}>
-        {number(props.figures.ignored)}
+        <Show
+          when={props.figures.ignored_by_wildcard > 0 && props.figures.last_recorded_at}
+          fallback={number(props.figures.ignored)}
+        >
+          <Pill tone="warn">{number(props.figures.ignored)}</Pill>
+        </Show>
         <Show when={props.figures.ignored_by_wildcard}>
           {(count) => <div class="quiet small">{words().byWildcard(number(count()))}</div>}
         </Show>
