@@ -440,6 +440,28 @@ describe("a wait", () => {
     expect(pageOf(inConsumer(queue)).cards.map(({ cause }) => cause.severity)).toEqual(severities);
   });
 
+  test("on FIFO counts the events that it holds back", () => {
+    const holding =
+      (message_group_id: string): Queue =>
+      (now) => {
+        const first = { ...waitAt(now, "a", NOW - 31 * MINUTE), message_group_id: "G" };
+        const behind = ["b", "c"].map(
+          (id): Retry => ({
+            ...first,
+            id,
+            message_id: id,
+            message_group_id,
+            reason: "behind_a_failure",
+          }),
+        );
+        return queueAt(now, { rows: [first, ...behind] }, { isFifo: true });
+      };
+    expect(["G", "other"].flatMap((name) => alertsOf([inMail(holding(name))]))).toEqual([
+      "problem wait Mail#late order.paid",
+      "",
+    ]);
+  });
+
   test("is not over while a late one is left, or its queue is unknown", () => {
     const changes = [late, inConsumer(waiting(1, 31)), withoutQueue, inConsumer(waiting(5, 0))];
     expect(alertsOf(changes)).toEqual([problem, "", "", over]);

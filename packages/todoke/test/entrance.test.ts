@@ -137,10 +137,12 @@ test.each([
     causes: [{ code: "webhook_refused", webhook: "stripe", reason: "wrong_signature", count: 12 }],
     is_new: true,
   });
+  await post(2, { url, secret: "whsec_rotated" });
+  await pass(10, 1);
   expect(await post(1, { url })).toEqual([200]);
   await drained();
   expect(await pass(1, 1, 1)).toEqual([`This problem is over: ${title}`]);
-  await local.prints(/is over.*\n.*deliver the missing events again/);
+  await local.prints(/is over.*\n.*14 requests were refused.*deliver them again/);
   expect(await causes()).toEqual([]);
 });
 

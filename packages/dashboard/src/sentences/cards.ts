@@ -188,7 +188,7 @@ function describe(cause: Cause, overview: Overview, format: Format): Wording | W
         title: webhook === undefined ? words.unnamed : words.title(webhook, why),
         effect: words.effect(number(count)),
         advice: advice + cards.sendAgain + (webhook === undefined ? "" : end),
-        afterwards: cards.sendAgain,
+        afterwards: words.effect(number(count)) + cards.sendAgain,
         notes: [reason, cards.since(since), latest],
       };
     }
@@ -197,7 +197,7 @@ function describe(cause: Cause, overview: Overview, format: Format): Wording | W
         title: cards.typeIgnored(types),
         effect: cards.deleted(number(cause.count ?? 0)),
         advice: cards.advice.typeIgnored,
-        afterwards: cards.sendAgain,
+        afterwards: cards.deleted(number(cause.count ?? 0)) + cards.sendAgain,
         notes: [cards.since(since), latest, lastDeploy],
         button: buttons.types,
       };

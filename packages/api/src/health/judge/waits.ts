@@ -23,6 +23,9 @@ const firstBy = (time: "first_at" | "deadline", rows: readonly Retry[]): Retry =
 export function describeWaits({ rows }: JudgedQueue): c.Cause[] {
   const waits = rows.filter(({ reason }) => isWait(reason));
   const late = new Set(waits.filter(isLate));
+  // On FIFO, the events behind a late one wait as long. In a subscriber they also use up their attempts.
+  const groups = new Set([...late].flatMap(({ message_group_id }) => message_group_id ?? []));
+  const held = rows.filter((row) => late.has(row) || groups.has(row.message_group_id ?? ""));
   // A missing row is part of normal work, unless it holds a group back.
   const shown = waits.filter(
     (row) => row.reason !== "row_missing" || row.message_group_id !== undefined || late.has(row),
@@ -34,7 +37,7 @@ export function describeWaits({ rows }: JudgedQueue): c.Cause[] {
       const past_half = same.filter((row) => late.has(row)).length;
       return {
         code: "not_yet",
-        severity: past_half > 0 && late.size >= SEVERAL ? "warning" : "info",
+        severity: past_half > 0 && held.length >= SEVERAL ? "warning" : "info",
         since: firstBy("first_at", same).first_at,
         failed_at: lastTried(same).last_at,
         deadline: firstBy("deadline", same).deadline,

@@ -222,7 +222,7 @@ export const words = {
       typeIgnored: (type: string) => `Events of type ${type} are no longer recorded`,
       deleted: (count: string) =>
         `A wildcard has ignored ${of(count, "event")}. Ignored events are deleted. `,
-      sendAgain: "Have the sender deliver the missing events again.",
+      sendAgain: "If you need these events, have the sender deliver them again.",
       waits: (count: string, at: string, when: string) =>
         `${of(count, "event waits", "events wait")}. First deadline: ${at} (${when}). `,
       waitEnds: (count: string, type: string, subscriber: string) =>

@@ -208,7 +208,7 @@ export const words: typeof english = {
       },
       typeIgnored: (type) => `${type} のイベントが記録されなくなりました`,
       deleted: (count) => `${count} 件がワイルドカードで無視され、削除されました。`,
-      sendAgain: "欠けているイベントは、送信元から再送してください。",
+      sendAgain: "必要なイベントは、送信元から再送してください。",
       waits: (count, at, when) => `${count} 件が待機中です。最初の期限は ${at}（${when}）です。`,
       waitEnds: (count, type, subscriber) =>
         `${subscriber && `${subscriber} で `}${type} のイベント ${count} 件が、待機時間の半分を過ぎました`,

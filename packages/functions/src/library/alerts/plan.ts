@@ -79,7 +79,7 @@ export function planAlerts(
     if (known.state === "seen" || (isWorse && known.isWorse) || hasReturned) {
       problems[subject] = known;
       alerts.push({ subject, kind: "problem", card, reported: { ...current, state: "reported" } });
-    } else problems[subject] = { ...known, lastAt, isWorse, calmAt, state: "reported" };
+    } else problems[subject] = { ...known, lastAt, isWorse, calmAt, afterwards, state: "reported" };
   }
   for (const [subject, known] of Object.entries(before)) {
     if (subject in problems || known.state === "seen") continue;
