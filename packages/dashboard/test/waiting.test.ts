@@ -112,9 +112,8 @@ test("a FIFO group behind a wait is named with its event, but only to operators"
 
   const seen = await look();
   expect(seen.heading).toBe(`No action needed yet. ${WAITS}.`);
-  expect(seen.cards).toContain(
-    `The order of Yamada Event payment-${number} holds back the message group K-0815.`,
-  );
+  expect(seen.cards).toMatch(/The order of Yamada 1 event waits\. First deadline: .*\(in \d+m\)/);
+  expect(seen.cards).toContain(`Event payment-${number} holds back the message group K-0815.`);
   expect(seen.text).not.toContain("concurrency");
   await leadsTo(seen.links[0], new RegExp(`payment-${number} .*The order of Yamada.*K-0815`));
 
