@@ -211,6 +211,15 @@ test.each([
   }
 });
 
+test("the count has the losses between the last sweep and the fix", async () => {
+  const handle = await misspell();
+  for (const _ of [1, 2]) await sweep();
+  await handle(...Array(5).fill(PAID));
+  pass(MINUTE);
+  await deploy([PAID])(PAID);
+  expect([await sweep(), await sweep()]).toMatchObject([[{ count: 6 }], []]);
+});
+
 test("a type that only a function has seen is not shown if it looks like data", async () => {
   await deploy([], () => true)("reset for hanako@example.com", "Order Placed");
   expect((await figures()).items.map((one) => one.event_type)).toEqual(["Order Placed", undefined]);

@@ -136,6 +136,30 @@ test("refusals that keep coming back stay one problem, and an outage then has it
   expect(await world.minutes(30)).toEqual([PROBLEM]);
 });
 
+test("each outage has an alert while the problem is open, also a slow one", async () => {
+  const world = start();
+  world.request("wrong_signature", { count: 12 });
+  expect(await world.minutes(2)).toEqual([PROBLEM]);
+  world.request("accepted");
+  const alerts = await world.minutes(1);
+  for (let refusal = 0; refusal < 20; refusal++) {
+    world.request("wrong_signature");
+    alerts.push(...(await world.minutes(3)));
+  }
+  expect(alerts).toEqual([PROBLEM]);
+});
+
+test("waves of refusals among accepted requests become one problem", async () => {
+  const world = start();
+  const alerts = [];
+  for (let minute = 0; minute < 4 * HOUR; minute++) {
+    world.request("accepted");
+    if (minute % 20 === 0) world.request("wrong_signature", { count: 10 });
+    alerts.push(...(await world.minutes(1)));
+  }
+  expect(alerts).toEqual([PROBLEM, OVER, PROBLEM, OVER, PROBLEM]);
+});
+
 test("a refusal without a name is not over while the role may not read the names", async () => {
   const world = start();
   world.failing = "requests";

@@ -71,6 +71,7 @@ const refusals = {
   since: BEGAN,
   last_at: BEGAN,
   accepted_at: 0,
+  since_accepted: 12,
   is_mixed: false,
   is_over: false,
   returns: 0,
@@ -415,6 +416,21 @@ test("a problem is not over while the same events still fail, although a healthy
     "",
     "over consumer#load order.placed",
   ]);
+});
+
+test("the same failures have one alert, although they need no action at times", () => {
+  const failing = inConsumer(retrying("load_failed"));
+  const calm = inConsumer(
+    waiting(1, 10, {
+      reason: "load_failed",
+      event_type: "order.placed",
+      failing_since: began,
+      last_at: began,
+    }),
+  );
+  expect(alertsOf([failing, ...Array(7).fill(calm), failing]).join("")).toBe(
+    "problem consumer#load order.placed",
+  );
 });
 
 describe("a wait", () => {

@@ -79,9 +79,15 @@ function advance(
   const byWildcard = ignored.filter((one) => one.byWildcard);
   const last_at = Math.max(before.last_at, ...byWildcard.map((one) => one.lastAt));
   const wasOpen = before.last_at > 0 && before.last_at >= before.handled_at;
+  const firstRecorded = Math.min(
+    recordedBy,
+    ...lasts.flatMap((one) => (one.is_rough ? [] : one.at)),
+  );
+  // One more sweep must see a further loss, or the final count would lack it.
+  const sweepsLeft = Math.max(before.sweeps_left, wasOpen && last_at > before.last_at ? 1 : 0);
   const isUnreported = wasOpen
-    ? before.sweeps_left > 0
-    : last_at >= Math.max(recordedBy, before.handled_at);
+    ? sweepsLeft > 0
+    : last_at >= Math.max(firstRecorded, before.handled_at);
   const signs = [
     // A rough time can be that of an old event, which the sweeper has sent after an outage.
     ...lasts
@@ -89,7 +95,8 @@ function advance(
       .map(({ at }) => at),
     ...ignored.filter((one) => !one.byWildcard).map((one) => one.lastAt),
   ];
-  const handled_at = Math.max(before.handled_at, ...(isUnreported ? [] : signs));
+  const start = !wasOpen && recordedBy === Infinity ? [firstRecorded] : [];
+  const handled_at = Math.max(before.handled_at, ...(isUnreported ? start : signs));
   const lost = byWildcard.filter((one) => one.lastAt >= handled_at);
   // A problem that has ended and comes back is counted from zero.
   const kept = wasOpen ? before : untracked(before.event_type);
@@ -108,8 +115,7 @@ function advance(
     kept.since || last_at,
     ...lost.map((one) => Math.max(one.firstAt, handled_at)),
   );
-  const sweeps_left =
-    !wasOpen && last_at >= handled_at ? limits.sweepsPerAlert : before.sweeps_left;
+  const sweeps_left = !wasOpen && last_at >= handled_at ? limits.sweepsPerAlert : sweepsLeft;
   return { event_type: before.event_type, count, since, last_at, handled_at, sweeps_left, minutes };
 }
 

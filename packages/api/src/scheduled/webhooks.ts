@@ -103,6 +103,9 @@ const minuteOf = (time: number): number => time - (time % MINUTE);
 
 const firstOpenMinute = (readAt: number): number => minuteOf(readAt - LATE_MILLISECONDS);
 
+const sumOf = (points: readonly Point[]): number =>
+  points.reduce((sum, { count }) => sum + count, 0);
+
 type All = readonly WebhookRefusals[];
 
 /** One that is over is kept for a day, to see whether it comes back. */
@@ -124,7 +127,14 @@ function withRequests(before: All, requests: readonly RequestPoint[]): All {
       const times = accepted.filter(({ webhook }) => webhook === one.webhook).map(({ at }) => at);
       const known = [one.accepted_at, ...times];
       const is_mixed = one.is_mixed || known.some((at) => one.since < at && at < one.last_at);
-      return { ...one, accepted_at: known.reduce((a, b) => Math.max(a, b)), is_mixed };
+      const accepted_at = known.reduce((a, b) => Math.max(a, b));
+      if (accepted_at === one.accepted_at) return { ...one, is_mixed };
+      return {
+        ...one,
+        is_mixed,
+        accepted_at,
+        since_accepted: sumOf(one.minutes.filter(({ at }) => at > accepted_at)),
+      };
     });
 }
 
@@ -132,7 +142,7 @@ function withRequests(before: All, requests: readonly RequestPoint[]): All {
 function withUnnamed(before: All, totals: readonly Point[], now: number): All {
   const named = before.flatMap(({ webhook, minutes }) => (webhook === undefined ? [] : minutes));
   const byMinute = Map.groupBy(named, ({ at }) => at);
-  const namedAt = (at: number) => byMinute.get(at)?.reduce((sum, one) => sum + one.count, 0) ?? 0;
+  const namedAt = (at: number) => sumOf(byMinute.get(at) ?? []);
   return totals
     .filter(({ at }) => now - at >= NAME_MILLISECONDS)
     .reduce((all, { at, count }) => withPoint(all, {}, { at, count: count - namedAt(at) }), before);
@@ -151,6 +161,7 @@ function withPoint(
   const next = {
     ...old,
     count: old.count + added,
+    since_accepted: old.since_accepted + (at > old.accepted_at ? added : 0),
     since: Math.min(old.since, at),
     ...(old.is_over && { count: added, since: at, is_mixed: false, returns: old.returns + 1 }),
     is_over: false,
@@ -164,6 +175,7 @@ function withPoint(
 const NONE: Omit<WebhookRefusals, "since" | "last_at"> = {
   count: 0,
   accepted_at: 0,
+  since_accepted: 0,
   is_mixed: false,
   is_over: false,
   returns: 0,

@@ -257,6 +257,8 @@ export interface WebhookRefusals {
   readonly last_at: number;
   /** The webhook's last accepted request, or 0. */
   readonly accepted_at: number;
+  /** How many of these came after that. */
+  readonly since_accepted: number;
   /** It has accepted a request between two of these. */
   readonly is_mixed: boolean;
   /** An alert needs two sweeps. So a new refusal stays open for this many, even if it is fixed. */

@@ -22,8 +22,9 @@ const hasAccepted = ({ accepted_at, last_at }: WebhookRefusals): boolean => acce
 
 /** With two endpoints and one secret, a webhook accepts some requests and is still broken. */
 function quietNeeded({ is_mixed, returns, count }: WebhookRefusals): number {
-  if (!is_mixed && (returns === 0 || count >= OUTAGE_REQUESTS)) return QUIET_MILLISECONDS;
-  return returns < 2 ? LONG_QUIET_MILLISECONDS : LONGEST_QUIET_MILLISECONDS;
+  if (returns >= 2) return LONGEST_QUIET_MILLISECONDS;
+  const isFixed = !is_mixed && (returns === 0 || count >= OUTAGE_REQUESTS);
+  return isFixed ? QUIET_MILLISECONDS : LONG_QUIET_MILLISECONDS;
 }
 
 export function isOpen(
@@ -41,13 +42,6 @@ export function isOpen(
   return quiet < LONG_QUIET_MILLISECONDS || others.some((other) => isOpen(other, all, readAt));
 }
 
-/** An outage is critical, so that it has its alert although a stray request has already sent one. */
-function severityOf({ accepted_at, since, count, minutes }: WebhookRefusals): c.Cause["severity"] {
-  const later = minutes.filter(({ at }) => at > accepted_at);
-  const inRow = accepted_at <= since ? count : later.reduce((sum, one) => sum + one.count, 0);
-  return inRow >= OUTAGE_REQUESTS ? "critical" : "warning";
-}
-
 /** One cause for each webhook and reason. */
 export function describeWebhooks({ webhooks, now }: Pick<Facts, "webhooks" | "now">): c.Cause[] {
   if (webhooks === undefined) return [];
@@ -58,7 +52,8 @@ export function describeWebhooks({ webhooks, now }: Pick<Facts, "webhooks" | "no
     .map(
       (one): c.Cause => ({
         code: "webhook_refused",
-        severity: severityOf(one),
+        // So an outage has its alert although a stray request has already sent one.
+        severity: one.since_accepted >= OUTAGE_REQUESTS ? "critical" : "warning",
         webhook: one.webhook,
         reason: one.reason,
         count: one.count,

@@ -68,7 +68,11 @@ export async function readIgnoredTypes(
     ? !isDeepStrictEqual(next, flag)
     : openTypes(next).some((one) => !openTypes(flag).includes(one));
   if (mustSave) {
-    const item = opsItem(flags.ignoredTypes, next, context.clock());
+    const item = opsItem(
+      flags.ignoredTypes,
+      isSweeper ? next : withOpen(flag, next),
+      context.clock(),
+    );
     const abortSignal = AbortSignal.timeout(SAVE_MILLISECONDS);
     // If it fails, `read_from` stays, and the next sweep finds the same again.
     await putOpsItem(item, context, { abortSignal }).catch(() => {});
@@ -84,7 +88,7 @@ async function sweep(
 ): Promise<IgnoredColumns> {
   // A failure must not stop all alerts. It ends no problem, and the next sweep makes the same reads.
   const tracked = await required(catchUp(state, recent, context)).catch(() =>
-    trackIgnored(state, recent),
+    withOpen(state, trackIgnored(state, recent)),
   );
   const next = await askConsumer(tracked, deployedAt, context).catch(() => tracked);
   const types = next.types.map((one) => ({
@@ -92,6 +96,12 @@ async function sweep(
     sweeps_left: Math.max(0, one.sweeps_left - 1),
   }));
   return { ...next, types };
+}
+
+/** The recent minutes can show a fix whose loss is in an unread minute. So they only add problems. */
+function withOpen(state: IgnoredColumns, next: IgnoredColumns): IgnoredColumns {
+  const types = [...state.types, ...next.types.filter(isStillIgnored)];
+  return { ...state, types: [...new Map(types.map((one) => [one.event_type, one])).values()] };
 }
 
 const openTypes = ({ types }: Pick<IgnoredColumns, "types">): string[] =>

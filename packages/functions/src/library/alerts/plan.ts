@@ -72,14 +72,27 @@ export function planAlerts(
       continue;
     }
     // An alert that only lacks the evidence of its end must not hide the next problem.
-    const isBack = !group && seen.now - (known.calmAt ?? Infinity) > CALM_MILLISECONDS;
+    const areSameFailures = !cause.past_half && Date.parse(cause.since ?? "") < (known.calmAt ?? 0);
+    const isBack =
+      !group && !areSameFailures && seen.now - (known.calmAt ?? Infinity) > CALM_MILLISECONDS;
     const isWorse = isBack || (cause.severity === "critical" && known.severity !== "critical");
     const hasReturned = (lastAt ?? 0) - (known.lastAt ?? Infinity) > PAUSE_MILLISECONDS;
+    // A webhook that accepts again can stay open for hours. Its next outage needs an alert.
+    const severity = cause.accepted_at ? cause.severity : known.severity;
     const calmAt = isBack ? known.calmAt : undefined;
     if (known.state === "seen" || (isWorse && known.isWorse) || hasReturned) {
       problems[subject] = known;
       alerts.push({ subject, kind: "problem", card, reported: { ...current, state: "reported" } });
-    } else problems[subject] = { ...known, lastAt, isWorse, calmAt, afterwards, state: "reported" };
+    } else
+      problems[subject] = {
+        ...known,
+        severity,
+        lastAt,
+        isWorse,
+        calmAt,
+        afterwards,
+        state: "reported",
+      };
   }
   for (const [subject, known] of Object.entries(before)) {
     if (subject in problems || known.state === "seen") continue;

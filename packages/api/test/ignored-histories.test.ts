@@ -1,0 +1,166 @@
+// Random histories against a reference. The table is in memory, so that thousands of sweeps fit in
+// a second. ignored.test.ts has the real consumer and table.
+import { PutItemCommand, QueryCommand } from "@aws-sdk/client-dynamodb";
+import type { InvokeCommand } from "@aws-sdk/client-lambda";
+import { isoTime } from "@todoke/core/base/time";
+import type { Item } from "@todoke/core/dynamodb/attribute-value";
+import type { IgnoredColumns } from "@todoke/core/ops/columns";
+import { flags } from "@todoke/core/ops/kinds";
+import { readOpsItem } from "@todoke/core/ops/store";
+import {
+  addIgnored,
+  type Change,
+  type IgnoredCounts,
+  ignoredChanges,
+} from "@todoke/core/telemetry/ignored-columns";
+import { readProbe } from "@todoke/core/telemetry/probe";
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import { periodOf } from "../src/figures/counter-rows.ts";
+import { newlyIgnored } from "../src/health/judge/ignored.ts";
+import { readIgnoredTypes } from "../src/health/read/ignored.ts";
+
+const MINUTE = 60_000;
+const TYPES = ["a", "b"] as const;
+const RULES = ["defined", "wildcard", "named"] as const;
+type Rule = (typeof RULES)[number];
+
+function changesOf(eventType: string, rule: Rule, now: number, isMinute: boolean): Change[] {
+  if (rule === "defined") return [["set", `t#${eventType}`, { N: String(now) }]];
+  const counts: IgnoredCounts = new Map();
+  const byWildcard = rule === "wildcard";
+  addIgnored(counts, { eventType, byWildcard, count: 1, firstAt: now, lastAt: now });
+  return ignoredChanges(counts, isMinute, undefined).filter(([, , { N }]) => N !== undefined);
+}
+
+function startSystem() {
+  let now = Date.parse("2026-05-20T09:00:00Z");
+  let deployedAt = now;
+  let flag: IgnoredColumns | undefined;
+  const rules = new Map<string, Rule>();
+  const rows = new Map<string, Item>();
+  const rowsFrom = (kind = "", from = "") =>
+    [...rows].flatMap(([id, row]) => (row.kind?.S === kind && id >= from ? [row] : []));
+  async function send(command: unknown) {
+    if (command instanceof PutItemCommand)
+      flag = readOpsItem(flags.ignoredTypes, command.input.Item ?? {});
+    if (!(command instanceof QueryCommand)) return {};
+    // As on a busy stage, the inbox has too many rows to be read.
+    if (command.input.TableName !== "Ops") return { LastEvaluatedKey: {} };
+    const values = command.input.ExpressionAttributeValues ?? {};
+    return { Items: rowsFrom(values[":kind"]?.S, values[":from"]?.S) };
+  }
+  async function invoke({ input }: InvokeCommand) {
+    const { types = [] } = readProbe(JSON.parse(String(input.Payload))) ?? {};
+    const handledTypes = types.filter((type) => rules.get(type) !== "wildcard");
+    return { Payload: { transformToString: () => JSON.stringify({ handledTypes }) } };
+  }
+  const context = Object({
+    dynamodb: { send },
+    tables: { Ops: "Ops", ProcessedEvents: "ProcessedEvents" },
+    consumer: { lambda: { send: invoke } },
+    clock: () => now,
+  });
+  return {
+    pass(milliseconds: number) {
+      now += milliseconds;
+    },
+    deploy(type: string, rule: Rule) {
+      if (rules.get(type) !== rule) deployedAt = now;
+      rules.set(type, rule);
+    },
+    event(type: string, rule: Rule) {
+      for (const kind of ["minute", "hour"] as const) {
+        const id = periodOf(kind, now);
+        const row = { ...(rows.get(id) ?? { kind: { S: kind }, id: { S: id } }) };
+        for (const [how, column, value] of changesOf(type, rule, now, kind === "minute")) {
+          const sum = { N: String(Number(row[column]?.N ?? 0) + Number(value.N)) };
+          row[column] = { add: sum, set: value, first: row[column] ?? value }[how];
+        }
+        rows.set(id, row);
+      }
+    },
+    async problems(isSweeper: boolean): Promise<string[]> {
+      const read = { flag, minuteItems: rowsFrom("minute", periodOf("minute", now - 9 * MINUTE)) };
+      const sources = Object({ isSweeper });
+      const ignoredTypes = await readIgnoredTypes(read, isoTime(deployedAt), sources, context);
+      return newlyIgnored({ ignoredTypes }).map(({ event_type }) => event_type);
+    },
+  };
+}
+
+/** What must be true of one type. Between a fix and its third sweep, both answers can be right. */
+function startReference(type: string) {
+  let state: "never recorded" | "no loss" | "unfixed" | "fixed" = "never recorded";
+  let isHandled = true;
+  let needsAlert = false;
+  let seenInRow = 0;
+  let sweepsSinceFix = 0;
+  return {
+    deploy(rule: Rule) {
+      isHandled = rule !== "wildcard";
+      if (!isHandled) sweepsSinceFix = 0;
+      else if (state === "unfixed") state = "fixed";
+    },
+    event(rule: Rule) {
+      if (state === "never recorded") {
+        if (rule === "defined") state = "no loss";
+      } else if (rule === "wildcard") {
+        state = "unfixed";
+        needsAlert = seenInRow < 2;
+      }
+    },
+    check(isShown: boolean, isSweeper: boolean) {
+      if (isSweeper) {
+        if (needsAlert) expect(isShown, `two sweeps see the loss of ${type}`).toBe(true);
+        seenInRow = isShown ? seenInRow + 1 : 0;
+        needsAlert &&= seenInRow < 2;
+        if (isHandled) sweepsSinceFix += 1;
+        if (state === "fixed" && (!isShown || sweepsSinceFix >= 3)) state = "no loss";
+      }
+      // The page reads only the last minutes, so it may need a sweep to learn of a loss.
+      if (state === "fixed" || (state === "unfixed" && !isSweeper && seenInRow === 0)) return;
+      expect(isShown, `${type}: ${state}`).toBe(state === "unfixed");
+    },
+  };
+}
+
+const [types, rules] = [fc.constantFrom(...TYPES), fc.constantFrom(...RULES)];
+const steps = fc.oneof(
+  // An event follows a deploy of its rule, unless that rule is already deployed.
+  { weight: 5, arbitrary: fc.tuple(fc.constant("event"), types, rules) },
+  { weight: 1, arbitrary: fc.tuple(fc.constant("deploy"), types, rules) },
+  { weight: 4, arbitrary: fc.tuple(fc.constantFrom("sweep", "sweep", "page")) },
+  { weight: 2, arbitrary: fc.tuple(fc.constant("pause"), fc.constantFrom(1, 8, 11, 45, 2_000)) },
+);
+const SWEEP = ["sweep"] as const;
+
+test("two sweeps see each loss, only a fix ends it, and nothing else is a problem", async () => {
+  const histories = fc.array(steps, { maxLength: 40, size: "max" });
+  const property = fc.asyncProperty(histories, async (history) => {
+    const system = startSystem();
+    const recorded = new Set<string>();
+    const references = { a: startReference("a"), b: startReference("b") };
+    for (const step of [SWEEP, ...history, SWEEP, SWEEP, SWEEP]) {
+      system.pass(step[0] === "sweep" ? MINUTE : 1_000);
+      if (step[0] === "pause") system.pass(step[1] * MINUTE);
+      else if (step[0] === "event" || step[0] === "deploy") {
+        const [what, type, rule] = step;
+        system.deploy(type, rule);
+        references[type].deploy(rule);
+        if (what === "deploy") continue;
+        system.event(type, rule);
+        references[type].event(rule);
+        // A known limit: a minute's row has only the last recorded time. So a loss between a type's very
+        // first event and its fix, all in one minute, looks like a type that has just been defined.
+        if (rule === "defined" && !recorded.has(type)) system.pass(MINUTE);
+        if (rule === "defined") recorded.add(type);
+      } else {
+        const isSweeper = step[0] === "sweep";
+        const shown = await system.problems(isSweeper);
+        for (const type of TYPES) references[type].check(shown.includes(type), isSweeper);
+      }
+    }
+  });
+  await fc.assert(property, { seed: 1, numRuns: 400 });
+});
