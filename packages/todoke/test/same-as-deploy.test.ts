@@ -100,7 +100,11 @@ function comparable(variables: Record<string, string>, links: object = {}) {
     if (/^TODOKE_(QUEUE_URL|TYPES|RETRIES)$/.test(name)) return "generated";
     if (!name.startsWith("SST_RESOURCE_")) return value;
     const isOfApp = /_(App|app-settings)$/.test(name);
-    return JSON.parse(value, (key, one) => (!isOfApp && GENERATED.test(key) ? "generated" : one));
+    const link = JSON.parse(value, (key, one) =>
+      !isOfApp && GENERATED.test(key) ? "generated" : one,
+    );
+    // On AWS, CloudWatch finds a route's metrics in its log.
+    return { ...link, localMetrics: undefined };
   };
   return Object.fromEntries(all.map(([name = "", value = ""]) => [name, parse(name, value)]));
 }

@@ -3,6 +3,7 @@ import {
   copyFileSync,
   mkdirSync,
   mkdtempSync,
+  readdirSync,
   readFileSync,
   rmSync,
   symlinkSync,
@@ -115,8 +116,12 @@ export async function openAccount(app: string, { hasOwnSst = false } = {}): Prom
 
 async function sharePlatform(app: string): Promise<void> {
   while (!isPrepared()) await wait(500);
-  mkdirSync(join(app, ".sst"), { recursive: true });
-  symlinkSync(join(repository, ".sst/platform"), join(app, ".sst/platform"));
+  // Not one link to the folder: SST bundles the configuration into it, under a name that has only
+  // the time. Two deploys in the same millisecond would run the same app.
+  const [shared, own] = [join(repository, ".sst/platform"), join(app, ".sst/platform")];
+  mkdirSync(own, { recursive: true });
+  for (const name of readdirSync(shared).filter((one) => !one.startsWith("sst.config.")))
+    symlinkSync(join(shared, name), join(own, name));
   // Without this file, SST installs the components again, while other tests use them.
   copyFileSync(join(repository, ".sst/provider-lock.json"), join(app, ".sst/provider-lock.json"));
 }
