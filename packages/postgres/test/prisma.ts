@@ -6,7 +6,9 @@ import { installPackages, shell, TSC } from "@todoke/testing/shell";
 
 const VERSION = "7.10.1";
 const PACKAGES = `prisma@${VERSION} @prisma/client@${VERSION} @prisma/adapter-pg@${VERSION}`;
-const folder = join(import.meta.dirname, "../../../.todoke", `prisma-${VERSION}`);
+// Several test files install and generate at the same time, so each worker has its own folder.
+const worker = process.env.VITEST_POOL_ID ?? "0";
+const folder = join(import.meta.dirname, "../../../.todoke", `prisma-${VERSION}-${worker}`);
 
 const schema = `generator client {
   provider            = "prisma-client"
