@@ -102,6 +102,9 @@ export default defineConfig({
         test: {
           ...real,
           name: "deploy",
+          // One deploy can take a minute when all workers are busy, and a test may make several.
+          testTimeout: 900_000,
+          hookTimeout: 900_000,
           include: ["packages/todoke/test/*.test.ts"],
           globalSetup: ["packages/todoke/test/setup.ts"],
           ...shared,

@@ -12,6 +12,7 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vit
 import { find } from "./deployed.ts";
 import type { Deployment } from "./sst/deploy.ts";
 import { creationOf } from "./sst/provision.ts";
+import { isCode } from "./sst/replacement.ts";
 import { invoice, openStage, type Stage } from "./stage.ts";
 
 const step = (start: string) => block("procedures.md", start);
@@ -100,7 +101,7 @@ test("rolling back a deploy removes nothing and keeps the pause", severalDeploys
   await stage.deployed.send(invoice("R-3", "R", 100));
   await stage.deployed.send({ ...invoice("R-4", "R", 1_000), type: "invoice.settled" });
   await run(step("git checkout"), { GOOD: "good" });
-  expect((await stage.deploy()).removed).toEqual([]);
+  expect((await stage.deploy()).removed.filter((one) => !isCode(one))).toEqual([]);
   expect(await stage.api("/overview")).toMatchObject({ consumer: { state: "paused" } });
   expect(await stage.waitingMessages()).toBe(2);
   await stage.api("/consumer/resume", {});

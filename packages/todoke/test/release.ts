@@ -1,36 +1,69 @@
 // Builds an earlier release from this repository's history.
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import {
+  globSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { writeInto } from "@todoke/testing/manual";
 import { shell } from "@todoke/testing/shell";
 import { build } from "esbuild";
 import { repository } from "./sst/deploy.ts";
 
-/** Version 0.2. */
-const COMMIT = "2eb1e18";
+const RELEASES = {
+  "0.2": { commit: "2eb1e18", functions: ["api", "sweeper"] },
+  "0.5": { commit: "503e0147", functions: ["library/api", "library/relay", "library/sweeper"] },
+};
+
+export type Release = keyof typeof RELEASES;
 
 /** False in a shallow clone, and in a download without history. */
-export const hasRelease = (): boolean =>
-  spawnSync("git", ["cat-file", "-e", COMMIT], { cwd: repository }).status === 0;
+export const hasRelease = (release: Release): boolean =>
+  spawnSync("git", ["cat-file", "-e", RELEASES[release].commit], { cwd: repository }).status === 0;
 
 /**
- * Builds what a deploy needs of version 0.2: the component, the handlers, the sweeper and the API.
- * Its own build would need an install, and spends most of its time on types and the page.
+ * Puts a release beside today's package in an app.
+ *
+ * @returns the function that installs one of the two
  */
-export async function buildRelease(folder: string): Promise<void> {
+export async function addRelease(app: string, release: Release) {
+  const shelf = (version: string) => join(app, "node_modules", `.todoke-${version}`);
+  await buildRelease(release, shelf(release));
+  let installed: Release | "today" = "today";
+  return (version: Release | "today"): void => {
+    const home = join(app, "node_modules/todoke");
+    renameSync(home, shelf(installed));
+    renameSync(shelf(version), home);
+    installed = version;
+  };
+}
+
+/**
+ * Builds what a deploy needs: the component, the handlers, the sweeper and the API. The release's
+ * own build would need an install, and spends most of its time on types and the page.
+ */
+async function buildRelease(release: Release, folder: string): Promise<void> {
+  const { commit, functions } = RELEASES[release];
   const sources = mkdtempSync(join(tmpdir(), "todoke-release-"));
   try {
-    await shell(repository, `git archive ${COMMIT} "*.json" packages | tar x -C "${sources}"`);
-    const sourceOf = (name: string) => join(sources, "packages", name, "src");
+    await shell(repository, `git archive ${commit} "*.json" packages | tar x -C "${sources}"`);
+    mkdirSync(join(sources, "node_modules"));
+    symlinkSync(join(sources, "packages"), join(sources, "node_modules/@todoke"));
     const { scripts, files, devDependencies, ...manifest } = JSON.parse(
       readFileSync(join(sources, "package.json"), "utf8").replaceAll("packages/todoke/dist/", ""),
     );
     const builds = [
       { index: "todoke/src/index.ts", subscriber: "todoke/src/subscriber.ts" },
       { sst: "todoke/src/sst/todoke.ts" },
-      { "functions/api": "functions/src/api.ts", "functions/sweeper": "functions/src/sweeper.ts" },
+      Object.fromEntries(
+        functions.map((path) => [`functions/${basename(path)}`, `functions/src/${path}.ts`]),
+      ),
     ];
     for (const entryPoints of builds) {
       await build({
@@ -41,10 +74,9 @@ export async function buildRelease(folder: string): Promise<void> {
         splitting: true,
         platform: "node",
         format: "esm",
-        packages: "external",
-        alias: Object.fromEntries(
-          ["api", "core", "functions"].map((name) => [`@todoke/${name}`, sourceOf(name)]),
-        ),
+        external: Object.keys({ ...manifest.dependencies, ...manifest.peerDependencies }),
+        // For the libraries that a release bundles.
+        nodePaths: globSync(join(repository, "packages/*/node_modules")),
         define: { TODOKE_VERSION: JSON.stringify(manifest.version) },
       });
     }

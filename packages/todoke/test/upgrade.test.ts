@@ -1,35 +1,30 @@
 // Follows docs/upgrading.md from version 0.2 to today's, and docs/procedures.md back again.
-import { renameSync } from "node:fs";
-import { join } from "node:path";
+import type { Resource } from "@todoke/testing/iam/resource";
 import { block, writeInto } from "@todoke/testing/manual";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { ofType } from "./deployed.ts";
-import { buildRelease, hasRelease } from "./release.ts";
+import { addRelease, hasRelease } from "./release.ts";
 import type { Deployment } from "./sst/deploy.ts";
-import { isCompared } from "./sst/replacement.ts";
 import { configuration, invoice, openStage, type Stage } from "./stage.ts";
 
-describe.runIf(process.env.CI || hasRelease())("a stage of version 0.2", () => {
-  let stage: Stage;
-  let installed: "0.2" | "today" = "today";
-  const shelf = (version: string) => join(stage.app, "node_modules", `.todoke-${version}`);
-  function install(version: typeof installed): void {
-    const home = join(stage.app, "node_modules/todoke");
-    renameSync(home, shelf(installed));
-    renameSync(shelf(version), home);
-    installed = version;
-  }
+const holdsOrMovesData = ({ type }: Resource) =>
+  /^aws:.*:(Table|Queue|Topic|TopicSubscription|EventSourceMapping)$/.test(type);
 
+describe.runIf(process.env.CI || hasRelease("0.2"))("a stage of version 0.2", () => {
+  let stage: Stage;
+  let install: Awaited<ReturnType<typeof addRelease>>;
   beforeAll(async () => {
     stage = await openStage();
-    await buildRelease(shelf("0.2"));
+    install = await addRelease(stage.app, "0.2");
   });
   afterAll(() => stage?.close());
 
   /** What a deploy removed or replaced, of the resources that hold data, move it or have a URL. */
   const lostIn = ({ removed }: Deployment) =>
     removed
-      .filter((one) => isCompared(one) || /:(Function|FunctionUrl|Distribution)$/.test(one.type))
+      .filter(
+        (one) => holdsOrMovesData(one) || /:(Function|FunctionUrl|Distribution)$/.test(one.type),
+      )
       .map(({ name }) => name);
   const version = async () => (await stage.api("/system/checks")).version;
   const redrive = () => stage.api("/jobs", { action: "dead_letters.redrive", letters: {} });
@@ -51,7 +46,7 @@ describe.runIf(process.env.CI || hasRelease())("a stage of version 0.2", () => {
     limitYen(10);
     const { resources } = await stage.deploy();
     // Five tables, four queues, two topics, two subscriptions and two mappings.
-    expect(resources.filter(isCompared)).toHaveLength(15);
+    expect(resources.filter(holdsOrMovesData)).toHaveLength(15);
     expect(await version()).toBe("0.2.0");
     await stage.listen();
     await stage.deliver([sent, refused]);
@@ -90,7 +85,7 @@ describe.runIf(process.env.CI || hasRelease())("a stage of version 0.2", () => {
   });
 
   test("of sst dev keeps its resources, also the mappings", { timeout: 600_000 }, async () => {
-    const deploy = async (version: typeof installed) => {
+    const deploy = async (version: "0.2" | "today") => {
       install(version);
       const deployment = await stage.aws.deploy("--stage", "hanako", "--dev");
       expect(deployment.succeeded, deployment.said).toBe(true);

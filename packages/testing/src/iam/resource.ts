@@ -13,6 +13,8 @@ export interface Resource {
   // biome-ignore lint/suspicious/noExplicitAny: each resource type has its own inputs.
   readonly inputs: Readonly<Record<string, any>>;
   readonly outputs: { readonly [name: string]: unknown; readonly id?: string };
+  /** The URN and id of its provider, as in Pulumi's state. A component has none. */
+  readonly provider?: string;
   /** Pulumi neither deletes nor replaces it. */
   readonly protect: boolean;
   /** It is kept when the app removes it. */

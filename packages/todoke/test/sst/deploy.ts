@@ -38,6 +38,8 @@ export interface Account {
    * @param options as for the command, e.g. `--stage production`
    */
   deploy(...options: readonly string[]): Promise<Deployment>;
+  /** Runs `sst diff`. The result has the resources that it could plan. */
+  diff(...options: readonly string[]): Promise<Deployment>;
   /** What the last `sst deploy` or `sst remove` has done, also if a test has run it itself. */
   lastChange(): Pick<Deployment, "resources" | "removed">;
   /** What SST's CLI keeps in Parameter Store and S3: names, and paths with the bucket. */
@@ -86,26 +88,28 @@ export async function openAccount(app: string, { hasOwnSst = false } = {}): Prom
     SST_TEST_EXISTING: existing,
   };
   const lastChange: Account["lastChange"] = () => JSON.parse(readFileSync(resources, "utf8"));
+  async function run(command: string, options: readonly string[]): Promise<Deployment> {
+    rmSync(resources, { force: true });
+    const child = spawn(process.execPath, [join(sstRoot, CLI), command, ...options], {
+      cwd: app,
+      stdio: ["ignore", "pipe", "pipe"],
+      env: environment,
+    });
+    const [status, ...streams] = await Promise.all([
+      new Promise((ended) => child.once("close", ended)),
+      text(child.stdout),
+      text(child.stderr),
+    ]);
+    const made = status === 0 ? lastChange() : { resources: [], removed: [] };
+    const said = streams.join("");
+    return { succeeded: status === 0, said, ...made, regions: [...aws.regions] };
+  }
   return {
     environment,
     lastChange,
     stored: aws.stored,
-    async deploy(...options) {
-      rmSync(resources, { force: true });
-      const child = spawn(process.execPath, [join(sstRoot, CLI), "deploy", ...options], {
-        cwd: app,
-        stdio: ["ignore", "pipe", "pipe"],
-        env: environment,
-      });
-      const [status, ...streams] = await Promise.all([
-        new Promise((ended) => child.once("close", ended)),
-        text(child.stdout),
-        text(child.stderr),
-      ]);
-      const made = status === 0 ? lastChange() : { resources: [], removed: [] };
-      const said = streams.join("");
-      return { succeeded: status === 0, said, ...made, regions: [...aws.regions] };
-    },
+    deploy: (...options) => run("deploy", options),
+    diff: (...options) => run("diff", options),
     addExisting: (inputs) => writeFileSync(join(existing, inputs.name), JSON.stringify(inputs)),
     close() {
       aws.stop();

@@ -4,9 +4,11 @@ import { spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { appendFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
+import { availableParallelism } from "node:os";
 import { dirname, join } from "node:path";
 import { text } from "node:stream/consumers";
-import { account, type Resource, region } from "@todoke/testing/iam/resource";
+import { type Resource, region } from "@todoke/testing/iam/resource";
+import { lookUp, outputsOf } from "./provider.ts";
 import { refusalToRemove, removedFrom, updatedInputs } from "./replacement.ts";
 
 const PULUMI = "@pulumi/pulumi";
@@ -14,8 +16,6 @@ const {
   SST_TEST_PLATFORM = "",
   SST_TEST_RESOURCES = "",
   SST_TEST_EXISTING = "",
-  SST_TEST_DATABASE_PORT = "0",
-  SST_TEST_ORIGIN,
   SST_TEST_HOLD_REMOVAL,
 } = process.env;
 const platform = createRequire(join(SST_TEST_PLATFORM, "package.json"));
@@ -51,8 +51,19 @@ function destroy(): void {
   appendFileSync(option("--event-log"), `${JSON.stringify({ sequence: 1, summaryEvent })}\n`);
 }
 
-/** @returns the exit code of `pulumi up` */
-async function deploy(): Promise<number> {
+/** The values of `--config KEY=VALUE`. */
+const config = (): Record<string, string> =>
+  Object.fromEntries(
+    process.argv
+      .filter((_, index) => process.argv[index - 1] === "--config")
+      .map((pair) => [pair.slice(0, pair.indexOf("=")), pair.slice(pair.indexOf("=") + 1)]),
+  );
+
+/**
+ * @param isPreview for `sst diff`. It saves no state, and the outputs of a new resource are unknown
+ * @returns the exit code of `pulumi up` or `pulumi preview`
+ */
+async function deploy(isPreview: boolean): Promise<number> {
   const stack = option("--stack");
   const [organization, project = "", stage = ""] = stack.split("/");
   const main = /^main: (.*)$/m.exec(readFileSync("Pulumi.yaml", "utf8"))?.[1] ?? "";
@@ -77,6 +88,12 @@ async function deploy(): Promise<number> {
     if (resources.has(urn)) throw new Error(`Duplicate resource URN '${urn}'`);
     return { urn, type, name };
   };
+  /** A request names its provider as `URN::ID`, and the default one not at all. */
+  const providerOf = (request: Message, type: string): string =>
+    request.getProvider() ||
+    `urn:pulumi:${stage}::${project}::pulumi:providers:${type.split(":")[0]}::default::0`;
+  const regionOf = (request: Message): string =>
+    resources.get(request.getProvider().replace(/::[^:]*$/, ""))?.inputs.region ?? region;
   const monitor = await serve("resource", "ResourceMonitorService", {
     supportsFeature: ({ request }) => {
       // Without these, inputs arrive as plain values.
@@ -86,26 +103,33 @@ async function deploy(): Promise<number> {
       });
     },
     invoke: ({ request }) => {
-      const answer = lookUp(request.getTok(), plain(request.getArgs()));
+      const answer = lookUp(request.getTok(), plain(request.getArgs()), regionOf(request));
       return reply("provider", "InvokeResponse", { Return: struct(answer) });
     },
     registerResource: ({ request }) => {
       const { urn, type, name } = identify(request);
       const old = before.find((one) => one.urn === urn);
       const wanted = plain(request.getObject());
-      const updated = old && updatedInputs(old, wanted, request.getIgnorechangesList());
+      const place: string = wanted.region ?? regionOf(request);
+      const updated = old && updatedInputs(old, wanted, place, request.getIgnorechangesList());
       const inputs = updated ?? wanted;
       const created = old && updated ? old.created : now;
-      const outputs = request.getCustom() ? { ...outputsOf(type, name, inputs), ...inputs } : {};
-      const id = type.startsWith("pulumi:providers") ? randomUUID() : outputs.id;
-      const safety = {
-        protect: request.getProtect(),
-        retain: request.getRetainondelete(),
+      const outputs = request.getCustom() ? outputsOf({ type, name, inputs }, place) : {};
+      const isProvider = type.startsWith("pulumi:providers");
+      const id = isProvider ? (old?.id ?? randomUUID()) : outputs.id;
+      const parent = resources.get(request.getParent());
+      const options = {
+        protect: request.hasProtect() ? request.getProtect() : parent?.protect === true,
+        retain: request.hasRetainondelete() ? request.getRetainondelete() : parent?.retain === true,
         ignoreChanges: request.getIgnorechangesList(),
         dependsOn: request.getDependenciesList(),
+        ...(request.getCustom() && !isProvider && { provider: providerOf(request, type) }),
       };
-      resources.set(urn, { urn, type, name, id, inputs, outputs, created, ...safety });
-      const fields = { Urn: urn, Id: id ?? "", Object: struct(outputs) };
+      resources.set(urn, { urn, type, name, id, inputs, outputs, created, ...options });
+      const fields =
+        isPreview && !updated
+          ? { Urn: urn, Id: "", Object: request.getObject() }
+          : { Urn: urn, Id: id ?? "", Object: struct(outputs) };
       return reply("resource", "RegisterResourceResponse", fields);
     },
     readResource: ({ request }) => {
@@ -114,7 +138,7 @@ async function deploy(): Promise<number> {
       const file = join(SST_TEST_EXISTING, request.getId().replace(/.*[:/]/, ""));
       if (!existsSync(file)) throw new Error(`resource '${request.getId()}' does not exist`);
       const inputs = JSON.parse(readFileSync(file, "utf8"));
-      const outputs = { ...outputsOf(type, name, inputs), ...inputs };
+      const outputs = outputsOf({ type, name, inputs }, regionOf(request));
       const options = {
         protect: false,
         retain: false,
@@ -153,25 +177,41 @@ async function deploy(): Promise<number> {
     },
   });
 
-  const args = { monitor, engine, organization, project, stack: stage, pwd: dirname(main) };
+  // The arguments and variables of Pulumi's language host. NODE_OPTIONS stays as SST has set it.
+  // https://github.com/pulumi/pulumi/blob/master/sdk/nodejs/cmd/pulumi-language-nodejs/main.go
+  const args = {
+    monitor,
+    engine,
+    organization,
+    project,
+    "root-directory": process.cwd(),
+    stack: stage,
+    pwd: dirname(main),
+    parallel: 4 * availableParallelism(),
+    ...(isPreview && { "dry-run": true }),
+  };
   const options = Object.entries(args).map(([name, value]) => `--${name}=${value}`);
-  // Pulumi takes a stack trace for each promise. Mapping them to the sources is a third of its time.
-  const plainTraces = "Object.defineProperty(Error,'prepareStackTrace',{get(){},set(){}})";
-  const NODE_OPTIONS = `--no-warnings --import=data:text/javascript,${plainTraces}`;
-  const program = spawn(
-    process.execPath,
-    [platform.resolve(`${PULUMI}/cmd/run`), `--root-directory=${process.cwd()}`, ...options, main],
-    {
-      stdio: ["ignore", "pipe", "inherit"],
-      env: { ...process.env, NODE_OPTIONS, PULUMI_CONFIG: "{}" },
+  const program = spawn("node", [platform.resolve(`${PULUMI}/cmd/run`), ...options, main], {
+    stdio: ["ignore", "pipe", "pipe"],
+    env: {
+      ...process.env,
+      PULUMI_CONFIG: JSON.stringify(config()),
+      PULUMI_CONFIG_SECRET_KEYS: "[]",
+      PULUMI_NODEJS_TYPESCRIPT: "true",
     },
-  );
-  const printed = text(program.stdout);
-  const status = await new Promise<number | null>((ended) => program.once("close", ended));
-  process.stdout.write(await printed);
+  });
+  const [status, stdout, stderr] = await Promise.all([
+    new Promise<number | null>((ended) => program.once("close", ended)),
+    text(program.stdout),
+    text(program.stderr),
+  ]);
+  for (const [severity, printed] of Object.entries({ info: stdout, "info#err": stderr })) {
+    for (const message of printed.split("\n").filter(Boolean))
+      emit({ diagnosticEvent: { message, color: "never", severity } });
+  }
   const all = [...resources.values()];
   const removed = status === 0 ? removedFrom(before, all) : [];
-  const refusals = removed.flatMap((one) => refusalToRemove(one) ?? []);
+  const refusals = removed.flatMap((one) => refusalToRemove(one, resources.get(one.urn)) ?? []);
   for (const message of refusals) {
     emit({ diagnosticEvent: { message, color: "never", severity: "error" } });
   }
@@ -179,65 +219,15 @@ async function deploy(): Promise<number> {
   writeFileSync(SST_TEST_RESOURCES, JSON.stringify({ resources: all, removed }));
   saveState(
     stack,
-    (succeeded ? all : before).map((one) => ({ ...one, custom: one.id !== undefined })),
+    (succeeded && !isPreview ? all : before).map((one) => ({
+      ...one,
+      custom: one.id !== undefined,
+    })),
   );
   emit({ summaryEvent: { resourceChanges: { create: all.length } } });
   // gRPC's servers would keep this process running.
   setImmediate(() => process.exit());
   return succeeded ? 0 : 255;
-}
-
-/** The outputs that a provider would return for a new resource. */
-function outputsOf(type: string, name: string, inputs: Resource["inputs"]): Resource["outputs"] {
-  const [, service = ""] = type.split(/[:/]/);
-  const id = String(inputs.name ?? inputs.bucket ?? name);
-  const kind = type.endsWith(":EventSourceMapping")
-    ? "event-source-mapping:"
-    : ({ dynamodb: "table/", lambda: "function:", iam: "role/" }[service] ?? "");
-  const arn = `arn:aws:${service}:${service === "iam" ? "" : region}:${account}:${kind}${id}`;
-  return {
-    id,
-    name: id,
-    arn,
-    ...(inputs.publish === true && { version: "1", qualifiedArn: `${arn}:1` }),
-    url: `https://sqs.${region}.amazonaws.com/${account}/${id}`,
-    functionUrl: `https://${name.toLowerCase()}.lambda-url.${region}.on.aws/`,
-    // For commands that call these addresses, a test's own server stands in for both.
-    ...(SST_TEST_ORIGIN && {
-      url: `${SST_TEST_ORIGIN}/${account}/${id}`,
-      functionUrl: `${SST_TEST_ORIGIN}/${name}/`,
-    }),
-    domainName: `${name.toLowerCase()}.cloudfront.net`,
-    hostedZoneId: "Z",
-    // A test's own server stands in for RDS.
-    ...(service === "rds" && {
-      endpoint: `127.0.0.1:${SST_TEST_DATABASE_PORT}`,
-      port: Number(SST_TEST_DATABASE_PORT),
-    }),
-    ...(service === "index" && { result: "password" }),
-    bucket: id,
-    base64: Buffer.alloc(32, 7).toString("base64"),
-  };
-}
-
-/** Answers the provider functions that SST and the component call. */
-function lookUp(token: string, inputs: Resource["inputs"]): object {
-  switch (token) {
-    case "aws:index/getPartition:getPartition":
-      return { partition: "aws" };
-    case "aws:index/getRegion:getRegion":
-      return { region, name: region };
-    case "aws:index/getCallerIdentity:getCallerIdentity":
-      return { accountId: account };
-    case "aws:iam/getPolicyDocument:getPolicyDocument":
-      return { ...inputs, json: JSON.stringify(inputs.statements) };
-    case "aws:index/getAvailabilityZones:getAvailabilityZones":
-      return { names: [`${region}a`, `${region}c`] };
-    case "aws:ec2/getAmi:getAmi":
-      return { id: "ami-0" };
-    default:
-      throw new Error(`The engine of the tests has no answer to ${token}`);
-  }
 }
 
 // Pulumi's messages are generated and have no types: a getter and a setter for each field.
@@ -312,5 +302,5 @@ if (command === "version") {
 } else if (command === "destroy") {
   destroy();
 } else {
-  process.exitCode = await deploy();
+  process.exitCode = await deploy(command === "preview");
 }

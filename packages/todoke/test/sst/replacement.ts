@@ -19,27 +19,43 @@ const REPLACING_INPUTS: Readonly<Record<string, readonly string[]>> = {
   "aws:lambda/eventSourceMapping:EventSourceMapping": [
     ...["eventSourceArn", "startingPosition", "startingPositionTimestamp"],
   ],
+  "aws:lambda/function:Function": ["name", "packageType"],
+  "aws:lambda/functionUrl:FunctionUrl": ["functionName", "qualifier"],
+  "aws:lambda/permission:Permission": ["function", "action", "principal", "sourceArn"],
+  "aws:iam/role:Role": ["name"],
+  "aws:sqs/queuePolicy:QueuePolicy": ["queueUrl"],
+  "aws:dynamodb/resourcePolicy:ResourcePolicy": ["resourceArn"],
+  "aws:dynamodb/tableItem:TableItem": ["tableName", "hashKey", "rangeKey"],
+  "aws:cloudwatch/logGroup:LogGroup": ["name"],
+  "aws:cloudwatch/metricAlarm:MetricAlarm": ["name"],
+  "aws:cloudwatch/dashboard:Dashboard": ["dashboardName"],
+  "aws:scheduler/schedule:Schedule": ["name"],
+  "aws:s3/bucketObjectv2:BucketObjectv2": ["bucket", "key"],
 };
 
-/** Whether this file knows what replaces the resource. */
-export const isCompared = ({ type }: Resource): boolean => type in REPLACING_INPUTS;
+/** A function's archive or source map. Its key has a hash, so each change of the code replaces it. */
+export const isCode = ({ type }: Resource): boolean =>
+  type === "aws:s3/bucketObjectv2:BucketObjectv2";
 
 /**
  * SST gives each name a new random suffix in every deploy, and has Pulumi ignore that change. A
  * replacement gets the new name.
  *
+ * @param region that of its provider. Another one replaces the resource
  * @returns the inputs after an update in place, or undefined if the resource must be replaced
  * @see https://github.com/pulumi/pulumi/blob/master/pkg/resource/deploy/step_generator.go
  */
 export function updatedInputs(
   old: Resource,
   wanted: Resource["inputs"],
+  region: string,
   ignoreChanges: readonly string[],
 ): Resource["inputs"] | undefined {
   const kept = ignoreChanges.map((name) => [name, old.inputs[name]]);
   const inputs = { ...wanted, ...Object.fromEntries(kept) };
   const isSame = (name: string) => isDeepStrictEqual(inputs[name], old.inputs[name]);
-  return [...(REPLACING_INPUTS[old.type] ?? []), "region"].every(isSame) ? inputs : undefined;
+  const isMoved = (old.outputs.region ?? region) !== region;
+  return !isMoved && (REPLACING_INPUTS[old.type] ?? []).every(isSame) ? inputs : undefined;
 }
 
 /** The resources of the previous deploy that this one has removed or replaced. */
@@ -53,12 +69,15 @@ export const removedFrom = (before: readonly Resource[], now: readonly Resource[
 
 /**
  * The options of the previous deploy count. Pulumi can unprotect and replace in one deploy, but not
- * a resource that depends on another replaced one.
+ * a resource that depends on another replaced one. Here only code counts as independent.
  *
  * @returns why the removal fails, or undefined
  */
-export function refusalToRemove({ name, protect, retain, inputs }: Resource): string | undefined {
-  if (protect) return `${name} cannot be deleted or replaced, because it is protected`;
+export function refusalToRemove(old: Resource, replacement?: Resource): string | undefined {
+  const { name, protect, retain, inputs } = old;
+  const isUnprotected = isCode(old) && replacement?.protect === false;
+  if (protect && !isUnprotected)
+    return `${name} cannot be deleted or replaced, because it is protected`;
   if (retain || !inputs.deletionProtectionEnabled) return undefined;
   return `${name} cannot be deleted, because it has deletion protection`;
 }
