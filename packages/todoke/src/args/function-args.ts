@@ -11,7 +11,7 @@ export interface AddedArgs {
   transform?: object | undefined;
 }
 
-/** Calls `combine` when both values are resolved, and returns an `Output`. */
+/** Calls `combine` when the values are resolved, and returns an `Output`. */
 export type WhenResolved = (both: unknown[], combine: (both: unknown[]) => unknown) => unknown;
 
 /** Outputs, resources and the stand-ins of the local system are not plain. */
@@ -46,7 +46,7 @@ export const emptyArgs = () => ({
   transform: {},
 });
 
-const isData = (value: unknown): value is object => Array.isArray(value) || isPlain(value);
+export const isData = (value: unknown): value is object => Array.isArray(value) || isPlain(value);
 
 /**
  * Adds the arguments of `added` to those of `first`. One that neither has stays undefined, so that

@@ -141,6 +141,9 @@ export function subscriberFault(args: unknown): string | undefined {
 export const hiddenLinkWarning = (functionName: string, link: string): string =>
   `${functionName} does not get the link ${link} from your transform, because Todoke uses that name itself. Rename the resource.`;
 
+export const TRANSFORM_OF_COMPONENT =
+  "$transform(Todoke, …) cannot change the component's arguments, so what it sets is not applied. Pass that to new Todoke";
+
 /** @param location the file and line, if they are known */
 export const located = (text: string, location: string | undefined): string =>
   location === undefined ? text : `${text} (at ${location})`;

@@ -18,6 +18,7 @@ export interface Resource {
   readonly givenArgs: Args | undefined;
   /** Has the stack of its declaration. */
   readonly at: Error;
+  readonly hasParent: boolean;
   /** Todoke has created it. */
   readonly isOwn: boolean;
 }

@@ -5,6 +5,7 @@ import { COMPONENT_TYPE } from "@todoke/functions/linked-queue";
 import { linkVariables } from "@todoke/functions/variables";
 import { copyOf, inOrder, isPlain } from "../args/function-args.ts";
 import { provideMissingArgs } from "../args/missing-args.ts";
+import { TRANSFORM_OF_COMPONENT } from "../args/mistakes.ts";
 import { describeComponent } from "./components.ts";
 import type { Args, Declarations, LinkDefinition, Resource } from "./declarations.ts";
 import { linksAsOutput } from "./links.ts";
@@ -52,12 +53,20 @@ export function createGlobals(declarations: Declarations, root: string): Globals
   const paths = new WeakMap<object, string>();
 
   function transformed(path: string, name: string, given: Args, isOwn: boolean): Args {
-    const args = copyOf(given);
-    const settle = isOwn && path === "sst.aws.Function" ? provideMissingArgs(args) : undefined;
+    // In a deploy, a transform of the component gets none of its arguments.
+    const args = path === TODOKE ? {} : copyOf(given);
+    const host = {
+      whenResolved: outputs.whenResolved,
+      warn: (text: string) => warn(text, undefined),
+    };
+    const settle =
+      isOwn && path === "sst.aws.Function" ? provideMissingArgs(args, host) : undefined;
     try {
       inOrder(...(transforms.get(path) ?? []))(args, {}, name);
       settle?.();
-      return args;
+      if (path !== TODOKE) return args;
+      if (Object.keys(args).length > 0) host.warn(`${name}: ${TRANSFORM_OF_COMPONENT}`);
+      return given;
     } catch (error) {
       warn(`$transform has failed for ${name}, and is not applied here: ${error}`, error);
       return given;
@@ -74,7 +83,8 @@ export function createGlobals(declarations: Declarations, root: string): Globals
     const name = (typeof givenName === "string" ? givenName : "").replaceAll(UNKNOWN_TEXT, "");
     const givenArgs: Args | undefined = isExisting ? undefined : isPlain(given) ? given : {};
     const args = givenArgs && transformed(path, name, givenArgs, isOwn);
-    const resource = { name, type, instance, args, givenArgs, at: new Error(), isOwn };
+    const hasParent = isPlain(call[2]) && call[2].parent !== undefined;
+    const resource = { name, type, instance, args, givenArgs, at: new Error(), hasParent, isOwn };
     resources.set(instance, resource);
     if (path === TODOKE)
       definitions.set(instance, declareTodoke(resource, declarations, declareOwn));

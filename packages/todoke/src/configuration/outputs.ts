@@ -3,7 +3,7 @@
 import { setTimeout as wait } from "node:timers/promises";
 import { asObject } from "@todoke/core/base/object";
 import type { Template } from "@todoke/local/base/late-values";
-import { isPlain } from "../args/function-args.ts";
+import { isPlain, type WhenResolved } from "../args/function-args.ts";
 import { isStandIn, UNKNOWN_TEXT } from "./stand-ins.ts";
 
 interface UnknownFacts {
@@ -157,9 +157,12 @@ export function createOutputs({ warn, isResource }: OutputHooks) {
   const output = (value: unknown): object => lazy(() => value);
   const concat = (...parts: unknown[]): object =>
     lazy(async () => joinTexts(await Promise.all(parts.map(resolve))));
+  // A resolved list is a list.
+  const whenResolved: WhenResolved = (values, combine) => apply(values, combine as Callback);
   return {
     resolve,
     lazy,
+    whenResolved,
     /** Those of `@pulumi/pulumi`. */
     functions: {
       output,

@@ -53,9 +53,7 @@ export function declareTodoke(
         { logging: {}, ...given },
         {},
         transform,
-        // An output is a proxy that has `apply`.
-        (both, combine) =>
-          (outputs.functions.output(both) as { apply(callback: unknown): object }).apply(combine),
+        outputs.whenResolved,
       );
     } catch (error) {
       warn(`The transform of ${functionName} has failed, and is not applied here: ${error}`, error);

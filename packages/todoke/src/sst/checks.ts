@@ -54,8 +54,13 @@ export class VisibleError extends Error {
   override readonly name = VisibleError.name;
 }
 
-/** SST prints Pulumi's `info`, and hides its `warn`. */
-export const warn = (text: string): void => void $util.log.info(`Warning: ${text}`);
+const warnings = new Set<string>();
+
+/** Prints each text once. SST prints Pulumi's `info`, and hides its `warn`. */
+export function warn(text: string): void {
+  if (!warnings.has(text)) void $util.log.info(`Warning: ${text}`);
+  warnings.add(text);
+}
 
 /** SST puts imports at the top of each file, so the stack has the right file and a wrong line. */
 function callOf(name: string): string | undefined {
@@ -68,9 +73,9 @@ function callOf(name: string): string | undefined {
 }
 
 /** Reports the mistakes of one call, with its file and line. @throws VisibleError for `fault` */
-function report(name: string, warnings: readonly string[], fault: string | undefined): void {
+function report(name: string, mistakes: readonly string[], fault: string | undefined): void {
   const describe = (text: string) => located(`${name}: ${text}`, callOf(name));
-  for (const warning of warnings) warn(describe(warning));
+  for (const mistake of mistakes) warn(describe(mistake));
   if (fault) throw new VisibleError(describe(fault));
 }
 

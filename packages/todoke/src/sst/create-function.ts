@@ -52,7 +52,7 @@ export function createFunction(
   needsOf: (args: Args) => Needs,
 ): sst.aws.Function {
   const args = copyOf(given);
-  const settle = provideMissingArgs(args);
+  const settle = provideMissingArgs(args, { whenResolved, warn });
   afterGlobalTransforms(sst.aws.Function, args, () => {
     settle();
     Object.assign(args, withNeeds(name, args, needsOf(args)), timeoutOf(name, args, given));
@@ -74,11 +74,14 @@ export function createScheduledFunction(
   // SST 4.2 accepts no function here, and has no `targetArn`, which names a published version.
   const arn = $output(created).apply((one) => one.targetArn ?? one.arn);
   let args = given;
-  const cron: sst.aws.CronV2Args = { schedule: "rate(1 minute)", function: given };
+  const shown = copyOf(given);
+  const settle = provideMissingArgs(shown, { whenResolved, warn });
+  const cron: sst.aws.CronV2Args = { schedule: "rate(1 minute)", function: shown };
   // The schedule would create the function from a copy of its arguments, which `createFunction` cannot
   // reach. So it gets the ARN of a function that is its own child.
   afterGlobalTransforms(sst.aws.CronV2, cron, () => {
-    if (isPlain(cron.function)) args = { ...given, ...asObject(cron.function) };
+    settle();
+    if (isPlain(cron.function)) args = { ...shown, ...asObject(cron.function) };
     cron.function = arn;
   });
   const parent = new sst.aws.CronV2(name, cron, opts);

@@ -1,0 +1,45 @@
+import { existsSync, readFileSync } from "node:fs";
+
+/** A line of the bundled configuration. */
+export interface CallingLine {
+  /** Its file and number. */
+  readonly place: string;
+  readonly text: string;
+}
+
+const linesByFile = new Map<string, readonly string[]>();
+
+/** @returns the line that has called `callee`, or undefined if its file cannot be read */
+export function lineThatCalled(callee: (...args: never[]) => unknown): CallingLine | undefined {
+  // A built-in function, such as `Object.keys`, has no file.
+  const site = callSitesAbove(callee).find((one) => one.getFileName());
+  const [file, number] = [site?.getFileName(), site?.getLineNumber()];
+  if (!file || !number) return undefined;
+  const text = linesOf(file)[number - 1];
+  return text === undefined ? undefined : { place: `${file}:${number}`, text };
+}
+
+/**
+ * Not the text of a stack: SST runs Node with `--enable-source-maps`, so that text names the source
+ * file, with a line that SST's added imports have moved.
+ */
+function callSitesAbove(callee: (...args: never[]) => unknown): NodeJS.CallSite[] {
+  const { prepareStackTrace } = Error;
+  Error.prepareStackTrace = (_, sites) => sites;
+  try {
+    const trace: { stack?: unknown } = {};
+    Error.captureStackTrace(trace, callee);
+    return Array.isArray(trace.stack) ? trace.stack : [];
+  } finally {
+    Error.prepareStackTrace = prepareStackTrace;
+  }
+}
+
+function linesOf(file: string): readonly string[] {
+  const known = linesByFile.get(file);
+  if (known) return known;
+  const path = file.startsWith("file:") ? new URL(file) : file;
+  const lines = existsSync(path) ? readFileSync(path, "utf8").split("\n") : [];
+  linesByFile.set(file, lines);
+  return lines;
+}
