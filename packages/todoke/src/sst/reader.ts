@@ -55,8 +55,9 @@ export function createReader(
     permissions: $output([permissions, readerPermissions(queue, tables)]).apply((all) =>
       all.flat(),
     ),
-    // With the source map, an error in a definition names the app's file and line.
-    nodejs: { sourcemap: true, ...(given.nodejs === undefined && appCode.nodejs) },
+    // With the source map, an error in a definition names the app's file and line. An app with
+    // settings of its own may need the modules that `appCode` leaves out.
+    nodejs: { sourcemap: true, minify: true, ...(given.nodejs === undefined && appCode.nodejs) },
     transform: given.transform?.role ? undefined : appCode.transform,
     lastTransform: live ? { function: shrinkStub } : undefined,
   }));
