@@ -107,12 +107,31 @@ test("defaults with ??= apply to each function", async () => {
 });
 
 test("one that changes or extends the arguments applies too, and runs once", async () => {
-  const { lambda } = await deploy(
+  const { deployment, lambda } = await deploy(
     "changed",
     `new sst.aws.Queue(name + "Failures"); args.environment.TEAM = "billing"; args.link ??= [key];
     args.permissions = $output(args.permissions).apply((all) => [...all, tracing]);
     args.nodejs.banner = "/* the app's banner */";`,
-    '$transform(sst.aws.CronV2, (args) => { args.function = { ...args.function, memory: "512 MB" }; });',
+    '$transform(sst.aws.CronV2, (args) => { args.function.environment.CRON = "yes"; args.function = { ...args.function, memory: "512 MB" }; });',
   );
+  expect(deployment.said).not.toContain("Warning");
+  expect(lambda("InvoicesSweeperHandler").inputs.environment.variables.CRON).toBe("yes");
   expect(lambda("InvoicesSweeperHandler").inputs.memorySize).toBe(512);
+});
+
+test("a default that cannot be applied gets one warning, and code that only reads gets none", async () => {
+  const { deployment } = await deploy(
+    "warned",
+    `args.environment.TEAM = "billing"; args.link?.push(key);
+    args.permissions = args.permissions.apply((all) => [...all, tracing]);
+    const given = args.copyFiles;
+    args.copyFiles = given ?? [{ from: "src" }];
+    args.transform = { ...args.transform };
+    args.nodejs = { ...args.nodejs, banner: "/* the app's banner */" };`,
+    "$transform(Todoke, (args) => { args.retentionDays ??= 7; });",
+  );
+  expect(deployment.said.match(/Warning: .*/g)).toEqual([
+    expect.stringContaining("Invoices: $transform(Todoke, …) cannot change"),
+    expect.stringMatching(/left copyFiles empty.*"const given = args.copyFiles;"/),
+  ]);
 });

@@ -9,6 +9,7 @@ import { packedFile } from "./install.ts";
 import { run } from "./install-ways.ts";
 import { type Account, openAccount, repository } from "./sst/deploy.ts";
 import { configuration, invoice } from "./stage.ts";
+import { expectWired, wiring, writeConfiguration } from "./wiring-app.ts";
 
 // The manual's example beside the oldest SST that the manifest allows, with that version's own CLI.
 
@@ -64,4 +65,17 @@ test("it deploys, and consumer, subscriber, sweeper and API run", async () => {
     .toMatchObject({ count: { N: "1" } });
   await deployed.invoke("InvoicesSweeperHandler", {});
   expect(await deployed.request("", "/api/v1/readyz")).toMatchObject({ statusCode: 200 });
+});
+
+test("subscribers may link their producers, the options reach every part, and equal names are refused", async () => {
+  writeConfiguration(app, wiring);
+  expectWired(await aws.deploy("--stage", "wired"));
+
+  writeConfiguration(
+    app,
+    `new sst.aws.Function("OrdersApi", { handler });
+    new Todoke("Orders", { consumer: handler });`,
+  );
+  const { said } = await aws.deploy("--stage", "names");
+  expect(said).toContain("Your app has a function named OrdersApi, and so has Todoke.");
 });

@@ -17,7 +17,7 @@ const sources = (app: string) => ({
       const { Todoke } = await import("todoke/sst");
       const tables = [new sst.aws.Dynamo("Billing", { fields: { pk: "string" }, primaryIndex: { hashKey: "pk" } })];
       const invoices = new Todoke("Invoices", { consumer: "events.handler", tables, dashboard: { router: false } });
-      invoices.subscribe("Points", { handler: "points.award", tables });
+      invoices.subscribe("Points", { handler: "points.award", tables, link: [invoices] });
       invoices.subscribe("Slack", { handler: "slack.handler", link: [new sst.Secret("SlackWebhook", process.env.SLACK_URL)] });
     },
   });`,

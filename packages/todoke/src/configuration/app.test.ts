@@ -208,6 +208,13 @@ describe("a transform", () => {
     "args.link.push(key)",
     "args.link = [...args.link, key]",
     "args.link = $output(args.link).apply((all) => [...all, key])",
+    "args.link?.push(key)",
+    "args.link = args.link.apply((all) => [...all, key])",
+    "const { link } = args; link.push(key)",
+    "const given = args.link; args.link = [...given, key]",
+    "if (args.environment?.NAME) return; args.link ??= [key]",
+    "args.environment = { ...args.environment, ...(false && { A: 'a' }) }; args.link ??= [key]",
+    "Object.keys(args.environment); args.link ??= [key]",
     "args.nodejs.banner = ''; args.link ??= [key]; args.permissions.push({})",
   ])("%s adds a link, and runs once for a function", async (transform) => {
     const { consumer, warnings } =
@@ -218,6 +225,26 @@ describe("a transform", () => {
       });
       new Todoke("Orders", { consumer: handler });`);
     expect([linkOf(consumer, "Key")?.value, warnings]).toEqual(["a", []]);
+  });
+
+  test.each([
+    "const given = args.link; args.link = given ?? [key]",
+    "const { link } = args; if (!link) args.link = [key]",
+    "const given = args.link; args.link = [...(given ?? [key])]",
+    "const or = (one, other) => one ?? other; args.link = or(args.link, [key])",
+    "for (const name of ['link']) args[name] ??= [key]",
+    "args.link = $output(args.link).apply((all) => all ?? [key])",
+  ])("%s cannot add its default, and says so once", async (transform) => {
+    const { warnings } = await read(`const key = new sst.Secret("Key", "a");
+      $transform(sst.aws.Function, (args) => { ${transform}; });
+      new Todoke("Orders", { consumer: handler });`);
+    expect(warnings).toEqual([expect.stringMatching(/left link empty.*args.link \?\?= …$/)]);
+  });
+
+  test("of Todoke itself is not applied, as in a deploy", async () => {
+    const { fifo, warnings } = await read(`$transform(Todoke, (args) => { args.fifo ??= true; });
+      new Todoke("Orders", { consumer: handler });`);
+    expect([fifo, warnings]).toEqual([false, [expect.stringContaining("Pass that to new Todoke")]]);
   });
 
   test("keeps a preload of a layer from stopping the start, and gives the sweeper its files", async () => {
@@ -307,6 +334,68 @@ test("a wrapped component keeps its placeholder, and a percent sign may be in a 
     password: "50%off",
     reader: "db",
   });
+});
+
+describe("wiring", () => {
+  const warningsOf = async (more: string) => {
+    const { warnings } = await read(`const instance = new sst.aws.Router("Web");
+      const orders = new Todoke("Orders", { consumer: handler, dashboard: { router: { instance } } });
+      orders.subscribe("Mail", { handler, link: [orders] });
+      const plain = new Todoke("Plain", { consumer: handler, dashboard: false });
+      ${more}`);
+    return warnings;
+  };
+
+  test.each([
+    ["new sst.aws.Function('Mail', { handler })", "named Mail, and so has Todoke"],
+    ["new sst.aws.Function('OrdersApi', { handler })", "Rename your own function."],
+    ["new sst.aws.Function('PlainConsumer', { handler })", "named PlainConsumer"],
+    ["new sst.cloudflare.Worker('Mail', { handler })", "named Mail"],
+    ["new sst.aws.Cron('OrdersSweeper', { function: handler })", "named OrdersSweeperHandler"],
+    ["new sst.aws.Nextjs('OrdersApi', { router: { instance } })", "Rename your site."],
+    ["plain.subscribe('OrdersApi', { handler })", "two functions named OrdersApi"],
+    ["orders.subscribe('Plain', { handler })", "both would have the queue PlainQueue"],
+    ["new sst.aws.Bucket('mailInbox')", "the name of the inbox of the subscriber Mail"],
+  ])("%s is named, because a deploy fails", async (more, warning) => {
+    const warnings = await warningsOf(more);
+    expect(warnings).toEqual([expect.stringContaining(warning)]);
+    expect(warnings[0]).toMatch(/^Warning: A deploy fails.*\(at sst.config.ts:9\)$/);
+  });
+
+  test.each([
+    "new sst.aws.Function('PlainApi', { handler })",
+    "new sst.aws.Email('Mail', { sender: 'shop.example' })",
+    "new sst.aws.StaticSite('OrdersApi')",
+    "new sst.aws.Cron('OrdersSweeper', { task: new sst.aws.Task('Task') })",
+    "new sst.aws.Dynamo('MailInbox', keys, { parent: plain })",
+    "orders.subscribe('Stock', { handler, inbox: sst.aws.Dynamo.get('StockInbox', 'restored') })",
+  ])("%s deploys, and gets no warning", async (more) => {
+    expect(await warningsOf(more)).toEqual([]);
+  });
+
+  test("names that differ in case are equal where the file system ignores it", async () => {
+    const mail = "new sst.aws.Function('mail', { handler })";
+    const asOnMac = `(await import("node:fs")).appendFileSync($cli.paths.root + "/SST.CONFIG.TS", "");`;
+    expect(await warningsOf(asOnMac + mail)).toEqual([expect.stringContaining("named mail")]);
+    if (process.platform === "linux") expect(await warningsOf(mail)).toEqual([]);
+  });
+
+  test.each([
+    ["true", "{ environment: { SITE: later(() => site.url) } }", 1],
+    ["{ router: { instance } }", "{ link: later(() => [site]) }", 1],
+    ["{ router: { instance } }", "{ environment: { SITE: later(() => site.url) } }", 0],
+  ])(
+    "a producer with the url %s, and a consumer with %s, get %i warnings of a cycle",
+    async (url, args, count) => {
+      const { warnings } = await read(`const instance = new sst.aws.Router("Web");
+      const later = (read) => $output(undefined).apply(read);
+      const orders = new Todoke("Orders", { consumer: { handler, ...${args} } });
+      const site = new sst.aws.Function("Site", { handler, url: ${url}, link: [orders] });`);
+      expect(warnings).toEqual(
+        Array(count).fill(expect.stringContaining("each waits for the other")),
+      );
+    },
+  );
 });
 
 test("two subscribers with one name get a warning", async () => {

@@ -15,6 +15,7 @@ import type { Component, Declarations, OwnFunction, Resource } from "./declarati
 import { linkedResources, resolveArgs, settingsOf } from "./functions.ts";
 import { readRoutes } from "./routes.ts";
 import type { Configuration } from "./run.ts";
+import { warnOfCycle, warnOfEqualNames } from "./wiring.ts";
 
 function choose(components: readonly Component[], name: string | undefined): Component {
   const names = [...new Set(components.map(({ resource }) => resource.name))];
@@ -82,6 +83,7 @@ export async function toApp(
   const { resources, outputs } = declarations;
   const component = choose(declarations.components, componentName);
   declarations.running.component = component;
+  warnOfEqualNames(declarations, root);
   const fail = ({ name, at }: Resource, fault: string): never => {
     throw new UsageError(declarations.located(`${name}: ${fault}`, at));
   };
@@ -154,6 +156,7 @@ export async function toApp(
   }
 
   const consumer = await toReader(component.consumer, OWN_LINKS.consumer);
+  await warnOfCycle(component, consumer, declarations);
   const subscribers: Record<string, AppFunction> = {};
   for (const [name, one] of component.subscribers) {
     const delivery = readDeliveryOptions(one.given);

@@ -62,12 +62,14 @@ interface WatchedSubscriber {
  * Makes the alarms of a component, and a CloudWatch dashboard with what each of them watches.
  *
  * @param hasQuickRetries of the consumer
+ * @param optionsOf for the topic
  */
 export function createAlarms(
   name: string,
   todoke: Watched,
   onCall: readonly string[] | sst.aws.SnsTopic,
   hasQuickRetries = true,
+  optionsOf: (part: string) => $util.ComponentResourceOptions = () => ({ parent: todoke }),
 ): Alarms {
   const within = { parent: todoke };
   const topic = "length" in onCall ? createTopic(onCall) : onCall;
@@ -120,7 +122,7 @@ export function createAlarms(
 
   // Not encrypted: alarms hold no payload, and a wrong key policy would silence them.
   function createTopic(addresses: readonly string[]) {
-    const alarms = new sst.aws.SnsTopic(`${name}Alarms`, {}, within);
+    const alarms = new sst.aws.SnsTopic(`${name}Alarms`, {}, optionsOf(`${name}Alarms`));
     for (const endpoint of addresses) {
       const subscription = { topic: alarms.arn, protocol: "email", endpoint };
       new aws.sns.TopicSubscription(`${name}AlarmsTo-${endpoint}`, subscription, within);

@@ -4,6 +4,7 @@
 import { createFunction } from "./create-function.ts";
 import { onLambda, ownCode, ownHandler } from "./functions.ts";
 import { readerPermissions } from "./permissions.ts";
+import { reserveName } from "./reserved-names.ts";
 
 /** Lambda's minimum. Relay and stub only wait, and waiting is paid for by memory. */
 const MEMORY_MB = 128;
@@ -33,9 +34,11 @@ export function createRelay(
   queue: sst.aws.Queue,
   opts: $util.ComponentResourceOptions,
 ): sst.aws.Function {
+  // An app may have both "Mail" and "MailRelay".
+  const relay = `${name}TodokeRelay`;
+  reserveName(relay, live);
   return createFunction(
-    // An app may have both "Mail" and "MailRelay".
-    `${name}TodokeRelay`,
+    relay,
     {
       ...onLambda,
       handler: ownHandler("relay"),

@@ -1,6 +1,8 @@
 // On an app's own router, the dashboard takes every path of its domain. If a site has the same
 // domain, or neither has one, SST's router serves only one of them, and reports no error.
+import { sharedRouteFault } from "../args/function-names.ts";
 import { VisibleError } from "./checks.ts";
+import { declaredBeside } from "./tree.ts";
 
 /** What SST writes into a router's key-value store. */
 interface Route {
@@ -14,7 +16,7 @@ interface Route {
 const dashboards: Route[] = [];
 
 /**
- * Refuses a route that another one on the router already has.
+ * Refuses a route whose address or name another one on the router already has.
  *
  * @param declared resolves when the app has declared its resources
  * @returns an output that resolves if the route is free
@@ -27,9 +29,11 @@ export function checkRoute(
   const own = { name: `${name}'s dashboard`, store: instance._kvStoreArn };
   const earlier = [...dashboards];
   dashboards.push({ ...own, entry: $interpolate`url,,${domain},` });
-  const others = declared.apply(() => $output([...earlier, ...routesIn(rootOf(instance))]));
+  const others = declared.apply(() => $output([...earlier, ...routesBeside(instance)]));
   return $output({ store: own.store, host: domain, routes: others }).apply(
     ({ store, host, routes }) => {
+      if (routes.some((route) => route.store === store && route.name === `${name}Api`))
+        throw new VisibleError(sharedRouteFault(`${name}Api`));
       const taken = routes.find((route) => route.store === store && isRootOf(host, route.entry));
       if (taken === undefined) return;
       throw new VisibleError(
@@ -45,23 +49,10 @@ function isRootOf(domain: string, entry: string): boolean {
   return path === "" && pattern.replaceAll(".*", "*").replaceAll("\\", "") === domain;
 }
 
-/**
- * Neither SST nor Pulumi lists a router's routes, so this reads Pulumi's private tree of resources.
- * If a later Pulumi renames these fields, no route is found and nothing is refused.
- */
-interface TreeNode extends Partial<Omit<Route, "name">> {
-  readonly __name?: string;
-  readonly __parentResource?: TreeNode;
-  readonly __childResources?: ReadonlySet<TreeNode>;
-}
-
-function rootOf(resource: object): TreeNode {
-  const { __parentResource: parent }: TreeNode = resource;
-  return parent ? rootOf(parent) : resource;
-}
-
-function routesIn({ __name = "", __childResources = new Set(), store, entry }: TreeNode): Route[] {
-  const name = /^(.*)RoutesUpdate\.sst\.aws\.KvRoutesUpdate$/.exec(__name)?.[1];
-  if (name !== undefined && entry !== undefined) return [{ name, store, entry }];
-  return [...__childResources].flatMap(routesIn);
+function routesBeside(router: sst.aws.Router): Route[] {
+  return declaredBeside(router).flatMap(({ name: declared, resource }) => {
+    const name = /^(.*)RoutesUpdate\.sst\.aws\.KvRoutesUpdate$/.exec(declared)?.[1];
+    const { store, entry }: Partial<Route> = resource;
+    return name !== undefined && entry !== undefined ? [{ name, store, entry }] : [];
+  });
 }

@@ -1,6 +1,7 @@
 // The tables, queues and topic that the component creates, with the app's transforms.
 import { daysToSeconds, limits } from "@todoke/core/base/limits";
 import type { Table } from "@todoke/core/dynamodb/tables";
+import type { OptionsOf } from "./part-options.ts";
 import { afterGlobalTransforms, inOrder, type Transform } from "./transform.ts";
 
 /**
@@ -10,10 +11,9 @@ import { afterGlobalTransforms, inOrder, type Transform } from "./transform.ts";
  * Removing a subscriber or the component fails too, but only when the deploy reaches a queue or
  * the topic. It may have removed a subscription by then.
  */
-const protectedChildOf = (parent: $util.Resource): $util.ComponentResourceOptions => ({
-  parent,
-  protect: $app.protect,
-});
+const withProtection = (opts: $util.ComponentResourceOptions): $util.ComponentResourceOptions =>
+  // Not `false` otherwise, because the component may be protected.
+  $app.protect ? { ...opts, protect: true } : opts;
 
 interface QueueOptions extends Omit<sst.aws.QueueArgs, "transform"> {
   /** They are added to those of the transform. */
@@ -24,7 +24,7 @@ interface QueueOptions extends Omit<sst.aws.QueueArgs, "transform"> {
 export function createQueue(
   name: string,
   { tags, transform, ...args }: QueueOptions,
-  parent: $util.Resource,
+  optionsOf: OptionsOf,
 ): sst.aws.Queue {
   const defaults = {
     messageRetentionSeconds: daysToSeconds(limits.queueRetentionDays),
@@ -44,25 +44,29 @@ export function createQueue(
     const other = all.transform?.queue;
     if (other !== queue) all.transform = { queue: inOrder(defaults, other, complete) };
   });
-  return new sst.aws.Queue(name, all, protectedChildOf(parent));
+  return new sst.aws.Queue(name, all, withProtection(optionsOf(name)));
 }
 
 export function createTopic(
   name: string,
   { fifo, transform }: { fifo: boolean; transform: Transform<aws.sns.TopicArgs> | undefined },
-  parent: $util.Resource,
+  optionsOf: OptionsOf,
 ): sst.aws.SnsTopic {
   // The AWS-managed key has no monthly fee, and every role that may publish can use it.
   // https://docs.aws.amazon.com/sns/latest/dg/sns-key-management.html
   const topic = inOrder<aws.sns.TopicArgs>({ kmsMasterKeyId: "alias/aws/sns" }, transform);
-  return new sst.aws.SnsTopic(name, { fifo, transform: { topic } }, protectedChildOf(parent));
+  return new sst.aws.SnsTopic(
+    name,
+    { fifo, transform: { topic } },
+    withProtection(optionsOf(name)),
+  );
 }
 
 export function createTable(
   name: string,
   definition: Table,
   transform: Transform<aws.dynamodb.TableArgs> | undefined,
-  opts?: $util.ComponentResourceOptions,
+  optionsOf: OptionsOf,
 ): sst.aws.Dynamo {
   const args = {
     // SST's type asks for mutable arrays, but SST does not change them.
@@ -70,5 +74,5 @@ export function createTable(
     deletionProtection: $app.protect,
     transform: { table: inOrder(transform) },
   };
-  return new sst.aws.Dynamo(name, args, opts);
+  return new sst.aws.Dynamo(name, args, optionsOf(name));
 }

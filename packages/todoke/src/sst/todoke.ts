@@ -11,6 +11,8 @@ import {
   subscriberVariables,
   sweeperVariables,
 } from "@todoke/functions/variables";
+import { functionsOf } from "../args/function-names.ts";
+import { TRANSFORM_OF_COMPONENT } from "../args/mistakes.ts";
 import { type Alarms, createAlarms } from "./alarms.ts";
 import type {
   TodokeAlertsArgs,
@@ -25,10 +27,14 @@ import {
   checkKeyForSns,
   checkQueue,
   checkSubscriber,
+  warn,
   warnOfSharedTopic,
 } from "./checks.ts";
+import { createChildTransformation } from "./children.ts";
 import { createFunction, createScheduledFunction, transformFunction } from "./create-function.ts";
+import { warnOfRegionWithoutUrls } from "./function-urls.ts";
 import { onLambda, ownCode, ownHandler, ownPage } from "./functions.ts";
+import { createPartOptions, type PartOptions, warnOfDistantInbox } from "./part-options.ts";
 import {
   apiPermissions,
   consumerPermissions,
@@ -40,6 +46,7 @@ import {
   sweeperPermissions,
 } from "./permissions.ts";
 import { createReader, type QueueFunction } from "./reader.ts";
+import { reserveName } from "./reserved-names.ts";
 import { retriesOf } from "./retries.ts";
 import { checkRoute } from "./routes.ts";
 import { createQueue, createTable, createTopic } from "./storage.ts";
@@ -126,6 +133,7 @@ export class Todoke extends $util.ComponentResource {
   /** Part of a receipt's key in Postgres. It has no stage, so it also fits a copied database. */
   private readonly component: string;
   private readonly quickRetries: boolean;
+  private readonly partOptions: PartOptions;
   /** Undefined without `onCall`. */
   private readonly alarms: Alarms | undefined;
   private readonly undeliveredPolicy: aws.sqs.QueuePolicy;
@@ -135,17 +143,29 @@ export class Todoke extends $util.ComponentResource {
 
   constructor(name: string, args: TodokeArgs, opts?: $util.ComponentResourceOptions) {
     checkArgs(name, args);
-    super(Todoke.__pulumiType, name, {}, opts);
+    const inputs = {};
+    const transformations = [...(opts?.transformations ?? []), createChildTransformation()];
+    super(Todoke.__pulumiType, name, inputs, { ...opts, transformations });
+    if (Object.keys(inputs).length > 0) warn(`${name}: ${TRANSFORM_OF_COMPONENT}`);
+    Object.assign(this, { urn: withoutDependencies(this.urn) });
     const { fifo = false, tables = [], dashboard = {}, onCall = [], retentionDays } = args;
     const component = `${$app.name}/${name}`;
     const child = { parent: this };
+    const partOptions = createPartOptions(name, this, opts);
+    const { ofChild } = partOptions;
     const { transform = {}, alerts, quickRetries = true } = args;
     const subscriptions = this.subscriptions;
     const hasOnCall = !Array.isArray(onCall) || onCall.length > 0;
+    for (const one of functionsOf(name, Boolean(dashboard))) reserveName(one, this);
+    if (dashboard) warnOfRegionWithoutUrls(name, this);
 
     const deadLetterQueue =
       args.deadLetterQueue ??
-      createQueue(`${name}DeadLetterQueue`, { fifo, transform: transform.deadLetterQueue }, this);
+      createQueue(
+        `${name}DeadLetterQueue`,
+        { fifo, transform: transform.deadLetterQueue },
+        ofChild,
+      );
     const queue =
       args.queue ??
       createQueue(
@@ -157,14 +177,14 @@ export class Todoke extends $util.ComponentResource {
           dlq: { queue: deadLetterQueue.arn, retry: limits.maxReceives },
           transform: transform.queue,
         },
-        this,
+        ofChild,
       );
     const topic =
-      args.topic ?? createTopic(`${name}Topic`, { fifo, transform: transform.topic }, this);
+      args.topic ?? createTopic(`${name}Topic`, { fifo, transform: transform.topic }, ofChild);
     const undelivered = createQueue(
       `${name}Undelivered`,
       { fifo, transform: transform.undelivered },
-      this,
+      ofChild,
     );
     const undeliveredPolicy = new aws.sqs.QueuePolicy(
       `${name}UndeliveredPolicy`,
@@ -176,13 +196,14 @@ export class Todoke extends $util.ComponentResource {
     warnOfSharedTopic(name, topic);
     if (alerts?.topic) checkAlertTopic(name, alerts.topic, topic);
     const inbox =
-      args.inbox ?? createTable(`${name}Inbox`, ownTables.ProcessedEvents, transform.inbox, child);
-    const ops = createTable(`${name}Ops`, ownTables.Ops, transform.ops, child);
+      args.inbox ??
+      createTable(`${name}Inbox`, ownTables.ProcessedEvents, transform.inbox, ofChild);
+    const ops = createTable(`${name}Ops`, ownTables.Ops, transform.ops, ofChild);
     const deadLetters = createTable(
       `${name}DeadLetterRows`,
       ownTables.TodokeDeadLetters,
       transform.deadLetters,
-      child,
+      ofChild,
     );
     const resources = { inbox, ops, deadLetters, queue, deadLetterQueue, undelivered, topic };
 
@@ -208,6 +229,7 @@ export class Todoke extends $util.ComponentResource {
 
     this.component = component;
     this.quickRetries = quickRetries;
+    this.partOptions = partOptions;
     this.undeliveredPolicy = undeliveredPolicy;
     this.queue = queue;
     this.deadLetterQueue = deadLetterQueue;
@@ -222,7 +244,7 @@ export class Todoke extends $util.ComponentResource {
       sweeper,
       api,
     };
-    this.alarms = hasOnCall ? createAlarms(name, this, onCall, quickRetries) : undefined;
+    this.alarms = hasOnCall ? createAlarms(name, this, onCall, quickRetries, ofChild) : undefined;
     this.alarmTopic = this.alarms?.topic;
     this.registerOutputs({ _hint: this.url });
     // `todoke check` finds components with `sst shell`, which leaves out those that have a parent.
@@ -371,7 +393,7 @@ export class Todoke extends $util.ComponentResource {
    *
    * Other kinds of subscribers use `topic`.
    *
-   * @param name The name of the subscriber.
+   * @param name The name of the subscriber. No other subscriber or function of the app may have it.
    * @param args The function, its event types, its tables, its timeout and its retries.
    *
    * @example
@@ -397,8 +419,10 @@ export class Todoke extends $util.ComponentResource {
     const { types } = options;
     const child = { parent: this };
     const { ops, undelivered, sweeper, api } = this.nodes;
-    // Not a child of this component, so that SST declares it in `Resource`.
-    const inbox = given ?? createTable(`${name}Inbox`, subscriberInbox, inboxTransform);
+    const { ofChild, ofSubscriberInbox } = this.partOptions;
+    reserveName(name, this);
+    const inbox =
+      given ?? createTable(`${name}Inbox`, subscriberInbox, inboxTransform, ofSubscriberInbox);
     const queue = createQueue(
       `${name}Queue`,
       {
@@ -416,9 +440,10 @@ export class Todoke extends $util.ComponentResource {
         },
         transform: queueTransform,
       },
-      this,
+      ofChild,
     );
     checkKeyForSns(name, queue);
+    if (!given) warnOfDistantInbox(name, inbox, queue);
 
     // SNS may send to both queues before the subscription exists, and that exists before the consumer
     // starts. So none of these may depend on the sweeper or the API, which depend on the consumer.
@@ -490,6 +515,14 @@ export class Todoke extends $util.ComponentResource {
     return reader.function;
   }
 }
+
+/**
+ * A link reads the component's URN, and Pulumi then waits for all children of the component. A
+ * subscriber is one of them, so it could not link the component, or anything that links it. A
+ * function with the link still waits for the resources that the link names.
+ */
+const withoutDependencies = (urn: $util.Output<string>): $util.Output<string> =>
+  $output(new Promise<string>((resolve) => urn.apply(resolve)));
 
 const propertiesOf = ({ queue, deadLetterQueue, topic, alarmTopic, nodes, url }: Todoke) => ({
   queue: queue.url,

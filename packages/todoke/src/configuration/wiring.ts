@@ -1,0 +1,109 @@
+// Names and links that work on this machine, and that a deploy refuses.
+
+import { asObject } from "@todoke/core/base/object";
+import { inboxOf, LINK_PREFIX } from "@todoke/functions/variables";
+import type { AppFunction } from "@todoke/local/base/app";
+import {
+  folderOf,
+  functionsOf,
+  repeatedNameFault,
+  sharedNameFault,
+  sharedRouteFault,
+} from "../args/function-names.ts";
+import type { Component, Declarations, Resource } from "./declarations.ts";
+
+const FAILS = "A deploy fails.";
+
+/** The name of the function that one of the app's components builds, if any. */
+function functionOf({ type, name, args }: Resource): string | undefined {
+  if (type === "sst.aws.Function" || type === "sst.cloudflare.Worker") return name;
+  if (type === "sst.aws.Workflow") return `${name}Handler`;
+  if (type !== "sst.aws.Cron" && type !== "sst.aws.CronV2") return undefined;
+  // A schedule can also get a task, a function that exists, or its ARN.
+  const given = args?.function ?? args?.job;
+  const handler = typeof given === "string" ? given : asObject(given).handler;
+  return typeof handler === "string" && !handler.startsWith("arn:") ? `${name}Handler` : undefined;
+}
+
+/** For all components, because a deploy has them all. @param root the folder of `sst.config.ts` */
+export function warnOfEqualNames(declarations: Declarations, root: string): void {
+  const { resources, components, warn } = declarations;
+  const others = [...resources.values()].filter(({ isOwn }) => !isOwn);
+  /** The names of Todoke's functions and their owners, by folder. */
+  const own = new Map<string, string>();
+
+  function reserve(name: string, owner: Resource): void {
+    const earlier = own.get(folderOf(name, root));
+    // Two components or two subscribers with one name have a warning already.
+    if (earlier !== undefined && earlier !== owner.name)
+      warn(`${FAILS} ${repeatedNameFault(name)}`, owner.at);
+    own.set(folderOf(name, root), owner.name);
+  }
+
+  for (const { resource, subscribers } of components) {
+    const { dashboard } = resource.args ?? {};
+    for (const name of functionsOf(resource.name, dashboard !== false)) reserve(name, resource);
+    const router = asObject(asObject(dashboard).router).instance;
+    const site = others.find(
+      ({ name, args }) =>
+        name === `${resource.name}Api` && router && asObject(args?.router).instance === router,
+    );
+    if (site) warn(`${FAILS} ${sharedRouteFault(site.name)}`, site.at);
+    for (const { resource: subscriber } of subscribers.values())
+      reserve(subscriber.name, subscriber);
+  }
+  for (const one of others) {
+    const name = functionOf(one);
+    if (name && own.has(folderOf(name, root))) warn(`${FAILS} ${sharedNameFault(name)}`, one.at);
+  }
+  for (const { subscribers } of components) {
+    for (const { resource, given } of subscribers.values()) {
+      warnOfQueueName(resource, declarations);
+      if (!given.inbox) warnOfInboxName(resource, others, declarations);
+    }
+  }
+}
+
+function warnOfQueueName({ name, at }: Resource, { components, warn }: Declarations): void {
+  if (!components.some(({ resource }) => resource.name === name && !resource.args?.queue)) return;
+  warn(
+    `${FAILS} The subscriber ${name} has the name of a component, so both would have the queue ${name}Queue. Choose another name for the one that you have just added.`,
+    at,
+  );
+}
+
+/** SST compares the names of its components without a parent, and ignores their case. */
+function warnOfInboxName({ name }: Resource, others: Resource[], { warn }: Declarations): void {
+  const inbox = inboxOf(name).toLowerCase();
+  const other = others.find(
+    (one) => one.type.startsWith("sst.") && !one.hasParent && one.name.toLowerCase() === inbox,
+  );
+  if (other === undefined) return;
+  warn(
+    `${FAILS} Your ${other.name} has the name of the inbox of the subscriber ${name}. Rename your own component, or pass it as the subscriber's inbox if it is that table.`,
+    other.at,
+  );
+}
+
+/** The component's link has the consumer's name, so a function with that link waits for the consumer. */
+export async function warnOfCycle(
+  { resource: component }: Component,
+  { late = [] }: AppFunction,
+  { resources, outputs, warn }: Declarations,
+): Promise<void> {
+  for (const { type, name, args, at } of resources.values()) {
+    const uses = late.filter(({ template = [] }) =>
+      template.some((part) => asObject(part).source === `route.${name}`),
+    );
+    if (type !== "sst.aws.Function" || uses.length === 0) continue;
+    const { link, url } = asObject(await outputs.resolve({ link: args?.link, url: args?.url }));
+    // The URL of a function behind a router is that of the router.
+    const waits =
+      !asObject(url).router || uses.some(({ variable }) => variable.startsWith(LINK_PREFIX));
+    if (!waits || ![link].flat().includes(component.instance)) continue;
+    warn(
+      `${FAILS} ${name} links ${component.name}, whose consumer uses ${name}, so each waits for the other. Put ${name} behind a Router, and give the consumer the router's URL.`,
+      at,
+    );
+  }
+}

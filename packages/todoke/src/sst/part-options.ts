@@ -1,0 +1,91 @@
+// Gives the component's options to the resources that are not its children, and so inherit none:
+// a subscriber's inbox, the function of `topic.subscribe`, and the stub of `sst dev`.
+//
+// A stage may already have one of these on the default provider. It stays there, because another
+// provider can replace it, and an inbox would lose its receipts.
+import { VisibleError, warn } from "./checks.ts";
+import { type DeployedResource, readDeployed } from "./state.ts";
+import { isProtected } from "./tree.ts";
+
+type Opts = $util.ComponentResourceOptions;
+
+/** @param part its name */
+export type OptionsOf = (part: string) => Opts;
+
+export interface PartOptions {
+  /** Of a queue, a topic or a table. Their `subscribe` uses only an explicit provider. */
+  readonly ofChild: OptionsOf;
+  /** It has no parent, so that SST declares it in `Resource`. */
+  readonly ofSubscriberInbox: OptionsOf;
+}
+
+const TABLE = "sst:aws:Dynamo$aws:dynamodb/table:Table";
+/** What connects the function of SST's `subscribe` to its source. */
+const SUBSCRIPTION = /LambdaSubscriber\$aws:\w+\/(topicSubscription|eventSourceMapping):/;
+
+/** @throws VisibleError if the component has a provider, and the stage's state cannot be read */
+export function createPartOptions(
+  name: string,
+  component: $util.ComponentResource,
+  { retainOnDelete }: Opts = {},
+): PartOptions {
+  const provider = component.getProvider("aws:dynamodb/table:Table");
+  const deployed = provider ? readDeployed() : [];
+  if (deployed === undefined) {
+    throw new VisibleError(
+      `${name}: Todoke cannot read the stage's state in this version of SST. It needs that for the option provider, so that no inbox is replaced. Use the version of SST that you had before.`,
+    );
+  }
+  // The app has just given the component a provider. Then all parts move together.
+  const ops = `Todoke$${TABLE}::${name}OpsTable`;
+  const isMoving = deployed.some((one) => one.urn.endsWith(ops) && one.provider === "default");
+  const stays = (matches: (one: DeployedResource) => boolean): boolean =>
+    !isMoving && deployed.some((one) => matches(one) && one.provider !== "explicit");
+  if ($dev && provider) uploadStubWith(provider, (stub) => stays((one) => one.name === stub));
+
+  return {
+    ofChild(part) {
+      const isItsSubscription = (one: DeployedResource) =>
+        one.name.startsWith(`${part}Subscriber`) && SUBSCRIPTION.test(one.urn);
+      return { parent: component, provider: stays(isItsSubscription) ? undefined : provider };
+    },
+    ofSubscriberInbox(part) {
+      const urn = `::${TABLE}::${part}Table`;
+      return {
+        provider: stays((one) => one.urn.endsWith(urn)) ? undefined : provider,
+        protect: isProtected(component) || undefined,
+        retainOnDelete,
+      };
+    },
+  };
+}
+
+/**
+ * SST uploads its stub once for each region, with the provider that the first function there has
+ * got explicitly. In the default region, the app's own functions share it, so it is left alone.
+ */
+function uploadStubWith(provider: $util.ProviderResource, stays: (stub: string) => boolean): void {
+  const region: $util.Input<string | undefined> = Reflect.get(provider, "region");
+  $output(region).apply((own) => {
+    if (!own || own === process.env.SST_AWS_REGION) return;
+    const start = `devbridgecode${own.replaceAll("-", "")}`;
+    $transform(aws.s3.BucketObjectv2, (_, opts, stub) => {
+      if (opts && stub.toLowerCase().startsWith(start) && !stays(stub)) opts.provider ??= provider;
+    });
+  });
+}
+
+/** A function finds a table by its name, so only in its own region and account. */
+export function warnOfDistantInbox(
+  name: string,
+  inbox: sst.aws.Dynamo,
+  queue: sst.aws.Queue,
+): void {
+  $resolve([inbox.arn, queue.arn]).apply((arns) => {
+    const [ofInbox, ofQueue] = arns.map((arn) => arn.split(":").slice(3, 5).join(", account "));
+    if (ofInbox === ofQueue) return;
+    warn(
+      `${name} runs in ${ofQueue}, and cannot reach its inbox in ${ofInbox}. Todoke does not move an existing inbox. To get a new, empty one, give the subscriber transform: { inbox: (_, opts) => { opts.provider = provider; } }.`,
+    );
+  });
+}
