@@ -122,16 +122,18 @@ test("one that changes or extends the arguments applies too, and runs once", asy
 test("a default that cannot be applied gets one warning, and code that only reads gets none", async () => {
   const { deployment } = await deploy(
     "warned",
-    `args.environment.TEAM = "billing"; args.link?.push(key);
+    `args.environment.TEAM = process.env.environment ?? "billing"; args.link?.push(key);
     args.permissions = args.permissions.apply((all) => [...all, tracing]);
     const given = args.copyFiles;
     args.copyFiles = given ?? [{ from: "src" }];
     args.transform = { ...args.transform };
     args.nodejs = { ...args.nodejs, banner: "/* the app's banner */" };`,
-    "$transform(Todoke, (args) => { args.retentionDays ??= 7; });",
+    `$transform(Todoke, (args) => { args.retentionDays ??= 7; });
+    $transform(sst.aws.CronV2, (args) => { args.function = $output(args.function); });`,
   );
   expect(deployment.said.match(/Warning: .*/g)).toEqual([
     expect.stringContaining("Invoices: $transform(Todoke, …) cannot change"),
-    expect.stringMatching(/left copyFiles empty.*"const given = args.copyFiles;"/),
+    expect.stringMatching(/sets for copyFiles.*"const given = args.copyFiles;"/),
+    expect.stringContaining("InvoicesSweeper ignores the function that $transform gives"),
   ]);
 });

@@ -5,6 +5,8 @@ export interface CallingLine {
   /** Its file and number. */
   readonly place: string;
   readonly text: string;
+  /** Of the call. It counts from 1. */
+  readonly column: number;
 }
 
 const linesByFile = new Map<string, readonly string[]>();
@@ -16,7 +18,8 @@ export function lineThatCalled(callee: (...args: never[]) => unknown): CallingLi
   const [file, number] = [site?.getFileName(), site?.getLineNumber()];
   if (!file || !number) return undefined;
   const text = linesOf(file)[number - 1];
-  return text === undefined ? undefined : { place: `${file}:${number}`, text };
+  if (text === undefined) return undefined;
+  return { place: `${file}:${number}`, text, column: site?.getColumnNumber() ?? 1 };
 }
 
 /**

@@ -39,54 +39,72 @@ function addApply(value: unknown, { whenResolved }: Host): void {
 
 const isEmpty = (value: unknown): boolean => isData(value) && Object.keys(value).length === 0;
 
+/** A line that has got the empty value. */
+interface Read {
+  readonly line: CallingLine;
+  /** What that same line has done with it. Without a use, other code has it and may test it. */
+  use?: Use;
+}
+
+/** As in `...args.link`, and as in `args.link?.includes(db)`. */
+type Use = "spread" | "property";
+
 function provide(args: object, name: string, empty: object, host: Host): () => void {
-  /** The lines that have got the empty value and passed it on, so that other code may test it. */
-  const passedOn = new Map<string, CallingLine>();
-  const ifFilled = () => (isEmpty(empty) ? undefined : empty);
+  const reads: Read[] = [];
 
   function get(): object | undefined {
     if (!isEmpty(empty)) return empty;
     const line = lineThatCalled(get);
     // Undefined is what any other function would have. If that is wrong, the deploy fails and says so.
-    if (line === undefined || isTested(name, line.text)) return undefined;
-    passedOn.set(line.place, line);
-    // A line that looks into the value, such as `args.link?.includes(db)`, has no default to lose.
-    return watched(empty, (user) => user?.place === line.place && passedOn.delete(line.place));
+    if (line === undefined || isTested(name, line)) return undefined;
+    const read: Read = { line };
+    reads.push(read);
+    return watched(empty, (use, user) => {
+      if (user?.place === line.place) read.use ??= use;
+    });
   }
   const set = (value: unknown) =>
     Object.defineProperty(args, name, { value, writable: true, enumerable: true });
   Object.defineProperty(args, name, { get, set, enumerable: false, configurable: true });
 
+  function warnOf(read: Read | undefined): void {
+    if (read) host.warn(lostDefaultWarning(name, read.line.text));
+  }
+
   return () => {
     const isAssigned = Object.getOwnPropertyDescriptor(args, name)?.get !== get;
-    const result: unknown = isAssigned ? Reflect.get(args, name) : empty;
-    if (!isAssigned) set(ifFilled());
-    const [line] = passedOn.values();
-    if (line === undefined || result === undefined) return;
-    const check = ([value]: unknown[]) => {
-      if (isEmpty(value)) host.warn(lostDefaultWarning(name, line.text));
-      return value;
+    if (!isAssigned) set(isEmpty(empty) ? undefined : empty);
+    if (!isEmpty(empty)) return;
+    const result: unknown = Reflect.get(args, name);
+    const passedOn = reads.find(({ use }) => use === undefined);
+    // `args.link?.map(…) ?? [mine]` uses a property, and still loses its default.
+    const unsure = passedOn ?? reads.find(({ use }) => use === "property");
+    if (result === undefined || isData(result)) return warnOf(isEmpty(result) ? unsure : passedOn);
+    if (unsure === undefined) return;
+    // `$output(args.link).apply((all) => [...all, mine])` passes the value on, and is right.
+    const check = ([resolved]: unknown[]) => {
+      if (isEmpty(resolved)) warnOf(unsure);
+      return resolved;
     };
-    if (isData(result)) check([result]);
-    else set(host.whenResolved([result], check));
+    set(host.whenResolved([result], check));
   };
 }
 
-/** Reports each line that reads a property of the value, or its keys. */
-function watched(value: object, onUse: (line: CallingLine | undefined) => void): object {
+/** Reports each use of the value, with its line. */
+function watched(value: object, onUse: (use: Use, line: CallingLine | undefined) => void): object {
   function get(target: object, key: string | symbol): unknown {
-    onUse(lineThatCalled(get));
+    onUse(key === Symbol.iterator ? "spread" : "property", lineThatCalled(get));
     return Reflect.get(target, key);
   }
   function ownKeys(target: object): (string | symbol)[] {
-    onUse(lineThatCalled(ownKeys));
+    onUse("spread", lineThatCalled(ownKeys));
     return Reflect.ownKeys(target);
   }
   return new Proxy(value, { get, ownKeys });
 }
 
 /** Finds `.link ??= …`, `.link || …`, `.link === …`, `.link ? …`, `!args.link`, `if (args.link)` and `{ link = … }`. */
-function isTested(name: string, line: string): boolean {
+function isTested(name: string, { text, column }: CallingLine): boolean {
   const read = `(?:\\.${name}\\b|\\["${name}"\\])`;
   const tests = [
     `${read}\\s*(\\?(?!\\.)|\\|\\||&&|[!=]=)`,
@@ -94,8 +112,18 @@ function isTested(name: string, line: string): boolean {
     `if \\([\\w$?]+${read}\\)`,
     `[{,] ${name}(: [\\w$]+)? = `,
   ];
-  return new RegExp(tests.join("|")).test(line);
+  const spansOf = (pattern: string) =>
+    [...text.matchAll(new RegExp(pattern, "g"))].map((match) => ({
+      start: match.index,
+      end: match.index + match[0].length,
+    }));
+  // The line may also test another object, as in `args.environment.A = config.environment ?? "a"`.
+  // The column is that of the read or of its statement, so the next read is the caller's.
+  const own = spansOf(`${read}(?! = )`).find(({ end }) => end >= column);
+  return spansOf(tests.join("|")).some(
+    ({ start, end }) => own === undefined || (start <= own.start && own.end <= end),
+  );
 }
 
 const lostDefaultWarning = (name: string, line: string): string =>
-  `$transform has left ${name} empty in a function of Todoke. If it sets a default, that was not applied, because "${line.trim()}" gets an empty value and not undefined. Test the argument itself, as in args.${name} ??= …`;
+  `Todoke's functions may lack a default that $transform sets for ${name}. The line "${line.trim()}" gets an empty value instead of undefined. Put the default into that line, as in args.${name} ?? DEFAULT. If you have no default, an empty one ends this warning.`;

@@ -82,6 +82,10 @@ export function createScheduledFunction(
   afterGlobalTransforms(sst.aws.CronV2, cron, () => {
     settle();
     if (isPlain(cron.function)) args = { ...shown, ...asObject(cron.function) };
+    else
+      warn(
+        `${name} ignores the function that $transform gives its schedule. Use transform.sweeper of Todoke.`,
+      );
     cron.function = arn;
   });
   const parent = new sst.aws.CronV2(name, cron, opts);
