@@ -73,11 +73,12 @@ describe.runIf(process.env.CI || hasRelease("0.5"))("a stage of version 0.5", ()
       writeConfiguration(
         stage.app,
         `const provider = new aws.Provider("Osaka", { region: "ap-northeast-3" });
-        // Its table has the name of one of the component's.
-        new sst.aws.Dynamo("InvoicesOps", { fields: { pk: "string" }, primaryIndex: { hashKey: "pk" } });
+        const other = new aws.Provider("Other", { region: "ap-northeast-3" });
+        $transform(sst.aws.Dynamo, (_, opts, name) => { if (name === "PointsInbox") opts.provider ??= other; });
         const invoices = new Todoke("Invoices", { ...base, onCall: ["oncall@example.com"] }, { provider });
         invoices.topic.subscribe("Audit", handler);
         invoices.alarmTopic.subscribe("Pager", handler);
+        invoices.subscribe("Points", { handler });
         ${subscribers}`,
       );
       return stage.aws.deploy("--stage", "hanako", "--dev");

@@ -32,7 +32,10 @@ export const wiring = `
   invoices.alarmTopic.subscribe("Pager", handler);`;
 
 export const providerOf = ({ provider }: Resource): string | undefined =>
-  provider?.split("::").at(-2);
+  provider
+    ?.split("::")
+    .at(-2)
+    ?.replace(/^default_.*/, "default");
 
 export const namesOf = (resources: readonly Resource[]): string[] =>
   resources.map(({ name }) => name).sort();

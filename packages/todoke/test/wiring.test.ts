@@ -68,8 +68,18 @@ test("a provider that the app adds moves the whole component", async () => {
     const invoices = new Todoke("Invoices", base, ${opts});
     invoices.subscribe("Mail", { handler });
     invoices.topic.subscribe("Audit", handler);`;
-  await deploy("moved", run("{}"));
-  const { resources, said } = await deploy("moved", run("{ providers: [provider] }"));
+  // As after a failed deploy, only some parts have moved.
+  await deploy(
+    "moved",
+    `$transform(aws.dynamodb.Table, (_, opts, name) => { if (name === "InvoicesOpsTable") opts.provider = provider; }); ${run("{}")}`,
+    "--dev",
+  );
+  const { resources, said } = await deploy(
+    "moved",
+    run("{ providers: [provider], retainOnDelete: false }"),
+    "--dev",
+  );
+  expect(find(resources, "dynamodb/table:Table", "MailInboxTable").retain).toBe(true);
   const ofAws = resources.filter(({ type }) => type.startsWith("aws:"));
   expect([...new Set(ofAws.map(providerOf))], said).toEqual(["Osaka"]);
 });

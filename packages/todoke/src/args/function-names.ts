@@ -1,6 +1,6 @@
 // SST builds a function in a folder that has only its name, and finds its route and its code under
-// `sst dev` by that name too. It refuses equal names only for components without a parent. Another
-// name would give Todoke's function new resources, so equal names cannot be kept apart.
+// `sst dev` by that name too. It refuses equal names only for components without a parent.
+// Todoke cannot rename its own function, because that would rename deployed resources. So it refuses.
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 

@@ -211,7 +211,14 @@ describe("a transform", () => {
     "args.link?.push(key)",
     "args.link = args.link.apply((all) => [...all, key])",
     "const { link } = args; link.push(key)",
-    "const given = args.link; args.link = [...given, key]",
+    "const config = {}; args.link?.push(key, ...(config.link ?? []))",
+    "const config = { link: [key] }; args.link ??= config.link.slice()",
+    "const config = {}; args.environment.LEVEL = config.environment === 'a' ? 'b' : 'c'; args.link ??= [key]",
+    "args.link = args.link ? [...args.link, key] : [key]",
+    "args.link = args.link?.length ? args.link : [key]",
+    "name && (args.link ??= [key])",
+    "args.link = Object.assign([], args.link, [key])",
+    "args.link = [...(args.link ?? []), key]",
     "if (args.environment?.NAME) return; args.link ??= [key]",
     "args.environment = { ...args.environment, ...(false && { A: 'a' }) }; args.link ??= [key]",
     "Object.keys(args.environment); args.link ??= [key]",
@@ -232,13 +239,18 @@ describe("a transform", () => {
     "const { link } = args; if (!link) args.link = [key]",
     "const given = args.link; args.link = [...(given ?? [key])]",
     "const or = (one, other) => one ?? other; args.link = or(args.link, [key])",
+    "const { link } = args; args.link = [...(link ?? [key]), new sst.Secret('B' + Math.random(), 'b')]",
+    "args.link = args.link?.map((one) => one) ?? [key]",
+    "args.link = args.link?.apply((all) => all) ?? [key]",
     "for (const name of ['link']) args[name] ??= [key]",
     "args.link = $output(args.link).apply((all) => all ?? [key])",
   ])("%s cannot add its default, and says so once", async (transform) => {
     const { warnings } = await read(`const key = new sst.Secret("Key", "a");
       $transform(sst.aws.Function, (args) => { ${transform}; });
       new Todoke("Orders", { consumer: handler });`);
-    expect(warnings).toEqual([expect.stringMatching(/left link empty.*args.link \?\?= …$/)]);
+    expect(warnings).toEqual([
+      expect.stringMatching(/sets for link. The line .* args.link \?\? DEFAULT/),
+    ]);
   });
 
   test("of Todoke itself is not applied, as in a deploy", async () => {
@@ -368,6 +380,7 @@ describe("wiring", () => {
     "new sst.aws.StaticSite('OrdersApi')",
     "new sst.aws.Cron('OrdersSweeper', { task: new sst.aws.Task('Task') })",
     "new sst.aws.Dynamo('MailInbox', keys, { parent: plain })",
+    "new Todoke('Mail', { consumer: handler }, { parent: new sst.aws.Router('Group') })",
     "orders.subscribe('Stock', { handler, inbox: sst.aws.Dynamo.get('StockInbox', 'restored') })",
   ])("%s deploys, and gets no warning", async (more) => {
     expect(await warningsOf(more)).toEqual([]);

@@ -65,7 +65,11 @@ export function warnOfEqualNames(declarations: Declarations, root: string): void
 }
 
 function warnOfQueueName({ name, at }: Resource, { components, warn }: Declarations): void {
-  if (!components.some(({ resource }) => resource.name === name && !resource.args?.queue)) return;
+  // Pulumi keeps the names of components with different kinds of parents apart.
+  const plain = components.filter(({ resource }) => !resource.hasParent);
+  const isOfPlain = plain.some(({ subscribers }) => subscribers.has(name));
+  if (!isOfPlain || !plain.some(({ resource }) => resource.name === name && !resource.args?.queue))
+    return;
   warn(
     `${FAILS} The subscriber ${name} has the name of a component, so both would have the queue ${name}Queue. Choose another name for the one that you have just added.`,
     at,

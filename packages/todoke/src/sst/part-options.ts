@@ -1,11 +1,11 @@
 // Gives the component's options to the resources that are not its children, and so inherit none:
 // a subscriber's inbox, the function of `topic.subscribe`, and the stub of `sst dev`.
 //
-// A stage may already have one of these on the default provider. It stays there, because another
-// provider can replace it, and an inbox would lose its receipts.
+// A stage may already have one of these on another provider, usually the default one. It stays
+// there, because a change of provider can replace it, and an inbox would lose its receipts.
 import { VisibleError, warn } from "./checks.ts";
 import { type DeployedResource, readDeployed } from "./state.ts";
-import { isProtected } from "./tree.ts";
+import { isProtected, nameOf } from "./tree.ts";
 
 type Opts = $util.ComponentResourceOptions;
 
@@ -13,13 +13,14 @@ type Opts = $util.ComponentResourceOptions;
 export type OptionsOf = (part: string) => Opts;
 
 export interface PartOptions {
-  /** Of a queue, a topic or a table. Their `subscribe` uses only an explicit provider. */
+  /** For a queue, topic or table. Its `subscribe` passes on a provider only if that is in these options. */
   readonly ofChild: OptionsOf;
   /** It has no parent, so that SST declares it in `Resource`. */
   readonly ofSubscriberInbox: OptionsOf;
 }
 
 const TABLE = "sst:aws:Dynamo$aws:dynamodb/table:Table";
+const SCHEDULE = "Todoke$sst:aws:CronV2$aws:scheduler/schedule:Schedule";
 /** What connects the function of SST's `subscribe` to its source. */
 const SUBSCRIPTION = /LambdaSubscriber\$aws:\w+\/(topicSubscription|eventSourceMapping):/;
 
@@ -36,11 +37,12 @@ export function createPartOptions(
       `${name}: Todoke cannot read the stage's state in this version of SST. It needs that for the option provider, so that no inbox is replaced. Use the version of SST that you had before.`,
     );
   }
-  // The app has just given the component a provider. Then all parts move together.
-  const ops = `Todoke$${TABLE}::${name}OpsTable`;
-  const isMoving = deployed.some((one) => one.urn.endsWith(ops) && one.provider === "default");
+  // If the app gives the component another provider, the parts that had the old one move with it.
+  // The schedule depends on nearly everything, so it also has the old one after a failed deploy.
+  const schedule = deployed.find((one) => one.urn.endsWith(`${SCHEDULE}::${name}SweeperSchedule`));
+  const ofComponent = [provider && nameOf(provider), schedule?.provider].filter(Boolean);
   const stays = (matches: (one: DeployedResource) => boolean): boolean =>
-    !isMoving && deployed.some((one) => matches(one) && one.provider !== "explicit");
+    deployed.some((one) => matches(one) && !ofComponent.includes(one.provider));
   if ($dev && provider) uploadStubWith(provider, (stub) => stays((one) => one.name === stub));
 
   return {
@@ -54,15 +56,16 @@ export function createPartOptions(
       return {
         provider: stays((one) => one.urn.endsWith(urn)) ? undefined : provider,
         protect: isProtected(component) || undefined,
-        retainOnDelete,
+        // `false` would override the app's `removal`, which retains tables.
+        retainOnDelete: retainOnDelete || undefined,
       };
     },
   };
 }
 
 /**
- * SST uploads its stub once for each region, with the provider that the first function there has
- * got explicitly. In the default region, the app's own functions share it, so it is left alone.
+ * SST uploads its stub once for each region, and ignores a provider that a function inherits. The
+ * stub of the default region is left alone, because the app's own functions share it.
  */
 function uploadStubWith(provider: $util.ProviderResource, stays: (stub: string) => boolean): void {
   const region: $util.Input<string | undefined> = Reflect.get(provider, "region");
@@ -82,10 +85,12 @@ export function warnOfDistantInbox(
   queue: sst.aws.Queue,
 ): void {
   $resolve([inbox.arn, queue.arn]).apply((arns) => {
-    const [ofInbox, ofQueue] = arns.map((arn) => arn.split(":").slice(3, 5).join(", account "));
+    const [ofInbox, ofQueue] = arns
+      .map((arn) => arn.split(":"))
+      .map(([, , , region, account]) => `${region} (account ${account})`);
     if (ofInbox === ofQueue) return;
     warn(
-      `${name} runs in ${ofQueue}, and cannot reach its inbox in ${ofInbox}. Todoke does not move an existing inbox. To get a new, empty one, give the subscriber transform: { inbox: (_, opts) => { opts.provider = provider; } }.`,
+      `${name} runs in ${ofQueue}, and cannot reach its inbox in ${ofInbox}. Todoke does not move an existing inbox. To get a new, empty one, give the subscriber transform: { inbox: (_, opts) => { opts.provider = provider; } }. A protected inbox must be unprotected first.`,
     );
   });
 }

@@ -8,7 +8,7 @@ const BUILT = [sst.aws.Function, sst.cloudflare.Worker];
 
 const folder = (name: string): string => folderOf(name, $cli.paths.root);
 
-/** By folder: whether Todoke has created its function yet. */
+/** The folders of Todoke's functions. A value becomes true when that function is created. */
 const reserved = new Map<string, boolean>();
 
 /**

@@ -7,8 +7,8 @@ export interface DeployedResource {
   /** It ends with the types of its parents, its own type, and its name. */
   readonly urn: string;
   readonly name: string;
-  /** `unknown` if the state names none, as for a component. */
-  readonly provider: "default" | "explicit" | "unknown";
+  /** Its provider's name. A default provider has one such as `default_7_20_0`. */
+  readonly provider: string | undefined;
 }
 
 /** @see https://github.com/pulumi/pulumi/blob/master/sdk/go/common/apitype/core.go */
@@ -40,13 +40,8 @@ export function readDeployed(): readonly DeployedResource[] | undefined {
     .map(({ urn, provider }) => ({
       urn,
       name: urn.slice(urn.lastIndexOf("::") + 2),
-      provider: kindOf(provider),
+      // The reference is `URN::ID`.
+      provider: provider?.split("::").at(-2),
     }));
   return deployed;
-}
-
-/** @param reference `URN::ID`. Pulumi names a default provider `default`, or as in `default_7_20_0` */
-function kindOf(reference: string | undefined): DeployedResource["provider"] {
-  if (!reference) return "unknown";
-  return /^default(_\d|$)/.test(reference.split("::").at(-2) ?? "") ? "default" : "explicit";
 }

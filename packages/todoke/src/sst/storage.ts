@@ -12,7 +12,7 @@ import { afterGlobalTransforms, inOrder, type Transform } from "./transform.ts";
  * the topic. It may have removed a subscription by then.
  */
 const withProtection = (opts: $util.ComponentResourceOptions): $util.ComponentResourceOptions =>
-  // Not `false` otherwise, because the component may be protected.
+  // `protect: false` would override the protection that it inherits from the component.
   $app.protect ? { ...opts, protect: true } : opts;
 
 interface QueueOptions extends Omit<sst.aws.QueueArgs, "transform"> {

@@ -1,5 +1,5 @@
 // Neither SST nor Pulumi lists the resources that an app has declared, so this reads private fields
-// of Pulumi. If a later Pulumi renames them, nothing is found and nothing is refused.
+// of Pulumi. If a later Pulumi renames them, the deploy tests fail.
 
 interface TreeNode {
   readonly __name?: string;
@@ -22,6 +22,11 @@ export function declaredBeside(resource: object): Declared[] {
 function declaredIn(resource: TreeNode): Declared[] {
   const { __name: name = "", __childResources: children = [] } = resource;
   return [{ name, resource }, ...[...children].flatMap(declaredIn)];
+}
+
+export function nameOf(resource: object): string | undefined {
+  const { __name }: TreeNode = resource;
+  return __name;
 }
 
 /** Also if it has that option from its parent, or from a transform. */

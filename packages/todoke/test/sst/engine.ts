@@ -91,7 +91,7 @@ async function deploy(isPreview: boolean): Promise<number> {
   /** A request names its provider as `URN::ID`, and the default one not at all. */
   const providerOf = (request: Message, type: string): string =>
     request.getProvider() ||
-    `urn:pulumi:${stage}::${project}::pulumi:providers:${type.split(":")[0]}::default::0`;
+    `urn:pulumi:${stage}::${project}::pulumi:providers:${type.split(":")[0]}::default_${request.getVersion().replaceAll(".", "_")}::0`;
   const regionOf = (request: Message): string =>
     resources.get(request.getProvider().replace(/::[^:]*$/, ""))?.inputs.region ?? region;
   const monitor = await serve("resource", "ResourceMonitorService", {

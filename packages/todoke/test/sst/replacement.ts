@@ -22,6 +22,7 @@ const REPLACING_INPUTS: Readonly<Record<string, readonly string[]>> = {
   "aws:lambda/function:Function": ["name", "packageType"],
   "aws:lambda/functionUrl:FunctionUrl": ["functionName", "qualifier"],
   "aws:lambda/permission:Permission": ["function", "action", "principal", "sourceArn"],
+  "aws:lambda/functionEventInvokeConfig:FunctionEventInvokeConfig": ["functionName", "qualifier"],
   "aws:iam/role:Role": ["name"],
   "aws:sqs/queuePolicy:QueuePolicy": ["queueUrl"],
   "aws:dynamodb/resourcePolicy:ResourcePolicy": ["resourceArn"],
@@ -69,7 +70,7 @@ export const removedFrom = (before: readonly Resource[], now: readonly Resource[
 
 /**
  * The options of the previous deploy count. Pulumi can unprotect and replace in one deploy, but not
- * a resource that depends on another replaced one. Here only code counts as independent.
+ * a resource that depends on another replaced one. This file allows it only for code.
  *
  * @returns why the removal fails, or undefined
  */
