@@ -9,33 +9,65 @@ export interface Account {
   /** The ARN of the user or role. */
   readonly caller: string;
   readonly region: string;
+  /** The origin that has answered. */
+  readonly endpoint: string;
   /** False if the calls go to another endpoint. The run is then a rehearsal. */
   readonly isAws: boolean;
 }
 
+export interface Credentials {
+  readonly accessKeyId: string;
+  readonly secretAccessKey: string;
+  readonly sessionToken?: string;
+  readonly expiration?: Date;
+}
+
 const AWS_HOST = /\.(amazonaws\.com|amazonaws\.com\.cn|amazonaws\.eu|api\.aws)$/;
 
-/** @throws UsageError without valid credentials or a region, or if the settings are ambiguous */
-export async function findAccount(): Promise<Account> {
-  refuseAmbiguousSettings(process.env);
-  // The AWS CLI also reads the second variable, and the SDK does not.
-  const given = process.env.AWS_REGION || process.env.AWS_DEFAULT_REGION;
-  const sts = new STSClient(given ? { region: given } : {});
-  await sts.config.credentials().catch((error: unknown) => {
+/** The AWS CLI also reads the second variable, and the SDK does not. */
+const givenRegion = () => process.env.AWS_REGION || process.env.AWS_DEFAULT_REGION;
+
+/**
+ * Reads the user's variables and files anew.
+ *
+ * @throws UsageError
+ */
+export async function readCredentials(): Promise<Credentials> {
+  const region = givenRegion();
+  // Without `ignoreCache`, the SDK reads ~/.aws/credentials only once in a process.
+  const settings = { ignoreCache: true, ...(region && { region }) };
+  return new STSClient(settings).config.credentials().catch((error: unknown) => {
     const { AWS_PROFILE } = process.env;
     const remedy = AWS_PROFILE
       ? ` for the profile "${AWS_PROFILE}". Check its name`
       : ". Set AWS_PROFILE";
     throw new UsageError(
-      `There are no usable AWS credentials${remedy}, or sign in with aws sso login. (${errorText(error)})`,
+      `There are no usable AWS credentials${remedy}, or sign in with aws sso login or aws login. (${errorText(error)})`,
     );
   });
+}
+
+/** @throws UsageError */
+export async function findRegion(): Promise<string> {
+  const given = givenRegion();
+  if (given) return given;
   // An STS client would use us-east-1, so this asks one that has no default.
-  const region = given || (await configuredRegion());
+  const { SQSClient } = await import("@aws-sdk/client-sqs");
+  return new SQSClient().config.region().catch(() => {
+    throw new UsageError("No region is set. Set one, for example AWS_REGION=ap-northeast-1.");
+  });
+}
+
+/** @throws UsageError if AWS refuses the credentials, or does not answer */
+export async function findAccount(credentials: Credentials, region: string): Promise<Account> {
+  const sts = new STSClient({ region, credentials: { ...credentials } });
   let host = "";
+  let endpoint = "";
   sts.middlewareStack.add(
     (next) => (call) => {
-      host = String(asObject(call.request).hostname);
+      const { protocol, hostname, port } = asObject(call.request);
+      host = String(hostname);
+      endpoint = `${protocol}//${host}${port ? `:${port}` : ""}`;
       return next(call);
     },
     { step: "finalizeRequest" },
@@ -51,28 +83,5 @@ export async function findAccount(): Promise<Account> {
     })
     .finally(() => sts.destroy());
   if (Account === undefined) throw new UsageError(`${host} has not named an account.`);
-  return { id: Account, caller: Arn ?? "not known", region, isAws: AWS_HOST.test(host) };
-}
-
-async function configuredRegion(): Promise<string> {
-  const { SQSClient } = await import("@aws-sdk/client-sqs");
-  return new SQSClient().config.region().catch(() => {
-    throw new UsageError("No region is set. Set one, for example AWS_REGION=ap-northeast-1.");
-  });
-}
-
-/** With these, the stage could go to another place than the one that the question shows. */
-function refuseAmbiguousSettings(variables: NodeJS.ProcessEnv): void {
-  // The JavaScript SDK prefers the profile, and other AWS tools prefer the key.
-  if (variables.AWS_PROFILE && variables.AWS_ACCESS_KEY_ID) {
-    throw new UsageError(
-      "AWS_PROFILE and AWS_ACCESS_KEY_ID are both set, and may name two accounts. Unset one of them.",
-    );
-  }
-  const single = Object.keys(variables).find(
-    (name) => name.startsWith("AWS_ENDPOINT_URL_") && variables[name],
-  );
-  if (single && !variables.AWS_ENDPOINT_URL) {
-    throw new UsageError(`${single} is set, so only some calls would go to AWS. Unset it.`);
-  }
+  return { id: Account, caller: Arn ?? "not known", region, endpoint, isAws: AWS_HOST.test(host) };
 }

@@ -8,12 +8,14 @@ import { errorText } from "@todoke/core/base/errors";
 import { asObject } from "@todoke/core/base/object";
 import { UsageError } from "@todoke/local/base/usage-error";
 import { buildVersion } from "@todoke/local/build-version";
-import { type Account, findAccount } from "./account.ts";
+import type { Account } from "./account.ts";
 import { addOpenStage, forgetStage, readOpenStages } from "./open-stages.ts";
-import { repository } from "./program.ts";
+import { appFolder, repository } from "./program.ts";
 import { minutesSoFar, say } from "./progress.ts";
 import { prove, type Signals } from "./proof.ts";
 import { exitStatus, toReport } from "./report.ts";
+import { openSession } from "./session.ts";
+import { refuseAmbiguousSettings, refuseShortKeys, refuseWindows } from "./settings.ts";
 
 const usage = `Prove Todoke's guarantees on your AWS account. It deploys a small app to a new stage, causes
 duplicates, errors and kills, counts the rows, and removes the stage.
@@ -77,7 +79,11 @@ async function main(): Promise<number> {
   }
   for (const earlier of readOpenStages())
     print(`An earlier run may have left its stage. To remove it:\n\n  ${earlier}\n`);
-  const account = await findAccount();
+  refuseWindows(process.platform);
+  refuseAmbiguousSettings(process.env, appFolder);
+  refuseShortKeys(process.env, Date.now());
+  const session = await openSession();
+  const { account } = session;
   const stage = `p${randomBytes(4).toString("hex")}`;
   print(describeRun(account, stage));
   if (!yes && !(await isConfirmed())) {
@@ -89,7 +95,7 @@ async function main(): Promise<number> {
   const removal = addOpenStage(account, stage);
   const signals = listenForSignals();
   print(`If this process is killed, remove the stage with:\n\n  ${removal}\n`);
-  const findings = await prove(account, stage, signals);
+  const findings = await prove(session, stage, signals);
   // First, so that no fault of the report can hide it.
   const warning = `The stage ${stage} may still exist, and cost money. Remove it with:\n\n  ${removal}`;
   if (findings.mayExist) process.once("exit", () => print(`\n${warning}`));

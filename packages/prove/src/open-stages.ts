@@ -1,5 +1,5 @@
 // A file for each stage that a run has begun and not removed. It outlives a run that is killed.
-import { globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { parseJson } from "@todoke/core/base/json";
 import { asObject } from "@todoke/core/base/object";
@@ -25,22 +25,25 @@ export const readOpenStages = (): string[] =>
   });
 
 /** @returns the command that removes the stage, and then its file */
-export function addOpenStage({ region }: Account, stage: string): string {
+export function addOpenStage({ id, region }: Account, stage: string): string {
   // Another run may have started while this one waited for its answer.
   readOpenStages();
   const profile = process.env.AWS_PROFILE ? `AWS_PROFILE=${quoted(process.env.AWS_PROFILE)} ` : "";
-  const commands = [
-    `cd ${quoted(appFolder)}`,
-    `export ${profile}AWS_REGION=${region}`,
-    `npx sst unlock --stage ${stage}`,
-    `npx sst remove --stage ${stage}`,
-    `rm ${fileOf(stage)}`,
-  ];
-  const removal = `(${commands.join(" && ")})`;
+  // Not `sst remove` itself, which could find another account. The shell's Node may be too old.
+  const program = [process.execPath, join(appFolder, "src/remove-command.ts")].map(quoted);
+  const removal = `${profile}AWS_REGION=${region} ${program.join(" ")} ${stage}`;
   const file = join(appFolder, fileOf(stage));
   mkdirSync(dirname(file), { recursive: true });
-  writeFileSync(file, JSON.stringify({ pid: process.pid, removal }));
+  writeFileSync(file, JSON.stringify({ pid: process.pid, accountId: id, removal }));
   return removal;
+}
+
+/** @throws UsageError if no run has left this stage, or if a run is still going */
+export function accountOfStage(stage: string): string {
+  readOpenStages();
+  const file = join(appFolder, fileOf(stage));
+  if (!existsSync(file)) throw new UsageError(`No run has left a stage "${stage}" in this folder.`);
+  return String(asObject(parseJson(readFileSync(file, "utf8"))).accountId);
 }
 
 export const forgetStage = (stage: string): void =>

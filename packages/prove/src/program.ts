@@ -1,5 +1,6 @@
 // Runs SST's CLI and `todoke check` in the app's folder.
 import { spawn } from "node:child_process";
+import { existsSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { sayNowAndThen } from "./progress.ts";
@@ -27,23 +28,23 @@ export type RunProgram = (
   ...signals: readonly AbortSignal[]
 ) => Promise<Ended>;
 
+/** @param variables all that a program gets */
 export const createRunner =
-  (variables: Readonly<Record<string, string>>): RunProgram =>
+  (variables: NodeJS.ProcessEnv): RunProgram =>
   (file, args, ...signals) => {
-    // In a process group of its own, the terminal's Ctrl-C cannot stop a removal.
-    const detached = process.platform !== "win32";
     const child = spawn(process.execPath, [file, ...args], {
       cwd: appFolder,
-      env: { ...process.env, ...variables, NO_COLOR: "1" },
+      env: { ...variables, NO_COLOR: "1" },
       stdio: ["ignore", "pipe", "pipe"],
-      detached,
+      // In a process group of its own, the terminal's Ctrl-C cannot stop a removal.
+      detached: true,
     });
     let output = "";
     for (const stream of [child.stdout, child.stderr])
       stream.setEncoding("utf8").on("data", (text: string) => (output += text));
     const interrupt = () => {
       try {
-        if (detached && child.pid) process.kill(-child.pid, "SIGINT");
+        if (child.pid) process.kill(-child.pid, "SIGINT");
       } catch {
         // It has just ended.
       }
@@ -70,3 +71,14 @@ export const lastLines = (output: string, count: number): string =>
     .filter((line) => line.trim() !== "")
     .slice(-count)
     .join("\n");
+
+export const ERROR_LINES = 30;
+
+/** Call it before SST's next command, which overwrites the log. */
+export function describeFailure(what: string, { output }: Ended): string {
+  // SST may print only "Unexpected error occurred".
+  const log = join(appFolder, ".sst/log/sst.log");
+  const lines = existsSync(log) ? readFileSync(log, "utf8").match(/level=ERROR .{0,500}/g) : null;
+  const logged = lines?.slice(-3).join("\n") ?? "";
+  return `${what} has failed:\n${lastLines(`${output}\n${logged}`, ERROR_LINES)}`;
+}

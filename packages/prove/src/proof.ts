@@ -4,14 +4,23 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { createToken } from "@todoke/api/http/access";
 import { errorText } from "@todoke/core/base/errors";
-import { parseJson } from "@todoke/core/base/json";
-import { asObject } from "@todoke/core/base/object";
-import type { Account } from "./account.ts";
+import { serveCredentials } from "./credential-server.ts";
 import { collectErrors } from "./logs.ts";
-import { appFolder, createRunner, type Ended, lastLines, SST, TODOKE } from "./program.ts";
+import {
+  appFolder,
+  createRunner,
+  describeFailure,
+  type Ended,
+  ERROR_LINES,
+  lastLines,
+  SST,
+  TODOKE,
+} from "./program.ts";
 import { say } from "./progress.ts";
+import { removeStage } from "./removal.ts";
 import { type Findings, hasFailure, missingLines, steps as stepLines } from "./report.ts";
 import { createScenario, type Evidence } from "./scenario.ts";
+import type { Session } from "./session.ts";
 import { Outputs, openStage } from "./stage.ts";
 import { failed, held, notTried } from "./verdict.ts";
 import { inRehearsal, onAws } from "./waits.ts";
@@ -23,22 +32,15 @@ export interface Signals {
   readonly leave: AbortSignal;
 }
 
-const ERROR_LINES = 30;
-
-/** SST may print only "Unexpected error occurred". Its next command overwrites the log. */
-function loggedErrors(): string {
-  const log = join(appFolder, ".sst/log/sst.log");
-  const lines = existsSync(log) ? readFileSync(log, "utf8").match(/level=ERROR .{0,500}/g) : null;
-  return lines?.slice(-3).join("\n") ?? "";
-}
-
 /** It does not throw, and it tries to remove whatever it may have created. */
-export async function prove(account: Account, name: string, signals: Signals): Promise<Findings> {
+export async function prove(session: Session, name: string, signals: Signals): Promise<Findings> {
+  const { account } = session;
   const { stop, leave } = signals;
   const { token, hashed } = createToken({ name: "proof", role: "operator" });
   const secrets = { token, webhook: randomBytes(24).toString("base64") };
+  await using server = await serveCredentials(session, process.env);
   const runProgram = createRunner({
-    AWS_REGION: account.region,
+    ...server.variables,
     // Not `sst secret set`, whose secrets would stay after the removal.
     SST_SECRET_OpsTokens: JSON.stringify([hashed]),
     SST_SECRET_WebhookSecret: secrets.webhook,
@@ -48,8 +50,7 @@ export async function prove(account: Account, name: string, signals: Signals): P
   let hasCreated = false;
   const steps: Findings["steps"] = {};
   const errors: string[] = [];
-  const noteFailure = (what: string, { output }: Ended) =>
-    errors.push(`${what} has failed:\n${lastLines(`${output}\n${loggedErrors()}`, ERROR_LINES)}`);
+  const noteFailure = (what: string, ended: Ended) => errors.push(describeFailure(what, ended));
 
   async function deployAndRun(): Promise<Evidence | undefined> {
     say("Deploying. SST takes a few minutes");
@@ -67,7 +68,7 @@ export async function prove(account: Account, name: string, signals: Signals): P
     const outputs = Outputs.parse(JSON.parse(readFileSync(file, "utf8")));
     if (outputs.stage !== name) throw new Error("SST has written the outputs of another stage");
 
-    const stage = openStage(outputs, secrets, account.region, stop);
+    const stage = openStage(outputs, secrets, session, stop);
     let evidence: Evidence | undefined;
     try {
       const scenario = createScenario(stage, account.isAws ? onAws : inRehearsal, stop);
@@ -104,43 +105,24 @@ export async function prove(account: Account, name: string, signals: Signals): P
     errors.push(`todoke check says:\n${lastLines(output.replace(/^ok .*/gm, ""), ERROR_LINES)}`);
   }
 
-  /** Not by SST's exit status: that is also 0 after a Ctrl-C, when resources are left. */
-  async function isEmpty(): Promise<boolean> {
-    if (leave.aborted) return false;
-    const { output } = await runProgram(SST, ["state", "export", "--stage", name], leave);
-    const state = asObject(
-      parseJson(output.slice(output.indexOf("{"), output.lastIndexOf("}") + 1)),
-    );
-    const { resources = [] } = asObject(state.latest);
-    return "stack" in state && Array.isArray(resources) && resources.length === 0;
-  }
-
   /** @returns whether nothing of the stage is left */
   async function remove(): Promise<boolean> {
-    steps.remove = notTried("it was interrupted");
-    for (const attempt of [1, 2]) {
-      if (leave.aborted) return false;
-      say(
-        attempt === 1 ? "Removing the stage. SST takes a few minutes" : "Trying the removal again",
-      );
-      // A deploy that was interrupted can leave its lock. No one else uses this stage.
-      if (attempt === 2) await sst("unlock", leave);
-      const removal = await sst("remove", leave);
-      // If SST has created something and could not save its state, the stage is not gone.
-      if (!hasCreated && removal.output.includes("Stage not found")) {
-        steps.remove = notTried("nothing was deployed");
-        return true;
-      }
-      if (removal.succeeded && (await isEmpty())) {
+    const removal = await removeStage(runProgram, name, leave, { hasCreated });
+    switch (removal.kind) {
+      case "removed":
         steps.remove = held("SST's state has no resource left");
         return true;
-      }
-      if (attempt === 2 && !leave.aborted) {
+      case "not-found":
+        steps.remove = notTried("nothing was deployed");
+        return true;
+      case "interrupted":
+        steps.remove = notTried("it was interrupted");
+        return false;
+      case "failed":
         steps.remove = failed("SST's last lines are below");
-        noteFailure("sst remove", removal);
-      }
+        noteFailure("sst remove", removal.ended);
+        return false;
     }
-    return false;
   }
 
   // A step of its own, because it creates nothing: after its failure, there is nothing to remove.

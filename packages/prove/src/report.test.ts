@@ -286,7 +286,13 @@ test("the order has held only if the events behind each fault have their place i
 });
 
 test("the report says where it ran, and names no account, user or folder", () => {
-  const account = { id: "123456789012", caller: "", region: "eu-west-1", isAws: true };
+  const account = {
+    id: "123456789012",
+    caller: "",
+    region: "eu-west-1",
+    endpoint: "",
+    isAws: true,
+  };
   const error = [
     "User: arn:aws:sts::123456789012:assumed-role/Admin/hanako@example.com is not authorized",
     `on arn:aws:sqs:eu-west-1:210987654321:q with ASIAABCDEFGHIJKLMNOP in ${homedir()}/.aws/config`,

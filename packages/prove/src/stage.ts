@@ -14,6 +14,7 @@ import { asObject } from "@todoke/core/base/object";
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import * as z from "zod";
 import { type Component, type PlannedEvent, payloadOf } from "./plan.ts";
+import type { Session } from "./session.ts";
 
 const text = z.string();
 const OfComponent = z.object({
@@ -58,8 +59,17 @@ const CALL_MILLISECONDS = 40_000;
 const HTTP_ATTEMPTS = 7;
 const LOG_PAGES = 5;
 
-export function openStage(outputs: Outputs, secrets: Secrets, region: string, signal: AbortSignal) {
-  const config = { region, maxAttempts: 8 };
+export function openStage(
+  outputs: Outputs,
+  secrets: Secrets,
+  session: Session,
+  signal: AbortSignal,
+) {
+  const config = {
+    region: session.account.region,
+    credentials: session.credentials,
+    maxAttempts: 8,
+  };
   const dynamodb = new DynamoDB(config);
   const sqs = new SQS({ ...config, useQueueUrlAsEndpoint: false });
   const sns = new SNS(config);

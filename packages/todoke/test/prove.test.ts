@@ -1,5 +1,6 @@
 // The rehearsal of `npm run prove`, in a fresh copy of this repository.
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import { devNull } from "node:os";
 import { join } from "node:path";
 import { block, page } from "@todoke/testing/manual";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -29,7 +30,8 @@ test("the command of the manual proves the guarantees, and removes its stage", s
   await using rehearsal = await openRehearsal(clone);
   // A Japanese keyboard types this.
   const command = `echo ｙ | ${block("first-deploy.md", "npm run prove")}`;
-  const run = rehearsal.run(command);
+  // The keys of SSO expire several times in this run.
+  const run = rehearsal.run(command, rehearsal.signIn.ways.SSO());
   await until(run.said, "Waiting for the sweeper");
   await rehearsal.goOffline(30_000);
   const { status, said, report } = await run.ended;
@@ -43,6 +45,8 @@ test("the command of the manual proves the guarantees, and removes its stage", s
     "Lambda counts a chain per message",
   ]);
   expect(status).toBe(0);
+  expect(rehearsal.signIn.keys().filter((key) => !key.startsWith("shown-"))).toEqual([]);
+  expect(rehearsal.signIn.keys().length).toBeGreaterThan(2);
   expect(said).toMatch(/account +0{12}.*region +ap-northeast-1.*time +about.*cost +less.*Go on\?/s);
   expect(said).toMatch(/^ \d:\d\d {2}Causing the fault die-after-commit$/m);
   expect(report).not.toContain("Log of");
@@ -85,6 +89,8 @@ test("it creates nothing without credentials, a region or a yes", async () => {
     [WITHOUT_QUESTION, noKey, "There are no usable AWS credentials"],
     [WITHOUT_QUESTION, { ...noKey, AWS_PROFILE: "typo" }, 'for the profile "typo"'],
     [WITHOUT_QUESTION, { AWS_PROFILE: "other" }, "may name two accounts"],
+    [WITHOUT_QUESTION, { ...noKey, AWS_DEFAULT_PROFILE: "other" }, "does not read AWS_DEFAULT_"],
+    [WITHOUT_QUESTION, { AWS_CREDENTIAL_EXPIRATION: new Date().toISOString() }, "last only until"],
     [WITHOUT_QUESTION, { AWS_REGION: undefined }, "No region is set"],
     // The call that finds the account still has a local endpoint.
     [
@@ -146,15 +152,24 @@ test("a second Ctrl-C leaves the stage, and each later run says so", slow, async
 
 test("after SIGKILL, the next run prints a command that removes the stage", slow, async () => {
   await using rehearsal = await openRehearsal(clone);
-  const run = rehearsal.run(WITHOUT_QUESTION);
+  const login = rehearsal.signIn.ways["aws login"]();
+  const run = rehearsal.run(WITHOUT_QUESTION, login);
   await until(run.said, "Causing the fault");
   run.signal("SIGKILL");
-  const [removal = ""] = /\(cd .+\)$/m.exec((await run.ended).said) ?? [];
+  const [removal = ""] = /AWS_PROFILE=.+$/m.exec((await run.ended).said) ?? [];
   expect((await rehearsal.run("npm run prove").ended).said).toContain(
     `An earlier run may have left its stage. To remove it:\n\n  ${removal}\n`,
   );
-  const { status, said } = await rehearsal.run(removal, { AWS_REGION: undefined }).ended;
+  // The user has changed the profile since.
+  const changed = { ...login, AWS_SHARED_CREDENTIALS_FILE: rehearsal.signIn.otherAccountFile };
+  const refused = await rehearsal.run(removal, { ...changed, AWS_CONFIG_FILE: devNull }).ended;
+  expect(refused.said).toContain("is in the account 000000000000, and these credentials are for 1");
+  expect(refused.status).toBe(2);
+
+  const newShell = { ...login, AWS_PROFILE: undefined, AWS_REGION: undefined };
+  const { status, said } = await rehearsal.run(removal, newShell).ended;
   expect(status, said).toBe(0);
+  expect(rehearsal.signIn.keys().filter((key) => !key.startsWith("shown-"))).toEqual([]);
   expectRemoved(rehearsal);
   expect((await rehearsal.run("npm run prove").ended).said).not.toContain("An earlier run");
 });
@@ -163,6 +178,21 @@ const failDeploy = [
   "    return {\n      stage:",
   '    throw new Error("No right for 000000000000");\n$&',
 ] as const;
+
+// The first test has SSO, and the test of SIGKILL has aws login.
+test.for(["keys", "a profile", "the default profile", "credential_process"] as const)(
+  "with %s, SST uses only the account that is shown",
+  slow,
+  async (way) => {
+    const first = "    const { buildVersion }";
+    using _ = withChange(clone, "packages/prove/sst.config.ts", first, '    throw "Enough";\n$&');
+    await using rehearsal = await openRehearsal(clone);
+    const { said, report } = await rehearsal.run(WITHOUT_QUESTION, rehearsal.signIn.ways[way]())
+      .ended;
+    expect(rehearsal.signIn.keys(), said).toEqual(["shown-0"]);
+    expect(namesWith("held", report), said).toEqual(["sst remove deletes the stage"]);
+  },
+);
 
 test("a failed deploy is in the report, and its stage is removed", slow, async () => {
   using _ = withChange(clone, "packages/prove/sst.config.ts", ...failDeploy);
@@ -193,7 +223,7 @@ test("if the removal fails, the last lines are the command for it", slow, async 
   await using rehearsal = await openRehearsal(clone);
   const { status, said, report } = await rehearsal.run(WITHOUT_QUESTION).ended;
   expect(namesWith("failed", report), said).toContain("sst remove deletes the stage");
-  expect(said).toMatch(/may still exist.+\n\n {2}\(cd .+ npx sst remove --stage \w+ .+\)\n$/);
+  expect(said).toMatch(/may still exist.+\n\n {2}AWS_REGION=.+remove-command\.ts \w+\n$/);
   expect(status).toBe(1);
 });
 

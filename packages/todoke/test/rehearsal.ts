@@ -12,6 +12,7 @@ import { close, listen } from "@todoke/local/base/server";
 import { startCloudWatch } from "@todoke/local/engines/cloudwatch";
 import { inRehearsal } from "@todoke/prove/waits";
 import { type Deployed, ofType, runDeployed } from "./deployed.ts";
+import { startSignIn } from "./sign-in.ts";
 import { openAccount } from "./sst/deploy.ts";
 import { createFront, listenForCommands } from "./sst/front.ts";
 import { createUsersLambda } from "./users-lambda.ts";
@@ -80,8 +81,12 @@ export async function openRehearsal(clone: string) {
       : { __type: "ResourceNotFoundException" };
     response.writeHead(matching ? 200 : 400).end(JSON.stringify(body));
   });
+  const signIn = await startSignIn(aws.environment);
+  for (const server of [front, lambda, logs])
+    server.on("request", (request) => signIn.noteKey(request));
   const environment = {
     ...aws.environment,
+    AWS_ENDPOINT_URL: signIn.url,
     AWS_REGION: "ap-northeast-1",
     ...(await listenForCommands(front, lambda)),
     AWS_ENDPOINT_URL_CLOUDWATCH: cloudwatch.url,
@@ -109,6 +114,7 @@ export async function openRehearsal(clone: string) {
 
   return {
     aws,
+    signIn,
     run,
     /** Ends every call of the command to the stage, as a gap in the network does. */
     async goOffline(milliseconds: number): Promise<void> {
@@ -123,7 +129,13 @@ export async function openRehearsal(clone: string) {
       await starting;
       clearInterval(schedule);
       aws.close();
-      await Promise.all([close(front), close(lambda), close(logs), cloudwatch.stop()]);
+      await Promise.all([
+        close(front),
+        close(lambda),
+        close(logs),
+        cloudwatch.stop(),
+        signIn.stop(),
+      ]);
       await deployed?.stop();
     },
   };

@@ -1,0 +1,46 @@
+// Removes a stage, and checks that SST's state has nothing left.
+import { parseJson } from "@todoke/core/base/json";
+import { asObject } from "@todoke/core/base/object";
+import { type Ended, type RunProgram, SST } from "./program.ts";
+import { say } from "./progress.ts";
+
+export type Removal =
+  | { readonly kind: "removed" | "not-found" | "interrupted" }
+  | { readonly kind: "failed"; readonly ended: Ended };
+
+/**
+ * @param leave ends the removal
+ * @param known.hasCreated SST has said that it creates a resource
+ */
+export async function removeStage(
+  runProgram: RunProgram,
+  stage: string,
+  leave: AbortSignal,
+  known: { readonly hasCreated: boolean },
+): Promise<Removal> {
+  const sst = (...command: readonly string[]) =>
+    runProgram(SST, [...command, "--stage", stage], leave);
+
+  /** Not by SST's exit status: that is also 0 after a Ctrl-C, when resources are left. */
+  async function isEmpty(): Promise<boolean> {
+    if (leave.aborted) return false;
+    const { output } = await sst("state", "export");
+    const state = asObject(
+      parseJson(output.slice(output.indexOf("{"), output.lastIndexOf("}") + 1)),
+    );
+    const { resources = [] } = asObject(state.latest);
+    return "stack" in state && Array.isArray(resources) && resources.length === 0;
+  }
+
+  for (let attempt = 1; !leave.aborted; attempt += 1) {
+    say(attempt === 1 ? "Removing the stage. SST takes a few minutes" : "Trying the removal again");
+    // A deploy that was interrupted can leave its lock. No one else uses this stage.
+    if (attempt === 2) await sst("unlock");
+    const ended = await sst("remove");
+    // If SST has created something and could not save its state, the stage is not gone.
+    if (!known.hasCreated && ended.output.includes("Stage not found")) return { kind: "not-found" };
+    if (ended.succeeded && (await isEmpty())) return { kind: "removed" };
+    if (attempt === 2 && !leave.aborted) return { kind: "failed", ended };
+  }
+  return { kind: "interrupted" };
+}
