@@ -50,6 +50,12 @@ export default $config({
       FifoAll: subscribe(fifo, "FifoAll"),
     };
 
+    // SST creates a function's URL and its permissions at once, and Lambda can answer that with 409.
+    $transform(aws.lambda.Permission, (args, _, name) => {
+      if (!name.startsWith("Webhook")) return;
+      const functionName = args.function;
+      args.function = webhook.url.apply(() => functionName);
+    });
     const webhook = new sst.aws.Function("Webhook", {
       handler: "src/app/webhook.handler",
       url: { cors: false },
@@ -59,6 +65,7 @@ export default $config({
     const outputsOf = ({ queue, topic, url, nodes }: typeof standard) => ({
       queue: queue.url,
       topic: topic.arn,
+      isTopicEncrypted: topic.nodes.topic.kmsMasterKeyId.apply(Boolean),
       api: url,
       inbox: nodes.inbox.name,
       deadLetters: nodes.deadLetters.name,

@@ -1,6 +1,7 @@
 // What Todoke expects of AWS. The stand-ins behave as we have read it, so only AWS can confirm these.
+import { asObject } from "@todoke/core/base/object";
 import type { Invocation } from "./app/note.ts";
-import { CONSUMER, filteredTypes, keys, types } from "./app/payload.ts";
+import { CONSUMER, filteredTypes, keys, types, WEBHOOK } from "./app/payload.ts";
 import {
   FILTERED,
   type PlannedEvent,
@@ -19,11 +20,11 @@ import {
   timesHandled,
   timesWritten,
 } from "./snapshot.ts";
-import type { Answer } from "./stage.ts";
 import {
   describeAnswer,
   failed,
   held,
+  isUnanswered,
   type Judges,
   missingFaults,
   named,
@@ -35,9 +36,6 @@ import {
 } from "./verdict.ts";
 
 const ofType = (type: string): PlannedEvent[] => planned.filter((event) => event.type === type);
-
-/** Lambda has throttled every attempt, or the network has failed. That says nothing about Todoke. */
-const isUnanswered = ({ status }: Answer): boolean => status === 0 || status === 429;
 
 /** For an operator's action. Its effects are judged only if both APIs have accepted it. */
 function afterAction(name: Action["name"], judge: (evidence: Evidence) => Verdict) {
@@ -56,10 +54,17 @@ function afterAction(name: Action["name"], judge: (evidence: Evidence) => Verdic
   };
 }
 
-/** Seconds from the end of the invocation that failed the event to the next one with it. */
+/**
+ * Seconds from the end of the invocation that failed the event to the next one with it. Undefined if
+ * Lambda has throttled a delivery between them, because that costs a whole visibility timeout.
+ */
 function pauseOf(snapshot: Snapshot, event: PlannedEvent, reader: string): number | undefined {
   const [first, second] = invocationsWith(snapshot, event, reader);
-  return first?.endedAt && second && (second.startedAt - first.endedAt) / 1_000;
+  if (first?.endedAt === undefined || second === undefined) return undefined;
+  const receives = ({ deliveries }: Invocation) =>
+    deliveries.find(({ eventId }) => eventId === event.id)?.receives ?? 0;
+  if (receives(second) > receives(first) + 1) return undefined;
+  return (second.startedAt - first.endedAt) / 1_000;
 }
 
 function quickRetries(evidence: Evidence): Verdict {
@@ -68,14 +73,17 @@ function quickRetries(evidence: Evidence): Verdict {
     event.fault === "throw" ? `${event.component} consumer` : subscriberOf[event.component],
   )
     .entries()
-    // The shortest counts, because a throttled invocation costs a whole visibility timeout.
+    // The shortest counts, because a message can also wait for a free function.
     .map(([name, events]) => {
       const reader = name.endsWith(CONSUMER) ? CONSUMER : name;
       const all = events.map((event) => pauseOf(end, event, reader) ?? Infinity);
       return { name, seconds: Math.min(...all) };
     })
     .toArray();
-  const slow = pauses.filter(({ seconds }) => seconds > waits.visibilitySeconds / 2);
+  const unmeasured = pauses.filter(({ seconds }) => seconds === Infinity);
+  const slow = pauses.filter(
+    (one) => !unmeasured.includes(one) && one.seconds > waits.visibilitySeconds / 2,
+  );
   return verdict({
     violations: [
       named(
@@ -83,7 +91,13 @@ function quickRetries(evidence: Evidence): Verdict {
         slow.map(({ name }) => name),
       ),
     ],
-    untried: [missingFaults(evidence, "throw", "subscriber-throws")],
+    untried: [
+      missingFaults(evidence, "throw", "subscriber-throws"),
+      named(
+        "no retry without throttling in",
+        unmeasured.map(({ name }) => name),
+      ),
+    ],
     held: `each function got a failed message again within ${Math.ceil(Math.max(...pauses.map(({ seconds }) => seconds)))} seconds`,
   });
 }
@@ -109,16 +123,79 @@ function redelivery(evidence: Evidence): Verdict {
   });
 }
 
-function filterPasses(type: string) {
-  return ({ end }: Evidence): Verdict => {
-    const events = ofType(type).filter(({ component }) => component === "standard");
-    const missing = events.filter((event) => timesHandled(end, event, FILTERED) === 0);
-    const unpublished = missing.filter((event) => copiesOf(end, event).size === 0);
-    if (unpublished.length > 0) return notTried(`no notification of ${type} was published`);
-    return missing.length > 0
-      ? failed(`${type} has not passed its filter. A new filter can take 15 minutes`)
-      : held(`${type} has passed its filter`);
-  };
+const isPublished = ({ end }: Evidence, event: PlannedEvent): boolean =>
+  copiesOf(end, event).size > 0;
+
+const hasPassedFilter = ({ end }: Evidence, event: PlannedEvent): boolean =>
+  invocationsWith(end, event, FILTERED).length > 0;
+
+/** Only the standard component has the subscriber with a filter. */
+function fateInFilter(evidence: Evidence, type: string): "passed" | "dropped" | "unknown" {
+  const events = ofType(type).filter(({ component }) => component === "standard");
+  if (events.every((event) => hasPassedFilter(evidence, event))) return "passed";
+  const isOver = evidence.hasSettled && events.every((event) => isPublished(evidence, event));
+  return isOver ? "dropped" : "unknown";
+}
+
+/** @see https://docs.aws.amazon.com/sns/latest/dg/sns-subscription-filter-policies.html */
+const FILTER_DELAY = "A new filter can take 15 minutes";
+
+function filterPassesItsTypes(evidence: Evidence): Verdict {
+  const strays = planned.filter(
+    (one) => !filteredTypes.includes(one.type) && hasPassedFilter(evidence, one),
+  );
+  // This event is sent last. If its type has passed before, the filter was not in effect then.
+  const last = plan.resent.find(({ component }) => component === "standard");
+  const wasLate =
+    last !== undefined &&
+    strays.some(({ type }) => type === last.type) &&
+    isPublished(evidence, last) &&
+    !hasPassedFilter(evidence, last);
+  if (wasLate) return notTried(`other types have passed, but only at first. ${FILTER_DELAY}`);
+  const fate = fateInFilter(evidence, types.picked);
+  return verdict({
+    violations: [
+      named("another type has passed", strays),
+      fate === "dropped" && `${types.picked} has not passed its filter. ${FILTER_DELAY}`,
+    ],
+    untried: [fate === "unknown" && `no notification of ${types.picked} has arrived`],
+    held: `${types.picked} has passed its filter`,
+  });
+}
+
+/** An experiment. Todoke lists a type with single backslashes in both spellings, so either is right. */
+function filterPassesBackslash(evidence: Evidence): Verdict {
+  const inBothSpellings = fateInFilter(evidence, types.backslash);
+  const escapedTwice = fateInFilter(evidence, types.twoBackslashes);
+  if (inBothSpellings === "unknown" || escapedTwice === "unknown")
+    return notTried("a notification with a backslash has not arrived");
+  if (filterPassesItsTypes(evidence).result !== "held")
+    return notTried("it needs a filter that passes only its types");
+  if (inBothSpellings === "dropped")
+    return failed(`${types.backslash} has passed in neither spelling`);
+  return escapedTwice === "passed"
+    ? held("SNS accepts a backslash that is escaped twice, as AWS documents it")
+    : held(`SNS needs it escaped only once, so it drops a type such as ${types.twoBackslashes}`);
+}
+
+/** The sweeper reads the webhooks' metrics, and no other line needs that. */
+function overviewNamesWebhook({ overview, webhook }: Evidence): Verdict {
+  if (webhook.forged.status !== 401) return notTried("the webhook has refused no request");
+  if (overview.status !== 200) {
+    const result = isUnanswered(overview) ? notTried : failed;
+    return result(`the overview answered ${describeAnswer(overview)}`);
+  }
+  const { causes } = overview.body;
+  const all = Array.isArray(causes) ? causes.map(asObject) : [];
+  if (all.some((one) => one.code === "webhook_refused" && one.webhook === WEBHOOK))
+    return held("the sweeper has read its name from CloudWatch");
+  const unread = all.find(({ code }) => code === "webhooks_unknown");
+  if (unread === undefined) return notTried("CloudWatch has not named it yet");
+  // Todoke writes the sweeper's role and its query. An organization's policy or a timeout is not its fault.
+  const error = String(unread.error);
+  const isOwn =
+    /AccessDenied|Validation|InvalidParameter/.test(error) && !/control policy/.test(error);
+  return (isOwn ? failed : notTried)(`the sweeper cannot read CloudWatch: ${error}`);
 }
 
 /** `QueueAge` subtracts the longest delay while SQS reports a delayed message. */
@@ -126,13 +203,19 @@ function delayedMessage({ metrics, waits }: Evidence): Verdict {
   const { plainAge, delayedAge, delayedCount } = metrics;
   const error = [plainAge, delayedAge, delayedCount].find((one) => typeof one === "string");
   if (error !== undefined) return notTried(`CloudWatch could not be read: ${error}`);
-  if (delayedAge === undefined || !(Number(plainAge) >= waits.ageSeconds))
+  if (
+    delayedAge === undefined ||
+    delayedCount === undefined ||
+    !(Number(plainAge) >= waits.ageSeconds)
+  )
     return notTried("CloudWatch has too few values yet");
   const [delayed, plain] = [Math.round(Number(delayedAge)), Math.round(Number(plainAge))];
   const ages = `its age is ${delayed} seconds, and that of a message without a delay ${plain}`;
-  return Number(delayedCount) > 0
-    ? held(`so QueueAge can allow for it; ${ages}`)
-    : failed(`so QueueAge cannot allow for it; ${ages}`);
+  if (Number(delayedCount) > 0) return held(`so QueueAge can allow for it; ${ages}`);
+  // If the message has no age either, the values of its queue may only be late.
+  return delayed >= waits.ageSeconds
+    ? failed(`so QueueAge cannot allow for it; ${ages}`)
+    : notTried(`CloudWatch does not show it yet; ${ages}`);
 }
 
 /** @see https://docs.aws.amazon.com/sns/latest/dg/fifo-message-dedup.html */
@@ -146,10 +229,11 @@ export const assumptions: Judges = {
           `messages or pending rows were left after ${Math.round(waits.mostSeconds / 60)} minutes`,
         ),
 
-  "SNS delivers from an encrypted topic"({ end }) {
+  "SNS delivers from an encrypted topic"({ end, areTopicsEncrypted }) {
     const silent = plan.first.filter((event) => copiesOf(end, event).size === 0);
     return verdict({
       violations: [named("no notification", silent)],
+      untried: [!areTopicsEncrypted && "a topic has no KMS key"],
       held: "the standard and the FIFO subscriber get notifications",
     });
   },
@@ -210,32 +294,26 @@ export const assumptions: Judges = {
       : notTried("no event was left to the sweeper");
   },
 
-  "a filter passes only its types"(evidence) {
-    const strays = planned.filter(
-      (one) =>
-        !filteredTypes.includes(one.type) &&
-        invocationsWith(evidence.end, one, FILTERED).length > 0,
-    );
-    const stray = named("another type has passed", strays);
-    return stray ? failed(stray) : filterPasses(types.picked)(evidence);
-  },
+  "a filter passes only its types": filterPassesItsTypes,
+  "a filter passes a type with a backslash": filterPassesBackslash,
 
-  "a filter passes a type with a backslash": filterPasses(types.backslash),
-  "a filter needs a backslash escaped twice": filterPasses(types.twoBackslashes),
-
-  "a signed webhook is recorded"({ end, webhook: { signed, forged } }) {
+  "a signed webhook is recorded"({ end, hasSettled, webhook: { signed, forged } }) {
     const unanswered = [signed, forged].find(isUnanswered);
     if (unanswered) return notTried(`its URL answered ${describeAnswer(unanswered)}`);
+    const unwritten = timesWritten(end, plan.webhook) === 0 && "its event was not written";
     return verdict({
       violations: [
         signed.status !== 200 && `the right signature got ${describeAnswer(signed)}`,
         forged.status !== 401 && `a wrong signature got ${describeAnswer(forged)}`,
-        timesWritten(end, plan.webhook) === 0 && "its event was not written",
+        hasSettled && unwritten,
         invocationsWith(end, plan.forged).length > 0 && "a wrong signature has reached the queue",
       ],
+      untried: [unwritten],
       held: "its event was written, and a wrong signature got 401",
     });
   },
+
+  "the overview names a forged webhook": overviewNamesWebhook,
 
   "a redrive records a dead letter": afterAction("redrive", ({ beforeActions, end }) => {
     const events = withFault("give-up").filter((event) => refusalOf(beforeActions, event));

@@ -26,6 +26,7 @@ import {
 } from "./snapshot.ts";
 import {
   describeAnswer,
+  isUnanswered,
   type Judges,
   missingFaults,
   named,
@@ -150,7 +151,10 @@ function fewDuplicates(evidence: Evidence): Verdict {
   // A failed mark is a cause too, and has a line of its own.
   const marked = planned.filter(({ id }) => snapshot.inbox.get(id)?.status === "sent");
   const repeated = marked.filter(
-    (event) => mostCopies(event) === 1 && invocationsWith(snapshot, event).length > 1,
+    (event) =>
+      mostCopies(event) === 1 &&
+      copiesOf(snapshot, event).size > 0 &&
+      invocationsWith(snapshot, event).length > 1,
   );
   return verdict({
     violations: [
@@ -194,19 +198,20 @@ function isolation(evidence: Evidence): Verdict {
         planned.indexOf(one) < planned.indexOf(event),
     ),
   );
+  const blocked = named(
+    "not written behind an invalid event",
+    behindInvalid.filter((event) => timesWritten(snapshot, event) === 0),
+  );
   return verdict({
     violations: [
       named("written out of order", disordered(CONSUMER)),
       named("handled out of order", disordered(subscriberOf.fifo)),
-      evidence.hasSettled &&
-        named(
-          "not written behind an invalid event",
-          behindInvalid.filter((event) => timesWritten(snapshot, event) === 0),
-        ),
+      evidence.hasSettled && blocked,
     ],
     untried: [
       missingFaults(evidence, ...KILLS, ...OUTAGES, "condition-fails"),
       named("no place in the order", unlisted),
+      blocked,
     ],
     held: `${groups.size} FIFO groups kept their order through kills, errors and invalid events`,
   });
@@ -234,6 +239,10 @@ function audit({ actions, activity }: Evidence): Verdict {
     untried: [
       unread && `Activity answered ${describeAnswer(unread)}`,
       done.length === 0 && "the API has refused every action",
+      named(
+        "no answer to the repeated request",
+        done.flatMap(({ repeated, reason }) => (isUnanswered(repeated) ? reason : [])),
+      ),
     ],
     held: `${done.length} actions were each requested twice, and have one audit row`,
   });
@@ -307,12 +316,11 @@ export const guarantees: Judges = {
 
   "sent means acknowledged": unlessLate((evidence) => {
     const { end } = evidence;
-    const unseen = planned.filter(
-      (event) => end.inbox.get(event.id)?.status === "sent" && copiesOf(end, event).size === 0,
-    );
+    const sent = planned.filter(({ id }) => end.inbox.get(id)?.status === "sent");
+    const unseen = sent.filter((event) => copiesOf(end, event).size === 0);
     return verdict({
       violations: [named("marked as sent, but no notification has arrived", unseen)],
-      untried: [missingFaults(evidence, "sns-down")],
+      untried: [missingFaults(evidence, "sns-down"), sent.length === 0 && "no event was sent"],
       held: "each sent row has its notification, also after an outage of SNS",
     });
   }),
@@ -381,7 +389,13 @@ export const guarantees: Judges = {
     const blamed = hit.filter((event) => isDeadLetter(evidence.end, event));
     return verdict({
       violations: [named("a dead letter after an outage", blamed)],
-      untried: [missingFaults(evidence, ...OUTAGES)],
+      untried: [
+        missingFaults(evidence, ...OUTAGES),
+        named(
+          "not written, and no dead letter",
+          hit.filter((event) => timesWritten(evidence.end, event) === 0),
+        ),
+      ],
       held: `none of ${hit.length} events became a dead letter when DynamoDB, SNS or its load failed`,
     });
   },
@@ -417,7 +431,13 @@ export const guarantees: Judges = {
           invalid.filter((event) => timesWritten(end, event) > 0),
         ),
       ],
-      untried: [beside.length === 0 && "no batch had both valid and invalid events"],
+      untried: [
+        beside.length === 0 && "no batch had both valid and invalid events",
+        named(
+          "not written, and no dead letter",
+          beside.filter((event) => timesWritten(end, event) === 0),
+        ),
+      ],
       held: `${beside.length} valid events shared a batch with an invalid one`,
     });
   },

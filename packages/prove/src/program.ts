@@ -3,6 +3,7 @@ import { spawn } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { stripVTControlCharacters } from "node:util";
+import { parseJson } from "@todoke/core/base/json";
 import { sayNowAndThen } from "./progress.ts";
 
 export const appFolder = resolve(import.meta.dirname, "..");
@@ -71,6 +72,10 @@ export const lastLines = (output: string, count: number): string =>
     .filter((line) => line.trim() !== "")
     .slice(-count)
     .join("\n");
+
+/** The JSON object that a program has printed among other lines. Undefined if there is none. */
+export const jsonIn = (output: string): unknown =>
+  parseJson(output.slice(output.indexOf("{"), output.lastIndexOf("}") + 1));
 
 export const ERROR_LINES = 30;
 

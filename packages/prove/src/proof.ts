@@ -4,25 +4,18 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { createToken } from "@todoke/api/http/access";
 import { errorText } from "@todoke/core/base/errors";
+import { judgeCheck } from "./check.ts";
 import { serveCredentials } from "./credential-server.ts";
 import { collectErrors } from "./logs.ts";
-import {
-  appFolder,
-  createRunner,
-  describeFailure,
-  type Ended,
-  ERROR_LINES,
-  lastLines,
-  SST,
-  TODOKE,
-} from "./program.ts";
+import { appFolder, createRunner, describeFailure, type Ended, SST, TODOKE } from "./program.ts";
 import { say } from "./progress.ts";
 import { removeStage } from "./removal.ts";
 import { type Findings, hasFailure, missingLines, steps as stepLines } from "./report.ts";
 import { createScenario, type Evidence } from "./scenario.ts";
 import type { Session } from "./session.ts";
+import { judgeSstFailure } from "./sst-failure.ts";
 import { Outputs, openStage } from "./stage.ts";
-import { failed, held, notTried } from "./verdict.ts";
+import { failed, held, notTried, type Verdict } from "./verdict.ts";
 import { inRehearsal, onAws } from "./waits.ts";
 
 export interface Signals {
@@ -50,20 +43,38 @@ export async function prove(session: Session, name: string, signals: Signals): P
   let hasCreated = false;
   const steps: Findings["steps"] = {};
   const errors: string[] = [];
-  const noteFailure = (what: string, ended: Ended) => errors.push(describeFailure(what, ended));
+
+  /** Quotes the error in the report. */
+  function noteFailure(what: string, ended: Ended): Verdict {
+    const quote = describeFailure(what, ended);
+    errors.push(quote);
+    return judgeSstFailure(`${ended.output}\n${quote}`, account);
+  }
+
+  async function deployOnce(): Promise<Ended> {
+    // At a second Ctrl-C, SST no longer waits for the resources that it is creating.
+    const ended = await sst("deploy", stop, leave);
+    hasCreated ||= ended.succeeded || /\bCreat(ed|ing)\b/.test(ended.output);
+    stop.throwIfAborted();
+    return ended;
+  }
+
+  async function deploy(): Promise<Verdict> {
+    say("Deploying. SST takes a few minutes");
+    const first = await deployOnce();
+    if (first.succeeded) return held("sst deploy has succeeded");
+    // Some errors pass, such as Lambda's 409 for two changes to a function at once.
+    noteFailure("The first sst deploy", first);
+    say("The deploy has failed. Deploying once more");
+    const second = await deployOnce();
+    return second.succeeded
+      ? held("the second sst deploy has succeeded. The error of the first is below")
+      : noteFailure("The second sst deploy", second);
+  }
 
   async function deployAndRun(): Promise<Evidence | undefined> {
-    say("Deploying. SST takes a few minutes");
-    // At a second Ctrl-C, SST no longer waits for the resources that it is creating.
-    const deploy = await sst("deploy", stop, leave);
-    hasCreated = deploy.succeeded || /\bCreat(ed|ing)\b/.test(deploy.output);
-    stop.throwIfAborted();
-    if (!deploy.succeeded) {
-      steps.deploy = failed("SST's error is below");
-      noteFailure("sst deploy", deploy);
-      return undefined;
-    }
-    steps.deploy = held("sst deploy has succeeded");
+    steps.deploy = await deploy();
+    if (steps.deploy.result !== "held") return undefined;
     const file = join(appFolder, ".sst/outputs.json");
     const outputs = Outputs.parse(JSON.parse(readFileSync(file, "utf8")));
     if (outputs.stage !== name) throw new Error("SST has written the outputs of another stage");
@@ -94,15 +105,11 @@ export async function prove(session: Session, name: string, signals: Signals): P
 
   async function check(): Promise<void> {
     say("Running todoke check");
-    const { status, output } = await runProgram(TODOKE, ["check", "--stage", name], stop);
+    const ended = await runProgram(TODOKE, ["check", "--stage", name, "--json"], stop);
     stop.throwIfAborted();
-    if (status === 0) {
-      steps.check = held("each function reaches what it needs, and the settings are right");
-      return;
-    }
-    const verdict = status === 1 ? failed : notTried;
-    steps.check = verdict("its findings are below");
-    errors.push(`todoke check says:\n${lastLines(output.replace(/^ok .*/gm, ""), ERROR_LINES)}`);
+    const { verdict, quotes } = judgeCheck(ended);
+    steps.check = verdict;
+    errors.push(...quotes);
   }
 
   /** @returns whether nothing of the stage is left */
@@ -119,8 +126,7 @@ export async function prove(session: Session, name: string, signals: Signals): P
         steps.remove = notTried("it was interrupted");
         return false;
       case "failed":
-        steps.remove = failed("SST's last lines are below");
-        noteFailure("sst remove", removal.ended);
+        steps.remove = noteFailure("sst remove", removal.ended);
         return false;
     }
   }

@@ -1,7 +1,6 @@
 // Removes a stage, and checks that SST's state has nothing left.
-import { parseJson } from "@todoke/core/base/json";
 import { asObject } from "@todoke/core/base/object";
-import { type Ended, type RunProgram, SST } from "./program.ts";
+import { type Ended, jsonIn, type RunProgram, SST } from "./program.ts";
 import { say } from "./progress.ts";
 
 export type Removal =
@@ -25,9 +24,7 @@ export async function removeStage(
   async function isEmpty(): Promise<boolean> {
     if (leave.aborted) return false;
     const { output } = await sst("state", "export");
-    const state = asObject(
-      parseJson(output.slice(output.indexOf("{"), output.lastIndexOf("}") + 1)),
-    );
+    const state = asObject(jsonIn(output));
     const { resources = [] } = asObject(state.latest);
     return "stack" in state && Array.isArray(resources) && resources.length === 0;
   }

@@ -7,6 +7,7 @@ import { guarantees } from "./guarantees.ts";
 import { BIG, plan, planned, subscriberOf, TEXT, valid, withFault } from "./plan.ts";
 import { exitStatus, judge, missingLines, toReport } from "./report.ts";
 import type { Evidence } from "./scenario.ts";
+import { takeStillSnapshot } from "./snapshot.ts";
 import { onAws } from "./waits.ts";
 
 // biome-ignore lint/suspicious/noExplicitAny: each case changes another part.
@@ -17,7 +18,7 @@ const ttl = Date.parse("2026-01-31T00:00:00.000Z") / 1_000;
 
 const invocation = (reader: string, eventId: string, startedAt: number, copy?: object) => ({
   reader,
-  deliveries: [{ eventId, messageId: `message-${eventId}`, copy }],
+  deliveries: [{ eventId, messageId: `message-${eventId}`, receives: 1, copy }],
   startedAt,
   endedAt: startedAt + 10,
   failed: [],
@@ -33,9 +34,6 @@ function calmRun(): Open {
       ...valid.flatMap(({ id, component }) =>
         ["consumer", subscriberOf[component]].map((one) => row(keys.event(one, id), counted)),
       ),
-      ...["standard-56", "standard-59", "standard-62"].map((id) =>
-        row(keys.event("Filtered", id), counted),
-      ),
       row(keys.total, { n: valid.filter(({ group }) => !group).length }),
     ]),
     inbox: new Map(
@@ -47,10 +45,15 @@ function calmRun(): Open {
       reason: refusal,
       status: "open",
     })),
-    invocations: valid.flatMap(({ id, component }) => [
-      invocation("consumer", id, 1_000),
-      invocation(subscriberOf[component], id, 2_000, { id: "first", hash: "a" }),
-    ]),
+    invocations: [
+      ...valid.flatMap(({ id, component }) => [
+        invocation("consumer", id, 1_000),
+        invocation(subscriberOf[component], id, 2_000, { id: "first", hash: "a" }),
+      ]),
+      ...["standard-56", "standard-59", "standard-62"].map((id) =>
+        invocation("Filtered", id, 2_000),
+      ),
+    ],
     struck: new Set(),
   };
   return {
@@ -61,7 +64,9 @@ function calmRun(): Open {
     webhook: { signed: { status: 200, body: {} }, forged: { status: 401, body: {} } },
     actions: [],
     activity: [],
+    overview: { status: 200, body: { causes: [] } },
     hasTtl: true,
+    areTopicsEncrypted: true,
     metrics: {},
     waits: onAws,
   };
@@ -89,7 +94,6 @@ test("a line whose fault did not happen is not tried", () => {
     "a guard may have 299 operators",
     "a filter passes only its types",
     "a filter passes a type with a backslash",
-    "a filter needs a backslash escaped twice",
     "a signed webhook is recorded",
   ]);
   expect([...namesWith("held", undefined), ...namesWith("failed", undefined)]).toEqual([]);
@@ -121,6 +125,7 @@ test("the check, the removal and the actions must be tried, but no line that nee
   expect(namesWith("not tried", evidence).filter((name) => !missing.includes(name))).toEqual([
     "sent with the commit",
     "conflicting transactions are retried",
+    "the overview names a forged webhook",
     "SQS reports a delayed message",
     "alarms fire and reach their address",
     "CloudFront passes the dashboard's requests on",
@@ -152,6 +157,17 @@ const seenPending = (run: Open, more: object) => ({
 const deadLetter = (run: Open, event_id: string) =>
   run.end.deadLetters.push({ event_id, reason: "write_refused" });
 const answer = (status: number) => ({ status, body: {} });
+const dropInFilter = (run: Open, ...ids: string[]) => {
+  run.end.invocations = run.end.invocations.filter(
+    (one: Open) => one.reader !== "Filtered" || !ids.includes(one.deliveries[0].eventId),
+  );
+};
+const unread = (run: Open, error: string) =>
+  run.overview.body.causes.push({ code: "webhooks_unknown", error });
+const lineOf = (name: string, evidence: Evidence) =>
+  Object.values(judge({ steps: {}, evidence, errors: [], mayExist: false }))
+    .flat()
+    .find((line) => line.name === name);
 
 test.for<[string, (run: Open) => unknown]>([
   ["one effect", (run) => (written(run).n = 2)],
@@ -221,16 +237,18 @@ test.for<[string, (run: Open) => unknown]>([
   ],
   [
     "a filter passes only its types",
-    (run) => run.end.invocations.push(invocation("Filtered", ID, 1)),
+    (run) => run.end.invocations.push(invocation("Filtered", "standard-resent", 1)),
   ],
   [
     "a filter passes a type with a backslash",
-    (run) => run.end.rows.delete(keys.event("Filtered", "standard-59")),
+    (run) => dropInFilter(run, "standard-59", "standard-62"),
   ],
   [
     "SQS reports a delayed message",
     (run) => (run.metrics = { plainAge: 300, delayedAge: 290, delayedCount: 0 }),
   ],
+  ["a filter passes only its types", (run) => dropInFilter(run, "standard-56")],
+  ["the overview names a forged webhook", (run) => unread(run, "AccessDenied: no policy allows")],
   ["a signed webhook is recorded", (run) => (run.webhook.forged = answer(200))],
   [
     "a replay reaches one subscriber",
@@ -241,6 +259,124 @@ test.for<[string, (run: Open) => unknown]>([
   expect(namesWith("failed", evidence)).not.toContain(name);
   change(evidence);
   expect(namesWith("failed", evidence)).toContain(name);
+});
+
+/** Each fault has happened, and each event that threw was delivered again after two seconds. */
+function struckRun(): Open {
+  const run = calmRun();
+  run.end.struck = new Set(planned.map(({ id }) => id));
+  for (const { id, fault, component } of withFault("throw", "subscriber-throws")) {
+    const reader = fault === "throw" ? "consumer" : subscriberOf[component];
+    run.end.invocations.push(invocation(reader, id, 4_000));
+  }
+  for (const { id, group = "" } of plan.followers) {
+    for (const pk of ["consumer", "FifoAll"].map((writer) => keys.order(writer, group)))
+      run.end.rows.set(pk, { pk: "order", ids: [...(run.end.rows.get(pk)?.ids ?? []), id] });
+  }
+  const mixed = invocation("consumer", "standard-17", 4_000);
+  mixed.deliveries.push(...invocation("consumer", ID, 4_000).deliveries);
+  run.end.invocations.push(mixed);
+  run.actions.push({ reason: "a", answer: answer(200), repeated: answer(409) });
+  run.activity.push({ status: 200, body: { items: [{ reason: "a" }] } });
+  run.overview.body.causes.push({ code: "webhook_refused", webhook: "shop" });
+  run.metrics = { plainAge: 300, delayedAge: 290, delayedCount: 1 };
+  return run;
+}
+const leaveUnwritten = (id: string) => (run: Open) => {
+  run.hasSettled = false;
+  written(run, id).n = 0;
+};
+
+test.for<[string, string, (run: Open) => unknown]>([
+  ["audit", "a repeat is throttled", (run) => (run.actions[0].repeated = answer(429))],
+  ["isolation", "an event behind an invalid one waits", leaveUnwritten("fifo-22")],
+  ["independent of the batch", "the valid event waits", leaveUnwritten(ID)],
+  ["outages are not the event's fault", "an event waits", leaveUnwritten("fifo-sns-down")],
+  ["a signed webhook is recorded", "its event waits", leaveUnwritten("standard-webhook")],
+  ["sent means acknowledged", "nothing is sent", (run) => run.end.inbox.clear()],
+  [
+    "few duplicates",
+    "no copy is seen",
+    (run) =>
+      (run.end.invocations = run.end.invocations.filter((one: Open) => one.reader === "consumer")),
+  ],
+  [
+    "SNS delivers from an encrypted topic",
+    "a topic has no key",
+    (run) => (run.areTopicsEncrypted = false),
+  ],
+  [
+    "quick retries come early",
+    "Lambda has throttled them",
+    (run) => {
+      for (const late of run.end.invocations.filter((one: Open) => one.startedAt === 4_000)) {
+        late.startedAt = 204_000;
+        late.deliveries[0].receives = 3;
+      }
+    },
+  ],
+  [
+    "a filter passes only its types",
+    "the filter takes effect late",
+    (run) => run.end.invocations.push(invocation("Filtered", "standard-first", 1)),
+  ],
+  [
+    "a filter passes only its types",
+    "its notification waits",
+    (run) => {
+      run.hasSettled = false;
+      dropInFilter(run, "standard-56");
+    },
+  ],
+  [
+    "a filter passes a type with a backslash",
+    "no type passes",
+    (run) => dropInFilter(run, "standard-56", "standard-59", "standard-62"),
+  ],
+  [
+    "SQS reports a delayed message",
+    "the count is missing",
+    (run) => (run.metrics.delayedCount = undefined),
+  ],
+  [
+    "SQS reports a delayed message",
+    "the values are from before it",
+    (run) => Object.assign(run.metrics, { delayedAge: 0, delayedCount: 0 }),
+  ],
+  [
+    "the overview names a forged webhook",
+    "the refusal has no name",
+    (run) => (run.overview.body.causes[0].webhook = undefined),
+  ],
+  [
+    "the overview names a forged webhook",
+    "the organization denies the call",
+    (run) =>
+      run.overview.body.causes.pop() && unread(run, "AccessDenied: in a service control policy"),
+  ],
+])("%s is not tried if %s", ([name, , change]) => {
+  const run = struckRun();
+  expect(lineOf(name, run)?.result).toBe("held");
+  change(run);
+  expect(lineOf(name, run)?.result).toBe("not tried");
+});
+
+test("the experiment with a backslash holds with either spelling, and names it", () => {
+  const name = "a filter passes a type with a backslash";
+  const run = calmRun();
+  expect(lineOf(name, run)?.detail).toContain("escaped twice");
+  const failedBefore = namesWith("failed", run);
+  dropInFilter(run, "standard-62");
+  expect(lineOf(name, run)?.result).toBe("held");
+  expect(lineOf(name, run)?.detail).toContain("escaped only once");
+  expect(namesWith("failed", run)).toEqual(failedBefore);
+});
+
+test("a snapshot with one half of a transaction is taken again", async () => {
+  const [half, whole] = [calmRun().end, calmRun().end];
+  half.receipts.delete(ID);
+  const looks = [half, whole, calmRun().end];
+  expect(await takeStillSnapshot(async () => looks.shift())).toBe(whole);
 });
 
 test("a redrive and sending again have held only if they have had their effect", () => {

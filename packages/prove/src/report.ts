@@ -57,7 +57,11 @@ export const hasFailure = (findings: Findings): boolean =>
   Object.values(judge(findings)).some((lines) => lines.some(({ result }) => result === "failed"));
 
 /** CloudWatch may have no values for these in time, also in a healthy account. */
-const NEED_METRICS = ["conflicting transactions are retried", "SQS reports a delayed message"];
+const NEED_METRICS = [
+  "conflicting transactions are retried",
+  "the overview names a forged webhook",
+  "SQS reports a delayed message",
+];
 
 /** The lines that every run must try, and that this one has not. */
 export function missingLines(findings: Findings): string[] {

@@ -21,6 +21,7 @@ import {
   refusalOf,
   type Snapshot,
   takeSnapshot,
+  takeStillSnapshot,
   timesHandled,
 } from "./snapshot.ts";
 import type { Answer, Stage } from "./stage.ts";
@@ -46,7 +47,10 @@ export interface Evidence {
   readonly webhook: { readonly signed: Answer; readonly forged: Answer };
   readonly actions: readonly Action[];
   readonly activity: readonly Answer[];
+  /** Of the component that has the webhook. */
+  readonly overview: Answer;
   readonly hasTtl: boolean;
+  readonly areTopicsEncrypted: boolean;
   /** From CloudWatch, with ages in seconds. Undefined without a value, and a text if it could not be read. */
   readonly metrics: Readonly<
     Record<"conflicts" | "plainAge" | "delayedAge" | "delayedCount", number | string | undefined>
@@ -232,12 +236,14 @@ export function createScenario(stage: Stage, waits: Waits, signal: AbortSignal) 
     const evidence = {
       history: earlier,
       beforeActions,
-      end: await look(),
+      end: await takeStillSnapshot(look),
       hasSettled: hasSettled && hasSettledAgain,
       webhook,
       actions: actions.flat(),
       activity: await Promise.all(components.map((name) => stage.api(name, "/activity"))),
+      overview: await stage.api(plan.forged.component, "/overview"),
       hasTtl: ttls.every(Boolean),
+      areTopicsEncrypted: components.every((name) => outputs[name].isTopicEncrypted),
       metrics: await readMetrics(),
       waits,
     };

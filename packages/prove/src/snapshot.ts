@@ -1,4 +1,5 @@
 // What the stage's tables hold at one time.
+import { isDeepStrictEqual } from "node:util";
 import { toPlain } from "@todoke/core/dynamodb/attribute-value";
 import { isReceiptKey, readReceipt } from "@todoke/core/inbox/receipt";
 import { type InboxRow, readRow } from "@todoke/core/inbox/row";
@@ -68,6 +69,22 @@ export async function takeSnapshot({ outputs, scan }: Stage): Promise<Snapshot> 
       .toSorted((a, b) => a.startedAt - b.startedAt),
     struck: new Set(notes.flatMap((note) => (note.kind === "fault" ? note.eventId : []))),
   };
+}
+
+const MOST_LOOKS = 10;
+
+/**
+ * A scan can see one half of a transaction, which would look like a broken guarantee. So this looks
+ * until the next snapshot has the same rows and receipts, or until it has taken ten.
+ */
+export async function takeStillSnapshot(look: () => Promise<Snapshot>): Promise<Snapshot> {
+  let snapshot = await look();
+  for (let count = 1; count < MOST_LOOKS; count += 1) {
+    const next = await look();
+    if (isDeepStrictEqual([snapshot.rows, snapshot.receipts], [next.rows, next.receipts])) break;
+    snapshot = next;
+  }
+  return snapshot;
 }
 
 /** How often the consumer has applied the event. */

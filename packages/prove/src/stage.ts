@@ -20,6 +20,7 @@ const text = z.string();
 const OfComponent = z.object({
   queue: text,
   topic: text,
+  isTopicEncrypted: z.boolean(),
   api: text,
   inbox: text,
   deadLetters: text,

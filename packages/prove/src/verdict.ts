@@ -51,6 +51,9 @@ export const missingFaults = ({ end }: Evidence, ...faults: readonly Fault[]): F
     withFault(...faults).filter(({ id }) => !end.struck.has(id)),
   );
 
+/** Lambda has throttled every attempt, or the network has failed. That says nothing about Todoke. */
+export const isUnanswered = ({ status }: Answer): boolean => status === 0 || status === 429;
+
 export const describeAnswer = ({ status, body }: Answer): string =>
   `${status || "nothing"} ${String(body.code ?? body.title ?? body.Message ?? "").slice(0, 200)}`.trim();
 

@@ -1,4 +1,5 @@
 // The rehearsal of `npm run prove`, in a fresh copy of this repository.
+import { randomUUID } from "node:crypto";
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { devNull } from "node:os";
 import { join } from "node:path";
@@ -26,6 +27,19 @@ function expectRemoved({ aws }: Rehearsal): void {
   expect(ofType(removed, "dynamodb/table:Table")).toHaveLength(11);
 }
 
+const CONFIG = "packages/prove/sst.config.ts";
+const START_OF_APP = "    const { buildVersion }";
+/** Every resource is registered before this. */
+const END_OF_APP = "    return {\n      stage:";
+
+/** Code for {@link withChange} that throws the first few times that it runs. */
+function failing(times: number, message: string): string {
+  const mark = JSON.stringify(join(clone, `failures-${randomUUID()}`));
+  return `const fs = process.getBuiltinModule("fs");
+    fs.appendFileSync(${mark}, "x");
+    if (fs.statSync(${mark}).size <= ${times}) throw new Error("${message}");\n$&`;
+}
+
 test("the command of the manual proves the guarantees, and removes its stage", slow, async () => {
   await using rehearsal = await openRehearsal(clone);
   // A Japanese keyboard types this.
@@ -50,6 +64,7 @@ test("the command of the manual proves the guarantees, and removes its stage", s
   expect(said).toMatch(/account +0{12}.*region +ap-northeast-1.*time +about.*cost +less.*Go on\?/s);
   expect(said).toMatch(/^ \d:\d\d {2}Causing the fault die-after-commit$/m);
   expect(report).not.toContain("Log of");
+  expect(report).not.toContain("todoke check says");
   expect(said).toContain(report);
   expect(report).toContain("NOT on AWS");
   expect(report).not.toMatch(/\d{12}/);
@@ -115,7 +130,8 @@ test("it creates nothing without credentials, a region or a yes", async () => {
   expect(rehearsal.aws.stored()).toEqual([]);
 });
 
-test("Ctrl-C removes the stage, and a second proof cannot start meanwhile", slow, async () => {
+test("it deploys twice, Ctrl-C removes the stage, and no second proof starts", slow, async () => {
+  using _ = withChange(clone, CONFIG, START_OF_APP, failing(1, "ResourceConflictException"));
   await using rehearsal = await openRehearsal(clone);
   const run = rehearsal.run(WITHOUT_QUESTION);
   await until(run.said, "Causing the fault");
@@ -124,9 +140,17 @@ test("Ctrl-C removes the stage, and a second proof cannot start meanwhile", slow
   const { said, report } = await run.ended;
   expect(report, said).toContain("The run was interrupted.");
   expect(namesWith("failed", report)).toEqual([]);
+  expect(report).toMatch(/^held +AWS accepts .+ the second sst deploy has succeeded/m);
+  expect(report).toMatch(/The first sst deploy has failed:.+ResourceConflictException/s);
   expect(namesWith("held", report)).not.toContain("one effect");
   expect(said).not.toContain("may still exist");
   expectRemoved(rehearsal);
+
+  // Lambda can answer 409 if a function gets its URL and a permission at once.
+  const orders = ofType(rehearsal.aws.lastChange().removed, "lambda/permission:Permission")
+    .filter(({ name }) => name.startsWith("Webhook"))
+    .map(({ dependsOn }) => dependsOn.some((urn) => urn.endsWith("::WebhookUrl")));
+  expect(orders).toEqual([true, true]);
 });
 
 // SST's exit status is then 0.
@@ -174,18 +198,12 @@ test("after SIGKILL, the next run prints a command that removes the stage", slow
   expect((await rehearsal.run("npm run prove").ended).said).not.toContain("An earlier run");
 });
 
-const failDeploy = [
-  "    return {\n      stage:",
-  '    throw new Error("No right for 000000000000");\n$&',
-] as const;
-
 // The first test has SSO, and the test of SIGKILL has aws login.
 test.for(["keys", "a profile", "the default profile", "credential_process"] as const)(
   "with %s, SST uses only the account that is shown",
   slow,
   async (way) => {
-    const first = "    const { buildVersion }";
-    using _ = withChange(clone, "packages/prove/sst.config.ts", first, '    throw "Enough";\n$&');
+    using _ = withChange(clone, CONFIG, START_OF_APP, failing(2, "Enough"));
     await using rehearsal = await openRehearsal(clone);
     const { said, report } = await rehearsal.run(WITHOUT_QUESTION, rehearsal.signIn.ways[way]())
       .ended;
@@ -195,7 +213,7 @@ test.for(["keys", "a profile", "the default profile", "credential_process"] as c
 );
 
 test("a failed deploy is in the report, and its stage is removed", slow, async () => {
-  using _ = withChange(clone, "packages/prove/sst.config.ts", ...failDeploy);
+  using _ = withChange(clone, CONFIG, START_OF_APP, failing(2, "No right for 000000000000"));
   await using rehearsal = await openRehearsal(clone);
   const { status, said, report } = await rehearsal.run(WITHOUT_QUESTION).ended;
   expect(namesWith("failed", report), said).toEqual(["AWS accepts every resource and policy"]);
@@ -204,11 +222,18 @@ test("a failed deploy is in the report, and its stage is removed", slow, async (
   expect(status).toBe(1);
 });
 
+test("a region without function URLs is named, and no line fails", slow, async () => {
+  const error =
+    "creating Lambda Function URL: AccessDeniedException: Unable to determine service/operation name to be authorized";
+  using _ = withChange(clone, CONFIG, START_OF_APP, failing(2, error));
+  await using rehearsal = await openRehearsal(clone);
+  const { status, said, report } = await rehearsal.run(WITHOUT_QUESTION).ended;
+  expect(report, said).toMatch(/^not tried +AWS accepts .+ap-northeast-1 has no Lambda function/m);
+  expect(status).toBe(2);
+});
+
 test("a deploy that ends before it has a state leaves nothing to remove", slow, async () => {
-  const mark = JSON.stringify(join(clone, "failed-once"));
-  const failOnce = `const fs = process.getBuiltinModule("fs");
-    if (!fs.existsSync(${mark})) throw fs.writeFileSync(${mark}, "") ?? new Error("Not now");\n$&`;
-  using _ = withChange(clone, "packages/prove/sst.config.ts", "export default", failOnce);
+  using _ = withChange(clone, CONFIG, "export default", failing(2, "Not now"));
   await using rehearsal = await openRehearsal(clone);
   const { status, said, report } = await rehearsal.run(WITHOUT_QUESTION).ended;
   expect(namesWith("failed", report), said).toEqual(["AWS accepts every resource and policy"]);
@@ -217,9 +242,8 @@ test("a deploy that ends before it has a state leaves nothing to remove", slow, 
 });
 
 test("if the removal fails, the last lines are the command for it", slow, async () => {
-  const config = "packages/prove/sst.config.ts";
-  using _deploy = withChange(clone, config, ...failDeploy);
-  using _remove = withChange(clone, config, 'removal: "remove",', "protect: true,");
+  using _deploy = withChange(clone, CONFIG, START_OF_APP, failing(2, "No right for 000000000000"));
+  using _remove = withChange(clone, CONFIG, 'removal: "remove",', "protect: true,");
   await using rehearsal = await openRehearsal(clone);
   const { status, said, report } = await rehearsal.run(WITHOUT_QUESTION).ended;
   expect(namesWith("failed", report), said).toContain("sst remove deletes the stage");
@@ -233,7 +257,7 @@ test("Ctrl-C during the deploy waits for SST, and then removes", slow, async () 
     fs.writeFileSync(${JSON.stringify(mark)}, "yes");
     while (fs.existsSync(${JSON.stringify(mark)})) await new Promise((end) => setTimeout(end, 200));
     process.exit(1);\n$&`;
-  using _ = withChange(clone, "packages/prove/sst.config.ts", failDeploy[0], hang);
+  using _ = withChange(clone, CONFIG, END_OF_APP, hang);
   writeFileSync(mark, "");
   await using rehearsal = await openRehearsal(clone);
   const run = rehearsal.run(WITHOUT_QUESTION);

@@ -2,7 +2,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import { createServer } from "node:http";
+import { createServer, request as forward } from "node:http";
 import type { Socket } from "node:net";
 import { join } from "node:path";
 import { json } from "node:stream/consumers";
@@ -29,6 +29,7 @@ export async function openRehearsal(clone: string) {
   const aws = await openAccount(app);
   let starting: Promise<Deployed> | undefined;
   let deployed: Deployed | undefined;
+  let countedLines = 0;
   let schedule: NodeJS.Timeout | undefined;
 
   async function start(): Promise<Deployed> {
@@ -37,6 +38,13 @@ export async function openRehearsal(clone: string) {
     for (const name of ["StandardApi", "FifoApi"]) {
       const page = join(app, `.sst/artifacts/${name}-src/page`);
       if (!existsSync(page)) symlinkSync(join(app, "src/app/page"), page);
+    }
+    // The functions of other tests get a CloudWatch without values.
+    for (const { name, inputs } of ofType(change.resources, "lambda/function:Function")) {
+      const caller = name.replace(/Function$/, "");
+      if (!caller.includes("Sweeper")) continue;
+      const code = `process.env.AWS_ENDPOINT_URL_CLOUDWATCH='${metricsUrl}/${caller}'`;
+      inputs.environment.variables.NODE_OPTIONS = `--import=data:text/javascript,${code}`;
     }
     const deployment = { succeeded: true, said: "", regions: [], ...change };
     const running = await runDeployed(deployment, app, undefined, inRehearsal.visibilitySeconds);
@@ -70,6 +78,24 @@ export async function openRehearsal(clone: string) {
     },
     createMovedClock(join(app, ".sst/clock")),
   );
+  /** CloudWatch for the sweepers. It checks their roles, and has the metrics of the webhook's log. */
+  const metrics = createServer(async (request, response) => {
+    const { method, headers, url = "" } = request;
+    const [, caller = ""] = url.split("/");
+    const action = `cloudwatch:${String(headers["x-amz-target"]).split(".")[1]}`;
+    if (!(await started().iam.allows(caller, action, "*"))) {
+      response.writeHead(403).end(JSON.stringify({ __type: "AccessDenied" }));
+      return;
+    }
+    const [, lines = []] = [...started().logs].find(([group]) => group.includes("Webhook")) ?? [];
+    for (const line of lines.slice(countedLines)) cloudwatch.metrics.add(line);
+    countedLines = lines.length;
+    const call = forward(cloudwatch.url, { method, headers }, (answer) =>
+      answer.pipe(response.writeHead(answer.statusCode ?? 502, answer.headers)),
+    );
+    request.pipe(call.on("error", () => response.destroy()));
+  });
+  const metricsUrl = `http://127.0.0.1:${await listen(metrics)}`;
   const logs = createServer(async (request, response) => {
     const { logGroupName, filterPattern } = Object(await json(request));
     // Only the form `?one ?"two words"`, which matches a line with any of its terms.
@@ -133,6 +159,7 @@ export async function openRehearsal(clone: string) {
         close(front),
         close(lambda),
         close(logs),
+        close(metrics),
         cloudwatch.stop(),
         signIn.stop(),
       ]);

@@ -9,6 +9,8 @@ const Delivery = z.object({
   eventId: z.string(),
   /** Of SQS. */
   messageId: z.string(),
+  /** SQS's count. It also rises if Lambda throttles the function, which then leaves no note. */
+  receives: z.number(),
   /** Only in a subscriber: SNS's id of this copy, and a hash of all that must be identical. */
   copy: z.object({ id: z.string(), hash: z.string() }).optional(),
 });

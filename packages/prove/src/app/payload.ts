@@ -55,6 +55,8 @@ export const Payload = z.object({
 });
 export type Payload = z.infer<typeof Payload>;
 
+export const WEBHOOK = "shop";
+
 export const CONSUMER = "consumer";
 
 /** @param writer `CONSUMER`, or a subscriber's name */

@@ -26,6 +26,7 @@ export const watched =
     const deliveries = own.map(({ record, payload, copy }) => ({
       eventId: payload.id,
       messageId: record.messageId,
+      receives: Number(record.attributes.ApproximateReceiveCount),
       copy,
     }));
     // Not the request id: Lambda may use one for several attempts.

@@ -1,9 +1,10 @@
 import type { APIGatewayProxyEventV2, APIGatewayProxyResultV2 } from "aws-lambda";
 import { Resource } from "sst";
 import { webhook } from "todoke/send";
+import { WEBHOOK } from "./payload.ts";
 
 const secret: string = Reflect.get(Resource, "WebhookSecret").value;
-const receive = webhook("shop", { provider: "standard", secret });
+const receive = webhook(WEBHOOK, { provider: "standard", secret });
 
 export async function handler(event: APIGatewayProxyEventV2): Promise<APIGatewayProxyResultV2> {
   const headers = new Headers();
