@@ -70,6 +70,8 @@ export async function startSignIn({ HOME = "", AWS_ENDPOINT_URL = "" }: Variable
       .end(body);
   });
 
+  const endpoint = `http://127.0.0.1:${await listen(server)}`;
+
   function write(file: string, text: string): string {
     const path = join(HOME, ".aws", file);
     mkdirSync(dirname(path), { recursive: true });
@@ -85,6 +87,10 @@ export async function startSignIn({ HOME = "", AWS_ENDPOINT_URL = "" }: Variable
     const unused = profile === "default" ? "" : `[default]\n${keysOf("other-default")}`;
     write("config", `${unused}[profile other]\n${keysOf("other")}[${section}]\n${settings}`);
     return {
+      // When SST's SDK fetches credentials itself, it does not use AWS_ENDPOINT_URL.
+      AWS_ENDPOINT_URL_STS: endpoint,
+      AWS_ENDPOINT_URL_SSO: endpoint,
+      AWS_ENDPOINT_URL_SSO_OIDC: endpoint,
       AWS_ACCESS_KEY_ID: undefined,
       AWS_SECRET_ACCESS_KEY: undefined,
       AWS_ROLE_ARN: `arn:aws:iam::${OTHER_ACCOUNT}:role/other`,
@@ -139,7 +145,7 @@ sso_region = ap-northeast-1
   };
 
   return {
-    url: `http://127.0.0.1:${await listen(server)}`,
+    url: endpoint,
     ways,
     /** A file of credentials, in which the profile "shown" is of the second account. */
     otherAccountFile: write("other-credentials", `[shown]\n${keysOf("other-file")}`),
