@@ -52,9 +52,7 @@ export default $config({
 
     // SST creates a function's URL and its permissions at once, and Lambda can answer that with 409.
     $transform(aws.lambda.Permission, (args, _, name) => {
-      if (!name.startsWith("Webhook")) return;
-      const functionName = args.function;
-      args.function = webhook.url.apply(() => functionName);
+      if (name.startsWith("Webhook")) args.function = webhook.url.apply(() => webhook.name);
     });
     const webhook = new sst.aws.Function("Webhook", {
       handler: "src/app/webhook.handler",
