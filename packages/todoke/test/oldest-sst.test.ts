@@ -77,5 +77,5 @@ test("subscribers may link their producers, the options reach every part, and eq
     new Todoke("Orders", { consumer: handler });`,
   );
   const { said } = await aws.deploy("--stage", "names");
-  expect(said).toContain("Your app has a function named OrdersApi, and so has Todoke.");
+  expect(said).toContain("Your app has a function named OrdersApi, and Todoke creates one");
 });

@@ -108,7 +108,7 @@ test("a site on the dashboard's router may use the component, and the consumer t
 
 describe("a function with the name of one of Todoke's", () => {
   const refusal = (name: string) =>
-    `Your app has a function named ${name}, and so has Todoke. SST builds both in one folder, so one would get the other's code. Rename your own function.`;
+    `Your app has a function named ${name}, and Todoke creates one with that name too. SST builds both in one folder, so one would get the other's code. Rename your own function.`;
 
   test("is refused, whichever is declared first", async () => {
     const { said } = await deploy(

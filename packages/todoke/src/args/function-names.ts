@@ -23,7 +23,7 @@ const KEEP_NAMES =
   "Keep the names of Todoke's components and subscribers: a new name gets a new queue and inbox.";
 
 export const sharedNameFault = (name: string): string =>
-  `Your app has a function named ${name}, and so has Todoke. SST builds both in one folder, so one would get the other's code. Rename your own function. ${KEEP_NAMES}`;
+  `Your app has a function named ${name}, and Todoke creates one with that name too. SST builds both in one folder, so one would get the other's code. Rename your own function. ${KEEP_NAMES}`;
 
 export const sharedRouteFault = (name: string): string =>
   `Your site ${name} has the name of the dashboard's function. The router finds both by that name, so one would get the other's requests. Rename your site. ${KEEP_NAMES}`;

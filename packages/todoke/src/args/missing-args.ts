@@ -19,14 +19,30 @@ interface Host {
  * @returns the function that makes them ordinary properties again, after the transforms
  */
 export function provideMissingArgs(args: object, host: Host): () => void {
-  const settle = Object.entries(emptyArgs()).flatMap(([name, empty]) => {
+  const missing = new Map<string | symbol, MissingArg>();
+  for (const [name, empty] of Object.entries(emptyArgs())) {
     const given: unknown = Reflect.get(args, name);
     addApply(given ?? empty, host);
-    return given === undefined ? provide(args, name, empty, host) : [];
-  });
+    if (given !== undefined) continue;
+    Reflect.deleteProperty(args, name);
+    missing.set(name, createMissingArg(args, name, empty, host));
+  }
+  function get(target: object, key: string | symbol, receiver: unknown): unknown {
+    const one = missing.get(key);
+    return one ? one.readBy(lineThatCalled(get)) : Reflect.get(target, key, receiver);
+  }
+  // Not getters, because `"link" in args` must be false.
+  Object.setPrototypeOf(args, new Proxy({}, { get }));
   return () => {
-    for (const one of settle) one();
+    Object.setPrototypeOf(args, Object.prototype);
+    for (const one of missing.values()) one.settle();
   };
+}
+
+interface MissingArg {
+  readBy(line: CallingLine | undefined): object | undefined;
+  /** Keeps what a transform has put into the empty value, and warns of a lost default. */
+  settle(): void;
 }
 
 /** Apps could also rely on an `Output`, and call `args.permissions.apply(…)`. */
@@ -49,12 +65,11 @@ interface Read {
 /** As in `...args.link`, and as in `args.link?.includes(db)`. */
 type Use = "spread" | "property";
 
-function provide(args: object, name: string, empty: object, host: Host): () => void {
+function createMissingArg(args: object, name: string, empty: object, host: Host): MissingArg {
   const reads: Read[] = [];
 
-  function get(): object | undefined {
+  function readBy(line: CallingLine | undefined): object | undefined {
     if (!isEmpty(empty)) return empty;
-    const line = lineThatCalled(get);
     // Undefined is what any other function would have. If that is wrong, the deploy fails and says so.
     if (line === undefined || isTested(name, line)) return undefined;
     const read: Read = { line };
@@ -63,31 +78,33 @@ function provide(args: object, name: string, empty: object, host: Host): () => v
       if (user?.place === line.place) read.use ??= use;
     });
   }
-  const set = (value: unknown) =>
-    Object.defineProperty(args, name, { value, writable: true, enumerable: true });
-  Object.defineProperty(args, name, { get, set, enumerable: false, configurable: true });
 
   function warnOf(read: Read | undefined): void {
-    if (read) host.warn(lostDefaultWarning(name, read.line.text));
+    if (read) host.warn(lostDefaultWarning(name, read.line.text, empty));
   }
 
-  return () => {
-    const isAssigned = Object.getOwnPropertyDescriptor(args, name)?.get !== get;
-    if (!isAssigned) set(isEmpty(empty) ? undefined : empty);
-    if (!isEmpty(empty)) return;
+  function settle(): void {
+    if (!isEmpty(empty)) {
+      if (!Object.hasOwn(args, name)) Reflect.set(args, name, empty);
+      return;
+    }
     const result: unknown = Reflect.get(args, name);
     const passedOn = reads.find(({ use }) => use === undefined);
     // `args.link?.map(…) ?? [mine]` uses a property, and still loses its default.
     const unsure = passedOn ?? reads.find(({ use }) => use === "property");
-    if (result === undefined || isData(result)) return warnOf(isEmpty(result) ? unsure : passedOn);
-    if (unsure === undefined) return;
-    // `$output(args.link).apply((all) => [...all, mine])` passes the value on, and is right.
-    const check = ([resolved]: unknown[]) => {
-      if (isEmpty(resolved)) warnOf(unsure);
-      return resolved;
-    };
-    set(host.whenResolved([result], check));
-  };
+    if (result === undefined || isData(result)) {
+      warnOf(isEmpty(result) ? unsure : passedOn);
+    } else if (unsure) {
+      // `$output(args.link).apply((all) => [...all, mine])` passes the value on, and is right.
+      const check = ([resolved]: unknown[]) => {
+        if (isEmpty(resolved)) warnOf(unsure);
+        return resolved;
+      };
+      Reflect.set(args, name, host.whenResolved([result], check));
+    }
+  }
+
+  return { readBy, settle };
 }
 
 /** Reports each use of the value, with its line. */
@@ -125,5 +142,5 @@ function isTested(name: string, { text, column }: CallingLine): boolean {
   );
 }
 
-const lostDefaultWarning = (name: string, line: string): string =>
-  `Todoke's functions may lack a default that $transform sets for ${name}. The line "${line.trim()}" gets an empty value instead of undefined. Put the default into that line, as in args.${name} ?? DEFAULT. If you have no default, an empty one ends this warning.`;
+const lostDefaultWarning = (name: string, line: string, empty: object): string =>
+  `Todoke's functions may lack a default that $transform sets for ${name}. The line "${line.trim()}" gets an empty value instead of undefined. Read the argument as args.${name} ?? DEFAULT. If you set no default, write args.${name} ?? ${JSON.stringify(empty)} to end this warning.`;

@@ -208,6 +208,8 @@ describe("a transform", () => {
     "args.link.push(key)",
     "args.link = [...args.link, key]",
     "args.link = $output(args.link).apply((all) => [...all, key])",
+    "if (!('link' in args)) args.link = [key]",
+    "if (!Object.hasOwn(args, 'link')) args.link = [key]",
     "args.link?.push(key)",
     "args.link = args.link.apply((all) => [...all, key])",
     "const { link } = args; link.push(key)",
@@ -359,7 +361,7 @@ describe("wiring", () => {
   };
 
   test.each([
-    ["new sst.aws.Function('Mail', { handler })", "named Mail, and so has Todoke"],
+    ["new sst.aws.Function('Mail', { handler })", "named Mail, and Todoke creates one"],
     ["new sst.aws.Function('OrdersApi', { handler })", "Rename your own function."],
     ["new sst.aws.Function('PlainConsumer', { handler })", "named PlainConsumer"],
     ["new sst.cloudflare.Worker('Mail', { handler })", "named Mail"],

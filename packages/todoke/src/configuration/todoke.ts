@@ -101,4 +101,5 @@ export function declareTodoke(
   return { properties: new Unknown({ placeholder }) };
 }
 
-const TAKEN = "this name is used twice, so only one of the two runs here. A deploy fails";
+const TAKEN =
+  "this name is used twice, so only one of the two runs here. A deploy fails until you rename the one that you have just added";
