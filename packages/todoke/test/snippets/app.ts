@@ -28,7 +28,8 @@ export const app = {
       | ConsumerOptions
       | TodokeArgs
       | TodokeDashboardArgs
-      | Pick<sst.aws.FunctionArgs, "link" | "logging" | "vpc">
+      | Pick<sst.aws.FunctionArgs, "link" | "logging" | "nodejs" | "vpc">
+      | Pick<$util.ComponentResourceOptions, "dependsOn">
       | Pick<sst.aws.VpcArgs, "nat">
       | Pick<sst.aws.PostgresArgs, "proxy">
     >;
@@ -46,7 +47,8 @@ export const app = {
     // The examples give this name to the component and to a table.
     declare const invoices: Todoke & typeof invoicesTable;
     declare const billing: sst.aws.Dynamo, bus: sst.aws.Bus, router: sst.aws.Router;
-    declare const database: sst.aws.Postgres, vpc: sst.aws.Vpc;
+    declare const database: sst.aws.Postgres, vpc: sst.aws.Vpc, provider: aws.Provider;
+    declare const args: sst.aws.FunctionArgs;
     declare const orders: typeof invoicesTable, order: { id: string; yen: number };
     const orderPlaced = defineEvent({ type: "order.placed", schema: z.object({ orderId: z.string() }), eventId: ({ orderId }) => orderId });
     declare const db: NodePgDatabase, pool: Pool, sql: Sql;
