@@ -127,7 +127,7 @@ test("a default that cannot be applied gets one warning, and code that only read
     const given = args.copyFiles;
     args.copyFiles = given ?? [{ from: "src" }];
     args.transform = { ...args.transform };
-    args.nodejs = { ...args.nodejs, banner: "/* the app's banner */" };`,
+    args.nodejs = { ...structuredClone(args.nodejs), banner: "/* the app's banner */" };`,
     `$transform(Todoke, (args) => { args.retentionDays ??= 7; });
     $transform(sst.aws.CronV2, (args) => { args.function = $output(args.function); });`,
   );

@@ -7,6 +7,7 @@
 // test of a variable, as in `const { link } = args; if (!link) …`. Such a default gets a warning.
 import { type CallingLine, lineThatCalled } from "./calling-line.ts";
 import { emptyArgs, isData, type WhenResolved } from "./function-args.ts";
+import { type Use, watchUses } from "./watch-uses.ts";
 
 interface Host {
   readonly whenResolved: WhenResolved;
@@ -53,7 +54,8 @@ function addApply(value: unknown, { whenResolved }: Host): void {
   Object.defineProperty(value, "apply", { value: apply, writable: true, configurable: true });
 }
 
-const isEmpty = (value: unknown): boolean => isData(value) && Object.keys(value).length === 0;
+const isFilled = (value: object): boolean => Object.keys(value).length > 0;
+const isEmpty = (value: unknown): boolean => isData(value) && !isFilled(value);
 
 /** A line that has got the empty value. */
 interface Read {
@@ -62,21 +64,23 @@ interface Read {
   use?: Use;
 }
 
-/** As in `...args.link`, and as in `args.link?.includes(db)`. */
-type Use = "spread" | "property";
-
 function createMissingArg(args: object, name: string, empty: object, host: Host): MissingArg {
   const reads: Read[] = [];
+  let isUsed = false;
+  const stopWatching = watchUses(empty, (use, user) => {
+    isUsed ||= reads.length > 0;
+    for (const read of reads) if (read.line.place === user?.place) read.use ??= use;
+  });
 
   function readBy(line: CallingLine | undefined): object | undefined {
-    if (!isEmpty(empty)) return empty;
+    if (isFilled(empty)) {
+      stopWatching();
+      return empty;
+    }
     // Undefined is what any other function would have. If that is wrong, the deploy fails and says so.
     if (line === undefined || isTested(name, line)) return undefined;
-    const read: Read = { line };
-    reads.push(read);
-    return watched(empty, (use, user) => {
-      if (user?.place === line.place) read.use ??= use;
-    });
+    reads.push({ line });
+    return empty;
   }
 
   function warnOf(read: Read | undefined): void {
@@ -84,7 +88,8 @@ function createMissingArg(args: object, name: string, empty: object, host: Host)
   }
 
   function settle(): void {
-    if (!isEmpty(empty)) {
+    stopWatching();
+    if (isFilled(empty)) {
       if (!Object.hasOwn(args, name)) Reflect.set(args, name, empty);
       return;
     }
@@ -92,8 +97,13 @@ function createMissingArg(args: object, name: string, empty: object, host: Host)
     const passedOn = reads.find(({ use }) => use === undefined);
     // `args.link?.map(…) ?? [mine]` uses a property, and still loses its default.
     const unsure = passedOn ?? reads.find(({ use }) => use === "property");
-    if (result === undefined || isData(result)) {
-      warnOf(isEmpty(result) ? unsure : passedOn);
+    if (result === undefined) {
+      warnOf(passedOn);
+    } else if (isEmpty(result)) {
+      warnOf(unsure);
+    } else if (isData(result)) {
+      // `[...(given ?? [mine]), other]` uses the empty value. `args.link?.length ? … : [mine]` does not.
+      if (isUsed) warnOf(passedOn);
     } else if (unsure) {
       // `$output(args.link).apply((all) => [...all, mine])` passes the value on, and is right.
       const check = ([resolved]: unknown[]) => {
@@ -105,19 +115,6 @@ function createMissingArg(args: object, name: string, empty: object, host: Host)
   }
 
   return { readBy, settle };
-}
-
-/** Reports each use of the value, with its line. */
-function watched(value: object, onUse: (use: Use, line: CallingLine | undefined) => void): object {
-  function get(target: object, key: string | symbol): unknown {
-    onUse(key === Symbol.iterator ? "spread" : "property", lineThatCalled(get));
-    return Reflect.get(target, key);
-  }
-  function ownKeys(target: object): (string | symbol)[] {
-    onUse("spread", lineThatCalled(ownKeys));
-    return Reflect.ownKeys(target);
-  }
-  return new Proxy(value, { get, ownKeys });
 }
 
 /** Finds `.link ??= …`, `.link || …`, `.link === …`, `.link ? …`, `!args.link`, `if (args.link)` and `{ link = … }`. */

@@ -223,7 +223,13 @@ describe("a transform", () => {
     "args.link = [...(args.link ?? []), key]",
     "if (args.environment?.NAME) return; args.link ??= [key]",
     "args.environment = { ...args.environment, ...(false && { A: 'a' }) }; args.link ??= [key]",
-    "Object.keys(args.environment); args.link ??= [key]",
+    "args.link = [...structuredClone(args.link), key]",
+    "args.environment = { ...structuredClone(args.environment), A: 'a' }; args.link ??= [key]",
+    "const copy = structuredClone({ all: args.nodejs }); args.nodejs = { ...copy.all, minify: true }; args.link ??= [key]",
+    "const copy = { ...args.environment }; copy.A = 'a'; args.environment = copy; args.link ??= [key]",
+    "args.environment = Object.fromEntries([...Object.entries(args.environment), ['A', 'a']]); args.link ??= [key]",
+    "if (args.link?.includes(key)) return; args.link ??= [key]",
+    "args.environment.A = key.value; args.environment = $output(args.environment).apply(({ A }) => ({ A: A.trim() })); args.link ??= [key]",
     "args.nodejs.banner = ''; args.link ??= [key]; args.permissions.push({})",
   ])("%s adds a link, and runs once for a function", async (transform) => {
     const { consumer, warnings } =
@@ -245,6 +251,7 @@ describe("a transform", () => {
     "args.link = args.link?.map((one) => one) ?? [key]",
     "args.link = args.link?.apply((all) => all) ?? [key]",
     "for (const name of ['link']) args[name] ??= [key]",
+    "const { link } = args; if (!link) args.link = [key]; args.link = [...args.link, new sst.Secret('B' + Math.random(), 'b')]",
     "args.link = $output(args.link).apply((all) => all ?? [key])",
   ])("%s cannot add its default, and says so once", async (transform) => {
     const { warnings } = await read(`const key = new sst.Secret("Key", "a");
