@@ -4,7 +4,7 @@ import type { TransactWriteItem, WriteRequest } from "@aws-sdk/client-dynamodb";
 import type { Item } from "../dynamodb/attribute-value.ts";
 import { Inbox, Receipts } from "./entity.ts";
 import { markedReceipt, receiptKey, receiptOf } from "./receipt.ts";
-import { toChange } from "./requests.ts";
+import { toInput, toReceiptPut } from "./requests.ts";
 import { type InboxRow, readRow, shardOf } from "./row.ts";
 
 /** Makes a row pending until `due_at`, also a sent one. It fails if the row has changed since it was read. */
@@ -26,7 +26,7 @@ export function claimToRepublish(
       const asSeen = value === undefined ? notExists(is[name]) : eq(is[name], value);
       return `${eq(is.status, row.status)} AND ${asSeen} AND ${notExists(is.erased_at)}`;
     });
-  return { Update: { ...toChange(patch, table), ReturnValuesOnConditionCheckFailure: "ALL_OLD" } };
+  return { Update: { ...toInput(patch, table), ReturnValuesOnConditionCheckFailure: "ALL_OLD" } };
 }
 
 /** Gives a stopped row back to the sweeper. It fails unless the row still has this `parked_at`. */
@@ -39,7 +39,7 @@ export function restartStopped(
     .set({ pending_shard: shardOf(event_id), due_at, attempts: 0 })
     .remove(["parked_at"])
     .where((is, { eq }) => `${eq(is.status, "pending")} AND ${eq(is.parked_at, parked_at)}`);
-  return { Update: { ...toChange(patch, table), ReturnValuesOnConditionCheckFailure: "ALL_OLD" } };
+  return { Update: { ...toInput(patch, table), ReturnValuesOnConditionCheckFailure: "ALL_OLD" } };
 }
 
 /**
@@ -66,7 +66,7 @@ export function eraseContent(table: string, stored: Item, erased_at: string): Tr
       (is, { eq, ne, notExists }) =>
         `${notExists(is.erased_at)} AND ${(isPending ? ne : eq)(is.status, "sent")}`,
     );
-  return { Update: toChange(patch, table) };
+  return { Update: toInput(patch, table) };
 }
 
 /**
@@ -79,14 +79,14 @@ export function markApplied(table: string, event_id: string, at: string): Transa
   // ElectroDB's types have `check` only inside its own transactions. A delete has the same parameters.
   const hasNoRow = Inbox.delete({ event_id }).where((is, { notExists }) => notExists(is.shard));
   return [
-    { ConditionCheck: toChange(hasNoRow, table) },
-    { Put: toChange(Receipts.create(markedReceipt(event_id, at)), table) },
+    { ConditionCheck: toInput(hasNoRow, table) },
+    { Put: toReceiptPut(Receipts.create(markedReceipt(event_id, at)), table) },
   ];
 }
 
 /** Gives a row its receipt, as one entry of a BatchWriteItem. */
 export const addReceipt = (table: string, row: InboxRow): WriteRequest => ({
-  PutRequest: { Item: toChange(Receipts.put(receiptOf(row)), table).Item },
+  PutRequest: { Item: toReceiptPut(Receipts.put(receiptOf(row)), table).Item },
 });
 
 /**
@@ -105,5 +105,5 @@ export function forgetEvent(
     (is, { eq, notExists }) =>
       `${notExists(is.event_id)} OR (${eq(is.status, "sent")} AND ${eq(is.recorded_at, recordedAt)})`,
   );
-  return [{ Delete: toChange(receipt, table) }, { Delete: toChange(row, table) }];
+  return [{ Delete: toInput(receipt, table) }, { Delete: toInput(row, table) }];
 }

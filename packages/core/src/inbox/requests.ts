@@ -18,7 +18,7 @@ interface Params {
   readonly Key?: object;
   readonly Item?: object;
   readonly ConditionExpression: string | undefined;
-  readonly UpdateExpression?: string;
+  readonly UpdateExpression: string | undefined;
   readonly ExpressionAttributeNames?: Record<string, string>;
   readonly ExpressionAttributeValues?: object;
 }
@@ -34,7 +34,7 @@ export interface Operation {
   params<Result>(options: { table: string }): Result;
 }
 
-/** The input of a read, with values in DynamoDB's format. */
+/** The input of a request, with values in DynamoDB's format. */
 export function toInput(operation: Operation, table: string) {
   const params = operation.params<Params>(inTable(table));
   const { Key, Item, ExpressionAttributeValues: values } = params;
@@ -46,26 +46,12 @@ export function toInput(operation: Operation, table: string) {
   };
 }
 
-/** ElectroDB ends each SET clause with these two. They can also be the whole clause. */
-const SETS_ENTITY = /(^SET|,) #__edb_e__ = :\w+, #__edb_v__ = :\w+/;
-
 /**
- * The input of a write. ElectroDB adds the entity's name and version to each put and update, and has
- * no option against it. They are taken out: receipts are stored permanently, and must stay small.
+ * The input of a receipt's put. ElectroDB adds the entity's name and version to each item, and has no
+ * option against it. They are left out: receipts are stored permanently, and must stay small.
  */
-export function toChange(operation: Operation, table: string) {
+export function toReceiptPut(operation: Operation, table: string) {
   const input = toInput(operation, table);
-  return {
-    ...input,
-    Item: withoutEntity(input.Item),
-    UpdateExpression: input.UpdateExpression?.replace(SETS_ENTITY, "").trim(),
-    ExpressionAttributeNames: withoutEntity(input.ExpressionAttributeNames),
-    ExpressionAttributeValues: withoutEntity(input.ExpressionAttributeValues),
-  };
-}
-
-function withoutEntity<Value>(map: Readonly<Record<string, Value>> = {}) {
-  const kept = Object.entries(map).filter(([name]) => !name.includes("__edb_"));
-  // DynamoDB refuses an empty map of names or values.
-  return kept.length === 0 ? undefined : Object.fromEntries(kept);
+  const { __edb_e__, __edb_v__, ...Item } = input.Item ?? {};
+  return { ...input, Item };
 }

@@ -1,5 +1,7 @@
 // What the sweeper, the API and the commands do in a subscriber's inbox. The subscriber's own
 // writes are in subscriber/claim.ts. Each call throws the error of DynamoDB.
+//
+// The updates are written by hand. ElectroDB would add two columns to a receipt, which is permanent.
 import {
   ScanCommand,
   type ScanCommandInput,
@@ -13,7 +15,6 @@ import {
   type CallOptions,
   type InboxTable,
   type Operation,
-  toChange,
   toInput,
 } from "./requests.ts";
 
@@ -47,10 +48,15 @@ export function replaceRemembered(
   key: string,
   remembered: string,
 ): TransactWriteItem {
-  const update = SubscriberItems.update({ event_id: key })
-    .set({ remembered })
-    .where((is, { exists, ne }) => `${exists(is.remembered)} AND ${ne(is.remembered, remembered)}`);
-  return { Update: toChange(update, table) };
+  return {
+    Update: {
+      TableName: table,
+      Key: { event_id: { S: key } },
+      UpdateExpression: "SET remembered = :remembered",
+      ConditionExpression: "attribute_exists(remembered) AND remembered <> :remembered",
+      ExpressionAttributeValues: { ":remembered": { S: remembered } },
+    },
+  };
 }
 
 /**
@@ -60,11 +66,15 @@ export function replaceRemembered(
  * @param doneAt epoch milliseconds. It fails if the notification was handled at another time.
  */
 export function forgetHandled(table: string, key: string, doneAt: number): TransactWriteItem {
-  const update = SubscriberItems.update({ event_id: key })
-    .set({ claimed_until: 0 })
-    .remove(["done_at"])
-    .where((is, { eq }) => `${eq(is.done_at, doneAt)} OR ${eq(is.claimed_until, 0)}`);
-  return { Update: toChange(update, table) };
+  return {
+    Update: {
+      TableName: table,
+      Key: { event_id: { S: key } },
+      UpdateExpression: "SET claimed_until = :released REMOVE done_at",
+      ConditionExpression: "done_at = :done_at OR claimed_until = :released",
+      ExpressionAttributeValues: { ":done_at": { N: String(doneAt) }, ":released": { N: "0" } },
+    },
+  };
 }
 
 /** Reads 1,000 items. @returns the keys of the receipts that have a TTL */
@@ -86,11 +96,15 @@ export async function makePermanent(
   key: string,
   options: CallOptions,
 ): Promise<boolean> {
-  const update = SubscriberItems.update({ event_id: key })
-    .remove(["ttl"])
-    .where((is, { exists }) => `${exists(is.done_at)} AND ${exists(is.ttl)}`);
+  const update = new UpdateItemCommand({
+    TableName: tableName,
+    Key: { event_id: { S: key } },
+    UpdateExpression: "REMOVE #ttl",
+    ConditionExpression: "attribute_exists(done_at) AND attribute_exists(#ttl)",
+    ExpressionAttributeNames: { "#ttl": "ttl" },
+  });
   try {
-    await dynamodb.send(new UpdateItemCommand(toChange(update, tableName)), options);
+    await dynamodb.send(update, options);
     return true;
   } catch (error) {
     if (errorName(error) === "ConditionalCheckFailedException") return false;

@@ -113,7 +113,7 @@ test("the entity reads a subscriber's claim and receipt", async () => {
   expect(await read()).toEqual({ event_id, done_at: now });
 });
 
-test("a damaged row of another program is found, and no write adds ElectroDB's columns", async () => {
+test("a damaged row of another program is found, and its receipt lacks ElectroDB's columns", async () => {
   const row = { event_id: "Theirs", status: 7, attempts: "many", source: "fax", own: true };
   await world.rows.putInbox({ ...row, notification: "secret" });
   const items = (await Array.fromAsync(scanItems(inbox()))).flat();
@@ -128,6 +128,8 @@ test("a damaged row of another program is found, and no write adds ElectroDB's c
     status: "sent",
     no_notification: true,
     erased_at: recordedAt,
+    __edb_e__: "processed_event",
+    __edb_v__: "1",
   });
   expect(await world.rows.inbox("receipt\tTheirs")).toEqual({
     event_id: "receipt\tTheirs",
