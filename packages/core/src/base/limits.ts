@@ -42,6 +42,13 @@ export const limits = {
    */
   missingRowMaxReceives: 3,
 
+  /**
+   * A waiting event gets its tries again after a pause or an outage, for this many in a row. An
+   * overloaded consumer looks like a pause before each try. Without a limit, the waiting events would
+   * never leave, and could be what overloads it.
+   */
+  maxGapsInRow: 10,
+
   /** How long an event waits with `NotYet`, unless it states another time. */
   defaultWaitSeconds: 3_600,
 

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import type { Counts } from "../telemetry/counters.ts";
 import { progressOf, snsErrorOf } from "./batch.ts";
 import { countBatch, createBatchCounter } from "./counting.ts";
 import type { EventResult, Outcome } from "./result.ts";
@@ -17,6 +18,24 @@ test("an event without a notification counts as recorded", () => {
   expect(
     countBatch({ events: [resultOf({ kind: "recorded" }, 0)], failedMessageIds: [] }),
   ).toMatchObject({ recorded: 1, no_notification: 1 });
+});
+
+test("an ignored event is counted only by the delivery that finishes its message", async () => {
+  const ignored = { eventType: "shop.viewed", byWildcard: true };
+  const events = [{ ...resultOf({ kind: "ignored", why: "unwanted" }, 0), ignored }];
+  const added: unknown[] = [];
+  const counters = {
+    add: (counts: Counts, more: { ignored: unknown[] }) =>
+      added.push([counts.ignored, more.ignored.length]),
+    flushIfDue: async () => undefined,
+  };
+  const count = createBatchCounter(counters as never, () => 0);
+  for (const failedMessageIds of [["m-0"], []])
+    await count({ events, failedMessageIds }, false, 0, () => 30_000);
+  expect(added).toEqual([
+    [0, 0],
+    [1, 1],
+  ]);
 });
 
 test("the failures of each database are counted, and the error of SNS is found", () => {

@@ -51,7 +51,7 @@ export function createBatchCounter(counters: Counters, clock: Clock) {
     timeLeft: TimeLeft,
   ): Promise<void> => {
     const counts = countBatch(result);
-    const ignored = result.events.flatMap((one) => one.ignored ?? []);
+    const ignored = countedEvents(result).flatMap((one) => one.ignored ?? []);
     const byWildcard = ignored.filter((one) => one.byWildcard);
     const isUrgent = byWildcard.filter(isFirstOfType).length > 0;
     counters.add(counts, { isProgress, typed: typedEventsOf(result), ignored, isUrgent });
@@ -90,12 +90,21 @@ function createFirstOfType(clock: Clock) {
 /** Waiting with NotYet, or for a commit, is no failure. */
 export const WAITS: readonly string[] = ["not_yet", "not_committed"];
 
-export function countOutcomes({ events }: BatchResult) {
+/**
+ * An ignored event has no receipt, so each delivery ignores it again. It is counted in the last one,
+ * after which SQS deletes its message.
+ */
+const countedEvents = ({ events, failedMessageIds }: BatchResult) =>
+  events.filter(
+    ({ outcome, messageId }) => outcome.kind !== "ignored" || !failedMessageIds.includes(messageId),
+  );
+
+export function countOutcomes(result: BatchResult) {
   const counts: Partial<Record<Outcome["kind"] | "written" | "unrecorded", number>> = {};
   const count = (name: keyof typeof counts) => {
     counts[name] = (counts[name] ?? 0) + 1;
   };
-  for (const { outcome } of events) {
+  for (const { outcome } of countedEvents(result)) {
     count(outcome.kind);
     if (wasRecorded(outcome)) count("written");
     else if (outcome.kind === "given-back" && !WAITS.includes(outcome.why)) count("unrecorded");

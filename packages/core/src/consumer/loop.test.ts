@@ -11,6 +11,8 @@ vi.setConfig({ testTimeout: 60_000 });
 
 interface Given {
   readonly hasLoad?: boolean;
+  /** So many were recorded by an earlier delivery. Only the first event has `load()`. */
+  readonly recordedBefore?: number;
   readonly groupSize?: number;
   readonly isRefused?: (position: number) => boolean;
   readonly idOf?: (position: number) => string;
@@ -19,17 +21,19 @@ interface Given {
 
 /** Records events that all write one row. `steps` counts each look at an event's outcome. */
 async function record(count: number, given: Given = {}) {
-  const { hasLoad, groupSize = 1, isRefused, idOf = String, change } = given;
-  const counts = { steps: 0, lookups: 0, loads: 0 };
-  const done: string[] = [];
+  const { hasLoad, groupSize = 1, isRefused, idOf = String, change, recordedBefore } = given;
+  const counts = { steps: 0, lookups: 0, loads: 0, transactions: 0 };
+  const done = Array.from({ length: recordedBefore ?? 0 }, (_, position) => idOf(position));
+  const redelivered = recordedBefore !== undefined;
   const entries = Array.from({ length: count }, (_, position) => {
-    const event = { eventId: idOf(position), writes: [{ rowId: "row", item: {} }] };
+    const event = { eventId: idOf(position), writes: [{ rowId: "row", item: {} }], redelivered };
     const prepared = { kind: "prepared", event };
     const load = async () => {
       counts.loads += 1;
       return { guards: [{ rowId: "row" }], result: prepared };
     };
-    const content = hasLoad ? { kind: "unloaded", event, load } : prepared;
+    const isUnloaded = hasLoad || (redelivered && position === 0);
+    const content = isUnloaded ? { kind: "unloaded", event, load } : prepared;
     let outcome: Entry["outcome"];
     return Object.defineProperty(
       toEntry({ record: queueRecord(""), content } as never),
@@ -51,6 +55,7 @@ async function record(count: number, given: Given = {}) {
     timeLeft: () => 30_000,
     recorder: {
       async record(ready: Groups<PreparedSlot>) {
+        counts.transactions += 1;
         for (const slot of independent(ready, () => ["row"]).flat()) {
           const { eventId } = slot.prepared;
           if (isRefused?.(Number(eventId))) {
@@ -95,6 +100,14 @@ test("events with load() are looked up together, and a far copy again after the 
   const { lookups, done } = await record(300, { hasLoad: true, idOf });
   expect([lookups, done.length]).toEqual([2, 299]);
 });
+
+test.each([1, 300])(
+  "a redelivery with one load() takes no transaction for a duplicate, in groups of %i",
+  async (groupSize) => {
+    const { lookups, transactions, done } = await record(300, { recordedBefore: 290, groupSize });
+    expect([lookups, transactions, done.length]).toEqual([1, 10, 300]);
+  },
+);
 
 test("copies that wait for another database do not hold back the events behind them", async () => {
   const idOf = (position: number) => (position < 200 ? "copy" : String(position));

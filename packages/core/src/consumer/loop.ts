@@ -86,7 +86,7 @@ export async function recordAll(
 
   // The first step sees the whole batch, so that a few calls find all duplicates of a redelivery.
   if (!usesLoad) await takeTurn(groups);
-  else if (timeLeft() > RESERVE_MILLISECONDS) await lookUpUnknown(order.next(), context);
+  else if (timeLeft() > RESERVE_MILLISECONDS) await lookUpFirst(order.next(), context);
   await takeTurns(windowOf(groups, { rowIdsOf, hasLoad }));
   // Copies that wait for another database can fill a window. The events behind them need not wait.
   await takeTurns(() => groups);
@@ -157,6 +157,22 @@ async function pauseAfterConflict(
   if (reloads > 0) await sleep(backoffMilliseconds(RELOAD_BACKOFF, reloads, random));
 }
 
+/**
+ * A large redelivery also needs a lookup of its events without `load()`. The recorder gets only a few of
+ * them at a time. If they write one row, each duplicate would take a transaction, and each delivery could
+ * run out of time before it reaches the unrecorded events.
+ */
+function lookUpFirst(open: Groups<Entry>, context: LoopContext): Promise<void> {
+  const entries = open.flat();
+  const isLarge = entries.length > limits.transactionItems;
+  const isDoubtful = ({ content }: Entry) =>
+    content.kind === "prepared" && isLarge && content.event.redelivered;
+  return lookUp(
+    entries.filter((entry) => hasLoad(entry) || isDoubtful(entry)),
+    context,
+  );
+}
+
 /** Looks up the events with `load()` that are not known to be new. */
 function lookUpUnknown(open: Groups<Entry>, context: LoopContext): Promise<void> {
   const unknown = open.flat().filter((entry) => hasLoad(entry) && !entry.isNew);
@@ -169,7 +185,7 @@ async function lookUp(
   { recorder, timeLeft }: LoopContext,
 ): Promise<void> {
   if (entries.length === 0) return;
-  // Only entries with load() come here, and each has an event.
+  // Only valid events come here, so each entry has one.
   const events = entries.flatMap(({ content }) => ("event" in content ? content.event : []));
   const found = await recorder.findDuplicates(events, timeLeft);
   for (const [index, entry] of entries.entries()) {
