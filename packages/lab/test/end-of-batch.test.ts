@@ -14,6 +14,8 @@ const TASKS: readonly [task: string, scenario: ScenarioName, call: string][] = [
   ["commits and rollbacks", "committed", "UpdateItem Ops flag rollbacks"],
   ["the flag for no notification", "no notification", "PutItem Ops flag no notification"],
   ["the clean-up in Postgres", "generated number", "runs SQL: select old notifications"],
+  ["a subscriber's progress", "subscriber", "UpdateItem Ops subscriber progress"],
+  ["a subscriber's retry row", "subscriber", "Ops retry"],
 ];
 
 test.each(TASKS)("the explorer interrupts the end of a batch: %s", async (_, name, text) => {
@@ -23,7 +25,8 @@ test.each(TASKS)("the explorer interrupts the end of a batch: %s", async (_, nam
   expect(found && (await shorten(found))).toBeUndefined();
 
   const isOfTask = ({ process, service, command }: Call) =>
-    process.kind === "consumer" && describeCall(service, command).includes(text);
+    process.kind === (name === "subscriber" ? name : "consumer") &&
+    describeCall(service, command).includes(text);
   const ends = new Set([
     ...answer.mock.calls.flatMap(([call, { kind }]) => (isOfTask(call) ? kind : [])),
     ...crash.mock.calls.flatMap(([call]) => (isOfTask(call) ? "crash" : [])),

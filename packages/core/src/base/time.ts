@@ -6,6 +6,15 @@ export type Clock = () => number;
 /** Milliseconds until the runtime ends this work, as Lambda's `getRemainingTimeInMillis`. */
 export type TimeLeft = () => number;
 
+export interface InvocationTime {
+  readonly timeLeft: TimeLeft;
+  /**
+   * Set if a wrong clock hides the deadline. Start no event: Lambda may end the invocation at any time.
+   * Retry each with this error. `timeLeft` is then only for planning these retries.
+   */
+  readonly clockError?: string;
+}
+
 /** Resolves after the given time. Tests pass one that resolves at once. */
 export type Sleep = (milliseconds: number) => Promise<void>;
 

@@ -1,31 +1,23 @@
 import { DynamoDBClient } from "@aws-sdk/client-dynamodb";
-import { limits } from "@todoke/core/base/limits";
-import { sleep } from "@todoke/core/base/time";
+import { type InvocationTime, sleep } from "@todoke/core/base/time";
 import type { EventType } from "@todoke/core/definition/event";
-import { type AppError, assertOnError, reportErrors } from "@todoke/core/diagnostics/on-error";
+import { assertOnError, reportErrors } from "@todoke/core/diagnostics/on-error";
 import type { Warning } from "@todoke/core/diagnostics/warnings";
 import { endProcess, mayBeBroken } from "@todoke/core/hooks/background-errors";
-import { assertTextBodies, receiveCount } from "@todoke/core/messages/message";
-import { kinds } from "@todoke/core/ops/kinds";
+import { assertTextBodies } from "@todoke/core/messages/message";
 import { createRecorder } from "@todoke/core/recording/record";
 import { withSql } from "@todoke/core/recording/sql";
-import { retryLater } from "@todoke/core/retrying/retry-later";
-import { createRetryRows } from "@todoke/core/retrying/rows";
 import { toAttributes } from "@todoke/core/sending/outgoing-event";
-import { deliveryOf } from "@todoke/core/subscriber/delivery";
-import { isFilteredOut } from "@todoke/core/subscriber/filter";
-import { moveToUndelivered } from "@todoke/core/subscriber/give-up";
+import { type BatchContext, createBatchHandler } from "@todoke/core/subscriber/batch";
 import {
-  type Carrier,
-  handleNotification,
-  type ReceivedNotification,
-  readNotification,
-  type Subscriber,
-  type SubscriberOutcome,
-} from "@todoke/core/subscriber/subscriber";
+  appErrorsOf,
+  dispatch,
+  type Handled,
+  handledTypes,
+} from "@todoke/core/subscriber/dispatch";
+import { isFilteredOut } from "@todoke/core/subscriber/filter";
+import { type ReceivedNotification, readNotification } from "@todoke/core/subscriber/subscriber";
 import { PROBE_REACHED, type Probe, type Reach, readProbe } from "@todoke/core/telemetry/probe";
-import { createProgressReporter } from "@todoke/core/telemetry/progress";
-import { createNameReporter } from "@todoke/core/telemetry/subscriber-names";
 import type {
   Context,
   SNSEvent,
@@ -34,9 +26,9 @@ import type {
   SQSEvent,
   SQSRecord,
 } from "aws-lambda";
-import { type InvocationTime, invocationTime } from "./live-clock.ts";
+import { invocationTime } from "./live-clock.ts";
 import { detailFields, log, logWarnings } from "./log.ts";
-import { checkSubscriberOptions, type Handler, type SubscriberOptions } from "./options.ts";
+import { checkSubscriberOptions, type SubscriberOptions } from "./options.ts";
 import { optional, reachBusinessTables, reachQueue, reachTable } from "./reach.ts";
 import { failIfReturned } from "./returned-handler.ts";
 import { sendToComponent } from "./send.ts";
@@ -48,7 +40,6 @@ import {
   tableKeys,
   typesVariable,
 } from "./settings.ts";
-import { type Delivery, endOfBatch, type Handled, handleBatch } from "./subscriber-batch.ts";
 
 export type { SubscriberOptions };
 
@@ -90,115 +81,41 @@ export function createSubscriber<Events extends readonly EventType[]>(
       warn({ code: "handler_not_in_types" }, { type });
   const inbox = { dynamodb, tableName, tableKeys, sleep, random: Math.random, clock: Date.now };
   const sql = { ...inbox, component: `${component}/subscribers`, claimed: true };
-  const subscriber: Subscriber = {
+  const subscriber: BatchContext = {
     ...inbox,
     name,
     recorder: withSql(createRecorder(inbox), sql),
     warn,
     sendEvents: (events, timeLeft, to) => sendToComponent(events, timeLeft, to, ownQueueUrl),
+    on,
+    log: (handled) => logOutcome(name, on, handled),
+    sqs,
+    opsTable: subscriberOpsTable(),
+    retryPolicy,
+    onError,
   };
-
-  const opsTable = subscriberOpsTable();
-  const ops = opsTable && { ...inbox, tableName: opsTable };
-  const reportProgress = ops ? createProgressReporter(ops) : undefined;
-  const ownName = { name, inbox: tableName };
-  const reportName = ops ? createNameReporter(ownName, ops) : undefined;
-  const retryRows = ops ? createRetryRows(ops) : undefined;
-
-  async function handle(
-    notification: ReceivedNotification | undefined,
-    { timeLeft, clockError }: InvocationTime,
-    carrier: Carrier,
-  ): Promise<SubscriberOutcome> {
-    let outcome = NOT_FROM_TODOKE;
-    if (notification) {
-      const handler = handlerOf(on, notification.eventType);
-      if (handler === undefined) {
-        const { eventId: event_id, eventType: event_type } = notification;
-        const fields = { outcome: "no-handler", event_id, event_type, handlers: handledTypes(on) };
-        log(name, "DEBUG", fields.outcome, fields);
-        return { kind: "skipped" };
-      }
-      outcome =
-        clockError === undefined
-          ? await handleNotification(notification, handler, timeLeft, subscriber, carrier)
-          : { kind: "given-back", why: "out_of_time", error: clockError };
-    }
-    logOutcome(name, notification, outcome);
-    return outcome;
-  }
+  const handleBatch = createBatchHandler(subscriber);
 
   /** For a function that is subscribed to the topic directly. */
   async function handleFromTopic(
-    record: SNSEventRecord,
+    { Sns }: SNSEventRecord,
     time: InvocationTime,
     wasSuspect: boolean,
   ) {
-    const notification = notificationOf(record);
-    const outcome = await handle(notification, time, {
-      messageId: record.Sns.MessageId,
+    const texts = Object.entries(Sns.MessageAttributes).map(([key, { Value }]) => [key, Value]);
+    const subject = Sns.Subject ?? undefined;
+    const notification = readNotification(Sns.Message, Object.fromEntries(texts), subject);
+    const carrier = {
+      messageId: Sns.MessageId,
       moveToUndelivered: async () => "The function has no queue",
-    });
-    const errors = appErrorsOf(notification, outcome, outcome.kind === "given-back");
+    };
+    const outcome = await dispatch(notification, carrier, time, subscriber);
+    const errors = appErrorsOf({ notification, outcome }, outcome.kind === "given-back");
     await reportErrors(errors, onError, time.timeLeft, warn);
     if (outcome.kind !== "given-back") return;
     if (wasSuspect) await endProcess();
     // SNS invokes asynchronously. Lambda retries twice, but only after an exception.
     throw new Error(outcome.error);
-  }
-
-  /** @returns the messages that SQS must deliver again */
-  async function handleFromQueue(
-    records: readonly SQSRecord[],
-    time: InvocationTime,
-    wasSuspect: boolean,
-  ) {
-    const { timeLeft } = time;
-    const receivedAt = Date.now();
-    // The function is not told its timeout, but nearly all of it is left here.
-    const { visibilitySeconds } = deliveryOf({ timeoutSeconds: Math.ceil(timeLeft() / 1_000) });
-    // A queue that the app has made may allow few receives, which quick retries would use up.
-    const policy = retryPolicy ?? {
-      isQuick: false,
-      pauseSeconds: visibilitySeconds,
-      maxAttempts: limits.maxReceives,
-    };
-    const row = records[0] && kinds.subscriberProgress.row(records[0].eventSourceARN);
-    if (row) await reportName?.(row, timeLeft);
-    const deliveries = records.map((record) => ({ record, notification: notificationOf(record) }));
-    const handled = await handleBatch(deliveries, timeLeft, ({ record, notification }: Delivery) =>
-      handle(notification, time, {
-        messageId: record.messageId,
-        moveToUndelivered: (error) => moveToUndelivered(record, error, timeLeft, sqs),
-      }),
-    );
-    for (const { notification, outcome } of handled)
-      if (isPostponed(outcome)) logOutcome(name, notification, outcome);
-
-    const end = endOfBatch(handled, receivedAt);
-    const errors = handled.flatMap(({ record, notification, outcome }) => {
-      const willRetry = outcome.kind === "given-back" && receiveCount(record) < policy.maxAttempts;
-      return appErrorsOf(notification, outcome, willRetry);
-    });
-    const finished = handled.flatMap(({ record, outcome }) =>
-      outcome.kind === "given-back" ? [] : record,
-    );
-    const handlers = handledTypes(on) ?? null;
-    const givenUp = handled.filter(({ outcome }) => outcome.kind === "given-up").length;
-    const progress = {
-      finished,
-      givenUp,
-      retrySeconds: visibilitySeconds,
-      handlers,
-      name: ownName,
-    };
-    await Promise.all([
-      retryLater(end, timeLeft, { ...inbox, sqs, retryPolicy: policy, retryRows, warn }),
-      reportErrors(errors, onError, timeLeft, warn),
-      row && reportProgress?.(row, progress, timeLeft),
-    ]);
-    if (wasSuspect && end.retrying.some(({ error }) => error !== undefined)) await endProcess();
-    return end.failed;
   }
 
   const lambdaHandler = async (event: SQSEvent | SNSEvent, context: Context) => {
@@ -210,12 +127,13 @@ export function createSubscriber<Events extends readonly EventType[]>(
     }
     const time = await invocationTime(context, { dynamodb, tableName, keys: ["event_id"] }, warn);
     const wasSuspect = mayBeBroken();
-    const records: readonly NotificationRecord[] = event.Records;
+    const records: readonly (SQSRecord | SNSEventRecord)[] = event.Records;
     assertTextBodies(records.map((one) => ("Sns" in one ? one.Sns.Message : one.body)));
     for (const record of records.filter((one) => "Sns" in one))
       await handleFromTopic(record, time, wasSuspect);
     const messages = records.filter((one) => "messageId" in one);
-    const failed = await handleFromQueue(messages, time, wasSuspect);
+    const { failed, retrying } = await handleBatch(messages, time);
+    if (wasSuspect && retrying.some(({ error }) => error !== undefined)) await endProcess();
     return { batchItemFailures: failed.map(({ messageId }) => ({ itemIdentifier: messageId })) };
   };
   optionsOfHandlers.set(lambdaHandler, { name, on, warnings });
@@ -225,32 +143,21 @@ export function createSubscriber<Events extends readonly EventType[]>(
 /** A subscriber needs SQS only after a failure, so a cold start does not load its client. */
 const sqs = async () => (await import("./sqs.ts")).sqs;
 
-/** The batch had no time left to call the handler. */
-const isPostponed = (outcome: Handled["outcome"]): boolean =>
-  outcome.kind === "given-back" && outcome.why === "out_of_time" && outcome.error === undefined;
-
 function logOutcome(
   service: string,
-  notification: ReceivedNotification | undefined,
-  outcome: Handled["outcome"],
+  on: BatchContext["on"],
+  { notification, outcome }: Handled,
 ): void {
   const { kind, thrown, ...details } = outcome;
-  log(service, "error" in details || "warning" in details ? "WARN" : "INFO", kind, {
+  const fields = {
     outcome: kind,
     event_id: notification?.eventId,
     event_type: notification?.eventType,
     ...detailFields(details),
-  });
+  };
+  if (kind === "no-handler") log(service, "DEBUG", kind, { ...fields, handlers: handledTypes(on) });
+  else log(service, "error" in details || "warning" in details ? "WARN" : "INFO", kind, fields);
 }
-
-const appErrorsOf = (
-  notification: ReceivedNotification | undefined,
-  { thrown }: Handled["outcome"],
-  willRetry: boolean,
-): AppError[] =>
-  thrown && notification
-    ? [{ thrown, eventId: notification.eventId, eventType: notification.eventType, willRetry }]
-    : [];
 
 /** Answers `todoke check`. */
 function reachAll({ queueUrl }: Probe, dynamodb: DynamoDBClient, inbox: string): Promise<Reach[]> {
@@ -269,41 +176,6 @@ function reachAll({ queueUrl }: Probe, dynamodb: DynamoDBClient, inbox: string):
     ownQueueUrl && optional(reachQueue(ownQueueUrl, "send")),
   ];
   return Promise.all(all.filter((one) => typeof one === "object"));
-}
-
-/** @param on the option of `createSubscriber` */
-export function handlerOf(on: Handler | object, eventType: string): Handler | undefined {
-  // The casts are safe: a notification of this type has the body that its notify() returned.
-  if (typeof on === "function") return on as Handler;
-  const handlers = on as Readonly<Record<string, Handler | undefined>>;
-  return Object.hasOwn(handlers, eventType) ? handlers[eventType] : undefined;
-}
-
-/** @returns undefined if one function handles all types */
-const handledTypes = (on: Handler | object): string[] | undefined =>
-  typeof on === "function"
-    ? undefined
-    : Object.getOwnPropertyNames(on).filter((type) => handlerOf(on, type));
-
-type NotificationRecord = SQSRecord | SNSEventRecord;
-
-const NOT_FROM_TODOKE: SubscriberOutcome = {
-  kind: "given-back",
-  why: "handler_failed",
-  error: "The message has no event_id or event_type attribute, so Todoke did not publish it",
-};
-
-function notificationOf(record: NotificationRecord): ReceivedNotification | undefined {
-  if ("Sns" in record) {
-    const { Message, MessageAttributes, Subject } = record.Sns;
-    const values = Object.entries(MessageAttributes).map(([key, { Value }]) => [key, Value]);
-    return readNotification(Message, Object.fromEntries(values), Subject ?? undefined);
-  }
-  const values = Object.entries(record.messageAttributes).map(([key, one]) => [
-    key,
-    one.stringValue,
-  ]);
-  return readNotification(record.body, Object.fromEntries(values));
 }
 
 /**

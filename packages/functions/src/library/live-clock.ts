@@ -2,19 +2,10 @@
 // minus the laptop's clock, and never less than zero. So a clock that is ahead takes time away.
 import type { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import { asObject } from "@todoke/core/base/object";
-import type { TimeLeft } from "@todoke/core/base/time";
+import type { InvocationTime, TimeLeft } from "@todoke/core/base/time";
 import { type Warn, warningText } from "@todoke/core/diagnostics/warnings";
 import type { Context } from "aws-lambda";
 import { updateWithoutEffect } from "./reach.ts";
-
-export interface InvocationTime {
-  readonly timeLeft: TimeLeft;
-  /**
-   * Set if a wrong clock hides the deadline. Start no event: Lambda may end the invocation at any time.
-   * Retry each with this error. `timeLeft` is then only for planning these retries.
-   */
-  readonly clockError?: string;
-}
 
 /** A table in which the function may call UpdateItem. */
 interface UpdatableTable {

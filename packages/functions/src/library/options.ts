@@ -2,6 +2,7 @@
 // before its stand-ins exist, so it must not import a file that reads `Resource`.
 
 import { asObject } from "@todoke/core/base/object";
+
 import type { SenderDatabase } from "@todoke/core/consumer/commits";
 import type { EventType, RegistryOptions } from "@todoke/core/definition/event";
 import type { OnError } from "@todoke/core/diagnostics/on-error";
@@ -13,11 +14,8 @@ import {
 } from "@todoke/core/diagnostics/unknown-names";
 import { type Call, callSiteOf, unknownOptions } from "@todoke/core/diagnostics/unknown-options";
 import type { Warning } from "@todoke/core/diagnostics/warnings";
-import type {
-  HandlerContext,
-  NotificationHandler,
-  NotificationHandlers,
-} from "@todoke/core/subscriber/subscriber";
+import type { Handler } from "@todoke/core/subscriber/dispatch";
+import type { HandlerContext, NotificationHandlers } from "@todoke/core/subscriber/subscriber";
 
 export interface ConsumerOptions extends RegistryOptions {
   readonly events: readonly EventType[];
@@ -55,7 +53,6 @@ export interface SubscriberOptions<Events extends readonly EventType[]> {
   readonly onError?: OnError | undefined;
 }
 
-export type Handler = NotificationHandler<unknown, HandlerContext>;
 
 const SUBSCRIBER = {
   name: true,

@@ -14,7 +14,8 @@ import { toQueueAttributes } from "@todoke/core/messages/attributes";
 import type { QueueRecord } from "@todoke/core/messages/message";
 import { toOutgoingEvents } from "@todoke/core/sending/outgoing-event";
 import { sendEvents } from "@todoke/core/sending/send";
-import { handleNotification } from "@todoke/core/subscriber/subscriber";
+import { createBatchHandler } from "@todoke/core/subscriber/batch";
+import type { Handler } from "@todoke/core/subscriber/dispatch";
 import { type SweepReport, sweep } from "@todoke/core/sweeper/sweep";
 import { migrateReceipts } from "@todoke/core/upgrades/receipt-migration";
 import { sqlWrite } from "@todoke/postgres/write";
@@ -167,20 +168,28 @@ export const startSubscriber = (
       const count = {
         params: () => Thing.update({ id: eventId }).add({ total: 1 }).params({ table: "Handled" }),
       };
-      const { kind } = await handleNotification(
-        { eventId, eventType: "any", subject: undefined, body: {} },
-        async (_, { remember, send, once }) => {
-          if (world.judge.isParcel(eventId)) {
-            const label = await remember(() => world.call(process, "shop", eventId));
-            await send(thingCreated, { id: labelEventId(eventId), note: String(label) });
-          }
-          await once([count]);
+      const on: Handler = async (_, { remember, send, once }) => {
+        if (world.judge.isParcel(eventId)) {
+          const label = await remember(() => world.call(process, "shop", eventId));
+          await send(thingCreated, { id: labelEventId(eventId), note: String(label) });
+        }
+        await once([count]);
+      };
+      let kind = "nothing";
+      const handle = createBatchHandler({
+        ...subscriberOf(system, system.queues.events),
+        on,
+        log({ outcome }) {
+          kind = outcome.kind;
         },
-        system.timeLeft,
-        subscriberOf(system, system.queues.events),
-      );
+        sqs: system.sqs,
+        opsTable: system.tables.Ops,
+        retryPolicy: undefined,
+      });
+      const receives = world.processes.filter((one) => one.kind === "subscriber").length;
+      const { failed } = await handle([toNotificationRecord(eventId, receives)], system);
       // SQS deletes the message after this answer. The redelivery in `drain` would hide the loss.
-      if (kind !== "given-back" && !world.store.rows("Handled").has(eventId))
+      if (failed.length === 0 && !world.store.rows("Handled").has(eventId))
         world.judge.violate(
           "no loss",
           `the subscriber answers ${kind}, but has not handled ${eventId}`,
@@ -262,6 +271,17 @@ const toRecord = (message: Message, fifo: boolean): QueueRecord => ({
     SequenceNumber: fifo ? String(message.sequence).padStart(20, "0") : undefined,
   },
   messageAttributes: toQueueAttributes(message.attributes),
+});
+
+const toNotificationRecord = (eventId: string, receives: number): QueueRecord => ({
+  messageId: `notification of ${eventId}`,
+  body: "{}",
+  eventSourceARN: "arn:aws:sqs:ap-northeast-1:000000000000:subscriber",
+  attributes: { ApproximateReceiveCount: String(receives) },
+  messageAttributes: {
+    event_id: { dataType: "String", stringValue: encodeURIComponent(eventId) },
+    event_type: { dataType: "String", stringValue: "any" },
+  },
 });
 
 const describeResult = ({ messageId, eventId, outcome }: EventResult): string =>

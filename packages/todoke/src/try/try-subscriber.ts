@@ -10,6 +10,7 @@ import type { Tables } from "@todoke/core/dynamodb/tables";
 import { createRecorder } from "@todoke/core/recording/record";
 import { withSql } from "@todoke/core/recording/sql";
 import { SendFailed } from "@todoke/core/sending/send";
+import { handlerOf } from "@todoke/core/subscriber/dispatch";
 import {
   handleNotification,
   type ReceivedNotification,
@@ -17,7 +18,6 @@ import {
 } from "@todoke/core/subscriber/subscriber";
 import {
   type createSubscriber,
-  handlerOf,
   optionsOfHandlers,
   type SubscriberOptions,
 } from "@todoke/functions/create-subscriber";

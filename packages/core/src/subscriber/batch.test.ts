@@ -1,19 +1,13 @@
-import { CLAIMED_ELSEWHERE, type SubscriberOutcome } from "@todoke/core/subscriber/subscriber";
+import { queueRecord } from "@todoke/testing/queue-record";
 import { expect, test } from "vitest";
-import { notificationEvent } from "./create-subscriber.ts";
-import { endOfBatch, handleBatch } from "./subscriber-batch.ts";
+import { endOfBatch, handleInGroups } from "./batch.ts";
+import { CLAIMED_ELSEWHERE, type SubscriberOutcome } from "./subscriber.ts";
 
 /** The messages `a-1`, `a-2`, `a-3` of one group, and `b-1` of another. */
-const deliveries = Object.entries({ a: 3, b: 1 }).flatMap(([group, count]) =>
-  notificationEvent({ eventId: group, eventType: "paid", body: {} }, count).Records.map((one) => ({
-    record: {
-      ...one,
-      eventSourceARN: `${one.eventSourceARN}.fifo`,
-      attributes: { ...one.attributes, MessageGroupId: group },
-    },
-    notification: undefined,
-  })),
-);
+const deliveries = ["a-1", "a-2", "a-3", "b-1"].map((messageId) => ({
+  record: queueRecord("{}", { messageId, groupId: messageId.slice(0, 1) }),
+  notification: undefined,
+}));
 
 const WAITS = { started: ["a-1", "b-1"], retried: ["a-1", "a-2", "a-3"] };
 const GOES_ON = { started: ["a-1", "a-2", "a-3", "b-1"], retried: [] };
@@ -27,7 +21,7 @@ test.each<[SubscriberOutcome, object]>([
   [{ kind: "skipped" }, GOES_ON],
 ])("the rest of a FIFO group after %j", async (first, expected) => {
   const started: string[] = [];
-  const handled = await handleBatch(
+  const handled = await handleInGroups(
     deliveries,
     () => 30_000,
     async ({ record }) => {

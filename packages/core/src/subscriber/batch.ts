@@ -1,0 +1,160 @@
+// A subscriber's batch from its receive to its answer. Lambda and the lab's explorer both run
+// `createBatchHandler`. So add new work at the end of a batch here: the explorer then interrupts it too.
+import pMap from "p-map";
+import { limits } from "../base/limits.ts";
+import type { InvocationTime, TimeLeft } from "../base/time.ts";
+import { type OnError, reportErrors } from "../diagnostics/on-error.ts";
+import { type QueueRecord, receiveCount } from "../messages/message.ts";
+import { messageGroupOf } from "../messages/message-group.ts";
+import { kinds } from "../ops/kinds.ts";
+import type { LazySqs } from "../retrying/client.ts";
+import type { RetryPolicy } from "../retrying/policy.ts";
+import { type EndOfBatch, type RetryingEvent, retryLater } from "../retrying/retry-later.ts";
+import { createRetryRows, retryRow } from "../retrying/rows.ts";
+import { createProgressReporter } from "../telemetry/progress.ts";
+import { createNameReporter } from "../telemetry/subscriber-names.ts";
+import { deliveryOf } from "./delivery.ts";
+import { appErrorsOf, type Dispatcher, dispatch, type Handled, handledTypes } from "./dispatch.ts";
+import { moveToUndelivered } from "./give-up.ts";
+import { type Carrier, readNotification } from "./subscriber.ts";
+import { createTimeBudget } from "./time-budget.ts";
+
+export interface BatchContext extends Dispatcher {
+  readonly sqs: LazySqs;
+  /** The name of Ops. Undefined for a subscriber that has no link to it. */
+  readonly opsTable: string | undefined;
+  /** Undefined for a queue that the app has made. */
+  readonly retryPolicy: RetryPolicy | undefined;
+  readonly onError?: OnError | undefined;
+}
+
+interface Delivery extends Pick<Handled, "notification"> {
+  readonly record: QueueRecord;
+}
+
+/**
+ * Call it once in a process: the reports remember when they last wrote.
+ *
+ * @returns the function for each batch. Its `failed` has the messages that SQS must deliver again.
+ */
+export function createBatchHandler(context: BatchContext) {
+  const { opsTable, clock, onError, warn } = context;
+  const ops = opsTable === undefined ? undefined : { ...context, tableName: opsTable };
+  const name = { name: context.name, inbox: context.tableName };
+  const reportProgress = ops && createProgressReporter(ops);
+  const reportName = ops && createNameReporter(name, ops);
+  const retryRows = ops && createRetryRows(ops);
+  return async (records: readonly QueueRecord[], time: InvocationTime): Promise<EndOfBatch> => {
+    const { timeLeft } = time;
+    const receivedAt = clock();
+    // The function is not told its timeout, but nearly all of it is left here.
+    const { visibilitySeconds } = deliveryOf({ timeoutSeconds: Math.ceil(timeLeft() / 1_000) });
+    // A queue that the app has made may allow few receives, which quick retries would use up.
+    const retryPolicy = context.retryPolicy ?? {
+      isQuick: false,
+      pauseSeconds: visibilitySeconds,
+      maxAttempts: limits.maxReceives,
+    };
+    const row = records[0] && kinds.subscriberProgress.row(records[0].eventSourceARN);
+    if (row) await reportName?.(row, timeLeft);
+    const handled = await handleInGroups(records.map(toDelivery), timeLeft, (delivery) => {
+      const { record, notification } = delivery;
+      const carrier: Carrier = {
+        messageId: record.messageId,
+        moveToUndelivered: (error) => moveToUndelivered(record, error, timeLeft, context.sqs),
+      };
+      return dispatch(notification, carrier, time, context);
+    });
+    for (const one of handled) if (one.outcome === POSTPONED) context.log(one);
+
+    // The result is final. No task below may throw or use up the time: SQS would deliver the whole
+    // batch again.
+    const end = endOfBatch(handled, receivedAt);
+    const errors = handled.flatMap((one) =>
+      appErrorsOf(
+        one,
+        one.outcome.kind === "given-back" && receiveCount(one.record) < retryPolicy.maxAttempts,
+      ),
+    );
+    const progress = {
+      finished: handled.flatMap((one) => (one.outcome.kind === "given-back" ? [] : one.record)),
+      givenUp: handled.filter(({ outcome }) => outcome.kind === "given-up").length,
+      retrySeconds: visibilitySeconds,
+      handlers: handledTypes(context.on) ?? null,
+      name,
+    };
+    await Promise.all([
+      retryLater(end, timeLeft, { ...context, retryPolicy, retryRows }),
+      reportErrors(errors, onError, timeLeft, warn),
+      row && reportProgress?.(row, progress, timeLeft),
+    ]);
+    return end;
+  };
+}
+
+function toDelivery(record: QueueRecord): Delivery {
+  const texts = Object.entries(record.messageAttributes).map(([key, one]) => [
+    key,
+    one.stringValue,
+  ]);
+  return { record, notification: readNotification(record.body, Object.fromEntries(texts)) };
+}
+
+/** The batch had no time left to call the handler. */
+const POSTPONED = { kind: "given-back", why: "out_of_time" } as const;
+
+/** @returns an outcome for each delivery, group by group */
+export async function handleInGroups(
+  deliveries: readonly Delivery[],
+  timeLeft: TimeLeft,
+  handle: (delivery: Delivery) => Promise<Handled["outcome"]>,
+): Promise<(Delivery & Handled)[]> {
+  const budget = createTimeBudget(timeLeft);
+  const outcomeOf = async (delivery: Delivery, before?: Handled): Promise<Handled["outcome"]> => {
+    // The rest of a FIFO group must not overtake a message that is retried.
+    if (before?.outcome.kind === "given-back")
+      return { kind: "given-back", why: "behind_a_failure" };
+    if (!budget.hasTimeForNext()) return POSTPONED;
+    return budget.spend(() => handle(delivery));
+  };
+  const handleInOrder = async (group: readonly Delivery[]) => {
+    const handled: (Delivery & Handled)[] = [];
+    for (const delivery of group)
+      handled.push({ ...delivery, outcome: await outcomeOf(delivery, handled.at(-1)) });
+    return handled;
+  };
+  const groups = Map.groupBy(deliveries, ({ record }) => messageGroupOf(record) ?? record);
+  // All groups of a batch start at once. Otherwise slow failures could use up the time in each
+  // delivery, and a notification behind them would become undelivered without one try.
+  return (await pMap(groups.values(), handleInOrder, { concurrency: limits.batchSize })).flat();
+}
+
+const rowOf = ({ eventSourceARN, messageId }: QueueRecord) =>
+  retryRow({ queueArn: eventSourceARN }, messageId);
+
+/** @param receivedAt epoch milliseconds */
+export function endOfBatch(handled: readonly (Delivery & Handled)[], receivedAt: number): EndOfBatch {
+  const retrying = handled.flatMap(({ record, notification, outcome }): RetryingEvent | [] => {
+    if (outcome.kind !== "given-back") return [];
+    const { why: reason, error, thrown } = outcome;
+    return {
+      row: rowOf(record),
+      record,
+      eventId: notification?.eventId,
+      eventType: notification?.eventType,
+      reason,
+      // The row keeps the last real error, for the case that the notification becomes undelivered.
+      error: reason === "claimed" ? undefined : error,
+      thrown,
+    };
+  });
+  const finished = handled.filter(
+    ({ record, outcome }) => outcome.kind !== "given-back" && receiveCount(record) > 1,
+  );
+  return {
+    receivedAt,
+    failed: retrying.map(({ record }) => record),
+    retrying,
+    finishedRows: finished.map(({ record }) => rowOf(record)),
+  };
+}
