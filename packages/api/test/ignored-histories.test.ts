@@ -16,9 +16,12 @@ import {
 import { readProbe } from "@todoke/core/telemetry/probe";
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { noCache } from "../src/base/cache.ts";
 import { periodOf } from "../src/figures/counter-rows.ts";
+import { trackIgnored } from "../src/figures/ignored-types.ts";
 import { newlyIgnored } from "../src/health/judge/ignored.ts";
-import { readIgnoredTypes } from "../src/health/read/ignored.ts";
+import { readIgnored } from "../src/health/read/ignored.ts";
+import { trackIgnoredTypes } from "../src/scheduled/ignored-types.ts";
 
 const MINUTE = 60_000;
 const TYPES = ["a", "b"] as const;
@@ -82,8 +85,9 @@ function startSystem() {
     },
     async problems(isSweeper: boolean): Promise<string[]> {
       const read = { flag, minuteItems: rowsFrom("minute", periodOf("minute", now - 9 * MINUTE)) };
-      const sources = Object({ isSweeper });
-      const ignoredTypes = await readIgnoredTypes(read, isoTime(deployedAt), sources, context);
+      const reading = await readIgnored(read, noCache, context);
+      const ignoredTypes = trackIgnored(reading.saved, reading.minutes).types;
+      if (isSweeper) await trackIgnoredTypes(reading, isoTime(deployedAt), context);
       return newlyIgnored({ ignoredTypes }).map(({ event_type }) => event_type);
     },
   };

@@ -22,6 +22,7 @@ import { readFigures } from "../src/health/metrics.ts";
 import { readFirstRound } from "../src/health/read/first-round.ts";
 import type { Sources } from "../src/health/read/sources.ts";
 import { readAllRetries } from "../src/retrying/rows.ts";
+import { trackIgnoredTypes } from "../src/scheduled/ignored-types.ts";
 import { startErasingWorld } from "./erasing-world.ts";
 
 const [MINUTE, HOUR, DAY] = [60_000, 3_600_000, 86_400_000];
@@ -82,13 +83,14 @@ async function read(isSweeper: boolean, dynamodb = world.context.dynamodb) {
   const consumer = { name: "consumer", mapping: "mapping", lambda: Object({ send }) };
   const context = { ...world.context, dynamodb, consumer, clock };
   const sources: Sources = {
-    isSweeper,
     cache: noCache,
     probe: async () => NOT_PROBED,
     openMemory: createMemoryStore(context),
     readRetries: (reader) => readAllRetries(reader, noCache, context),
   };
-  return newlyIgnored(await readFirstRound({ counts: "cached" }, sources, context));
+  const facts = await readFirstRound({ counts: "cached" }, sources, context);
+  if (isSweeper) await trackIgnoredTypes(facts.ignored, facts.deployedAt, context);
+  return newlyIgnored(facts);
 }
 const [page, sweep] = [() => read(false), () => read(true)];
 const figures = (): Promise<c.TypeFigures> => world.get("/type-figures", "viewer");
@@ -137,6 +139,34 @@ test("the first ignored event of a recorded type is a problem, and time does not
   }
 });
 
+test.each([
+  ["has stopped", sweep],
+  ["has never run", async () => {}],
+])("a loss shows while the sweeper %s, and the overview saves nothing", async (_, before) => {
+  await before();
+  await misspell();
+  const since = isoTime(now);
+  const stored = await world.rows.all("Ops");
+  for (const minutes of [9, 1, 1, 600]) {
+    pass(minutes * MINUTE);
+    expect(await page()).toEqual([{ event_type: PAID, count: 1, since, last_at: since }]);
+  }
+  expect(await world.rows.all("Ops")).toEqual(stored);
+});
+
+test("a loss that only the history reveals is seen by two sweeps, although it is fixed", async () => {
+  await putRows(world.direct, "ProcessedEvents", [
+    { ...sentRow("A", "C-42", now - DAY), event_type: PAID },
+  ]);
+  await sweep();
+  await deploy([])(PAID);
+  pass(MINUTE);
+  await deploy([], ["stripe.*", PAID])(PAID);
+  const seen = [];
+  for (let run = 0; run < 4; run++, pass(MINUTE)) seen.push((await sweep()).length);
+  expect(seen).toEqual([0, 1, 1, 0]);
+});
+
 test("a process under load saves the first event of a type at once", async () => {
   await deploy([PAID])(PAID);
   const handle = deploy([]);
@@ -157,7 +187,8 @@ test("a type of weeks ago is known, also from an older version or only from the 
   await deploy([])(PAID, "stripe.old", "stripe.uncounted", "stripe.never");
   const names = (found: { event_type: string }[]) => found.map((one) => one.event_type).toSorted();
   expect(names(await page())).toEqual([PAID, "stripe.old"]);
-  expect(names(await sweep())).toEqual([PAID, "stripe.old", "stripe.uncounted"]);
+  await sweep();
+  expect(names(await page())).toEqual([PAID, "stripe.old", "stripe.uncounted"]);
 });
 
 const fixes = [
@@ -233,7 +264,7 @@ test("types that were never recorded, or only later, are no problem and cost no 
   expect(await callsOf(page)).toBe(idle);
   expect(await sweep()).toEqual([]);
   expect(await callsOf(sweep)).toBe(idle);
-  pass(10 * MINUTE);
+  pass(8 * MINUTE);
   expect(await callsOf(sweep)).toBe(idle + 2);
   await deploy([PAID])(PAID);
   for (const minutes of [0, 11, 11, 60]) {
@@ -269,7 +300,7 @@ test("2,000 invented types of 50 processes fill no row, and hide no misspelled t
   expect(await page()).toMatchObject([{ event_type: PAID }]);
 });
 
-test("a sweep that cannot read the earlier types still has an overview, and the next one finds them", async () => {
+test("a sweep that cannot read the earlier types saves nothing, and the next one finds them", async () => {
   await putCounters(world.direct, now - 40 * DAY, [PAID], 1);
   await deploy([])(PAID);
   const { middlewareStack } = world.direct;
@@ -281,8 +312,8 @@ test("a sweep that cannot read the earlier types still has an overview, and the 
     { step: "initialize", name: "throttle" },
   );
   const failing = read(true, world.direct).finally(() => middlewareStack.remove("throttle"));
-  expect(await failing).toEqual([]);
-  expect(await sweep()).toHaveLength(1);
+  await expect(failing).rejects.toThrow("Throttled");
+  expect([await sweep(), await sweep()]).toMatchObject([[], [{ event_type: PAID }]]);
 });
 
 test("each similar type warns once, up to 20 for a definition", async () => {

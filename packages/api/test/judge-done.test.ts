@@ -167,7 +167,7 @@ describe("at the routes", () => {
     createScheduledOverview(
       { ...world.context, settings: { sweepIntervalSeconds: 60 } },
       { probes: false },
-    )();
+    )().then(({ overview }) => overview);
   const codes = async () => (await readOverview()).causes.map(({ code }) => code);
   const takeFromMailer = () => world.take(world.messaging.events.url.replace(/[^/]+$/, "mailer"));
 

@@ -348,7 +348,8 @@ test("the sweeper finds an outage while all events only wait, and a crash after 
     return { Payload: { transformToString: () => JSON.stringify(answer) } };
   };
   const consumer = { name: "consumer", mapping: "mapping", lambda: Object({ send }) };
-  const read = createScheduledOverview({ ...world.context, consumer }, { probes: true });
+  const scheduled = createScheduledOverview({ ...world.context, consumer }, { probes: true });
+  const read = async () => (await scheduled()).overview;
   const { sqs, queues } = world.owner;
   const QueueUrl = queues.events;
   await sqs.send(new PurgeQueueCommand({ QueueUrl }));

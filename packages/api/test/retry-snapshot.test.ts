@@ -36,7 +36,8 @@ const PARTS = retryKinds("consumer").map(kinds.retrySnapshot);
 const seconds = (count: number) => {
   world.time.ahead += count * 1_000;
 };
-const sweep = () => createScheduledOverview(world.context, { probes: false })();
+const sweep = async () =>
+  (await createScheduledOverview(world.context, { probes: false })()).overview;
 const overview = () => world.get("/overview?counts=cached");
 const counts = async () =>
   (await overview()).causes.map(({ code, count }: Record<string, string>) => `${code} ${count}`);

@@ -192,7 +192,7 @@ test("no alert has a secret", async () => {
   // Two runs must see a problem, and one run sends five alerts.
   for (let run = 0; run < 4; run++) {
     world.time.ahead += 60_000;
-    const overview = await read();
+    const { overview } = await read();
     expect(secretsIn(overview)).toBe("");
     await alert(overview, () => 50_000);
   }

@@ -8,6 +8,7 @@ import type * as c from "../contract.ts";
 import { listNewest } from "./activity.ts";
 
 const TIMEOUT_MILLISECONDS = 3_000;
+const abort = () => ({ abortSignal: AbortSignal.timeout(TIMEOUT_MILLISECONDS) });
 
 /**
  * How long the overview uses an answer of Lambda's control plane. An account may make 15 such calls
@@ -28,20 +29,33 @@ export const deployBefore = (deploys: readonly c.Deploy[], time: string): c.Depl
   deploys.find(({ at }) => at <= time);
 
 /**
- * Asks Lambda when the consumer's code or configuration last changed, and records that if it is
- * new. The consumer cannot do this itself: after a bad deploy it may not start. Lambda knows only
- * the last change, so two deploys within a minute can appear as one.
+ * The recorded deploys, and the last one if only Lambda knows it yet.
  *
  * @returns the deploys, newest first
  * @throws if Lambda or Ops cannot be read
  */
-export async function recordDeploy(
-  context: OperationsContext,
-  cache: Cache = noCache,
-): Promise<c.Deploy[]> {
-  const { consumer, clock } = context;
-  const abort = () => ({ abortSignal: AbortSignal.timeout(TIMEOUT_MILLISECONDS) });
-  const [deploys, current] = await Promise.all([
+export async function readDeploys(context: OperationsContext, cache: Cache): Promise<c.Deploy[]> {
+  const { recorded, unrecorded } = await compareWithLambda(context, cache);
+  return unrecorded ? [unrecorded, ...recorded] : recorded;
+}
+
+/**
+ * Records the last deploy, if it is new. The consumer cannot do this itself: after a bad deploy it may
+ * not start. Lambda knows only the last change, so two deploys within a minute can appear as one.
+ *
+ * @throws if Lambda or Ops does not answer
+ */
+export async function recordDeploy(context: OperationsContext): Promise<void> {
+  const { unrecorded } = await compareWithLambda(context, noCache);
+  if (unrecorded === undefined) return;
+  const item = opsItem(kinds.deploy.row(unrecorded.at), unrecorded, context.clock());
+  await putOpsItem(item, context, abort());
+}
+
+/** Asks Lambda when the consumer's code or configuration last changed. */
+async function compareWithLambda(context: OperationsContext, cache: Cache) {
+  const { consumer } = context;
+  const [recorded, current] = await Promise.all([
     listDeploys(context),
     consumer &&
       cache(
@@ -54,12 +68,8 @@ export async function recordDeploy(
         () => CONTROL_PLANE_MILLISECONDS,
       ),
   ]);
-  if (!current?.LastModified) return deploys;
+  if (!current?.LastModified) return { recorded };
   const at = isoTime(Date.parse(current.LastModified));
-  if (deploys.some((deploy) => deploy.at === at)) return deploys;
-  const deploy = { at, code_sha256: current.CodeSha256 ?? "" };
-  const item = opsItem(kinds.deploy.row(at), deploy, clock());
-  // If the write fails, the next call repeats it.
-  await putOpsItem(item, context, abort()).catch(() => {});
-  return [deploy, ...deploys];
+  if (recorded.some((deploy) => deploy.at === at)) return { recorded };
+  return { recorded, unrecorded: { at, code_sha256: current.CodeSha256 ?? "" } };
 }

@@ -1,7 +1,12 @@
-// Follows the recorded types that a wildcard ignores through the rows of minutes. The same row may
-// be given any number of times.
+// The rule for a recorded type whose events a wildcard now ignores. Each such event is a loss. The rule
+// reads the rows of minutes, and the same row may be given any number of times.
+//
+//   handled ── a loss ──▶ unreported ── enough sweeps have shown it ──▶ reported ── a fix ──▶ handled
+//                              ▲─────────────── another loss ───────────────┘
+//
+// A fix does not end an unreported loss. Otherwise a quick rollback would hide it from the alerts.
 import { limits } from "@todoke/core/base/limits";
-import type { IgnoredColumns, LastOfType, TrackedType } from "@todoke/core/ops/columns";
+import type { IgnoredColumns, IgnoredType, LastOfType, TrackedType } from "@todoke/core/ops/columns";
 import { addTo, type Sums } from "@todoke/core/telemetry/counters";
 import { type IgnoredCount, shortHash } from "@todoke/core/telemetry/ignored-columns";
 import { NO_TYPE } from "@todoke/core/telemetry/type-columns";
@@ -14,6 +19,24 @@ const MOST_TRACKED = 200;
 const ENDED_MILLISECONDS = 3_600_000;
 /** During a deploy, an instance with the old code can record an event this much later. */
 const OLD_CODE_MILLISECONDS = (10 + limits.consumerTimeoutSeconds) * 1_000;
+
+export const NOTHING_TRACKED: IgnoredColumns = {
+  recorded: [],
+  recorded_by: 0,
+  checked: [],
+  types: [],
+  read_from: 0,
+  read_at: 0,
+};
+
+/** Time alone ends nothing: the next event of a rare type would be deleted too. */
+export const isStillIgnored = ({ last_at, handled_at }: IgnoredType): boolean =>
+  last_at > 0 && last_at >= handled_at;
+
+export function stateOf(type: TrackedType): "handled" | "unreported" | "reported" {
+  if (!isStillIgnored(type)) return "handled";
+  return type.sweeps_left > 0 ? "unreported" : "reported";
+}
 
 type InMinute = IgnoredCount & { readonly start: number };
 
@@ -46,16 +69,16 @@ export function trackIgnored(
   const ignored = Map.groupBy(ignoredIn(rows), (one) => one.eventType);
   const tracked = new Map(state.types.map((one) => [one.event_type, one]));
   const found = wildcardTypesIn(rows).filter((name) => recorded.has(shortHash(name)));
-  const types = [...new Set([...tracked.keys(), ...found])]
-    .slice(0, MOST_TRACKED)
-    .map((name) =>
-      advance(
-        tracked.get(name) ?? untracked(name),
-        ignored.get(name) ?? [],
-        lasts.get(name) ?? [],
-        known.has(shortHash(name)) ? state.recorded_by : Infinity,
-      ),
-    );
+  const types = [...new Set([...tracked.keys(), ...found])].slice(0, MOST_TRACKED).map((name) => {
+    const events = ignored.get(name) ?? [];
+    return advance(tracked.get(name) ?? untracked(name), {
+      losses: events.filter((one) => one.byWildcard),
+      namedAt: events.flatMap((one) => (one.byWildcard ? [] : one.lastAt)),
+      // A rough time can be that of an old event, which the sweeper has sent after an outage.
+      recordedAt: (lasts.get(name) ?? []).flatMap((one) => (one.is_rough ? [] : one.at)),
+      knownSince: known.has(shortHash(name)) ? state.recorded_by : undefined,
+    });
+  });
   return { ...state, recorded: [...recorded].slice(-MOST_RECORDED), recorded_by, types };
 }
 
@@ -69,54 +92,70 @@ const untracked = (event_type: string): TrackedType => ({
   minutes: {},
 });
 
-/** @param recordedBy an event that was ignored earlier may be from before the type's first definition */
-function advance(
-  before: TrackedType,
-  ignored: readonly InMinute[],
-  lasts: readonly LastOfType[],
-  recordedBy: number,
-): TrackedType {
-  const byWildcard = ignored.filter((one) => one.byWildcard);
-  const last_at = Math.max(before.last_at, ...byWildcard.map((one) => one.lastAt));
-  const wasOpen = before.last_at > 0 && before.last_at >= before.handled_at;
-  const firstRecorded = Math.min(
-    recordedBy,
-    ...lasts.flatMap((one) => (one.is_rough ? [] : one.at)),
-  );
-  // One more sweep must see a further loss, or the final count would lack it.
-  const sweepsLeft = Math.max(before.sweeps_left, wasOpen && last_at > before.last_at ? 1 : 0);
-  const isUnreported = wasOpen
-    ? sweepsLeft > 0
-    : last_at >= Math.max(firstRecorded, before.handled_at);
-  const signs = [
-    // A rough time can be that of an old event, which the sweeper has sent after an outage.
-    ...lasts
-      .filter(({ is_rough, at }) => !is_rough && (!wasOpen || at > last_at + OLD_CODE_MILLISECONDS))
-      .map(({ at }) => at),
-    ...ignored.filter((one) => !one.byWildcard).map((one) => one.lastAt),
-  ];
-  const start = !wasOpen && recordedBy === Infinity ? [firstRecorded] : [];
-  const handled_at = Math.max(before.handled_at, ...(isUnreported ? start : signs));
-  const lost = byWildcard.filter((one) => one.lastAt >= handled_at);
-  // A problem that has ended and comes back is counted from zero.
-  const kept = wasOpen ? before : untracked(before.event_type);
+/** What the rows show of one type. Times are epoch milliseconds. */
+interface Seen {
+  readonly losses: readonly InMinute[];
+  /** When the app ignored it on purpose, by its name or with a function. */
+  readonly namedAt: readonly number[];
+  readonly recordedAt: readonly number[];
+  /** It had been recorded by this time. Undefined if only these rows show that it was ever recorded. */
+  readonly knownSince: number | undefined;
+}
+
+function advance(before: TrackedType, seen: Seen): TrackedType {
+  const last_at = Math.max(before.last_at, ...seen.losses.map((one) => one.lastAt));
+  return countLosses(nextState(before, last_at, seen), seen.losses);
+}
+
+function nextState(before: TrackedType, last_at: number, seen: Seen): TrackedType {
+  switch (stateOf(before)) {
+    case "handled": {
+      const handled_at = Math.max(before.handled_at, ...handledTimes(before, last_at, seen));
+      const sweeps_left = last_at >= handled_at ? limits.sweepsPerAlert : before.sweeps_left;
+      // A problem that has ended and comes back is counted from zero.
+      return { ...untracked(before.event_type), last_at, handled_at, sweeps_left };
+    }
+    case "unreported":
+      return { ...before, last_at };
+    case "reported": {
+      // The last alert has the count. If a fix ended the problem now, that count would lack this loss.
+      if (last_at > before.last_at) return { ...before, last_at, sweeps_left: 1 };
+      const byNewCode = seen.recordedAt.filter((at) => at > last_at + OLD_CODE_MILLISECONDS);
+      return { ...before, handled_at: Math.max(before.handled_at, ...byNewCode, ...seen.namedAt) };
+    }
+  }
+}
+
+/**
+ * The times that may move `handled_at` of a type without a problem.
+ *
+ * An app may ignore a type for months, and then define it. Those ignored events are no loss. But if an
+ * event was ignored after the type was first recorded, a later fix must not hide it.
+ */
+function handledTimes(before: TrackedType, last_at: number, seen: Seen): readonly number[] {
+  const { recordedAt, namedAt, knownSince } = seen;
+  const firstRecorded = Math.min(knownSince ?? Infinity, ...recordedAt);
+  const isNewLoss = last_at >= Math.max(firstRecorded, before.handled_at);
+  if (!isNewLoss) return [...recordedAt, ...namedAt];
+  return knownSince === undefined ? [firstRecorded] : [];
+}
+
+/** Adds the losses since `handled_at` that `count` does not have yet. */
+function countLosses(type: TrackedType, losses: readonly InMinute[]): TrackedType {
+  const lost = losses.filter((one) => one.lastAt >= type.handled_at);
   const sums: Sums = addTo(
     new Map(),
     lost.map((one) => [String(one.start), one.count]),
   );
-  const minutes = { ...kept.minutes };
-  let { count } = kept;
+  const minutes = { ...type.minutes };
+  let { count } = type;
   for (const [start, sum] of sums) {
     const counted = minutes[start] ?? 0;
     count += Math.max(0, sum - counted);
     minutes[start] = Math.max(counted, sum);
   }
-  const since = Math.min(
-    kept.since || last_at,
-    ...lost.map((one) => Math.max(one.firstAt, handled_at)),
-  );
-  const sweeps_left = !wasOpen && last_at >= handled_at ? limits.sweepsPerAlert : sweepsLeft;
-  return { event_type: before.event_type, count, since, last_at, handled_at, sweeps_left, minutes };
+  const starts = lost.map((one) => Math.max(one.firstAt, type.handled_at));
+  return { ...type, count, since: Math.min(type.since || type.last_at, ...starts), minutes };
 }
 
 /**
@@ -126,8 +165,9 @@ function advance(
 export function forgetBefore(state: IgnoredColumns, read_from: number): IgnoredColumns {
   const types = state.types
     .filter(
-      ({ last_at, handled_at }) =>
-        last_at >= handled_at || Math.min(handled_at, last_at + ENDED_MILLISECONDS) >= read_from,
+      (one) =>
+        isStillIgnored(one) ||
+        Math.min(one.handled_at, one.last_at + ENDED_MILLISECONDS) >= read_from,
     )
     .map((one) => ({
       ...one,

@@ -9,6 +9,7 @@ import { nextMemory } from "./judge/parts.ts";
 import { judgeSubscriber } from "./judge/subscribers.ts";
 import { judgeSweeper } from "./judge/sweeper.ts";
 import { readFirstRound, readSweeperFacts } from "./read/first-round.ts";
+import type { IgnoredReading } from "./read/ignored.ts";
 import { completeQueue } from "./read/queues.ts";
 import { readSecondRound } from "./read/second-round.ts";
 import { required, type Sources } from "./read/sources.ts";
@@ -18,13 +19,14 @@ import { readTopic } from "./read/subscribers.ts";
  * Finds the current causes on the whole path of an event, from the queue to the subscribers.
  * If SQS, SNS or Lambda does not answer, the answer says so and has everything else.
  *
+ * @returns also what the sweeper needs to save the state of ignored types
  * @throws ApiProblem `unavailable`, or the SDK's error, if DynamoDB does not answer
  */
 export async function readOverview(
   query: c.OverviewQuery,
   sources: Sources,
   context: HealthContext,
-): Promise<c.Overview> {
+): Promise<{ readonly overview: c.Overview; readonly ignored: IgnoredReading }> {
   const [store, first] = await Promise.all([
     required(sources.openMemory()),
     readFirstRound(query, sources, context),
@@ -34,7 +36,7 @@ export async function readOverview(
   const { pipeline, subscribers = [] } = overview;
   const parts = [pipeline.consumer, pipeline.publishing, ...subscribers.map((one) => one.progress)];
   await store.save(memory, parts.some(hasWork));
-  return overview;
+  return { overview, ignored: first.ignored };
 }
 
 const hasWork = (progress: c.Progress | undefined): boolean => Boolean(progress?.waiting);

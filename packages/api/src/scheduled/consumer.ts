@@ -1,4 +1,3 @@
-import { errorText } from "@todoke/core/base/errors";
 import type { TimeLeft } from "@todoke/core/base/time";
 import { recordDeploy } from "../activity/deploys.ts";
 import type { OperationsContext } from "../base/context.ts";
@@ -7,18 +6,14 @@ import { applyWaitingRequest } from "../health/consumer.ts";
 /**
  * Applies a waiting request to pause or resume the consumer, and records a deploy.
  *
- * @returns the error, if something failed; it never throws
+ * @returns Lambda's error, if it has refused the request
  */
 export async function watchConsumer(
   context: OperationsContext,
   timeLeft: TimeLeft,
 ): Promise<string | undefined> {
   if (context.consumer === undefined) return undefined;
-  try {
-    const error = await applyWaitingRequest(timeLeft, context);
-    await recordDeploy(context);
-    return error;
-  } catch (error) {
-    return errorText(error);
-  }
+  const error = await applyWaitingRequest(timeLeft, context);
+  await recordDeploy(context);
+  return error;
 }

@@ -4,7 +4,6 @@
 //
 // On FIFO, a redrive would apply an event after later ones of its group: a cancelled order would become
 // paid. There they are only restored. They then alert as open dead letters, and an operator decides.
-import { errorText } from "@todoke/core/base/errors";
 import { isoTime, type TimeLeft } from "@todoke/core/base/time";
 import { bodyTtl, type DeadLetterRow } from "@todoke/core/dead-letters/row";
 import { flags } from "@todoke/core/ops/kinds";
@@ -21,33 +20,24 @@ const FIFO_REASON =
 const ROWS_PER_RUN = 500;
 const MIN_MILLISECONDS = 20_000;
 
-/**
- * If the process dies between the two jobs, the dead letters stay open. They then alert, and do not expire.
- *
- * @returns the error, if there was one. It never throws.
- */
+/** If the process dies between the two jobs, the dead letters stay open. They then alert, and do not expire. */
 export async function recheckDroppedEvents(
   context: OperationsContext,
   timeLeft: TimeLeft,
-): Promise<string | undefined> {
-  try {
-    const { recheck_from: from, recheck_to: to } =
-      (await getOpsRow(flags.rollbacks, context, { isConsistent: false })) ?? {};
-    if (from === undefined || to === undefined || to >= isoTime(context.clock())) return undefined;
-    const message_ids = await findDropped(from, to, context);
-    if (message_ids.length === 0) await endRecheck(to, context);
-    else if (timeLeft() > MIN_MILLISECONDS) {
-      const isFifo = context.queues.events.endsWith(".fifo");
-      const reason = isFifo ? FIFO_REASON : REASON;
-      const job = { letters: { message_ids }, reason, rate_per_second: 200 };
-      const run = (action: "dead_letters.restore" | "dead_letters.redrive") =>
-        createJob({ ...job, action }, SWEEPER, undefined, timeLeft, context);
-      await run("dead_letters.restore");
-      if (!isFifo) await run("dead_letters.redrive");
-    }
-    return undefined;
-  } catch (error) {
-    return errorText(error);
+): Promise<void> {
+  const { recheck_from: from, recheck_to: to } =
+    (await getOpsRow(flags.rollbacks, context, { isConsistent: false })) ?? {};
+  if (from === undefined || to === undefined || to >= isoTime(context.clock())) return;
+  const message_ids = await findDropped(from, to, context);
+  if (message_ids.length === 0) await endRecheck(to, context);
+  else if (timeLeft() > MIN_MILLISECONDS) {
+    const isFifo = context.queues.events.endsWith(".fifo");
+    const reason = isFifo ? FIFO_REASON : REASON;
+    const job = { letters: { message_ids }, reason, rate_per_second: 200 };
+    const run = (action: "dead_letters.restore" | "dead_letters.redrive") =>
+      createJob({ ...job, action }, SWEEPER, undefined, timeLeft, context);
+    await run("dead_letters.restore");
+    if (!isFifo) await run("dead_letters.redrive");
   }
 }
 

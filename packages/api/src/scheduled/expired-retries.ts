@@ -1,5 +1,5 @@
 import { DeleteItemCommand, QueryCommand } from "@aws-sdk/client-dynamodb";
-import { errorName, errorText } from "@todoke/core/base/errors";
+import { errorName } from "@todoke/core/base/errors";
 import { limits } from "@todoke/core/base/limits";
 import { isoTime, type TimeLeft } from "@todoke/core/base/time";
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
@@ -35,13 +35,13 @@ interface Position {
 /**
  * Its progress is only in memory. A new process starts a new pass, and two at once are harmless.
  *
- * @returns a step for each run of the sweeper. It returns the error, if there was one, and never throws.
+ * @returns a step for each run of the sweeper
  */
 export function createRetryCleaner(context: HealthContext) {
   let positions: readonly Position[] = [];
   let lastStepAt = Number.NEGATIVE_INFINITY;
 
-  async function step(timeLeft: TimeLeft): Promise<void> {
+  return async (timeLeft: TimeLeft): Promise<void> => {
     const unfinished = positions;
     // A reset of the sandbox moves the clock back.
     const isDue = Math.abs(context.clock() - lastStepAt) >= PAUSE_MILLISECONDS;
@@ -52,12 +52,7 @@ export function createRetryCleaner(context: HealthContext) {
     const from = unfinished.length > 0 ? unfinished : await startPass(context);
     const next = await pMap(from, (one) => cleanPage(one, timeLeft, context), { concurrency: 4 });
     positions = next.flat();
-  }
-  return (timeLeft: TimeLeft): Promise<string | undefined> =>
-    step(timeLeft).then(
-      () => undefined,
-      (error: unknown) => errorText(error),
-    );
+  };
 }
 
 async function startPass(context: HealthContext): Promise<Position[]> {

@@ -1,28 +1,15 @@
-import { errorText } from "@todoke/core/base/errors";
 import type { TimeLeft } from "@todoke/core/base/time";
 import { flags } from "@todoke/core/ops/kinds";
 import { getOpsRow } from "@todoke/core/ops/store";
 import type { OperationsContext } from "../base/context.ts";
 import { runJob } from "../jobs/jobs.ts";
 
-/**
- * Continues all unfinished jobs, each for its share of the time. Two calls at once are harmless.
- *
- * @returns the error, if there was one. It never throws.
- */
-export async function runJobs(
-  context: OperationsContext,
-  timeLeft: TimeLeft,
-): Promise<string | undefined> {
-  try {
-    const flag = await getOpsRow(flags.openJobs, context, { isConsistent: false });
-    const open = [...(flag?.open ?? [])].toSorted();
-    for (const [index, id] of open.entries()) {
-      const end = timeLeft() - timeLeft() / (open.length - index);
-      await runJob(id, () => timeLeft() - end, context);
-    }
-    return undefined;
-  } catch (error) {
-    return errorText(error);
+/** Continues all unfinished jobs, each for its share of the time. Two calls at once are harmless. */
+export async function runJobs(context: OperationsContext, timeLeft: TimeLeft): Promise<void> {
+  const flag = await getOpsRow(flags.openJobs, context, { isConsistent: false });
+  const open = [...(flag?.open ?? [])].toSorted();
+  for (const [index, id] of open.entries()) {
+    const end = timeLeft() - timeLeft() / (open.length - index);
+    await runJob(id, () => timeLeft() - end, context);
   }
 }

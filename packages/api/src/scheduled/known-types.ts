@@ -1,4 +1,3 @@
-import { errorText } from "@todoke/core/base/errors";
 import type { OperationsContext } from "../base/context.ts";
 import { within } from "../base/deadline.ts";
 import { extendKnownTypes } from "../figures/known-types.ts";
@@ -11,19 +10,14 @@ const STEP_MILLISECONDS = 10_000;
 /**
  * Keeps the summary of event types up to date. It pauses unless older counters still wait.
  *
- * @returns a step for each run of the sweeper. It returns the error, if there was one, and never throws.
+ * @returns a step for each run of the sweeper
  */
 export function createTypeSummary(context: OperationsContext) {
   let pausedAt = Number.NEGATIVE_INFINITY;
-  return async (): Promise<string | undefined> => {
+  return async (): Promise<void> => {
     // A reset of the sandbox moves the clock back.
-    if (Math.abs(context.clock() - pausedAt) < PAUSE_MILLISECONDS) return undefined;
-    try {
-      const hasMore = await within(STEP_MILLISECONDS, "DynamoDB", extendKnownTypes(context));
-      if (!hasMore) pausedAt = context.clock();
-      return undefined;
-    } catch (error) {
-      return errorText(error);
-    }
+    if (Math.abs(context.clock() - pausedAt) < PAUSE_MILLISECONDS) return;
+    const hasMore = await within(STEP_MILLISECONDS, "DynamoDB", extendKnownTypes(context));
+    if (!hasMore) pausedAt = context.clock();
   };
 }

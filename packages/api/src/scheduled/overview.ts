@@ -3,7 +3,6 @@ import { createCache, noCache } from "../base/cache.ts";
 import type { HealthContext } from "../base/context.ts";
 import { Overview } from "../contract/status.ts";
 import { forRole } from "../contract/visibility.ts";
-import type * as c from "../contract.ts";
 import { NOT_PROBED } from "../health/facts.ts";
 import { createMemoryStore } from "../health/memory.ts";
 import { readOverview } from "../health/overview.ts";
@@ -23,7 +22,7 @@ import { saveSnapshot } from "../retrying/snapshot.ts";
 export function createScheduledOverview(
   context: HealthContext,
   { probes }: { readonly probes: boolean },
-): () => Promise<c.Overview> {
+): () => ReturnType<typeof readOverview> {
   const prober = createProber(context);
   // Under `sst dev`, a probe waits long for a machine that may be off.
   const mayProbe = probes && !context.consumer?.live;
@@ -38,10 +37,10 @@ export function createScheduledOverview(
       saves.push(saveSnapshot(reader, retries, context).catch(() => {}));
       return retries;
     };
-    const sources = { probe, openMemory, cache, isSweeper: true, readRetries };
-    const overview = await readOverview({ counts: "cached" }, sources, context);
+    const sources = { probe, openMemory, cache, readRetries };
+    const { overview, ignored } = await readOverview({ counts: "cached" }, sources, context);
     await Promise.all([...saves, saveWaiting(overview, context).catch(() => {})]);
     // Alerts leave the AWS account, so they get what a viewer sees.
-    return forRole(Overview, overview, "viewer");
+    return { overview: forRole(Overview, overview, "viewer"), ignored };
   };
 }

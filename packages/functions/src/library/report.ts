@@ -119,10 +119,8 @@ export function reportDeadLetters(report: {
   readonly open?: number | undefined;
   readonly undelivered?: number | undefined;
   readonly hasNew?: Readonly<Record<"deadLetters" | "undelivered", boolean | undefined>>;
-  readonly error?: string | undefined;
 }): void {
-  const { open, undelivered, hasNew, error } = report;
-  if (error !== undefined) log("sweeper", "WARN", "dead letters", { error });
+  const { open, undelivered, hasNew } = report;
   const names = metrics.sweeper;
   const flag = (value: boolean | undefined) => (value === undefined ? undefined : Number(value));
   process.stdout.write(
@@ -145,9 +143,4 @@ export function reportSubscribers({ subscribers = [] }: Overview): void {
     };
     process.stdout.write(metricLine("sweeper", values, { subscriber }));
   }
-}
-
-/** @param error why work beside the sweep failed, if it did. The next run tries again. */
-export function reportJobs(error: string | undefined): void {
-  if (error !== undefined) log("sweeper", "WARN", "jobs", { error });
 }

@@ -207,7 +207,12 @@ export const startSweeper = (
   });
 
 export const startJobs = (world: World): Promise<void> =>
-  start(world, "jobs", "starts", {}, (system) => runJobs(system, system.timeLeft));
+  start(world, "jobs", "starts", {}, (system, process) =>
+    runJobs(system, system.timeLeft).catch((error: unknown) => {
+      // The sweeper function logs the error of an AWS service.
+      if (process.lastFaultAt === 0) throw error;
+    }),
+  );
 
 export const startImport = (world: World): Promise<void> =>
   start(world, "import", "starts", {}, (system) => importQueues(system, system.timeLeft));

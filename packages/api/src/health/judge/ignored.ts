@@ -1,6 +1,6 @@
 // Types that used to be recorded, and that now only a wildcard ignores. SQS deletes their messages.
 import { isoTime } from "@todoke/core/base/time";
-import type { IgnoredType } from "@todoke/core/ops/columns";
+import { isStillIgnored } from "../../figures/ignored-types.ts";
 import type { Facts } from "../facts.ts";
 
 /** Times are ISO 8601. */
@@ -11,10 +11,6 @@ export interface NewlyIgnored {
   readonly since: string;
   readonly last_at: string;
 }
-
-/** Time alone ends nothing: the next event of a rare type would be deleted too. */
-export const isStillIgnored = ({ last_at, handled_at }: IgnoredType): boolean =>
-  last_at >= handled_at;
 
 /** @returns one entry for each such type, the oldest first */
 export const newlyIgnored = ({ ignoredTypes }: Pick<Facts, "ignoredTypes">): NewlyIgnored[] =>

@@ -4,7 +4,7 @@ import { flags, kinds, type OpsRow } from "@todoke/core/ops/kinds";
 import { getOpsRow, opsKey, readOpsItem } from "@todoke/core/ops/store";
 import { allRolledBackSince } from "@todoke/core/telemetry/rollbacks";
 import { listNewest } from "../../activity/activity.ts";
-import { recordDeploy } from "../../activity/deploys.ts";
+import { readDeploys } from "../../activity/deploys.ts";
 import { type Cache, noCache } from "../../base/cache.ts";
 import type { HealthContext, ScheduleContext } from "../../base/context.ts";
 import { within } from "../../base/deadline.ts";
@@ -17,12 +17,13 @@ import {
   urgentGroups,
 } from "../../dead-letters/groups.ts";
 import { sumOf } from "../../dead-letters/query.ts";
+import { trackIgnored } from "../../figures/ignored-types.ts";
 import { logUrl } from "../../lookup/event-detail.ts";
 import { readConsumer } from "../consumer.ts";
 import type { FirstFacts, QueueFacts, SweeperFacts } from "../facts.ts";
 import { readFigures } from "../metrics.ts";
 import { readBacklog } from "./backlog.ts";
-import { readIgnoredTypes } from "./ignored.ts";
+import { type IgnoredReading, readIgnored } from "./ignored.ts";
 import { readQueueContent } from "./queues.ts";
 import { READ_TIMEOUT_MILLISECONDS, required, type Sources } from "./sources.ts";
 import { countNewUndelivered, readTopic } from "./subscribers.ts";
@@ -34,7 +35,7 @@ export async function readFirstRound(
   { counts }: c.OverviewQuery,
   sources: Sources,
   context: HealthContext,
-): Promise<FirstFacts> {
+): Promise<FirstFacts & { readonly ignored: IgnoredReading }> {
   const { cache } = sources;
   const countCache = counts === "cached" ? cache : noCache;
   const unanswered = new Set<c.Overview["unanswered"][number]>();
@@ -43,7 +44,7 @@ export async function readFirstRound(
 
   const undelivered = readGroups("undelivered", countCache, context);
   const [
-    { report, ignored, ...reported },
+    { report, ignoredItems, ...reported },
     backlog,
     sweeper,
     open,
@@ -61,8 +62,9 @@ export async function readFirstRound(
     optional("SQS", countNewUndelivered(context)),
     optional("SNS", readTopic(undelivered, sources, context)),
     context.consumer && optional("Lambda", readConsumer(context, cache)),
-    optional("Lambda", recordDeploy(context, cache)),
+    optional("Lambda", readDeploys(context, cache)),
   ]);
+  const ignored = await readIgnored(ignoredItems, cache, context);
   const events: QueueFacts = {
     subscriber: undefined,
     isFifo: context.queues.events.endsWith(".fifo"),
@@ -79,7 +81,8 @@ export async function readFirstRound(
     topic: subscribed?.topic,
     consumer,
     deployedAt: deploys?.[0]?.at,
-    ignoredTypes: await readIgnoredTypes(ignored, deploys?.[0]?.at, sources, context),
+    ignored,
+    ignoredTypes: trackIgnored(ignored.saved, ignored.minutes).types,
     logUrl: logUrl(context),
     sweeper,
     deadLetters: open.deadLetters,
@@ -112,7 +115,7 @@ async function readReports(context: HealthContext) {
     webhooks: read(flags.webhooks),
     alertError: read(flags.alerts)?.error,
     rolledBackSince: allRolledBackSince(read(flags.rollbacks)),
-    ignored: { flag: read(flags.ignoredTypes), minuteItems },
+    ignoredItems: { flag: read(flags.ignoredTypes), minuteItems },
     minutes: points,
     minutesReadAt: now,
   };

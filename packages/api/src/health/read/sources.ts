@@ -8,8 +8,6 @@ import type { Prober } from "./prober.ts";
 /** How one process reads. The API and the sweeper function each make their own, and keep it. */
 export interface Sources {
   readonly probe: Prober;
-  /** It also makes the reads that are too costly for an open page. */
-  readonly isSweeper?: boolean;
   readonly cache: Cache;
   readonly openMemory: MemoryStore;
   readonly readRetries: (reader: QueueReader) => Promise<Retries>;

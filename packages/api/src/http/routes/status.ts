@@ -27,7 +27,10 @@ export function statusRoutes(context: ApiContext, cache: Cache) {
       route("get", "/overview", "viewer", "List current problems by cause", c.Overview, {
         query: c.OverviewQuery,
       }),
-      async (http) => http.json(await readOverview(http.req.valid("query"), sources, context), 200),
+      async (http) => {
+        const { overview } = await readOverview(http.req.valid("query"), sources, context);
+        return http.json(overview, 200);
+      },
     )
     .openapi(
       route("get", "/metrics", "viewer", "Read counters, latency and deploys", c.Metrics, {

@@ -1,0 +1,165 @@
+// Saves which types were ever recorded, and which of them a wildcard now ignores. An overview applies the
+// same rule to the minutes since. Two sweeps at once are harmless: each saves a state that is right up
+// to its own `read_from`.
+import { isDeepStrictEqual } from "node:util";
+import { limits } from "@todoke/core/base/limits";
+import { asObject } from "@todoke/core/base/object";
+import type { IgnoredColumns } from "@todoke/core/ops/columns";
+import { flags } from "@todoke/core/ops/kinds";
+import { opsItem, putOpsItem } from "@todoke/core/ops/store";
+import { shortHash } from "@todoke/core/telemetry/ignored-columns";
+import { needsRecord } from "@todoke/core/telemetry/probe";
+import { noCache } from "../base/cache.ts";
+import type { OperationsContext } from "../base/context.ts";
+import { sendProbe } from "../base/invoke.ts";
+import { type CounterRow, periodOf, readCounterRows } from "../figures/counter-rows.ts";
+import {
+  forgetBefore,
+  isStillIgnored,
+  stateOf,
+  trackIgnored,
+  wildcardTypesIn,
+} from "../figures/ignored-types.ts";
+import { readKnownTypes } from "../figures/known-types.ts";
+import { countStoredRows } from "../figures/stored-rows.ts";
+import { ROLLOUT_MILLISECONDS } from "../health/judge/traffic.ts";
+import {
+  type IgnoredReading,
+  MOST_PAGES,
+  mergeRows,
+  readUnsettledMinutes,
+} from "../health/read/ignored.ts";
+import { required } from "../health/read/sources.ts";
+
+const MINUTE = 60_000;
+/** So often that an overview's recent minutes always reach back to `read_at`. */
+const CATCH_UP_MILLISECONDS = (limits.recentMinutes - 2) * MINUTE;
+/** A frozen process saves its counts late, and into the minutes that they belong to. */
+const LATE_MILLISECONDS = 30 * MINUTE;
+/** Beyond this, invented types would make every sweep read the history. */
+const MOST_CHECKED = 300;
+const ASK_AGAIN_MILLISECONDS = { unanswered: 5 * MINUTE, answered: 60 * MINUTE } as const;
+const PROBE_MILLISECONDS = 12_000;
+const SAVE_MILLISECONDS = 1_000;
+
+/**
+ * Call it once in a sweep, after the alerts. If it throws, the next sweep finds the same again.
+ *
+ * @param reading of the overview that the alerts were made from
+ */
+export async function trackIgnoredTypes(
+  { saved, minutes }: IgnoredReading,
+  deployedAt: string | undefined,
+  context: OperationsContext,
+): Promise<void> {
+  const shown = trackIgnored(saved, minutes).types.filter(isStillIgnored);
+  const tracked = await required(catchUp(saved, minutes, context));
+  const types = tracked.types.map((one) =>
+    // The alerts have not seen a loss that only the history has revealed.
+    shown.some(({ event_type }) => event_type === one.event_type)
+      ? { ...one, sweeps_left: Math.max(0, one.sweeps_left - 1) }
+      : one,
+  );
+  const counted = { ...tracked, types };
+  // Without an answer, the problem stays open.
+  const next = await askConsumer(counted, deployedAt, context).catch(() => counted);
+  if (isDeepStrictEqual(next, saved)) return;
+  const abortSignal = AbortSignal.timeout(SAVE_MILLISECONDS);
+  await putOpsItem(opsItem(flags.ignoredTypes, next, context.clock()), context, { abortSignal });
+}
+
+/** Every few minutes, it reads the earlier minutes again, for counts that were saved late. */
+async function catchUp(
+  state: IgnoredColumns,
+  minutes: readonly CounterRow[],
+  context: OperationsContext,
+): Promise<IgnoredColumns> {
+  const now = context.clock();
+  // A reset of the sandbox moves the clock back.
+  const isDue = Math.abs(now - state.read_at) >= CATCH_UP_MILLISECONDS;
+  if (!isDue) return (await trackWithHistory(state, minutes, context)).next;
+  const { from, rows, isCapped } = await readUnsettledMinutes(state, context);
+  const { next, isComplete } = await trackWithHistory(state, mergeRows(minutes, rows), context);
+  if (!isComplete) return { ...next, read_from: from };
+  const reached = isCapped
+    ? Math.min(rows.at(-1)?.start ?? from, now - limits.recentMinutes * MINUTE)
+    : Math.max(Math.min(from, now), now - LATE_MILLISECONDS);
+  const read_at = isCapped ? state.read_at : now;
+  return { ...forgetBefore(next, reached - (reached % MINUTE)), read_at };
+}
+
+/**
+ * The first sweep reads what was recorded before the flag existed. That is repeated once for each new
+ * type that a wildcard ignores, and then with the inbox: a deploy ends the processes that still hold
+ * counts, and the oldest counters name no types.
+ */
+async function trackWithHistory(
+  state: IgnoredColumns,
+  rows: readonly CounterRow[],
+  context: OperationsContext,
+) {
+  const unchecked = wildcardTypesIn(rows)
+    .map(shortHash)
+    .filter((hash) => !state.checked.includes(hash))
+    .slice(0, MOST_CHECKED - state.checked.length);
+  if (state.read_at > 0 && unchecked.length === 0) {
+    return { next: trackIgnored(state, rows), isComplete: true };
+  }
+  const known = await readKnownTypes(context);
+  const range = { from: known.read_to, to: periodOf("hour", context.clock()) };
+  const [hours, stored] = await Promise.all([
+    readCounterRows(
+      { ...range, step: "hour", isNewestFirst: true, mostPages: MOST_PAGES },
+      context,
+    ),
+    unchecked.length > 0 ? countStoredRows(0, noCache, context) : [],
+  ]);
+  const next = trackIgnored(state, rows, [
+    ...known.types,
+    ...hours.rows.flatMap(({ lasts }) => lasts),
+    ...[...stored].map(([event_type, one]) => ({
+      event_type,
+      at: one.recordedAt || 0,
+      is_rough: false,
+    })),
+  ]);
+  // The summary of known types grows with each sweep, so a later one can read all hours.
+  if (hours.isCapped) return { next, isComplete: false };
+  return { next: { ...next, checked: [...state.checked, ...unchecked] }, isComplete: true };
+}
+
+/** After a deploy has fixed a rare type, no event may come to show that. */
+async function askConsumer(
+  state: IgnoredColumns,
+  deployedAt: string | undefined,
+  { consumer, dynamodb, tables, clock }: OperationsContext,
+): Promise<IgnoredColumns> {
+  const types = state.types.flatMap((one) => (stateOf(one) === "reported" ? one.event_type : []));
+  const now = clock();
+  // Under `sst dev`, a probe waits long for a machine that may be off.
+  if (types.length === 0 || !consumer || consumer.live || deployedAt === undefined) return state;
+  // The code before a bad deploy would answer that all is well.
+  if (now - Date.parse(deployedAt) < ROLLOUT_MILLISECONDS) return state;
+  const question = shortHash(JSON.stringify([deployedAt, types.toSorted()]));
+  if (state.asked?.question === question && now < state.asked.again_at) return state;
+
+  const invoked = await sendProbe(consumer, {
+    probe: { types },
+    withRecord: await needsRecord(dynamodb, tables.Ops),
+    abortSignal: AbortSignal.timeout(PROBE_MILLISECONDS),
+  }).catch(() => undefined);
+  const { handledTypes } = asObject(invoked?.kind === "answered" ? invoked.answer : {});
+  const handled: unknown[] = Array.isArray(handledTypes) ? handledTypes : [];
+  // A wrapper that rejects probes does so until the next deploy, and each counts as an error.
+  const again_at =
+    invoked?.kind === "rejected"
+      ? Number.MAX_SAFE_INTEGER
+      : now + ASK_AGAIN_MILLISECONDS[invoked ? "answered" : "unanswered"];
+  return {
+    ...state,
+    asked: { question, again_at },
+    types: state.types.map((one) =>
+      handled.includes(one.event_type) ? { ...one, handled_at: now } : one,
+    ),
+  };
+}

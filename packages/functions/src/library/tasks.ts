@@ -1,0 +1,27 @@
+import { errorText } from "@todoke/core/base/errors";
+import { log } from "./log.ts";
+
+/** Periodic work of the sweeper function, beside the sweep. The next run tries a failed task again. */
+export interface Task {
+  readonly name: string;
+  /** The name of an earlier task. This one starts when that has ended, also with an error. */
+  readonly after?: string;
+  /** The message of an error's log line. @default name */
+  readonly logsAs?: string;
+  /** It may throw. It may also return the text of an error that did not stop it. */
+  run(): Promise<string | undefined> | Promise<void>;
+}
+
+/** Runs the tasks in parallel, and logs their errors. It never throws. */
+export async function runTasks(tasks: readonly Task[]): Promise<void> {
+  const running = new Map<string | undefined, Promise<void>>();
+  for (const task of tasks) running.set(task.name, runTask(task, running.get(task.after)));
+  await Promise.all(running.values());
+}
+
+async function runTask(task: Task, earlier: Promise<void> | undefined): Promise<void> {
+  await earlier;
+  const { name, logsAs = name } = task;
+  const error = await Promise.resolve().then<unknown>(task.run).catch(errorText);
+  if (error !== undefined) log("sweeper", "WARN", logsAs, { task: name, error });
+}
