@@ -15,7 +15,7 @@ const TASKS: readonly [task: string, scenario: ScenarioName, call: string][] = [
   ["the flag for no notification", "no notification", "PutItem Ops flag no notification"],
   ["the clean-up in Postgres", "generated number", "runs SQL: select old notifications"],
   ["a subscriber's progress", "subscriber", "UpdateItem Ops subscriber progress"],
-  ["a subscriber's retry row", "subscriber", "Ops retry"],
+  ["a subscriber's retry row", "subscriber", "Ops subscriber retry"],
 ];
 
 test.each(TASKS)("the explorer interrupts the end of a batch: %s", async (_, name, text) => {

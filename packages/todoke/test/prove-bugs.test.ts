@@ -29,7 +29,7 @@ test.for([
   },
   {
     bug: "a subscriber goes on behind a failure in its message group",
-    file: "functions/src/library/subscriber-batch.ts",
+    file: "core/src/subscriber/batch.ts",
     right: 'if (before?.outcome.kind === "given-back")',
     wrong: "if (false)",
     fails: ["isolation"],

@@ -3,9 +3,12 @@
 import { randomUUID } from "node:crypto";
 import { errorText } from "@todoke/core/base/errors";
 import { readLabel } from "@todoke/core/messages/attributes";
+import type { QueueRecord } from "@todoke/core/messages/message";
 import { createRecorder } from "@todoke/core/recording/record";
 import { withSql } from "@todoke/core/recording/sql";
 import { sendEvents } from "@todoke/core/sending/send";
+import { endOfBatch, handleInGroups } from "@todoke/core/subscriber/batch";
+import type { Handled } from "@todoke/core/subscriber/dispatch";
 import { moveToUndelivered } from "@todoke/core/subscriber/give-up";
 import {
   handleNotification,
@@ -14,7 +17,6 @@ import {
 } from "@todoke/core/subscriber/subscriber";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
 import { wirePublishing } from "@todoke/core/wiring/publishing";
-import { endOfBatch, type Handled, handleBatch } from "@todoke/functions/subscriber-batch";
 import { now } from "@todoke/testing/domain";
 import { inSns } from "@todoke/testing/queue-record";
 import type pg from "pg";
@@ -146,7 +148,10 @@ function toMessage(notification: Notification) {
   return { body: inSns(JSON.stringify(notification), attributes), messageAttributes: {} };
 }
 
-async function deliverToSubscriber(system: System, turn: Turn): Promise<Handled[]> {
+async function deliverToSubscriber(
+  system: System,
+  turn: Turn,
+): Promise<(Handled & { record: QueueRecord })[]> {
   const { aws, relay, pool, notifications, events, undelivered, time, features } = system;
   const records = notifications.receive(system.run.batchSize, system.random);
   const { faults = {}, noMail = [] } = turn;
@@ -168,14 +173,13 @@ async function deliverToSubscriber(system: System, turn: Turn): Promise<Handled[
   };
   const timeLeft = () => 30_000 - 50 * calls.count();
   const deliveries = records.map((record) => ({
-    // The batch code reads only the fields that a QueueRecord has.
-    record: record as Handled["record"],
+    record,
     notification: readNotification(record.body, {}),
   }));
   const mistakes: string[] = [];
 
   const handled = await withSqlFault(faults, relay, pool, () =>
-    handleBatch(deliveries, timeLeft, ({ record, notification }) =>
+    handleInGroups(deliveries, timeLeft, ({ record, notification }) =>
       handleNotification(
         notification ?? expect.unreachable(),
         ({ eventId, body }, context) =>
