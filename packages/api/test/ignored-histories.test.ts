@@ -122,8 +122,7 @@ function startReference(type: string) {
         if (isHandled) sweepsSinceFix += 1;
         if (state === "fixed" && (!isShown || sweepsSinceFix >= 3)) state = "no loss";
       }
-      // The page reads only the last minutes, so it may need a sweep to learn of a loss.
-      if (state === "fixed" || (state === "unfixed" && !isSweeper && seenInRow === 0)) return;
+      if (state === "fixed") return;
       expect(isShown, `${type}: ${state}`).toBe(state === "unfixed");
     },
   };

@@ -397,7 +397,7 @@ describe("a pause or an outage does not end a wait", () => {
   async function endOf(
     tries: number[],
     deliver = startConsumer({ isQuick: false }),
-    plan = wait(),
+    plan: () => string = wait(),
   ) {
     plans.set("a", plan);
     for (let seconds = 0, count = 1; count < 60; count++) {
@@ -419,10 +419,13 @@ describe("a pause or an outage does not end a wait", () => {
     expect(await endOf([...tries, 10_000])).toBe(10_400);
   });
 
-  test.each([1, 2, 3, 10])("a missing row gets three tries after %i gaps in a row", async (gaps) => {
-    const tries = Array.from({ length: gaps + 1 }, (_, index) => index * 3_600);
-    expect(await endOf(tries, undefined, () => NEEDS_ROW)).toBe(gaps * 3_600 + 400);
-  });
+  test.each([1, 2, 3, 10])(
+    "a missing row gets three tries after %i gaps in a row",
+    async (gaps) => {
+      const tries = Array.from({ length: gaps + 1 }, (_, index) => index * 3_600);
+      expect(await endOf(tries, undefined, () => NEEDS_ROW)).toBe(gaps * 3_600 + 400);
+    },
+  );
 
   test("a missing row ends after the tenth gap if each try comes late", async () => {
     const tries = Array.from({ length: 40 }, (_, index) => index * 1_000);
