@@ -9,7 +9,7 @@ import { type KnownCauses, planAlerts, withSent } from "../../functions/src/libr
 import { forRole } from "../src/contract/visibility.ts";
 import * as c from "../src/contract.ts";
 import { type Facts, NOT_PROBED, type QueueContent, type QueueFacts } from "../src/health/facts.ts";
-import type { Retry } from "../src/retrying/rows.ts";
+import type { RetryRow } from "../src/retrying/rows.ts";
 
 const zeros = Object.fromEntries(counterNames.map((name) => [name, 0])) as c.Figures;
 
@@ -36,7 +36,7 @@ export const runAt = (time: number, change: Partial<SweepRun> = {}): SweepRun =>
 });
 
 /** An event that has just thrown `NotYet` again. It may wait an hour. */
-export const waitAt = (now: number, id: string, since: number): Retry => ({
+export const waitAt = (now: number, id: string, since: number): RetryRow => ({
   id,
   message_id: id,
   event_type: "order.paid",
@@ -49,7 +49,7 @@ export const waitAt = (now: number, id: string, since: number): Retry => ({
 });
 
 export interface QueueState extends Partial<QueueContent> {
-  readonly rows?: readonly Retry[];
+  readonly rows?: readonly RetryRow[];
 }
 
 /** By default it is empty, and its function has just finished something. */

@@ -12,7 +12,7 @@ import { type CauseCode, causeTable } from "../src/contract/causes.ts";
 import { type Facts, NOT_PROBED } from "../src/health/facts.ts";
 import { judge } from "../src/health/judge/judge.ts";
 import type { Memory } from "../src/health/judge/parts.ts";
-import type { Retry } from "../src/retrying/rows.ts";
+import type { RetryRow } from "../src/retrying/rows.ts";
 import { createAlerts, factsAt, minuteAt, queueAt, runAt, waitAt } from "./facts.ts";
 
 const MINUTE = 60_000;
@@ -38,9 +38,9 @@ const aged =
     queueAt(now, { waiting: 50, oldest: { at: now - seconds * 1_000, ageSeconds: seconds } });
 const stalled: Queue = (now) => ({ ...aged(600)(now), report: { finished_at: 1 } });
 const retrying =
-  (reason: Retry["reason"]): Queue =>
+  (reason: RetryRow["reason"]): Queue =>
   (now) => {
-    const row: Retry = {
+    const row: RetryRow = {
       id: "m",
       message_id: "m",
       event_type: "order.placed",
@@ -58,7 +58,7 @@ const retrying =
 
 /** At `NOW`, they have waited so many of their 60 minutes. */
 const waiting =
-  (length: number, minutes: number, change: Partial<Retry> = {}): Queue =>
+  (length: number, minutes: number, change: Partial<RetryRow> = {}): Queue =>
   (now) => {
     const rows = Array.from({ length }, (_, index) =>
       waitAt(now, `m${index}`, NOW - minutes * MINUTE + index * 1_000),
@@ -475,7 +475,7 @@ describe("a wait", () => {
       (now) => {
         const first = { ...waitAt(now, "a", NOW - 31 * MINUTE), message_group_id: "G" };
         const behind = ["b", "c"].map(
-          (id): Retry => ({
+          (id): RetryRow => ({
             ...first,
             id,
             message_id: id,

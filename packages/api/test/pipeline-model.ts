@@ -9,7 +9,7 @@ import { formatOf } from "../../functions/src/library/alerts/message.ts";
 import type { Facts } from "../src/health/facts.ts";
 import { judge } from "../src/health/judge/judge.ts";
 import type { Memory } from "../src/health/judge/parts.ts";
-import type { Retry } from "../src/retrying/rows.ts";
+import type { RetryRow } from "../src/retrying/rows.ts";
 import { createAlerts, factsAt, minuteAt, queueAt } from "./facts.ts";
 
 const START = 1_800_000_000;
@@ -35,7 +35,7 @@ interface Message {
   visibleAt: number;
   receives: number;
   readonly group: string | undefined;
-  row?: Retry & { readonly expires_at: string };
+  row?: RetryRow & { readonly expires_at: string };
 }
 
 export interface Options {
@@ -79,7 +79,7 @@ export function createModel(options: Options = {}) {
     return next;
   }
 
-  function reasonOf({ habit }: Message, mode: Mode): Retry["reason"] | undefined {
+  function reasonOf({ habit }: Message, mode: Mode): RetryRow["reason"] | undefined {
     if (habit === "throws") return isSubscriber ? "handler_failed" : "load_failed";
     if (mode === "throws" || (mode === "recurs" && truth.now % 60 < 20))
       return isSubscriber ? "handler_failed" : "unavailable";

@@ -201,6 +201,15 @@ test("all rows are read while the index of failures is missing", async () => {
     return { kind: "change", body, mapAnswer: (answer) => answer };
   });
   expect(await counts().finally(stop)).toEqual(["load_failing 20", "not_yet 1000"]);
+  expect(world.fallbacks.splice(0)).toEqual(["retry snapshot not read"]);
+});
+
+test("failures show that began just before the snapshot, and were written after it", async () => {
+  await add(2_000, WAIT);
+  await sweep();
+  await add(20, {}, 5);
+  expect(await counts()).toEqual(["load_failing 20", "not_yet 2000"]);
+  expect(await rowsReadBy("/overview")).toBeLessThan(300);
 });
 
 test("a filter and an export have the new waits, and finished events leave no empty page", async () => {

@@ -19,6 +19,8 @@ export interface OperationsContext extends Sweeping {
   readonly sqs: SQSClient;
   /** Undefined where the consumer is not a Lambda function, as in the lab. */
   readonly consumer?: ConsumerFunction | undefined;
+  /** Logs a failure that only makes an answer cost more, or leaves out a part of it. */
+  readonly logFallback?: (message: string, error: unknown) => undefined;
   /** URLs. */
   readonly queues: {
     readonly events: string;

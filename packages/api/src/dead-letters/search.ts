@@ -14,8 +14,9 @@ import type { OperationsContext } from "../base/context.ts";
 import { ApiProblem } from "../base/problem.ts";
 import { type Caller, may } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
+import { BODY_BATCH, withBodies } from "./bodies.ts";
 import { byPosition, messageIdOf, queryByEvent, readCounters, sumOf } from "./query.ts";
-import { BODY_BATCH, toDeadLetters, withBodies } from "./view.ts";
+import { toDeadLetters } from "./view.ts";
 
 /** Sorts after every position. */
 const NEWEST = "~";

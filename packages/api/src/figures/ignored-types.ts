@@ -6,7 +6,12 @@
 //
 // A fix does not end an unreported loss. Otherwise a quick rollback would hide it from the alerts.
 import { limits } from "@todoke/core/base/limits";
-import type { IgnoredColumns, IgnoredType, LastOfType, TrackedType } from "@todoke/core/ops/columns";
+import type {
+  IgnoredColumns,
+  IgnoredType,
+  LastOfType,
+  TrackedType,
+} from "@todoke/core/ops/columns";
 import { addTo, type Sums } from "@todoke/core/telemetry/counters";
 import { type IgnoredCount, shortHash } from "@todoke/core/telemetry/ignored-columns";
 import { NO_TYPE } from "@todoke/core/telemetry/type-columns";

@@ -3,7 +3,7 @@ import { limits } from "@todoke/core/base/limits";
 import { foldText, searchableText } from "@todoke/core/dead-letters/text";
 import { toItem, toPlain } from "@todoke/core/dynamodb/attribute-value";
 import { queryIndex, timelineOf } from "@todoke/core/inbox/indexes";
-import { findReceipts, within } from "@todoke/core/inbox/reads";
+import { findReceipts, readOptions } from "@todoke/core/inbox/reads";
 import type { Receipt } from "@todoke/core/inbox/receipt";
 import { allShards, type InboxRow } from "@todoke/core/inbox/row";
 import { traceIdOf } from "@todoke/core/messages/trace";
@@ -79,7 +79,7 @@ export async function lookUp(
 }
 
 async function readReceipts(ids: readonly string[], context: OperationsContext) {
-  const options = within(() => limits.callTimeoutMilliseconds);
+  const options = readOptions(() => limits.callTimeoutMilliseconds);
   return [...(await findReceipts(inboxOf(context), ids, options)).values()];
 }
 

@@ -15,7 +15,13 @@ import type * as c from "../contract.ts";
 import { countedAt } from "./counted-at.ts";
 import { consumerOf, listSubscribers, OPTIONAL_READ_MILLISECONDS, type Reader } from "./readers.ts";
 import { readRecentRetries } from "./recent.ts";
-import { FIRST_ROWS, type Retries, type Retry, readAllRetries, readFirstRetries } from "./rows.ts";
+import {
+  FIRST_ROWS,
+  type Retries,
+  type RetryRow,
+  readAllRetries,
+  readFirstRetries,
+} from "./rows.ts";
 import { holdsGroup, toRetryingEvent } from "./view.ts";
 
 export interface RetryingFilter extends Omit<c.RetryingQuery, "text"> {
@@ -117,7 +123,7 @@ const byPosition = (a: Match, b: Match): number => (a.position < b.position ? -1
 async function readQueue(
   reader: Reader,
   reading: Promise<Retries>,
-  isMatch: (row: Retry) => boolean,
+  isMatch: (row: RetryRow) => boolean,
   context: OperationsContext,
 ) {
   const counting = countMessages(reader.queueUrl, context);
@@ -137,7 +143,7 @@ async function readQueue(
   return { queue, matches: matchesOf(reader, rows, isMatch), retries };
 }
 
-function matchesOf(reader: Reader, rows: readonly Retry[], isMatch: (row: Retry) => boolean) {
+function matchesOf(reader: Reader, rows: readonly RetryRow[], isMatch: (row: RetryRow) => boolean) {
   const holders = new Map(rows.filter(holdsGroup).map((row) => [row.message_group_id, row]));
   return rows.filter(isMatch).map(
     (row): Match => ({
@@ -156,12 +162,12 @@ const isClearlyMore = (inFlight: number, listed: number): boolean => inFlight > 
 function matcherOf(
   { reason, type, group, terms }: Partial<RetryingFilter>,
   caller: Caller,
-): (row: Retry) => boolean {
+): (row: RetryRow) => boolean {
   const parts = terms?.map(foldText);
   // For a viewer, even the number of matches would confirm a guess about a hidden text.
-  const textsOf = ({ event_id, waits_for, error, message_group_id }: Retry) =>
+  const textsOf = ({ event_id, waits_for, error, message_group_id }: RetryRow) =>
     may(caller, "operator") ? [event_id, waits_for, error, message_group_id] : [event_id];
-  const holds = (row: Retry, part: string) =>
+  const holds = (row: RetryRow, part: string) =>
     // A message id is random digits, so some would hold any order's number.
     part === row.message_id || textsOf(row).some((text = "") => foldText(text).includes(part));
   return (row) =>

@@ -12,7 +12,7 @@ import {
   COLUMNS,
   isRetrying,
   type Retries,
-  type Retry,
+  type RetryRow,
   readAllRetries,
   readFirstRetries,
 } from "./rows.ts";
@@ -44,7 +44,9 @@ export async function readRecentRetries(
     return snapshot && update(snapshot, sample, reader, context);
   };
   // It also fails after an upgrade, while DynamoDB builds the index of failures.
-  const updated = await readUpdated().catch(() => undefined);
+  const updated = await readUpdated().catch((error: unknown) =>
+    context.logFallback?.("retry snapshot not read", error),
+  );
   return updated ?? readAllRetries(reader, cache, context);
 }
 
@@ -80,7 +82,7 @@ async function update(
   const current = [...sample.rows, ...found.filter((row) => isRetrying(row, now))];
   const fresh = new Map(current.map((row) => [row.id, row]));
   // A set that has lost most of its examples may now be small, or finished.
-  const hasStayed = (row: Retry) => setOf(row) === setOf(fresh.get(row.id));
+  const hasStayed = (row: RetryRow) => setOf(row) === setOf(fresh.get(row.id));
   if (examples.some((some) => some.filter(hasStayed).length < some.length / 2)) return undefined;
   const rows = merge(snapshot.rows, ids, fresh);
   return {
@@ -108,15 +110,18 @@ async function readFailureKeys(
 }
 
 /** A set has the rows that can share a card: those with one reason and one type. */
-const setOf = (row: Retry | undefined) =>
+const setOf = (row: RetryRow | undefined) =>
   row && `${row.reason} ${row.dependency} ${row.event_type}`;
 
 /** The rows of the smallest sets, and some examples of each other set. */
-function toReadAgain(rows: readonly Retry[], now: number): { whole: Retry[]; examples: Retry[][] } {
+function toReadAgain(
+  rows: readonly RetryRow[],
+  now: number,
+): { whole: RetryRow[]; examples: RetryRow[][] } {
   const time = isoTime(now);
-  const lastAttemptOf = ({ last_at, next_at }: Retry) => (next_at < time ? next_at : last_at);
-  const whole: Retry[] = [];
-  const examples: Retry[][] = [];
+  const lastAttemptOf = ({ last_at, next_at }: RetryRow) => (next_at < time ? next_at : last_at);
+  const whole: RetryRow[] = [];
+  const examples: RetryRow[][] = [];
   for (const set of [...Map.groupBy(rows, setOf).values()].toSorted(
     (a, b) => a.length - b.length,
   )) {
@@ -134,10 +139,10 @@ function toReadAgain(rows: readonly Retry[], now: number): { whole: Retry[]; exa
 
 /** @param asked the ids that were read again. One that is not in `fresh` is finished. */
 function merge(
-  old: readonly Retry[],
+  old: readonly RetryRow[],
   asked: ReadonlySet<string>,
-  fresh: ReadonlyMap<string, Retry>,
-): Retry[] {
+  fresh: ReadonlyMap<string, RetryRow>,
+): RetryRow[] {
   // A fresh row has the real name of its group. The others need the same, to stay in one group.
   const names = new Map<string | undefined, string>();
   for (const { id, message_group_id } of old) {

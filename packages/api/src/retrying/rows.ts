@@ -32,13 +32,13 @@ export const COLUMNS = [
 ] as const;
 type StoredRetry = Pick<Stored<RetryColumns>, (typeof COLUMNS)[number]>;
 
-export interface Retry extends Omit<StoredRetry, "expires_at"> {
+export interface RetryRow extends Omit<StoredRetry, "expires_at"> {
   /** It has no event id and no texts, and its group has another name. */
   readonly isFromSnapshot?: true;
 }
 
 export interface Retries {
-  readonly rows: readonly Retry[];
+  readonly rows: readonly RetryRow[];
   /** There are more rows. These are a random sample, because their ids are. */
   readonly isCapped: boolean;
   /** How many rows were read, with those that no longer count. */
@@ -105,7 +105,7 @@ export const isRetrying = (row: StoredRetry, now: number): boolean =>
   isCurrent(row, now) && !isGivenUp(row, now);
 
 /** SQS has moved its message, and no attempt is left to delete the row. A wait ends with an attempt. */
-const isGivenUp = ({ reason, deadline }: Retry, now: number): boolean =>
+const isGivenUp = ({ reason, deadline }: RetryRow, now: number): boolean =>
   !isWait(reason) && Date.parse(deadline) < now;
 
 async function readShard(kind: OpsKind<RetryColumns>, most: number, context: OperationsContext) {

@@ -7,7 +7,7 @@ import { kinds, type QueueReader } from "@todoke/core/ops/kinds";
 import { getOpsRow, opsItem, putOpsItem } from "@todoke/core/ops/store";
 import { retryKinds } from "@todoke/core/retrying/rows";
 import type { OperationsContext } from "../base/context.ts";
-import type { Retries, Retry } from "./rows.ts";
+import type { Retries, RetryRow } from "./rows.ts";
 
 /** A shorter list is cheap enough to read whole. */
 const LEAST_ROWS = 1_000;
@@ -36,7 +36,7 @@ export async function saveSnapshot(
 }
 
 /** Names each column, so that a new one is not stored by accident. */
-function withoutTexts(rows: readonly Retry[]): Retry[] {
+function withoutTexts(rows: readonly RetryRow[]): RetryRow[] {
   // A group is named after one of its rows.
   const groupNames = new Map(rows.map(({ message_group_id, id }) => [message_group_id, id]));
   return rows.map((row) => ({
@@ -75,7 +75,7 @@ export async function readSnapshot(
     first,
     ...(await Promise.all(otherParts.map((one) => getOpsRow(one, context, options)))),
   ];
-  const rows: Retry[][] = [];
+  const rows: RetryRow[][] = [];
   for (const part of parts) {
     if (part?.read_at !== first.read_at) return undefined;
     rows.push(JSON.parse(String(await promisify(gunzip)(part.rows))));

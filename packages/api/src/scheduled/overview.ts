@@ -34,7 +34,8 @@ export function createScheduledOverview(
     const readRetries = async (reader: QueueReader) => {
       const retries = await readAllRetries(reader, noCache, context);
       // Without a snapshot, the API reads all rows itself.
-      saves.push(saveSnapshot(reader, retries, context).catch(() => {}));
+      const save = saveSnapshot(reader, retries, context);
+      saves.push(save.catch((error) => context.logFallback?.("retry snapshot not saved", error)));
       return retries;
     };
     const sources = { probe, openMemory, cache, readRetries };

@@ -10,8 +10,8 @@ import * as z from "zod";
 import { answerBytes } from "../base/answer-size.ts";
 import type { ConsumerFunction, OperationsContext } from "../base/context.ts";
 import { sendProbe } from "../base/invoke.ts";
+import { BODY_BATCH } from "../dead-letters/bodies.ts";
 import { queryRows } from "../dead-letters/query.ts";
-import { BODY_BATCH } from "../dead-letters/view.ts";
 
 // An app can redrive with SQS. If the message has no label, the consumer cannot tell that it was a
 // dead letter: SQS moved it to the queue, or the app has sent only its body.

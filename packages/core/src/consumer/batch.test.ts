@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Counts } from "../telemetry/counters.ts";
-import { progressOf, snsErrorOf } from "./batch.ts";
+import { batchProgressOf, snsErrorOf } from "./batch.ts";
 import { countBatch, createBatchCounter } from "./counting.ts";
 import type { EventResult, Outcome } from "./result.ts";
 
@@ -67,7 +67,7 @@ test("neither a wait nor a dead letter after crashes is progress", () => {
     attributes: { ApproximateReceiveCount: "1" },
     messageAttributes: {},
   }));
-  expect(progressOf({ events, failedMessageIds }, records).finished).toEqual([records[4]]);
+  expect(batchProgressOf({ events, failedMessageIds }, records).finished).toEqual([records[4]]);
 });
 
 test("a slow batch with nothing to publish saves its progress at once, and a quick one does not", async () => {

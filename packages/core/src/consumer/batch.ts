@@ -52,7 +52,7 @@ export function createBatchHandler(context: BatchContext): BatchHandler {
 
     // The result is final. No task below may throw or use up the time: SQS would deliver the whole
     // batch again.
-    const progress = progressOf(result, records);
+    const progress = batchProgressOf(result, records);
     const hasRetries =
       result.failedMessageIds.length > 0 || records.some((one) => receiveCount(one) > 1);
     // The counters hold the progress of an ordinary batch.
@@ -130,7 +130,7 @@ function endedOf({ events }: BatchResult): Ended {
 }
 
 /** What a batch says about the consumer's progress. */
-export function progressOf(
+export function batchProgressOf(
   { events, failedMessageIds }: BatchResult,
   records: readonly QueueRecord[],
 ): BatchProgress {

@@ -11,12 +11,7 @@ import {
 import { errorName } from "../base/errors.ts";
 import type { Item } from "../dynamodb/attribute-value.ts";
 import { SubscriberItems } from "./entity.ts";
-import {
-  type CallOptions,
-  type InboxTable,
-  type Operation,
-  toInput,
-} from "./requests.ts";
+import { type CallOptions, type InboxTable, type Operation, toInput } from "./requests.ts";
 
 const KEYS_ONLY = { ProjectionExpression: "event_id" };
 

@@ -133,7 +133,10 @@ const rowOf = ({ eventSourceARN, messageId }: QueueRecord) =>
   retryRow({ queueArn: eventSourceARN }, messageId);
 
 /** @param receivedAt epoch milliseconds */
-export function endOfBatch(handled: readonly (Delivery & Handled)[], receivedAt: number): EndOfBatch {
+export function endOfBatch(
+  handled: readonly (Delivery & Handled)[],
+  receivedAt: number,
+): EndOfBatch {
   const retrying = handled.flatMap(({ record, notification, outcome }): RetryingEvent | [] => {
     if (outcome.kind !== "given-back") return [];
     const { why: reason, error, thrown } = outcome;

@@ -14,7 +14,7 @@ import type { Item } from "../dynamodb/attribute-value.ts";
 import type { TableClient } from "../dynamodb/get-items.ts";
 import { addReceipt } from "../inbox/changes.ts";
 import { queryIndex, timelineOf } from "../inbox/indexes.ts";
-import { findItems, findReceipts, within } from "../inbox/reads.ts";
+import { findItems, findReceipts, readOptions } from "../inbox/reads.ts";
 import { allShards, readRow } from "../inbox/row.ts";
 import { makePermanent, scanExpiring } from "../inbox/subscriber-items.ts";
 import { kinds } from "../ops/kinds.ts";
@@ -124,10 +124,10 @@ async function migrateInbox(run: Run): Promise<void> {
  */
 async function addMissingReceipts(eventIds: readonly string[], run: Run): Promise<void> {
   const inbox = { ...run, tableName: run.inbox };
-  const receipts = await findReceipts(inbox, eventIds, within(run.timeLeft));
+  const receipts = await findReceipts(inbox, eventIds, readOptions(run.timeLeft));
   const missing = eventIds.filter((id) => !receipts.has(id));
   for (const ids of inBatches(missing, { maxEntries: limits.batchWriteItems })) {
-    const rows = await findItems(inbox, ids, within(run.timeLeft));
+    const rows = await findItems(inbox, ids, readOptions(run.timeLeft));
     let unwritten = [...rows.values()].map((row) => addReceipt(run.inbox, readRow(row)));
     for (let attempt = 0; unwritten.length > 0; attempt++) {
       if (attempt > 0) {

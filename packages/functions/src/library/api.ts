@@ -7,7 +7,7 @@ import { limits } from "@todoke/core/base/limits";
 import { readProbe } from "@todoke/core/telemetry/probe";
 import { handle } from "hono/aws-lambda";
 import { Resource } from "sst";
-import { log } from "./log.ts";
+import { log, logFallbacks } from "./log.ts";
 import { operations } from "./operations.ts";
 import { createPage } from "./page.ts";
 import { createQueueAge } from "./queue-age.ts";
@@ -40,6 +40,7 @@ const api = createApi({
   },
   oldestMessage: createQueueAge(),
   log: logRequest,
+  logFallback: logFallbacks("api"),
 });
 
 const serve = handle(

@@ -1,3 +1,4 @@
+import { errorText } from "@todoke/core/base/errors";
 import { version } from "@todoke/core/base/version";
 import {
   createWarnings,
@@ -46,6 +47,12 @@ export function passingFields(): { readonly level?: string; readonly timestamp?:
 export function log(...line: Parameters<typeof logLine>): void {
   process.stdout.write(logLine(...line));
 }
+
+/** For `logFallback` of the API and the sweeper. */
+export const logFallbacks =
+  (service: string) =>
+  (message: string, error: unknown): undefined =>
+    void log(service, "WARN", message, { error: errorText(error) });
 
 const warningFields = ({ code, text }: ReportedWarning) => ({ warning: text, warning_code: code });
 

@@ -53,7 +53,6 @@ export interface SubscriberOptions<Events extends readonly EventType[]> {
   readonly onError?: OnError | undefined;
 }
 
-
 const SUBSCRIBER = {
   name: true,
   inbox: true,

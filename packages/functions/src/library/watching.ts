@@ -6,7 +6,7 @@ import { Resource } from "sst";
 import { createAlerter } from "./alerts/alerter.ts";
 import { type Deliver, toSlack, toTopic } from "./alerts/deliver.ts";
 import type { AlertSettings } from "./alerts/settings.ts";
-import { log } from "./log.ts";
+import { log, logFallbacks } from "./log.ts";
 import { operations } from "./operations.ts";
 import { createQueueAge } from "./queue-age.ts";
 import { inRegionOf } from "./region.ts";
@@ -30,6 +30,7 @@ export const readOverview = createScheduledOverview(
     ...operations,
     settings: { sweepIntervalSeconds: limits.sweepIntervalSeconds },
     oldestMessage: createQueueAge(),
+    logFallback: logFallbacks("sweeper"),
   },
   { probes: settings !== undefined },
 );

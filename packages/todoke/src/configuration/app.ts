@@ -8,11 +8,11 @@ import { inboxOf, OWN_LINKS } from "@todoke/functions/variables";
 import { type App, type AppFunction, identityOf } from "@todoke/local/base/app";
 import { UsageError } from "@todoke/local/base/usage-error";
 import { isPlain } from "../args/function-args.ts";
-import { notATable } from "../args/mistakes.ts";
-import { codeOf, filesOf } from "./code.ts";
+import { filesOf } from "./code.ts";
 import { localTableName } from "./components.ts";
-import type { Component, Declarations, OwnFunction, Resource } from "./declarations.ts";
-import { linkedResources, resolveArgs, settingsOf } from "./functions.ts";
+import type { Component, Declarations, Resource } from "./declarations.ts";
+import { createFunctionReader, declaredTables } from "./function-reader.ts";
+import { resolveArgs } from "./functions.ts";
 import { readRoutes } from "./routes.ts";
 import type { Configuration } from "./run.ts";
 import { warnOfCycle, warnOfEqualNames } from "./wiring.ts";
@@ -33,12 +33,6 @@ function choose(components: readonly Component[], name: string | undefined): Com
   }
   return component;
 }
-
-const isTable = ({ type }: Resource): boolean => type === "sst.aws.Dynamo";
-
-/** The tables that the app declares with their keys. */
-export const declaredTables = ({ resources }: Declarations): Resource[] =>
-  [...resources.values()].filter((one) => isTable(one) && one.args && !one.isOwn);
 
 /** @returns by local name */
 export async function tablesOf(
@@ -67,93 +61,26 @@ function generatedNamesOf(component: Component, declarations: Declarations): str
   return [...tables.map(({ name }) => name), ...inboxes.map(([name]) => inboxOf(name))];
 }
 
-const CODE = ["handler", "bundle", "nodejs", "copyFiles"];
-/** Arguments that change what a function does on AWS, and not here. */
-const NOT_APPLIED = ["layers", "injections", "hook", "volume", "durable"];
-
 /**
  * @param servesRoutes otherwise they are not read, and get no warnings
  * @throws UsageError
  */
 export async function toApp(
-  { root, stage, app, declarations, files }: Configuration,
+  configuration: Configuration,
   componentName: string | undefined,
   servesRoutes: boolean,
 ): Promise<App> {
-  const { resources, outputs } = declarations;
+  const { root, stage, app, declarations, files } = configuration;
   const component = choose(declarations.components, componentName);
   declarations.running.component = component;
   warnOfEqualNames(declarations, root);
-  const fail = ({ name, at }: Resource, fault: string): never => {
-    throw new UsageError(declarations.located(`${name}: ${fault}`, at));
-  };
+  const { fail, readCode, readSettings, toReader, needed, reached } =
+    createFunctionReader(configuration);
 
   const { args = {} } = component.resource;
   const alerts = isPlain(args.alerts) ? args.alerts : undefined;
-  const alertFault = alerts && alertsFault(alerts, (one) => resources.get(one)?.type);
+  const alertFault = alerts && alertsFault(alerts, (one) => declarations.resources.get(one)?.type);
   if (alertFault) fail(component.resource, alertFault);
-
-  /** The tables without which the system does not start, and all that a function links. */
-  const needed = new Set<Resource>();
-  const reached = new Set<Resource>();
-
-  async function readCode(resource: Resource) {
-    const warn = (text: string) => declarations.warn(`${resource.name}: ${text}`, resource.at);
-    const ignored = NOT_APPLIED.filter((name) => {
-      const value = resource.args?.[name];
-      return Array.isArray(value) ? value.length > 0 : Boolean(value);
-    });
-    if (ignored.length > 0) warn(`the local system does not apply ${ignored.join(", ")}`);
-    const code = codeOf(root, await resolveArgs(resource, CODE, declarations), warn);
-    const { handler } = resource.givenArgs ?? {};
-    if (typeof code !== "string" || handler === resource.args?.handler) return code;
-    // A transform may wrap the handler with that of a layer.
-    const before = { ...(await resolveArgs(resource, CODE, declarations)), handler };
-    warn("the handler from its transform is not a file here, so its own handler runs");
-    return codeOf(root, before, warn);
-  }
-
-  async function readSettings(resource: Resource, tables: Resource[], ownLinks: readonly string[]) {
-    const { linked, ...settings } = await settingsOf(resource, tables, ownLinks, declarations);
-    const values = Object.values(settings.environment);
-    for (const table of declaredTables(declarations)) {
-      if (linked.includes(table) || values.includes(localTableName(table.name))) reached.add(table);
-    }
-    return settings;
-  }
-
-  async function toReader(
-    { resource, given }: OwnFunction,
-    ownLinks: readonly string[],
-  ): Promise<AppFunction> {
-    const list: unknown[] = Array.isArray(given.tables) ? given.tables : [];
-    const tables = list.map((one, index) => {
-      const table = resources.get(one);
-      if (!table || !isTable(table)) return fail(resource, notATable(index));
-      if (table.args) return table;
-      return fail(
-        resource,
-        `${table.name} exists in AWS, so its keys are unknown locally. Declare it for this stage: $app.stage === "${stage}" ? new sst.aws.Dynamo("${table.name}", { … }) : sst.aws.Dynamo.get(…)`,
-      );
-    });
-    const links = linkedResources(await outputs.resolve(given.link), () => {}, declarations);
-    for (const one of [...tables, ...links]) {
-      if (ownLinks.includes(one.name)) {
-        fail(
-          resource,
-          `A linked resource cannot be called ${one.name}, because Todoke uses that name. Rename it.`,
-        );
-      }
-      if (declaredTables(declarations).includes(one)) needed.add(one);
-    }
-    const code = await readCode(resource);
-    if (typeof code === "string") return fail(resource, code);
-    return {
-      ...code,
-      ...(await readSettings(resource, tables, ownLinks)),
-      tables: tables.map(({ name }) => localTableName(name)),
-    };
-  }
 
   const consumer = await toReader(component.consumer, OWN_LINKS.consumer);
   await warnOfCycle(component, consumer, declarations);

@@ -1,6 +1,6 @@
 import type { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import { isoTime, sleep } from "@todoke/core/base/time";
-import { findItems, scanItems, within } from "@todoke/core/inbox/reads";
+import { findItems, readOptions, scanItems } from "@todoke/core/inbox/reads";
 import { isReceiptKey, readReceipt } from "@todoke/core/inbox/receipt";
 import { type InboxRow, readRow } from "@todoke/core/inbox/row";
 import { isOfType, subscriberKeys } from "@todoke/core/subscriber/key";
@@ -162,5 +162,5 @@ const read = (tableName: string, keys: readonly string[], { dynamodb }: Search) 
   findItems(
     { dynamodb, tableName, sleep, random: Math.random },
     keys,
-    within(() => 60_000),
+    readOptions(() => 60_000),
   );

@@ -5,7 +5,7 @@ import {
 } from "@aws-sdk/client-dynamodb";
 import { sleep } from "@todoke/core/base/time";
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
-import { findItems, scanItems, within } from "@todoke/core/inbox/reads";
+import { findItems, readOptions, scanItems } from "@todoke/core/inbox/reads";
 import { isReceiptKey, readReceipt, receiptKey } from "@todoke/core/inbox/receipt";
 import { eventIdOf } from "@todoke/core/subscriber/key";
 import { UsageError } from "@todoke/local/base/usage-error";
@@ -57,7 +57,7 @@ export async function findMissing(
     const found = await findItems(
       copy,
       keys,
-      within(() => 60_000),
+      readOptions(() => 60_000),
     );
     const isProof = (key: string) => asProof(found.get(key) ?? {}) !== undefined;
     missing.push(...proofs.filter((proof) => !proof.keys.some(isProof)));

@@ -5,7 +5,13 @@ import { limits } from "@todoke/core/base/limits";
 import type { SweepRun } from "@todoke/core/sweeper/runs";
 import type * as c from "../../contract.ts";
 import type { Facts } from "../facts.ts";
-import { describeBehind, errorsOf, isBehindBesides, severityOfFailures } from "./explain.ts";
+import {
+  describeBehind,
+  errorsOf,
+  isBehindBesides,
+  severityOfFailures,
+  severityWithoutStall,
+} from "./explain.ts";
 import { newlyIgnored } from "./ignored.ts";
 import { type Outage, type Outages, recurringOf, sourceOf } from "./outages.ts";
 import type { JudgedQueue } from "./parts.ts";
@@ -120,13 +126,12 @@ function recordingOutages(situation: Situation): Explained[] {
 function failingLoads(queue: JudgedQueue, hasOutage: boolean): Explained[] {
   const all = failuresOf(queue.rows).filter(({ reason }) => reason === "load_failed");
   const isStalledByLoad = !hasOutage && severityOfFailures(all, queue) === "critical";
-  const notStalled: JudgedQueue = { ...queue, progress: { ...queue.progress, state: "behind" } };
   return Array.from(
     Map.groupBy(all, ({ event_type }) => event_type),
     ([type, failures]) => {
       const cause: c.Cause = {
         code: "load_failing",
-        severity: isStalledByLoad ? "critical" : severityOfFailures(failures, notStalled),
+        severity: isStalledByLoad ? "critical" : severityWithoutStall(failures, queue),
         ...failingOf(failures),
         count: failures.length,
         event_types: type === undefined ? [] : [type],

@@ -3,7 +3,7 @@
 
 import { isConflict } from "@todoke/core/retrying/rows";
 import type * as c from "../../contract.ts";
-import type { Retry } from "../../retrying/rows.ts";
+import type { RetryRow } from "../../retrying/rows.ts";
 import type { JudgedQueue } from "./parts.ts";
 import { type FailedRetry, failuresOf, isOverdue } from "./retries.ts";
 
@@ -12,7 +12,13 @@ export function severityOfFailures(
   some: readonly FailedRetry[],
   queue: JudgedQueue,
 ): c.Cause["severity"] {
-  if (explainStall(some, queue)) return "critical";
+  return explainStall(some, queue) ? "critical" : severityWithoutStall(some, queue);
+}
+
+export function severityWithoutStall(
+  some: readonly FailedRetry[],
+  queue: JudgedQueue,
+): c.Cause["severity"] {
   const areOverdue = some.some((row) => isOverdue(row, queue.behindSeconds));
   return areOverdue || explainGrowth(some, queue) ? "warning" : "info";
 }
@@ -45,7 +51,7 @@ export const isBehindBesides = (reported: readonly FailedRetry[], queue: JudgedQ
   (reported.length === 0 ||
     (queue.progress.growing_since !== undefined && !explainGrowth(reported, queue)));
 
-const typesOf = (rows: readonly Retry[]): string[] =>
+const typesOf = (rows: readonly RetryRow[]): string[] =>
   [...new Set(rows.flatMap(({ event_type }) => event_type ?? []))].toSorted().slice(0, 5);
 
 /** The details of a function that is behind: since when, and the most common reason for a retry. */
@@ -61,5 +67,5 @@ export function describeBehind({ progress, rows }: JudgedQueue, reported: readon
 }
 
 /** A conflict, or a lack of time, is no error. */
-export const errorsOf = (rows: readonly Retry[]): FailedRetry[] =>
+export const errorsOf = (rows: readonly RetryRow[]): FailedRetry[] =>
   failuresOf(rows).filter(({ reason }) => !isConflict(reason));

@@ -1,7 +1,7 @@
 // Applies the rule of progress.ts to each part of the pipeline: the queues, and the publishing.
 import { limits } from "@todoke/core/base/limits";
 import type * as c from "../../contract.ts";
-import type { Retry } from "../../retrying/rows.ts";
+import type { RetryRow } from "../../retrying/rows.ts";
 import type { Facts, QueueFacts } from "../facts.ts";
 import type { Outages } from "./outages.ts";
 import {
@@ -26,7 +26,7 @@ export interface JudgedPart {
 }
 
 export interface JudgedQueue extends JudgedPart, Pick<QueueFacts, "subscriber" | "isFifo"> {
-  readonly rows: readonly Retry[];
+  readonly rows: readonly RetryRow[];
   readonly inFlight: number;
   readonly behindSeconds: number;
   /** Its rows are from the sweeper's snapshot, and only all rows can tell a stall from new waits. */

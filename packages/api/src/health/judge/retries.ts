@@ -1,22 +1,22 @@
 // Sorts the retrying events into failures and waits.
 import { isWait } from "@todoke/core/retrying/rows";
-import type { Retry } from "../../retrying/rows.ts";
+import type { RetryRow } from "../../retrying/rows.ts";
 
-export type FailedRetry = Retry & { readonly failing_since: string };
+export type FailedRetry = RetryRow & { readonly failing_since: string };
 
 /** The rows whose last attempt has failed. A conflict is a failure too. */
-export const failuresOf = (rows: readonly Retry[]): FailedRetry[] =>
+export const failuresOf = (rows: readonly RetryRow[]): FailedRetry[] =>
   rows.filter((row): row is FailedRetry => row.failing_since !== undefined);
 
 /** The rows that wait on purpose, and those behind one in its message or its FIFO group. */
-export function waitsOf(rows: readonly Retry[]): Retry[] {
-  const groupOf = (row: Retry) => row.message_group_id ?? row.message_id;
+export function waitsOf(rows: readonly RetryRow[]): RetryRow[] {
+  const groupOf = (row: RetryRow) => row.message_group_id ?? row.message_id;
   const held = new Set(rows.filter(({ reason }) => isWait(reason)).map(groupOf));
   return rows.filter((row) => row.failing_since === undefined && held.has(groupOf(row)));
 }
 
 /** SQS counts messages, and one message can hold several events. */
-export const countMessagesOf = (rows: readonly Retry[]): number =>
+export const countMessagesOf = (rows: readonly RetryRow[]): number =>
   new Set(rows.map(({ message_id }) => message_id)).size;
 
 /** An attempt has failed although the event had been failing for too long already. */
@@ -44,11 +44,11 @@ export function failingOf(failures: readonly FailedRetry[]): Failing {
 }
 
 /** @param rows at least one */
-export const lastTried = (rows: readonly Retry[]): Retry =>
+export const lastTried = (rows: readonly RetryRow[]): RetryRow =>
   rows.reduce((a, b) => (a.last_at >= b.last_at ? a : b));
 
 /** The rows that can serve as an example. Each reason and type has some: see retrying/recent.ts. */
-export function withTexts(rows: readonly Retry[]): readonly Retry[] {
+export function withTexts(rows: readonly RetryRow[]): readonly RetryRow[] {
   const read = rows.filter(({ isFromSnapshot }) => !isFromSnapshot);
   return read.length > 0 ? read : rows;
 }

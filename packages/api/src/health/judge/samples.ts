@@ -2,7 +2,7 @@
 import { behindSeconds, limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
 import type { ProgressColumns } from "@todoke/core/ops/columns";
-import type { Retries, Retry } from "../../retrying/rows.ts";
+import type { Retries, RetryRow } from "../../retrying/rows.ts";
 import type { QueueContent } from "../facts.ts";
 import { type Limits, limitOf, type Sample } from "./progress.ts";
 import { countMessagesOf, failingOf, failuresOf, isOverdue, waitsOf } from "./retries.ts";
@@ -91,7 +91,7 @@ function countWaits(
 }
 
 /** How long the newest wait took to get its row. */
-function firstAttemptMilliseconds(waits: readonly Retry[]): number {
+function firstAttemptMilliseconds(waits: readonly RetryRow[]): number {
   if (waits.length === 0) return 0;
   const { first_at, sent_at = first_at } = waits.reduce((a, b) =>
     a.first_at > b.first_at ? a : b,

@@ -1,7 +1,7 @@
 // Events that wait on purpose. That is normal until several come near the end of their time.
 import { isWait } from "@todoke/core/retrying/rows";
 import type * as c from "../../contract.ts";
-import type { Retry } from "../../retrying/rows.ts";
+import type { RetryRow } from "../../retrying/rows.ts";
 import type { JudgedQueue } from "./parts.ts";
 import { lastTried, withTexts } from "./retries.ts";
 
@@ -11,12 +11,12 @@ const SEVERAL = 3;
 const LEAST_MILLISECONDS = 60_000;
 
 /** Only an attempt shows that it still waits. What it waits for may have arrived since the last one. */
-function isLate({ first_at, waiting_since = first_at, last_at, deadline }: Retry): boolean {
+function isLate({ first_at, waiting_since = first_at, last_at, deadline }: RetryRow): boolean {
   const waited = Date.parse(last_at) - Date.parse(waiting_since);
   return waited >= Math.max(LEAST_MILLISECONDS, Date.parse(deadline) - Date.parse(last_at));
 }
 
-const firstBy = (time: "first_at" | "deadline", rows: readonly Retry[]): Retry =>
+const firstBy = (time: "first_at" | "deadline", rows: readonly RetryRow[]): RetryRow =>
   rows.reduce((a, b) => (a[time] <= b[time] ? a : b));
 
 /** One cause for each type that waits. */

@@ -6,8 +6,6 @@ import type { QueueContent, QueueFacts } from "../facts.ts";
 import { judgeQueue, type Memory } from "../judge/parts.ts";
 import { required, type Sources } from "./sources.ts";
 
-const UNREAD = { ...NO_RETRIES, isUnread: true } as const;
-
 /**
  * An empty queue takes one call. Its age would describe the past, because CloudWatch is minutes
  * late, and so would any rows.
@@ -22,10 +20,14 @@ export async function readQueueContent(
 ): Promise<QueueContent> {
   const { waiting, delayed, in_flight } = await countMessages(queueUrl, context);
   const isEmpty = waiting + in_flight === 0;
+  const unread = (error: unknown) => {
+    context.logFallback?.("retry rows not read", error);
+    return { ...NO_RETRIES, isUnread: true } as const;
+  };
   const [oldest, retries] = await Promise.all([
     isEmpty ? undefined : context.oldestMessage?.(queueUrl).catch(() => undefined),
     // Without them, the messages look like any others that are not finished.
-    isEmpty || !reader ? NO_RETRIES : readRetries(reader).catch(() => UNREAD),
+    isEmpty || !reader ? NO_RETRIES : readRetries(reader).catch(unread),
   ]);
   return { readAt: context.clock(), waiting, delayed, in_flight, oldest, retries };
 }

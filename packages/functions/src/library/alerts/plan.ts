@@ -190,7 +190,7 @@ function isOver(subject: string, known: Known, hasOthers: boolean, seen: Seen): 
   // A queue also gets empty if a broken function's messages become dead letters, or undelivered.
   const hasFinished = ({ finished_at = "", gave_up_last }: Progress) =>
     !gave_up_last && (known.severity !== "critical" || Date.parse(finished_at) > known.since);
-  const progress = progressOf(part, owner, seen.overview);
+  const progress = findProgress(part, owner, seen.overview);
   // One healthy event can end a stall, and lower its cause to `info`, while the same events still fail.
   // A wait counts only if it is late.
   const remains = seen.cards
@@ -219,7 +219,7 @@ function isOver(subject: string, known: Known, hasOthers: boolean, seen: Seen): 
 const UNKNOWN: Progress = { state: "unknown" };
 
 /** @returns nothing for a subscriber that the app has removed */
-function progressOf(
+function findProgress(
   part: CauseRow["part"],
   subscriber: string,
   { pipeline, subscribers, unanswered }: Overview,

@@ -1,0 +1,81 @@
+// Many dead letters with their bodies, as many as fit into one answer.
+import { inBatches } from "@todoke/core/base/batches";
+import { findDeadLetters } from "@todoke/core/dead-letters/copy-ids";
+import { currentBody, type DeadLetterRow } from "@todoke/core/dead-letters/row";
+import { readMessages } from "@todoke/core/dead-letters/table";
+import { answerBytes } from "../base/answer-size.ts";
+import type { OperationsContext } from "../base/context.ts";
+import type * as c from "../contract.ts";
+import { showJson } from "../events/events.ts";
+import { byPosition, queryByEvent, queryRows } from "./query.ts";
+import { toDeadLetters } from "./view.ts";
+
+/** Lambda answers with at most 6 MB, and escapes the JSON a second time. Half is for bodies. */
+const ANSWER_BYTES = 5.5 * 1_024 * 1_024;
+const ANSWER_ROWS = 5_000;
+
+/** Bounds the memory that one read of bodies takes. */
+export const BODY_BATCH = {
+  maxEntries: 100,
+  maxBytes: 4 * 1_024 * 1_024,
+  bytesOf: (row: DeadLetterRow) => currentBody(row).bytes,
+};
+
+/** Adds the indented body to the first dead letters, as many as fit into `roomBytes`. */
+export async function withBodies(
+  rows: readonly DeadLetterRow[],
+  roomBytes: number,
+  context: OperationsContext,
+): Promise<(c.DeadLetter & c.IdOrigin)[]> {
+  const bodies = new Map<string, string>();
+  let room = roomBytes;
+  for (const batch of inBatches(rows, BODY_BATCH)) {
+    if (room <= 0) break;
+    for (const [id, message] of await readMessages(batch, context)) {
+      const body = indent(message.body);
+      room -= answerBytes(body);
+      if (room <= 0) break;
+      bodies.set(id, body);
+    }
+  }
+  const deadLetters = await toDeadLetters(rows, context);
+  return deadLetters.map((one) => ({ ...one, body: bodies.get(one.message_id) }));
+}
+
+function indent(body: string): string {
+  try {
+    return showJson(body);
+  } catch {
+    return body; // Nested too deeply for JSON.stringify.
+  }
+}
+
+/** Many open dead letters with their bodies, in one answer. */
+export async function peek(
+  { message_ids, search }: c.LookBody,
+  context: OperationsContext,
+): Promise<c.Letters> {
+  const open = { kind: "dead_letter", status: "open" } as const;
+  const named = await findDeadLetters(message_ids ?? [], context);
+  async function find(limit: number) {
+    if (message_ids) return [...named.values()];
+    if (search) return queryByEvent(search, limit, context);
+    return (await queryRows(open, { limit }, context)).rows;
+  }
+  const rows = (await find(ANSWER_ROWS + 1))
+    .filter(({ kind, status }) => kind === open.kind && status === open.status)
+    .toSorted(byPosition)
+    .reverse();
+  // Each is returned under the id by which it was asked for.
+  const askedAs = new Map(Array.from(named, ([id, row]) => [row.message_id, id]));
+  const all = (await withBodies(rows, ANSWER_BYTES / 2, context)).map((one) => ({
+    ...one,
+    message_id: askedAs.get(one.message_id) ?? one.message_id,
+  }));
+  const [letters = []] = inBatches(all, {
+    maxEntries: ANSWER_ROWS,
+    maxBytes: ANSWER_BYTES,
+    bytesOf: answerBytes,
+  });
+  return { letters, complete: letters.length === rows.length };
+}

@@ -1,0 +1,91 @@
+// From the declaration of one function to its code and settings in the local system.
+import type { AppFunction } from "@todoke/local/base/app";
+import { UsageError } from "@todoke/local/base/usage-error";
+import { notATable } from "../args/mistakes.ts";
+import { codeOf } from "./code.ts";
+import { localTableName } from "./components.ts";
+import type { Declarations, OwnFunction, Resource } from "./declarations.ts";
+import { linkedResources, resolveArgs, settingsOf } from "./functions.ts";
+import type { Configuration } from "./run.ts";
+
+const isTable = ({ type }: Resource): boolean => type === "sst.aws.Dynamo";
+
+/** The tables that the app declares with their keys. */
+export const declaredTables = ({ resources }: Declarations): Resource[] =>
+  [...resources.values()].filter((one) => isTable(one) && one.args && !one.isOwn);
+
+const CODE = ["handler", "bundle", "nodejs", "copyFiles"];
+/** Arguments that change what a function does on AWS, and not here. */
+const NOT_APPLIED = ["layers", "injections", "hook", "volume", "durable"];
+
+/** It also collects the tables that these functions use. */
+export function createFunctionReader({ root, stage, declarations }: Configuration) {
+  const { resources, outputs } = declarations;
+  const fail = ({ name, at }: Resource, fault: string): never => {
+    throw new UsageError(declarations.located(`${name}: ${fault}`, at));
+  };
+
+  /** The tables without which the system does not start, and all that a function links. */
+  const needed = new Set<Resource>();
+  const reached = new Set<Resource>();
+
+  async function readCode(resource: Resource) {
+    const warn = (text: string) => declarations.warn(`${resource.name}: ${text}`, resource.at);
+    const ignored = NOT_APPLIED.filter((name) => {
+      const value = resource.args?.[name];
+      return Array.isArray(value) ? value.length > 0 : Boolean(value);
+    });
+    if (ignored.length > 0) warn(`the local system does not apply ${ignored.join(", ")}`);
+    const code = codeOf(root, await resolveArgs(resource, CODE, declarations), warn);
+    const { handler } = resource.givenArgs ?? {};
+    if (typeof code !== "string" || handler === resource.args?.handler) return code;
+    // A transform may wrap the handler with that of a layer.
+    const before = { ...(await resolveArgs(resource, CODE, declarations)), handler };
+    warn("the handler from its transform is not a file here, so its own handler runs");
+    return codeOf(root, before, warn);
+  }
+
+  async function readSettings(resource: Resource, tables: Resource[], ownLinks: readonly string[]) {
+    const { linked, ...settings } = await settingsOf(resource, tables, ownLinks, declarations);
+    const values = Object.values(settings.environment);
+    for (const table of declaredTables(declarations)) {
+      if (linked.includes(table) || values.includes(localTableName(table.name))) reached.add(table);
+    }
+    return settings;
+  }
+
+  async function toReader(
+    { resource, given }: OwnFunction,
+    ownLinks: readonly string[],
+  ): Promise<AppFunction> {
+    const list: unknown[] = Array.isArray(given.tables) ? given.tables : [];
+    const tables = list.map((one, index) => {
+      const table = resources.get(one);
+      if (!table || !isTable(table)) return fail(resource, notATable(index));
+      if (table.args) return table;
+      return fail(
+        resource,
+        `${table.name} exists in AWS, so its keys are unknown locally. Declare it for this stage: $app.stage === "${stage}" ? new sst.aws.Dynamo("${table.name}", { … }) : sst.aws.Dynamo.get(…)`,
+      );
+    });
+    const links = linkedResources(await outputs.resolve(given.link), () => {}, declarations);
+    for (const one of [...tables, ...links]) {
+      if (ownLinks.includes(one.name)) {
+        fail(
+          resource,
+          `A linked resource cannot be called ${one.name}, because Todoke uses that name. Rename it.`,
+        );
+      }
+      if (declaredTables(declarations).includes(one)) needed.add(one);
+    }
+    const code = await readCode(resource);
+    if (typeof code === "string") return fail(resource, code);
+    return {
+      ...code,
+      ...(await readSettings(resource, tables, ownLinks)),
+      tables: tables.map(({ name }) => localTableName(name)),
+    };
+  }
+
+  return { fail, readCode, readSettings, toReader, needed, reached };
+}
