@@ -50,13 +50,14 @@ const native = { experimental: { viteModuleRunner: false, nodeLoader: false } };
 const shared = { ...native, isolate: false };
 
 export const real = {
-  expect: { poll: { timeout: 20_000, interval: 100 } },
+  expect: { poll: { timeout: 60_000, interval: 100 } },
   // SST, esbuild and tsc are Go programs. With more memory they collect garbage less often.
   env: { GOGC: "400" },
   // The same for Node. All cores are busy, so more threads would only add work.
   execArgv: ["--min-semi-space-size=32", "--single-threaded-gc"],
-  testTimeout: 180_000,
-  hookTimeout: 300_000,
+  // Only for a test that hangs. The longest takes two minutes, and five beside other work.
+  testTimeout: 600_000,
+  hookTimeout: 600_000,
 };
 
 export default defineConfig({
@@ -72,6 +73,8 @@ export default defineConfig({
           include: ["packages/*/src/**/*.test.ts"],
           exclude: ["packages/dashboard/**"],
           env: links,
+          // A busy machine can take ten times as long, and no test measures its own time.
+          testTimeout: 60_000,
           ...shared,
         },
       },

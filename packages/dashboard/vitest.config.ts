@@ -8,5 +8,6 @@ export default defineConfig({
     include: ["src/**/*.test.ts"],
     // Must equal the root's value: Vitest requires that of projects that run together.
     maxWorkers: 4,
+    testTimeout: 60_000,
   },
 });

@@ -6,7 +6,7 @@ import { rowsBehind } from "@todoke/testing/world";
 import { beforeAll, describe, expect, test } from "vitest";
 import type { Chain } from "../src/contract.ts";
 
-const PATIENT = { timeout: 30_000, interval: 200 };
+const PATIENT = { timeout: 60_000, interval: 200 };
 const TRACEPARENT = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01";
 
 describe.each([false, true])("FIFO: %s", (fifo) => {

@@ -70,7 +70,7 @@ async function killAtEveryPoint(victim: string, scenario: (name: string) => Prom
 }
 
 const depthOf = (queue: "events" | "deadLetters") => messagesIn(system, system.messaging[queue]);
-const untilProcessed = () => expect.poll(() => depthOf("events"), { timeout: 60_000 }).toBe(0);
+const untilProcessed = () => expect.poll(() => depthOf("events")).toBe(0);
 
 /** Runs the sweeper until one run ends by itself. Leases and visibility timeouts pass in between. */
 async function sweep(): Promise<void> {

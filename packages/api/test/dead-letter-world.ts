@@ -14,6 +14,7 @@ import { dryRun } from "@todoke/core/consumer/dry-run";
 import { ownTables } from "@todoke/core/dynamodb/tables";
 import { deleteExpired } from "@todoke/local/engines/tables";
 import { type ApiWorldOptions, startApiWorld } from "@todoke/testing/api-world";
+import { tick } from "@todoke/testing/clock";
 import { order } from "@todoke/testing/domain";
 
 /** The API's test world, with the steps that tests of dead letters share. */
@@ -54,6 +55,7 @@ export async function startDeadLetterWorld(options: ApiWorldOptions = {}) {
         { DataType: "String", StringValue },
       ]),
     );
+    tick();
     return sqs.send(new SendMessageCommand({ QueueUrl, MessageBody, MessageAttributes }));
   }
 

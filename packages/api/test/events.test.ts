@@ -119,6 +119,7 @@ test("restarting a stopped event resets its attempts and keeps its error in the 
     pending_shard: "parked-08",
     notification: { body: "{}" },
   });
+  world.time.ahead += 3 * 3_600_000;
   expect((await world.get("/events?state=parked")).items).toMatchObject([
     { event_id: "parked-1", state: "parked" },
   ]);

@@ -37,11 +37,11 @@ let warnings: string[];
 const clock = () => now;
 function pass(milliseconds: number) {
   now += milliseconds;
-  world.time.ahead = now - Date.now();
+  world.time.ahead += milliseconds;
 }
 beforeEach(async () => {
   await world.reset();
-  now = (Math.floor(Date.now() / HOUR) + 1) * HOUR;
+  now = world.clock();
   probes = { count: 0, answer: "whole" };
   warnings = [];
 });
@@ -146,6 +146,7 @@ test.each([
   await before();
   await misspell();
   const since = isoTime(now);
+  // Lambda now names a deploy that no row has.
   const stored = await world.rows.all("Ops");
   for (const minutes of [9, 1, 1, 600]) {
     pass(minutes * MINUTE);
@@ -222,6 +223,8 @@ test.each(fixes)("without an event, only the answer that it is %s ends it", asyn
   expect(await after(5)).toBe("1 open, 3 asked");
   fix();
   probes.answer = "whole";
+  // The task asks after the alerts, so the next sweep shows the answer.
+  expect(await after(1)).toBe("1 open, 4 asked");
   for (const minutes of [1, 10, 90, 90]) expect(await after(minutes)).toBe("0 open, 4 asked");
 });
 

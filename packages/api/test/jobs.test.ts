@@ -64,17 +64,17 @@ test("a job does not wait for a dead letter that a later job has taken", async (
 });
 
 test("two workers never run one job at once, and an operator can stop it", async () => {
-  await world.refuse("slow", 8);
+  await world.refuse("slow", 12);
   // One in ten seconds: the API starts the job and leaves the rest.
   const body = { action: "dead_letters.redrive", letters: {}, ...because, rate_per_second: 0.1 };
   const { body: job } = await world.ask("POST /jobs", { body });
-  expect(job).toMatchObject({ state: "running", outcomes: [{ outcome: "moved", count: 2 }] });
+  expect(job).toMatchObject({ state: "running", outcomes: [{ outcome: "moved", count: 3 }] });
   await Promise.all([world.continueJobs(), world.continueJobs()]);
   const stop = { body: { reason: "not these" } };
   expect((await world.ask(`POST /jobs/${job.id}/stop`, stop)).body.state).toBe("stopped");
   expect((await world.ask(`POST /jobs/${job.id}/stop`, stop)).body.code).toBe("conflict");
   await world.continueJobs();
-  expect(await world.process()).toHaveLength(6);
+  expect(await world.process()).toHaveLength(8);
 });
 
 test("all events that match a filter are republished, and no later ones", async () => {

@@ -48,7 +48,7 @@ async function run(command: string, ...args: string[]): Promise<string> {
     TODOKE_URL: `http://127.0.0.1:${port}`,
     TODOKE_TOKEN: world.tokens.find(({ hashed }) => hashed.role === "operator")?.token,
   };
-  return (await promisify(execFile)(command, args, { env, timeout: 30_000 })).stdout;
+  return (await promisify(execFile)(command, args, { env, timeout: 60_000 })).stdout;
 }
 
 test("each request gets the answer that is printed under it", async () => {

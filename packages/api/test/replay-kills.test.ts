@@ -33,8 +33,7 @@ test.each([false, true])(
     const context = createOperationsContext(system);
     const { dynamodb } = system.clients;
     const queue = system.messaging.subscriberQueues.Mailer ?? expect.unreachable();
-    const untilHandled = () =>
-      expect.poll(() => messagesIn(system, queue), { timeout: 60_000 }).toBe(0);
+    const untilHandled = () => expect.poll(() => messagesIn(system, queue)).toBe(0);
 
     let point = 0;
     for (let wasKilled = true; wasKilled; point++) {

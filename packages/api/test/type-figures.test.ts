@@ -31,11 +31,10 @@ const NONE = {
 
 const world = useWorld(startErasingWorld);
 /** Half past an hour, so that no test meets the end of one. */
-let now: number;
+const now = Date.parse("2026-05-20T01:30:00Z");
 beforeEach(async () => {
   await world.reset();
-  now = (Math.floor(Date.now() / HOUR) + 1.5) * HOUR;
-  world.time.ahead = now - Date.now();
+  world.time.ahead += now - world.clock();
 });
 
 const figures = (range = "day") => world.get(`/type-figures?range=${range}`, "viewer");

@@ -3,14 +3,23 @@ import { failure, putFailures, putRows, sentRow, undelivered } from "@todoke/tes
 import type { Page } from "playwright-core";
 import { beforeEach, expect, test } from "vitest";
 import { act, order, recorded, send, system, useSystem } from "./system.ts";
-import { confirm, exportCsv, open, says, textOf, updatesTo, useBrowser } from "./visit.ts";
+import {
+  confirm,
+  exportCsv,
+  open,
+  pauseClock,
+  says,
+  textOf,
+  updatesTo,
+  useBrowser,
+} from "./visit.ts";
 
 // On a busy machine a large job outlasts its request, and the sweeper continues it.
 useSystem({ sweepIntervalSeconds: 10 });
 useBrowser();
 beforeEach(() => system.reset());
 
-const LONG = { timeout: 150_000, interval: 500 };
+const LONG = { timeout: 400_000, interval: 500 };
 const untilOpen = (count: number) =>
   expect.poll(async () => (await act("GET", "/dead-letters")).count).toBe(count);
 const region = (page: Page, name: string) => page.getByRole("region", { name, exact: true });
@@ -136,7 +145,8 @@ test("the tab's count follows the list, without waiting for its own poll", async
   await says(link, "3");
   await send([order("badge-d", { currency: "yen" })]);
   await untilOpen(4);
-  await page.clock.pauseAt((await page.evaluate(() => Date.now())) + 6_000);
+  await pauseClock(page);
+  await page.clock.fastForward(6_000);
   await says(region(page, "List"), "4 in total");
   await says(link, "4");
 });

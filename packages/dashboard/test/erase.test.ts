@@ -16,7 +16,7 @@ test("an admin erases what was confirmed, and a pending notification only with c
   await act("PUT", "/sandbox", { sns_refuses: true });
   await send([hers("waits"), hers("wrong", { currency: "yen" })]);
   await recorded(1, "pending");
-  await vi.waitUntil(async () => (await act("GET", "/dead-letters")).count === 1, 20_000);
+  await vi.waitUntil(async () => (await act("GET", "/dead-letters")).count === 1, 60_000);
 
   const page = await open("/system");
   const urls: string[] = [];

@@ -8,7 +8,7 @@ import { app, appFile } from "@todoke/testing/app/app";
 import type { Page } from "playwright-core";
 import { afterAll, afterEach, expect, test } from "vitest";
 import { act, recorded, send, system, useSystem } from "./system.ts";
-import { confirm, open, textOf, updatesTo, useBrowser, verdict, zoneAtNoon } from "./visit.ts";
+import { confirm, open, textOf, updatesTo, useBrowser, verdict } from "./visit.ts";
 
 // Every fault here is real. The sweeper runs only when a test says so, so no sentence depends on it.
 
@@ -41,7 +41,7 @@ useSystem({
   },
   onProblem: (problem) => problem.includes("Stripe") || process.stderr.write(`${problem}\n`),
 });
-useBrowser({ timeZone: zoneAtNoon() });
+useBrowser();
 afterEach(() => system.faults.clear());
 
 let lastNumber = 0;
@@ -207,6 +207,8 @@ test("undelivered notifications show their subscriber and reason, and are sent a
 
 test("a notify() that throws for a third of the orders is one problem, with its deploy", async () => {
   await deploy("consumer", { hasBug: true });
+  // The sweeper records each deploy.
+  await system.sweeper.run();
   await send([JSON.stringify({ type: "ping", data: {} })]);
   await sendOrders(30);
   const page = await open("/");
@@ -217,6 +219,7 @@ test("a notify() that throws for a third of the orders is one problem, with its 
   await updatesTo(page.locator(".chart-controls"), "Last deploy: ");
 
   await deploy("consumer");
+  await system.sweeper.run();
   await updatesTo(problems(page), /No failure since the deploy of \d\d:\d\d:\d\d\. Redrive\./);
   expect(await textOf(problems(page))).not.toMatch(/failing|Fix/);
 });

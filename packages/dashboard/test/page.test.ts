@@ -38,7 +38,7 @@ beforeAll(async () => {
     retry("unsent-1", inGroup),
     retry("unsent-2", { ...inGroup, reason: "behind_a_failure", error: undefined }),
   ]);
-  await vi.waitUntil(async () => (await act("GET", "/dead-letters")).count === 2, 20_000);
+  await vi.waitUntil(async () => (await act("GET", "/dead-letters")).count === 2, 60_000);
   const { items } = await act("GET", "/dead-letters/list");
   const events = { event_ids: ["sent-1"] };
   const job = await act("POST", "/jobs", { action: "event.republish", events, reason: "Ticket 7" });

@@ -14,10 +14,10 @@ import type { Page, Request } from "playwright-core";
 import { expect, test } from "vitest";
 import { POLLS } from "../../lab/src/bench/polls.ts";
 import { system, useSystem } from "./system.ts";
-import { open, says, useBrowser, zoneAtNoon } from "./visit.ts";
+import { open, pauseClock, says, useBrowser } from "./visit.ts";
 
 useSystem();
-useBrowser({ timeZone: zoneAtNoon() });
+useBrowser();
 
 let events = 0;
 
@@ -65,8 +65,9 @@ async function watch(path: string, loaded: string | RegExp) {
     }
   };
   await page.goto(path);
-  await page.getByRole("main").getByText(loaded).first().waitFor({ timeout: 60_000 });
-  await page.clock.pauseAt((await page.evaluate(() => Date.now())) + 4_000);
+  await page.getByRole("main").getByText(loaded).first().waitFor();
+  await pauseClock(page);
+  await page.clock.fastForward(4_000);
   await settle();
   return {
     page,
@@ -129,9 +130,7 @@ async function itemsOfOnePoll(): Promise<Record<string, number>> {
   return items;
 }
 
-test("an open page reads no more when the tables are twice as large", {
-  timeout: 240_000,
-}, async () => {
+test("an open page reads no more when the tables are twice as large", async () => {
   await fill(1_000);
   const small = await itemsOfOnePoll();
   expect(small["/events"]).toBeGreaterThan(100);

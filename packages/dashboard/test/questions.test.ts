@@ -23,7 +23,7 @@ beforeAll(async () => {
     );
   const ended = ["sent", "no_notification", "sent", "retrying", "dead_letter", "dead_letter"];
   await vi.waitFor(async () => expect(await states()).toEqual(ended), {
-    timeout: 30_000,
+    timeout: 60_000,
     interval: 300,
   });
 }, 60_000);
@@ -127,7 +127,7 @@ test("Replay Tuesday's events to a new subscriber.", async () => {
     const keys = (await Promise.all(inboxes)).flat().map(({ event_id }) => String(event_id));
     return keys.filter((key) => key.includes("old-"));
   };
-  await expect.poll(replayed, { timeout: 20_000 }).toEqual(["audit/old-19"]);
+  await expect.poll(replayed).toEqual(["audit/old-19"]);
   await goTo(page, "Activity");
   await says(page.getByRole("main"), "Audit is new");
 });

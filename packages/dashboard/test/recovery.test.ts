@@ -64,10 +64,12 @@ describe("an app with demo events", () => {
     // A backlog, so that the refused notification shares its batch with others.
     await system.consumer.pause();
     await act("POST", "/sandbox/events", { count: 15, duplicate_share: 1 });
-    page.on("request", (one) => {
-      if (one.url().endsWith("/refuse")) setTimeout(() => system.consumer.resume(), 500);
-    });
-    const eventId = await startUntilPending(page);
+    const queued = () => system.messaging.inspect(system.messaging.events).ready;
+    const backlog = queued();
+    const [eventId] = await Promise.all([
+      startUntilPending(page),
+      expect.poll(queued).toBeGreaterThan(backlog).then(system.consumer.resume),
+    ]);
     await recorded(15, "sent");
     expect(new Set(idsWith("left-pending"))).toEqual(new Set([eventId]));
 
@@ -129,7 +131,7 @@ describe("an app with demo events", () => {
     await says(statusOf(page), "The consumer recorded no event");
     const idsWith = watchOutcomes();
     rule.remove();
-    await expect.poll(() => idsWith("sent"), { timeout: 30_000 }).toHaveLength(1);
+    await expect.poll(() => idsWith("sent")).toHaveLength(1);
   });
 
   test("if an operator sends the event first, the demo says so", async () => {

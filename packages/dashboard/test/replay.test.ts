@@ -80,9 +80,7 @@ test("an operator replays one day to one subscriber, and is told what is skipped
       ({ subscriber }: { subscriber: string }) => subscriber === "Mailer",
     ).state;
   await expect
-    .poll(() => Promise.all(["monday", "first", "viewed", "last", "wednesday"].map(stateOf)), {
-      timeout: 20_000,
-    })
+    .poll(() => Promise.all(["monday", "first", "viewed", "last", "wednesday"].map(stateOf)))
     .toEqual(["not_seen", "handled", "not_seen", "handled", "not_seen"]);
   await main.getByRole("link", { name: "Results" }).click();
   await says(main, /Sent again to one subscriber.*handled skipped · already handled/);

@@ -47,7 +47,7 @@ beforeAll(async () => {
   await send(ids.map((id) => JSON.stringify({ id, name: "Yamada" })));
   const imported = () => system.sweeper.run().then(undelivered);
   await vi.waitFor(async () => expect(await imported()).toHaveLength(6), {
-    timeout: 30_000,
+    timeout: 60_000,
     interval: 1_000,
   });
   writeFileSync(join(folder, "fixed"), "");
@@ -261,7 +261,7 @@ test("the job takes as many events as the button says, also if the list counted 
   await expect.poll(lastJob).toMatchObject({ reason: "All of them" });
   // The sweeper continues a job that does not fit into its request.
   const continued = () => system.sweeper.run().then(lastJob);
-  await expect.poll(continued, { timeout: 60_000 }).toMatchObject({ state: "done" });
+  await expect.poll(continued).toMatchObject({ state: "done" });
   expect((await lastJob()).outcomes).toEqual([{ outcome: "sent", count: 103 }]);
 });
 

@@ -4,13 +4,13 @@ import { messagesOf, useFaultyApp } from "@todoke/testing/app/faulty-app";
 import type { Page } from "playwright-core";
 import { afterEach, expect, test, vi } from "vitest";
 import { act, send, system, useSystem } from "./system.ts";
-import { open, textOf, updatesTo, useBrowser, verdict, zoneAtNoon } from "./visit.ts";
+import { open, textOf, updatesTo, useBrowser, verdict } from "./visit.ts";
 
 // Faults that report no error, and errors that are no problem. The clock skips the timeouts.
 
 const { app, setFault, sendOrders, nextEventId } = useFaultyApp();
 useSystem({ app, onProblem() {} });
-useBrowser({ timeZone: zoneAtNoon() });
+useBrowser();
 afterEach(() => system.faults.clear());
 
 const problems = (page: Page) => page.getByRole("list", { name: "Problems" });

@@ -23,7 +23,7 @@ useSystem({
 });
 useBrowser();
 
-const until = (isDone: () => unknown) => vi.waitUntil(isDone, 20_000);
+const until = (isDone: () => unknown) => vi.waitUntil(isDone, 60_000);
 const DAY = 86_400_000;
 const sendIds = (...ids: string[]) => send(ids.map((id) => JSON.stringify({ id, name: "Yamada" })));
 

@@ -1,8 +1,10 @@
+import type { App, AppFunction } from "@todoke/local/base/app";
 import { sendMessages, toMessage } from "@todoke/local/system/producer";
 import type { System } from "@todoke/local/system/system";
 import type { Web } from "@todoke/local/web/web";
 import { app, appFile } from "@todoke/testing/app/app";
 import { startWhole } from "@todoke/testing/app/whole";
+import { startFixedClock } from "@todoke/testing/clock";
 import { order as orderOf } from "@todoke/testing/domain";
 import { beforeAll, expect, inject, vi } from "vitest";
 
@@ -16,15 +18,43 @@ export const appWithMailer = {
 /** The running system of this test file. */
 export let system: System;
 export let web: Web;
+/** How far its clock is from the machine's, in milliseconds. */
+export let clockOffset = 0;
 
 type Options = Parameters<typeof startWhole>[0];
 
-/** By default, tests run the sweeper themselves. @returns the function that stops the system */
+/**
+ * Its clock, and that of the test, starts at 12:10 in Tokyo on 20 May 2026. By default, tests run the
+ * sweeper themselves.
+ *
+ * @returns the function that stops the system
+ */
 export async function startSystem(options: Options): Promise<() => Promise<void>> {
   const page = Promise.resolve(inject("page"));
-  const whole = await startWhole({ page, sweepIntervalSeconds: 600, ...options });
+  const clock = startFixedClock();
+  clockOffset = clock.offset;
+  const given: App = options?.app ?? app;
+  const withClock = (one: AppFunction): AppFunction => ({
+    ...one,
+    environment: { ...one.environment, ...clock.environment },
+  });
+  const subscribers = Object.entries(given.subscribers).map(([name, one]) => [
+    name,
+    withClock(one),
+  ]);
+  const whole = await startWhole({
+    page,
+    sweepIntervalSeconds: 600,
+    ...options,
+    app: {
+      ...given,
+      consumer: withClock(given.consumer),
+      sweeper: withClock(given.sweeper),
+      subscribers: Object.fromEntries(subscribers),
+    },
+  });
   ({ system, web } = whole);
-  return whole.stop;
+  return () => whole.stop().finally(clock.restore);
 }
 
 /** Starts a local system for this test file. */
@@ -57,5 +87,5 @@ export async function recorded(count: number, state = ""): Promise<void> {
   const path = `/event-count${state && `?state=${state}`}`;
   const check = async () => expect((await act("GET", path)).count).toBe(count);
   // A count queries every shard. Polling it often would slow the consumer down.
-  await vi.waitFor(check, { timeout: 20_000, interval: 400 });
+  await vi.waitFor(check, { timeout: 60_000, interval: 400 });
 }

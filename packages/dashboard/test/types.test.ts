@@ -20,7 +20,7 @@ beforeAll(async () => {
     event("price.changed", { id: "tea" }),
     event("random.8f3a", {}),
   ]);
-  await vi.waitUntil(async () => (await act("GET", "/dead-letters")).count === 2, 20_000);
+  await vi.waitUntil(async () => (await act("GET", "/dead-letters")).count === 2, 60_000);
 });
 
 test("each type has its figures, and they lead to lists with the same totals", async () => {
@@ -64,8 +64,7 @@ test("range and order are in the URL, and a changed figure moves no row", async 
   await page.getByText("Longest quiet").click();
   await says(names, `${QUIET} season.opened price.changed Type not known`);
   await page.getByText("7 days").click();
-  // In the first three days of January, its last event has a year in place of the time of day.
-  await says(page.getByRole("row").nth(1), / \d+, (\d\d:\d\d|\d{4}) 5 0 2 0 0 0$/);
+  await says(page.getByRole("row").nth(1), /May 17, 12:\d\d 5 0 2 0 0 0$/);
   expect(new URL(page.url()).search).toBe("?order=silence&range=week");
 });
 

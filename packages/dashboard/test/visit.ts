@@ -1,33 +1,22 @@
 import { readFile } from "node:fs/promises";
+import { shiftDate } from "@todoke/testing/shift-date";
 import { type Browser, chromium, type Locator, type Page, type Request } from "playwright-core";
 import { beforeAll, expect, inject, onTestFinished, vi } from "vitest";
-import { web } from "./system.ts";
+import { clockOffset, web } from "./system.ts";
 
 let browser: Browser;
-let timezoneId: string;
 const faults: string[] = [];
 const unanswered = new WeakMap<Page, Set<Request>>();
 
 /** Starts a browser for this test file. */
-export function useBrowser({ timeZone = "Asia/Tokyo" } = {}): void {
+export function useBrowser(): void {
   beforeAll(async () => {
-    timezoneId = timeZone;
     browser = await chromium.launch({ executablePath: inject("chromium"), args: ["--no-sandbox"] });
     return async () => {
       await browser.close();
       expect(faults.splice(0)).toEqual([]);
     };
   });
-}
-
-/**
- * A time zone in which it is now about noon. For tests that expect "since 09:12:33": after midnight,
- * the page shows the same time with its date.
- */
-export function zoneAtNoon(): string {
-  // These names count the hours west of UTC.
-  const hours = new Date().getUTCHours() - 12;
-  return `Etc/GMT${hours < 0 ? "" : "+"}${hours}`;
 }
 
 export interface Looks {
@@ -52,11 +41,13 @@ export async function open(
     hasTouch: isPhone,
     colorScheme: theme,
     locale: language,
-    timezoneId,
+    timezoneId: "Asia/Tokyo",
   });
   onTestFinished(() => context.close());
+  // Playwright's clock compares the browser's time with that of this process, so they must agree.
+  await context.addInitScript(shiftDate, clockOffset);
   const page = await context.newPage();
-  page.setDefaultTimeout(15_000);
+  page.setDefaultTimeout(60_000);
   page.on("pageerror", (error) => faults.push(String(error)));
   page.on("console", (message) => {
     // Tests cause failed requests on purpose. Any other console error is a bug.
@@ -98,7 +89,7 @@ export async function updatesTo(element: Locator, text: string | RegExp): Promis
         throw error;
       }
     },
-    { timeout: 30_000, interval: 300 },
+    { timeout: 60_000, interval: 300 },
   );
 }
 

@@ -88,7 +88,7 @@ test("a stalled subscriber is one alert, and its recovery another, while no page
   };
   const allRetried = () => {
     const since = system.clock.now() - 30_000;
-    return expect.poll(() => countRetried(since), { timeout: 30_000 }).toBe(20);
+    return expect.poll(() => countRetried(since)).toBe(20);
   };
   await allRetried();
   const [alert = "", ...others] = await minutes(6, allRetried);
@@ -111,9 +111,7 @@ test("a stalled subscriber is one alert, and its recovery another, while no page
   ]);
 });
 
-test("5,000 dead letters with one cause are one alert, without their payload", {
-  timeout: 240_000,
-}, async () => {
+test("5,000 dead letters with one cause are one alert, without their payload", async () => {
   const { system, minutes, drained } = await start({ language: "ja" });
   const texts: string[] = [];
   for (let wave = 0; wave < 5; wave++) {

@@ -10,7 +10,7 @@ import { expect, onTestFinished, test } from "vitest";
 // Real functions with the permissions of a deploy, and with AWS's pauses: without quick retries,
 // no second attempt would come in these tests.
 
-const PATIENCE = { timeout: 40_000 };
+const PATIENCE = { timeout: 60_000 };
 
 async function start({ fifo = false, mailer = {} } = {}) {
   const folder = await scratchDirectory();

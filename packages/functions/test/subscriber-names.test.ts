@@ -6,6 +6,7 @@ import { createSubscriber, notificationEvent } from "@todoke/functions/create-su
 import { localCredentials, localRegion } from "@todoke/local/base/clients";
 import { createTables } from "@todoke/local/engines/tables";
 import { startApiWorld } from "@todoke/testing/api-world";
+import { tick } from "@todoke/testing/clock";
 import { putRows, sentRow } from "@todoke/testing/fill";
 import { useWorld } from "@todoke/testing/use-world";
 import type { Context } from "aws-lambda";
@@ -38,8 +39,9 @@ beforeEach(async () => {
   for (const table of ["SharedInbox", "OtherInbox"])
     for (const { event_id } of await world.rows.all(table))
       await world.rows.delete(table, { event_id });
-  const rows = ["A", "B", "C"].map((id) => sentRow(id, "C-42", Date.now() - 1_000));
+  const rows = ["A", "B", "C"].map((id) => sentRow(id));
   await putRows(world.direct, "ProcessedEvents", rows);
+  tick();
   return () => {
     log.mockRestore();
     vi.unstubAllEnvs();

@@ -390,7 +390,7 @@ test.runIf(hasRealPostgres)("a commit during the consumer's wait needs no retry"
     const waiting = () => world.postgres.query("select from pg_locks where not granted");
     await vi.waitFor(async () => expect(await waiting()).toHaveLength(1), {
       interval: 5,
-      timeout: 10_000,
+      timeout: 60_000,
     });
   });
   expect((await delivery)?.summary).toEqual(["sent"]);

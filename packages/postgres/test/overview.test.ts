@@ -38,7 +38,7 @@ test("the overview names an outage and a missing table, and sees the recovery be
     JSON.stringify({ type: "invoice.paid", data: { invoiceId } }),
   );
   await sendMessages(system.clients.sqs, system.messaging.events.url, bodies.map(toMessage));
-  await expect.poll(() => failures, { timeout: 30_000 }).toBe(2);
+  await expect.poll(() => failures).toBe(2);
   expect(await overviewAfter11Seconds()).toMatchObject({ causes: [failing] });
 
   await postgres.query("drop table todoke_receipts");

@@ -13,6 +13,7 @@ import { createFunctionClients } from "@todoke/local/base/clients";
 import { toRecord } from "@todoke/local/lambda/event-source";
 import { sendMessages, toMessage } from "@todoke/local/system/producer";
 import { expect } from "vitest";
+import { freezeDate, tick } from "./clock.ts";
 import { startWorld } from "./world.ts";
 
 export interface ApiWorldOptions {
@@ -21,9 +22,14 @@ export interface ApiWorldOptions {
   readonly tables?: Tables;
 }
 
-/** Starts the API and a consumer on real engines behind the gateway, with a token for each role. */
+/**
+ * Starts the API and a consumer on real engines behind the gateway, with a token for each role. Time
+ * passes only if the test raises `time.ahead`, or if the code sleeps. Each request, send and batch
+ * takes one millisecond.
+ */
 export async function startApiWorld({ fifo = false, database, tables }: ApiWorldOptions = {}) {
   const world = await startWorld({ fifo, checksConsumer: true, ...(tables && { tables }) });
+  const restoreDate = freezeDate();
   const { messaging, gateway } = world;
   // `sleep` advances the clock instead of waiting, and runs the test's `meanwhile`.
   const time = { ahead: 0, meanwhile: async (): Promise<unknown> => undefined };
@@ -47,6 +53,7 @@ export async function startApiWorld({ fifo = false, database, tables }: ApiWorld
 
   const tokens = roles.map((role) => createToken({ name: `${role}@example.jp`, role }));
   const log: LogLine[] = [];
+  const fallbacks: string[] = [];
   const context: ApiContext = {
     ...contextOf("api"),
     access: createAccess(
@@ -54,6 +61,7 @@ export async function startApiWorld({ fifo = false, database, tables }: ApiWorld
       clock,
     ),
     settings: { stage: "test", readOnly: false, sweepIntervalSeconds: 60 },
+    logFallback: (message) => void fallbacks.push(message),
     log: (line) => {
       if (line.code === "internal_error") process.stderr.write(`${line.error}\n`);
       log.push(line);
@@ -69,6 +77,7 @@ export async function startApiWorld({ fifo = false, database, tables }: ApiWorld
   ) {
     const { as = "operator", body, headers, api = app } = options;
     const [method = "GET", path = ""] = request.split(" ");
+    tick();
     const end = clock() + 25_000;
     const lambdaContext = {
       awsRequestId: "request-1",
@@ -101,9 +110,11 @@ export async function startApiWorld({ fifo = false, database, tables }: ApiWorld
 
   return {
     ...world,
+    stop: () => world.stop().finally(restoreDate),
     context,
     owner,
     log,
+    fallbacks,
     clock,
     time,
     tokens,
@@ -123,6 +134,7 @@ export async function startApiWorld({ fifo = false, database, tables }: ApiWorld
     },
     /** Adds messages to the event queue, objects as JSON. Then processes the queue as Lambda does. */
     async process(...bodies: readonly (string | object)[]) {
+      tick();
       const QueueUrl = messaging.events.url;
       const texts = bodies.map((body) => (typeof body === "string" ? body : JSON.stringify(body)));
       await sendMessages(owner.sqs, QueueUrl, texts.map(toMessage));
@@ -137,6 +149,7 @@ export async function startApiWorld({ fifo = false, database, tables }: ApiWorld
           }),
         );
         if (Messages.length === 0) return results;
+        tick();
         const records = Messages.map((one) => toRecord(one, messaging.events.arn) as QueueRecord);
         const { events, failedMessageIds } = await processRecords(records, () => 60_000);
         results.push(...events);

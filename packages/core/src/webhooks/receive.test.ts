@@ -131,7 +131,7 @@ describe("a signed request that is no event", () => {
     ["over 4 MiB", "x".repeat(4 * MIB), 3 * MIB],
     ["that the dashboard could not show", '"'.repeat(MIB), 0.5 * MIB],
     ["that gzip cannot shrink", randomBytes(MIB).toString("base64"), 0.75 * MIB],
-  ])("keeps the start of a body %s", { timeout: 30_000 }, async (_, filler, least) => {
+  ])("keeps the start of a body %s", async (_, filler, least) => {
     const body = JSON.stringify({ id: "1", type: "a", filler });
     const { status, sent } = await deliver(signed(body));
     expect(status).toBe(200);

@@ -159,6 +159,8 @@ export async function startGateway(options: GatewayOptions) {
     } else if (!response.destroyed) {
       response.writeHead(answer.status, {
         ...answer.headers,
+        // All engines answer with one clock. Tests can set that of this process.
+        date: new Date().toUTCString(),
         "content-length": answer.body.length,
       });
       response.end(answer.body);

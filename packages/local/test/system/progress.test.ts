@@ -124,7 +124,7 @@ test("a subscriber has its own timeout, and a delayed message is no work yet", a
   const { system, web, stop } = await startWhole({ app: { ...app, subscribers }, onProblem() {} });
   onTestFinished(stop);
   const drained = (part: "consumer" | "mailer") =>
-    expect.poll(() => messagesOf(system, part), { timeout: 30_000 }).toBe(0);
+    expect.poll(() => messagesOf(system, part)).toBe(0);
   await sendOrders(system, 1);
   await drained("consumer");
   await drained("mailer");

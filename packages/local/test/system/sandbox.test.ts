@@ -28,11 +28,11 @@ test("after an SNS outage and an hour on the clock, the sweeper publishes the pe
     malformed_share: 0.1,
   });
   expect(sent).toEqual({ messages: 22, duplicates: 2, malformed: 2 });
-  await expect.poll(() => countOf("pending"), { timeout: 60_000 }).toBe(18);
+  await expect.poll(() => countOf("pending")).toBe(18);
   await ask("PUT", "/sandbox", { sns_refuses: false, crash_share: 0 });
   await ask("POST", "/sandbox/clock", { seconds: 3_600 });
   // The request waits only five seconds for the sweeper.
-  await expect.poll(() => countOf("pending"), { timeout: 60_000 }).toBe(0);
+  await expect.poll(() => countOf("pending")).toBe(0);
   expect(await countOf("sent")).toBe(18);
   expect(await ask("GET", "/sandbox")).toMatchObject({ clock_ahead_seconds: 3_600 });
   await expect.poll(() => whole.system.sweeper.runs).toBe(1);
@@ -57,7 +57,7 @@ test("the sandbox stops an event, and a reset deletes everything", async () => {
     dead_letters: { count: 0 },
   });
   await ask("POST", "/sandbox/events", { count: 1 });
-  await expect.poll(() => countOf("sent"), { timeout: 20_000 }).toBe(1);
+  await expect.poll(() => countOf("sent")).toBe(1);
 });
 
 test("the recovery demo's event stays pending, although a slow batch has a copy of it", async () => {

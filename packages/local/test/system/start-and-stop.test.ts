@@ -6,8 +6,7 @@ import { demoWebhook } from "@todoke/tools/domain";
 import { describe, expect, test } from "vitest";
 import { type Command, npm, start, stateDirectory } from "./command.ts";
 
-const isUp = (command: Command) =>
-  expect.poll(command.output, { timeout: 60_000 }).toContain("Ctrl-C");
+const isUp = (command: Command) => expect.poll(command.output).toContain("Ctrl-C");
 
 describe("npm start leaves no process and no port behind", () => {
   test.each<[string, "at once" | "when it is up", (command: Command) => void]>([
@@ -50,10 +49,10 @@ test("npm start runs the example's API, and shows the events of its webhook", as
     return (await fetch(url, { method: "POST", headers, body })).status;
   };
   expect([await post("b3RoZXI="), await post(secret)]).toEqual([401, 200]);
-  await expect.poll(command.output, { timeout: 60_000 }).toMatch(/Dead letter.*shop\.unknown/);
+  await expect.poll(command.output).toMatch(/Dead letter.*shop\.unknown/);
   if (demoWebhook) {
     const events = async () => (await fetch(`http://localhost:${page}/api/v1/events`)).text();
-    await expect.poll(events, { timeout: 60_000 }).toContain('"event_id":"shop/');
+    await expect.poll(events).toContain('"event_id":"shop/');
   }
   command.interrupt();
   await command.ended();
@@ -86,7 +85,7 @@ test("an interrupted run says where its state is kept", async () => {
   const state = await stateDirectory();
   const command = start("--once --sns-down 600", state);
   const log = () => readFileSync(`${state}/functions.log`, "utf8");
-  await expect.poll(log, { timeout: 60_000 }).toContain("left-pending");
+  await expect.poll(log).toContain("left-pending");
   command.interrupt();
   await command.ended();
   expect(command.output()).toContain("Interrupted. The state is kept in ");
@@ -127,6 +126,6 @@ describe("a problem that the user can fix gives one line and status 2:", () => {
     );
     // `sweep` connects to the running system.
     const sweep = npm("sweep --dry-run", state);
-    await expect.poll(sweep.output, { timeout: 30_000 }).toContain("Dry run: nothing was changed.");
+    await expect.poll(sweep.output).toContain("Dry run: nothing was changed.");
   });
 });

@@ -1,0 +1,43 @@
+// A test decides what time it is. Both clocks begin on the day of `now` in domain.ts.
+import { vi } from "vitest";
+import { now } from "./domain.ts";
+import { shiftDate } from "./shift-date.ts";
+
+let frozenFor = 0;
+
+/**
+ * Stops `Date` in this process at `now`. SQS's engine runs here too, so its times are fixed as well, and
+ * no visibility timeout ends by itself.
+ *
+ * @returns the function that restores the real clock, when all who have frozen it are done
+ */
+export function freezeDate(): () => void {
+  if (frozenFor === 0) vi.setSystemTime(now);
+  frozenFor += 1;
+  return () => {
+    frozenFor -= 1;
+    if (frozenFor === 0) vi.useRealTimers();
+  };
+}
+
+/** Moves the frozen `Date` by a millisecond, so that two steps of a test have an order. */
+export const tick = (): void => void vi.setSystemTime(Date.now() + 1);
+
+/** Noon in Tokyo, and ten minutes: far from the end of an hour, a day and a year. */
+const START = now + 190 * 60_000;
+
+/**
+ * For a system with real processes, which need a clock that runs. It always starts at the same time.
+ *
+ * @returns `environment` gives a function's process the same clock
+ */
+export function startFixedClock() {
+  const offset = START - Date.now();
+  const file = new URL("shift-date.ts", import.meta.url);
+  const preload = `import { shiftDate } from "${file}"; shiftDate(${offset});`;
+  return {
+    offset,
+    environment: { NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(preload)}` },
+    restore: shiftDate(offset),
+  };
+}
