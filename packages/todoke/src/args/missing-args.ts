@@ -6,8 +6,7 @@
 // create resources. So the line of code that reads the argument decides. That line does not show a
 // test of a variable, as in `const { link } = args; if (!link) …`. Such a default gets a warning.
 import { type CallingLine, lineThatCalled } from "./calling-line.ts";
-import { emptyArgs, isData, type WhenResolved } from "./function-args.ts";
-import { type Use, watchUses } from "./watch-uses.ts";
+import { copyOf, emptyArgs, isData, type WhenResolved } from "./function-args.ts";
 
 interface Host {
   readonly whenResolved: WhenResolved;
@@ -34,7 +33,18 @@ export function provideMissingArgs(args: object, host: Host): () => void {
   }
   // Not getters, because `"link" in args` must be false.
   Object.setPrototypeOf(args, new Proxy({}, { get }));
+  // An empty value is a Proxy, and `structuredClone` throws for a Proxy.
+  const { structuredClone } = globalThis;
+  globalThis.structuredClone = function clone(value, options) {
+    try {
+      return structuredClone(value, options);
+    } catch {
+      for (const one of missing.values()) one.copiedBy(lineThatCalled(clone));
+      return structuredClone(copyOf(value), options);
+    }
+  };
   return () => {
+    globalThis.structuredClone = structuredClone;
     Object.setPrototypeOf(args, Object.prototype);
     for (const one of missing.values()) one.settle();
   };
@@ -42,6 +52,7 @@ export function provideMissingArgs(args: object, host: Host): () => void {
 
 interface MissingArg {
   readBy(line: CallingLine | undefined): object | undefined;
+  copiedBy(line: CallingLine | undefined): void;
   /** Keeps what a transform has put into the empty value, and warns of a lost default. */
   settle(): void;
 }
@@ -54,8 +65,7 @@ function addApply(value: unknown, { whenResolved }: Host): void {
   Object.defineProperty(value, "apply", { value: apply, writable: true, configurable: true });
 }
 
-const isFilled = (value: object): boolean => Object.keys(value).length > 0;
-const isEmpty = (value: unknown): boolean => isData(value) && !isFilled(value);
+const isEmpty = (value: unknown): boolean => isData(value) && Object.keys(value).length === 0;
 
 /** A line that has got the empty value. */
 interface Read {
@@ -64,23 +74,25 @@ interface Read {
   use?: Use;
 }
 
+/** As in `...args.link`, and as in `args.link?.includes(db)`. */
+type Use = "spread" | "property";
+
 function createMissingArg(args: object, name: string, empty: object, host: Host): MissingArg {
   const reads: Read[] = [];
-  let isUsed = false;
-  const stopWatching = watchUses(empty, (use, user) => {
-    isUsed ||= reads.length > 0;
-    for (const read of reads) if (read.line.place === user?.place) read.use ??= use;
-  });
 
   function readBy(line: CallingLine | undefined): object | undefined {
-    if (isFilled(empty)) {
-      stopWatching();
-      return empty;
-    }
+    if (!isEmpty(empty)) return empty;
     // Undefined is what any other function would have. If that is wrong, the deploy fails and says so.
     if (line === undefined || isTested(name, line)) return undefined;
-    reads.push({ line });
-    return empty;
+    const read: Read = { line };
+    reads.push(read);
+    return watched(empty, (use, user) => {
+      if (user?.place === line.place) read.use ??= use;
+    });
+  }
+
+  function copiedBy(line: CallingLine | undefined): void {
+    for (const read of reads) if (read.line.place === line?.place) read.use ??= "spread";
   }
 
   function warnOf(read: Read | undefined): void {
@@ -88,8 +100,7 @@ function createMissingArg(args: object, name: string, empty: object, host: Host)
   }
 
   function settle(): void {
-    stopWatching();
-    if (isFilled(empty)) {
+    if (!isEmpty(empty)) {
       if (!Object.hasOwn(args, name)) Reflect.set(args, name, empty);
       return;
     }
@@ -97,13 +108,8 @@ function createMissingArg(args: object, name: string, empty: object, host: Host)
     const passedOn = reads.find(({ use }) => use === undefined);
     // `args.link?.map(…) ?? [mine]` uses a property, and still loses its default.
     const unsure = passedOn ?? reads.find(({ use }) => use === "property");
-    if (result === undefined) {
-      warnOf(passedOn);
-    } else if (isEmpty(result)) {
-      warnOf(unsure);
-    } else if (isData(result)) {
-      // `[...(given ?? [mine]), other]` uses the empty value. `args.link?.length ? … : [mine]` does not.
-      if (isUsed) warnOf(passedOn);
+    if (result === undefined || isData(result)) {
+      warnOf(isEmpty(result) ? unsure : passedOn);
     } else if (unsure) {
       // `$output(args.link).apply((all) => [...all, mine])` passes the value on, and is right.
       const check = ([resolved]: unknown[]) => {
@@ -114,7 +120,20 @@ function createMissingArg(args: object, name: string, empty: object, host: Host)
     }
   }
 
-  return { readBy, settle };
+  return { readBy, copiedBy, settle };
+}
+
+/** Reports each use of the value, with its line. */
+function watched(value: object, onUse: (use: Use, line: CallingLine | undefined) => void): object {
+  function get(target: object, key: string | symbol): unknown {
+    onUse(key === Symbol.iterator ? "spread" : "property", lineThatCalled(get));
+    return Reflect.get(target, key);
+  }
+  function ownKeys(target: object): (string | symbol)[] {
+    onUse("spread", lineThatCalled(ownKeys));
+    return Reflect.ownKeys(target);
+  }
+  return new Proxy(value, { get, ownKeys });
 }
 
 /** Finds `.link ??= …`, `.link || …`, `.link === …`, `.link ? …`, `!args.link`, `if (args.link)` and `{ link = … }`. */
