@@ -319,6 +319,15 @@ test("a sweep that cannot read the earlier types saves nothing, and the next one
   expect([await sweep(), await sweep()]).toMatchObject([[], [{ event_type: PAID }]]);
 });
 
+test("the overview has the recent losses also if it cannot read the earlier minutes", async () => {
+  await misspell();
+  const dayAgo = isoTime(now - DAY).slice(0, 16);
+  const match = ({ parsed }: { parsed: object }) => JSON.stringify(parsed).includes(dayAgo);
+  world.faults.add({ operation: "Query", match, fault: { kind: "refuse" } });
+  expect(await page()).toMatchObject([{ event_type: PAID }]);
+  expect(world.fallbacks.splice(0)).toEqual(["counters not read"]);
+});
+
 test("each similar type warns once, up to 20 for a definition", async () => {
   const many = Array.from({ length: 30 }, (_, index) => `stripe.a.${index}`);
   await deploy(["stripe.a", "stripe.b"])(...many, "stripe.b.c", "stripe.b.c");

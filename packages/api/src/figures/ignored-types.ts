@@ -123,7 +123,7 @@ function nextState(before: TrackedType, last_at: number, seen: Seen): TrackedTyp
     case "unreported":
       return { ...before, last_at };
     case "reported": {
-      // The last alert has the count. If a fix ended the problem now, that count would lack this loss.
+      // Keep the problem open for one more sweep, so that the last alert counts this loss too.
       if (last_at > before.last_at) return { ...before, last_at, sweeps_left: 1 };
       const byNewCode = seen.recordedAt.filter((at) => at > last_at + OLD_CODE_MILLISECONDS);
       return { ...before, handled_at: Math.max(before.handled_at, ...byNewCode, ...seen.namedAt) };

@@ -43,9 +43,9 @@ export const limits = {
   missingRowMaxReceives: 3,
 
   /**
-   * A waiting event gets its tries again after a pause or an outage, for this many in a row. An
-   * overloaded consumer looks like a pause before each try. Without a limit, the waiting events would
-   * never leave, and could be what overloads it.
+   * A waiting event gets three new tries after a pause or an outage, at most this many times in a row.
+   * On an overloaded consumer, each try comes as late as after a pause. Without a limit, the waiting
+   * events would never leave, and could be what overloads it.
    */
   maxGapsInRow: 10,
 

@@ -91,8 +91,8 @@ function createFirstOfType(clock: Clock) {
 export const WAITS: readonly string[] = ["not_yet", "not_committed"];
 
 /**
- * An ignored event has no receipt, so each delivery ignores it again. It is counted in the last one,
- * after which SQS deletes its message.
+ * An ignored event has no receipt, so each delivery ignores it again. It is counted only if SQS then
+ * deletes its message.
  */
 const countedEvents = ({ events, failedMessageIds }: BatchResult) =>
   events.filter(

@@ -50,7 +50,7 @@ export interface WaitColumns {
   readonly waiting_since: string;
   /** The last try that counts. */
   readonly waited_at: string;
-  /** So many tries in a row, up to that one, came after a gap. Rows of version 0.5 lack it. */
+  /** How many of the latest tries each followed a gap. Rows of version 0.5 lack it. */
   readonly gaps: number;
   /** How far the local sandbox had moved the clock by then. Rows of version 0.4 lack it. */
   readonly clock_ahead_ms: number;

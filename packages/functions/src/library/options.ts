@@ -2,7 +2,6 @@
 // before its stand-ins exist, so it must not import a file that reads `Resource`.
 
 import { asObject } from "@todoke/core/base/object";
-
 import type { SenderDatabase } from "@todoke/core/consumer/commits";
 import type { EventType, RegistryOptions } from "@todoke/core/definition/event";
 import type { OnError } from "@todoke/core/diagnostics/on-error";

@@ -1,6 +1,7 @@
 // Everything that the sweeper function does beside the sweep.
+import { recordDeploy } from "@todoke/api/activity/deploys";
 import { within } from "@todoke/api/base/deadline";
-import { watchConsumer } from "@todoke/api/scheduled/consumer";
+import { applyWaitingRequest } from "@todoke/api/health/consumer";
 import { recheckDroppedEvents } from "@todoke/api/scheduled/dropped-events";
 import { createRetryCleaner } from "@todoke/api/scheduled/expired-retries";
 import { trackIgnoredTypes } from "@todoke/api/scheduled/ignored-types";
@@ -29,7 +30,11 @@ export function sweeperTasks(timeLeft: TimeLeft): Task[] {
   let read: Awaited<ReturnType<typeof readOverview>> | undefined;
   return [
     { name: "jobs", run: () => runJobs(operations, timeLeft) },
-    { name: "consumer", run: () => watchConsumer(operations, timeLeft) },
+    {
+      name: "consumer pause",
+      run: async () => operations.consumer && applyWaitingRequest(timeLeft, operations),
+    },
+    { name: "deploys", run: async () => operations.consumer && recordDeploy(operations) },
     { name: "known types", logsAs: "types not summarised", run: summariseTypes },
     {
       name: "receipts",
@@ -37,7 +42,7 @@ export function sweeperTasks(timeLeft: TimeLeft): Task[] {
         const { ProcessedEvents: inbox, Ops: ops } = operations.tables;
         const { written, error } = await migrateReceipts({ ...operations, inbox, ops }, timeLeft);
         if (written > 0 || error)
-          log("sweeper", error ? "WARN" : "INFO", "receipts", { written, error });
+          log("sweeper", error ? "WARN" : "INFO", "receipts", { task: "receipts", written, error });
       },
     },
     {
@@ -83,7 +88,7 @@ export function sweeperTasks(timeLeft: TimeLeft): Task[] {
     },
     {
       name: "ignored types",
-      // It counts this run as one in which the alerts have seen each loss.
+      // It counts how often the alerts have seen each loss, so they run first.
       after: "alerts",
       async run() {
         if (read)

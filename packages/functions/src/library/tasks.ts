@@ -9,7 +9,7 @@ export interface Task {
   /** The message of an error's log line. @default name */
   readonly logsAs?: string;
   /** It may throw. It may also return the text of an error that did not stop it. */
-  run(): Promise<string | undefined> | Promise<void>;
+  run(): Promise<unknown>;
 }
 
 /** Runs the tasks in parallel, and logs their errors. It never throws. */
@@ -22,6 +22,6 @@ export async function runTasks(tasks: readonly Task[]): Promise<void> {
 async function runTask(task: Task, earlier: Promise<void> | undefined): Promise<void> {
   await earlier;
   const { name, logsAs = name } = task;
-  const error = await Promise.resolve().then<unknown>(task.run).catch(errorText);
-  if (error !== undefined) log("sweeper", "WARN", logsAs, { task: name, error });
+  const error = await Promise.resolve().then(task.run).catch(errorText);
+  if (typeof error === "string") log("sweeper", "WARN", logsAs, { task: name, error });
 }

@@ -37,8 +37,10 @@ export async function readIgnored(
   const firstRecent = periodOf("minute", context.clock() - (limits.recentMinutes - 1) * MINUTE);
   if (periodOf("minute", saved.read_at) >= firstRecent) return { saved, minutes: recent };
   const read = () => readUnsettledMinutes(saved, context);
-  const { rows } = await required(cache(`minutes from ${saved.read_from}`, read, () => MINUTE));
-  return { saved, minutes: mergeRows(rows, recent) };
+  const reading = required(cache(`minutes from ${saved.read_from}`, read, () => MINUTE));
+  // A failure must not stop all alerts. The sweeper's task reads these minutes again.
+  const earlier = await reading.catch((error) => context.logFallback?.("counters not read", error));
+  return { saved, minutes: mergeRows(earlier?.rows ?? [], recent) };
 }
 
 /** The minutes that can still change the saved state, the oldest first. At first that is one day. */
