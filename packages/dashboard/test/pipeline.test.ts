@@ -231,7 +231,7 @@ test("the Subscribers page has stalled ones first, with the states of the pictur
   expect(await textsOf(items)).toEqual(
     [
       /^Not subscribed Billing /,
-      /^Stalled Warehouse Stalled since May 20.* Waiting 771 .* New 61\/min Done 0\/min /,
+      /^Stalled Warehouse Stalled since 12:00:00 Waiting 771 .* New 61\/min Done 0\/min /,
       /^Behind Wallet /,
       /^Idle Points Undelivered /,
       /^Unknown Tax /,

@@ -14,16 +14,16 @@ const at = (time: string) => Date.parse(`${time}+09:00`);
 
 beforeAll(async () => {
   const { dynamodb } = system.clients;
-  const tuesday = (id: string, time = "12:00:00") => sentRow(id, "C-42", at(`2026-05-19T${time}`));
+  const tuesday = (id: string, time = "12:00:00") => sentRow(id, "C-42", at(`2026-04-14T${time}`));
   const { recorded_at } = tuesday("");
   const rows = [
-    sentRow("monday", "C-42", at("2026-05-18T23:59:59")),
+    sentRow("monday", "C-42", at("2026-04-13T23:59:59")),
     tuesday("first", "00:00:00"),
     tuesday("handled"),
     { ...tuesday("viewed"), event_type: "order.viewed" },
     { ...rowWithoutNotification("silent"), recorded_at },
     tuesday("last", "23:59:59"),
-    sentRow("wednesday", "C-42", at("2026-05-20T00:00:00")),
+    sentRow("wednesday", "C-42", at("2026-04-15T00:00:00")),
   ];
   // These days are over, and the local system deletes expired rows.
   await putRows(
@@ -39,8 +39,8 @@ beforeAll(async () => {
 
 async function chooseTuesday(page: Page) {
   const times = page.getByRole("dialog").locator("input[type=datetime-local]");
-  await times.first().fill("2026-05-19T00:00");
-  await times.last().fill("2026-05-19T23:59");
+  await times.first().fill("2026-04-14T00:00");
+  await times.last().fill("2026-04-14T23:59");
 }
 
 test.each([

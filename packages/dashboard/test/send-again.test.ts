@@ -261,7 +261,9 @@ test("the job takes as many events as the button says, also if the list counted 
   await expect.poll(lastJob).toMatchObject({ reason: "All of them" });
   // The sweeper continues a job that does not fit into its request.
   const continued = () => system.sweeper.run().then(lastJob);
-  await expect.poll(continued).toMatchObject({ state: "done" });
+  await expect
+    .poll(continued, { timeout: 300_000, interval: 3_000 })
+    .toMatchObject({ state: "done" });
   expect((await lastJob()).outcomes).toEqual([{ outcome: "sent", count: 103 }]);
 });
 

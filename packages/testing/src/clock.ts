@@ -33,8 +33,7 @@ const START = now + 190 * 60_000;
  */
 export function startFixedClock() {
   const offset = START - Date.now();
-  const file = new URL("shift-date.ts", import.meta.url);
-  const preload = `import { shiftDate } from "${file}"; shiftDate(${offset});`;
+  const preload = `(${shiftDate})(${offset});`;
   return {
     offset,
     environment: { NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(preload)}` },

@@ -1,4 +1,4 @@
-// Functions' processes and the browser run this too, so it imports nothing.
+// Functions' processes and the browser get this function as text, so it uses nothing outside itself.
 
 /** Moves `Date` in this process. It keeps running. @returns the function that moves it back */
 export function shiftDate(milliseconds: number): () => void {
