@@ -42,13 +42,6 @@ export const limits = {
    */
   missingRowMaxReceives: 3,
 
-  /**
-   * A waiting event gets three new tries after a pause or an outage, at most this many times in a row.
-   * On an overloaded consumer, each try comes as late as after a pause. Without a limit, the waiting
-   * events would never leave, and could be what overloads it.
-   */
-  maxGapsInRow: 10,
-
   /** How long an event waits with `NotYet`, unless it states another time. */
   defaultWaitSeconds: 3_600,
 

@@ -394,12 +394,8 @@ describe("no wait ends sooner because of quick retries", () => {
 
 describe("a pause or an outage does not end a wait", () => {
   /** Tries an event that waits an hour, at these seconds and then every 200. @returns when it ends */
-  async function endOf(
-    tries: number[],
-    deliver = startConsumer({ isQuick: false }),
-    plan: () => string = wait(),
-  ) {
-    plans.set("a", plan);
+  async function endOf(tries: number[], deliver = startConsumer({ isQuick: false })) {
+    plans.set("a", wait());
     for (let seconds = 0, count = 1; count < 60; count++) {
       seconds = tries.shift() ?? seconds + 200;
       world.time.now = now + seconds * 1_000;
@@ -417,19 +413,6 @@ describe("a pause or an outage does not end a wait", () => {
   test("it gets three more tries if the gap comes just before its end", async () => {
     const tries = Array.from({ length: 18 }, (_, index) => index * 200);
     expect(await endOf([...tries, 10_000])).toBe(10_400);
-  });
-
-  test.each([1, 2, 3, 10])(
-    "a missing row gets three tries after %i gaps in a row",
-    async (gaps) => {
-      const tries = Array.from({ length: gaps + 1 }, (_, index) => index * 3_600);
-      expect(await endOf(tries, undefined, () => NEEDS_ROW)).toBe(gaps * 3_600 + 400);
-    },
-  );
-
-  test("a missing row ends after the tenth gap if each try comes late", async () => {
-    const tries = Array.from({ length: 40 }, (_, index) => index * 1_000);
-    expect(await endOf(tries, undefined, () => NEEDS_ROW)).toBe(12_000);
   });
 
   test("an outage of the writes does not end a wait at the first try after it", async () => {
