@@ -42,6 +42,13 @@ export const limits = {
    */
   missingRowMaxReceives: 3,
 
+  /**
+   * A waiting event gets three new tries after a pause or an outage. This many can interrupt those
+   * tries. On an overloaded consumer, many tries come as late as after a pause. Without a limit, the
+   * waiting events would never leave, and could be what overloads it.
+   */
+  maxGaps: 10,
+
   /** How long an event waits with `NotYet`, unless it states another time. */
   defaultWaitSeconds: 3_600,
 

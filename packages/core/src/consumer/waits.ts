@@ -108,7 +108,7 @@ const MIN_GAP_SECONDS = 60;
  * @returns `earlier` itself if there was no gap
  */
 function withoutGap(earlier: Earlier, { now, clockAhead }: Time, pauseSeconds: number): Earlier {
-  const { waits, waiting_since, waited_at, after_gap, clock_ahead_ms } = earlier;
+  const { waits, waiting_since, waited_at, gaps = 0, clock_ahead_ms } = earlier;
   if (waiting_since === undefined || waited_at === undefined) return earlier;
   const passed = now - Date.parse(waited_at);
   const isLate = passed > Math.max(behindSeconds(pauseSeconds), MIN_GAP_SECONDS) * 1_000;
@@ -118,9 +118,10 @@ function withoutGap(earlier: Earlier, { now, clockAhead }: Time, pauseSeconds: n
   // what is needed to tell, and their time counts as it did.
   const moved = clock_ahead_ms === undefined ? passed : Math.max(0, clockAhead - clock_ahead_ms);
   const gap = Math.max(0, passed - moved - pauseSeconds * 1_000);
-  // An overloaded consumer has a gap before each try. If the tries always started again, the waiting
-  // events would never leave, and could be what overloads it.
-  return { waits: after_gap ? waits : 0, waiting_since: isoTime(Date.parse(waiting_since) + gap) };
+  return {
+    waits: gaps < limits.maxGaps ? 0 : waits,
+    waiting_since: isoTime(Date.parse(waiting_since) + gap),
+  };
 }
 
 /**
@@ -143,9 +144,11 @@ function addWait(
   const waited_at = isQuickRetry ? lastAt : isoTime(now);
   const triesLeft = Math.max(0, limits.missingRowMaxReceives - waits);
   const waitedSeconds = Math.max(0, now - Date.parse(waiting_since)) / 1_000;
-  const after_gap = isQuickRetry ? (stored.after_gap ?? false) : earlier !== stored;
+  const hadGap = earlier !== stored;
+  // One try in time is not enough to start the count again: late and timely tries could alternate.
+  const gaps = !hadGap && triesLeft === 0 ? 0 : (stored.gaps ?? 0) + Number(hadGap);
   return {
-    columns: { wait_reason: reason, waits, waiting_since, waited_at, after_gap, clock_ahead_ms },
+    columns: { wait_reason: reason, waits, waiting_since, waited_at, gaps, clock_ahead_ms },
     isOver: triesLeft === 0 && waitedSeconds >= waitSeconds,
     wasOver:
       (stored.waits ?? 0) >= limits.missingRowMaxReceives &&

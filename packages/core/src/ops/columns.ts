@@ -50,8 +50,8 @@ export interface WaitColumns {
   readonly waiting_since: string;
   /** The last try that counts. */
   readonly waited_at: string;
-  /** That try came after a gap. */
-  readonly after_gap: boolean;
+  /** The gaps since the event last finished its three tries. Rows of version 0.5 lack it. */
+  readonly gaps: number;
   /** How far the local sandbox had moved the clock by then. Rows of version 0.4 lack it. */
   readonly clock_ahead_ms: number;
 }

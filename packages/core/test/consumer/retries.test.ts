@@ -394,8 +394,12 @@ describe("no wait ends sooner because of quick retries", () => {
 
 describe("a pause or an outage does not end a wait", () => {
   /** Tries an event that waits an hour, at these seconds and then every 200. @returns when it ends */
-  async function endOf(tries: number[], deliver = startConsumer({ isQuick: false })) {
-    plans.set("a", wait());
+  async function endOf(
+    tries: number[],
+    deliver = startConsumer({ isQuick: false }),
+    plan: () => string = wait(),
+  ) {
+    plans.set("a", plan);
     for (let seconds = 0, count = 1; count < 60; count++) {
       seconds = tries.shift() ?? seconds + 200;
       world.time.now = now + seconds * 1_000;
@@ -413,6 +417,31 @@ describe("a pause or an outage does not end a wait", () => {
   test("it gets three more tries if the gap comes just before its end", async () => {
     const tries = Array.from({ length: 18 }, (_, index) => index * 200);
     expect(await endOf([...tries, 10_000])).toBe(10_400);
+  });
+
+  test.each([1, 2, 3, 10])(
+    "a missing row gets three tries after %i gaps in a row",
+    async (gaps) => {
+      const tries = Array.from({ length: gaps + 1 }, (_, index) => index * 3_600);
+      expect(await endOf(tries, undefined, () => NEEDS_ROW)).toBe(gaps * 3_600 + 400);
+    },
+  );
+
+  test("a missing row ends after the tenth gap if each try comes late", async () => {
+    const tries = Array.from({ length: 40 }, (_, index) => index * 1_000);
+    expect(await endOf(tries, undefined, () => NEEDS_ROW)).toBe(12_000);
+  });
+
+  test("a missing row ends if late and timely tries alternate", async () => {
+    const tries = Array.from({ length: 60 }, (_, index) => index * 600 - (index % 2) * 400);
+    expect(await endOf(tries, undefined, () => NEEDS_ROW)).toBe(13_200);
+  });
+
+  test("a long wait still gets its three tries after many separate gaps", async () => {
+    // Each round has three tries, and counts as 600 seconds.
+    const rounds = Array.from({ length: 13 }, (_, round) => round * 10_000);
+    const tries = rounds.flatMap((start) => [start, start + 200, start + 400]);
+    expect(await endOf(tries, undefined, wait(12 * 600))).toBe(120_400);
   });
 
   test("an outage of the writes does not end a wait at the first try after it", async () => {
