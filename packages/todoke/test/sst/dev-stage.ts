@@ -87,7 +87,9 @@ const commands = {
   /** Starts `sst dev`, and waits for its deploy. */
   async start(): Promise<void> {
     const from = terminal.length;
-    sstDev = spawn(process.execPath, [sst, "dev", "--mode", "basic", ...STAGE], {
+    // As in the default mode, another process asks for the deploy. With `--mode basic`, SST can ask
+    // before its deployer listens, and then waits forever.
+    sstDev = spawn(process.execPath, [sst, "dev", "--mode", "mono", ...STAGE], {
       cwd: app,
       env: environment,
       detached: true,
@@ -100,7 +102,9 @@ const commands = {
     const deadline = Date.now() + START_MILLISECONDS;
     while (!/Complete|No changes/.test(terminal.slice(from))) {
       const hasFailed = sstDev.exitCode !== null || /✕ +Failed/.test(terminal.slice(from));
-      if (hasFailed || Date.now() > deadline) throw new Error(terminal.slice(from));
+      if (hasFailed || Date.now() > deadline) {
+        throw new Error(`sst dev has not deployed. It printed: ${terminal.slice(from)}`);
+      }
       await wait(200);
     }
     if (running) return;
