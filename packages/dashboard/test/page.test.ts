@@ -245,12 +245,13 @@ test("the overview's counts agree with its chart and with the lists that they li
   await chart.getByRole("button", { name: "As a table" }).click();
   const unfinished = await page.getByText("so far").count();
   expect(unfinished).toBeGreaterThan(0);
-  const cells = await page
-    .locator(".chart-table tbody td:not(:nth-child(2), :last-child)")
-    .allTextContents();
+  // By their headings, because a column is left out while its count is 0.
+  const headings = await chart.getByRole("columnheader").allTextContents();
+  const cells = await chart.locator("tbody :is(th, td)").allTextContents();
+  const sends = cells.filter((_, index) => headings[index % headings.length]?.startsWith("Sent"));
   // The chart also has the sends that an operator repeated.
   const { sent_operator } = (await act("GET", "/metrics")).total;
-  expect(cells.reduce((sum, cell) => sum + Number(cell), 0)).toBe(sent + sent_operator);
+  expect(sends.reduce((sum, cell) => sum + Number(cell), 0)).toBe(sent + sent_operator);
   await counts.getByRole("link", { name: "Pending" }).first().click();
   await says(page.getByRole("main"), `${pending} events`);
 });
