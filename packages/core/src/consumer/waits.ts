@@ -145,11 +145,14 @@ function addWait(
   const triesLeft = Math.max(0, limits.missingRowMaxReceives - waits);
   const waitedSeconds = Math.max(0, now - Date.parse(waiting_since)) / 1_000;
   const hadGap = earlier !== stored;
-  // One try in time is not enough to start the count again: late and timely tries could alternate.
-  const gaps = !hadGap && triesLeft === 0 ? 0 : (stored.gaps ?? 0) + Number(hadGap);
+  const isTimeOver = waitedSeconds >= waitSeconds;
+  // Only a wait that still has time forgets its gaps. Otherwise late and timely tries could alternate forever.
+  const forgetsGaps = !hadGap && triesLeft === 0 && !isTimeOver;
+  const gaps = forgetsGaps ? 0 : (stored.gaps ?? 0) + Number(hadGap);
+  const times = { waiting_since, waited_at, clock_ahead_ms };
   return {
-    columns: { wait_reason: reason, waits, waiting_since, waited_at, gaps, clock_ahead_ms },
-    isOver: triesLeft === 0 && waitedSeconds >= waitSeconds,
+    columns: { wait_reason: reason, waits, gaps, after_gap: hadGap, ...times },
+    isOver: triesLeft === 0 && isTimeOver,
     wasOver:
       (stored.waits ?? 0) >= limits.missingRowMaxReceives &&
       Date.parse(stored.waited_at ?? "") - Date.parse(stored.waiting_since ?? "") >=

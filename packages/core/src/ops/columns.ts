@@ -50,6 +50,8 @@ export interface WaitColumns {
   readonly waiting_since: string;
   /** The last try that counts. */
   readonly waited_at: string;
+  /** That try came after a gap. Only version 0.5 reads it, after a rollback. */
+  readonly after_gap: boolean;
   /** The gaps since the event last finished its three tries. Rows of version 0.5 lack it. */
   readonly gaps: number;
   /** How far the local sandbox had moved the clock by then. Rows of version 0.4 lack it. */

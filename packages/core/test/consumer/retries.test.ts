@@ -437,6 +437,18 @@ describe("a pause or an outage does not end a wait", () => {
     expect(await endOf(tries, undefined, () => NEEDS_ROW)).toBe(13_200);
   });
 
+  test("a missing row ends if each last try comes late", async () => {
+    const deliver = startConsumer({ isQuick: false });
+    plans.set("a", () => NEEDS_ROW);
+    let tries = 0;
+    for (; tries < 60 && (await deadLetters()).length === 0; tries++) {
+      // A batch that records another event gives one more try after the third.
+      await deliver(message("a", { receiveCount: tries + 1 }), message(`other-${tries}`));
+      world.time.now += tries % 3 === 2 ? 450_000 : 200_000;
+    }
+    expect(tries).toBe(34);
+  });
+
   test("a long wait still gets its three tries after many separate gaps", async () => {
     // Each round has three tries, and counts as 600 seconds.
     const rounds = Array.from({ length: 13 }, (_, round) => round * 10_000);
