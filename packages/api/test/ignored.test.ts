@@ -34,6 +34,7 @@ let now: number;
 let deployed = { at: 0, registry: createRegistry([]) };
 let probes = { count: 0, answer: "whole" };
 let warnings: string[];
+let taskError: string | undefined;
 const clock = () => now;
 function pass(milliseconds: number) {
   now += milliseconds;
@@ -89,7 +90,7 @@ async function read(isSweeper: boolean, dynamodb = world.context.dynamodb) {
     readRetries: (reader) => readAllRetries(reader, noCache, context),
   };
   const facts = await readFirstRound({ counts: "cached" }, sources, context);
-  if (isSweeper) await trackIgnoredTypes(facts.ignored, facts.deployedAt, context);
+  if (isSweeper) taskError = await trackIgnoredTypes(facts.ignored, facts.deployedAt, context);
   return newlyIgnored(facts);
 }
 const [page, sweep] = [() => read(false), () => read(true)];
@@ -303,7 +304,7 @@ test("2,000 invented types of 50 processes fill no row, and hide no misspelled t
   expect(await page()).toMatchObject([{ event_type: PAID }]);
 });
 
-test("a sweep that cannot read the earlier types saves nothing, and the next one finds them", async () => {
+test("a sweep that cannot read the earlier types says so, and the next one finds them", async () => {
   await putCounters(world.direct, now - 40 * DAY, [PAID], 1);
   await deploy([])(PAID);
   const { middlewareStack } = world.direct;
@@ -315,7 +316,7 @@ test("a sweep that cannot read the earlier types saves nothing, and the next one
     { step: "initialize", name: "throttle" },
   );
   const failing = read(true, world.direct).finally(() => middlewareStack.remove("throttle"));
-  await expect(failing).rejects.toThrow("Throttled");
+  expect([await failing, taskError]).toEqual([[], expect.stringContaining("Throttled")]);
   expect([await sweep(), await sweep()]).toMatchObject([[], [{ event_type: PAID }]]);
 });
 
@@ -326,6 +327,24 @@ test("the overview has the recent losses also if it cannot read the earlier minu
   world.faults.add({ operation: "Query", match, fault: { kind: "refuse" } });
   expect(await page()).toMatchObject([{ event_type: PAID }]);
   expect(world.fallbacks.splice(0)).toEqual(["counters not read"]);
+});
+
+test("a problem stays open while the sweeper cannot read the earlier minutes", async () => {
+  await deploy([PAID])(PAID);
+  await sweep();
+  const from = isoTime(now - 30 * MINUTE).slice(0, 16);
+  pass(HOUR);
+  await deploy([TYPO])(PAID);
+  const match = ({ parsed }: { parsed: object }) => JSON.stringify(parsed).includes(from);
+  world.faults.add({ operation: "Query", match, fault: { kind: "refuse" } });
+  for (const minutes of [0, 1, 15]) {
+    pass(minutes * MINUTE);
+    expect(await sweep()).toMatchObject([{ event_type: PAID, count: 1 }]);
+    expect(world.fallbacks.splice(0)).toEqual(["counters not read"]);
+  }
+  world.faults.clear();
+  await sweep();
+  expect(await page()).toMatchObject([{ event_type: PAID, count: 1 }]);
 });
 
 test("each similar type warns once, up to 20 for a definition", async () => {

@@ -2,6 +2,7 @@
 // same rule to the minutes since. Two sweeps at once are harmless: each saves a state that is right up
 // to its own `read_from`.
 import { isDeepStrictEqual } from "node:util";
+import { errorText } from "@todoke/core/base/errors";
 import { limits } from "@todoke/core/base/limits";
 import { asObject } from "@todoke/core/base/object";
 import type { IgnoredColumns } from "@todoke/core/ops/columns";
@@ -43,17 +44,23 @@ const PROBE_MILLISECONDS = 12_000;
 const SAVE_MILLISECONDS = 1_000;
 
 /**
- * Call it once in a sweep, after the alerts. If it throws, the next sweep finds the same again.
+ * Call it once in a sweep, after the alerts. After an error, the next sweep finds the same again.
  *
  * @param reading of the overview that the alerts were made from
+ * @returns the error, if the history could not be read
+ * @throws if the state cannot be saved
  */
 export async function trackIgnoredTypes(
   { saved, minutes }: IgnoredReading,
   deployedAt: string | undefined,
   context: OperationsContext,
-): Promise<void> {
+): Promise<string | undefined> {
   const shown = trackIgnored(saved, minutes).types.filter(isStillIgnored);
-  const tracked = await required(catchUp(saved, minutes, context));
+  let unread: string | undefined;
+  const tracked = await required(catchUp(saved, minutes, context)).catch((error: unknown) => {
+    unread = errorText(error);
+    return withProblems(saved, shown);
+  });
   const types = tracked.types.map((one) =>
     // The alerts have not seen a loss that only the history has revealed.
     shown.some(({ event_type }) => event_type === one.event_type)
@@ -63,9 +70,20 @@ export async function trackIgnoredTypes(
   const counted = { ...tracked, types };
   // Without an answer, the problem stays open.
   const next = await askConsumer(counted, deployedAt, context).catch(() => counted);
-  if (isDeepStrictEqual(next, saved)) return;
-  const abortSignal = AbortSignal.timeout(SAVE_MILLISECONDS);
-  await putOpsItem(opsItem(flags.ignoredTypes, next, context.clock()), context, { abortSignal });
+  if (!isDeepStrictEqual(next, saved)) {
+    const abortSignal = AbortSignal.timeout(SAVE_MILLISECONDS);
+    await putOpsItem(opsItem(flags.ignoredTypes, next, context.clock()), context, { abortSignal });
+  }
+  return unread;
+}
+
+/**
+ * Saves only the open problems, and no fix, because an unread minute may hold another loss. Without
+ * this, a problem would seem to be over as soon as its loss has left the recent minutes.
+ */
+function withProblems(saved: IgnoredColumns, open: IgnoredColumns["types"]): IgnoredColumns {
+  const byType = new Map([...saved.types, ...open].map((one) => [one.event_type, one]));
+  return { ...saved, types: [...byType.values()] };
 }
 
 /** Every few minutes, it reads the earlier minutes again, for counts that were saved late. */

@@ -90,10 +90,8 @@ export function sweeperTasks(timeLeft: TimeLeft): Task[] {
       name: "ignored types",
       // It counts how often the alerts have seen each loss, so they run first.
       after: "alerts",
-      async run() {
-        if (read)
-          await inTime(trackIgnoredTypes(read.ignored, read.overview.deployed_at, operations));
-      },
+      run: async () =>
+        read && inTime(trackIgnoredTypes(read.ignored, read.overview.deployed_at, operations)),
     },
   ];
 }
