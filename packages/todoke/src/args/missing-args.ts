@@ -6,7 +6,8 @@
 // create resources. So the line of code that reads the argument decides. That line does not show a
 // test of a variable, as in `const { link } = args; if (!link) …`. Such a default gets a warning.
 import { type CallingLine, lineThatCalled } from "./calling-line.ts";
-import { copyOf, emptyArgs, isData, type WhenResolved } from "./function-args.ts";
+import { emptyArgs, isData, type WhenResolved } from "./function-args.ts";
+import { allowCloning, type Use, watched } from "./watched.ts";
 
 interface Host {
   readonly whenResolved: WhenResolved;
@@ -33,18 +34,8 @@ export function provideMissingArgs(args: object, host: Host): () => void {
   }
   // Not getters, because `"link" in args` must be false.
   Object.setPrototypeOf(args, new Proxy({}, { get }));
-  // An empty value is a Proxy, and `structuredClone` throws for a Proxy.
-  const { structuredClone } = globalThis;
-  globalThis.structuredClone = function clone(value, options) {
-    try {
-      return structuredClone(value, options);
-    } catch {
-      for (const one of missing.values()) one.copiedBy(lineThatCalled(clone));
-      return structuredClone(copyOf(value), options);
-    }
-  };
+  allowCloning();
   return () => {
-    globalThis.structuredClone = structuredClone;
     Object.setPrototypeOf(args, Object.prototype);
     for (const one of missing.values()) one.settle();
   };
@@ -52,7 +43,6 @@ export function provideMissingArgs(args: object, host: Host): () => void {
 
 interface MissingArg {
   readBy(line: CallingLine | undefined): object | undefined;
-  copiedBy(line: CallingLine | undefined): void;
   /** Keeps what a transform has put into the empty value, and warns of a lost default. */
   settle(): void;
 }
@@ -74,9 +64,6 @@ interface Read {
   use?: Use;
 }
 
-/** As in `...args.link`, and as in `args.link?.includes(db)`. */
-type Use = "spread" | "property";
-
 function createMissingArg(args: object, name: string, empty: object, host: Host): MissingArg {
   const reads: Read[] = [];
 
@@ -86,13 +73,12 @@ function createMissingArg(args: object, name: string, empty: object, host: Host)
     if (line === undefined || isTested(name, line)) return undefined;
     const read: Read = { line };
     reads.push(read);
+    let isFirstUse = true;
     return watched(empty, (use, user) => {
-      if (user?.place === line.place) read.use ??= use;
+      // `link?.length ? link : [mine]` is right in any line, because it also tests for an empty list.
+      if (user?.place === line.place || (isFirstUse && use === "length")) read.use ??= use;
+      isFirstUse = false;
     });
-  }
-
-  function copiedBy(line: CallingLine | undefined): void {
-    for (const read of reads) if (read.line.place === line?.place) read.use ??= "spread";
   }
 
   function warnOf(read: Read | undefined): void {
@@ -107,7 +93,7 @@ function createMissingArg(args: object, name: string, empty: object, host: Host)
     const result: unknown = Reflect.get(args, name);
     const passedOn = reads.find(({ use }) => use === undefined);
     // `args.link?.map(…) ?? [mine]` uses a property, and still loses its default.
-    const unsure = passedOn ?? reads.find(({ use }) => use === "property");
+    const unsure = passedOn ?? reads.find(({ use }) => use !== "spread");
     if (result === undefined || isData(result)) {
       warnOf(isEmpty(result) ? unsure : passedOn);
     } else if (unsure) {
@@ -120,20 +106,7 @@ function createMissingArg(args: object, name: string, empty: object, host: Host)
     }
   }
 
-  return { readBy, copiedBy, settle };
-}
-
-/** Reports each use of the value, with its line. */
-function watched(value: object, onUse: (use: Use, line: CallingLine | undefined) => void): object {
-  function get(target: object, key: string | symbol): unknown {
-    onUse(key === Symbol.iterator ? "spread" : "property", lineThatCalled(get));
-    return Reflect.get(target, key);
-  }
-  function ownKeys(target: object): (string | symbol)[] {
-    onUse("spread", lineThatCalled(ownKeys));
-    return Reflect.ownKeys(target);
-  }
-  return new Proxy(value, { get, ownKeys });
+  return { readBy, settle };
 }
 
 /** Finds `.link ??= …`, `.link || …`, `.link === …`, `.link ? …`, `!args.link`, `if (args.link)` and `{ link = … }`. */

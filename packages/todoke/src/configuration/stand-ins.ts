@@ -15,6 +15,8 @@ export const anything: object = new Proxy(nothing, {
     if (key === "then") return one === anything ? answer : undefined;
     if (key === Symbol.toPrimitive || key === "toJSON") return () => UNKNOWN_TEXT;
     if (key === Symbol.iterator) return [].values;
+    // Otherwise `links.concat(secret)` would take it for an empty list.
+    if (key === Symbol.isConcatSpreadable) return undefined;
     return anything;
   },
   // Derived objects keep the properties that are set on them.
