@@ -93,5 +93,4 @@ test.each([false, true])(
     expect(point).toBeGreaterThanOrEqual(8);
     expect(messagesIn(system, system.messaging.notifications)).toBe(0);
   },
-  240_000,
 );

@@ -34,7 +34,7 @@ test("a hot row makes the queue grow, and is named as the reason", async () => {
   expect(seen.heading).toBe(title);
   expect(seen.cards).toMatch(why);
   await leadsTo(alerts[0]?.path, /sale-\d+ Consumer · item\.sold/);
-}, 300_000);
+});
 
 test("a stall of a subscriber is not over while its queue still grows", async () => {
   const { send, minutes } = await startShop();
@@ -78,4 +78,4 @@ test("DynamoDB that fails for 20 seconds of each minute is one alert", async () 
   expect(headingsOf(await minutes(7))).toEqual([
     "This problem is over: DynamoDB fails again and again.",
   ]);
-}, 300_000);
+});

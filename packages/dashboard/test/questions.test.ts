@@ -26,7 +26,7 @@ beforeAll(async () => {
     timeout: 60_000,
     interval: 300,
   });
-}, 60_000);
+});
 
 const region = (page: Page, name: string) => page.getByRole("region", { name, exact: true });
 

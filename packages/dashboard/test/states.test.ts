@@ -59,7 +59,7 @@ beforeAll(async () => {
     old("old-1", 29.5),
     old("old-2", 28.5),
   ]);
-}, 120_000);
+});
 
 const states = (page: Page): Locator => page.getByRole("navigation", { name: "States" });
 const state = (page: Page, name: string): Locator =>

@@ -69,7 +69,7 @@ test("while an event waits, each outage of DynamoDB has its alert and its end", 
     ]);
     expect((await look()).heading).toBe(`No action needed yet. ${WAITS}.`);
   }
-}, 300_000);
+});
 
 test("while an event waits, a short failure of load needs no action, and a long one links to its events", async () => {
   const { send, sell, setFault, minutes } = await startShop();

@@ -70,7 +70,6 @@ test.each([false, true])(
     expect(log()).toContain('"warning_code":"on_error_failed"');
     expect(log()).not.toContain("Yamada");
   },
-  90_000,
 );
 
 test.each([false, true])(
@@ -107,7 +106,6 @@ test.each([false, true])(
       .toEqual({ "load gives up": 1, "notify fails": 1, "mailer gives up": 1, last: 1 });
     await expect.poll(() => open("undelivered"), PATIENCE).toEqual([]);
   },
-  90_000,
 );
 
 test("a notification that cannot be moved is retried, and two copies become one row", async () => {
@@ -128,7 +126,7 @@ test("a notification that cannot be moved is retried, and two copies become one 
   await expect.poll(() => open("undelivered"), PATIENCE).toHaveLength(1);
   const { ready, inflight } = system.messaging.inspect(system.messaging.undelivered);
   expect(ready + inflight).toBeGreaterThan(1);
-}, 90_000);
+});
 
 test("a subscriber's last attempt is not retried, and its error is kept", async () => {
   const mailer = { maxAttempts: 2, quickRetries: true };
@@ -141,7 +139,7 @@ test("a subscriber's last attempt is not retried, and its error is kept", async 
     ]);
   expect(errors().map((line) => line.split(", ").at(-1))).toEqual(["false", "true"]);
   await expect.poll(retryRows, PATIENCE).toEqual([]);
-}, 90_000);
+});
 
 test("a subscriber with its own maxAttempts keeps its pauses", async () => {
   const { send, retryRows } = await start({ mailer: { maxAttempts: 2 } });
@@ -152,4 +150,4 @@ test("a subscriber with its own maxAttempts keeps its pauses", async () => {
     (Date.parse(`${time}`) - Date.parse(`${last_at}`)) / 1_000;
   expect(secondsUntil(next_at)).toBeGreaterThan(170);
   expect(secondsUntil(deadline) - secondsUntil(next_at)).toBeCloseTo(200);
-}, 90_000);
+});

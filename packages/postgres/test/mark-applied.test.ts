@@ -258,7 +258,7 @@ test("it continues after SIGKILL, and survives throttling and lost answers", asy
   exportIds(manyIds(500));
   expect(await run(MARK)).toMatch(/^0: .*402 new, 98 known.*Marked 402 of 402/s);
   expect(await inboxItems()).toHaveLength(500);
-}, 120_000);
+});
 
 test("a damaged id in the last line stops it before the first write", async () => {
   await start();

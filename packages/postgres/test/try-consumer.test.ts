@@ -30,7 +30,7 @@ test("event.thrown has the error of a SQL function and of notifyAfter", async ()
   const messages = [0, 1, 2].map((index) => ({ body: { type: "paid", data: { index } } }));
   const { events } = await tryConsumer({ events: [paid] }, messages);
   expect(events.map((event) => event.outcome === "refused" && event.thrown?.error)).toEqual(errors);
-}, 120_000);
+});
 
 test("unknown options of transaction(), and of its function's errors, get a warning", async () => {
   const postgres = await startPostgres();
@@ -59,4 +59,4 @@ test("unknown options of transaction(), and of its function's errors, get a warn
       /^paid: WriteRefused\(\) .*: final \(did you mean isFinal\?\)\. .*try-consumer.test.ts/,
     ].map((pattern) => expect.stringMatching(pattern)),
   );
-}, 120_000);
+});
