@@ -2,8 +2,6 @@ import { existsSync, readFileSync } from "node:fs";
 
 /** A line of the bundled configuration. */
 export interface CallingLine {
-  /** Its file and number. */
-  readonly place: string;
   readonly text: string;
   /** Of the call. It counts from 1. */
   readonly column: number;
@@ -19,7 +17,7 @@ export function lineThatCalled(callee: (...args: never[]) => unknown): CallingLi
   if (!file || !number) return undefined;
   const text = linesOf(file)[number - 1];
   if (text === undefined) return undefined;
-  return { place: `${file}:${number}`, text, column: site?.getColumnNumber() ?? 1 };
+  return { text, column: site?.getColumnNumber() ?? 1 };
 }
 
 /**

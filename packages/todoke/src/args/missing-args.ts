@@ -5,9 +5,12 @@
 // Todoke's functions having one. No value is both, and a transform cannot be tried twice, because it may
 // create resources. So the line of code that reads the argument decides. That line does not show a
 // test of a variable, as in `const { link } = args; if (!link) …`. Such a default gets a warning.
+//
+// The empty value must stay an ordinary list or object, so nothing can watch how it is used.
+// `structuredClone` throws for a Proxy, and libraries do not merge an object with another prototype.
 import { type CallingLine, lineThatCalled } from "./calling-line.ts";
 import { emptyArgs, isData, type WhenResolved } from "./function-args.ts";
-import { allowCloning, type Use, watched } from "./watched.ts";
+import { isTested, type Use, useOf } from "./read-in-line.ts";
 
 interface Host {
   readonly whenResolved: WhenResolved;
@@ -34,7 +37,6 @@ export function provideMissingArgs(args: object, host: Host): () => void {
   }
   // Not getters, because `"link" in args` must be false.
   Object.setPrototypeOf(args, new Proxy({}, { get }));
-  allowCloning();
   return () => {
     Object.setPrototypeOf(args, Object.prototype);
     for (const one of missing.values()) one.settle();
@@ -60,8 +62,7 @@ const isEmpty = (value: unknown): boolean => isData(value) && Object.keys(value)
 /** A line that has got the empty value. */
 interface Read {
   readonly line: CallingLine;
-  /** What that same line has done with it. Without a use, other code has it and may test it. */
-  use?: Use;
+  readonly use: Use;
 }
 
 function createMissingArg(args: object, name: string, empty: object, host: Host): MissingArg {
@@ -71,18 +72,19 @@ function createMissingArg(args: object, name: string, empty: object, host: Host)
     if (!isEmpty(empty)) return empty;
     // Undefined is what any other function would have. If that is wrong, the deploy fails and says so.
     if (line === undefined || isTested(name, line)) return undefined;
-    const read: Read = { line };
-    reads.push(read);
-    let isFirstUse = true;
-    return watched(empty, (use, user) => {
-      // `link?.length ? link : [mine]` is right in any line, because it also tests for an empty list.
-      if (user?.place === line.place || (isFirstUse && use === "length")) read.use ??= use;
-      isFirstUse = false;
-    });
+    reads.push({ line, use: useOf(name, line) });
+    return empty;
   }
 
-  function warnOf(read: Read | undefined): void {
+  function warnOf(uses: readonly Use[]): void {
+    const read = reads.find(({ use }) => uses.includes(use));
     if (read) host.warn(lostDefaultWarning(name, read.line.text, empty));
+  }
+
+  function checkResult(result: unknown): unknown {
+    // `args.link?.map(…) ?? [mine]` uses a property, and still loses its default.
+    if (isEmpty(result)) warnOf(["variable", "other", "property"]);
+    return result;
   }
 
   function settle(): void {
@@ -91,44 +93,18 @@ function createMissingArg(args: object, name: string, empty: object, host: Host)
       return;
     }
     const result: unknown = Reflect.get(args, name);
-    const passedOn = reads.find(({ use }) => use === undefined);
-    // `args.link?.map(…) ?? [mine]` uses a property, and still loses its default.
-    const unsure = passedOn ?? reads.find(({ use }) => use !== "spread");
-    if (result === undefined || isData(result)) {
-      warnOf(isEmpty(result) ? unsure : passedOn);
-    } else if (unsure) {
+    if (result === undefined) warnOf(["variable", "other"]);
+    else if (isEmpty(result)) checkResult(result);
+    // `[...(link ?? [mine]), other]` is not empty, and still loses its default.
+    else if (isData(result)) warnOf(["variable"]);
+    else if (reads.some(({ use }) => use !== "spread")) {
       // `$output(args.link).apply((all) => [...all, mine])` passes the value on, and is right.
-      const check = ([resolved]: unknown[]) => {
-        if (isEmpty(resolved)) warnOf(unsure);
-        return resolved;
-      };
-      Reflect.set(args, name, host.whenResolved([result], check));
+      const checked = host.whenResolved([result], ([resolved]) => checkResult(resolved));
+      Reflect.set(args, name, checked);
     }
   }
 
   return { readBy, settle };
-}
-
-/** Finds `.link ??= …`, `.link || …`, `.link === …`, `.link ? …`, `!args.link`, `if (args.link)` and `{ link = … }`. */
-function isTested(name: string, { text, column }: CallingLine): boolean {
-  const read = `(?:\\.${name}\\b|\\["${name}"\\])`;
-  const tests = [
-    `${read}\\s*(\\?(?!\\.)|\\|\\||&&|[!=]=)`,
-    `![\\w$?]+${read}(?![.[])`,
-    `if \\([\\w$?]+${read}\\)`,
-    `[{,] ${name}(: [\\w$]+)? = `,
-  ];
-  const spansOf = (pattern: string) =>
-    [...text.matchAll(new RegExp(pattern, "g"))].map((match) => ({
-      start: match.index,
-      end: match.index + match[0].length,
-    }));
-  // The line may also test another object, as in `args.environment.A = config.environment ?? "a"`.
-  // The column is that of the read or of its statement, so the next read is the caller's.
-  const own = spansOf(`${read}(?! = )`).find(({ end }) => end >= column);
-  return spansOf(tests.join("|")).some(
-    ({ start, end }) => own === undefined || (start <= own.start && own.end <= end),
-  );
 }
 
 const lostDefaultWarning = (name: string, line: string, empty: object): string =>

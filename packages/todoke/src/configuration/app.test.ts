@@ -223,14 +223,16 @@ describe("a transform", () => {
     "args.link = [...(args.link ?? []), key]",
     "if (args.environment?.NAME) return; args.link ??= [key]",
     "args.environment = { ...args.environment, ...(false && { A: 'a' }) }; args.link ??= [key]",
-    "Object.keys(args.environment); args.link ??= [key]",
+    "args.environment = {\n...args.environment,\n...(false && { A: 'a' }),\n}; args.link ??= [key]",
+    "args.link = [\n...args.link,\nkey,\n]",
+    "args.link = [...clone(args.link), key]",
+    "if (Object.getPrototypeOf(args.nodejs) === Object.prototype) args.link = [key]; args.nodejs.banner = ''",
     "if (args.permissions.length > 5) return; args.link ??= [key]",
     "Object.assign(args.environment, { A: 'a', ...args.environment }); args.link ??= [key]",
     "args.link = [...structuredClone(args.link), key]",
     "args.environment = { ...structuredClone(args.environment), A: 'a' }; args.link ??= [key]",
     "const copy = structuredClone({ all: args.nodejs }); args.nodejs = { ...copy.all, minify: true }; args.link ??= [key]",
     "const { environment } = args; args.environment = key.value.apply((A) => ({ ...structuredClone(environment), A })); args.link ??= [key]",
-    "const { link } = args; args.link = link?.length ? link : [key]",
     "args.link = (args.link ?? []).concat(key)",
     "const copy = { ...args.environment }; copy.A = 'a'; args.environment = copy; args.link ??= [key]",
     "args.environment = Object.fromEntries([...Object.entries(args.environment), ['A', 'a']]); args.link ??= [key]",
@@ -239,7 +241,7 @@ describe("a transform", () => {
     "args.nodejs.banner = ''; args.link ??= [key]; args.permissions.push({})",
   ])("%s adds a link, and runs once for a function", async (transform) => {
     const { consumer, warnings } =
-      await read(`const key = new sst.Secret("Key", "a"), seen = new Set();
+      await read(`const key = new sst.Secret("Key", "a"), seen = new Set(), clone = structuredClone;
       $transform(sst.aws.Function, (args, _, name) => {
         if (seen.has(name)) throw new Error("twice");
         seen.add(name); ${transform};
@@ -267,6 +269,16 @@ describe("a transform", () => {
     expect(warnings).toEqual([
       expect.stringMatching(/sets for link. The line .* args.link \?\? DEFAULT/),
     ]);
+  });
+
+  test.each([
+    "Object.keys(args.link); args.permissions ??= []",
+    "const { link } = args; args.link = link?.length ? link : [key]",
+  ])("%s looks like a lost default, and gets the warning", async (transform) => {
+    const { warnings } = await read(`const key = new sst.Secret("Key", "a");
+      $transform(sst.aws.Function, (args) => { ${transform}; });
+      new Todoke("Orders", { consumer: handler });`);
+    expect(warnings).toEqual([expect.stringContaining("write args.link ?? [] to end this")]);
   });
 
   test("of Todoke itself is not applied, as in a deploy", async () => {
