@@ -43,8 +43,8 @@ export const limits = {
   missingRowMaxReceives: 3,
 
   /**
-   * A waiting event gets three new tries after a pause or an outage. This many can interrupt those
-   * tries. On an overloaded consumer, many tries come as late as after a pause. Without a limit, the
+   * A waiting event gets three new tries after a pause or an outage, but only this many times in a
+   * row. On an overloaded consumer, many tries come as late as after a pause. Without a limit, the
    * waiting events would never leave, and could be what overloads it.
    */
   maxGaps: 10,
