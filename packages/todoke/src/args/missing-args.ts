@@ -10,7 +10,7 @@
 // `structuredClone` throws for a Proxy, and libraries do not merge an object with another prototype.
 import { type CallingLine, lineThatCalled } from "./calling-line.ts";
 import { emptyArgs, isData, type WhenResolved } from "./function-args.ts";
-import { isTested, type Use, useOf } from "./read-in-line.ts";
+import { type Use, useOf } from "./read-in-line.ts";
 
 interface Host {
   readonly whenResolved: WhenResolved;
@@ -71,8 +71,10 @@ function createMissingArg(args: object, name: string, empty: object, host: Host)
   function readBy(line: CallingLine | undefined): object | undefined {
     if (!isEmpty(empty)) return empty;
     // Undefined is what any other function would have. If that is wrong, the deploy fails and says so.
-    if (line === undefined || isTested(name, line)) return undefined;
-    reads.push({ line, use: useOf(name, line) });
+    if (line === undefined) return undefined;
+    const use = useOf(name, line);
+    if (use === "tested") return undefined;
+    reads.push({ line, use });
     return empty;
   }
 
