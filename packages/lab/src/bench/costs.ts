@@ -31,8 +31,8 @@ export async function* costs({
 
   // In the first minute of each hour, a run makes 16 more queries. This moves the clock to minute 10.
   system.moveClock((70 - new Date().getUTCMinutes()) * 60);
-  // The first run also does what is due once an hour. On a busy machine one of its writes can time
-  // out, and the second run then repeats it.
+  // The first run also does what is due once an hour. If one of its writes fails, the second
+  // run repeats it.
   for (let run = 0; run < 2; run++) {
     await system.sweeper.run();
     system.moveClock(limits.sweepIntervalSeconds);
