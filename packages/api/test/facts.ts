@@ -105,6 +105,8 @@ export function factsAt(now: number, { consumer = queueAt(now), mail = queueAt(n
     undelivered: { stored: 0, queued: 0 },
     groups: [],
     ignoredTypes: [],
+    lostWork: [],
+    definitions: undefined,
     rolledBackSince: undefined,
     webhooks: undefined,
     alertError: undefined,

@@ -4,6 +4,7 @@ import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Overview } from "@todoke/api/contract";
 import { isoTime } from "@todoke/core/base/time";
+import type { ProgressColumns } from "@todoke/core/ops/columns";
 import { describe, expect, test } from "vitest";
 import { cardsOf } from "../../dashboard/src/sentences/cards.ts";
 import { headingOf } from "../../dashboard/src/sentences/heading.ts";
@@ -96,6 +97,36 @@ const group = {
 };
 const tenMinutes = (now: number, counts: object) =>
   Array.from({ length: 10 }, (_, index) => minuteAt(now - (9 - index) * MINUTE, counts));
+
+const lostRows = {
+  code: "write_returned_nothing",
+  text: "write() returned nothing",
+  event_type: "order.paid",
+  first_at: began,
+  last_at: began,
+};
+const definitions = {
+  deployed_at: began,
+  types: [{ type: "order.paid", aliases: ["order.settled"], has_notification: true, since: began }],
+};
+/** Mail's last report. It is newer than the definition. */
+const mailReports =
+  (report: ProgressColumns): Change =>
+  (now) => {
+    const usual = { handlers: ["order.settled"], handlers_at: now };
+    const mail = queueAt(now, {}, { report: { finished_at: now, ...usual, ...report } });
+    return { ...factsAt(now, { mail }), definitions };
+  };
+const mailFilters: Change = (now) => {
+  const mail = queueAt(now, {}, { report: { finished_at: now, handlers: ["order.settled"] } });
+  const { topic, ...facts } = factsAt(now, { mail });
+  const subscriptions = topic?.subscriptions.map((one) => ({ ...one, types: ["order.settled"] }));
+  return {
+    ...facts,
+    definitions,
+    topic: { inboxes: ["MailInbox"], subscriptions: subscriptions ?? [] },
+  };
+};
 
 /** The subjects are stored, so they must not change. Without one, there is no alert. */
 const examples: [code: CauseCode, change: Change, title: string, subject?: string][] = [
@@ -278,6 +309,19 @@ const examples: [code: CauseCode, change: Change, title: string, subject?: strin
     "3 order.paid events have used over half of the waiting time in Mail",
     "wait Mail#late order.paid",
   ],
+  [
+    "lost_work",
+    () => ({ lostWork: [lostRows] }),
+    "The consumer has lost or doubled work for order.paid",
+    "warning#lost write_returned_nothing order.paid",
+  ],
+  [
+    "lost_work",
+    () => ({ lostWork: [{ ...lostRows, code: "once_repeated", subscriber: "Mail" }] }),
+    "Mail has lost or doubled work for order.paid",
+    "warning Mail#lost once_repeated order.paid",
+  ],
+  ["type_missed", mailFilters, "Mail misses order.paid events", "handlers Mail#missed order.paid"],
   ["alerts_failing", () => ({ alertError: "Slack answered 404" }), "Alerts cannot be sent"],
   ["consumer_slow", inConsumer(aged(120)), "Some events have waited 2m for the consumer"],
   ["subscriber_slow", inMail(aged(120)), "Some notifications have waited 2m for Mail"],
@@ -338,6 +382,37 @@ describe.each(examples)("%s", (code, change, title, subject) => {
     const later = factsOf(change, NOW + MINUTE);
     expect(judge(frozenCopy(later), frozenCopy(memory))).toEqual(judge(later, memory));
   });
+});
+
+test.each<[string, Change, string[]]>([
+  ["it has run since the rename", mailReports({}), ["type_missed"]],
+  ["it may have been deployed since its report", mailReports({ handlers_at: BEGAN - MINUTE }), []],
+  [
+    "a deploy has removed both names from its types",
+    (now) => {
+      const { topic = expect.unreachable() } = factsAt(now);
+      const subscriptions = topic.subscriptions.map((one) => ({ ...one, types: ["other"] }));
+      return { ...mailReports({})(now), topic: { ...topic, subscriptions } };
+    },
+    [],
+  ],
+  ["its `on` is a function", mailReports({ handlers: null }), []],
+  ["its function has several subscribers", mailReports({ created: ["I/a", "I/b"] }), []],
+  [
+    "the consumer has not answered",
+    (now) => ({ ...mailReports({})(now), definitions: undefined }),
+    [],
+  ],
+  [
+    "another component has a subscriber on the topic",
+    (now) => {
+      const { topic = expect.unreachable() } = factsAt(now);
+      return { ...mailReports({})(now), topic: { ...topic, hasOtherComponent: true } };
+    },
+    [],
+  ],
+])("a subscriber handles only an alias, and %s", (_, change, codes) => {
+  expect(pageOf(change).overview.causes.map(({ code }) => code)).toEqual(codes);
 });
 
 test("each cause has an example, and so a rule", () => {

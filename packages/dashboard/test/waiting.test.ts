@@ -34,7 +34,7 @@ test("a consumer that crashes on each order stays stalled while payments wait fo
   // A crash leaves no row. The list must not pass the payments off as all that is stuck.
   await leadsTo(
     alerts[0]?.path,
-    "Consumer is stalled. An attempt that crashes or times out is not listed.",
+    "Consumer is stalled. An attempt that crashes or times out may not be listed.",
   );
 
   setFault("none");

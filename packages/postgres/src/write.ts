@@ -2,7 +2,7 @@ import { DefinitionFault } from "@todoke/core/base/errors";
 import type { BusinessWrite } from "@todoke/core/definition/event";
 import type { KnownNames } from "@todoke/core/diagnostics/unknown-names";
 import { type Call, unknownOptions } from "@todoke/core/diagnostics/unknown-options";
-import { noteTransactionBuilt } from "@todoke/core/hooks/unused-transactions";
+import { noteTransactionBuilt, watchAwait } from "@todoke/core/hooks/unused-transactions";
 import { currentCaller } from "./attempt.ts";
 import { type Database, ISOLATION_LEVELS, type IsolationLevel } from "./database.ts";
 import { createSqlRecorder, type PostgresWrite } from "./recorder.ts";
@@ -56,11 +56,18 @@ export function sqlWrite<Result>(
     writeRows,
     isolationLevel,
     warnings: options && unknownOptions({ name: "transaction", callee }, options, OPTIONS),
+    endingWith: (error) => ({
+      ...write,
+      async writeRows(tx: never) {
+        await writeRows(tx);
+        throw error;
+      },
+    }),
     createSqlRecorder,
     params() {
       throw new DefinitionFault("transaction() is not a DynamoDB write. Return it unchanged");
     },
   };
   noteTransactionBuilt(write);
-  return [write];
+  return watchAwait([write] as const);
 }

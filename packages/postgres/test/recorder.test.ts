@@ -3,7 +3,12 @@ import { processBatch } from "@todoke/core/consumer/process";
 import { warningText } from "@todoke/core/diagnostics/warnings";
 import { createRecorder } from "@todoke/core/recording/record";
 import { withSql } from "@todoke/core/recording/sql";
-import { handleNotification, type NoticeHandler } from "@todoke/core/subscriber/subscriber";
+import { currentHandlerRun } from "@todoke/core/sending/follow-up";
+import {
+  type HandlerContext,
+  handleNotification,
+  type NoticeHandler,
+} from "@todoke/core/subscriber/subscriber";
 import { hasRealPostgres } from "@todoke/testing/postgres/server";
 import { queueRecord } from "@todoke/testing/queue-record";
 import { TransactionRollbackError } from "drizzle-orm";
@@ -470,7 +475,12 @@ test("replaces a connection that has become read-only, as after a failover", asy
 });
 
 describe("a subscriber's once()", () => {
-  function notify(name: string, eventId: string, handler: NoticeHandler, warned: string[] = []) {
+  function notify(
+    name: string,
+    eventId: string,
+    handler: NoticeHandler<unknown, HandlerContext>,
+    warned: string[] = [],
+  ) {
     const { inbox } = world;
     const recorder = withSql(createRecorder(inbox), {
       ...inbox,
@@ -553,7 +563,10 @@ describe("a subscriber's once()", () => {
     const warned: string[] = [];
     await notify("points", "INV-3", pay, warned);
     await notify("points", "INV-4", async () => void (await client.pay(invoice())), warned);
-    expect(warned).toEqual([expect.stringContaining("never ran")]);
+    expect(warned).toEqual([
+      expect.stringContaining("never ran"),
+      expect.stringContaining("awaited a transaction()"),
+    ]);
   });
 
   const raising = (what: string) => () =>
@@ -622,6 +635,66 @@ describe("a subscriber's once()", () => {
       once(work()).catch(() => once(running("insert into balances values ('other', 0)")())),
     );
     expect(outcome.kind).toBe("done");
+  });
+
+  test("the retry after the app's own error class names the fix, however long the error is", async () => {
+    class OutOfStock extends Error {}
+    const work = throwing(new OutOfStock("No stock. ".repeat(100)));
+    const outcome = await notify("catching", "own class", (_, { once }) =>
+      once(work()).catch(() => {}),
+    );
+    expect(outcome).toMatchObject({ kind: "given-back", why: "handler_failed" });
+    expect(Object(outcome).error.slice(0, 500)).toContain("throw WriteRefused in the SQL function");
+  });
+
+  test("a refusal that the handler has acted on keeps its cause, and its rows are rolled back", async () => {
+    class OutOfStock extends WriteRefused {
+      readonly code = "stock";
+    }
+    const seen: unknown[] = [];
+    const attempt = (stock: number, isMailDown: boolean) =>
+      notify("declining", "order", (_, { once, remember }) =>
+        once(
+          client.run(async (query) => {
+            await query("insert into balances values ('declined', 1)");
+            if (stock < 5) throw new OutOfStock(`Only ${stock} left`);
+          }),
+        ).catch(async ({ message, cause }) => {
+          seen.push([message, cause instanceof OutOfStock, cause.code]);
+          await remember(() => "mailed");
+          if (isMailDown) throw new Error("503");
+        }),
+      );
+    await attempt(1, true);
+    await attempt(2, true);
+    expect(await attempt(9, false)).toEqual({ kind: "done" });
+    expect(seen).toEqual([
+      ["WriteRefused: Only 1 left", true, "stock"],
+      ["WriteRefused: Only 1 left", true, "stock"],
+      ["WriteRefused: Only 1 left", false, "stock"],
+    ]);
+    expect(await world.postgres.query("select 1 from balances where id = 'declined'")).toEqual([]);
+  });
+
+  test("a SQL function whose refusal is stored sends nothing when it would succeed", async () => {
+    const maySend: boolean[] = [];
+    const attempt = (hasFunds: boolean) =>
+      notify("declining", "sending", (_, { once, remember }) =>
+        once(
+          client.run(async () => {
+            if (!hasFunds) throw new WriteRefused("No funds");
+            maySend.push(false);
+            // What the send of todoke/send does first.
+            await currentHandlerRun()?.beforeSend(false);
+            maySend.push(true);
+          }),
+        ).catch(async () => {
+          await remember(() => "mailed");
+          if (!hasFunds) throw new Error("503");
+        }),
+      );
+    await attempt(false);
+    expect([await attempt(true), maySend]).toEqual([{ kind: "done" }, [false]]);
   });
 
   test("throws WriteRefused for a violated constraint", async () => {

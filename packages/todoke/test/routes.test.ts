@@ -278,9 +278,7 @@ describe("todoke start --once", () => {
     expect(output).toMatch(
       /Mail: 1 handled, 0 skipped\n +Audit: 0 handled, 1 skipped; no handler for stripe.invoice.paid\n/,
     );
-    expect(output).toContain(
-      "Audit skips stripe.invoice.paid, and has a handler for stripe.invoice.payed",
-    );
+    expect(output).toContain("Audit: It skips stripe.invoice.paid, and wants stripe.invoice.payed");
     expect(output).not.toContain("Route");
   });
 

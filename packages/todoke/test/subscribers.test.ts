@@ -208,8 +208,9 @@ test("one label is bought although the mail fails ten times and processes are ki
   await republish("O-1");
   await drained();
 
+  // The UUID of "Shipping/O-1": the subscriber has its name from `subscribe`.
   expect(callsTo("/labels", "O-1")).toMatchObject([
-    { key: "eb8c102d-bc38-5c8f-a3c2-aa1060a83fe0" },
+    { key: "d5387ca4-b009-5e53-a22b-7b30689b2738" },
   ]);
   expect(callsTo("/mails", "").map(({ body }) => JSON.parse(body))).toEqual(
     Array(11).fill({ to: "hanako@example.com", text: "https://track.example/1" }),

@@ -47,8 +47,16 @@ export interface AlertRule {
    * - `recording`: events are recorded.
    * - `closing`: all dead letters of the group are resolved or discarded.
    * - `absence`: nothing more. Use it only if the overview fails when the cause's facts cannot be read.
+   * - `silence`: as `absence`, but nothing shows that it is fixed, and the last alert does not say so.
    */
-  readonly endsWith: "flow" | "progress" | "waiting" | "recording" | "closing" | "absence";
+  readonly endsWith:
+    | "flow"
+    | "progress"
+    | "waiting"
+    | "recording"
+    | "closing"
+    | "absence"
+    | "silence";
 }
 
 /** After all causes that need action, and before the waits. */
@@ -106,6 +114,22 @@ const rows = {
     rank: 50,
     page: "/dead-letters?status=discarded&reason=rolled_back",
     alert: { about: "rollbacks", endsWith: "absence" },
+  },
+  lost_work: {
+    part: "consumer",
+    mark: "none",
+    rank: 202,
+    page: "/",
+    alert: { about: "warning", name: "lost", per: ["reason", "event_types"], endsWith: "silence" },
+    isOfSingleEvents: true,
+  },
+  type_missed: {
+    part: "subscriber",
+    mark: "none",
+    rank: 105,
+    page: "/subscribers",
+    alert: { about: "handlers", name: "missed", per: ["event_types"], endsWith: "flow" },
+    isOfSingleEvents: true,
   },
   no_database: {
     part: "consumer",
@@ -296,6 +320,10 @@ export const causeMeanings: Readonly<Record<CauseCode, string>> = {
   all_ignored: "the consumer has ignored every event since a deploy",
   type_ignored: "only a wildcard ignores a type that used to be recorded",
   all_rolled_back: "the consumer finds no commit for the events that were sent with `tx`",
+  lost_work:
+    "the consumer or `subscriber` has given a warning that means lost or doubled work. Its `reason` is the warning's code",
+  type_missed:
+    "`subscriber` skips or filters out a published type, and wants it under the name `wanted`. Its `reason` is `alias` or `misspelled`",
   no_database: "the consumer lacks the option `database` to check events that were sent with `tx`",
   commit_unknown: "a producer has another table `todoke_receipts` than the consumer",
   awaiting_retry: "an outage is over, and SQS has not retried yet",

@@ -113,6 +113,12 @@ export const Subscriber = z
     groups: z
       .array(DeadLetterGroup)
       .describe("Its five largest groups of undelivered notifications."),
+    notes: z
+      .array(z.object({ kind: z.enum(["never_published", "no_handler"]), event_type: PublicText }))
+      .optional()
+      .describe(
+        "As of its last batch. `never_published`: it has a handler for such a type. `no_handler`: a published type is in its `types`, and has no handler.",
+      ),
   })
   .openapi("Subscriber");
 export type Subscriber = z.infer<typeof Subscriber>;
@@ -174,10 +180,14 @@ export const Cause = z
     webhook: PublicText.optional().describe("For `webhook_refused`, if its name is known."),
     accepted_at: Instant.optional().describe("`webhook` has accepted a request after `failed_at`."),
     deadline: Instant.optional().describe(
-      "For `not_yet`: about when the first wait ends. With `accepted_at`: when the problem ends.",
+      "For `not_yet`: about when the first wait ends. For `lost_work`, and with `accepted_at`: when the problem ends.",
     ),
     past_half: Whole.optional().describe("For `not_yet`: how many have used half of their time."),
-    event_id: PublicText.optional().describe("For `not_yet`: the event that has waited longest."),
+    event_id: PublicText.optional().describe(
+      "For `not_yet`: the event that has waited longest. For `lost_work`: the first event.",
+    ),
+    warning: PublicText.optional().describe("For `lost_work`: the warning's text."),
+    wanted: PublicText.optional().describe("For `type_missed`: the alias or the misspelling."),
     message_group_id: PayloadText.optional().describe(
       "The FIFO group that this event holds back, for operators.",
     ),

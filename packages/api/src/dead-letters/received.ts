@@ -9,6 +9,7 @@ import {
   readLabel,
   toQueueAttributes,
 } from "@todoke/core/messages/attributes";
+import { RESENT_ATTRIBUTE } from "@todoke/core/messages/resent";
 import { kinds, type OpsRow } from "@todoke/core/ops/kinds";
 import { opsKey } from "@todoke/core/ops/store";
 import { retryRow } from "@todoke/core/retrying/rows";
@@ -177,7 +178,9 @@ export async function readUndeliveredMessages(
     );
     const error = queueArn ? "" : [texts.ErrorCode, texts.ErrorMessage].filter(Boolean).join(": ");
     const notification = readNotification(body, texts);
-    const original = attributes.filter(([name]) => !error || !FAILURE_ATTRIBUTE.test(name));
+    const original = attributes.filter(
+      ([name]) => name !== RESENT_ATTRIBUTE && (!error || !FAILURE_ATTRIBUTE.test(name)),
+    );
     const row = isMoved ? undefined : rows.get(label?.message_id ?? "");
     const isCopy = row?.kind === "undelivered";
     const failure: FailedMessage = {
@@ -192,7 +195,9 @@ export async function readUndeliveredMessages(
         label?.given_up_in && {
           id: label.source_message_id,
           sourceMessageId: label.source_message_id,
-          reason: "subscriber_gave_up" satisfies UndeliveredReason,
+          reason: (messageAttributes.reason?.stringValue === "handler_removed"
+            ? "handler_removed"
+            : "subscriber_gave_up") satisfies UndeliveredReason,
           detail: messageAttributes.detail?.stringValue,
         }),
       subscriber: subscription?.name ?? queueArn?.split(":").at(-1),

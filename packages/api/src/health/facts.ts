@@ -1,7 +1,9 @@
 // What read/ gives to judge/. All of it is plain data, which a test can write by hand.
 // A number that is a time has epoch milliseconds, and a text is ISO 8601.
 import type {
+  DefinitionsColumns,
   IgnoredType,
+  LostWorkColumns,
   ProgressColumns,
   Signal,
   SweeperColumns,
@@ -35,6 +37,9 @@ export interface FirstFacts {
   readonly undelivered: { readonly stored: number; readonly queued: number };
   readonly groups: c.Overview["groups"];
   readonly ignoredTypes: readonly IgnoredType[];
+  readonly lostWork: readonly LostWorkColumns[];
+  /** Undefined until the sweeper has asked the consumer. */
+  readonly definitions: DefinitionsColumns | undefined;
   /** Since then, many events were sent with `tx`, and none had a commit. */
   readonly rolledBackSince: string | undefined;
   /** Undefined until the sweeper has run. */
@@ -84,6 +89,8 @@ export interface TopicFacts {
   readonly subscriptions: readonly SubscriptionFacts[];
   /** The inbox tables of all deployed subscribers. */
   readonly inboxes: readonly string[];
+  /** Another component has a subscriber on it, and so publishes there too. */
+  readonly hasOtherComponent?: boolean;
 }
 
 export interface SubscriptionFacts

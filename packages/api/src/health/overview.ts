@@ -1,9 +1,13 @@
 // The overview and its parts that have a route of their own: read, judge, remember.
+import { flags } from "@todoke/core/ops/kinds";
+import { getOpsRow } from "@todoke/core/ops/store";
 import { noCache } from "../base/cache.ts";
 import type { HealthContext, ScheduleContext } from "../base/context.ts";
 import type * as c from "../contract.ts";
 import { readGroups } from "../dead-letters/groups.ts";
+import type { Facts } from "./facts.ts";
 import { judgeSubscriberQueue } from "./judge/give-ups.ts";
+import { compareSubscribers } from "./judge/handlers.ts";
 import { judge } from "./judge/judge.ts";
 import { nextMemory } from "./judge/parts.ts";
 import { judgeSubscriber } from "./judge/subscribers.ts";
@@ -19,14 +23,16 @@ import { readTopic } from "./read/subscribers.ts";
  * Finds the current causes on the whole path of an event, from the queue to the subscribers.
  * If SQS, SNS or Lambda does not answer, the answer says so and has everything else.
  *
- * @returns also what the sweeper needs to save the state of ignored types
+ * @returns also what the sweeper's other tasks need
  * @throws ApiProblem `unavailable`, or the SDK's error, if DynamoDB does not answer
  */
 export async function readOverview(
   query: c.OverviewQuery,
   sources: Sources,
   context: HealthContext,
-): Promise<{ readonly overview: c.Overview; readonly ignored: IgnoredReading }> {
+): Promise<
+  Pick<Facts, "definitions"> & { readonly overview: c.Overview; readonly ignored: IgnoredReading }
+> {
   const [store, first] = await Promise.all([
     required(sources.openMemory()),
     readFirstRound(query, sources, context),
@@ -36,7 +42,7 @@ export async function readOverview(
   const { pipeline, subscribers = [] } = overview;
   const parts = [pipeline.consumer, pipeline.publishing, ...subscribers.map((one) => one.progress)];
   await store.save(memory, parts.some(hasWork));
-  return { overview, ignored: first.ignored };
+  return { overview, ignored: first.ignored, definitions: first.definitions };
 }
 
 const hasWork = (progress: c.Progress | undefined): boolean => Boolean(progress?.waiting);
@@ -46,16 +52,18 @@ export async function readSubscribers(
   sources: Sources,
   context: HealthContext,
 ): Promise<c.Subscriber[]> {
-  const [{ memory, save }, { topic, queues }] = await Promise.all([
+  const [{ memory, save }, { topic, queues }, definitions] = await Promise.all([
     sources.openMemory(),
     readTopic(readGroups("undelivered", noCache, context), sources, context),
+    getOpsRow(flags.definitions, context, { isConsistent: false }),
   ]);
   const complete = await Promise.all(
     queues.map((one) => completeQueue(one, memory, sources, context)),
   );
   const judged = complete.map((queue) => judgeSubscriberQueue(queue, memory, topic));
   await save(nextMemory(memory, judged), judged.map((one) => one.progress).some(hasWork));
-  return topic.subscriptions.map((one) => judgeSubscriber(one, judged));
+  const compared = compareSubscribers({ topic, queues, definitions });
+  return topic.subscriptions.map((one) => judgeSubscriber(one, judged, compared));
 }
 
 export const readSweeper = async (context: ScheduleContext): Promise<c.Sweeper> =>

@@ -16,6 +16,7 @@ import { readMessages, updateDeadLetters } from "@todoke/core/dead-letters/table
 import type { QueueMessage } from "@todoke/core/messages/attributes";
 import { sha256Hex } from "@todoke/core/messages/fingerprint";
 import { type SendOutcome, sendToQueue } from "@todoke/core/messages/queue";
+import { markResent } from "@todoke/core/messages/resent";
 import { listSubscriptions, type Subscription } from "../base/subscriptions.ts";
 import { reportMissed } from "./missed.ts";
 import { removeCopies } from "./remove-copies.ts";
@@ -163,7 +164,7 @@ async function resend(
 ): Promise<void> {
   for (const [queueUrl, some] of Map.groupBy(rows, (row) => queues.get(row.subscriber ?? ""))) {
     const refusal = queueUrl
-      ? await sendUnchanged(some, queueUrl, worker).then(() => undefined, refusalOf)
+      ? await sendToSubscriber(some, queueUrl, worker).then(() => undefined, refusalOf)
       : "no_queue";
     await changeRows(some, worker, (row, entry) =>
       refusal ? ["not_sent", row, refusal] : ["sent", closed(row, { ...entry, action: "sent" })],
@@ -171,9 +172,12 @@ async function resend(
   }
 }
 
-const sendUnchanged = (rows: Rows, queueUrl: string, worker: Worker): Promise<void> =>
+const sendToSubscriber = (rows: Rows, queueUrl: string, worker: Worker): Promise<void> =>
   send(rows, queueUrl, worker, (batch) => {
-    const messages = batch.map(({ row: _, message, ...ids }) => ({ ...message, ...ids }));
+    const messages = batch.map(({ row: _, message, ...ids }) => ({
+      ...markResent(message),
+      ...ids,
+    }));
     return sendToQueue(worker.context.sqs, queueUrl, messages, worker.timeLeft);
   });
 

@@ -39,9 +39,9 @@ export function createScheduledOverview(
       return retries;
     };
     const sources = { probe, openMemory, cache, readRetries };
-    const { overview, ignored } = await readOverview({ counts: "cached" }, sources, context);
+    const { overview, ...forTasks } = await readOverview({ counts: "cached" }, sources, context);
     await Promise.all([...saves, saveWaiting(overview, context).catch(() => {})]);
     // Alerts leave the AWS account, so they get what a viewer sees.
-    return { overview: forRole(Overview, overview, "viewer"), ignored };
+    return { overview: forRole(Overview, overview, "viewer"), ...forTasks };
   };
 }

@@ -9,6 +9,7 @@ import { flags } from "../ops/kinds.ts";
 import type { SqlRecorder } from "../recording/sql.ts";
 import { type Retrying, retryLater } from "../retrying/retry-later.ts";
 import type { Counters } from "../telemetry/counters.ts";
+import { createLostWorkReporter } from "../telemetry/lost-work.ts";
 import { createNoNotificationFlag } from "../telemetry/no-notification.ts";
 import { type BatchProgress, createProgressReporter, isLate } from "../telemetry/progress.ts";
 import type { ReportTable } from "../telemetry/reporting.ts";
@@ -35,7 +36,9 @@ export type BatchHandler = (
 ) => Promise<BatchResult>;
 
 /** Call it once in a process: the reports remember when they last wrote. */
-export function createBatchHandler(context: BatchContext): BatchHandler {
+export function createBatchHandler(given: BatchContext): BatchHandler {
+  const lostWork = createLostWorkReporter(given.ops);
+  const context = { ...given, ...(given.warn && { warn: lostWork.beside(given.warn) }) };
   const { ops, counters, clock, warn } = context;
   const addCounts = createBatchCounter(counters, clock);
   const reportProgress = createProgressReporter(ops);
@@ -66,6 +69,7 @@ export function createBatchHandler(context: BatchContext): BatchHandler {
       snsError !== undefined && saveSnsError(snsError, timeLeft),
       countRollbacks(endedOf(result), timeLeft),
       lacksNotification && flagNoNotification(timeLeft),
+      lostWork.save(timeLeft),
       reportErrors(
         appErrorsOf(result, context.retryPolicy.maxAttempts),
         context.onError,

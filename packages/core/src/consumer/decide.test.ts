@@ -152,7 +152,7 @@ describe("warnings", () => {
       writing({ params: () => ({ TableName: "T", Item: {}, Expected: {} }) }),
     ],
     ["write() returned nothing", { write() {} }],
-    ["does not use: writes", { writes: () => [] }],
+    ["does not use: writes", { writes: [] }],
     [
       "starts asynchronous work",
       {

@@ -114,7 +114,11 @@ export function comparerOf(
 export const warnerOf =
   (run: Run): Warn =>
   (warning) =>
-    run.warn?.(warning, run.type);
+    run.warn?.(warning, {
+      type: run.type?.type,
+      definedAt: run.type?.definedAt,
+      eventId: run.eventId,
+    });
 
 /** All that the app's code can read of an event. Its type stays, because the log has it anyway. */
 function valuesOf({ payload, message, json }: UnwrappedEvent): Json {

@@ -49,6 +49,8 @@ export interface EventType<Type extends string = string, Body = unknown, Payload
   readonly aliases?: readonly string[];
   /** True if the definition has its own `identity`. */
   readonly hasIdentity?: boolean;
+  /** False if the definition has neither `notify` nor `notifyAfter`. */
+  readonly hasNotification?: boolean;
   /** Keys of the definition that have no effect, each with the known key that it may stand for. */
   readonly unknownKeys?: readonly string[];
   /** Its stack points to the call of `defineEvent`. It is never thrown. */
@@ -134,6 +136,11 @@ export function defineEvent<
   const unknownKeys = unknownNames(definition, DEFINITION_KEYS).map((key) =>
     withNearestNames([key], DEFINITION_KEYS),
   );
+  const misspelledWrite = write
+    ? undefined
+    : Object.entries(definition).find(
+        ([key, value]) => typeof value === "function" && /^w(rit|irt)\w{0,3}$/i.test(key),
+      )?.[0];
   const definedAt = new Error();
   Error.captureStackTrace(definedAt, defineEvent);
   return {
@@ -143,6 +150,7 @@ export function defineEvent<
     aliases: aliases ?? [],
     unknownKeys,
     hasIdentity: identity !== undefined,
+    hasNotification: notify !== undefined || notifyAfter !== undefined,
     uncheckedId: eventId,
     read(payload, message) {
       const result = schema["~standard"].validate(payload);
@@ -170,6 +178,7 @@ export function defineEvent<
           ((returned, context) => notifyAfter(returned as never, copyOf(value), context as never)),
         write(context, warn) {
           const own = load || notifyAfter ? copyOf(value) : value;
+          if (misspelledWrite) warn?.({ code: "write_misspelled", key: misspelledWrite });
           const writes = write ? write(own, context as never) : [];
           if (writes === undefined) warn?.({ code: "write_returned_nothing" });
           return toBusinessWrites(writes ?? []);

@@ -14,7 +14,8 @@ export function identityWarnings(
   identity: Json | undefined,
 ): Warning[] {
   const ofIdentity = type.hasIdentity ? identityWarning(identity) : undefined;
-  const isUnstable = isFirstEvent(type, registry) && hasUnstableId(type, reading);
+  const isUnstable = isWorthTesting(type, registry) && hasUnstableId(type, reading);
+  if (isUnstable) stableTypes.get(registry)?.set(type, false);
   const warnings: (Warning | undefined)[] = [
     eventIdWarning(eventId),
     ofIdentity,
@@ -52,13 +53,13 @@ function firstOf<Found>(identity: Json | undefined, check: (part: unknown) => Fo
   return found;
 }
 
-const checkedTypes = new WeakMap<Registry, Set<EventType>>();
+const stableTypes = new WeakMap<Registry, Map<EventType, boolean>>();
 
-/** Running the schema again is too slow for every event. */
-function isFirstEvent(type: EventType, registry: Registry): boolean {
-  const checked = checkedTypes.get(registry) ?? new Set();
-  if (checked.has(type)) return false;
-  checkedTypes.set(registry, checked.add(type));
+/** Running the schema again is too slow for every event. Only a type that has failed is tested again. */
+function isWorthTesting(type: EventType, registry: Registry): boolean {
+  const stable = stableTypes.get(registry) ?? new Map<EventType, boolean>();
+  if (stable.has(type)) return !stable.get(type);
+  stableTypes.set(registry, stable.set(type, true));
   return true;
 }
 

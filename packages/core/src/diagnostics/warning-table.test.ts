@@ -2,7 +2,7 @@ import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { root } from "@todoke/testing/root";
 import { expect, test } from "vitest";
-import { WARNING_TEXTS } from "./warning-table.ts";
+import { LOST_WORK, WARNING_TEXTS } from "./warning-table.ts";
 
 const read = (path: string): string => readFileSync(join(root, path), "utf8");
 const TABLE = "packages/core/src/diagnostics/warning-table.ts";
@@ -20,7 +20,7 @@ function rowsOf(group: string): string[] {
     const [text] = Reflect.get(WARNING_TEXTS, code)(placeholders).split(". ");
     // Of the comment, the page gets only a last sentence that starts with "See".
     const [link = ""] = / See \[.*/.exec(comment.replace(/\n +\*? ?/g, " ").trimEnd()) ?? [];
-    return `| \`${code}\` | ${text}.${link} |\n`;
+    return `| \`${code}\` | ${LOST_WORK.has(code) ? "**Alert.** " : ""}${text}.${link} |\n`;
   });
 }
 

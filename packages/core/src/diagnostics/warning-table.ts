@@ -30,7 +30,7 @@ const definitions = {
    */
   placeholder_in_id: ({ found }: Parts<"found">) =>
     `An event id contains "${found}". If a part of it is missing, different events get one id and are skipped. Check each part in eventId()`,
-  /** Only a type's first event is tested. */
+  /** A process tests the first event of a type, and later ones only if that has failed. */
   unstable_id: () =>
     "eventId() returns another id each time, so each redelivery is written again. Return the producer's id, and do not generate one",
   /**
@@ -64,6 +64,9 @@ const definitions = {
 const writes = {
   write_returned_nothing: () =>
     "write() returned nothing, so no row is written. Return the writes, or an empty array",
+  /** It follows `unknown_definition_keys`. */
+  write_misspelled: ({ key }: Parts<"key">) =>
+    `The definition has no write() but the key ${key}, so no row is written. Rename it to write`,
   /** For hand-made `params()`. See [without ElectroDB](events.md#without-electrodb). */
   implicit_delete: ({ table }: Parts<"table">) =>
     `Parameters with only a key are sent as a delete from ${table}. State the action: use an item with Delete or ConditionCheck`,
@@ -170,12 +173,24 @@ const subscribers = {
   /** Logged when the function starts. See [Add a type](subscribers.md#add-a-type-without-a-gap). */
   handler_not_in_types: () =>
     "This type has a handler, but it is not in the subscriber's types, so SNS does not deliver it. Add it to types in subscribe()",
+  /** Only 0.6 and later store the names. See [Name a subscriber](subscribers.md#names). */
+  subscriber_renamed: ({ before, after }: Parts<"before" | "after">) =>
+    `The subscriber's name has changed from ${before} to ${after}, so it handles a copy of an earlier event again. Its receipts are under the old name. Change the name back`,
+  /** With an undelivered queue, it is moved there. See [Remove a handler](changing-events.md#remove-a-handler). */
+  handler_removed: () =>
+    "A notification was tried and not finished, and is skipped because its handler is gone. Add the handler again, and send it the event",
+  /** It compares with the first 20 events that were sent. See [chains](subscribers.md#chains). */
+  follow_up_id_changed: ({ type }: Parts<"type">) =>
+    `A retry has sent ${type} with another id than before, so the consumer applies both. Build the id only from the notification and the result of remember()`,
   /** The rows are written. This is logged for each event. */
   failed_after_once: ({ cause }: Parts<"cause">) =>
     `The handler failed after once() had committed, and is not called again. Await all other work, then call once(). ${cause}`,
   /** The call throws. */
   once_repeated: () =>
-    "once() wrote nothing: it was called before, or another delivery took over. Pass all writes to one call",
+    "once() was called a second time, and wrote nothing. Pass all writes to one call",
+  /** The call throws. */
+  once_taken_over: () =>
+    "once() wrote nothing, because another delivery took over. The notification is handled there",
   /** The call throws. */
   once_after_return: () =>
     "once() was called after the handler had returned, and wrote nothing. Await it",
@@ -188,6 +203,9 @@ const subscribers = {
   /** For `remember` and `send`. The call throws. */
   step_after_return: ({ name }: Parts<"name">) =>
     `${name}() was called after the handler had returned, and did nothing. Await it`,
+  /** For example in `Promise.all`, after its other call has failed. The call throws. */
+  step_after_failure: ({ name }: Parts<"name">) =>
+    `${name}() was called after the handler had failed, and did nothing. Nothing is lost by that`,
   /** The notification is done, and is not retried. */
   handler_returned_writes: () =>
     "The handler returned writes, which are not run. Pass them to once()",
@@ -223,6 +241,9 @@ const retries = {
 const postgres = {
   unused_transaction: () =>
     "A transaction() was built but never ran, so it wrote nothing. Return it from write(), or pass it to once()",
+  /** In a subscriber. It follows `unused_transaction`. */
+  transaction_awaited: () =>
+    "The handler awaited a transaction() and did not pass it to once(), so its rows are missing. Write await once(transaction(…))",
   /** See [publish the result of a transaction](postgres.md#publish-the-result-of-a-transaction). */
   sometimes_sql: () =>
     "write() returns a transaction() for some events and not for others. If that depends on loaded, a delivery after a crash can become a dead letter. Always return it, and decide inside it",
@@ -282,3 +303,25 @@ export const WARNING_TEXTS = {
   ...retries,
   ...postgres,
 };
+
+/**
+ * These mean that work is lost or doubled. They are a problem on the overview, with an alert. Add no
+ * warning that correct code can give: split it instead. Viewers get the text, except its `cause`.
+ */
+export const LOST_WORK: ReadonlySet<string> = new Set<keyof typeof WARNING_TEXTS>([
+  "unstable_id",
+  "write_returned_nothing",
+  "write_misspelled",
+  "subscriber_renamed",
+  "handler_removed",
+  "follow_up_id_changed",
+  "failed_after_once",
+  "once_repeated",
+  "once_after_return",
+  "step_after_once",
+  "step_after_return",
+  "handler_returned_writes",
+  "transaction_awaited",
+  "sql_late_query",
+  "sql_nested_transaction",
+]);

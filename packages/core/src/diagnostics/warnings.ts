@@ -25,9 +25,10 @@ export function warningText(warning: Warning): string {
   return WARNING_TEXTS[warning.code](warning as never);
 }
 
-/** The definition or handler that a warning is about. */
+/** The definition or handler that a warning is about, and the event that it ran for. */
 export interface WarningSource {
-  readonly type: string;
+  readonly type?: string | undefined;
+  readonly eventId?: string | undefined;
   readonly definedAt?: Error | undefined;
 }
 
@@ -51,10 +52,13 @@ export function createWarnings(report: (warning: ReportedWarning) => void): Warn
     const seen = byType.get(key) ?? new Set();
     if (seen.has(text) || seen.size >= MAX_WARNINGS_PER_TYPE) return;
     byType.set(key, seen.add(text));
-    const location = sourceLocation(warning.calledAt ?? source?.definedAt);
-    report({
-      code: warning.code,
-      text: `${source ? `${source.type}: ` : ""}${text}${location ? ` (at ${location})` : ""}`,
-    });
+    const start = source?.type === undefined ? "" : `${source.type}: `;
+    report({ code: warning.code, text: start + text + locationOf(warning, source) });
   };
+}
+
+/** @returns ` (at FILE:LINE)`, or "" if that is unknown */
+export function locationOf(warning: Warning, source: WarningSource | undefined): string {
+  const location = sourceLocation(warning.calledAt ?? source?.definedAt);
+  return location ? ` (at ${location})` : "";
 }

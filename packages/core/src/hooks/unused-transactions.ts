@@ -14,3 +14,13 @@ export function noteTransactionBuilt(transaction: object): void {
 export function noteTransactionUsed(transaction: object): void {
   storage.getStore()?.delete(transaction);
 }
+
+const awaited = new WeakSet<object>();
+
+/** Code may build a transaction and not need it. But code that awaits one expects it to run. */
+export function watchAwait<List extends readonly [object]>(list: List): List {
+  // biome-ignore lint/suspicious/noThenProperty: `await` reads it. It is undefined, so the list is no promise.
+  return Object.defineProperty(list, "then", { get: () => void awaited.add(list[0]) });
+}
+
+export const wasAwaited = (transaction: object): boolean => awaited.has(transaction);

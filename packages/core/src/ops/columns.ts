@@ -92,6 +92,45 @@ export interface ProgressColumns {
   readonly names?: ReadonlySet<string>;
   /** `finished_at`, or 0, when a name was last stored. Versions up to 0.4 renew only `finished_at`. */
   readonly names_as_of?: number;
+  /** `INBOX/NAME` of each subscriber that the function created at its latest start. Since 0.6. */
+  readonly created?: readonly string[];
+}
+
+/** A warning that means lost or doubled work. Times are ISO 8601. */
+export interface LostWorkColumns {
+  readonly code: string;
+  /** It holds no payload. */
+  readonly text: string;
+  /** An error of the app, without the event's values. */
+  readonly error?: string | undefined;
+  /** Missing for the consumer. */
+  readonly subscriber?: string | undefined;
+  readonly event_type?: string | undefined;
+  readonly first_event_id?: string | undefined;
+  readonly first_at: string;
+  readonly last_at: string;
+}
+
+/** One of the consumer's definitions. */
+export interface DefinedType {
+  readonly type: string;
+  readonly aliases: readonly string[];
+  readonly has_notification: boolean;
+}
+
+export interface StoredDefinition extends DefinedType {
+  /** The deploy that has brought it in this form, ISO 8601. */
+  readonly since: string;
+}
+
+/** What the consumer has told the sweeper. */
+export interface DefinitionsColumns {
+  /** Missing if the consumer did not say, or if others may publish to its topic. */
+  readonly types?: readonly StoredDefinition[] | undefined;
+  /** The deploy that was asked, ISO 8601. */
+  readonly deployed_at: string;
+  /** When to ask that deploy again, in epoch milliseconds. */
+  readonly again_at?: number | undefined;
 }
 
 /**

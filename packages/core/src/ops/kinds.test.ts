@@ -10,6 +10,7 @@ const read = (path: string) => readFileSync(resolve(root, path), "utf8");
 const NOW = 1_800_000_000_999;
 const TTL = {
   1: "1800086400",
+  2: "1800172800",
   7: "1800604800",
   8: "1800691200",
   14: "1801209600",
@@ -32,6 +33,12 @@ const expected: Record<keyof typeof kinds | keyof typeof flags, Expected> = {
   consumerSignal: [kinds.consumerSignal.row("sns"), "consumer signal", "sns ", 15],
   subscriberFailure: [kinds.subscriberFailure.row("MESSAGE"), "subscriber failure", "MESSAGE", 15],
   subscriberProgress: [kinds.subscriberProgress.row("QUEUE"), "subscriber progress", "QUEUE"],
+  lostWork: [
+    kinds.lostWork.row("SUBSCRIBER", "CODE", "TYPE"),
+    "subscriber or consumer warning",
+    "SUBSCRIBER CODE TYPE",
+    2,
+  ],
   subscriberInbox: [kinds.subscriberInbox.row("TABLE"), "subscriber_inbox", "TABLE"],
   copy: [kinds.copy("MESSAGE"), "copy MESSAGE", "-", 400],
   refusedFollowUp: [kinds.refusedFollowUp("HASH"), "refused_follow_up HASH", "-", 400],
@@ -63,6 +70,7 @@ const expected: Record<keyof typeof kinds | keyof typeof flags, Expected> = {
   consumerProgress: [flags.consumerProgress, "flag", "consumer progress"],
   probe: [flags.probe, "flag", "probe"],
   knownTypes: [flags.knownTypes, "flag", "types"],
+  definitions: [flags.definitions, "flag", "definitions"],
   ignoredTypes: [flags.ignoredTypes, "flag", "ignored types"],
   rollbacks: [flags.rollbacks, "flag", "rollbacks"],
   webhooks: [flags.webhooks, "flag", "webhooks"],

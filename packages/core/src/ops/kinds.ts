@@ -9,11 +9,13 @@ import type {
   AuditColumns,
   ConsumerPause,
   CounterColumns,
+  DefinitionsColumns,
   IgnoredColumns,
   JobColumns,
   JobResultColumns,
   KnownTypesColumns,
   LastImport,
+  LostWorkColumns,
   ProgressColumns,
   RedriveResultColumns,
   RetryColumns,
@@ -155,6 +157,14 @@ export const kinds = {
     kind: "subscriber progress",
     id: (queueArn: string) => queueArn,
     columns: columns<ProgressColumns>(),
+  }),
+  /** The consumer writes this kind too, so that the overview needs only one query. */
+  lostWork: many({
+    kind: "subscriber or consumer warning",
+    id: (subscriber: string | undefined, code: string, eventType: string) =>
+      `${subscriber ?? "-"} ${code} ${eventType}`,
+    days: 2,
+    columns: columns<LostWorkColumns>(),
   }),
   /** A deploy writes one for each subscriber. */
   subscriberInbox: many({
@@ -298,6 +308,7 @@ export const flags = {
   /** It exists once the app has recorded an event without a notification. */
   noNotification: flag<NoColumns>("no notification"),
   knownTypes: flag<KnownTypesColumns>("types"),
+  definitions: flag<DefinitionsColumns>("definitions"),
   ignoredTypes: flag<IgnoredColumns>("ignored types"),
   rollbacks: flag<RollbackColumns>("rollbacks"),
   /** The ids of all unfinished jobs, so that a minute without jobs costs one read. */

@@ -13,6 +13,8 @@ import type { Recorder, RecorderOptions } from "./record.ts";
 export interface SqlWrite extends BusinessWrite {
   /** Core only compares it with others. */
   readonly database: object;
+  /** The same transaction, which throws this error after its function has succeeded. */
+  readonly endingWith: (error: Error) => SqlWrite;
   readonly createSqlRecorder: (
     inbox: Pick<Recorder, "findDuplicates">,
     options: SqlOptions,

@@ -17,8 +17,10 @@ export interface FollowUp {
 export interface HandlerRun {
   readonly causedBy: CausedBy;
   readonly trace: Trace | undefined;
-  /** SQS has accepted this event. */
-  onSent(followUp: FollowUp): void;
+  /** Nothing is sent unless this succeeds. */
+  beforeSend(isStamped: boolean): Promise<unknown> | undefined;
+  /** SQS has accepted this event. @param isStamped it was sent with `tx`, and may be rolled back */
+  onSent(followUp: FollowUp, isStamped: boolean): void;
   /** A timer that the handler has started can fire during a later notification. */
   isOver(): boolean;
 }

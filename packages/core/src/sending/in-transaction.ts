@@ -40,7 +40,7 @@ export async function sendInTransaction(
 }
 
 function stamped(event: OutgoingEvent, stamp: Stamp, index: number): OutgoingEvent {
-  const message = { ...event, body: withStamp(event.body, stamp) };
+  const message = { ...event, body: withStamp(event.body, stamp), isStamped: true };
   const bytes = messageBytes(message);
   if (bytes <= limits.queueMessageBytes) return message;
   throw new SendRefused(

@@ -76,6 +76,8 @@ export interface OutgoingEvent extends QueueMessage {
   readonly group: string;
   /** The group comes from the option, and is not the default. */
   readonly hasOwnGroup: boolean;
+  /** It is sent with `tx`. */
+  readonly isStamped?: boolean;
   readonly delaySeconds: number | undefined;
 }
 

@@ -83,6 +83,7 @@ export async function sendEvents(
     );
   }
   const handlerRun = currentHandlerRun();
+  if (handlerRun && events[0]) await handlerRun.beforeSend(events[0].isStamped === true);
   const messages = events.map((event, index) => ({
     ...event,
     index,
@@ -119,8 +120,8 @@ export async function sendEvents(
       const outcome = outcomes[index];
       if (outcome?.kind === "sent") {
         group.shift();
-        const { eventId: event_id, eventType: event_type } = message;
-        handlerRun?.onSent({ event_id, event_type, message_id: outcome.messageId });
+        const { eventId: event_id, eventType: event_type, isStamped = false } = message;
+        handlerRun?.onSent({ event_id, event_type, message_id: outcome.messageId }, isStamped);
         continue;
       }
       Object.assign(message, { failures: message.failures + 1, error: outcome?.error });

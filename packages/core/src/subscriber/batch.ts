@@ -6,13 +6,15 @@ import type { InvocationTime, TimeLeft } from "../base/time.ts";
 import { type OnError, reportErrors } from "../diagnostics/on-error.ts";
 import { type QueueRecord, receiveCount } from "../messages/message.ts";
 import { messageGroupOf } from "../messages/message-group.ts";
+import { isResent } from "../messages/resent.ts";
 import { kinds } from "../ops/kinds.ts";
 import type { LazySqs } from "../retrying/client.ts";
 import type { RetryPolicy } from "../retrying/policy.ts";
 import { type EndOfBatch, type RetryingEvent, retryLater } from "../retrying/retry-later.ts";
 import { createRetryRows, retryRow } from "../retrying/rows.ts";
+import { createLostWorkReporter } from "../telemetry/lost-work.ts";
 import { createProgressReporter } from "../telemetry/progress.ts";
-import { createNameReporter } from "../telemetry/subscriber-names.ts";
+import { createNameReporter, type SubscriberName } from "../telemetry/subscriber-names.ts";
 import { deliveryOf } from "./delivery.ts";
 import { appErrorsOf, type Dispatcher, dispatch, type Handled, handledTypes } from "./dispatch.ts";
 import { moveToUndelivered } from "./give-up.ts";
@@ -23,6 +25,10 @@ export interface BatchContext extends Dispatcher {
   readonly sqs: LazySqs;
   /** The name of Ops. Undefined for a subscriber that has no link to it. */
   readonly opsTable: string | undefined;
+  /** The name that `subscribe` has got. @default `name` */
+  readonly functionName?: string | undefined;
+  /** The subscribers that this function creates when it starts, unless it creates some later. */
+  readonly created?: () => readonly SubscriberName[] | undefined;
   /** Undefined for a queue that the app has made. */
   readonly retryPolicy: RetryPolicy | undefined;
   readonly onError?: OnError | undefined;
@@ -32,18 +38,29 @@ interface Delivery extends Pick<Handled, "notification"> {
   readonly record: QueueRecord;
 }
 
+/** It starts with a class, because viewers and alerts get only that part of an error. */
+const CRASHED = {
+  kind: "given-back",
+  why: "handler_failed",
+  error:
+    "ProcessEndedError: The function crashed or timed out during the last attempt. Read its last log lines",
+} as const;
+
 /**
  * Call it once in a process: the reports remember when they last wrote.
  *
  * @returns the function for each batch. Its `failed` has the messages that SQS must deliver again.
  */
-export function createBatchHandler(context: BatchContext) {
-  const { opsTable, clock, onError, warn } = context;
-  const ops = opsTable === undefined ? undefined : { ...context, tableName: opsTable };
-  const name = { name: context.name, inbox: context.tableName };
+export function createBatchHandler(given: BatchContext) {
+  const { opsTable, clock, onError } = given;
+  const ops = opsTable === undefined ? undefined : { ...given, tableName: opsTable };
+  const name = { name: given.name, inbox: given.tableName };
   const reportProgress = ops && createProgressReporter(ops);
   const reportName = ops && createNameReporter(name, ops);
   const retryRows = ops && createRetryRows(ops);
+  const lostWork = ops && createLostWorkReporter(ops, given.functionName ?? given.name);
+  const context = { ...given, ...(lostWork && { warn: lostWork.beside(given.warn) }) };
+  const { warn } = context;
   return async (records: readonly QueueRecord[], time: InvocationTime): Promise<EndOfBatch> => {
     const { timeLeft } = time;
     const receivedAt = clock();
@@ -55,16 +72,42 @@ export function createBatchHandler(context: BatchContext) {
       pauseSeconds: visibilitySeconds,
       maxAttempts: limits.maxReceives,
     };
+    const retrying = { ...context, retryPolicy, retryRows };
+    const deliveries = records.map(toDelivery);
     const row = records[0] && kinds.subscriberProgress.row(records[0].eventSourceARN);
-    if (row) await reportName?.(row, timeLeft);
-    const handled = await handleInGroups(records.map(toDelivery), timeLeft, (delivery) => {
+    const renamed = row && (await reportName?.(row, context.created?.(), timeLeft));
+    if (renamed) {
+      warn?.(renamed, { eventId: deliveries[0]?.notification?.eventId });
+      // No other process finds it, and a handler may end this one.
+      await lostWork?.save(timeLeft);
+    }
+
+    async function deliver(delivery: Delivery): Promise<Handled["outcome"]> {
       const { record, notification } = delivery;
+      let hasCrashRow = false;
       const carrier: Carrier = {
         messageId: record.messageId,
-        moveToUndelivered: (error) => moveToUndelivered(record, error, timeLeft, context.sqs),
+        isRepeated: receiveCount(record) > 1 || isResent(record),
+        moveToUndelivered: (error, reason) =>
+          moveToUndelivered(record, error, timeLeft, context.sqs, reason),
+        reportCrash() {
+          hasCrashRow = true;
+          const crashed = endOfBatch([{ ...delivery, outcome: CRASHED }], receivedAt);
+          // The message keeps its pause, because its handler is about to run.
+          return retryLater({ ...crashed, failed: [] }, timeLeft, retrying);
+        },
       };
-      return dispatch(notification, carrier, time, context);
-    });
+      const outcome = await dispatch(notification, carrier, time, context);
+      // Not at the end of the batch, which the message that really crashes would prevent.
+      if (hasCrashRow && outcome.kind !== "given-back")
+        await retryRows?.remove([rowOf(record)], timeLeft);
+      if (outcome.kind === "done" && outcome.warning && notification) {
+        const { eventId, eventType: type } = notification;
+        lostWork?.noteUnlessExplained(outcome.warning, { type, eventId });
+      }
+      return outcome;
+    }
+    const handled = await handleInGroups(deliveries, timeLeft, deliver);
     for (const one of handled) if (one.outcome === POSTPONED) context.log(one);
 
     // The result is final. No task below may throw or use up the time: SQS would deliver the whole
@@ -84,9 +127,10 @@ export function createBatchHandler(context: BatchContext) {
       name,
     };
     await Promise.all([
-      retryLater(end, timeLeft, { ...context, retryPolicy, retryRows }),
+      retryLater(end, timeLeft, retrying),
       reportErrors(errors, onError, timeLeft, warn),
       row && reportProgress?.(row, progress, timeLeft),
+      lostWork?.save(timeLeft),
     ]);
     return end;
   };

@@ -9,7 +9,7 @@ import { abortBefore, type Clock, type Random, type TimeLeft } from "../base/tim
 import { toWrite, type Write } from "../definition/write.ts";
 import type { Item } from "../dynamodb/attribute-value.ts";
 import type { FollowUp } from "../sending/follow-up.ts";
-import { mergeFollowUps, readFollowUps } from "./follow-ups.ts";
+import { type FollowUps, mergeFollowUps, readFollowUps } from "./follow-ups.ts";
 import { type EventName, isOfType, subscriberKeys } from "./key.ts";
 
 export interface Inbox {
@@ -28,6 +28,12 @@ export interface NotificationClaim {
   readonly place: string;
   /** What an earlier delivery has stored. */
   readonly remembered: string | undefined;
+  /** The same. See refusals.ts. */
+  readonly refusals: string | undefined;
+  /** The events that earlier deliveries have sent. Those of a delivery that crashed are missing. */
+  readonly sentBefore: FollowUps;
+  /** The delivery before this one has not released its claim: it crashed or timed out. */
+  readonly followsCrash: boolean;
   /** The SQS messages that were moved to the undelivered queue after `GiveUp`. */
   readonly givenUp: readonly string[];
   /** The handler has sent an event. The receipt or the release stores that. */
@@ -39,6 +45,7 @@ export interface NotificationClaim {
   /** @throws ReceiptNotWritten */
   writeReceipt(): Promise<unknown>;
   store(remembered: string): Promise<unknown>;
+  storeRefusals(refusals: string): Promise<unknown>;
   addGivenUp(messageId: string): Promise<unknown>;
   /** Lets the next delivery start at once. */
   release(remembered?: string): Promise<unknown>;
@@ -50,11 +57,16 @@ export class ReceiptNotWritten extends Error {
 }
 
 type ClaimOutcome =
-  NotificationClaim | { readonly kind: "done" } | { readonly kind: "claimed-elsewhere" };
+  | NotificationClaim
+  | { readonly kind: "done" }
+  | { readonly kind: "claimed-elsewhere" }
+  /** Only with `onlyIfTried`. */
+  | { readonly kind: "untried" };
 
 /**
  * Claims a notification until Lambda would end this invocation.
  *
+ * @param options.onlyIfTried it creates no item. This stands for a read, which the role may not allow.
  * @throws DynamoDB's error
  */
 export async function claimNotification(
@@ -62,10 +74,11 @@ export async function claimNotification(
   event: EventName,
   timeLeft: TimeLeft,
   inbox: Inbox,
+  { onlyIfTried = false } = {},
 ): Promise<ClaimOutcome> {
   const keys = subscriberKeys(name, event);
   for (const key of keys) {
-    const outcome = await claimItem(key, event.eventType, timeLeft, inbox);
+    const outcome = await claimItem(key, event.eventType, onlyIfTried, timeLeft, inbox);
     if (outcome !== undefined) return outcome;
   }
   throw new Error(`Events of other types have the items "${keys.join('" and "')}"`);
@@ -89,6 +102,7 @@ const WRONG_INBOX = new Set([
 async function claimItem(
   key: string,
   eventType: string,
+  onlyIfTried: boolean,
   timeLeft: TimeLeft,
   { dynamodb, tableName, clock, random }: Inbox,
 ): Promise<ClaimOutcome | undefined> {
@@ -103,7 +117,7 @@ async function claimItem(
       ExpressionAttributeValues: { ":claim": claim, ...values },
       ...more,
     });
-  const update = ({ item: { Update } }: Write, ReturnValues?: "ALL_NEW") =>
+  const update = ({ item: { Update } }: Write, ReturnValues?: "ALL_OLD") =>
     dynamodb.send(
       new UpdateItemCommand({ TableName: tableName, Key: {}, ...Update, ReturnValues }),
       {
@@ -111,22 +125,26 @@ async function claimItem(
       },
     );
 
+  const isFree =
+    "claimed_until < :now AND (attribute_not_exists(event_type) OR event_type = :type)";
   // A put would erase what is remembered. The item must have no TTL, because a kept event can be
   // republished at any time, and claims of version 0.1 have one.
   const take = change(
     "SET claim = :claim, claimed_until = :until, event_type = :type ADD attempts :one REMOVE #ttl",
     { ":until": now + timeLeft(), ":now": now, ":type": eventType, ":one": 1 },
     {
-      ConditionExpression:
-        "attribute_not_exists(event_id) OR (claimed_until < :now AND (attribute_not_exists(event_type) OR event_type = :type))",
+      ConditionExpression: onlyIfTried ? isFree : `attribute_not_exists(event_id) OR (${isFree})`,
       ExpressionAttributeNames: { "#ttl": "ttl" },
     },
   );
   let item: Item | undefined;
+  let followsCrash = false;
   try {
-    item = (await update(take, "ALL_NEW")).Attributes;
+    item = (await update(take, "ALL_OLD")).Attributes;
+    followsCrash = Number(item?.claimed_until?.N) > 0;
   } catch (error) {
     if (!(error instanceof ConditionalCheckFailedException)) throw error;
+    if (onlyIfTried && error.Item === undefined) return { kind: "untried" };
     if (error.Item && !isOfType(error.Item, eventType)) return undefined;
     if (error.Item?.done_at) return { kind: "done" };
     // If the answer is lost, the SDK sends the request again, and that finds the first one's claim.
@@ -134,11 +152,12 @@ async function claimItem(
     item = error.Item;
   }
 
+  const sentBefore = readFollowUps(item);
   const followUps: FollowUp[] = [];
   let countInReceipt = 0;
   /** Sets these columns, and those of the follow-ups if there are any. */
   const set = (columns: object, rest = "", more?: object) => {
-    const sent = followUps.length > 0 && mergeFollowUps(readFollowUps(item), followUps);
+    const sent = followUps.length > 0 && mergeFollowUps(sentBefore, followUps);
     const all = Object.entries({ ...columns, ...sent }).filter(([, value]) => value !== undefined);
     const values = Object.fromEntries(all.map(([name, value]) => [`:${name}`, value]));
     return change(
@@ -150,7 +169,7 @@ async function claimItem(
   const receipt = () => {
     countInReceipt = followUps.length;
     // Without `claimed_until`, the condition of every later claim fails.
-    return set({ done_at: now }, " REMOVE claim, claimed_until, remembered");
+    return set({ done_at: now }, " REMOVE claim, claimed_until, remembered, refusals");
   };
   // The receipt has removed the claim. DynamoDB refuses a value that no expression uses.
   const HAS_RECEIPT = { ConditionExpression: "attribute_exists(done_at) OR claim = :claim" };
@@ -159,6 +178,9 @@ async function claimItem(
     key,
     place: `the item "${key}" in the table ${tableName}`,
     remembered: item?.remembered?.S,
+    refusals: item?.refusals?.S,
+    sentBefore,
+    followsCrash,
     givenUp: item?.given_up?.SS ?? [],
     addFollowUp: (followUp) => void followUps.push(followUp),
     receipt,
@@ -172,6 +194,7 @@ async function claimItem(
         if (!error.Item?.done_at) throw new ReceiptNotWritten("Another delivery took over");
       }),
     store: (text) => update(change("SET remembered = :text", { ":text": text })),
+    storeRefusals: (text) => update(change("SET refusals = :text", { ":text": text })),
     addGivenUp: (id) => update(change("ADD given_up :ids", { ":ids": new Set([id]) })),
     release: (remembered) => update(set({ claimed_until: 0, remembered })),
   };

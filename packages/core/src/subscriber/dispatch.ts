@@ -1,6 +1,7 @@
 // From a received notification to the app's handler for its type.
 import type { InvocationTime } from "../base/time.ts";
 import type { AppError } from "../diagnostics/on-error.ts";
+import { keepIfTried } from "./removed-handler.ts";
 import {
   type Carrier,
   type HandlerContext,
@@ -35,9 +36,13 @@ export interface Handled {
 export interface Dispatcher extends Subscriber {
   /** The option of `createSubscriber`. */
   readonly on: Handler | object;
+  /** Whether another subscriber of this function has the same receipts, and handles this type. */
+  isHandledBeside?(eventType: string): boolean;
   /** Gets each outcome at once, because a later handler of the batch may end the process. */
   log(handled: Handled): void;
 }
+
+const NO_HANDLER: NoHandler = { kind: "no-handler" };
 
 const NOT_FROM_TODOKE: SubscriberOutcome = {
   kind: "given-back",
@@ -55,7 +60,10 @@ export async function dispatch(
   async function handle(): Promise<Handled["outcome"]> {
     if (notification === undefined) return NOT_FROM_TODOKE;
     const handler = handlerOf(dispatcher.on, notification.eventType);
-    if (handler === undefined) return { kind: "no-handler" };
+    if (handler === undefined) {
+      if (dispatcher.isHandledBeside?.(notification.eventType)) return NO_HANDLER;
+      return (await keepIfTried(notification, carrier, timeLeft, dispatcher)) ?? NO_HANDLER;
+    }
     if (clockError !== undefined)
       return { kind: "given-back", why: "out_of_time", error: clockError };
     return handleNotification(notification, handler, timeLeft, dispatcher, carrier);

@@ -48,3 +48,21 @@ export function mergeFollowUps(earlier: FollowUps, own: readonly FollowUp[]): Fo
   });
   return { sent, sent_count: Math.max(byName.size, earlier.sent_count) };
 }
+
+/**
+ * The types of which an attempt has left out an earlier id, and has sent a new one. The consumer takes
+ * the new id for a new event.
+ *
+ * @param own what this attempt has sent
+ */
+export function typesWithChangedIds(earlier: FollowUps, own: readonly FollowUp[]): string[] {
+  const idsOf = (all: readonly FollowUp[], type: string) =>
+    new Set(all.filter(({ event_type }) => event_type === type).map(({ event_id }) => event_id));
+  // An id that is not listed may still have been sent.
+  const unlisted = earlier.sent_count - earlier.sent.length;
+  return [...new Set(earlier.sent.map(({ event_type }) => event_type))].filter((type) => {
+    const [before, now] = [idsOf(earlier.sent, type), idsOf(own, type)];
+    const isAnyLeftOut = [...before].some((id) => !now.has(id));
+    return isAnyLeftOut && [...now].filter((id) => !before.has(id)).length > unlisted;
+  });
+}

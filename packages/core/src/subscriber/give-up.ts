@@ -1,6 +1,8 @@
-// After `GiveUp`, a subscriber moves its message to where SQS would move it after the last attempt.
+// After `GiveUp`, or if its handler was removed, a subscriber moves a message to where SQS would move
+// it after the last attempt.
 import { errorText } from "../base/errors.ts";
 import { isJsonObject, parseJson } from "../base/json.ts";
+import type { UndeliveredReason } from "../base/reasons.ts";
 import { abortBefore, type TimeLeft } from "../base/time.ts";
 import { originalMessage, withLabel } from "../messages/attributes.ts";
 import type { QueueRecord } from "../messages/message.ts";
@@ -8,20 +10,29 @@ import { messageGroupOf } from "../messages/message-group.ts";
 import { sendToQueue } from "../messages/queue.ts";
 import { type LazySqs, loadSqs, queueUrlOf } from "../retrying/client.ts";
 
+export type GiveUpReason = Extract<UndeliveredReason, "subscriber_gave_up" | "handler_removed">;
+
+export interface NotMoved {
+  readonly cause: string;
+  /** No retry can change that. */
+  readonly hasNoQueue?: true;
+}
+
 /**
  * Sends a copy to the dead-letter queue of the message's queue. The sweeper stores it as undelivered.
  * If the process dies before SQS deletes the message, the next delivery sends a second copy. Both
  * name the same message, so they become one row.
  *
- * @param error the text of `GiveUp`, without the notification's values
- * @returns undefined if SQS has accepted the copy, or else why not. The message must then be retried.
+ * @param error its text, without the notification's values
+ * @returns undefined if SQS has accepted the copy, or else why not
  */
 export async function moveToUndelivered(
   record: QueueRecord,
   error: string,
   timeLeft: TimeLeft,
   sqs: LazySqs,
-): Promise<string | undefined> {
+  reason: GiveUpReason = "subscriber_gave_up",
+): Promise<NotMoved | undefined> {
   try {
     const { client, commands } = await loadSqs(sqs);
     const read = new commands.GetQueueAttributesCommand({
@@ -31,17 +42,18 @@ export async function moveToUndelivered(
     const { Attributes } = await client.send(read, { abortSignal: abortBefore(timeLeft, 1_000) });
     const policy = parseJson(Attributes?.RedrivePolicy ?? "");
     const target = isJsonObject(policy) ? policy.deadLetterTargetArn : undefined;
-    if (typeof target !== "string") return "Its queue has no dead-letter queue";
+    if (typeof target !== "string")
+      return { cause: "Its queue has no dead-letter queue", hasNoQueue: true };
 
     const label = { source_message_id: record.messageId, given_up_in: record.eventSourceARN };
     const copy = {
-      ...withLabel(originalMessage(record), label, { reason: "subscriber_gave_up", detail: error }),
+      ...withLabel(originalMessage(record), label, { reason, detail: error }),
       groupId: messageGroupOf(record),
       deduplicationId: record.messageId,
     };
     const [outcome] = await sendToQueue(client, queueUrlOf(target), [copy], timeLeft);
-    return outcome?.kind === "sent" ? undefined : (outcome?.error ?? "SQS gave no result");
+    return outcome?.kind === "sent" ? undefined : { cause: outcome?.error ?? "SQS gave no result" };
   } catch (thrown) {
-    return errorText(thrown);
+    return { cause: errorText(thrown) };
   }
 }

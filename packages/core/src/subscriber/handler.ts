@@ -1,12 +1,14 @@
 import { setImmediate } from "node:timers/promises";
-import { errorText, GiveUp, isMeantToBeThrown, WriteRefused } from "../base/errors.ts";
+import { errorText, isMeantToBeThrown } from "../base/errors.ts";
 import { asObject } from "../base/object.ts";
+import { printable } from "../base/text.ts";
 import { sourceLocation } from "../diagnostics/source-location.ts";
 import { type Warn, type Warning, warningText } from "../diagnostics/warnings.ts";
 import { catchBackgroundErrors } from "../hooks/background-errors.ts";
 import { isInsideRemember, runInsideRemember } from "../hooks/inside-remember.ts";
 import { type Send, SendFailed } from "../sending/send.ts";
-import type { Once } from "./once.ts";
+import { adviceOnRetry, type Once } from "./once.ts";
+import { isFinalRefusal, RefusalNotStored } from "./refusals.ts";
 import { CalledTwice, type Remember, ResultNotStored, ResultRefused } from "./remember.ts";
 
 /** What a handler can ask Todoke to do. */
@@ -51,6 +53,7 @@ export async function runHandler(
     preventsReceipt: (error: unknown) => boolean,
   ): Promise<Result> {
     if (phase === "over") {
+      if (errors.length > 0) refuse({ code: "step_after_failure", name });
       refuse(name === "once" ? { code: "once_after_return" } : { code: "step_after_return", name });
     }
     // A fallback in `catch` must not run. Its `once` would write the receipt without the first rows, and
@@ -86,7 +89,8 @@ export async function runHandler(
       track(
         "remember",
         () => runInsideRemember(steps, () => steps.remember(call)),
-        (error) => error instanceof ResultNotStored || error instanceof CalledTwice,
+        (error) =>
+          [ResultNotStored, RefusalNotStored, CalledTwice].some((kind) => error instanceof kind),
       ),
     send: (...args) =>
       track(
@@ -112,8 +116,7 @@ export async function runHandler(
             throw error;
           });
         },
-        // A GiveUp is from the handler's own SQL function, so the handler may catch it.
-        (error) => !(error instanceof GiveUp || (error instanceof WriteRefused && error.isFinal)),
+        (error) => !isFinalRefusal(error),
       ),
   };
   const onError = (error: unknown) => {
@@ -152,5 +155,8 @@ export function describeError(error: unknown, redact: (text: string) => string):
   // These name an item or event ids that an operator needs, and hold no payload.
   const isOurs = error instanceof ResultRefused || error instanceof SendFailed;
   const text = isOurs ? errorText(error) : redact(errorText(error));
-  return text + (location ? ` (${location})` : "");
+  const advice = adviceOnRetry(error);
+  // A retry row keeps 500 characters, and the advice must be among them.
+  const whole = advice === undefined ? text : `${printable(text, 250)}. ${advice}`;
+  return whole + (location ? ` (${location})` : "");
 }

@@ -1,6 +1,6 @@
 // `once`: a handler's writes, in one transaction with the subscriber's receipt.
 import { inspect } from "node:util";
-import { errorText, NotYet, WriteRefused } from "../base/errors.ts";
+import { DefinitionFault, errorText, NotYet, WriteRefused } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
 import type { TimeLeft } from "../base/time.ts";
 import { toBusinessWrites, type WriteInput } from "../definition/business-write.ts";
@@ -11,9 +11,16 @@ import { type Refused, type Retry, retry } from "../recording/outcome.ts";
 import { type PlanOptions, repeatedRowFault } from "../recording/plan.ts";
 import type { PreparedEvent } from "../recording/prepared-event.ts";
 import type { Recorder } from "../recording/record.ts";
-import { type SqlRecorder, splitWrites } from "../recording/sql.ts";
+import { type SqlRecorder, type SqlWrite, splitWrites } from "../recording/sql.ts";
 import type { NotificationClaim } from "./claim.ts";
 import { type EventName, subscriberKeys } from "./key.ts";
+import {
+  errorOfStored,
+  isFinalRefusal,
+  isStored,
+  type Refusals,
+  type StoredRefusal,
+} from "./refusals.ts";
 
 export type Once = (writes: readonly WriteInput[]) => Promise<void>;
 
@@ -43,17 +50,54 @@ const MAX_WRITES = limits.transactionItems - 1;
 const NO_TIME =
   "out_of_time: too little of the timeout was left for once(). Raise the subscriber's timeout";
 
+type SplitWrites = ReturnType<typeof splitWrites>;
+
 /** The `once` of one delivery. */
 export function createOnce(
   notification: EventName & { readonly body: unknown },
   claim: NotificationClaim,
+  refusals: Refusals,
   timeLeft: TimeLeft,
   { name, recorder, tableKeys }: OnceOptions,
   warn: Warn,
 ) {
   let hasReceipt = false;
+  let calls = 0;
+  let running = 0;
+
   const once: Once = async (writes) => {
-    const { business, sqlWrite } = splitWrites(toBusinessWrites(writes));
+    calls += 1;
+    const call = calls;
+    const parts = splitWrites(toBusinessWrites(writes));
+    const stored = refusals.storedFor(call);
+    if (stored) throw errorOfStored(stored, await findCause(stored, parts.sqlWrite));
+    await commit(parts).catch((error: unknown) => {
+      if (isFinalRefusal(error)) refusals.add(call, error);
+      throw error;
+    });
+  };
+
+  /**
+   * Runs a SQL function again, and rolls it back. While its refusal still holds, the handler then gets
+   * a `cause` of the driver's or the app's own class, which cannot be stored.
+   *
+   * @returns undefined after any other result
+   */
+  async function findCause(stored: StoredRefusal, sqlWrite: SqlWrite | undefined) {
+    if (sqlWrite === undefined) return undefined;
+    const rollback = new WriteRefused(stored.message);
+    const event = toEvent({ business: [], sqlWrite: sqlWrite.endingWith(rollback) });
+    // Postgres may have the receipt of a later call. Only that call may copy it to DynamoDB.
+    const onlySql = { commitSql: recorder.commitSql, record: async () => {} };
+    const outcome = await refusals.withoutSending(rollback, () =>
+      recordUnderFreeKey(event, subscriberKeys(name, notification), timeLeft, onlySql),
+    );
+    const isFinal = outcome.kind === "refused" && (outcome.isRule || outcome.reason === "given_up");
+    const cause = isFinal ? outcome.thrown?.error : undefined;
+    return cause === rollback ? undefined : cause;
+  }
+
+  function toEvent({ business, sqlWrite }: SplitWrites): Omit<PreparedEvent, "eventId"> {
     if (business.length > MAX_WRITES) {
       throw new RangeError(
         `once() got ${business.length} writes, and wrote nothing. The limit is ${MAX_WRITES}. Use send() to split the work into several events`,
@@ -65,7 +109,7 @@ export function createOnce(
       warn,
       hasChangedInput: watchChanges(notification.body),
     };
-    const event: Omit<PreparedEvent, "eventId"> = {
+    return {
       ...(sql && { sql }),
       eventType: notification.eventType,
       // All notifications of an event are identical, so only the type can differ.
@@ -78,11 +122,19 @@ export function createOnce(
       ],
       redelivered: false,
     };
+  }
+
+  async function commit(writes: SplitWrites): Promise<void> {
+    const event = toEvent(writes);
+    const { sql } = event;
     const repeated = repeatedRowFault(event.writes);
     if (repeated !== undefined) throw new WriteRefused(repeated, { isFinal: false });
     // Postgres chooses its own key. After a restore, the inbox can have given this event the other one.
     const keys = sql ? subscriberKeys(name, notification) : [claim.key];
-    const outcome = await recordUnderFreeKey(event, keys, timeLeft, recorder);
+    running += 1;
+    const outcome = await recordUnderFreeKey(event, keys, timeLeft, recorder).finally(() => {
+      running -= 1;
+    });
     switch (outcome.kind) {
       case "recorded":
         hasReceipt = true;
@@ -95,7 +147,8 @@ export function createOnce(
       case "refused":
         throw errorOfRefusal(outcome, sql !== undefined);
       case "duplicate": {
-        const warning: Warning = { code: "once_repeated" };
+        const warning: Warning =
+          hasReceipt || running > 0 ? { code: "once_repeated" } : { code: "once_taken_over" };
         warn(warning);
         throw new OnceInterrupted(retry("unavailable", warningText(warning)));
       }
@@ -106,7 +159,7 @@ export function createOnce(
       default:
         throw new OnceInterrupted(NO_RESULT);
     }
-  };
+  }
   return { once, hasReceipt: () => hasReceipt };
 }
 
@@ -118,7 +171,23 @@ function errorOfRefusal({ reason, detail, thrown, isRule }: Refused, isSql: bool
   const isFinal = isSql
     ? isRule === true
     : reason === "business_conflict" || reason === "row_missing";
-  return new WriteRefused(detail, { isFinal, ...(thrown && { cause: thrown.error }) });
+  const error = new WriteRefused(detail, { isFinal, ...(thrown && { cause: thrown.error }) });
+  const isOurs = thrown?.error instanceof WriteRefused || thrown?.error instanceof DefinitionFault;
+  if (!isFinal && reason === "definition_failed" && thrown && !isOurs) ofSqlFunction.add(error);
+  return error;
+}
+
+const ofSqlFunction = new WeakSet<object>();
+
+/** @returns why a retry follows that the handler may not expect, and what to do */
+export function adviceOnRetry(error: unknown): string | undefined {
+  if (!(error instanceof WriteRefused)) return undefined;
+  // Todoke cannot tell an error class of the app from a bug, so it retries both.
+  if (ofSqlFunction.has(error))
+    return "It is retried even if the handler catches it. If it is a rule of your app, throw WriteRefused in the SQL function";
+  return isStored(error)
+    ? "This refusal stays, because an earlier attempt has acted on it. Catch it by isFinal or cause.code, and not by the class of its cause"
+    : undefined;
 }
 
 /** Uses the first key that no other type has taken. The writes run at most once. */

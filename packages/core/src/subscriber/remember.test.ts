@@ -4,7 +4,10 @@ import { createMemory } from "./remember.ts";
 function memory(store: () => Promise<void>, timeLeft = 30_000) {
   const warn = vi.fn();
   const pauses = { sleep: async () => {}, random: () => 0 };
-  return { warn, ...createMemory({ store } as never, () => timeLeft, pauses, warn) };
+  return {
+    warn,
+    ...createMemory({ store } as never, { store: () => undefined }, () => timeLeft, pauses, warn),
+  };
 }
 
 test.each([

@@ -7,6 +7,7 @@ import type { Warn } from "../diagnostics/warnings.ts";
 import { type ChangeOf, toJsonText } from "../values/json-text.ts";
 import { ContentLost } from "../values/plain-data.ts";
 import type { NotificationClaim } from "./claim.ts";
+import type { Refusals } from "./refusals.ts";
 
 /**
  * A value after a round trip through JSON: a date becomes a string, and methods are left out. The
@@ -60,6 +61,7 @@ const RETRY = { baseMilliseconds: 100, capMilliseconds: 1_000 };
 /** The `remember` of one delivery. */
 export function createMemory(
   claim: NotificationClaim,
+  refusals: Pick<Refusals, "store">,
   timeLeft: TimeLeft,
   { sleep, random }: { readonly sleep: Sleep; readonly random: Random },
   warn: Warn,
@@ -100,6 +102,8 @@ export function createMemory(
       );
     }
     wasCalled = true;
+    const storing = refusals.store();
+    if (storing) await storing;
     const callOnce = async () => {
       const value = await call();
       // Stored as the result, it would let the handler go on as if the call had succeeded.

@@ -5,11 +5,11 @@ import type { WriteInput } from "../definition/business-write.ts";
 import type { EventType } from "../definition/event.ts";
 import { withoutPayload } from "../diagnostics/payload-values.ts";
 import type { Warn, Warning, Warnings } from "../diagnostics/warnings.ts";
-import { watchTransactions } from "../hooks/unused-transactions.ts";
+import { wasAwaited, watchTransactions } from "../hooks/unused-transactions.ts";
 import { readTrace, type Trace } from "../messages/trace.ts";
 import type { RetryColumns } from "../ops/columns.ts";
 import type { SqlWrite } from "../recording/sql.ts";
-import { type HandlerRun, runInHandler } from "../sending/follow-up.ts";
+import { type FollowUp, type HandlerRun, runInHandler } from "../sending/follow-up.ts";
 import { type OutgoingEvent, SendRefused, toOutgoingEvents } from "../sending/outgoing-event.ts";
 import { type Send, SendFailed } from "../sending/send.ts";
 import {
@@ -19,9 +19,12 @@ import {
   type NotificationClaim,
   ReceiptNotWritten,
 } from "./claim.ts";
+import { typesWithChangedIds } from "./follow-ups.ts";
+import type { GiveUpReason, NotMoved } from "./give-up.ts";
 import { describeError, runHandler } from "./handler.ts";
 import { idempotencyUuidOf } from "./idempotency-uuid.ts";
 import { createOnce, OnceInterrupted, type OnceOptions } from "./once.ts";
+import { createRefusals, RefusalNotStored } from "./refusals.ts";
 import { createMemory, type Remember, ResultNotStored } from "./remember.ts";
 
 /** The notification of one event, as a subscriber receives it. */
@@ -51,7 +54,8 @@ export interface NotificationContext {
    * succeeds, the handler is never called again for this event.
    *
    * @throws WriteRefused with `isFinal`, if a condition or a constraint has failed. Catch it to finish
-   *   without these rows. You can then still call `send`, or `once` with other rows.
+   *   without these rows. You can then still call `send`, or `once` with other rows. After a `send` or
+   *   `remember` the refusal stays: the same call of `once` throws it in each later attempt.
    * @throws WriteRefused without `isFinal`, or another error, if a write is invalid, a SQL function
    *   has a bug, or a database is unavailable. The notification is delivered again even if you catch
    *   the error or throw `GiveUp`. Each later `once`, `send` or `remember` throws the same error.
@@ -133,7 +137,7 @@ export type SubscriberOutcome =
     | { readonly kind: "done"; readonly warning?: Warning }
     /** An earlier delivery handled it. */
     | { readonly kind: "skipped" }
-    /** The handler threw `GiveUp`, and the message is now in the undelivered queue. */
+    /** The message is now in the undelivered queue: the handler threw `GiveUp`, or was removed. */
     | { readonly kind: "given-up"; readonly error: string }
     /** It must be redelivered: the handler threw, another process has claimed it, or AWS failed. */
     | {
@@ -165,7 +169,11 @@ export interface Subscriber extends OnceOptions, Inbox {
 export interface Carrier {
   readonly messageId: string;
   /** @returns why it could not be moved to the undelivered queue, if it could not */
-  moveToUndelivered(error: string): Promise<string | undefined>;
+  moveToUndelivered(error: string, reason: GiveUpReason): Promise<NotMoved | undefined>;
+  /** SQS has delivered it before, or an operator has sent it again. */
+  readonly isRepeated?: boolean;
+  /** The last attempt has crashed. This one may too, and could then report nothing. It never throws. */
+  reportCrash?(): Promise<void>;
 }
 
 /**
@@ -185,23 +193,21 @@ export async function handleNotification(
   subscriber: Subscriber,
   carrier?: Carrier,
 ): Promise<SubscriberOutcome> {
-  const claim = await claimNotification(subscriber.name, notification, timeLeft, subscriber).catch(
-    (error: unknown) => claimErrorText(error, subscriber),
-  );
-  if (typeof claim === "string") return { kind: "given-back", why: "unavailable", error: claim };
-  if (claim.kind === "done") return { kind: "skipped" };
-  if (claim.kind === "claimed-elsewhere")
-    return { kind: "given-back", why: "claimed", error: CLAIMED_ELSEWHERE, claimed: true };
-  // The message was given up, a later one of its FIFO group was handled, and the process died. Tried
-  // again, it could now succeed: out of order, and while it is listed as undelivered.
-  if (carrier && claim.givenUp.includes(carrier.messageId)) {
-    await claim.release().catch(() => undefined);
-    return { kind: "skipped" };
-  }
+  const claim = await claimOrOutcome(notification, timeLeft, subscriber, carrier);
+  if (claim.kind !== "claimed") return claim.kind === "untried" ? { kind: "skipped" } : claim;
+  if (claim.followsCrash) await carrier?.reportCrash?.();
 
-  const warn: Warn = (warning) => subscriber.warn?.(warning, { type: notification.eventType });
-  const { once, hasReceipt } = createOnce(notification, claim, timeLeft, subscriber, warn);
-  const { remember, unstored, result } = createMemory(claim, timeLeft, subscriber, warn);
+  const warn = warnerOf(notification, subscriber);
+  const refusals = createRefusals(claim);
+  const { once, hasReceipt } = createOnce(
+    notification,
+    claim,
+    refusals,
+    timeLeft,
+    subscriber,
+    warn,
+  );
+  const { remember, unstored, result } = createMemory(claim, refusals, timeLeft, subscriber, warn);
   const describe = (error: unknown) =>
     describeError(error, (text) => {
       const { eventId, eventType, subject = null, body } = notification;
@@ -209,10 +215,19 @@ export async function handleNotification(
       return withoutPayload(text, [subject, body as Json, result() ?? null], [eventId, eventType]);
     });
   let isOver = false;
+  /** Without those that were sent with `tx`. After a rollback, their ids may be new. */
+  const sent: FollowUp[] = [];
   const handlerRun: HandlerRun = {
     causedBy: { event_id: notification.eventId, event_type: notification.eventType },
     trace: notification.trace && { ...notification.trace },
-    onSent: claim.addFollowUp,
+    beforeSend(isStamped) {
+      if (!isStamped) refusals.assertMaySend();
+      return refusals.store();
+    },
+    onSent(followUp, isStamped) {
+      claim.addFollowUp(followUp);
+      if (!isStamped) sent.push(followUp);
+    },
     isOver: () => isOver,
   };
   const send: Send = async (definition, payloads, options) => {
@@ -224,8 +239,13 @@ export async function handleNotification(
     const events = toOutgoingEvents(definition, payloads, options, warn);
     const { sendEvents } = subscriber;
     if (!sendEvents) throw new SendRefused("This subscriber has no queue to send to");
+    if (events.length > 0) await refusals.store();
     // A queue of tasks that several handlers share can call this from the context of another one.
     await runInHandler(handlerRun, () => sendEvents(events, timeLeft, options?.to));
+  };
+  const warnOfChangedIds = () => {
+    for (const type of typesWithChangedIds(claim.sentBefore, sent))
+      warn({ code: "follow_up_id_changed", type });
   };
   const idempotencyKey = claim.key;
   const idempotencyUuid = idempotencyUuidOf(idempotencyKey);
@@ -243,11 +263,14 @@ export async function handleNotification(
       ),
     );
     if (unused.size > 0) warn({ code: "unused_transaction" });
+    if ([...unused].some(wasAwaited)) warn({ code: "transaction_awaited" });
     if (!hasReceipt()) await claim.writeReceipt();
+    warnOfChangedIds();
     return { kind: "done" };
   } catch (error) {
     const thrown = { error };
     if (hasReceipt()) {
+      warnOfChangedIds();
       const warning: Warning = { code: "failed_after_once", cause: describe(error) };
       return { kind: "done", warning, thrown };
     }
@@ -272,10 +295,41 @@ export async function handleNotification(
   }
 }
 
+export const warnerOf =
+  ({ eventId, eventType }: ReceivedNotification, { warn }: Subscriber): Warn =>
+  (warning) =>
+    warn?.(warning, { type: eventType, eventId });
+
+/** @returns the claim, or why this delivery has nothing to do. It never throws. */
+export async function claimOrOutcome(
+  notification: ReceivedNotification,
+  timeLeft: TimeLeft,
+  subscriber: Subscriber,
+  carrier: Carrier | undefined,
+  options?: { readonly onlyIfTried: boolean },
+): Promise<NotificationClaim | SubscriberOutcome | { readonly kind: "untried" }> {
+  const { name } = subscriber;
+  const claim = await claimNotification(name, notification, timeLeft, subscriber, options).catch(
+    (error: unknown) => claimErrorText(error, subscriber),
+  );
+  if (typeof claim === "string") return { kind: "given-back", why: "unavailable", error: claim };
+  if (claim.kind === "done") return { kind: "skipped" };
+  if (claim.kind === "claimed-elsewhere")
+    return { kind: "given-back", why: "claimed", error: CLAIMED_ELSEWHERE, claimed: true };
+  // The message was given up, a later one of its FIFO group was handled, and the process died. Tried
+  // again, it could now succeed: out of order, and while it is listed as undelivered.
+  if (claim.kind === "claimed" && carrier && claim.givenUp.includes(carrier.messageId)) {
+    await claim.release().catch(() => undefined);
+    return { kind: "skipped" };
+  }
+  return claim;
+}
+
 /** A call that Todoke makes has failed. */
 const isOwnFailure = (error: unknown): boolean =>
   error instanceof ReceiptNotWritten ||
   error instanceof ResultNotStored ||
+  error instanceof RefusalNotStored ||
   error instanceof SendFailed;
 
 function reasonOf(error: unknown): RetryColumns["reason"] {
@@ -292,9 +346,9 @@ async function giveUp(
   warn: Warn,
 ): Promise<boolean> {
   if (carrier === undefined) return true;
-  const cause = await carrier.moveToUndelivered(error);
-  if (cause === undefined) return claim.addGivenUp(carrier.messageId).then(Boolean, () => false);
-  warn({ code: "give_up_failed", cause });
+  const notMoved = await carrier.moveToUndelivered(error, "subscriber_gave_up");
+  if (notMoved === undefined) return claim.addGivenUp(carrier.messageId).then(Boolean, () => false);
+  warn({ code: "give_up_failed", cause: notMoved.cause });
   return false;
 }
 

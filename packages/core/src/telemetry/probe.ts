@@ -6,6 +6,7 @@ import {
 } from "@aws-sdk/client-dynamodb";
 import { errorText } from "../base/errors.ts";
 import { asObject } from "../base/object.ts";
+import type { DefinedType } from "../ops/columns.ts";
 import { flags } from "../ops/kinds.ts";
 import { getOpsRow, opsKey, opsTableOf } from "../ops/store.ts";
 
@@ -28,7 +29,15 @@ export interface Probe {
   readonly remember?: boolean | undefined;
   /** Event types that a wildcard has ignored. The consumer answers with `handledTypes`. */
   readonly types?: readonly string[] | undefined;
+  /** The consumer answers only with its definitions, and tests no database. */
+  readonly definitions?: boolean | undefined;
 }
+
+/**
+ * Who else may publish to a component's topic. `shared`: another component of the app.
+ * `supplied`: the component has not created the topic, so any program may.
+ */
+export type TopicUse = "shared" | "supplied";
 
 /**
  * `todoke check` looks for this text, so never change it. Deployed functions of released versions
@@ -126,6 +135,11 @@ export interface ProbeAnswer {
   readonly handledTypes?: readonly string[] | undefined;
   /** The event types for which a subscriber has a handler, unless one handles all types. */
   readonly handlers?: readonly string[] | undefined;
+  /** The same for all subscribers that its function creates. */
+  readonly allHandlers?: readonly string[] | undefined;
+  /** Of the consumer, if the probe has `check` or `definitions`. */
+  readonly definitions?: readonly DefinedType[] | undefined;
+  readonly topicUse?: TopicUse | undefined;
 }
 
 export const PROBE_EVENT_ID = "todoke probe";

@@ -1,10 +1,12 @@
 // A subscriber's receipts begin with its name, which only its code knows. Other functions can use the
 // same inbox, so no key shows whose it is. The subscriber therefore stores its name in its progress row.
 //
-// Names are only added. One function can call several subscribers, and none of them knows the others.
+// `names` only grows, because old receipts stay. `created` has the subscribers of today's code.
 import type { TimeLeft } from "../base/time.ts";
+import type { Warning } from "../diagnostics/warnings.ts";
 import type { ProgressColumns } from "../ops/columns.ts";
 import type { OpsRow } from "../ops/kinds.ts";
+import { readOpsItem } from "../ops/store.ts";
 import {
   createThrottle,
   type ReportTable,
@@ -19,14 +21,22 @@ export interface SubscriberName {
 }
 
 /** A value for the column `names`. */
-export const toNameSet = ({ name, inbox }: SubscriberName) => new Set([`${inbox}/${name}`]);
+export const toNameSet = (name: SubscriberName) => new Set([toText(name)]);
+
+const toText = ({ name, inbox }: SubscriberName): string => `${inbox}/${name}`;
 
 /** A table's name has no slash, and a subscriber's can have one. */
+function fromText(text: string): SubscriberName {
+  const slash = text.indexOf("/");
+  return { inbox: text.slice(0, slash), name: text.slice(slash + 1) };
+}
+
 export const storedNames = ({ names }: ProgressColumns): SubscriberName[] =>
-  [...(names ?? [])].map((text) => {
-    const slash = text.indexOf("/");
-    return { inbox: text.slice(0, slash), name: text.slice(slash + 1) };
-  });
+  [...(names ?? [])].map(fromText);
+
+/** If the function calls several subscribers, its report has the handlers of only one. */
+export const isOneSubscriber = (report: ProgressColumns): boolean =>
+  report.created ? report.created.length === 1 : storedNames(report).length <= 1;
 
 /** False if none is stored, or if code that stores no name has finished a message since. */
 export const hasAllNames = ({ names_as_of, finished_at = 0 }: ProgressColumns): boolean =>
@@ -36,21 +46,50 @@ export const hasAllNames = ({ names_as_of, finished_at = 0 }: ProgressColumns): 
  * Call the result before each batch. A report of progress would come too late for the first receipts,
  * and never for a subscriber that only fails.
  *
- * @returns a function that stores the name once for each queue. It never throws: the next batch tries again.
+ * @returns a function that stores the name once for each queue, and resolves to a warning if a deploy
+ *   has changed a name. It never throws: the next batch tries again.
  */
 export function createNameReporter(name: SubscriberName, table: ReportTable) {
   // With less time left, the handlers need it more.
   const throttle = createThrottle(table.clock, 4 * TIMEOUT_MILLISECONDS);
   const stored = new Set<string>();
-  return async (row: OpsRow<ProgressColumns>, timeLeft: TimeLeft): Promise<void> => {
-    if (stored.has(row.id)) return;
+  return async (
+    row: OpsRow<ProgressColumns>,
+    created: readonly SubscriberName[] | undefined,
+    timeLeft: TimeLeft,
+  ): Promise<Warning | undefined> => {
+    if (stored.has(row.id)) return undefined;
+    let warning: Warning | undefined;
     await throttle(timeLeft, async () => {
-      await updateReport(table, row, {
-        UpdateExpression: "SET names_as_of = if_not_exists(finished_at, :never) ADD #names :name",
+      const ofCreated = created ? ", created = :created" : " REMOVE created";
+      const { Attributes = {} } = await updateReport(table, row, {
+        UpdateExpression: `SET names_as_of = if_not_exists(finished_at, :never)${ofCreated} ADD #names :name`,
         ExpressionAttributeNames: { "#names": "names" },
-        values: { ":never": 0, ":name": toNameSet(name) },
+        values: { ":never": 0, ":name": toNameSet(name), ":created": created?.map(toText) },
+        ReturnValues: "ALL_OLD",
       });
       stored.add(row.id);
+      warning = created && renamingOf(readOpsItem(row, Attributes), created, name.inbox);
     });
+    return warning;
   };
+}
+
+/**
+ * A file can also create the subscribers of other functions. So the old name must have read this
+ * queue, and the new one must have the inbox of the subscriber that reads it now.
+ */
+function renamingOf(
+  before: ProgressColumns,
+  created: readonly SubscriberName[],
+  inbox: string,
+): Warning | undefined {
+  const earlier = (before.created ?? []).map(fromText);
+  const isIn = (all: readonly SubscriberName[], { name }: SubscriberName) =>
+    all.some((one) => one.name === name);
+  const gone = earlier.find((one) => !isIn(created, one) && isIn(storedNames(before), one));
+  // A name that it had before is not new. Changing back is what the warning advises.
+  const known = [...earlier, ...storedNames(before)];
+  const added = created.find((one) => one.inbox === inbox && !isIn(known, one));
+  return gone && added && { code: "subscriber_renamed", before: gone.name, after: added.name };
 }

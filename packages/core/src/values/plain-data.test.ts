@@ -179,7 +179,9 @@ const boundaries: [name: string, Cross, Forms][] = [
         store: async () => {},
       } as unknown as NotificationClaim;
       const time = { sleep: async () => {}, random: Math.random };
-      return createMemory(claim, () => 30_000, time, warn).remember(() => value);
+      return createMemory(claim, { store: () => undefined }, () => 30_000, time, warn).remember(
+        () => value,
+      );
     },
     { hasDateTexts: true },
   ],

@@ -278,7 +278,10 @@ test("once() writes nothing after another delivery has taken over", async () => 
     await reserve("jar")(...given);
   });
   expect(outcome).toEqual({ kind: "given-back", error: expect.stringContaining("took over") });
-  expect(warn).toHaveBeenCalledWith({ code: "once_repeated" }, { type: "order.placed" });
+  expect(warn).toHaveBeenCalledWith(
+    { code: "once_taken_over" },
+    { type: "order.placed", eventId: "slow" },
+  );
   expect(await pieces("jar")).toBe(-1);
 });
 
@@ -472,6 +475,7 @@ test("the subscriber of the docs counts an invoice once, and keeps the order of 
     environment: {
       ...handlerEnvironment(world.messaging, world.gateway.endpointFor("statistics")),
       SST_RESOURCE_Billing: '{"name":"Billing"}',
+      TODOKE_SUBSCRIBER: "Statistics",
       SST_RESOURCE_StatisticsInbox: '{"name":"StockInbox"}',
     },
   });

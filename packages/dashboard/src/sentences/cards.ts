@@ -87,7 +87,7 @@ function describe(cause: Cause, overview: Overview, format: Format): Wording | W
     button: buttons.retrying,
     href: retryingPath(cause.subscriber, filter),
   });
-  // Messages that crash the function, or that it has not received, are in no list. Only its log can name them.
+  // Messages that crash the consumer, or that it has not received, are in no list. Only its log can name them.
   const isListed = Boolean(progress?.retrying && (cause.error || cause.reason));
   const unlisted = log_url ? { button: buttons.log, href: log_url } : toRetrying();
   const subscriberAdvice = cards.advice.subscriber + (overview.fifo ? cards.fifo.groupsWait : "");
@@ -201,6 +201,41 @@ function describe(cause: Cause, overview: Overview, format: Format): Wording | W
         notes: [cards.since(since), latest, lastDeploy],
         button: buttons.types,
       };
+    case "lost_work": {
+      const { reason = "", warning = "", event_id, failed_at = "", deadline = "" } = cause;
+      const words = cards.lostWork;
+      const lastSeen = words.lastSeen(moment(failed_at));
+      return {
+        title: words.title(cause.subscriber ?? cards.sources.consumer, types),
+        effect: warning,
+        advice: words.advice + lastSeen + words.stays(moment(deadline)),
+        afterwards: lastSeen + words.mayRemain,
+        // Only the consumer's deploys are known.
+        notes: [
+          reason,
+          event_id && words.firstEvent(event_id),
+          cards.since(since),
+          !subscriber && lastDeploy,
+        ],
+        ...(event_id && { button: buttons.event, href: `/events/${encodeURIComponent(event_id)}` }),
+      };
+    }
+    case "type_missed": {
+      const { reason, wanted = "" } = cause;
+      const words = cards.typeMissed;
+      const isFilteredOut = its?.types?.includes(types) === false;
+      const places = words.places(isFilteredOut);
+      const replay = words.replay(types);
+      return {
+        title: words.title(subscriber, types),
+        effect:
+          (isFilteredOut ? words.filtered : words.skipped) +
+          (reason === "alias" ? words.alias(wanted) : words.misspelled(wanted)),
+        advice: (reason === "alias" ? words.add(types, places) : words.correct(places)) + replay,
+        afterwards: replay,
+        button: buttons.subscribers,
+      };
+    }
     case "no_database":
       return {
         title: cards.noDatabase,
@@ -388,7 +423,7 @@ function describeGroup(group: DeadLetterGroup, format: Format): Wording {
     title: titleOf(),
     effect: isSaid ? "" : t().overview.state.sentence(titleOfReason(reason, format)),
     advice:
-      kind === "undelivered"
+      kind === "undelivered" && reason !== "handler_removed"
         ? cards.advice.undelivered
         : adviceOf(group, format, { isBrief: true }),
     group,

@@ -7,6 +7,7 @@ import { createRegistry } from "@todoke/core/definition/event";
 import { assertOnError } from "@todoke/core/diagnostics/on-error";
 import { endProcess, mayBeBroken } from "@todoke/core/hooks/background-errors";
 import { assertTextBodies } from "@todoke/core/messages/message";
+import { definedTypesOf } from "@todoke/core/subscriber/mismatches";
 import {
   type ProbeAnswer,
   probeDynamoDb,
@@ -17,12 +18,12 @@ import { wireConsumer } from "@todoke/core/wiring/consumer";
 import type { Context, SQSEvent, SQSHandler } from "aws-lambda";
 import { Resource } from "sst";
 import { invocationTime } from "./live-clock.ts";
-import { logWarnings } from "./log.ts";
+import { logStart, logWarnings } from "./log.ts";
 import { type ConsumerOptions, checkConsumerOptions } from "./options.ts";
 import { reachAsConsumer } from "./reach-component.ts";
 import { reportBatch } from "./report.ts";
 import { failIfReturned } from "./returned-handler.ts";
-import { clockAhead, component, retryPolicy, tableKeys } from "./settings.ts";
+import { clockAhead, component, retryPolicy, tableKeys, topicUse } from "./settings.ts";
 import { links, publishing } from "./wiring.ts";
 
 export type { ConsumerOptions };
@@ -72,6 +73,8 @@ export function createConsumer(options: ConsumerOptions): ConsumerHandler {
     warn,
     onError,
   });
+  const published = () => ({ definitions: definedTypesOf(events), topicUse });
+  logStart("consumer", published);
   const ops = { dynamodb, tableName: tables.Ops, keys: ["kind", "id"] };
   const handler: ConsumerHandler = async (event, context) => {
     const { timeLeft, clockError } = await invocationTime(context, ops, warn);
@@ -85,6 +88,10 @@ export function createConsumer(options: ConsumerOptions): ConsumerHandler {
     if (links !== Resource) throw new Error(`Not linked: ${Resource.ProcessedEvents.name}`);
     const begun = performance.now();
     const probe = readProbe(event);
+    if (probe?.definitions) {
+      if (probe.remember) await saveNeedsRecord(dynamodb, tables.Ops, event.Records.length > 0);
+      return { batchItemFailures: [], ...published() };
+    }
     if (probe) {
       const inbox = probeDynamoDb(dynamodb, tables.ProcessedEvents);
       const [table, postgres, reach] = await Promise.all([
@@ -98,7 +105,7 @@ export function createConsumer(options: ConsumerOptions): ConsumerHandler {
         (type) => !onlyWildcardIgnores(type, consumer.registry),
       );
       const answer: ProbeAnswer = { dynamodb: table, postgres, reach, handledTypes };
-      return { batchItemFailures: [], ...answer };
+      return { batchItemFailures: [], ...answer, ...(probe.check && published()) };
     }
     // An uncaught exception in an earlier invocation may have broken a client of the app. If this
     // batch fails too, the process ends below, and Lambda starts a new one.

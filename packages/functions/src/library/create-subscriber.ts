@@ -18,6 +18,7 @@ import {
 import { isFilteredOut } from "@todoke/core/subscriber/filter";
 import { type ReceivedNotification, readNotification } from "@todoke/core/subscriber/subscriber";
 import { PROBE_REACHED, type Probe, type Reach, readProbe } from "@todoke/core/telemetry/probe";
+import type { SubscriberName } from "@todoke/core/telemetry/subscriber-names";
 import type {
   Context,
   SNSEvent,
@@ -26,9 +27,22 @@ import type {
   SQSEvent,
   SQSRecord,
 } from "aws-lambda";
+import {
+  addCreated,
+  allHandledTypes,
+  createdSubscribers,
+  isHandledBy,
+  takeName,
+  warnAtExit,
+} from "./created-subscribers.ts";
 import { invocationTime } from "./live-clock.ts";
-import { detailFields, log, logWarnings } from "./log.ts";
-import { checkSubscriberOptions, type SubscriberOptions } from "./options.ts";
+import { detailFields, log, logStart, logWarnings } from "./log.ts";
+import {
+  checkSubscriberOptions,
+  isUnnamed,
+  type SubscribedOptions,
+  type SubscriberOptions,
+} from "./options.ts";
 import { optional, reachBusinessTables, reachQueue, reachTable } from "./reach.ts";
 import { failIfReturned } from "./returned-handler.ts";
 import { sendToComponent } from "./send.ts";
@@ -36,49 +50,77 @@ import {
   component,
   ownQueueUrl,
   retryPolicy,
+  subscribed,
   subscriberOpsTable,
   tableKeys,
   typesVariable,
 } from "./settings.ts";
 
-export type { SubscriberOptions };
+export type { SubscribedOptions, SubscriberOptions };
 
 /** The options of each handler that `createSubscriber` has made, for `trySubscriber`. */
 export const optionsOfHandlers = new WeakMap<
   object,
-  Pick<SubscriberOptions<[]>, "name" | "on"> & { readonly warnings: readonly Warning[] }
+  Pick<SubscriberOptions<[]>, "name" | "on"> & {
+    readonly warnings: readonly Warning[];
+    /** A test uses it, so it needs no name and no inbox. */
+    readonly onTried: (() => void) | undefined;
+  }
 >();
+
+type SubscriberHandler = (
+  event: SQSEvent | SNSEvent,
+  context: Context,
+  /** Never called. A wrapper may pass it on. */
+  callback?: unknown,
+) => Promise<SQSBatchResponse>;
 
 /**
  * Creates the Lambda handler of a subscriber that skips duplicates. It works behind an SQS queue (with
  * SNS's envelope or raw), or subscribed directly to the topic.
  *
- * @throws TypeError if `on` is missing
+ * Without `name` and `inbox`, it takes both from `subscribe`. Any other function must pass them. If a
+ * deployed subscriber passes them, keep them: its receipts are stored under that name.
+ *
+ * @throws TypeError if `on` is missing, or for a function's second call without `name` and `inbox`
  * @example
  * export const handler = createSubscriber<typeof events>({
- *   name: "points",
- *   inbox: Resource.PointsInbox.name,
  *   on: { "invoice.paid": (_, { once }) => once([Balance.update({ customerId: "points" }).add({ yen: 10 })]) },
  * });
  */
 export function createSubscriber<Events extends readonly EventType[]>(
+  options: SubscriberOptions<Events> | SubscribedOptions<Events>,
+): SubscriberHandler;
+// `Parameters<typeof createSubscriber>` reads the last signature. Apps can rely on its `name`.
+export function createSubscriber<Events extends readonly EventType[]>(
   options: SubscriberOptions<Events>,
-): (
-  event: SQSEvent | SNSEvent,
-  context: Context,
-  /** Never called. A wrapper may pass it on. */
-  callback?: unknown,
-) => Promise<SQSBatchResponse> {
+): SubscriberHandler;
+export function createSubscriber<Events extends readonly EventType[]>(
+  options: SubscriberOptions<Events> | SubscribedOptions<Events>,
+): SubscriberHandler {
   const call = { name: "createSubscriber", callee: createSubscriber };
   const warnings = checkSubscriberOptions(call, options, { needsInbox: true });
-  const { name, inbox: tableName, on, onError } = options;
+  const { on, onError } = options;
   assertOnError(onError);
+  const given = isUnnamed(options) ? subscribed() : undefined;
+  if (given) takeName(given);
+  // Without `subscribe`, either can still be missing. The warnings say what happens then.
+  const { name, inbox: tableName } = (given ?? options) as SubscriberName;
+  const lacksSubscribe = isUnnamed(options) && given === undefined;
+  addCreated({ name, inbox: tableName, on });
   const dynamodb = new DynamoDBClient();
   const warn = logWarnings(name ?? "subscriber");
   for (const warning of warnings) warn(warning);
   for (const type of handledTypes(on) ?? [])
     if (isFilteredOut(type, tableName, typesVariable))
       warn({ code: "handler_not_in_types" }, { type });
+  const warnOfMissingNames = () => {
+    warn({ code: "subscriber_without_name" });
+    warn({ code: "subscriber_without_inbox" });
+  };
+  // Not at once, because a test may pass it to `trySubscriber`. Its first invocation warns too.
+  const onTried = lacksSubscribe ? warnAtExit(warnOfMissingNames) : undefined;
+  logStart(name ?? "subscriber", () => ({ handlers: allHandledTypes() }));
   const inbox = { dynamodb, tableName, tableKeys, sleep, random: Math.random, clock: Date.now };
   const sql = { ...inbox, component: `${component}/subscribers`, claimed: true };
   const subscriber: BatchContext = {
@@ -91,6 +133,9 @@ export function createSubscriber<Events extends readonly EventType[]>(
     log: (handled) => logOutcome(name, on, handled),
     sqs,
     opsTable: subscriberOpsTable(),
+    functionName: subscribed()?.name,
+    created: createdSubscribers,
+    isHandledBeside: (type) => isHandledBy({ name, inbox: tableName }, type),
     retryPolicy,
     onError,
   };
@@ -107,7 +152,7 @@ export function createSubscriber<Events extends readonly EventType[]>(
     const notification = readNotification(Sns.Message, Object.fromEntries(texts), subject);
     const carrier = {
       messageId: Sns.MessageId,
-      moveToUndelivered: async () => "The function has no queue",
+      moveToUndelivered: async () => ({ cause: "The function has no queue" }),
     };
     const outcome = await dispatch(notification, carrier, time, subscriber);
     const errors = appErrorsOf({ notification, outcome }, outcome.kind === "given-back");
@@ -123,8 +168,14 @@ export function createSubscriber<Events extends readonly EventType[]>(
     if (probe?.identify) throw new Error(PROBE_REACHED);
     if (probe) {
       const reach = await reachAll(probe, dynamodb, tableName);
-      return { batchItemFailures: [], reach, handlers: handledTypes(on) };
+      return {
+        batchItemFailures: [],
+        reach,
+        handlers: handledTypes(on),
+        allHandlers: allHandledTypes(),
+      };
     }
+    if (lacksSubscribe) warnOfMissingNames();
     const time = await invocationTime(context, { dynamodb, tableName, keys: ["event_id"] }, warn);
     const wasSuspect = mayBeBroken();
     const records: readonly (SQSRecord | SNSEventRecord)[] = event.Records;
@@ -136,7 +187,7 @@ export function createSubscriber<Events extends readonly EventType[]>(
     if (wasSuspect && retrying.some(({ error }) => error !== undefined)) await endProcess();
     return { batchItemFailures: failed.map(({ messageId }) => ({ itemIdentifier: messageId })) };
   };
-  optionsOfHandlers.set(lambdaHandler, { name, on, warnings });
+  optionsOfHandlers.set(lambdaHandler, { name, on, warnings, onTried });
   return failIfReturned(lambdaHandler, call, warn);
 }
 

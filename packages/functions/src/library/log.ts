@@ -48,6 +48,15 @@ export function log(...line: Parameters<typeof logLine>): void {
   process.stdout.write(logLine(...line));
 }
 
+/**
+ * Logs a function's definitions or handlers. The local system compares them.
+ *
+ * @param fields it is called when the function's module has been loaded
+ */
+export function logStart(service: string, fields: () => object): void {
+  if (TODOKE_LOG_LEVEL) setImmediate(() => log(service, "DEBUG", "started", fields()));
+}
+
 /** For `logFallback` of the API and the sweeper. */
 export const logFallbacks =
   (service: string) =>

@@ -52,6 +52,17 @@ export interface SubscriberOptions<Events extends readonly EventType[]> {
   readonly onError?: OnError | undefined;
 }
 
+/** For a function of `subscribe`, which gives it its name and its inbox. */
+export interface SubscribedOptions<Events extends readonly EventType[]>
+  extends Omit<SubscriberOptions<Events>, "name" | "inbox"> {
+  readonly name?: never;
+  readonly inbox?: never;
+}
+
+/** `name: undefined` counts as given: a variable that is missing must not change the name. */
+export const isUnnamed = (options: unknown): boolean =>
+  !("name" in asObject(options) || "inbox" in asObject(options));
+
 const SUBSCRIBER = {
   name: true,
   inbox: true,
@@ -75,7 +86,8 @@ export function checkConsumerOptions(call: Call, options: unknown): Warning[] {
 
 /**
  * A subscriber without `name` works. One without `inbox` works in `trySubscriber`, and its file may
- * also export the handler of another function. So these two are only warnings.
+ * also export the handler of another function. So these two are only warnings. One with neither gets
+ * no warning here, because `subscribe` or `trySubscriber` may name it.
  *
  * @throws TypeError if `on` is missing
  */
@@ -88,6 +100,7 @@ export function checkSubscriberOptions(
   if (on === undefined || on === null)
     throw missingOption(call, "on, a handler or handlers by event type", options, SUBSCRIBER);
   const warnings = unknownOptions(call, options, SUBSCRIBER, suspiciousNames(options, SUBSCRIBER));
+  if (isUnnamed(options)) return warnings;
   if (name === undefined)
     warnings.push({ code: "subscriber_without_name", calledAt: callSiteOf(call.callee) });
   if (needsInbox && (typeof inbox !== "string" || inbox === ""))

@@ -1,6 +1,7 @@
 import type { TableKeys } from "@todoke/core/dynamodb/tables";
 import { parseRetryPolicy } from "@todoke/core/retrying/policy";
-import type { OwnSettings } from "./variables.ts";
+import type { SubscriberName } from "@todoke/core/telemetry/subscriber-names";
+import { inboxOf, LINK_PREFIX, type OwnSettings } from "./variables.ts";
 
 // Settings that the SST component, or the local system, passes to the functions as variables.
 
@@ -22,6 +23,18 @@ export const ownQueueUrl = TODOKE_QUEUE_URL || undefined;
 /** Where a subscriber made by `subscribe()` reports its failures. Other subscribers have no such link. */
 export const subscriberOpsTable = (): string | undefined =>
   JSON.parse(process.env.SST_RESOURCE_TodokeOps || "{}").name;
+
+/** The name and the inbox that `subscribe()` has given this function. Other functions have none. */
+export function subscribed(): SubscriberName | undefined {
+  const name = own.TODOKE_SUBSCRIBER;
+  if (!name) return undefined;
+  return { name, inbox: JSON.parse(process.env[LINK_PREFIX + inboxOf(name)] || "{}").name };
+}
+
+/** Undefined if only this component publishes to its topic. */
+export const topicUse = (["shared", "supplied"] as const).find(
+  (one) => one === own.TODOKE_TOPIC_USE,
+);
 
 /** Stands for the `types` of `subscribe()`. See `typesVariableOf`. */
 export const typesVariable = own.TODOKE_TYPES;

@@ -3,6 +3,7 @@
 import type { TableKeys } from "@todoke/core/dynamodb/tables";
 import { formatRetryPolicy, type RetryPolicy } from "@todoke/core/retrying/policy";
 import { typesVariableOf } from "@todoke/core/subscriber/filter";
+import type { TopicUse } from "@todoke/core/telemetry/probe";
 import type { AlertSettings } from "./alerts/settings.ts";
 
 export type Variables = Record<string, string>;
@@ -57,6 +58,9 @@ export interface OwnSettings {
   readonly TODOKE_TABLE_KEYS?: string;
   readonly TODOKE_QUEUE_URL?: string;
   readonly TODOKE_TYPES?: string;
+  /** The name that `subscribe` has got. */
+  readonly TODOKE_SUBSCRIBER?: string;
+  readonly TODOKE_TOPIC_USE?: string;
   readonly TODOKE_ALERTS?: string;
 }
 
@@ -96,8 +100,16 @@ const readerSettings = ({ component, retries }: ReaderFacts): OwnSettings => ({
   ...(retries && { TODOKE_RETRIES: formatRetryPolicy(retries) }),
 });
 
-export const consumerVariables = (facts: ComponentFacts<"consumer"> & ReaderFacts): Variables =>
-  variablesOf(facts.links, { ...retentionOf(facts.retentionDays), ...readerSettings(facts) });
+interface ConsumerFacts extends ComponentFacts<"consumer">, ReaderFacts {
+  readonly topicUse?: TopicUse | undefined;
+}
+
+export const consumerVariables = (facts: ConsumerFacts): Variables =>
+  variablesOf(facts.links, {
+    ...retentionOf(facts.retentionDays),
+    ...readerSettings(facts),
+    ...(facts.topicUse && { TODOKE_TOPIC_USE: facts.topicUse }),
+  });
 
 export const sweeperVariables = ({
   links,
@@ -132,6 +144,7 @@ export function subscriberVariables(facts: SubscriberFacts): Variables {
     {
       ...readerSettings(facts),
       TODOKE_QUEUE_URL: queueUrl,
+      TODOKE_SUBSCRIBER: name,
       ...(types && { TODOKE_TYPES: typesVariableOf(inbox, types) }),
     },
   );

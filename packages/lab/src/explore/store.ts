@@ -169,7 +169,9 @@ export class Store {
       });
     const change = this.#apply(plan, now);
     onChange([change]);
-    return { Attributes: change.after };
+    const wantsOld =
+      command instanceof UpdateItemCommand && command.input.ReturnValues === "ALL_OLD";
+    return { Attributes: wantsOld ? plan.before : change.after };
   }
 
   /** The lags that give different answers to this command. The first is 0. */

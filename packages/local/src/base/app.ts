@@ -1,6 +1,7 @@
 import type { Random } from "@todoke/core/base/time";
 import type { Tables } from "@todoke/core/dynamodb/tables";
 import type { QueueMessage } from "@todoke/core/messages/attributes";
+import type { TopicUse } from "@todoke/core/telemetry/probe";
 import type { AlertWording } from "@todoke/functions/alerts/settings";
 import type { BuildOptions, Loader } from "esbuild";
 import { localRegion } from "./clients.ts";
@@ -32,6 +33,8 @@ export interface App {
   readonly retentionDays?: number | undefined;
   /** The component's `quickRetries`. @default true */
   readonly quickRetries?: boolean | undefined;
+  /** Undefined if only this component publishes to its topic. */
+  readonly topicUse?: TopicUse | undefined;
   /** With it, the sweeper logs alerts. It never sends them. */
   readonly alerts?: AlertWording | undefined;
   /** Without it, events come only from users and files. */

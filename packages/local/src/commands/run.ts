@@ -16,10 +16,11 @@ import {
   formatRows,
   print,
   printAlerts,
+  printEqualNames,
   printFailures,
+  printLogged,
   printOutput,
   printProblems,
-  printSubscriberMistakes,
   printWarnings,
   progressOn,
   type Row,
@@ -166,9 +167,10 @@ async function start(app: App, flags: Flags, bundler: Program["bundler"]): Promi
     sweepIntervalSeconds: flags.once ? 3 : 30,
     watch: !flags.once,
     onProblem: printProblems(),
+    onMismatch: printLogged,
     onLogOpened(log) {
       log.onOutcome(printFailures(logFile));
-      log.onOutcome(printSubscriberMistakes());
+      log.onOutcome(printEqualNames());
       log.onWarning(printWarnings(logFile));
       log.onOutput(printOutput(nameOf));
     },

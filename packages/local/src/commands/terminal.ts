@@ -1,5 +1,4 @@
 import { stripVTControlCharacters } from "node:util";
-import { nearestName } from "@todoke/core/diagnostics/unknown-names";
 import type { AlertMessage } from "@todoke/functions/alerts/message";
 import type { EventOutcome, LoggedWarning, Output } from "../lambda/function-log.ts";
 import { appNameOf, isSubscriber } from "../lambda/functions.ts";
@@ -92,7 +91,7 @@ export function printFailures(logFile: string): (outcome: EventOutcome) => void 
 }
 
 /** A producer's text must not control the terminal. */
-const printLogged = (text: string): void => print(text.replace(/\p{Cc}+/gu, " "));
+export const printLogged = (text: string): void => print(text.replace(/\p{Cc}+/gu, " "));
 
 /** Prints the app's own output with its function's name, and each thrown error once in 30 seconds. */
 export function printOutput(nameOf: (functionName: string) => string): (output: Output) => void {
@@ -107,41 +106,20 @@ export function printOutput(nameOf: (functionName: string) => string): (output: 
   };
 }
 
-/** Warns once of each mistake that shows only beside another subscriber, or beside a real type. */
-export function printSubscriberMistakes(): (outcome: EventOutcome) => void {
+/** Warns once of two subscribers that have one name. */
+export function printEqualNames(): (outcome: EventOutcome) => void {
   const printed = new Set<string>();
-  const warn = (text: string) => {
-    if (!printed.has(text)) printLogged(`Warning: ${text}`);
-    printed.add(text);
-  };
   const firstWithName = new Map<string, string>();
-  const seenTypes = new Set<string>();
-  return ({ from, service, outcome, event_type = "", handlers = [] }) => {
-    seenTypes.add(event_type);
-    if (!isSubscriber(from) || event_type === "") return;
+  return ({ from, service, event_type }) => {
+    if (!isSubscriber(from) || !event_type) return;
     const first = firstWithName.get(service) ?? from;
     firstWithName.set(service, first);
-    if (first !== from) {
-      const both = [first, from].map(appNameOf).sort().join(" and ");
-      warn(
-        `${both} both have the name "${service}" in createSubscriber. They get the same idempotency keys, and in Postgres only one writes its rows. Give each its own name`,
-      );
-    }
-    // Only the part that differs counts: `order.paid` is no typing error for `order.placed`.
-    const unseen = handlers.filter((type) => !seenTypes.has(type));
-    const nearest = unseen.find((type) => outcome === "no-handler" && isTypoOf(type, event_type));
-    if (nearest !== undefined) {
-      warn(
-        `subscriber ${appNameOf(from)} skips ${event_type}, and has a handler for ${nearest}. Check the spelling in on`,
-      );
-    }
+    if (first === from) return;
+    const both = [first, from].map(appNameOf).sort().join(" and ");
+    const text = `Warning: ${both} both have the name "${service}" in createSubscriber. They get the same idempotency keys, and in Postgres only one writes its rows. Give each its own name`;
+    if (!printed.has(text)) printLogged(text);
+    printed.add(text);
   };
-}
-
-function isTypoOf(typed: string, type: string): boolean {
-  const [parts, others] = [typed.split("."), type.split(".")];
-  if (parts.length !== others.length) return parts.join("") === type.replace(/[\W_]/g, "");
-  return parts.every((part, index) => nearestName(part, [others[index] ?? ""]) !== undefined);
 }
 
 /** @param url the dashboard's */

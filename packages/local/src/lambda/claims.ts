@@ -9,7 +9,7 @@ import {
 } from "@aws-sdk/client-dynamodb";
 
 /**
- * Releases the claims of a subscriber that no running process owns.
+ * Lets the claims of a subscriber expire that no running process owns.
  *
  * @param TableName the subscriber's inbox
  * @param runningHaveEnded waits for the invocations that run when it is called
@@ -19,12 +19,13 @@ export async function releaseOrphanedClaims(
   TableName: string,
   runningHaveEnded: () => Promise<unknown> = async () => {},
 ): Promise<void> {
-  const none = { ":none": { N: "0" } };
+  // Not 0: that means released, and the subscriber would not know of the crash.
+  const expired = { ":expired": { N: "1" } };
   const scan = {
     TableName,
     ConsistentRead: true,
-    FilterExpression: "claimed_until > :none",
-    ExpressionAttributeValues: none,
+    FilterExpression: "claimed_until > :expired",
+    ExpressionAttributeValues: expired,
   };
   const pages = await Array.fromAsync(paginateScan({ client: dynamodb }, scan));
   // A claim does not name its process. One that is still there after this wait has no owner.
@@ -34,9 +35,9 @@ export async function releaseOrphanedClaims(
     const release = new UpdateItemCommand({
       TableName,
       Key: { event_id },
-      UpdateExpression: "SET claimed_until = :none",
+      UpdateExpression: "SET claimed_until = :expired",
       ConditionExpression: "claim = :claim",
-      ExpressionAttributeValues: { ...none, ":claim": claim },
+      ExpressionAttributeValues: { ...expired, ":claim": claim },
     });
     await dynamodb.send(release).catch((error: unknown) => {
       if (!(error instanceof ConditionalCheckFailedException)) throw error;

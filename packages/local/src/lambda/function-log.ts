@@ -1,6 +1,7 @@
 import { createWriteStream } from "node:fs";
 import { isJsonObject, parseJson } from "@todoke/core/base/json";
 import { version } from "@todoke/core/base/version";
+import type { ProbeAnswer } from "@todoke/core/telemetry/probe";
 import type { AlertMessage } from "@todoke/functions/alerts/message";
 
 /** What happened to one event of a message: a log line of the consumer or of a subscriber. */
@@ -26,8 +27,12 @@ export interface EventOutcome {
   /** Another process of the subscriber is handling this notification. */
   readonly claimed?: boolean;
   readonly warning?: string;
-  /** With `no-handler`: the types that have one. */
-  readonly handlers?: readonly string[];
+}
+
+/** The line that the consumer and each subscriber log when they start. */
+export interface Started extends Pick<ProbeAnswer, "definitions" | "topicUse" | "handlers"> {
+  /** The function, such as `subscriber-Stock`. */
+  readonly from: string;
 }
 
 /** A line that is meant for the app's developer. */
@@ -75,6 +80,7 @@ export function openFunctionLog(path: string) {
   const listeners = new Set<(outcome: EventOutcome) => void>();
   const warningListeners: ((warning: LoggedWarning) => void)[] = [];
   const alertListeners: ((alert: AlertMessage) => void)[] = [];
+  const startListeners: ((started: Started) => void)[] = [];
   const outputListeners: ((output: Output) => void)[] = [];
   const show = (output: Output) => {
     for (const listener of outputListeners) listener(output);
@@ -88,6 +94,7 @@ export function openFunctionLog(path: string) {
       if (isOutcome(parsed)) for (const listener of listeners) listener(parsed);
       if (isWarning(parsed)) for (const listener of warningListeners) listener(parsed);
       if (isAlert(parsed)) for (const listener of alertListeners) listener(parsed.alert);
+      if (isStart(parsed)) for (const listener of startListeners) listener(parsed);
       const text = from === "" ? undefined : outputOf(line, json);
       if (text !== undefined) show({ from, text });
     },
@@ -98,6 +105,7 @@ export function openFunctionLog(path: string) {
       show({ from, text, isFailure: true });
     },
     onOutput: (listener: (output: Output) => void) => outputListeners.push(listener),
+    onStart: (listener: (started: Started) => void) => startListeners.push(listener),
     onAlert: (listener: (alert: AlertMessage) => void) => alertListeners.push(listener),
     onWarning: (listener: (warning: LoggedWarning) => void) => warningListeners.push(listener),
     /** @returns a function that removes the listener */
@@ -123,6 +131,9 @@ function outputOf(line: string, json: unknown): string | undefined {
 /** The app's own code writes to the same log, and may use the word "outcome" too. */
 const isOutcome = (line: unknown): line is EventOutcome =>
   isJsonObject(line) && typeof line.service === "string" && typeof line.outcome === "string";
+
+const isStart = (line: unknown): line is Started =>
+  isJsonObject(line) && line.message === "started" && line.version === version;
 
 const isAlert = (line: unknown): line is { readonly alert: AlertMessage } =>
   isJsonObject(line) && line.service === "sweeper" && isJsonObject(line.alert);

@@ -195,7 +195,7 @@ function ownVariables(
         queueUrl: messaging.events.url,
         types,
       })
-    : consumerVariables({ ...reader, links, retentionDays });
+    : consumerVariables({ ...reader, links, retentionDays, topicUse: app.topicUse });
   const business = Object.entries(app.tables).filter(([one]) => tables?.includes(one) ?? true);
   return { ...own, ...tableVariables(Object.fromEntries(business)) };
 }

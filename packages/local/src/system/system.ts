@@ -48,6 +48,7 @@ import { openRoutes } from "../lambda/routes.ts";
 import { type LocalSweeper, startSweeper } from "../lambda/sweeper.ts";
 import { findSpelledTableNames } from "../lambda/table-names.ts";
 import { watchFiles } from "../lambda/watch.ts";
+import { watchHandlers } from "./handlers.ts";
 import { collectNotifications, type Notifications } from "./notifications.ts";
 import { watchStoppedChains } from "./stopped-chains.ts";
 
@@ -74,6 +75,8 @@ export interface SystemSettings extends Pauses {
   readonly bundler?: typeof bundleFunctions | undefined;
   /** Is called before the first function starts, so that a listener misses no line. */
   readonly onLogOpened?: (log: FunctionLog) => void;
+  /** Receives the differences between handlers and definitions. */
+  readonly onMismatch?: (line: string) => void;
   /** Receives lines for the user's terminal. */
   readonly onProblem: (problem: string, error?: unknown) => void;
 }
@@ -172,6 +175,8 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
   );
   const log = own(openFunctionLog(state.path("functions.log")));
   settings.onLogOpened?.(log);
+  const handlers = watchHandlers(app.subscribers, (line) => settings.onMismatch?.(line));
+  log.onStart(handlers.onStart);
   const cloudWatch = own(await startCloudWatch(aws, clock));
   gateway.onMetrics(cloudWatch.metrics.add);
   const deployed: LocalFunction[] = [];
@@ -201,7 +206,7 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
   };
   warnOfTableNames(Object.values(bundles).flatMap(({ sources }) => sources));
   for (const [name, { module, export: handler = "handler" }] of Object.entries(app.subscribers)) {
-    // A subscriber starts only with its first notification.
+    // A failed start of a subscriber is reported only with its first notification.
     const { exports = [] } = bundles[subscriberFunction(name)] ?? {};
     if (exports.length === 0 || exports.includes(handler)) continue;
     onProblem(
@@ -240,6 +245,7 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
     async bundleAgain() {
       const built = await bundle();
       warnOfTableNames(Object.values(built).flatMap((one) => one.sources));
+      handlers.onDeploy();
       return built;
     },
     onLog: log.write,
@@ -338,18 +344,22 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
   if ([messaging.deadLetters, messaging.undelivered].some((queue) => messaging.oldestIn(queue))) {
     await sweeper.run();
   }
-  // A function warns of a handler that its types lack when it starts. If SNS drops all that the user
-  // sends, no notification would start it.
-  const startFilteredSubscribers = () => {
-    for (const name of subscriberNames.filter((one) => app.subscribers[one]?.types)) {
-      const pool = pools.get(subscriberFunction(name));
-      // A failed start is reported with the first notification.
+  // A function reports its handlers when it starts, and warns of those that its types lack. If SNS drops
+  // all that the user sends, no notification would start it.
+  const startForChecks = () => {
+    const checked = subscriberNames.filter(
+      (name) => settings.onMismatch || app.subscribers[name]?.types,
+    );
+    if (checked.length === 0) return;
+    for (const name of ["consumer", ...checked.map(subscriberFunction)]) {
+      const pool = pools.get(name);
+      // A failed start is reported with the first message.
       if (pool?.workers.every(({ hasEnded }) => hasEnded)) pool.warm().catch(() => {});
     }
   };
-  startFilteredSubscribers();
+  startForChecks();
   if (settings.watch) {
-    own(functions.watch(startFilteredSubscribers));
+    own(functions.watch(startForChecks));
     const askForRestart = async () =>
       onProblem("The configuration or a .env file has changed. Restart to apply that.");
     own(watchFiles(() => new Set(app.configurationFiles), askForRestart));

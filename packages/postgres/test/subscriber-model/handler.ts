@@ -5,7 +5,7 @@ import type { HandlerContext } from "@todoke/core/subscriber/subscriber";
 import type pg from "pg";
 import { z } from "zod";
 import { transaction } from "../../src/pg.ts";
-import type { Notification } from "./model.ts";
+import { declineOf, type Notification } from "./model.ts";
 
 export const JARS_TABLE = "create table jars (name text primary key, coins int check (coins >= 0))";
 
@@ -75,15 +75,21 @@ export async function handle(
   const { id, jar, buys, waits, sends, write, bug, onError } = notification;
   if (buys) outside.useLabel(await remember(outside.buy));
   if (waits && !(await outside.hasJar(jar))) throw new NotYet("No jar");
-  for (const { type, ...payload } of sends)
-    await send({ type, schema, eventId: ({ id }) => id }, payload, { group: "all" });
-  outside.mail();
+  const sendOne = ({ type, ...payload }: Notification["sends"][number]) =>
+    send({ type, schema, eventId: ({ id }) => id }, payload, { group: "all" });
+  for (const event of sends) await sendOne(event);
+  if (!onError.endsWith("decline")) outside.mail();
   if (bug === "GiveUp") throw new GiveUp("The address is invalid");
   const build = bug ? wrongWrites[bug] : write !== "nothing" && writes[write];
   if (!build) return;
   await once(build(notification, outside.pool)).catch(async (error) => {
     if (onError === "throw") throw error;
     if (onError === "give up") throw new GiveUp("The rows were refused");
-    if (onError === "fallback") await once([add(`refused/${id}`, 1)]);
+    if (onError.endsWith("decline")) {
+      await sendOne(declineOf(id));
+      if (onError === "broken decline") throw new Error("The mail's template is missing");
+      outside.mail();
+    }
+    if (onError !== "ignore") await once([add(`refused/${id}`, 1)]);
   });
 }

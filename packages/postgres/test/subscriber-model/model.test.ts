@@ -12,7 +12,7 @@ import { PURSES_TABLE } from "../model/purses.ts";
 import { type SqlWorld, startSqlWorld } from "../world.ts";
 import { deliverAll, type Observed, type Run, type Turn } from "./deliveries.ts";
 import { JARS_TABLE, wrongWrites } from "./handler.ts";
-import { consume, EMPTY, fixed, type Notification, type State, take } from "./model.ts";
+import { consume, declineOf, EMPTY, fixed, type Notification, type State, take } from "./model.ts";
 
 let world: SqlWorld;
 let pool: pg.Pool;
@@ -69,7 +69,7 @@ const notification = (id: string): fc.Arbitrary<Notification> =>
       "sqlWithdraw",
     ),
     bug: sometimes(fc.constantFrom(...BUGS), 3),
-    onError: fc.constantFrom("throw", "ignore", "fallback", "give up"),
+    onError: fc.constantFrom("throw", "ignore", "fallback", "give up", "decline", "broken decline"),
   });
 
 const withCopies = fc
@@ -186,7 +186,10 @@ const startOfReplay = (state: State): State => ({ ...state, undelivered: [] });
 
 const followUpsOf = ({ notifications }: Run, { sent }: State) =>
   sent.flatMap(
-    (id) => notifications.flatMap(({ sends }) => sends).find((one) => one.id === id) ?? [],
+    (id) =>
+      notifications
+        .flatMap((one) => [...one.sends, declineOf(one.id)])
+        .find((one) => one.id === id) ?? [],
   );
 
 const inOrder = (state: State): State => ({
@@ -297,17 +300,17 @@ const PLAIN: Notification = {
   onError: "throw",
 };
 
+const STORY: Omit<Run, "notifications"> = {
+  isFifo: true,
+  batchSize: 10,
+  turns: [[], []],
+  consumerEvery: 1,
+  consumerFaults: [],
+  ranks: [0],
+};
+
 const story = (changes: Partial<Notification>, run?: Partial<Run>) =>
-  deliverAll(world, pool, {
-    isFifo: true,
-    notifications: [{ ...PLAIN, ...changes }],
-    batchSize: 10,
-    turns: [[], []],
-    consumerEvery: 1,
-    consumerFaults: [],
-    ranks: [0],
-    ...run,
-  });
+  deliverAll(world, pool, { ...STORY, notifications: [{ ...PLAIN, ...changes }], ...run });
 
 test.each([
   { queue: "FIFO", batches: "one batch" },
@@ -336,6 +339,24 @@ test.each([
     });
   },
 );
+
+test.each([
+  ["withdraw", "add", "a"],
+  ["sqlWithdraw", "sqlAdd", "sql/a"],
+] as const)("a declined %s stays declined after a top-up", async (write, add, row) => {
+  const notifications: Notification[] = [
+    { ...PLAIN, id: "1", write: add, coins: 1 },
+    { ...PLAIN, id: "2", write, coins: 3, onError: "broken decline" },
+    { ...PLAIN, id: "3", write: add, coins: 4 },
+  ];
+  const run = { ...STORY, notifications };
+  const observed = await deliverAll(world, pool, run);
+  expect(observed.afterReplay).toMatchObject({
+    rows: { [row]: 5, "refused/2": 1 },
+    sent: ["2/declined"],
+  });
+  likeFifo(run, observed);
+});
 
 test.each(Object.keys(wrongWrites))(
   "a handler that ignores the error for '%s' gets its row after the deploy",

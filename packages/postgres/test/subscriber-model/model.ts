@@ -15,8 +15,11 @@ export interface Notification {
   readonly write: keyof typeof writes;
   /** Until a deploy fixes it, the handler throws `GiveUp`, or passes a wrong write to `once`. */
   readonly bug: string | undefined;
-  /** What it does with any error of `once`. A fallback is a second `once`. */
-  readonly onError: "throw" | "ignore" | "fallback" | "give up";
+  /**
+   * What it does with any error of `once`. A fallback is a second `once`. To decline, it sends a
+   * follow-up, mails, and calls a second `once`. With `broken`, that mail fails until the deploy.
+   */
+  readonly onError: "throw" | "ignore" | "fallback" | "give up" | "decline" | "broken decline";
 }
 
 export interface State {
@@ -56,6 +59,14 @@ const union = (some: readonly string[], more: readonly string[]) => [
   ...new Set([...some, ...more]),
 ];
 
+/** The follow-up of a decline. It has a purse of its own. */
+export const declineOf = (id: string): consumer.Event => ({
+  type: "open",
+  id: `${id}/declined`,
+  purse: `declined ${id}`,
+  coins: 1,
+});
+
 /** Takes one message: the first, a copy or a replay. One that fails is undelivered, as at its last try. */
 export function take(before: State, notification: Notification): State {
   const { id, jar, coins, buys, waits, sends, write, bug, onError } = notification;
@@ -78,16 +89,23 @@ export function take(before: State, notification: Notification): State {
   };
   // Only a failed condition or constraint leaves the handler a choice.
   if (bug !== undefined) return fail(bug === "GiveUp" ? "given_up" : "handler_failed");
-  const result = writes[write](state.rows, jar, coins);
+  // A refusal that the handler has acted on stays, whatever the rows are now.
+  const declined = declineOf(id).id;
+  const result = state.sent.includes(declined) ? "refused" : writes[write](state.rows, jar, coins);
   if (result === "not_yet") return fail(result);
   if (result !== "refused") return finish(result);
   if (onError === "ignore") return finish({});
-  if (onError === "fallback") return finish({ [`refused/${id}`]: 1 });
+  if (onError.endsWith("decline")) state = { ...state, sent: union(state.sent, [declined]) };
+  if (onError === "fallback" || onError === "decline") return finish({ [`refused/${id}`]: 1 });
   return fail(onError === "give up" ? "given_up" : "handler_failed");
 }
 
 /** After the deploy, an operator replays the notification. */
-export const fixed = (one: Notification): Notification => ({ ...one, bug: undefined });
+export const fixed = (one: Notification): Notification => ({
+  ...one,
+  bug: undefined,
+  onError: one.onError === "broken decline" ? "decline" : one.onError,
+});
 
 /**
  * The consumer takes each follow-up one time, however many attempts have sent it. So one that is refused

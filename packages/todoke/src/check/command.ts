@@ -3,6 +3,7 @@ import { UsageError } from "@todoke/local/base/usage-error";
 import { createClients } from "./clients.ts";
 import { checkComponent } from "./component.ts";
 import type { Checked, Result } from "./finding.ts";
+import { type Answers, compareWithPublished } from "./handlers.ts";
 import { findStage, type Stage } from "./stage.ts";
 
 const usage = `Check that a deployed stage works: its functions, settings, subscriptions and dashboard.
@@ -48,13 +49,19 @@ export async function checkCommand(args: readonly string[]): Promise<number> {
 }
 
 export async function checkStage(stage: string, { components, variables }: Stage): Promise<Report> {
-  const checks: Report["checks"][number][] = [];
+  const all: { name: string; checks: Checked[]; answers: Answers }[] = [];
   // One at a time, because of Lambda's limit on calls.
   for (const component of components) {
     // Not `AWS_REGION`: in `sst shell`, that of the user's shell wins over the app's.
     const clients = createClients(variables, component.topic.split(":")[3] ?? "");
     const found = await checkComponent(component, clients).finally(clients.destroy);
-    checks.push(...found.map((one) => ({ component: component.name, ...one })));
+    all.push({ name: component.name, ...found });
+  }
+  const answers = all.map((one) => one.answers);
+  const checks: Report["checks"][number][] = [];
+  for (const one of all) {
+    const found = [...one.checks, ...(await compareWithPublished(one.answers, answers))];
+    checks.push(...found.map((check) => ({ component: one.name, ...check })));
   }
   const has = (result: Result) => checks.some((one) => one.result === result);
   return { stage, result: (["failure", "unknown"] as const).find(has) ?? "ok", checks };

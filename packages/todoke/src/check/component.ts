@@ -21,6 +21,7 @@ import {
   readFunction,
   readQueueReader,
 } from "./functions.ts";
+import type { Answers, SubscriberAnswer } from "./handlers.ts";
 import { checkAlarms, checkDashboard } from "./monitoring.ts";
 import { type Probed, probeFunction } from "./probes.ts";
 import {
@@ -43,11 +44,13 @@ import { checkTable } from "./tables.ts";
 export async function checkComponent(
   component: DeployedComponent,
   clients: Clients,
-): Promise<Checked[]> {
+): Promise<{ readonly checks: Checked[]; readonly answers: Answers }> {
   const { dynamodb, sqs, sns, lambda } = clients;
   const { deadLetterQueue, undelivered, topic, api, url } = component;
+  const consumer = checkConsumer(component, clients);
+  const subscribers = checkSubscribers(component, clients);
   const all = await Promise.all([
-    checkConsumer(component, clients),
+    consumer.then(({ checks }) => checks),
     check("table", "inbox", () => checkTable(component.inbox, ownTables.ProcessedEvents, dynamodb)),
     check("table", "ops", () => checkTable(component.ops, ownTables.Ops, dynamodb)),
     check("table", "dead letters", () =>
@@ -60,7 +63,7 @@ export async function checkComponent(
       checkDeadLetterQueue(await readQueue(undelivered, sqs), topic),
     ),
     checkSweeper(component, clients),
-    checkSubscribers(component, clients),
+    subscribers.then(({ checks }) => checks),
     api === undefined
       ? []
       : check("function", "api", () =>
@@ -72,10 +75,12 @@ export async function checkComponent(
     url === undefined ? [] : check("dashboard", undefined, () => checkDashboard(url)),
     check("alarms", undefined, () => checkAlarms(component.alarmTopic, sns)),
   ]);
-  return all.flat();
+  const { checks: _, ...ofSubscribers } = await subscribers;
+  const answers = { topic, consumer: (await consumer).answer, ...ofSubscribers };
+  return { checks: all.flat(), answers };
 }
 
-function checkConsumer(component: DeployedComponent, clients: Clients): Promise<Checked[]> {
+async function checkConsumer(component: DeployedComponent, clients: Clients) {
   const { dynamodb, sqs, lambda } = clients;
   const { consumer, deadLetterQueue, topic, ops } = component;
   const queue = readQueue(component.queue, sqs);
@@ -84,7 +89,8 @@ function checkConsumer(component: DeployedComponent, clients: Clients): Promise<
     const withRecord = await needsRecord(dynamodb, ops);
     return probeReader(consumer, await queueReader.catch(() => undefined), { withRecord }, clients);
   };
-  return Promise.all([
+  const probed = probe();
+  const checks = await Promise.all([
     check("queue", "events", async () => checkEventQueue(await queue, deadLetterQueue, topic)),
     check("mapping", "consumer", async () => checkMapping(await queueReader, consumer)),
     check("function", "consumer", () =>
@@ -95,10 +101,11 @@ function checkConsumer(component: DeployedComponent, clients: Clients): Promise<
           ...checkPublisher(one, limits.sweepGraceSeconds),
           ...checkMetrics(one),
         ]),
-        probe().then(({ findings }) => findings),
+        probed.then(({ findings }) => findings),
       ),
     ),
   ]);
+  return { checks, answer: (await probed.catch(() => undefined))?.answer };
 }
 
 /** Under `sst dev`, the relay in front of the function must work too. */
@@ -142,14 +149,18 @@ async function checkSweeper(
 async function checkSubscribers(
   component: DeployedComponent,
   clients: Clients,
-): Promise<Checked[]> {
+): Promise<{ readonly checks: Checked[] } & Pick<Answers, "subscribers" | "otherQueues">> {
   try {
-    const subscribers = await findSubscribers(component, clients);
-    const all = subscribers.map((one) => checkSubscriber(one, component, clients));
-    return (await Promise.all(all)).flat();
+    const { subscribers, otherQueues } = await findSubscribers(component, clients);
+    const all = await Promise.all(
+      subscribers.map((one) => checkSubscriber(one, component, clients)),
+    );
+    const checks = all.flatMap((one) => one.checks);
+    return { checks, subscribers: all.flatMap((one) => one.answered ?? []), otherQueues };
   } catch (error) {
     const missing = failure("They cannot be listed: the Ops table or the topic is gone.", REDEPLOY);
-    return [{ id: "subscribers", ...(isMissing(error) ? missing : findingOf(error)) }];
+    const checks = [{ id: "subscribers", ...(isMissing(error) ? missing : findingOf(error)) }];
+    return { checks, subscribers: [], otherQueues: [] };
   }
 }
 
@@ -157,11 +168,12 @@ async function checkSubscriber(
   { inbox, subscription }: Subscriber,
   { undelivered, topic }: DeployedComponent,
   clients: Clients,
-): Promise<Checked[]> {
+): Promise<{ readonly checks: Checked[]; readonly answered?: SubscriberAnswer }> {
   if (subscription === undefined) {
     const message = "Its subscription or its queue is gone, so it gets no notifications.";
     const remedy = `${REDEPLOY} Then send it the events that it has missed.`;
-    return [{ id: "subscription", subject: `subscriber of ${inbox}`, ...failure(message, remedy) }];
+    const subject = `subscriber of ${inbox}`;
+    return { checks: [{ id: "subscription", subject, ...failure(message, remedy) }] };
   }
   const { dynamodb, sqs, sns, lambda } = clients;
   const { queueUrl } = subscription;
@@ -170,17 +182,20 @@ async function checkSubscriber(
   const queueReader = queue.then((found) => readQueueReader(found, lambda));
   // No row of this table expires, so it needs no TTL.
   const { ttl, ...table } = subscriberInbox;
-  return Promise.all([
+  const probed = queueReader.then(async (found) =>
+    found.functionName ? probeReader(found.functionName, found, { queueUrl }, clients) : undefined,
+  );
+  const answering = probed.then((one) => one?.answer).catch(() => undefined);
+  const checks = await Promise.all([
     check("subscription", subject, () => checkSubscription(subscription, undelivered, sns)),
     check("queue", subject, async () => checkSubscriberQueue(await queue, undelivered, topic)),
     check("mapping", subject, async () => checkMapping(await queueReader)),
     check("function", subject, async () => {
-      const found = await queueReader;
-      const name = found.functionName;
+      const name = (await queueReader).functionName;
       if (name === undefined) return [failure("No function reads its queue.", REDEPLOY)];
       return together(
         checkConcurrency(name, lambda),
-        probeReader(name, found, { queueUrl }, clients).then(async ({ findings, answer }) =>
+        probed.then(async ({ findings, answer } = { findings: [] }) =>
           // Another handler may need less time.
           answer
             ? [
@@ -194,4 +209,5 @@ async function checkSubscriber(
     }),
     check("table", subject, () => checkTable(inbox, table, dynamodb)),
   ]);
+  return { checks, answered: { subscription, answer: await answering } };
 }

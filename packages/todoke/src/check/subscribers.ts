@@ -31,7 +31,7 @@ export interface Subscriber {
 export async function findSubscribers(
   { ops, topic, queue, deadLetterQueue }: DeployedComponent,
   { dynamodb, sns, sqs }: Clients,
-): Promise<Subscriber[]> {
+): Promise<{ readonly subscribers: Subscriber[]; readonly otherQueues: string[] }> {
   const { rows } = await queryOpsRows(kinds.subscriberInbox, opsTableOf(dynamodb, ops));
   const queues = { events: queue, deadLetters: deadLetterQueue };
   const tables = { Ops: ops };
@@ -50,7 +50,8 @@ export async function findSubscribers(
       subscription: found?.queueUrl ? { ...found, queueUrl: found.queueUrl } : undefined,
     };
   });
-  if (subscribers.every(({ subscription }) => subscription)) return subscribers;
+  const otherQueues = all.filter((one) => one.isOfOtherComponent).map((one) => one.endpoint);
+  if (subscribers.every(({ subscription }) => subscription)) return { subscribers, otherQueues };
   // The list hides a denied read of the tags. That must not look like a deleted subscription.
   for (const { own, queueUrl: QueueUrl } of all) {
     if (own || QueueUrl === undefined) continue;
@@ -58,7 +59,7 @@ export async function findSubscribers(
       if (!isMissing(error)) throw error;
     });
   }
-  return subscribers;
+  return { subscribers, otherQueues };
 }
 
 export async function checkSubscription(

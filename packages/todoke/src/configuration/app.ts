@@ -61,6 +61,12 @@ function generatedNamesOf(component: Component, declarations: Declarations): str
   return [...tables.map(({ name }) => name), ...inboxes.map(([name]) => inboxOf(name))];
 }
 
+function topicUseOf({ resource }: Component, { components }: Declarations): App["topicUse"] {
+  if (resource.args?.topic !== undefined) return "supplied";
+  const { topic } = asObject(resource.instance);
+  return components.some((other) => other.resource.args?.topic === topic) ? "shared" : undefined;
+}
+
 /**
  * @param servesRoutes otherwise they are not read, and get no warnings
  * @throws UsageError
@@ -123,6 +129,7 @@ export async function toApp(
     otherTables: await tablesOf([...reached.difference(needed)], declarations),
     generatedNames: generatedNamesOf(component, declarations),
     fifo: args.fifo === true,
+    topicUse: topicUseOf(component, declarations),
     retentionDays,
     quickRetries,
     alerts: alerts && { language, timeZone },

@@ -3,6 +3,7 @@ import { ownTables, subscriberInbox } from "@todoke/core/dynamodb/tables";
 import { kinds } from "@todoke/core/ops/kinds";
 import { deliveryOf, hasQuickRetries } from "@todoke/core/subscriber/delivery";
 import { filterPolicyOf, typesTagOf } from "@todoke/core/subscriber/filter";
+import type { TopicUse } from "@todoke/core/telemetry/probe";
 import type { AlertSettings } from "@todoke/functions/alerts/settings";
 import {
   apiVariables,
@@ -194,6 +195,7 @@ export class Todoke extends $util.ComponentResource {
     checkQueue(name, args, queue, topic);
     checkKeyForSns(name, undelivered);
     warnOfSharedTopic(name, topic);
+    if (args.topic) suppliedTopics.add(topic);
     if (alerts?.topic) checkAlertTopic(name, alerts.topic, topic);
     const inbox =
       args.inbox ??
@@ -255,13 +257,20 @@ export class Todoke extends $util.ComponentResource {
 
     function createConsumer(): QueueFunction {
       const retries = retriesOf(queue, () => quickRetries);
+      // Read late, when the app has created its other components.
+      const topicUse = topic.arn.apply((): TopicUse | undefined => {
+        if (args.topic) return "supplied";
+        return suppliedTopics.has(topic) ? "shared" : undefined;
+      });
       return createReader(
         `${name}Consumer`,
         {
           queue,
           reader: args.consumer,
           tables,
-          variables: $output({ links, retentionDays, component, retries }).apply(consumerVariables),
+          variables: $output({ links, retentionDays, component, retries, topicUse }).apply(
+            consumerVariables,
+          ),
           ownLinks: OWN_LINKS.consumer,
           permissions: consumerPermissions(resources),
           maximumConcurrency: args.maximumConcurrency,
@@ -384,9 +393,9 @@ export class Todoke extends $util.ComponentResource {
   }
 
   /**
-   * Subscribe a function made with `createSubscriber`. It gets its own queue and its own inbox,
-   * which a subscriber named "Mail" finds as `Resource.MailInbox`. A notification that keeps failing
-   * is stored as undelivered.
+   * Subscribe a function made with `createSubscriber`. It gets its own queue and its own inbox.
+   * `createSubscriber` takes that inbox and this name, unless you pass others. A notification that
+   * keeps failing is stored as undelivered.
    *
    * Await nothing slow between `new Todoke` and this call. A subscriber that is declared after the
    * consumer is deployed can miss the first events, and the sweeper gets no permission for its keys.
@@ -543,6 +552,9 @@ sst.Linkable.wrap(Todoke, (todoke) => ({
   properties: propertiesOf(todoke),
   include: producerPermissions(todoke.queue).map(sst.aws.permission),
 }));
+
+/** The topics that the app has passed to a component. */
+const suppliedTopics = new WeakSet<sst.aws.SnsTopic>();
 
 let secret: sst.Secret | undefined;
 

@@ -78,6 +78,7 @@ describe("unknown options", { timeout: 60_000 }, () => {
       expect.stringContaining("writes (did you mean write?)"),
       expect.stringContaining("wrapNumber (did you mean wrapNumbers?)"),
       expect.stringContaining("subjet (did you mean subject?)"),
+      expect.stringContaining("no write() but the key writes"),
     ]);
   });
 });

@@ -86,7 +86,7 @@ export interface SubscriberTrial {
 export async function trySubscriber<Events extends readonly EventType[]>(
   subscriber:
     | ReturnType<typeof createSubscriber>
-    | (Pick<SubscriberOptions<Events>, "name" | "on"> & { readonly inbox?: string }),
+    | (Pick<SubscriberOptions<Events>, "on"> & { readonly name?: string; readonly inbox?: string }),
   notification: TestNotification,
   options: TrySubscriberOptions = {},
 ): Promise<SubscriberTrial> {
@@ -97,6 +97,7 @@ export async function trySubscriber<Events extends readonly EventType[]>(
   if (given === undefined) {
     throw new TypeError("Pass the result of createSubscriber without a wrapper, or its options.");
   }
+  optionsOfHandlers.get(subscriber)?.onTried?.();
   const call = { name: "trySubscriber", callee: trySubscriber };
   const { warn, warnings } = collectWarnings([
     ...(optionsOfHandlers.get(subscriber)?.warnings ??
@@ -135,7 +136,7 @@ export async function trySubscriber<Events extends readonly EventType[]>(
       const timeLeft = () => limits.consumerTimeoutSeconds * 1_000;
       const result = await handleNotification(asReceived(notification), handler, timeLeft, {
         ...inbox,
-        name: given.name,
+        name: given.name ?? "test",
         warn,
         sendEvents,
       });

@@ -2,7 +2,9 @@
 // pauses explain it.
 
 import { limits } from "@todoke/core/base/limits";
+import { isoTime } from "@todoke/core/base/time";
 import type { SweepRun } from "@todoke/core/sweeper/runs";
+import { SHOWN_MILLISECONDS } from "@todoke/core/telemetry/lost-work";
 import type * as c from "../../contract.ts";
 import type { Facts } from "../facts.ts";
 import {
@@ -12,6 +14,7 @@ import {
   severityOfFailures,
   severityWithoutStall,
 } from "./explain.ts";
+import type { Compared } from "./handlers.ts";
 import { newlyIgnored } from "./ignored.ts";
 import { type Outage, type Outages, recurringOf, sourceOf } from "./outages.ts";
 import type { JudgedQueue } from "./parts.ts";
@@ -25,6 +28,7 @@ import { describeWebhooks } from "./webhooks.ts";
 export interface Situation extends Omit<Facts, "sweeper" | "undelivered">, Outages {
   readonly consumerQueue: JudgedQueue;
   readonly subscriberQueues: readonly JudgedQueue[];
+  readonly compared: Compared;
   readonly publishing: c.Progress;
   readonly sweeper: c.Sweeper;
   /** Newest first. */
@@ -48,6 +52,8 @@ export const causesOf = (situation: Situation): c.Cause[] =>
     ...describeWaits(situation.consumerQueue),
     ...ignoring(situation),
     ...dropping(situation),
+    ...losing(situation),
+    ...missingTypes(situation),
     ...publishing(situation),
     ...subscribing(situation),
     ...sweeping(situation),
@@ -191,6 +197,37 @@ function ignoring(situation: Situation): c.Cause[] {
 
 const dropping = ({ rolledBackSince: since }: Situation): c.Cause[] =>
   since === undefined ? [] : [{ code: "all_rolled_back", severity: "warning", since }];
+
+const losing = ({ lostWork, now }: Situation): c.Cause[] =>
+  lostWork
+    .map(({ code, text, error, subscriber, event_type, first_event_id, first_at, last_at }) => ({
+      code: "lost_work" as const,
+      severity: "warning" as const,
+      reason: code,
+      warning: text,
+      error,
+      subscriber,
+      event_types: event_type === undefined ? undefined : [event_type],
+      event_id: first_event_id,
+      since: first_at,
+      failed_at: last_at,
+      deadline: isoTime(Date.parse(last_at) + SHOWN_MILLISECONDS),
+    }))
+    .filter(({ deadline }) => Date.parse(deadline) > now);
+
+const missingTypes = ({ compared }: Situation): c.Cause[] =>
+  [...compared.values()].flatMap(({ subscriber, missed }) =>
+    missed.map(
+      ({ kind, type, wanted }): c.Cause => ({
+        code: "type_missed",
+        severity: "warning",
+        subscriber,
+        event_types: [type],
+        reason: kind,
+        wanted,
+      }),
+    ),
+  );
 
 function pauses({ consumer, probed }: Situation): c.Cause[] {
   const causes: c.Cause[] = [];

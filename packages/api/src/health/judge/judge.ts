@@ -4,6 +4,7 @@ import { countedAt } from "../../retrying/counted-at.ts";
 import type { Facts, QueueFacts } from "../facts.ts";
 import { causesOf } from "./causes.ts";
 import { judgeConsumerQueue, judgeSubscriberQueue } from "./give-ups.ts";
+import { compareSubscribers } from "./handlers.ts";
 import { outagesOf } from "./outages.ts";
 import { judgePublishing, type Memory, nextMemory } from "./parts.ts";
 import { withRecovering } from "./recovering.ts";
@@ -32,11 +33,13 @@ export function judge(facts: Facts, before: Memory): { overview: c.Overview; mem
   const last_event_at = lastEventAt(facts);
   const unanswered = new Set(facts.unanswered);
   if (!probed.isKnown) unanswered.add("Lambda");
+  const compared = compareSubscribers(facts);
   const causes = causesOf({
     ...facts,
     ...outages,
     consumerQueue,
     subscriberQueues,
+    compared,
     publishing: publishing.progress,
     sweeper,
     runs: facts.sweeper.runs,
@@ -62,7 +65,9 @@ export function judge(facts: Facts, before: Memory): { overview: c.Overview; mem
       recorded: work.recorded,
       refused: work.refused,
     },
-    subscribers: topic?.subscriptions.map((one) => judgeSubscriber(one, subscriberQueues)),
+    subscribers: topic?.subscriptions.map((one) =>
+      judgeSubscriber(one, subscriberQueues, compared),
+    ),
     consumer: facts.consumer,
     backlog,
     retrying: countRetrying(facts),

@@ -1,6 +1,7 @@
 import type * as c from "../../contract.ts";
 import type { SubscriptionFacts, TopicFacts } from "../facts.ts";
 import { errorsOf } from "./explain.ts";
+import type { Compared } from "./handlers.ts";
 import type { JudgedQueue } from "./parts.ts";
 import { failingOf } from "./retries.ts";
 
@@ -8,11 +9,13 @@ import { failingOf } from "./retries.ts";
 export function judgeSubscriber(
   { isConfirmed, queueArn, inbox, ...shown }: SubscriptionFacts,
   queues: readonly JudgedQueue[],
+  compared: Compared,
 ): c.Subscriber {
   // Another app's queue has no progress: that app may read it once a day on purpose.
   const queue = queues.find(({ key }) => key === queueArn);
   const progress = queue?.progress;
   const failing = queue && failingOfSubscriber(queue);
+  const { notes = [] } = compared.get(queueArn) ?? {};
   const stateOf = (): c.Subscriber["state"] => {
     if (!isConfirmed) return "unconfirmed";
     if (failing || progress?.state === "stalled") return "failing";
@@ -26,6 +29,7 @@ export function judgeSubscriber(
     progress,
     oldest_at: (progress ?? shown).oldest_at,
     failing,
+    ...(notes.length > 0 && { notes: notes.map(({ kind, type }) => ({ kind, event_type: type })) }),
   };
 }
 

@@ -1,7 +1,7 @@
 // What every overview reads, all at once.
 import { limits } from "@todoke/core/base/limits";
 import { flags, kinds, type OpsRow } from "@todoke/core/ops/kinds";
-import { getOpsRow, opsKey, readOpsItem } from "@todoke/core/ops/store";
+import { getOpsRow, opsKey, queryOpsRows, readOpsItem } from "@todoke/core/ops/store";
 import { allRolledBackSince } from "@todoke/core/telemetry/rollbacks";
 import { listNewest } from "../../activity/activity.ts";
 import { readDeploys } from "../../activity/deploys.ts";
@@ -100,10 +100,12 @@ async function readReports(context: HealthContext) {
     flags.webhooks,
     flags.ignoredTypes,
     flags.rollbacks,
+    flags.definitions,
   ].map(opsKey);
-  const [{ points, finishedAt, items: minuteItems }, items] = await Promise.all([
+  const [{ points, finishedAt, items: minuteItems }, items, lostWork] = await Promise.all([
     readFigures("minute", now - (limits.recentMinutes - 1) * 60_000, now, context),
     readItems(context, context.tables.Ops, keys),
+    queryOpsRows(kinds.lostWork, context, { isConsistent: false }),
   ]);
   const read = <Columns>(flag: OpsRow<Columns>) => {
     const item = items.find(({ id }) => id?.S === flag.id);
@@ -113,6 +115,8 @@ async function readReports(context: HealthContext) {
   return {
     report: { ...progress, finished_at: Math.max(finishedAt, progress?.finished_at ?? 0) },
     webhooks: read(flags.webhooks),
+    lostWork: lostWork.rows,
+    definitions: read(flags.definitions),
     alertError: read(flags.alerts)?.error,
     rolledBackSince: allRolledBackSince(read(flags.rollbacks)),
     ignoredItems: { flag: read(flags.ignoredTypes), minuteItems },

@@ -67,6 +67,7 @@ export async function readTopic(
     topic: {
       subscriptions: found.map(({ subscription }) => subscription),
       inboxes: inboxes.map(({ id }) => id),
+      hasOtherComponent: subscriptions.some(({ isOfOtherComponent }) => isOfOtherComponent),
     },
     queues: found.flatMap(({ queue }) => queue ?? []),
   };

@@ -191,6 +191,9 @@ function SubscriberItem(props: { subscriber: Subscriber; onSendAgain: () => void
       <Show when={one().types}>
         {(types) => <p class="quiet small">{words().onlyTypes(types().join(", "))}</p>}
       </Show>
+      <For each={one().notes}>
+        {({ kind, event_type }) => <p class="quiet small">{words().notes[kind](event_type)}</p>}
+      </For>
       <Show when={advice()}>{(text) => <p>{text()}</p>}</Show>
       <Show when={one().failing}>
         {(failing) => (

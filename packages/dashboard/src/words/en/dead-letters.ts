@@ -148,6 +148,11 @@ const undeliveredReasons: ReasonWords<UndeliveredReason> = {
     means: "The subscriber threw `GiveUp`, so it is not retried automatically. The error says why.",
     action: "Fix the cause, then send it again. Discard it if it is not needed.",
   },
+  handler_removed: {
+    title: "The handler was removed",
+    means: "The subscriber had tried this notification, and a deploy has removed its handler.",
+    action: "Deploy the handler again, then send it again. Discard it if it is not needed.",
+  },
   delivery_failed: {
     title: "SNS could not deliver",
     means: "SNS could not reach the subscriber and gave up. It is not retried automatically.",

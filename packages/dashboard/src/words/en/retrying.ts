@@ -46,7 +46,7 @@ export const words = {
     queuesEmpty: "No message is waiting in a queue.",
     noneListed: "No retrying event is listed",
     whenListed:
-      "An event is listed after an attempt has failed or has chosen to wait. It is missing if the function has crashed, timed out or not run, or if DynamoDB has refused its row.",
+      "An event is listed after an attempt has failed or has chosen to wait. It is missing if the function has not run, if the consumer has crashed or timed out, or if DynamoDB has refused its row.",
     inQueue: (reader: string, messages: string, inFlight: string) =>
       `${reader}: ${of(messages, "message is", "messages are")} in the queue, ${inFlight} of them in flight.`,
     queueUnknown: (reader: string) => `${reader}: SQS did not give the number of messages.`,
@@ -55,7 +55,7 @@ export const words = {
     gaps: {
       dynamodb: "DynamoDB refuses the consumer's writes, so it may not store what it retries.",
       stalled: (reader: string) =>
-        `${reader} is stalled. An attempt that crashes or times out is not listed.`,
+        `${reader} is stalled. An attempt that crashes or times out may not be listed.`,
       paused: "The consumer is paused. Its events leave this list, and return when it resumes.",
       capped: (reader: string) =>
         `${reader} has more rows than one request reads. Search still finds each event by its whole id.`,

@@ -76,6 +76,7 @@ export const words = {
     waiting: "Waiting",
     retrying: "Retrying",
     buttons: {
+      event: "Show the first event",
       events: "Show the events",
       retrying: "Show the retrying events",
       sweeper: "Open Sweeper",
@@ -88,6 +89,7 @@ export const words = {
     },
     alerts: {
       over: "This problem is over: ",
+      silent: "Not seen for a day: ",
       began: (at: string) => `Began at ${at}`,
       zone: (zone: string) => `Times in ${zone}`,
     },
@@ -215,6 +217,27 @@ export const words = {
           not_sent: refusal("it cannot send to SQS", "The route's log has the error. "),
         },
         unknown: refusal("see its log", "Search the logs of your routes for `refused`. "),
+      },
+      lostWork: {
+        title: (name: string, type: string) =>
+          `${name} has lost or doubled work${type && ` for ${type}`}`,
+        advice: "Fix the code, then correct the rows of the affected events. ",
+        lastSeen: (at: string) => `It was last seen at ${at}. `,
+        stays: (at: string) => `Without a further warning, this stays until ${at}.`,
+        mayRemain: "Todoke cannot tell whether the code and the rows have been corrected.",
+        firstEvent: (id: string) => `First event: ${id}`,
+      },
+      typeMissed: {
+        title: (name: string, type: string) => `${name} misses ${type} events`,
+        skipped: "It skips them. ",
+        filtered: "Its filter drops them. ",
+        alias: (name: string) => `It wants ${name}, which is now only an alias. `,
+        misspelled: (name: string) => `It wants ${name}, which no definition has. `,
+        places: (hasFilter: boolean): string => (hasFilter ? "`types` and `on`" : "`on`"),
+        add: (type: string, places: string) => `Add ${type} to ${places}, and deploy. `,
+        correct: (places: string) => `Correct the spelling in ${places}, and deploy. `,
+        replay: (type: string) =>
+          `To send it the missed events, open Subscribers, press Send again, and choose ${type}.`,
       },
       typeIgnored: (type: string) => `Events of type ${type} are no longer recorded`,
       deleted: (count: string) =>
@@ -364,6 +387,10 @@ export const words = {
     noFigures: "The figures of its queue are missing or old, so its state is not known.",
     notOwn: "It was not made with subscribe(), so its progress is not known.",
     protocol: "Protocol",
+    notes: {
+      never_published: (type: string) => `It has a handler for ${type}, which is never published.`,
+      no_handler: (type: string) => `It has ${type} in its types, and no handler for it.`,
+    },
     onlyTypes: (types: string) => `It gets only these types: ${types}`,
     waiting: "Waiting",
     oldest: "Oldest",

@@ -142,6 +142,11 @@ const undeliveredReasons: ReasonWords<UndeliveredReason> = {
       "サブスクライバーが `GiveUp` を投げたため、自動では再送されません。理由はエラーに表示されます。",
     action: "原因を解消してから再送してください。不要なら破棄してください。",
   },
+  handler_removed: {
+    title: "ハンドラーが削除された",
+    means: "この通知の処理が終わる前に、デプロイでハンドラーが削除されました。",
+    action: "ハンドラーをデプロイし直してから再送してください。不要なら破棄してください。",
+  },
   delivery_failed: {
     title: "SNS が配信できない",
     means: "SNS が配信を打ち切りました。自動では再送されません。",

@@ -43,7 +43,7 @@ export const words: typeof english.words = {
     queuesEmpty: "キューに処理待ちのメッセージはありません。",
     noneListed: "一覧に載っているイベントはありません",
     whenListed:
-      "イベントは、試行が失敗するか待機を選んだ時点で一覧に載ります。関数がクラッシュした、タイムアウトした、実行されていない、または DynamoDB が書き込みを拒否した場合は載りません。",
+      "イベントは、試行が失敗するか待機を選んだ時点で一覧に載ります。関数が実行されていない、コンシューマーがクラッシュまたはタイムアウトした、または DynamoDB が書き込みを拒否した場合は載りません。",
     inQueue: (reader, messages, inFlight) =>
       `${reader}：キューに ${messages} 件あり、うち ${inFlight} 件が処理中または再試行待ちです。`,
     queueUnknown: (reader) => `${reader}：SQS からメッセージ数を取得できません。`,
@@ -53,7 +53,7 @@ export const words: typeof english.words = {
       dynamodb:
         "DynamoDB がコンシューマーの書き込みを拒否しているため、再試行の情報を保存できていない可能性があります。",
       stalled: (reader) =>
-        `${reader}：処理が止まっています。クラッシュやタイムアウトで終わった試行は一覧に載りません。`,
+        `${reader}：処理が止まっています。クラッシュやタイムアウトで終わった試行は一覧に載らないことがあります。`,
       paused:
         "コンシューマーは一時停止中です。そのイベントは一覧から消え、再開すると再び表示されます。",
       capped: (reader) =>

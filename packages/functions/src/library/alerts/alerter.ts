@@ -76,7 +76,10 @@ export function createAlerter(
   return async (overview: Overview, timeLeft: TimeLeft): Promise<string | undefined> => {
     const [stored, openGroups] = await Promise.all([read(), openGroupIds(overview, context)]);
     if (stored.busyUntil > clock()) return undefined;
-    const seen = { overview, cards: cardsOf(overview, format), openGroups, now: clock() };
+    // An alert leaves the AWS account, and an event id can hold personal data.
+    const causes = overview.causes.map(({ event_id: _, ...cause }) => cause);
+    const cards = cardsOf({ ...overview, causes }, format);
+    const seen = { overview, cards, openGroups, now: clock() };
     let { problems, alerts } = planAlerts(stored.problems, seen);
     if (alerts.length === 0) {
       const isSame = JSON.stringify(problems) === JSON.stringify(stored.problems);

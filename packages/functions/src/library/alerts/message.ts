@@ -6,6 +6,7 @@ import { words as en } from "@todoke/dashboard/words/en";
 import { words as ja } from "@todoke/dashboard/words/ja";
 import type { Alert } from "./plan.ts";
 import type { AlertSettings } from "./settings.ts";
+import { readSubject } from "./subject.ts";
 
 /** Plain text. It can hold names and reasons that users wrote. */
 export interface AlertMessage {
@@ -45,8 +46,9 @@ export function messageOf(alert: Alert, settings: AlertSettings, format: Format)
   });
   if (alert.kind === "over") {
     const { title, since, href, afterwards } = alert.known;
+    const isFixed = readSubject(alert.subject).endsWith !== "silence";
     return message(
-      alerts.over + state.sentence(title),
+      (isFixed ? alerts.over : alerts.silent) + state.sentence(title),
       [afterwards, `${alerts.began(format.moment(since))} · ${zone}`],
       href,
     );

@@ -212,6 +212,7 @@ function isOver(subject: string, known: Known, hasOthers: boolean, seen: Seen): 
     case "closing":
       return !seen.openGroups.has(owner);
     case "absence":
+    case "silence":
       return true;
   }
 }

@@ -1,0 +1,121 @@
+// A refusal that a handler has acted on stays. A handler may send "declined" after a failed charge,
+// and then fail. If the customer tops up before the retry, the same charge would succeed. So the
+// refusal is stored in the claim before `send` or `remember` acts.
+//
+// Other refusals are not stored, because a missing row may still arrive.
+import { errorText, GiveUp, WriteRefused } from "../base/errors.ts";
+import { asObject } from "../base/object.ts";
+import type { NotificationClaim } from "./claim.ts";
+
+/** A final error of `once`. The claim has a list of them, as JSON. */
+export interface StoredRefusal {
+  /** Which call of `once` in the handler, from 1. Its writes can differ in each attempt. */
+  readonly call: number;
+  readonly message: string;
+  readonly isGiveUp?: true | undefined;
+  readonly cause?: StoredCause | undefined;
+}
+
+/** What a handler tells errors of Postgres apart by. Not the message, in which Drizzle lists the values. */
+interface StoredCause {
+  readonly name?: string | undefined;
+  readonly code?: string | undefined;
+  readonly constraint?: string | undefined;
+  /** The same for postgres.js. */
+  readonly constraint_name?: string | undefined;
+  readonly cause?: StoredCause | undefined;
+}
+
+/** The handler must not act on the refusal, because a retry might not get it. */
+export class RefusalNotStored extends Error {
+  override readonly name = "RefusalNotStored";
+}
+
+export type Refusals = ReturnType<typeof createRefusals>;
+
+/** The item also has a result of `remember`, and may have 400 KB. */
+const MAX_MESSAGE_CHARACTERS = 1_000;
+/** Drizzle and Prisma wrap the driver's error. */
+const MAX_CAUSES = 3;
+
+/** A handler may catch these, and still finish. A `GiveUp` is from its own SQL function. */
+export const isFinalRefusal = (error: unknown): error is WriteRefused | GiveUp =>
+  error instanceof GiveUp || (error instanceof WriteRefused && error.isFinal);
+
+/** The refusals of one delivery, and those that earlier ones have stored. */
+export function createRefusals(claim: Pick<NotificationClaim, "refusals" | "storeRefusals">) {
+  const stored: readonly StoredRefusal[] = JSON.parse(claim.refusals ?? "[]");
+  const added: StoredRefusal[] = [];
+  let countStored = 0;
+  let storing: Promise<unknown> | undefined;
+  let sendError: Error | undefined;
+  return {
+    /** A SQL function that only runs to be rolled back must not send that its rows are written. */
+    async withoutSending<Result>(error: Error, run: () => Promise<Result>): Promise<Result> {
+      sendError = error;
+      return run().finally(() => {
+        sendError = undefined;
+      });
+    },
+    /** @throws during `withoutSending` */
+    assertMaySend(): void {
+      if (sendError) throw sendError;
+    },
+    storedFor: (call: number) => stored.find((one) => one.call === call),
+    add(call: number, error: WriteRefused | GiveUp): void {
+      added.push({
+        call,
+        message: String(error.message).slice(0, MAX_MESSAGE_CHARACTERS),
+        isGiveUp: error instanceof GiveUp || undefined,
+        cause: toStoredCause(error.cause, MAX_CAUSES),
+      });
+    },
+    /**
+     * Call it before the handler acts.
+     *
+     * @returns undefined if this delivery has had no new refusal
+     * @throws RefusalNotStored
+     */
+    store(): Promise<unknown> | undefined {
+      if (countStored === added.length) return storing;
+      countStored = added.length;
+      const write = () => claim.storeRefusals(JSON.stringify([...stored, ...added]));
+      // One after another, so that a shorter list cannot replace a longer one.
+      storing = (storing?.then(write) ?? write()).catch((error: unknown) => {
+        if (error instanceof RefusalNotStored) throw error;
+        throw new RefusalNotStored(`The refusal of once() was not stored. ${errorText(error)}`);
+      });
+      return storing;
+    },
+  };
+}
+
+function toStoredCause(error: unknown, depth: number): StoredCause | undefined {
+  if (error === undefined || depth === 0) return undefined;
+  const { name, code, constraint, constraint_name, cause } = asObject(error);
+  const text = (value: unknown) => (typeof value === "string" ? value.slice(0, 100) : undefined);
+  return {
+    name: text(name),
+    code: text(code),
+    constraint: text(constraint),
+    constraint_name: text(constraint_name),
+    cause: toStoredCause(cause, depth - 1),
+  };
+}
+
+const storedErrors = new WeakSet<Error>();
+
+export const isStored = (error: Error): boolean => storedErrors.has(error);
+
+/** @param cause of the same refusal in this attempt. Unlike the stored one, it has its class. */
+export function errorOfStored(refusal: StoredRefusal, cause?: unknown): WriteRefused | GiveUp {
+  const { message, isGiveUp } = refusal;
+  if (isGiveUp && cause instanceof GiveUp && cause.message === message) return cause;
+  const toError = (one: StoredCause | undefined): Error | undefined =>
+    one && Object.assign(new Error(message), one, { cause: toError(one.cause) });
+  const known = cause ?? toError(refusal.cause);
+  const options = known === undefined ? {} : { cause: known };
+  const error = isGiveUp ? new GiveUp(message, options) : new WriteRefused(message, options);
+  storedErrors.add(error);
+  return error;
+}

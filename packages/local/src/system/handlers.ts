@@ -1,0 +1,34 @@
+// Compares each subscriber's handlers with the consumer's definitions, when both have started.
+import { compareHandlers, describeMissed, describeNote } from "@todoke/core/subscriber/mismatches";
+import type { App } from "../base/app.ts";
+import type { Started } from "../lambda/function-log.ts";
+import { subscriberFunction } from "../lambda/functions.ts";
+
+/** @param print gets each finding once, and again if a change of the code brings it back */
+export function watchHandlers(subscribers: App["subscribers"], print: (line: string) => void) {
+  const started = new Map<string, Started>();
+  const printed = new Map<string, readonly string[]>();
+  return {
+    onStart(line: Started): void {
+      started.set(line.from, line);
+      const { definitions, topicUse } = started.get("consumer") ?? {};
+      // The other components on the topic do not run here.
+      if (definitions === undefined || topicUse !== undefined) return;
+      for (const [name, { types, shownAs = name }] of Object.entries(subscribers)) {
+        const { handlers } = started.get(subscriberFunction(name)) ?? {};
+        if (handlers === undefined) continue;
+        const { missed, notes } = compareHandlers({ handlers, types }, definitions);
+        const lines = [
+          ...missed
+            .map(describeMissed)
+            .map(({ message, remedy }) => `Warning: subscriber ${shownAs}: ${message} ${remedy}`),
+          ...notes.map((note) => `Note: subscriber ${shownAs}: ${describeNote(note)}`),
+        ];
+        for (const one of lines) if (!printed.get(name)?.includes(one)) print(one);
+        printed.set(name, lines);
+      }
+    },
+    /** New definitions must not be compared with the old code's handlers. */
+    onDeploy: () => started.clear(),
+  };
+}
