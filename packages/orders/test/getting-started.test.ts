@@ -15,7 +15,7 @@ const home = mkdtempSync(join(tmpdir(), "todoke-clone-"));
 beforeAll(() => {
   const excluded = new Set([".cache", ".git", ".pnpm", ".sst", ".todoke", "dist"]);
   // Other tests create and remove these folders meanwhile. The copy fails on one that disappears.
-  const temporary = /^\.(page|reload)-/;
+  const temporary = /^\.(page|reload|changing)-/;
   const filter = (path: string) => !excluded.has(basename(path)) && !temporary.test(basename(path));
   cpSync(root, home, { recursive: true, verbatimSymlinks: true, filter });
   symlinkSync(join(root, "node_modules/.pnpm"), join(home, "node_modules/.pnpm"));

@@ -52,6 +52,7 @@ export const parts = {
       "core/test/sweeper/kills.test.ts",
       "functions/test/alerts.test.ts",
       "functions/test/cached-connection.test.ts",
+      "functions/test/changes.test.ts",
       "functions/test/retries.test.ts",
       "functions/test/webhook-recipes.test.ts",
       "local/test/engines/external.test.ts",

@@ -1,0 +1,298 @@
+// A running app changes. The functions are real processes, with the permissions of a deploy.
+import { join } from "node:path";
+import { bundleFunctions } from "@todoke/local/lambda/build";
+import { sendMessages, toMessage } from "@todoke/local/system/producer";
+import { type Code, createChangingApp } from "@todoke/testing/app/changing";
+import { startWhole } from "@todoke/testing/app/whole";
+import { scratchDirectory } from "@todoke/testing/dynamodb-engines";
+import { rowsBehind } from "@todoke/testing/world";
+import { expect, onTestFinished, test } from "vitest";
+
+const PATIENCE = { timeout: 60_000 };
+
+async function start(code: Code, settings: Record<string, object> = { Mail: {} }) {
+  const changing = createChangingApp(code);
+  onTestFinished(changing.remove);
+  const folder = await scratchDirectory();
+  onTestFinished(folder.remove);
+  const [alerts, printed, skipped]: [string[], string[], unknown[]] = [[], [], []];
+  async function run(subscribers: typeof settings, fresh: boolean) {
+    const whole = await startWhole({
+      app: changing.appWith(subscribers),
+      bundler: bundleFunctions,
+      stateDirectory: join(folder.path, "state"),
+      fresh,
+      sweepIntervalSeconds: 600,
+      onProblem() {},
+      onMismatch: (line) => printed.push(line),
+    });
+    whole.system.onAlert((one) => alerts.push([one.heading, ...one.lines, one.path].join("\n")));
+    whole.system.onOutcome(({ outcome, event_id }) => {
+      if (outcome === "no-handler") skipped.push(event_id);
+    });
+    return whole;
+  }
+  let whole = await run(settings, true);
+  onTestFinished(() => whole.stop());
+  const ask = async (path: string, body?: object) => {
+    const headers = { "content-type": "application/json" };
+    const post = body && { method: "POST", body: JSON.stringify(body), headers };
+    return Object(await (await fetch(`${whole.web.url}/api/v1${path}`, post)).json());
+  };
+  return {
+    ask,
+    alerts,
+    printed,
+    skipped,
+    send(type: string, ...ids: string[]) {
+      const { clients, messaging } = whole.system;
+      const messages = ids.map((id) => toMessage(JSON.stringify({ type, data: { id } })));
+      return sendMessages(clients.sqs, messaging.events.url, messages);
+    },
+    deploy(next: Code) {
+      changing.write(next);
+      return whole.system.deploy();
+    },
+    /** For a change of the configuration. Queues and tables keep their content. */
+    async restart(subscribers: typeof settings) {
+      await whole.stop();
+      whole = await run(subscribers, false);
+    },
+    /** Runs the sweeper, a little later each time. */
+    async sweep(runs: number, seconds = 15) {
+      for (let count = 0; count < runs; count++) {
+        whole.system.clock.advance(seconds * 1_000);
+        expect(await whole.system.sweeper.run()).toMatchObject({ kind: "returned" });
+      }
+    },
+    rows: async () =>
+      Object.fromEntries(
+        (await rowsBehind(whole.system.clients.dynamodb).all("Orders")).map((row) => [
+          row.order_id,
+          row.times,
+        ]),
+      ),
+    causes: async (wanted: string) =>
+      (await ask("/overview")).causes.filter(({ code }: { code: string }) => code === wanted),
+    retrying: async () => (await ask("/retrying")).items,
+    undelivered: async () => (await ask("/dead-letters/list?kind=undelivered")).items,
+  };
+}
+
+test("the manual's procedures raise no alert and lose nothing, while events arrive", async () => {
+  const app = await start({
+    events: 'event("user.locked"), event("user.left")',
+    Mail: 'on: { "user.locked": counts("Mail"), "user.left": counts("Mail") }',
+  });
+  /** The types that the producer sends, and the subscribers that must handle each. */
+  let wanted: Record<string, string[]> = { "user.locked": ["Mail"], "user.left": ["Mail"] };
+  const expected: Record<string, number> = {};
+  let count = 0;
+  async function produce() {
+    for (const [type, subscribers] of Object.entries(wanted)) {
+      const ids = [`e${count++}`, `e${count++}`];
+      for (const name of subscribers) for (const id of ids) expected[`${name} ${id}`] = 1;
+      await app.send(type, ...ids);
+    }
+  }
+  const settle = () => expect.poll(app.rows, PATIENCE).toMatchObject(expected);
+  /** The deploy kills the processes, while the events before it are on their way. */
+  async function step(change: () => Promise<unknown>) {
+    await produce();
+    await change();
+    await produce();
+    await settle();
+    await app.sweep(2);
+  }
+  const mail = (...types: string[]) => `on: { ${types.map((one) => `"${one}": counts("Mail")`)} }`;
+
+  // Add a type: the subscriber, the consumer, the producer.
+  await step(() => app.deploy({ Mail: mail("user.locked", "user.left", "user.unlocked") }));
+  const others = 'event("user.left"), event("user.unlocked")';
+  await step(() => app.deploy({ events: `event("user.locked"), ${others}` }));
+  wanted = { ...wanted, "user.unlocked": ["Mail"] };
+
+  // Rename a type, in the same order.
+  const kept = ["user.locked", "user.blocked", "user.unlocked"];
+  await step(() => app.deploy({ Mail: mail(...kept, "user.left") }));
+  const renamed = 'event("user.blocked", { aliases: ["user.locked"] })';
+  await step(() => app.deploy({ events: `${renamed}, ${others}` }));
+
+  // Add a subscriber.
+  await app.deploy({ Points: 'on: { "user.unlocked": counts("Points") }' });
+  await app.restart({ Mail: {}, Points: {} });
+  wanted = { "user.blocked": ["Mail"], "user.unlocked": ["Mail", "Points"], "user.left": ["Mail"] };
+  await step(async () => {});
+
+  // Remove a handler, after its retries have finished.
+  await expect.poll(app.retrying, PATIENCE).toEqual([]);
+  const { "user.left": _, ...rest } = wanted;
+  wanted = rest;
+  await step(() => app.deploy({ Mail: mail(...kept) }));
+  await app.send("user.left", "unwanted");
+  await expect.poll(() => app.skipped.filter((id) => id === "unwanted"), PATIENCE).toHaveLength(2);
+  await app.sweep(3);
+
+  expect(await app.rows()).toEqual(expected);
+  expect(await app.undelivered()).toEqual([]);
+  expect(app.alerts).toEqual([]);
+  expect(app.printed.filter((line) => !line.startsWith("Note"))).toEqual([]);
+}, 300_000);
+
+test("a retrying notification whose handler is removed is undelivered, until it is back", async () => {
+  const app = await start({ events: 'event("left"), event("other")', Mail: "on: { left: fails }" });
+  await app.send("left", "A");
+  await expect.poll(app.retrying, PATIENCE).toHaveLength(1);
+  await app.deploy({ Mail: "on: {}" });
+  const reasons = async () => {
+    await app.sweep(1, 1);
+    return (await app.undelivered()).map(({ reason }: { reason: string }) => reason);
+  };
+  await expect.poll(reasons, PATIENCE).toEqual(["handler_removed"]);
+
+  async function sendAgain() {
+    const [{ message_id }] = await app.undelivered();
+    const job = { action: "undelivered.resend", letters: { message_ids: [message_id] } };
+    expect(await app.ask("/jobs", { ...job, reason: "Again" })).toHaveProperty("id");
+    const ids = async () =>
+      (await app.undelivered()).map((one: { message_id: string }) => one.message_id);
+    await expect.poll(ids, PATIENCE).not.toContain(message_id);
+  }
+  await sendAgain();
+  await expect.poll(reasons, PATIENCE).toEqual(["handler_removed"]);
+  await app.deploy({ Mail: 'on: { left: counts("Mail") }' });
+  await sendAgain();
+  await expect.poll(app.rows, PATIENCE).toEqual({ "Mail A": 1 });
+  expect(app.skipped).toEqual([]);
+});
+
+test("a notification that keeps crashing is retrying and has a card, beside healthy ones", async () => {
+  const app = await start({
+    events: 'event("crashes"), event("works")',
+    Mail: 'on: { crashes: () => process.kill(process.pid, "SIGKILL"), works: counts("Mail") }',
+  });
+  await app.send("crashes", "A");
+  await expect
+    .poll(app.retrying, PATIENCE)
+    .toMatchObject([{ event_id: "A", error: expect.stringContaining("crashed or timed out") }]);
+  await app.send("works", "B");
+  await expect.poll(app.rows, PATIENCE).toEqual({ "Mail B": 1 });
+  await expect
+    .poll(() => app.causes("subscriber_failing"), PATIENCE)
+    .toMatchObject([{ subscriber: "Mail", error: expect.stringContaining("ProcessEndedError") }]);
+  await app.deploy({ Mail: 'on: { crashes: counts("Mail"), works: counts("Mail") }' });
+  await expect.poll(app.rows, PATIENCE).toEqual({ "Mail A": 1, "Mail B": 1 });
+  await expect.poll(app.retrying, PATIENCE).toEqual([]);
+});
+
+test("lost work is an alert without the event's id, and its last alert claims no fix", async () => {
+  const app = await start({
+    events: 'event("paid", { write() {} })',
+    Mail: 'on: { paid: counts("Mail") }',
+  });
+  await app.send("paid", "yamada");
+  await expect
+    .poll(() => app.causes("lost_work"), PATIENCE)
+    .toMatchObject([{ reason: "write_returned_nothing", event_id: "yamada" }]);
+  await expect.poll(app.rows, PATIENCE).toEqual({ "Mail yamada": 1 });
+  await app.sweep(3);
+  expect(app.alerts).toEqual([
+    expect.stringMatching(/The consumer has lost or doubled work for paid.\nwrite\(\) returned/),
+  ]);
+  await app.sweep(1, 24 * 3_600);
+  await app.sweep(2);
+  expect(app.alerts).toHaveLength(2);
+  expect(app.alerts[1]).toMatch(/Not seen for a day: .*\nIt was last seen at .* cannot tell/);
+  expect(app.alerts.join()).not.toMatch(/yamada|is over/);
+});
+
+test("each mistake that loses or doubles work is a problem of its own", async () => {
+  const random = `async (_, { send }) => {
+    await send(event("granted"), { id: crypto.randomUUID() });
+    if (!(await import("node:fs")).existsSync(import.meta.filename + ".failed")) {
+      (await import("node:fs")).writeFileSync(import.meta.filename + ".failed", "");
+      fails();
+    }
+  }`;
+  const app = await start({
+    events: `event("invited"), event("granted"), event("typed", { writes: () => [add("typed")] }),
+      event("clocked", { eventId: () => "at " + Date.now() })`,
+    Mail: `on: { invited: ${random} }`,
+  });
+  for (const type of ["invited", "typed", "clocked"]) await app.send(type, type);
+  const found = async () =>
+    (await app.causes("lost_work"))
+      .map(({ subscriber = "-", reason, event_types }: Record<string, unknown>) =>
+        [subscriber, reason, event_types ?? []].flat().join(" "),
+      )
+      .sort();
+  const first = [
+    "- unstable_id clocked",
+    "- write_misspelled typed",
+    "Mail follow_up_id_changed invited",
+  ];
+  await expect.poll(found, PATIENCE).toEqual(first);
+
+  // The name that it has had from `subscribe` is no change.
+  await app.deploy({ Mail: 'name: "Mail", inbox: "MailInbox", on: counts("same")' });
+  await app.send("granted", "A");
+  await expect.poll(app.rows, PATIENCE).toHaveProperty(["same A"]);
+  expect(await found()).toEqual(first);
+  await app.deploy({ Mail: 'name: "mailer", inbox: "MailInbox", on: counts("other")' });
+  await app.send("granted", "B");
+  await expect.poll(found, PATIENCE).toEqual([...first, "Mail subscriber_renamed"]);
+  // Following the advice does not reverse it.
+  await app.sweep(1, 60);
+  await app.deploy({ Mail: 'on: counts("back")' });
+  await app.send("granted", "C");
+  await expect.poll(app.rows, PATIENCE).toHaveProperty(["back C"]);
+  expect(JSON.stringify(await app.causes("lost_work"))).toContain("from Mail to mailer");
+});
+
+test("a type that a subscriber wants under another name is an alert, until it is fixed", async () => {
+  const app = await start(
+    {
+      events: 'event("member.created", { aliases: ["member.joined"] }), event("invoice.paid")',
+      Mail: 'on: { "member.joined": counts("Mail"), "member.banned": fails }',
+      Points: 'on: { "invoice.payed": counts("Points") }',
+    },
+    { Mail: {}, Points: { types: ["invoice.payed"] } },
+  );
+  await expect
+    .poll(() => app.printed.toSorted(), PATIENCE)
+    .toEqual([
+      "Note: subscriber Mail: It has a handler for member.banned, which is never published.",
+      expect.stringMatching(
+        /^Warning: subscriber Mail: It skips member.created, and wants its alias/,
+      ),
+      expect.stringMatching(/^Warning: subscriber Points: It filters out invoice.paid, and wants/),
+    ]);
+  await app.send("member.joined", "A");
+  await expect.poll(() => app.skipped, PATIENCE).toEqual(["A"]);
+  const missed = async () => {
+    await app.sweep(1);
+    return app.causes("type_missed");
+  };
+  await expect.poll(missed, PATIENCE).toMatchObject([
+    { subscriber: "Mail", event_types: ["member.created"], wanted: "member.joined" },
+    { subscriber: "Points", event_types: ["invoice.paid"], reason: "misspelled" },
+  ]);
+  expect((await app.ask("/subscribers")).items[0].notes).toEqual([
+    { kind: "never_published", event_type: "member.banned" },
+  ]);
+  await app.sweep(2);
+  expect(app.alerts).toEqual([
+    expect.stringMatching(/Mail misses member.created events.*press Send again/s),
+    expect.stringMatching(/Points misses invoice.paid events.*Its filter drops them/s),
+  ]);
+
+  await app.deploy({ Mail: 'on: { "member.created": counts("Mail") }' });
+  const replay = { action: "subscriber.replay", subscriber: "Mail", reason: "Missed" };
+  await app.ask("/jobs", { ...replay, events: { event_ids: ["A"] } });
+  await expect.poll(app.rows, PATIENCE).toEqual({ "Mail A": 1 });
+  await expect.poll(missed, PATIENCE).toHaveLength(1);
+  await app.sweep(2);
+  expect(app.alerts.slice(2)).toEqual([
+    expect.stringMatching(/is over: Mail misses member.created events.*press Send again/s),
+  ]);
+});

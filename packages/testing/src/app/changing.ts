@@ -1,0 +1,60 @@
+// An app whose code a test writes, deploys and changes while it runs.
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import type { App } from "@todoke/local/base/app";
+import { app } from "./app.ts";
+
+const START = `
+import { defineEvent } from "@todoke/core/definition/event";
+import { createConsumer } from "@todoke/functions/create-consumer";
+import { createSubscriber } from "@todoke/functions/create-subscriber";
+import * as z from "zod";
+const schema = z.object({ id: z.string() });
+const eventId = ({ id }) => id;
+const event = (type, more) =>
+  defineEvent({ type, schema, eventId, notify: (body) => ({ body }), ...more });
+const add = (order_id) => ({
+  Update: {
+    TableName: "Orders",
+    Key: { order_id },
+    UpdateExpression: "ADD times :one",
+    ExpressionAttributeValues: { ":one": 1 },
+  },
+});
+const counts = (name) => ({ eventId }, { once }) => once([add(name + " " + eventId)]);
+const fails = () => { throw new Error("The mail service answered 503"); };
+`;
+
+/** The consumer's `events`, and the options of each subscriber. All are code. */
+export interface Code {
+  readonly events?: string;
+  readonly Mail?: string;
+  readonly Points?: string;
+}
+
+/** `counts(NAME)` is a handler that adds one to `times` in the row `NAME EVENT_ID` of Orders. */
+export function createChangingApp(first: Code) {
+  const folder = mkdtempSync(join(import.meta.dirname, ".changing-"));
+  const moduleOf = (name: string) => ({ module: join(folder, `${name}.js`) });
+  function write({ events, ...subscribers }: Code): void {
+    const save = (name: string, call: string) =>
+      writeFileSync(moduleOf(name).module, `${START}export const handler = ${call};`);
+    if (events) save("consumer", `createConsumer({ events: [${events}] })`);
+    for (const [name, options] of Object.entries(subscribers))
+      save(name, `createSubscriber({ ${options} })`);
+  }
+  write(first);
+  return {
+    write,
+    /** @param subscribers their settings in `subscribe` */
+    appWith: (subscribers: Readonly<Record<string, object>>): App => ({
+      ...app,
+      alerts: {},
+      consumer: moduleOf("consumer"),
+      subscribers: Object.fromEntries(
+        Object.entries(subscribers).map(([name, more]) => [name, { ...moduleOf(name), ...more }]),
+      ),
+    }),
+    remove: () => rmSync(folder, { recursive: true }),
+  };
+}
