@@ -5,14 +5,14 @@ import { find } from "./deployed.ts";
 import { addRelease, hasRelease } from "./release.ts";
 import type { Deployment } from "./sst/deploy.ts";
 import { isCode } from "./sst/replacement.ts";
-import { configuration, invoice, openStage, type Stage } from "./stage.ts";
+import { configuration, invoice, namedSubscriber, openStage, type Stage } from "./stage.ts";
 import { namesOf, providerOf, writeConfiguration } from "./wiring-app.ts";
 
 describe.runIf(process.env.CI || hasRelease("0.5"))("a stage of version 0.5", () => {
   let stage: Stage;
   let install: Awaited<ReturnType<typeof addRelease>>;
   beforeAll(async () => {
-    stage = await openStage();
+    stage = await openStage(namedSubscriber);
     install = await addRelease(stage.app, "0.5");
   });
   afterAll(() => stage?.close());

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { ofType } from "./deployed.ts";
 import { addRelease, hasRelease } from "./release.ts";
 import type { Deployment } from "./sst/deploy.ts";
-import { configuration, invoice, openStage, type Stage } from "./stage.ts";
+import { configuration, invoice, namedSubscriber, openStage, type Stage } from "./stage.ts";
 
 const holdsOrMovesData = ({ type }: Resource) =>
   /^aws:.*:(Table|Queue|Topic|TopicSubscription|EventSourceMapping)$/.test(type);
@@ -14,7 +14,7 @@ describe.runIf(process.env.CI || hasRelease("0.2"))("a stage of version 0.2", ()
   let stage: Stage;
   let install: Awaited<ReturnType<typeof addRelease>>;
   beforeAll(async () => {
-    stage = await openStage();
+    stage = await openStage(namedSubscriber);
     install = await addRelease(stage.app, "0.2");
   });
   afterAll(() => stage?.close());
