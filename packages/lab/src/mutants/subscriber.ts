@@ -16,6 +16,8 @@ export const subscriberBugs: readonly Bug[] = [
       send({
         ...input,
         UpdateExpression: input.UpdateExpression?.replace("REMOVE #ttl", "$&, remembered"),
+        // The old item would still give this attempt the result.
+        ReturnValues: input.ReturnValues && "ALL_NEW",
       }),
     ),
   ),
