@@ -3,6 +3,7 @@ import { type InvocationTime, sleep } from "@todoke/core/base/time";
 import type { EventType } from "@todoke/core/definition/event";
 import { assertOnError, reportErrors } from "@todoke/core/diagnostics/on-error";
 import type { Warning } from "@todoke/core/diagnostics/warnings";
+import { warnAtExit } from "@todoke/core/hooks/at-exit";
 import { endProcess, mayBeBroken } from "@todoke/core/hooks/background-errors";
 import { assertTextBodies } from "@todoke/core/messages/message";
 import { createRecorder } from "@todoke/core/recording/record";
@@ -33,7 +34,6 @@ import {
   createdSubscribers,
   isHandledBy,
   takeName,
-  warnAtExit,
 } from "./created-subscribers.ts";
 import { invocationTime } from "./live-clock.ts";
 import { detailFields, log, logStart, logWarnings } from "./log.ts";

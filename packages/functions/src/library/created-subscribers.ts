@@ -37,16 +37,3 @@ export function takeName({ name }: SubscriberName): void {
   }
   isNameTaken = true;
 }
-
-let warningsAtExit: Set<() => void> | undefined;
-
-/** @returns the function that cancels it */
-export function warnAtExit(warn: () => void): () => void {
-  if (warningsAtExit === undefined) {
-    process.once("exit", () => {
-      for (const one of warningsAtExit ?? []) one();
-    });
-  }
-  warningsAtExit = (warningsAtExit ?? new Set()).add(warn);
-  return () => void warningsAtExit?.delete(warn);
-}
