@@ -48,7 +48,7 @@ export interface NotificationClaim {
   storeRefusals(refusals: string): Promise<unknown>;
   addGivenUp(messageId: string): Promise<unknown>;
   /** Lets the next delivery start at once. */
-  release(remembered?: string): Promise<unknown>;
+  release(remembered?: string, refusals?: string): Promise<unknown>;
 }
 
 /** The handler has finished, but DynamoDB has not confirmed the receipt. */
@@ -196,6 +196,6 @@ async function claimItem(
     store: (text) => update(change("SET remembered = :text", { ":text": text })),
     storeRefusals: (text) => update(change("SET refusals = :text", { ":text": text })),
     addGivenUp: (id) => update(change("ADD given_up :ids", { ":ids": new Set([id]) })),
-    release: (remembered) => update(set({ claimed_until: 0, remembered })),
+    release: (remembered, refusals) => update(set({ claimed_until: 0, remembered, refusals })),
   };
 }

@@ -14,13 +14,7 @@ import type { Recorder } from "../recording/record.ts";
 import { type SqlRecorder, type SqlWrite, splitWrites } from "../recording/sql.ts";
 import type { NotificationClaim } from "./claim.ts";
 import { type EventName, subscriberKeys } from "./key.ts";
-import {
-  errorOfStored,
-  isFinalRefusal,
-  isStored,
-  type Refusals,
-  type StoredRefusal,
-} from "./refusals.ts";
+import { isFinalRefusal, isStored, type Refusals, type StoredRefusal } from "./refusals.ts";
 
 export type Once = (writes: readonly WriteInput[]) => Promise<void>;
 
@@ -68,9 +62,10 @@ export function createOnce(
   const once: Once = async (writes) => {
     calls += 1;
     const call = calls;
+    refusals.keep();
     const parts = splitWrites(toBusinessWrites(writes));
     const stored = refusals.storedFor(call);
-    if (stored) throw errorOfStored(stored, await findCause(stored, parts.sqlWrite));
+    if (stored) throw refusals.repeat(stored, await findCause(stored, parts.sqlWrite));
     await commit(parts).catch((error: unknown) => {
       if (isFinalRefusal(error)) refusals.add(call, error);
       throw error;
@@ -186,7 +181,7 @@ export function adviceOnRetry(error: unknown): string | undefined {
   if (ofSqlFunction.has(error))
     return "It is retried even if the handler catches it. If it is a rule of your app, throw WriteRefused in the SQL function";
   return isStored(error)
-    ? "This refusal stays, because an earlier attempt has acted on it. Catch it by isFinal or cause.code, and not by the class of its cause"
+    ? "This refusal stays, because an earlier attempt has acted on it. Catch it by isFinal or cause.code, and not by the class of its cause. To try the rows again, throw NotYet instead"
     : undefined;
 }
 

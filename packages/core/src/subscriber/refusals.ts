@@ -2,8 +2,9 @@
 // and then fail. If the customer tops up before the retry, the same charge would succeed. So the
 // refusal is stored in the claim before `send` or `remember` acts.
 //
-// Other refusals are not stored, because a missing row may still arrive.
-import { errorText, GiveUp, WriteRefused } from "../base/errors.ts";
+// Other refusals are not stored, because a missing row may still arrive. And a handler that answers a
+// refusal with `NotYet` wants another try, also if it has first sent "out of stock".
+import { errorText, GiveUp, NotYet, WriteRefused } from "../base/errors.ts";
 import { asObject } from "../base/object.ts";
 import type { NotificationClaim } from "./claim.ts";
 
@@ -49,6 +50,8 @@ export function createRefusals(claim: Pick<NotificationClaim, "refusals" | "stor
   let countStored = 0;
   let storing: Promise<unknown> | undefined;
   let sendError: Error | undefined;
+  /** The call whose refusal a `NotYet` of the handler would answer. */
+  let openCall: number | undefined;
   return {
     /** A SQL function that only runs to be rolled back must not send that its rows are written. */
     async withoutSending<Result>(error: Error, run: () => Promise<Result>): Promise<Result> {
@@ -62,7 +65,13 @@ export function createRefusals(claim: Pick<NotificationClaim, "refusals" | "stor
       if (sendError) throw sendError;
     },
     storedFor: (call: number) => stored.find((one) => one.call === call),
+    /** @param cause of the same refusal in this attempt. Unlike the stored one, it has its class. */
+    repeat(refusal: StoredRefusal, cause: unknown): WriteRefused | GiveUp {
+      openCall = refusal.call;
+      return errorOfStored(refusal, cause);
+    },
     add(call: number, error: WriteRefused | GiveUp): void {
+      openCall = call;
       added.push({
         call,
         message: String(error.message).slice(0, MAX_MESSAGE_CHARACTERS),
@@ -87,6 +96,16 @@ export function createRefusals(claim: Pick<NotificationClaim, "refusals" | "stor
       });
       return storing;
     },
+    /** A later `NotYet` is about something else, such as a mail service that is down. */
+    keep(): void {
+      openCall = undefined;
+    },
+    /** @returns the list to store after the handler has failed, or undefined if it does not change */
+    afterFailure(error: unknown): string | undefined {
+      const all = [...stored, ...added.slice(0, countStored)];
+      const kept = all.filter(({ call }) => !(error instanceof NotYet && call === openCall));
+      return kept.length < all.length ? JSON.stringify(kept) : undefined;
+    },
   };
 }
 
@@ -107,8 +126,7 @@ const storedErrors = new WeakSet<Error>();
 
 export const isStored = (error: Error): boolean => storedErrors.has(error);
 
-/** @param cause of the same refusal in this attempt. Unlike the stored one, it has its class. */
-export function errorOfStored(refusal: StoredRefusal, cause?: unknown): WriteRefused | GiveUp {
+function errorOfStored(refusal: StoredRefusal, cause: unknown): WriteRefused | GiveUp {
   const { message, isGiveUp } = refusal;
   if (isGiveUp && cause instanceof GiveUp && cause.message === message) return cause;
   const toError = (one: StoredCause | undefined): Error | undefined =>

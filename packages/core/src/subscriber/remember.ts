@@ -61,7 +61,7 @@ const RETRY = { baseMilliseconds: 100, capMilliseconds: 1_000 };
 /** The `remember` of one delivery. */
 export function createMemory(
   claim: NotificationClaim,
-  refusals: Pick<Refusals, "store">,
+  refusals: Pick<Refusals, "store" | "keep">,
   timeLeft: TimeLeft,
   { sleep, random }: { readonly sleep: Sleep; readonly random: Random },
   warn: Warn,
@@ -110,7 +110,12 @@ export function createMemory(
       if (isMeantToBeThrown(value)) throw value;
       return encode(value, warn);
     };
-    const text = claim.remembered ?? (await callOnce());
+    const text =
+      claim.remembered ??
+      (await callOnce().catch((error: unknown) => {
+        refusals.keep();
+        throw error;
+      }));
     result = text;
     if (claim.remembered === undefined) await store(text);
     // The first run also gets the copy, so that it behaves like a retry.

@@ -55,7 +55,8 @@ export interface NotificationContext {
    *
    * @throws WriteRefused with `isFinal`, if a condition or a constraint has failed. Catch it to finish
    *   without these rows. You can then still call `send`, or `once` with other rows. After a `send` or
-   *   `remember` the refusal stays: the same call of `once` throws it in each later attempt.
+   *   `remember` the refusal stays: the same call of `once` throws it in each later attempt. To wait
+   *   for the rows instead, throw `NotYet`.
    * @throws WriteRefused without `isFinal`, or another error, if a write is invalid, a SQL function
    *   has a bug, or a database is unavailable. The notification is delivered again even if you catch
    *   the error or throw `GiveUp`. Each later `once`, `send` or `remember` throws the same error.
@@ -277,7 +278,7 @@ export async function handleNotification(
     const isGivenUp =
       error instanceof GiveUp && (await giveUp(describe(error), claim, carrier, warn));
     // If this fails too, the claim expires by itself.
-    await claim.release(unstored()).catch(() => undefined);
+    await claim.release(unstored(), refusals.afterFailure(error)).catch(() => undefined);
     if (isGivenUp) return { kind: "given-up", error: describe(error), thrown };
     const why = reasonOf(error);
     return {

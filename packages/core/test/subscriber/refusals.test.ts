@@ -1,5 +1,5 @@
 import { defineEvent } from "@todoke/core";
-import { WriteRefused } from "@todoke/core/base/errors";
+import { NotYet, WriteRefused } from "@todoke/core/base/errors";
 import { subscriberInbox } from "@todoke/core/dynamodb/tables";
 import { createRecorder } from "@todoke/core/recording/record";
 import { withSql } from "@todoke/core/recording/sql";
@@ -102,6 +102,69 @@ test("a refusal that the handler has not acted on is tried again", async () => {
   expect(await deliver(sendsFirst(false))).toEqual({ kind: "done" });
   expect([await yenOf("wallet"), await yenOf("declines")]).toEqual([0, undefined]);
 });
+
+const waiting =
+  (act: Act): Act =>
+  (context) =>
+    context.once(charge()).catch(async () => {
+      await act(context);
+      throw new NotYet("No funds");
+    });
+
+test.each(Object.entries(acts))("after %s, NotYet asks for another try", async (_, act) => {
+  expect(await deliver(waiting(act))).toMatchObject({ why: "not_yet" });
+  await topUp();
+  expect(await deliver(waiting(act))).toEqual({ kind: "done" });
+  expect(await yenOf("wallet")).toBe(0);
+});
+
+const decline: Act = ({ send }) => send(declined, {});
+
+test("a stored refusal that is thrown on says how to try again, and that works", async () => {
+  const throwing: Act = (context) =>
+    context.once(charge()).catch(async (error) => {
+      await decline(context);
+      throw error;
+    });
+  await deliver(throwing);
+  await topUp();
+  const { error } = Object(await deliver(throwing));
+  expect(error.slice(0, 500)).toMatch(/This refusal stays.*throw NotYet instead/);
+  expect(await deliver(waiting(decline))).toMatchObject({ why: "not_yet" });
+  expect(await deliver(waiting(decline))).toEqual({ kind: "done" });
+  expect(await yenOf("wallet")).toBe(0);
+});
+
+const closed = () => Promise.reject(new NotYet("The mail service is closed"));
+const waitsForSomethingElse: Record<string, Act> = {
+  "before once": closed,
+  "inside remember": declining(({ remember }) => remember(closed), false),
+  "after remember has failed": waiting(({ remember }) =>
+    remember(() => Promise.reject(new Error("503"))).catch(() => {}),
+  ),
+  "after a second once was refused": waiting(async (context) => {
+    await decline(context);
+    await context.once(add("missing", 1, "attribute_exists(pk)")).catch(() => {});
+  }),
+  "in a second once": waiting(async (context) => {
+    await decline(context);
+    const params = () => {
+      throw new NotYet("No customer");
+    };
+    await context.once([{ params }]);
+  }),
+};
+
+test.each(Object.entries(waitsForSomethingElse))(
+  "a NotYet %s keeps the refusal",
+  async (_, wait) => {
+    await deliver(declining(decline, true));
+    await topUp();
+    expect(await deliver(wait)).toMatchObject({ why: "not_yet" });
+    expect(await deliver(declining(decline, false))).toEqual({ kind: "done" });
+    expect([await yenOf("wallet"), await yenOf("declines")]).toEqual([100, 1]);
+  },
+);
 
 test.each(["send", "remember"])(
   "%s does nothing if the refusal cannot be stored, and the notification is retried",

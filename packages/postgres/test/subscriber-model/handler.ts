@@ -85,6 +85,10 @@ export async function handle(
   await once(build(notification, outside.pool)).catch(async (error) => {
     if (onError === "throw") throw error;
     if (onError === "give up") throw new GiveUp("The rows were refused");
+    if (onError === "wait") {
+      await sendOne(declineOf(id));
+      throw new NotYet("Too few coins");
+    }
     if (onError.endsWith("decline")) {
       await sendOne(declineOf(id));
       if (onError === "broken decline") throw new Error("The mail's template is missing");

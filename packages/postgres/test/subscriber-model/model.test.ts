@@ -12,7 +12,16 @@ import { PURSES_TABLE } from "../model/purses.ts";
 import { type SqlWorld, startSqlWorld } from "../world.ts";
 import { deliverAll, type Observed, type Run, type Turn } from "./deliveries.ts";
 import { JARS_TABLE, wrongWrites } from "./handler.ts";
-import { consume, declineOf, EMPTY, fixed, type Notification, type State, take } from "./model.ts";
+import {
+  consume,
+  declineOf,
+  EMPTY,
+  fixed,
+  type Notification,
+  type State,
+  take,
+  tryEarlier,
+} from "./model.ts";
 
 let world: SqlWorld;
 let pool: pg.Pool;
@@ -69,7 +78,15 @@ const notification = (id: string): fc.Arbitrary<Notification> =>
       "sqlWithdraw",
     ),
     bug: sometimes(fc.constantFrom(...BUGS), 3),
-    onError: fc.constantFrom("throw", "ignore", "fallback", "give up", "decline", "broken decline"),
+    onError: fc.constantFrom(
+      "throw",
+      "ignore",
+      "fallback",
+      "give up",
+      "decline",
+      "broken decline",
+      "wait",
+    ),
   });
 
 const withCopies = fc
@@ -261,16 +278,26 @@ function likeFifo(run: Run, observed: Observed): void {
   );
 }
 
+/** On a standard queue, other notifications can change the rows while one waits. */
+const stepsOf = (notifications: readonly Notification[]) => [
+  ...notifications.map((one) => (state: State) => take(state, one)),
+  ...[...new Set(notifications)]
+    .filter(({ onError }) => onError === "wait")
+    .map((one) => (state: State) => tryEarlier(state, one)),
+];
+
+const apply = (state: State, step: (state: State) => State) => step(state);
+
 function likeSomeOrder(
   run: Run,
   { beforeDeploy, afterReplay, consumer: consumed }: Observed,
 ): void {
   expect(
-    hasOrder(EMPTY, run.notifications, take, unordered, beforeDeploy),
+    hasOrder(EMPTY, stepsOf(run.notifications), apply, unordered, beforeDeploy),
     `before the deploy: ${JSON.stringify(beforeDeploy)}`,
   ).toBe(true);
   expect(
-    hasOrder(startOfReplay(beforeDeploy), replayOf(run), take, unordered, afterReplay),
+    hasOrder(startOfReplay(beforeDeploy), stepsOf(replayOf(run)), apply, unordered, afterReplay),
     `after the replay: ${JSON.stringify(afterReplay)}`,
   ).toBe(true);
   const followUps = followUpsOf(run, afterReplay);
@@ -355,6 +382,21 @@ test.each([
     rows: { [row]: 5, "refused/2": 1 },
     sent: ["2/declined"],
   });
+  likeFifo(run, observed);
+});
+
+test.each([
+  ["withdraw", "add", "a"],
+  ["sqlWithdraw", "sqlAdd", "sql/a"],
+] as const)("a %s that sends and then waits is written after a top-up", async (write, add, row) => {
+  const notifications: Notification[] = [
+    { ...PLAIN, id: "1", write: add, coins: 1 },
+    { ...PLAIN, id: "2", write, coins: 3, onError: "wait" },
+    { ...PLAIN, id: "3", write: add, coins: 4 },
+  ];
+  const run = { ...STORY, notifications };
+  const observed = await deliverAll(world, pool, run);
+  expect(observed.afterReplay).toMatchObject({ rows: { [row]: 2 }, sent: ["2/declined"] });
   likeFifo(run, observed);
 });
 

@@ -17,9 +17,17 @@ export interface Notification {
   readonly bug: string | undefined;
   /**
    * What it does with any error of `once`. A fallback is a second `once`. To decline, it sends a
-   * follow-up, mails, and calls a second `once`. With `broken`, that mail fails until the deploy.
+   * follow-up, mails, and calls a second `once`. With `broken`, that mail fails until the deploy. To
+   * wait, it sends the same follow-up, and throws `NotYet`.
    */
-  readonly onError: "throw" | "ignore" | "fallback" | "give up" | "decline" | "broken decline";
+  readonly onError:
+    | "throw"
+    | "ignore"
+    | "fallback"
+    | "give up"
+    | "decline"
+    | "broken decline"
+    | "wait";
 }
 
 export interface State {
@@ -91,13 +99,24 @@ export function take(before: State, notification: Notification): State {
   if (bug !== undefined) return fail(bug === "GiveUp" ? "given_up" : "handler_failed");
   // A refusal that the handler has acted on stays, whatever the rows are now.
   const declined = declineOf(id).id;
-  const result = state.sent.includes(declined) ? "refused" : writes[write](state.rows, jar, coins);
+  const hasDeclined = onError !== "wait" && state.sent.includes(declined);
+  const result = hasDeclined ? "refused" : writes[write](state.rows, jar, coins);
   if (result === "not_yet") return fail(result);
   if (result !== "refused") return finish(result);
   if (onError === "ignore") return finish({});
-  if (onError.endsWith("decline")) state = { ...state, sent: union(state.sent, [declined]) };
+  if (onError.endsWith("decline") || onError === "wait")
+    state = { ...state, sent: union(state.sent, [declined]) };
+  if (onError === "wait") return fail("not_yet");
   if (onError === "fallback" || onError === "decline") return finish({ [`refused/${id}`]: 1 });
   return fail(onError === "give up" ? "given_up" : "handler_failed");
+}
+
+/** An attempt before the last one. Its follow-ups stay, although a later attempt may succeed. */
+export function tryEarlier(before: State, notification: Notification): State {
+  const after = take(before, notification);
+  return after.receipts.includes(notification.id)
+    ? before
+    : { ...after, undelivered: before.undelivered };
 }
 
 /** After the deploy, an operator replays the notification. */
