@@ -44,6 +44,7 @@ async function start(code: Code, settings: Record<string, object> = { Mail: {} }
     alerts,
     printed,
     skipped,
+    checkHandlers: () => whole.system.checkHandlers(),
     send(type: string, ...ids: string[]) {
       const { clients, messaging } = whole.system;
       const messages = ids.map((id) => toMessage(JSON.stringify({ type, data: { id } })));
@@ -258,6 +259,7 @@ test("a type that a subscriber wants under another name is an alert, until it is
     },
     { Mail: {}, Points: { types: ["invoice.payed"] } },
   );
+  await app.checkHandlers();
   await expect
     .poll(() => app.printed.toSorted(), PATIENCE)
     .toEqual([

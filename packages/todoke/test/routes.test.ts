@@ -282,6 +282,13 @@ describe("todoke start --once", () => {
     expect(output).not.toContain("Route");
   });
 
+  test("compares the handlers of a subscriber that gets no notification", async () => {
+    source("audit.ts", audit('{ "stripe.invoice.payed": async () => {} }'));
+    write("unknown.jsonl", '{ "type": "unknown", "data": {} }\n');
+    const { output } = await todoke(app, "start --once --fresh --input unknown.jsonl").ended;
+    expect(output).toContain("Audit: It skips stripe.invoice.paid, and wants stripe.invoice.payed");
+  });
+
   test("--json is the last line, and the only one of stdout", async () => {
     source(
       "audit.ts",

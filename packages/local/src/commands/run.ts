@@ -192,6 +192,7 @@ async function once(flags: Flags, app: App, { command, bundler }: Program): Prom
     );
     return ending.signal.reason;
   }
+  await system.checkHandlers();
   // A function may still print something, and the summary must be last.
   await system.stop();
   const log = system.state.path("functions.log");

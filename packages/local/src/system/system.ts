@@ -95,6 +95,8 @@ export interface System extends LocalAws, Pick<FunctionLog, "onOutcome" | "onWar
   readonly cloudWatch: CloudWatch;
   /** Bundles the sources again and restarts the functions. */
   deploy(): Promise<void>;
+  /** Starts each subscriber that is not running, so that `onMismatch` gets its differences. */
+  checkHandlers(): Promise<void>;
   /** By name. */
   readonly subscribers: Readonly<Record<string, EventSource>>;
   /** The errors of a subscriber's latest starts, if it has not started since. */
@@ -346,20 +348,21 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
   }
   // A function reports its handlers when it starts, and warns of those that its types lack. If SNS drops
   // all that the user sends, no notification would start it.
-  const startForChecks = () => {
-    const checked = subscriberNames.filter(
-      (name) => settings.onMismatch || app.subscribers[name]?.types,
-    );
-    if (checked.length === 0) return;
-    for (const name of ["consumer", ...checked.map(subscriberFunction)]) {
-      const pool = pools.get(name);
-      // A failed start is reported with the first message.
-      if (pool?.workers.every(({ hasEnded }) => hasEnded)) pool.warm().catch(() => {});
-    }
-  };
-  startForChecks();
+  async function startForChecks(names = subscriberNames): Promise<void> {
+    if (names.length === 0) return;
+    const idle = ["consumer", ...names.map(subscriberFunction)]
+      .flatMap((name) => pools.get(name) ?? [])
+      .filter((pool) => pool.workers.every(({ hasEnded }) => hasEnded));
+    // A failed start is reported with the first message.
+    await Promise.allSettled(idle.map((pool) => pool.warm()));
+  }
+  // `--once` checks the others at its end. Scripts read its log, and a subscriber that is already
+  // running could log the first event before the consumer does.
+  const filtered = subscriberNames.filter((name) => app.subscribers[name]?.types);
+  const checkedAtStart = settings.watch && settings.onMismatch ? subscriberNames : filtered;
+  void startForChecks(checkedAtStart);
   if (settings.watch) {
-    own(functions.watch(startForChecks));
+    own(functions.watch(() => void startForChecks(checkedAtStart)));
     const askForRestart = async () =>
       onProblem("The configuration or a .env file has changed. Restart to apply that.");
     own(watchFiles(() => new Set(app.configurationFiles), askForRestart));
@@ -402,6 +405,7 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
     lambdaApi,
     cloudWatch,
     deploy: functions.deploy,
+    checkHandlers: () => startForChecks(),
     log: log.write,
     onOutcome: log.onOutcome,
     onWarning: log.onWarning,
