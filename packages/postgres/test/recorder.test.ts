@@ -676,6 +676,41 @@ describe("a subscriber's once()", () => {
     expect(await world.postgres.query("select 1 from balances where id = 'declined'")).toEqual([]);
   });
 
+  class NoStock extends WriteRefused {}
+  class NoFunds extends WriteRefused {}
+  const breaking = (name: string) =>
+    raising(`'Too little' using errcode = '23514', constraint = '${name}'`);
+  test.each([
+    ["constraint", breaking("funds"), breaking("stock")],
+    ["RAISE", raising("'funds'"), raising("'stock'")],
+    ["class", throwing(new NoFunds("Too little")), throwing(new NoStock("Too little"))],
+    ["text", throwing(new WriteRefused("funds")), throwing(new WriteRefused("stock"))],
+  ])("a stored refusal does not get the cause of another %s", async (id, first, second) => {
+    const causes: Error[] = [];
+    const attempt = (work: typeof first) =>
+      notify("declining", `another ${id}`, (_, { once, remember }) =>
+        once(work()).catch(({ cause }) => {
+          causes.push(cause);
+          return remember(() => Promise.reject(new Error("503")));
+        }),
+      );
+    for (const work of [first, second, first]) await attempt(work);
+    const [original, rebuilt, again] = causes;
+    expect(`${rebuilt?.message} ${Object(rebuilt).constraint}`).not.toContain("stock");
+    expect([rebuilt?.constructor, again?.constructor]).toEqual([Error, original?.constructor]);
+  });
+
+  test("a fallback that an async function has built, and that is not needed, is only logged", async () => {
+    const warned: string[] = [];
+    const build = async () => client.run((query) => query("select 1"));
+    const handler: NoticeHandler = async (_, { once }) => {
+      const fallback = await build();
+      await once(await build()).catch(() => once(fallback));
+    };
+    expect(await notify("points", "fallback", handler, warned)).toEqual({ kind: "done" });
+    expect(warned).toEqual([expect.stringContaining("never ran")]);
+  });
+
   test("a SQL function whose refusal is stored sends nothing when it would succeed", async () => {
     const maySend: boolean[] = [];
     const attempt = (hasFunds: boolean) =>

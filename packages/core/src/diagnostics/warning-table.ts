@@ -179,7 +179,7 @@ const subscribers = {
   /** With an undelivered queue, it is moved there. See [Remove a handler](changing-events.md#remove-a-handler). */
   handler_removed: () =>
     "A notification was tried and not finished, and is skipped because its handler is gone. Add the handler again, and send it the event",
-  /** It compares with the first 20 events that were sent. See [chains](subscribers.md#chains). */
+  /** It compares with the first 20 events that were sent, and not after a wait for refused rows. See [chains](subscribers.md#chains). */
   follow_up_id_changed: ({ type }: Parts<"type">) =>
     `A retry has sent ${type} with another id than before, so the consumer applies both. Build the id only from the notification and the result of remember()`,
   /** The rows are written. This is logged for each event. */
@@ -241,7 +241,7 @@ const retries = {
 const postgres = {
   unused_transaction: () =>
     "A transaction() was built but never ran, so it wrote nothing. Return it from write(), or pass it to once()",
-  /** In a subscriber. It follows `unused_transaction`. */
+  /** In a handler that has not called `once`. It follows `unused_transaction`. */
   transaction_awaited: () =>
     "The handler awaited a transaction() and did not pass it to once(), so its rows are missing. Write await once(transaction(…))",
   /** See [publish the result of a transaction](postgres.md#publish-the-result-of-a-transaction). */

@@ -1,6 +1,6 @@
 // `once`: a handler's writes, in one transaction with the subscriber's receipt.
 import { inspect } from "node:util";
-import { DefinitionFault, errorText, NotYet, WriteRefused } from "../base/errors.ts";
+import { DefinitionFault, errorText, GiveUp, NotYet, WriteRefused } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
 import type { TimeLeft } from "../base/time.ts";
 import { toBusinessWrites, type WriteInput } from "../definition/business-write.ts";
@@ -14,7 +14,13 @@ import type { Recorder } from "../recording/record.ts";
 import { type SqlRecorder, type SqlWrite, splitWrites } from "../recording/sql.ts";
 import type { NotificationClaim } from "./claim.ts";
 import { type EventName, subscriberKeys } from "./key.ts";
-import { isFinalRefusal, isStored, type Refusals, type StoredRefusal } from "./refusals.ts";
+import {
+  isFinalRefusal,
+  isSameRefusal,
+  isStored,
+  type Refusals,
+  type StoredRefusal,
+} from "./refusals.ts";
 
 export type Once = (writes: readonly WriteInput[]) => Promise<void>;
 
@@ -87,9 +93,11 @@ export function createOnce(
     const outcome = await refusals.withoutSending(rollback, () =>
       recordUnderFreeKey(event, subscriberKeys(name, notification), timeLeft, onlySql),
     );
-    const isFinal = outcome.kind === "refused" && (outcome.isRule || outcome.reason === "given_up");
-    const cause = isFinal ? outcome.thrown?.error : undefined;
-    return cause === rollback ? undefined : cause;
+    if (outcome.kind !== "refused" || outcome.thrown?.error === rollback) return undefined;
+    const error = errorOfRefusal(outcome, true);
+    if (!isFinalRefusal(error)) return undefined;
+    if (error instanceof GiveUp) return stored.isGiveUp && error;
+    return isSameRefusal(stored, error.message, error.cause) ? error.cause : undefined;
   }
 
   function toEvent({ business, sqlWrite }: SplitWrites): Omit<PreparedEvent, "eventId"> {
@@ -155,7 +163,7 @@ export function createOnce(
         throw new OnceInterrupted(NO_RESULT);
     }
   }
-  return { once, hasReceipt: () => hasReceipt };
+  return { once, hasReceipt: () => hasReceipt, wasCalled: () => calls > 0 };
 }
 
 const NO_RESULT = retry("unavailable", "once() got no result from the database");
@@ -181,7 +189,7 @@ export function adviceOnRetry(error: unknown): string | undefined {
   if (ofSqlFunction.has(error))
     return "It is retried even if the handler catches it. If it is a rule of your app, throw WriteRefused in the SQL function";
   return isStored(error)
-    ? "This refusal stays, because an earlier attempt has acted on it. Catch it by isFinal or cause.code, and not by the class of its cause. To try the rows again, throw NotYet instead"
+    ? "This refusal stays, because an earlier attempt has acted on it. Catch it by isFinal or cause.code, and not by the class of its cause. A handler that has declined nothing can throw NotYet to try the rows again"
     : undefined;
 }
 

@@ -19,6 +19,7 @@ export interface StoredRefusal {
 
 /** What a handler tells errors of Postgres apart by. Not the message, in which Drizzle lists the values. */
 interface StoredCause {
+  readonly className?: string | undefined;
   readonly name?: string | undefined;
   readonly code?: string | undefined;
   readonly constraint?: string | undefined;
@@ -50,9 +51,17 @@ export function createRefusals(claim: Pick<NotificationClaim, "refusals" | "stor
   let countStored = 0;
   let storing: Promise<unknown> | undefined;
   let sendError: Error | undefined;
-  /** The call whose refusal a `NotYet` of the handler would answer. */
-  let openCall: number | undefined;
+  /** The calls whose refusals a `NotYet` of the handler would answer: the last, and those just before it. */
+  let openCalls: readonly number[] = [];
+  /** Those of them that no `send` or `remember` has followed. */
+  let unanswered: readonly number[] = [];
+  function open(call: number): void {
+    unanswered = [...unanswered, call];
+    openCalls = unanswered;
+  }
   return {
+    /** An earlier attempt has acted on a refusal and then waited, so this one may send other events. */
+    hasWaited: claim.refusals !== undefined && stored.length === 0,
     /** A SQL function that only runs to be rolled back must not send that its rows are written. */
     async withoutSending<Result>(error: Error, run: () => Promise<Result>): Promise<Result> {
       sendError = error;
@@ -67,11 +76,11 @@ export function createRefusals(claim: Pick<NotificationClaim, "refusals" | "stor
     storedFor: (call: number) => stored.find((one) => one.call === call),
     /** @param cause of the same refusal in this attempt. Unlike the stored one, it has its class. */
     repeat(refusal: StoredRefusal, cause: unknown): WriteRefused | GiveUp {
-      openCall = refusal.call;
+      open(refusal.call);
       return errorOfStored(refusal, cause);
     },
     add(call: number, error: WriteRefused | GiveUp): void {
-      openCall = call;
+      open(call);
       added.push({
         call,
         message: String(error.message).slice(0, MAX_MESSAGE_CHARACTERS),
@@ -86,6 +95,7 @@ export function createRefusals(claim: Pick<NotificationClaim, "refusals" | "stor
      * @throws RefusalNotStored
      */
     store(): Promise<unknown> | undefined {
+      unanswered = [];
       if (countStored === added.length) return storing;
       countStored = added.length;
       const write = () => claim.storeRefusals(JSON.stringify([...stored, ...added]));
@@ -98,12 +108,12 @@ export function createRefusals(claim: Pick<NotificationClaim, "refusals" | "stor
     },
     /** A later `NotYet` is about something else, such as a mail service that is down. */
     keep(): void {
-      openCall = undefined;
+      openCalls = [];
     },
     /** @returns the list to store after the handler has failed, or undefined if it does not change */
     afterFailure(error: unknown): string | undefined {
       const all = [...stored, ...added.slice(0, countStored)];
-      const kept = all.filter(({ call }) => !(error instanceof NotYet && call === openCall));
+      const kept = all.filter(({ call }) => !(error instanceof NotYet && openCalls.includes(call)));
       return kept.length < all.length ? JSON.stringify(kept) : undefined;
     },
   };
@@ -114,6 +124,7 @@ function toStoredCause(error: unknown, depth: number): StoredCause | undefined {
   const { name, code, constraint, constraint_name, cause } = asObject(error);
   const text = (value: unknown) => (typeof value === "string" ? value.slice(0, 100) : undefined);
   return {
+    className: text(asObject(error).constructor?.name),
     name: text(name),
     code: text(code),
     constraint: text(constraint),
@@ -122,6 +133,20 @@ function toStoredCause(error: unknown, depth: number): StoredCause | undefined {
   };
 }
 
+/**
+ * Whether a SQL function that has run again was refused for the stored reason. A handler that got the
+ * cause of another refusal could take its decline for a wait.
+ */
+export function isSameRefusal(stored: StoredRefusal, message: string, cause: unknown): boolean {
+  const now = toStoredCause(cause, MAX_CAUSES);
+  if (JSON.stringify(now) !== JSON.stringify(stored.cause)) return false;
+  return !hasOnlyText(now) || message.slice(0, MAX_MESSAGE_CHARACTERS) === stored.message;
+}
+
+/** Nothing but its message tells a plain `WriteRefused` or a plain RAISE from another. */
+const hasOnlyText = (one: StoredCause | undefined): boolean =>
+  one?.cause ? hasOnlyText(one.cause) : one?.code === "P0001" || one?.className === "WriteRefused";
+
 const storedErrors = new WeakSet<Error>();
 
 export const isStored = (error: Error): boolean => storedErrors.has(error);
@@ -129,9 +154,9 @@ export const isStored = (error: Error): boolean => storedErrors.has(error);
 function errorOfStored(refusal: StoredRefusal, cause: unknown): WriteRefused | GiveUp {
   const { message, isGiveUp } = refusal;
   if (isGiveUp && cause instanceof GiveUp && cause.message === message) return cause;
-  const toError = (one: StoredCause | undefined): Error | undefined =>
-    one && Object.assign(new Error(message), one, { cause: toError(one.cause) });
-  const known = cause ?? toError(refusal.cause);
+  const toError = ({ className: _, cause: inner, ...fields }: StoredCause): Error =>
+    Object.assign(new Error(message), fields, { cause: inner && toError(inner) });
+  const known = cause ?? (refusal.cause && toError(refusal.cause));
   const options = known === undefined ? {} : { cause: known };
   const error = isGiveUp ? new GiveUp(message, options) : new WriteRefused(message, options);
   storedErrors.add(error);

@@ -6,7 +6,13 @@ function memory(store: () => Promise<void>, timeLeft = 30_000) {
   const pauses = { sleep: async () => {}, random: () => 0 };
   return {
     warn,
-    ...createMemory({ store } as never, { store: () => undefined }, () => timeLeft, pauses, warn),
+    ...createMemory(
+      { store } as never,
+      { store: () => undefined, keep() {} },
+      () => timeLeft,
+      pauses,
+      warn,
+    ),
   };
 }
 

@@ -200,7 +200,7 @@ export async function handleNotification(
 
   const warn = warnerOf(notification, subscriber);
   const refusals = createRefusals(claim);
-  const { once, hasReceipt } = createOnce(
+  const { once, hasReceipt, wasCalled } = createOnce(
     notification,
     claim,
     refusals,
@@ -245,6 +245,7 @@ export async function handleNotification(
     await runInHandler(handlerRun, () => sendEvents(events, timeLeft, options?.to));
   };
   const warnOfChangedIds = () => {
+    if (refusals.hasWaited) return;
     for (const type of typesWithChangedIds(claim.sentBefore, sent))
       warn({ code: "follow_up_id_changed", type });
   };
@@ -264,7 +265,8 @@ export async function handleNotification(
       ),
     );
     if (unused.size > 0) warn({ code: "unused_transaction" });
-    if ([...unused].some(wasAwaited)) warn({ code: "transaction_awaited" });
+    // A fallback that an async function has built counts as awaited too.
+    if (!wasCalled() && [...unused].some(wasAwaited)) warn({ code: "transaction_awaited" });
     if (!hasReceipt()) await claim.writeReceipt();
     warnOfChangedIds();
     return { kind: "done" };

@@ -179,9 +179,8 @@ const boundaries: [name: string, Cross, Forms][] = [
         store: async () => {},
       } as unknown as NotificationClaim;
       const time = { sleep: async () => {}, random: Math.random };
-      return createMemory(claim, { store: () => undefined }, () => 30_000, time, warn).remember(
-        () => value,
-      );
+      const refusals = { store: () => undefined, keep() {} };
+      return createMemory(claim, refusals, () => 30_000, time, warn).remember(() => value);
     },
     { hasDateTexts: true },
   ],

@@ -15,10 +15,12 @@ const Wallets = { fields: { pk: "string" }, primaryIndex: { hashKey: "pk" } } as
 const world = useWorld(() => startWorld({ tables: { Inbox: subscriberInbox, Wallets } }));
 const declined = defineEvent({ type: "declined", schema: z.object({}), eventId: () => "no" });
 const acted = vi.fn(async () => {});
+const warn = vi.fn();
 let id = "";
 beforeEach(({ task }) => {
   id = task.id;
   acted.mockClear();
+  warn.mockClear();
 });
 
 const add = (pk: string, yen: number, ConditionExpression?: string) => [
@@ -49,6 +51,7 @@ function deliver(handler: Act, dynamodb = world.host.dynamodb) {
       name: "charge",
       recorder: withSql(createRecorder(inbox), { ...inbox, component: "test" }),
       sendEvents: acted,
+      warn,
     },
   );
 }
@@ -129,10 +132,38 @@ test("a stored refusal that is thrown on says how to try again, and that works",
   await deliver(throwing);
   await topUp();
   const { error } = Object(await deliver(throwing));
-  expect(error.slice(0, 500)).toMatch(/This refusal stays.*throw NotYet instead/);
+  expect(error.slice(0, 500)).toMatch(/This refusal stays.*throw NotYet to try the rows again/);
   expect(await deliver(waiting(decline))).toMatchObject({ why: "not_yet" });
   expect(await deliver(waiting(decline))).toEqual({ kind: "done" });
   expect(await yenOf("wallet")).toBe(0);
+});
+
+test("NotYet after a refused fallback tries the first rows again too", async () => {
+  const twoWallets: Act = (context) =>
+    context.once(charge()).catch(() =>
+      context.once(add("other", -100, "attribute_exists(pk)")).catch(async () => {
+        await decline(context);
+        throw new NotYet("No funds");
+      }),
+    );
+  await deliver(twoWallets);
+  await topUp();
+  expect(await deliver(twoWallets)).toEqual({ kind: "done" });
+  expect(await yenOf("wallet")).toBe(0);
+});
+
+test("another follow-up after such a wait is no changed id", async () => {
+  const mail = defineEvent({
+    type: "mail",
+    schema: z.object({ id: z.string() }),
+    eventId: (one) => one.id,
+  });
+  const queue = { ...world.host, random: Math.random, queueUrl: world.messaging.events.url };
+  const sending = (id: string) => () =>
+    sendEvents(toOutgoingEvents(mail, { id }, undefined), () => 10_000, queue);
+  await deliver(waiting(sending("waiting")));
+  expect(await deliver(declining(sending("cancelled"), false))).toEqual({ kind: "done" });
+  expect(warn).not.toHaveBeenCalled();
 });
 
 const closed = () => Promise.reject(new NotYet("The mail service is closed"));
