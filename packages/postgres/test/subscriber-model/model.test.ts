@@ -158,8 +158,7 @@ async function forAll(
   });
   await fc.assert(property, {
     seed: Number(TODOKE_TEST_SEED ?? 1),
-    // `npm test` uses PGlite, and has time for only a part of the runs.
-    numRuns: Number(TODOKE_TEST_RUNS ?? (world.postgres.isReal ? 40 : 10)),
+    numRuns: Number(TODOKE_TEST_RUNS ?? 40),
     unbiased: true,
     endOnFailure: true,
   });
