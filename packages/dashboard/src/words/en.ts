@@ -9,6 +9,7 @@ import * as sandbox from "./en/sandbox.ts";
 import * as sendAgain from "./en/send-again.ts";
 import * as status from "./en/status.ts";
 import * as sweeper from "./en/sweeper.ts";
+import * as system from "./en/system.ts";
 import * as types from "./en/types.ts";
 
 const actions = {
@@ -16,7 +17,7 @@ const actions = {
   ...deadLetters.actions,
   ...sendAgain.actions,
   ...erase.actions,
-  ...status.actions,
+  ...system.actions,
   ...sweeper.actions,
 };
 const labels: Readonly<Record<string, string>> = actions;
@@ -24,6 +25,7 @@ const labels: Readonly<Record<string, string>> = actions;
 export const words = {
   ...common.words,
   ...status.words,
+  ...system.words,
   ...pipeline.words,
   ...events.words,
   ...chain.words,

@@ -10,6 +10,7 @@ import * as sandbox from "./ja/sandbox.ts";
 import * as sendAgain from "./ja/send-again.ts";
 import * as status from "./ja/status.ts";
 import * as sweeper from "./ja/sweeper.ts";
+import * as system from "./ja/system.ts";
 import * as types from "./ja/types.ts";
 
 const actions = {
@@ -17,7 +18,7 @@ const actions = {
   ...deadLetters.actions,
   ...sendAgain.actions,
   ...erase.actions,
-  ...status.actions,
+  ...system.actions,
   ...sweeper.actions,
 };
 const labels: Readonly<Record<string, string>> = actions;
@@ -25,6 +26,7 @@ const labels: Readonly<Record<string, string>> = actions;
 export const words: typeof english = {
   ...common.words,
   ...status.words,
+  ...system.words,
   ...pipeline.words,
   ...events.words,
   ...chain.words,
