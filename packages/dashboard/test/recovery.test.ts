@@ -11,6 +11,7 @@ useBrowser();
 const demoOf = (page: Page) => page.getByRole("region", { name: "Show a recovery" });
 const statusOf = (page: Page) => demoOf(page).getByRole("status");
 const start = (page: Page) => demoOf(page).getByRole("button").click();
+const doneSteps = (page: Page) => statusOf(page).locator(".done > strong").allInnerTexts();
 
 async function rowOf(eventId: string) {
   const Key = { event_id: { S: eventId } };
@@ -22,7 +23,11 @@ async function rowOf(eventId: string) {
 async function startUntilPending(page: Page): Promise<string> {
   await pauseClock(page);
   await start(page);
-  await says(statusOf(page), /Pending No TTL SNS refused it/);
+  await says(
+    statusOf(page),
+    /^SNS refuses .* The row stays pending It has no TTL.* Pending No TTL The sweeper sends it/,
+  );
+  expect(await doneSteps(page)).toEqual(["SNS refuses", "The row stays pending"]);
   const eventId = await statusOf(page).getByRole("link").innerText();
   const row = await rowOf(eventId);
   expect(row.status).toEqual({ S: "pending" });
@@ -38,6 +43,7 @@ async function endReading(page: Page): Promise<void> {
 async function expectRecovery(page: Page, eventId: string): Promise<void> {
   await endReading(page);
   await says(statusOf(page), /Pending No TTL.* Sent TTL .*\d.* Sent by sweeper/);
+  expect(await doneSteps(page)).toHaveLength(3);
   expect(await rowOf(eventId)).toMatchObject({
     status: { S: "sent" },
     sent_by: { S: "sweeper" },
@@ -85,7 +91,7 @@ describe("an app with demo events", () => {
     const page = await open("/", { width: 390 });
     await page.evaluate(axe.source);
     await start(page);
-    await says(statusOf(page), "Pending");
+    await says(statusOf(page), "Pending No TTL");
     const check = `axe.run(".recovery").then((all) => all.violations)`;
     expect(await page.evaluate<Result[]>(check)).toEqual([]);
     expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(390);
@@ -99,7 +105,7 @@ describe("an app with demo events", () => {
     const eventId = await startUntilPending(page);
     await act("POST", "/sweeper/pause", { reason: "A test" });
     await endReading(page);
-    await says(statusOf(page), /Pending No TTL Resume the sweeper first/);
+    await says(statusOf(page), /Pending No TTL .* Resume the sweeper first/);
     await start(page);
     await says(statusOf(page), /^Resume the sweeper first/);
     expect(await act("GET", "/sandbox")).toMatchObject({ clock_ahead_seconds });

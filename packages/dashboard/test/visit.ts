@@ -107,7 +107,7 @@ export const heading = (page: Page): Locator => page.locator("h1");
 
 /** The overview's heading, and its reason: why the state is unknown, or the first problem's title. */
 export const verdict = (page: Page): Locator =>
-  page.locator("h1, :not(:has(.healthy)) > .why, .finding:first-child h2");
+  page.locator("h1, :not(:has(.tone-good)) > .why, .finding:first-child h2");
 
 /** Gives a reason in the open dialog, and submits it. */
 export async function confirm(page: Page, reason: string, submit: string | RegExp): Promise<void> {

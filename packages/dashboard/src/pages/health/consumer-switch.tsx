@@ -5,7 +5,10 @@ import { ActionDialog } from "../../forms/action-dialog.tsx";
 import { t } from "../../text/text.ts";
 
 /** The button that pauses or resumes the consumer, with its dialog. */
-export function ConsumerSwitch(props: { action: "pause" | "resume" }): JSX.Element {
+export function ConsumerSwitch(props: {
+  action: "pause" | "resume";
+  look?: "main" | "plain";
+}): JSX.Element {
   // The dialog keeps its action, even if a colleague changes the state meanwhile.
   const [chosen, setChosen] = createSignal<"pause" | "resume">();
   const words = () => t().consumer[chosen() ?? props.action];
@@ -13,6 +16,7 @@ export function ConsumerSwitch(props: { action: "pause" | "resume" }): JSX.Eleme
     <>
       <Button
         needs="operator"
+        look={props.look}
         icon={props.action === "pause" ? "pause" : "play"}
         onPress={() => setChosen(props.action)}
       >

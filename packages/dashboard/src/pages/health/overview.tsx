@@ -1,24 +1,24 @@
-import { causeTable } from "@todoke/api/contract/causes";
-import { createMemo, Index, type JSX, Show } from "solid-js";
+import { createMemo, type JSX, Show } from "solid-js";
 import { aheadMilliseconds, now, Refused, reach } from "../../api/client.ts";
 import { paused } from "../../api/live.ts";
 import { CountedAt } from "../../elements/counted-at.tsx";
 import { Icon } from "../../elements/icon.tsx";
 import { Empty, Loaded } from "../../elements/loaded.tsx";
-import { Finding } from "../../elements/panel.tsx";
 import { PageHead } from "../../frame/page-head.tsx";
-import { WithCode } from "../../rows/dead-letter-table.tsx";
 import { pollSummary, StateCounts } from "../../rows/state-counts.tsx";
 import { type Card, cardsOf } from "../../sentences/cards.ts";
 import { activityOf, type Heading, headingOf } from "../../sentences/heading.ts";
 import { followOverview, overview } from "../../state/session.ts";
 import { format, moment, t } from "../../text/text.ts";
-import { ConsumerSwitch } from "./consumer-switch.tsx";
 import { OverviewCharts } from "./overview-charts.tsx";
 import { SweeperPanel, TtlPanel } from "./overview-figures.tsx";
 import { Pipeline } from "./pipeline.tsx";
+import { isWait, needsAction, Problems, severityTones } from "./problems.tsx";
 import { createMetrics } from "./ranges.ts";
 import { RecoveryDemo } from "./recovery-demo.tsx";
+
+/** The verdict's icon, by its tone. */
+const icons = { bad: "stop", warn: "warning", calm: "clock", good: "check", idle: "info" } as const;
 
 /** An older answer is shown with its time. */
 const CURRENT_MILLISECONDS = 20_000;
@@ -27,7 +27,7 @@ const answeredAt = (): number => overview.at + aheadMilliseconds();
 const hasFailed = (): boolean => Boolean(reach.offline() || reach.silent() || overview.error);
 const isOld = (): boolean => hasFailed() || now() - answeredAt() > CURRENT_MILLISECONDS;
 
-/** The verdict, the count of each state, the TTL and the sweeper, the problems, and then the details. */
+/** The verdict and the problems come first. The states, the TTL, the sweeper and the details follow. */
 export function OverviewPage(): JSX.Element {
   followOverview();
   const metrics = createMetrics();
@@ -35,9 +35,11 @@ export function OverviewPage(): JSX.Element {
   // The first card is the reason for the verdict.
   const cards = createMemo(() =>
     (overview.data ? cardsOf(overview.data, format) : []).toSorted(
-      (a, b) => Number(a.cause.severity === "info") - Number(b.cause.severity === "info"),
+      (a, b) => Number(needsAction(b)) - Number(needsAction(a)),
     ),
   );
+  // A correct app can have waiting events all day. They must not take the place of the states.
+  const hasProblem = createMemo(() => cards().some(({ cause }) => !isWait(cause)));
   const heading = createMemo(() => currentHeading(cards()));
   const verdict = () => heading().verdict;
   // A hidden tab does not poll, so its title must not show a state.
@@ -45,42 +47,47 @@ export function OverviewPage(): JSX.Element {
   const isHealthy = () => verdict() === t().overview.state.healthy;
   const why = () =>
     isHealthy() && overview.data ? activityOf(overview.data, format) : heading().why;
+  const tone = (): keyof typeof icons => {
+    const [first] = cards();
+    if (isHealthy()) return "good";
+    return first && !isOld() && !heading().why ? severityTones[first.cause.severity] : "idle";
+  };
   return (
     <>
       <PageHead
         title={title()}
-        heading={verdict()}
+        heading={
+          <span class={`verdict tone-${tone()}`}>
+            <Icon name={icons[tone()]} size={18} />
+            {verdict()}
+          </span>
+        }
         beside={
-          <>
-            <Show when={isHealthy()}>
-              <span class="healthy">
-                <Icon name="check" size={14} />
-              </span>
-            </Show>
-            <Show when={why()}>
-              <p class="quiet why">{why()}</p>
-            </Show>
-          </>
+          <Show when={why()}>
+            <p class="quiet why">{why()}</p>
+          </Show>
         }
       />
       <Show when={overview.data && isOld()}>
         <p class="as-of">{t().overview.asOf(moment(answeredAt()))}</p>
       </Show>
+      <Show when={hasProblem()}>
+        <Problems cards={cards()} />
+      </Show>
       <StateCounts overview={overview.data} summary={summary()} />
       <CountedAt at={overview.data?.counted_at} />
-      <div class="charts pair">
+      <div class="charts">
         <TtlPanel />
         <SweeperPanel
           sweeper={hasFailed() ? undefined : overview.data?.sweeper}
           summary={summary()}
         />
       </div>
-      <RecoveryDemo />
-      <Show when={cards().length > 0}>
-        <ul class="panel findings" aria-label={t().overview.problems}>
-          <Index each={cards()}>{(card) => <CardItem card={card()} />}</Index>
-        </ul>
+      <Show when={!hasProblem() && cards().length > 0}>
+        <Problems cards={cards()} />
       </Show>
+      <RecoveryDemo isQuiet={cards().some(needsAction)} />
+      <h2 class="section-title">{t().pipeline.title}</h2>
       <Pipeline overview={overview.data} isOld={isOld()} />
       <Loaded of={overview}>
         {(known) => (
@@ -111,46 +118,4 @@ function currentHeading(cards: readonly Card[]): Heading {
   return isOld()
     ? { ...heading, verdict: state.old(moment(answeredAt()), heading.verdict) }
     : heading;
-}
-
-const tones = { critical: "bad", warning: "warn", info: "calm" } as const;
-
-function standingOf({ code, severity, error }: Card["cause"]): string {
-  const words = t().overview;
-  if (causeTable[code].isWait && severity === "info") return words.waiting;
-  // An error of the app may never pass, however often it is retried.
-  const isRetried = severity === "info" && error !== undefined && code !== "not_announcing";
-  return isRetried ? words.retrying : words.severity[severity];
-}
-
-function CardItem(props: { card: Card }): JSX.Element {
-  const cause = () => props.card.cause;
-  const canResume = () =>
-    cause().code === "consumer_paused" && /^paus/.test(overview.data?.consumer?.state ?? "");
-  return (
-    <Finding
-      tone={tones[cause().severity]}
-      standing={standingOf(cause())}
-      title={props.card.title}
-      action={
-        <Show when={!canResume()} fallback={<ConsumerSwitch action="resume" />}>
-          <Show when={props.card.button}>
-            <a class="button button-plain" href={props.card.href}>
-              {props.card.button}
-              <Icon name="next" size={14} />
-            </a>
-          </Show>
-        </Show>
-      }
-    >
-      <Show when={props.card.error}>
-        <code class="cause-error">{props.card.error}</code>
-      </Show>
-      <p>{props.card.effect}</p>
-      <p class="remedy">
-        <WithCode text={props.card.advice} />
-      </p>
-      <p class="quiet small">{props.card.notes.filter(Boolean).join(" · ")}</p>
-    </Finding>
-  );
 }

@@ -1,5 +1,5 @@
 import type { Event, RecoveryStep } from "@todoke/api/contract";
-import { createSignal, For, type JSX, onCleanup, Show } from "solid-js";
+import { createSignal, type JSX, onCleanup, Show } from "solid-js";
 import { api, ask } from "../../api/client.ts";
 import { boost } from "../../api/live.ts";
 import { Button } from "../../elements/button.tsx";
@@ -16,16 +16,16 @@ const words = () => t().sandbox.recovery;
 
 // Outside the component, so that a run continues while the user looks at the event's own page.
 const [busy, setBusy] = createSignal(false);
-const [steps, setSteps] = createSignal<readonly RecoveryStep[]>([]);
+const [answers, setAnswers] = createSignal<readonly RecoveryStep[]>([]);
 const [error, setError] = createSignal<unknown>();
 
-function show(step: RecoveryStep): void {
-  setSteps([...steps(), step]);
+function show(answer: RecoveryStep): void {
+  setAnswers([...answers(), answer]);
   boost();
 }
 
 function clear(): void {
-  setSteps([]);
+  setAnswers([]);
   setError();
 }
 
@@ -46,31 +46,57 @@ async function run(): Promise<void> {
   setBusy(false);
 }
 
-/** On the local system: SNS refuses one notification, and the real sweeper sends it. */
-export function RecoveryDemo(): JSX.Element {
+/**
+ * On the local system: SNS refuses one notification, and the real sweeper sends it.
+ *
+ * @param props.isQuiet a problem needs action, so its button must be the only filled one
+ */
+export function RecoveryDemo(props: { isQuiet: boolean }): JSX.Element {
   return (
     <Show when={me.data?.sandbox}>
-      <Demo />
+      <Demo isQuiet={props.isQuiet} />
     </Show>
   );
 }
 
-function Demo(): JSX.Element {
+function Demo(props: { isQuiet: boolean }): JSX.Element {
   const [republishes, setRepublishes] = createSignal(false);
   if (has("operator")) {
     ask(api.sandbox.$get()).then((sandbox) => setRepublishes(sandbox.refuse_republishes), setError);
   }
   onCleanup(() => busy() || clear());
+  const obstacle = () => answers().at(-1)?.obstacle;
   return (
-    <section class="panel line recovery" aria-label={words().button}>
+    <section
+      class="panel line recovery"
+      classList={{ "recovery-quiet": props.isQuiet }}
+      aria-label={words().button}
+    >
       <p>{republishes() ? words().republishes : words().what}</p>
-      <Button small look="main" needs="operator" busy={busy()} onPress={() => void run()}>
+      <Button
+        small
+        icon="play"
+        look={props.isQuiet ? "quiet" : "main"}
+        needs="operator"
+        busy={busy()}
+        onPress={() => void run()}
+      >
         {words().button}
       </Button>
       <div role="status">
-        <For each={steps()}>{Step}</For>
-        <Show when={busy()}>
-          <p class="quiet">{steps()[0] ? words().moving : t().common.busy}</p>
+        <Show when={answers()[0]?.event || busy()}>
+          <Steps refused={answers()[0]?.event} swept={answers()[1]} />
+        </Show>
+        <Show when={obstacle()}>
+          {(known) => (
+            <p class="line caution">
+              {words().obstacles[known()]}
+              {/* The overview has a card for each of the other obstacles. */}
+              <Show when={known() === "faults" || known() === "no_event"}>
+                <a href="/sandbox">{t().frame.places.sandbox}</a>
+              </Show>
+            </p>
+          )}
         </Show>
       </div>
       <Show when={error()}>
@@ -80,25 +106,57 @@ function Demo(): JSX.Element {
   );
 }
 
-/** The inbox row as the API read it after one step. A step never changes. */
-function Step({ event, obstacle }: RecoveryStep, index: () => number): JSX.Element {
-  const whyUnsent = () => !obstacle && (index() ? words().notSent : words().refused);
+/** The pattern in three steps. Below each is the inbox row, as the API read it at that step. */
+function Steps(props: {
+  refused: Event | undefined;
+  swept: RecoveryStep | undefined;
+}): JSX.Element {
+  const isPending = () => props.refused?.state === "pending" || props.refused?.state === "stale";
+  const sent = () => [props.refused, props.swept?.event].find((row) => row?.state === "sent");
+  const whyUnsent = () => {
+    if (busy()) return isPending() && words().moving;
+    return props.swept && !props.swept.obstacle && words().notSent;
+  };
   return (
-    <p class="line">
-      {event && (
-        <>
-          <EventLink id={event.event_id} />
-          <StatePill state={event.state} />
-          <strong>{ttlOf(event)}</strong>
-          {senderOf(event) ?? whyUnsent()}
-        </>
-      )}
-      {obstacle && words().obstacles[obstacle]}
-      {/* The overview has a card for each of the other obstacles. */}
-      {(obstacle === "faults" || obstacle === "no_event") && (
-        <a href="/sandbox">{t().frame.places.sandbox}</a>
-      )}
-    </p>
+    <ol class="recovery-steps">
+      <Step name="refused" isDone={props.refused !== undefined}>
+        <Show when={props.refused} fallback={t().common.busy}>
+          {(row) => <EventLink id={row().event_id} />}
+        </Show>
+      </Step>
+      <Step name="pending" isDone={isPending()}>
+        <Show when={isPending() && props.refused}>{(row) => <Row event={row()} />}</Show>
+      </Step>
+      <Step name="swept" isDone={sent() !== undefined}>
+        <Show when={sent()} fallback={whyUnsent()}>
+          {(row) => <Row event={row()} />}
+        </Show>
+      </Step>
+    </ol>
+  );
+}
+
+function Step(props: {
+  name: "refused" | "pending" | "swept";
+  isDone: boolean;
+  children: JSX.Element;
+}): JSX.Element {
+  return (
+    <li classList={{ done: props.isDone }}>
+      <strong>{words().steps[props.name].title}</strong>
+      <p>{words().steps[props.name].text}</p>
+      <p class="line">{props.children}</p>
+    </li>
+  );
+}
+
+function Row(props: { event: Event }): JSX.Element {
+  return (
+    <>
+      <StatePill state={props.event.state} />
+      <strong>{ttlOf(props.event)}</strong>
+      {senderOf(props.event)}
+    </>
   );
 }
 

@@ -11,8 +11,21 @@ export const words = {
       republishes:
         "Make the newest event pending again, and watch the sweeper send it. Subscribers without receipts can get a copy.",
       noTtl: "No TTL",
-      refused: "SNS refused it.",
-      moving: "Next, the clock advances until it is due.",
+      steps: {
+        refused: {
+          title: "SNS refuses",
+          text: "The event and its business rows are recorded, but its notification does not go out.",
+        },
+        pending: {
+          title: "The row stays pending",
+          text: "It has no TTL, so DynamoDB cannot delete it before it is sent.",
+        },
+        swept: {
+          title: "The sweeper sends it",
+          text: "This scheduled function publishes what stayed pending, and only then sets the TTL.",
+        },
+      },
+      moving: "The clock advances until it is due …",
       notSent: "The sweeper has not sent it.",
       obstacles: {
         faults: "Clear all faults first.",

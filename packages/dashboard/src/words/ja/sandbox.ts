@@ -11,8 +11,21 @@ export const words: typeof english = {
       republishes:
         "最新のイベントの再送を SNS が拒否し、スイーパーが送信します。レシートのないサブスクライバーには重複して届くことがあります。",
       noTtl: "TTL なし",
-      refused: "SNS が拒否しました。",
-      moving: "次に、再試行の時刻まで時計を進めます。",
+      steps: {
+        refused: {
+          title: "SNS が拒否する",
+          text: "イベントと業務データは記録されますが、通知は送信されません。",
+        },
+        pending: {
+          title: "行は未送信のまま残る",
+          text: "TTL がないため、送信前に DynamoDB が行を削除することはありません。",
+        },
+        swept: {
+          title: "スイーパーが送信する",
+          text: "定期実行されるこの関数が未送信の通知を送信し、その後で TTL を設定します。",
+        },
+      },
+      moving: "再試行の時刻まで時計を進めています…",
       notSent: "スイーパーは送信していません。",
       obstacles: {
         faults: "先に障害をすべて復旧してください。",
