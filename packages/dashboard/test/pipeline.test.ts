@@ -90,7 +90,7 @@ test("each part has its state, what waits and its rate, and leads to its page", 
   const links = page.getByRole("region", { name: "Pipeline" }).getByRole("link");
   expect(await textsOf(links)).toEqual([
     "Consumer Flowing 2 waiting 61 new/min 60 done/min",
-    "Topic Flowing 0 pending 60 sent/min",
+    "Topic Flowing 0 not sent 60 sent/min",
     "Mailer Flowing 2 waiting 60 done/min",
     "Warehouse Idle 0 waiting 0 done/min",
     "2 other subscriptions, not monitored",
@@ -151,7 +151,7 @@ test("a part that has a problem but makes progress has a mark", async () => {
   });
   expect(await textsOf(picture(page).getByRole("link"))).toEqual([
     "Consumer Flowing 2 waiting 61 new/min 60 done/min Errors",
-    "Topic Flowing 0 pending 60 sent/min Sweeper paused",
+    "Topic Flowing 0 not sent 60 sent/min Sweeper paused",
     "Billing Not subscribed",
     "Warehouse Flowing 2 waiting 60 done/min Errors",
     "Mailer Flowing 2 waiting 60 done/min",
@@ -227,7 +227,7 @@ test("the Subscribers page has stalled ones first, with the states of the pictur
   });
   await part(page, "Warehouse").click();
   const items = page.locator(".findings").getByRole("listitem");
-  await says(items, "Protocol");
+  await says(items, "another-app");
   expect(await textsOf(items)).toEqual(
     [
       /^Not subscribed Billing /,
@@ -254,12 +254,12 @@ test("a real outage of SNS marks the topic", async () => {
   system.clock.advance(3 * 60_000);
   await system.sweeper.run();
   const page = await open("/");
-  await updatesTo(picture(page), /Topic Retrying 3 pending/);
+  await updatesTo(picture(page), /Topic Retrying 3 not sent/);
   await says(page.getByRole("main"), /^(?!.*(Stalled|Stuck here)).*No action needed yet/);
   system.clock.advance(3 * 60_000);
   await system.sweeper.run();
   await updatesTo(page.getByRole("main"), /Action needed/);
-  await updatesTo(stuck(page), /^Topic Stalled 3 pending/);
+  await updatesTo(stuck(page), /^Topic Stalled 3 not sent/);
   await stuck(page).click();
   await says(page.getByRole("main"), "3 events");
 });

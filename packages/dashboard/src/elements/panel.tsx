@@ -1,4 +1,5 @@
 import { children, createUniqueId, type JSX, Show } from "solid-js";
+import { Icon } from "./icon.tsx";
 import { Pill, type Tone } from "./pill.tsx";
 
 /** A titled section, and a landmark for screen readers. */
@@ -54,7 +55,10 @@ export function Figure(props: {
     <div class="figure">
       <dt>
         <Show when={props.href} fallback={props.name}>
-          <a href={props.href}>{props.name}</a>
+          <a href={props.href}>
+            {props.name}
+            <Icon name="next" size={12} />
+          </a>
         </Show>
       </dt>
       <dd>

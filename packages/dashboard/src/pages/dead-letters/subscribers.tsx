@@ -165,9 +165,13 @@ function SubscriberItem(props: { subscriber: Subscriber; onSendAgain: () => void
         </Show>
         <Show when={one().waiting !== undefined}>
           <Fact name={words().waiting}>{number(one().waiting ?? 0)}</Fact>
-          <Fact name={words().oldest}>
-            <Moment at={one().progress?.oldest_at ?? one().oldest_at} as="age" />
-          </Fact>
+        </Show>
+        <Show when={one().progress?.oldest_at ?? one().oldest_at}>
+          {(at) => (
+            <Fact name={words().oldest}>
+              <Moment at={at()} as="age" />
+            </Fact>
+          )}
         </Show>
         <Show when={one().progress?.retrying}>
           {(count) => (
@@ -186,7 +190,6 @@ function SubscriberItem(props: { subscriber: Subscriber; onSendAgain: () => void
             </a>
           </Fact>
         </Show>
-        <Fact name={words().protocol}>{one().protocol}</Fact>
       </dl>
       <Show when={one().types}>
         {(types) => <p class="quiet small">{words().onlyTypes(types().join(", "))}</p>}

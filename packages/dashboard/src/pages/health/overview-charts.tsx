@@ -27,12 +27,7 @@ export function OverviewCharts(props: ReturnType<typeof createMetrics>): JSX.Ele
   return (
     <>
       <div class="line chart-controls">
-        <Segments
-          label={words().range}
-          value={props.range()}
-          options={RANGES.map((value) => ({ value, label: words().ranges[value] }))}
-          onChange={props.setRange}
-        />
+        <h2>{t().pipeline.traffic}</h2>
         <Show when={props.metrics.data?.deploys[0]}>
           {(last) => (
             <p class="legend legend-item">
@@ -41,6 +36,12 @@ export function OverviewCharts(props: ReturnType<typeof createMetrics>): JSX.Ele
             </p>
           )}
         </Show>
+        <Segments
+          label={words().range}
+          value={props.range()}
+          options={RANGES.map((value) => ({ value, label: words().ranges[value] }))}
+          onChange={props.setRange}
+        />
       </div>
       <div class="charts">
         <Loaded of={props.metrics}>{(known) => <Charts metrics={known()} />}</Loaded>

@@ -1,5 +1,5 @@
 import type { EventSummary, Sweeper } from "@todoke/api/contract";
-import { For, type JSX, Show } from "solid-js";
+import { type JSX, Show } from "solid-js";
 import { api, ask, now, until } from "../../api/client.ts";
 import { createPolled } from "../../api/live.ts";
 import { Loaded } from "../../elements/loaded.tsx";
@@ -50,6 +50,16 @@ const tones: Readonly<Record<Sweeper["state"], Tone>> = {
   never_ran: "idle",
 };
 
+export const SENT_BY_SWEEPER = "/events?state=sent&sent_by=sweeper";
+
+export function SweeperPill(props: { state: Sweeper["state"] | undefined }): JSX.Element {
+  return (
+    <Show when={props.state}>
+      {(state) => <Pill tone={tones[state()]}>{t().sweeper.states[state()]}</Pill>}
+    </Show>
+  );
+}
+
 /** The sweeper's last run, and what it has recovered. */
 export function SweeperPanel(props: {
   sweeper: Sweeper | undefined;
@@ -57,23 +67,17 @@ export function SweeperPanel(props: {
 }): JSX.Element {
   const words = () => t().sweeper;
   return (
-    <Panel
-      flush
-      title={words().title}
-      actions={
-        <Show when={props.sweeper?.state}>
-          {(state) => <Pill tone={tones[state()]}>{words().states[state()]}</Pill>}
-        </Show>
-      }
-    >
+    <Panel flush title={words().title} actions={<SweeperPill state={props.sweeper?.state} />}>
       <dl class="figures">
-        <Figure name={words().figures.last}>
+        <Figure name={words().figures.last} note={words().figures.job} href="/sweeper">
           <Moment at={props.sweeper?.last_run?.started_at} as="relative" />
         </Figure>
         <Figure
           name={words().figures.recovered}
-          href="/sweeper"
-          note={<For each={props.summary?.recovered_ids}>{(id) => <EventLink id={id} />}</For>}
+          href={SENT_BY_SWEEPER}
+          note={
+            <Show when={props.summary?.recovered_ids[0]}>{(id) => <EventLink id={id()} />}</Show>
+          }
         >
           {props.summary ? number(props.summary.recovered_last_hour) : t().common.none}
         </Figure>

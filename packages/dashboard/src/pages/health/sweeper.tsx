@@ -4,6 +4,7 @@ import { api, ask, now, until } from "../../api/client.ts";
 import { createList } from "../../api/live.ts";
 import { Button } from "../../elements/button.tsx";
 import { ExportButton } from "../../elements/export.tsx";
+import { Icon } from "../../elements/icon.tsx";
 import { Empty, ListError, Loaded } from "../../elements/loaded.tsx";
 import { Panel } from "../../elements/panel.tsx";
 import { Pill, type Tone } from "../../elements/pill.tsx";
@@ -12,15 +13,13 @@ import { EventLink, Moment } from "../../elements/values.tsx";
 import { ActionDialog } from "../../forms/action-dialog.tsx";
 import { TextField } from "../../forms/fields.tsx";
 import { PageHead } from "../../frame/page-head.tsx";
-import { pollSummary } from "../../rows/state-counts.tsx";
 import { followOverview, overview } from "../../state/session.ts";
 import { duration, fromField, milliseconds, number, t, zoneName } from "../../text/text.ts";
-import { SweeperPanel } from "./overview-figures.tsx";
+import { SENT_BY_SWEEPER, SweeperPill } from "./overview-figures.tsx";
 
 /** The sweeper's status, its runs, and the buttons to run, pause and resume it. */
 export function SweeperPage(): JSX.Element {
   followOverview();
-  const summary = pollSummary(15);
   const sweeper = () => overview.data?.sweeper;
   const [open, setOpen] = createSignal<"run" | "pause" | "resume">();
   const close = () => setOpen(undefined);
@@ -30,6 +29,7 @@ export function SweeperPage(): JSX.Element {
     <>
       <PageHead
         title={words().title}
+        beside={<SweeperPill state={overview.error ? undefined : sweeper()?.state} />}
         actions={
           <>
             <Button
@@ -47,7 +47,6 @@ export function SweeperPage(): JSX.Element {
         }
       />
       <Loaded of={overview}>{(known) => <Status sweeper={known().sweeper} />}</Loaded>
-      <SweeperPanel sweeper={sweeper()} summary={summary()} />
       <Runs />
       <Switch>
         <Match when={open() === "pause"}>
@@ -146,13 +145,19 @@ function Runs(): JSX.Element {
       title={words().title}
       flush
       actions={
-        <ExportButton
-          name="sweeper-runs"
-          columns={[...columns, "trigger", "error"]}
-          load={(cursor, signal) =>
-            ask(api.sweeper.runs.$get({ query: { cursor, limit: 200 } }, until(signal)))
-          }
-        />
+        <>
+          <a class="button button-quiet button-small" href={SENT_BY_SWEEPER}>
+            <Icon name="events" />
+            {words().allSent}
+          </a>
+          <ExportButton
+            name="sweeper-runs"
+            columns={[...columns, "trigger", "error"]}
+            load={(cursor, signal) =>
+              ask(api.sweeper.runs.$get({ query: { cursor, limit: 200 } }, until(signal)))
+            }
+          />
+        </>
       }
     >
       <ListError list={list} onRetry={reload} />
@@ -231,13 +236,15 @@ function RunRow(props: { run: SweepRun; isFirst: boolean }): JSX.Element {
       </tr>
       <Show when={props.run.sent_ids}>
         {(ids) => (
-          <tr>
+          <tr class="continued">
             <td colspan={counts.length + 3}>
               <p class="line small">
                 <span class="quiet">{t().sweeper.runs.sent}</span>
                 <For each={ids()}>{(id) => <EventLink id={id} />}</For>
                 <Show when={props.run.sent > ids().length}>
-                  {t().sweeper.runs.more(number(props.run.sent - ids().length))}
+                  <a href={SENT_BY_SWEEPER}>
+                    {t().sweeper.runs.more(number(props.run.sent - ids().length))}
+                  </a>
                 </Show>
               </p>
             </td>
@@ -246,7 +253,7 @@ function RunRow(props: { run: SweepRun; isFirst: boolean }): JSX.Element {
       </Show>
       <Show when={props.isFirst && props.run.error}>
         {(error) => (
-          <tr>
+          <tr class="continued">
             <td colspan={counts.length + 3}>
               <p class="error">{error()}</p>
             </td>

@@ -105,15 +105,17 @@ function ConsumerPanel(props: { deploys: readonly Deploy[] }): JSX.Element {
             />
           }
         >
-          <Facts>
-            <For each={props.deploys}>
-              {(deploy) => (
-                <Fact name={t().consumer.deployed}>
-                  <Moment at={deploy.at} /> <code>{deploy.code_sha256.slice(0, 8)}</code>
-                </Fact>
-              )}
-            </For>
-          </Facts>
+          <Show when={props.deploys.length > 0}>
+            <Facts>
+              <For each={props.deploys}>
+                {(deploy) => (
+                  <Fact name={t().consumer.deployed}>
+                    <Moment at={deploy.at} /> <code>{deploy.code_sha256.slice(0, 8)}</code>
+                  </Fact>
+                )}
+              </For>
+            </Facts>
+          </Show>
         </Panel>
       )}
     </Show>

@@ -24,7 +24,7 @@ export function TypeRow(props: { figures: FiguresOfType; from: string }): JSX.El
   const isOnlyIgnored = () => props.figures.ignored > 0 && !props.figures.last_recorded_at;
   return (
     <tr class="type-row">
-      <th scope="row">
+      <th scope="row" title={props.figures.event_type ? undefined : words().allTypes}>
         <Show when={props.figures.event_type} fallback={words().untyped}>
           {(type) => (
             <Show when={!isOnlyIgnored()} fallback={<Id text={type()} whole />}>

@@ -6,6 +6,7 @@ import { createPolled, secondsForCounting } from "../../api/live.ts";
 import { CountedAt } from "../../elements/counted-at.tsx";
 import { ExportButton } from "../../elements/export.tsx";
 import { Empty, Loaded } from "../../elements/loaded.tsx";
+import { Panel } from "../../elements/panel.tsx";
 import { Table } from "../../elements/table.tsx";
 import { Segments } from "../../forms/fields.tsx";
 import { PageHead } from "../../frame/page-head.tsx";
@@ -40,6 +41,9 @@ const csvColumns = [
 
 /** Rows of retrying events are small, so ten cost as much as one row of the counters. */
 const RETRYING_PER_COUNTED_ROW = 10;
+
+/** Up to about this many events in a range, the API counts the rows themselves. */
+const EXACT_EVENTS = 1_000;
 
 const load = (range: Range, signal: AbortSignal) =>
   ask(api["type-figures"].$get({ query: { range } }, until(signal)));
@@ -134,26 +138,23 @@ function TypeTable(props: { figures: TypeFigures; order: Order }): JSX.Element {
         .map(({ event_type }) => event_type),
     ),
   );
+  const isEstimate = () =>
+    props.figures.items.reduce((sum, { recorded }) => sum + recorded, 0) > EXACT_EVENTS;
   return (
-    <>
-      <div class="panel">
-        <Table label={t().frame.places.types} columns={Object.values(words().columns)} texts={2}>
-          <For each={names()}>
-            {(name) => (
-              <Show when={byName().get(name)}>
-                {(figures) => <TypeRow figures={figures()} from={props.figures.from} />}
-              </Show>
-            )}
-          </For>
-        </Table>
-      </div>
-      <p class="quiet small">
-        {words().legend(moment(props.figures.from))}
-        <Show when={props.figures.items.some((one) => one.ignored > 0)}>
-          {words().ignoredLegend}
-        </Show>
-        <Show when={byName().has(undefined)}>{words().untypedLegend}</Show>
-      </p>
-    </>
+    <Panel
+      flush
+      title={words().since(moment(props.figures.from))}
+      note={isEstimate() && words().estimates}
+    >
+      <Table label={t().frame.places.types} columns={Object.values(words().columns)} texts={2}>
+        <For each={names()}>
+          {(name) => (
+            <Show when={byName().get(name)}>
+              {(figures) => <TypeRow figures={figures()} from={props.figures.from} />}
+            </Show>
+          )}
+        </For>
+      </Table>
+    </Panel>
   );
 }

@@ -3,6 +3,7 @@ import { of } from "./plural.ts";
 export const words = {
   pipeline: {
     title: "Pipeline",
+    traffic: "Traffic",
     consumer: "Consumer",
     topic: "Topic",
     states: {
@@ -18,7 +19,7 @@ export const words = {
     stuck: "Stuck here",
     waiting: (count: string) => `${count} waiting`,
     retrying: (count: string) => `${count} retrying`,
-    pending: (count: string) => `${count} pending`,
+    pending: (count: string) => `${count} not sent`,
     arriving: (count: string) => `${count} new/min`,
     finished: (count: string) => `${count} done/min`,
     givenUp: (count: string) => `${count} given up/min`,

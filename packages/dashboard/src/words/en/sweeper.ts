@@ -22,11 +22,13 @@ export const words = {
     pausedUntil: "Resumes",
     figures: {
       last: "Last run",
+      job: "It sends what stayed pending.",
       recovered: "Recovered in the last hour",
     },
     runs: {
       title: "Runs",
       none: "No runs yet",
+      allSent: "Events that it sent",
       started_at: "Started",
       status: "Result",
       scanned: "To send",

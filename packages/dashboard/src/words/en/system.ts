@@ -65,7 +65,6 @@ export const words = {
     missing: "Its subscription is gone, so it gets no new notifications.",
     noFigures: "The figures of its queue are missing or old, so its state is not known.",
     notOwn: "It was not made with subscribe(), so its progress is not known.",
-    protocol: "Protocol",
     notes: {
       never_published: (type: string) => `It has a handler for ${type}, which is never published.`,
       no_handler: (type: string) => `It has ${type} in its types, and no handler for it.`,

@@ -3,6 +3,7 @@ import type { words as english } from "../en/pipeline.ts";
 export const words: typeof english = {
   pipeline: {
     title: "パイプライン",
+    traffic: "処理量",
     consumer: "コンシューマー",
     topic: "トピック",
     states: {

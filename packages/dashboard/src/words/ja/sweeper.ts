@@ -21,11 +21,13 @@ export const words: typeof english = {
     pausedUntil: "再開：",
     figures: {
       last: "前回の実行",
+      job: "残った未送信の通知を送信",
       recovered: "直近 1 時間の復旧",
     },
     runs: {
       title: "実行履歴",
       none: "まだ実行されていません",
+      allSent: "送信したイベント",
       started_at: "開始",
       status: "結果",
       scanned: "送信予定",

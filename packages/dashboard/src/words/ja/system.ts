@@ -64,7 +64,6 @@ export const words: typeof english = {
     missing: "サブスクリプションがないため、新しい通知が届きません。",
     noFigures: "キューの最新の数値を取得できないため、状態は分かりません。",
     notOwn: "subscribe() で作成されていないため、処理の状況は分かりません。",
-    protocol: "プロトコル",
     notes: {
       never_published: (type) =>
         `${type} のハンドラーがありますが、この種別の通知は送信されません。`,
