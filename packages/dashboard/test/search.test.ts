@@ -19,7 +19,7 @@ test("an order that still waits in the queue is not called missing, and 214 mess
   await send(Array.from({ length: 214 }, () => order("10532")));
   const page = await open("/system");
   const main = await search(page, "order 10532");
-  await says(main, /Not searched 214 messages in the event queue.*No match in what could be/);
+  await says(main, /No match in what could be.*Not searched 214 messages in the event queue/);
   expect(await textOf(main)).not.toContain("Nothing was found");
 
   system.consumer.resume();

@@ -173,27 +173,25 @@ function Results(props: { text: string; found: Found }): JSX.Element {
   };
   return (
     <>
-      <div class="search-progress">
-        <p class="line quiet" role="status" aria-busy={!isDone() && !isPaused()}>
-          <Show when={!isDone()} fallback={summary()}>
-            <Show when={isPaused()}>{words().stopped} </Show>
-            {words().progress(number(scannedEvents()), number(scannedDeadLetters()))}
-            <Show when={rowsToSearch()}>
-              {(max) => (
-                <progress
-                  aria-label={t().frame.search}
-                  max={max()}
-                  value={scannedEvents() + scannedDeadLetters()}
-                />
-              )}
-            </Show>
+      <p
+        class="line quiet small search-progress"
+        role="status"
+        aria-busy={!isDone() && !isPaused()}
+      >
+        <Show when={!isDone()} fallback={summary()}>
+          <Show when={isPaused()}>{words().stopped} </Show>
+          {words().progress(number(scannedEvents()), number(scannedDeadLetters()))}
+          <Show when={rowsToSearch()}>
+            {(max) => (
+              <progress
+                aria-label={t().frame.search}
+                max={max()}
+                value={scannedEvents() + scannedDeadLetters()}
+              />
+            )}
           </Show>
-        </p>
-        <SearchGaps gaps={gaps()} />
-        <Show when={events().length > 0 && hiddenContent(searched()).length > 0}>
-          <p class="quiet">{words().followUps}</p>
         </Show>
-      </div>
+      </p>
       <Show when={isPaused()}>
         <Show
           when={inEvents.error() ?? inDeadLetters.error() ?? inRetrying.error()}
@@ -298,6 +296,10 @@ function Results(props: { text: string; found: Found }): JSX.Element {
       >
         {(shown) => <DeadLetterTable letters={shown()} />}
       </Hits>
+      <SearchGaps gaps={gaps()} />
+      <Show when={events().length > 0 && hiddenContent(searched()).length > 0}>
+        <p class="quiet small">{words().followUps}</p>
+      </Show>
     </>
   );
 }
