@@ -4,7 +4,13 @@ import { createRecorder } from "@todoke/core/recording/record";
 import { withSql } from "@todoke/core/recording/sql";
 import { handleNotification, readNotification } from "@todoke/core/subscriber/subscriber";
 import { order } from "@todoke/testing/domain";
-import { putRows, rowWithoutNotification, sentRow } from "@todoke/testing/fill";
+import {
+  putFailures,
+  putRows,
+  rowWithoutNotification,
+  sentRow,
+  undelivered,
+} from "@todoke/testing/fill";
 import { useWorld } from "@todoke/testing/use-world";
 import { describe, expect, test } from "vitest";
 import { startDeadLetterWorld } from "./dead-letter-world.ts";
@@ -213,6 +219,33 @@ describe("on standard queues", () => {
     });
     expect(await run(world, resend({}))).toEqual({ sent: 2, no_queue: 1 });
     expect(await work(world, mail)).toEqual({ done: ["lost"], skipped: ["late"] });
+  });
+
+  test("several events are sent to the subscriber that did not get them, as one is", async () => {
+    await subscribe(world, "Mail");
+    await world.process(order("U-1"), order("U-2"), order("fine"));
+    await putFailures(
+      world.direct,
+      ["U-1", "U-2"].map((id) => ({
+        ...undelivered(id),
+        id: `m-${id}`,
+        eventType: "order.placed",
+        subscriber: "Mail",
+      })),
+    );
+    const ask = async (event_ids: string[], force = false) => {
+      const body = { action: "event.republish", events: { event_ids }, force };
+      const { recipients, only_undelivered_to } = (await world.ask("POST /job-preview", { body }))
+        .body;
+      return [only_undelivered_to, recipients];
+    };
+    expect(await ask(["U-1", "U-2"])).toEqual([
+      "Mail",
+      [{ subscriber: "Mail", message_ids: ["m-U-1", "m-U-2"] }],
+    ]);
+    // Without `message_ids` it is a replay, which also checks the third.
+    expect(await ask(["U-1", "U-2", "fine"])).toEqual(["Mail", [{ subscriber: "Mail" }]]);
+    expect(await ask(["U-1", "fine"], true)).toEqual([undefined, [{ subscriber: "Mail" }]]);
   });
 
   test("it says that a subscriber handles an event only if that is certain", async () => {

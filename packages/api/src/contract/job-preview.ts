@@ -74,13 +74,15 @@ export const JobPreview = z
           message_ids: z
             .array(PublicText)
             .optional()
-            .describe("If one event id is selected: its open undelivered notifications."),
+            .describe(
+              "If up to 250 event ids are selected, and each is undelivered to it: these open notifications.",
+            ),
         }),
       )
       .optional()
       .describe("In the first answer: the subscribers that a job can send to singly."),
     only_undelivered_to: PublicText.optional().describe(
-      "The recipient with `message_ids`, if there is exactly one.",
+      "The recipient with `message_ids`, if there is exactly one. Or else the only one with undelivered notifications among them, if the job would send nothing.",
     ),
     at: Instant.describe("The time of the selection, for the job's `confirmed`."),
     retention_days: ReplayCount.shape.retention_days,

@@ -3,6 +3,7 @@ import { isoTime, type TimeLeft } from "@todoke/core/base/time";
 import { findDeadLetters } from "@todoke/core/dead-letters/copy-ids";
 import type { DeadLetterRow } from "@todoke/core/dead-letters/row";
 import type { InboxRow } from "@todoke/core/inbox/row";
+import pMap from "p-map";
 import * as z from "zod";
 import type { ApiContext } from "../base/context.ts";
 import { readCursor, writeCursor } from "../base/cursor.ts";
@@ -11,7 +12,7 @@ import { listSubscriptions, type Subscription } from "../base/subscriptions.ts";
 import type { Caller } from "../contract/caller.ts";
 import { Instant } from "../contract/common.ts";
 import type * as c from "../contract.ts";
-import { queryRows } from "../dead-letters/query.ts";
+import { queryRows, readCounters } from "../dead-letters/query.ts";
 import { deadLettersOfEvent } from "../dead-letters/search.ts";
 import { listRows, readReceipts, readRows } from "../events/events.ts";
 import { queuesByName } from "./dead-letters.ts";
@@ -87,7 +88,7 @@ export async function previewJob(
     retention_days: context.retentionDays ?? limits.defaultRetentionDays,
     ...(isFirst &&
       "events" in request &&
-      (await readRecipients(request, subscriptions, caller, context))),
+      (await readRecipients(request, forecasts, subscriptions, caller, context))),
     next_cursor: next && writeCursor(next),
   };
 }
@@ -103,37 +104,46 @@ const idsOf = ({ events }: EventsRequest) =>
 /** To whom else the selection can be sent. */
 async function readRecipients(
   request: EventsRequest,
+  forecasts: readonly Forecast[],
   subscriptions: readonly Subscription[],
   caller: Caller,
   context: ApiContext,
 ): Promise<Pick<c.JobPreview, "recipients" | "only_undelivered_to">> {
-  const ids = idsOf(request);
-  const [only] = ids?.length === 1 ? ids : [];
-  const undelivered = only === undefined ? [] : await readUndelivered(only, caller, context);
+  const ids = idsOf(request) ?? [];
+  const undelivered = await readUndelivered(ids, caller, context);
   const recipients = subscriptions.flatMap(({ name: subscriber, own }) => {
     const open = undelivered.filter((one) => one.subscriber === subscriber);
-    if (open.length > 0) return { subscriber, message_ids: open.map((one) => one.message_id) };
+    // A resend of these would leave out a selected event that is not among them.
+    const hasAll = open.length > 0 && new Set(open.map((one) => one.event_id)).size === ids.length;
+    if (hasAll) return { subscriber, message_ids: open.map((one) => one.message_id) };
     return own ? { subscriber } : [];
   });
-  const [one, other] = recipients.filter((recipient) => "message_ids" in recipient);
-  const only_undelivered_to = other ? undefined : one?.subscriber;
-  return {
-    recipients,
-    only_undelivered_to,
-  };
+  const withAll = recipients.filter((recipient) => "message_ids" in recipient);
+  const withSome = recipients.filter(({ subscriber }) =>
+    undelivered.some((one) => one.subscriber === subscriber),
+  );
+  // A pending or stopped event can only go to all, so it must not be left out by default.
+  const sendsNothing = forecasts.every(({ job }) => job !== "sent");
+  const [one, other] = withAll.length === 0 && sendsNothing ? withSome : withAll;
+  return { recipients, only_undelivered_to: other ? undefined : one?.subscriber };
 }
 
-async function readUndelivered(eventId: string, caller: Caller, context: ApiContext) {
-  const [letters, [receipt]] = await Promise.all([
-    deadLettersOfEvent(eventId, caller, context),
-    readReceipts([eventId], context),
-  ]);
-  // Another component on the topic can have an event with this id.
-  const isSameType = (type: string | undefined) => type === (receipt?.event_type ?? type);
-  return letters.filter(
-    ({ kind, status, event_type }) =>
-      kind === "undelivered" && status === "open" && isSameType(event_type),
-  );
+/** The open undelivered notifications of these events. Each takes a query, so a long list gets none. */
+async function readUndelivered(
+  ids: readonly string[],
+  caller: Caller,
+  context: ApiContext,
+): Promise<c.DeadLetter[]> {
+  if (ids.length === 0 || ids.length > PAGE_SIZE) return [];
+  if ((await readCounters("undelivered", context)).length === 0) return [];
+  const read = async (eventId: string) => {
+    const letters = await deadLettersOfEvent(eventId, caller, context);
+    const open = letters.filter(({ kind, status }) => kind === "undelivered" && status === "open");
+    const [receipt] = open.length > 0 ? await readReceipts([eventId], context) : [];
+    // Another component on the topic can have an event with this id.
+    return open.filter(({ event_type }) => event_type === (receipt?.event_type ?? event_type));
+  };
+  return (await pMap(ids, read, { concurrency: limits.concurrency })).flat();
 }
 
 function sliceOf(ids: readonly string[], { at, offset = 0 }: Position) {
