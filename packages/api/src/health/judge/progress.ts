@@ -17,6 +17,8 @@ export interface Sample {
   readonly guessed?: number | undefined;
   /** How many waits were in their first attempt at a time, and got their row within the timeout. */
   readonly countFirstAttempts?: ((at: number) => number) | undefined;
+  /** The function has just answered for a wait, so work that is not taken only waits for its turn. */
+  readonly isAnswering?: boolean | undefined;
   /** How much of it is being processed, or waits for a retry. */
   readonly taken: number;
   /** How many events are known to wait for a retry. */
@@ -129,8 +131,10 @@ export function observe(
   // Nothing has overtaken work that arrived after the last progress.
   if (oldest && oldest.at > finishedAt) overtaken = 0;
   overtaken = Math.min(overtaken, waiting);
+  // A burst of waits finishes nothing. Work that was taken and left no row may still have crashed.
+  const mayBeStuck = sample.isAnswering ? taken : waiting;
   // One message that fails with an error shows that the part runs.
-  const stuck = waiting - Math.max(overtaken, failedEarlier, isFailing ? 1 : 0);
+  const stuck = mayBeStuck - Math.max(overtaken, failedEarlier, isFailing ? 1 : 0);
   const withoutProgress = hasProgressed ? undefined : before;
 
   const points = before?.earlier ?? [];

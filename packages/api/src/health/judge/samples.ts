@@ -48,6 +48,9 @@ export function queueSample(
   // A message that is known to fail is no new wait. A few failures would vanish in the guess.
   const withoutRow = visible + in_flight - known - countMessagesOf(failures);
   const guessed = failures.length > 0 ? Math.min(begun, Math.max(0, withoutRow)) : begun;
+  // Rows from the cache lack the attempts since their read.
+  const knownUntil = Math.max(retries.readAt, now - GUESS_MILLISECONDS);
+  const answeredSince = isoTime(knownUntil - limitOf(partLimits));
   return {
     // The producer has asked for the delay.
     waiting: visible + in_flight,
@@ -58,6 +61,7 @@ export function queueSample(
       const ended = waits.filter(({ first_at }) => first_at > from && first_at <= until);
       return countMessagesOf(ended.filter(({ sent_at = from }) => sent_at <= from));
     },
+    isAnswering: waits.some(({ last_at }) => last_at > answeredSince),
     taken: in_flight,
     retrying: retries.rows.length,
     finishedAt: report.finished_at,
