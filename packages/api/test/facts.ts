@@ -5,7 +5,12 @@ import type { SweepRun } from "@todoke/core/sweeper/runs";
 import { counterNames } from "@todoke/core/telemetry/counters";
 import { cardsOf } from "../../dashboard/src/sentences/cards.ts";
 import { formatOf } from "../../functions/src/library/alerts/message.ts";
-import { type KnownCauses, planAlerts, withSent } from "../../functions/src/library/alerts/plan.ts";
+import {
+  type KnownCauses,
+  planAlerts,
+  type Seen,
+  withSent,
+} from "../../functions/src/library/alerts/plan.ts";
 import { forRole } from "../src/contract/visibility.ts";
 import * as c from "../src/contract.ts";
 import { type Facts, NOT_PROBED, type QueueContent, type QueueFacts } from "../src/health/facts.ts";
@@ -102,6 +107,7 @@ export function factsAt(now: number, { consumer = queueAt(now), mail = queueAt(n
     backlogCountedAt: undefined,
     sweeper: { flag: undefined, runs: [runAt(now)], intervalSeconds: 60 },
     deadLetters: { count: 0, reasons: [] },
+    queuedDeadLetters: 0,
     undelivered: { stored: 0, queued: 0 },
     groups: [],
     ignoredTypes: [],
@@ -123,11 +129,12 @@ export function createAlerts(stored: KnownCauses = {}) {
   let known = stored;
   let time = 0;
   const format = formatOf({ name: "" }, () => time);
-  return (whole: c.Overview, now: number) => {
+  return (whole: c.Overview, now: number, closedGroups: Seen["closedGroups"] = new Map()) => {
     time = now;
     const overview = forRole(c.Overview, whole, "viewer");
     const openGroups = new Set(overview.groups.map(({ id }) => id));
-    const plan = planAlerts(known, { overview, cards: cardsOf(overview, format), openGroups, now });
+    const cards = cardsOf(overview, format);
+    const plan = planAlerts(known, { overview, cards, openGroups, closedGroups, now });
     known = plan.alerts.reduce(withSent, plan.problems);
     return plan.alerts;
   };

@@ -2,14 +2,15 @@
 
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Overview } from "@todoke/api/contract";
+import { Overview } from "@todoke/api/contract";
 import { isoTime } from "@todoke/core/base/time";
 import type { ProgressColumns } from "@todoke/core/ops/columns";
 import { describe, expect, test } from "vitest";
 import { cardsOf } from "../../dashboard/src/sentences/cards.ts";
 import { headingOf } from "../../dashboard/src/sentences/heading.ts";
-import { formatOf } from "../../functions/src/library/alerts/message.ts";
+import { formatOf, messageOf } from "../../functions/src/library/alerts/message.ts";
 import { type CauseCode, causeTable } from "../src/contract/causes.ts";
+import { forRole } from "../src/contract/visibility.ts";
 import { type Facts, NOT_PROBED } from "../src/health/facts.ts";
 import { judge } from "../src/health/judge/judge.ts";
 import type { Memory } from "../src/health/judge/parts.ts";
@@ -322,6 +323,11 @@ const examples: [code: CauseCode, change: Change, title: string, subject?: strin
     "warning Mail#lost once_repeated order.paid",
   ],
   ["type_missed", mailFilters, "Mail misses order.paid events", "handlers Mail#missed order.paid"],
+  [
+    "sent_again",
+    inMail((now) => queueAt(now, { in_flight: 2 }, { report: { finished_at: 1, resent_at: now } })),
+    "Notifications were sent to Mail again",
+  ],
   ["alerts_failing", () => ({ alertError: "Slack answered 404" }), "Alerts cannot be sent"],
   ["consumer_slow", inConsumer(aged(120)), "Some events have waited 2m for the consumer"],
   ["subscriber_slow", inMail(aged(120)), "Some notifications have waited 2m for Mail"],
@@ -519,6 +525,110 @@ test("the same failures have one alert, although they need no action at times", 
   expect(alertsOf([failing, ...Array(7).fill(calm), failing]).join("")).toBe(
     "problem consumer#load order.placed",
   );
+});
+
+test.each([
+  ["consumer#load order.placed", inConsumer(retrying("load_failed")), "dead_letter"],
+  ["subscriber Mail#failing", inMail(retrying("handler_failed")), "undelivered"],
+] as const)("%s is not over when SQS has given up on its events", (subject, failing, kind) => {
+  const moved = { ...group, kind, event_type: "order.placed" };
+  const givenUp: Change = () => ({
+    groups: [
+      kind === "undelivered"
+        ? { ...moved, reason: "subscriber_failed", subscriber: "Mail" }
+        : { ...moved, reason: "too_many_receives" },
+    ],
+  });
+  expect(alertsOf([failing, givenUp, healthy])).toEqual([
+    `problem ${subject}`,
+    "",
+    `over ${subject}`,
+  ]);
+});
+
+describe("one pending event, while others are sent", () => {
+  const pending =
+    (seconds: number, change: Partial<Facts> = {}, backlog = {}): Change =>
+    (now) => ({
+      backlog: {
+        pending: count(1),
+        stale: count(0),
+        parked: count(0),
+        oldest_at: isoTime(NOW - seconds * 1_000),
+        ...backlog,
+      },
+      newestRows: [{ sent_at: isoTime(now) }],
+      ...change,
+    });
+  const refused = (seconds: number) => {
+    const at = isoTime(NOW - seconds * 1_000);
+    return { publishFailure: { since: at, failed_at: at, error: "InternalError" } };
+  };
+  const [wait, fine] = ["No action needed yet.", "No problems."];
+
+  test.each([
+    ["SNS has just refused it", pending(2, refused(1)), wait],
+    ["SNS has refused it a while ago", pending(40, refused(39)), wait],
+    ["SNS has refused the sweeper", pending(90, {}, { last_error: "InternalError" }), wait],
+    ["it is overdue", pending(70, {}, { stale: count(1) }), wait],
+    ["it is being published", pending(1), fine],
+    ["SNS has refused an earlier event", pending(1, refused(30)), fine],
+  ])("%s", (_, change, heading) => {
+    expect(pageOf(change).heading).toBe(heading);
+  });
+
+  test("a stopped event that is pending again is not over until it is sent", () => {
+    const stopped: Change = () => ({
+      backlog: { pending: count(0), stale: count(0), parked: count(1) },
+    });
+    const again = pending(-2 * 60, {}, { last_error: "InternalError" });
+    expect(alertsOf([stopped, again, healthy])).toEqual(["problem stopped", "", "over stopped"]);
+  });
+});
+
+describe("on FIFO, an event holds back 20 messages", () => {
+  const holding =
+    (reason: RetryRow["reason"]): Queue =>
+    (now) => {
+      const [row = expect.unreachable()] = retrying(reason)(now).content?.retries.rows ?? [];
+      const first = { ...row, event_id: "O-1", message_group_id: "K-0815", error: "Error: 502" };
+      const behind = Array.from({ length: 9 }, (_, index) => ({
+        ...waitAt(now, `m${index}`, BEGAN),
+        reason: "behind_a_failure" as const,
+        message_group_id: "K-0815",
+      }));
+      return queueAt(now, { rows: [first, ...behind], waiting: 11 }, { isFifo: true });
+    };
+  const counts =
+    "Up to 20 later messages wait. Retrying lists 10 of the 21 in the queue: SQS has not delivered the others yet. ";
+
+  test.each([
+    ["load_failed", inConsumer],
+    ["no_database", inConsumer],
+    ["commit_unknown", inConsumer],
+    ["throttled", inConsumer],
+    ["not_yet", inConsumer],
+    ["handler_failed", inMail],
+  ] as const)("with %s, only operators are told the group", (reason, where) => {
+    const { overview, cards } = pageOf(where(holding(reason)));
+    expect(cards[0]?.effect).toContain(`Event O-1 holds back the message group K-0815. ${counts}`);
+    expect(cards[0]?.advice).not.toContain("other events continue");
+    const format = formatOf({ name: "" }, () => NOW);
+    const [card] = cardsOf(forRole(Overview, overview, "viewer"), format);
+    expect(card?.effect).toContain(`1 message group is held back. ${counts}`);
+  });
+});
+
+test.each(examples)("the alert of %s has no line without content, and one start", (_, change) => {
+  const alert = createAlerts();
+  const format = formatOf({ name: "" }, () => NOW);
+  const { overview } = pageOf(change);
+  const causes = overview.causes.map((cause) => ({ ...cause, error: "Error" }));
+  for (const one of [NOW, NOW].flatMap((now) => alert({ ...overview, causes }, now))) {
+    const { lines } = messageOf(one, { name: "" }, format);
+    expect(lines).not.toContain("Error");
+    expect(lines.at(-1)).not.toContain("Since");
+  }
 });
 
 describe("a wait", () => {

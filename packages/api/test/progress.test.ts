@@ -221,6 +221,32 @@ test("waits that keep arriving are no stall, also if each first attempt is slow"
   expect(states.map((seen) => seen?.state)).not.toContain("stalled");
 });
 
+test.each([{ pollSeconds: 5 }, { pollSeconds: 60 }, { isSubscriber: true, isQuick: true }])(
+  "a burst of waits is at most behind, and stalled once no attempt ends: %o",
+  (options) => {
+    const { send, run } = createModel({ ...options, concurrency: 3 });
+    for (let index = 0; index < 1_100; index++) send("waits");
+    const states = run(900, "slow");
+    expect(states).toContain("behind");
+    expect(states).not.toContain("stalled");
+    expect(run(240, "disabled").at(-1)).toBe("stalled");
+  },
+);
+
+test.each([false, true])(
+  "a failure names the FIFO group that it holds back; subscriber: %s",
+  (isSubscriber) => {
+    const { send, run, step } = createModel({ isFifo: true, isSubscriber });
+    send("throws", "K-1");
+    for (let index = 0; index < 20; index++) send(undefined, "K-1");
+    run(14, "healthy");
+    expect(step("healthy", 0)).toMatchObject({
+      progress: { waiting: 21, retrying: 10 },
+      causes: [{ message_group_id: "K-1", held_groups: 1, held_messages: 20 }],
+    });
+  },
+);
+
 test("orders that arrive during the slow first attempt of a wait have their own timeout", () => {
   const { step, run } = createModel();
   step("slow", 1, "waits");

@@ -37,6 +37,7 @@ export async function subscribe(world: World, name: string, more = {}, Attribute
   const take = () => world.take(QueueUrl);
   return {
     inbox,
+    url: QueueUrl,
     filter: (types: readonly string[]) => {
       const AttributeValue = JSON.stringify({ event_type: types });
       const change = { SubscriptionArn, AttributeName: "FilterPolicy", AttributeValue };

@@ -53,9 +53,12 @@ export function receiptReader(
   };
 }
 
+/** The role lacks a permission, so a retry does not help. */
+export class InboxDenied extends ApiProblem {}
+
 function explainDenial(error: unknown): never {
   if (!isDenied(error)) throw error;
   const detail =
     "Todoke may not read this subscriber's inbox. The API and the sweeper need BatchGetItem on it, which a deploy grants.";
-  throw new ApiProblem("unavailable", { detail });
+  throw new InboxDenied("unavailable", { detail });
 }

@@ -43,15 +43,19 @@ export interface AlertRule {
    *
    * - `flow`: its part is idle or flowing, without a backlog.
    * - `progress`: the same, and after a critical alert the part has also finished something.
+   * - `success`: as `progress`, and the dead letters that the failures have become are closed.
+   * - `sending`: as `flow`, and the events that were pending then are no longer left to the sweeper.
    * - `waiting`: as `flow`, and the dead letters that the waits have become are closed.
    * - `recording`: events are recorded.
-   * - `closing`: all dead letters of the group are resolved or discarded.
+   * - `closing`: all dead letters of the group are handled or discarded, also those that have moved.
    * - `absence`: nothing more. Use it only if the overview fails when the cause's facts cannot be read.
    * - `silence`: as `absence`, but nothing shows that it is fixed, and the last alert does not say so.
    */
   readonly endsWith:
     | "flow"
     | "progress"
+    | "success"
+    | "sending"
     | "waiting"
     | "recording"
     | "closing"
@@ -157,7 +161,7 @@ const rows = {
     mark: "errors",
     rank: 90,
     page: "/events?state=pending",
-    alert: { about: "publishing", endsWith: "flow" },
+    alert: { about: "publishing", endsWith: "sending" },
     error: "aws",
   },
   subscriber_missing: {
@@ -225,7 +229,7 @@ const rows = {
     rank: 180,
     rankAsInfo: OF_SOME_EVENTS,
     page: "/retrying",
-    alert: { about: "consumer", name: "load", per: ["event_types"], endsWith: "progress" },
+    alert: { about: "consumer", name: "load", per: ["event_types"], endsWith: "success" },
     error: "load",
   },
   subscriber_failing: {
@@ -234,14 +238,14 @@ const rows = {
     rank: 190,
     rankAsInfo: OF_SOME_EVENTS,
     page: "/subscribers",
-    alert: { about: "subscriber", name: "failing", endsWith: "progress" },
+    alert: { about: "subscriber", name: "failing", endsWith: "success" },
   },
   parked: {
     part: "topic",
     mark: "stopped",
     rank: 200,
     page: "/events?state=parked",
-    alert: { about: "stopped", endsWith: "absence" },
+    alert: { about: "stopped", endsWith: "sending" },
   },
   dead_letters: {
     part: "consumer",
@@ -257,6 +261,14 @@ const rows = {
     rank: 220,
     page: "/subscribers",
     alert: { about: "group", endsWith: "closing" },
+  },
+  sent_again: {
+    part: "subscriber",
+    mark: "none",
+    rank: 255,
+    page: "/subscribers",
+    alert: "never",
+    isWait: true,
   },
   webhooks_unknown: {
     part: "none",
@@ -340,8 +352,11 @@ export const causeMeanings: Readonly<Record<CauseCode, string>> = {
     "`load` of one event type throws or hangs. It is `info` until these events make the consumer behind or stalled, and lasts while they are retried",
   subscriber_failing: "a subscriber reports errors",
   parked: "there are stopped events",
-  dead_letters: "there are open dead letters",
+  dead_letters:
+    "there are open dead letters. With `count`, they are only in the dead-letter queue until the sweeper's next run",
   undelivered: "there are open undelivered notifications",
+  sent_again:
+    "undelivered notifications were sent to `subscriber` again, and it has finished nothing since",
   webhooks_unknown: "the sweeper cannot read the webhooks' metrics",
   alerts_failing: "the sweeper cannot send an alert",
   consumer_slow: "some events wait long for the consumer",

@@ -184,12 +184,16 @@ export const Cause = z
     ),
     past_half: Whole.optional().describe("For `not_yet`: how many have used half of their time."),
     event_id: PublicText.optional().describe(
-      "For `not_yet`: the event that has waited longest. For `lost_work`: the first event.",
+      "For `not_yet`, and with `held_groups`: the event that has waited longest. For `lost_work`: the first event.",
     ),
     warning: PublicText.optional().describe("For `lost_work`: the warning's text."),
     wanted: PublicText.optional().describe("For `type_missed`: the alias or the misspelling."),
     message_group_id: PayloadText.optional().describe(
       "The FIFO group that this event holds back, for operators.",
+    ),
+    held_groups: Whole.optional().describe("On FIFO: how many groups its events hold back."),
+    held_messages: Whole.optional().describe(
+      "At most so many messages wait behind them. SQS does not say to which group a message belongs until it delivers it.",
     ),
     failed_minutes: Whole.optional().describe(
       "Of a fault that recurs: in how many of the last ten minutes `source` failed at times.",

@@ -1,14 +1,45 @@
 // What the overview and the alerts need from each other. The sweeper function sends the alerts.
+import pMap from "p-map";
 import type { OperationsContext } from "../base/context.ts";
+import { within } from "../base/deadline.ts";
 import type * as c from "../contract.ts";
 import { readCounters } from "../dead-letters/query.ts";
+import { type ClosedGroup, type Followed, followClosedGroup } from "./closed-groups.ts";
 
-/** The ids of all open groups, including those for which the overview has no room. */
-export async function openGroupIds(
-  { groups }: c.Overview,
+export interface GroupStates {
+  /** The ids of all groups with open rows, including those for which the overview has no room. */
+  readonly openGroups: ReadonlySet<string>;
+  /** By id, the groups that have an alert and no open rows. */
+  readonly closedGroups: ReadonlyMap<string, Followed>;
+}
+
+/** The other alerts wait for this. A group that is not checked in time is continued by the next run. */
+const FOLLOW_MILLISECONDS = 4_000;
+
+/** @param reported the groups that have an alert */
+export async function readGroupStates(
+  reported: readonly ClosedGroup[],
+  overview: c.Overview,
   context: OperationsContext,
-): Promise<ReadonlySet<string>> {
-  const kinds = new Set(groups.map(({ kind }) => kind));
-  const counters = await Promise.all(Array.from(kinds, (kind) => readCounters(kind, context)));
-  return new Set(counters.flat().map(({ group }) => group));
+): Promise<GroupStates> {
+  // The overview is a moment older, and a reported group can have opened again since.
+  const read = (kind: c.DeadLetterGroup["kind"]) =>
+    reported.length > 0 || overview.groups.some((group) => group.kind === kind)
+      ? readCounters(kind, context)
+      : [];
+  const [deadLetters, undelivered] = await Promise.all([read("dead_letter"), read("undelivered")]);
+  const openGroups = new Set([...deadLetters, ...undelivered].map(({ group }) => group));
+  const end = context.clock() + FOLLOW_MILLISECONDS;
+
+  async function follow(group: ClosedGroup): Promise<[string, Followed]> {
+    const unchecked = { hasUnconfirmed: false, ...group.followed, isOpen: true };
+    if (context.clock() > end) return [group.id, unchecked];
+    const following = followClosedGroup(group, deadLetters, overview, end, context);
+    const followed = await within(2 * FOLLOW_MILLISECONDS, "DynamoDB", following).catch((error) =>
+      context.logFallback?.("closed group not checked", error),
+    );
+    return [group.id, followed ?? unchecked];
+  }
+  const closed = reported.filter(({ id }) => !openGroups.has(id));
+  return { openGroups, closedGroups: new Map(await pMap(closed, follow, { concurrency: 4 })) };
 }

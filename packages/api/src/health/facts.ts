@@ -33,6 +33,8 @@ export interface FirstFacts {
   readonly backlogCountedAt: number | undefined;
   readonly sweeper: SweeperFacts;
   readonly deadLetters: c.DeadLetters;
+  /** New messages in the dead-letter queue. One that SQS has moved there has no row yet. */
+  readonly queuedDeadLetters: number;
   /** The open rows, and the messages that the sweeper has not turned into rows yet. */
   readonly undelivered: { readonly stored: number; readonly queued: number };
   readonly groups: c.Overview["groups"];

@@ -1,4 +1,6 @@
+import { UpdateItemCommand } from "@aws-sdk/client-dynamodb";
 import { inBatches } from "@todoke/core/base/batches";
+import { errorName } from "@todoke/core/base/errors";
 import { limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
 import { searchColumns } from "@todoke/core/dead-letters/items";
@@ -17,6 +19,9 @@ import type { QueueMessage } from "@todoke/core/messages/attributes";
 import { sha256Hex } from "@todoke/core/messages/fingerprint";
 import { type SendOutcome, sendToQueue } from "@todoke/core/messages/queue";
 import { markResent } from "@todoke/core/messages/resent";
+import { kinds } from "@todoke/core/ops/kinds";
+import { opsKey } from "@todoke/core/ops/store";
+import { setColumns } from "../base/items.ts";
 import { listSubscriptions, type Subscription } from "../base/subscriptions.ts";
 import { reportMissed } from "./missed.ts";
 import { removeCopies } from "./remove-copies.ts";
@@ -75,8 +80,8 @@ async function actionOf(action: DeadLetterAction, { context }: Worker) {
     case "dead_letters.restore":
       return restore;
     case "undelivered.resend": {
-      const queues = queuesByName(await listSubscriptions(context));
-      return (rows: Rows, worker: Worker) => resend(rows, queues, worker);
+      const subscriptions = await listSubscriptions(context);
+      return (rows: Rows, worker: Worker) => resend(rows, subscriptions, worker);
     }
   }
 }
@@ -159,10 +164,13 @@ async function restore(rows: Rows, worker: Worker): Promise<void> {
 /** Sends before resolving: after a crash in between, the subscriber gets a copy and ignores it. */
 async function resend(
   rows: Rows,
-  queues: ReadonlyMap<string, string | undefined>,
+  subscriptions: readonly Subscription[],
   worker: Worker,
 ): Promise<void> {
+  const queues = queuesByName(subscriptions);
   for (const [queueUrl, some] of Map.groupBy(rows, (row) => queues.get(row.subscriber ?? ""))) {
+    const target = subscriptions.find((one) => one.own && queueUrl && one.queueUrl === queueUrl);
+    if (target) await noteResend(target, worker);
     const refusal = queueUrl
       ? await sendToSubscriber(some, queueUrl, worker).then(() => undefined, refusalOf)
       : "no_queue";
@@ -170,6 +178,23 @@ async function resend(
       refusal ? ["not_sent", row, refusal] : ["sent", closed(row, { ...entry, action: "sent" })],
     );
   }
+}
+
+/**
+ * The rows are closed before the subscriber has handled anything. This time tells the overview that
+ * the work is still open. It is written first, so that the subscriber's next report is later.
+ */
+async function noteResend({ endpoint }: Subscription, { context }: Worker): Promise<void> {
+  const command = new UpdateItemCommand({
+    TableName: context.tables.Ops,
+    Key: opsKey(kinds.subscriberProgress.row(endpoint)),
+    ...setColumns({ resent_at: context.clock() }),
+    // The overview takes a subscriber with this row for one that reports its progress.
+    ConditionExpression: "attribute_exists(id)",
+  });
+  await context.dynamodb.send(command).catch((error: unknown) => {
+    if (errorName(error) !== "ConditionalCheckFailedException") throw error;
+  });
 }
 
 const sendToSubscriber = (rows: Rows, queueUrl: string, worker: Worker): Promise<void> =>

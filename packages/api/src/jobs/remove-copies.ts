@@ -6,6 +6,7 @@ import { setColumns } from "../base/items.ts";
 import { countMessages } from "../base/queues.ts";
 import { sumOf } from "../dead-letters/query.ts";
 import { mayReceive, type QueueFindings, queueUrlOf, readQueue } from "../dead-letters/queue.ts";
+import { countImported } from "../dead-letters/unread.ts";
 import { readOutcomes } from "./rows.ts";
 import type { Worker } from "./worker.ts";
 
@@ -26,9 +27,10 @@ export async function removeCopies(kinds: Iterable<DeadLetterKind>, worker: Work
 async function removeFrom(kind: DeadLetterKind, { job, context, timeLeft }: Worker): Promise<void> {
   const url = queueUrlOf(kind, context);
   if (url === undefined || !(await mayReceive(kind, context))) return;
-  const [{ waiting, in_flight }, outcomes] = await Promise.all([
+  const [{ waiting, in_flight }, outcomes, imported] = await Promise.all([
     countMessages(url, context),
     readOutcomes(job, context),
+    countImported(kind, context),
   ]);
   const wanted = sumOf(outcomes);
   if (waiting === 0 || wanted === 0) return;
@@ -37,9 +39,12 @@ async function removeFrom(kind: DeadLetterKind, { job, context, timeLeft }: Work
     context.clock() > end || removed.filter((row) => row.job?.id === job.id).length >= wanted;
   const readsLongGroups = in_flight === 0 && waiting <= LONG_GROUPS_MAX_DEPTH;
   const queue = { kind, url, depth: waiting, readsLongGroups, isDone };
-  const { removed } = await readQueue(queue, timeLeft, context);
+  const { removed, created } = await readQueue(queue, timeLeft, context);
+  // A notification that was sent again can be back already. While it has no row, it must count as new.
+  const depth = waiting + in_flight;
+  const known = kind === "undelivered" ? Math.min(depth, imported + created.size) : depth;
   // The sweeper must not take these copies for ones that the app has taken.
-  const left = waiting + in_flight - removed.length;
+  const left = Math.max(0, known - removed.length);
   const target = { TableName: context.tables.Ops, Key: opsKey(flags.lastImport(kind)) };
   await context.dynamodb.send(
     new UpdateItemCommand({ ...target, ...setColumns({ left, next_at: 0 }) }),

@@ -9,7 +9,7 @@ import { retryKinds } from "@todoke/core/retrying/rows";
 import pMap from "p-map";
 import type { HealthContext } from "../base/context.ts";
 import { countMessages } from "../base/queues.ts";
-import { countNewUndelivered } from "../health/read/subscribers.ts";
+import { countQueued } from "../dead-letters/unread.ts";
 import { consumerOf, listSubscribers, type Reader } from "../retrying/readers.ts";
 
 // No attempt removes the retry rows of a purged queue. They would stay until their TTL, and the list
@@ -110,5 +110,5 @@ async function cleanPage(
 async function hasMessages({ key, queueUrl }: Reader, context: HealthContext) {
   const { waiting, in_flight } = await countMessages(queueUrl, context);
   if (waiting + in_flight > 0) return true;
-  return key !== "consumer" && (await countNewUndelivered(context)) > 0;
+  return key !== "consumer" && (await countQueued("undelivered", context)).unread > 0;
 }

@@ -5,14 +5,12 @@ import { isoTime, type TimeLeft } from "@todoke/core/base/time";
 import type { GroupCounter } from "@todoke/core/dead-letters/items";
 import { closed, type DeadLetterRow } from "@todoke/core/dead-letters/row";
 import { type Decide, updateDeadLetters } from "@todoke/core/dead-letters/table";
-import type { Item } from "@todoke/core/dynamodb/attribute-value";
-import { flags, kinds } from "@todoke/core/ops/kinds";
+import { flags } from "@todoke/core/ops/kinds";
 import { getOpsRow, opsItem, putOpsItem } from "@todoke/core/ops/store";
 import type { OperationsContext } from "../base/context.ts";
-import { within } from "../base/deadline.ts";
-import { type ReadReceipts, receiptReader } from "../base/subscriber-receipts.ts";
-import { listSubscriptions } from "../base/subscriptions.ts";
+import type { ReadReceipts } from "../base/subscriber-receipts.ts";
 import { queryRows } from "../dead-letters/query.ts";
+import { openInboxes, pickHandled } from "../dead-letters/receipts.ts";
 
 const OPEN = { kind: "undelivered", status: "open" } as const;
 const ROWS_PER_PAGE = 250;
@@ -20,7 +18,6 @@ const ROWS_PER_PAGE = 250;
 const UNHANDLED_PER_RUN = 500;
 /** No page is begun after this time, because the import of the queue follows. */
 const RUN_MILLISECONDS = 15_000;
-const READ_MILLISECONDS = 3_000;
 
 /**
  * Closes the undelivered notifications whose subscriber has a receipt for the event. Two calls at
@@ -38,6 +35,7 @@ export async function closeHandled(
 ): Promise<number> {
   const { clock } = context;
   const end = clock() + Math.min(RUN_MILLISECONDS, timeLeft() / 2);
+  // The rows of a subscriber without receipts stay open.
   const readers = await openInboxes(counters, context);
   if (readers.size === 0) return 0;
   const saved = await getOpsRow(flags.handledCheck, context);
@@ -58,51 +56,16 @@ export async function closeHandled(
   return closedCount;
 }
 
-/** By subscriber. One without receipts is left out, so its rows stay open. */
-async function openInboxes(counters: readonly GroupCounter[], context: OperationsContext) {
-  const readers = new Map<string, ReadReceipts>();
-  const names = new Set(counters.flatMap(({ subscriber }) => subscriber ?? []));
-  if (names.size === 0) return readers;
-  const subscriptions = await within(READ_MILLISECONDS, "SNS", listSubscriptions(context));
-  for (const { name, endpoint, inbox } of subscriptions) {
-    // A row has only the name, and a component of version 0.2 can have a subscriber with the same.
-    const isUnique = subscriptions.filter((one) => one.name === name).length === 1;
-    if (inbox === undefined || !names.has(name) || !isUnique) continue;
-    const report = await getOpsRow(kinds.subscriberProgress.row(endpoint), context);
-    const reader = report && receiptReader(report, inbox, context);
-    if (reader) readers.set(name, reader);
-  }
-  return readers;
-}
-
 async function closeRows(
   rows: readonly DeadLetterRow[],
   readReceipts: ReadReceipts,
   timeLeft: TimeLeft,
   context: OperationsContext,
 ): Promise<number> {
-  const events = rows.flatMap((row) => {
-    const { event_id: eventId, event_type: eventType, event_id_guessed } = row;
-    return eventId && eventType && !event_id_guessed ? { row, eventId, eventType } : [];
-  });
-  const ids = (await within(READ_MILLISECONDS, "DynamoDB", readReceipts(events))).flatMap(
-    ({ event: { row }, receipts }) =>
-      receipts.some((receipt) => settles(receipt, row)) ? row.message_id : [],
-  );
+  const ids = (await pickHandled(rows, readReceipts)).map(({ message_id }) => message_id);
   const entry = { at: isoTime(context.clock()), action: "handled" } as const;
   const decide: Decide = (row) =>
     row?.status === "open" ? { after: closed(row, entry) } : undefined;
   await updateDeadLetters(ids, decide, timeLeft, context);
   return ids.length;
-}
-
-/**
- * A message that fails although its receipt exists has failed outside the handler, for example in
- * the app's code around it. That work may still be undone, so an earlier receipt is rarely enough.
- */
-function settles({ done_at, event_type }: Item, row: DeadLetterRow): boolean {
-  if (Number(done_at?.N) >= Date.parse(row.failed_at)) return true;
-  // This copy has never reached the function. But a receipt of version 0.1 or 0.2, which has no type,
-  // may be for another component's event with this id.
-  return row.reason === "delivery_failed" && event_type !== undefined;
 }

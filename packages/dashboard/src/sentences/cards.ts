@@ -2,7 +2,9 @@
 
 import type { Cause, DeadLetterGroup, Overview, Progress } from "@todoke/api/contract";
 import { causeTable } from "@todoke/api/contract/causes";
+import { isWithoutClass } from "../upgrades/stored-errors.ts";
 import type { Format } from "./format.ts";
+import { describeHeldGroups } from "./held-groups.ts";
 import { adviceOf, hasOwnText, titleOfReason } from "./reasons.ts";
 
 /** One problem in words: its cause, its effect and what to do. */
@@ -20,6 +22,8 @@ export interface Card {
   readonly error: string | undefined;
   /** Times and other facts, in small print. */
   readonly notes: readonly (string | false | undefined)[];
+  /** The note that says when it began. An alert says that in its own words. */
+  readonly sinceNote?: string;
   readonly button?: string;
   readonly href: string;
 }
@@ -53,13 +57,16 @@ export const cardsOf = (overview: Overview, format: Format): Card[] =>
       [describe(cause, overview, format)].flat().map((wording) => ({
         cause,
         effect: "",
-        // A viewer's error can be cut down to "Postgres", which the title has said.
-        error: cause.error && wording.title.includes(cause.error) ? undefined : cause.error,
+        error: addsToTitle(cause.error, wording.title) ? cause.error : undefined,
         notes: [],
         href: causeTable[cause.code].page,
         ...wording,
       })),
     );
+
+/** A viewer's error can be cut down to "Postgres", which the title has said, or to no class at all. */
+const addsToTitle = (error: string | undefined, title: string): boolean =>
+  error !== undefined && !title.includes(error) && !isWithoutClass(error);
 
 function adviceForWait({ reason, subscriber }: Cause, { t }: Format): string {
   const { advice } = t().overview.cards;
@@ -90,9 +97,12 @@ function describe(cause: Cause, overview: Overview, format: Format): Wording | W
   // Messages that crash the consumer, or that it has not received, are in no list. Only its log can name them.
   const isListed = Boolean(progress?.retrying && (cause.error || cause.reason));
   const unlisted = log_url ? { button: buttons.log, href: log_url } : toRetrying();
-  const subscriberAdvice = cards.advice.subscriber + (overview.fifo ? cards.fifo.groupsWait : "");
+  const sinceNote = since && cards.since(since);
+  const held = describeHeldGroups(cause, progress, format);
+  const groupsWait = overview.fifo && !held ? cards.fifo.groupsWait : "";
+  const subscriberAdvice = cards.advice.subscriber + groupsWait;
   const ofConsumer = {
-    effect: queued,
+    effect: queued + held,
     notes: [types, lastDeploy],
     ...(isListed ? toRetrying({ reason: cause.reason }) : unlisted),
   };
@@ -102,7 +112,7 @@ function describe(cause: Cause, overview: Overview, format: Format): Wording | W
     button: buttons.sweeper,
   };
   const ofSubscriber = {
-    effect: cards.subscriberWaiting(number(waiting)),
+    effect: cards.subscriberWaiting(number(waiting)) + held,
     notes: [latest],
     ...(isListed ? toRetrying({ reason: cause.reason }) : { button: buttons.subscribers }),
   };
@@ -146,33 +156,27 @@ function describe(cause: Cause, overview: Overview, format: Format): Wording | W
     case "load_failing":
       return {
         title: outageTitle(cards.failing(cards.loadOf(types), since), cards.loadOf(types)),
-        effect: cards.retried(number(cause.count ?? 0)),
-        advice: cards.advice.load,
+        effect: cards.retried(number(cause.count ?? 0)) + held,
+        advice:
+          (overview.fifo ? cards.fifo.othersContinue : cards.othersContinue) + cards.advice.load,
         notes: [lastDeploy],
         ...toRetrying({ reason: "load_failed", type: types }),
       };
     case "not_yet": {
-      const {
-        message_group_id: group,
-        event_id = "",
-        reason,
-        count = 0,
-        past_half = 0,
-        deadline,
-      } = cause;
+      const { reason, count = 0, past_half = 0, deadline } = cause;
       const usual = reason === "not_committed" ? cards.notCommitted(types) : cards.notYet(types);
       return {
         title:
           cause.severity === "info" ? usual : cards.waitEnds(number(past_half), types, subscriber),
         effect:
           (deadline ? cards.waits(number(count), moment(deadline), relative(deadline, 1)) : "") +
-          (group === undefined ? "" : cards.holdsGroup(event_id, group)),
-        // Viewers are not told the group.
+          held,
         advice:
           (cause.severity === "info" ? "" : cards.advice.waitEnds) +
           adviceForWait(cause, format) +
-          (overview.fifo && !group ? cards.fifo.groupsWait : ""),
-        notes: [subscriber, cards.since(since), latest],
+          groupsWait,
+        notes: [subscriber, sinceNote, latest],
+        sinceNote,
         ...toRetrying({ reason, type: types }),
       };
     }
@@ -189,7 +193,8 @@ function describe(cause: Cause, overview: Overview, format: Format): Wording | W
         effect: words.effect(number(count)),
         advice: advice + cards.sendAgain + (webhook === undefined ? "" : end),
         afterwards: words.effect(number(count)) + cards.sendAgain,
-        notes: [reason, cards.since(since), latest],
+        notes: [reason, sinceNote, latest],
+        sinceNote,
       };
     }
     case "type_ignored":
@@ -198,7 +203,8 @@ function describe(cause: Cause, overview: Overview, format: Format): Wording | W
         effect: cards.deleted(number(cause.count ?? 0)),
         advice: cards.advice.typeIgnored,
         afterwards: cards.deleted(number(cause.count ?? 0)) + cards.sendAgain,
-        notes: [cards.since(since), latest, lastDeploy],
+        notes: [sinceNote, latest, lastDeploy],
+        sinceNote,
         button: buttons.types,
       };
     case "lost_work": {
@@ -214,9 +220,10 @@ function describe(cause: Cause, overview: Overview, format: Format): Wording | W
         notes: [
           reason,
           event_id && words.firstEvent(event_id),
-          cards.since(since),
+          sinceNote,
           !subscriber && lastDeploy,
         ],
+        sinceNote,
         ...(event_id && { button: buttons.event, href: `/events/${encodeURIComponent(event_id)}` }),
       };
     }
@@ -239,14 +246,14 @@ function describe(cause: Cause, overview: Overview, format: Format): Wording | W
     case "no_database":
       return {
         title: cards.noDatabase,
-        effect: queued,
+        effect: queued + held,
         advice: cards.advice.noDatabase,
         ...toRetrying({ reason: "no_database" }),
       };
     case "commit_unknown":
       return {
         title: cards.commitUnknown,
-        effect: queued,
+        effect: queued + held,
         advice: cards.advice.commitUnknown,
         ...toRetrying({ reason: "commit_unknown" }),
       };
@@ -299,8 +306,10 @@ function describe(cause: Cause, overview: Overview, format: Format): Wording | W
         advice: cards.advice.stopped,
         button: buttons.events,
       };
-    case "dead_letters":
-      return describeGroups("dead_letter", overview.dead_letters?.count ?? 0, overview, format);
+    case "dead_letters": {
+      const total = cause.count ?? overview.dead_letters?.count ?? 0;
+      return describeGroups("dead_letter", total, overview, format);
+    }
     case "undelivered":
       return describeGroups("undelivered", overview.undelivered ?? 0, overview, format);
     case "subscriber_stalled":
@@ -392,7 +401,7 @@ function describeGroups(
   const others = total - groups.reduce((sum, { count }) => sum + count, 0);
   const rest = {
     title: cards.count[kind](format.number(others)),
-    advice: groups.length > 0 ? cards.otherCauses : cards.notReadYet,
+    advice: groups.length > 0 ? cards.otherCauses : cards.notReadYet[kind],
     button: buttons[kind],
     href: `/dead-letters?kind=${kind}`,
   };
@@ -419,6 +428,7 @@ function describeGroup(group: DeadLetterGroup, format: Format): Wording {
   // The title names a crash. For a viewer, nothing may be left after "write() failed:".
   const error = isCrash || text?.endsWith(":") ? undefined : text;
   const isSaid = isCrash || (error && !hasOwnText(reason));
+  const sinceNote = cards.since(moment(group.first_at));
   return {
     title: titleOf(),
     effect: isSaid ? "" : t().overview.state.sentence(titleOfReason(reason, format)),
@@ -431,10 +441,11 @@ function describeGroup(group: DeadLetterGroup, format: Format): Wording {
     notes: [
       kind === "dead_letter" && t().deadLetters.kinds.dead_letter,
       (kind === "undelivered" || isCrash) && type,
-      cards.since(moment(group.first_at)),
+      sinceNote,
       cards.latest(relative(group.last_at, 1)),
       deployed_at && cards.afterDeploy(moment(deployed_at)),
     ],
+    sinceNote,
     button: buttons[kind],
     href: `/dead-letters?${new URLSearchParams({ kind, group: id })}`,
   };

@@ -3,3 +3,7 @@
 
 export const isUnconfirmedSubscription = (error: string | undefined): boolean =>
   error?.startsWith("SNS subscription is not confirmed") ?? false;
+
+/** What a viewer gets of a plain `Error`, or of a thrown text. It says only that something has failed. */
+export const isWithoutClass = (error: string): boolean =>
+  /^(Error|load\(\) failed:( Error)?)$/.test(error);

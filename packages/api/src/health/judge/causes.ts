@@ -15,6 +15,7 @@ import {
   severityWithoutStall,
 } from "./explain.ts";
 import type { Compared } from "./handlers.ts";
+import { describeHeldGroups } from "./held-groups.ts";
 import { newlyIgnored } from "./ignored.ts";
 import { type Outage, type Outages, recurringOf, sourceOf } from "./outages.ts";
 import type { JudgedQueue } from "./parts.ts";
@@ -121,6 +122,7 @@ function recordingOutages(situation: Situation): Explained[] {
       severity: isCritical ? "critical" : usual,
       ...outage,
       ...recurs,
+      ...describeHeldGroups(failures, queue),
       // The first probe can come long after the stall has begun.
       since: [outage?.since, recurs?.since, stalledSince].toSorted()[0],
     };
@@ -139,6 +141,7 @@ function failingLoads(queue: JudgedQueue, hasOutage: boolean): Explained[] {
         code: "load_failing",
         severity: isStalledByLoad ? "critical" : severityWithoutStall(failures, queue),
         ...failingOf(failures),
+        ...describeHeldGroups(failures, queue),
         count: failures.length,
         event_types: type === undefined ? [] : [type],
       };
@@ -153,7 +156,8 @@ function uncheckedCommits(code: "no_database" | "commit_unknown", queue: JudgedQ
   if (failures.length === 0) return [];
   const severity = severityOfFailures(failures, queue) === "critical" ? "critical" : "warning";
   const { since } = failingOf(failures);
-  return [{ cause: { code, severity, since, count: failures.length }, failures }];
+  const held = describeHeldGroups(failures, queue);
+  return [{ cause: { code, severity, since, count: failures.length, ...held }, failures }];
 }
 
 /** The consumer is stalled or behind, and no error says why. */
@@ -253,9 +257,9 @@ function publishing(situation: Situation): c.Cause[] {
     const urgent = state === "stalled" ? "critical" : "warning";
     return [{ code: "not_announcing", severity: isHarmless ? "info" : urgent, ...outage }];
   }
-  if (state !== "stalled" && state !== "behind") return [];
   const isExplained = sweeping(situation).some(isUrgent);
   if (isExplained || outageOf("dynamodb", situation)) return [];
+  if (state !== "stalled" && state !== "behind") return leftToSweeper(situation);
 
   const [last, before] = runs.filter(({ status }) => status !== "running");
   // Events that have an error but are not due wait for a retry of their own.
@@ -272,6 +276,25 @@ function publishing(situation: Situation): c.Cause[] {
     : [{ code: "catching_up", severity: "info", since, seconds_left: secondsToCatchUp(situation) }];
 }
 
+/**
+ * SNS accepts other notifications, but some events stay pending until the sweeper publishes them.
+ * Each event is pending for a moment, so this needs a refusal, or an event that is overdue.
+ */
+function leftToSweeper(situation: Situation): c.Cause[] {
+  const { backlog, publishFailure: signal } = situation;
+  const { oldest_at: since, last_error, stale } = backlog;
+  if (since === undefined) return [];
+  // The consumer does not write its error to the row. An event that an operator sends again is
+  // pending with its old time, so an old signal says nothing about it.
+  const isRefused =
+    signal !== undefined &&
+    signal.failed_at >= since &&
+    secondsSince(signal.failed_at, situation) < limits.pendingBehindSeconds;
+  const error = last_error ?? (isRefused ? signal.error : undefined);
+  if (error === undefined && stale.count === 0) return [];
+  return [{ code: "not_announcing", severity: "info", since, error }];
+}
+
 function subscribing({ topic, subscriberQueues, probed }: Situation): c.Cause[] {
   const lost = (topic ? missingSubscribers(topic) : []).map(
     (subscriber): c.Cause => ({ code: "subscriber_missing", severity: "critical", subscriber }),
@@ -280,16 +303,27 @@ function subscribing({ topic, subscriberQueues, probed }: Situation): c.Cause[] 
     const failing = failingOfSubscriber(queue);
     const causes = probed.isDevStopped && !failing ? [] : subscriberCauses(queue, failing);
     const subscriber = queue.subscriber?.name;
-    return [...causes, ...describeWaits(queue)].map((cause) => ({ ...cause, subscriber }));
+    const all = [...causes, ...describeWaits(queue)];
+    return (all.length > 0 ? all : sentAgain(queue)).map((cause) => ({ ...cause, subscriber }));
   });
   return [...lost, ...others];
 }
+
+/** Their rows are closed, and the subscriber's first attempt has no result yet. */
+const sentAgain = ({ resentAt, progress }: JudgedQueue): c.Cause[] =>
+  resentAt !== undefined && progress.waiting
+    ? [{ code: "sent_again", severity: "info", since: isoTime(resentAt) }]
+    : [];
 
 function subscriberCauses(queue: JudgedQueue, failing: c.Subscriber["failing"]): c.Cause[] {
   const { state, since, slow, oldest_at } = queue.progress;
   const errors = errorsOf(queue.rows);
   const severity = severityOfFailures(errors, queue);
-  const details = { failed_at: failing?.failed_at, error: failing?.error };
+  const details = {
+    failed_at: failing?.failed_at,
+    error: failing?.error,
+    ...describeHeldGroups(errors, queue),
+  };
   if (state === "stalled" && severity === "critical")
     return [{ code: "subscriber_stalled", severity, since, ...details }];
   const causes: c.Cause[] = failing
@@ -336,10 +370,12 @@ const alerting = ({ alertError: error }: Situation): c.Cause[] =>
   error === undefined ? [] : [{ code: "alerts_failing", severity: "warning", error }];
 
 /** Failures that are no longer retried. */
-function givenUp({ backlog, deadLetters, undelivered }: Situation): c.Cause[] {
+function givenUp({ backlog, deadLetters, queuedDeadLetters, undelivered }: Situation): c.Cause[] {
   const causes: c.Cause[] = [];
   if (backlog.parked.count > 0) causes.push({ code: "parked", severity: "critical" });
   if (deadLetters.count > 0) causes.push({ code: "dead_letters", severity: "warning" });
+  else if (queuedDeadLetters > 0)
+    causes.push({ code: "dead_letters", severity: "warning", count: queuedDeadLetters });
   if (undelivered) causes.push({ code: "undelivered", severity: "warning" });
   return causes;
 }

@@ -29,6 +29,8 @@ export interface JudgedQueue extends JudgedPart, Pick<QueueFacts, "subscriber" |
   readonly rows: readonly RetryRow[];
   readonly inFlight: number;
   readonly behindSeconds: number;
+  /** Set while it has finished nothing since undelivered notifications were sent to it again. */
+  readonly resentAt?: number | undefined;
   /** Its rows are from the sweeper's snapshot, and only all rows can tell a stall from new waits. */
   readonly needsAllRetries?: boolean;
 }
@@ -57,7 +59,11 @@ export function judgeQueue(queue: QueueFacts, before: Memory, perMinute?: number
   };
   const memory = observe(before[key], sample, partLimits, content.readAt, perMinute);
   const progress = progressOf(memory, sample, partLimits, perMinute);
-  const judged = { ...known, progress, rows, inFlight: content.in_flight };
+  const { resent_at = 0, finished_at = 0 } = report ?? {};
+  // A subscriber can leave out its last report. After one retry, its errors or a stall say more.
+  const isRecent = content.readAt - resent_at < queue.visibilitySeconds * 1_000;
+  const resentAt = resent_at > finished_at && isRecent ? resent_at : undefined;
+  const judged = { ...known, progress, rows, inFlight: content.in_flight, resentAt };
   const { source, readAt } = content.retries;
   if (source !== "snapshot") return { ...judged, memory };
   // A snapshot lacks the newest waits, so their messages count as backlog. That must not be

@@ -2,6 +2,7 @@
 import { isWait } from "@todoke/core/retrying/rows";
 import type * as c from "../../contract.ts";
 import type { RetryRow } from "../../retrying/rows.ts";
+import { describeHeldGroups } from "./held-groups.ts";
 import type { JudgedQueue } from "./parts.ts";
 import { lastTried, withTexts } from "./retries.ts";
 
@@ -20,7 +21,8 @@ const firstBy = (time: "first_at" | "deadline", rows: readonly RetryRow[]): Retr
   rows.reduce((a, b) => (a[time] <= b[time] ? a : b));
 
 /** One cause for each type that waits. */
-export function describeWaits({ rows }: JudgedQueue): c.Cause[] {
+export function describeWaits(queue: JudgedQueue): c.Cause[] {
+  const { rows } = queue;
   const waits = rows.filter(({ reason }) => isWait(reason));
   const late = new Set(waits.filter(isLate));
   // On FIFO, the events behind a late one wait as long. In a subscriber they also use up their attempts.
@@ -48,6 +50,7 @@ export function describeWaits({ rows }: JudgedQueue): c.Cause[] {
         event_types: type === undefined ? [] : [type],
         event_id: first.event_id,
         message_group_id: first.message_group_id,
+        ...describeHeldGroups(same, queue),
       };
     },
   );

@@ -17,6 +17,7 @@ import {
   urgentGroups,
 } from "../../dead-letters/groups.ts";
 import { sumOf } from "../../dead-letters/query.ts";
+import { countQueued, NONE_QUEUED } from "../../dead-letters/unread.ts";
 import { trackIgnored } from "../../figures/ignored-types.ts";
 import { logUrl } from "../../lookup/event-detail.ts";
 import { readConsumer } from "../consumer.ts";
@@ -26,7 +27,8 @@ import { readBacklog } from "./backlog.ts";
 import { type IgnoredReading, readIgnored } from "./ignored.ts";
 import { readQueueContent } from "./queues.ts";
 import { READ_TIMEOUT_MILLISECONDS, required, type Sources } from "./sources.ts";
-import { countNewUndelivered, readTopic } from "./subscribers.ts";
+import { readTopic } from "./subscribers.ts";
+import { countWithoutRows } from "./without-rows.ts";
 
 /** More cards would hide the other causes. The Dead letters page lists all groups. */
 const GROUPS = 5;
@@ -49,7 +51,8 @@ export async function readFirstRound(
     sweeper,
     open,
     content,
-    queued = 0,
+    inDeadLetterQueue = NONE_QUEUED,
+    inUndeliveredQueue = NONE_QUEUED,
     subscribed,
     consumer,
     deploys,
@@ -59,12 +62,17 @@ export async function readFirstRound(
     required(readSweeperFacts(context)),
     required(readDeadLetters(undelivered, countCache, context)),
     optional("SQS", readQueueContent(context.queues.events, "consumer", sources, context)),
-    optional("SQS", countNewUndelivered(context)),
+    optional("SQS", countQueued("dead_letter", context)),
+    optional("SQS", countQueued("undelivered", context)),
     optional("SNS", readTopic(undelivered, sources, context)),
     context.consumer && optional("Lambda", readConsumer(context, cache)),
     optional("Lambda", readDeploys(context, cache)),
   ]);
-  const ignored = await readIgnored(ignoredItems, cache, context);
+  const [ignored, queuedDeadLetters, queued] = await Promise.all([
+    readIgnored(ignoredItems, cache, context),
+    required(countWithoutRows("dead_letter", open.deadLetters.count, inDeadLetterQueue, context)),
+    required(countWithoutRows("undelivered", open.undelivered, inUndeliveredQueue, context)),
+  ]);
   const events: QueueFacts = {
     subscriber: undefined,
     isFifo: context.queues.events.endsWith(".fifo"),
@@ -86,6 +94,7 @@ export async function readFirstRound(
     logUrl: logUrl(context),
     sweeper,
     deadLetters: open.deadLetters,
+    queuedDeadLetters,
     undelivered: { stored: open.undelivered, queued },
     groups: open.groups,
   };

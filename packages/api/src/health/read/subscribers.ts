@@ -1,11 +1,8 @@
 import { isoTime } from "@todoke/core/base/time";
-import { flags, kinds, type OpsKind } from "@todoke/core/ops/kinds";
-import { opsKey, readOpsItem } from "@todoke/core/ops/store";
+import { kinds, type OpsKind } from "@todoke/core/ops/kinds";
 import { deliveryOf } from "@todoke/core/subscriber/delivery";
 import { listNewest } from "../../activity/activity.ts";
 import type { HealthContext } from "../../base/context.ts";
-import { readItems } from "../../base/items.ts";
-import { countMessages } from "../../base/queues.ts";
 import { listSubscriptions, type Subscription } from "../../base/subscriptions.ts";
 import type { Groups } from "../../dead-letters/groups.ts";
 import { sumOf } from "../../dead-letters/query.ts";
@@ -71,15 +68,4 @@ export async function readTopic(
     },
     queues: found.flatMap(({ queue }) => queue ?? []),
   };
-}
-
-/** Undelivered notifications that have arrived since the sweeper last turned them into rows. */
-export async function countNewUndelivered(context: HealthContext): Promise<number> {
-  const { queues } = context;
-  if (queues.undelivered === undefined) return 0;
-  const { waiting } = await countMessages(queues.undelivered, context);
-  if (waiting === 0) return 0;
-  const flag = flags.lastImport("undelivered");
-  const [item = {}] = await readItems(context, context.tables.Ops, [opsKey(flag)]);
-  return Math.max(0, waiting - (readOpsItem(flag, item).left ?? 0));
 }

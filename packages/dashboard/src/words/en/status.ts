@@ -65,6 +65,9 @@ export const words = {
     alerts: {
       over: "This problem is over: ",
       silent: "Not seen for a day: ",
+      unconfirmed: "Sent again, not confirmed: ",
+      noReceipts:
+        "Todoke has found no receipt for some of them. Check that the subscriber got them.",
       began: (at: string) => `Began at ${at}`,
       zone: (zone: string) => `Times in ${zone}`,
     },
@@ -97,7 +100,7 @@ export const words = {
         recovered: "SQS retries the failed ones within 200 seconds.",
         devStopped:
           "Queued events and notifications are kept. Start sst dev, or run sst deploy to process them on AWS.",
-        load: "SQS retries these events, and other events continue. Check what load() reads or calls. If the error is a bug, deploy a fix.",
+        load: "Check what load() reads or calls. If the error is a bug, deploy a fix.",
         notYet:
           "Their definition threw NotYet. SQS retries them, and they become dead letters when their waiting time is over.",
         waitEnds: "Find out why what they wait for does not arrive. ",
@@ -147,6 +150,10 @@ export const words = {
           title: `${subscriber} has lost its subscription`,
           advice:
             "It gets no notifications, and SNS keeps none for it. Run `todoke check`, which says how to restore it. Then send it the events that it has missed.",
+        }),
+        sent_again: ({ subscriber }: Details) => ({
+          title: `Notifications were sent to ${subscriber} again`,
+          advice: "They wait in its queue. It has not handled them yet.",
         }),
         webhooks_unknown: () => ({
           title: "Refused webhooks cannot be checked",
@@ -222,7 +229,15 @@ export const words = {
         `${of(count, "event waits", "events wait")}. First deadline: ${at} (${when}). `,
       waitEnds: (count: string, type: string, subscriber: string) =>
         `${of(count, `${type} event has`, `${type} events have`)} used over half of the waiting time${subscriber && ` in ${subscriber}`}`,
+      othersContinue: "SQS retries these events, and other events continue. ",
       fifo: {
+        othersContinue: "SQS retries these events. Only other message groups continue. ",
+        heldGroups: (count: string) =>
+          `${of(count, "message group is", "message groups are")} held back. `,
+        heldMessages: (count: string) =>
+          `Up to ${of(count, "later message waits", "later messages wait")}. `,
+        onlyDelivered: (listed: string, all: string) =>
+          `Retrying lists ${listed} of the ${all} in the queue: SQS has not delivered the others yet. `,
         groupsWait: " Their message groups wait too.",
         hotRow: " Or use one message group for each row.",
         behind: " A message group is processed one batch at a time.",
@@ -292,7 +307,10 @@ export const words = {
         undelivered: (count: string) => of(count, "undelivered notification"),
       },
       otherCauses: "These are in addition to the groups above.",
-      notReadYet: "Their subscriber and reason appear after the sweeper's next run.",
+      notReadYet: {
+        dead_letter: "They are listed after the sweeper's next run.",
+        undelivered: "Their subscriber and reason appear after the sweeper's next run.",
+      },
       undelivered: (count: string, subscriber: string) =>
         `${of(count, "notification")} did not reach ${subscriber}`,
       noSubscriber: "a subscriber",

@@ -61,6 +61,9 @@ export const words: typeof english = {
     alerts: {
       over: "次の問題は解消しました：",
       silent: "1 日間検出されていません：",
+      unconfirmed: "再送済み（処理は未確認）：",
+      noReceipts:
+        "処理済みの記録を確認できない通知があります。サブスクライバーに届いたか確認してください。",
       began: (at) => `発生：${at}`,
       zone: (zone) => `時刻は ${zone}`,
     },
@@ -94,7 +97,7 @@ export const words: typeof english = {
         recovered: "失敗したメッセージは 200 秒以内に SQS が再試行します。",
         devStopped:
           "キュー内のイベントと通知は保持されます。sst dev を起動するか、sst deploy を実行して AWS 上で処理してください。",
-        load: "該当するイベントは SQS が再試行し、ほかのイベントの処理は続きます。load() の読み取り先や呼び出し先を確認し、不具合であれば修正をデプロイしてください。",
+        load: "load() の読み取り先や呼び出し先を確認し、不具合であれば修正をデプロイしてください。",
         notYet:
           "イベント定義が NotYet で待機を指示しました。SQS が再試行し、待機時間を過ぎるとデッドレターになります。",
         waitEnds: "待っているデータが届かない原因を調べてください。",
@@ -143,6 +146,10 @@ export const words: typeof english = {
           title: `${subscriber} のサブスクリプションがありません`,
           advice:
             "通知は届かず、SNS にも残りません。`todoke check` を実行して復旧方法を確認し、復旧後に届かなかったイベントを再送してください。",
+        }),
+        sent_again: ({ subscriber }) => ({
+          title: `${subscriber} に通知を再送しました`,
+          advice: "キューで待機中です。まだ処理されていません。",
         }),
         webhooks_unknown: () => ({
           title: "Webhook の拒否を確認できません",
@@ -208,7 +215,14 @@ export const words: typeof english = {
       waits: (count, at, when) => `${count} 件が待機中です。最初の期限は ${at}（${when}）です。`,
       waitEnds: (count, type, subscriber) =>
         `${subscriber && `${subscriber} で `}${type} のイベント ${count} 件が、待機時間の半分を過ぎました`,
+      othersContinue: "該当するイベントは SQS が再試行し、ほかのイベントの処理は続きます。",
       fifo: {
+        othersContinue:
+          "該当するイベントは SQS が再試行します。処理が続くのは、ほかのメッセージグループだけです。",
+        heldGroups: (count) => `${count} 個のメッセージグループが止まっています。`,
+        heldMessages: (count) => `後続の最大 ${count} 件が待機中です。`,
+        onlyDelivered: (listed, all) =>
+          `キューの ${all} 件のうち、「再試行中」に表示されるのは SQS が配信済みの ${listed} 件です。`,
         groupsWait: "同じメッセージグループの後続も待機します。",
         hotRow: "行ごとにメッセージグループを分ける方法もあります。",
         behind: "同じメッセージグループは 1 バッチずつ処理されます。",
@@ -271,7 +285,10 @@ export const words: typeof english = {
         undelivered: (count) => `未配信の通知 ${count} 件`,
       },
       otherCauses: "上記のグループ以外のものです。",
-      notReadYet: "サブスクライバーと理由は、スイーパーの次回実行後に表示されます。",
+      notReadYet: {
+        dead_letter: "スイーパーの次回実行後に一覧に表示されます。",
+        undelivered: "サブスクライバーと理由は、スイーパーの次回実行後に表示されます。",
+      },
       undelivered: (count, subscriber) => `${subscriber} に届かなかった通知が ${count} 件あります`,
       noSubscriber: "サブスクライバー",
     },

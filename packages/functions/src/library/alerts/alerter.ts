@@ -1,7 +1,7 @@
 import { ConditionalCheckFailedException, PutItemCommand } from "@aws-sdk/client-dynamodb";
 import type { OperationsContext } from "@todoke/api/base/context";
 import type { Overview } from "@todoke/api/contract";
-import { openGroupIds } from "@todoke/api/health/alerts";
+import { readGroupStates } from "@todoke/api/health/alerts";
 import { errorText } from "@todoke/core/base/errors";
 import type { TimeLeft } from "@todoke/core/base/time";
 import { flags } from "@todoke/core/ops/kinds";
@@ -10,7 +10,7 @@ import { cardsOf } from "@todoke/dashboard/sentences/cards";
 import { SLACK_TIMEOUT_MILLISECONDS } from "../slack-webhook.ts";
 import type { Deliver } from "./deliver.ts";
 import { formatOf, messageOf } from "./message.ts";
-import { type KnownCauses, planAlerts, withSent } from "./plan.ts";
+import { type KnownCauses, planAlerts, reportedGroups, withSent } from "./plan.ts";
 import type { AlertSettings } from "./settings.ts";
 
 /** The flag `alerts` in Ops, with its problems parsed. */
@@ -74,12 +74,13 @@ export function createAlerter(
   }
 
   return async (overview: Overview, timeLeft: TimeLeft): Promise<string | undefined> => {
-    const [stored, openGroups] = await Promise.all([read(), openGroupIds(overview, context)]);
+    const stored = await read();
     if (stored.busyUntil > clock()) return undefined;
+    const groups = await readGroupStates(reportedGroups(stored.problems), overview, context);
     // An alert leaves the AWS account, and an event id can hold personal data.
     const causes = overview.causes.map(({ event_id: _, ...cause }) => cause);
     const cards = cardsOf({ ...overview, causes }, format);
-    const seen = { overview, cards, openGroups, now: clock() };
+    const seen = { overview, cards, ...groups, now: clock() };
     let { problems, alerts } = planAlerts(stored.problems, seen);
     if (alerts.length === 0) {
       const isSame = JSON.stringify(problems) === JSON.stringify(stored.problems);

@@ -45,16 +45,20 @@ export function messageOf(alert: Alert, settings: AlertSettings, format: Format)
     path,
   });
   if (alert.kind === "over") {
-    const { title, since, href, afterwards } = alert.known;
+    const { title, since, href, afterwards, followed } = alert.known;
+    const began = `${alerts.began(format.moment(since))} · ${zone}`;
+    if (followed?.hasUnconfirmed)
+      return message(alerts.unconfirmed + state.sentence(title), [alerts.noReceipts, began], href);
     const isFixed = readSubject(alert.subject).endsWith !== "silence";
     return message(
       (isFixed ? alerts.over : alerts.silent) + state.sentence(title),
-      [afterwards, `${alerts.began(format.moment(since))} · ${zone}`],
+      [afterwards, began],
       href,
     );
   }
-  const { title, effect, error, advice, notes, href } = alert.card;
-  const facts = [alerts.began(format.moment(alert.reported.since)), ...notes, zone];
+  const { title, effect, error, advice, notes, sinceNote, href } = alert.card;
+  const others = notes.filter((note) => note !== sinceNote);
+  const facts = [alerts.began(format.moment(alert.reported.since)), ...others, zone];
   return message(
     state.actOn(title),
     [effect, error, advice.replaceAll("`", ""), facts.filter(Boolean).join(" · ")],

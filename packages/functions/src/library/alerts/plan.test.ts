@@ -29,7 +29,13 @@ function createRuns(stored: KnownCauses = {}) {
       formatOf({ name: "" }, () => 0),
     );
     const openGroups = new Set([...overview.groups.map(({ id }) => id), ...hiddenGroups]);
-    const plan = planAlerts(problems, { overview, cards, openGroups, now: 0 });
+    const plan = planAlerts(problems, {
+      overview,
+      cards,
+      openGroups,
+      closedGroups: new Map(),
+      now: 0,
+    });
     problems = plan.alerts.reduce(withSent, plan.problems);
     return plan.alerts.map(({ kind, subject }) => `${kind} ${subject}`);
   };

@@ -2,6 +2,8 @@
 
 import type { Cause, Overview, Progress } from "@todoke/api/contract";
 import type { CauseRow } from "@todoke/api/contract/causes";
+import type { GroupStates } from "@todoke/api/health/alerts";
+import type { ClosedGroup, Followed } from "@todoke/api/health/closed-groups";
 import type { Card } from "@todoke/dashboard/sentences/cards";
 import { isAboutSame, readSubject, subjectOf } from "./subject.ts";
 
@@ -21,8 +23,10 @@ export interface Known {
   readonly afterwards?: string | undefined;
   /** The first run that no longer saw a need for action. */
   readonly calmAt?: number | undefined;
-  /** The ids of the groups of dead letters that its waits have become. */
+  /** The ids of the groups of dead letters that its waits or failures have become. */
   readonly groups?: readonly string[] | undefined;
+  /** Of a group without open rows. */
+  readonly followed?: Followed | undefined;
 }
 
 /** By subject: see subject.ts. */
@@ -33,11 +37,9 @@ export type Alert = { readonly subject: string } & (
   | { readonly kind: "over"; readonly known: Known }
 );
 
-export interface Seen {
+export interface Seen extends GroupStates {
   readonly overview: Overview;
   readonly cards: readonly Card[];
-  /** The ids of all open groups of dead letters. The overview has only the most urgent ones. */
-  readonly openGroups: ReadonlySet<string>;
   readonly now: number;
 }
 
@@ -91,6 +93,7 @@ export function planAlerts(
         isWorse,
         calmAt,
         afterwards,
+        followed: undefined,
         state: "reported",
       };
   }
@@ -102,13 +105,27 @@ export function planAlerts(
       ...known,
       calmAt: known.calmAt ?? seen.now,
       groups: endedIn(subject, known, seen),
+      followed: seen.closedGroups.get(groupIdOf(subject) ?? ""),
     };
     const hasEnded = isOver(subject, calm, hasOthers, seen);
     problems[subject] = { ...calm, isWorse: false, state: hasEnded ? "ending" : "reported" };
-    if (hasEnded && known.state === "ending") alerts.push({ subject, kind: "over", known });
+    if (hasEnded && known.state === "ending") alerts.push({ subject, kind: "over", known: calm });
   }
   return { problems, alerts };
 }
+
+function groupIdOf(subject: string): string | undefined {
+  const { endsWith, owner } = readSubject(subject);
+  return endsWith === "closing" ? owner : undefined;
+}
+
+/** The groups of dead letters that have an alert. */
+export const reportedGroups = (problems: KnownCauses): ClosedGroup[] =>
+  Object.entries(problems).flatMap(([subject, known]) => {
+    const id = groupIdOf(subject);
+    const { since, lastAt = since, followed } = known;
+    return id !== undefined && isReported(known) ? { id, since, lastAt, followed } : [];
+  });
 
 /** The most urgent card of each subject that needs action. */
 function urgentCards(cards: readonly Card[]): Map<string, Card> {
@@ -154,23 +171,22 @@ export function withSent(problems: KnownCauses, alert: Alert): KnownCauses {
   return alert.kind === "problem" ? { ...others, [alert.subject]: alert.reported } : others;
 }
 
-/** The reasons of a dead letter, or an undelivered notification, whose waiting time was over. */
-const AFTER_A_WAIT: readonly string[] = [
-  "not_yet",
-  "row_missing",
-  "too_many_receives",
-  "subscriber_failed",
-];
+/** The reasons of a dead letter, or an undelivered notification, whose attempts were used up. */
+const AFTER_FAILURES: readonly string[] = ["too_many_receives", "subscriber_failed"];
+/** The same, or its waiting time was over. */
+const AFTER_A_WAIT: readonly string[] = ["not_yet", "row_missing", ...AFTER_FAILURES];
 
 /** They are remembered, because newer groups can take their place on the overview. */
 function endedIn(subject: string, { since, groups = [] }: Known, seen: Seen): string[] | undefined {
   const { endsWith, owner, value } = readSubject(subject);
-  if (endsWith !== "waiting") return undefined;
+  if (endsWith !== "waiting" && endsWith !== "success") return undefined;
+  const reasons = endsWith === "waiting" ? AFTER_A_WAIT : AFTER_FAILURES;
   const current = seen.overview.groups.filter(
     ({ subscriber = "", event_type = value, reason, last_at }) =>
       subscriber === owner &&
-      event_type === value &&
-      AFTER_A_WAIT.includes(reason) &&
+      // A subscriber's failures have one alert for all types.
+      (event_type === value || value === "") &&
+      reasons.includes(reason) &&
       Date.parse(last_at) >= since,
   );
   return [...new Set([...groups, ...current.map(({ id }) => id)])];
@@ -198,19 +214,27 @@ function isOver(subject: string, known: Known, hasOthers: boolean, seen: Seen): 
     .some(
       ({ cause }) => cause.past_half !== 0 && Date.parse(cause.since ?? "") < (known.calmAt ?? 0),
     );
+  const isOpen = (id: string) => seen.openGroups.has(id) || seen.closedGroups.get(id)?.isOpen;
+  const areClosed = !known.groups?.some(isOpen);
+  const arePending = seen.cards.some(
+    ({ cause }) =>
+      cause.code === "not_announcing" && Date.parse(cause.since ?? "") < (known.calmAt ?? 0),
+  );
   switch (endsWith) {
     case "flow":
       return progress.every(flows);
     case "progress":
       return !remains && progress.every(flows) && progress.every(hasFinished);
+    case "success":
+      return !remains && progress.every(flows) && progress.every(hasFinished) && areClosed;
+    case "sending":
+      return !arePending && progress.every(flows);
     case "waiting":
-      return (
-        !remains && progress.every(flows) && !known.groups?.some((id) => seen.openGroups.has(id))
-      );
+      return !remains && progress.every(flows) && areClosed;
     case "recording":
       return seen.overview.pipeline.recorded_per_minute > 0;
     case "closing":
-      return !seen.openGroups.has(owner);
+      return !isOpen(owner);
     case "absence":
     case "silence":
       return true;

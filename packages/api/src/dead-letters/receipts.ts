@@ -1,0 +1,56 @@
+// Compares undelivered notifications with the receipts of their subscribers.
+import type { DeadLetterRow } from "@todoke/core/dead-letters/row";
+import type { Item } from "@todoke/core/dynamodb/attribute-value";
+import { kinds } from "@todoke/core/ops/kinds";
+import { getOpsRow } from "@todoke/core/ops/store";
+import type { OperationsContext } from "../base/context.ts";
+import { within } from "../base/deadline.ts";
+import { type ReadReceipts, receiptReader } from "../base/subscriber-receipts.ts";
+import { listSubscriptions } from "../base/subscriptions.ts";
+
+const READ_MILLISECONDS = 3_000;
+
+/** By subscriber. One without receipts is left out. */
+export async function openInboxes(
+  undelivered: readonly Pick<DeadLetterRow, "subscriber">[],
+  context: OperationsContext,
+): Promise<ReadonlyMap<string, ReadReceipts>> {
+  const readers = new Map<string, ReadReceipts>();
+  const names = new Set(undelivered.flatMap(({ subscriber }) => subscriber ?? []));
+  if (names.size === 0) return readers;
+  const subscriptions = await within(READ_MILLISECONDS, "SNS", listSubscriptions(context));
+  for (const { name, endpoint, inbox } of subscriptions) {
+    // A row has only the name, and a component of version 0.2 can have a subscriber with the same.
+    const isUnique = subscriptions.filter((one) => one.name === name).length === 1;
+    if (inbox === undefined || !names.has(name) || !isUnique) continue;
+    const report = await getOpsRow(kinds.subscriberProgress.row(endpoint), context);
+    const reader = report && receiptReader(report, inbox, context);
+    if (reader) readers.set(name, reader);
+  }
+  return readers;
+}
+
+/** @returns the rows whose event the subscriber has handled */
+export async function pickHandled(
+  rows: readonly DeadLetterRow[],
+  readReceipts: ReadReceipts,
+): Promise<DeadLetterRow[]> {
+  const events = rows.flatMap((row) => {
+    const { event_id: eventId, event_type: eventType, event_id_guessed } = row;
+    return eventId && eventType && !event_id_guessed ? { row, eventId, eventType } : [];
+  });
+  return (await within(READ_MILLISECONDS, "DynamoDB", readReceipts(events))).flatMap(
+    ({ event: { row }, receipts }) => (receipts.some((one) => settles(one, row)) ? row : []),
+  );
+}
+
+/**
+ * A message that fails although its receipt exists has failed outside the handler, for example in
+ * the app's code around it. That work may still be undone, so an earlier receipt is rarely enough.
+ */
+function settles({ done_at, event_type }: Item, row: DeadLetterRow): boolean {
+  if (Number(done_at?.N) >= Date.parse(row.failed_at)) return true;
+  // This copy has never reached the function. But a receipt of version 0.1 or 0.2, which has no type,
+  // may be for another component's event with this id.
+  return row.reason === "delivery_failed" && event_type !== undefined;
+}

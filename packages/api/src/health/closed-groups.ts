@@ -1,0 +1,142 @@
+// A group of dead letters also closes when its work only moves: to a subscriber's queue after Send
+// again, or to another group after a redrive that fails with another error. Its alert must go on then.
+import { isoTime } from "@todoke/core/base/time";
+import type { GroupCounter } from "@todoke/core/dead-letters/items";
+import type { DeadLetterRow } from "@todoke/core/dead-letters/row";
+import type { OperationsContext } from "../base/context.ts";
+import { InboxDenied } from "../base/subscriber-receipts.ts";
+import type * as c from "../contract.ts";
+import { queryByEvent, queryRows } from "../dead-letters/query.ts";
+import { openInboxes, pickHandled } from "../dead-letters/receipts.ts";
+
+/** A group with an alert, and without open rows. Times are epoch milliseconds. */
+export interface ClosedGroup {
+  readonly id: string;
+  /** Its first and its latest failure. */
+  readonly since: number;
+  readonly lastAt: number;
+  /** What the last run has found. */
+  readonly followed: Followed | undefined;
+}
+
+/** What has become of the rows of a closed group. */
+export interface Followed {
+  /** Some are open in another group, may still be in a subscriber's queue, or are not checked yet. */
+  readonly isOpen: boolean;
+  /** Some were sent again, and nothing shows that the subscriber has handled them. */
+  readonly hasUnconfirmed: boolean;
+  /** The rows up to this position need no second check. */
+  readonly cursor?: string | undefined;
+}
+
+/** A row can be imported after a newer one, so it can be older than the alert's first failure. */
+const MARGIN_MILLISECONDS = 3_600_000;
+const ROWS_PER_PAGE = 250;
+/** Enough to find one moved row among those that the other group had before. */
+const MOVED_ROWS = 50;
+const ROWS_PER_EVENT = 50;
+/** SQS's counts can be a minute late, and the sweeper imports a new failure a minute later. */
+const ARRIVAL_MILLISECONDS = 2 * 60_000;
+/** A queue that flows without failures has delivered a message after this time. */
+const DELIVERY_MILLISECONDS = 15 * 60_000;
+
+/**
+ * @param counters of the open dead letters
+ * @param end epoch milliseconds. The next run continues with the rows that are left then.
+ */
+export async function followClosedGroup(
+  group: ClosedGroup,
+  counters: readonly GroupCounter[],
+  overview: c.Overview,
+  end: number,
+  context: OperationsContext,
+): Promise<Followed> {
+  if (await hasMoved(group, counters, context)) return { isOpen: true, hasUnconfirmed: false };
+  const from = isoTime(group.since - MARGIN_MILLISECONDS);
+  const filter = { kind: "undelivered", status: "resolved", group: group.id, from } as const;
+  let { cursor, hasUnconfirmed = false } = group.followed ?? {};
+  do {
+    const request = { limit: ROWS_PER_PAGE, cursor, oldestFirst: true };
+    const page = await queryRows(filter, request, context);
+    const sent = page.rows.filter(
+      (row) => wasSentAgain(row) && Date.parse(row.closed_at ?? "") >= group.since,
+    );
+    const { isReadable, missing } = await findWithoutReceipt(sent, context);
+    for (const row of missing) {
+      if (context.clock() > end) return { isOpen: true, hasUnconfirmed, cursor };
+      const result = isReadable ? await resultOf(row, overview, context) : "unconfirmed";
+      if (result === "open") return { isOpen: true, hasUnconfirmed, cursor };
+      hasUnconfirmed ||= result === "unconfirmed";
+      cursor = row.position;
+    }
+    if (page.next_cursor === undefined)
+      return { isOpen: false, hasUnconfirmed, cursor: page.rows.at(-1)?.position ?? cursor };
+    cursor = page.next_cursor;
+  } while (context.clock() <= end);
+  return { isOpen: true, hasUnconfirmed, cursor };
+}
+
+/** A row keeps its position when it fails again, and knows its earlier groups. */
+async function hasMoved(
+  { id, lastAt }: ClosedGroup,
+  counters: readonly GroupCounter[],
+  context: OperationsContext,
+): Promise<boolean> {
+  const to = isoTime(lastAt);
+  const failedSince = counters.filter(({ latest }) => latest.at > to);
+  for (const group of new Set(failedSince.map((counter) => counter.group))) {
+    const filter = { kind: "dead_letter", status: "open", group, to } as const;
+    const { rows } = await queryRows(filter, { limit: MOVED_ROWS }, context);
+    if (rows.some(({ former = [] }) => former.some(({ was }) => was?.group === id))) return true;
+  }
+  return false;
+}
+
+const wasSentAgain = ({ history }: DeadLetterRow): boolean => history.at(-1)?.action === "sent";
+
+/** @param rows of one group, and so of one subscriber */
+async function findWithoutReceipt(
+  rows: readonly DeadLetterRow[],
+  context: OperationsContext,
+): Promise<{ isReadable: boolean; missing: readonly DeadLetterRow[] }> {
+  const [readReceipts] = (await openInboxes(rows, context)).values();
+  const handled =
+    readReceipts &&
+    (await pickHandled(rows, readReceipts).catch((error: unknown) => {
+      if (error instanceof InboxDenied) return undefined;
+      throw error;
+    }));
+  return { isReadable: !!handled, missing: rows.filter((row) => !handled?.includes(row)) };
+}
+
+/** For a notification that was sent again, and has no receipt. If it fails again, it gets a new row. */
+async function resultOf(
+  row: DeadLetterRow,
+  overview: c.Overview,
+  context: OperationsContext,
+): Promise<"open" | "closed" | "unconfirmed"> {
+  const eventId = row.event_id_guessed ? undefined : row.event_id;
+  const newestFirst = eventId ? await queryByEvent(eventId, ROWS_PER_EVENT, context) : [];
+  const latest =
+    newestFirst.find(
+      ({ kind, subscriber, event_type }) =>
+        kind === row.kind && subscriber === row.subscriber && event_type === row.event_type,
+    ) ?? row;
+  if (latest.status === "open") return "open";
+  if (!wasSentAgain(latest)) return "closed";
+  const sinceSent = context.clock() - Date.parse(latest.closed_at ?? "");
+  // A subscriber without a handler skips it, and an operator can purge the queue. No receipt comes then.
+  return mayBeQueued(row.subscriber, sinceSent, overview) ? "open" : "unconfirmed";
+}
+
+function mayBeQueued(
+  name: string | undefined,
+  sinceSentMilliseconds: number,
+  { subscribers }: c.Overview,
+): boolean {
+  const { progress } = subscribers?.find((one) => one.name === name) ?? {};
+  if (progress?.waiting === undefined || sinceSentMilliseconds < ARRIVAL_MILLISECONDS) return true;
+  if (progress.waiting === 0) return false;
+  const flows = progress.state === "flowing" && progress.caught_up && !progress.retrying;
+  return !flows || sinceSentMilliseconds < DELIVERY_MILLISECONDS;
+}

@@ -1,0 +1,33 @@
+// On a FIFO queue, an event that fails or waits holds back the later messages of its group.
+import type * as c from "../../contract.ts";
+import type { RetryRow } from "../../retrying/rows.ts";
+import type { JudgedQueue } from "./parts.ts";
+import { countMessagesOf, withTexts } from "./retries.ts";
+
+type HeldGroups = Pick<c.Cause, "held_groups" | "held_messages" | "event_id" | "message_group_id">;
+
+/**
+ * SQS delivers only the first batch of such a group, and does not say to which group the other
+ * messages belong. So all count as held back, except those with a row in another group.
+ *
+ * @param holders the events that a cause is about
+ * @returns nothing on a standard queue
+ */
+export function describeHeldGroups(
+  holders: readonly RetryRow[],
+  { isFifo, rows, progress }: JudgedQueue,
+): HeldGroups {
+  const groups = new Set(holders.flatMap(({ message_group_id }) => message_group_id ?? []));
+  if (!isFifo || groups.size === 0) return {};
+  const elsewhere = rows.filter(({ message_group_id = "" }) => !groups.has(message_group_id));
+  // SQS's count can be late, and the rows are not.
+  const waiting = Math.max(progress.waiting ?? 0, countMessagesOf(rows));
+  const first = withTexts(holders).reduce((a, b) => (a.first_at <= b.first_at ? a : b));
+  return {
+    held_groups: groups.size,
+    held_messages: waiting - countMessagesOf([...holders, ...elsewhere]),
+    event_id: first.event_id,
+    // A snapshot has another name for the group.
+    message_group_id: first.isFromSnapshot ? undefined : first.message_group_id,
+  };
+}

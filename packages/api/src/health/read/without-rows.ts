@@ -1,0 +1,37 @@
+import { isoTime } from "@todoke/core/base/time";
+import type { DeadLetterKind } from "@todoke/core/dead-letters/row";
+import type { OperationsContext } from "../../base/context.ts";
+import { countMatches, readCounters, sumOf } from "../../dead-letters/query.ts";
+import type { QueuedCounts } from "../../dead-letters/unread.ts";
+
+/**
+ * How many dead letters of a kind the overview's read of the rows can have missed. The rows and the
+ * queue are read at the same time. If an import ends between the two reads, the first finds no row
+ * yet, and the second no new message any more. Only then are the rows counted again.
+ *
+ * @param stored the open rows that the overview has found
+ */
+export async function countWithoutRows(
+  kind: DeadLetterKind,
+  stored: number,
+  { depth, unread }: QueuedCounts,
+  context: OperationsContext,
+): Promise<number> {
+  const mayHaveMissed = stored === 0 && unread === 0 && depth > 0;
+  if (mayHaveMissed) return sumOf(await readCounters(kind, context));
+  const mayBeCopies = kind === "dead_letter" && stored === 0 && unread > 0;
+  return mayBeCopies ? Math.max(0, unread - (await countJustClosed(context))) : unread;
+}
+
+/** From one import to the next, and for SQS's late counts. */
+const RECENT_MILLISECONDS = 2 * 60_000;
+
+/** A dead letter can be stored and closed between two imports. Its copy then looks like a new message. */
+async function countJustClosed(context: OperationsContext): Promise<number> {
+  const from = isoTime(context.clock() - RECENT_MILLISECONDS);
+  const [resolved, discarded] = await Promise.all([
+    countMatches({ kind: "dead_letter", status: "resolved", from }, context),
+    countMatches({ kind: "dead_letter", status: "discarded", from }, context),
+  ]);
+  return resolved + discarded;
+}

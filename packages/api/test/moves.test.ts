@@ -1,0 +1,243 @@
+// Work that moves between a queue and a table is still open: the overview has a cause, and no alert
+// says "over". The queues, the tables, the jobs and the alerts are the real ones.
+import { ChangeMessageVisibilityCommand } from "@aws-sdk/client-sqs";
+import type { Overview } from "@todoke/api/contract";
+import { pass } from "@todoke/local/faults/gateway";
+import { order } from "@todoke/testing/domain";
+import { useWorld } from "@todoke/testing/use-world";
+import { expect, onTestFinished, test } from "vitest";
+import { createAlerter } from "../../functions/src/library/alerts/alerter.ts";
+import { seededRandom } from "../../lab/src/explore/random.ts";
+import { importQueues } from "../src/scheduled/import.ts";
+import { createScheduledOverview } from "../src/scheduled/overview.ts";
+import { startDeadLetterWorld } from "./dead-letter-world.ts";
+import { subscribe } from "./subscriber-queue.ts";
+
+const world = useWorld(startDeadLetterWorld);
+
+/** For a longer search: `SEEDS=50 npm test -- packages/api/test/moves.test.ts`. */
+const SEEDS = Array.from({ length: Number(process.env.SEEDS ?? 3) }, (_, seed) => seed);
+
+async function causes(): Promise<string[]> {
+  const overview: Overview = await world.get("/overview");
+  return overview.causes.map(({ code }) => code);
+}
+
+/** @returns a function that runs the sweeper once a minute, and returns the alerts about groups */
+function createSweeps() {
+  const readOverview = createScheduledOverview(world.context, { probes: false });
+  let headings: string[] = [];
+  const alert = createAlerter(
+    { name: "shop" },
+    async ({ heading, path }) => void (path.includes("group=") && headings.push(heading)),
+    world.context,
+  );
+  return async (minutes: number): Promise<string[]> => {
+    headings = [];
+    for (let minute = 0; minute < minutes; minute++) {
+      world.time.ahead += 60_000;
+      await world.runImport();
+      await alert((await readOverview()).overview, () => 50_000);
+    }
+    return headings;
+  };
+}
+
+async function subscribeMail({ hasReceipts = true } = {}) {
+  const deadLetterTargetArn = world.messaging.undelivered.arn;
+  const RedrivePolicy = JSON.stringify({ deadLetterTargetArn, maxReceiveCount: 1 });
+  const mail = await subscribe(world, "Mail", {}, { RedrivePolicy });
+  if (hasReceipts) await mail.storeName();
+  return {
+    ...mail,
+    /** SQS moves all its messages to the undelivered queue. */
+    async fail() {
+      while ((await world.receive(mail.url)).length > 0);
+    },
+    async work() {
+      for (const id of await mail.takeIds())
+        await mail.handle(`mail/${id}`, { done_at: world.clock() });
+    },
+  };
+}
+
+const resend = () => world.job("undelivered.resend", {});
+const discard = () => world.job("dead_letters.discard", { kind: "undelivered" });
+
+const PROBLEM = "[shop] Action needed. 2 notifications did not reach Mail.";
+const OVER = "[shop] This problem is over: 2 notifications did not reach Mail.";
+const UNCONFIRMED = "[shop] Sent again, not confirmed: 2 notifications did not reach Mail.";
+
+/** Two notifications are undelivered, and have their alert. */
+async function startProblem(options?: Parameters<typeof subscribeMail>[0]) {
+  const mail = await subscribeMail(options);
+  const sweep = createSweeps();
+  await world.process(order(`${mail.inbox}-1`), order(`${mail.inbox}-2`));
+  await mail.fail();
+  expect(await sweep(2)).toEqual([PROBLEM]);
+  return { mail, sweep };
+}
+
+test("notifications that were sent again are open until the subscriber has handled them", async () => {
+  const { mail, sweep } = await startProblem();
+  await resend();
+  expect(await causes()).toEqual(["sent_again"]);
+  expect(await sweep(5)).toEqual([]);
+  await mail.work();
+  expect(await causes()).toEqual([]);
+  expect(await sweep(3)).toEqual([OVER]);
+});
+
+test("they are over when they have failed again, and are discarded", async () => {
+  const { mail, sweep } = await startProblem();
+  await resend();
+  await mail.fail();
+  expect(await sweep(3)).toEqual([]);
+  await discard();
+  expect(await sweep(3)).toEqual([OVER]);
+});
+
+test("without the subscriber's receipts, the last alert says that they are not confirmed", async () => {
+  const { sweep } = await startProblem({ hasReceipts: false });
+  await resend();
+  expect(await sweep(3)).toEqual([UNCONFIRMED]);
+});
+
+test("so it does if they leave the subscriber's queue without a receipt", async () => {
+  const { mail, sweep } = await startProblem();
+  await resend();
+  await mail.take();
+  expect(await sweep(4)).toEqual([UNCONFIRMED]);
+});
+
+test("a notification that is back before its job has ended counts as new", async () => {
+  const { mail } = await startProblem();
+  // They fail before the job counts the queue. It then receives only the old copies.
+  const ids = (await world.list("kind=undelivered")).map(({ message_id }) => message_id);
+  let hasFailed = false;
+  const stop = world.gateway.onCall(async ({ caller, operation, phase }) => {
+    if (caller !== "api" || operation !== "GetQueueAttributes" || phase !== "request") return pass;
+    if (!hasFailed) {
+      hasFailed = true;
+      await mail.fail();
+      const copies = await world.receive(world.messaging.undelivered.url, 600);
+      const QueueUrl = world.messaging.undelivered.url;
+      for (const { ReceiptHandle } of copies.filter(({ MessageId = "" }) =>
+        ids.includes(MessageId),
+      ))
+        await world.owner.sqs.send(
+          new ChangeMessageVisibilityCommand({ QueueUrl, ReceiptHandle, VisibilityTimeout: 0 }),
+        );
+    }
+    return pass;
+  });
+  await resend().finally(stop);
+  expect(await causes()).toEqual(["undelivered"]);
+});
+
+test("a dead letter that fails with another error after a redrive is not over", async () => {
+  const sweep = createSweeps();
+  await world.refuse("back", 1);
+  const title = "1 order.placed event failed.";
+  expect(await sweep(2)).toEqual([`[shop] Action needed. ${title}`]);
+  const body = { action: "dead_letters.redrive", letters: {}, reason: "a test" };
+  await world.ask("POST /jobs", { body });
+  expect(await causes()).toContain("dead_letters");
+  expect(await sweep(2)).toEqual([]);
+  await world.useUpReceives();
+  expect(await sweep(4)).toEqual([expect.stringContaining("Action needed.")]);
+  expect(await world.job("dead_letters.discard", { kind: "dead_letter" })).toMatchObject({
+    outcomes: [{ count: 1 }],
+  });
+  const over = expect.stringContaining("This problem is over");
+  expect(await sweep(3)).toEqual([over, over]);
+});
+
+/** Imports both queues. @returns the causes before and after each call of the import */
+async function watchImport(): Promise<string[][]> {
+  const seen = [await causes()];
+  const stop = world.gateway.onCall(async ({ caller }) => {
+    if (caller === "test") seen.push(await causes());
+    return pass;
+  });
+  await importQueues(world.owner, () => 50_000).finally(stop);
+  return [...seen, await causes()];
+}
+
+test.each([
+  { queue: "undelivered", code: "undelivered" },
+  { queue: "deadLetters", code: "dead_letters" },
+] as const)("the overview has $code at each step of the import", async ({ queue, code }) => {
+  await world.put(world.messaging[queue].url, JSON.stringify(order("A-1")));
+  expect(new Set((await watchImport()).map(String))).toEqual(new Set([code]));
+});
+
+test("also if the whole import runs between its read of the rows and that of the queue", async () => {
+  await world.put(world.messaging.undelivered.url, "{}");
+  const sqs = world.context.sqs.middlewareStack;
+  let importing: Promise<unknown> | undefined;
+  const counted = Promise.withResolvers<void>();
+  onTestFinished(
+    world.gateway.onCall(({ caller, operation, phase, body }) => {
+      const isCount = operation === "Query" && body.includes("groups undelivered");
+      if (caller === "api" && phase !== "request" && isCount) counted.resolve();
+      return pass;
+    }),
+  );
+  sqs.add(
+    (next) => async (args) => {
+      importing ??= counted.promise.then(() => importQueues(world.owner, () => 50_000));
+      await importing;
+      return next(args);
+    },
+    { step: "initialize", name: "late" },
+  );
+  onTestFinished(() => void sqs.remove("late"));
+  expect(await causes()).toEqual(["undelivered"]);
+});
+
+test("the copy of a dead letter that is already closed is no problem", async () => {
+  await world.refuse("erased", 1);
+  const [{ message_id } = expect.unreachable()] = await world.list();
+  await world.post("/erase", { items: [{ kind: "dead_letter", id: message_id, force: true }] });
+  expect([world.copies(), await world.list(), await causes()]).toEqual([1, [], []]);
+});
+
+test.each(SEEDS)("random moves of notifications, seed %i", async (seed) => {
+  const random = seededRandom(seed);
+  const { mail, sweep } = await startProblem();
+  // Where the notifications are that are neither handled nor discarded.
+  const truth = { resent: 0, inQueue: 0, inTable: 2 };
+  const countOpen = () => truth.resent + truth.inQueue + truth.inTable;
+  const alerts: string[] = [];
+  const steps = {
+    async resend() {
+      // The job reads the queue, and would store some of its new messages.
+      await steps.sweep();
+      await resend();
+      Object.assign(truth, { resent: truth.resent + truth.inTable, inTable: 0 });
+    },
+    async fail() {
+      await mail.fail();
+      Object.assign(truth, { inQueue: truth.inQueue + truth.resent, resent: 0 });
+    },
+    async sweep() {
+      alerts.push(...(await sweep(1)));
+      Object.assign(truth, { inTable: truth.inTable + truth.inQueue, inQueue: 0 });
+    },
+  };
+  const names = ["resend", "fail", "sweep", "sweep"] as const;
+  const done: string[] = [];
+  for (let count = 0; count < 10; count++) {
+    const name = names[Math.floor(random() * names.length)] ?? "sweep";
+    done.push(name);
+    await steps[name]();
+    expect([countOpen(), alerts], done.join()).toEqual([2, []]);
+    expect(await causes(), done.join()).not.toEqual([]);
+  }
+  await steps.sweep();
+  if (random() < 0.5) await steps.resend();
+  await mail.work();
+  await discard();
+  expect([...alerts, ...(await sweep(3))], done.join()).toEqual([OVER]);
+});
