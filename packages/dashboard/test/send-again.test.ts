@@ -117,12 +117,18 @@ test("the key r in the list says who skips a handled event, and all subscribers 
   expect([await mails("fine"), await actions("A copy")]).toEqual([1, ["event.republish"]]);
 });
 
+test("two undelivered events go to the subscriber that did not get them, as one does", async () => {
+  const page = await open("/events");
+  for (const id of [lost(2), lost(3)]) await page.getByLabel(`Select ${id}`).check();
+  await sendAgain(page).click();
+  await says(forecast(page), /^Mailer: gets it \(2\)$/);
+  expect(await recipient(page).inputValue()).toBe("Mailer");
+});
+
 test("a selection goes to one subscriber after the typed confirmation", async () => {
   const page = await open("/events");
   for (const id of ["fine", lost(2), lost(3)]) await page.getByLabel(`Select ${id}`).check();
   await sendAgain(page).click();
-  await says(forecast(page), "There is nothing to send. Not sent: already sent (3)");
-  await recipient(page).selectOption("Mailer");
   await says(forecast(page), "Mailer: gets it (2)");
   await says(forecast(page), "Mailer: skips it because it has a receipt (1)");
   await page.getByLabel("Reason").fill("A selection");
