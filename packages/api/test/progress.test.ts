@@ -359,3 +359,14 @@ test("a stalled part has no rate from before its stall", () => {
     finished_per_minute: 0,
   });
 });
+
+test("on FIFO, the messages behind waits do not hide the crashes of other groups", () => {
+  const { send, run } = createModel({ isFifo: true });
+  for (let index = 0; index < 500; index++) send(index === 0 ? "waits" : undefined, "K-1");
+  // So the function answers for a wait every 20 seconds.
+  for (let second = 0; second < RETRY; second += 20) {
+    send("waits");
+    run(20, "healthy");
+  }
+  expect(run(180, "exits", 2).at(-1)).toBe("stalled");
+});

@@ -61,7 +61,8 @@ export function queueSample(
       const ended = waits.filter(({ first_at }) => first_at > from && first_at <= until);
       return countMessagesOf(ended.filter(({ sent_at = from }) => sent_at <= from));
     },
-    isAnswering: waits.some(({ last_at }) => last_at > answeredSince),
+    // With `holdsGroup`, the visible messages are already left out, and would hide those in flight.
+    isAnswering: !holdsGroup && waits.some(({ last_at }) => last_at > answeredSince),
     taken: in_flight,
     retrying: retries.rows.length,
     finishedAt: report.finished_at,
