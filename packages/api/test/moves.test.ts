@@ -203,6 +203,78 @@ test("the copy of a dead letter that is already closed is no problem", async () 
   expect([world.copies(), await world.list(), await causes()]).toEqual([1, [], []]);
 });
 
+/** As SQS does after too many receives. */
+const moveOrder = (id: string) =>
+  world.put(world.messaging.deadLetters.url, JSON.stringify(order(id)));
+const discardDeadLetters = () => world.job("dead_letters.discard", { kind: "dead_letter" });
+
+/** For the rest of the test, SQS reports this number of messages in the dead-letter queue. */
+function freezeCount(count: number): void {
+  const sqs = world.context.sqs.middlewareStack;
+  sqs.add(
+    (next, { commandName }) =>
+      async (args) => {
+        const result = await next(args);
+        const isOurs =
+          "QueueUrl" in args.input && args.input.QueueUrl === world.messaging.deadLetters.url;
+        if (commandName === "GetQueueAttributesCommand" && isOurs)
+          Object.assign(result.output, { Attributes: { ApproximateNumberOfMessages: `${count}` } });
+        return result;
+      },
+    { step: "initialize", name: "frozen" },
+  );
+  onTestFinished(() => void sqs.remove("frozen"));
+}
+
+test("copies that a job has deleted are no problem while SQS still counts them", async () => {
+  await world.refuse("late", 2);
+  await createSweeps()(3);
+  freezeCount(2);
+  await discardDeadLetters();
+  expect(await causes()).toEqual([]);
+});
+
+test("nor are those that the sweeper has deleted", async () => {
+  await world.refuse("late", 1);
+  await createSweeps()(3);
+  const [{ message_id } = expect.unreachable()] = await world.list();
+  await world.post("/erase", { items: [{ kind: "dead_letter", id: message_id, force: true }] });
+  freezeCount(1);
+  await world.runImport();
+  expect([world.copies(), await causes()]).toEqual([0, []]);
+});
+
+test("a dead letter that was closed with its copy hides a new one for a minute at most", async () => {
+  await world.refuse("closed", 1);
+  await discardDeadLetters();
+  world.time.ahead += 61_000;
+  await moveOrder("A-1");
+  expect(await causes()).toEqual(["dead_letters"]);
+});
+
+test.each([
+  { queue: "undelivered", kind: "undelivered", code: "undelivered" },
+  { queue: "deadLetters", kind: "dead_letter", code: "dead_letters" },
+] as const)("$code shows at once in a queue that was purged", async ({ queue, kind, code }) => {
+  const { url } = world.messaging[queue];
+  const sweep = createSweeps();
+  await world.put(url, JSON.stringify(order("A-1")));
+  await sweep(1);
+  await world.take(url);
+  await world.job("dead_letters.discard", { kind });
+  await sweep(3);
+  await world.put(url, JSON.stringify(order("A-2")));
+  expect(await causes()).toEqual([code]);
+});
+
+test("the copy of a closed dead letter is no problem while the sweeper is late", async () => {
+  await world.refuse("erased", 1);
+  const [{ message_id } = expect.unreachable()] = await world.list();
+  await world.post("/erase", { items: [{ kind: "dead_letter", id: message_id, force: true }] });
+  world.time.ahead += 150_000;
+  expect(await causes()).toEqual([]);
+});
+
 test.each(SEEDS)("random moves of notifications, seed %i", async (seed) => {
   const random = seededRandom(seed);
   const { mail, sweep } = await startProblem();

@@ -1,6 +1,7 @@
 // The messages in the two queues of dead letters that have no row yet. The overview must count them,
 // or it would say "No problems" until the sweeper's next run.
 import type { DeadLetterKind } from "@todoke/core/dead-letters/row";
+import type { LastImport } from "@todoke/core/ops/columns";
 import { flags } from "@todoke/core/ops/kinds";
 import { opsKey, readOpsItem } from "@todoke/core/ops/store";
 import type { OperationsContext } from "../base/context.ts";
@@ -13,9 +14,14 @@ export interface QueuedCounts {
   readonly depth: number;
   /** Those that have arrived since the last import. The consumer stores its own rows, so some have one. */
   readonly unread: number;
+  /** When an import or a job last counted the queue, in epoch milliseconds. */
+  readonly importedAt?: number | undefined;
 }
 
 export const NONE_QUEUED: QueuedCounts = { depth: 0, unread: 0 };
+
+/** So late can SQS's counts be. */
+const LATE_MILLISECONDS = 60_000;
 
 /** An empty queue takes one call. */
 export async function countQueued(
@@ -30,15 +36,18 @@ export async function countQueued(
   // The import receives a message before it stores the row.
   const depth = waiting + in_flight;
   if (depth === 0) return NONE_QUEUED;
-  return { depth, unread: Math.max(0, depth - (await countImported(kind, context))) };
+  const { left = 0, left_at, removed = 0 } = await readLastImport(kind, context);
+  // Not for undelivered notifications: those that were sent again can be back within seconds.
+  const mayBeLate = kind === "dead_letter" && context.clock() - (left_at ?? 0) < LATE_MILLISECONDS;
+  const known = left + (mayBeLate ? removed : 0);
+  return { depth, unread: Math.max(0, depth - known), importedAt: left_at };
 }
 
-/** How many messages the last import has left in the queue. */
-export async function countImported(
+export async function readLastImport(
   kind: DeadLetterKind,
   context: OperationsContext,
-): Promise<number> {
+): Promise<LastImport> {
   const flag = flags.lastImport(kind);
   const [item = {}] = await readItems(context, context.tables.Ops, [opsKey(flag)]);
-  return readOpsItem(flag, item).left ?? 0;
+  return readOpsItem(flag, item);
 }

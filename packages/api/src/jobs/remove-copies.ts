@@ -6,7 +6,7 @@ import { setColumns } from "../base/items.ts";
 import { countMessages } from "../base/queues.ts";
 import { sumOf } from "../dead-letters/query.ts";
 import { mayReceive, type QueueFindings, queueUrlOf, readQueue } from "../dead-letters/queue.ts";
-import { countImported } from "../dead-letters/unread.ts";
+import { readLastImport } from "../dead-letters/unread.ts";
 import { readOutcomes } from "./rows.ts";
 import type { Worker } from "./worker.ts";
 
@@ -27,10 +27,10 @@ export async function removeCopies(kinds: Iterable<DeadLetterKind>, worker: Work
 async function removeFrom(kind: DeadLetterKind, { job, context, timeLeft }: Worker): Promise<void> {
   const url = queueUrlOf(kind, context);
   if (url === undefined || !(await mayReceive(kind, context))) return;
-  const [{ waiting, in_flight }, outcomes, imported] = await Promise.all([
+  const [{ waiting, in_flight }, outcomes, { left: imported = 0 }] = await Promise.all([
     countMessages(url, context),
     readOutcomes(job, context),
-    countImported(kind, context),
+    readLastImport(kind, context),
   ]);
   const wanted = sumOf(outcomes);
   if (waiting === 0 || wanted === 0) return;
@@ -46,7 +46,6 @@ async function removeFrom(kind: DeadLetterKind, { job, context, timeLeft }: Work
   // The sweeper must not take these copies for ones that the app has taken.
   const left = Math.max(0, known - removed.length);
   const target = { TableName: context.tables.Ops, Key: opsKey(flags.lastImport(kind)) };
-  await context.dynamodb.send(
-    new UpdateItemCommand({ ...target, ...setColumns({ left, next_at: 0 }) }),
-  );
+  const columns = { left, left_at: context.clock(), removed: removed.length, next_at: 0 };
+  await context.dynamodb.send(new UpdateItemCommand({ ...target, ...setColumns(columns) }));
 }

@@ -4,13 +4,13 @@ import { applyWaitingResults } from "@todoke/core/dead-letters/resolve";
 import type { DeadLetterKind } from "@todoke/core/dead-letters/row";
 import type { LastImport } from "@todoke/core/ops/columns";
 import { flags } from "@todoke/core/ops/kinds";
-import { opsItem, opsKey, putOpsItem, readOpsItem } from "@todoke/core/ops/store";
+import { opsItem, putOpsItem } from "@todoke/core/ops/store";
 import type { OperationsContext } from "../base/context.ts";
 import { within } from "../base/deadline.ts";
-import { readItems } from "../base/items.ts";
 import { countMessages } from "../base/queues.ts";
 import { readCounters, sumOf } from "../dead-letters/query.ts";
 import { mayReceive, queueUrlOf, readQueue } from "../dead-letters/queue.ts";
+import { readLastImport } from "../dead-letters/unread.ts";
 import { closeHandled } from "./handled-notifications.ts";
 import { resolveTaken } from "./taken-copies.ts";
 
@@ -71,7 +71,10 @@ export async function importQueues(context: OperationsContext, timeLeft: TimeLef
     ]);
     const depth = counts ? counts.waiting + counts.in_flight : 0;
     const queue = counts && before && { kind, url, depth, ...counts, open: sumOf(before) };
-    if (queue?.depth === 0 && queue.open === 0) return { open: 0, hasNew: false };
+    if (queue?.depth === 0 && queue.open === 0) {
+      await noteEmpty(kind, context).catch(noteError);
+      return { open: 0, hasNew: false };
+    }
     const isRead = queue && (await importQueue(queue, shorter, context).catch(noteError));
     if (kind === "dead_letter") await applyWaitingResults(shorter, context).catch(noteError);
 
@@ -91,6 +94,18 @@ export async function importQueues(context: OperationsContext, timeLeft: TimeLef
   };
 }
 
+/**
+ * A queue also gets empty without an import: by a purge, or when SQS's late count catches up. With
+ * the old `left`, the overview would take the next messages for copies.
+ */
+async function noteEmpty(kind: DeadLetterKind, context: OperationsContext): Promise<void> {
+  const last = await readLastImport(kind, context);
+  if (!last.left) return;
+  const now = context.clock();
+  const empty = { ...last, left: 0, left_at: now, removed: 0, surplus: 0 };
+  await putOpsItem(opsItem(flags.lastImport(kind), empty, now), context);
+}
+
 interface CountedQueue {
   readonly kind: DeadLetterKind;
   readonly url: string;
@@ -106,29 +121,29 @@ async function importQueue(
   context: OperationsContext,
 ): Promise<boolean> {
   const { kind, depth, in_flight, open } = queue;
-  const { tables, clock } = context;
+  const { clock } = context;
   const flag = flags.lastImport(kind);
-  const [item = {}] = await readItems(context, tables.Ops, [opsKey(flag)]);
-  const last = { left: 0, next_at: 0, taken_at: 0, ...readOpsItem(flag, item) };
+  const last = { left: 0, next_at: 0, taken_at: 0, ...(await readLastImport(kind, context)) };
   const save = (change: LastImport) =>
-    putOpsItem(opsItem(flag, { ...last, ...change }, clock()), context);
+    putOpsItem(opsItem(flag, { ...last, ...change, left_at: clock() }, clock()), context);
   const isUnchanged = last.surplus === depth - open && last.in_flight === in_flight;
   if (isUnchanged && clock() < last.next_at) {
-    if (last.left !== depth) await save({ left: depth });
+    if (last.left !== depth) await save({ left: depth, removed: 0 });
     return true;
   }
   if (!(await mayReceive(kind, context))) return false;
 
   // Another reader would get the copies of a long group in the wrong order.
   const found = await readQueue({ ...queue, readsLongGroups: in_flight === 0 }, timeLeft, context);
-  const left = depth - found.removed.length;
+  const removed = found.removed.length;
+  const left = depth - removed;
   const nowOpen = open + found.created.size;
   const taken_at = depth < last.left ? clock() : last.taken_at;
   // If the time was too short, the next run continues for as long as it finds work.
-  const hasMore = !found.isComplete && found.created.size + found.removed.length > 0;
+  const hasMore = !found.isComplete && found.created.size + removed > 0;
   const pause = found.sent.size > 0 ? REREAD_LONG_GROUP_MILLISECONDS : REREAD_MILLISECONDS;
   const next_at = hasMore ? 0 : clock() + pause;
-  await save({ left, surplus: left - nowOpen, in_flight, next_at, taken_at });
+  await save({ left, removed, surplus: left - nowOpen, in_flight, next_at, taken_at });
 
   if (kind === "dead_letter" && found.isComplete && found.copied.size < nowOpen) {
     // A new copy can be taken before the sweeper has counted it.

@@ -84,7 +84,7 @@ export interface ProgressColumns {
   readonly gave_up_at?: number;
   /** Only on a FIFO queue: it finished a message whose first attempt came too late. */
   readonly late_at?: number;
-  /** When an operator last sent the subscriber its undelivered notifications again. Since 0.6. */
+  /** When an operator last sent the subscriber its undelivered notifications again. It has its own row. */
   readonly resent_at?: number;
   /** The event types for which a subscriber's code has a handler. Null if one handles all types. */
   readonly handlers?: readonly string[] | null;
@@ -263,6 +263,10 @@ export interface SweeperColumns {
 export interface LastImport {
   /** Its messages. */
   readonly left?: number;
+  /** When `left` was written, in epoch milliseconds. Since 0.6. */
+  readonly left_at?: number;
+  /** The copies that were deleted just before that. SQS can count them for another minute. */
+  readonly removed?: number;
   /** Its messages less the open rows. A new dead letter with its copy does not change this. */
   readonly surplus?: number;
   /** The messages that other readers had hidden. */

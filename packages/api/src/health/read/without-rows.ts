@@ -14,21 +14,21 @@ import type { QueuedCounts } from "../../dead-letters/unread.ts";
 export async function countWithoutRows(
   kind: DeadLetterKind,
   stored: number,
-  { depth, unread }: QueuedCounts,
+  { depth, unread, importedAt = 0 }: QueuedCounts,
   context: OperationsContext,
 ): Promise<number> {
   const mayHaveMissed = stored === 0 && unread === 0 && depth > 0;
   if (mayHaveMissed) return sumOf(await readCounters(kind, context));
   const mayBeCopies = kind === "dead_letter" && stored === 0 && unread > 0;
-  return mayBeCopies ? Math.max(0, unread - (await countJustClosed(context))) : unread;
+  return mayBeCopies ? Math.max(0, unread - (await countClosedSince(importedAt, context))) : unread;
 }
 
-/** From one import to the next, and for SQS's late counts. */
-const RECENT_MILLISECONDS = 2 * 60_000;
+/** An idle queue has no recent import, and each row of this time is read. */
+const LONGEST_MILLISECONDS = 60 * 60_000;
 
 /** A dead letter can be stored and closed between two imports. Its copy then looks like a new message. */
-async function countJustClosed(context: OperationsContext): Promise<number> {
-  const from = isoTime(context.clock() - RECENT_MILLISECONDS);
+async function countClosedSince(importedAt: number, context: OperationsContext): Promise<number> {
+  const from = isoTime(Math.max(importedAt, context.clock() - LONGEST_MILLISECONDS));
   const [resolved, discarded] = await Promise.all([
     countMatches({ kind: "dead_letter", status: "resolved", from }, context),
     countMatches({ kind: "dead_letter", status: "discarded", from }, context),
