@@ -325,7 +325,7 @@ const examples: [code: CauseCode, change: Change, title: string, subject?: strin
   ["type_missed", mailFilters, "Mail misses order.paid events", "handlers Mail#missed order.paid"],
   [
     "sent_again",
-    inMail((now) => queueAt(now, { in_flight: 2 }, { report: { finished_at: 1, resent_at: now } })),
+    inMail((now) => queueAt(now, { in_flight: 2 }, { report: { finished_at: 1 }, resentAt: now })),
     "Notifications were sent to Mail again",
   ],
   ["alerts_failing", () => ({ alertError: "Slack answered 404" }), "Alerts cannot be sent"],

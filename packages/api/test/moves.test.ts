@@ -275,6 +275,19 @@ test("the copy of a closed dead letter is no problem while the sweeper is late",
   expect(await causes()).toEqual([]);
 });
 
+test("notifications that were sent again to a subscriber that has never started are open", async () => {
+  await startProblem({ hasReceipts: false });
+  await resend();
+  expect(await causes()).toEqual(["sent_again"]);
+});
+
+test("the alert of a removed subscriber ends, and does not say that it is over", async () => {
+  const { mail, sweep } = await startProblem();
+  await resend();
+  await mail.unsubscribe();
+  expect(await sweep(3)).toEqual([UNCONFIRMED]);
+});
+
 test.each(SEEDS)("random moves of notifications, seed %i", async (seed) => {
   const random = seededRandom(seed);
   const { mail, sweep } = await startProblem();

@@ -32,7 +32,9 @@ export async function subscribe(world: World, name: string, more = {}, Attribute
   const { SubscriptionArn } = await sns.send(
     new SubscribeCommand({ TopicArn, Protocol: "sqs", Endpoint }),
   );
-  onTestFinished(async () => void (await sns.send(new UnsubscribeCommand({ SubscriptionArn }))));
+  const unsubscribe = async () =>
+    void (await sns.send(new UnsubscribeCommand({ SubscriptionArn })));
+  onTestFinished(unsubscribe);
   await createTables(dynamodb, { [inbox]: subscriberInbox });
   const take = () => world.take(QueueUrl);
   return {
@@ -44,6 +46,7 @@ export async function subscribe(world: World, name: string, more = {}, Attribute
       return sns.send(new SetSubscriptionAttributesCommand(change));
     },
     take,
+    unsubscribe,
     /** As its function does before its first batch. */
     storeName: (report = {}) =>
       world.rows.put("Ops", {

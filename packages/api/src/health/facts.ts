@@ -72,6 +72,8 @@ export interface QueueFacts {
   readonly visibilitySeconds: number;
   /** Undefined for a subscriber that has never run, or is not made with `createSubscriber`. */
   readonly report: ProgressColumns | undefined;
+  /** When an operator last sent it its undelivered notifications again. */
+  readonly resentAt?: number | undefined;
   /** Undefined if SQS did not answer. */
   readonly content: QueueContent | undefined;
 }

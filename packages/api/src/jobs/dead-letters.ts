@@ -1,6 +1,4 @@
-import { UpdateItemCommand } from "@aws-sdk/client-dynamodb";
 import { inBatches } from "@todoke/core/base/batches";
-import { errorName } from "@todoke/core/base/errors";
 import { limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
 import { searchColumns } from "@todoke/core/dead-letters/items";
@@ -19,9 +17,8 @@ import type { QueueMessage } from "@todoke/core/messages/attributes";
 import { sha256Hex } from "@todoke/core/messages/fingerprint";
 import { type SendOutcome, sendToQueue } from "@todoke/core/messages/queue";
 import { markResent } from "@todoke/core/messages/resent";
-import { kinds } from "@todoke/core/ops/kinds";
-import { opsKey } from "@todoke/core/ops/store";
-import { setColumns } from "../base/items.ts";
+import { kinds, resendId } from "@todoke/core/ops/kinds";
+import { opsItem, putOpsItem } from "@todoke/core/ops/store";
 import { listSubscriptions, type Subscription } from "../base/subscriptions.ts";
 import { reportMissed } from "./missed.ts";
 import { removeCopies } from "./remove-copies.ts";
@@ -185,16 +182,9 @@ async function resend(
  * the work is still open. It is written first, so that the subscriber's next report is later.
  */
 async function noteResend({ endpoint }: Subscription, { context }: Worker): Promise<void> {
-  const command = new UpdateItemCommand({
-    TableName: context.tables.Ops,
-    Key: opsKey(kinds.subscriberProgress.row(endpoint)),
-    ...setColumns({ resent_at: context.clock() }),
-    // The overview takes a subscriber with this row for one that reports its progress.
-    ConditionExpression: "attribute_exists(id)",
-  });
-  await context.dynamodb.send(command).catch((error: unknown) => {
-    if (errorName(error) !== "ConditionalCheckFailedException") throw error;
-  });
+  const now = context.clock();
+  const row = kinds.subscriberProgress.row(resendId(endpoint));
+  await putOpsItem(opsItem(row, { resent_at: now }, now), context);
 }
 
 const sendToSubscriber = (rows: Rows, queueUrl: string, worker: Worker): Promise<void> =>

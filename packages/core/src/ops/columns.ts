@@ -84,7 +84,7 @@ export interface ProgressColumns {
   readonly gave_up_at?: number;
   /** Only on a FIFO queue: it finished a message whose first attempt came too late. */
   readonly late_at?: number;
-  /** When an operator last sent the subscriber its undelivered notifications again. It has its own row. */
+  /** When an operator last sent the subscriber its undelivered notifications again. Only in the row of `resendId`. */
   readonly resent_at?: number;
   /** The event types for which a subscriber's code has a handler. Null if one handles all types. */
   readonly handlers?: readonly string[] | null;

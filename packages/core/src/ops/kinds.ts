@@ -71,6 +71,12 @@ const periodAndType = (period: string, eventType?: string) =>
 const SIGNAL_DAYS = limits.queueRetentionDays + 1;
 export const MINUTE_CHART_DAYS = 8;
 
+/**
+ * The id of the row of `subscriberProgress` that has `resent_at`. The subscriber's own row must not be
+ * created for that: it means that the function reports its progress.
+ */
+export const resendId = (queueArn: string): string => `${queueArn} resent`;
+
 /** Times in keys are ISO 8601. A `timeId` begins with such a time, so its rows sort by time. */
 export const kinds = {
   /**

@@ -45,7 +45,7 @@ export const nextMemory = (before: Memory, parts: readonly JudgedPart[]): Memory
 
 /** @param perMinute the consumer's rate, from its counters. A subscriber reports only a total. */
 export function judgeQueue(queue: QueueFacts, before: Memory, perMinute?: number): JudgedQueue {
-  const { subscriber, isFifo, report, content } = queue;
+  const { subscriber, isFifo, report, content, resentAt: lastResend = 0 } = queue;
   const partLimits = queueLimits(queue.timeoutSeconds, queue.visibilitySeconds);
   const key = subscriber?.queueArn ?? "consumer";
   const known = { key, subscriber, isFifo, behindSeconds: partLimits.behindSeconds };
@@ -59,10 +59,9 @@ export function judgeQueue(queue: QueueFacts, before: Memory, perMinute?: number
   };
   const memory = observe(before[key], sample, partLimits, content.readAt, perMinute);
   const progress = progressOf(memory, sample, partLimits, perMinute);
-  const { resent_at = 0, finished_at = 0 } = report ?? {};
   // A subscriber can leave out its last report. After one retry, its errors or a stall say more.
-  const isRecent = content.readAt - resent_at < queue.visibilitySeconds * 1_000;
-  const resentAt = resent_at > finished_at && isRecent ? resent_at : undefined;
+  const isRecent = content.readAt - lastResend < queue.visibilitySeconds * 1_000;
+  const resentAt = lastResend > (report?.finished_at ?? 0) && isRecent ? lastResend : undefined;
   const judged = { ...known, progress, rows, inFlight: content.in_flight, resentAt };
   const { source, readAt } = content.retries;
   if (source !== "snapshot") return { ...judged, memory };

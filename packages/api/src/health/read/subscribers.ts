@@ -1,5 +1,5 @@
 import { isoTime } from "@todoke/core/base/time";
-import { kinds, type OpsKind } from "@todoke/core/ops/kinds";
+import { kinds, type OpsKind, resendId } from "@todoke/core/ops/kinds";
 import { deliveryOf } from "@todoke/core/subscriber/delivery";
 import { listNewest } from "../../activity/activity.ts";
 import type { HealthContext } from "../../base/context.ts";
@@ -55,6 +55,7 @@ export async function readTopic(
       timeoutSeconds,
       visibilitySeconds,
       report: reports.find(({ id }) => id === endpoint),
+      resentAt: reports.find(({ id }) => id === resendId(endpoint))?.resent_at,
       content,
     };
     return { subscription, queue };
