@@ -144,3 +144,21 @@ test("a group's example is the real error of an open dead letter, and only for o
   const items = await world.rows.all("TodokeDeadLetters");
   expect(JSON.stringify(items.filter((item) => "count" in item))).not.toMatch(/Sato|Ito/);
 });
+
+test("with a period, a group counts the same dead letters as the list", async () => {
+  const day = startDay();
+  const other = { eventType: "order.paid" };
+  await day.fail(0, {}, {}, { eventType: "order.shipped" });
+  await day.fail(10, {}, other, other);
+  await day.fail(20, {});
+  const period = `from=${day.time(5)}&to=${day.time(15)}`;
+  expect(await world.get(`/dead-letters/groups?${period}`)).toMatchObject({
+    items: [
+      { event_type: "order.paid", count: 2 },
+      { event_type: "order.placed", count: 1 },
+    ],
+    total: 2,
+    count: 3,
+  });
+  expect((await world.get(`/dead-letters/list?${period}`)).total).toBe(3);
+});

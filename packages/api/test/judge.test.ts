@@ -474,6 +474,16 @@ test.each<[string, Change, Overview["retrying"]]>([
   expect(pageOf(change).overview.retrying).toEqual(count);
 });
 
+test("the consumer's and the subscribers' retrying events are counted apart", () => {
+  const countsOf = (change: Change) => {
+    const { consumer, subscribers } = pageOf(change).overview.retrying_by ?? {};
+    return [consumer?.count, subscribers?.count];
+  };
+  expect(countsOf(inConsumer(waiting(12, 1)))).toEqual([12, 0]);
+  expect(countsOf(inMail(waiting(12, 1)))).toEqual([0, 12]);
+  expect(countsOf(withoutTopic)).toEqual([0, undefined]);
+});
+
 test("a stall is not over while its part is unknown, or only its queue is empty", () => {
   const emptied: Queue = (now) => queueAt(now, {}, { report: { finished_at: 1 } });
   expect(

@@ -76,6 +76,14 @@ describe("the list", () => {
     }
   });
 
+  test("is filtered by the first attempt, and to all subscribers", async () => {
+    await save(retry("A", {}, ago(5)), inMailer("B", {}, 3), retry("C", {}, ago(1)));
+    const time = (minutes: number) => new Date(ago(minutes).at).toISOString();
+    expect(await listed("reader=subscribers")).toEqual(["B"]);
+    expect(await listed(`from=${time(4)}`)).toEqual(["B", "C"]);
+    expect(await listed(`to=${time(2)}`)).toEqual(["A", "B"]);
+  });
+
   test("has each event once in its pages, also if all failed in one millisecond", async () => {
     const now = ago(0);
     await save(...many(25, (index) => retry(`A-${index}`, {}, now)));

@@ -30,13 +30,15 @@ test("only rows whose TTL is within a day count as expiring", async () => {
     sentAgo("tonight", 29 * DAY + HOUR),
     sentAgo("later", 29 * DAY - HOUR),
     sentAgo("expired", 30 * DAY + HOUR),
+    { ...sentAgo("sent late", 29.5 * DAY), recorded_at: sentAgo("", 33 * DAY).recorded_at },
     { ...sentAgo("kept", 29.5 * DAY), keep: true, ttl: undefined },
     { ...sentAgo("pending", 29.5 * DAY), status: "pending", ttl: undefined },
     { ...sentAgo("sent again", 29.5 * DAY), ttl },
   ]);
   expect(await world.get("/event-expiry", "viewer")).toEqual({
     retention_days: 30,
-    next_day: { count: 2, capped: false },
+    next_day: { count: 3, capped: false },
+    exact: true,
   });
 });
 
@@ -47,9 +49,10 @@ test("many expiring rows are estimated from the whole day", async () => {
     ...(index < 500 && { keep: true, ttl: undefined }),
   }));
   await put(rows);
-  const { count } = (await world.get("/event-expiry")).next_day;
-  expect(count).toBeGreaterThan(750);
-  expect(count).toBeLessThan(1_250);
+  const { next_day, exact } = await world.get("/event-expiry");
+  expect(exact).toBe(false);
+  expect(next_day.count).toBeGreaterThan(750);
+  expect(next_day.count).toBeLessThan(1_250);
 });
 
 test("the summary has a day of sent notifications, and an hour of the sweeper's runs", async () => {
@@ -69,7 +72,7 @@ test("the summary has a day of sent notifications, and an hour of the sweeper's 
     run(30, 2, ["a", "b"]),
     run(1, 2, ["c", "d"]),
   ]);
-  expect(await world.get("/event-summary", "viewer")).toEqual({
+  expect(await world.get("/event-summary", "viewer")).toMatchObject({
     sent_last_day: 6,
     recovered_last_hour: 24,
     recovered_ids: ["d", "c", "b"],

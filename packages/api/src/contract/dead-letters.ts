@@ -88,7 +88,14 @@ export const DeadLetterGroup = z
   });
 export type DeadLetterGroup = z.infer<typeof DeadLetterGroup>;
 
-export const DeadLetterGroupQuery = PageQuery.extend({ kind: Kind.default("dead_letter") });
+export const DeadLetterGroupQuery = PageQuery.extend({
+  kind: Kind.default("dead_letter"),
+  from: Time.optional().describe(
+    "Counts only those that first failed then or later. With `from` or `to`, a group has no `out_of`.",
+  ),
+  to: Time.optional().describe("Counts only those that first failed then or earlier."),
+});
+export type DeadLetterGroupQuery = z.infer<typeof DeadLetterGroupQuery>;
 
 export const DeadLetterGroupPage = z
   .object({

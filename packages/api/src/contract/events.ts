@@ -10,6 +10,8 @@ export const EventState = z
   });
 export type EventState = z.infer<typeof EventState>;
 
+const Sender = z.enum(["consumer", "redelivery", "sweeper", "operator"]);
+
 export const Event = z
   .object({
     event_id: EventId,
@@ -22,7 +24,7 @@ export const Event = z
     erased_at: Instant.optional().describe("When an admin erased its content."),
     attempts: Whole.describe("Publish attempts started."),
     last_error: AwsError.optional().describe("Viewers get only the error's name."),
-    sent_by: z.enum(["consumer", "redelivery", "sweeper", "operator"]).optional(),
+    sent_by: Sender.optional(),
     message_id: PublicText.optional().describe("The SNS message id of the notification."),
     keep: z.boolean().describe("The inbox row never expires."),
     ttl: z.number().optional().describe("Epoch seconds after which DynamoDB deletes the row."),
@@ -38,16 +40,33 @@ export const Event = z
 export type Event = z.infer<typeof Event>;
 
 export const EventFilter = z.object({
-  state: EventState.optional().describe(
-    "`pending` includes overdue events. `sent` does not include those without a notification.",
-  ),
+  state: z
+    .enum([...EventState.options, "on_time"])
+    .optional()
+    .describe(
+      "An `EventState`, or `on_time`: pending and not overdue. `pending` includes overdue events. " +
+        "`sent` does not include those without a notification.",
+    ),
   event_type: z.string().min(1).max(200).optional(),
   from: Time.optional().describe("Recorded at or after this time."),
   to: Time.optional().describe("Recorded at or before this time."),
 });
 export type EventFilter = z.infer<typeof EventFilter>;
 
-export const EventQuery = EventFilter.extend({
+/**
+ * Jobs refuse these conditions. After a rollback, an older worker would ignore them and send every
+ * event.
+ */
+export const EventListFilter = EventFilter.extend({
+  sent_by: Sender.optional().describe("What sent it last."),
+  sent_from: Time.optional().describe(
+    "Last sent at or after this time. No index has that time, so add `from` to read fewer rows.",
+  ),
+  sent_to: Time.optional().describe("Last sent at or before this time."),
+});
+export type EventListFilter = z.infer<typeof EventListFilter>;
+
+export const EventQuery = EventListFilter.extend({
   ...PageQuery.shape,
   include: z.literal("undelivered").optional().describe("Adds `undelivered_to`."),
 });
@@ -62,7 +81,7 @@ export type EventPage = z.infer<typeof EventPage>;
 
 export const EventTypes = z.object({ event_types: z.array(PublicText) }).openapi("EventTypes");
 
-export const EventCountQuery = EventFilter.extend({ cursor: PageQuery.shape.cursor });
+export const EventCountQuery = EventListFilter.extend({ cursor: PageQuery.shape.cursor });
 
 export const EventCount = z
   .object({
@@ -74,9 +93,27 @@ export const EventCount = z
   .openapi("EventCount", {
     description:
       "One request counts up to 32,000 events. It reads up to 6,400 rows if no index can apply the filter: " +
-      "for an `event_type`, and for `state=sent` once the app has recorded an event without a notification.",
+      "for an `event_type` or a condition on sending, and for `state=sent` once the app has recorded an event without a notification.",
   });
 export type EventCount = z.infer<typeof EventCount>;
+
+export const InboxCounts = z
+  .object({
+    exact: z
+      .boolean()
+      .describe(
+        "Each count is the total of its list. From about 1,300 rows they are estimates, which can be five minutes old.",
+      ),
+    recorded: Count.describe("All inbox rows. It is capped at 80,000."),
+    sent: Count.optional(),
+    no_notification: Count.optional(),
+  })
+  .openapi("InboxCounts", {
+    description:
+      "The inbox rows that have not been deleted. `backlog` of the overview has the unsent ones. " +
+      "A count is absent if the sample for an estimate has no such row.",
+  });
+export type InboxCounts = z.infer<typeof InboxCounts>;
 
 export const EventSummary = z
   .object({
@@ -85,6 +122,7 @@ export const EventSummary = z
     ),
     recovered_last_hour: Whole.describe("Notifications that runs of the sweeper have sent."),
     recovered_ids: z.array(PublicText).describe("Up to three of those events, the latest first."),
+    inbox: InboxCounts.optional(),
   })
   .openapi("EventSummary");
 export type EventSummary = z.infer<typeof EventSummary>;
@@ -93,12 +131,14 @@ export const EventExpiry = z
   .object({
     retention_days: Whole.describe("An inbox row expires so many days after it was sent."),
     next_day: Count.describe("The inbox rows that expire within 24 hours."),
+    exact: z.boolean().optional().describe("`next_day` was counted row by row, not from a sample."),
   })
   .openapi("EventExpiry", {
     description:
-      "`next_day` is an estimate. No index has the TTL, so it examines the events that were recorded about " +
-      "`retention_days` ago. Of more than 100 it takes a sample, which can be five minutes old. " +
-      "It misses an event that was sent much later, or under another retention.",
+      "No index has the TTL, so `next_day` examines the events that are old enough to expire. " +
+      "If those are more than 100, it examines only the day `retention_days` ago, and misses an event that was sent much later. " +
+      "Of more than 100 in that day it takes a sample. Either answer can be five minutes old. " +
+      "It always misses an event that was sent under a shorter retention.",
   });
 export type EventExpiry = z.infer<typeof EventExpiry>;
 

@@ -1,7 +1,7 @@
 import { z } from "@hono/zod-openapi";
 import { isWait } from "@todoke/core/retrying/rows";
 import { classOfError, functionAndClassOf } from "@todoke/core/upgrades/stored-errors";
-import { CountedAt, EventId, Instant, nextCursor, PageQuery, Whole } from "./common.ts";
+import { CountedAt, EventId, Instant, nextCursor, PageQuery, Time, Whole } from "./common.ts";
 import { markError, markPublic, PayloadText, PublicText, type Shorten } from "./visibility.ts";
 
 export const RetryReason = z
@@ -81,9 +81,19 @@ export type RetryingEvent = z.infer<typeof RetryingEvent>;
 export const RetryingEvents = z.object({ items: z.array(RetryingEvent) }).openapi("RetryingEvents");
 
 export const RetryingQuery = PageQuery.extend({
-  reader: Reader.optional(),
+  reader: z
+    .string()
+    .max(300)
+    .regex(
+      /^(consumer|subscribers|subscriber:.+)$/,
+      "must be consumer, subscribers or subscriber:NAME",
+    )
+    .optional()
+    .describe("`consumer`, `subscriber:NAME`, or `subscribers` for all subscribers."),
   reason: RetryReason.optional(),
   type: z.string().min(1).max(1_000).optional().describe("An event type."),
+  from: Time.optional().describe("First attempted then or later."),
+  to: Time.optional().describe("First attempted then or earlier."),
   group: z.string().min(1).max(1_000).optional().describe("A message group. For operators."),
   text: z
     .string()

@@ -250,6 +250,10 @@ export const Overview = z
     retrying: Count.optional().describe(
       "Events that the consumer and the subscribers retry. Absent if a part of them cannot be read.",
     ),
+    retrying_by: z
+      .object({ consumer: Count.optional(), subscribers: Count.optional() })
+      .optional()
+      .describe("The two parts of `retrying`. One that cannot be read is absent."),
     sweeper: Sweeper,
     dead_letters: DeadLetters.optional(),
     undelivered: Whole.optional().describe("Open undelivered notifications."),

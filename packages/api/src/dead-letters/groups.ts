@@ -8,7 +8,7 @@ import type { OperationsContext } from "../base/context.ts";
 import type * as c from "../contract.ts";
 import { withLaterDeploy, withTraffic } from "./evidence.ts";
 import { readExamples } from "./examples.ts";
-import { queryRows, readCounters, sumOf } from "./query.ts";
+import { countByGroup, queryRows, readCounters, sumOf } from "./query.ts";
 import { successCounter } from "./traffic.ts";
 
 const ONGOING_MILLISECONDS = 5 * 60_000;
@@ -84,18 +84,26 @@ export async function readGroups(
 
 /** One page of groups, the largest first. */
 export async function pageOfGroups(
-  { kind, limit, cursor }: { kind: DeadLetterKind; limit: number; cursor?: string | undefined },
+  { kind, from, to, limit, cursor }: c.DeadLetterGroupQuery,
   cache: Cache,
   context: OperationsContext,
 ): Promise<c.DeadLetterGroupPage> {
-  const { all, show } = await readGroups(kind, cache, context);
+  const [{ all, show }, inPeriod] = await Promise.all([
+    readGroups(kind, cache, context),
+    // The counters have no times.
+    (from ?? to) ? countByGroup({ kind, status: "open", from, to }, context) : undefined,
+  ]);
+  const countOf = ({ id, count }: c.DeadLetterGroup) =>
+    inPeriod ? (inPeriod.get(id) ?? 0) : count;
+  const groups = all.filter((one) => countOf(one) > 0).toSorted((a, b) => countOf(b) - countOf(a));
   const start = Number(cursor) || 0;
   const end = start + limit;
+  const shown = await show(groups.slice(start, end));
   return {
-    items: await show(all.slice(start, end)),
-    total: all.length,
-    count: sumOf(all),
-    next_cursor: end < all.length ? String(end) : undefined,
+    items: inPeriod ? shown.map(({ out_of, ...one }) => ({ ...one, count: countOf(one) })) : shown,
+    total: groups.length,
+    count: groups.reduce((sum, one) => sum + countOf(one), 0),
+    next_cursor: end < groups.length ? String(end) : undefined,
   };
 }
 

@@ -126,6 +126,22 @@ export async function countMatches(filter: Filter, table: DeadLetterTable): Prom
   );
 }
 
+/** How many rows of each group match. It reads the index entry of each. */
+export async function countByGroup(
+  filter: Filter,
+  table: DeadLetterTable,
+): Promise<ReadonlyMap<string, number>> {
+  const range = rangeOf(filter);
+  if (range[0] > range[1]) return new Map();
+  const queries = await planQueries(filter, table);
+  const pages = await Promise.all(queries.map((query) => queryAll(query(range), table)));
+  const byGroup = Map.groupBy(
+    pages.flatMap(({ items }) => items),
+    ({ group }) => group?.S ?? "",
+  );
+  return new Map(Array.from(byGroup, ([group, { length }]) => [group, length]));
+}
+
 /** One page of the rows that match, merged from all shards. A cursor is the position of a row. */
 export async function queryRows(
   filter: Filter,

@@ -85,7 +85,7 @@ export const writeProgress = (progress: Progress): string | undefined =>
 
 /** Reads the next keys of one shard in list order. `rest` is empty at the end of the shard. */
 export async function readKeys(
-  filter: c.EventFilter,
+  filter: c.EventListFilter,
   { shard, after }: ShardPosition,
   options: { readonly Limit?: number; readonly Select?: "COUNT" },
   now: number,
@@ -113,7 +113,7 @@ const READ_FACTOR = 5;
  * @param now epoch milliseconds; decides which events are overdue
  */
 export async function listRows(
-  filter: c.EventFilter,
+  filter: c.EventListFilter,
   { limit, cursor }: PageRequest,
   now: number,
   context: OperationsContext,
@@ -163,7 +163,7 @@ const STEP_KEYS = 2_000;
 const STEP_ROWS = 400;
 const FILTER_COLUMNS = [
   ...["event_id", "status", "no_notification"],
-  ...["event_type", "recorded_at", "due_at", "parked_at"],
+  ...["event_type", "recorded_at", "due_at", "parked_at", "sent_at", "sent_by"],
 ];
 
 /**
@@ -171,7 +171,7 @@ const FILTER_COLUMNS = [
  * earlier steps.
  */
 export async function countStep(
-  filter: c.EventFilter,
+  filter: c.EventListFilter,
   cursor: string | undefined,
   now: number,
   context: OperationsContext,
@@ -182,7 +182,7 @@ export async function countStep(
   const isAllSent =
     state === "sent" &&
     Object.values(conditions).every((one) => one === undefined) &&
-    (await readItems(context, context.tables.Ops, [opsKey(flags.noNotification)])).length === 0;
+    !(await mayLackNotifications(context));
   const usesIndexOnly = isAllSent || indexFor(filter).isExact;
   const countShard = async (position: ShardPosition) => {
     if (usesIndexOnly) {
@@ -202,6 +202,10 @@ export async function countStep(
   return { count: Math.max(0, total), capped: next_cursor !== undefined, next_cursor };
 }
 
+/** Whether the app has ever recorded an event without a notification. No index tells those from sent ones. */
+export const mayLackNotifications = async (context: OperationsContext): Promise<boolean> =>
+  (await readItems(context, context.tables.Ops, [opsKey(flags.noNotification)])).length > 0;
+
 async function countUnsent(now: number, context: OperationsContext): Promise<number> {
   const countAll = async (state: c.EventState, cursor?: string): Promise<number> => {
     const { count, next_cursor } = await countStep({ state }, cursor, now, context);
@@ -213,7 +217,7 @@ async function countUnsent(now: number, context: OperationsContext): Promise<num
 
 /** Counts as far as one step of {@link countStep} gets. */
 export async function countEvents(
-  filter: c.EventFilter,
+  filter: c.EventListFilter,
   now: number,
   context: OperationsContext,
 ): Promise<c.Count> {
@@ -222,37 +226,46 @@ export async function countEvents(
 }
 
 /** The index that serves a filter. `isExact`: the query alone applies the whole filter. */
-function indexFor({ state, event_type, from, to }: c.EventFilter) {
+function indexFor({ state, from, to, event_type, sent_by, sent_from, sent_to }: c.EventListFilter) {
+  const needsRows = [event_type, sent_by, sent_from, sent_to].some(isGiven);
   if (state === undefined || state === "sent" || state === "no_notification") {
-    const isExact = state === undefined && event_type === undefined;
+    const isExact = state === undefined && !needsRows;
     return { index: "timeline", isAscending: false, isExact } as const;
   }
-  const isExact = [event_type, from, to].every((one) => one === undefined);
+  const isExact = !needsRows && ![from, to].some(isGiven);
   return { index: "pending", isAscending: true, isExact } as const;
 }
 
+const isGiven = (condition: string | undefined): boolean => condition !== undefined;
+
 /** Where the index lists one shard of a list. */
-function rangeOf(filter: c.EventFilter, shard: string, now: number): IndexRange {
+function rangeOf(filter: c.EventListFilter, shard: string, now: number): IndexRange {
   const { index } = indexFor(filter);
-  const { state, from, to } = filter;
-  if (index === "timeline") return { index, partition: shard, period: { from, to } };
+  const { state, from, to, sent_to } = filter;
+  // An event is recorded before it is sent.
+  if (index === "timeline") return { index, partition: shard, period: { from, to: to ?? sent_to } };
+  if (state === "on_time") return { index, partition: shard, period: { from: isoTime(now + 1) } };
   const partition = state === "parked" ? stoppedPartition(shard) : shard;
   return { index, partition, period: state === "stale" ? { to: isoTime(now) } : {} };
 }
 
-export function matches(
-  row: InboxRow,
-  { state, event_type, from, to }: c.EventFilter,
-  now: number,
-): boolean {
-  const { recorded_at = "" } = row;
-  const actual = stateOf(row, now);
+export function matches(row: InboxRow, filter: c.EventListFilter, now: number): boolean {
+  const { state, event_type, from, to, sent_by, sent_from, sent_to } = filter;
+  const { recorded_at = "", sent_at } = row;
   return (
-    (state === undefined || actual === state || (state === "pending" && actual === "stale")) &&
+    (state === undefined || isSelectedBy(state, stateOf(row, now))) &&
     (event_type === undefined || row.event_type === event_type) &&
     (from === undefined || recorded_at >= from) &&
-    (to === undefined || recorded_at <= to)
+    (to === undefined || recorded_at <= to) &&
+    (sent_by === undefined || row.sent_by === sent_by) &&
+    (sent_from === undefined || (sent_at !== undefined && sent_at >= sent_from)) &&
+    (sent_to === undefined || (sent_at !== undefined && sent_at <= sent_to))
   );
+}
+
+function isSelectedBy(wanted: c.EventFilter["state"], actual: c.EventState): boolean {
+  if (wanted === "on_time") return actual === "pending";
+  return actual === wanted || (wanted === "pending" && actual === "stale");
 }
 
 /** Indents JSON and keeps all digits of its numbers. Other text is returned unchanged. */

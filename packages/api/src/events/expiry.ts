@@ -7,6 +7,7 @@ import type { Cache } from "../base/cache.ts";
 import type { OperationsContext } from "../base/context.ts";
 import type * as c from "../contract.ts";
 import { readKeys, readRows } from "./events.ts";
+import { sampleOf } from "./sample.ts";
 
 const DAY_MILLISECONDS = 86_400_000;
 /** Only a row says whether it is pending, is kept forever or was sent again. */
@@ -20,24 +21,26 @@ const CACHE_MILLISECONDS = 300_000;
 
 export async function readExpiry(cache: Cache, context: OperationsContext): Promise<c.EventExpiry> {
   const retention_days = context.retentionDays ?? limits.defaultRetentionDays;
-  const { count, capped } = await cache(
+  const { count, capped, isSample } = await cache(
     "expiring",
     () => estimate(retention_days, context),
-    ({ isSample }) => (isSample ? CACHE_MILLISECONDS : 0),
+    ({ isWhole }) => (isWhole ? 0 : CACHE_MILLISECONDS),
   );
-  return { retention_days, next_day: { count, capped } };
+  return { retention_days, next_day: { count, capped }, exact: !isSample };
 }
 
 async function estimate(retentionDays: number, context: OperationsContext) {
   const now = context.clock();
   const start = now - retentionDays * DAY_MILLISECONDS;
-  const { ids, total, capped } = await readPeriod(
-    { from: isoTime(start), to: isoTime(start + DAY_MILLISECONDS) },
-    context,
-  );
+  const to = isoTime(start + DAY_MILLISECONDS);
+  // An older row expires in the next day if it was sent late. But many may be kept forever.
+  const older = await readPeriod({ to }, context);
+  const isWhole = older.total <= SAMPLE_ROWS;
+  const { ids, total, capped } = isWhole
+    ? older
+    : await readPeriod({ from: isoTime(start), to }, context);
   // From the whole day: one import at its start can have a type that is kept forever.
-  const step = Math.ceil(ids.length / SAMPLE_ROWS);
-  const sample = ids.filter((_, index) => index % step === 0);
+  const sample = sampleOf(ids, SAMPLE_ROWS);
   const rows = await readRows(sample, context, ["event_id", "ttl"]);
   const { length } = [...rows.values()].filter(
     ({ ttl = 0 }) => ttl * 1_000 > now && ttl * 1_000 <= now + DAY_MILLISECONDS,
@@ -46,6 +49,7 @@ async function estimate(retentionDays: number, context: OperationsContext) {
     count: length && Math.round((total * length) / sample.length),
     capped: capped && length > 0,
     isSample: sample.length < total,
+    isWhole,
   };
 }
 

@@ -1,4 +1,4 @@
-// What has been sent lately. Counting the rows would cost more with every event, so these figures
+// What has been sent. Counting a day's rows would cost more with every event, so the recent figures
 // come from the counters and from the sweeper's runs.
 import { paginateQuery } from "@aws-sdk/client-dynamodb";
 import { isoTime } from "@todoke/core/base/time";
@@ -7,6 +7,7 @@ import { opsRangeQuery, readOpsItem } from "@todoke/core/ops/store";
 import type { Cache } from "../base/cache.ts";
 import type { OperationsContext } from "../base/context.ts";
 import type * as c from "../contract.ts";
+import { countInbox } from "../events/inbox-counts.ts";
 import { readFigures } from "./metrics.ts";
 
 const HOUR_MILLISECONDS = 3_600_000;
@@ -21,13 +22,14 @@ export async function readSummary(
 ): Promise<c.EventSummary> {
   const now = context.clock();
   const query = opsRangeQuery(kinds.run, isoTime(now - HOUR_MILLISECONDS), isoTime(now), context);
-  const [{ latency }, pages] = await Promise.all([
+  const [{ latency }, pages, inbox] = await Promise.all([
     cache(
       "last day",
       () => readFigures("hour", now - 24 * HOUR_MILLISECONDS, now, context),
       ({ items }) => (items.length > FEW_ROWS ? CACHE_MILLISECONDS : 0),
     ),
     Array.fromAsync(paginateQuery({ client: context.dynamodb }, query)),
+    countInbox(cache, context),
   ]);
   const runs = pages.flatMap(({ Items = [] }) => Items.map((item) => readOpsItem(kinds.run, item)));
   const ids = new Set(runs.flatMap(({ sent_ids = [] }) => sent_ids).toReversed());
@@ -36,5 +38,6 @@ export async function readSummary(
     sent_last_day: latency.count,
     recovered_last_hour: runs.reduce((sum, { sent }) => sum + sent, 0),
     recovered_ids: [...ids].slice(0, NAMED_EVENTS),
+    inbox,
   };
 }

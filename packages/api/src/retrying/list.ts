@@ -63,8 +63,8 @@ export async function listRetrying(
   const isMatch = matcherOf(filter, caller);
   const after = readCursor(filter.cursor, Cursor)?.after ?? "";
   const subscribers = filter.reader === "consumer" ? [] : await listSubscribers(context);
-  const readers = [consumerOf(context), ...(subscribers ?? [])].filter(
-    ({ name }) => (filter.reader ?? name) === name,
+  const readers = [consumerOf(context), ...(subscribers ?? [])].filter(({ name }) =>
+    filter.reader === "subscribers" ? name !== "consumer" : (filter.reader ?? name) === name,
   );
   const readPage = async (read: typeof readAllRetries) => {
     const readOne = (one: Reader) =>
@@ -86,8 +86,8 @@ export async function listRetrying(
     };
     return { page, isMostlyFinished: page.items.length < chosen.length / 2 };
   };
-  const { reason, type, group, terms, limit } = filter;
-  if ((reason ?? type ?? group ?? terms) === undefined && limit <= USUAL_PAGE_ROWS) {
+  const { reason, type, from, to, group, terms, limit } = filter;
+  if ((reason ?? type ?? from ?? to ?? group ?? terms) === undefined && limit <= USUAL_PAGE_ROWS) {
     const { page, isMostlyFinished } = await readPage(readRecentRetries);
     // The oldest events often finish first. A long list must not look empty because of that.
     if (!isMostlyFinished) return page;
@@ -160,7 +160,7 @@ function matchesOf(reader: Reader, rows: readonly RetryRow[], isMatch: (row: Ret
 const isClearlyMore = (inFlight: number, listed: number): boolean => inFlight > 1.1 * listed + 50;
 
 function matcherOf(
-  { reason, type, group, terms }: Partial<RetryingFilter>,
+  { reason, type, from, to, group, terms }: Partial<RetryingFilter>,
   caller: Caller,
 ): (row: RetryRow) => boolean {
   const parts = terms?.map(foldText);
@@ -173,6 +173,8 @@ function matcherOf(
   return (row) =>
     (reason === undefined || row.reason === reason) &&
     (type === undefined || row.event_type === type) &&
+    (from === undefined || row.first_at >= from) &&
+    (to === undefined || row.first_at <= to) &&
     (group === undefined || row.message_group_id === group) &&
     (parts === undefined || parts.some((part) => holds(row, part)));
 }

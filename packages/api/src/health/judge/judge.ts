@@ -70,7 +70,8 @@ export function judge(facts: Facts, before: Memory): { overview: c.Overview; mem
     ),
     consumer: facts.consumer,
     backlog,
-    retrying: countRetrying(facts),
+    retrying: topic && countRetrying(queues),
+    retrying_by: { consumer: countRetrying([events]), subscribers: topic && countRetrying(others) },
     sweeper,
     dead_letters: facts.deadLetters,
     undelivered,
@@ -85,9 +86,9 @@ export function judge(facts: Facts, before: Memory): { overview: c.Overview; mem
 export const mayHaveMessages = ({ content }: QueueFacts): boolean =>
   content === undefined || content.waiting + content.in_flight > 0;
 
-function countRetrying({ queues, topic }: Facts): c.Count | undefined {
+function countRetrying(queues: readonly QueueFacts[]): c.Count | undefined {
   const lists = queues.flatMap(({ content }) => content?.retries ?? []);
-  const isKnown = topic && lists.length === queues.length && !lists.some((one) => one.isUnread);
+  const isKnown = lists.length === queues.length && !lists.some((one) => one.isUnread);
   if (!isKnown) return undefined;
   return {
     count: lists.reduce((sum, { rows }) => sum + rows.length, 0),

@@ -1,0 +1,121 @@
+// How many inbox rows there are, and how many of them are finished. The consumer's counters cannot
+// say that: they have no expiry, and a process keeps its last counts until its next batch.
+import { limits } from "@todoke/core/base/limits";
+import { readFewUnsent } from "@todoke/core/inbox/few-unsent";
+import { allShards } from "@todoke/core/inbox/row";
+import { sha256Hex } from "@todoke/core/messages/fingerprint";
+import type { Cache } from "../base/cache.ts";
+import type { OperationsContext } from "../base/context.ts";
+import { inboxOf } from "../base/items.ts";
+import type * as c from "../contract.ts";
+import { mayLackNotifications, readKeys, readRows } from "./events.ts";
+import { sampleOf } from "./sample.ts";
+
+/** Per shard, for exact counts. With up to 1,200 events, a shard almost never has more. */
+const FEW_KEYS = 100;
+/** Of the one shard that an estimate reads. They stand for 80,000 events. */
+const MOST_KEYS = 5_000;
+/** So many unsent events are read with one call. More take two queries for each shard. */
+const FEW_UNSENT = 200;
+const SAMPLE_ROWS = 100;
+/** An estimate is used this long per event, because a larger one reads more keys. */
+const MILLISECONDS_PER_EVENT = 30;
+const LONGEST_CACHE_MILLISECONDS = 300_000;
+const HOUR_MILLISECONDS = 3_600_000;
+
+/** Counts a small inbox exactly, at each call. A large one is estimated. */
+export function countInbox(cache: Cache, context: OperationsContext): Promise<c.InboxCounts> {
+  return cache(
+    "inbox counts",
+    async () => (await countFew(cache, context)) ?? estimate(context),
+    ({ exact, recorded }) =>
+      exact ? 0 : Math.min(recorded.count * MILLISECONDS_PER_EVENT, LONGEST_CACHE_MILLISECONDS),
+  );
+}
+
+/** @returns undefined if a shard has too many events */
+async function countFew(
+  cache: Cache,
+  context: OperationsContext,
+): Promise<c.InboxCounts | undefined> {
+  const { keys, ids, capped } = await readShards({}, allShards(), FEW_KEYS, context);
+  if (capped) return undefined;
+  const finished = await withoutUnsent(ids, allShards(), context);
+  // Each row costs a read unit. It never gains or loses its notification, so the same keys have
+  // the same count.
+  const silent = (await mayLackNotifications(context))
+    ? await cache(
+        `without notification ${sha256Hex(JSON.stringify(keys))}`,
+        () => countWithoutNotification(ids, context),
+        () => HOUR_MILLISECONDS,
+      )
+    : 0;
+  return {
+    exact: true,
+    recorded: { count: ids.length, capped },
+    sent: { count: finished.length - silent, capped },
+    no_notification: { count: silent, capped },
+  };
+}
+
+/** Ids are spread evenly, so one shard stands for all. */
+async function estimate(context: OperationsContext): Promise<c.InboxCounts> {
+  const shards = allShards().slice(0, 1);
+  const { ids, capped } = await readShards({}, shards, MOST_KEYS, context);
+  const finished = await withoutUnsent(ids, shards, context);
+  const isMixed = await mayLackNotifications(context);
+  const sample = isMixed ? sampleOf(finished, SAMPLE_ROWS) : [];
+  const found = await countWithoutNotification(sample, context);
+  const silent = found && (finished.length * found) / sample.length;
+  // Further digits would suggest a precision that it does not have.
+  const scale = (inShard: number): c.Count => ({
+    count: Number((inShard * limits.shardCount).toPrecision(2)),
+    capped,
+  });
+  // The other shards may have a few, so 0 would be a guess.
+  const ifSeen = (inShard: number) => (inShard > 0 ? scale(inShard) : undefined);
+  return {
+    exact: false,
+    recorded: scale(ids.length),
+    sent: ifSeen(finished.length - silent),
+    no_notification: isMixed ? ifSeen(silent) : { count: 0, capped: false },
+  };
+}
+
+async function readShards(
+  filter: c.EventFilter,
+  shards: readonly string[],
+  Limit: number,
+  context: OperationsContext,
+) {
+  const pages = await Promise.all(
+    shards.map((shard) => readKeys(filter, { shard }, { Limit }, context.clock(), context)),
+  );
+  return {
+    keys: pages.flatMap((page) => page.keys),
+    ids: pages.flatMap((page) => page.ids),
+    capped: pages.some(({ rest }) => rest.length > 0),
+  };
+}
+
+/** @param shards those that the ids are in */
+async function withoutUnsent(
+  ids: readonly string[],
+  shards: readonly string[],
+  context: OperationsContext,
+): Promise<string[]> {
+  const few = await readFewUnsent(inboxOf(context), FEW_UNSENT);
+  const read = async (state: "pending" | "parked") =>
+    few?.[state] ?? (await readShards({ state }, shards, MOST_KEYS, context)).keys;
+  const keys = await Promise.all([read("pending"), read("parked")]);
+  const unsent = new Set(keys.flat().map(({ id }) => id));
+  return ids.filter((id) => !unsent.has(id));
+}
+
+async function countWithoutNotification(
+  ids: readonly string[],
+  context: OperationsContext,
+): Promise<number> {
+  const rows = await readRows(ids, context, ["event_id", "no_notification"]);
+  return [...rows.values()].filter((row) => row.no_notification).length;
+}

@@ -1,0 +1,5 @@
+/** At most so many of the ids, spread evenly over the list. */
+export function sampleOf(ids: readonly string[], most: number): string[] {
+  const step = Math.ceil(ids.length / most);
+  return ids.filter((_, index) => index % step === 0);
+}
