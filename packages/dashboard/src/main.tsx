@@ -28,6 +28,7 @@ import "./styles/base.css";
 import "./styles/elements.css";
 import "./styles/frame.css";
 import "./styles/pages.css";
+import "./styles/events.css";
 import "./styles/dead-letters.css";
 import "./styles/send-again.css";
 import "./styles/retrying.css";

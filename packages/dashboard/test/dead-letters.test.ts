@@ -31,7 +31,7 @@ test("order 10100 sent again with other data: another version was sent, this one
   await send([order("10100", { freight: 900 })]);
   await untilOpen(1);
   const page = await open("/dead-letters");
-  await says(region(page, "List"), "10100 Another version was sent. This one was not.");
+  await says(region(page, "List"), /Open 10100 .* Another version was sent. This one was not./);
   await says(region(page, "Causes"), /Same id, different data 1.*identity:.*None for \d+s Since/);
   expect((await textOf(region(page, "Causes"))).match(/must keep their ids/g)).toHaveLength(1);
 });
@@ -79,12 +79,15 @@ test("a schema_failed that fails again as definition_failed shows the new reason
     /Failed Does not fit.*Corrected.*Failed Our code failed on it/,
   );
   await page.goBack();
-  await says(jobsOf(page), "0 of 1 succeeded 1 redriven: 1 failed again (Our code failed on it)");
   await says(region(page, "Causes"), /1 in total.*Our code failed on it 1/);
-  await says(region(page, "List"), /1 in total.*P-1.*Our code failed on it/);
-  await page.getByRole("radio", { name: "Undelivered notifications" }).check({ force: true });
+  await says(region(page, "List"), /Redrive 1 .*P-1.*Our code failed on it/);
+  await page.getByRole("link", { name: "Undelivered" }).click();
   await says(page.getByRole("main"), "No undelivered notifications");
-  expect(await jobsOf(page).count()).toBe(0);
+  await page.goto(`/jobs/${encodeURIComponent((await act("GET", "/jobs")).items[0].id)}`);
+  await says(
+    page.getByRole("main"),
+    "0 of 1 succeeded 1 redriven: 1 failed again (Our code failed on it)",
+  );
 });
 
 test("an operator checks and corrects a body, and the original stays", async () => {
@@ -126,7 +129,7 @@ test("redrive 500, half fail again: the page shows one number at every moment", 
     const numbers = (pattern: RegExp) =>
       Array.from(text.matchAll(pattern), ([, digits]) => Number(digits));
     const [all = 0, ...groups] = numbers(/Redrive (\d+) …/g).reverse();
-    const figures = [all, groups.reduce((a, b) => a + b, 0), ...numbers(/List\s+(\d+) in total/g)];
+    const figures = [all, groups.reduce((a, b) => a + b, 0), ...numbers(/(\d+) dead letters/g)];
     if (new Set(figures).size > 1) disagreements.push(figures);
     return text.includes("250 of 500 succeeded") ? figures : [];
   };
@@ -147,7 +150,7 @@ test("the tab's count follows the list, without waiting for its own poll", async
   await untilOpen(4);
   await pauseClock(page);
   await page.clock.fastForward(6_000);
-  await says(region(page, "List"), "4 in total");
+  await says(region(page, "Filters"), "4 dead letters");
   await says(link, "4");
 });
 
@@ -275,7 +278,7 @@ test("a discard needs a typed confirmation, and can be undone", async () => {
   await submit.click();
   await says(jobsOf(page), "2 discarded");
   await says(region(page, "Causes"), "Not JSON 1");
-  await page.getByRole("radio", { name: "Discarded" }).check({ force: true });
+  await page.getByLabel("Status").selectOption("Discarded");
   await page.getByRole("button", { name: "Restore 2 …" }).click();
   await confirm(page, "They were real", "Restore 2");
   await untilOpen(3);

@@ -23,7 +23,7 @@ test("an event without a notification has a state of its own, and cannot be sent
   expect(await textOf(main)).not.toMatch(/Send again|Sent|be published|Opener/);
 
   await page.goto("/");
-  await updatesTo(main, /No problems.*Sent about 0 /);
+  await updatesTo(main, /No problems.*Sent 0 No notification 1 /);
   await says(page.locator(".plot .legend").first(), "No notification");
 });
 

@@ -18,6 +18,8 @@ const paths = [
   ...[
     "/events?state=pending",
     "/events?state=parked",
+    "/events?state=stale",
+    "/events?state=no_notification",
     "/events?state=sent&event_type=order.placed",
   ],
   ...["/subscribers", "/dead-letters?kind=undelivered", "/sandbox", "/search?text=sent"],
@@ -172,8 +174,9 @@ test("a page sends its requests in parallel", async () => {
   await expect.poll(() => [...requested]).toEqual(expect.arrayContaining(all));
   // Only the total waits for the list, which it would otherwise slow down.
   expect([...requested]).not.toContain("/event-count");
-  // The types are read when their field is shown.
-  await page.getByRole("button", { name: "Filters" }).click();
+  // The types are read when their field is used.
+  expect([...requested]).not.toContain("/event-types");
+  await page.getByLabel("Type", { exact: true }).focus();
   await expect.poll(() => [...requested]).toContain("/event-types");
 });
 
@@ -235,12 +238,8 @@ test("a failed refresh shows one small error, and the charts stay in place", asy
   expect(await distance()).toBe(before);
 });
 
-test("the overview's counts agree with its chart and with the lists that they link to", async () => {
+test("the overview's chart has every send", async () => {
   const page = await open("/");
-  const counts = page.getByRole("navigation", { name: "States" });
-  await says(counts, /Dead letters 2 \+ 1 undelivered Pending [23] .*Stopped 1 .*about \d/);
-  const pending = /Pending (\d+)/.exec(await textOf(counts))?.[1];
-  const sent = Number(/about (\d+)/.exec(await textOf(counts))?.[1]);
   const chart = page.getByRole("region", { name: "Recorded and sent" });
   await chart.getByRole("button", { name: "As a table" }).click();
   const unfinished = await page.getByText("so far").count();
@@ -251,9 +250,8 @@ test("the overview's counts agree with its chart and with the lists that they li
   const sends = cells.filter((_, index) => headings[index % headings.length]?.startsWith("Sent"));
   // The chart also has the sends that an operator repeated.
   const { sent_operator } = (await act("GET", "/metrics")).total;
-  expect(sends.reduce((sum, cell) => sum + Number(cell), 0)).toBe(sent + sent_operator);
-  await counts.getByRole("link", { name: "Pending" }).first().click();
-  await says(page.getByRole("main"), `${pending} events`);
+  const { sent_last_day } = await act("GET", "/event-summary");
+  expect(sends.reduce((sum, cell) => sum + Number(cell), 0)).toBe(sent_last_day + sent_operator);
 });
 
 test("at 1,024 pixels the navigation is a column, and a toast covers no button", async () => {
@@ -278,7 +276,7 @@ test("at 1,024 pixels the navigation is a column, and a toast covers no button",
   expect(await rightOf(id)).toBeLessThanOrEqual(await rightOf(cell));
   const date = row.locator("time").first();
   await says(date, "Dec 31, 2019");
-  expect(await rightOf(date)).toBeLessThanOrEqual(await rightOf(row.locator(".cell-recorded_at")));
+  expect(await rightOf(date)).toBeLessThanOrEqual(await rightOf(row.locator(".cell-time")));
 
   await page.context().setOffline(true);
   const banners = page.locator(".banner");
@@ -306,7 +304,7 @@ test("on a phone, the select-all box is in line with the boxes of the rows", asy
 });
 
 /** Runs in the page. Lists labels that are cut off, and tables that scroll sideways. */
-const CUT_OFF = `[...document.querySelectorAll(".pill, .badge, .place, thead th, .cell-ttl, .counts a, .tabs a, .table-scroll")]
+const CUT_OFF = `[...document.querySelectorAll(".pill, .badge, .place, thead th, .cell-ttl, .counts a, .table-scroll")]
   .filter((one) => {
     if (!one.checkVisibility() || (innerWidth < 960 && one.closest("thead"))) return false;
     const frame = one.parentElement.closest("td, .panel, body").getBoundingClientRect();
@@ -317,7 +315,7 @@ const CUT_OFF = `[...document.querySelectorAll(".pill, .badge, .place, thead th,
 /** Runs in the page. Leaves out errors and payloads, which are shown unchanged. */
 const OWN_TEXT = `{
   const main = document.querySelector("main").cloneNode(true);
-  for (const one of main.querySelectorAll(".error, .cell-note[title], .dead-letter p.small, .mono, code, pre")) one.remove();
+  for (const one of main.querySelectorAll(".error, .cell-note[title], .mono, code, pre")) one.remove();
   main.textContent;
 }`;
 

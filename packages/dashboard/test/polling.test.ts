@@ -121,6 +121,8 @@ async function itemsOfOnePoll(): Promise<Record<string, number>> {
   const items: Record<string, number> = {};
   for (const [path, loaded] of Object.entries(PAGES)) {
     const { page, skip } = await watch(path, loaded);
+    // It reads every key of a small inbox, which would hide a list that grows. The API tests its bound.
+    await page.route("**/api/v1/event-summary", (route) => route.fulfill({ json: {} }));
     // Everything is due once, so that all pauses begin now.
     await skip(600_000);
     // Events reads its whole page once a minute.

@@ -32,21 +32,25 @@ test("an event that waits, its group and a failing subscriber can be seen until 
   await expect.poll(async () => (await act("GET", "/retrying")).total).toBe(3);
 
   await page.reload();
-  const row = (id: string) => page.getByRole("row", { name: new RegExp(`^${id}`) });
+  const row = (id: string) => page.getByRole("row", { name: new RegExp(`^\\w+ ${id}`) });
   await says(
     row("gift-1"),
-    /Consumer · gift.received Waits on purpose \(NotYet\) The season does not exist Holds back its message group K-0815 \d+ since/,
+    /^ ?Waiting gift-1 gift.received .* Consumer · Waits on purpose \(NotYet\) The season does not exist Holds back its message group K-0815/,
   );
   await says(row("winter"), "Waits behind an earlier event Behind gift-1");
   await says(
     row("plan-cancelled"),
-    /Opener · season.planned The handler failed Error: The season is/,
+    /^ ?Failed .* season.planned .* Opener · The handler failed Error: The season is/,
   );
   expect(await exportCsv(page)).toHaveLength(4);
 
   await row("gift-1").getByRole("link", { name: "K-0815" }).click();
   await says(main, / 2 events Clear filters/);
   await page.getByRole("link", { name: "Clear filters" }).click();
+  const states = page.getByRole("navigation", { name: "States" });
+  await updatesTo(states, /^Not recorded Retrying 2 .* At subscribers Retrying 1 /);
+  await states.getByRole("link", { name: "Retrying 1" }).click();
+  await says(main, / 1 event Export CSV/);
   await page.getByLabel("Handled by").selectOption("Opener");
   await says(main, / 1 event Clear filters/);
   expect(new URL(page.url()).searchParams.get("reader")).toBe("subscriber:Opener");

@@ -46,7 +46,7 @@ test("a search for an order lists what it found, and what it could not search", 
   await says(main, "Open an event to see the events that it caused");
   await says(region(page, "Events"), "5 in total");
   await says(region(page, "Retrying"), "pay-O-1001");
-  await says(main, /C-42 \(guessed id\).*refund-O-1001 Open/);
+  await says(main, /C-42 \(guessed id\).*Open refund-O-1001/);
 
   await page.goto("/search?text=superseded-1");
   await says(main, /superseded-1 was superseded on .* It wrote and published nothing/);
@@ -65,8 +65,9 @@ test("a guessed id is marked in the list, its export, its page and the event's p
   const page = await open("/dead-letters");
   const main = page.getByRole("main");
   // It is not "Id taken": the event C-42 is another one.
-  await says(main, /C-42 \(guessed id\) Open.*refund-O-1001 Open/);
-  const [header, guessed, stated] = await exportCsv(page, "last");
+  await says(main, /Open C-42 \(guessed id\).*Open refund-O-1001/);
+  expect(await main.innerText()).not.toContain("An event with this id was recorded");
+  const [header, guessed, stated] = await exportCsv(page);
   expect(header).toMatch(/"event_id_guessed"$/);
   expect(guessed).toMatch(/"C-42".*true"?$/);
   expect(stated).toMatch(/"refund-O-1001".*,("")?$/);

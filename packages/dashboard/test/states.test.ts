@@ -70,7 +70,10 @@ const row = (page: Page, id: string): Locator => page.locator(`[data-row="${id}"
 
 test("How many notifications are stuck? No click, and one for their list.", async () => {
   const page = await open("/");
-  await says(states(page), /Retrying 0 .*Dead letters 0 .*Pending 3 .*Overdue 2 .*Stopped 0 /);
+  await says(
+    states(page),
+    /Retrying 0 .*Dead letters 0 Recorded 10 Pending 1 Overdue 2 Stopped 0 Sent 7 At subscribers Retrying 0 Undelivered 1$/,
+  );
   await state(page, "Overdue").click();
   await says(page.getByRole("main"), "2 events");
   await says(row(page, "overdue-1"), /Overdue overdue-1 .* no TTL yet 1 .* ago/);
@@ -78,14 +81,13 @@ test("How many notifications are stuck? No click, and one for their list.", asyn
 
 test("When does this event expire? One click, and a second for the exact time.", async () => {
   const page = await open("/");
-  await says(region(page, "TTL"), /kept 30 days .* Expire within 24 hours about 1 /);
+  await says(region(page, "TTL"), /kept 30 days .* Expire within 24 hours (about )?1 /);
   await state(page, "Sent").click();
   await says(row(page, "paid-1"), /in 29d/);
   await says(row(page, "old-1"), /in 11h/);
   await row(page, "paid-1").getByRole("link").click();
-  const { event } = await act("GET", "/events/paid-1");
   await says(page.locator(".page-head"), "Expires in 29d 23h");
-  await says(region(page, "TTL"), String(event.ttl));
+  await says(region(page, "TTL"), /Expires Jun 19, \d\d:\d\d DynamoDB/);
 });
 
 test("What did the sweeper recover in the last hour? No click, and one for each run.", async () => {
@@ -124,14 +126,17 @@ test("the heading is only the verdict, and the first screen has the states, the 
 });
 
 test.for([
-  ["/events", "All"],
-  ["/events?state=no_notification", "All"],
-  ["/retrying?reader=consumer", "Retrying 0"],
-  ["/dead-letters?kind=undelivered", "Dead letters 0 + 1 undelivered"],
-  ["/events?state=pending", "Pending 3"],
+  ["/events", "Recorded 10"],
+  ["/events?state=no_notification", "No notification 0"],
+  ["/retrying?reader=consumer", /^Retrying 0$/],
+  ["/retrying?reader=subscriber:Mailer", /^Retrying 0$/],
+  ["/retrying", "Retrying 0 Retrying 0"],
+  ["/dead-letters", "Dead letters 0"],
+  ["/dead-letters?kind=undelivered", "Undelivered 1"],
+  ["/events?state=pending", /^Pending [01]/],
   ["/events?state=stale", /^Overdue [23]/],
   ["/events?state=parked", "Stopped 0"],
-  ["/events?state=sent", /^Sent about 5 in 24 hours/],
+  ["/events?state=sent", /^Sent 7$/],
 ] as const)("%s is a tab of Events", async ([path, tab]) => {
   const page = await open(path);
   await says(heading(page), /^Events$/);
@@ -139,10 +144,9 @@ test.for([
   await says(page.getByRole("banner").locator("[aria-current=page]"), /^Events/);
 });
 
-test("with only undelivered notifications, Dead letters leads to them", async () => {
+test("Undelivered leads to its notifications", async () => {
   const page = await open("/");
-  await says(state(page, "Dead letters"), "1 undelivered");
-  await state(page, "Dead letters").click();
+  await state(page, "Undelivered").click();
   await says(region(page, "List"), "mailer gives up 1");
 });
 
@@ -154,12 +158,12 @@ test("the sweeper is not on schedule while the overview fails", async () => {
 });
 
 test("a count that cannot be read is not shown as 0", async () => {
-  const json = { ...(await act("GET", "/overview")), retrying: undefined };
+  const json = { ...(await act("GET", "/overview")), retrying_by: {} };
   const page = await open("/system");
   await page.route("**/api/v1/overview?*", (route) => route.fulfill({ json }));
   await page.route("**/api/v1/event-summary", (route) => route.fulfill({ status: 502 }));
   await page.goto("/events");
-  await says(states(page), /Retrying – .*Pending 3 .*Sent –/);
+  await says(states(page), /Retrying – .*Pending \d .*Sent –/);
 });
 
 test("an open list marks an event that becomes undelivered, and its tabs follow", async () => {
@@ -170,5 +174,5 @@ test("an open list marks an event that becomes undelivered, and its tabs follow"
   expect(await textOf(row(page, "mailer gives up 2"))).not.toContain("Undelivered");
   await act("POST", "/sandbox/clock", { seconds: 120 });
   await updatesTo(row(page, "mailer gives up 2"), "Undelivered to Mailer");
-  await updatesTo(states(page), /2 undelivered Pending 0 Overdue 0/);
+  await updatesTo(states(page), /Pending 0 Overdue 0 Stopped 0 Sent 11 .*Undelivered 2/);
 });

@@ -100,7 +100,7 @@ test("an id shows its invisible characters, and an event without business rows e
   await recorded(154);
   const page = await open(`/events/${encodeURIComponent("in\u200bvoice.pdf#1")}`);
   await says(heading(page), "inU+200Bvoice.pdf#1");
-  await says(page.getByRole("region", { name: "TTL" }), /Epoch seconds.*The receipt stays/);
+  await says(page.getByRole("region", { name: "TTL" }), /Expires.*The receipt stays/);
   await says(page.getByRole("region", { name: "Business rows" }), "wrote no business rows");
 });
 

@@ -44,8 +44,8 @@ test("each type has its figures, and they lead to lists with the same totals", a
   };
   await follow("season.opened", "season.opened", / 2 events Clear filters/);
   await follow("season.opened", "2", / 2 events Clear filters/);
-  await follow("season.opened", "1", /List 1 in total/);
-  await follow("price.changed", "1", / 1 event Clear filters.*Handled by/);
+  await follow("season.opened", "1", / 1 dead letter Clear filters/);
+  await follow("price.changed", "1", /Handled by.* 1 event Clear filters/);
   await row(QUIET).getByRole("link").click();
   expect(new URL(page.url()).searchParams.get("event_type")).toBe(QUIET);
   expect(new URL(page.url()).searchParams.has("to")).toBe(true);
@@ -75,7 +75,7 @@ test("a type that fails only in a subscriber is first, and leads to its notifica
   const first = page.getByRole("row").nth(1);
   await says(first, /^user.invited .*0 0 0 0 3 0$/);
   await first.getByRole("link", { name: "3", exact: true }).click();
-  await says(page.getByRole("main"), /List 3 in total.*The mailbox is full/);
+  await says(page.getByRole("main"), /3 notifications.*The mailbox is full/);
 });
 
 test("ignored types are counted, and have no link to an empty list", async () => {

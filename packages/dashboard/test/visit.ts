@@ -117,9 +117,9 @@ export async function confirm(page: Page, reason: string, submit: string | RegEx
   await dialog.waitFor({ state: "detached" });
 }
 
-/** Exports the first or the last list of the page. @returns the lines of the file */
-export async function exportCsv(page: Page, list: "first" | "last" = "first"): Promise<string[]> {
+/** Exports the first list of the page. @returns the lines of the file */
+export async function exportCsv(page: Page): Promise<string[]> {
   const download = page.waitForEvent("download");
-  await page.locator("button", { hasText: "Export CSV" })[list]().click();
+  await page.locator("button", { hasText: "Export CSV" }).first().click();
   return (await readFile(await (await download).path(), "utf8")).trimEnd().split("\r\n");
 }

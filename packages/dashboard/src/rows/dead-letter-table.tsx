@@ -4,8 +4,9 @@ import { Pill, type Tone } from "../elements/pill.tsx";
 import { Id, Moment } from "../elements/values.tsx";
 import { Tick } from "../forms/fields.tsx";
 import { type Advised, adviceOf, titleOfReason } from "../sentences/reasons.ts";
-import { format, moment, t } from "../text/text.ts";
+import { format, t } from "../text/text.ts";
 import { Guessed } from "./guessed.tsx";
+import { ListTable } from "./list-table.tsx";
 
 export const deadLetterPath = (id: string): string => `/dead-letters/${encodeURIComponent(id)}`;
 
@@ -60,59 +61,82 @@ export function DeadLetterPill(props: { of: DeadLetter }): JSX.Element {
   );
 }
 
-/** Dead letters and undelivered notifications, each with a link to its page. */
-export function DeadLetterTable(props: {
-  letters: readonly DeadLetter[];
+interface TableProps {
   /** Ids of rows that have left the list since it was loaded. */
-  gone?: readonly string[];
-  selected?: ReadonlySet<string>;
-  onSelect?: ((id: string) => void) | undefined;
-}): JSX.Element {
+  readonly gone?: readonly string[];
+  readonly selected?: ReadonlySet<string>;
+  readonly onSelect?: ((id: string) => void) | undefined;
+}
+
+/** Dead letters and undelivered notifications, each with a link to its page. */
+export function DeadLetterTable(
+  props: TableProps & { letters: readonly DeadLetter[] },
+): JSX.Element {
+  const columns = () => {
+    const { state, event_id, event_type, ttl } = t().events.columns;
+    const { firstFailed, cause } = t().deadLetters;
+    return { state, event_id, event_type, time: firstFailed, ttl, reason: cause };
+  };
   return (
-    <ul>
-      <For each={props.letters}>
-        {(one) => (
-          <li
-            class="row dead-letter"
-            classList={{ selected: props.selected?.has(one.message_id) }}
-            data-row={one.message_id}
-          >
-            <Show when={props.onSelect}>
-              <Tick
-                label={t().events.select(one.event_id ?? one.message_id)}
-                checked={props.selected?.has(one.message_id) === true}
-                onChange={() => props.onSelect?.(one.message_id)}
-              />
-            </Show>
-            <div>
-              <p class="line">
-                <a href={deadLetterPath(one.message_id)}>
-                  <Id whole text={one.event_id ?? one.message_id} />
-                </a>
-                <Guessed of={one} />
-                <Show
-                  when={props.gone?.includes(one.message_id)}
-                  fallback={<DeadLetterPill of={one} />}
-                >
-                  <Pill tone="idle">{t().deadLetters.changed}</Pill>
-                </Show>
-                <span class="quiet small">
-                  {one.subscriber} {one.event_type} <Moment at={one.failed_at} />
-                </span>
-                <span class="quiet small dead-letter-expiry">
-                  <Show when={one.status === "open"}>{t().event.ttl.kept}</Show>
-                  <Show when={one.body_expires_at}>
-                    {(at) => t().deadLetters.keptUntil(moment(at()))}
-                  </Show>
-                </span>
-              </p>
-              <p class="small">
-                <strong>{reasonTitle(one.reason)}</strong> {one.detail}
-              </p>
-            </div>
-          </li>
-        )}
-      </For>
-    </ul>
+    <ListTable label={t().deadLetters.list} kind="letters" columns={columns()}>
+      <For each={props.letters}>{(one) => <Row {...props} letter={one} />}</For>
+    </ListTable>
+  );
+}
+
+function Row(props: TableProps & { letter: DeadLetter }): JSX.Element {
+  const id = () => props.letter.message_id;
+  const name = () => props.letter.event_id ?? id();
+  const isSelected = () => props.selected?.has(id()) === true;
+  const isGone = () => props.gone?.includes(id()) === true;
+  return (
+    <tr classList={{ selected: isSelected(), gone: isGone() }} data-row={id()}>
+      <td class="cell-check">
+        <Show when={props.onSelect}>
+          <Tick
+            label={t().events.select(name())}
+            checked={isSelected()}
+            onChange={() => props.onSelect?.(id())}
+          />
+        </Show>
+      </td>
+      <td class="cell-state">
+        <Show when={!isGone()} fallback={<Pill tone="idle">{t().events.changed}</Pill>}>
+          <Pill tone={tones[props.letter.status]}>
+            {t().deadLetters.standings[props.letter.status]}
+          </Pill>
+        </Show>
+      </td>
+      <th scope="row" class="cell-event_id">
+        <a href={deadLetterPath(id())}>
+          <Id text={name()} />
+        </a>{" "}
+        <Guessed of={props.letter} />
+      </th>
+      <td class="cell-event_type" title={props.letter.event_type}>
+        {props.letter.event_type ?? t().common.none}
+      </td>
+      <td class="cell-time">
+        <Moment at={props.letter.sent_at} />
+      </td>
+      <td class="cell-ttl" data-label={t().events.columns.ttl}>
+        <Show when={props.letter.status !== "open"} fallback={t().events.never}>
+          <Moment at={props.letter.body_expires_at} as="nearly" />
+        </Show>
+      </td>
+      <td class="cell-reason">
+        <Show when={standingOf(props.letter) !== props.letter.status}>
+          <DeadLetterPill of={props.letter} />
+        </Show>
+        <p>
+          <strong>
+            {[props.letter.subscriber, reasonTitle(props.letter.reason)]
+              .filter(Boolean)
+              .join(" · ")}
+          </strong>
+        </p>
+        <p class="mono">{props.letter.detail}</p>
+      </td>
+    </tr>
   );
 }

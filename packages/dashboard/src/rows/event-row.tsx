@@ -1,9 +1,10 @@
 import type { Event, EventState } from "@todoke/api/contract";
-import { For, type JSX, Show } from "solid-js";
+import { type JSX, Show } from "solid-js";
 import { Pill, StatePill } from "../elements/pill.tsx";
 import { EventLink, Moment } from "../elements/values.tsx";
 import { Tick } from "../forms/fields.tsx";
 import { number, t } from "../text/text.ts";
+import { ListTable } from "./list-table.tsx";
 
 /** The list that a row is in. Only unsent events differ in their attempts. */
 interface ListProps {
@@ -60,7 +61,7 @@ export function EventRow(
       <td class="cell-event_type" title={props.event.event_type}>
         {props.event.event_type ?? t().common.none}
       </td>
-      <td class="cell-recorded_at">
+      <td class="cell-time">
         <Moment at={props.event.recorded_at} />
       </td>
       <td class="cell-ttl" data-label={words().columns.ttl}>
@@ -89,24 +90,25 @@ export function EventRow(
   );
 }
 
-const COLUMNS = ["state", "event_id", "event_type", "recorded_at", "ttl"] as const;
-
-export function EventColumns(props: ListProps): JSX.Element {
-  const columns = () =>
-    [
-      ...COLUMNS,
-      ...(hasAttempts(props) ? (["attempts"] as const) : []),
-      ...(isRetried(props) ? (["due_at"] as const) : []),
-      "note",
-    ] as const;
+export function EventTable(
+  props: ListProps & { selectAll?: JSX.Element; children: JSX.Element },
+): JSX.Element {
+  const columns = () => {
+    const { state, event_id, event_type, recorded_at, ttl, attempts, due_at, note, last_error } =
+      t().events.columns;
+    const always = { state, event_id, event_type, time: recorded_at, ttl };
+    if (!hasAttempts(props)) return { ...always, note };
+    return { ...always, attempts, ...(isRetried(props) && { due_at }), note: last_error };
+  };
   return (
-    <For each={columns()}>
-      {(name) => (
-        <th scope="col" class={`cell-${name}`}>
-          {t().events.columns[name === "note" && hasAttempts(props) ? "last_error" : name]}
-        </th>
-      )}
-    </For>
+    <ListTable
+      label={t().frame.places.events}
+      kind={props.state ?? "recorded"}
+      columns={columns()}
+      selectAll={props.selectAll}
+    >
+      {props.children}
+    </ListTable>
   );
 }
 

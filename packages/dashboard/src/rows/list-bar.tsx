@@ -1,49 +1,123 @@
 import { createMemo, createSignal, type JSX, Show } from "solid-js";
-import { Button } from "../elements/button.tsx";
-import { t } from "../text/text.ts";
+import { api, ask, now, until } from "../api/client.ts";
+import { createPolled } from "../api/live.ts";
+import { Select, TextField } from "../forms/fields.tsx";
+import { fromField, moment, t, toField } from "../text/text.ts";
+import type { ListFilter } from "./list-filter.ts";
 
-/** The line above a tab's list, and the fields of its filter, which open on request. */
-export function ListBar(props: {
-  /** The list's total, or the choices that are always shown. */
-  lead: JSX.Element;
-  /** A field has a value, so the fields start open. */
-  hasValues: boolean;
-  /** The list without its filter. Undefined if it has none. */
-  unfiltered: string | undefined;
-  actions?: JSX.Element;
-  /** The fields. They are created only while they are shown. */
-  children: JSX.Element;
-}): JSX.Element {
+interface FilterProps {
+  readonly filter: ListFilter;
+  /** Gets only the conditions that change. Undefined removes one. */
+  readonly onChange: (changes: ListFilter) => void;
+}
+
+/** The bar above each tab's list: type, time, the tab's own filters, its total and its export. */
+export function ListBar(
+  props: FilterProps & {
+    /** Which time of an event the filter compares. */
+    timeLabel: string;
+    /** The list without its filter. Undefined if it has none. */
+    unfiltered: string | undefined;
+    total: JSX.Element;
+    actions: JSX.Element;
+    /** The tab's own fields. */
+    children?: JSX.Element;
+  },
+): JSX.Element {
   const words = () => t().events.filters;
-  const [isChosen, choose] = createSignal<boolean>();
-  const isOpen = createMemo<boolean>(
-    (wasOpen) => isChosen() ?? (wasOpen || props.hasValues),
-    false,
-  );
   return (
-    <>
-      <div class="line list-bar">
-        <div class="line">{props.lead}</div>
+    <section class="list-bar" aria-label={words().label}>
+      <div class="list-filters">
+        <TypeField filter={props.filter} onChange={props.onChange} />
+        <TimeFields label={props.timeLabel} filter={props.filter} onChange={props.onChange} />
+        {props.children}
+      </div>
+      <div class="list-total">
+        <p>
+          {/* The tabs count without the filter. */}
+          <Show when={props.unfiltered}>{words().filtered} </Show>
+          {props.total}
+        </p>
         <Show when={props.unfiltered}>
           <a class="button button-quiet button-small" href={props.unfiltered}>
             {words().clear}
           </a>
         </Show>
-        <Button
-          small
-          look="quiet"
-          icon="settings"
-          expanded={isOpen()}
-          onPress={() => choose(!isOpen())}
-        >
-          {words().label}
-        </Button>
         {props.actions}
       </div>
-      <Show when={isOpen()}>
-        <section class="panel more-filters" aria-label={words().label}>
-          {props.children}
-        </section>
+    </section>
+  );
+}
+
+function TypeField(props: FilterProps): JSX.Element {
+  // The suggestions cost 100 rows, so they are read only for a user who wants them.
+  const [isUsed, setUsed] = createSignal(false);
+  const types = createMemo(() =>
+    isUsed()
+      ? createPolled(
+          "event types",
+          (signal) => ask(api["event-types"].$get({}, until(signal))),
+          "once",
+        )
+      : undefined,
+  );
+  return (
+    <div class="list-type" onFocusIn={() => setUsed(true)}>
+      <TextField
+        label={t().events.columns.event_type}
+        placeholder={t().events.filters.all}
+        options={types()?.data?.event_types ?? []}
+        value={props.filter.event_type ?? ""}
+        onChange={(text) => props.onChange({ event_type: text.trim() || undefined })}
+      />
+    </div>
+  );
+}
+
+const RANGE_HOURS = { hour: 1, day: 24, week: 7 * 24 } as const;
+const RANGES = ["any", "hour", "day", "week", "custom"] as const;
+
+/** A range such as "Last hour" becomes a fixed time, so that a link shows the same events later. */
+function TimeFields(props: FilterProps & { label: string }): JSX.Element {
+  const words = () => t().events.filters;
+  const [isCustom, setCustom] = createSignal(false);
+  const chosen = () => {
+    const [from, to] = [props.filter.from, props.filter.to].map((at) => at && moment(at));
+    if (isCustom()) return undefined;
+    return from && to ? `${from} – ${to}` : from ? words().since(from) : to && words().until(to);
+  };
+  function choose(range: (typeof RANGES)[number] | "chosen"): void {
+    setCustom(range === "custom");
+    if (range === "custom" || range === "chosen") return;
+    const from = range === "any" ? undefined : new Date(now() - RANGE_HOURS[range] * 3_600_000);
+    props.onChange({ from: from?.toISOString(), to: undefined });
+  }
+  const bound = (name: "from" | "to") => (
+    <TextField
+      label={words().bounds[name]}
+      type="datetime-local"
+      value={toField(props.filter[name])}
+      onChange={(text) => {
+        const at = fromField(text);
+        // A field has no seconds, and "to 23:59" must not leave out the last minute of the day.
+        props.onChange({ [name]: name === "to" ? at?.replace("00.000Z", "59.999Z") : at });
+      }}
+    />
+  );
+  return (
+    <>
+      <Select
+        label={props.label}
+        value={isCustom() ? "custom" : chosen() ? "chosen" : "any"}
+        options={[
+          ...(chosen() ? [{ value: "chosen", label: chosen() ?? "" } as const] : []),
+          ...RANGES.map((value) => ({ value, label: words().ranges[value] })),
+        ]}
+        onChange={choose}
+      />
+      <Show when={isCustom()}>
+        {bound("from")}
+        {bound("to")}
       </Show>
     </>
   );

@@ -2,9 +2,9 @@ import type { RetryingEvent, RetryReason } from "@todoke/api/contract";
 import { For, type JSX, Show } from "solid-js";
 import { now } from "../api/client.ts";
 import { Pill } from "../elements/pill.tsx";
-import { Table } from "../elements/table.tsx";
 import { EventLink, Id, Moment } from "../elements/values.tsx";
-import { fullMoment, moment, number, t } from "../text/text.ts";
+import { number, t } from "../text/text.ts";
+import { ListTable } from "./list-table.tsx";
 
 /** @param reader as in the API: `consumer`, or `subscriber:NAME` */
 export const readerName = (reader: string): string =>
@@ -30,24 +30,42 @@ export function RetryingTable(props: {
   /** Ids of rows that have left the list since it was loaded. */
   gone?: readonly string[];
 }): JSX.Element {
+  const columns = () => {
+    const { state, event_id, event_type, attempts } = t().events.columns;
+    const { first, next, deadline, reason } = t().retrying.columns;
+    return {
+      state,
+      event_id,
+      event_type,
+      time: first,
+      ttl: deadline,
+      attempts,
+      due_at: next,
+      reason,
+    };
+  };
   return (
-    <Table
-      label={t().frame.places.retrying}
-      columns={Object.values(t().retrying.columns)}
-      texts={2}
-    >
+    <ListTable label={t().frame.places.retrying} kind="retrying" columns={columns()}>
       <For each={props.events}>
         {(event) => <Row event={event} gone={props.gone?.includes(event.id) === true} />}
       </For>
-    </Table>
+    </ListTable>
   );
 }
 
 function Row(props: { event: RetryingEvent; gone: boolean }): JSX.Element {
   const words = () => t().retrying;
   return (
-    <tr class="retrying" data-row={props.event.id}>
-      <th scope="row" class="retrying-event">
+    <tr classList={{ gone: props.gone }} data-row={props.event.id}>
+      <td class="cell-check" />
+      <td class="cell-state">
+        <Show when={!props.gone} fallback={<Pill tone="idle">{t().events.changed}</Pill>}>
+          <Pill tone={hasFailed(props.event) ? "warn" : "calm"}>
+            {hasFailed(props.event) ? words().failed : words().waiting}
+          </Pill>
+        </Show>
+      </td>
+      <th scope="row" class="cell-event_id">
         <Show
           when={props.event.event_id}
           fallback={
@@ -56,36 +74,28 @@ function Row(props: { event: RetryingEvent; gone: boolean }): JSX.Element {
             </>
           }
         >
-          {(id) => <EventLink whole id={id()} />}
+          {(id) => <EventLink id={id()} />}
         </Show>
-        <p class="quiet small">
-          {[readerName(props.event.reader), props.event.event_type].filter(Boolean).join(" · ")}
-        </p>
       </th>
-      <td class="retrying-reason">
-        <Show when={!props.gone} fallback={<Pill tone="idle">{t().events.changed}</Pill>}>
-          <Reason event={props.event} />
+      <td class="cell-event_type" title={props.event.event_type}>
+        {props.event.event_type ?? t().common.none}
+      </td>
+      <td class="cell-time">
+        <Moment at={props.event.first_at} />
+      </td>
+      <td class="cell-ttl" data-label={words().columns.deadline}>
+        <Moment at={props.event.deadline} as="nearly" />
+      </td>
+      <td class="cell-attempts" data-label={t().events.columns.attempts}>
+        {number(props.event.attempts)}
+      </td>
+      <td class="cell-due_at" data-label={words().columns.next}>
+        <Show when={Date.parse(props.event.next_at) > now()} fallback={words().dueNow}>
+          <Moment at={props.event.next_at} as="nearly" />
         </Show>
       </td>
-      <td class="number">
-        {number(props.event.attempts)}{" "}
-        <time
-          class="quiet small retrying-since"
-          datetime={props.event.first_at}
-          title={fullMoment(props.event.first_at)}
-        >
-          {words().since(moment(props.event.first_at))}
-        </time>
-      </td>
-      <td class="number">
-        <Show when={!props.gone} fallback={t().common.none}>
-          <Show when={Date.parse(props.event.next_at) > now()} fallback={words().dueNow}>
-            <Moment at={props.event.next_at} as="relative" />
-          </Show>
-        </Show>
-      </td>
-      <td class="number">
-        <Moment at={props.gone ? undefined : props.event.deadline} />
+      <td class="cell-reason">
+        <Reason event={props.event} />
       </td>
     </tr>
   );
@@ -97,12 +107,16 @@ function Reason(props: { event: RetryingEvent }): JSX.Element {
     `/retrying?${new URLSearchParams({ reader: props.event.reader, group })}`;
   return (
     <>
-      <Pill tone={hasFailed(props.event) ? "warn" : "calm"}>{retryReasonText(props.event)}</Pill>
+      <p>
+        <strong>
+          {readerName(props.event.reader)} · {retryReasonText(props.event)}
+        </strong>
+      </p>
       <Show when={props.event.waits_for ?? props.event.error}>
-        {(text) => <p class="mono small">{text()}</p>}
+        {(text) => <p class="mono">{text()}</p>}
       </Show>
       <Show when={props.event.holds_group}>
-        <p class="small">
+        <p>
           {words().holdsGroup}{" "}
           <Show when={props.event.message_group_id}>
             {(group) => (
@@ -115,7 +129,7 @@ function Reason(props: { event: RetryingEvent }): JSX.Element {
       </Show>
       <Show when={props.event.behind_event_id}>
         {(id) => (
-          <p class="small">
+          <p>
             {words().behind} <EventLink whole id={id()} />
           </p>
         )}

@@ -1,23 +1,35 @@
 import type { Count, EventSummary, Overview } from "@todoke/api/contract";
-import { For, type JSX, Show } from "solid-js";
+import { createEffect, createMemo, createSignal, For, type JSX, on, Show } from "solid-js";
 import { api, ask, until } from "../api/client.ts";
 import { createPolled } from "../api/live.ts";
-import { countText, number, t } from "../text/text.ts";
+import { overview } from "../state/session.ts";
+import { countText, t } from "../text/text.ts";
+import type { ListFilter } from "./list-filter.ts";
+import { type Tab, tabName, tabPath } from "./tabs.ts";
 
-/** The states in the order in which an event can reach them. Each is a tab of Events. */
-const STATES = [
-  { id: "retrying", href: "/retrying", tone: "calm" },
-  { id: "letters", href: "/dead-letters", tone: "warn" },
-  { id: "pending", href: "/events?state=pending", tone: "calm" },
-  { id: "stale", href: "/events?state=stale", tone: "warn" },
-  { id: "parked", href: "/events?state=parked", tone: "bad" },
-  { id: "sent", href: "/events?state=sent", tone: "good" },
-] as const;
-type State = (typeof STATES)[number]["id"];
-export type Tab = State | "all";
+/** Of a count above 0. */
+const TONES: Readonly<Record<Tab, string>> = {
+  retrying: "calm",
+  letters: "warn",
+  recorded: "plain",
+  pending: "calm",
+  stale: "warn",
+  parked: "bad",
+  sent: "plain",
+  no_notification: "plain",
+  subscribersRetrying: "calm",
+  undelivered: "warn",
+};
 
 /** The API takes no smaller count from its cache. */
 const LARGE_COUNT = 100;
+
+const [listedTotal, setListedTotal] = createSignal<number>();
+
+/** For a list of inbox rows. When its total changes, the summary is read again. */
+export function recountInbox(total: () => number | undefined): void {
+  createEffect(() => total() === undefined || setListedTotal(total()));
+}
 
 /** @returns the last answer, or undefined after an error */
 export function pollSummary(everySeconds: number): () => EventSummary | undefined {
@@ -26,69 +38,100 @@ export function pollSummary(everySeconds: number): () => EventSummary | undefine
     (signal) => ask(api["event-summary"].$get({}, until(signal))),
     everySeconds,
   );
+  // The overview is polled more often. An event that has left its backlog must appear under Sent.
+  const unsent = createMemo(() => {
+    const { pending, parked } = overview.data?.backlog ?? {};
+    return pending && parked && pending.count + parked.count;
+  });
+  const recount = () => summary.data?.inbox?.exact && void summary.ask();
+  createEffect(on([unsent, listedTotal], recount, { defer: true }));
   return () => (summary.error ? undefined : summary.data);
 }
 
-export const tabName = (tab: Tab): string =>
-  ({ ...t().frame.places, ...t().common.states, all: t().events.filters.all })[tab];
+type Counts = Readonly<Record<Tab, Count | undefined>>;
 
-/** One count for each state, as a link to its list. A count that is not known is never shown as 0. */
+function countsOf(known: Overview | undefined, summary: EventSummary | undefined): Counts {
+  const exactly = (count: number | undefined) =>
+    count === undefined ? undefined : { count, capped: false };
+  const { pending, stale, parked } = known?.backlog ?? {};
+  return {
+    retrying: known?.retrying_by?.consumer,
+    letters: exactly(known?.dead_letters?.count),
+    recorded: summary?.inbox?.recorded,
+    // The API's `pending` includes the overdue events.
+    pending: pending && stale && { ...pending, count: Math.max(0, pending.count - stale.count) },
+    stale,
+    parked,
+    sent: summary?.inbox?.sent,
+    no_notification: summary?.inbox?.no_notification,
+    subscribersRetrying: known?.retrying_by?.subscribers,
+    undelivered: exactly(known?.undelivered),
+  };
+}
+
+/**
+ * One count for each state, as a link to its list. An event is in one count of the first two groups.
+ * The third counts notifications, one for each subscriber. A count that is not known is never shown as 0.
+ */
 export function StateCounts(props: {
   overview: Overview | undefined;
   summary: EventSummary | undefined;
-  /** On Events. The counts are then its tabs. */
-  current?: Tab;
+  /** On Events, where the counts are tabs: those whose rows the list shows. */
+  current?: readonly Tab[];
+  /** On Events: what the links keep. */
+  filter?: ListFilter;
 }): JSX.Element {
-  const exactly = (count: number | undefined) =>
-    count === undefined ? undefined : { count, capped: false };
-  const counts = (): Partial<Record<State, Count | undefined>> => ({
-    ...props.overview?.backlog,
-    retrying: props.overview?.retrying,
-    letters: exactly(props.overview?.dead_letters?.count),
-    sent: exactly(props.summary?.sent_last_day),
-  });
-  const isApproximate = (id: State, { count }: Count) =>
-    id === "sent" || (id !== "letters" && props.overview?.counted_at && count >= LARGE_COUNT);
-  const isOnlyUndelivered = () => props.overview?.undelivered && !counts().letters?.count;
-  const mark = (tab: Tab) => tab === props.current && "page";
-  return (
-    <nav class={props.current ? "tabs" : "panel counts"} aria-label={t().counts.label}>
-      <Show when={props.current}>
-        <a href="/events" aria-current={mark("all")}>
-          {tabName("all")}
-        </a>
+  const words = () => t().counts;
+  const counts = createMemo(() => countsOf(props.overview, props.summary));
+  const isEstimate = (tab: Tab, { count, capped }: Count) => {
+    if (capped || tab === "letters" || tab === "undelivered") return false;
+    if (TONES[tab] === "plain") return !props.summary?.inbox?.exact;
+    return props.overview?.counted_at !== undefined && count >= LARGE_COUNT;
+  };
+  /** On FIFO, the consumer also retries an event that it has recorded and could not publish. */
+  const mayOverlap = () =>
+    props.overview?.fifo && counts().retrying?.count && props.overview.backlog.pending.count;
+  /** Most apps have no such events. */
+  const hasSilent = () =>
+    props.current?.includes("no_notification") ||
+    (props.summary?.inbox && counts().no_notification?.count !== 0);
+  const link = (tab: Tab) => (
+    <a
+      href={tabPath(tab, props.filter)}
+      class={`tone-${counts()[tab]?.count ? TONES[tab] : "idle"}`}
+      aria-current={props.current?.includes(tab) ? "page" : undefined}
+    >
+      <span>{tabName(tab)}</span>{" "}
+      <strong>
+        <Show when={counts()[tab]} fallback={t().common.none}>
+          {(known) => (
+            <>
+              <small>{isEstimate(tab, known()) && words().about}</small> {countText(known())}
+            </>
+          )}
+        </Show>
+      </strong>
+      <Show when={tab === "retrying" && mayOverlap()}>
+        <small> {words().overlap}</small>
       </Show>
-      <For each={STATES}>
-        {({ id, href, tone }) => (
-          <a
-            href={href + (id === "letters" && isOnlyUndelivered() ? "?kind=undelivered" : "")}
-            class={`tone-${counts()[id]?.count ? tone : "idle"}`}
-            aria-current={mark(id)}
-          >
-            <span>{tabName(id)}</span>{" "}
-            <strong>
-              <Show when={counts()[id]} fallback={t().common.none}>
-                {(known) => (
-                  <>
-                    <small>{isApproximate(id, known()) && t().counts.about}</small>{" "}
-                    {countText(known())}
-                  </>
-                )}
-              </Show>
-            </strong>{" "}
-            <Show
-              when={id === "letters" && props.overview?.undelivered}
-              fallback={
-                <small classList={{ meaning: id !== "sent" }}>{t().counts.means[id]}</small>
-              }
-            >
-              {(count) => (
-                <small class="undelivered">{t().counts.undelivered(number(count()))}</small>
-              )}
-            </Show>
-          </a>
-        )}
-      </For>
+    </a>
+  );
+  return (
+    <nav class="panel counts" aria-label={words().label}>
+      <fieldset aria-label={words().notRecorded}>
+        <p>{words().notRecorded}</p>
+        {link("retrying")}
+        {link("letters")}
+      </fieldset>
+      <fieldset class="counts-inbox" aria-label={tabName("recorded")}>
+        <For each={["recorded", "pending", "stale", "parked", "sent"] as const}>{link}</For>
+        <Show when={hasSilent()}>{link("no_notification")}</Show>
+      </fieldset>
+      <fieldset aria-label={words().atSubscribers}>
+        <p>{words().atSubscribers}</p>
+        {link("subscribersRetrying")}
+        {link("undelivered")}
+      </fieldset>
     </nav>
   );
 }

@@ -1,7 +1,7 @@
 import { useParams } from "@solidjs/router";
 import type { Job, JobBody, JobResult, JobResultPage } from "@todoke/api/contract";
 import { createEffect, createMemo, createSignal, For, type JSX, on, Show } from "solid-js";
-import { api, ask, now, Refused, until } from "../../api/client.ts";
+import { api, ask, Refused, until } from "../../api/client.ts";
 import { boost, createPolled, secondsForCounting } from "../../api/live.ts";
 import { Button } from "../../elements/button.tsx";
 import { ExportButton } from "../../elements/export.tsx";
@@ -156,9 +156,6 @@ function selectionText({ subscriber, event_types, from, to }: NonNullable<Job["r
     .join(" · ");
 }
 
-const RECENT_MILLISECONDS = 15 * 60_000;
-const [dismissed, setDismissed] = createSignal<readonly string[]>([]);
-
 export function JobLink(props: { id: string; children?: JSX.Element }): JSX.Element {
   return <a href={`/jobs/${encodeURIComponent(props.id)}`}>{props.children ?? t().jobs.results}</a>;
 }
@@ -192,27 +189,30 @@ const ACTIONS_ON = {
   subscriber: SENDING_AGAIN,
 } as const;
 
-/** The running jobs of all operators, and the one that ended last. */
+/** The running jobs of all operators, and the last one that has ended while this page was open. */
 export function JobsUnderWay(props: {
   about: keyof typeof ACTIONS_ON;
   /** Called when their figures change, so that the page can update its own. */
   onProgress?: () => void;
 }): JSX.Element {
+  /** Ids of jobs that had ended before, or were closed. Undefined until the first answer. */
+  const [dismissed, setDismissed] = createSignal<readonly string[]>();
   const jobs = createPolled(
     "jobs",
-    (signal) => ask(api.jobs.$get({ query: { limit: 10 } }, until(signal))),
+    async (signal) => {
+      const page = await ask(api.jobs.$get({ query: { limit: 10 } }, until(signal)));
+      setDismissed((ids) => ids ?? page.items.filter((job) => !isOpen(job)).map(({ id }) => id));
+      return page;
+    },
     // The progress of an open job is worth the count.
     (page) => secondsForCounting(page?.items.some(isOpen) ? 0 : page?.total),
   );
   const shown = createMemo(() => {
-    const related = (jobs.data?.items ?? []).filter(
-      (job) =>
-        ACTIONS_ON[props.about].some((one) => one === job.kind) && !dismissed().includes(job.id),
+    const related = (jobs.data?.items ?? []).filter((job) =>
+      ACTIONS_ON[props.about].some((one) => one === job.kind),
     );
-    const last = related.find((job) => !isOpen(job));
-    const isRecent =
-      now() - Date.parse(last?.ended_at ?? last?.created_at ?? "") < RECENT_MILLISECONDS;
-    return related.filter((job) => isOpen(job) || (job === last && isRecent));
+    const last = related.find((job) => !isOpen(job) && dismissed()?.includes(job.id) === false);
+    return related.filter((job) => isOpen(job) || job === last);
   });
   const figures = createMemo(() => shown().map(outcomesText).join());
   createEffect(on(figures, () => props.onProgress?.(), { defer: true }));
@@ -230,7 +230,7 @@ export function JobsUnderWay(props: {
                   look="quiet"
                   icon="close"
                   label={t().common.close}
-                  onPress={() => setDismissed([...dismissed(), job.id])}
+                  onPress={() => setDismissed((ids = []) => [...ids, job.id])}
                 />
               </Show>
             </li>

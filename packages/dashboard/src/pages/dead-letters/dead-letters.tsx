@@ -1,29 +1,25 @@
 import { Navigate, useLocation, useSearchParams } from "@solidjs/router";
 import type { DeadLetter, DeadLetterGroup, DeadLetterPage } from "@todoke/api/contract";
-import { createMemo, createSignal, For, type JSX, Show } from "solid-js";
+import { createEffect, createMemo, createSignal, type JSX, Show } from "solid-js";
 import { api, askCount, until } from "../../api/client.ts";
 import { createHold, createList, createPolled, secondsForCounting } from "../../api/live.ts";
 import { Button } from "../../elements/button.tsx";
 import { ExportButton } from "../../elements/export.tsx";
 import { Empty, Loaded, ProblemNote, Skeleton } from "../../elements/loaded.tsx";
 import { Panel } from "../../elements/panel.tsx";
-import { Pill } from "../../elements/pill.tsx";
 import { More } from "../../elements/table.tsx";
-import { Segments, Select, TextField } from "../../forms/fields.tsx";
-import {
-  Advice,
-  adviceText,
-  DeadLetterTable,
-  deadLetterPath,
-  reasonTitle,
-} from "../../rows/dead-letter-table.tsx";
+import { Select } from "../../forms/fields.tsx";
+import { DeadLetterTable, reasonTitle } from "../../rows/dead-letter-table.tsx";
 import { ListBar } from "../../rows/list-bar.tsx";
-import { standingOfGroup } from "../../sentences/reasons.ts";
+import { readListFilter } from "../../rows/list-filter.ts";
+import { NoMatch } from "../../rows/list-table.tsx";
+import { tabPath } from "../../rows/tabs.ts";
 import { createRowKeys } from "../../state/keyboard.ts";
 import { overview, recountTabs } from "../../state/session.ts";
-import { format, fromField, moment, number, t, toField } from "../../text/text.ts";
+import { number, t } from "../../text/text.ts";
 import { JobsUnderWay } from "../activity/jobs.tsx";
-import { DeadLetterActions, ResendButton } from "./actions.tsx";
+import { DeadLetterActions } from "./actions.tsx";
+import { Causes } from "./causes.tsx";
 
 const kinds = ["dead_letter", "undelivered"] as const;
 const statuses = ["open", "resolved", "discarded"] as const;
@@ -36,16 +32,40 @@ function readFilter(search: string) {
     status: statuses.find((status) => status === get("status")) ?? "open",
     group: get("group"),
     reason: get("reason"),
-    event_type: get("event_type"),
     subscriber: get("subscriber"),
-    from: get("from"),
-    to: get("to"),
+    ...readListFilter(search),
   };
 }
 type Filter = ReturnType<typeof readFilter>;
 
 const isNarrowed = ({ kind, status, ...conditions }: Filter): boolean =>
   Object.values(conditions).some(Boolean);
+
+/** @returns undefined if the list has what its tab counts: all that are open */
+function unfilteredPath(filter: Filter): string | undefined {
+  const path = tabPath(filter.kind === "dead_letter" ? "letters" : "undelivered");
+  return isNarrowed(filter) || filter.status !== "open" ? path : undefined;
+}
+
+const routes = api["dead-letters"];
+const load = (filter: Filter, limit: number, cursor: string | undefined, signal: AbortSignal) =>
+  askCount(routes.list.$get({ query: { ...filter, cursor, limit } }, until(signal)));
+
+const csvColumns = [
+  "message_id",
+  "status",
+  "event_id",
+  "event_type",
+  "subscriber",
+  "reason",
+  "detail",
+  "sent_at",
+  "failed_at",
+  "closed_at",
+  "receive_count",
+  "version",
+  "event_id_guessed",
+] as const;
 
 /** Dead letters or undelivered notifications: their causes, their list, and the actions on them. */
 export function DeadLettersTab(): JSX.Element {
@@ -56,105 +76,102 @@ export function DeadLettersTab(): JSX.Element {
     "",
   );
   const filter = createMemo(() => readFilter(search()));
+  const [total, setTotal] = createSignal<number>();
   createRowKeys();
   return (
     <>
       <Show when={new URLSearchParams(search()).get("search")}>
         {(text) => <Navigate href={`/search?text=${encodeURIComponent(text())}`} />}
       </Show>
-      <Filters filter={filter()} />
+      <Filters filter={filter()} total={total()} />
       <Show when={filter()} keyed>
-        {(current) => <Matches filter={current} />}
+        {(current) => <Matches filter={current} onTotal={setTotal} />}
       </Show>
     </>
   );
 }
 
-function Filters(props: { filter: Filter }): JSX.Element {
+function Filters(props: { filter: Filter; total: number | undefined }): JSX.Element {
   const [, set] = useSearchParams();
   const words = () => t().deadLetters;
   const reasons = () =>
     props.filter.kind === "dead_letter" ? words().reasons : words().undeliveredReasons;
-  const unfiltered = () => `/dead-letters?kind=${props.filter.kind}&status=${props.filter.status}`;
   return (
     <ListBar
-      hasValues={(["reason", "event_type", "from", "to"] as const).some(
-        (name) => props.filter[name],
-      )}
-      unfiltered={isNarrowed(props.filter) ? unfiltered() : undefined}
-      lead={
-        <>
-          <Segments
-            label={words().kind}
-            value={props.filter.kind}
-            options={kinds.map((value) => ({ value, label: words().kinds[value] }))}
-            onChange={(kind) => set({ kind, group: "", reason: "", subscriber: "" })}
-          />
-          <Segments
-            label={words().status}
-            value={props.filter.status}
-            options={statuses.map((value) => ({ value, label: words().standings[value] }))}
-            onChange={(status) => set({ status })}
-          />
-        </>
+      filter={props.filter}
+      onChange={(changes) => set({ ...changes })}
+      timeLabel={words().firstFailed}
+      unfiltered={unfilteredPath(props.filter)}
+      total={
+        <Show when={props.total !== undefined}>
+          <span>{words().totals[props.filter.kind](number(props.total ?? 0))}</span>
+        </Show>
+      }
+      actions={
+        // Keyed: changing the filter cancels a running export.
+        <Show keyed when={props.filter}>
+          {(current) => (
+            <ExportButton
+              name="dead-letters"
+              columns={csvColumns}
+              load={(cursor, signal) => load(current, 200, cursor, signal)}
+            />
+          )}
+        </Show>
       }
     >
+      <Select
+        label={words().status}
+        value={props.filter.status}
+        options={statuses.map((value) => ({ value, label: words().standings[value] }))}
+        onChange={(status) => set({ status })}
+      />
       <Select
         label={words().cause}
         value={props.filter.reason ?? ""}
         options={["", ...Object.keys(reasons())].map((value) => ({
           value,
-          label: reasonTitle(value) || t().common.none,
+          label: reasonTitle(value) || t().events.filters.all,
         }))}
         onChange={(reason) => set({ reason })}
       />
-      <TextField
-        label={words().fields.event_type}
-        value={props.filter.event_type ?? ""}
-        onChange={(event_type) => set({ event_type })}
-      />
-      <For each={["from", "to"] as const}>
-        {(name) => (
-          <TextField
-            type="datetime-local"
-            label={words()[name]}
-            value={toField(props.filter[name])}
-            onChange={(text) => set({ [name]: fromField(text) })}
-          />
-        )}
-      </For>
     </ListBar>
   );
 }
 
-const GROUPS_PER_STEP = 10;
-
-function Matches(props: { filter: Filter }): JSX.Element {
+function Matches(props: {
+  filter: Filter;
+  onTotal: (total: number | undefined) => void;
+}): JSX.Element {
   const { filter } = props; // Constant: another value creates the component again.
   const { status, ...conditions } = filter;
   const { kind } = filter;
-  const routes = api["dead-letters"];
+  const hasGroups = status === "open";
+  const period = hasGroups ? { from: filter.from, to: filter.to } : {};
+  const hasPeriod = Boolean(period.from ?? period.to);
   const loadGroups = (cursor: string | undefined, signal: AbortSignal) =>
-    askCount(routes.groups.$get({ query: { kind, cursor, limit: 200 } }, until(signal)));
-  const load = (cursor: string | undefined, signal: AbortSignal, limit = 200) =>
-    askCount(routes.list.$get({ query: { ...filter, cursor, limit } }, until(signal)));
-
-  const groups = createPolled(`groups ${kind}`, (signal) => loadGroups(undefined, signal));
+    askCount(routes.groups.$get({ query: { kind, ...period, cursor, limit: 200 } }, until(signal)));
+  /** The groups and the list each count the rows of a period. */
+  const secondsForPeriod = (count = 0) => secondsForCounting(hasPeriod ? 2 * count : 0);
+  const groups = createPolled(
+    `groups ${kind} ${period.from} ${period.to}`,
+    (signal) => loadGroups(undefined, signal),
+    (page) => secondsForPeriod(page?.count),
+  );
   recountTabs(() => groups.data?.count);
   const [firstPage, setFirstPage] = createSignal<DeadLetterPage & { read_at: string }>();
   const newest = () => firstPage()?.items[0];
-  // Groups count open dead letters of any time.
-  const hasGroups = status === "open" && !filter.from && !filter.to;
   /** Without groups, the API counts rows. With a condition, it also reads those that do not match. */
   const everySeconds = (total: number | undefined) => {
-    if (status !== "open") return isNarrowed(filter) ? undefined : secondsForCounting(total);
-    const readsOnePage = hasGroups && (filter.group || !isNarrowed(filter));
+    if (!hasGroups) return isNarrowed(filter) ? undefined : secondsForCounting(total);
+    if (hasPeriod) return secondsForPeriod(groups.data?.count);
+    const readsOnePage = filter.group || !isNarrowed(filter);
     return secondsForCounting(readsOnePage ? 0 : groups.data?.count);
   };
   const rows = createList<DeadLetter>(
     JSON.stringify(filter),
     async (cursor, signal) => {
-      const page = await load(cursor, signal, 50);
+      const page = await load(filter, 50, cursor, signal);
       if (cursor === undefined) setFirstPage(page);
       return page;
     },
@@ -162,7 +179,6 @@ function Matches(props: { filter: Filter }): JSX.Element {
     { everySeconds },
   );
   const { list } = rows;
-  const [groupsShown, setGroupsShown] = createSignal(GROUPS_PER_STEP);
   const [selected, setSelected] = createSignal<ReadonlySet<string>>(new Set());
   const clearSelection = () => void setSelected(new Set<string>());
   createHold("selecting", () => selected().size > 0);
@@ -173,8 +189,6 @@ function Matches(props: { filter: Filter }): JSX.Element {
       (name) => (filter[name] ?? group[name]) === group[name],
     );
   const matching = () => (hasGroups ? (groups.data?.items ?? []) : []).filter(matches);
-  const isFirstWithAdvice = (group: DeadLetterGroup) =>
-    matching().find((one) => adviceText(one) === adviceText(group))?.id === group.id;
   const loadMatching = async (cursor: string | undefined, signal: AbortSignal) => {
     const page = await loadGroups(cursor, signal);
     return { ...page, items: page.items.filter(matches) };
@@ -196,7 +210,7 @@ function Matches(props: { filter: Filter }): JSX.Element {
   });
   const isOutdated = () => gone().length > 0 || list.fresh > 0;
   const countedAt = () => (hasAllGroups() ? groups.data : firstPage())?.read_at;
-  const isAllClear = status === "open" && !isNarrowed(filter);
+  createEffect(() => props.onTotal(total()));
 
   return (
     <>
@@ -204,122 +218,74 @@ function Matches(props: { filter: Filter }): JSX.Element {
         about={kind}
         onProgress={() => void Promise.all([groups.ask(), rows.reload(), overview.ask()])}
       />
-      <Loaded of={groups}>
-        {(known) => (
-          <Show when={matching().length > 0}>
-            <Panel
-              flush
-              title={t().deadLetters.causes}
-              note={t().common.total(
-                number(isNarrowed(filter) ? matching().length : known().total),
-              )}
-              actions={
-                <ExportButton
-                  name="causes"
-                  columns={[
-                    "reason",
-                    "error",
-                    "example",
-                    "event_type",
-                    "subscriber",
-                    "count",
-                    "out_of",
-                    "first_at",
-                    "last_at",
-                    "deployed_at",
-                    "quiet_since_deploy_at",
-                  ]}
-                  load={loadMatching}
-                />
-              }
-            >
-              <For each={matching().slice(0, groupsShown())}>
-                {(group) => (
-                  <Group
-                    group={group}
-                    countedAt={known().read_at}
-                    advises={isFirstWithAdvice(group)}
-                  />
-                )}
-              </For>
-              <Show when={matching().length > groupsShown()}>
-                <More more onMore={() => setGroupsShown(groupsShown() + GROUPS_PER_STEP)} />
-              </Show>
-            </Panel>
-          </Show>
-        )}
-      </Loaded>
-      <Show when={list.error && !groups.error}>
-        <ProblemNote error={list.error} onRetry={() => void rows.reload()} />
-      </Show>
-      <Show when={total() === 0}>
-        <Empty
-          kind={isAllClear ? "good" : "noMatch"}
-          title={isAllClear ? t().deadLetters.none[kind] : t().deadLetters.noMatch}
-        />
-      </Show>
-      <Show when={total()}>
-        {(count) => (
-          <Panel
-            flush
-            title={t().deadLetters.list}
-            note={t().common.total(number(count()))}
-            actions={
-              <ExportButton
-                name="dead-letters"
-                columns={[
-                  "message_id",
-                  "status",
-                  "event_id",
-                  "event_type",
-                  "subscriber",
-                  "reason",
-                  "detail",
-                  "sent_at",
-                  "failed_at",
-                  "closed_at",
-                  "receive_count",
-                  "version",
-                  "event_id_guessed",
-                ]}
-                load={load}
-              />
-            }
-          >
-            <Show when={list.loaded && newest()} fallback={<Skeleton />}>
-              <div class="line row dead-letter-actions">
-                <DeadLetterActions
-                  kind={kind}
-                  status={status}
-                  count={count()}
-                  countedAt={countedAt()}
-                  filter={conditions}
-                />
-                <Show when={isOutdated()}>
-                  <Button look="quiet" icon="refresh" onPress={() => void rows.show()}>
-                    {t().deadLetters.outdated}
-                  </Button>
-                </Show>
-              </div>
-              <DeadLetterTable
-                letters={list.items}
-                gone={gone()}
-                selected={selected()}
-                onSelect={
-                  status === "resolved"
-                    ? undefined
-                    : (id) => setSelected(selected().symmetricDifference(new Set([id])))
-                }
-              />
-              <More
-                more={list.next !== undefined}
-                busy={list.loading}
-                onMore={() => void rows.more()}
+      <div class="panel dead-letter-lists">
+        <Loaded of={groups}>
+          {(known) => (
+            <Show when={matching().length > 0}>
+              <Causes
+                groups={matching()}
+                total={isNarrowed(filter) ? matching().length : known().total}
+                countedAt={known().read_at}
+                period={period}
+                load={loadMatching}
               />
             </Show>
-          </Panel>
-        )}
-      </Show>
+          )}
+        </Loaded>
+        <Show when={list.error && !groups.error}>
+          <ProblemNote error={list.error} onRetry={() => void rows.reload()} />
+        </Show>
+        <Show when={total() === 0}>
+          <Show
+            when={unfilteredPath(filter)}
+            fallback={<Empty kind="good" title={t().deadLetters.none[kind]} />}
+          >
+            {(path) => <NoMatch unfiltered={path()} />}
+          </Show>
+        </Show>
+        <Show when={total()}>
+          {(count) => (
+            <Panel
+              flush
+              title={t().deadLetters.list}
+              actions={
+                <Show when={list.loaded && newest()}>
+                  <Show when={isOutdated()}>
+                    <Button look="quiet" icon="refresh" onPress={() => void rows.show()}>
+                      {t().deadLetters.outdated}
+                    </Button>
+                  </Show>
+                  <DeadLetterActions
+                    kind={kind}
+                    status={status}
+                    count={count()}
+                    countedAt={countedAt()}
+                    filter={conditions}
+                  />
+                </Show>
+              }
+            >
+              <Show when={list.loaded && newest()} fallback={<Skeleton />}>
+                <DeadLetterTable
+                  letters={list.items}
+                  gone={gone()}
+                  selected={selected()}
+                  onSelect={
+                    status === "resolved"
+                      ? undefined
+                      : (id) => setSelected(selected().symmetricDifference(new Set([id])))
+                  }
+                />
+                <More
+                  more={list.next !== undefined}
+                  busy={list.loading}
+                  onMore={() => void rows.more()}
+                />
+              </Show>
+            </Panel>
+          )}
+        </Show>
+      </div>
       <Show when={selected().size > 0}>
         <fieldset class="line selection" aria-label={t().events.selection}>
           <p>{t().events.selected(number(selected().size))}</p>
@@ -336,56 +302,5 @@ function Matches(props: { filter: Filter }): JSX.Element {
         </fieldset>
       </Show>
     </>
-  );
-}
-
-/** One cause: what fails, why, since when, and the action that helps. */
-function Group(props: {
-  group: DeadLetterGroup;
-  countedAt: string;
-  /** False if a group above has the same advice. */
-  advises: boolean;
-}): JSX.Element {
-  const words = () => t().deadLetters;
-  const title = () =>
-    [props.group.subscriber, props.group.event_type, reasonTitle(props.group.reason)]
-      .filter(Boolean)
-      .join(" · ");
-  const amount = () => {
-    const { count, out_of = 0 } = props.group;
-    return out_of > count ? words().outOf(number(count), number(out_of)) : number(count);
-  };
-  const standing = () => standingOfGroup(props.group, props.countedAt, format);
-  return (
-    <article class="line row dead-letter-group" aria-label={title()}>
-      <div>
-        <h3>
-          <a href={`/dead-letters?kind=${props.group.kind}&group=${props.group.id}`}>{title()}</a>{" "}
-          <span class="count">{amount()}</span>
-        </h3>
-        <p class="mono small">{props.group.example ?? props.group.error}</p>
-        <Show when={props.advises}>
-          <Advice {...props.group} isBrief />
-        </Show>
-        <p class="line small">
-          <Pill tone={standing().isHappening ? "bad" : "idle"}>{standing().text}</Pill>
-          <span>
-            {words().since(
-              moment(props.group.first_at),
-              props.group.deployed_at && moment(props.group.deployed_at),
-            )}
-          </span>
-          <a href={deadLetterPath(props.group.latest_message_id)}>
-            {words().latest(moment(props.group.last_at))}
-          </a>
-        </p>
-      </div>
-      <ResendButton
-        kind={props.group.kind}
-        count={props.group.count}
-        countedAt={props.countedAt}
-        filter={{ group: props.group.id }}
-      />
-    </article>
   );
 }

@@ -368,9 +368,6 @@ function Ttl(props: { event: Event }): JSX.Element {
       >
         <Facts>
           <Fact name={t().event.steps.expires}>{moment((props.event.ttl ?? 0) * 1_000)}</Fact>
-          <Fact name={words().epoch}>
-            <Id whole copy text={String(props.event.ttl)} />
-          </Fact>
         </Facts>
         <p class="quiet small">{words().background}</p>
         <p class="quiet small">{words().afterwards}</p>

@@ -14,21 +14,34 @@ import {
   Switch,
 } from "solid-js";
 import { api, ask, askCount, now, until } from "../../api/client.ts";
-import { createHold, createList, createPolled, onRefresh, POLL_SECONDS } from "../../api/live.ts";
+import { createHold, createList, onRefresh, POLL_SECONDS } from "../../api/live.ts";
 import { STEPS_WITHOUT_ASKING } from "../../api/steps.ts";
 import { Button } from "../../elements/button.tsx";
 import { ExportButton } from "../../elements/export.tsx";
-import { Empty, ListError, Skeleton } from "../../elements/loaded.tsx";
-import { Checkbox, TextField, Tick } from "../../forms/fields.tsx";
-import { csvColumns, EventColumns, EventRow } from "../../rows/event-row.tsx";
+import { ListError, Skeleton } from "../../elements/loaded.tsx";
+import { Select, Tick } from "../../forms/fields.tsx";
+import { csvColumns, EventRow, EventTable } from "../../rows/event-row.tsx";
 import { ListBar } from "../../rows/list-bar.tsx";
+import { recountInbox } from "../../rows/state-counts.tsx";
+import { tabPath } from "../../rows/tabs.ts";
 import { createRowKeys, createShortcuts } from "../../state/keyboard.ts";
 import { has, overview, recountTabs } from "../../state/session.ts";
-import { countText, fromField, moment, number, t, toField, zoneName } from "../../text/text.ts";
+import { countText, moment, number, t } from "../../text/text.ts";
 import { JobsUnderWay } from "../activity/jobs.tsx";
 import { SendAgainDialog } from "../activity/send-again.tsx";
 import { createChangeReader } from "./changes.ts";
-import { isFinal, isUnsent, readFilter, tabOf, writeFilter } from "./filter.ts";
+import {
+  type Filter,
+  isFinal,
+  isNarrowed,
+  isUnsent,
+  pathOf,
+  readFilter,
+  senders,
+  toJobFilter,
+  toQuery,
+} from "./filter.ts";
+import { NoEvents } from "./no-events.tsx";
 import { createTotal, type Total } from "./total.ts";
 
 /** An older total is shown with its time. */
@@ -39,20 +52,22 @@ export function RecordedTab(): JSX.Element {
   const route = useLocation();
   const navigate = useNavigate();
   // During navigation away, the location is already that of the next page.
-  const address = createMemo<string>(
-    (before) => (route.pathname === "/events" ? writeFilter(readFilter(route.search)) : before),
-    "?",
+  const search = createMemo<string>(
+    (before) => (route.pathname === "/events" ? route.search : before),
+    "",
   );
-  const filter = createMemo(() => readFilter(address()));
-  const choose = (chosen: EventFilter) =>
-    navigate(`/events${writeFilter(chosen)}`, { scroll: false });
+  const address = createMemo(() => pathOf(readFilter(search())));
+  const filter = createMemo(on(address, () => readFilter(search())));
+  const tab = createMemo(() => filter().state ?? "recorded");
+  const change = (changes: Filter) =>
+    navigate(pathOf({ ...filter(), ...changes }), { scroll: false });
   // Counting reads far more than the first page does, so it starts after that page has arrived.
   const [listed, setListed] = createSignal<{ name: string; page: EventPage }>();
   const firstPage = () => (listed()?.name === address() ? listed()?.page : undefined);
-  const longList = createMemo(() => (firstPage()?.next_cursor ? address() : undefined));
+  const longList = createMemo(() => (firstPage()?.next_cursor ? filter() : undefined));
   const total = createMemo(() => {
-    const name = longList();
-    return name === undefined ? undefined : createTotal(readFilter(name));
+    const known = longList();
+    return known && createTotal(known);
   });
   const changes = createChangeReader();
   onRefresh(changes.forget);
@@ -76,14 +91,16 @@ export function RecordedTab(): JSX.Element {
     return now() - at > CURRENT_MILLISECONDS && moment(at);
   };
   recountTabs(() => (isUnsent(filter()) ? firstPage()?.items.length : undefined));
-  const tab = () => tabOf(filter());
-  const hasValues = () => writeFilter(filter()) !== writeFilter(tab());
+  recountInbox(() => (isNarrowed(filter()) ? undefined : count()?.count));
+  const words = () => t().events;
   return (
     <>
       <ListBar
-        hasValues={hasValues()}
-        unfiltered={hasValues() ? `/events${writeFilter(tab())}` : undefined}
-        lead={
+        filter={filter()}
+        onChange={change}
+        timeLabel={filter().sent_by ? words().filters.sentAt : words().columns.recorded_at}
+        unfiltered={isNarrowed(filter()) ? tabPath(tab()) : undefined}
+        total={
           <>
             <Show when={count()}>
               {(known) => <span>{t().events.total(countText(known()), known().count)}</span>}
@@ -106,7 +123,12 @@ export function RecordedTab(): JSX.Element {
                 name="events"
                 columns={[...csvColumns, "undelivered_to"]}
                 load={async (cursor, signal) => {
-                  const query = { ...current, cursor, limit: 200, include: "undelivered" } as const;
+                  const query = {
+                    ...toQuery(current),
+                    cursor,
+                    limit: 200,
+                    include: "undelivered",
+                  } as const;
                   const page = await ask(api.events.$get({ query }, until(signal)));
                   const items = page.items.map((one) => ({
                     ...one,
@@ -119,66 +141,33 @@ export function RecordedTab(): JSX.Element {
           </Show>
         }
       >
-        <Filters filter={filter()} onChoose={choose} />
+        <Show when={tab() === "sent"}>
+          <Select
+            label={words().columns.sent_by}
+            value={filter().sent_by ?? ""}
+            options={[
+              { value: "", label: words().filters.all },
+              ...senders.map((value) => ({ value, label: t().common.sentBy[value] })),
+            ]}
+            onChange={(sender) => change({ sent_by: sender || undefined })}
+          />
+        </Show>
       </ListBar>
-      <JobsUnderWay about="event" onProgress={changes.forget} />
-      <Show keyed when={address()}>
-        {(name) => (
+      {/* Keyed: a job that has ended on one tab is not shown on the next. */}
+      <Show keyed when={tab()}>
+        {(_) => <JobsUnderWay about="event" onProgress={changes.forget} />}
+      </Show>
+      <Show keyed when={filter()}>
+        {(current) => (
           <EventList
-            name={name}
-            filter={readFilter(name)}
+            name={pathOf(current)}
+            filter={current}
             total={count()}
             changes={changes}
-            onListed={(page) => setListed({ name, page })}
+            onListed={(page) => setListed({ name: pathOf(current), page })}
             onRecount={() => total()?.recount()}
-            onClear={() => choose(tab())}
           />
         )}
-      </Show>
-    </>
-  );
-}
-
-// Filters
-
-function Filters(props: { filter: EventFilter; onChoose: (filter: EventFilter) => void }) {
-  const words = () => t().events.filters;
-  const types = createPolled(
-    "event types",
-    (signal) => ask(api["event-types"].$get({}, until(signal))),
-    60,
-  );
-  /** Sets one condition of the filter. Undefined removes it. */
-  const change = <N extends keyof EventFilter>(name: N, value: EventFilter[N]) => {
-    const { [name]: _, ...others } = props.filter;
-    props.onChoose(value === undefined ? others : { ...others, [name]: value });
-  };
-  const bound = (name: "from" | "to") => (
-    <TextField
-      label={words()[name]}
-      hint={words().zone(zoneName())}
-      type="datetime-local"
-      value={toField(props.filter[name])}
-      onChange={(value) => change(name, fromField(value))}
-    />
-  );
-  return (
-    <>
-      <TextField
-        label={t().events.columns.event_type}
-        options={types.data?.event_types ?? []}
-        value={props.filter.event_type ?? ""}
-        onChange={(value) => change("event_type", value.trim() || undefined)}
-      />
-      {bound("from")}
-      {bound("to")}
-      <Show when={tabOf(props.filter).state === undefined}>
-        <Checkbox
-          checked={props.filter.state === "no_notification"}
-          onChange={(isOn) => change("state", isOn ? "no_notification" : undefined)}
-        >
-          {words().silent}
-        </Checkbox>
       </Show>
     </>
   );
@@ -198,27 +187,28 @@ const [selection, setSelection] = createSignal<{
 let opened: string | undefined;
 
 /** With these filters, each poll reads finished rows again, or five times as many as it shows. */
-const needsRows = ({ state, event_type, from, to }: EventFilter): boolean =>
-  Boolean(event_type || from || to || (state && isFinal(state)));
+const needsRows = (filter: Filter): boolean =>
+  isNarrowed(filter) || (filter.state !== undefined && isFinal(filter.state));
 const SLOW_POLL_SECONDS = 30;
 
 function EventList(props: {
   name: string;
-  filter: EventFilter;
+  filter: Filter;
   total: Total | undefined;
   changes: ReturnType<typeof createChangeReader>;
   onListed: (firstPage: EventPage) => void;
   onRecount: () => void;
-  onClear: () => void;
 }): JSX.Element {
-  let table!: HTMLTableElement;
+  let panel!: HTMLDivElement;
   props.changes.forget();
-  const isUnfiltered = Object.keys(props.filter).length === 0;
+  const isUnfiltered = !props.filter.state && !isNarrowed(props.filter);
+  const query = toQuery(props.filter);
+  const jobFilter = toJobFilter(props.filter);
   const { list, more, show, reload } = createList<Event>(
     `events ${props.name}`,
     async (cursor, signal) => {
       const load = (more: object) =>
-        askCount(api.events.$get({ query: { ...props.filter, ...more } }, until(signal)));
+        askCount(api.events.$get({ query: { ...query, ...more } }, until(signal)));
       const include = isUnsent(props.filter) ? undefined : "undelivered";
       const page = await (isUnfiltered
         ? props.changes.read(cursor, load)
@@ -233,7 +223,7 @@ function EventList(props: {
       everySeconds: (_, fresh) =>
         needsRows(props.filter) || fresh >= 100 ? SLOW_POLL_SECONDS : POLL_SECONDS,
       seen: () => {
-        const rows = [...table.querySelectorAll("tbody tr")];
+        const rows = [...panel.querySelectorAll("tbody tr")];
         return rows.findIndex((row) => row.getBoundingClientRect().bottom > 0);
       },
     },
@@ -259,7 +249,7 @@ function EventList(props: {
     },
   });
   onMount(() => {
-    const row = [...table.querySelectorAll<HTMLElement>("[data-row]")].find(
+    const row = [...panel.querySelectorAll<HTMLElement>("[data-row]")].find(
       (one) => one.dataset.row === opened,
     );
     row?.querySelector("a")?.focus({ preventScroll: true });
@@ -270,6 +260,7 @@ function EventList(props: {
   // "Select all that match" must name the number of events that it would act on.
   const mayNeedTotal = createMemo(allLoadedSelected);
   createEffect(on(mayNeedTotal, (isNeeded) => isNeeded && props.onRecount(), { defer: true }));
+  const offersAll = () => jobFilter && allLoadedSelected() && list.next && !mine()?.all;
   const showNew = () => {
     props.onRecount();
     props.changes.forget();
@@ -277,11 +268,11 @@ function EventList(props: {
   };
   return (
     <>
-      <Show
-        when={!list.loaded || list.items.length > 0 || list.next !== undefined}
-        fallback={<NoEvents filter={props.filter} onClear={props.onClear} />}
-      >
-        <div class={`panel events events-${props.filter.state}`}>
+      <div class="panel" ref={panel}>
+        <Show
+          when={!list.loaded || list.items.length > 0 || list.next !== undefined}
+          fallback={<NoEvents filter={props.filter} />}
+        >
           <div class="fresh" role="status">
             <Show when={list.fresh > 0 || list.gone.length > 0}>
               <Button icon="up" look="main" small onPress={showNew}>
@@ -293,43 +284,37 @@ function EventList(props: {
               </Button>
             </Show>
           </div>
-          <table ref={table}>
-            <caption class="unseen">{t().frame.places.events}</caption>
-            <thead>
-              <tr>
-                <th scope="col" class="cell-check">
-                  <Tick
-                    label={t().events.selectLoaded}
-                    checked={allLoadedSelected()}
-                    onChange={(isOn) => choose(isOn ? list.items.map(idOf) : [])}
-                  />
-                </th>
-                <EventColumns state={props.filter.state} />
-              </tr>
-            </thead>
-            <tbody>
-              <For each={list.items}>
-                {(event) => (
-                  <EventRow
-                    onFocus={() => {
-                      opened = event.event_id;
-                    }}
-                    state={props.filter.state}
-                    event={event}
-                    selected={ids().has(event.event_id)}
-                    gone={list.gone.includes(event.event_id)}
-                    onSelect={() => toggle(event.event_id)}
-                  />
-                )}
-              </For>
-            </tbody>
-          </table>
+          <EventTable
+            state={props.filter.state}
+            selectAll={
+              <Tick
+                label={t().events.selectLoaded}
+                checked={allLoadedSelected()}
+                onChange={(isOn) => choose(isOn ? list.items.map(idOf) : [])}
+              />
+            }
+          >
+            <For each={list.items}>
+              {(event) => (
+                <EventRow
+                  onFocus={() => {
+                    opened = event.event_id;
+                  }}
+                  state={props.filter.state}
+                  event={event}
+                  selected={ids().has(event.event_id)}
+                  gone={list.gone.includes(event.event_id)}
+                  onSelect={() => toggle(event.event_id)}
+                />
+              )}
+            </For>
+          </EventTable>
           <ListError list={list} onRetry={reload} />
           <Show when={list.loaded} fallback={<Skeleton lines={8} />}>
             <Foot more={list.next !== undefined} ready={isReady()} onNear={() => void more()} />
           </Show>
-        </div>
-      </Show>
+        </Show>
+      </div>
       <Show when={ids().size > 0}>
         <fieldset class="line selection" aria-label={t().events.selection}>
           <p>
@@ -337,7 +322,7 @@ function EventList(props: {
               ? t().events.selectedAll(countText(props.total))
               : t().events.selected(number(ids().size))}
           </p>
-          <Show when={allLoadedSelected() && list.next && !mine()?.all ? props.total : undefined}>
+          <Show when={offersAll() ? props.total : undefined}>
             {(total) => (
               <Button look="quiet" onPress={() => choose(ids(), true)}>
                 {t().events.selectAll(countText(total()))}
@@ -360,7 +345,7 @@ function EventList(props: {
       <Switch>
         <Match when={republishing() === "selection"}>
           <SendAgainDialog
-            events={mine()?.all ? everyOf(props.filter) : { event_ids: [...ids()] }}
+            events={mine()?.all && jobFilter ? everyOf(jobFilter) : { event_ids: [...ids()] }}
             total={mine()?.all ? props.total : { count: ids().size, capped: false }}
             onSent={() => choose([])}
             onClose={() => setRepublishing(undefined)}
@@ -412,42 +397,5 @@ function Foot(props: { more: boolean; ready: boolean; onNear: () => void }): JSX
         </Button>
       </Show>
     </p>
-  );
-}
-
-/** Explains an empty list: nothing is unsent, nothing matches, or there are no events yet. */
-function NoEvents(props: { filter: EventFilter; onClear: () => void }): JSX.Element {
-  const words = () => t().events.empty;
-  const names = () => Object.keys(props.filter);
-  /** Set if the only condition is an unsent state. An empty list is then good news. */
-  const unsentState = () => {
-    const { state } = props.filter;
-    return names().length === 1 && state && !isFinal(state) ? state : undefined;
-  };
-  return (
-    <Switch
-      fallback={
-        <Empty kind="nothing" title={words().nothingYet}>
-          <p>{words().sendOne}</p>
-        </Empty>
-      }
-    >
-      <Match when={unsentState()}>
-        {(state) => <Empty kind="good" title={words()[state()]} />}
-      </Match>
-      <Match when={names().length > 0}>
-        <Empty
-          kind="noMatch"
-          title={words().noMatch}
-          action={
-            <Button icon="close" look="main" onPress={props.onClear}>
-              {t().events.filters.clear}
-            </Button>
-          }
-        >
-          <p>{words().otherFilters}</p>
-        </Empty>
-      </Match>
-    </Switch>
   );
 }

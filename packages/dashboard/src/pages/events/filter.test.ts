@@ -1,19 +1,36 @@
 import { expect, test } from "vitest";
-import { readFilter, writeFilter } from "./filter.ts";
+import { pathOf, readFilter, toJobFilter, toQuery } from "./filter.ts";
+
+const at = "2026-05-20T00:00:00.000Z";
 
 test("a filter is written to the URL in a fixed order and read back", () => {
-  const filter = { to: "2026-05-20T00:00:00.000Z", event_type: "order placed & paid" };
-  const address = "?event_type=order+placed+%26+paid&to=2026-05-20T00%3A00%3A00.000Z";
-  expect(writeFilter(filter)).toBe(address);
-  expect(readFilter(address)).toEqual(filter);
+  const filter = { to: at, event_type: "order placed & paid" };
+  const search = "?event_type=order+placed+%26+paid&to=2026-05-20T00%3A00%3A00.000Z";
+  expect(pathOf(filter)).toBe(`/events${search}`);
+  expect(readFilter(search)).toEqual(filter);
 });
 
 test.each([
   ["?state=stale&from=yesterday&page=2", { state: "stale" }],
   ["?state=lost", {}],
+  ["?state=stale&sent_by=sweeper", { state: "stale" }],
   ["?event_type=%20", {}],
   [`?event_type=${"x".repeat(201)}`, {}],
   ["?%", {}],
 ])("invalid values in %s are ignored", (address, filter) => {
   expect(readFilter(address)).toEqual(filter);
+});
+
+test("Pending leaves out overdue events, also in a job", () => {
+  const filter = readFilter("?state=pending");
+  expect([toQuery(filter), toJobFilter(filter)]).toEqual([
+    { state: "on_time" },
+    { state: "on_time" },
+  ]);
+});
+
+test("with a sender, times are those of sending, and no job takes the filter", () => {
+  const filter = readFilter(`?state=sent&sent_by=sweeper&from=${at}`);
+  expect(toQuery(filter)).toEqual({ state: "sent", sent_by: "sweeper", sent_from: at });
+  expect(toJobFilter(filter)).toBeUndefined();
 });

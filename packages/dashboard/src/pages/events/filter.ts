@@ -1,53 +1,49 @@
-import type { EventFilter, EventState } from "@todoke/api/contract";
+import type { Event, EventFilter, EventListFilter, EventState } from "@todoke/api/contract";
+import { type ListFilter, readListFilter, toSearch } from "../../rows/list-filter.ts";
 
-// The event list keeps its filter only in the URL, so that links and the back button work.
+/** The filter of a list of recorded events, as it is in the URL. */
+export interface Filter extends ListFilter {
+  /** `pending` is without the overdue events. */
+  readonly state?: EventState | undefined;
+  /** Only on the tab Sent. With it, `from` and `to` are times of sending. */
+  readonly sent_by?: Event["sent_by"];
+}
 
-const states = [
-  "pending",
-  "stale",
-  "parked",
-  "sent",
-  "no_notification",
-] as const satisfies EventState[];
+const states = ["pending", "stale", "parked", "sent", "no_notification"] as const;
+export const senders = ["consumer", "redelivery", "sweeper", "operator"] as const;
 
 /** Whether nothing is left to publish. */
 export const isFinal = (state: EventState): state is "sent" | "no_notification" =>
   state === "sent" || state === "no_notification";
 
-export const isUnsent = ({ state }: EventFilter): boolean => state !== undefined && !isFinal(state);
+export const isUnsent = ({ state }: Filter): boolean => state !== undefined && !isFinal(state);
 
-/** The part of a filter that its tab sets. Events without a notification are under All. */
-export const tabOf = ({ state }: EventFilter): EventFilter =>
-  state === undefined || state === "no_notification" ? {} : { state };
-
-const fields: { readonly [N in keyof EventFilter]-?: (text: string) => EventFilter[N] } = {
-  state: (text) => states.find((state) => state === text),
-  event_type: (text) => (text.length <= 200 ? text : undefined),
-  from: instant,
-  to: instant,
-};
-
-function instant(text: string): string | undefined {
-  const at = /^\d{4}-\d\d-\d\dT\d\d:\d\d/.test(text) ? Date.parse(text) : Number.NaN;
-  return Number.isNaN(at) ? undefined : new Date(at).toISOString();
-}
+/** Whether it has more conditions than its tab. */
+export const isNarrowed = ({ state, ...conditions }: Filter): boolean =>
+  Object.values(conditions).some(Boolean);
 
 /** Ignores invalid values: a URL may be truncated or typed by hand. */
-export function readFilter(search: string): EventFilter {
+export function readFilter(search: string): Filter {
   const given = new URLSearchParams(search);
-  const entries = Object.entries(fields).flatMap(([name, read]) => {
-    const text = given.get(name)?.trim();
-    const value = text ? read(text) : undefined;
-    return value === undefined ? [] : [[name, value]];
-  });
-  return Object.fromEntries(entries);
+  const sent_by = senders.find((sender) => sender === given.get("sent_by"));
+  const state = states.find((one) => one === given.get("state")) ?? (sent_by && "sent");
+  return { state, sent_by: state === "sent" ? sent_by : undefined, ...readListFilter(search) };
 }
 
-/** @returns "?" or "?state=stale", always in the same order: equal filters are equal URLs */
-export function writeFilter(filter: EventFilter): string {
-  const given = Object.keys(fields).flatMap((name) => {
-    const value = filter[name as keyof EventFilter]; // `fields` has the keys of EventFilter.
-    return value === undefined ? [] : [[name, value]];
-  });
-  return `?${new URLSearchParams(given)}`;
+/** @returns a URL with its parameters always in the same order: equal filters are equal URLs */
+export const pathOf = ({ state, sent_by, event_type, from, to }: Filter): string =>
+  `/events${toSearch({ state, sent_by, event_type, from, to })}`;
+
+/** @returns the filter as a job takes it; undefined if a job cannot apply all of it */
+export function toJobFilter({ state, sent_by, ...others }: Filter): EventFilter | undefined {
+  return sent_by ? undefined : { ...others, state: state === "pending" ? "on_time" : state };
+}
+
+/** The filter for the API's list and count. */
+export function toQuery(filter: Filter): EventListFilter {
+  const { sent_by, event_type, from, to } = filter;
+  // The sweeper can send an event hours after it was recorded.
+  return (
+    toJobFilter(filter) ?? { state: "sent", sent_by, event_type, sent_from: from, sent_to: to }
+  );
 }

@@ -20,7 +20,7 @@ import { More } from "../../elements/table.tsx";
 import { EventLink, Id } from "../../elements/values.tsx";
 import { PageHead } from "../../frame/page-head.tsx";
 import { DeadLetterTable } from "../../rows/dead-letter-table.tsx";
-import { csvColumns, EventColumns, EventRow } from "../../rows/event-row.tsx";
+import { csvColumns, EventRow, EventTable } from "../../rows/event-row.tsx";
 import { RetryingTable } from "../../rows/retrying-table.tsx";
 import { createRowKeys } from "../../state/keyboard.ts";
 import { has } from "../../state/session.ts";
@@ -253,22 +253,11 @@ function Results(props: { text: string; found: Found }): JSX.Element {
         )}
       >
         {(shown) => (
-          <div class="events">
-            <table>
-              <caption class="unseen">{t().frame.places.events}</caption>
-              <thead>
-                <tr>
-                  <td class="cell-check" />
-                  <EventColumns />
-                </tr>
-              </thead>
-              <tbody>
-                <For each={shown()}>
-                  {(event) => <EventRow event={event} selected={false} gone={false} />}
-                </For>
-              </tbody>
-            </table>
-          </div>
+          <EventTable>
+            <For each={shown()}>
+              {(event) => <EventRow event={event} selected={false} gone={false} />}
+            </For>
+          </EventTable>
         )}
       </Hits>
       <Hits

@@ -1,7 +1,9 @@
 import { useLocation } from "@solidjs/router";
 import type { JSX } from "solid-js";
 import { PageHead } from "../../frame/page-head.tsx";
-import { pollSummary, StateCounts, type Tab, tabName } from "../../rows/state-counts.tsx";
+import { readListFilter } from "../../rows/list-filter.ts";
+import { pollSummary, StateCounts } from "../../rows/state-counts.tsx";
+import { type Tab, tabName } from "../../rows/tabs.ts";
 import { overview } from "../../state/session.ts";
 import { t } from "../../text/text.ts";
 import { readFilter } from "./filter.ts";
@@ -10,20 +12,26 @@ import { readFilter } from "./filter.ts";
 export function EventsPage(props: { children?: JSX.Element }): JSX.Element {
   const route = useLocation();
   const summary = pollSummary(60);
-  const tab = (): Tab => {
-    if (route.pathname.startsWith("/retrying")) return "retrying";
-    if (route.pathname.startsWith("/dead-letters")) return "letters";
-    const { state = "no_notification" } = readFilter(route.search);
-    return state === "no_notification" ? "all" : state;
+  const tabs = (): readonly [Tab, ...Tab[]] => {
+    const { reader, kind } = route.query;
+    if (route.pathname.startsWith("/retrying")) {
+      if (!reader) return ["retrying", "subscribersRetrying"];
+      return [reader === "consumer" ? "retrying" : "subscribersRetrying"];
+    }
+    if (route.pathname.startsWith("/dead-letters")) {
+      return [kind === "undelivered" ? "undelivered" : "letters"];
+    }
+    return [readFilter(route.search).state ?? "recorded"];
   };
   const name = () => t().frame.places.events;
   return (
     <>
-      <PageHead title={tab() === "all" ? name() : tabName(tab())} heading={name()} />
+      <PageHead title={tabs()[0] === "recorded" ? name() : tabName(tabs()[0])} heading={name()} />
       <StateCounts
         overview={overview.error ? undefined : overview.data}
         summary={summary()}
-        current={tab()}
+        current={tabs()}
+        filter={readListFilter(route.search)}
       />
       {props.children}
     </>

@@ -1,9 +1,8 @@
-import type { EventFilter } from "@todoke/api/contract";
 import { createMemo } from "solid-js";
 import { api, askCount, until } from "../../api/client.ts";
 import { createPolled } from "../../api/live.ts";
 import { createSteps } from "../../api/steps.ts";
-import { writeFilter } from "./filter.ts";
+import { type Filter, pathOf, toQuery } from "./filter.ts";
 
 export interface Total {
   readonly count: number;
@@ -19,12 +18,12 @@ const RECOUNT_MILLISECONDS = 300_000;
  * The exact number of events that match a filter. It is capped until the last step has answered.
  * Counting reads every key, so it is not polled: only the user's actions repeat it.
  */
-export function createTotal(filter: EventFilter) {
+export function createTotal(filter: Filter) {
   const step = (cursor: string | undefined, signal: AbortSignal) =>
-    askCount(api["event-count"].$get({ query: { ...filter, cursor } }, until(signal)));
+    askCount(api["event-count"].$get({ query: { ...toQuery(filter), cursor } }, until(signal)));
   let latest: (Awaited<ReturnType<typeof step>> & { readonly at: number }) | undefined;
   const first = createPolled(
-    `count ${writeFilter(filter)}`,
+    `count ${pathOf(filter)}`,
     async (signal) => {
       if (!latest?.capped || Date.now() - latest.at > RECOUNT_MILLISECONDS) {
         latest = { ...(await step(undefined, signal)), at: Date.now() };

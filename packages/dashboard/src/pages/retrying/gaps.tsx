@@ -1,6 +1,7 @@
 import type { Overview, RetryingPage, RetryingQueue } from "@todoke/api/contract";
-import { For, type JSX, Show } from "solid-js";
+import { For, type JSX, Match, Show, Switch } from "solid-js";
 import { Empty } from "../../elements/loaded.tsx";
+import { NoMatch } from "../../rows/list-table.tsx";
 import { readerName } from "../../rows/retrying-table.tsx";
 import { overview } from "../../state/session.ts";
 import { number, t } from "../../text/text.ts";
@@ -49,7 +50,10 @@ function gapsOf(queue: RetryingQueue, known: Overview | undefined): string[] {
 }
 
 /** An empty list is good news only if the queues are empty too. */
-export function NoRetries(props: { page: RetryingPage }): JSX.Element {
+export function NoRetries(props: {
+  page: RetryingPage;
+  unfiltered: string | undefined;
+}): JSX.Element {
   const words = () => t().retrying;
   const counts = () =>
     props.page.queues.flatMap(({ reader, waiting, in_flight }) => {
@@ -58,26 +62,27 @@ export function NoRetries(props: { page: RetryingPage }): JSX.Element {
       const messages = waiting + in_flight;
       return messages === 0 ? [] : words().inQueue(name, number(messages), number(in_flight));
     });
-  const title = () => {
+  const isFiltered = () => {
     const { queues, subscribers_unknown } = props.page;
     // Without a queue, the filter names no subscriber that exists.
-    const isFiltered = queues.some(({ retrying }) => retrying > 0) || queues.length === 0;
-    if (isFiltered && !subscribers_unknown) return t().events.empty.noMatch;
-    return counts().length > 0 || subscribers_unknown ? words().noneListed : undefined;
+    const hasOthers = queues.some(({ retrying }) => retrying > 0) || queues.length === 0;
+    return hasOthers && !subscribers_unknown;
   };
   return (
-    <Show
-      when={title()}
+    <Switch
       fallback={
         <Empty kind="good" title={words().nothing}>
           <p>{words().queuesEmpty}</p>
         </Empty>
       }
     >
-      {(known) => (
+      <Match when={isFiltered() && props.unfiltered}>
+        {(path) => <NoMatch unfiltered={path()} />}
+      </Match>
+      <Match when={counts().length > 0 || props.page.subscribers_unknown}>
         <Empty
           kind="noMatch"
-          title={known()}
+          title={words().noneListed}
           action={
             <a class="button" href="/">
               {words().toOverview}
@@ -87,7 +92,7 @@ export function NoRetries(props: { page: RetryingPage }): JSX.Element {
           <For each={counts()}>{(count) => <p>{count}</p>}</For>
           <p>{words().whenListed}</p>
         </Empty>
-      )}
-    </Show>
+      </Match>
+    </Switch>
   );
 }

@@ -1,4 +1,4 @@
-import { useLocation, useSearchParams } from "@solidjs/router";
+import { useLocation, useNavigate } from "@solidjs/router";
 import type { RetryingPage as Answer, RetryingEvent, RetryReason } from "@todoke/api/contract";
 import { createEffect, createMemo, createSignal, type JSX, Show } from "solid-js";
 import { api, ask, until } from "../../api/client.ts";
@@ -10,6 +10,7 @@ import { ListError, Skeleton } from "../../elements/loaded.tsx";
 import { More } from "../../elements/table.tsx";
 import { Select, TextField } from "../../forms/fields.tsx";
 import { ListBar } from "../../rows/list-bar.tsx";
+import { readListFilter, toSearch } from "../../rows/list-filter.ts";
 import { RetryingTable, readerName } from "../../rows/retrying-table.tsx";
 import { createRowKeys } from "../../state/keyboard.ts";
 import { followOverview, has, me, overview } from "../../state/session.ts";
@@ -22,15 +23,29 @@ const reasons = () => Object.keys(t().retrying.reasons) as RetryReason[];
 function readFilter(search: string) {
   const parameters = new URLSearchParams(search);
   const get = (name: string) => parameters.get(name) || undefined;
+  const { event_type, from, to } = readListFilter(search);
   return {
     reader: get("reader"),
     reason: reasons().find((reason) => reason === get("reason")),
-    type: get("type"),
+    type: event_type,
+    from,
+    to,
     group: get("group"),
     text: get("text")?.trim() || undefined,
   };
 }
 type Filter = ReturnType<typeof readFilter>;
+
+/** The part of a filter that its tab sets. Without a reader, the list has the rows of both tabs. */
+const readerOfTab = ({ reader }: Filter): string | undefined =>
+  reader?.startsWith("subscriber:") ? "subscribers" : reader;
+
+/** @returns undefined if the filter has no more conditions than its tab */
+function unfilteredPath(filter: Filter): string | undefined {
+  const { reader, ...conditions } = filter;
+  const isNarrowed = reader !== readerOfTab(filter) || Object.values(conditions).some(Boolean);
+  return isNarrowed ? `/retrying${toSearch({ reader: readerOfTab(filter) })}` : undefined;
+}
 
 const load = (filter: Filter, limit: number, cursor: string | undefined, signal: AbortSignal) =>
   ask(api.retrying.$get({ query: { ...filter, cursor, limit } }, until(signal)));
@@ -67,14 +82,21 @@ export function RetryingTab(): JSX.Element {
     const capped = queues.some((queue) => queue.capped);
     return t().events.total(countText({ count: total, capped }), total);
   };
-  const hasValues = () => Object.values(filter()).some(Boolean);
+  const navigate = useNavigate();
+  const change = (changes: Partial<Filter>) =>
+    navigate(`/retrying${toSearch({ ...filter(), ...changes })}`, { scroll: false });
   createRowKeys();
   return (
     <>
       <ListBar
-        hasValues={hasValues()}
-        unfiltered={hasValues() ? "/retrying" : undefined}
-        lead={<Show when={firstPage()}>{(page) => <span>{totalText(page())}</span>}</Show>}
+        filter={readListFilter(search())}
+        onChange={(changes) => {
+          const { event_type, from, to } = { ...readListFilter(search()), ...changes };
+          change({ type: event_type, from, to });
+        }}
+        timeLabel={t().retrying.columns.first}
+        unfiltered={unfilteredPath(filter())}
+        total={<Show when={firstPage()}>{(page) => <span>{totalText(page())}</span>}</Show>}
         actions={
           // Keyed: changing the filter cancels a running export.
           <Show keyed when={filter()}>
@@ -88,7 +110,7 @@ export function RetryingTab(): JSX.Element {
           </Show>
         }
       >
-        <Filters filter={filter()} />
+        <Filters filter={filter()} onChange={change} />
       </ListBar>
       <CountedAt at={firstPage()?.counted_at} />
       <Show when={firstPage()}>{(page) => <Gaps page={page()} />}</Show>
@@ -105,45 +127,46 @@ export function RetryingTab(): JSX.Element {
   );
 }
 
-function Filters(props: { filter: Filter }): JSX.Element {
-  const [, set] = useSearchParams();
+function Filters(props: {
+  filter: Filter;
+  onChange: (changes: Partial<Filter>) => void;
+}): JSX.Element {
   const words = () => t().retrying;
-  const all = () => ({ value: "", label: t().events.filters.all });
+  const all = (value = "") => ({ value, label: t().events.filters.all });
   const readers = () => {
     // Only a subscriber that `subscribe` has made has a progress.
     const own = (overview.data?.subscribers ?? []).filter(({ progress }) => progress);
-    const names = own.map(({ name }) => `subscriber:${name}`);
-    return [...new Set(["consumer", ...names, props.filter.reader ?? "consumer"])];
+    const { reader = "consumer" } = props.filter;
+    const names = new Set([reader, ...own.map(({ name }) => `subscriber:${name}`)]);
+    names.delete("subscribers");
+    return [...names].toSorted().map((value) => ({ value, label: readerName(value) }));
   };
   return (
     <>
-      <Select
-        label={words().reader}
-        value={props.filter.reader ?? ""}
-        options={[all(), ...readers().map((value) => ({ value, label: readerName(value) }))]}
-        onChange={(reader) => set({ reader })}
-      />
+      <Show when={props.filter.reader !== "consumer"}>
+        <Select
+          label={words().reader}
+          value={props.filter.reader ?? ""}
+          options={[all(readerOfTab(props.filter)), ...readers()]}
+          onChange={(reader) => props.onChange({ reader })}
+        />
+      </Show>
       <Select
         label={words().columns.reason}
         value={props.filter.reason ?? ""}
         options={[all(), ...reasons().map((value) => ({ value, label: words().reasons[value] }))]}
-        onChange={(reason) => set({ reason })}
-      />
-      <TextField
-        label={t().events.columns.event_type}
-        value={props.filter.type ?? ""}
-        onChange={(type) => set({ type: type.trim() })}
+        onChange={(value) => props.onChange({ reason: reasons().find((one) => one === value) })}
       />
       <TextField
         label={words().text}
         value={props.filter.text ?? ""}
-        onChange={(text) => set({ text: text.trim() })}
+        onChange={(text) => props.onChange({ text: text.trim() })}
       />
       <Show when={props.filter.group || (me.data?.fifo && has("operator"))}>
         <TextField
           label={words().group}
           value={props.filter.group ?? ""}
-          onChange={(group) => set({ group: group.trim() })}
+          onChange={(group) => props.onChange({ group: group.trim() })}
         />
       </Show>
     </>
@@ -184,7 +207,7 @@ function Matches(props: {
   // No row is left that a click could mean.
   createEffect(() => list.items.length > 0 && list.gone.length === list.items.length && show());
   return (
-    <>
+    <div class="panel">
       <ListError list={list} onRetry={reload} />
       <Show
         when={list.items.length > 0}
@@ -193,29 +216,27 @@ function Matches(props: {
             when={list.loaded && props.firstPage}
             fallback={list.error ? undefined : <Skeleton lines={8} />}
           >
-            {(page) => <NoRetries page={page()} />}
+            {(page) => <NoRetries page={page()} unfiltered={unfilteredPath(filter)} />}
           </Show>
         }
       >
-        <div class="panel">
-          <div class="fresh" role="status">
-            <Show when={fresh() > 0 || list.gone.length > 0}>
-              <Button icon="refresh" look="main" small onPress={() => void show()}>
-                {fresh() > 0
-                  ? t().events.fresh(number(fresh()))
-                  : t().events.gone(number(list.gone.length))}
-              </Button>
-            </Show>
-          </div>
-          <RetryingTable events={list.items} gone={list.gone} />
-          <More
-            more={list.next !== undefined}
-            busy={list.loading}
-            onMore={() => void more()}
-            end={t().retrying.legend}
-          />
+        <div class="fresh" role="status">
+          <Show when={fresh() > 0 || list.gone.length > 0}>
+            <Button icon="refresh" look="main" small onPress={() => void show()}>
+              {fresh() > 0
+                ? t().events.fresh(number(fresh()))
+                : t().events.gone(number(list.gone.length))}
+            </Button>
+          </Show>
         </div>
+        <RetryingTable events={list.items} gone={list.gone} />
+        <More
+          more={list.next !== undefined}
+          busy={list.loading}
+          onMore={() => void more()}
+          end={t().retrying.legend}
+        />
       </Show>
-    </>
+    </div>
   );
 }

@@ -1,4 +1,5 @@
 import type { KnownReason, UndeliveredReason } from "@todoke/api/contract";
+import { of } from "./plural.ts";
 
 export type ReasonWords<Reason extends string> = Readonly<
   Record<Reason, Readonly<Record<"title" | "means" | "action", string>>>
@@ -198,12 +199,13 @@ export const words = {
       dead_letter: "No open dead letters",
       undelivered: "No undelivered notifications",
     },
-    noMatch: "Nothing matches this filter",
-    kind: "Show",
+    totals: {
+      dead_letter: (count: string) => of(count, "dead letter"),
+      undelivered: (count: string) => of(count, "notification"),
+    },
     status: "Status",
-    cause: "Failed because",
-    from: "First failed from",
-    to: "First failed until",
+    cause: "Cause",
+    firstFailed: "First failed",
     causes: "Causes",
     list: "List",
     ongoing: "Still happening",
@@ -215,7 +217,6 @@ export const words = {
       `Since ${time}${deploy ? `, after the deploy at ${deploy}` : ""}`,
     latest: (time: string) => `Latest: ${time}`,
     outdated: "List changed – reload",
-    changed: "No longer in this list",
     standings: {
       erased: "Erased",
       open: "Open",

@@ -1,0 +1,119 @@
+import type { DeadLetterGroup, DeadLetterGroupPage } from "@todoke/api/contract";
+import { createSignal, For, type JSX, Show } from "solid-js";
+import { ExportButton } from "../../elements/export.tsx";
+import { Panel } from "../../elements/panel.tsx";
+import { Pill } from "../../elements/pill.tsx";
+import { More } from "../../elements/table.tsx";
+import { Advice, adviceText, deadLetterPath, reasonTitle } from "../../rows/dead-letter-table.tsx";
+import { type ListFilter, toSearch } from "../../rows/list-filter.ts";
+import { standingOfGroup } from "../../sentences/reasons.ts";
+import { format, moment, number, t } from "../../text/text.ts";
+import { ResendButton } from "./actions.tsx";
+
+type Period = Pick<ListFilter, "from" | "to">;
+
+const GROUPS_PER_STEP = 10;
+const csvColumns = [
+  "reason",
+  "error",
+  "example",
+  "event_type",
+  "subscriber",
+  "count",
+  "out_of",
+  "first_at",
+  "last_at",
+  "deployed_at",
+  "quiet_since_deploy_at",
+] as const;
+
+/** The open dead letters, grouped by type and error. */
+export function Causes(props: {
+  groups: readonly DeadLetterGroup[];
+  total: number;
+  countedAt: string;
+  /** What the groups count. Their links and buttons keep it. */
+  period: Period;
+  load: (cursor: string | undefined, signal: AbortSignal) => Promise<DeadLetterGroupPage>;
+}): JSX.Element {
+  const [shown, setShown] = createSignal(GROUPS_PER_STEP);
+  const isFirstWithAdvice = (group: DeadLetterGroup) =>
+    props.groups.find((one) => adviceText(one) === adviceText(group))?.id === group.id;
+  return (
+    <Panel
+      flush
+      title={t().deadLetters.causes}
+      note={t().common.total(number(props.total))}
+      actions={<ExportButton name="causes" columns={csvColumns} load={props.load} />}
+    >
+      <For each={props.groups.slice(0, shown())}>
+        {(group) => (
+          <Group
+            group={group}
+            countedAt={props.countedAt}
+            period={props.period}
+            advises={isFirstWithAdvice(group)}
+          />
+        )}
+      </For>
+      <Show when={props.groups.length > shown()}>
+        <More more onMore={() => setShown(shown() + GROUPS_PER_STEP)} />
+      </Show>
+    </Panel>
+  );
+}
+
+/** One cause: what fails, why, since when, and the action that helps. */
+function Group(props: {
+  group: DeadLetterGroup;
+  countedAt: string;
+  period: Period;
+  /** False if a group above has the same advice. */
+  advises: boolean;
+}): JSX.Element {
+  const words = () => t().deadLetters;
+  const title = () =>
+    [props.group.subscriber, props.group.event_type, reasonTitle(props.group.reason)]
+      .filter(Boolean)
+      .join(" · ");
+  const amount = () => {
+    const { count, out_of = 0 } = props.group;
+    return out_of > count ? words().outOf(number(count), number(out_of)) : number(count);
+  };
+  const filter = () => ({ group: props.group.id, ...props.period });
+  const standing = () => standingOfGroup(props.group, props.countedAt, format);
+  return (
+    <article class="line row dead-letter-group" aria-label={title()}>
+      <div>
+        <h3>
+          <a href={`/dead-letters${toSearch({ kind: props.group.kind, ...filter() })}`}>
+            {title()}
+          </a>{" "}
+          <span class="count">{amount()}</span>
+        </h3>
+        <p class="mono small">{props.group.example ?? props.group.error}</p>
+        <Show when={props.advises}>
+          <Advice {...props.group} isBrief />
+        </Show>
+        <p class="line small">
+          <Pill tone={standing().isHappening ? "bad" : "idle"}>{standing().text}</Pill>
+          <span>
+            {words().since(
+              moment(props.group.first_at),
+              props.group.deployed_at && moment(props.group.deployed_at),
+            )}
+          </span>
+          <a href={deadLetterPath(props.group.latest_message_id)}>
+            {words().latest(moment(props.group.last_at))}
+          </a>
+        </p>
+      </div>
+      <ResendButton
+        kind={props.group.kind}
+        count={props.group.count}
+        countedAt={props.countedAt}
+        filter={filter()}
+      />
+    </article>
+  );
+}

@@ -1,0 +1,33 @@
+import { t } from "../text/text.ts";
+import { type ListFilter, toSearch } from "./list-filter.ts";
+
+/** The address of each tab of Events. */
+const TABS = {
+  retrying: ["/retrying", { reader: "consumer" }],
+  letters: ["/dead-letters", {}],
+  recorded: ["/events", {}],
+  pending: ["/events", { state: "pending" }],
+  stale: ["/events", { state: "stale" }],
+  parked: ["/events", { state: "parked" }],
+  sent: ["/events", { state: "sent" }],
+  no_notification: ["/events", { state: "no_notification" }],
+  subscribersRetrying: ["/retrying", { reader: "subscribers" }],
+  undelivered: ["/dead-letters", { kind: "undelivered" }],
+} as const;
+export type Tab = keyof typeof TABS;
+
+export function tabPath(tab: Tab, { event_type, from, to }: ListFilter = {}): string {
+  const [path, own] = TABS[tab];
+  const type = path === "/retrying" ? { type: event_type } : { event_type };
+  return path + toSearch({ ...own, ...type, from, to });
+}
+
+export function tabName(tab: Tab): string {
+  const { frame, common, counts } = t();
+  return {
+    ...frame.places,
+    ...common.states,
+    ...counts.tabs,
+    subscribersRetrying: frame.places.retrying,
+  }[tab];
+}

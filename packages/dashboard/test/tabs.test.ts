@@ -1,0 +1,147 @@
+import { isoTime } from "@todoke/core/base/time";
+import { failure, putFailures, putRows, sentRow, undelivered } from "@todoke/testing/fill";
+import type { Locator, Page } from "playwright-core";
+import { beforeEach, expect, test } from "vitest";
+import { act, order, recorded, send, system, useSystem } from "./system.ts";
+import { confirm, exportCsv, open, pauseClock, says, textOf, useBrowser } from "./visit.ts";
+
+// The tabs of Events: their counts, and the filters that they share.
+
+useSystem();
+useBrowser();
+beforeEach(() => system.reset());
+
+const HOUR = 3_600_000;
+const ago = (hours: number) => system.clock.now() - hours * HOUR;
+const put = (rows: Record<string, unknown>[]) =>
+  putRows(system.clients.dynamodb, "ProcessedEvents", rows);
+const many = <T>(length: number, make: (index: number) => T) =>
+  Array.from({ length }, (_, index) => make(index));
+
+function dueRow(id: string, dueAt: number) {
+  const { sent_at, sent_by, message_id, ttl, ...row } = sentRow(id, "C-42", ago(3));
+  return { ...row, status: "pending", pending_shard: row.shard, due_at: isoTime(dueAt) };
+}
+
+const tabs = (page: Page): Locator => page.getByRole("navigation", { name: "States" });
+const tab = (page: Page, name: string): Locator => tabs(page).getByRole("link", { name });
+const bar = (page: Page): Locator => page.getByRole("region", { name: "Filters" });
+
+test("25 stuck events are Overdue 25 and Pending 0, and an alert's link to Pending leads on to them", async () => {
+  await put(many(25, (index) => dueRow(`stuck-${index}`, ago(1))));
+  const page = await open("/events?state=pending");
+  await says(tabs(page), "Recorded 25 Pending 0 Overdue 25 Stopped 0 Sent 0");
+  await says(bar(page), " 0 events");
+  await page.getByRole("link", { name: "Show 25 overdue" }).click();
+  await says(bar(page), " 25 events");
+});
+
+test("Sent has ten new events as soon as the list does", async () => {
+  const page = await open("/events");
+  await says(tabs(page), "Sent 0");
+  await pauseClock(page);
+  await send(many(10, (index) => order(`new-${index}`)));
+  await recorded(10, "sent");
+  await page.clock.fastForward(6_000);
+  await says(bar(page), " 10 events");
+  await says(tabs(page), "Recorded 10 Pending 0 Overdue 0 Stopped 0 Sent 10");
+});
+
+test("type and time are in view on every tab, and are kept", async () => {
+  const paid = { event_type: "order.paid" };
+  await put([
+    sentRow("placed", "C-42", ago(0)),
+    { ...sentRow("paid", "C-42", ago(0)), ...paid },
+    { ...sentRow("paid earlier", "C-42", ago(2)), ...paid },
+  ]);
+  const letters = [failure, undelivered].flatMap((make) => [
+    { ...make("placed"), at: ago(0) },
+    { ...make("paid"), eventType: "order.paid", at: ago(0) },
+    { ...make("paid earlier"), eventType: "order.paid", at: ago(2) },
+  ]);
+  await putFailures(system.clients.dynamodb, letters);
+  const page = await open("/events");
+  await bar(page).getByLabel("Type").fill("order.paid");
+  await page.keyboard.press("Enter");
+  await bar(page).getByLabel("Recorded").selectOption("Last hour");
+  await says(bar(page), "Filtered: 1 event Clear filters");
+
+  const totals = [
+    "0 events",
+    "1 dead letter",
+    "1 event",
+    "0 events",
+    "0 events",
+    "0 events",
+    "1 event",
+    "0 events",
+    "1 notification",
+  ];
+  const links = await tabs(page).getByRole("link").all();
+  expect(links).toHaveLength(totals.length);
+  for (const [index, link] of links.entries()) {
+    await link.click();
+    await expect.poll(() => link.getAttribute("aria-current")).toBe("page");
+    await says(bar(page), new RegExp(`Since 11:\\d\\d.* Filtered: ${totals[index]} Clear filters`));
+    expect(await bar(page).getByLabel("Type").inputValue()).toBe("order.paid");
+  }
+});
+
+test("a cause counts and redrives only the dead letters of the chosen time", async () => {
+  const letters = [0, 2].map((hours) => ({ ...failure(`hours-${hours}`), at: ago(hours) }));
+  await putFailures(system.clients.dynamodb, letters);
+  const page = await open(`/dead-letters?from=${isoTime(ago(1))}`);
+  const request = page.waitForRequest((one) => one.method() === "POST");
+  const causes = page.getByRole("region", { name: "Causes" });
+  await causes.getByRole("button", { name: "Redrive 1" }).click();
+  await confirm(page, "The schema is fixed", "Redrive 1");
+  expect((await request).postDataJSON().letters).toHaveProperty("from");
+});
+
+test("the sweeper's list and its export have what it sent in the last hour, and no job drops the filter", async () => {
+  const earlier = { ...sentRow("earlier", "C-42", ago(2)), sent_by: "sweeper" };
+  const stuck = many(101, (index) => dueRow(`stuck-${index}`, ago(1)));
+  await put([earlier, sentRow("at once", "C-42", ago(0)), ...stuck]);
+  await system.sweeper.run();
+  expect((await act("GET", "/event-summary")).recovered_last_hour).toBe(101);
+
+  await says(bar(await open("/events?state=sent&sent_by=sweeper")), "Filtered: 102 events");
+  const page = await open(`/events?state=sent&sent_by=sweeper&from=${isoTime(ago(1))}`);
+  await says(bar(page), "Filtered: 101 events");
+  expect((await exportCsv(page)).slice(1)).toEqual(
+    many(101, () => expect.stringMatching(/^"stuck/)),
+  );
+  await page.getByLabel("Select all loaded events").check();
+  await says(page.getByRole("group", { name: "Selection" }), /^100 selected Clear/);
+});
+
+test("a finished job is shown where it was watched, and not on the next page", async () => {
+  await put([dueRow("stuck", ago(1))]);
+  const page = await open("/events?state=stale");
+  const jobs = page.getByRole("list", { name: "Jobs" });
+  await page.getByLabel("Select stuck").check();
+  await page.getByRole("button", { name: "Send again …" }).click();
+  await confirm(page, "SNS is back", "Send again");
+  await says(jobs, "Done 1 processed");
+  const answered = page.waitForResponse("**/api/v1/jobs?*");
+  await tab(page, "Sent").click();
+  await answered;
+  await says(page.getByRole("main"), "Sent by operator");
+  expect(await textOf(jobs)).toBe("");
+});
+
+test("on FIFO, Retrying says that it may include recorded events", async () => {
+  await put([dueRow("stuck", ago(1))]);
+  const retrying_by = { consumer: { count: 1, capped: false } };
+  const json = { ...(await act("GET", "/overview")), fifo: true, retrying_by };
+  const page = await open("/system");
+  await page.route("**/api/v1/overview?*", (route) => route.fulfill({ json }));
+  await page.goto("/events");
+  await says(tabs(page), "Retrying 1 may include recorded events");
+});
+
+test("the counts are one row on a laptop", async () => {
+  const page = await open("/events?state=no_notification", { width: 1_280 });
+  await says(tabs(page), "No notification 0");
+  expect((await tabs(page).boundingBox())?.height).toBeLessThan(110);
+});
