@@ -261,5 +261,6 @@ test("a real outage of SNS marks the topic", async () => {
   await updatesTo(page.getByRole("main"), /Action needed/);
   await updatesTo(stuck(page), /^Topic Stalled 3 not sent/);
   await stuck(page).click();
-  await says(page.getByRole("main"), "3 events");
+  await says(page.getByRole("navigation", { name: "States" }), "Pending 0 Overdue 3");
+  await says(page.getByRole("main"), /Show 3 overdue| 3 events/);
 });

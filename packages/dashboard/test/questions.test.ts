@@ -143,12 +143,7 @@ test("Which order is this dead letter?", async () => {
 
   // The consumer lacks this one's type, so its id is a guess. Its chain names the order.
   await page.goBack();
-  await page
-    .getByRole("listitem")
-    .filter({ hasText: "guessed id" })
-    .getByRole("link")
-    .first()
-    .click();
+  await page.getByRole("row").filter({ hasText: "guessed id" }).getByRole("link").first().click();
   await says(page.getByRole("main"), "C-bounces (guessed id)");
   await says(
     region(page, "Chain of events"),

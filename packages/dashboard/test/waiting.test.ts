@@ -61,7 +61,7 @@ test("while an event waits, each outage of DynamoDB has its alert and its end", 
     expect(alerts[0]?.text).toMatch(new RegExp(`Began at [^·]*\\b(${starts.join("|")})`));
     expect((await look()).heading).toMatch(title);
     // No row can be written, and the list says so.
-    await leadsTo(alerts[0]?.path, /Handled by.*DynamoDB refuses/);
+    await leadsTo(alerts[0]?.path, /First attempt.*DynamoDB refuses/);
 
     outage.remove();
     expect(headingsOf(await minutes(6))).toEqual([

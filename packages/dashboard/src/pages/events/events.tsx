@@ -105,9 +105,7 @@ export function RecordedTab(): JSX.Element {
             <Show when={count()}>
               {(known) => <span>{t().events.total(countText(known()), known().count)}</span>}
             </Show>
-            <Show when={oldCountAt()}>
-              {(at) => <span class="quiet small">{t().events.totalAt(at())}</span>}
-            </Show>
+            <Show when={oldCountAt()}>{(at) => <span> {t().events.totalAt(at())}</span>}</Show>
             <Show when={total()?.isPaused()}>
               <Button small onPress={() => total()?.resume()}>
                 {t().events.countMore}
