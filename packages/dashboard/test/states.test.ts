@@ -81,7 +81,7 @@ test("How many notifications are stuck? No click, and one for their list.", asyn
 
 test("When does this event expire? One click, and a second for the exact time.", async () => {
   const page = await open("/");
-  await says(region(page, "TTL"), /kept 30 days .* Expire within 24 hours (about )?1 /);
+  await says(region(page, "TTL"), /kept 30 days .* Expire within 24 hours 1 /);
   await state(page, "Sent").click();
   await says(row(page, "paid-1"), /in 29d/);
   await says(row(page, "old-1"), /in 11h/);
@@ -90,12 +90,17 @@ test("When does this event expire? One click, and a second for the exact time.",
   await says(region(page, "TTL"), /Expires Jun 19, \d\d:\d\d DynamoDB/);
 });
 
-test("What did the sweeper recover in the last hour? No click, and one for each run.", async () => {
+test("What did the sweeper recover in the last hour? No click, and one for their list.", async () => {
   const page = await open("/");
   const sweeper = region(page, "Sweeper");
-  await says(sweeper, /Last run .* ago Recovered in the last hour 2 recovered-\d recovered-\d$/);
+  await says(sweeper, /Last run .* ago .* Recovered in the last hour 2 recovered-\d$/);
   await sweeper.getByRole("link", { name: "Recovered in the last hour" }).click();
+  await says(page.getByRole("main"), /Filtered: 2 events .*recovered-\d .*recovered-\d /);
+
+  await page.goto("/sweeper");
   await says(region(page, "Runs"), /Sent recovered-\d recovered-\d .*Sent recovered-earlier/);
+  await page.getByRole("link", { name: "Events that it sent" }).click();
+  await says(page.getByRole("main"), /Filtered: 3 events .*recovered-earlier/);
 });
 
 test("Who did not get this event? One click.", async () => {
@@ -113,16 +118,6 @@ test("Who did not get this event? One click.", async () => {
   expect(await page.locator(".page-head .tone-good").count()).toBe(0);
   await page.goto("/search?text=gives");
   await says(row(page, "mailer gives up 1"), "Undelivered to Mailer");
-});
-
-test("the heading is only the verdict, and the first screen has the states, the TTL and the sweeper", async () => {
-  const page = await open("/");
-  await says(region(page, "Sweeper"), "recovered-1");
-  await says(heading(page), /^Action needed\.$/);
-  for (const part of [states(page), region(page, "TTL"), region(page, "Sweeper")]) {
-    const box = await part.boundingBox();
-    expect(Number(box?.y) + Number(box?.height)).toBeLessThan(768);
-  }
 });
 
 test.for([

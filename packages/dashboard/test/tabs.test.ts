@@ -1,9 +1,20 @@
 import { isoTime } from "@todoke/core/base/time";
+import { isConsumer } from "@todoke/local/lambda/functions";
+import { sendMessages, toMessage } from "@todoke/local/system/producer";
 import { failure, putFailures, putRows, sentRow, undelivered } from "@todoke/testing/fill";
 import type { Locator, Page } from "playwright-core";
-import { beforeEach, expect, test } from "vitest";
+import { beforeEach, expect, onTestFinished, test } from "vitest";
 import { act, order, recorded, send, system, useSystem } from "./system.ts";
-import { confirm, exportCsv, open, pauseClock, says, textOf, useBrowser } from "./visit.ts";
+import {
+  confirm,
+  exportCsv,
+  open,
+  pauseClock,
+  says,
+  textOf,
+  updatesTo,
+  useBrowser,
+} from "./visit.ts";
 
 // The tabs of Events: their counts, and the filters that they share.
 
@@ -138,6 +149,44 @@ test("on FIFO, Retrying says that it may include recorded events", async () => {
   await page.route("**/api/v1/overview?*", (route) => route.fulfill({ json }));
   await page.goto("/events");
   await says(tabs(page), "Retrying 1 may include recorded events");
+});
+
+test("a redriven dead letter that is retried is named under Retrying", async () => {
+  await send([order("wrong", { currency: "yen" })]);
+  await expect.poll(async () => (await act("GET", "/dead-letters")).count).toBe(1);
+  const outage = system.faults.add({
+    operation: "TransactWriteItems",
+    caller: isConsumer,
+    fault: { kind: "throttle" },
+  });
+  onTestFinished(outage.remove);
+  await send([order("new")]);
+  await act("POST", "/jobs", { action: "dead_letters.redrive", letters: {}, reason: "A test" });
+  await updatesTo(
+    tabs(await open("/")),
+    "Retrying 2 includes 1 redriven from Dead letters Dead letters 1",
+  );
+});
+
+test.for([
+  ["dead_letter", "deadLetters"],
+  ["undelivered", "undelivered"],
+] as const)("a list says what is only in the queue: %s", async ([kind, queue]) => {
+  await sendMessages(system.clients.sqs, system.messaging[queue].url, [toMessage(order("moved"))]);
+  const main = (await open(`/dead-letters?kind=${kind}`)).getByRole("main");
+  await says(main, /Not listed yet: 1\. .* Nothing is listed yet/);
+  await system.sweeper.run();
+  await updatesTo(main, /^(?!.*listed yet).* 1 (dead letter|notification) /);
+});
+
+test("the card and the pipeline lead to the overdue events", async () => {
+  await put(many(25, (index) => dueRow(`stuck-${index}`, ago(1))));
+  const page = await open("/");
+  for (const name of ["Show the events", /^Topic .* 25 not sent/]) {
+    await page.getByRole("link", { name }).click();
+    await says(bar(page), " 25 events");
+    await page.goBack();
+  }
 });
 
 test("the counts are one row on a laptop", async () => {

@@ -354,7 +354,8 @@ export const causeMeanings: Readonly<Record<CauseCode, string>> = {
   parked: "there are stopped events",
   dead_letters:
     "there are open dead letters. With `count`, they are only in the dead-letter queue until the sweeper's next run",
-  undelivered: "there are open undelivered notifications",
+  undelivered:
+    "there are open undelivered notifications. `count` of them are only in their queue until the sweeper's next run",
   sent_again:
     "undelivered notifications were sent to `subscriber` again, and it has finished nothing since",
   webhooks_unknown: "the sweeper cannot read the webhooks' metrics",

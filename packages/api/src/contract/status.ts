@@ -251,7 +251,13 @@ export const Overview = z
       "Events that the consumer and the subscribers retry. Absent if a part of them cannot be read.",
     ),
     retrying_by: z
-      .object({ consumer: Count.optional(), subscribers: Count.optional() })
+      .object({
+        consumer: Count.optional(),
+        subscribers: Count.optional(),
+        redriven: Whole.optional().describe(
+          "Those of `consumer` that are redrives. Their dead letters stay open meanwhile.",
+        ),
+      })
       .optional()
       .describe("The two parts of `retrying`. One that cannot be read is absent."),
     sweeper: Sweeper,

@@ -16,6 +16,7 @@ export const COLUMNS = [
   "event_id",
   "event_type",
   "message_group_id",
+  "redriven",
   "reason",
   "dependency",
   "error",

@@ -44,6 +44,7 @@ function withoutTexts(rows: readonly RetryRow[]): RetryRow[] {
     message_id: row.message_id,
     message_group_id: row.message_group_id && groupNames.get(row.message_group_id),
     isFromSnapshot: true,
+    ...(row.redriven && { redriven: row.redriven }),
     event_type: row.event_type,
     reason: row.reason,
     dependency: row.dependency,

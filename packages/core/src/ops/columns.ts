@@ -11,6 +11,8 @@ export interface RetryColumns extends Partial<WaitColumns> {
   readonly event_type?: string | undefined;
   /** Set if a subscriber has sent the event. See messages/caused-by.ts. */
   readonly caused_by?: string | undefined;
+  /** The message is the redrive of a dead letter, which stays open meanwhile. Since 0.6. */
+  readonly redriven?: true | undefined;
   /** Only on a FIFO queue. The later messages of this group wait too. */
   readonly message_group_id?: string | undefined;
   /**

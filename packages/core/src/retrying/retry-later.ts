@@ -2,6 +2,7 @@
 // their pause, each retrying event gets its row, and the rows of finished events are removed.
 import { NotYet, type Thrown } from "../base/errors.ts";
 import { type Clock, isoTime, type TimeLeft } from "../base/time.ts";
+import { readLabel } from "../messages/attributes.ts";
 import { causedByOf } from "../messages/caused-by.ts";
 import { type QueueRecord, receiveCount } from "../messages/message.ts";
 import { messageGroupOf } from "../messages/message-group.ts";
@@ -77,6 +78,7 @@ function toUpdate(
     event_id: event.eventId,
     event_type: event.eventType,
     caused_by: causedByOf(record),
+    redriven: readLabel(record.messageAttributes) !== undefined || undefined,
     message_group_id: messageGroupOf(record),
     reason,
     dependency: event.dependency,

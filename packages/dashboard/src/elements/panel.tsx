@@ -49,7 +49,7 @@ export function Figure(props: {
   children: JSX.Element;
   note?: JSX.Element;
   /** The list that this figure counts. */
-  href?: string;
+  href?: string | undefined;
 }): JSX.Element {
   return (
     <div class="figure">

@@ -3,7 +3,7 @@ import { createEffect, createMemo, createSignal, For, type JSX, on, Show } from 
 import { api, ask, until } from "../api/client.ts";
 import { createPolled } from "../api/live.ts";
 import { overview } from "../state/session.ts";
-import { countText, t } from "../text/text.ts";
+import { countText, number, t } from "../text/text.ts";
 import type { ListFilter } from "./list-filter.ts";
 import { type Tab, tabName, tabPath } from "./tabs.ts";
 
@@ -91,6 +91,8 @@ export function StateCounts(props: {
   /** On FIFO, the consumer also retries an event that it has recorded and could not publish. */
   const mayOverlap = () =>
     props.overview?.fifo && counts().retrying?.count && props.overview.backlog.pending.count;
+  /** A redriven dead letter stays open until the consumer has processed it. */
+  const redriven = () => counts().letters?.count && props.overview?.retrying_by?.redriven;
   /** Most apps have no such events. */
   const hasSilent = () =>
     props.current?.includes("no_notification") ||
@@ -113,6 +115,9 @@ export function StateCounts(props: {
       </strong>
       <Show when={tab === "retrying" && mayOverlap()}>
         <small> {words().overlap}</small>
+      </Show>
+      <Show when={tab === "retrying" && redriven()}>
+        {(count) => <small> {words().redriven(number(count()))}</small>}
       </Show>
     </a>
   );

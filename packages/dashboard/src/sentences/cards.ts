@@ -49,6 +49,8 @@ function rankOf({ code, severity }: Cause): number {
 /** Without a newer attempt, the page does not claim that a service still fails. */
 const CURRENT_MILLISECONDS = 25_000;
 
+const PENDING_PATH = "/events?state=pending";
+
 /** One card per cause, or per group of dead letters, in the order of their effect. */
 export const cardsOf = (overview: Overview, format: Format): Card[] =>
   overview.causes
@@ -59,10 +61,19 @@ export const cardsOf = (overview: Overview, format: Format): Card[] =>
         effect: "",
         error: addsToTitle(cause.error, wording.title) ? cause.error : undefined,
         notes: [],
-        href: causeTable[cause.code].page,
+        href: pageOf(cause, overview),
         ...wording,
       })),
     );
+
+/** The tab of the events that are not sent. The tab Pending lacks the overdue ones, which matter more. */
+export const unsentPath = (overview: Overview | undefined): string =>
+  overview?.backlog.stale.count ? "/events?state=stale" : PENDING_PATH;
+
+function pageOf({ code }: Cause, overview: Overview): string {
+  const { page } = causeTable[code];
+  return page === PENDING_PATH ? unsentPath(overview) : page;
+}
 
 /** A viewer's error can be cut down to "Postgres", which the title has said, or to no class at all. */
 const addsToTitle = (error: string | undefined, title: string): boolean =>

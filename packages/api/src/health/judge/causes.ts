@@ -35,6 +35,8 @@ export interface Situation extends Omit<Facts, "sweeper" | "undelivered">, Outag
   /** Newest first. */
   readonly runs: readonly SweepRun[];
   readonly undelivered: number;
+  /** The part of `undelivered` that no list has yet. */
+  readonly undeliveredWithoutRow: number;
 }
 
 /** Lambda can take a minute to deliver again, and the first batch has its timeout. */
@@ -370,12 +372,16 @@ const alerting = ({ alertError: error }: Situation): c.Cause[] =>
   error === undefined ? [] : [{ code: "alerts_failing", severity: "warning", error }];
 
 /** Failures that are no longer retried. */
-function givenUp({ backlog, deadLetters, queuedDeadLetters, undelivered }: Situation): c.Cause[] {
+function givenUp(situation: Situation): c.Cause[] {
+  const { backlog, deadLetters, queuedDeadLetters, undelivered, undeliveredWithoutRow } = situation;
   const causes: c.Cause[] = [];
   if (backlog.parked.count > 0) causes.push({ code: "parked", severity: "critical" });
   if (deadLetters.count > 0) causes.push({ code: "dead_letters", severity: "warning" });
   else if (queuedDeadLetters > 0)
     causes.push({ code: "dead_letters", severity: "warning", count: queuedDeadLetters });
-  if (undelivered) causes.push({ code: "undelivered", severity: "warning" });
+  if (undelivered) {
+    const count = undeliveredWithoutRow || undefined;
+    causes.push({ code: "undelivered", severity: "warning", count });
+  }
   return causes;
 }

@@ -44,6 +44,7 @@ export function judge(facts: Facts, before: Memory): { overview: c.Overview; mem
     sweeper,
     runs: facts.sweeper.runs,
     undelivered,
+    undeliveredWithoutRow: undelivered - facts.undelivered.stored,
   });
 
   const overview: c.Overview = {
@@ -71,7 +72,11 @@ export function judge(facts: Facts, before: Memory): { overview: c.Overview; mem
     consumer: facts.consumer,
     backlog,
     retrying: topic && countRetrying(queues),
-    retrying_by: { consumer: countRetrying([events]), subscribers: topic && countRetrying(others) },
+    retrying_by: {
+      consumer: countRetrying([events]),
+      subscribers: topic && countRetrying(others),
+      redriven: consumerQueue.rows.filter(({ redriven }) => redriven).length || undefined,
+    },
     sweeper,
     dead_letters: facts.deadLetters,
     undelivered,

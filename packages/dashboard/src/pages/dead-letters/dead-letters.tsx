@@ -211,6 +211,11 @@ function Matches(props: {
   const isOutdated = () => gone().length > 0 || list.fresh > 0;
   const countedAt = () => (hasAllGroups() ? groups.data : firstPage())?.read_at;
   createEffect(() => props.onTotal(total()));
+  /** The overview also counts what is only in the queue. */
+  const unlisted = () => {
+    const code = kind === "dead_letter" ? "dead_letters" : "undelivered";
+    return hasGroups && overview.data?.causes.find((cause) => cause.code === code)?.count;
+  };
 
   return (
     <>
@@ -218,6 +223,13 @@ function Matches(props: {
         about={kind}
         onProgress={() => void Promise.all([groups.ask(), rows.reload(), overview.ask()])}
       />
+      <Show when={unlisted()}>
+        {(count) => (
+          <p class="caution" role="note">
+            {t().deadLetters.unlisted(number(count()))}
+          </p>
+        )}
+      </Show>
       <div class="panel dead-letter-lists">
         <Loaded of={groups}>
           {(known) => (
@@ -238,7 +250,13 @@ function Matches(props: {
         <Show when={total() === 0}>
           <Show
             when={unfilteredPath(filter)}
-            fallback={<Empty kind="good" title={t().deadLetters.none[kind]} />}
+            fallback={
+              unlisted() ? (
+                <Empty kind="nothing" title={t().deadLetters.noneYet} />
+              ) : (
+                <Empty kind="good" title={t().deadLetters.none[kind]} />
+              )
+            }
           >
             {(path) => <NoMatch unfiltered={path()} />}
           </Show>

@@ -8,6 +8,7 @@ import { Pill, type Tone } from "../../elements/pill.tsx";
 import { EventLink, Moment } from "../../elements/values.tsx";
 import { countText, number, t } from "../../text/text.ts";
 
+const HOUR_MILLISECONDS = 3_600_000;
 const DAY_MILLISECONDS = 86_400_000;
 
 /** How long sent events are kept, and how many expire in the next day. */
@@ -31,9 +32,10 @@ export function TtlPanel(): JSX.Element {
             <Figure
               name={words().expiring}
               note={words().receipts}
-              href={oldest(known().retention_days)}
+              href={known().next_day.count > 0 ? oldest(known().retention_days) : undefined}
             >
-              <small>{t().counts.about}</small> {countText(known().next_day)}
+              <small>{!known().exact && known().next_day.count > 0 && t().counts.about}</small>{" "}
+              {countText(known().next_day)}
             </Figure>
           </dl>
         )}
@@ -74,7 +76,7 @@ export function SweeperPanel(props: {
         </Figure>
         <Figure
           name={words().figures.recovered}
-          href={SENT_BY_SWEEPER}
+          href={`${SENT_BY_SWEEPER}&from=${new Date(now() - HOUR_MILLISECONDS).toISOString()}`}
           note={
             <Show when={props.summary?.recovered_ids[0]}>{(id) => <EventLink id={id()} />}</Show>
           }

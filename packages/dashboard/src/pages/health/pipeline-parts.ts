@@ -2,7 +2,7 @@ import type { Cause, Overview, Progress, Subscriber } from "@todoke/api/contract
 import { type CauseRow, causeTable } from "@todoke/api/contract/causes";
 import type { IconName } from "../../elements/icon.tsx";
 import { type ShownState, shownState } from "../../elements/pill.tsx";
-import { retryingPath } from "../../sentences/cards.ts";
+import { retryingPath, unsentPath } from "../../sentences/cards.ts";
 import { countText, number, t } from "../../text/text.ts";
 
 /** One box of the pipeline picture. */
@@ -77,7 +77,7 @@ export function partsOf(overview: Overview | undefined): Parts {
     {
       name: topic,
       icon: "subscribers",
-      href: "/events?state=pending",
+      href: unsentPath(overview),
       ...(known?.topic ?? UNKNOWN),
     },
   ];

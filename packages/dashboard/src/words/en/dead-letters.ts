@@ -195,6 +195,9 @@ export const words = {
       dead_letter: "Dead letters",
       undelivered: "Undelivered notifications",
     },
+    unlisted: (count: string) =>
+      `Not listed yet: ${count}. The sweeper's next run reads them from the queue.`,
+    noneYet: "Nothing is listed yet",
     none: {
       dead_letter: "No open dead letters",
       undelivered: "No undelivered notifications",

@@ -15,6 +15,7 @@ export const words = {
     atSubscribers: "At subscribers",
     tabs: { recorded: "Recorded", undelivered: "Undelivered" },
     overlap: "may include recorded events",
+    redriven: (count: string) => `includes ${count} redriven from Dead letters`,
   },
   events: {
     total: (figure: string, count: number) => (count === 1 ? "1 event" : `${figure} events`),

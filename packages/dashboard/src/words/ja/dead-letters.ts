@@ -177,6 +177,9 @@ export const words: typeof english = {
       dead_letter: "デッドレター",
       undelivered: "未配信の通知",
     },
+    unlisted: (count) =>
+      `${count} 件はまだ一覧にありません。スイーパーの次回の実行でキューから読み込みます。`,
+    noneYet: "一覧はまだ空です",
     none: {
       dead_letter: "未解決のデッドレターはありません",
       undelivered: "未配信の通知はありません",

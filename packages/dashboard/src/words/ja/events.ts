@@ -14,6 +14,7 @@ export const words: typeof english = {
     atSubscribers: "サブスクライバー側",
     tabs: { recorded: "記録済み", undelivered: "未配信" },
     overlap: "記録済みを含む場合あり",
+    redriven: (count) => `うち ${count} 件はデッドレターの再処理`,
   },
   events: {
     total: (figure) => `${figure} 件`,
