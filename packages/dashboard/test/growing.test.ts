@@ -33,7 +33,7 @@ test("a hot row makes the queue grow, and is named as the reason", async () => {
   const seen = await look();
   expect(seen.heading).toBe(title);
   expect(seen.cards).toMatch(why);
-  await leadsTo(alerts[0]?.path, /sale-\d+ Consumer · item\.sold/);
+  await leadsTo(alerts[0]?.path, /sale-\d+ item\.sold .* Consumer · /);
 });
 
 test("a stall of a subscriber is not over while its queue still grows", async () => {

@@ -39,7 +39,7 @@ test("a viewer is told that bodies were not searched, and sees the stage on a ph
   await page.reload();
   await says(page.getByRole("banner"), "Stage: local");
   const main = await search(page, "order 20999");
-  await says(main, /Searched the ids.*viewers search only ids.*3 messages.*Ask an operator/);
+  await says(main, /Searched the ids.*Ask an operator.*viewers search only ids.*3 messages/);
   expect(await textOf(main)).not.toContain("Nothing was found");
 });
 
@@ -110,7 +110,7 @@ test("first hits appear before the search ends, and it continues after an error"
   const main = await search(page, "K-4711");
   await says(
     main,
-    /not finished. Searched so far: 3\d events.*The remaining events.*1\+ in total.*Sent 000/,
+    /not finished. Searched so far: 3\d events.*1\+ in total.*Sent 000.*The remaining events/,
   );
   await page.getByRole("progressbar").waitFor();
   await page.unroute(laterSteps);

@@ -181,6 +181,9 @@ test.for([
 
 test("the card and the pipeline lead to the overdue events", async () => {
   await put(many(25, (index) => dueRow(`stuck-${index}`, ago(1))));
+  await act("PUT", "/sandbox", { sns_refuses: true });
+  onTestFinished(() => act("PUT", "/sandbox", { sns_refuses: false }));
+  await system.sweeper.run();
   const page = await open("/");
   for (const name of ["Show the events", /^Topic .* 25 not sent/]) {
     await page.getByRole("link", { name }).click();
