@@ -105,6 +105,25 @@ test("state=pending still includes overdue events, and a job on state=on_time le
   expect(await listed("state=sent")).toEqual(["on_time-0"]);
 });
 
+test("the next page of state=on_time works after the first page has become overdue", async () => {
+  const later = { ...rowIn("on_time", "later"), due_at: isoTime(world.clock() + 3 * HOUR) };
+  await record(["on_time"]);
+  await put([later]);
+  const { next_cursor } = await world.get("/events?state=on_time&limit=1");
+  world.time.ahead += 2 * HOUR;
+  // DynamoDB refuses a start key outside the key condition, which now begins after this time.
+  const startTimes: string[] = [];
+  const stop = world.gateway.onCall((call) => {
+    const { ExclusiveStartKey } = JSON.parse(call.body.toString());
+    if (ExclusiveStartKey) startTimes.push(ExclusiveStartKey.due_at.S);
+    return pass;
+  });
+  const page = await world.get(`/events?state=on_time&cursor=${encodeURIComponent(next_cursor)}`);
+  stop();
+  expect(page).toMatchObject({ items: [{ event_id: "later" }] });
+  expect(startTimes).toEqual([]);
+});
+
 test("a few sent events are counted exactly beside a backlog, without any counter", async () => {
   await record([...times(250, "stale"), ...times(10, "sent")]);
   expect(await readCounts()).toMatchObject({ exact: true, recorded: 260, stale: 250, sent: 10 });

@@ -92,8 +92,12 @@ export async function readKeys(
   context: OperationsContext,
 ) {
   const range = rangeOf(filter, shard, now);
+  // The range of `on_time` begins now, so it can have passed the cursor. DynamoDB refuses a start
+  // key outside the range.
+  const isPassed = filter.state === "on_time" && after !== undefined && after[1] <= isoTime(now);
+  const start = isPassed ? undefined : after;
   const { entries, count, last } = await queryIndex(inboxOf(context), range, {
-    startKey: after && keyOfEntry(range, { id: after[0], time: after[1] }),
+    startKey: start && keyOfEntry(range, { id: start[0], time: start[1] }),
     limit: options.Limit,
     isCount: options.Select === "COUNT",
     isNewestFirst: !indexFor(filter).isAscending,
