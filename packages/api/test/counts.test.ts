@@ -124,6 +124,14 @@ test("the next page of state=on_time works after the first page has become overd
   expect(startTimes).toEqual([]);
 });
 
+test("a pending event that is erased is counted as one without a notification", async () => {
+  await record(["no_notification", "stale"]);
+  expect(await readCounts()).toMatchObject({ stale: 1, sent: 0, no_notification: 1 });
+  const body = { items: [{ kind: "event", id: "stale-1", force: true }], reason: "Request 1042" };
+  expect((await world.ask("POST /erase", { body, as: "admin" })).status).toBe(200);
+  expect(await readCounts()).toMatchObject({ stale: 0, sent: 0, no_notification: 2 });
+});
+
 test("a few sent events are counted exactly beside a backlog, without any counter", async () => {
   await record([...times(250, "stale"), ...times(10, "sent")]);
   expect(await readCounts()).toMatchObject({ exact: true, recorded: 260, stale: 250, sent: 10 });

@@ -41,11 +41,11 @@ async function countFew(
   const { keys, ids, capped } = await readShards({}, allShards(), FEW_KEYS, context);
   if (capped) return undefined;
   const finished = await withoutUnsent(ids, allShards(), context);
-  // Each row costs a read unit. It never gains or loses its notification, so the same keys have
-  // the same count.
+  // Each row costs a read unit, so the count is kept while the keys are the same. A row loses its
+  // notification only if it is erased while unsent, and then there is one more finished row.
   const silent = (await mayLackNotifications(context))
     ? await cache(
-        `without notification ${sha256Hex(JSON.stringify(keys))}`,
+        `without notification ${sha256Hex(JSON.stringify([keys, finished]))}`,
         () => countWithoutNotification(ids, context),
         () => HOUR_MILLISECONDS,
       )
