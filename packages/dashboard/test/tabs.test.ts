@@ -151,6 +151,18 @@ test("on FIFO, Retrying says that it may include recorded events", async () => {
   await says(tabs(page), "Retrying 1 may include recorded events");
 });
 
+test("a small Pending is an estimate if it is the rest of a large, cached backlog", async () => {
+  const known = await act("GET", "/overview");
+  const [pending, stale] = [5_000, 4_990].map((count) => ({ count, capped: false }));
+  const backlog = { ...known.backlog, pending, stale };
+  const json = { ...known, backlog, counted_at: isoTime(ago(0)) };
+  const page = await open("/system");
+  await page.route("**/api/v1/overview?*", (route) => route.fulfill({ json }));
+  await page.goto("/events");
+  await says(tabs(page), "Overdue about 4,990");
+  expect(await textOf(tabs(page))).toContain("Pending about 10 ");
+});
+
 test("a redriven dead letter that is retried is named under Retrying", async () => {
   await send([order("wrong", { currency: "yen" })]);
   await expect.poll(async () => (await act("GET", "/dead-letters")).count).toBe(1);

@@ -86,7 +86,9 @@ export function StateCounts(props: {
   const isEstimate = (tab: Tab, { count, capped }: Count) => {
     if (capped || tab === "letters" || tab === "undelivered") return false;
     if (TONES[tab] === "plain") return !props.summary?.inbox?.exact;
-    return props.overview?.counted_at !== undefined && count >= LARGE_COUNT;
+    // Pending is the difference of two counts, which can be large although it is small.
+    const counted = tab === "pending" && count > 0 ? props.overview?.backlog.pending.count : count;
+    return props.overview?.counted_at !== undefined && (counted ?? 0) >= LARGE_COUNT;
   };
   /** On FIFO, the consumer also retries an event that it has recorded and could not publish. */
   const mayOverlap = () =>
