@@ -155,13 +155,18 @@ test("a dead letter that fails with another error after a redrive is not over", 
 
 /** Imports both queues. @returns the causes before and after each call of the import */
 async function watchImport(): Promise<string[][]> {
-  const seen = [await causes()];
+  // One after the other, and none after the test: on a busy machine, a call of the import can time out.
+  let seen = Promise.resolve([await causes()]);
+  const look = () => {
+    seen = seen.then(async (before) => [...before, await causes()]);
+    return seen;
+  };
   const stop = world.gateway.onCall(async ({ caller }) => {
-    if (caller === "test") seen.push(await causes());
+    if (caller === "test") await look();
     return pass;
   });
   await importQueues(world.owner, () => 50_000).finally(stop);
-  return [...seen, await causes()];
+  return look();
 }
 
 test.each([

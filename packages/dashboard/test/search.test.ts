@@ -3,7 +3,7 @@ import { putFailures, putRows, sentRow, undelivered } from "@todoke/testing/fill
 import type { Page } from "playwright-core";
 import { expect, test } from "vitest";
 import { act, appWithMailer, order, recorded, send, system, useSystem } from "./system.ts";
-import { exportCsv, heading, open, says, textOf, useBrowser } from "./visit.ts";
+import { exportCsv, heading, open, pauseClock, says, textOf, useBrowser } from "./visit.ts";
 
 useSystem({ app: appWithMailer });
 useBrowser();
@@ -105,6 +105,8 @@ test("first hits appear before the search ends, and it continues after an error"
   }));
   await putRows(system.clients.dynamodb, "ProcessedEvents", rows);
   const page = await open("/system");
+  // After a failed request, the page would repeat the whole search by itself.
+  await pauseClock(page);
   const laterSteps = /search\/events.*cursor/;
   await page.route(laterSteps, (route) => route.abort());
   const main = await search(page, "K-4711");
@@ -117,6 +119,7 @@ test("first hits appear before the search ends, and it continues after an error"
   await page.getByRole("alert").getByRole("button", { name: "Try again" }).click();
   await says(main, /Searched 450 events.* 5 in total/);
   expect(await textOf(main)).not.toContain("Not searched");
+  await page.clock.resume();
   expect(await exportCsv(page)).toHaveLength(6);
 });
 
