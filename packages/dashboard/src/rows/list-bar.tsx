@@ -2,7 +2,7 @@ import { createMemo, createSignal, type JSX, Show } from "solid-js";
 import { api, ask, now, until } from "../api/client.ts";
 import { createPolled } from "../api/live.ts";
 import { Select, TextField } from "../forms/fields.tsx";
-import { fromField, moment, t, toField } from "../text/text.ts";
+import { fromField, moment, t, toField, zoneName } from "../text/text.ts";
 import type { ListFilter } from "./list-filter.ts";
 
 interface FilterProps {
@@ -118,6 +118,7 @@ function TimeFields(props: FilterProps & { label: string }): JSX.Element {
       <Show when={isCustom()}>
         {bound("from")}
         {bound("to")}
+        <span class="quiet">{words().zone(zoneName())}</span>
       </Show>
     </>
   );
