@@ -3,6 +3,7 @@
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { Overview } from "@todoke/api/contract";
+import { behindSeconds, limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
 import type { ProgressColumns } from "@todoke/core/ops/columns";
 import { describe, expect, test } from "vitest";
@@ -464,6 +465,16 @@ test.each([
   expect(pageOf(change).heading).toBe(heading);
 });
 
+test("the heading says what to do about a subscriber that reports no progress", () => {
+  const silent = inMail((now) => queueAt(now, { waiting: 5 }, { report: undefined }));
+  let memory: Memory = {};
+  for (let seconds = 120; seconds > 0; seconds -= 10)
+    ({ memory } = judge(factsOf(silent, NOW - seconds * 1_000), memory));
+  expect(pageOf(silent, "en", memory).heading).toBe(
+    "State unknown. Notifications wait for Mail, and it reports no progress. Check its log.",
+  );
+});
+
 test.each<[string, Change, Overview["retrying"]]>([
   ["none", healthy, { count: 0, capped: false }],
   ["twelve waits", inConsumer(waiting(12, 1)), { count: 12, capped: false }],
@@ -626,6 +637,26 @@ describe("on FIFO, an event holds back 20 messages", () => {
     const format = formatOf({ name: "" }, () => NOW);
     const [card] = cardsOf(forRole(Overview, overview, "viewer"), format);
     expect(card?.effect).toContain(`1 message group is held back. ${counts}`);
+  });
+
+  const LIMIT = behindSeconds(limits.visibilitySeconds);
+
+  test.each([
+    [LIMIT + 10, "load_failing"],
+    [30, "consumer_behind"],
+  ])("when the queue is behind, a failure of %i seconds gives the alert of %s", (seconds, code) => {
+    const ageSeconds = LIMIT + 10;
+    const failing_since = isoTime(NOW - seconds * 1_000);
+    const row = {
+      ...waitAt(NOW - 20_000, "m", NOW - seconds * 1_000),
+      reason: "load_failed" as const,
+      message_group_id: "K-0815",
+      failing_since,
+    };
+    const oldest = { at: NOW - ageSeconds * 1_000, ageSeconds };
+    const queue = queueAt(NOW, { rows: [row], waiting: 20, oldest }, { isFifo: true });
+    const { causes } = pageOf(inConsumer(() => queue)).overview;
+    expect(causes.filter(({ severity }) => severity !== "info")).toMatchObject([{ code }]);
   });
 });
 

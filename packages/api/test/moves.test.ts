@@ -93,6 +93,8 @@ test("they are over when they have failed again, and are discarded", async () =>
   await resend();
   await mail.fail();
   expect(await sweep(3)).toEqual([]);
+  const { items } = await world.get("/dead-letters/list?kind=undelivered&status=resolved");
+  expect(items).toMatchObject([{ resent: true }, { resent: true }]);
   await discard();
   expect(await sweep(3)).toEqual([OVER]);
 });

@@ -53,7 +53,7 @@ test("groups show a real error and its share, give each advice once, and notice 
   await putRows(system.clients.dynamodb, "Ops", [{ kind: "deploy", id: at, at, code_sha256: "" }]);
   await updatesTo(
     causes.getByRole("article", { name: "probe" }),
-    /No failure since the deploy of .*\. Redrive\. None since the deploy/,
+    /No failure since the deploy of .*\. If it has the fix, redrive\. None since the deploy/,
   );
   await says(causes.getByRole("article", { name: "Not JSON" }), "None for");
 });

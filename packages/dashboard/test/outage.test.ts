@@ -220,7 +220,10 @@ test("a notify() that throws for a third of the orders is one problem, with its 
 
   await deploy("consumer");
   await system.sweeper.run();
-  await updatesTo(problems(page), /No failure since the deploy of \d\d:\d\d:\d\d\. Redrive\./);
+  await updatesTo(
+    problems(page),
+    /No failure since the deploy of \d\d:\d\d:\d\d\. If it has the fix, redrive\./,
+  );
   expect(await textOf(problems(page))).not.toMatch(/failing|Fix/);
 });
 

@@ -99,7 +99,7 @@ test("What did the sweeper recover in the last hour? No click, and one for their
 
   await page.goto("/sweeper");
   await says(region(page, "Runs"), /Sent recovered-\d recovered-\d .*Sent recovered-earlier/);
-  await page.getByRole("link", { name: "Events that it sent" }).click();
+  await page.getByRole("link", { name: "Recovered events" }).click();
   await says(page.getByRole("main"), /Filtered: 3 events .*recovered-earlier/);
 });
 

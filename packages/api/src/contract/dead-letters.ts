@@ -149,6 +149,12 @@ export const DeadLetter = z
         "`meanwhile`: this id was recorded after the failure. `other_version`: this id was recorded with other content.",
       ),
     queued: z.boolean().describe("It was redriven, and the consumer has not processed it yet."),
+    resent: z
+      .boolean()
+      .optional()
+      .describe(
+        "An undelivered notification was resolved by sending it again. It can still fail, and then gets a new row.",
+      ),
     corrected: z.boolean(),
     sent_at: Instant.describe("The first failure."),
     failed_at: Instant.describe("The latest failure."),

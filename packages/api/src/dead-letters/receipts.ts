@@ -10,6 +10,10 @@ import { listSubscriptions } from "../base/subscriptions.ts";
 
 const READ_MILLISECONDS = 3_000;
 
+/** Its row is resolved, but that does not show that the subscriber has handled it. */
+export const wasSentAgain = ({ history }: DeadLetterRow): boolean =>
+  history.at(-1)?.action === "sent";
+
 /** By subscriber. One without receipts is left out. */
 export async function openInboxes(
   undelivered: readonly Pick<DeadLetterRow, "subscriber">[],

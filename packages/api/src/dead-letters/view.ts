@@ -12,6 +12,7 @@ import { type Caller, may } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
 import { readRows, stateOf } from "../events/events.ts";
 import { countMatches, queryRows } from "./query.ts";
+import { wasSentAgain } from "./receipts.ts";
 
 interface RecordedEvent {
   readonly state: c.EventState;
@@ -59,6 +60,7 @@ export async function toDeadLetters(
       event_type,
       subscriber,
       queued,
+      resent: (kind === "undelivered" && wasSentAgain(row)) || undefined,
       sent_at,
       failed_at,
       closed_at,

@@ -7,7 +7,7 @@ import type { OperationsContext } from "../base/context.ts";
 import { InboxDenied } from "../base/subscriber-receipts.ts";
 import type * as c from "../contract.ts";
 import { queryByEvent, queryRows } from "../dead-letters/query.ts";
-import { openInboxes, pickHandled } from "../dead-letters/receipts.ts";
+import { openInboxes, pickHandled, wasSentAgain } from "../dead-letters/receipts.ts";
 
 /** A group with an alert, and without open rows. Times are epoch milliseconds. */
 export interface ClosedGroup {
@@ -91,8 +91,6 @@ async function hasMoved(
   }
   return false;
 }
-
-const wasSentAgain = ({ history }: DeadLetterRow): boolean => history.at(-1)?.action === "sent";
 
 /** @param rows of one group, and so of one subscriber */
 async function findWithoutReceipt(

@@ -34,6 +34,7 @@ export function Advice(props: Advised & { isBrief?: boolean }): JSX.Element {
 const tones = {
   open: "warn",
   queued: "calm",
+  resent: "calm",
   resolved: "good",
   discarded: "idle",
   erased: "idle",
@@ -47,6 +48,7 @@ function standingOf(one: DeadLetter): keyof typeof tones {
   const { kind, status, queued, recorded, state } = one;
   if (one.erased_at) return "erased";
   if (queued) return "queued";
+  if (one.resent) return "resent";
   // The event with a guessed id may have nothing to do with this dead letter.
   if (one.event_id_guessed) return status;
   if (recorded === "other_version" && state === "sent") return "other_version_sent";

@@ -17,7 +17,11 @@ export function headingOf(overview: Overview, cards: readonly Card[], { t }: For
     return { verdict: state.unknown, why: state.unanswered(overview.unanswered.join(", ")) };
   }
   const unknown = overview.subscribers?.find(({ progress }) => progress?.state === "unknown");
-  if (unknown) return { verdict: state.unknown, why: state.noProgress(unknown.name) };
+  if (unknown) {
+    // Its queue was read, so it has never run, or is not made with `createSubscriber`.
+    const why = unknown.progress?.waiting ? state.silent : state.noProgress;
+    return { verdict: state.unknown, why: why(unknown.name) };
+  }
   if (cards.length > 0) return { verdict: state.wait };
   return { verdict: overview.is_new ? state.nothingYet : state.healthy };
 }

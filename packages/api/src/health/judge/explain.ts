@@ -20,7 +20,7 @@ export function severityWithoutStall(
   queue: JudgedQueue,
 ): c.Cause["severity"] {
   const areOverdue = some.some((row) => isOverdue(row, queue.behindSeconds));
-  return areOverdue || explainGrowth(some, queue) ? "warning" : "info";
+  return areOverdue || explainGrowth(some, queue) || explainAge(some, queue) ? "warning" : "info";
 }
 
 /** Not if they failed before the last progress, or if more messages were taken and left no row. */
@@ -30,6 +30,20 @@ function explainStall(
 ): boolean {
   const fresh = some.filter(({ failing_since }) => failing_since > (progress.finished_at ?? ""));
   return progress.state === "stalled" && fresh.length >= Math.max(1, inFlight - rows.length);
+}
+
+/** CloudWatch measures the age in whole minutes. */
+const AGE_MILLISECONDS = 60_000;
+
+/**
+ * On a FIFO queue, a failing message stays in the queue's age. That makes the function behind up to
+ * one retry before the message is overdue, and the alert of that time must already name the error.
+ */
+function explainAge(some: readonly FailedRetry[], { progress, isFifo }: JudgedQueue): boolean {
+  const oldest = Date.parse(progress.oldest_at ?? "");
+  const isOldest = ({ failing_since }: FailedRetry) =>
+    Date.parse(failing_since) - oldest <= AGE_MILLISECONDS;
+  return isFifo && progress.state === "behind" && some.some(isOldest);
 }
 
 /** On a FIFO queue, one failure can hold back any number of messages. */

@@ -218,7 +218,7 @@ export function JobsUnderWay(props: {
   createEffect(on(figures, () => props.onProgress?.(), { defer: true }));
   return (
     <Show when={shown().length > 0}>
-      <ul class="panel" aria-label={t().jobs.title}>
+      <ul class="panel jobs" aria-label={t().jobs.title}>
         <For each={shown()}>
           {(job) => (
             <li class="line row job-row">

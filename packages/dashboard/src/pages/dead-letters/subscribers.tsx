@@ -125,7 +125,7 @@ function SubscriberItem(props: { subscriber: Subscriber; onSendAgain: () => void
   function advice(): string | undefined {
     const byStanding: Readonly<Record<string, string>> = {
       stalled: words().stalled,
-      unknown: words().noFigures,
+      unknown: one().progress?.waiting ? t().overview.state.silent(one().name) : words().noFigures,
       unmonitored: one().state === "unknown" ? words().noQueue : words().notOwn,
       unconfirmed: t().system.of.subscriptions.remedy,
     };

@@ -214,7 +214,8 @@ export const words = {
     ongoing: "Still happening",
     quiet: (time: string) => `None for ${time}`,
     quietSinceDeploy: "None since the deploy",
-    redriveNow: (deploy: string) => `No failure since the deploy of ${deploy}. Redrive.`,
+    redriveNow: (deploy: string) =>
+      `No failure since the deploy of ${deploy}. If it has the fix, redrive.`,
     outOf: (count: string, all: string) => `${count} of ${all}`,
     since: (time: string, deploy?: string) =>
       `Since ${time}${deploy ? `, after the deploy at ${deploy}` : ""}`,
@@ -225,6 +226,7 @@ export const words = {
       open: "Open",
       queued: "Redriven, no result yet",
       resolved: "Resolved",
+      resent: "Sent again. Its event's page says whether it was handled.",
       discarded: "Discarded",
       meanwhile: "Fixed elsewhere: this id has been recorded since",
       other_version: "Another version was recorded. This one was not.",

@@ -23,6 +23,8 @@ export const words = {
       unknown: "State unknown.",
       unanswered: (service: string) => `${service} does not answer.`,
       noProgress: (name: string) => `There are no current figures for ${name}.`,
+      silent: (name: string) =>
+        `Notifications wait for ${name}, and it reports no progress. Check its log.`,
       noDataSince: (service: string, at: string) => `${service} has not answered since ${at}.`,
       old: (at: string, sentence: string) => `At ${at}: ${sentence}`,
       nothingYet: "No events yet.",

@@ -28,7 +28,7 @@ export const words = {
     runs: {
       title: "Runs",
       none: "No runs yet",
-      allSent: "Events that it sent",
+      allSent: "Recovered events",
       started_at: "Started",
       status: "Result",
       scanned: "To send",

@@ -196,7 +196,8 @@ export const words: typeof english = {
     ongoing: "発生中",
     quiet: (time) => `直近 ${time}は発生なし`,
     quietSinceDeploy: "デプロイ後は発生なし",
-    redriveNow: (deploy) => `${deploy} のデプロイ以降、失敗していません。再処理してください。`,
+    redriveNow: (deploy) =>
+      `${deploy} のデプロイ以降、失敗していません。修正済みであれば再処理してください。`,
     outOf: (count, all) => `${all} 件中 ${count} 件`,
     since: (time, deploy) => `${time} から${deploy ? `（${deploy} のデプロイ後）` : ""}`,
     latest: (time) => `最新：${time}`,
@@ -205,6 +206,7 @@ export const words: typeof english = {
       erased: "消去済み",
       open: "未解決",
       queued: "再処理の結果待ち",
+      resent: "再送済み。処理されたかどうかはイベントのページで確認できます。",
       resolved: "解決済み",
       discarded: "破棄済み",
       meanwhile: "別の方法で解決済み（この ID はその後に記録）",

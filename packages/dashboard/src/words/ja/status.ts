@@ -18,6 +18,8 @@ export const words: typeof english = {
       unknown: "状態は不明です。",
       unanswered: (service) => `${service} が応答しません。`,
       noProgress: (name) => `${name} の最新の数値がありません。`,
+      silent: (name) =>
+        `${name} に処理待ちの通知がありますが、進捗の報告がありません。ログを確認してください。`,
       noDataSince: (service, at) => `${at} 以降、${service} が応答していません。`,
       old: (at, sentence) => `${at} 時点：${sentence}`,
       nothingYet: "まだイベントがありません。",

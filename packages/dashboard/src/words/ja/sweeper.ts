@@ -27,7 +27,7 @@ export const words: typeof english = {
     runs: {
       title: "実行履歴",
       none: "まだ実行されていません",
-      allSent: "送信したイベント",
+      allSent: "復旧したイベント",
       started_at: "開始",
       status: "結果",
       scanned: "送信予定",
