@@ -59,6 +59,8 @@ export interface ApiContext extends HealthContext {
   readonly access: Access;
   readonly settings: HealthContext["settings"] & {
     readonly stage: string;
+    /** For dashboards that differ only by their port. */
+    readonly component?: string | undefined;
     /** Every write is answered with 405. */
     readonly readOnly: boolean;
   };

@@ -76,6 +76,9 @@ export function Frame(props: { children?: JSX.Element }): JSX.Element {
           <Logo />
           <span>
             Todoke <span lang="ja">届け</span>
+            <Show when={me.data?.component}>
+              {(name) => <small class="brand-component">{name()}</small>}
+            </Show>
             <Show when={me.data}>
               {(known) => <small class="brand-stage">{t().frame.stage(known().stage)}</small>}
             </Show>

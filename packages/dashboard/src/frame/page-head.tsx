@@ -3,7 +3,7 @@ import { reach } from "../api/client.ts";
 import { paused, refresh } from "../api/live.ts";
 import { Button } from "../elements/button.tsx";
 import { choose, settings } from "../settings/settings.ts";
-import { overview } from "../state/session.ts";
+import { me, overview } from "../state/session.ts";
 import { clock, t } from "../text/text.ts";
 
 /** A page's heading, actions and live status. The heading gets the focus after navigation. */
@@ -19,7 +19,7 @@ export function PageHead(props: {
 }): JSX.Element {
   let heading!: HTMLHeadingElement;
   createEffect(() => {
-    document.title = `${props.title} – Todoke`;
+    document.title = [props.title, me.data?.component, "Todoke"].filter(Boolean).join(" – ");
   });
   // Screen readers do not notice navigation in a single-page app unless the focus moves.
   onMount(() => {

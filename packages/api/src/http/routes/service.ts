@@ -24,6 +24,7 @@ export const serviceRoutes = (context: ApiContext) =>
           ...http.var.caller,
           authentication: context.access.mode,
           stage: context.settings.stage,
+          ...(context.settings.component && { component: context.settings.component }),
           read_only: context.settings.readOnly,
           ...(context.queues.events.endsWith(".fifo") && { fifo: true }),
           sandbox: context.sandbox !== undefined,
