@@ -7,7 +7,7 @@ import { receiptsTable } from "@todoke/postgres/receipts";
 
 const usage = `Run your app on this machine, with its tables and the dashboard. No AWS account is needed.
 
-  todoke start [COMPONENT]
+  todoke start [COMPONENT]   without a name, every component
   todoke start --help
 
 Run your own server or script against that system, with all links and secrets.

@@ -25,12 +25,13 @@ export function todoke(app: string, words: string) {
 export type Running = Awaited<ReturnType<typeof startTodoke>>;
 
 /** Resolves when it is running. */
-export async function startTodoke(app: string) {
+export async function startTodoke(app: string, words = "--fresh") {
   const port = await freePort();
-  const { child, ended, output } = todoke(app, `start --fresh --port ${port}`);
+  const { child, ended, output } = todoke(app, `start ${words} --port ${port}`);
   const prints = (pattern: RegExp) => vi.waitFor(() => expect(output()).toMatch(pattern), 100_000);
   await prints(/is running[^$]*State /);
   return {
+    port,
     output,
     prints,
     urlOf: (route: string) => new RegExp(`Route +(\\S+) +${route}\n`).exec(output())?.[1] ?? "",

@@ -11,7 +11,7 @@ Object.assign(globalThis, { TODOKE_VERSION: buildVersion(repository) });
 const { run } = await import("@todoke/local/commands/run");
 const { buildPage } = await import("./build-page.ts");
 
-async function app(stage: string): Promise<App> {
+async function app({ stage }: { readonly stage: string }): Promise<App> {
   // Loaded here, so that `run` reports a missing file of the domain in one line.
   const { domain } = await import("./domain.ts");
   Object.assign(globalThis, { $config: (config: unknown) => config });

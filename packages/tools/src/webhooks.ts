@@ -2,7 +2,7 @@
 import { randomBytes } from "node:crypto";
 import { createRequire } from "node:module";
 import { linkVariables } from "@todoke/functions/variables";
-import type { App } from "@todoke/local/base/app";
+import { type App, defaultIdentity } from "@todoke/local/base/app";
 import type { DemoRequests } from "@todoke/local/commands/run";
 import type { Demo } from "@todoke/local/system/producer";
 import type { System } from "@todoke/local/system/system";
@@ -16,7 +16,7 @@ const secret = `whsec_${randomBytes(24).toString("base64")}`;
 export const routes: App["routes"] = {
   Server: {
     module: createRequire(import.meta.url).resolve("@todoke/functions/server"),
-    linksComponent: true,
+    linkedComponents: [defaultIdentity.component],
     environment: linkVariables({ ShopWebhookSecret: { value: secret } }),
   },
 };

@@ -17,7 +17,7 @@ export const NAME_TAG = "todoke:name";
 /** The local system counts notifications with a queue of its own, which is no part of the app. */
 export const HIDDEN_TAG = "todoke:hidden";
 /** The name of the component's Ops table. It tells apart the subscribers of two components. */
-const OPS_TAG = "todoke:ops";
+export const OPS_TAG = "todoke:ops";
 
 export interface Subscription extends Filter {
   /** Safe to show to viewers. */

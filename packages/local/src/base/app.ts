@@ -6,15 +6,37 @@ import type { AlertWording } from "@todoke/functions/alerts/settings";
 import type { BuildOptions, Loader } from "esbuild";
 import { localRegion } from "./clients.ts";
 import type { WithLateValues } from "./late-values.ts";
+import type { Declared } from "./names.ts";
 
-/** Everything that the local system knows about the app that it runs. */
-export interface App {
+/** One `new Todoke(…)`. */
+export interface Component {
   /** @default defaultIdentity */
   readonly identity?: AppIdentity;
   readonly consumer: AppFunction;
   readonly sweeper: AppFunction;
   /** By name. Each has its own inbox, linked as `Resource.<name>Inbox`. */
   readonly subscribers: Readonly<Record<string, AppFunction>>;
+  /** Whether the queue and the topic keep the order within a message group. @default false */
+  readonly fifo?: boolean | undefined;
+  /** How long the inbox row of a sent event is kept. @default 30 */
+  readonly retentionDays?: number | undefined;
+  /** The component's `quickRetries`. @default true */
+  readonly quickRetries?: boolean | undefined;
+  /** Undefined if only this component publishes to its topic. */
+  readonly topicUse?: TopicUse | undefined;
+  /** An earlier component that runs, and has the same topic. */
+  readonly sharesTopicWith?: string | undefined;
+  /** With it, the sweeper logs alerts. It never sends them. */
+  readonly alerts?: AlertWording | undefined;
+  /** Without it, events come only from users and files. */
+  readonly demo?: DemoMessages | undefined;
+}
+
+/** The app that the local system runs: its first component, any others, and what they share. */
+export interface App extends Component {
+  readonly otherComponents?: readonly Component[] | undefined;
+  /** Every component, also one that does not run now. @default those that run */
+  readonly declared?: Declared | undefined;
   /** The functions that have a URL, by name. */
   readonly routes?: Readonly<Record<string, Route>> | undefined;
   /** The business tables, by link name. */
@@ -25,20 +47,47 @@ export interface App {
   readonly generatedNames?: readonly string[] | undefined;
   /** The files that it was read from. A change of one needs a restart. */
   readonly configurationFiles?: readonly string[] | undefined;
-  /** The functions that have a URL and do not link the component. They are not served. */
+  /** The functions that have a URL and link no component that runs. They are not served. */
   readonly unlinkedRoutes?: readonly string[] | undefined;
-  /** Whether the queue and the topic keep the order within a message group. @default false */
-  readonly fifo?: boolean | undefined;
-  /** How long the inbox row of a sent event is kept. @default 30 */
-  readonly retentionDays?: number | undefined;
-  /** The component's `quickRetries`. @default true */
-  readonly quickRetries?: boolean | undefined;
-  /** Undefined if only this component publishes to its topic. */
-  readonly topicUse?: TopicUse | undefined;
-  /** With it, the sweeper logs alerts. It never sends them. */
-  readonly alerts?: AlertWording | undefined;
-  /** Without it, events come only from users and files. */
-  readonly demo?: DemoMessages | undefined;
+}
+
+export const componentsOf = (app: App): readonly Component[] => [
+  app,
+  ...(app.otherComponents ?? []),
+];
+
+export const nameOf = ({ identity = defaultIdentity }: Pick<Component, "identity">): string =>
+  identity.component;
+
+export const declaredOf = (app: App): Declared =>
+  app.declared ??
+  Object.fromEntries(componentsOf(app).map((one) => [nameOf(one), Object.keys(one.subscribers)]));
+
+/** The consumers and the subscribers. */
+export const readersOf = (app: App): readonly AppFunction[] =>
+  componentsOf(app).flatMap((one) => [one.consumer, ...Object.values(one.subscribers)]);
+
+export const changeComponents = (
+  app: App,
+  change: (component: Component) => Partial<Component>,
+): App => ({
+  ...app,
+  ...change(app),
+  otherComponents: app.otherComponents?.map((one) => ({ ...one, ...change(one) })),
+});
+
+/** Changes each function that has code of the app. A sweeper has only Todoke's. */
+export function changeAppFunctions(
+  app: App,
+  change: <One extends AppFunction>(one: One) => One,
+): App {
+  const changeAll = <One extends AppFunction>(all: Readonly<Record<string, One>> = {}) =>
+    Object.fromEntries(Object.entries(all).map(([name, one]) => [name, change(one)]));
+  const changed = changeComponents(app, ({ consumer, subscribers }) => ({
+    consumer: change(consumer),
+    subscribers: changeAll(subscribers),
+  }));
+  return { ...changed, routes: changeAll(app.routes) };
 }
 
 /** What a function reads from `Resource.App`, `AWS_REGION` and `TODOKE_COMPONENT`. */
@@ -101,8 +150,8 @@ export interface AppFunction extends FunctionCode, WithLateValues {
   readonly runtime?: string | undefined;
   /** The link names of its business tables. @default all */
   readonly tables?: readonly string[] | undefined;
-  /** Whether its `link` has the component. @default false */
-  readonly linksComponent?: boolean | undefined;
+  /** The names of the running components in its `link`. @default none */
+  readonly linkedComponents?: readonly string[] | undefined;
   /** If a subscriber has one, each notification has its own invocation. @default 30, for a route 20 */
   readonly timeoutSeconds?: number | undefined;
   /** A subscriber's `maxAttempts`. @default 200 */

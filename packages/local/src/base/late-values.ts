@@ -5,10 +5,10 @@ import { asObject } from "@todoke/core/base/object";
 import { LINK_PREFIX } from "@todoke/functions/variables";
 import type { Variables } from "./state.ts";
 
-/** Something that the local system may run. */
+/** Something that the local system may run. A queue and a topic begin with their component's name. */
 export type Source =
-  | `${"queue" | "deadLetterQueue" | "undelivered"}.${"url" | "arn"}`
-  | "topic.arn"
+  | `${string}.${"queue" | "deadLetterQueue" | "undelivered"}.${"url" | "arn"}`
+  | `${string}.topic.arn`
   | `database.${"url" | "host" | "port" | "username" | "password" | "database"}`
   | `route.${string}`;
 

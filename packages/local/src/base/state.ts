@@ -4,12 +4,14 @@ import {
   mkdirSync,
   readdirSync,
   readFileSync,
+  renameSync,
   rmSync,
   writeFileSync,
 } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
 import { asObject } from "@todoke/core/base/object";
+import type { Declared, Owners } from "./names.ts";
 import { findProcess } from "./own-process.ts";
 import { messageOf, UsageError } from "./usage-error.ts";
 
@@ -27,6 +29,14 @@ const ENVIRONMENT = "environment.json";
 const ENV_FILE = "local.env";
 const SOURCES = "sources.json";
 const DATABASE = "database.json";
+const COMPONENTS = "components.json";
+
+/** What the runs so far have known about the app's components. */
+export interface StoredComponents {
+  readonly owners: Owners;
+  /** In the last run. */
+  readonly declared: Declared;
+}
 
 /** The Postgres database of a running system. It holds no password of the user's. */
 export type StoredDatabase =
@@ -70,9 +80,22 @@ export async function openState(directory: string, fresh: boolean) {
     );
   }
   const variables: Record<string, string> = {};
+  const readJson = (name: string) =>
+    existsSync(path(name)) ? JSON.parse(readFileSync(path(name), "utf8") || "null") : undefined;
   return {
     directory,
     path,
+    /** Whether an earlier run has stored queues here. */
+    hasRun: readdirSync(path("queues")).length > 0,
+    /** The variables of the last run. Call it before `rememberEnvironment`. */
+    lastEnvironment: (): Variables => readJson(ENVIRONMENT) ?? {},
+    /** @returns undefined in a new folder, and in one from a version that ran only one component */
+    readComponents: (): StoredComponents | undefined => readJson(COMPONENTS) ?? undefined,
+    rememberComponents(components: StoredComponents) {
+      // In one step: a component finds its tables only by this file.
+      writeFileSync(path(`${COMPONENTS}.new`), JSON.stringify(components, undefined, 2));
+      renameSync(path(`${COMPONENTS}.new`), path(COMPONENTS));
+    },
     /** Stores the DynamoDB engine's process id, so that the next run can make sure it has ended. */
     rememberEngine: (pid: number | undefined) => writeFileSync(path("engine"), String(pid)),
     /** Adds to the stored variables, for commands and scripts that connect to a running system. */

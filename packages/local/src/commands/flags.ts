@@ -17,16 +17,17 @@ With --once:
   --rows TABLE=FILE       first store the rows of this JSON file in a DynamoDB table; can be repeated
   --encoding NAME         the encoding of FILE, such as shift_jis or euc-jp (default: detected)
   --deliveries N          send each message N times (default 1)
-  --crash P               kill the consumer in each batch with probability P, 0 to 1 (default 0)
   --sns-down S            SNS refuses all calls for the first S seconds (default 0);
                           the sweeper publishes those events a minute later
   --json                  print the summary as one line of JSON
 
 Without --once:
-  --dashboard-port N      the port of the dashboard and its API (default 4680, or a free one)
+  --dashboard-port N      the port of the first dashboard and its API (default 4680, or a free one)
+  --route-port N          the port of the first route (default 4690, or a free one)
   --auth token            require a token, and print one for each role (default none)
 
 Always:
+  --crash P               kill the consumer in each batch with probability P, 0 to 1 (default 0)
   --skip-subscribers A,B  do not run these subscribers
   --no-subscribers        run no subscriber
   --stage NAME            the stage that sst.config.ts and the functions see (default local)
@@ -59,6 +60,7 @@ const options = {
   state: { type: "string", default: ".todoke/state" },
   port: { type: "string" },
   "dashboard-port": { type: "string" },
+  "route-port": { type: "string" },
   auth: { type: "string" },
   help: { type: "boolean", default: false },
 } as const;
@@ -70,10 +72,9 @@ const onlyOnce = [
   "encoding",
   "json",
   "deliveries",
-  "crash",
   "sns-down",
 ] as const;
-const onlyLive = ["dashboard-port", "auth"] as const;
+const onlyLive = ["dashboard-port", "route-port", "auth"] as const;
 
 /** npm passes on only the flags after two dashes. */
 const withFlags = (command: string): string =>
@@ -88,7 +89,7 @@ export function parseFlags(args: readonly string[], command: string) {
   if (stray !== undefined) {
     throw new UsageError(
       values.once
-        ? `--${stray} is for the dashboard, which --once does not serve; leave one out`
+        ? `--${stray} is for ${stray === "route-port" ? "the routes" : "the dashboard"}, which --once does not serve; leave one out`
         : `--${stray} works with --once only; add --once, or leave it out`,
     );
   }
@@ -125,6 +126,7 @@ export function parseFlags(args: readonly string[], command: string) {
     snsDownSeconds: numberOf("sns-down", 0, 600) ?? 0,
     port: numberOf("port", 1, 65_535),
     dashboardPort: numberOf("dashboard-port", 1, 65_535),
+    routePort: numberOf("route-port", 1, 65_535),
   };
 }
 

@@ -2,9 +2,9 @@ import { setTimeout as wait } from "node:timers/promises";
 import { limits } from "@todoke/core/base/limits";
 import { printable } from "@todoke/core/base/text";
 import { deliveryOf } from "@todoke/core/subscriber/delivery";
-import type { App, Message } from "../base/app.ts";
+import { type App, type Message, nameOf } from "../base/app.ts";
 import { messageOf, UsageError } from "../base/usage-error.ts";
-import type { Queue } from "../engines/messaging.ts";
+import type { Queue } from "../engines/queues.ts";
 import { isConsumer } from "../lambda/functions.ts";
 import {
   countUndelivered,
@@ -18,7 +18,7 @@ import { sendMessages, withCopies } from "../system/producer.ts";
 import type { System } from "../system/system.ts";
 import type { Flags } from "./flags.ts";
 import { readInput } from "./input.ts";
-import { counted, type Summary } from "./summary.ts";
+import { addAccounts, counted, type Summary, sum } from "./summary.ts";
 import { type Progress, print } from "./terminal.ts";
 
 const DEMO_MESSAGES = 100;
@@ -47,33 +47,33 @@ export class Stuck extends Error {
 }
 
 /**
- * Sends every message and its copies, waits until all are processed, and counts the results.
+ * Sends every message and its copies to the component, waits until all are processed, and counts the
+ * results. The faults and the counts include the other components that run.
  *
- * Crashes are injected until the queue is empty for the first time. Dead letters with the reason
- * `ended_process` are then redriven, as an operator would do.
+ * Crashes are injected until the event queues are empty for the first time. Dead letters with the
+ * reason `ended_process` are then redriven, as an operator would do.
  *
  * @throws Stuck
  */
 export async function runOnce(
-  system: System,
+  target: System,
   messages: readonly Message[],
   { deliveries, snsDownSeconds, crash }: Flags,
   progress: Progress,
 ): Promise<Summary> {
-  const { messaging } = system;
-  const undeliveredBefore = await countUndelivered(system);
+  const systems = target.components;
+  const undeliveredBefore = await Promise.all(systems.map(countUndelivered));
   const started = performance.now();
-  const ledger = keepLedger(system);
+  const parts = systems.map((system) => ({ system, ledger: keepLedger(system) }));
 
-  const outage = system.faults.add({
-    service: "sns",
-    times: snsDownSeconds > 0 ? Infinity : 0,
-    fault: { kind: "refuse" },
-  });
-  addCrashes(system, crash);
+  const times = snsDownSeconds > 0 ? Infinity : 0;
+  const outages = systems.map(({ faults }) =>
+    faults.add({ service: "sns", times, fault: { kind: "refuse" } }),
+  );
+  for (const system of systems) addCrashes(system, crash);
   let sent = 0;
   const all = withCopies(messages, deliveries);
-  await sendMessages(system.clients.sqs, messaging.events.url, all, (count) => {
+  await sendMessages(target.clients.sqs, target.messaging.events.url, all, (count) => {
     sent += count;
     progress(`${sent} of ${all.length} messages sent`);
   });
@@ -82,28 +82,37 @@ export async function runOnce(
     progress(`SNS refuses for another ${Math.ceil((recoversAt - performance.now()) / 1_000)} s`);
     await wait(50);
   }
-  outage.remove();
-  const watch = { system, ledger, progress, stalled: stallTimer() };
-  await waitForConsumer(watch);
-  system.faults.clear();
-  await redriveEnded(system, progress);
+  for (const outage of outages) outage.remove();
+  const watch = { parts, progress, stalled: stallTimer() };
+  // A component that gets its events from a subscriber has an empty queue until that one has run.
+  for (const { system } of parts) {
+    await waitForConsumer(system, watch, system === target ? [] : parts);
+    system.faults.clear();
+    await redriveEnded(system, progress);
+  }
   await waitUntilQuiet(watch);
   // SQS has only moved its message to a queue. The sweeper stores it as a dead letter.
-  if (system.hasStoppedChain) await system.sweeper.run();
+  for (const { hasStoppedChain, sweeper } of systems) if (hasStoppedChain()) await sweeper.run();
   const seconds = Math.round((performance.now() - started) / 10) / 100;
+  const accounts = await Promise.all(parts.map(({ ledger }) => ledger.close()));
   return {
     sent: all.length,
-    ...(await ledger.close()),
-    undelivered: (await countUndelivered(system)) - undeliveredBefore,
-    crashes: system.killed,
-    awsCalls: system.gateway.counts(isConsumer),
+    ...addAccounts(accounts),
+    undelivered: sum(await Promise.all(systems.map(countUndelivered))) - sum(undeliveredBefore),
+    crashes: sum(systems.map(({ killed }) => killed)),
+    awsCalls: target.gateway.counts(isConsumer),
     seconds,
   };
 }
 
-interface Watch {
+/** One component. */
+interface Part {
   readonly system: System;
   readonly ledger: Ledger;
+}
+
+interface Watch {
+  readonly parts: readonly Part[];
   readonly progress: Progress;
   readonly stalled: ReturnType<typeof stallTimer>;
 }
@@ -115,76 +124,99 @@ const MAX_FAILED_STARTS = 3;
 /** Longer than a redelivery takes locally. */
 const CLAIM_RETRY_MILLISECONDS = 5_000;
 
+/** A subscriber whose queue has messages. */
+interface Backlog {
+  readonly name: string;
+  readonly left: number;
+  readonly part: Part;
+}
+
+const isConsuming = (system: System): boolean =>
+  messagesIn(system, system.messaging.events) + system.consumer.underWay > 0;
+
 /** Counts the messages in every queue at one instant. `state` changes with any progress. */
-function readQueues({ system, ledger }: Watch) {
-  const { events, notifications, subscriberQueues } = system.messaging;
-  const queued = messagesIn(system, events);
-  const subscribers = Object.entries({ "of the local system": notifications, ...subscriberQueues })
-    .map(([name, queue]) => ({ name, left: messagesIn(system, queue) }))
+function readQueues({ parts }: Pick<Watch, "parts">) {
+  const subscribers = parts
+    .flatMap((part) => {
+      const { notifications, subscriberQueues } = part.system.messaging;
+      return Object.entries({ "of the local system": notifications, ...subscriberQueues }).map(
+        ([name, queue]): Backlog => ({ name, part, left: messagesIn(part.system, queue) }),
+      );
+    })
     .filter(({ left }) => left > 0);
   // A message with many events makes progress long before it leaves the queue. So does one whose
   // delay is running.
   const state = JSON.stringify([
-    queued,
-    subscribers,
-    system.killed,
-    ledger.finished,
-    delaySecondsLeft(system),
+    subscribers.map(({ name, left }) => [name, left]),
+    parts.map(({ system, ledger }) => [
+      messagesIn(system, system.messaging.events),
+      system.killed,
+      ledger.finished,
+      delaySecondsLeft(system),
+    ]),
   ]);
-  return { queued, subscribers, state, isConsuming: queued + system.consumer.underWay > 0 };
+  return { subscribers, state, consuming: parts.filter(({ system }) => isConsuming(system)) };
 }
 
 const delaySecondsLeft = ({ messaging }: System): number =>
   Math.max(0, Math.ceil((messaging.delayedUntil(messaging.events) - Date.now()) / 1_000));
 
-/** Also ends without progress: what the events wait for may be a dead letter that needs a redrive. */
-async function waitForConsumer(watch: Watch): Promise<void> {
+/**
+ * Also ends without progress: what the events wait for may be a dead letter that needs a redrive.
+ *
+ * @param senders it also waits for their consumers and subscribers
+ */
+async function waitForConsumer(
+  system: System,
+  watch: Watch,
+  senders: readonly Part[],
+): Promise<void> {
   for (;;) {
-    const { queued, state, isConsuming } = readQueues(watch);
-    if (!isConsuming || watch.stalled(state, true).seconds > CONSUMER_STALL_SECONDS) return;
-    watch.progress(describeQueue(queued, watch));
+    const { subscribers, consuming } = readQueues({ parts: senders });
+    if (!isConsuming(system) && subscribers.length + consuming.length === 0) return;
+    if (watch.stalled(readQueues(watch).state, true).seconds > CONSUMER_STALL_SECONDS) return;
+    watch.progress(describeQueues(watch));
     await wait(50);
   }
 }
 
 /**
- * Waits for the consumer, the sweeper and the subscribers together, because each makes work for the
+ * Waits for the consumers, the sweepers and the subscribers together, because each makes work for the
  * next: a subscriber sends events, and a queued event may wait for one of those.
  *
  * It gives up only when none of them can be expected to make progress. If only pending events are
  * left then, the summary reports them.
  */
 async function waitUntilQuiet(watch: Watch): Promise<void> {
-  const { system, ledger, progress } = watch;
+  const { parts, progress } = watch;
   for (;;) {
     const before = readQueues(watch);
-    const waiting = [...(await waitingEvents(system)).values()];
-    const pending = waiting.filter((one) => one === "pending").length;
-    const { queued, subscribers, state, isConsuming } = readQueues(watch);
+    const waiting = await Promise.all(parts.map(({ system }) => waitingEvents(system)));
+    const pending = waiting
+      .flatMap((one) => [...one.values()])
+      .filter((one) => one === "pending").length;
+    const { subscribers, state, consuming } = readQueues(watch);
     const [first] = subscribers;
     // An event that was recorded during the scan may be pending although the scan missed it.
-    if (!isConsuming && pending === 0 && !first && state === before.state) return;
-
-    const cannotStart = ({ name }: { name: string }) =>
-      system.failedStartsOf(name).length >= MAX_FAILED_STARTS;
-    const isOver = !isConsuming && pending === 0 && state === before.state;
+    const isOver = consuming.length === 0 && pending === 0 && state === before.state;
+    if (isOver && !first) return;
     if (isOver && subscribers.every(cannotStart))
-      throw new Stuck(subscribers.map((one) => explainSubscriber(one, watch)).join("\n"));
+      throw new Stuck(subscribers.map(explainSubscriber).join("\n"));
 
     const isBusy =
-      subscribers.some(({ name }) => system.subscribers[name]?.underWay) ||
-      performance.now() - ledger.claimSeenAt < CLAIM_RETRY_MILLISECONDS;
+      subscribers.some(({ name, part }) => part.system.subscribers[name]?.underWay) ||
+      parts.some(({ ledger }) => performance.now() - ledger.claimSeenAt < CLAIM_RETRY_MILLISECONDS);
     const { seconds, idleSeconds } = watch.stalled(state + (pending || ""), isBusy);
     // The claim of a killed subscriber lasts for its timeout, and the next attempt as long again.
-    const isSlow = ({ name }: { name: string }) =>
-      !cannotStart({ name }) &&
+    const isSlow = (one: Backlog) =>
+      !cannotStart(one) &&
       idleSeconds < SUBSCRIBER_STALL_SECONDS &&
-      seconds < SUBSCRIBER_STALL_SECONDS + 2 * timeoutOf(name, system);
+      seconds < SUBSCRIBER_STALL_SECONDS + 2 * timeoutOf(one);
     const sweeps = pending > 0 && seconds < 3 * limits.sweepLeaseSeconds;
     if (seconds > CONSUMER_STALL_SECONDS && !sweeps && !subscribers.some(isSlow)) {
       const problems = [
-        ...(isConsuming ? explainRetries(queued, watch) : []),
-        ...subscribers.map((one) => explainSubscriber(one, watch)),
+        ...consuming.flatMap(explainRetries),
+        ...subscribers.map(explainSubscriber),
       ];
       if (problems.length > 0) throw new Stuck(problems.join("\n"));
       return;
@@ -196,26 +228,33 @@ async function waitUntilQuiet(watch: Watch): Promise<void> {
       progress(
         `${pending} events wait for the sweeper, due ${limits.sweepGraceSeconds} s after they were recorded`,
       );
-    } else progress(describeQueue(queued, watch));
+    } else progress(describeQueues(watch));
     await wait(pending > 0 ? 500 : 50);
   }
 }
 
-function explainSubscriber({ name, left }: { name: string; left: number }, watch: Watch): string {
-  const failure = watch.system.failedStartsOf(name).at(-1);
+const cannotStart = ({ name, part }: Backlog): boolean =>
+  part.system.failedStartsOf(name).length >= MAX_FAILED_STARTS;
+
+function explainSubscriber({ name, left, part }: Backlog): string {
+  const failure = part.system.failedStartsOf(name).at(-1);
   return failure === undefined
-    ? `The subscriber ${name} keeps retrying ${counted(left, "notification")}. ${lastError("subscriber", watch)}`
+    ? `The subscriber ${name} keeps retrying ${counted(left, "notification")}. ${lastError("subscriber", part)}`
     : `The subscriber ${name} cannot start, so its queue keeps ${counted(left, "notification")}. ${messageOf(failure)}`;
 }
 
-const timeoutOf = (subscriber: string, { settings }: System): number =>
-  deliveryOf(settings.app.subscribers[subscriber] ?? {}).timeoutSeconds;
+const timeoutOf = ({ name, part }: Backlog): number =>
+  deliveryOf(part.system.component.subscribers[name] ?? {}).timeoutSeconds;
 
-function describeQueue(queued: number, { system, ledger }: Watch): string {
-  const waiting = ledger.retries.filter(({ why }) => why === "not_yet").length;
+function describeQueues({ parts }: Watch): string {
+  const systems = parts.map(({ system }) => system);
+  const queued = sum(systems.map((system) => messagesIn(system, system.messaging.events)));
+  const retries = parts.flatMap(({ ledger }) => ledger.retries);
+  const waiting = retries.filter(({ why }) => why === "not_yet").length;
   const notYet = waiting > 0 ? `, ${waiting} waiting with NotYet` : "";
-  const killed = system.killed > 0 ? `, ${system.killed} processes killed` : "";
-  const seconds = delaySecondsLeft(system);
+  const crashes = sum(systems.map((system) => system.killed));
+  const killed = crashes > 0 ? `, ${crashes} processes killed` : "";
+  const seconds = Math.max(...systems.map(delaySecondsLeft));
   const delayed = seconds > 0 ? `, the last delay ends in ${seconds} s` : "";
   return `${queued} messages in the queue${notYet}${delayed}${killed}`;
 }
@@ -223,8 +262,11 @@ function describeQueue(queued: number, { system, ledger }: Watch): string {
 const MAX_EXAMPLES = 5;
 
 /** Says why messages are left in the event queue, with the texts of the app's own code. */
-function explainRetries(queued: number, watch: Watch): readonly string[] {
-  const { retries } = watch.ledger;
+function explainRetries(part: Part): readonly string[] {
+  const { system, ledger } = part;
+  const { retries } = ledger;
+  const queued = messagesIn(system, system.messaging.events);
+  const whose = system.components.length > 1 ? ` of ${nameOf(system.component)}` : "";
   const explain = (why: string, heading: string, advice: string) => {
     const lines = new Set(
       retries
@@ -236,7 +278,7 @@ function explainRetries(queued: number, watch: Watch): readonly string[] {
     const examples = [...lines].slice(0, MAX_EXAMPLES);
     return [`${heading} ${counted(lines.size, "event")}:`, ...examples, ...more, advice];
   };
-  const adviceForWaits = watch.system.settings.fifo
+  const adviceForWaits = system.component.fifo
     ? "Send what they wait for. On FIFO it must come first, because the input is one message group."
     : "Send what they wait for.";
   const explained = [
@@ -245,10 +287,10 @@ function explainRetries(queued: number, watch: Watch): readonly string[] {
   ];
   if (explained.length === 0) {
     return [
-      `The consumer keeps retrying ${counted(queued, "message")}. ${lastError("consumer", watch)}`,
+      `The consumer${whose} keeps retrying ${counted(queued, "message")}. ${lastError("consumer", part)}`,
     ];
   }
-  const kept = `The queue keeps ${counted(queued, "message")} for the next run; --fresh starts empty.`;
+  const kept = `The queue${whose} keeps ${counted(queued, "message")} for the next run; --fresh starts empty.`;
   return [...explained, kept];
 }
 
@@ -257,7 +299,7 @@ export function messagesIn({ messaging }: System, queue: Queue): number {
   return ready + delayed + inflight;
 }
 
-const lastError = (who: "consumer" | "subscriber", { system, ledger }: Watch): string =>
+const lastError = (who: "consumer" | "subscriber", { system, ledger }: Part): string =>
   ledger.lastFailure[who]
     ? `Last error: ${ledger.lastFailure[who]}`
     : `See ${system.state.path("functions.log")}`;

@@ -2,16 +2,24 @@ import { resolve } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
 import { asObject } from "@todoke/core/base/object";
 import { version } from "@todoke/core/base/version";
-import { type App, defaultIdentity } from "../base/app.ts";
+import {
+  type App,
+  changeComponents,
+  componentsOf,
+  declaredOf,
+  defaultIdentity,
+  nameOf,
+} from "../base/app.ts";
 import { UsageError } from "../base/usage-error.ts";
 import { appNameOf } from "../lambda/functions.ts";
 import { waitingEvents } from "../system/ledger.ts";
 import { type Demo, startDemo } from "../system/producer.ts";
 import { type System, type SystemSettings, startSystem } from "../system/system.ts";
+import type { Web } from "../web/web.ts";
 import { type Flags, parseFlags, usage } from "./flags.ts";
 import { messagesIn, messagesOf, runOnce, Stuck } from "./once.ts";
 import { readRows } from "./rows.ts";
-import { brokenGuarantees, formatSummary } from "./summary.ts";
+import { brokenGuarantees, formatSummary, sum } from "./summary.ts";
 import {
   formatRows,
   print,
@@ -60,11 +68,8 @@ watch.unref();
 export interface Program extends Pick<SystemSettings, "bundler"> {
   /** What the user types, such as "npm start". */
   readonly command: string;
-  /**
-   * @param servesRoutes false with `--once`
-   * @throws UsageError
-   */
-  app(stage: string, servesRoutes: boolean): Promise<App>;
+  /** @throws UsageError */
+  app(flags: Flags): Promise<App>;
   /** Resolves to the folder of the built page. */
   page(): Promise<string>;
   /** Starts sending demo requests to the app's routes. `--once` does not. */
@@ -94,12 +99,14 @@ async function main(program: Program, args: readonly string[]): Promise<number> 
     return 0;
   }
   try {
-    const app = await program.app(flags.stage, !flags.once);
+    const app = await program.app(flags);
     return await (flags.once ? once(flags, app, program) : live(flags, app, program));
   } catch (error) {
     const { code, port } = asObject(error);
     if (typeof port !== "number" || (code !== "EADDRINUSE" && code !== "EACCES")) throw error;
-    const flag = port === flags.dashboardPort ? "--dashboard-port" : "--port";
+    const ports = { "--dashboard-port": flags.dashboardPort, "--port": flags.port ?? PORT };
+    // The other routes have the ports after the first.
+    const [flag = "--route-port"] = Object.entries(ports).find(([, one]) => one === port) ?? [];
     throw new UsageError(
       code === "EACCES"
         ? `This user may not open port ${port}. Choose another: ${flag} N`
@@ -110,12 +117,16 @@ async function main(program: Program, args: readonly string[]): Promise<number> 
   }
 }
 
+const subscribersOf = (app: App): App["subscribers"] =>
+  Object.assign({}, ...componentsOf(app).map(({ subscribers }) => subscribers));
+
 /**
  * A subscriber that is skipped does not get this run's notifications in a later run.
  *
  * @throws UsageError for an unknown name: a typing error must not let a subscriber send mail
  */
-function chooseSubscribers({ subscribers }: App, flags: Flags): App["subscribers"] {
+function withChosenSubscribers(app: App, flags: Flags): App {
+  const subscribers = subscribersOf(app);
   const all = Object.entries(subscribers);
   const skipped = flags.skipSubscribers.map(
     (name) => all.find(([, { shownAs }]) => shownAs === name)?.[0] ?? name,
@@ -127,22 +138,29 @@ function chooseSubscribers({ subscribers }: App, flags: Flags): App["subscribers
       `--skip-subscribers: there is no subscriber "${unknown}". The app has: ${names}`,
     );
   }
-  const runs = (name: string) => !flags.noSubscribers && !skipped.includes(name);
-  return Object.fromEntries(all.filter(([name]) => runs(name)));
+  const runs = ([name]: [string, unknown]) => !flags.noSubscribers && !skipped.includes(name);
+  const chosen = changeComponents(app, (one) => ({
+    subscribers: Object.fromEntries(Object.entries(one.subscribers).filter(runs)),
+  }));
+  return { ...chosen, declared: declaredOf(app) };
 }
 
-/** Says which app runs, and which of its subscribers. */
-function appRows(
-  { identity = defaultIdentity, subscribers }: App,
-  started: System,
-): readonly Row[] {
-  const running = Object.keys(started.subscribers);
+/** Says which app runs, and which of its components and subscribers. */
+function appRows(app: App, { components }: System): readonly Row[] {
+  const { identity = defaultIdentity } = app;
+  const subscribers = subscribersOf(app);
+  const running = components.flatMap((one) => Object.keys(one.subscribers));
   const skipped = Object.keys(subscribers).filter((name) => !running.includes(name));
   const show = (names: string[]) =>
     names.map((name) => subscribers[name]?.shownAs ?? name).join(", ");
   const warning = "(real code with real effects; see --skip-subscribers and --no-subscribers)";
+  const declared = Object.keys(declaredOf(app));
+  const names = componentsOf(app).map(nameOf);
+  const others = declared.filter((name) => !names.includes(name));
+  const ofOthers = others.length > 0 ? `  (not running: ${others.join(", ")})` : "";
   return [
     ["App", `${identity.name}, stage ${identity.stage}, region ${identity.region}`],
+    ...(declared.length > 1 ? [["Components", names.join(", ") + ofOthers] as const] : []),
     ["Subscribers", running.length > 0 ? `${show(running)}  ${warning}` : "none"],
     ...(skipped.length > 0 ? [["Not running", show(skipped)] as const] : []),
   ];
@@ -150,9 +168,10 @@ function appRows(
 
 async function start(app: App, flags: Flags, bundler: Program["bundler"]): Promise<System> {
   const logFile = resolve(flags.state, "functions.log");
-  const nameOf = (from: string) => app.subscribers[appNameOf(from)]?.shownAs ?? appNameOf(from);
+  const subscribers = subscribersOf(app);
+  const shownName = (from: string) => subscribers[appNameOf(from)]?.shownAs ?? appNameOf(from);
   return startSystem({
-    app: { ...app, subscribers: chooseSubscribers(app, flags), ...(flags.once && { routes: {} }) },
+    app: { ...withChosenSubscribers(app, flags), ...(flags.once && { routes: {} }) },
     stateDirectory: resolve(flags.state),
     engineCacheDirectory: resolve(".todoke/engines"),
     fresh: flags.fresh,
@@ -160,6 +179,7 @@ async function start(app: App, flags: Flags, bundler: Program["bundler"]): Promi
     rows: readRows(flags, app.tables, print),
     fifo: flags.fifo || app.fifo === true,
     port: flags.once ? flags.port : (flags.port ?? PORT),
+    routePort: flags.routePort,
     bundler,
     concurrency: 4,
     quickRetries: !flags.once,
@@ -172,7 +192,7 @@ async function start(app: App, flags: Flags, bundler: Program["bundler"]): Promi
       log.onOutcome(printFailures(logFile));
       log.onOutcome(printEqualNames());
       log.onWarning(printWarnings(logFile));
-      log.onOutput(printOutput(nameOf));
+      log.onOutput(printOutput(shownName));
     },
   });
 }
@@ -180,7 +200,7 @@ async function start(app: App, flags: Flags, bundler: Program["bundler"]): Promi
 async function once(flags: Flags, app: App, { command, bundler }: Program): Promise<number> {
   const messages = messagesOf(flags, app);
   system = await start(app, flags, bundler);
-  if (system.lambdaApi.isPaused) {
+  if (system.components.some(({ lambdaApi }) => lambdaApi.isPaused)) {
     throw new UsageError(`Nothing was sent. Open the dashboard with ${command}, or add --fresh.`);
   }
   print(formatRows(appRows(app, system)));
@@ -192,7 +212,7 @@ async function once(flags: Flags, app: App, { command, bundler }: Program): Prom
     );
     return ending.signal.reason;
   }
-  await system.checkHandlers();
+  await Promise.all(system.components.map((one) => one.checkHandlers()));
   // A function may still print something, and the summary must be last.
   await system.stop();
   const log = system.state.path("functions.log");
@@ -204,33 +224,31 @@ async function once(flags: Flags, app: App, { command, bundler }: Program): Prom
 }
 
 async function live(flags: Flags, app: App, program: Program): Promise<number> {
-  const { page, bundler } = program;
-  system = await start({ ...app, alerts: app.alerts ?? {} }, flags, bundler);
-  // Loaded late, because it doubles the load time and `--once` does not need it.
-  const { startWeb } = await import("../web/web.ts");
-  const { gateway, messaging, state } = system;
+  const withAlerts = changeComponents(app, ({ alerts = {} }) => ({ alerts }));
+  system = await start(withAlerts, flags, program.bundler);
+  const { gateway, state, components } = system;
   const demo = startDemo(system);
-  const web = await startWeb({
-    system,
-    demo,
-    auth: flags.auth,
-    ports: flags.dashboardPort === undefined ? [DASHBOARD_PORT, 0] : [flags.dashboardPort],
-    page: page(),
-  });
-  system.onAlert(printAlerts(web.url));
-  // Its last run may be long ago, and the overview would report it as late.
-  system.sweeper.run().catch(() => {});
+  const dashboards = await startDashboards(system, demo, flags, program.page());
   const requests = await program.requests?.(system, demo);
   const routes = Object.entries(system.routes).map(
     ([name, url]): Row => ["Route", `${url}  ${name}`],
   );
-  const { unlinkedRoutes = [], identity = defaultIdentity } = app;
-  const unlinked = unlinkedRoutes.map(
-    (name): Row => ["Not served", `${name}  has a URL, but does not link ${identity.component}`],
+  const names = componentsOf(app).map(nameOf);
+  const unlinked = (app.unlinkedRoutes ?? []).map(
+    (name): Row => ["Not served", `${name}  has a URL, but does not link ${names.join(" or ")}`],
   );
+  const rowsOf = (heading: string, values: readonly string[]) =>
+    values.map(
+      (value, index): Row => [heading, names.length > 1 ? `${value}  ${names[index]}` : value],
+    );
+  const urls = dashboards.map(({ url }) => url);
+  const howToSend =
+    names.length > 1
+      ? "to one of these queues, or at /sandbox of its dashboard"
+      : `to that queue, or at ${urls[0]}/sandbox`;
   const rows: readonly Row[] = [
-    ["Dashboard", web.url],
-    ...Object.entries(web.tokens),
+    ...rowsOf("Dashboard", urls),
+    ...Object.entries(dashboards[0]?.tokens ?? {}),
     ...(requests?.rows ?? [
       ...routes,
       ...unlinked,
@@ -240,8 +258,11 @@ async function live(flags: Flags, app: App, program: Program): Promise<number> {
       "AWS endpoint",
       `http://127.0.0.1:${gateway.port}  for SQS, SNS and DynamoDB; any credentials`,
     ],
-    ["Event queue", messaging.events.name],
-    ...(demo ? [] : [["Send events", `to that queue, or at ${web.url}/sandbox`] as const]),
+    ...rowsOf(
+      "Event queue",
+      components.map(({ messaging }) => messaging.events.name),
+    ),
+    ...(demo ? [] : [["Send events", howToSend] as const]),
     ...appRows(app, system),
     ["State", `${state.directory}  functions.log has the outcome of each event`],
   ];
@@ -250,30 +271,70 @@ async function live(flags: Flags, app: App, program: Program): Promise<number> {
     process.stdout,
   );
 
+  await showCounts(components);
+  process.stdout.write("\nStopping. Queued messages are kept for the next start.\n");
+  requests?.stop();
+  await demo?.stop();
+  for (const web of dashboards) await web.stop();
+  return 0;
+}
+
+/** One for each component. Only the first has the demo. */
+async function startDashboards(
+  first: System,
+  demo: Demo | undefined,
+  { auth, crash, dashboardPort }: Flags,
+  page: Promise<string>,
+): Promise<readonly Web[]> {
+  // Loaded late, because it doubles the load time and `--once` does not need it.
+  const { startWeb } = await import("../web/web.ts");
+  const dashboards: Web[] = [];
+  for (const [index, one] of first.components.entries()) {
+    const port = (dashboardPort ?? DASHBOARD_PORT) + index;
+    const web = await startWeb({
+      system: one,
+      demo: one === first ? demo : undefined,
+      auth,
+      tokensOf: dashboards[0],
+      crashShare: crash,
+      ports: port === dashboardPort ? [port] : [port, 0],
+      page,
+    });
+    dashboards.push(web);
+    one.onAlert(printAlerts(web.url));
+    // Its last run may be long ago, and the overview would report it as late.
+    one.sweeper.run().catch(() => {});
+  }
+  return dashboards;
+}
+
+/** Shows the counts of all components together, until a signal ends the run. */
+async function showCounts(components: readonly System[]): Promise<void> {
   const counts: Record<string, number> = {};
-  system.onOutcome(({ service, outcome }) => {
-    const name = service === "consumer" ? outcome : `subscriber ${outcome}`;
-    counts[name] = (counts[name] ?? 0) + 1;
-  });
+  for (const one of components) {
+    one.onOutcome(({ service, outcome }) => {
+      const name = service === "consumer" ? outcome : `subscriber ${outcome}`;
+      counts[name] = (counts[name] ?? 0) + 1;
+    });
+  }
+  // Components on one topic have the same.
+  const collectors = [...new Set(components.map(({ notifications }) => notifications))];
   const progress = progressOn(process.stdout);
   while (!ending.signal.aborted) {
     const { skipped = 0, "dead-lettered": dead = 0, "subscriber done": handled = 0 } = counts;
     const rolledBack = counts["rolled-back"] ? `   rolled back ${counts["rolled-back"]}` : "";
     // The index cannot be read during a reset or an injected outage.
-    const waiting = await waitingEvents(system).then(
-      ({ size }) => size,
+    const waiting = await Promise.all(components.map(waitingEvents)).then(
+      (all) => sum(all.map(({ size }) => size)),
       () => "?",
     );
+    const published = sum(collectors.map(({ count }) => count));
+    const queued = sum(components.map((one) => messagesIn(one, one.messaging.events)));
     progress(
-      `  published ${system.notifications.count}   handled by subscribers ${handled}   duplicates ${skipped}   dead letters ${dead}${rolledBack}   in the queue ${messagesIn(system, messaging.events)}   not yet published ${waiting}`,
+      `  published ${published}   handled by subscribers ${handled}   duplicates ${skipped}   dead letters ${dead}${rolledBack}   in the queue ${queued}   not yet published ${waiting}`,
     );
     await wait(1_000, undefined, { signal: ending.signal }).catch(() => {});
   }
-  process.stdout.write("\nStopping. Queued messages are kept for the next start.\n");
-  requests?.stop();
-  await demo?.stop();
-  await web.stop();
-  return 0;
 }
 
 /** Resolves when a signal ends the run. */

@@ -15,6 +15,40 @@ export interface Summary extends Account {
   readonly seconds: number;
 }
 
+export const sum = (counts: readonly number[]): number => counts.reduce((all, one) => all + one, 0);
+
+/** The account of all components together. */
+export function addAccounts(accounts: readonly Account[]): Account {
+  type Count = {
+    [Name in keyof Account]: Account[Name] extends number ? Name : never;
+  }[keyof Account];
+  const total = (name: Count) => sum(accounts.map((one) => one[name]));
+  const byReason = new Map<string, number>();
+  for (const [reason, count] of accounts.flatMap((one) => Object.entries(one.deadLetters)))
+    byReason.set(reason, (byReason.get(reason) ?? 0) + count);
+  return {
+    recorded: total("recorded"),
+    writtenTwice: total("writtenTwice"),
+    announced: total("announced"),
+    announcements: total("announcements"),
+    withoutNotification: total("withoutNotification"),
+    sentBySubscribers: total("sentBySubscribers"),
+    handled: total("handled"),
+    handledTwice: total("handledTwice"),
+    subscribers: Object.assign({}, ...accounts.map((one) => one.subscribers)),
+    pending: total("pending"),
+    parked: total("parked"),
+    skipped: total("skipped"),
+    superseded: total("superseded"),
+    ignored: total("ignored"),
+    rolledBack: total("rolledBack"),
+    deadLetters: Object.fromEntries([...byReason].toSorted(([, a], [, b]) => b - a)),
+    letters: total("letters"),
+    redriven: total("redriven"),
+    lost: total("lost"),
+  };
+}
+
 /** The guarantees that the run did not keep, by their names in `docs/guarantees.md`. */
 export function brokenGuarantees(summary: Summary): readonly string[] {
   const { writtenTwice, handledTwice, lost, pending, parked } = summary;
@@ -35,7 +69,7 @@ export function formatSummary(summary: Summary, logFile: string, command: string
     Object.entries(counts)
       .map(([name, count]) => `${name} ${count}`)
       .join(", ");
-  const calls = Object.values(summary.awsCalls).reduce((sum, count) => sum + count, 0);
+  const calls = sum(Object.values(summary.awsCalls));
   const table = formatRows([
     ["sent", counted(sent, "message") + more(sentBySubscribers, "more by subscribers")],
     ["recorded", `${counted(recorded, "event")}, ${writtenTwice} of them written twice`],

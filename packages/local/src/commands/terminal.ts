@@ -1,7 +1,7 @@
 import { stripVTControlCharacters } from "node:util";
 import type { AlertMessage } from "@todoke/functions/alerts/message";
 import type { EventOutcome, LoggedWarning, Output } from "../lambda/function-log.ts";
-import { appNameOf, isSubscriber } from "../lambda/functions.ts";
+import { appNameOf, isConsumer, isSubscriber } from "../lambda/functions.ts";
 import { InitFailed } from "../lambda/lambda.ts";
 
 const CLEAR_LINE = "\r\u001b[2K";
@@ -62,7 +62,8 @@ const ROLLED_BACK = "the consumer's database has no commit of its transaction, s
 export function printFailures(logFile: string): (outcome: EventOutcome) => void {
   const printed = new Set<string>();
   let windowStart = 0;
-  return ({ service, outcome, event_id, event_type, reason, detail, why, error, claimed }) => {
+  return (line) => {
+    const { from, service, outcome, event_id, event_type, reason, detail, why, error } = line;
     const who = service === "consumer" ? "The consumer" : `Subscriber ${service}`;
     const headings = new Map([
       ["dead-lettered", "Dead letter"],
@@ -74,19 +75,21 @@ export function printFailures(logFile: string): (outcome: EventOutcome) => void 
     const isRolledBack = outcome === "rolled-back";
     // Waiting for another process is routine.
     const isFailure =
-      why !== "row_changed" && error && !claimed && !error.includes("TransactionConflict");
+      why !== "row_changed" && error && !line.claimed && !error.includes("TransactionConflict");
     if (heading === undefined || (outcome === "given-back" && !isFailure)) return;
     if (Date.now() - windowStart > WINDOW_MILLISECONDS) {
       printed.clear();
       windowStart = Date.now();
     }
     const cause = isRolledBack ? ROLLED_BACK : [reason, detail ?? error].filter(Boolean).join(": ");
-    const key = `${service} ${event_type} ${cause}`;
+    const key = `${from} ${service} ${event_type} ${cause}`;
     if (printed.has(key) || printed.size > MAX_FAILURES) return;
     printed.add(key);
     if (printed.size > MAX_FAILURES) return print(`More failures are in ${logFile}`);
     const subject = [heading, event_type, event_id].filter(Boolean).join(" ");
-    printLogged(`${subject}: ${cause}`);
+    // With several components, the consumer's name says which one.
+    const where = isConsumer(from) && from !== "consumer" ? `[${from}] ` : "";
+    printLogged(`${where}${subject}: ${cause}`);
   };
 }
 
@@ -134,7 +137,7 @@ const MAX_WARNINGS = 100;
 export function printWarnings(logFile: string): (warning: LoggedWarning) => void {
   const printed = new Set<string>();
   return ({ from, service, event_type, event_id, warning, warning_code }) => {
-    const key = `${service} ${event_type} ${warning}`;
+    const key = `${isConsumer(from) ? from : service} ${event_type} ${warning}`;
     if (printed.has(key) || printed.size > MAX_WARNINGS) return;
     printed.add(key);
     if (printed.size > MAX_WARNINGS) return print(`More warnings are in ${logFile}`);

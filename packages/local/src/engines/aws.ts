@@ -5,6 +5,7 @@ import type { PartiqlDialect } from "../faults/strict.ts";
 import { type DynamoDbPlan, resolveDynamoDb, startDynamoDb } from "./dynamodb.ts";
 import { checkEngine } from "./engine-check.ts";
 import { type MessagingOptions, startMessaging } from "./messaging.ts";
+import type { Messaging } from "./queues.ts";
 
 export interface AwsOptions extends Omit<MessagingOptions, "directory"> {
   /** Where tables and queues are kept over restarts; without it, in memory. */
@@ -51,10 +52,13 @@ export async function startAws(options: AwsOptions) {
   const running = cleanup.move();
   // An SQS client sends to the host in a queue's URL. The engine's host name may not resolve, and
   // calls to it would bypass the gateway. The engine finds a queue by its name alone.
-  const url = `http://127.0.0.1:${gateway.port}${new URL(messaging.events.url).pathname}`;
+  const throughGateway = <One extends Messaging>(one: One): One => {
+    const url = `http://127.0.0.1:${gateway.port}${new URL(one.events.url).pathname}`;
+    return { ...one, events: { ...one.events, url } };
+  };
   return {
     dynamodb,
-    messaging: { ...messaging, events: { ...messaging.events, url } },
+    messaging: { ...throughGateway(messaging), others: messaging.others.map(throughGateway) },
     gateway,
     faults,
     clients,

@@ -1,70 +1,16 @@
-import {
-  CreateTopicCommand,
-  ListSubscriptionsByTopicCommand,
-  SetSubscriptionAttributesCommand,
-  SubscribeCommand,
-  UnsubscribeCommand,
-} from "@aws-sdk/client-sns";
-import {
-  CreateQueueCommand,
-  GetQueueAttributesCommand,
-  GetQueueUrlCommand,
-  QueueDoesNotExist,
-  type ReceiveMessageRequest,
-  type ReceiveMessageResult,
-  SetQueueAttributesCommand,
-  type SQSClient,
-  TagQueueCommand,
-  UntagQueueCommand,
-} from "@aws-sdk/client-sqs";
-import {
-  INBOX_TAG,
-  NAME_TAG,
-  SUBSCRIBER_TAG,
-  TIMEOUT_TAG,
-  TYPES_TAG,
-} from "@todoke/api/base/subscriptions";
+import type { ReceiveMessageRequest, ReceiveMessageResult } from "@aws-sdk/client-sqs";
 import { isCrossSite } from "@todoke/api/http/local-origin";
-import { daysToSeconds, limits } from "@todoke/core/base/limits";
-import { type DeliveryOptions, deliveryOf } from "@todoke/core/subscriber/delivery";
-import { filterPolicyOf, typesTagOf } from "@todoke/core/subscriber/filter";
 import { buildApp } from "fauxqs";
-import type { AppFunction } from "../base/app.ts";
-import { type Clients, createClients, localRegion } from "../base/clients.ts";
+import { createClients, localRegion } from "../base/clients.ts";
 import { addSystemAttributes, openStores, requestTrace, withSentMessages } from "./fauxqs.ts";
 import { hiddenMessage, hiddenMessages, shortenDelays } from "./hidden-messages.ts";
+import { createQueues, type Queue, type QueueOptions } from "./queues.ts";
 
-export interface MessagingOptions {
-  /** FIFO variants of all queues and the topic: a FIFO topic can only feed a FIFO queue. */
-  readonly fifo: boolean;
-  readonly visibilitySeconds: number;
-  /** Receives before SQS moves a message to the dead-letter queue. */
-  readonly maxReceives: number;
-  /** By name. Each gets a queue of its own. @default none */
-  readonly subscribers?: Readonly<Record<string, SubscriberOptions>> | undefined;
+export interface MessagingOptions extends QueueOptions {
+  /** Further components. @default none */
+  readonly others?: readonly QueueOptions[] | undefined;
   /** Where messages are kept over restarts; without it, in memory. */
   readonly directory?: string | undefined;
-}
-
-interface SubscriberOptions extends DeliveryOptions, Pick<AppFunction, "shownAs"> {}
-
-export interface Queue {
-  readonly name: string;
-  readonly url: string;
-  readonly arn: string;
-}
-
-/** SQS and SNS with Todoke's queues, topic and subscribers. */
-export interface Messaging {
-  readonly events: Queue;
-  readonly deadLetters: Queue;
-  /** Receives every notification in SNS's envelope, so that they can be counted. */
-  readonly notifications: Queue;
-  /** The subscribers' queues, by name. */
-  readonly subscriberQueues: Readonly<Record<string, Queue>>;
-  /** For what SNS could not deliver to a subscriber. */
-  readonly undelivered: Queue;
-  readonly topicArn: string;
 }
 
 /**
@@ -99,7 +45,7 @@ export async function startMessaging(options: MessagingOptions) {
     return found;
   };
   const clients = createClients(address);
-  const messaging = await createResources(clients, options)
+  const [messaging, ...others] = await createQueues(clients, [options, ...(options.others ?? [])])
     .catch(async (error: unknown) => {
       await app.close();
       throw error;
@@ -107,6 +53,10 @@ export async function startMessaging(options: MessagingOptions) {
     .finally(() => clients.destroy());
   return {
     ...messaging,
+    /** In the order of the option `others`. */
+    others,
+    /** Of all queues, also those that only earlier runs have used. */
+    queueNames: (): string[] => [...stores.sqsStore.allQueues()].map(({ name }) => name),
     /** Where SQS and SNS listen, e.g. `http://127.0.0.1:4566`. */
     address,
     stop: (): Promise<void> => app.close(),
@@ -131,6 +81,8 @@ export async function startMessaging(options: MessagingOptions) {
         inflight: stillInflight,
       };
     },
+    /** A FIFO queue drops a message whose deduplication id it has seen, also after a purge. */
+    forgetSentIds: (queue: Queue) => engineQueue(queue).deduplicationCache.clear(),
     hiddenIn: (queue: Queue) => hiddenMessages(engineQueue(queue)),
     findHidden: (queue: Queue, receiptHandle: string) =>
       hiddenMessage(engineQueue(queue), receiptHandle),
@@ -154,123 +106,4 @@ export async function startMessaging(options: MessagingOptions) {
         : all.reduce((oldest, one) => Math.min(oldest, one.sentTimestamp), Infinity);
     },
   };
-}
-
-/** Long, so that a notification is not delivered again while a test or a user reads it. */
-const NOTIFICATION_VISIBILITY_SECONDS = 15 * 60;
-
-/**
- * Creates the queues, the topic and the subscriptions, or updates existing ones. Messages are kept.
- *
- * Subscriptions do not use raw delivery, because only the envelope has SNS's message id.
- */
-async function createResources(clients: Clients, options: MessagingOptions): Promise<Messaging> {
-  const { sqs, sns } = clients;
-  const { fifo, visibilitySeconds, maxReceives, subscribers = {} } = options;
-  const named = (name: string) => (fifo ? `${name}.fifo` : name);
-  const retriesThen = ({ arn }: Queue, seconds: number, maxReceiveCount: number) => ({
-    VisibilityTimeout: String(seconds),
-    RedrivePolicy: JSON.stringify({ deadLetterTargetArn: arn, maxReceiveCount }),
-  });
-  // CreateTopic is idempotent.
-  const Attributes = { FifoTopic: "true", ContentBasedDeduplication: "false" };
-  const topic = { Name: named("todoke-notifications"), ...(fifo ? { Attributes } : {}) };
-  const { TopicArn = "" } = await sns.send(new CreateTopicCommand(topic));
-  const retention = { MessageRetentionPeriod: String(daysToSeconds(limits.queueRetentionDays)) };
-  // As in a deploy. The engine does not enforce the policy, but `todoke check` reads it.
-  const fromTopic = { ...retention, Policy: allowTopic(TopicArn) };
-  const deadLetters = await ensureQueue(sqs, named("todoke-dead-letters"), {
-    MessageRetentionPeriod: String(daysToSeconds(limits.deadLetterRetentionDays)),
-  });
-  const events = await ensureQueue(sqs, named("todoke-events"), {
-    ...retriesThen(deadLetters, visibilitySeconds, maxReceives),
-    ...retention,
-  });
-  const notifications = await ensureQueue(sqs, named("todoke-announcements"), {
-    VisibilityTimeout: String(NOTIFICATION_VISIBILITY_SECONDS),
-  });
-  const undelivered = await ensureQueue(sqs, named("todoke-undelivered"), fromTopic);
-  const { Subscriptions = [] } = await sns.send(new ListSubscriptionsByTopicCommand({ TopicArn }));
-  const subscribe = async ({ arn: Endpoint }: Queue, attributes: Record<string, string> = {}) => {
-    // Subscribe fails for an existing subscription that has other attributes.
-    const { SubscriptionArn } =
-      Subscriptions.find((one) => one.Endpoint === Endpoint) ??
-      (await sns.send(new SubscribeCommand({ TopicArn, Protocol: "sqs", Endpoint })));
-    for (const [AttributeName, AttributeValue] of Object.entries(attributes)) {
-      const change = { SubscriptionArn, AttributeName, AttributeValue };
-      await sns.send(new SetSubscriptionAttributesCommand(change));
-    }
-  };
-  await subscribe(notifications);
-  const subscriberQueues: Record<string, Queue> = {};
-  for (const [name, subscriber] of Object.entries(subscribers)) {
-    const { types, shownAs } = subscriber;
-    const delivery = deliveryOf(subscriber);
-    const retries = retriesThen(undelivered, delivery.visibilitySeconds, delivery.maxAttempts);
-    const queueName = named(`todoke-notices-${name}`);
-    const isNew = (await urlOf(sqs, queueName)) === undefined;
-    const queue = await ensureQueue(sqs, queueName, { ...retries, ...fromTopic });
-    const QueueUrl = queue.url;
-    const Tags = {
-      [SUBSCRIBER_TAG]: name,
-      [INBOX_TAG]: `${name}Inbox`,
-      [TIMEOUT_TAG]: String(delivery.timeoutSeconds),
-      ...(types && { [TYPES_TAG]: typesTagOf(types) }),
-      // In an existing state folder, the subscriber keeps the name that the API has answered so far.
-      ...(isNew && shownAs && { [NAME_TAG]: shownAs }),
-    };
-    await sqs.send(new TagQueueCommand({ QueueUrl, Tags }));
-    if (!types) await sqs.send(new UntagQueueCommand({ QueueUrl, TagKeys: [TYPES_TAG] }));
-    await subscribe(queue, {
-      RedrivePolicy: JSON.stringify({ deadLetterTargetArn: undelivered.arn }),
-      FilterPolicy: types ? filterPolicyOf(types) : "{}",
-    });
-    subscriberQueues[name] = queue;
-  }
-  const wanted = [notifications, ...Object.values(subscriberQueues)].map(({ arn }) => arn);
-  // Unsubscribe the subscribers that do not run now, so that their queues do not fill up.
-  for (const { Endpoint = "", SubscriptionArn } of Subscriptions) {
-    if (!wanted.includes(Endpoint)) await sns.send(new UnsubscribeCommand({ SubscriptionArn }));
-  }
-  return { events, deadLetters, notifications, subscriberQueues, undelivered, topicArn: TopicArn };
-}
-
-const allowTopic = (topicArn: string): string =>
-  JSON.stringify({
-    Statement: {
-      Effect: "Allow",
-      Principal: { Service: "sns.amazonaws.com" },
-      Action: "sqs:SendMessage",
-      Resource: "*",
-      Condition: { ArnLike: { "aws:SourceArn": topicArn } },
-    },
-  });
-
-/** Creates or updates a queue. CreateQueue refuses other attributes for an existing queue. */
-async function ensureQueue(
-  sqs: SQSClient,
-  name: string,
-  Attributes: Record<string, string>,
-): Promise<Queue> {
-  const existing = await urlOf(sqs, name);
-  if (existing === undefined) {
-    // No content-based deduplication: the producer's ids decide, and they are always given.
-    const fifo = name.endsWith(".fifo") ? { FifoQueue: "true" } : {};
-    const create = { QueueName: name, Attributes: { ...Attributes, ...fifo } };
-    await sqs.send(new CreateQueueCommand(create));
-  } else {
-    await sqs.send(new SetQueueAttributesCommand({ QueueUrl: existing, Attributes }));
-  }
-  const url = existing ?? (await urlOf(sqs, name)) ?? "";
-  const ask = new GetQueueAttributesCommand({ QueueUrl: url, AttributeNames: ["QueueArn"] });
-  return { name, url, arn: (await sqs.send(ask)).Attributes?.QueueArn ?? "" };
-}
-
-async function urlOf(sqs: SQSClient, name: string): Promise<string | undefined> {
-  try {
-    return (await sqs.send(new GetQueueUrlCommand({ QueueName: name }))).QueueUrl;
-  } catch (error) {
-    if (error instanceof QueueDoesNotExist) return undefined;
-    throw error;
-  }
 }

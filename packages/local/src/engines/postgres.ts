@@ -4,7 +4,14 @@ import { delimiter, resolve } from "node:path";
 // Unlike decodeURIComponent, it accepts a password such as `50%off`.
 import { unescape as unescapeUrlPart } from "node:querystring";
 import { asObject } from "@todoke/core/base/object";
-import { type App, type AppFunction, defaultIdentity } from "../base/app.ts";
+import {
+  type App,
+  type AppFunction,
+  changeAppFunctions,
+  componentsOf,
+  defaultIdentity,
+  readersOf,
+} from "../base/app.ts";
 import { fillIn, type WithLateValues } from "../base/late-values.ts";
 import { withLinkVariables, withShellProofLinks } from "../base/links.ts";
 import { spawnOwn } from "../base/own-process.ts";
@@ -47,7 +54,7 @@ export async function providePostgres(options: PostgresOptions): Promise<LocalPo
     return { app, database: { kind: "none" }, stop: async () => undefined };
   }
 
-  const functions = [app.consumer, ...Object.values(app.subscribers)];
+  const functions = readersOf(app);
   const named = functions.map(namedUrl).find(Boolean) ?? urlFromEnvironment();
   const { url, stop } = named
     ? { url: named, stop: async () => undefined }
@@ -56,12 +63,15 @@ export async function providePostgres(options: PostgresOptions): Promise<LocalPo
           `PGlite did not start: ${asObject(error).message}. If ${directory} is damaged, start with --fresh.`,
         );
       });
-  onProblem(
-    named
-      ? `Postgres: using your database at ${addressOf(url)}. --fresh does not delete its rows or receipts.`
-      : `Postgres: the app names no database, so an embedded PGlite runs at ${url}`,
-  );
-  const consumer = withDatabase(app.consumer, url);
+  if (named) {
+    // Each component can have a database of its own.
+    const ofConsumers = componentsOf(app).flatMap(({ consumer }) => namedUrl(consumer) ?? []);
+    for (const address of new Set([url, ...ofConsumers].map(addressOf))) {
+      onProblem(
+        `Postgres: using your database at ${address}. --fresh does not delete its rows or receipts.`,
+      );
+    }
+  } else onProblem(`Postgres: the app names no database, so an embedded PGlite runs at ${url}`);
   if (migrate !== undefined) {
     const links = { SST_RESOURCE_App: JSON.stringify(app.identity ?? defaultIdentity) };
     const environment = Object.assign(
@@ -77,10 +87,8 @@ export async function providePostgres(options: PostgresOptions): Promise<LocalPo
     }
   } else if (!named)
     onProblem('To create your tables there, add: --migrate "YOUR MIGRATION COMMAND"');
-  const connect = <One extends AppFunction>(all: Readonly<Record<string, One>> = {}) =>
-    Object.fromEntries(Object.entries(all).map(([name, one]) => [name, withDatabase(one, url)]));
   return {
-    app: { ...app, consumer, subscribers: connect(app.subscribers), routes: connect(app.routes) },
+    app: changeAppFunctions(app, (one) => withDatabase(one, url)),
     database: named ? { kind: "named", address: addressOf(url) } : { kind: "embedded", url },
     stop,
   };
@@ -103,7 +111,7 @@ export function findDatabaseUrl(database: StoredDatabase, app: App): string | un
   if (database.kind === "embedded") return database.url;
   const ofShell = [process.env.DATABASE_URL].find(isPostgresUrl);
   if (database.kind === "none") return ofShell;
-  const urls = [...[app.consumer, ...Object.values(app.subscribers)].map(namedUrl), ofShell];
+  const urls = [...readersOf(app).map(namedUrl), ofShell];
   const url = urls.find((one) => one && addressOf(one) === database.address);
   if (url) return url;
   throw new UsageError(

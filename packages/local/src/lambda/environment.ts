@@ -1,4 +1,10 @@
-import { ownTables, type TableKeys, type Tables } from "@todoke/core/dynamodb/tables";
+import {
+  localTableNames,
+  ownTables,
+  type TableKeys,
+  type TableNames,
+  type Tables,
+} from "@todoke/core/dynamodb/tables";
 import { COMPONENT_TYPE } from "@todoke/functions/linked-queue";
 import {
   consumerVariables,
@@ -10,34 +16,32 @@ import { type App, defaultIdentity } from "../base/app.ts";
 import { localCredentials } from "../base/clients.ts";
 import type { Sources } from "../base/late-values.ts";
 import type { Variables } from "../base/state.ts";
-import type { Messaging } from "../engines/messaging.ts";
+import type { Messaging } from "../engines/queues.ts";
 import { METRICS_PATH } from "../faults/gateway.ts";
 
 export { inboxOf } from "@todoke/functions/variables";
 
-export const resourceLinks = (messaging: Messaging): ResourceLinks => ({
-  ProcessedEvents: { name: "ProcessedEvents" },
-  Ops: { name: "Ops" },
-  TodokeDeadLetters: { name: "TodokeDeadLetters" },
+export const resourceLinks = (messaging: Messaging, names: TableNames): ResourceLinks => ({
+  ProcessedEvents: { name: names.ProcessedEvents },
+  Ops: { name: names.Ops },
+  TodokeDeadLetters: { name: names.TodokeDeadLetters },
   EventQueue: { url: messaging.events.url },
   DeadLetterQueue: { url: messaging.deadLetters.url, supplied: false },
   Notifications: { arn: messaging.topicArn },
   SubscriptionDeadLetters: { url: messaging.undelivered.url },
 });
 
-export const messagingSources = ({
-  events,
-  deadLetters,
-  undelivered,
-  topicArn,
-}: Messaging): Sources => ({
-  "queue.url": events.url,
-  "queue.arn": events.arn,
-  "deadLetterQueue.url": deadLetters.url,
-  "deadLetterQueue.arn": deadLetters.arn,
-  "undelivered.url": undelivered.url,
-  "undelivered.arn": undelivered.arn,
-  "topic.arn": topicArn,
+export const messagingSources = (
+  component: string,
+  { events, deadLetters, undelivered, topicArn }: Messaging,
+): Sources => ({
+  [`${component}.queue.url`]: events.url,
+  [`${component}.queue.arn`]: events.arn,
+  [`${component}.deadLetterQueue.url`]: deadLetters.url,
+  [`${component}.deadLetterQueue.arn`]: deadLetters.arn,
+  [`${component}.undelivered.url`]: undelivered.url,
+  [`${component}.undelivered.arn`]: undelivered.arn,
+  [`${component}.topic.arn`]: topicArn,
 });
 
 export const componentOf = ({ identity = defaultIdentity }: Pick<App, "identity">): string =>
@@ -78,25 +82,28 @@ export const handlerEnvironment = (
   endpoint: string,
   tables: Tables = ownTables,
   app: Pick<App, "identity" | "retentionDays"> = {},
+  names: TableNames = localTableNames,
 ): Variables => ({
   ...awsVariables(endpoint, app),
+  // Before the consumer's links, because a table of another component can have the name of one.
+  ...tableVariables(tables),
   ...consumerVariables({
-    links: resourceLinks(messaging),
+    links: resourceLinks(messaging, names),
     component: componentOf(app),
     retentionDays: app.retentionDays,
   }),
-  ...tableVariables(tables),
 });
 
 /**
  * What `link: [component]` gives a function. There is no API function.
  *
- * @param url of the dashboard, which starts after the functions. Only commands get it.
+ * @param forCommands functions do not get these: the dashboard starts after them
  */
 export function componentLink(
   messaging: Messaging,
   { identity = defaultIdentity }: Pick<App, "identity">,
-  url?: string,
+  names: TableNames = localTableNames,
+  forCommands: { readonly url?: string | undefined; readonly localLambda?: string } = {},
 ): Variables {
   const link = {
     type: COMPONENT_TYPE,
@@ -104,14 +111,14 @@ export function componentLink(
     deadLetterQueue: messaging.deadLetters.url,
     undelivered: messaging.undelivered.url,
     topic: messaging.topicArn,
-    inbox: "ProcessedEvents",
-    ops: "Ops",
-    deadLetters: "TodokeDeadLetters",
+    inbox: names.ProcessedEvents,
+    ops: names.Ops,
+    deadLetters: names.TodokeDeadLetters,
     consumer: "consumer",
     sweeper: "sweeper",
     // The queue's URL is the gateway's, whose port stays the same after a restart.
     localMetrics: new URL(METRICS_PATH, messaging.events.url).href,
-    url,
+    ...forCommands,
   };
   return linkVariables({ [identity.component]: link });
 }

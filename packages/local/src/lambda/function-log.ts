@@ -52,6 +52,9 @@ export interface LoggedWarning
   readonly warning_code?: string;
 }
 
+/** @param from the sweeper that has logged it */
+type AlertListener = (alert: AlertMessage, from: string) => void;
+
 const LEVELS = ["TRACE", "DEBUG", "INFO", "WARN", "ERROR", "FATAL"];
 const RFC_3339 = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)$/i;
 
@@ -79,7 +82,7 @@ export function openFunctionLog(path: string) {
   const file = createWriteStream(path);
   const listeners = new Set<(outcome: EventOutcome) => void>();
   const warningListeners: ((warning: LoggedWarning) => void)[] = [];
-  const alertListeners: ((alert: AlertMessage) => void)[] = [];
+  const alertListeners: AlertListener[] = [];
   const startListeners: ((started: Started) => void)[] = [];
   const outputListeners: ((output: Output) => void)[] = [];
   const show = (output: Output) => {
@@ -93,7 +96,7 @@ export function openFunctionLog(path: string) {
       const parsed = isJsonObject(json) ? { ...json, from } : undefined;
       if (isOutcome(parsed)) for (const listener of listeners) listener(parsed);
       if (isWarning(parsed)) for (const listener of warningListeners) listener(parsed);
-      if (isAlert(parsed)) for (const listener of alertListeners) listener(parsed.alert);
+      if (isAlert(parsed)) for (const listener of alertListeners) listener(parsed.alert, from);
       if (isStart(parsed)) for (const listener of startListeners) listener(parsed);
       const text = from === "" ? undefined : outputOf(line, json);
       if (text !== undefined) show({ from, text });
@@ -106,7 +109,7 @@ export function openFunctionLog(path: string) {
     },
     onOutput: (listener: (output: Output) => void) => outputListeners.push(listener),
     onStart: (listener: (started: Started) => void) => startListeners.push(listener),
-    onAlert: (listener: (alert: AlertMessage) => void) => alertListeners.push(listener),
+    onAlert: (listener: AlertListener) => alertListeners.push(listener),
     onWarning: (listener: (warning: LoggedWarning) => void) => warningListeners.push(listener),
     /** @returns a function that removes the listener */
     onOutcome(listener: (outcome: EventOutcome) => void): () => void {

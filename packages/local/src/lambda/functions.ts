@@ -1,34 +1,27 @@
 import { resolve } from "node:path";
-import type { RetryPolicy } from "@todoke/core/retrying/policy";
-import type { AlertSettings } from "@todoke/functions/alerts/settings";
-import {
-  consumerVariables,
-  subscriberVariables,
-  sweeperVariables,
-} from "@todoke/functions/variables";
-import { type App, type AppFunction, defaultIdentity } from "../base/app.ts";
+import { type App, type AppFunction, type Component, componentsOf, nameOf } from "../base/app.ts";
 import type { MovedClock } from "../base/clock.ts";
+import { safeNameOf } from "../base/names.ts";
 import type { Variables } from "../base/state.ts";
 import type { LocalAws } from "../engines/aws.ts";
 import type { Bundles } from "./build.ts";
 import type { Bundle } from "./bundle.ts";
-import {
-  awsVariables,
-  componentLink,
-  componentOf,
-  inboxOf,
-  resourceLinks,
-  tableVariables,
-} from "./environment.ts";
+import { awsVariables } from "./environment.ts";
 import { createWorker, type Worker, type WorkerOptions } from "./lambda.ts";
-import { consumerLink, type LambdaApi } from "./lambda-api.ts";
 import { watchFiles } from "./watch.ts";
 
 // A process has one name, in the log and at the gateway: `consumer-1`, `subscriber-Stock-1`, `sweeper`.
-export const isConsumer = (caller: string): boolean => caller.startsWith("consumer-");
-export const isSubscriber = (caller: string): boolean => caller.startsWith("subscriber-");
+// If several components run, some names also have the component's: `consumer-Orders-1`, `sweeper-Orders`.
+export const isConsumer = (name: string): boolean => /^consumer(-|$)/.test(name);
+export const isSubscriber = (name: string): boolean => name.startsWith("subscriber-");
 export const subscriberFunction = (subscriber: string): string => `subscriber-${subscriber}`;
 export const routeFunction = (route: string): string => `route-${route}`;
+
+/** The names of the functions that each component has. */
+export function ownFunctionsOf(component: Component, app: App) {
+  const suffix = componentsOf(app).length > 1 ? `-${safeNameOf(nameOf(component))}` : "";
+  return { consumer: `consumer${suffix}`, sweeper: `sweeper${suffix}`, api: `api${suffix}` };
+}
 
 /** The name that the app has given a function: `Stock` for `subscriber-Stock`. */
 export const appNameOf = (functionName: string): string =>
@@ -43,16 +36,20 @@ interface FunctionsOptions {
   readonly bundleAgain: () => Promise<Bundles>;
   readonly bundleDirectory: string;
   readonly aws: LocalAws;
-  readonly lambdaApi: LambdaApi;
-  readonly cloudWatchUrl: string;
+  /** The link of each component, by its name. */
+  readonly links: Readonly<Record<string, Variables>>;
+  /** Is called with the first bundles, and after each deploy. */
+  readonly onDeployed: (bundles: Bundles) => void;
   readonly clock: MovedClock;
   readonly onLog: (line: string, functionName: string) => void;
   readonly onProblem: (problem: string) => void;
 }
 
+export type Functions = ReturnType<typeof createFunctions>;
+
 /** The processes of the app's functions. */
 export function createFunctions(options: FunctionsOptions) {
-  const { app, aws, lambdaApi, clock, onLog, onProblem } = options;
+  const { app, aws, links, clock, onDeployed, onLog, onProblem } = options;
   let { bundles } = options;
   const definitions = functionsOf(app);
   let routeProcesses = 0;
@@ -64,9 +61,9 @@ export function createFunctions(options: FunctionsOptions) {
     bundles = await options.bundleAgain();
     // A process cannot load another bundle. SQS redelivers the messages that it held.
     killAll();
-    if (bundles.consumer) lambdaApi.deployed(bundles.consumer.file);
+    onDeployed(bundles);
   };
-  if (bundles.consumer) lambdaApi.deployed(bundles.consumer.file);
+  onDeployed(bundles);
   const workerOf = (
     functionName: string,
     definition: AppFunction,
@@ -79,7 +76,7 @@ export function createFunctions(options: FunctionsOptions) {
       environment: {
         ...awsVariables(aws.gateway.endpointFor(given.name), app),
         ...environment,
-        ...(definition.linksComponent && componentLink(aws.messaging, app)),
+        ...Object.assign({}, ...(definition.linkedComponents ?? []).map((name) => links[name])),
         // Saves a third of the time of each later start.
         NODE_COMPILE_CACHE: resolve(options.bundleDirectory, "compiled"),
         ...definition.environment,
@@ -89,12 +86,12 @@ export function createFunctions(options: FunctionsOptions) {
       onLog: (line) => onLog(line, functionName),
     });
   return {
-    /** @param retries of the queue that the function reads */
+    /** @param environment the variables that its component gives it */
     createProcess(
       functionName: string,
       name: string,
       timeoutSeconds: number,
-      retries?: RetryPolicy,
+      environment: Variables,
     ): Worker {
       const definition = definitions[functionName];
       const bundle = bundles[functionName];
@@ -102,7 +99,7 @@ export function createFunctions(options: FunctionsOptions) {
       const worker = workerOf(functionName, definition, {
         name,
         bundle: bundle.file,
-        environment: ownVariables(functionName, definition, retries, options),
+        environment,
         timeoutMilliseconds: timeoutSeconds * 1_000,
         aheadMilliseconds: () => clock.aheadMilliseconds,
       });
@@ -149,53 +146,16 @@ export function createFunctions(options: FunctionsOptions) {
   };
 }
 
-function alertSettings({ identity = defaultIdentity, alerts }: App): AlertSettings {
-  const name = `${identity.name} ${identity.stage} ${identity.component}`;
-  return { name, language: alerts?.language, timeZone: alerts?.timeZone };
-}
-
 /** The functions that start with the system, by function name. */
-export const functionsOf = (app: App): Readonly<Record<string, AppFunction>> => ({
-  consumer: app.consumer,
-  sweeper: app.sweeper,
-  ...Object.fromEntries(
-    Object.entries(app.subscribers).map(([name, one]) => [subscriberFunction(name), one]),
-  ),
-});
-
-/** Each function gets only what a deploy gives it, so a missing link fails here too. */
-function ownVariables(
-  functionName: string,
-  { tables, types }: AppFunction,
-  retries: RetryPolicy | undefined,
-  { app, aws: { messaging }, lambdaApi, cloudWatchUrl }: FunctionsOptions,
-): Variables {
-  const links = resourceLinks(messaging);
-  const { retentionDays } = app;
-  if (functionName === "sweeper") {
-    const alerts = app.alerts && alertSettings(app);
-    return {
-      ...sweeperVariables({
-        links: { ...links, TodokeConsumer: consumerLink },
-        retentionDays,
-        alerts,
-      }),
-      AWS_ENDPOINT_URL_LAMBDA: lambdaApi.url,
-      AWS_ENDPOINT_URL_CLOUDWATCH: cloudWatchUrl,
-    };
-  }
-  const reader = { component: componentOf(app), retries };
-  const name = appNameOf(functionName);
-  const own = isSubscriber(functionName)
-    ? subscriberVariables({
-        ...reader,
-        links: { TodokeOps: links.Ops },
-        name,
-        inbox: inboxOf(name),
-        queueUrl: messaging.events.url,
-        types,
-      })
-    : consumerVariables({ ...reader, links, retentionDays, topicUse: app.topicUse });
-  const business = Object.entries(app.tables).filter(([one]) => tables?.includes(one) ?? true);
-  return { ...own, ...tableVariables(Object.fromEntries(business)) };
+export function functionsOf(app: App): Readonly<Record<string, AppFunction>> {
+  const all = componentsOf(app).flatMap((component) => {
+    const { consumer, sweeper } = ownFunctionsOf(component, app);
+    const subscribers = Object.entries(component.subscribers);
+    return [
+      [consumer, component.consumer],
+      [sweeper, component.sweeper],
+      ...subscribers.map(([name, one]) => [subscriberFunction(name), one]),
+    ];
+  });
+  return Object.fromEntries(all);
 }

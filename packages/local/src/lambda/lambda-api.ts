@@ -23,8 +23,8 @@ export interface LocalFunction {
 }
 
 export interface LambdaApiOptions {
-  /** The consumer's. */
-  readonly eventSource: () => EventSource;
+  /** The consumer's. It starts after this API. */
+  readonly eventSource: Promise<EventSource>;
   readonly functions: () => readonly LocalFunction[];
   /** The most batches that a function gets at once. */
   readonly concurrency: number;
@@ -50,13 +50,13 @@ export async function startLambdaApi(options: LambdaApiOptions) {
   function enable(): void {
     rmSync(pausedFile, { force: true });
     state = "Enabled";
-    eventSource().resume();
+    void eventSource.then((source) => source.resume());
   }
 
   async function disable(): Promise<void> {
     writeFileSync(pausedFile, "");
     state = "Disabling";
-    await eventSource().pause();
+    await eventSource.then((source) => source.pause());
     if (state === "Disabling") state = "Disabled";
   }
 

@@ -2,11 +2,14 @@
 import { limits } from "@todoke/core/base/limits";
 import { QUICK_PAUSES_SECONDS, type RetryPolicy } from "@todoke/core/retrying/policy";
 import { deliveryOf, hasQuickRetries } from "@todoke/core/subscriber/delivery";
-import type { App } from "../base/app.ts";
+import type { Component } from "../base/app.ts";
 import type { HiddenMessage } from "../engines/hidden-messages.ts";
 
 export interface Pauses {
-  /** With `false`, no function has quick retries. With `true`, those that have them on AWS. */
+  /**
+   * With `true`, functions have the quick retries that they have on AWS, and the pauses of `RetryAfter`.
+   * With `false`, `redeliverySeconds` replaces both.
+   */
   readonly quickRetries: boolean;
   /**
    * Every other pause of a message that failed, or whose process died. Undefined: as on AWS, until
@@ -15,17 +18,17 @@ export interface Pauses {
   readonly redeliverySeconds: number | undefined;
 }
 
-export const consumerRetries = (app: App, pauses: Pauses): RetryPolicy => ({
-  isQuick: pauses.quickRetries && (app.quickRetries ?? true),
+export const consumerRetries = (component: Component, pauses: Pauses): RetryPolicy => ({
+  isQuick: pauses.quickRetries && (component.quickRetries ?? true),
   pauseSeconds: pauses.redeliverySeconds ?? limits.visibilitySeconds,
   maxAttempts: limits.maxReceives,
 });
 
-export function subscriberRetries(name: string, app: App, pauses: Pauses): RetryPolicy {
-  const options = app.subscribers[name] ?? {};
+export function subscriberRetries(name: string, component: Component, pauses: Pauses): RetryPolicy {
+  const options = component.subscribers[name] ?? {};
   const { visibilitySeconds, maxAttempts } = deliveryOf(options);
   return {
-    isQuick: pauses.quickRetries && hasQuickRetries(options, app.quickRetries),
+    isQuick: pauses.quickRetries && hasQuickRetries(options, component.quickRetries),
     pauseSeconds: pauses.redeliverySeconds ?? visibilitySeconds,
     maxAttempts,
   };

@@ -26,24 +26,40 @@ export interface RouteHost {
   log(name: string, line: string): void;
 }
 
-/** Opens a port for each route. Other functions need the URLs, so this comes before `serve`. */
+/**
+ * Opens a port for each route. Other functions need the URLs, so this comes before `serve`.
+ *
+ * @param firstPort without it, a route whose usual port is in use gets a free one
+ * @throws EADDRINUSE
+ */
 export async function openRoutes(
   routes: Readonly<Record<string, Route>>,
   onProblem: (problem: string) => void,
+  firstPort?: number,
 ) {
   const host = Promise.withResolvers<RouteHost>();
   const urls: Record<string, string> = {};
   const stops: (() => Promise<unknown>)[] = [];
+  const stop = async () => {
+    for (const one of stops.splice(0)) await one();
+  };
   for (const [index, [name, route]] of Object.entries(routes).entries()) {
     const code = createCode(name);
     const server = createServer(async (request, response) => {
       const system = await host.promise;
       await respond(name, route, request, response, system, code);
     });
-    const usual = FIRST_PORT + index;
-    const port = await listen(server, [usual, 0]);
-    if (port !== usual)
-      onProblem(`Port ${usual} is in use, so the route ${name} has port ${port}.`);
+    const wanted = (firstPort ?? FIRST_PORT) + index;
+    const ports = firstPort === undefined ? [wanted, 0] : [wanted];
+    const port = await listen(server, ports).catch(async (error: unknown) => {
+      await stop();
+      throw error;
+    });
+    if (port !== wanted) {
+      onProblem(
+        `Port ${wanted} is in use, so the route ${name} has port ${port}. For a fixed one, add --route-port N`,
+      );
+    }
     urls[name] = `http://127.0.0.1:${port}/`;
     stops.push(() => close(server), code.stop);
   }
@@ -52,9 +68,7 @@ export async function openRoutes(
     urls,
     /** Requests wait until this is called. */
     serve: host.resolve,
-    async stop() {
-      for (const stop of stops.splice(0)) await stop();
-    },
+    stop,
   };
 }
 

@@ -4,15 +4,22 @@ import type { App } from "../base/app.ts";
 import type { Started } from "../lambda/function-log.ts";
 import { subscriberFunction } from "../lambda/functions.ts";
 
-/** @param print gets each finding once, and again if a change of the code brings it back */
-export function watchHandlers(subscribers: App["subscribers"], print: (line: string) => void) {
+/**
+ * @param consumer the name of the function
+ * @param print gets each finding once, and again if a change of the code brings it back
+ */
+export function watchHandlers(
+  consumer: string,
+  subscribers: App["subscribers"],
+  print: (line: string) => void,
+) {
   const started = new Map<string, Started>();
   const printed = new Map<string, readonly string[]>();
   return {
     onStart(line: Started): void {
       started.set(line.from, line);
-      const { definitions, topicUse } = started.get("consumer") ?? {};
-      // The other components on the topic do not run here.
+      const { definitions, topicUse } = started.get(consumer) ?? {};
+      // Others publish to the topic too, so these definitions are not all that a subscriber can get.
       if (definitions === undefined || topicUse !== undefined) return;
       for (const [name, { types, shownAs = name }] of Object.entries(subscribers)) {
         const { handlers } = started.get(subscriberFunction(name)) ?? {};

@@ -99,7 +99,8 @@ export function keepLedger(system: System) {
       const having = (...kinds: string[]) => outcomes.filter((one) => kinds.includes(one.outcome));
       const idsHaving = (...kinds: string[]) =>
         new Set(having(...kinds).map(({ event_id = "" }) => event_id));
-      const published = await system.notifications.byEvent();
+      const topic = system.messaging.topicArn;
+      const published = await system.notifications.byEvent(topic);
       const waiting = await waitingEvents(system);
       const deadLetters = await readDeadLetters(system);
 
@@ -111,7 +112,10 @@ export function keepLedger(system: System) {
       const events = [
         ...(system.dynamodb.kind === "external" ? known : known.union(idsHaving("skipped"))),
       ];
-      const unpublished = events.filter((id) => !published.has(id) && !waiting.has(id));
+      const missing = events.filter((id) => !published.has(id) && !waiting.has(id));
+      // An earlier run may have published a duplicate on another topic, for example with --fifo.
+      const ofAllTopics = missing.length > 0 ? await system.notifications.byEvent() : published;
+      const unpublished = missing.filter((id) => known.has(id) || !ofAllTopics.has(id));
       const stored = await readInbox(system, unpublished);
       const hasNoNotification = (id: string) =>
         [id, receiptKey(id)].some((key) => stored.get(key)?.no_notification?.BOOL);
@@ -157,7 +161,7 @@ function onAccepted({ gateway }: System, listener: (call: ResponseCall) => void)
 
 /** Whether a transaction stores or resolves dead letters. Such a transaction records no event. */
 export const writesDeadLetters = (call: Call): boolean =>
-  transactItems(call).some(({ table }) => table === "TodokeDeadLetters");
+  transactItems(call).some(({ table }) => table.endsWith("TodokeDeadLetters"));
 
 /** Counts at the gateway, because a row that was written twice looks like a row written once. */
 function watchWrites(system: System) {
@@ -168,6 +172,7 @@ function watchWrites(system: System) {
   const written = new Set<string>();
   const tokens = new Set<unknown>();
   onAccepted(system, (call) => {
+    if (!system.owns(call.caller)) return;
     const token = call.parsed.ClientRequestToken ?? call.id;
     // The SDK's retry of a request has the same token, and no second effect.
     if (call.operation !== "TransactWriteItems" || tokens.has(token) || writesDeadLetters(call))
@@ -183,7 +188,7 @@ function watchWrites(system: System) {
         const receipt = `${table} ${id}`;
         (written.has(receipt) ? handledTwice : written).add(receipt);
       } else if (isConsumer(call.caller)) {
-        if (table === "ProcessedEvents" && !isReceiptKey(id)) {
+        if (table === system.names.tables.ProcessedEvents && !isReceiptKey(id)) {
           eventId = id;
           recorded.add(eventId);
         }
@@ -249,7 +254,7 @@ function watchSubscribers(system: System): () => Account["subscribers"] {
       withoutHandler: [...new Set(unhandled.map(({ event_type = "" }) => event_type))].sort(),
     };
   };
-  const all = Object.entries(system.settings.app.subscribers);
+  const all = Object.entries(system.component.subscribers);
   return () =>
     Object.fromEntries(all.map(([name, { shownAs = name }]) => [shownAs, accountOf(name)]));
 }
@@ -295,8 +300,8 @@ async function scan({ clients }: System, input: ScanCommandInput) {
 }
 
 /** The inbox rows and the receipts of these events, by their keys. */
-async function readInbox({ clients: { dynamodb } }: System, eventIds: readonly string[]) {
-  const inbox = { dynamodb, tableName: "ProcessedEvents", sleep, random: Math.random };
+async function readInbox({ clients: { dynamodb }, names }: System, eventIds: readonly string[]) {
+  const inbox = { dynamodb, tableName: names.tables.ProcessedEvents, sleep, random: Math.random };
   const keys = [...eventIds, ...eventIds.map(receiptKey)].map((S) => ({ event_id: { S } }));
   const items = await batchGet(inbox, keys, { columns: ["event_id", "no_notification"] });
   return new Map(items.map((item) => [item.event_id?.S, item]));
@@ -308,7 +313,7 @@ export async function readDeadLetters(
   kind: DeadLetterKind = "dead_letter",
 ): Promise<readonly StoredDeadLetter[]> {
   const items = await scan(system, {
-    TableName: "TodokeDeadLetters",
+    TableName: system.names.tables.TodokeDeadLetters,
     ConsistentRead: true,
     FilterExpression: "sk = :row AND kind = :kind",
     ExpressionAttributeValues: { ":row": { S: "row" }, ":kind": { S: kind } },
@@ -330,7 +335,8 @@ export async function countUndelivered(system: System): Promise<number> {
 
 /** Events that are not published yet, from the index that the sweeper reads. */
 export async function waitingEvents(system: System): Promise<Map<string, "pending" | "parked">> {
-  const items = await scan(system, { TableName: "ProcessedEvents", IndexName: "pending" });
+  const TableName = system.names.tables.ProcessedEvents;
+  const items = await scan(system, { TableName, IndexName: "pending" });
   return new Map(
     items.map(({ event_id, pending_shard }) => [
       event_id?.S ?? "",

@@ -51,16 +51,20 @@ export function collectNotifications(sqs: SQSClient, QueueUrl: string, file: str
     get count() {
       return count;
     },
-    /** The number of notifications by event id, over all runs of this state folder. */
-    async byEvent() {
+    /**
+     * The number of notifications by event id, over all runs of this state folder.
+     *
+     * @param topicArn all topics have one file. @default all
+     */
+    async byEvent(topicArn?: string) {
       const counts = new Map<string, number>();
       const seen = new Set<string>();
       if (!existsSync(file)) return counts;
       for await (const line of createInterface({ input: createReadStream(file) })) {
         // A kill can truncate a line. Its message was then delivered again.
         if (!line.endsWith("}")) continue;
-        const { MessageId, MessageAttributes } = JSON.parse(line);
-        if (seen.has(MessageId)) continue;
+        const { MessageId, MessageAttributes, TopicArn } = JSON.parse(line);
+        if (seen.has(MessageId) || TopicArn !== (topicArn ?? TopicArn)) continue;
         seen.add(MessageId);
         // The attribute has `%` and characters such as 𠮷 percent-encoded.
         const eventId = percentDecode(MessageAttributes.event_id.Value);

@@ -70,15 +70,15 @@ export interface Demo {
 /** The continuous messages include no invalid ones, so that a new system shows no warning. */
 const PACE = { pauseMilliseconds: 600, duplicate_share: 0.15 };
 
-/** @returns undefined if the app has no demo messages */
+/** @returns undefined if the component has no demo messages */
 export function startDemo({
-  settings,
+  component,
   clients,
   messaging,
   clock,
   sweeper,
 }: System): Demo | undefined {
-  const source = settings.app.demo;
+  const source = component.demo;
   if (source === undefined) return undefined;
   const stopping = new AbortController();
   let number = 0;

@@ -1,5 +1,6 @@
 import type { HiddenMessage } from "../engines/hidden-messages.ts";
 import { type Chain, MAX_INVOCATIONS } from "../lambda/chains.ts";
+import { isConsumer } from "../lambda/functions.ts";
 
 const REPEAT_MILLISECONDS = 30_000;
 
@@ -33,6 +34,6 @@ function explain(functionName: string, chain: Chain): string {
   const inWords = (name: string) => `the ${name.replace("-", " ")}`;
   const others = [...chain.keys()].filter((name) => name !== functionName).toSorted();
   const through = others.length > 0 ? `, through ${others.map(inWords).join(" and ")}` : "";
-  const result = functionName === "consumer" ? "a dead letter (too_many_receives)" : "undelivered";
+  const result = isConsumer(functionName) ? "a dead letter (too_many_receives)" : "undelivered";
   return `Stopped a chain of events that has invoked ${inWords(functionName)} ${MAX_INVOCATIONS} times${through}. Lambda stops it too, because it looks like a loop. Its next message becomes ${result}. Find the send() that leads back to itself.`;
 }

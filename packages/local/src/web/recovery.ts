@@ -46,7 +46,7 @@ export async function refuseDemoEvent(
   system: System,
   context: OperationsContext,
 ): Promise<string | undefined> {
-  if (system.settings.fifo) {
+  if (system.component.fifo) {
     // On FIFO the consumer leaves nothing to the sweeper: SQS redelivers the message at once.
     const eventId = await sendUntil(({ outcome }) => outcome === "sent", demo, system);
     if (eventId !== undefined) await refuseSentEvent(eventId, by, system, context);
@@ -109,12 +109,12 @@ async function waitForEmptyQueue({ messaging, consumer }: System, end: number): 
 export async function refuseSentEvent(
   eventId: string,
   by: Actor,
-  { faults }: System,
+  { faults, functionNames }: System,
   context: OperationsContext,
 ): Promise<void> {
   const rule = faults.add({
     operation: "PublishBatch",
-    caller: "api",
+    caller: functionNames.api,
     fault: { kind: "fail-entries", entries: (entry) => eventIdOf(entry) === eventId },
   });
   await republish(eventId, { ...by, force: true }, timeLeft, context).finally(rule.remove);
@@ -152,7 +152,11 @@ export async function sweepWhenDue(
 ): Promise<"busy" | undefined> {
   if (due_at === undefined || parked_at !== undefined) return undefined;
   const secondsLeft = () => Math.ceil((Date.parse(due_at) - system.clock.now()) / 1_000);
-  const sources = [system.consumer, ...Object.values(system.subscribers)];
+  const sources = system.components.flatMap((one) => [
+    one.consumer,
+    ...Object.values(one.subscribers),
+  ]);
+  const others = system.components.filter((one) => one !== system);
   const end = after(SWEEP_MILLISECONDS).then(() => "late" as const);
   for (;;) {
     while (secondsLeft() > 0 && sources.some(({ underWay }) => underWay > 0)) {
@@ -160,6 +164,8 @@ export async function sweepWhenDue(
     }
     if (secondsLeft() > 0) system.moveClock(Math.min(secondsLeft(), STEP_SECONDS));
     const isDue = secondsLeft() <= 0;
+    // The clock is theirs too, so without a run their sweepers would look late.
+    for (const { sweeper } of others) sweeper.run().catch(() => {});
     // A failed run leaves the row pending, and the answer shows that.
     const run = await Promise.race([system.sweeper.run().catch(() => undefined), end]);
     if (isDue || run === "late" || run?.kind !== "returned") return undefined;

@@ -25,14 +25,19 @@ const healthy: Omit<SandboxSettings, "demo_events"> = {
   conflict_share: 0,
 };
 
-/** What the dashboard's Sandbox page controls. */
+/**
+ * What the dashboard's Sandbox page controls. Its faults reach one component. The clock and the reset
+ * reach all.
+ */
 export function createSandbox(
   system: System,
   demo: Demo | undefined,
   context: OperationsContext,
+  crashShare = 0,
 ): Sandbox {
   const { clock, faults } = system;
-  let settings = healthy;
+  let settings = { ...healthy, crash_share: crashShare };
+  for (const rule of rulesOf(settings, system)) faults.add(rule);
   const made = () => {
     if (demo) return demo;
     const detail = "This app has no demo events. Send your own with POST /sandbox/messages.";
@@ -49,7 +54,7 @@ export function createSandbox(
   const read = () => ({
     ...settings,
     has_demo: demo !== undefined,
-    refuse_republishes: demo === undefined || system.settings.fifo,
+    refuse_republishes: demo === undefined || system.component.fifo === true,
     demo_events: demo?.on ?? false,
     clock_ahead_seconds: clockAhead(),
     processes_killed: system.killed,
@@ -73,7 +78,8 @@ export function createSandbox(
     async moveClock(seconds) {
       system.moveClock(seconds);
       // Without a run, the sweeper would look late.
-      await Promise.race([system.sweeper.run().catch(() => {}), wait(5_000)]);
+      const runs = system.components.map(({ sweeper }) => sweeper.run());
+      await Promise.race([Promise.allSettled(runs), wait(5_000)]);
       const rows_deleted = await system.expire();
       return { clock_ahead_seconds: clockAhead(), rows_deleted };
     },

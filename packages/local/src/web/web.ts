@@ -8,24 +8,28 @@ import { createApi } from "@todoke/api/http/app";
 import { createHost } from "@todoke/api/http/host";
 import { isCrossSite } from "@todoke/api/http/local-origin";
 import { sleep } from "@todoke/core/base/time";
-import { localTableNames } from "@todoke/core/dynamodb/tables";
 import { wirePublishing } from "@todoke/core/wiring/publishing";
 import { compress } from "hono/compress";
-import { defaultIdentity } from "../base/app.ts";
+import { defaultIdentity, nameOf } from "../base/app.ts";
 import { clientConfig, createFunctionClients } from "../base/clients.ts";
 import { close, listen } from "../base/server.ts";
-import { componentLink } from "../lambda/environment.ts";
 import { consumerLink } from "../lambda/lambda-api.ts";
 import type { Demo } from "../system/producer.ts";
 import type { System } from "../system/system.ts";
 import { servePage } from "./page.ts";
 import { createSandbox } from "./sandbox.ts";
 
+type Token = ReturnType<typeof createToken>;
+
 export interface WebOptions {
   readonly system: System;
   readonly demo: Demo | undefined;
   /** `none`: open to this machine. `token`: one new token per role. */
   readonly auth: "none" | "token";
+  /** Another dashboard of this system, whose tokens this one accepts. */
+  readonly tokensOf?: { readonly made: readonly Token[] } | undefined;
+  /** The first share of the consumer's batches in which the sandbox kills it. @default 0 */
+  readonly crashShare?: number;
   /** The first of these that is free; 0 is any. */
   readonly ports: readonly number[];
   /** The folder of the built page. It may still be being built. */
@@ -40,19 +44,27 @@ export type Web = Awaited<ReturnType<typeof startWeb>>;
  *
  * @throws EADDRINUSE when none of the ports is free
  */
-export async function startWeb({ system, demo, auth, ports, page }: WebOptions) {
-  const { messaging, settings, clock } = system;
+export async function startWeb(options: WebOptions) {
+  const { system, demo, auth, ports, page, tokensOf, crashShare } = options;
+  const { component, settings, clock } = system;
   const context = createOperationsContext(system);
-  const made = auth === "none" ? [] : roles.map((role) => createToken({ name: role, role }));
+  const made: readonly Token[] =
+    tokensOf?.made ??
+    (auth === "none" ? [] : roles.map((role) => createToken({ name: role, role })));
   const tokens = JSON.stringify(made.map(({ hashed }) => hashed));
-  const { stage } = settings.app.identity ?? defaultIdentity;
+  const { stage } = component.identity ?? defaultIdentity;
   const log = (line: LogLine) => system.log(JSON.stringify({ service: "api", ...line }));
   const api = createApi({
     ...context,
     access: createAccess({ mode: auth, stage: "local", hostname: "127.0.0.1", tokens }, clock.now),
-    settings: { stage, readOnly: false, sweepIntervalSeconds: settings.sweepIntervalSeconds },
+    settings: {
+      stage,
+      component: system.components.length > 1 ? nameOf(component) : undefined,
+      readOnly: false,
+      sweepIntervalSeconds: settings.sweepIntervalSeconds,
+    },
     oldestMessage: async (url) => system.cloudWatch.oldestMessage(url.split("/").at(-1) ?? ""),
-    sandbox: createSandbox(system, demo, context),
+    sandbox: createSandbox(system, demo, context, crashShare),
     log,
   });
   const show = servePage(page, log);
@@ -68,9 +80,10 @@ export async function startWeb({ system, demo, auth, ports, page }: WebOptions) 
   const server = createAdaptorServer({ fetch: app.fetch }) as Server; // Without options it speaks HTTP/1.
   const port = await listen(server, ports);
   const url = `http://localhost:${port}`;
-  system.state.rememberEnvironment(componentLink(messaging, settings.app, url));
+  system.rememberLink(url);
   return {
     url,
+    made,
     /** By role; empty with `auth: "none"`. */
     tokens: Object.fromEntries(made.map(({ token, hashed }) => [hashed.role, token])),
     stop: () => close(server),
@@ -79,16 +92,16 @@ export async function startWeb({ system, demo, auth, ports, page }: WebOptions) 
 
 /** The API's dependencies, on the local engines and clock. */
 export function createOperationsContext(system: System): OperationsContext {
-  const { gateway, messaging, lambdaApi, clock, settings } = system;
+  const { gateway, messaging, lambdaApi, clock, component, names, functionNames } = system;
   return wirePublishing({
-    ...createFunctionClients(gateway.endpointFor("api")),
+    ...createFunctionClients(gateway.endpointFor(functionNames.api)),
     clock: clock.now,
     sleep,
     random: Math.random,
-    retentionDays: settings.app.retentionDays,
+    retentionDays: component.retentionDays,
     topicArn: messaging.topicArn,
     consumer: { ...consumerLink, lambda: new LambdaClient(clientConfig(lambdaApi.url)) },
-    tables: localTableNames,
+    tables: names.tables,
     queues: {
       events: messaging.events.url,
       deadLetters: messaging.deadLetters.url,

@@ -14,7 +14,8 @@ import {
 } from "@aws-sdk/client-sqs";
 import { expect, onTestFinished, test } from "vitest";
 import { createClients } from "../../src/base/clients.ts";
-import { type MessagingOptions, type Queue, startMessaging } from "../../src/engines/messaging.ts";
+import { type MessagingOptions, startMessaging } from "../../src/engines/messaging.ts";
+import type { Queue } from "../../src/engines/queues.ts";
 import { sendMessages } from "../../src/system/producer.ts";
 import { testDirectory } from "../system/command.ts";
 

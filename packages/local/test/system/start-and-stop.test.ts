@@ -117,12 +117,15 @@ describe("a problem that the user can fix gives one line and status 2:", () => {
     expect(await ask(start(`--port ${port}`, await stateDirectory()))).toBe(
       `Port ${port} is in use. Stop what uses it, or choose another: --port N\n`,
     );
-    expect(await ask(npm("start --crash 0.5", state))).toBe(
-      "--crash works with --once only; add --once, or leave it out\n",
+    expect(await ask(npm("start --deliveries 2", state))).toBe(
+      "--deliveries works with --once only; add --once, or leave it out\n",
     );
     const other = await stateDirectory();
     expect(await ask(start(`--port ${await freePort()} --dashboard-port ${port}`, other))).toBe(
       `Port ${port} is in use. Stop what uses it, or choose another: --dashboard-port N\n`,
+    );
+    expect(await ask(start(`--port ${await freePort()} --route-port ${port}`, other))).toBe(
+      `Port ${port} is in use. Stop what uses it, or choose another: --route-port N\n`,
     );
     // `sweep` connects to the running system.
     const sweep = npm("sweep --dry-run", state);

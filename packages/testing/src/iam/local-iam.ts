@@ -1,6 +1,6 @@
 // Checks the tests that deploy nothing against the statements that a deploy would use.
 import { ownTables, type Tables } from "@todoke/core/dynamodb/tables";
-import type { Messaging } from "@todoke/local/engines/messaging";
+import type { Messaging } from "@todoke/local/engines/queues";
 import { type CallListener, pass } from "@todoke/local/faults/gateway";
 import {
   apiStatements,

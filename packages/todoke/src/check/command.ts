@@ -53,7 +53,10 @@ export async function checkStage(stage: string, { components, variables }: Stage
   // One at a time, because of Lambda's limit on calls.
   for (const component of components) {
     // Not `AWS_REGION`: in `sst shell`, that of the user's shell wins over the app's.
-    const clients = createClients(variables, component.topic.split(":")[3] ?? "");
+    const region = component.topic.split(":")[3] ?? "";
+    const { localLambda } = component;
+    const ofLambda = localLambda === undefined ? {} : { AWS_ENDPOINT_URL_LAMBDA: localLambda };
+    const clients = createClients({ ...variables, ...ofLambda }, region);
     const found = await checkComponent(component, clients).finally(clients.destroy);
     all.push({ name: component.name, ...found });
   }

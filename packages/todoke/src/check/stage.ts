@@ -22,6 +22,8 @@ export interface DeployedComponent {
   readonly api?: string;
   readonly url?: string;
   readonly alarmTopic?: string;
+  /** Only in the local system, where each component has its own endpoint for Lambda. */
+  readonly localLambda?: string;
 }
 
 export interface Stage {
@@ -37,15 +39,7 @@ export interface Stage {
  */
 export function findStage(stage: string, stateDirectory: string): Stage {
   const variables = stage === "local" ? localVariables(stateDirectory) : stageVariables(stage);
-  const components = Object.entries(variables).flatMap(
-    ([variable, value]): DeployedComponent | [] => {
-      if (!variable.startsWith("SST_RESOURCE_") || !value.includes(COMPONENT_TYPE)) return [];
-      const link = JSON.parse(value);
-      // The link of a component with a parent has another name, and holds the component's.
-      const name = link.name ?? variable.replace("SST_RESOURCE_", "");
-      return String(link.type).endsWith(COMPONENT_TYPE) ? { ...link, name } : [];
-    },
-  );
+  const components = componentsIn(variables);
   if (components.length === 0) {
     throw new UsageError(
       `The stage ${stage} has no Todoke component. Check its name, or deploy it: npx sst deploy --stage ${stage}`,
@@ -60,6 +54,16 @@ export function findStage(stage: string, stateDirectory: string): Stage {
   }
   return { variables, components: components.toSorted((a, b) => a.name.localeCompare(b.name)) };
 }
+
+/** The components whose links are among these variables. */
+export const componentsIn = (variables: Variables): DeployedComponent[] =>
+  Object.entries(variables).flatMap(([variable, value]): DeployedComponent | [] => {
+    if (!variable.startsWith("SST_RESOURCE_") || !value.includes(COMPONENT_TYPE)) return [];
+    const link = JSON.parse(value);
+    // The link of a component with a parent has another name, and holds the component's.
+    const name = link.name ?? variable.replace("SST_RESOURCE_", "");
+    return String(link.type).endsWith(COMPONENT_TYPE) ? { ...link, name } : [];
+  });
 
 function localVariables(stateDirectory: string): Variables {
   const variables = readEnvironment(resolve(stateDirectory));

@@ -33,7 +33,7 @@ async function read(run: string, { top = "", servesRoutes = true } = {}) {
     } });`,
   );
   const configuration = await runConfiguration(root, "local");
-  const app = await toApp(configuration, "Orders", servesRoutes);
+  const app = await toApp(configuration, { names: ["Orders"] }, servesRoutes);
   return { ...app, root, warnings: [...configuration.declarations.warnings] };
 }
 
@@ -133,7 +133,7 @@ test("the local queue and routes stand in for those of the component that runs",
     const api = new sst.aws.Function("Api", { handler, url: true, link: [orders] });
     orders.subscribe("Mail", { handler, link: [queue, other], environment: {
       TOPIC: orders.topic.arn, OTHER: other.queue.url, HOOK: $interpolate\`\${api.url}hook\` } });`);
-  const sources = { "queue.url": "q", "topic.arn": "t", "route.Api": "http://api/" };
+  const sources = { "Orders.queue.url": "q", "Orders.topic.arn": "t", "route.Api": "http://api/" };
   const mail = fillIn(subscribers.Mail ?? { module: "" }, sources);
   expect(mail.environment).toMatchObject({ TOPIC: "t", HOOK: "http://api/hook" });
   expect([linkOf(mail, "Mine").url, lateIn(mail)]).toEqual(["q", "OTHER, Resource.Other"]);
@@ -509,7 +509,11 @@ describe("routes", () => {
     const { routes = {}, warnings, otherTables = {} } = await read(run);
     expect(Object.keys(routes)).toEqual(["Api"]);
     const api = routes.Api ?? { module: "" };
-    expect(api).toMatchObject({ linksComponent: true, cors: undefined, timeoutSeconds: 120 });
+    expect(api).toMatchObject({
+      linkedComponents: ["Orders"],
+      cors: undefined,
+      timeoutSeconds: 120,
+    });
     expect([linkOf(api, "Ops").name, ...Object.keys(otherTables)]).toEqual(["App-Ops", "App-Ops"]);
     expect(lateIn(api)).toBe("Resource.Old.name");
     expect(warnings).toEqual([

@@ -5,9 +5,14 @@ import type { Table } from "@todoke/core/dynamodb/tables";
 import { readDeliveryOptions } from "@todoke/core/subscriber/delivery";
 import { alertsFault } from "@todoke/functions/alerts/settings";
 import { inboxOf, OWN_LINKS } from "@todoke/functions/variables";
-import { type App, type AppFunction, identityOf } from "@todoke/local/base/app";
-import { UsageError } from "@todoke/local/base/usage-error";
+import {
+  type App,
+  type AppFunction,
+  identityOf,
+  type Component as LocalComponent,
+} from "@todoke/local/base/app";
 import { isPlain } from "../args/function-args.ts";
+import { type Choice, chooseComponents } from "./choose.ts";
 import { filesOf } from "./code.ts";
 import { localTableName } from "./components.ts";
 import type { Component, Declarations, Resource } from "./declarations.ts";
@@ -16,23 +21,6 @@ import { resolveArgs } from "./functions.ts";
 import { readRoutes } from "./routes.ts";
 import type { Configuration } from "./run.ts";
 import { warnOfCycle, warnOfEqualNames } from "./wiring.ts";
-
-function choose(components: readonly Component[], name: string | undefined): Component {
-  const names = [...new Set(components.map(({ resource }) => resource.name))];
-  const component = components.find(({ resource }) => resource.name === (name ?? names[0]));
-  if (component === undefined) {
-    const advice = names.length > 0 ? `Choose one of: ${names.join(", ")}` : "Add one to run().";
-    throw new UsageError(
-      `sst.config.ts makes no new Todoke(${name ? `"${name}"` : "…"}). ${advice}`,
-    );
-  }
-  if (name === undefined && names.length > 1) {
-    throw new UsageError(
-      `sst.config.ts makes ${names.join(" and ")}. Choose one: npx todoke start ${names[0]}`,
-    );
-  }
-  return component;
-}
 
 /** @returns by local name */
 export async function tablesOf(
@@ -48,16 +36,16 @@ export async function tablesOf(
 }
 
 /** A transform may give a table the name of its link. */
-function generatedNamesOf(component: Component, declarations: Declarations): string[] {
+function generatedNamesOf(declarations: Declarations): string[] {
   if (declarations.transforms.has("aws.dynamodb.Table")) return [];
   const mayName = (transform: unknown) =>
     transform !== undefined && !(isPlain(transform) && transform.name === undefined);
   const tables = declaredTables(declarations).filter(
     ({ args }) => !mayName(asObject(args?.transform).table),
   );
-  const inboxes = [...component.subscribers].filter(
-    ([, { given }]) => !given.inbox && !mayName(asObject(given.transform).inbox),
-  );
+  const inboxes = declarations.running
+    .flatMap(({ subscribers }) => [...subscribers])
+    .filter(([, { given }]) => !given.inbox && !mayName(asObject(given.transform).inbox));
   return [...tables.map(({ name }) => name), ...inboxes.map(([name]) => inboxOf(name))];
 }
 
@@ -67,31 +55,25 @@ function topicUseOf({ resource }: Component, { components }: Declarations): App[
   return components.some((other) => other.resource.args?.topic === topic) ? "shared" : undefined;
 }
 
-/**
- * @param servesRoutes otherwise they are not read, and get no warnings
- * @throws UsageError
- */
-export async function toApp(
-  configuration: Configuration,
-  componentName: string | undefined,
-  servesRoutes: boolean,
-): Promise<App> {
-  const { root, stage, app, declarations, files } = configuration;
-  const component = choose(declarations.components, componentName);
-  declarations.running.component = component;
-  warnOfEqualNames(declarations, root);
-  const { fail, readCode, readSettings, toReader, needed, reached } =
-    createFunctionReader(configuration);
+type Reader = ReturnType<typeof createFunctionReader>;
 
-  const { args = {} } = component.resource;
+async function readComponent(
+  component: Component,
+  { root, stage, app, declarations }: Configuration,
+  { fail, readSettings, toReader }: Reader,
+): Promise<LocalComponent> {
+  const { args = {}, name: componentName, instance } = component.resource;
   const alerts = isPlain(args.alerts) ? args.alerts : undefined;
   const alertFault = alerts && alertsFault(alerts, (one) => declarations.resources.get(one)?.type);
   if (alertFault) fail(component.resource, alertFault);
 
   const consumer = await toReader(component.consumer, OWN_LINKS.consumer);
   await warnOfCycle(component, consumer, declarations);
+  const earlier = declarations.running.slice(0, declarations.running.indexOf(component));
   const subscribers: Record<string, AppFunction> = {};
   for (const [name, one] of component.subscribers) {
+    // A name that is used twice has a warning already.
+    if (earlier.some((other) => other.subscribers.has(name))) continue;
     const delivery = readDeliveryOptions(one.given);
     subscribers[name] =
       typeof delivery === "string"
@@ -100,18 +82,14 @@ export async function toApp(
   }
   const sweeper = await readSettings(component.sweeper.resource, [], OWN_LINKS.sweeper);
   const { copyFiles } = await resolveArgs(component.sweeper.resource, ["copyFiles"], declarations);
-  const { routes, unlinkedRoutes } = servesRoutes
-    ? await readRoutes(component, declarations, {
-        readCode,
-        readSettings: (resource) => readSettings(resource, [], []),
-      })
-    : { routes: {}, unlinkedRoutes: [] };
 
   // `componentFault` has checked these types.
   const { retentionDays, quickRetries } = args as Pick<App, "retentionDays" | "quickRetries">;
   const { language, timeZone }: NonNullable<App["alerts"]> = alerts ?? {};
+  const hasSameTopic = ({ resource }: Component) =>
+    asObject(resource.instance).topic === asObject(instance).topic;
   return {
-    identity: identityOf(app, stage, component.resource.name),
+    identity: identityOf(app, stage, componentName),
     consumer,
     // Todoke's own code reads none of the app's links, so no missing value needs a line.
     sweeper: {
@@ -122,16 +100,51 @@ export async function toApp(
       module: createRequire(import.meta.url).resolve("#functions/sweeper"),
     },
     subscribers,
+    fifo: args.fifo === true,
+    topicUse: topicUseOf(component, declarations),
+    sharesTopicWith: earlier.find(hasSameTopic)?.resource.name,
+    retentionDays,
+    quickRetries,
+    alerts: alerts && { language, timeZone },
+  };
+}
+
+/**
+ * @param servesRoutes otherwise they are not read, and get no warnings
+ * @throws UsageError
+ */
+export async function toApp(
+  configuration: Configuration,
+  choice: Choice,
+  servesRoutes: boolean,
+): Promise<App> {
+  const { root, declarations, files } = configuration;
+  const [first, ...others] = await chooseComponents(declarations, choice);
+  warnOfEqualNames(declarations, root);
+  const reader = createFunctionReader(configuration);
+  const { readCode, readSettings, needed, reached } = reader;
+  const component = await readComponent(first, configuration, reader);
+  const otherComponents: LocalComponent[] = [];
+  for (const one of others) otherComponents.push(await readComponent(one, configuration, reader));
+  const { routes, unlinkedRoutes } = servesRoutes
+    ? await readRoutes(declarations, {
+        readCode,
+        readSettings: (resource) => readSettings(resource, [], []),
+      })
+    : { routes: {}, unlinkedRoutes: [] };
+  const declared = declarations.components.map(({ resource, subscribers }) => [
+    resource.name,
+    [...subscribers.keys()],
+  ]);
+  return {
+    ...component,
+    otherComponents,
+    declared: Object.fromEntries(declared),
     routes,
     unlinkedRoutes,
     configurationFiles: files,
     tables: await tablesOf([...needed], declarations),
     otherTables: await tablesOf([...reached.difference(needed)], declarations),
-    generatedNames: generatedNamesOf(component, declarations),
-    fifo: args.fifo === true,
-    topicUse: topicUseOf(component, declarations),
-    retentionDays,
-    quickRetries,
-    alerts: alerts && { language, timeZone },
+    generatedNames: generatedNamesOf(declarations),
   };
 }

@@ -54,13 +54,16 @@ function serverOf({ type, args = {} }: Resource): Args {
   };
 }
 
-/** A queue or topic of the component that runs, also one that the app has passed to it. */
+/** A queue or topic of a component that runs, also one that the app has passed to it. */
 function roleOf({ instance }: Resource, { running }: Declarations) {
-  const component: Args = asObject(running.component?.resource.instance);
-  if (instance === asObject(component.nodes).undelivered) return "undelivered";
-  return (["queue", "deadLetterQueue", "topic"] as const).find(
-    (one) => component[one] === instance,
-  );
+  for (const { resource } of running) {
+    const { queue, deadLetterQueue, topic, nodes }: Args = asObject(resource.instance);
+    const parts = { queue, deadLetterQueue, topic, undelivered: asObject(nodes).undelivered };
+    const roles = ["undelivered", "queue", "deadLetterQueue", "topic"] as const;
+    const role = roles.find((one) => parts[one] === instance);
+    if (role) return { component: resource.name, role };
+  }
+  return undefined;
 }
 
 /** @returns undefined if only AWS knows the value */
@@ -70,10 +73,10 @@ function localValueOf(resource: Resource, property: string, declarations: Declar
   if (type in DEV_DEFAULTS) return serverOf(resource)[property === "reader" ? "host" : property];
   if (type === "sst.aws.Email" && property === "sender") return args?.sender;
   if (type === "sst.aws.Function" && property === "url") return from(`route.${name}`, placeholder);
-  const role = roleOf(resource, declarations);
-  if (role === "topic") return from("topic.arn", placeholder);
+  const { component, role } = roleOf(resource, declarations) ?? {};
+  if (role === "topic") return from(`${component}.topic.arn`, placeholder);
   if (role && (property === "url" || property === "arn"))
-    return from(`${role}.${property}`, placeholder);
+    return from(`${component}.${role}.${property}`, placeholder);
   return undefined;
 }
 

@@ -56,12 +56,12 @@ export function createDeclarations(locate: (at: unknown) => string | undefined) 
   const located = (text: string, at: unknown) => atLocation(text, locate(at));
   const warn = (text: string, at: unknown) => void warnings.add(`Warning: ${located(text, at)}`);
   const components: Component[] = [];
-  const running: { component?: Component } = {};
+  const running: Component[] = [];
   return {
     /** By instance. */
     resources,
     components,
-    /** Is set before any output is resolved. */
+    /** The components that run. Each is added before its functions are read. */
     running,
     /** The callbacks of `$transform`, by class, such as `sst.aws.Function`. */
     transforms: new Map<string, unknown[]>(),

@@ -53,7 +53,7 @@ const PRELOAD = /(^|\s)(-r|--require|--import|--(experimental-)?loader)\b/;
 
 export interface FunctionSettings extends Environment {
   readonly runtime: string | undefined;
-  readonly linksComponent: boolean;
+  readonly linkedComponents: readonly string[];
   readonly linked: readonly Resource[];
 }
 
@@ -75,7 +75,8 @@ export async function settingsOf(
     if (ownLinks.includes(one.name)) declarations.warn(hiddenLinkWarning(name, one.name), at);
     return !ownLinks.includes(one.name);
   });
-  const others = linked.filter((one) => one !== running.component?.resource);
+  const components = running.map((one) => one.resource).filter((one) => linked.includes(one));
+  const others = linked.filter((one) => !components.includes(one));
   const links = await Promise.all(others.map((one) => resolveLink(one, declarations)));
   const values: Args = Object.assign({}, args.environment, ...links);
 
@@ -96,7 +97,7 @@ export async function settingsOf(
     environment,
     late,
     runtime: runtime === undefined || typeof runtime === "string" ? runtime : "unknown",
-    linksComponent: others.length < linked.length,
+    linkedComponents: components.map((one) => one.name),
     linked,
   };
 }

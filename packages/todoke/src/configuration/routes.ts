@@ -1,11 +1,11 @@
-// The app's own functions that the local system serves: those with a URL that link the component.
+// The app's own functions that the local system serves: those with a URL that link a running component.
 
 import { asObject } from "@todoke/core/base/object";
 import type { Cors, Route } from "@todoke/local/base/app";
 import { isPlain } from "../args/function-args.ts";
 import { functionWarnings } from "../args/mistakes.ts";
 import type { codeOf } from "./code.ts";
-import type { Component, Declarations, Resource } from "./declarations.ts";
+import type { Declarations, Resource } from "./declarations.ts";
 import { type FunctionSettings, resolveArgs } from "./functions.ts";
 import { unknownsIn } from "./outputs.ts";
 
@@ -19,14 +19,13 @@ interface FunctionSteps {
 /**
  * A route that cannot be served gets a warning, and the system starts without it.
  *
- * @returns the routes by name, and the names of functions with a URL that do not link the component
+ * @returns the routes by name, and the names of functions with a URL that link no running component
  */
 export async function readRoutes(
-  component: Component,
   declarations: Declarations,
   { readCode, readSettings }: FunctionSteps,
 ): Promise<{ routes: Record<string, Route>; unlinkedRoutes: string[] }> {
-  const { resources, outputs } = declarations;
+  const { resources, outputs, running } = declarations;
   const unlinkedRoutes: string[] = [];
 
   /** @see https://sst.dev/docs/component/aws/router/#protection */
@@ -44,7 +43,7 @@ export async function readRoutes(
     const url = await outputs.resolve(resource.args?.url);
     if (!url) return;
     const link = await outputs.resolve(resource.args?.link);
-    if (![link].flat().includes(component.resource.instance)) {
+    if (!running.some((one) => [link].flat().includes(one.resource.instance))) {
       unlinkedRoutes.push(resource.name);
       return;
     }

@@ -1,18 +1,31 @@
 import { createRequire } from "node:module";
 import { dirname } from "node:path";
+import type { Flags } from "@todoke/local/commands/flags";
 import { run } from "@todoke/local/commands/run";
 import { print } from "@todoke/local/commands/terminal";
 import { toApp } from "./app.ts";
+import type { Choice } from "./choose.ts";
 import { writeResourceTypes } from "./resource-types.ts";
 import { runConfiguration } from "./run.ts";
 
+function choiceOf(name: string | undefined, flags: Flags): Choice {
+  const names = name === undefined ? undefined : [name];
+  if (!flags.once) return { names, flagForOne: flags.fifo ? "--fifo" : undefined };
+  // The name says which component gets the input. Its events may lead to events of the others.
+  return {
+    names,
+    flagForOne: flags.input === undefined ? "--once" : "--input",
+    followsLinksOf: (one) => !flags.noSubscribers && !flags.skipSubscribers.includes(one),
+  };
+}
+
 /** @throws UsageError */
-async function readApp(name: string | undefined, stage: string, servesRoutes: boolean) {
-  const configuration = await runConfiguration(process.cwd(), stage);
+async function readApp(name: string | undefined, flags: Flags) {
+  const configuration = await runConfiguration(process.cwd(), flags.stage);
   try {
     // Before the checks of the app, because the user needs the types to write a missing handler.
     writeResourceTypes(configuration);
-    return await toApp(configuration, name, servesRoutes);
+    return await toApp(configuration, choiceOf(name, flags), !flags.once);
   } finally {
     for (const warning of configuration.declarations.warnings) print(warning);
   }
@@ -24,7 +37,7 @@ export function startApp(args: readonly string[]): Promise<void> {
   const name = /^\w/.test(first) ? first : undefined;
   const program = {
     command: "npx todoke start",
-    app: (stage: string, servesRoutes: boolean) => readApp(name, stage, servesRoutes),
+    app: (flags: Flags) => readApp(name, flags),
     page: async () => dirname(createRequire(import.meta.url).resolve("#page/index.html")),
   };
   return run(program, name === undefined ? args : rest);

@@ -28,7 +28,7 @@ export const todokeMethods = {
 };
 
 /**
- * @returns its link, for the case that it is not the component that runs
+ * @returns its link, for the case that it does not run
  * @throws UsageError
  */
 export function declareTodoke(

@@ -14,6 +14,7 @@ import { messageOf, UsageError } from "@todoke/local/base/usage-error";
 import { connectTo, findDatabaseUrl } from "@todoke/local/engines/postgres";
 import { createTables } from "@todoke/local/engines/tables";
 import { stop as stopBundler } from "esbuild";
+import { componentsIn } from "../check/stage.ts";
 import { tablesOf, toApp } from "../configuration/app.ts";
 import { localTableName } from "../configuration/components.ts";
 import { isLinkable } from "../configuration/declarations.ts";
@@ -39,20 +40,20 @@ export async function localVariables(root: string, stateDirectory: string): Prom
     );
   }
   const { stage }: { stage: string } = JSON.parse(system.SST_RESOURCE_App ?? "");
-  const component = system.TODOKE_COMPONENT?.split("/").at(-1);
+  const running = componentsIn(system).map(({ name }) => name);
   const configuration = await runConfiguration(root, stage).finally(stopBundler);
   const { declarations } = configuration;
-  const url = findDatabaseUrl(database, await toApp(configuration, component, false));
+  const url = findDatabaseUrl(database, await toApp(configuration, { names: running }, false));
 
   const tables = declaredTables(declarations);
   const missing = tables.filter(({ name }) => !isSystemTable(name, system));
   await createOwnTables(await tablesOf(missing, declarations), system.AWS_ENDPOINT_URL ?? "");
 
-  // The system has the links of its component, and of each subscriber's inbox.
+  // The system has the links of its components, and of each subscriber's inbox.
   const resources = [...declarations.resources.values()];
   const inboxes = resources.filter(({ isOwn }) => isOwn).map(({ name }) => name);
   const links = resources.filter(
-    (one) => isLinkable(one) && one.name !== component && !inboxes.includes(one.name),
+    (one) => isLinkable(one) && !running.includes(one.name) && !inboxes.includes(one.name),
   );
   const values = await Promise.all(links.map((one) => resolveLink(one, declarations)));
   const filled = fillIn(toEnvironment(Object.assign({}, ...values)), readSources(stateDirectory));
@@ -66,7 +67,7 @@ export async function localVariables(root: string, stateDirectory: string): Prom
   const unknown = describeLateValues([{ late }]);
   if (unknown) warn(unknown);
 
-  // Without its type, `send` does not ask to choose between such a component and the one that runs.
+  // Without its type, `send` does not ask to choose between a component that runs and one that does not.
   const others = links
     .filter(({ type }) => type === COMPONENT_TYPE)
     .map(({ name }) => [

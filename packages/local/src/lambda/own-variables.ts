@@ -1,0 +1,73 @@
+// Each function gets only what a deploy gives it, so a missing link fails here too.
+import type { TableNames, Tables } from "@todoke/core/dynamodb/tables";
+import type { RetryPolicy } from "@todoke/core/retrying/policy";
+import type { AlertSettings } from "@todoke/functions/alerts/settings";
+import {
+  consumerVariables,
+  subscriberVariables,
+  sweeperVariables,
+} from "@todoke/functions/variables";
+import { type Component, defaultIdentity } from "../base/app.ts";
+import type { Variables } from "../base/state.ts";
+import type { Messaging } from "../engines/queues.ts";
+import { componentOf, inboxOf, resourceLinks, tableVariables } from "./environment.ts";
+import { consumerLink } from "./lambda-api.ts";
+
+interface ComponentFacts {
+  readonly component: Component;
+  readonly messaging: Messaging;
+  readonly names: TableNames;
+  /** Of the whole app. */
+  readonly businessTables: Tables;
+  readonly lambdaUrl: string;
+  readonly cloudWatchUrl: string;
+}
+
+/** The variables that a component gives its functions. `retries` is that of the queue that one reads. */
+export function ownVariables(facts: ComponentFacts) {
+  const { component, messaging } = facts;
+  const { retentionDays, topicUse } = component;
+  const links = resourceLinks(messaging, facts.names);
+  const ofTables = (wanted: readonly string[] | undefined) => {
+    const all = Object.entries(facts.businessTables);
+    return tableVariables(Object.fromEntries(all.filter(([one]) => wanted?.includes(one) ?? true)));
+  };
+  return {
+    consumer: (retries: RetryPolicy): Variables => ({
+      ...consumerVariables({
+        component: componentOf(component),
+        retries,
+        links,
+        retentionDays,
+        topicUse,
+      }),
+      ...ofTables(component.consumer.tables),
+    }),
+    subscriber: (name: string, retries: RetryPolicy): Variables => ({
+      ...subscriberVariables({
+        component: componentOf(component),
+        retries,
+        links: { TodokeOps: links.Ops },
+        name,
+        inbox: inboxOf(name),
+        queueUrl: messaging.events.url,
+        types: component.subscribers[name]?.types,
+      }),
+      ...ofTables(component.subscribers[name]?.tables),
+    }),
+    sweeper: (): Variables => ({
+      ...sweeperVariables({
+        links: { ...links, TodokeConsumer: consumerLink },
+        retentionDays,
+        alerts: component.alerts && alertSettings(component),
+      }),
+      AWS_ENDPOINT_URL_LAMBDA: facts.lambdaUrl,
+      AWS_ENDPOINT_URL_CLOUDWATCH: facts.cloudWatchUrl,
+    }),
+  };
+}
+
+function alertSettings({ identity = defaultIdentity, alerts }: Component): AlertSettings {
+  const name = `${identity.name} ${identity.stage} ${identity.component}`;
+  return { name, language: alerts?.language, timeZone: alerts?.timeZone };
+}

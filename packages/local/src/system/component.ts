@@ -1,0 +1,339 @@
+// One component of the running system: its consumer, its subscribers and its sweeper.
+import { TagQueueCommand } from "@aws-sdk/client-sqs";
+import { HIDDEN_TAG } from "@todoke/api/base/subscriptions";
+import { limits } from "@todoke/core/base/limits";
+import type { Tables } from "@todoke/core/dynamodb/tables";
+import { kinds } from "@todoke/core/ops/kinds";
+import { deleteOpsRow, opsKey, opsTableOf, putOpsItem, queryOpsRows } from "@todoke/core/ops/store";
+import type { RetryPolicy } from "@todoke/core/retrying/policy";
+import { deliveryOf } from "@todoke/core/subscriber/delivery";
+import { type Component, nameOf } from "../base/app.ts";
+import type { MovedClock } from "../base/clock.ts";
+import type { LocalNames } from "../base/names.ts";
+import type { State, Variables } from "../base/state.ts";
+import type { LocalAws } from "../engines/aws.ts";
+import type { Queue } from "../engines/queues.ts";
+import { createFaults } from "../faults/faults.ts";
+import { pass } from "../faults/gateway.ts";
+import { releaseOrphanedClaims } from "../lambda/claims.ts";
+import { componentLink, inboxOf } from "../lambda/environment.ts";
+import {
+  type EventSource,
+  type EventSourceOptions,
+  startEventSource,
+} from "../lambda/event-source.ts";
+import type { FunctionLog } from "../lambda/function-log.ts";
+import { type Functions, type ownFunctionsOf, subscriberFunction } from "../lambda/functions.ts";
+import { createPool, describeError, type Pool } from "../lambda/lambda.ts";
+import { type LambdaApi, type LocalFunction, startLambdaApi } from "../lambda/lambda-api.ts";
+import { ownVariables } from "../lambda/own-variables.ts";
+import { consumerRetries, type Pauses, passTime, subscriberRetries } from "../lambda/retries.ts";
+import { startSweeper } from "../lambda/sweeper.ts";
+import { watchHandlers } from "./handlers.ts";
+import type { Notifications } from "./notifications.ts";
+import { watchStoppedChains } from "./stopped-chains.ts";
+
+export interface ComponentSettings extends Pauses {
+  /** The number of batches that a function processes at once, each in its own process. */
+  readonly concurrency: number;
+  readonly sweepIntervalSeconds: number;
+  /** Receives the differences between handlers and definitions. */
+  readonly onMismatch?: (line: string) => void;
+  /** Receives lines for the user's terminal. */
+  readonly onProblem: (problem: string, error?: unknown) => void;
+}
+
+/** What all components share. */
+export interface Shared {
+  readonly settings: ComponentSettings;
+  readonly state: State;
+  readonly clock: MovedClock;
+  readonly log: FunctionLog;
+  readonly cloudWatchUrl: string;
+  readonly businessTables: Tables;
+  readonly hasSeveral: boolean;
+  /** Stops it with the system, in reverse order of starting. */
+  own<T extends { stop(): Promise<void> }>(started: T): T;
+}
+
+export interface ComponentParts {
+  readonly component: Component;
+  /** Its `messaging` has this component's queues. */
+  readonly aws: LocalAws;
+  readonly names: LocalNames;
+  readonly functionNames: ReturnType<typeof ownFunctionsOf>;
+  readonly notifications: Notifications;
+}
+
+export type RunningComponent = Awaited<
+  ReturnType<Awaited<ReturnType<typeof prepareComponent>>["start"]>
+>;
+
+interface QueueReader {
+  readonly queue: Queue;
+  readonly source: EventSource;
+  readonly retries: RetryPolicy;
+}
+
+/** The functions of one component need the links of all, so each is prepared before the first starts. */
+export async function prepareComponent(parts: ComponentParts, shared: Shared) {
+  const { component, aws, names, functionNames } = parts;
+  const { settings, state, clock, log, own } = shared;
+  const { clients, messaging } = aws;
+  await registerSubscriberInboxes(parts);
+  const Tags = { [HIDDEN_TAG]: "true" };
+  await clients.sqs.send(new TagQueueCommand({ QueueUrl: messaging.notifications.url, Tags }));
+  const handlers = watchHandlers(functionNames.consumer, component.subscribers, (line) =>
+    settings.onMismatch?.(line),
+  );
+  log.onStart(handlers.onStart);
+  const deployed: LocalFunction[] = [];
+  const consumer = Promise.withResolvers<EventSource>();
+  const lambdaApi = own(
+    await startLambdaApi({
+      eventSource: consumer.promise,
+      functions: () => deployed,
+      concurrency: settings.concurrency,
+      pausedFile: state.path(names.pausedFile),
+      clock: clock.now,
+    }),
+  );
+  if (lambdaApi.isPaused) {
+    const whose = shared.hasSeveral ? ` of ${nameOf(component)}` : "";
+    settings.onProblem(`The consumer${whose} is paused. Resume it on the dashboard.`);
+  }
+  /** Gives its link to the commands that connect to the running system. @param url of its dashboard */
+  const rememberLink = (url?: string) =>
+    state.rememberEnvironment(
+      componentLink(messaging, component, names.tables, { url, localLambda: lambdaApi.url }),
+    );
+  return {
+    ...parts,
+    lambdaApi,
+    rememberLink,
+    onBundled: handlers.onDeploy,
+    async start(functions: Functions) {
+      const started = await startFunctions(parts, shared, { functions, lambdaApi, deployed });
+      consumer.resolve(started.consumer);
+      return {
+        ...parts,
+        ...watchOwn(parts, shared, functions),
+        ...started,
+        lambdaApi,
+        rememberLink,
+      };
+    },
+  };
+}
+
+interface Lambda {
+  readonly functions: Functions;
+  readonly lambdaApi: LambdaApi;
+  /** Gets each function that is started. */
+  readonly deployed: LocalFunction[];
+}
+
+async function startFunctions(
+  { component, aws, names, functionNames }: ComponentParts,
+  { settings, clock, log, cloudWatchUrl, businessTables, own }: Shared,
+  { functions, lambdaApi, deployed }: Lambda,
+) {
+  const { clients, messaging } = aws;
+  const { onProblem } = settings;
+  const variables = ownVariables({
+    component,
+    messaging,
+    businessTables,
+    cloudWatchUrl,
+    names: names.tables,
+    lambdaUrl: lambdaApi.url,
+  });
+  const readers: QueueReader[] = [];
+  const pools = new Map<string, Pool>();
+  const stoppedChains = watchStoppedChains(onProblem);
+  const subscribeToQueue = async (
+    name: string,
+    queue: Queue,
+    { timeoutSeconds, batchSize }: { timeoutSeconds: number; batchSize: number },
+    retries: RetryPolicy,
+    environment: Variables,
+    beforeRedelivery?: EventSourceOptions["beforeRedelivery"],
+  ) => {
+    const isConsumer = name === functionNames.consumer;
+    let processes = 0;
+    const create = () => {
+      processes += 1;
+      return functions.createProcess(name, `${name}-${processes}`, timeoutSeconds, environment);
+    };
+    const pool = own(createPool({ size: settings.concurrency, spare: 1, create, onProblem }));
+    pools.set(name, pool);
+    // Each component has its own Lambda API, where the name of its consumer is always the same.
+    deployed.push({
+      name: isConsumer ? "consumer" : name,
+      timeoutSeconds,
+      pool,
+      queueArn: queue.arn,
+    });
+    if (isConsumer) await pool.warm();
+    const source = own(
+      startEventSource({
+        sqs: clients.sqs,
+        queueUrl: queue.url,
+        queueArn: queue.arn,
+        batchSize,
+        batchWindowSeconds: limits.batchWindowSeconds,
+        redeliverySeconds: settings.redeliverySeconds,
+        hasOwnPause: ({ receiptHandle }) =>
+          settings.quickRetries &&
+          messaging.findHidden(queue, receiptHandle)?.changedSeconds() !== undefined,
+        beforeRedelivery,
+        onAnswer({ outcome }) {
+          if (outcome.kind === "threw") log.writeFailure(describeError(outcome.error), name);
+          return undefined;
+        },
+        chains: {
+          functionName: name,
+          onStopped(records, chain) {
+            const messages = records.flatMap(
+              ({ receiptHandle }) => messaging.findHidden(queue, receiptHandle) ?? [],
+            );
+            stoppedChains.stop(messages, retries.maxAttempts, name, chain);
+          },
+        },
+        aheadMilliseconds: () => clock.aheadMilliseconds,
+        startPaused: isConsumer && lambdaApi.isPaused,
+        pool,
+        onProblem,
+      }),
+    );
+    readers.push({ queue, source, retries });
+    return source;
+  };
+  const subscribers: Record<string, EventSource> = {};
+  for (const [name, queue] of Object.entries(messaging.subscriberQueues)) {
+    // The previous run may have ended in the middle of a handler.
+    await releaseOrphanedClaims(clients.dynamodb, inboxOf(name));
+    const retries = subscriberRetries(name, component, settings);
+    subscribers[name] = await subscribeToQueue(
+      subscriberFunction(name),
+      queue,
+      deliveryOf(component.subscribers[name] ?? {}),
+      retries,
+      variables.subscriber(name, retries),
+      // A copy must not return, and use up an attempt, while the same claim still stops it.
+      ({ kind }, runningHaveEnded) =>
+        kind === "returned"
+          ? runningHaveEnded()
+          : releaseOrphanedClaims(clients.dynamodb, inboxOf(name), runningHaveEnded),
+    );
+  }
+  const retries = consumerRetries(component, settings);
+  const consumer = await subscribeToQueue(
+    functionNames.consumer,
+    messaging.events,
+    { timeoutSeconds: limits.consumerTimeoutSeconds, batchSize: limits.batchSize },
+    retries,
+    variables.consumer(retries),
+  );
+  const timeoutSeconds = limits.sweeperTimeoutSeconds;
+  const name = functionNames.sweeper;
+  const sweeper = own(
+    startSweeper(settings.sweepIntervalSeconds, {
+      create: () => functions.createProcess(name, name, timeoutSeconds, variables.sweeper()),
+      onProblem,
+    }),
+  );
+  deployed.push({ name: "sweeper", timeoutSeconds, pool: sweeper.pool });
+  // The sweeper turns these messages into rows. Until then the dashboard would not show them.
+  if ([messaging.deadLetters, messaging.undelivered].some((queue) => messaging.oldestIn(queue))) {
+    await sweeper.run();
+  }
+  return {
+    consumer,
+    /** By name. */
+    subscribers,
+    sweeper,
+    /** The errors of a subscriber's latest starts, if it has not started since. */
+    failedStartsOf: (subscriber: string): readonly unknown[] =>
+      pools.get(subscriberFunction(subscriber))?.failedStarts ?? [],
+    /** Whether a chain of events was stopped as a loop. */
+    hasStoppedChain: () => stoppedChains.hasAny,
+    /** Ends the pauses and delays of messages that this time covers. */
+    passTime(seconds: number) {
+      for (const reader of readers) shortenWaits(aws, reader, seconds);
+    },
+    /**
+     * Starts each of these subscribers that is not running. A function reports its handlers when it
+     * starts, and warns of those that its types lack. If SNS drops all that the user sends, no
+     * notification would start it.
+     */
+    async checkHandlers(wanted: readonly string[] = Object.keys(subscribers)): Promise<void> {
+      if (wanted.length === 0) return;
+      const idle = [functionNames.consumer, ...wanted.map(subscriberFunction)]
+        .flatMap((one) => pools.get(one) ?? [])
+        .filter((pool) => pool.workers.every(({ hasEnded }) => hasEnded));
+      // A failed start is reported with the first message.
+      await Promise.allSettled(idle.map((pool) => pool.warm()));
+    },
+  };
+}
+
+/** The log lines, the calls and the processes of this component, apart from those of the others. */
+function watchOwn(
+  { component, aws, functionNames }: ComponentParts,
+  { log, hasSeveral }: Shared,
+  functions: Functions,
+) {
+  const all = [
+    ...Object.values(functionNames),
+    ...Object.keys(component.subscribers).map(subscriberFunction),
+  ];
+  /** @param name of a function or a process */
+  const owns = (name: string): boolean =>
+    !hasSeveral || all.includes(name) || all.includes(name.replace(/-\d+$/, ""));
+  const faults = hasSeveral ? createFaults({ random: Math.random }) : aws.faults;
+  if (hasSeveral) aws.gateway.onCall((call) => (owns(call.caller) ? faults.listener(call) : pass));
+  const listeners: Pick<FunctionLog, "onOutcome" | "onWarning" | "onAlert"> = {
+    onOutcome: (listener) => log.onOutcome((line) => owns(line.from) && listener(line)),
+    onWarning: (listener) => log.onWarning((line) => owns(line.from) && listener(line)),
+    onAlert: (listener) => log.onAlert((alert, from) => owns(from) && listener(alert, from)),
+  };
+  let killed = 0;
+  return {
+    ...listeners,
+    owns,
+    faults,
+    /** Sends SIGKILL to the process that has this caller name at the gateway. */
+    kill(caller: string) {
+      killed += 1;
+      functions.kill(caller);
+    },
+    countKilled: () => killed,
+  };
+}
+
+function shortenWaits(
+  { messaging }: LocalAws,
+  { queue, source, retries }: QueueReader,
+  seconds: number,
+): void {
+  messaging.shortenDelays(queue, seconds * 1_000);
+  for (const message of messaging.hiddenIn(queue)) {
+    // A running function keeps its message. It still has the old time, so the move also covers the
+    // pause that it will set.
+    const running = source.batchOf(message.receiptHandle);
+    if (running) void running.then(() => passTime(message, seconds, retries));
+    else passTime(message, seconds, retries);
+  }
+}
+
+/** A deploy writes and deletes the same items. The sweeper and `todoke check` find subscribers by them. */
+export async function registerSubscriberInboxes({ component, aws, names }: ComponentParts) {
+  const table = opsTableOf(aws.clients.dynamodb, names.tables.Ops);
+  const inboxes = Object.keys(component.subscribers).map(inboxOf);
+  const { rows } = await queryOpsRows(kinds.subscriberInbox, table);
+  for (const { id } of rows) {
+    if (!inboxes.includes(id)) await deleteOpsRow(kinds.subscriberInbox.row(id), table);
+  }
+  for (const inbox of inboxes) await putOpsItem(opsKey(kinds.subscriberInbox.row(inbox)), table);
+}

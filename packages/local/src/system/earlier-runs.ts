@@ -1,0 +1,136 @@
+// What a state folder knows from its earlier runs: which component has which names, and what has
+// vanished from the app since.
+import { BatchWriteItemCommand, type DynamoDBClient, paginateScan } from "@aws-sdk/client-dynamodb";
+import { inBatches } from "@todoke/core/base/batches";
+import { localTableNames, ownTables } from "@todoke/core/dynamodb/tables";
+import { isReceiptKey } from "@todoke/core/inbox/receipt";
+import {
+  type Declared,
+  messagingNames,
+  type NamedComponent,
+  namesOf,
+  type Owners,
+  subscriberOfQueue,
+  subscriberQueueName,
+  withOwners,
+} from "../base/names.ts";
+import type { State } from "../base/state.ts";
+import type { LocalAws } from "../engines/aws.ts";
+import { createTables } from "../engines/tables.ts";
+
+/**
+ * @param running the components that run now
+ * @param declared all that the app has now
+ */
+export function readEarlierRuns(
+  state: State,
+  running: readonly NamedComponent[],
+  declared: Declared,
+) {
+  const stored = state.readComponents();
+  // Earlier versions ran one component at a time, and gave each the plain names.
+  const hasOneInbox = stored === undefined && state.hasRun;
+  const last = hasOneInbox ? lastComponentOf(state) : undefined;
+  const isStillThere = last !== undefined && Object.hasOwn(declared, last.name);
+  const owners = withOwners(stored?.owners ?? {}, isStillThere ? [last, ...running] : running);
+  return {
+    owners,
+    /** Call it when Todoke's tables exist, and before a function starts. */
+    async catchUp(aws: LocalAws, onProblem: (problem: string) => void): Promise<void> {
+      if (hasOneInbox) await shareReceipts(aws.clients.dynamodb, owners, declared, onProblem);
+      const before = stored?.declared ?? {};
+      const subscribers = hasOneInbox
+        ? aws.messaging.queueNames().flatMap((queue) => subscriberOfQueue(queue) ?? [])
+        : Object.values(before).flat();
+      const changes = describeChanges(before, new Set(subscribers), declared, owners, aws);
+      for (const change of changes) onProblem(`Warning: ${change}`);
+      state.rememberComponents({ owners, declared });
+    },
+  };
+}
+
+function lastComponentOf(state: State): NamedComponent | undefined {
+  const { TODOKE_COMPONENT, SST_RESOURCE_EventQueue = "" } = state.lastEnvironment();
+  const name = TODOKE_COMPONENT?.split("/").at(-1);
+  return name === undefined ? undefined : { name, fifo: SST_RESOURCE_EventQueue.includes(".fifo") };
+}
+
+/**
+ * No row of the one inbox names its component. So each component gets a copy of all receipts, and
+ * none applies an event again. The rows and the dead letters stay with the inbox's owner.
+ */
+async function shareReceipts(
+  dynamodb: DynamoDBClient,
+  owners: Owners,
+  declared: Declared,
+  onProblem: (problem: string) => void,
+): Promise<void> {
+  const others = Object.keys(declared).filter((name) => name !== owners.tables);
+  if (others.length === 0) return;
+  const inboxes = others.map(
+    (name) => namesOf({ name, fifo: false }, owners).tables.ProcessedEvents,
+  );
+  const TableName = localTableNames.ProcessedEvents;
+  const all = [TableName, ...inboxes].map((name) => [name, ownTables.ProcessedEvents]);
+  await createTables(dynamodb, Object.fromEntries(all));
+  let count = 0;
+  for await (const { Items = [] } of paginateScan({ client: dynamodb }, { TableName })) {
+    const puts = Items.filter(({ event_id }) => isReceiptKey(event_id?.S ?? "")).map((Item) => ({
+      PutRequest: { Item },
+    }));
+    count += puts.length;
+    for (const batch of inBatches(puts, { maxEntries: 25 })) {
+      for (const inbox of inboxes) {
+        let RequestItems: BatchWriteItemCommand["input"]["RequestItems"] = { [inbox]: batch };
+        while (RequestItems?.[inbox]?.length) {
+          const write: BatchWriteItemCommand = new BatchWriteItemCommand({ RequestItems });
+          RequestItems = (await dynamodb.send(write)).UnprocessedItems;
+        }
+      }
+    }
+  }
+  if (count === 0) return;
+  onProblem(
+    `This state folder had one inbox for all components. Its events and dead letters now belong to ${owners.tables}. Its receipts were copied to ${others.join(" and ")}, so no component applies those events again. --fresh starts empty.`,
+  );
+}
+
+const KEPT = "Here, its data stays until you start with --fresh.";
+
+/** @param subscribers those of the last run, also if their components are unknown */
+function describeChanges(
+  before: Declared,
+  subscribers: ReadonlySet<string>,
+  now: Declared,
+  owners: Owners,
+  { messaging }: LocalAws,
+): string[] {
+  /** Of both kinds, because a queue can be FIFO in one run and not in the next. */
+  const waitingIn = (queuesOf: (fifo: boolean) => readonly string[]): number =>
+    [false, true]
+      .flatMap(queuesOf)
+      .flatMap((name) => Object.values(messaging.inspect({ name })))
+      .reduce((sum, count) => sum + count, 0);
+  const componentWith = (subscriber: string, declared: Declared) =>
+    Object.keys(declared).find((name) => declared[name]?.includes(subscriber));
+
+  const components = Object.keys(before)
+    .filter((name) => !Object.hasOwn(now, name))
+    .map((name) => {
+      const waiting = waitingIn((fifo) => {
+        const names = messagingNames(namesOf({ name, fifo }, owners).prefix, fifo);
+        return [names.events, names.deadLetters, names.undelivered];
+      });
+      return `the component ${name} is no longer in the app. A deploy would delete its queues, with all waiting messages (here: ${waiting}). Its receipts, pending events and dead letters would be deleted too, or stay in tables that nothing reads. If you have renamed it, it would apply an old event again that a producer resends. ${KEPT}`;
+    });
+  const ofSubscribers = [...subscribers].flatMap((name) => {
+    const [from, to] = [componentWith(name, before), componentWith(name, now)];
+    const waiting = waitingIn((fifo) => [subscriberQueueName(name, fifo)]);
+    if (to === undefined) {
+      return `the subscriber ${name} is no longer in the app. A deploy would delete its queue, with all waiting notifications (here: ${waiting}). Its receipts would be deleted too, or stay in a table that nothing reads. If you have renamed it, it would handle an old notification again that is sent again. ${KEPT}`;
+    }
+    if (from === undefined || from === to) return [];
+    return `the subscriber ${name} belonged to ${from}, and now belongs to ${to}. A deploy would replace its queue, and delete all waiting notifications (here: ${waiting}). Its receipts would stay.`;
+  });
+  return [...components, ...ofSubscribers];
+}
