@@ -36,6 +36,9 @@ const plain = (type: string, data: object, beside = {}): TestMessage => ({
 const bridged = (type: string, detail: object, beside = {}): TestMessage => ({
   body: { "detail-type": type, ...beside, detail },
 });
+const fromSns = (body: object, fields: object): TestMessage => ({
+  body: { Type: "Notification", TopicArn: "arn:cache", Message: JSON.stringify(body), ...fields },
+});
 const attribute = (name: string, value: unknown) =>
   typeof value === "string" ? { [name]: value } : {};
 const invoice = (invoiceId: string) => ({ invoiceId, customerId: "C", yen: 70 });
@@ -127,6 +130,12 @@ const producers = {
       ...plain("sale.closed", { saleId, yen }),
       attributes: attribute("shop", shop),
     }),
+  },
+  "cache.failedOver": {
+    key: { MessageId: "M" },
+    id: "M",
+    send: (key, n) =>
+      fromSns({ type: "cache.failedOver", "ElastiCache:FailoverComplete": `node-${n}` }, key),
   },
   "Scheduled Event": {
     key: { arn: "arn", time: at },
@@ -239,6 +248,18 @@ test("of two renames at one time the last one stays, also after a duplicate and 
     outcomes: ["recorded", "recorded", "duplicate", "superseded"],
     rows: [{ name: "N2" }],
   });
+});
+
+test("SNS's subject gives the type only on its topic, and two equal notices are two events", async () => {
+  const notice = (MessageId: string) =>
+    fromSns({ "ElastiCache:FailoverComplete": "node" }, { MessageId, Timestamp: at });
+  const paid = (TopicArn: string) => fromSns(invoice("I"), { TopicArn, Subject: "invoice.paid" });
+  const { outcomes, events } = await deliver(
+    [notice("1"), notice("2"), notice("1"), paid("arn:cache"), paid("arn:likes")],
+    { ...page.snsOptions, events: docs.events },
+  );
+  expect(outcomes).toEqual(["recorded", "recorded", "duplicate", "unknown_type", "recorded"]);
+  expect(events[0]).toMatchObject({ notification: { body: { node: "node", at } } });
 });
 
 test("a slash in a shop's name does not merge two sales", async () => {

@@ -127,7 +127,7 @@ function valuesOf({ payload, message, json }: UnwrappedEvent): Json {
   // Also as it was sent: the app's code may have taken a value out of the payload.
   // The fields of parsed JSON are JSON.
   const { type: ___, ...sent } = asObject(parseJson(json)) as JsonObject;
-  return [payload, body, attributes, sent];
+  return [payload, body, attributes, sent, message.sns?.subject ?? null];
 }
 
 /** The text of an error of the app, without the values of the event. */

@@ -68,9 +68,15 @@ function prepareMessage(record: QueueRecord, now: number, preparing: Preparing):
     // S3's test event, for example, fits no definition. It is ignored, and makes no dead letter.
     const isUnidentified = content.kind === "refused" && content.eventId === undefined;
     const setup = isUnidentified ? setupMessage(unwrapped.message) : undefined;
-    return { record, body: unwrapped.text, position, content: setup ?? content };
+    const { text: body, idText: idBody } = unwrapped;
+    return { record, body, idBody, position, content: setup ?? content };
   });
-  const others = message.others.map(({ text, ...content }) => ({ record, body: text, content }));
+  const others = message.others.map(({ text, idText, ...content }) => ({
+    record,
+    body: text,
+    idBody: idText,
+    content,
+  }));
   const all = numberElements([...events, ...others]);
   const { stamp } = message;
   if (stamp === undefined) return all;
@@ -78,7 +84,7 @@ function prepareMessage(record: QueueRecord, now: number, preparing: Preparing):
   return all.map((event) =>
     all.length === 1
       ? { ...event, stamp }
-      : { ...event, stamp, body: withStamp(event.body, stamp) },
+      : { ...withBodies(event, (body) => withStamp(body, stamp)), stamp },
   );
 }
 
@@ -87,11 +93,18 @@ function numberElements(all: ReceivedEvent[]): ReceivedEvent[] {
   if (all.length === 1) return all;
   const counts = new Map<string, number>();
   return all.map((event) => {
-    const occurrence = counts.get(event.body) ?? 0;
-    counts.set(event.body, occurrence + 1);
-    return { ...event, body: escapeForQueue(event.body), occurrence };
+    const text = event.idBody ?? event.body;
+    const occurrence = counts.get(text) ?? 0;
+    counts.set(text, occurrence + 1);
+    return { ...withBodies(event, escapeForQueue), occurrence };
   });
 }
+
+const withBodies = (event: ReceivedEvent, change: (body: string) => string): ReceivedEvent => ({
+  ...event,
+  body: change(event.body),
+  idBody: event.idBody && change(event.idBody),
+});
 
 const checkedSplit =
   ({ registry, warn }: Preparing): Split =>

@@ -69,10 +69,10 @@ async function sendDeadLetters(
 }
 
 function deadLetterOf(entry: Entry): DeadLetter[] {
-  const { record, body, occurrence, eventId, eventType, content, committedStamp } = entry;
+  const { record, body, idBody, occurrence, eventId, eventType, content, committedStamp } = entry;
   const refusal = refusalOf(entry);
   if (refusal === undefined) return [];
-  const place = { record, body, ...(occurrence !== undefined && { occurrence }) };
+  const place = { record, body, idBody, ...(occurrence !== undefined && { occurrence }) };
   const uncheckedId = content.kind === "refused" ? content.identified?.eventId : undefined;
   const { reason, detail } = refusal;
   return [{ ...place, eventId, uncheckedId, eventType, committedStamp, reason, detail }];

@@ -46,10 +46,10 @@ export interface Waits {
  * Each event of a message has its own row. On FIFO, the second event is not tried while the first
  * waits. With one count for both, the first would use up the tries of the second.
  */
-export const retryIdOf = ({ record, body, occurrence }: EventInMessage): string =>
+export const retryIdOf = ({ record, body, idBody, occurrence }: EventInMessage): string =>
   eventInMessage(
     record.messageId,
-    occurrence === undefined ? undefined : { occurrence, hash: sha256Hex(body) },
+    occurrence === undefined ? undefined : { occurrence, hash: sha256Hex(idBody ?? body) },
   );
 
 /** @param clockAhead how far the local sandbox has moved the clock, in milliseconds */

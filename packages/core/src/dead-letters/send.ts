@@ -30,7 +30,9 @@ export interface EventInMessage {
   readonly record: QueueRecord;
   /** A message body that holds only this event, so that a redrive can send it. */
   readonly body: string;
-  /** Set if the message holds several events: how many earlier ones have the same `body`. */
+  /** If set, the id is made from this and not from `body`. See `idText` in messages/message.ts. */
+  readonly idBody?: string | undefined;
+  /** Set if the message holds several events: how many earlier ones have the same body for their id. */
   readonly occurrence?: number;
 }
 
@@ -234,7 +236,12 @@ type Rows = ReadonlyMap<string, DeadLetterRow>;
  * @param redriven the rows that labels name
  */
 export function rowOf(
-  { record, body, occurrence = 0 }: Omit<EventInMessage, "record"> & { readonly record: Received },
+  {
+    record,
+    body,
+    idBody,
+    occurrence = 0,
+  }: Omit<EventInMessage, "record"> & { readonly record: Received },
   redriven: Rows,
 ): Pick<FailedMessage, "id" | "message"> {
   const whole = originalMessage(record);
@@ -258,8 +265,9 @@ export function rowOf(
   // elements of one array, and two elements that were corrected to the same body. So their hash
   // also has the occurrence and the id of the redriven row.
   const [root, parentSuffix] = base.split(".");
+  const idHash = idBody === undefined ? hash : sha256Hex(idBody);
   const suffix =
-    occurrence === 0 && !parentSuffix ? hash : sha256Hex(`${base} ${occurrence} ${hash}`);
+    occurrence === 0 && !parentSuffix ? idHash : sha256Hex(`${base} ${occurrence} ${idHash}`);
   return { id: `${root}.${suffix.slice(0, 16)}`, message };
 }
 

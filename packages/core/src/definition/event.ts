@@ -6,6 +6,7 @@ import { type KnownNames, unknownNames, withNearestNames } from "../diagnostics/
 import type { Warn } from "../diagnostics/warnings.ts";
 import type { Decode } from "../messages/decode.ts";
 import type { Message, Split } from "../messages/message.ts";
+import { withUnlistedSns } from "../messages/sns.ts";
 import { copyOf } from "../values/copy.ts";
 import { type BusinessWrite, toBusinessWrites, type WriteInput } from "./business-write.ts";
 import type { NotificationContent } from "./notification.ts";
@@ -151,7 +152,7 @@ export function defineEvent<
     unknownKeys,
     hasIdentity: identity !== undefined,
     hasNotification: notify !== undefined || notifyAfter !== undefined,
-    uncheckedId: eventId,
+    uncheckedId: (payload, message) => eventId(payload, withUnlistedSns(message)),
     read(payload, message) {
       const result = schema["~standard"].validate(payload);
       if ("then" in result) {
@@ -164,8 +165,8 @@ export function defineEvent<
       // The casts below are safe: `loaded` comes from load(), and `returned` from write()'s transaction.
       return {
         kind: "read",
-        eventId: eventId(value, message),
-        identity: () => (identity ? identity(payload, message) : payload),
+        eventId: eventId(value, withUnlistedSns(message)),
+        identity: () => (identity ? identity(payload, withUnlistedSns(message)) : payload),
         // Copies, so that no function sees changes that another one, or an earlier run, has made.
         load: load && ((context) => load(copyOf(value), context)),
         notify(context) {
@@ -231,8 +232,8 @@ export interface RegistryOptions {
    * body of its own. Any other result leaves the message as one event. A body that is an array is
    * split without this function. It gets every producer's messages, so test for yours.
    *
-   * The array replaces the message, so an empty one deletes it. An element inherits the attributes,
-   * but neither the type nor other fields of the outer body: copy what it needs, or return
+   * The array replaces the message, so an empty one deletes it. An element inherits the attributes
+   * and `sns`, but neither the type nor other fields of the outer body: copy what it needs, or return
    * `{ type, data }` for each. A `data` that is a JSON text reaches this function unparsed.
    *
    * @example

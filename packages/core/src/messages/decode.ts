@@ -7,11 +7,14 @@ import { asObject } from "../base/object.ts";
 import { definitionErrorText } from "../diagnostics/redact.ts";
 import type { Warn } from "../diagnostics/warnings.ts";
 import { toJsonText } from "../values/json-text.ts";
+import type { SnsFields } from "./sns.ts";
 
 /** The second argument of `decode()`. */
 export interface DecodeContext {
   /** The string attributes of the SQS and SNS message. */
   readonly attributes: Readonly<Record<string, string>>;
+  /** As `message.sns`. */
+  readonly sns?: SnsFields | undefined;
   /** Decompresses gzip. It stops at 4 MiB, so a small body cannot use up the function's memory. */
   readonly gunzip: (bytes: Uint8Array) => Uint8Array;
 }
@@ -33,12 +36,12 @@ const TOO_LARGE: Refusal = {
  */
 export function decodeBody(
   text: string,
-  attributes: DecodeContext["attributes"],
+  context: Omit<DecodeContext, "gunzip">,
   decode: Decode,
   warn?: Warn,
 ): string | Refusal | undefined {
   try {
-    const result = decode(text, { attributes, gunzip });
+    const result = decode(text, { ...context, gunzip });
     if (result === undefined || result === null) return undefined;
     const isEncoded = typeof result === "string" || ArrayBuffer.isView(result);
     const json = isEncoded ? result : toJsonText(result, "the result of decode()", warn);
@@ -50,7 +53,11 @@ export function decodeBody(
   } catch (error) {
     if (asObject(error).code === "ERR_BUFFER_TOO_LARGE") return TOO_LARGE;
     // A parser's error may quote the decoded payload, which is not known here.
-    const cause = definitionErrorText(error, [text, attributes]);
+    const cause = definitionErrorText(error, [
+      text,
+      context.attributes,
+      context.sns?.subject ?? null,
+    ]);
     const detail = error instanceof SyntaxError ? cause.replace(/".*"/s, '"…"') : cause;
     return { reason: "definition_failed", detail: `decode() failed: ${detail}`, thrown: { error } };
   }

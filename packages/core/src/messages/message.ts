@@ -17,6 +17,13 @@ import { kindOf } from "../values/plain-data.ts";
 import { GZIP_BASE64, plainBody, producersAttributes, type QueueAttribute } from "./attributes.ts";
 import { CAUSED_BY_ATTRIBUTE } from "./caused-by.ts";
 import { type Decode, decodeBody } from "./decode.ts";
+import {
+  isSnsEnvelope,
+  type SnsEnvelope,
+  type SnsFields,
+  snsFieldsOf,
+  withUnlistedSns,
+} from "./sns.ts";
 import { readStamp, type Stamp } from "./stamp.ts";
 
 /** The fields that Todoke uses of an SQS message, as Lambda delivers it. */
@@ -73,7 +80,15 @@ export interface Message {
    * Copying or logging it reads every field.
    */
   readonly body: JsonObject;
+  /**
+   * Set if the message came in SNS's envelope, so not with raw message delivery. Of several envelopes,
+   * the innermost counts. Duplicates may differ in it. So if it tells events apart, put it into the id.
+   */
+  readonly sns?: SnsFields | undefined;
 }
+
+/** What an event takes from the layers around it. */
+type Inherited = Pick<Message, "attributes" | "sns">;
 
 /** One way to read an event: its payload and its envelope. An encoded payload has two. */
 export interface Reading {
@@ -83,10 +98,20 @@ export interface Reading {
   readonly payloadField?: string;
 }
 
-/** One event, taken out of its envelopes. */
-export interface UnwrappedEvent extends Reading {
-  /** A message body that holds only this event. Its dead letter stores it for a redrive. */
+/** One element of a message, for its dead letter. */
+interface OwnBody {
+  /** A message body that holds only this element. Its dead letter stores it for a redrive. */
   readonly text: string;
+  /**
+   * Set if SNS's envelope was rebuilt around the element: `text` without SNS's subject, id and time.
+   * The ids of its dead letter and of its wait have a hash of this, as in version 0.5. With another id, a
+   * redelivery after an upgrade would miss the dead letter, and could apply its event.
+   */
+  readonly idText?: string | undefined;
+}
+
+/** One event, taken out of its envelopes. */
+export interface UnwrappedEvent extends Reading, OwnBody {
   /** The event's own JSON, without SNS's envelope, which differs on each send. */
   readonly json: string;
   /**
@@ -109,7 +134,7 @@ export type Unwrapped =
       readonly kind: "events";
       readonly events: readonly UnwrappedEvent[];
       /** Elements of the same message that are not events. */
-      readonly others: readonly (NoEvent & { readonly text: string })[];
+      readonly others: readonly (NoEvent & OwnBody)[];
     }
   | NoEvent;
 
@@ -148,7 +173,8 @@ export function unwrap(
   );
   try {
     const stamped = readStamp(body);
-    const unwrapped = unwrapText(stamped?.body ?? body, Object.fromEntries(texts), readers);
+    const attributes = Object.fromEntries(texts);
+    const unwrapped = unwrapText(stamped?.body ?? body, { attributes }, readers);
     // A dead letter keeps the stamp, so that a redrive checks the commit again.
     return stamped ? { ...merge([{ unwrapped, text: body }]), stamp: stamped.stamp } : unwrapped;
   } catch {
@@ -157,19 +183,17 @@ export function unwrap(
   }
 }
 
-type Attributes = Message["attributes"];
-
-function unwrapText(text: string, attributes: Attributes, readers: Readers = {}): Unwrapped {
+function unwrapText(text: string, inherited: Inherited, readers: Readers = {}): Unwrapped {
   const { split, decode, warn } = readers;
   const body = parseJson(text);
   if (typeof body !== "object") {
     if (text.trim() === SES_GREETING) return SES_TEST;
     const decoded = isEncodedTwice(body)
       ? body
-      : decode && decodeBody(text, attributes, decode, warn);
+      : decode && decodeBody(text, inherited, decode, warn);
     if (typeof decoded === "object") return { kind: "refused", ...decoded };
     if (decoded !== undefined) {
-      return merge([{ unwrapped: unwrapText(decoded, attributes, { split, warn }), text }]);
+      return merge([{ unwrapped: unwrapText(decoded, inherited, { split, warn }), text }]);
     }
   }
   if (body === undefined) {
@@ -179,7 +203,7 @@ function unwrapText(text: string, attributes: Attributes, readers: Readers = {})
   if (isPointer(body)) return refuse("not_an_object", POINTER);
   if (Array.isArray(body) && (body.length === 0 || body.some(isElement))) {
     const elements = parseForCopy(text);
-    if (Array.isArray(elements)) return unwrapArray(elements, attributes, text);
+    if (Array.isArray(elements)) return unwrapArray(elements, inherited, text);
   }
   if (!isJsonObject(body)) {
     return refuse("not_an_object", "The body is JSON, but not an object or an array of objects");
@@ -187,10 +211,10 @@ function unwrapText(text: string, attributes: Attributes, readers: Readers = {})
   if (body.Event === "s3:TestEvent" && body.Service === "Amazon S3") {
     return { kind: "ignored", why: "s3:TestEvent" };
   }
-  if (isSnsEnvelope(body)) return unwrapSns(body, attributes, text, readers);
+  if (isSnsEnvelope(body)) return unwrapSns(body, inherited, text, readers);
   if (Array.isArray(body.Records))
-    return unwrapRecords(body, body.Records, attributes, text, readers);
-  return splitEvent({ ...readEnvelope(body, attributes), text, json: text }, readers);
+    return unwrapRecords(body, body.Records, inherited, text, readers);
+  return splitEvent({ ...readEnvelope(body, inherited), text, json: text }, readers);
 }
 
 const isEncodedTwice = (value: Json | undefined): value is string =>
@@ -219,15 +243,15 @@ export function setupMessage({ body }: Pick<Message, "body">): NoEvent | undefin
 
 function readEnvelope(
   body: JsonObject,
-  attributes: Attributes,
+  inherited: Inherited,
 ): Omit<UnwrappedEvent, "text" | "json"> {
   const messageOf = (envelope: Message["envelope"], type: string | undefined): Message => ({
     envelope,
     id: textOf(body.id),
     source: textOf(body.source),
     time: textOf(body.time),
-    type: attributes[EVENT_TYPE_ATTRIBUTE] ?? type,
-    attributes,
+    type: inherited.attributes[EVENT_TYPE_ATTRIBUTE] ?? type,
+    ...inherited,
     body,
   });
   const { data, data_base64, detail, "detail-type": detailType } = body;
@@ -271,6 +295,7 @@ function parseBase64(text: string): Json | undefined {
 
 function splitEvent(event: UnwrappedEvent, { split, warn }: Readers): Unwrapped {
   const { payload, message, text } = event;
+  const { attributes, sns } = message;
   try {
     const elements = split?.(payload, message);
     if (kindOf(elements) === "promise") {
@@ -284,9 +309,10 @@ function splitEvent(event: UnwrappedEvent, { split, warn }: Readers): Unwrapped 
         "split() returned only undefined elements. Return each event",
       );
     }
-    return unwrapArray(elements, message.attributes, text, warn);
+    return unwrapArray(elements, { attributes, ...(sns && { sns }) }, text, warn);
   } catch (error) {
-    const cause = definitionErrorText(error, [payload, message.body, message.attributes]);
+    const values = [payload, message.body, attributes, sns?.subject ?? null];
+    const cause = definitionErrorText(error, values);
     const detail = `split() failed: ${cause}`;
     return { kind: "refused", reason: "definition_failed", detail, thrown: { error } };
   }
@@ -298,7 +324,7 @@ function splitEvent(event: UnwrappedEvent, { split, warn }: Readers): Unwrapped 
  */
 function unwrapArray(
   elements: readonly Json[],
-  attributes: Attributes,
+  inherited: Inherited,
   text: string,
   warn?: Warn,
 ): Unwrapped {
@@ -308,7 +334,7 @@ function unwrapArray(
     elements.map((element) => {
       const json = toJsonText(element ?? null, "an element from split()", warn);
       const unwrapped = isElement(element)
-        ? unwrapText(json, { ...attributes })
+        ? unwrapText(json, { ...inherited, attributes: { ...inherited.attributes } })
         : refuse("not_an_object", "This element of the array is not an object");
       return { unwrapped, text: elements.length === 1 ? text : `[${json}]` };
     }),
@@ -328,13 +354,13 @@ const countOf = (unwrapped: Unwrapped): number =>
 /** Joins the elements of one message. `text` is a body that holds only that element. */
 function merge(elements: readonly { unwrapped: Unwrapped; text: string }[]): Unwrapped {
   const events: UnwrappedEvent[] = [];
-  const others: (NoEvent & { text: string })[] = [];
+  const others: (NoEvent & OwnBody)[] = [];
   for (const { unwrapped, text } of elements) {
     if (unwrapped.kind !== "events") {
       others.push({ ...unwrapped, text });
       continue;
     }
-    const own = countOf(unwrapped) === 1 ? { text } : {};
+    const own = countOf(unwrapped) === 1 ? { text, idText: undefined } : {};
     for (const event of unwrapped.events) events.push({ ...event, ...own });
     for (const other of unwrapped.others) others.push({ ...other, ...own });
   }
@@ -352,18 +378,9 @@ const POINTER =
   "The body is only a pointer to S3, from the SQS extended client. " +
   "Send the event itself (up to 1 MiB), or send the object's location as an event";
 
-interface SnsEnvelope extends JsonObject {
-  readonly Message: string;
-}
-
-const isSnsEnvelope = (json: JsonObject): json is SnsEnvelope =>
-  json.Type === "Notification" &&
-  typeof json.Message === "string" &&
-  typeof json.TopicArn === "string";
-
 function unwrapSns(
   sns: SnsEnvelope,
-  attributes: Attributes,
+  { attributes }: Inherited,
   text: string,
   { split, decode, warn }: Readers,
 ): Unwrapped {
@@ -373,34 +390,47 @@ function unwrapSns(
   );
   const inSns = (message: Message): Message =>
     message.envelope === "plain" ? { ...message, envelope: "sns" } : message;
+  const fields = snsFieldsOf(sns);
   const inner = unwrapText(
     sns.Message,
-    { ...Object.fromEntries(texts), ...attributes },
-    { decode, warn, split: split && ((payload, message) => split(payload, inSns(message))) },
+    { attributes: { ...Object.fromEntries(texts), ...attributes }, sns: fields },
+    {
+      decode,
+      warn,
+      split: split && ((payload, message) => split(payload, withUnlistedSns(inSns(message)))),
+    },
   );
   if (inner.kind !== "events") return inner;
-  // Dead letters keep the envelope, because its attributes may hold the type or the id.
+  // Dead letters keep the envelope, because its fields and attributes may hold the type or the id.
   const { Type, TopicArn, MessageAttributes } = sns;
-  const head = stringifyJson({ Type, TopicArn, MessageAttributes }).slice(0, -1);
-  const wrap = (own: string) =>
-    countOf(inner) === 1 ? text : `${head},"Message":${JSON.stringify(own)}}`;
+  const { subject: Subject, messageId: MessageId, time: Timestamp } = fields;
+  const head = stringifyJson({ Type, MessageId, TopicArn, Subject, Timestamp, MessageAttributes });
+  const idHead = stringifyJson({ Type, TopicArn, MessageAttributes });
+  const wrap = (own: OwnBody): OwnBody =>
+    countOf(inner) === 1
+      ? { text, idText: undefined }
+      : { text: withMessage(head, own.text), idText: withMessage(idHead, own.idText ?? own.text) };
   return {
     kind: "events",
     events: inner.events.map(({ undecoded, parsed, ...event }) => ({
       ...event,
       message: inSns(event.message),
-      text: wrap(event.text),
+      ...wrap(event),
       ...(undecoded && { undecoded: { ...undecoded, message: inSns(undecoded.message) } }),
       ...(parsed && { parsed: { ...parsed, message: inSns(parsed.message) } }),
     })),
-    others: inner.others.map((other) => ({ ...other, text: wrap(other.text) })),
+    others: inner.others.map((other) => ({ ...other, ...wrap(other) })),
   };
 }
+
+/** @param head the JSON of an SNS envelope without `Message` */
+const withMessage = (head: string, message: string): string =>
+  `${head.slice(0, -1)},"Message":${JSON.stringify(message)}}`;
 
 function unwrapRecords(
   body: JsonObject,
   records: readonly Json[],
-  attributes: Attributes,
+  inherited: Inherited,
   text: string,
   readers: Readers,
 ): Unwrapped {
@@ -411,7 +441,7 @@ function unwrapRecords(
   }
   const [first] = objects;
   if (objects.length === 1 && isJsonObject(first?.Sns) && isSnsEnvelope(first.Sns)) {
-    return unwrapSns(first.Sns, attributes, text, readers);
+    return unwrapSns(first.Sns, inherited, text, readers);
   }
   // Each record's code can read all records, in `message.body`.
   if (objects.length > 1) shareValues(records);
@@ -421,12 +451,12 @@ function unwrapRecords(
     const json = textAt(index);
     const source = textOf(record.eventSource ?? record.EventSource);
     const stated = { id: textOf(record.eventID), source, time: textOf(record.eventTime) };
-    const common = { ...stated, attributes, body };
+    const common = { ...stated, ...inherited, body };
     if (isJsonObject(s3)) {
       const message = { ...common, envelope: "s3", type: s3Type(record) } as const;
       return { message, payload: withDecodedKey(record, s3), text: json, json };
     }
-    const type = attributes[EVENT_TYPE_ATTRIBUTE] ?? source;
+    const type = inherited.attributes[EVENT_TYPE_ATTRIBUTE] ?? source;
     return { message: { ...common, envelope: "aws", type }, payload: record, text: json, json };
   });
   return merge(

@@ -58,6 +58,20 @@ test("each invalid event of a message has its own dead letter, also after a redr
   expect(await rows()).toHaveLength(4);
 });
 
+test("an element's dead letter keeps SNS's fields, under the id that version 0.5 gives it", async () => {
+  const fields = { Type: "Notification", TopicArn: "arn:shop" };
+  const envelope = { ...fields, MessageId: "s-1", Subject: "Sold", Timestamp: at };
+  const body = { ...envelope, Message: JSON.stringify([{ type: "a" }, order("beside")]) };
+  const own = { Message: '[{"type":"a"}]' };
+  for (const receiveCount of [1, 2]) {
+    await world.process([message(body, { messageId: "m", receiveCount })]);
+  }
+  const stored = await readMessages(await rows(), world.host);
+  expect([...stored].map(([id, one]) => [id, JSON.parse(one.body)])).toEqual([
+    [`m.${sha256Hex(JSON.stringify({ ...fields, ...own })).slice(0, 16)}`, { ...envelope, ...own }],
+  ]);
+});
+
 test("two events that equal the body of their redriven dead letter have a row each", async () => {
   await waitFor([{ type: "a" }]);
   await world.process([redrive([{ type: "a" }, { type: "a" }])]);

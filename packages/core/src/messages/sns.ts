@@ -1,0 +1,49 @@
+import type { Json, JsonObject } from "../base/json.ts";
+
+/** What SNS's envelope says about a message. */
+export interface SnsFields {
+  /** Undefined if the publisher has set none. */
+  readonly subject: string | undefined;
+  readonly topicArn: string;
+  /**
+   * SNS keeps it when it repeats a delivery. A publisher's retry gets another one. So it is a safe
+   * event id only if each event is published once.
+   */
+  readonly messageId: string | undefined;
+  /** When SNS accepted the message, in ISO 8601. */
+  readonly time: string | undefined;
+}
+
+export interface SnsEnvelope extends JsonObject {
+  readonly Message: string;
+  readonly TopicArn: string;
+}
+
+export const isSnsEnvelope = (json: JsonObject): json is SnsEnvelope =>
+  json.Type === "Notification" &&
+  typeof json.Message === "string" &&
+  typeof json.TopicArn === "string";
+
+/** Frozen, because all events of the message share it. In a Lambda record, no subject is null. */
+export const snsFieldsOf = (envelope: SnsEnvelope): SnsFields =>
+  Object.freeze({
+    subject: onlyText(envelope.Subject),
+    topicArn: envelope.TopicArn,
+    messageId: onlyText(envelope.MessageId),
+    time: onlyText(envelope.Timestamp),
+  });
+
+const onlyText = (value: Json | undefined) => (typeof value === "string" ? value : undefined);
+
+/**
+ * For the app's functions whose results become ids or are compared. They can read `sns`, but a copy of
+ * the message and its JSON lack it. For example, `eventId` may hash the whole message. With `sns` in
+ * that hash, recorded events would get new ids, and so would each retry of the publisher.
+ */
+export function withUnlistedSns<Message extends { readonly sns?: SnsFields | undefined }>(
+  message: Message,
+): Message {
+  // An app's test may call a definition without a message.
+  if (message?.sns === undefined) return message;
+  return Object.defineProperty({ ...message }, "sns", { value: message.sns, enumerable: false });
+}
