@@ -24,6 +24,16 @@ test("decoded events are split, keep every digit, and are redriven without decod
   expect(resultsOf(app, `[${element}]`)).toEqual(["ok"]);
 });
 
+test.each(["null", " null\n", "true", "7", '"text"', inSns("null")])(
+  "gets %j, which is JSON but no object or array",
+  (body) => {
+    expect(resultsOf({ decode: () => [] }, body)).toEqual(["ignored"]);
+    expect(resultsOf({ decode: () => undefined }, body)).toEqual([
+      expect.stringMatching(/^not_an_object/),
+    ]);
+  },
+);
+
 const LIMIT = 4 * 1_024 * 1_024;
 
 test.each<[RegExp, App, string]>([

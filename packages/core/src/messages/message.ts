@@ -186,7 +186,7 @@ export function unwrap(
 function unwrapText(text: string, inherited: Inherited, readers: Readers = {}): Unwrapped {
   const { split, decode, warn } = readers;
   const body = parseJson(text);
-  if (typeof body !== "object") {
+  if (typeof body !== "object" || body === null) {
     if (text.trim() === SES_GREETING) return SES_TEST;
     const decoded = isEncodedTwice(body)
       ? body
