@@ -1,7 +1,12 @@
 import { printable } from "../base/text.ts";
 import type { EventType, Registry } from "../definition/event.ts";
 import { toEventId } from "../definition/event-id.ts";
-import type { Reading, UnwrappedEvent } from "../messages/message.ts";
+import {
+  EVENT_TYPE_ATTRIBUTE,
+  type Message,
+  type Reading,
+  type UnwrappedEvent,
+} from "../messages/message.ts";
 import { unreadableWebhookDetail } from "../messages/unreadable-webhook.ts";
 import { kindOf } from "../values/plain-data.ts";
 import type { EventContent } from "./content.ts";
@@ -34,7 +39,8 @@ export function findType(run: Run): EventType | EventContent {
   run.reading = acceptedUndecoded(unwrapped, chosen, registry) ?? unwrapped;
   const { payload, message } = run.reading;
   run.step = "typeOf()";
-  const name = chosen ?? message.type ?? typeOf?.(payload, message);
+  const stated = statedType(message, registry);
+  const name = chosen ?? stated ?? typeOf?.(payload, message);
   if (name !== undefined && typeof ignore !== "function" && ignore.includes(name)) {
     return ignoredByApp(name, name);
   }
@@ -43,7 +49,25 @@ export function findType(run: Run): EventType | EventContent {
   if (typeof name === "string" && onlyWildcardIgnores(name, registry)) {
     return ignoreByWildcard(name, registry, run.warn);
   }
-  return refuse("unknown_type", unknownType(name, name === message.type, registry), run);
+  return refuse("unknown_type", unknownType(name, name === stated, registry), run);
+}
+
+/**
+ * `message.type` has the attribute `event_type`, except for an S3 record. Released versions have
+ * recorded such a record under S3's type, and apps may build ids from `message.type`. So that field
+ * stays, and so does a definition for S3's type: with another one, a copy would be written again.
+ */
+function statedType(
+  { envelope, type, attributes }: Message,
+  registry: Registry,
+): string | undefined {
+  const attribute = attributes[EVENT_TYPE_ATTRIBUTE];
+  if (envelope !== "s3" || attribute === undefined || type === undefined) return type;
+  if (registry.find(type)) return type;
+  const { ignore } = registry;
+  const isIgnored =
+    (Array.isArray(ignore) && ignore.includes(type)) || onlyWildcardIgnores(type, registry);
+  return isIgnored && !registry.find(attribute) ? type : attribute;
 }
 
 /** Viewers see it, and in another program's message the field `type` can hold any text. */

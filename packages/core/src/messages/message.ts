@@ -152,7 +152,7 @@ interface Readers {
 export const MAX_EVENTS_PER_MESSAGE = 2_000;
 
 /** The attribute by which a producer may state the event's type outside the body. */
-const EVENT_TYPE_ATTRIBUTE = "event_type";
+export const EVENT_TYPE_ATTRIBUTE = "event_type";
 
 /** Takes the events out of one SQS message. docs/messages.md lists the envelopes. */
 export function unwrap(
