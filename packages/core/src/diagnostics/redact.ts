@@ -58,16 +58,71 @@ export function definitionErrorText(error: unknown, payload: Json, definedAt?: E
   return location === undefined ? text : `${text} (at ${location})`;
 }
 
+type Issue = StandardSchemaV1.Issue;
+
 /** Describes why a schema refuses a payload. At most 10 issues. */
-export function describeIssues(issues: readonly StandardSchemaV1.Issue[], payload: Json): string {
-  const sentences = issues.slice(0, MAX_ISSUES).map((issue) => sentenceOf(issue, payload));
-  const others = issues.length - sentences.length;
-  return [...sentences, ...(others > 0 ? [`and ${others} more`] : [])].join("; ");
+export function describeIssues(issues: readonly Issue[], payload: Json): string {
+  // A recursive schema nests unions as deep as the payload, and each sentence may search the payload.
+  let unionsLeft = MAX_UNIONS;
+
+  function sentencesOf(some: readonly Issue[], limit: number): string[] {
+    const sentences = some.slice(0, limit).flatMap(explain);
+    return some.length > limit ? [...sentences, `and ${some.length - limit} more`] : sentences;
+  }
+
+  function explain(issue: Issue): string[] {
+    const options = unionsLeft > 0 ? optionsOf(issue) : [];
+    if (options.length === 0) return [sentenceOf(issue, payload)];
+    unionsLeft -= 1;
+    const nearest = options.toSorted((a, b) => a.length - b.length).slice(0, MAX_OPTIONS);
+    const all = nearest.map((option) => sentencesOf(option, MAX_ISSUES_OF_OPTION));
+    // An option that has all faults of an earlier one adds nothing.
+    const distinct = all.filter(
+      (own, index) => !all.slice(0, index).some((other) => other.every((one) => own.includes(one))),
+    );
+    const hasMore = options.length > MAX_OPTIONS;
+    if (distinct.length === 1 && !hasMore) return distinct.flat();
+    const texts = distinct.map((sentences) => `(${sentences.join("; ")})`);
+    return [[...texts, ...(hasMore ? ["another option"] : [])].join(" or ")];
+  }
+
+  return sentencesOf(issues, MAX_ISSUES).join("; ");
 }
 const MAX_ISSUES = 10;
+const MAX_UNIONS = 5;
+const MAX_OPTIONS = 4;
+const MAX_ISSUES_OF_OPTION = 3;
+
+/** What schema libraries add to the issue of a union. Standard Schema has no field for it. */
+interface UnionIssue extends Issue {
+  readonly code?: unknown;
+  /** Zod 4. The paths start at the union. */
+  readonly errors?: readonly (readonly Issue[])[];
+  /** Zod 3. The paths start at the payload. */
+  readonly unionErrors?: readonly { readonly issues: readonly Issue[] }[];
+  readonly type?: unknown;
+  /** Valibot: the issues of all options in one list. The paths start at the union. */
+  readonly issues?: readonly Issue[];
+}
+
+/** @returns why each option of a union has failed. Nothing for another issue, or if the app has worded it. */
+function optionsOf(issue: UnionIssue): readonly (readonly Issue[])[] {
+  if (!/^Invalid (input$|type: )/.test(issue.message)) return [];
+  const fromPayload = (inner: Issue) => ({
+    ...inner,
+    path: [...(issue.path ?? []), ...(inner.path ?? [])],
+  });
+  if (issue.type === "union") return issue.issues?.map((inner) => [fromPayload(inner)]) ?? [];
+  if (issue.code !== "invalid_union") return [];
+  return (
+    issue.unionErrors?.map(({ issues }) => issues) ??
+    issue.errors?.map((issues) => issues.map(fromPayload)) ??
+    []
+  );
+}
 
 /** `lines.0.quantity: expected a number, got nothing`, even if zod says only `Invalid input`. */
-function sentenceOf(issue: StandardSchemaV1.Issue, payload: Json): string {
+function sentenceOf(issue: Issue, payload: Json): string {
   const path = (issue.path ?? []).map((part) => (typeof part === "object" ? part.key : part));
   const names = path.map(String).map(shownKey);
   const place = path.length === 0 ? "the payload" : names.join(".");
