@@ -86,6 +86,9 @@ export function check<
  *
  * All writes of a superseded event are skipped, so do not use this in an event that also adds an amount.
  *
+ * If the row differs from what ElectroDB's `composite()` states for an index key, the event becomes a
+ * dead letter. It may be the newest one.
+ *
  * With `lt` instead of `lte`, the second of two events with the same time would be dropped. That
  * happens with Stripe, whose times are whole seconds.
  *

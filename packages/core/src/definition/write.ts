@@ -1,4 +1,4 @@
-import type { TransactWriteItem } from "@aws-sdk/client-dynamodb";
+import type { TransactWriteItem, Update } from "@aws-sdk/client-dynamodb";
 import { DefinitionFault } from "../base/errors.ts";
 import { isJsonObject } from "../base/json.ts";
 import { type Warn, type Warning, warningText } from "../diagnostics/warnings.ts";
@@ -33,6 +33,14 @@ export interface Write {
   readonly bytes: number;
   /** It is wrapped in `unlessSuperseded`. */
   readonly supersedable: boolean;
+  /** Of a supersedable write: the conditions that ElectroDB's `composite()` has added. */
+  readonly composites?: readonly Composite[];
+}
+
+/** An index key is built from this attribute, so the row must have one of these values in it. */
+export interface Composite {
+  readonly field: string;
+  readonly values: readonly Item[string][];
 }
 
 type Values = Readonly<Record<string, unknown>>;
@@ -65,7 +73,9 @@ export function fromBusinessWrite(
   checkFields(action, params, warn);
   const keyNames =
     action === "Put" ? (tableKeys[params.TableName] ?? entityKeyOf(business)) : undefined;
-  return toWrite({ ...params, [ACTION]: action }, keyNames, warn);
+  const write = toWrite({ ...params, [ACTION]: action }, keyNames, warn);
+  const update = write.supersedable && write.item.Update;
+  return update ? { ...write, composites: compositesOf(update, business) } : write;
 }
 
 function actionOf(params: Params, business: BusinessWrite, warn: Warn | undefined): Action {
@@ -140,22 +150,57 @@ function isMarshalled(values: Values = {}): boolean {
 const commitOf = (business: BusinessWrite): object =>
   "commit" in business && typeof business.commit === "function" ? business.commit() : {};
 
-interface EntityIndex {
-  readonly index?: string;
-  readonly pk: { readonly field: string };
-  readonly sk?: { readonly field: string };
+interface EntityKey {
+  readonly field: string;
+  readonly composite?: readonly string[];
+}
+
+interface EntitySchema {
+  readonly attributes?: Readonly<Record<string, { readonly field?: string }>>;
+  readonly indexes?: Readonly<
+    Record<string, { readonly index?: string; readonly pk: EntityKey; readonly sk?: EntityKey }>
+  >;
+}
+
+/** ElectroDB attaches the entity to the result of commit(), under a symbol that it does not export. */
+function entitySchemaOf(business: BusinessWrite): EntitySchema {
+  const commit = commitOf(business);
+  const [symbol] = Object.getOwnPropertySymbols(commit);
+  return (symbol && Reflect.get(commit, symbol)?.()?.entity?.schema) ?? {};
+}
+
+/** The key attributes that the write's entity declares. */
+function entityKeyOf(business: BusinessWrite): readonly string[] | undefined {
+  const { indexes = {} } = entitySchemaOf(business);
+  const primary = Object.values(indexes).find(({ index }) => !index);
+  return primary && [primary.pk.field, ...(primary.sk ? [primary.sk.field] : [])];
 }
 
 /**
- * The key attributes that the write's entity declares. ElectroDB attaches the entity to the result
- * of commit(), under a symbol that it does not export.
+ * `composite()` adds the same text as `where()` with `eq`, and leaves no other mark. But ElectroDB can
+ * rebuild an index key only from attributes that the update sets, or that `composite()` states. So a
+ * condition on any other attribute of a rebuilt key is from `composite()`.
  */
-function entityKeyOf(business: BusinessWrite): readonly string[] | undefined {
-  const commit = commitOf(business);
-  const [symbol] = Object.getOwnPropertySymbols(commit);
-  const indexes = symbol && Reflect.get(commit, symbol)?.()?.entity?.schema?.indexes;
-  const primary = Object.values<EntityIndex>(indexes ?? {}).find(({ index }) => !index);
-  return primary && [primary.pk.field, ...(primary.sk ? [primary.sk.field] : [])];
+function compositesOf(update: Update, business: BusinessWrite): Composite[] {
+  const { ExpressionAttributeNames: names = {}, ExpressionAttributeValues: values = {} } = update;
+  const equationsIn = (expression = "") =>
+    Array.from(expression.matchAll(/(?<!\.)(#\w+) = (:\w+)?/g), ([, name = "", value = ""]) => ({
+      field: names[name],
+      value: values[value],
+    }));
+  const tests = equationsIn(update.ConditionExpression);
+  if (tests.length === 0) return [];
+  const assigned = new Set(equationsIn(update.UpdateExpression).map(({ field }) => field));
+  const { attributes = {}, indexes = {} } = entitySchemaOf(business);
+  return Object.values(indexes)
+    .flatMap(({ pk, sk }) => (sk ? [pk, sk] : [pk]))
+    .flatMap(({ field, composite = [] }) => (assigned.has(field) ? composite : []))
+    .map((name) => attributes[name]?.field ?? name)
+    .map((field) => ({
+      field,
+      values: tests.flatMap((test) => (test.field === field && test.value ? [test.value] : [])),
+    }))
+    .filter(({ field, values }) => !assigned.has(field) && values.length > 0);
 }
 
 /**

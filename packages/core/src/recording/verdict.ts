@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import { hasChanged } from "../definition/guard.ts";
 import type { Write } from "../definition/write.ts";
 import type { Item } from "../dynamodb/attribute-value.ts";
@@ -155,11 +156,34 @@ function businessVerdict(
     return { kind: "refused", reason: "row_missing", detail };
   }
   const conflict = failed.find(({ write }) => !write.supersedable)?.write;
-  if (conflict === undefined) return { kind: receipt ? "newly-superseded" : "superseded" };
+  if (conflict === undefined) {
+    return compositeConflict(failed) ?? { kind: receipt ? "newly-superseded" : "superseded" };
+  }
   const detail = conflict.item.Put
     ? `The row of ${conflict.table} that this event would write already exists, and its create(), where() or ConditionExpression forbids replacing it`
     : `The row of ${conflict.table} that this event would ${verbOf(conflict)} does not match its where() or ConditionExpression`;
   return { kind: "refused", reason: "business_conflict", detail };
 }
+
+/**
+ * DynamoDB does not say which part of a condition has failed. If the part from `composite()` has, the
+ * event may be the newest one, and must not be skipped.
+ */
+function compositeConflict(failed: readonly FailedCondition[]): Refused | undefined {
+  for (const { write, stored } of failed) {
+    const other = write.composites?.find(({ field, values }) => {
+      const found = stored?.[field];
+      return !found || !values.some((value) => isSameValue(value, found));
+    });
+    if (other === undefined) continue;
+    const detail = `The row of ${write.table} that this event would change has another ${other.field} than its composite() states. So it is unknown whether the event is superseded`;
+    return { kind: "refused", reason: "business_conflict", detail };
+  }
+  return undefined;
+}
+
+/** For the parts of a key. DynamoDB returns a number in its own spelling. */
+const isSameValue = (a: Item[string], b: Item[string]): boolean =>
+  a.N === undefined ? isDeepStrictEqual(a, b) : Number(a.N) === Number(b.N);
 
 const verbOf = ({ item }: Write): string => (item.ConditionCheck ? "check" : "change");

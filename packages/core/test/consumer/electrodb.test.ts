@@ -191,3 +191,66 @@ test("conditional puts of two rows are recorded together, or superseded together
   expect(await world.rows.inbox("700")).toMatchObject({ wrote: keys.map((key) => ({ key })) });
   for (const key of keys) expect(await world.rows.get("Seats", key)).toMatchObject({ yen: 700 });
 });
+
+test("a row that differs from composite() is a conflict, and only the app's own condition supersedes", async () => {
+  const Ticket = new Entity(
+    {
+      model: { service: "test", entity: "ticket", version: "1" },
+      attributes: {
+        id: { type: "string", required: true },
+        team: { type: "string", field: "team-name" },
+        floor: { type: "number" },
+        state: { type: "string" },
+        version: { type: "number" },
+      },
+      indexes: {
+        byKey: { pk: { field: "hall", composite: ["id"] }, sk: { field: "seat", composite: [] } },
+        byOwner: {
+          index: "byOwner",
+          pk: { field: "byOwner", composite: ["team", "floor", "state"] },
+        },
+      },
+    },
+    { table: "Seats" },
+  );
+  const key = { id: "T" };
+  const home = { team: "red", floor: 1 };
+  const change = (version: number, stated = home) =>
+    Ticket.patch(key)
+      .set({ state: "open", version })
+      .composite(stated)
+      .where((is, { lt }) => lt(is.version, version));
+  const steps: [BusinessWrite, string][] = [
+    [Ticket.put({ ...key, ...home, state: "new", version: 1 }), "sent"],
+    [change(3), "sent"],
+    [change(2), "superseded"],
+    [change(4, { ...home, team: "blue" }), "has another team-name than its composite()"],
+    [change(4, { ...home, floor: 2 }), "has another floor than its composite()"],
+    // The app's own eq, on a part of the key that it sets, and on one of a key that stays.
+    [change(4).where((is, { eq }) => eq(is.state, "new")), "superseded"],
+    [
+      Ticket.patch(key)
+        .set({ version: 4 })
+        .where((is, { eq }) => eq(is.team, "blue")),
+      "superseded",
+    ],
+    [change(4), "sent"],
+  ];
+  const step = defineEvent({
+    type: "step",
+    schema: z.object({ index: z.int() }),
+    eventId: ({ index }) => `step-${index}`,
+    write: ({ index }) =>
+      steps.slice(index, index + 1).map(([write]) => (index > 0 ? unlessSuperseded(write) : write)),
+    notify: () => ({}),
+  });
+  const world = await startWorld({ tables: { Seats: table }, registry: createRegistry([step]) });
+  onTestFinished(world.stop);
+  for (const [index, [, expected]] of steps.entries()) {
+    const { events } = await world.process([message({ type: "step", index })]);
+    expect(JSON.stringify(events[0]?.outcome), `step ${index}`).toContain(
+      expected.includes(" ") ? expected : `"kind":"${expected}"`,
+    );
+  }
+  expect(await world.deadLetters()).toMatchObject(Array(2).fill({ reason: "business_conflict" }));
+});
