@@ -22,6 +22,8 @@ const S3ObjectCreated = z.object({
  * A document was uploaded to the orders' bucket. It writes no row and is only published.
  * Overwriting an object is a new event, so the id includes the version. A bucket without versions
  * sends null, "null" or nothing; S3's sequencer is used then.
+ *
+ * This id fits only uploads. docs/messages.md has one for tags, deletions and S3's other events.
  */
 export const documentUploaded = defineEvent({
   type: "s3.ObjectCreated",

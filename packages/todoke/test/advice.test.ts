@@ -137,6 +137,21 @@ const producers = {
     send: (key, n) =>
       fromSns({ type: "cache.failedOver", "ElastiCache:FailoverComplete": `node-${n}` }, key),
   },
+  "s3.ObjectTagging": {
+    key: { name: "b", key: "k", eventTime: at },
+    id: `s3://b/k#e#ObjectTagging:Put#${at}`,
+    send: ({ name, key, eventTime }, size) => ({
+      body: {
+        Records: [
+          {
+            eventName: "ObjectTagging:Put",
+            eventTime,
+            s3: { bucket: { name }, object: { key, eTag: "e", size } },
+          },
+        ],
+      },
+    }),
+  },
   "Scheduled Event": {
     key: { arn: "arn", time: at },
     id: `arn#${at}`,
@@ -260,6 +275,56 @@ test("SNS's subject gives the type only on its topic, and two equal notices are 
   );
   expect(outcomes).toEqual(["recorded", "recorded", "duplicate", "unknown_type", "recorded"]);
   expect(events[0]).toMatchObject({ notification: { body: { node: "node", at } } });
+});
+
+test("of two renames in one millisecond the later one stays", async () => {
+  const rename = (renameId: string, fraction: string, n: number) =>
+    producers["customer.renamed"].send(
+      { renameId, renamedAt: `2026-03-01T09:00:00.${fraction}Z` },
+      n,
+    );
+  expect(await deliver([rename("a", "123900", 1), rename("b", "123100", 2)])).toMatchObject({
+    outcomes: ["recorded", "superseded"],
+    rows: [{ name: "N1" }],
+  });
+});
+
+test("times sort as strings with any number of digits, and whole milliseconds stay ISO 8601", () => {
+  const seconds = [
+    "00",
+    "00.000001",
+    "00.1",
+    "00.123",
+    "00.123000001",
+    "00.12301",
+    "00.1239",
+    "00.124",
+  ];
+  const times = seconds.map((one) => page.time.parse(`2026-03-01T18:00:${one}+0900`));
+  expect([...new Set(times)].toSorted()).toEqual(times);
+  // Rows and ids have this text.
+  expect(page.time.parse("2026-03-01T18:00:00.123000+09:00")).toBe("2026-03-01T09:00:00.123Z");
+  expect(times.at(-2)?.slice(0, 24)).toBe("2026-03-01T09:00:00.123Z");
+});
+
+test.each([
+  // Users have stored receipts under the first five.
+  ["ObjectCreated:Put", { versionId: "v", sequencer: "s" }, "v"],
+  ["ObjectCreated:Copy", { versionId: "null", sequencer: "s" }, "s"],
+  ["ObjectRemoved:DeleteMarkerCreated", { versionId: "v", sequencer: "s" }, "v"],
+  ["ObjectRemoved:Delete", { sequencer: "s" }, "s"],
+  ["LifecycleExpiration:Delete", { sequencer: "s" }, "s"],
+  ["ObjectRemoved:Delete", { versionId: "v", sequencer: "s" }, "v#ObjectRemoved:Delete"],
+  ["ObjectTagging:Delete", { versionId: "v" }, `v#ObjectTagging:Delete#${at}`],
+  ["ObjectAcl:Put", { eTag: "e" }, `e#ObjectAcl:Put#${at}`],
+  ["ObjectRestore:Completed", { sequencer: "s" }, `s#ObjectRestore:Completed#${at}`],
+])("S3's %s with %j has an id of its own", async (eventName, object, id) => {
+  const s3 = { bucket: { name: "b" }, object: { key: "k", ...object } };
+  const { events } = await deliver([{ body: { Records: [{ eventName, eventTime: at, s3 }] } }], {
+    ...docs,
+    overrideType: () => "s3.ObjectTagging",
+  });
+  expect(events).toMatchObject([{ eventId: `s3://b/k#${id}` }]);
 });
 
 test("a slash in a shop's name does not merge two sales", async () => {
