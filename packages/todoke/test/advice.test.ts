@@ -274,7 +274,9 @@ test("SNS's subject gives the type only on its topic, and two equal notices are 
     { ...page.snsOptions, events: docs.events },
   );
   expect(outcomes).toEqual(["recorded", "recorded", "duplicate", "unknown_type", "recorded"]);
-  expect(events[0]).toMatchObject({ notification: { body: { node: "node", at } } });
+  expect(events[0]).toMatchObject({
+    notification: { body: expect.stringContaining(`"node":"node","at":"${at}"`) },
+  });
 });
 
 test("of two renames in one millisecond the later one stays", async () => {
