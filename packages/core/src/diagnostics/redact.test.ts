@@ -44,7 +44,7 @@ test.each([
     "sale.id: expected a string, got nothing",
   );
   expect(await faultOf(schema, { sale: { id: "S" } })).toBe(
-    "(sale.yen: expected a number, got nothing) or (sale.usd: expected a number, got nothing)",
+    "sale.yen: expected a number, got nothing, or sale.usd: expected a number, got nothing",
   );
 });
 
@@ -60,8 +60,8 @@ test("a union in Valibot's form names its fields, without their values", () => {
     issues: [inner("grams"), inner("ounces")],
   };
   expect(describeIssues([union], { parcel: { grams: "heavy", ounces: "heavy" } })).toBe(
-    '(parcel.grams: Invalid type: Expected number but received "…") or ' +
-      '(parcel.ounces: Invalid type: Expected number but received "…")',
+    'parcel.grams: Invalid type: Expected number but received "…", or ' +
+      'parcel.ounces: Invalid type: Expected number but received "…"',
   );
 });
 
@@ -76,5 +76,5 @@ test("a union in a union is explained, and deep or wide ones stay short", async 
   const deep = JSON.parse(`${'{"in":'.repeat(100)}1${"}".repeat(100)}`);
   expect((await faultOf(tree, deep)).length).toBeLessThan(500);
   const wide = z.union([..."abcdefgh"].map((name) => z.object({ [name]: z.string() })));
-  expect(await faultOf(wide, {})).toMatch(/^\(a: .*\(d: [^(]* or another option$/);
+  expect(await faultOf(wide, {})).toMatch(/^a: .*, or d: [^:]*, or another option$/);
 });

@@ -65,28 +65,28 @@ export function describeIssues(issues: readonly Issue[], payload: Json): string 
   // A recursive schema nests unions as deep as the payload, and each sentence may search the payload.
   let unionsLeft = MAX_UNIONS;
 
-  function sentencesOf(some: readonly Issue[], limit: number): string[] {
-    const sentences = some.slice(0, limit).flatMap(explain);
-    return some.length > limit ? [...sentences, `and ${some.length - limit} more`] : sentences;
-  }
-
-  function explain(issue: Issue): string[] {
+  function explain(issue: Issue): string {
     const options = unionsLeft > 0 ? optionsOf(issue) : [];
-    if (options.length === 0) return [sentenceOf(issue, payload)];
+    if (options.length === 0) return sentenceOf(issue, payload);
     unionsLeft -= 1;
     const nearest = options.toSorted((a, b) => a.length - b.length).slice(0, MAX_OPTIONS);
-    const all = nearest.map((option) => sentencesOf(option, MAX_ISSUES_OF_OPTION));
+    const all = nearest.map((option) => {
+      const others = option.length - MAX_ISSUES_OF_OPTION;
+      const sentences = option.slice(0, MAX_ISSUES_OF_OPTION).map(explain);
+      return others > 0 ? [...sentences, `${others} more`] : sentences;
+    });
     // An option that has all faults of an earlier one adds nothing.
     const distinct = all.filter(
       (own, index) => !all.slice(0, index).some((other) => other.every((one) => own.includes(one))),
     );
     const hasMore = options.length > MAX_OPTIONS;
-    if (distinct.length === 1 && !hasMore) return distinct.flat();
-    const texts = distinct.map((sentences) => `(${sentences.join("; ")})`);
-    return [[...texts, ...(hasMore ? ["another option"] : [])].join(" or ")];
+    const texts = distinct.map((sentences) => sentences.join(" and "));
+    return [...texts, ...(hasMore ? ["another option"] : [])].join(", or ");
   }
 
-  return sentencesOf(issues, MAX_ISSUES).join("; ");
+  const sentences = issues.slice(0, MAX_ISSUES).map(explain);
+  const others = issues.length - sentences.length;
+  return [...sentences, ...(others > 0 ? [`and ${others} more`] : [])].join("; ");
 }
 const MAX_ISSUES = 10;
 const MAX_UNIONS = 5;
