@@ -1,6 +1,6 @@
 // What event definitions import. The functions import the other modules of core directly.
 
-export { GiveUp, NotYet } from "./base/errors.ts";
+export { GiveUp, NotYet, RetryAfter } from "./base/errors.ts";
 export {
   type BusinessWrite,
   check,

@@ -1,5 +1,6 @@
 import { limits } from "./limits.ts";
 import type { DeadLetterReason } from "./reasons.ts";
+import { describeRequestedPause, type RequestedPause, readRequestedPause } from "./retry-after.ts";
 
 export type { DeadLetterReason };
 
@@ -30,6 +31,7 @@ export type RetryReason =
   | "not_committed"
   | "no_database"
   | "commit_unknown"
+  /** Also for `RetryAfter` in a SQL function. Version 0.5 must know each reason that is stored. */
   | "load_failed"
   | "behind_a_failure";
 
@@ -100,11 +102,40 @@ export class GiveUp extends Error {
   override readonly name = "GiveUp";
 }
 
-/** The app may return these by mistake, instead of throwing them. */
-export const isMeantToBeThrown = (result: unknown): result is NotYet | GiveUp =>
-  result instanceof NotYet || result instanceof GiveUp;
+/** What each `RetryAfter` asks for, if that can be read. It is no member, so that it is no public API. */
+const requestedPauses = new WeakMap<Error, RequestedPause | undefined>();
 
-/** @throws DefinitionFault for a returned `NotYet` or `GiveUp`. Its event would be recorded at once. */
+/**
+ * Throw it in `load`, in a SQL function or in a subscriber to lengthen the pause before the retry. It
+ * counts as a failure, like any other error. On a FIFO queue, the rest of its message group waits too.
+ *
+ * The pause is the longer of the usual one and the request, which is capped at 15 minutes. It is the
+ * usual one if the value cannot be read, if SQS refuses, or if the queue might delete the message before
+ * its receives are used up.
+ *
+ * @example
+ * if (response.status === 429) throw new RetryAfter(response.headers.get("retry-after"));
+ */
+export class RetryAfter extends Error {
+  override readonly name = "RetryAfter";
+
+  /** @param when seconds, a time, or the text of a `Retry-After` header, which may be missing */
+  constructor(when: number | Date | string | null | undefined, options?: ErrorOptions) {
+    const pause = readRequestedPause(when);
+    super(describeRequestedPause(pause), options);
+    requestedPauses.set(this, pause);
+  }
+}
+
+/** @returns undefined unless the error is a `RetryAfter` whose value can be read */
+export const requestedPauseOf = (error: unknown): RequestedPause | undefined =>
+  error instanceof RetryAfter ? requestedPauses.get(error) : undefined;
+
+/** The app may return these by mistake, instead of throwing them. */
+export const isMeantToBeThrown = (result: unknown): result is NotYet | GiveUp | RetryAfter =>
+  result instanceof NotYet || result instanceof GiveUp || result instanceof RetryAfter;
+
+/** @throws DefinitionFault for such a result. Its event would be recorded at once. */
 export function assertNotReturned(result: unknown): void {
   if (isMeantToBeThrown(result))
     throw new DefinitionFault(`It returned ${result.name}. Throw it instead`);

@@ -52,6 +52,9 @@ export const limits = {
   /** How long an event waits with `NotYet`, unless it states another time. */
   defaultWaitSeconds: 3_600,
 
+  /** The longest pause that `RetryAfter` gets. */
+  maxRequestedPauseSeconds: 15 * 60,
+
   /** An app may delete older rows of `send` with `tx`. From then on, a missing row is no rollback. */
   stampDays: 30,
 

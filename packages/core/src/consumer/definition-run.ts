@@ -4,6 +4,7 @@ import {
   GiveUp,
   NotYet,
   type Refusal,
+  RetryAfter,
   WriteRefused,
 } from "../base/errors.ts";
 import { type Json, type JsonObject, parseJson } from "../base/json.ts";
@@ -151,7 +152,7 @@ export const redacted = ({ reason, detail, quoted = [] }: Quoting, run: Run): Re
  * retry would fail again. The event becomes a dead letter at once.
  */
 export function refuseAfter(error: unknown, run: Run): RefusedEvent {
-  const detail = `${run.step} failed: ${error instanceof NotYet ? CANNOT_WAIT : ""}${describe(error, run)}`;
+  const detail = `${run.step} failed: ${adviceFor(error)}${describe(error, run)}`;
   return { ...refuse(reasonOf(error), detail, run), thrown: { error } };
 }
 
@@ -160,7 +161,10 @@ function reasonOf(error: unknown): DeadLetterReason {
   return error instanceof WriteRefused ? "write_refused" : "definition_failed";
 }
 
-const CANNOT_WAIT = "NotYet has no effect here. Throw it in load() or in a SQL function. ";
+const adviceFor = (error: unknown): string =>
+  error instanceof NotYet || error instanceof RetryAfter
+    ? `${error.name} has no effect here. Throw it in load() or in a SQL function. `
+    : "";
 
 export const refuse = (reason: DeadLetterReason, detail: string, run: Run): RefusedEvent => ({
   kind: "refused",

@@ -1,5 +1,5 @@
 // Watches a call of the app's load(): its time, and mistakes that would silently give a wrong decision.
-import { assertNotReturned, DefinitionFault, GiveUp, NotYet } from "../base/errors.ts";
+import { assertNotReturned, DefinitionFault, GiveUp, NotYet, RetryAfter } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
 import { type Getter, RowUnread } from "../definition/get.ts";
 import type { Warn } from "../diagnostics/warnings.ts";
@@ -79,6 +79,8 @@ async function findMistakes(load: () => unknown, getter: Getter, warn: Warn): Pr
       warn({ code: "load_reads_unguarded" });
     return value;
   } catch (error) {
+    if (error === RetryAfter)
+      throw new DefinitionFault("It threw the class RetryAfter. Use throw new RetryAfter(seconds)");
     const name = error === NotYet ? "NotYet" : error === GiveUp && "GiveUp";
     if (!name) throw error;
     throw new DefinitionFault(`It threw the class ${name}. Use throw new ${name}, with a text`);

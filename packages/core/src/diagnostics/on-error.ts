@@ -18,7 +18,8 @@ export interface FailedEvent {
  * Gets each error of the app's code as it was thrown, at the end of the batch. Todoke waits up to three
  * seconds for it. If it throws or takes longer, that is a warning, and no result changes.
  *
- * - The error is not redacted. If a SQL function in `once` has thrown, its error is in `error.cause`.
+ * - The error is not redacted. If a SQL function in `once` has thrown, its error is in `error.cause`,
+ *   unless it is `RetryAfter`.
  * - `NotYet` is reported only when its wait is over.
  * - Invalid payloads, crashes and Todoke's own calls to AWS are not reported: the app has thrown nothing.
  * - `todoke/test` does not call it. Its results have the errors.

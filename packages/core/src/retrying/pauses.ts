@@ -1,20 +1,43 @@
-// Shortens the pause of failed messages, by changing their visibility.
+// Sets the pause of failed messages, by changing their visibility: shorter for a quick retry, and longer
+// after `RetryAfter`.
 import pMap from "p-map";
 import { inBatches } from "../base/batches.ts";
 import { errorName } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
-import { abortBefore, type Random, type TimeLeft } from "../base/time.ts";
+import type { RequestedPause } from "../base/retry-after.ts";
+import { abortBefore, type Clock, type Random, type TimeLeft } from "../base/time.ts";
 import type { Warnings } from "../diagnostics/warnings.ts";
 import { type QueueRecord, receiveCount } from "../messages/message.ts";
 import { messageGroupOf } from "../messages/message-group.ts";
 import { type LazySqs, loadSqs, queueUrlOf } from "./client.ts";
 import { quickPauseSeconds, type RetryPolicy } from "./policy.ts";
+import { outlastsReceives, type QueueSettings, readQueueSettings } from "./queue-settings.ts";
 
 export interface Pausing {
   readonly sqs: LazySqs;
   readonly retryPolicy: RetryPolicy;
   readonly random: Random;
+  readonly clock: Clock;
   readonly warn?: Warnings;
+}
+
+interface Failures {
+  /** Epoch milliseconds. SQS counts an unchanged pause from the receive. */
+  readonly receivedAt: number;
+  /** The messages of one batch that SQS must deliver again, in their order. */
+  readonly failed: readonly QueueRecord[];
+  /** One for each event that has thrown `RetryAfter`. A message can have several. */
+  readonly requests: readonly { readonly record: QueueRecord; readonly pause: RequestedPause }[];
+}
+
+/** Times are epoch milliseconds. */
+export interface Pauses {
+  /** When they were set. */
+  readonly now: number;
+  /** For the later pauses. */
+  readonly policy: RetryPolicy;
+  /** When SQS can deliver the message again. */
+  nextAt(record: QueueRecord): number;
 }
 
 interface Change {
@@ -28,36 +51,87 @@ const RESERVE_MILLISECONDS = 500;
 
 /**
  * It never throws. SQS delivers nothing of a FIFO group while one of its messages is hidden. So all
- * messages of a group get the pause of the first, and it is short only if SQS has changed them all.
- *
- * @param failed the messages of one batch that SQS must deliver again, in their order
- * @returns the pause in seconds by message id, for the messages that return early
+ * messages of a group get the same pause, and they return when the last of them is visible.
  */
-export async function shortenPauses(
-  failed: readonly QueueRecord[],
+export async function setPauses(
+  { receivedAt, failed, requests }: Failures,
   timeLeft: TimeLeft,
   pausing: Pausing,
-): Promise<ReadonlyMap<string, number>> {
+): Promise<Pauses> {
+  const { sqs, clock, random } = pausing;
+  const callTime = () => Math.min(timeLeft() - RESERVE_MILLISECONDS, TIMEOUT_MILLISECONDS);
+  const queueArn = requests[0]?.record.eventSourceARN;
+  const queue =
+    queueArn !== undefined && callTime() > 0
+      ? await readQueueSettings(queueArn, sqs, () => abortBefore(callTime, 0))
+      : undefined;
+  const policy = withSettings(pausing.retryPolicy, queue);
+  const unchangedAt = receivedAt + policy.pauseSeconds * 1_000;
+
+  /** @returns undefined if the group keeps the queue's visibility timeout */
+  function secondsFor(group: readonly QueueRecord[]): number | undefined {
+    const quick = quickPauseSeconds(group[0] ? receiveCount(group[0]) : 0, policy, random);
+    if (queue === undefined) return quick;
+    const now = clock();
+    const requested = longestRequestSeconds(group, requests, now);
+    const usual = quick ?? Math.max(0, unchangedAt - now) / 1_000;
+    const isSafe = (record: QueueRecord) =>
+      outlastsReceives(record, now + requested * 1_000, policy, queue);
+    return requested > usual && group.every(isSafe) ? requested : quick;
+  }
+
   const byGroup = Map.groupBy(failed, (record) => messageGroupOf(record) ?? record);
-  const groups = [...byGroup.values()].map((group): Change[] => {
-    const attempt = group[0] ? receiveCount(group[0]) : 0;
-    const seconds = quickPauseSeconds(attempt, pausing.retryPolicy, pausing.random);
-    return seconds === undefined ? [] : group.map((record) => ({ record, seconds }));
+  const groups = Array.from(byGroup.values(), (records) => ({
+    records,
+    seconds: secondsFor(records),
+  }));
+  const changes = groups.flatMap(({ records, seconds }): Change[] =>
+    seconds === undefined ? [] : records.map((record) => ({ record, seconds })),
+  );
+  const batches = inBatches(changes, { maxEntries: limits.queueBatchEntries });
+  const send = (batch: readonly Change[]) => changeVisibility(batch, callTime, pausing);
+  const made = (await pMap(batches, send, { concurrency: limits.concurrency })).flat();
+
+  const now = clock();
+  const changedAt = new Map(made.map(({ record, seconds }) => [record, now + seconds * 1_000]));
+  const returns = groups.flatMap(({ records }) => {
+    const at = Math.max(...records.map((record) => changedAt.get(record) ?? unchangedAt));
+    return records.map(({ messageId }) => [messageId, at] as const);
   });
-  const batches = inBatches(groups.flat(), { maxEntries: limits.queueBatchEntries });
-  const send = (batch: readonly Change[]) => changeVisibility(batch, timeLeft, pausing);
-  const changed = new Set((await pMap(batches, send, { concurrency: limits.concurrency })).flat());
-  const whole = groups.filter((group) => group.every((change) => changed.has(change)));
-  return new Map(whole.flat().map(({ record, seconds }) => [record.messageId, seconds]));
+  const returnsAt = new Map(returns);
+  return {
+    now,
+    policy,
+    nextAt: ({ messageId }) => Math.max(now, returnsAt.get(messageId) ?? unchangedAt),
+  };
+}
+
+/** With an assumed visibility timeout, a request could shorten the real one. */
+function withSettings(policy: RetryPolicy, queue: QueueSettings | undefined): RetryPolicy {
+  if (queue === undefined || !policy.isAssumed) return policy;
+  const { visibilitySeconds: pauseSeconds, maxReceives: maxAttempts = policy.maxAttempts } = queue;
+  return { isQuick: policy.isQuick, pauseSeconds, maxAttempts };
+}
+
+/** Whole seconds, rounded up and without jitter, so that no retry comes earlier than requested. */
+function longestRequestSeconds(
+  group: readonly QueueRecord[],
+  requests: Failures["requests"],
+  now: number,
+): number {
+  const longest = requests
+    .filter(({ record }) => group.some(({ messageId }) => messageId === record.messageId))
+    .map(({ pause }) => ("at" in pause ? (pause.at - now) / 1_000 : pause.seconds))
+    .reduce((a, b) => Math.max(a, b), 0);
+  return Math.min(Math.ceil(longest), limits.maxRequestedPauseSeconds);
 }
 
 /** @returns the changes that SQS has made. It answers 200 also if some have failed. */
 async function changeVisibility(
   changes: readonly Change[],
-  timeLeft: TimeLeft,
+  callTime: TimeLeft,
   { sqs, warn }: Pausing,
 ): Promise<Change[]> {
-  const callTime = () => Math.min(timeLeft() - RESERVE_MILLISECONDS, TIMEOUT_MILLISECONDS);
   if (callTime() <= 0) return [];
   try {
     const { client, commands } = await loadSqs(sqs);

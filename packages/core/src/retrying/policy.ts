@@ -10,6 +10,8 @@ export interface RetryPolicy {
   readonly pauseSeconds: number;
   /** Receives before SQS gives up on a message. */
   readonly maxAttempts: number;
+  /** The function was not told its policy, so the queue may have other settings. */
+  readonly isAssumed?: true;
 }
 
 /** After the first receive, the second, and so on. */
@@ -20,6 +22,7 @@ export const DEFAULT_RETRY_POLICY: RetryPolicy = {
   isQuick: false,
   pauseSeconds: limits.visibilitySeconds,
   maxAttempts: limits.maxReceives,
+  isAssumed: true,
 };
 
 /**

@@ -1,16 +1,16 @@
 // The end of a batch with failures, for the consumer and for subscribers: the failed messages get
 // their pause, each retrying event gets its row, and the rows of finished events are removed.
-import { NotYet, type Thrown } from "../base/errors.ts";
-import { type Clock, isoTime, type TimeLeft } from "../base/time.ts";
+import { NotYet, requestedPauseOf, type Thrown } from "../base/errors.ts";
+import { isoTime, type TimeLeft } from "../base/time.ts";
 import { readLabel } from "../messages/attributes.ts";
 import { causedByOf } from "../messages/caused-by.ts";
 import { type QueueRecord, receiveCount } from "../messages/message.ts";
 import { messageGroupOf } from "../messages/message-group.ts";
 import type { RetryColumns, WaitColumns } from "../ops/columns.ts";
 import type { OpsRow } from "../ops/kinds.ts";
-import { type Pausing, shortenPauses } from "./pauses.ts";
+import { type Pausing, setPauses } from "./pauses.ts";
 import { laterPausesSeconds, type RetryPolicy } from "./policy.ts";
-import type { RetryRows, RetryUpdate } from "./rows.ts";
+import { isUntried, type RetryRows, type RetryUpdate } from "./rows.ts";
 
 /** An event that this delivery has not finished. */
 export interface RetryingEvent extends Pick<RetryColumns, "reason" | "dependency" | "error"> {
@@ -36,7 +36,6 @@ export interface EndOfBatch {
 export interface Retrying extends Pausing {
   /** Undefined for a subscriber that has no link to Ops. */
   readonly retryRows: RetryRows | undefined;
-  readonly clock: Clock;
 }
 
 /** It never throws, and changes no result. An ordinary batch makes no call. */
@@ -45,20 +44,21 @@ export async function retryLater(
   timeLeft: TimeLeft,
   context: Retrying,
 ): Promise<void> {
-  const { retryRows, retryPolicy, clock } = context;
+  const { retryRows } = context;
   const pauseAndSave = async () => {
+    const failures = { receivedAt, failed, requests: retrying.flatMap(requestOf) };
     // First, because a row must say when its event really returns.
-    const pauses = await shortenPauses(failed, timeLeft, context);
-    const now = clock();
-    const updates = retrying.map((event) => {
-      const seconds = pauses.get(event.record.messageId);
-      const unchangedAt = Math.max(now, receivedAt + retryPolicy.pauseSeconds * 1_000);
-      const nextAt = seconds === undefined ? unchangedAt : now + seconds * 1_000;
-      return toUpdate(event, now, nextAt, retryPolicy);
-    });
+    const { now, nextAt, policy } = await setPauses(failures, timeLeft, context);
+    const updates = retrying.map((event) => toUpdate(event, now, nextAt(event.record), policy));
     await retryRows?.save(updates, timeLeft);
   };
   await Promise.all([pauseAndSave(), retryRows?.remove(finishedRows, timeLeft)]);
+}
+
+/** An event that has thrown it in `write` is a dead letter, but can be behind a failure of its message. */
+function requestOf({ record, reason, thrown }: RetryingEvent) {
+  const pause = isUntried(reason) ? undefined : requestedPauseOf(thrown?.error);
+  return pause ? [{ record, pause }] : [];
 }
 
 function toUpdate(

@@ -67,10 +67,11 @@ export function createBatchHandler(given: BatchContext) {
     // The function is not told its timeout, but nearly all of it is left here.
     const { visibilitySeconds } = deliveryOf({ timeoutSeconds: Math.ceil(timeLeft() / 1_000) });
     // A queue that the app has made may allow few receives, which quick retries would use up.
-    const retryPolicy = context.retryPolicy ?? {
+    const retryPolicy: RetryPolicy = context.retryPolicy ?? {
       isQuick: false,
       pauseSeconds: visibilitySeconds,
       maxAttempts: limits.maxReceives,
+      isAssumed: true,
     };
     const retrying = { ...context, retryPolicy, retryRows };
     const deliveries = records.map(toDelivery);

@@ -1,6 +1,6 @@
 // `once`: a handler's writes, in one transaction with the subscriber's receipt.
 import { inspect } from "node:util";
-import { DefinitionFault, errorText, GiveUp, NotYet, WriteRefused } from "../base/errors.ts";
+import { DefinitionFault, errorText, GiveUp, NotYet, RetryAfter, WriteRefused } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
 import type { TimeLeft } from "../base/time.ts";
 import { toBusinessWrites, type WriteInput } from "../definition/business-write.ts";
@@ -155,10 +155,11 @@ export function createOnce(
         warn(warning);
         throw new OnceInterrupted(retry("unavailable", warningText(warning)));
       }
-      case "given-back":
-        throw outcome.thrown?.error instanceof NotYet
-          ? outcome.thrown.error
-          : new OnceInterrupted(outcome);
+      case "given-back": {
+        const error = outcome.thrown?.error;
+        if (error instanceof NotYet || error instanceof RetryAfter) throw error;
+        throw new OnceInterrupted(outcome);
+      }
       default:
         throw new OnceInterrupted(NO_RESULT);
     }

@@ -1,0 +1,64 @@
+// Whether a queue keeps a message long enough for a longer pause. SQS deletes a message at the end of
+// the retention, and tells no one. So the receives must be used up before that: they make it a dead letter.
+import { isJsonObject, parseJson } from "../base/json.ts";
+import { limits } from "../base/limits.ts";
+import { type QueueRecord, receiveCount } from "../messages/message.ts";
+import { type LazySqs, loadSqs, queueUrlOf } from "./client.ts";
+import { laterPausesSeconds, type RetryPolicy } from "./policy.ts";
+
+export interface QueueSettings {
+  readonly visibilitySeconds: number;
+  readonly retentionSeconds: number;
+  /** Undefined without a dead-letter queue. The receives are then never used up. */
+  readonly maxReceives: number | undefined;
+}
+
+/**
+ * It asks SQS, because the app may have made the queue itself. Lambda needs the same permission to read
+ * the queue, so every role has it.
+ *
+ * @returns undefined if SQS does not tell. It never throws.
+ */
+export async function readQueueSettings(
+  queueArn: string,
+  sqs: LazySqs,
+  abort: () => AbortSignal,
+): Promise<QueueSettings | undefined> {
+  try {
+    const { client, commands } = await loadSqs(sqs);
+    const command = new commands.GetQueueAttributesCommand({
+      QueueUrl: queueUrlOf(queueArn),
+      AttributeNames: ["VisibilityTimeout", "MessageRetentionPeriod", "RedrivePolicy"],
+    });
+    const { Attributes = {} } = await client.send(command, { abortSignal: abort() });
+    const visibilitySeconds = Number(Attributes.VisibilityTimeout);
+    const retentionSeconds = Number(Attributes.MessageRetentionPeriod);
+    if (Number.isNaN(visibilitySeconds + retentionSeconds)) return undefined;
+    const redrive = parseJson(Attributes.RedrivePolicy ?? "");
+    // SQS gives the count as a number or as a text.
+    const maxReceives = (isJsonObject(redrive) && Number(redrive.maxReceiveCount)) || undefined;
+    return { visibilitySeconds, retentionSeconds, maxReceives };
+  } catch {
+    return undefined;
+  }
+}
+
+/** The last day of 14 is left for late deliveries, and for the sweeper: a moved message keeps its age. */
+const USABLE_RETENTION = (limits.queueRetentionDays - 1) / limits.queueRetentionDays;
+
+/**
+ * Counts the later pauses as usual ones. That is enough, because each longer one is checked again.
+ *
+ * @param nextAt the end of this pause, in epoch milliseconds
+ */
+export function outlastsReceives(
+  record: QueueRecord,
+  nextAt: number,
+  policy: RetryPolicy,
+  { retentionSeconds, maxReceives }: QueueSettings,
+): boolean {
+  if (maxReceives === undefined) return false;
+  const later = laterPausesSeconds(receiveCount(record), { ...policy, maxAttempts: maxReceives });
+  const ageSeconds = (nextAt - Number(record.attributes.SentTimestamp)) / 1_000;
+  return ageSeconds + later <= retentionSeconds * USABLE_RETENTION;
+}
