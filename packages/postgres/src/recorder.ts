@@ -1,7 +1,7 @@
 // The step in Postgres: one SQL transaction for each event. Afterwards the caller records the events
 // in DynamoDB. After a crash in between, SQS redelivers the event. Its receipt exists, so its rows
 // are not written again, but it must still go on to DynamoDB and be published.
-import { assertNotReturned, NotYet } from "@todoke/core/base/errors";
+import { assertNotReturned, NotYet, RetryAfter } from "@todoke/core/base/errors";
 import { limits } from "@todoke/core/base/limits";
 import { backoffMilliseconds, type TimeLeft } from "@todoke/core/base/time";
 import { unknownOptionsOfError } from "@todoke/core/diagnostics/unknown-options";
@@ -224,6 +224,10 @@ async function commitEvent(slot: PreparedSlot, step: Step): Promise<void> {
             waitSeconds,
             thrown: { error },
           });
+        }
+        if (error instanceof RetryAfter) {
+          const text = `The SQL function failed: ${sql.describeError(error)}`;
+          return end({ ...retry("load_failed", text), thrown: { error } });
         }
         if (reason === "definition_failed" && stopWatching(slot, error)) continue;
         if (reason !== "business_conflict" || !mayBeRace || sql.hasChangedInput?.()) {

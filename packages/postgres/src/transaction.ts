@@ -5,6 +5,7 @@ import {
   errorText,
   GiveUp,
   NotYet,
+  RetryAfter,
   type Thrown,
   WriteRefused,
 } from "@todoke/core/base/errors";
@@ -231,7 +232,8 @@ async function writeFailure<Tx>(
 ): Promise<TransactionFailure> {
   // NotYet is checked first. The function may catch an SQL error, such as a missing foreign key,
   // and throw NotYet instead. The transaction is then aborted, but the event must wait.
-  if (error instanceof NotYet) return definitionFailure(error);
+  // The same holds for RetryAfter.
+  if (error instanceof NotYet || error instanceof RetryAfter) return definitionFailure(error);
   const failure = await findCause(error, tx, transaction);
   // The function may catch a violated constraint, and refuse in its own way. If that error has the
   // violation as its cause, the reason stays, so that a missing parent row is still awaited.
