@@ -226,7 +226,7 @@ async function commitEvent(slot: PreparedSlot, step: Step): Promise<void> {
           });
         }
         if (error instanceof RetryAfter) {
-          const text = `The SQL function failed: ${sql.describeError(error)}`;
+          const text = `transaction() failed: ${sql.describeError(error)}`;
           return end({ ...retry("load_failed", text), thrown: { error } });
         }
         if (reason === "definition_failed" && stopWatching(slot, error)) continue;

@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { defineEvent, type EventType, NotYet } from "@todoke/core";
+import { defineEvent, type EventType, NotYet, RetryAfter } from "@todoke/core";
 import { createRegistry } from "@todoke/core/definition/event";
 import { warningText } from "@todoke/core/diagnostics/warnings";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
@@ -133,6 +133,27 @@ describe.each(clients)("$name", ({ open }) => {
     });
     expect(await consumer(event)(randomUUID())).toMatchObject([
       { kind: "given-back", why: "not_yet", error: expect.stringContaining("No user") },
+    ]);
+    expect([await changes(), await world.receipts()]).toEqual([0, 0]);
+  });
+
+  test("RetryAfter rolls back and is retried, also with an SQL error as its cause", async () => {
+    const event = defineEvent({
+      ...base,
+      write: () =>
+        client.run(async (query) => {
+          await query("insert into changes default values");
+          await query("select 1 / 0").catch((cause) =>
+            Promise.reject(new RetryAfter(60, { cause })),
+          );
+        }),
+    });
+    expect(await consumer(event)(randomUUID())).toMatchObject([
+      {
+        kind: "given-back",
+        why: "load_failed",
+        error: expect.stringMatching(/^transaction\(\) failed: RetryAfter: .* 60 s/),
+      },
     ]);
     expect([await changes(), await world.receipts()]).toEqual([0, 0]);
   });

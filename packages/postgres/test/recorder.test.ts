@@ -1,4 +1,4 @@
-import { GiveUp, NotYet, WriteRefused } from "@todoke/core/base/errors";
+import { GiveUp, NotYet, RetryAfter, WriteRefused } from "@todoke/core/base/errors";
 import { processBatch } from "@todoke/core/consumer/process";
 import { warningText } from "@todoke/core/diagnostics/warnings";
 import { createRecorder } from "@todoke/core/recording/record";
@@ -512,6 +512,7 @@ describe("a subscriber's once()", () => {
   test.each([
     [new GiveUp("No account"), { kind: "given-up" }],
     [new NotYet("No account"), { kind: "given-back", why: "not_yet" }],
+    [new RetryAfter(60), { kind: "given-back", why: "handler_failed" }],
   ])("passes on %s from the function, and writes nothing", async (error, outcome) => {
     const work = client.run(async (query) => {
       await query("update balances set yen = 7 where id = 'taro'");
