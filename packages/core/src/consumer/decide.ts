@@ -75,8 +75,10 @@ async function loadAndDecide(
   const decision = (result: Decision["result"]) => ({ guards: getter.guards(), result });
   try {
     const { context, reads } = contextOf(identified.eventId, run);
+    // Only load() gets it. Each delivery must give write() and notify() the same input.
+    const attempt = receiveCount(run.arrival.record) || 1;
     const value = await watchLoad(
-      (signal) => identified.load?.({ ...context, get: getter.get, signal }),
+      (signal) => identified.load?.({ ...context, get: getter.get, signal, attempt }),
       { getter, timeoutMilliseconds, warn: warnerOf(run) },
     );
     const content = decideFromLoaded({ value, guards: getter.guards(), reads }, identified, run);

@@ -10,7 +10,7 @@ import { withUnlistedSns } from "../messages/sns.ts";
 import { copyOf } from "../values/copy.ts";
 import { type BusinessWrite, toBusinessWrites, type WriteInput } from "./business-write.ts";
 import type { NotificationContent } from "./notification.ts";
-import type { EventContext, EventOptions, LoadContext } from "./options.ts";
+import type { EventContext, EventOptions, LoadContext, WithAttempt } from "./options.ts";
 
 export { type BusinessWrite, unlessSuperseded } from "./business-write.ts";
 export type { EventContext, EventDefinition } from "./options.ts";
@@ -120,7 +120,7 @@ export function defineEvent<
   Loaded = undefined,
   Writes extends readonly WriteInput[] = readonly WriteInput[],
 >(
-  definition: EventOptions<Schema, Type, Content, Loaded, Writes>,
+  definition: EventOptions<Schema, Type, Content, Loaded, Writes, LoadContext & WithAttempt>,
 ): EventType<Type, OptionalBodyOf<Content>, StandardSchemaV1.InferInput<Schema>> {
   const {
     type,
@@ -168,7 +168,8 @@ export function defineEvent<
         eventId: eventId(value, withUnlistedSns(message)),
         identity: () => (identity ? identity(payload, withUnlistedSns(message)) : payload),
         // Copies, so that no function sees changes that another one, or an earlier run, has made.
-        load: load && ((context) => load(copyOf(value), context)),
+        load:
+          load && ((context) => load(copyOf(value), { ...context, attempt: context.attempt ?? 1 })),
         notify(context) {
           assertNotifyIsIntended(definition, unknownKeys);
           // See `ReadPayload.notify` for the missing null.

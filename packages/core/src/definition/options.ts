@@ -25,8 +25,17 @@ export interface LoadedContext<Loaded> extends EventContext {
   readonly loaded: Loaded;
 }
 
-/** The second argument of `load()`. */
-export interface LoadContext extends EventContext {
+/** What Todoke always adds to the context of `load()` and of a subscriber's handler. */
+export interface WithAttempt {
+  /**
+   * How often SQS has delivered the message, from 1. It can skip numbers, and restarts after a redrive.
+   * So it must not decide ids or rows.
+   */
+  readonly attempt: number;
+}
+
+/** The second argument of `load()`. `attempt` is optional, because apps' tests build this type by hand. */
+export interface LoadContext extends EventContext, Partial<WithAttempt> {
   readonly get: Get;
   /** Aborts when `load()` is out of time. Pass it to `fetch`. */
   readonly signal: AbortSignal;
@@ -39,6 +48,7 @@ export interface EventOptions<
   Content extends NotificationContent | null = NotificationContent | null,
   Loaded = undefined,
   Writes extends readonly WriteInput[] = readonly WriteInput[],
+  Context = LoadContext,
 > {
   /** As producers state it, e.g. `order.placed`, or an EventBridge detail-type. */
   readonly type: Type;
@@ -68,7 +78,8 @@ export interface EventOptions<
    * Reads rows or fetches data. It may run many times, so it must have no side effects. The event
    * commits only if the rows that it read with `get` are unchanged. Otherwise it is loaded again.
    *
-   * If it throws, the event is retried. Throw `NotYet` to wait for something that has not arrived.
+   * If it throws, the event is retried. Throw `NotYet` to wait for something that has not arrived,
+   * or `RetryAfter` for a longer pause.
    * Put it before `write` and `notify`, so that TypeScript can infer the type of `loaded`.
    *
    * With a Postgres `transaction()`, it runs again after a crash, and sees the committed rows. So do
@@ -76,7 +87,7 @@ export interface EventOptions<
    */
   readonly load?: (
     payload: StandardSchemaV1.InferOutput<Schema>,
-    context: LoadContext,
+    context: Context,
   ) => Loaded | PromiseLike<Loaded>;
   /**
    * Returns the business writes. They are committed together with the event's receipt, at most

@@ -88,6 +88,7 @@ export function createBatchHandler(given: BatchContext) {
       let hasCrashRow = false;
       const carrier: Carrier = {
         messageId: record.messageId,
+        attempt: receiveCount(record) || 1,
         isRepeated: receiveCount(record) > 1 || isResent(record),
         moveToUndelivered: (error, reason) =>
           moveToUndelivered(record, error, timeLeft, context.sqs, reason),

@@ -4,7 +4,7 @@ import type { AppError } from "../diagnostics/on-error.ts";
 import { keepIfTried } from "./removed-handler.ts";
 import {
   type Carrier,
-  type HandlerContext,
+  type DeliveredContext,
   handleNotification,
   type NotificationHandler,
   type ReceivedNotification,
@@ -12,7 +12,7 @@ import {
   type SubscriberOutcome,
 } from "./subscriber.ts";
 
-export type Handler = NotificationHandler<unknown, HandlerContext>;
+export type Handler = NotificationHandler<unknown, DeliveredContext>;
 
 /** The handler was not called. That is no failure of the subscriber, so there is no error. */
 interface NotStarted {

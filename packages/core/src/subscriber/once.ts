@@ -1,6 +1,13 @@
 // `once`: a handler's writes, in one transaction with the subscriber's receipt.
 import { inspect } from "node:util";
-import { DefinitionFault, errorText, GiveUp, NotYet, RetryAfter, WriteRefused } from "../base/errors.ts";
+import {
+  DefinitionFault,
+  errorText,
+  GiveUp,
+  NotYet,
+  RetryAfter,
+  WriteRefused,
+} from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
 import type { TimeLeft } from "../base/time.ts";
 import { toBusinessWrites, type WriteInput } from "../definition/business-write.ts";

@@ -3,6 +3,7 @@ import { isJsonObject, type Json, parseStructure } from "../base/json.ts";
 import type { Sleep, TimeLeft } from "../base/time.ts";
 import type { WriteInput } from "../definition/business-write.ts";
 import type { EventType } from "../definition/event.ts";
+import type { WithAttempt } from "../definition/options.ts";
 import { withoutPayload } from "../diagnostics/payload-values.ts";
 import type { Warn, Warning, Warnings } from "../diagnostics/warnings.ts";
 import { wasAwaited, watchTransactions } from "../hooks/unused-transactions.ts";
@@ -90,10 +91,10 @@ export interface SubscriberContext extends NotificationContext {
 }
 
 /**
- * The second argument of a handler. Apps' tests build the two smaller types by hand, so those must
- * not get new members.
+ * The second argument of a handler. Apps' tests build it and the two smaller types by hand, so they must
+ * not get new required members. That is why `attempt` is optional here.
  */
-export interface HandlerContext extends SubscriberContext {
+export interface HandlerContext extends SubscriberContext, Partial<WithAttempt> {
   /**
    * A UUID that is derived from `idempotencyKey`, so it is the same in every attempt. Pass it to
    * services that accept an idempotency key, such as Stripe. It is valid in an HTTP header.
@@ -104,7 +105,10 @@ export interface HandlerContext extends SubscriberContext {
   readonly idempotencyUuid: string;
 }
 
-/** To use `remember`, `send` or `idempotencyUuid`, pass `HandlerContext` as `Context`. */
+/** What a handler really gets, and the type of its context if it is written inline. */
+export type DeliveredContext = HandlerContext & WithAttempt;
+
+/** To use `remember`, `send`, `idempotencyUuid` or `attempt`, pass `HandlerContext` as `Context`. */
 export type NotificationHandler<Body = unknown, Context = NotificationContext> = (
   notification: ReceivedNotification<Body>,
   context: Context,
@@ -169,6 +173,8 @@ export interface Subscriber extends OnceOptions, Inbox {
 /** The message that has brought a notification. */
 export interface Carrier {
   readonly messageId: string;
+  /** SQS's receive count. A function without a queue has none. @default 1 */
+  readonly attempt?: number;
   /** @returns why it could not be moved to the undelivered queue, if it could not */
   moveToUndelivered(error: string, reason: GiveUpReason): Promise<NotMoved | undefined>;
   /** SQS has delivered it before, or an operator has sent it again. */
@@ -189,7 +195,7 @@ export interface Carrier {
  */
 export async function handleNotification(
   notification: ReceivedNotification,
-  handler: NotificationHandler<unknown, HandlerContext>,
+  handler: NotificationHandler<unknown, DeliveredContext>,
   timeLeft: TimeLeft,
   subscriber: Subscriber,
   carrier?: Carrier,
@@ -251,13 +257,14 @@ export async function handleNotification(
   };
   const idempotencyKey = claim.key;
   const idempotencyUuid = idempotencyUuidOf(idempotencyKey);
+  const attempt = carrier?.attempt ?? 1;
   try {
     const unused = new Set<SqlWrite>();
     await watchTransactions(unused, () =>
       runHandler(
         (steps) =>
           runInHandler(handlerRun, () =>
-            handler(notification, { idempotencyKey, idempotencyUuid, ...steps }),
+            handler(notification, { idempotencyKey, idempotencyUuid, attempt, ...steps }),
           ),
         { once, remember, send },
         warn,

@@ -17,7 +17,11 @@ import {
   handledTypes,
 } from "@todoke/core/subscriber/dispatch";
 import { isFilteredOut } from "@todoke/core/subscriber/filter";
-import { type ReceivedNotification, readNotification } from "@todoke/core/subscriber/subscriber";
+import {
+  type DeliveredContext,
+  type ReceivedNotification,
+  readNotification,
+} from "@todoke/core/subscriber/subscriber";
 import { PROBE_REACHED, type Probe, type Reach, readProbe } from "@todoke/core/telemetry/probe";
 import type { SubscriberName } from "@todoke/core/telemetry/subscriber-names";
 import type {
@@ -61,7 +65,7 @@ export type { SubscribedOptions, SubscriberOptions };
 /** The options of each handler that `createSubscriber` has made, for `trySubscriber`. */
 export const optionsOfHandlers = new WeakMap<
   object,
-  Pick<SubscriberOptions<[]>, "name" | "on"> & {
+  Pick<SubscriberOptions<[], DeliveredContext>, "name" | "on"> & {
     readonly warnings: readonly Warning[];
     /** A test uses it, so it needs no name and no inbox. */
     readonly onTried: (() => void) | undefined;
@@ -89,14 +93,18 @@ type SubscriberHandler = (
  * });
  */
 export function createSubscriber<Events extends readonly EventType[]>(
-  options: SubscriberOptions<Events> | SubscribedOptions<Events>,
+  options:
+    | SubscriberOptions<Events, DeliveredContext>
+    | SubscribedOptions<Events, DeliveredContext>,
 ): SubscriberHandler;
 // `Parameters<typeof createSubscriber>` reads the last signature. Apps can rely on its `name`.
 export function createSubscriber<Events extends readonly EventType[]>(
   options: SubscriberOptions<Events>,
 ): SubscriberHandler;
 export function createSubscriber<Events extends readonly EventType[]>(
-  options: SubscriberOptions<Events> | SubscribedOptions<Events>,
+  options:
+    | SubscriberOptions<Events, DeliveredContext>
+    | SubscribedOptions<Events, DeliveredContext>,
 ): SubscriberHandler {
   const call = { name: "createSubscriber", callee: createSubscriber };
   const warnings = checkSubscriberOptions(call, options, { needsInbox: true });

@@ -13,8 +13,11 @@ import {
 } from "@todoke/core/diagnostics/unknown-names";
 import { type Call, callSiteOf, unknownOptions } from "@todoke/core/diagnostics/unknown-options";
 import type { Warning } from "@todoke/core/diagnostics/warnings";
-import type { Handler } from "@todoke/core/subscriber/dispatch";
-import type { HandlerContext, NotificationHandlers } from "@todoke/core/subscriber/subscriber";
+import type {
+  HandlerContext,
+  NotificationHandler,
+  NotificationHandlers,
+} from "@todoke/core/subscriber/subscriber";
 
 export interface ConsumerOptions extends RegistryOptions {
   readonly events: readonly EventType[];
@@ -41,20 +44,20 @@ const CONSUMER = {
   ignore: true,
 } satisfies KnownNames<ConsumerOptions>;
 
-export interface SubscriberOptions<Events extends readonly EventType[]> {
+export interface SubscriberOptions<Events extends readonly EventType[], Context = HandlerContext> {
   /** Part of the key of each receipt. If you change it, earlier events are no longer recognised. */
   readonly name: string;
   /** The deployed name of the table for its receipts. The partition key is `event_id`. */
   readonly inbox: string;
   /** One handler for all events, or one per event type. Types without a handler are skipped. */
-  readonly on: Handler | NotificationHandlers<Events, HandlerContext>;
+  readonly on: NotificationHandler<unknown, Context> | NotificationHandlers<Events, Context>;
   /** Gets the errors of the handlers, for Sentry and the like. */
   readonly onError?: OnError | undefined;
 }
 
 /** For a function of `subscribe`, which gives it its name and its inbox. */
-export interface SubscribedOptions<Events extends readonly EventType[]>
-  extends Omit<SubscriberOptions<Events>, "name" | "inbox"> {
+export interface SubscribedOptions<Events extends readonly EventType[], Context = HandlerContext>
+  extends Omit<SubscriberOptions<Events, Context>, "name" | "inbox"> {
   readonly name?: never;
   readonly inbox?: never;
 }

@@ -1,11 +1,19 @@
 import { GiveUp } from "@todoke/core/base/errors";
-import { expect, test, vi } from "vitest";
+import { expect, expectTypeOf, test, vi } from "vitest";
 import * as z from "zod";
-import { defineEvent, type NotificationHandlers } from "../index.ts";
+import {
+  defineEvent,
+  type EventOptions,
+  type LoadContext,
+  type NotificationHandlers,
+} from "../index.ts";
 import {
   createSubscriber,
+  type HandlerContext,
   type NotificationHandler,
+  RetryAfter,
   type SubscriberContext,
+  type SubscriberOptions,
 } from "../subscriber.ts";
 import { trySubscriber } from "./try-subscriber.ts";
 
@@ -50,6 +58,34 @@ test("a sent event has its delay", async () => {
   });
   const { sent } = await trySubscriber(handler, notification);
   expect(sent).toMatchObject([{ eventId: "L-2", delaySeconds: 60 }]);
+});
+
+test("RetryAfter fails a delivery without a pause, and each retry raises attempt", async () => {
+  const handler = createSubscriber<[typeof bought]>({
+    name: "mail",
+    inbox: "MailInbox",
+    on: {
+      "label.bought": async (_, { attempt }) => {
+        if (attempt < 3) throw new RetryAfter(attempt * 100);
+      },
+    },
+  });
+  expect(await trySubscriber(handler, notification, { deliveries: 3 })).toMatchObject({
+    outcome: "done",
+    errors: [expect.stringMatching(/^RetryAfter: .* 100 s/), expect.stringMatching(/ 200 s/)],
+  });
+});
+
+test("a context that an app's test builds needs no attempt", () => {
+  type Second<Given> = Given extends (first: never, context: infer Context) => unknown
+    ? Context
+    : never;
+  type Handler = Omit<HandlerContext, "attempt">;
+  expectTypeOf<Handler>().toExtend<Second<SubscriberOptions<[]>["on"]>>();
+  expectTypeOf<Handler>().toExtend<Second<Parameters<typeof createSubscriber<[]>>[0]["on"]>>();
+  expectTypeOf<Omit<LoadContext, "attempt">>().toExtend<
+    Second<EventOptions<z.ZodString>["load"]>
+  >();
 });
 
 test("says that a handler has given up", async () => {

@@ -12,6 +12,7 @@ import { withSql } from "@todoke/core/recording/sql";
 import { SendFailed } from "@todoke/core/sending/send";
 import { handlerOf } from "@todoke/core/subscriber/dispatch";
 import {
+  type DeliveredContext,
   handleNotification,
   type ReceivedNotification,
   type Subscriber,
@@ -38,7 +39,7 @@ export interface TrySubscriberOptions {
   readonly rows?: readonly WriteInput[];
   /** Table declarations by name. @default each table gets the key of the first write to it */
   readonly tables?: Tables;
-  /** How often the notification is delivered, one after another. @default 1 */
+  /** How often the notification is delivered, one after another. Each retry raises `attempt`. @default 1 */
   readonly deliveries?: number;
   /** SQS refuses every `send` during this many deliveries, from the first on. @default 0 */
   readonly sendFailures?: number;
@@ -86,7 +87,10 @@ export interface SubscriberTrial {
 export async function trySubscriber<Events extends readonly EventType[]>(
   subscriber:
     | ReturnType<typeof createSubscriber>
-    | (Pick<SubscriberOptions<Events>, "on"> & { readonly name?: string; readonly inbox?: string }),
+    | (Pick<SubscriberOptions<Events, DeliveredContext>, "on"> & {
+        readonly name?: string;
+        readonly inbox?: string;
+      }),
   notification: TestNotification,
   options: TrySubscriberOptions = {},
 ): Promise<SubscriberTrial> {
@@ -116,6 +120,7 @@ export async function trySubscriber<Events extends readonly EventType[]>(
     const inbox = await createInbox(tables);
     let outcome: SubscriberTrial["outcome"] = "failed";
     let givenUp = false;
+    let attempt = 1;
     for (let delivery = 1; delivery <= deliveries; delivery += 1) {
       const sendEvents: Subscriber["sendEvents"] = async (events) => {
         if (delivery <= sendFailures && events.length > 0) {
@@ -134,12 +139,14 @@ export async function trySubscriber<Events extends readonly EventType[]>(
       };
       // A test has its own timeout, so this time never runs out.
       const timeLeft = () => limits.consumerTimeoutSeconds * 1_000;
-      const result = await handleNotification(asReceived(notification), handler, timeLeft, {
-        ...inbox,
-        name: given.name ?? "test",
-        warn,
-        sendEvents,
+      const reader = { ...inbox, name: given.name ?? "test", warn, sendEvents };
+      const result = await handleNotification(asReceived(notification), handler, timeLeft, reader, {
+        messageId: `message-${delivery}`,
+        attempt,
+        moveToUndelivered: async () => undefined,
       });
+      // After any other result, the next delivery is a new message.
+      attempt = result.kind === "given-back" ? attempt + 1 : 1;
       outcome = "error" in result ? "failed" : result.kind;
       givenUp = result.kind === "given-up";
       if ("error" in result) errors.push(result.error);
