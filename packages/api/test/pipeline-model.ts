@@ -47,6 +47,8 @@ export interface Options {
   /** The function reports nothing. */
   readonly isSilent?: boolean;
   readonly isQuick?: boolean;
+  /** What an event with the habit `throws` asks for with `RetryAfter`. It is more than the usual pause. */
+  readonly requestedSeconds?: number | undefined;
   /** How late SQS's counts are, at each request. */
   readonly lateSeconds?: () => number;
 }
@@ -115,7 +117,8 @@ export function createModel(options: Options = {}) {
       isHeld = isFifo;
       const hasFailed = reason !== "not_yet" && reason !== "behind_a_failure";
       if (reason === "unavailable") minute().failed_dynamodb += 1;
-      const pause = isQuick ? QUICK[one.receives - 1] : undefined;
+      const requested = one.habit === "throws" ? options.requestedSeconds : undefined;
+      const pause = requested ?? (isQuick ? QUICK[one.receives - 1] : undefined);
       if (pause) one.visibleAt = now + pause;
       one.row = {
         id: one.id,

@@ -276,6 +276,37 @@ test("one message that keeps failing is behind after two retries, also when SQS 
   expect(run(3_000, "healthy", 10)).toEqual(["flowing", "behind"]);
 });
 
+test.each([
+  [false, "load_failing"],
+  [true, "subscriber_failing"],
+])("a long pause of RetryAfter shows like any failure (subscriber: %s)", (isSubscriber, code) => {
+  const { step } = createModel({ isSubscriber, requestedSeconds: 900 });
+  step("healthy", 1, "throws");
+  const seen = Array.from({ length: 2_000 }, () => step("healthy", 0)).flatMap((one) =>
+    one ? `${one.state}: ${one.causes.map((cause) => `${cause.code} ${cause.severity}`)}` : [],
+  );
+  expect([...new Set(seen)]).toEqual([`flowing: ${code} info`, `behind: ${code} warning`]);
+});
+
+test("long pauses raise no cause that the same failures would not raise with usual pauses", () => {
+  function causesOf(seed: number, requestedSeconds?: number) {
+    const options = { isSubscriber: seed % 2 === 0, isFifo: seed % 3 === 0, requestedSeconds };
+    const { step, send, run, pick } = createRandomModel(seed, 60, options);
+    run(120, "healthy", 10);
+    const everySeconds = pick([10, 300, Infinity]);
+    for (let count = pick([1, 2, 15]); count > 0; count--) send("throws", pick(["a", "b"]));
+    const causes = Array.from(
+      { length: 2_000 },
+      (_, second) => step("healthy", Number((second + 1) % everySeconds === 0))?.causes ?? [],
+    );
+    return new Set(causes.flat().map(({ code, severity }) => `${code} ${severity}`));
+  }
+  for (const seed of SEEDS) {
+    const urgent = [...causesOf(seed, 900)].filter((cause) => !cause.endsWith("info"));
+    expect(new Set(urgent).difference(causesOf(seed)), `seed ${seed}`).toEqual(new Set());
+  }
+});
+
 test("a backlog that shrinks too slowly is behind, without a change of state in between", () => {
   const { step, run } = createModel({ concurrency: 1 });
   step("slow", 400);

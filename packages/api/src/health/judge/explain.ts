@@ -38,12 +38,17 @@ const AGE_MILLISECONDS = 60_000;
 /**
  * On a FIFO queue, a failing message stays in the queue's age. That makes the function behind up to
  * one retry before the message is overdue, and the alert of that time must already name the error.
+ * On any queue, the same happens during a long pause of `RetryAfter`.
  */
-function explainAge(some: readonly FailedRetry[], { progress, isFifo }: JudgedQueue): boolean {
+function explainAge(some: readonly FailedRetry[], queue: JudgedQueue): boolean {
+  const { progress, isFifo, retrySeconds } = queue;
   const oldest = Date.parse(progress.oldest_at ?? "");
   const isOldest = ({ failing_since }: FailedRetry) =>
     Date.parse(failing_since) - oldest <= AGE_MILLISECONDS;
-  return isFifo && progress.state === "behind" && some.some(isOldest);
+  const hasLongPause = ({ last_at, next_at }: FailedRetry) =>
+    Date.parse(next_at) - Date.parse(last_at) > retrySeconds * 1_000;
+  const candidates = isFifo ? some : some.filter(hasLongPause);
+  return progress.state === "behind" && candidates.some(isOldest);
 }
 
 /** On a FIFO queue, one failure can hold back any number of messages. */

@@ -29,6 +29,8 @@ export interface JudgedQueue extends JudgedPart, Pick<QueueFacts, "subscriber" |
   readonly rows: readonly RetryRow[];
   readonly inFlight: number;
   readonly behindSeconds: number;
+  /** The usual pause of a failed message. */
+  readonly retrySeconds: number;
   /** Set while it has finished nothing since undelivered notifications were sent to it again. */
   readonly resentAt?: number | undefined;
   /** Its rows are from the sweeper's snapshot, and only all rows can tell a stall from new waits. */
@@ -48,7 +50,8 @@ export function judgeQueue(queue: QueueFacts, before: Memory, perMinute?: number
   const { subscriber, isFifo, report, content, resentAt: lastResend = 0 } = queue;
   const partLimits = queueLimits(queue.timeoutSeconds, queue.visibilitySeconds);
   const key = subscriber?.queueArn ?? "consumer";
-  const known = { key, subscriber, isFifo, behindSeconds: partLimits.behindSeconds };
+  const { behindSeconds } = partLimits;
+  const known = { key, subscriber, isFifo, behindSeconds, retrySeconds: queue.visibilitySeconds };
   if (content === undefined)
     return { ...known, progress: { state: "unknown" }, rows: [], inFlight: 0 };
   const { rows } = content.retries;
