@@ -2,9 +2,9 @@ import { opsTableOf, queryOpsRows } from "@todoke/core/ops/store";
 import { retryKinds } from "@todoke/core/retrying/rows";
 import { giftsApp } from "@todoke/testing/app/app";
 import { startWhole } from "@todoke/testing/app/whole";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { type App, defaultIdentity } from "../../src/base/app.ts";
-import { consumerRetries, subscriberRetries } from "../../src/lambda/retries.ts";
+import { consumerRetries, passTime, subscriberRetries } from "../../src/lambda/retries.ts";
 import { sendMessages, toMessage } from "../../src/system/producer.ts";
 
 /** As in `npm start`. */
@@ -28,6 +28,18 @@ test("a function gets the retries of a deploy, with the local pause", () => {
     "true 5420 200",
     "false 5420 3",
   ]);
+});
+
+test("the moved clock ends a pause of RetryAfter, and counts no quick retries for it", () => {
+  const message = {
+    receiptHandle: "",
+    changedSeconds: () => 600,
+    shorten: vi.fn(),
+    countReceives: vi.fn(),
+  };
+  passTime(message, 600, consumerRetries(giftsApp, pauses));
+  expect(message.shorten).toHaveBeenCalledWith(600_000);
+  expect(message.countReceives).not.toHaveBeenCalled();
 });
 
 test("a quick pause is kept, the moved clock ends it, and later pauses are the local one", async () => {
