@@ -27,7 +27,8 @@ export function readRequestedPause(value: unknown): RequestedPause | undefined {
 
 /** It never quotes a value that cannot be read, which could hold personal data. */
 export function describeRequestedPause(pause: RequestedPause | undefined): string {
-  if (pause === undefined) return "It got neither seconds nor a date, so the pause is the usual one";
+  if (pause === undefined)
+    return "It got neither seconds nor a date, so the pause is the usual one";
   return "at" in pause
     ? `The app asks for a pause until ${new Date(pause.at).toISOString()}`
     : `The app asks for a pause of ${Math.ceil(pause.seconds)} s`;

@@ -1,8 +1,10 @@
 import { randomUUID } from "node:crypto";
 import { ReceiveMessageCommand, SendMessageCommand } from "@aws-sdk/client-sqs";
-import { defineEvent, GiveUp, NotYet } from "@todoke/core";
+import { defineEvent, GiveUp, NotYet, RetryAfter } from "@todoke/core";
 import { createRegistry } from "@todoke/core/definition/event";
 import type { QueueRecord } from "@todoke/core/messages/message";
+import { retryLater } from "@todoke/core/retrying/retry-later";
+import { retryRow } from "@todoke/core/retrying/rows";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
 import { createClients } from "@todoke/local/base/clients";
 import { toRecord } from "@todoke/local/lambda/event-source";
@@ -226,6 +228,96 @@ describe("pauses", () => {
     expect(changes).toEqual(["m-a 2"]);
     expect(await retryRows()).toEqual([]);
   });
+});
+
+describe("RetryAfter", () => {
+  const ask = (seconds: number) => () => {
+    throw new RetryAfter(seconds);
+  };
+  /** In the real queue, whose settings allow a longer pause. */
+  const queued = (id: string, body?: object) => {
+    const record = message(id, {}, body);
+    const attributes = { ...record.attributes, SentTimestamp: `${now}` };
+    const eventSourceARN = world.messaging.events.arn;
+    return { ...record, eventSourceARN, attributes: { ...attributes, MessageGroupId: id } };
+  };
+
+  test("in load() it lengthens the pause, and its row is that of a failure", async () => {
+    plans.set("a", ask(600)).set("b", fail);
+    expect(await startConsumer()(queued("a"), queued("b"))).toEqual(["load_failed", "load_failed"]);
+    expect(changes).toEqual(["m-a 600", "m-b 2"]);
+    expect((await retryRows())[0]).toMatchObject({
+      error: expect.stringMatching(/^load\(\) failed: RetryAfter: .* 600 s \(at .*retries.test.ts/),
+      failing_since: at(0),
+      next_at: at(600),
+      expires_at: at(760),
+    });
+  });
+
+  test.each<[string, object, RegExp]>([
+    ["thrown in write()", { write: ask(600) }, /^write\(\) failed: RetryAfter has no effect here/],
+    ["thrown in notify()", { notify: ask(600) }, /^notify\(\) failed: RetryAfter has no effect/],
+    ["returned", { load: () => new RetryAfter(600) }, /It returned RetryAfter. Throw it instead/],
+    ["the class", { load: () => Promise.reject(RetryAfter) }, /It threw the class RetryAfter/],
+  ])("if it is %s, a dead letter says what to do", async (_, functions, detail) => {
+    const schema = z.object({ id: z.string() });
+    const event = defineEvent({
+      type: "asked",
+      schema,
+      eventId: () => "a",
+      load() {},
+      ...functions,
+    });
+    await startConsumer({ events: [event as never] })(queued("a"));
+    expect(await deadLetters()).toMatchObject([
+      { reason: "definition_failed", detail: expect.stringMatching(detail) },
+    ]);
+    expect(changes).toEqual([]);
+  });
+
+  test("one from write() does not lengthen the pause of the rest of its message", async () => {
+    const record = queued("a");
+    const event = { row: retryRow("consumer", "a"), record, eventId: "a", eventType: "asked" };
+    const refused = {
+      ...event,
+      reason: "behind_a_failure",
+      thrown: { error: new RetryAfter(600) },
+    } as const;
+    const send = vi.fn(changeVisibility);
+    await retryLater(
+      { receivedAt: now, failed: [record], retrying: [refused], finishedRows: [] },
+      () => 30_000,
+      {
+        ...world.host,
+        sqs: Object({ send }),
+        random: () => 0.5,
+        retryPolicy: { isQuick: true, pauseSeconds: 200, maxAttempts: 1_000 },
+        retryRows: undefined,
+      },
+    );
+    expect([changes, send.mock.calls.length]).toEqual([["m-a 2"], 1]);
+  });
+});
+
+test("load() gets the receive count as attempt, and write() and notify() do not", async () => {
+  const seen: unknown[] = [];
+  const event = defineEvent({
+    type: "asked",
+    schema: z.object({ id: z.string() }),
+    eventId: ({ id }) => id,
+    load: (_, { attempt }) => void seen.push(attempt satisfies number),
+    notify(_, context) {
+      seen.push("attempt" in context);
+      return null;
+    },
+    write(_, context) {
+      // @ts-expect-error Rows must be the same in each delivery.
+      seen.push(context.attempt);
+      return [];
+    },
+  });
+  await startConsumer({ events: [event as never] })(message("a", { receiveCount: 2 }));
+  expect(seen).toEqual([2, false, undefined]);
 });
 
 describe("rows", () => {

@@ -1,5 +1,6 @@
 // Delivers messages to the real consumer until its queue is empty, with faults in the first deliveries.
 import { randomUUID } from "node:crypto";
+import { RetryAfter } from "@todoke/core";
 import type { BatchResult } from "@todoke/core/consumer/result";
 import { type Stamp, withStamp } from "@todoke/core/messages/stamp";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
@@ -104,9 +105,14 @@ async function deliver(
   const used = { loads: 0, sleep: 0 };
   const recordedIds = new Set<unknown>();
   const loadedDuplicates: string[] = [];
-  const onLoad = (eventId: string) => {
+  const wrongAttempts: string[] = [];
+  const onLoad = (eventId: string, attempt?: number) => {
     used.loads += 1;
     if (recordedIds.has(eventId)) loadedDuplicates.push(eventId);
+    const carriers = batch.filter(({ events }) => events.some(({ id }) => id === eventId));
+    if (!carriers.some(({ receives }) => receives === attempt)) wrongAttempts.push(eventId);
+    const seconds = faults.retryAfter?.[eventId];
+    if (seconds !== undefined) throw new RetryAfter(seconds);
   };
   const calls = injectFaults(faults, (items) => {
     for (const { Put } of items)
@@ -150,6 +156,7 @@ async function deliver(
 
   const eventCount = batch.flatMap(({ events }) => events).length;
   expect(loadedDuplicates, "events that were loaded after a copy was recorded").toEqual([]);
+  expect(wrongAttempts, "events whose attempt is not their receive count").toEqual([]);
   expect(used.loads, "loads").toBeLessThanOrEqual(LOADS_PER_EVENT * eventCount);
   expect(calls.count(), "calls").toBeLessThanOrEqual(CALLS_PER_EVENT * eventCount);
   const hasFaults = Object.keys(faults.calls ?? {}).length > 0 || faults.down?.length;

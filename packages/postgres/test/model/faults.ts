@@ -17,6 +17,8 @@ export interface Faults {
   readonly conflicts?: number;
   /** Each call fails that has one of these texts in its name or its input. */
   readonly down?: readonly string[];
+  /** In the consumer, each `load` of these events throws `RetryAfter`, with these seconds. */
+  readonly retryAfter?: Readonly<Record<string, number>>;
   /** Hits the first statement that matches. Postgres then refuses new connections. */
   readonly sql?: { readonly at: RegExp; readonly fault: "disconnect" | "lose-answer" };
 }

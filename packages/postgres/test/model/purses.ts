@@ -150,7 +150,7 @@ const inPostgres = (pool: pg.Pool) => [
   }),
 ];
 
-export function purses(pool: pg.Pool, onLoad: (eventId: string) => void) {
+export function purses(pool: pg.Pool, onLoad: (eventId: string, attempt?: number) => void) {
   const counted = [...withConditions, ...withLoad, ...inPostgres(pool)].map((type) => ({
     ...type,
     read(...given: Parameters<typeof type.read>) {
@@ -160,7 +160,7 @@ export function purses(pool: pg.Pool, onLoad: (eventId: string) => void) {
       return {
         ...read,
         load(context: Parameters<typeof load>[0]) {
-          onLoad(String(read.eventId));
+          onLoad(String(read.eventId), context.attempt);
           return load(context);
         },
       };

@@ -1,9 +1,9 @@
 // Delivers notifications to a real subscriber, and its follow-ups to the real consumer, until both queues
 // are empty. Then a deploy fixes the handler, and all notifications are replayed.
 import { randomUUID } from "node:crypto";
-import { errorText } from "@todoke/core/base/errors";
+import { errorText, RetryAfter } from "@todoke/core/base/errors";
 import { readLabel } from "@todoke/core/messages/attributes";
-import type { QueueRecord } from "@todoke/core/messages/message";
+import { type QueueRecord, receiveCount } from "@todoke/core/messages/message";
 import { createRecorder } from "@todoke/core/recording/record";
 import { withSql } from "@todoke/core/recording/sql";
 import { sendEvents } from "@todoke/core/sending/send";
@@ -182,13 +182,21 @@ async function deliverToSubscriber(
     handleInGroups(deliveries, timeLeft, ({ record, notification }) =>
       handleNotification(
         notification ?? expect.unreachable(),
-        ({ eventId, body }, context) =>
+        ({ eventId, body }, context) => {
+          if (context.attempt !== receiveCount(record))
+            mistakes.push(`${eventId} has a wrong attempt`);
           // toMessage() has made this body.
-          handle(body as Notification, context, outsideOf(eventId, system, noMail, mistakes)),
+          return handle(
+            body as Notification,
+            context,
+            outsideOf(eventId, system, noMail, mistakes),
+          );
+        },
         timeLeft,
         subscriber,
         {
           messageId: record.messageId,
+          attempt: receiveCount(record),
           moveToUndelivered: (error) => moveToUndelivered(record, error, timeLeft, sqs),
         },
       ),
@@ -233,7 +241,11 @@ function outsideOf(
     },
     hasJar: async (jar) => (await aws.rows.get("Jars", { jar })) !== undefined,
     mail() {
-      if (noMail.includes(id)) throw new Error("The mail service answered 503");
+      if (!noMail.includes(id)) return;
+      // `RetryAfter` changes only the pause, so the model needs no rule for it.
+      if (Number(id) % 2 === 0) throw new Error("The mail service answered 503");
+      features.add("RetryAfter");
+      throw new RetryAfter(60);
     },
   };
 }

@@ -172,6 +172,7 @@ async function forAll(
 const FEATURES = [
   ...["done", "skipped", "given-up", "not_yet", "handler_failed", "unavailable"],
   ...["fail", "lose answer", "repeat", "conflict", "crash", "a fault in the consumer"],
+  "RetryAfter",
   "a remembered result",
   "a row in Postgres",
   "a second once after a refusal",
