@@ -25,7 +25,7 @@ export interface LoadedContext<Loaded> extends EventContext {
   readonly loaded: Loaded;
 }
 
-/** What Todoke always adds to the context of `load()` and of a subscriber's handler. */
+/** What Todoke always adds to the context of `load()`. */
 export interface WithAttempt {
   /**
    * How often SQS has delivered the message, from 1. It can skip numbers, and restarts after a redrive.

@@ -3,7 +3,6 @@ import { isJsonObject, type Json, parseStructure } from "../base/json.ts";
 import type { Sleep, TimeLeft } from "../base/time.ts";
 import type { WriteInput } from "../definition/business-write.ts";
 import type { EventType } from "../definition/event.ts";
-import type { WithAttempt } from "../definition/options.ts";
 import { withoutPayload } from "../diagnostics/payload-values.ts";
 import type { Warn, Warning, Warnings } from "../diagnostics/warnings.ts";
 import { wasAwaited, watchTransactions } from "../hooks/unused-transactions.ts";
@@ -92,9 +91,9 @@ export interface SubscriberContext extends NotificationContext {
 
 /**
  * The second argument of a handler. Apps' tests build it and the two smaller types by hand, so they must
- * not get new required members. That is why `attempt` is optional here.
+ * not get new required members.
  */
-export interface HandlerContext extends SubscriberContext, Partial<WithAttempt> {
+export interface HandlerContext extends SubscriberContext {
   /**
    * A UUID that is derived from `idempotencyKey`, so it is the same in every attempt. Pass it to
    * services that accept an idempotency key, such as Stripe. It is valid in an HTTP header.
@@ -103,10 +102,18 @@ export interface HandlerContext extends SubscriberContext, Partial<WithAttempt> 
    * The service would take such a retry for a new request.
    */
   readonly idempotencyUuid: string;
+  /** SQS's receive count. Todoke always sets it, and a test may leave it out. */
+  readonly attempt?: number;
 }
 
 /** What a handler really gets, and the type of its context if it is written inline. */
-export type DeliveredContext = HandlerContext & WithAttempt;
+export interface DeliveredContext extends HandlerContext {
+  /**
+   * How often SQS has delivered the message, from 1. Without a queue, it is always 1. It can skip numbers,
+   * and restarts when the notification is sent again. So it must not decide ids or rows.
+   */
+  readonly attempt: number;
+}
 
 /** To use `remember`, `send`, `idempotencyUuid` or `attempt`, pass `HandlerContext` as `Context`. */
 export type NotificationHandler<Body = unknown, Context = NotificationContext> = (

@@ -9,7 +9,7 @@ export const app = {
     import { Pool } from "pg";
     import type { Sql } from "postgres";
     import { Resource } from "sst";
-    import { check, createConsumer, defineEvent, GiveUp, NotYet, unlessSuperseded } from "todoke";
+    import { check, createConsumer, defineEvent, GiveUp, NotYet, RetryAfter, unlessSuperseded } from "todoke";
     import type { ConsumerOptions, EventOptions, NotificationContent } from "todoke";
     import { transaction } from "todoke/drizzle";
     import { guardPool } from "todoke/kysely";
