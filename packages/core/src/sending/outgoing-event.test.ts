@@ -2,7 +2,12 @@ import { expect, test } from "vitest";
 import * as z from "zod";
 import { defineEvent } from "../definition/event.ts";
 import type { Steps } from "../subscriber/handler.ts";
-import { type EventShape, type SendOptions, toOutgoingEvents } from "./outgoing-event.ts";
+import {
+  type EventShape,
+  payloadOf,
+  type SendOptions,
+  toOutgoingEvents,
+} from "./outgoing-event.ts";
 import type { Send } from "./send.ts";
 
 const notify = () => ({});
@@ -30,10 +35,9 @@ test("a bigint keeps its digits, and characters that SQS refuses are escaped", (
 
 test("the id can come from the envelope or an attribute, also for a payload that is an array", () => {
   const envelope = ([first]: number[]) => ({ id: `L-${first}` });
-  expect(toOutgoingEvents(listed, [[1], [2, 3]], { envelope })).toMatchObject([
-    { eventId: "L-1", payload: [1] },
-    { eventId: "L-2", payload: [2, 3] },
-  ]);
+  const events = toOutgoingEvents(listed, [[1], [2, 3]], { envelope });
+  expect(events).toMatchObject([{ eventId: "L-1" }, { eventId: "L-2" }]);
+  expect(events.map(payloadOf)).toEqual([[1], [2, 3]]);
   expect(toOutgoingEvents(listed, [[1]], { attributes: { delivery: "D-1" } })).toMatchObject([
     { eventId: "D-1" },
   ]);
@@ -158,4 +162,18 @@ test("a shape with a declared type keeps its payload's type", () => {
   void send({ type: "paid", schema, eventId: ({ id }) => id.toFixed() }, { id: "7" });
   const loose: EventShape = { type: "paid", schema, eventId: () => "1" };
   void send(loose, { anything: true });
+});
+
+test("an event holds its payload only as text, and shares attributes that all have", () => {
+  const payloads = [{ id: "a" }, { id: "b" }];
+  const [first, second] = toOutgoingEvents(paid, payloads, { attributes: { shop: "kobe" } });
+  expect(Object.values({ ...first }).filter((value) => typeof value === "object")).toEqual([
+    { shop: { dataType: "String", stringValue: "kobe" } },
+  ]);
+  expect(second?.messageAttributes).toBe(first?.messageAttributes);
+  expect(
+    toOutgoingEvents(paid, payloads, { attributes: ({ id }) => ({ shop: String(id) }) }),
+  ).toMatchObject(
+    ["a", "b"].map((stringValue) => ({ messageAttributes: { shop: { stringValue } } })),
+  );
 });

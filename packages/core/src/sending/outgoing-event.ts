@@ -66,12 +66,13 @@ export type EventShape<Schema extends StandardSchemaV1 = StandardSchemaV1> = Pic
  */
 export interface ShapeOf<Payload, Output> extends EventShape<StandardSchemaV1<Payload, Output>> {}
 
-/** An event that the consumer's schema accepts, as an SQS message. */
+/**
+ * An event that the consumer's schema accepts, as an SQS message. A call holds all of its events
+ * until it ends, so keep this small.
+ */
 export interface OutgoingEvent extends QueueMessage {
   readonly eventId: string;
   readonly eventType: string;
-  /** After JSON, as the schema gets it. */
-  readonly payload: unknown;
   /** For a FIFO queue, which needs one for each message. */
   readonly group: string;
   /** The group comes from the option, and is not the default. */
@@ -105,6 +106,9 @@ const OPTIONS = {
 /**
  * Builds the message of each payload, and reads it as the consumer will.
  *
+ * The messages are kept, and not built again for their requests: the app's functions can return other
+ * values each time, and the app can change a payload while `send` runs.
+ *
  * @param payloads an array is always several payloads
  * @throws SendRefused
  */
@@ -123,27 +127,28 @@ export function toOutgoingEvents<Payload, Output>(
   const all: readonly Payload[] = Array.isArray(payloads) ? payloads : [payloads];
   const contentById = new Map<string, string>();
   const events: OutgoingEvent[] = [];
-  const refusals: { readonly index: number; readonly error: unknown }[] = [];
+  const indexes: number[] = [];
+  let cause: unknown;
   for (const [index, payload] of all.entries()) {
     try {
-      const { content, ...event } = toOutgoingEvent(definition, payload, options, warn);
+      const { event, content } = toOutgoingEvent(definition, payload, options, warn, events[0]);
       if ((contentById.get(event.eventId) ?? content) !== content) {
         throw new SendRefused("An earlier payload has the same event id and other content");
       }
       contentById.set(event.eventId, content);
       events.push(event);
     } catch (error) {
-      refusals.push({ index, error });
+      if (indexes.length === 0) cause = error;
+      indexes.push(index);
     }
   }
-  const [first, ...others] = refusals;
-  if (first === undefined) return events;
-  const which = Array.isArray(payloads) ? `The payload at index ${first.index}` : "The payload";
-  const more = others.length > 0 ? `, and ${others.length} more` : "";
-  const why = first.error instanceof SendRefused ? first.error.message : errorText(first.error);
+  if (indexes.length === 0) return events;
+  const which = Array.isArray(payloads) ? `The payload at index ${indexes[0]}` : "The payload";
+  const more = indexes.length > 1 ? `, and ${indexes.length - 1} more` : "";
+  const why = cause instanceof SendRefused ? cause.message : errorText(cause);
   throw new SendRefused(
     `${which} of ${definition.type} is refused${more}, so nothing was sent. ${why}`,
-    { cause: first.error, indexes: refusals.map(({ index }) => index) },
+    { cause, indexes },
   );
 }
 
@@ -160,12 +165,28 @@ function toDefinition(given: unknown): EventType {
   );
 }
 
+const RECEIVED = {
+  messageId: "",
+  eventSourceARN: "",
+  attributes: { ApproximateReceiveCount: "1" },
+};
+
+function eventsIn({ body, messageAttributes }: QueueMessage) {
+  const unwrapped = unwrap({ body, messageAttributes, ...RECEIVED });
+  return unwrapped.kind === "events" ? unwrapped.events : [];
+}
+
+/** After JSON, as the schema gets it. */
+export const payloadOf = (event: OutgoingEvent): unknown => eventsIn(event)[0]?.payload;
+
+/** @param first of the call. Attributes that are the same for all payloads are shared with it. */
 function toOutgoingEvent<Payload>(
   definition: EventType,
   data: Payload,
   options: SendOptions<Payload>,
   warn: Warn | undefined,
-): OutgoingEvent & { readonly content: string } {
+  first: OutgoingEvent | undefined,
+): { readonly event: OutgoingEvent; readonly content: string } {
   const { envelope = {}, attributes = {}, group, delaySeconds } = options;
   const message = toMessage(
     definition.type,
@@ -174,13 +195,7 @@ function toOutgoingEvent<Payload>(
     typeof attributes === "function" ? attributes(data) : attributes,
     warn,
   );
-  const received = {
-    messageId: "",
-    eventSourceARN: "",
-    attributes: { ApproximateReceiveCount: "1" },
-  };
-  const unwrapped = unwrap({ ...message, ...received });
-  const [event, other] = unwrapped.kind === "events" ? unwrapped.events : [];
+  const [event, other] = eventsIn(message);
   if (event?.message.type !== definition.type || event.payloadField !== "data" || other) {
     throw new SendRefused(
       "With this envelope or these attributes, it would arrive as another event",
@@ -200,16 +215,17 @@ function toOutgoingEvent<Payload>(
     definition.hasIdentity ? read.identity() : withoutTracing(read.identity()),
   );
   if (content.kind === "fault") throw new SendRefused(content.detail);
-  return {
-    ...message,
+  const outgoing = {
+    body: message.body,
+    messageAttributes: (first && typeof attributes !== "function" ? first : message)
+      .messageAttributes,
     eventId,
     eventType: definition.type,
-    payload: event.payload,
     group: toGroup(typeof group === "function" ? group(data) : (group ?? eventId)),
     hasOwnGroup: group !== undefined && group !== null,
     delaySeconds: toDelay(typeof delaySeconds === "function" ? delaySeconds(data) : delaySeconds),
-    content: content.sha256,
   };
+  return { event: outgoing, content: content.sha256 };
 }
 
 function toMessage(

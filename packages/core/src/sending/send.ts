@@ -1,10 +1,13 @@
 import { randomUUID } from "node:crypto";
 import type { SQSClient } from "@aws-sdk/client-sqs";
+import pMap from "p-map";
+import { inBatches } from "../base/batches.ts";
 import { limits } from "../base/limits.ts";
 import { backoffMilliseconds, type Random, type Sleep, type TimeLeft } from "../base/time.ts";
 import type { EventType } from "../definition/event.ts";
-import { sendToQueue } from "../messages/queue.ts";
-import { currentHandlerRun, followUpAttributes } from "./follow-up.ts";
+import { messageBytes } from "../messages/attributes.ts";
+import { type OutgoingMessage, sendToQueue } from "../messages/queue.ts";
+import { currentHandlerRun, followUpAttributes, type HandlerRun } from "./follow-up.ts";
 import {
   type OutgoingEvent,
   type SendOptions,
@@ -63,10 +66,38 @@ const RETRY = { baseMilliseconds: 200, capMilliseconds: 1_000 };
 
 /** SQS's codes for an entry and for a request. */
 const TOO_LONG = /^[^:]*(InvalidParameterValue|TooLong)/;
+const INVALID_CONTENT = /^[^:]*InvalidMessageContents/;
+
+/** If SQS accepts nothing in so many requests in a row, the fault is taken to be the queue's. */
+const FAILED_REQUESTS_OF_AN_OUTAGE = 8;
+
+/** An event and its position in the call. */
+type Entry = readonly [index: number, event: OutgoingEvent];
+
+interface Failure {
+  readonly count: number;
+  readonly error: string;
+  /** A queue can have a lower size limit. What Todoke has added must not be why it refuses again. */
+  readonly wasTooLong: boolean;
+}
+
+/** One call. It can have 200,000 events, so a message is built only for its request. */
+interface Sending extends QueueSender {
+  readonly id: string;
+  readonly events: readonly OutgoingEvent[];
+  readonly fifo: boolean;
+  readonly timeLeft: TimeLeft;
+  readonly handlerRun: HandlerRun | undefined;
+  /** By index. */
+  readonly isSent: boolean[];
+  /** By index. */
+  readonly failures: Map<number, Failure>;
+}
 
 /**
  * Sends the events in batches, and retries those that SQS did not acknowledge. On a FIFO queue, no
- * event is sent before the earlier ones of its group were accepted.
+ * event is sent before the earlier ones of its group were accepted. If the whole queue keeps
+ * failing, the remaining events are not tried.
  *
  * @throws SendRefused for a delay on a FIFO queue
  * @throws SendFailed
@@ -74,9 +105,9 @@ const TOO_LONG = /^[^:]*(InvalidParameterValue|TooLong)/;
 export async function sendEvents(
   events: readonly OutgoingEvent[],
   timeLeft: TimeLeft,
-  { sqs, queueUrl, sleep, random }: QueueSender,
+  sender: QueueSender,
 ): Promise<void> {
-  const fifo = queueUrl.endsWith(".fifo");
+  const fifo = sender.queueUrl.endsWith(".fifo");
   if (fifo && events.some(({ delaySeconds }) => delaySeconds !== undefined)) {
     throw new SendRefused(
       "SQS cannot delay single events on a FIFO queue, so nothing was sent. Remove the option delaySeconds",
@@ -84,66 +115,134 @@ export async function sendEvents(
   }
   const handlerRun = currentHandlerRun();
   if (handlerRun && events[0]) await handlerRun.beforeSend(events[0].isStamped === true);
-  const messages = events.map((event, index) => ({
-    ...event,
-    index,
-    ownAttributes: event.messageAttributes,
-    messageAttributes: handlerRun ? followUpAttributes(event, handlerRun) : event.messageAttributes,
-    // On a standard queue a group is a tenant of fair queues. An event id is no tenant.
-    groupId: fifo || event.hasOwnGroup ? event.group : undefined,
-    // Not the event id: SQS would drop other content under that id, which must become a dead
-    // letter. This id drops only the retries below. The consumer skips all other copies.
-    deduplicationId: randomUUID(),
-    failures: 0,
-    error: "An earlier event of its group was not sent",
-  }));
-  const groups = fifo ? byGroup(messages) : messages.map((message) => [message]);
-  // One event per group: in one request, SQS can refuse an entry and accept the next.
-  const nextOfEachGroup = () =>
-    groups.flatMap((group) =>
-      group[0] && group[0].failures < ATTEMPTS ? { group, message: group[0] } : [],
-    );
-  for (let round = nextOfEachGroup(); round.length > 0; round = nextOfEachGroup()) {
-    const failures = round.reduce((most, { message }) => Math.max(most, message.failures), 0);
-    if (failures > 0) {
-      await sleep(backoffMilliseconds(RETRY, failures, random));
+  const isSent = events.map(() => false);
+  const failures = new Map<number, Failure>();
+  const id = randomUUID();
+  const sending = { ...sender, id, events, fifo, timeLeft, handlerRun, isSent, failures };
+  const failuresOf = (index: number) => failures.get(index)?.count ?? 0;
+
+  // A round has one event per group: in one request, SQS can refuse an entry and accept the next.
+  const { firsts, followers } = orderOf(events, fifo);
+  let round = firsts;
+  /** The errors that have ended a round early, since SQS last accepted an event. */
+  let outages: readonly string[] = [];
+  while (round.length > 0 && outages.length < ATTEMPTS) {
+    const most = round.reduce((most, index) => Math.max(most, failuresOf(index)), 0);
+    const pauses = Math.max(most, outages.length);
+    if (pauses > 0) {
+      await sender.sleep(backoffMilliseconds(RETRY, pauses, sender.random));
       // Another attempt would only replace the error of SQS by "No time was left".
       if (timeLeft() < limits.stopStartingMilliseconds) break;
     }
-    const outcomes = await sendToQueue(
-      sqs,
-      queueUrl,
-      round.map(({ message }) => message),
-      timeLeft,
-    );
-    for (const [index, { group, message }] of round.entries()) {
-      const outcome = outcomes[index];
-      if (outcome?.kind === "sent") {
-        group.shift();
-        const { eventId: event_id, eventType: event_type, isStamped = false } = message;
-        handlerRun?.onSent({ event_id, event_type, message_id: outcome.messageId }, isStamped);
-        continue;
-      }
-      Object.assign(message, { failures: message.failures + 1, error: outcome?.error });
-      // A queue can have a lower size limit. What Todoke has added must not be why it refuses.
-      if (TOO_LONG.test(message.error)) message.messageAttributes = message.ownAttributes;
-    }
+    const { hasSent, outage } = await sendRound(round, sending);
+    if (hasSent) outages = [];
+    if (outage !== undefined) outages = [...outages, outage];
+    round = round.flatMap((index) => {
+      if (isSent[index]) return followers.get(index) ?? [];
+      return failuresOf(index) < ATTEMPTS ? index : [];
+    });
   }
-  const unsent = groups.flat().map(({ index, eventId, error }) => ({ index, eventId, error }));
-  if (unsent.length === 0) return;
-  throw new SendFailed(
-    unsent.toSorted((a, b) => a.index - b.index),
-    events.length,
-  );
+
+  const untried = new Set(round);
+  const whyUntried = `${outages.at(-1) ?? "No time was left"} (this event was not tried)`;
+  const unsent = events.flatMap(({ eventId }, index) => {
+    if (isSent[index]) return [];
+    const error = failures.get(index)?.error ?? (untried.has(index) ? whyUntried : BEHIND_ANOTHER);
+    return { index, eventId, error };
+  });
+  if (unsent.length > 0) throw new SendFailed(unsent, events.length);
 }
 
-/** Not `Map.groupBy`: `send` also runs on Node 20. */
-function byGroup<Event extends OutgoingEvent>(events: readonly Event[]): Event[][] {
-  const groups = new Map<string, Event[]>();
-  for (const event of events) {
-    const group = groups.get(event.group);
-    if (group) group.push(event);
-    else groups.set(event.group, [event]);
+const BEHIND_ANOTHER = "An earlier event of its group was not sent";
+
+/** @returns the indexes of the events that wait for no other, and the next index in each one's group */
+function orderOf(events: readonly OutgoingEvent[], fifo: boolean) {
+  const firsts: number[] = [];
+  const followers = new Map<number, number>();
+  const lastOfGroup = new Map<string, number>();
+  for (const [index, { group }] of events.entries()) {
+    const last = lastOfGroup.get(group);
+    if (last === undefined) firsts.push(index);
+    else followers.set(last, index);
+    if (fifo) lastOfGroup.set(group, index);
   }
-  return [...groups.values()];
+  return { firsts, followers };
+}
+
+/**
+ * Tries each event once, and writes the results into `sending`. It starts no more requests when the
+ * whole queue fails. No error code tells that: a missing permission, a deleted queue, a disabled key
+ * and a lost connection all look different, and some come as failed entries.
+ *
+ * @returns `outage` is the last error, if the round has ended for that reason
+ */
+async function sendRound(
+  round: readonly number[],
+  sending: Sending,
+): Promise<{ readonly hasSent: boolean; readonly outage: string | undefined }> {
+  const { events, sqs, queueUrl, fifo, timeLeft, handlerRun, isSent, failures } = sending;
+  const entriesOf = (indexes: readonly number[]) =>
+    indexes.flatMap((index): Entry[] => (events[index] ? [[index, events[index]]] : []));
+  let hasSent = false;
+  let failedRequests = 0;
+  let outage: string | undefined;
+
+  /** @returns what the subscriber's handler must know */
+  async function sendBatch(indexes: readonly number[]) {
+    if (outage !== undefined) return [];
+    const entries = entriesOf(indexes);
+    const messages = entries.map((entry) => toMessage(entry, sending));
+    const outcomes = await sendToQueue(sqs, queueUrl, messages, timeLeft);
+    const accepted: { readonly event: OutgoingEvent; readonly messageId: string }[] = [];
+    let errorOfQueue: string | undefined;
+    for (const [position, [index, event]] of entries.entries()) {
+      const outcome = outcomes[position];
+      if (outcome?.kind === "sent") {
+        isSent[index] = true;
+        accepted.push({ event, messageId: outcome.messageId });
+        continue;
+      }
+      const error = outcome?.error ?? "SQS gave no result";
+      const { count = 0, wasTooLong = false } = failures.get(index) ?? {};
+      const isTooLong = TOO_LONG.test(error);
+      failures.set(index, { count: count + 1, error, wasTooLong: wasTooLong || isTooLong });
+      // Many messages that SQS refuses for their content must not keep the valid ones from being sent.
+      if (!isTooLong && !INVALID_CONTENT.test(error)) errorOfQueue = error;
+    }
+    hasSent ||= accepted.length > 0;
+    failedRequests = accepted.length === 0 && errorOfQueue ? failedRequests + 1 : 0;
+    if (failedRequests >= FAILED_REQUESTS_OF_AN_OUTAGE) outage = errorOfQueue;
+    return handlerRun ? accepted : [];
+  }
+
+  const batches = inBatches(round, {
+    maxEntries: limits.queueBatchEntries,
+    maxBytes: limits.queueMessageBytes,
+    bytesOf: (index) => (events[index] ? messageBytes(events[index]) : 0),
+  });
+  // A FIFO queue keeps the order in which the batches arrive.
+  const accepted = await pMap(batches, sendBatch, { concurrency: fifo ? 1 : limits.concurrency });
+  // In the order of the call, not of the answers: a retry is compared with the first ones.
+  for (const { event, messageId: message_id } of accepted.flat()) {
+    const { eventId: event_id, eventType: event_type, isStamped = false } = event;
+    handlerRun?.onSent({ event_id, event_type, message_id }, isStamped);
+  }
+  return { hasSent, outage };
+}
+
+function toMessage(
+  [index, event]: Entry,
+  { id, fifo, handlerRun, failures }: Sending,
+): OutgoingMessage {
+  const isFollowUp = handlerRun && !failures.get(index)?.wasTooLong;
+  return {
+    body: event.body,
+    messageAttributes: isFollowUp ? followUpAttributes(event, handlerRun) : event.messageAttributes,
+    // On a standard queue a group is a tenant of fair queues. An event id is no tenant.
+    groupId: fifo || event.hasOwnGroup ? event.group : undefined,
+    // Not the event id: SQS would drop other content under that id, which must become a dead
+    // letter. This id drops only the retries of this call. The consumer skips all other copies.
+    deduplicationId: `${id}-${index}`,
+    delaySeconds: event.delaySeconds,
+  };
 }

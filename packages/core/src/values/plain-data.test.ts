@@ -9,7 +9,7 @@ import { buildNotification } from "../definition/notification.ts";
 import { fromBusinessWrite } from "../definition/write.ts";
 import { type Warn, warningText } from "../diagnostics/warnings.ts";
 import { toUnrounded } from "../dynamodb/attribute-value.ts";
-import { toOutgoingEvents } from "../sending/outgoing-event.ts";
+import { payloadOf, toOutgoingEvents } from "../sending/outgoing-event.ts";
 import type { NotificationClaim } from "../subscriber/claim.ts";
 import { createMemory } from "../subscriber/remember.ts";
 import { readNotification } from "../subscriber/subscriber.ts";
@@ -167,7 +167,7 @@ const boundaries: [name: string, Cross, Forms][] = [
   [
     "send",
     (value, warn) =>
-      Object(toOutgoingEvents(event, { id: "1", value }, {}, warn)[0]?.payload).value,
+      Object(toOutgoingEvents(event, { id: "1", value }, {}, warn).map(payloadOf)[0]).value,
     { hasDateTexts: true, hasOneNumberType: true },
   ],
   [

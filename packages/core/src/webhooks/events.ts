@@ -152,7 +152,6 @@ function toOutgoing(envelope: Envelope, attributes: Attributes): OutgoingEvent |
     ...message,
     eventId: envelope.id,
     eventType: envelope.type,
-    payload: envelope.data,
     // Providers keep no order, so no event waits for another. SQS accepts the hash of any id.
     group: sha256Hex(envelope.id),
     hasOwnGroup: false,

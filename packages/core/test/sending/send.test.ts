@@ -1,12 +1,16 @@
-import { ReceiveMessageCommand } from "@aws-sdk/client-sqs";
+import {
+  ReceiveMessageCommand,
+  type SendMessageBatchCommand,
+  SQSClient,
+} from "@aws-sdk/client-sqs";
 import { defineEvent } from "@todoke/core";
 import { SendRefused, toOutgoingEvents } from "@todoke/core/sending/outgoing-event";
-import { sendEvents } from "@todoke/core/sending/send";
+import { SendFailed, sendEvents } from "@todoke/core/sending/send";
 import { createClients } from "@todoke/local/base/clients";
 import { startMessaging } from "@todoke/local/engines/messaging";
 import { createFaults } from "@todoke/local/faults/faults";
 import { startGateway } from "@todoke/local/faults/gateway";
-import { expect, onTestFinished, test, vi } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import * as z from "zod";
 
 const named = defineEvent({
@@ -134,4 +138,88 @@ test("when the time is over, the error is still that of SQS", async () => {
   const timeLeft = () => (queue.requests() ? 0 : 30_000);
   const sending = sendEvents(toOutgoingEvents(named, { id: "a1" }), timeLeft, queue.sender);
   await expect(sending).rejects.toThrow(/not sent: a1\. (?!No time)\w+: /);
+});
+
+describe.each(["standard", "standard.fifo"])("2,000 events to the queue %s", (queueUrl) => {
+  const ids = Array.from({ length: 2_000 }, (_, index) => String(index));
+
+  /** @param answer returns the code with which an entry fails, or throws for the whole request */
+  async function sendAll(
+    answer: (id: number, at: { request: number; pauses: number }) => string | false,
+  ) {
+    const at = { request: 0, pauses: 0 };
+    const accepted: string[] = [];
+    const sqs = Object.assign(new SQSClient({ region: "ap-northeast-1" }), {
+      async send({ input: { Entries = [] } }: SendMessageBatchCommand) {
+        at.request += 1;
+        const results = Entries.map(({ Id, MessageBody = "" }) => {
+          const { id } = JSON.parse(MessageBody).data;
+          return { Id, id, Code: answer(Number(id), at), Message: "no" };
+        });
+        const Successful = results.filter(({ Code }) => !Code);
+        accepted.push(...Successful.map(({ id }) => id));
+        return { Successful, Failed: results.filter(({ Code }) => Code) };
+      },
+    });
+    const sleep = async () => {
+      at.pauses += 1;
+    };
+    const events = toOutgoingEvents(
+      named,
+      ids.map((id) => ({ id })),
+    );
+    const unsent = await sendEvents(events, () => 30_000, {
+      sqs,
+      queueUrl,
+      sleep,
+      random: () => 0,
+    }).then(
+      () => [],
+      (error) => (error instanceof SendFailed ? error.unsent : Promise.reject(error)),
+    );
+    // Whatever has failed, each event is either accepted once or listed once.
+    expect([...accepted, ...unsent.map(({ eventId }) => eventId)].sort()).toEqual(ids.toSorted());
+    return { unsent, requests: at.request };
+  }
+
+  const deny = (): never => {
+    throw Object.assign(new Error("no"), { name: "AccessDenied" });
+  };
+
+  test.each([
+    ["request", deny],
+    ["entry", () => "AccessDenied"],
+  ])("if each %s fails, it stops early and lists all events", async (_, answer) => {
+    const { unsent, requests } = await sendAll(answer);
+    expect(requests).toBeLessThanOrEqual(45);
+    expect([unsent[0], unsent[1_999]]).toEqual([
+      { index: 0, eventId: "0", error: "AccessDenied: no" },
+      { index: 1_999, eventId: "1999", error: "AccessDenied: no (this event was not tried)" },
+    ]);
+  });
+
+  test("a fault that begins in the middle stops it too", async () => {
+    const { unsent, requests } = await sendAll((_, { request }) => request > 50 && deny());
+    expect(unsent).toHaveLength(1_500);
+    expect(requests).toBeLessThanOrEqual(95);
+  });
+
+  test("it goes on after each of several short outages", async () => {
+    const { unsent } = await sendAll(
+      (id, { pauses }) => id >= 400 * (pauses + 1) && "RequestThrottled",
+    );
+    expect(unsent).toEqual([]);
+  });
+
+  test.each(["InvalidParameterValue", "InvalidMessageContents"])(
+    "many messages that fail with %s do not stop the others",
+    async (code) => {
+      expect((await sendAll((id) => id < 1_000 && code)).unsent).toHaveLength(1_000);
+    },
+  );
+
+  test("failed requests between successful ones do not stop it", async () => {
+    const { unsent } = await sendAll((id) => id % 20 < 10 && "InternalError");
+    expect(unsent).toHaveLength(1_000);
+  });
 });
