@@ -9,6 +9,7 @@ import { unknownOptions } from "@todoke/core/diagnostics/unknown-options";
 import type { Tables } from "@todoke/core/dynamodb/tables";
 import { createRecorder } from "@todoke/core/recording/record";
 import { withSql } from "@todoke/core/recording/sql";
+import { payloadOf } from "@todoke/core/sending/outgoing-event";
 import { SendFailed } from "@todoke/core/sending/send";
 import { handlerOf } from "@todoke/core/subscriber/dispatch";
 import {
@@ -128,11 +129,12 @@ export async function trySubscriber<Events extends readonly EventType[]>(
           const unsent = events.map(({ eventId }, index) => ({ index, eventId, error }));
           throw new SendFailed(unsent, events.length);
         }
-        for (const { eventId, eventType, payload, delaySeconds } of events) {
+        for (const event of events) {
+          const { eventId, eventType, delaySeconds } = event;
           sent.push({
             eventId,
             eventType,
-            payload,
+            payload: payloadOf(event),
             ...(delaySeconds !== undefined && { delaySeconds }),
           });
         }
