@@ -8,6 +8,7 @@ import { isPlain } from "../args/function-args.ts";
 import type { Args, Declarations, LinkDefinition, Resource } from "./declarations.ts";
 import { linkPropertiesOf } from "./link-properties.ts";
 import { Unknown } from "./outputs.ts";
+import { secretVariable } from "./secrets.ts";
 import { standInWith } from "./stand-ins.ts";
 
 /** The names of Todoke's own links. */
@@ -81,11 +82,11 @@ function localValueOf(resource: Resource, property: string, declarations: Declar
 }
 
 function secretOf({ name, givenArgs, at }: Resource, { outputs, warn }: Declarations): Args {
-  const value = process.env[`SST_SECRET_${name}`] ?? givenArgs?.placeholder;
+  const value = process.env[secretVariable(name)] ?? givenArgs?.placeholder;
   const compute = () => {
     if (value !== undefined) return value;
     warn(
-      `The secret ${name} has no value, so it is empty here. Put SST_SECRET_${name}=… into .env. A deploy fails until you run sst secret set ${name}`,
+      `The secret ${name} has no value, so it is empty here. Put ${secretVariable(name)}=… into .env. A deploy fails until you run sst secret set ${name}`,
       at,
     );
     return new Unknown({ placeholder: "", isReported: true });

@@ -6,7 +6,7 @@ import { basename, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { asObject } from "@todoke/core/base/object";
 import { sourceLocation } from "@todoke/core/diagnostics/source-location";
-import { type AppSettings, defaultIdentity } from "@todoke/local/base/app";
+import type { AppSettings } from "@todoke/local/base/app";
 import { messageOf, UsageError } from "@todoke/local/base/usage-error";
 import { print } from "@todoke/local/commands/terminal";
 import { commonJsBindings } from "@todoke/local/lambda/bundle";
@@ -14,6 +14,7 @@ import { build, type Plugin } from "esbuild";
 import { createDeclarations, type Declarations } from "./declarations.ts";
 import { createGlobals } from "./globals.ts";
 import { APPLY_MILLISECONDS } from "./outputs.ts";
+import { envFilesOf } from "./secrets.ts";
 import { countAwaitedCalls } from "./stand-ins.ts";
 
 export interface Configuration {
@@ -48,9 +49,6 @@ export async function runConfiguration(root: string, stage: string): Promise<Con
     rmSync(bundle.file);
   });
 }
-
-const envFilesOf = (root: string, stage: string): string[] =>
-  [`.env.${stage}`, `.env.${defaultIdentity.stage}`, ".env"].map((name) => join(root, name));
 
 const MODULES = "$todokeModules";
 
