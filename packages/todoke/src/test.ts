@@ -1,5 +1,6 @@
 // `todoke/test`. Import it before the definitions: they read `Resource` while they load.
 import { Resource } from "sst";
+import { findSecret } from "./try/test-secrets.ts";
 
 export { type SignedRequestOptions, signedRequest } from "./try/signed-request.ts";
 export {
@@ -24,10 +25,15 @@ export {
 const isLinkName = (name: string | symbol): name is string =>
   typeof name === "string" && !(name in {}) && name !== "then" && name !== "toJSON";
 
+const STAGE = "test";
+
 const standIn = (name: string) => ({
   name,
-  value: name,
-  stage: "test",
+  // A getter, so that a test without secrets reads no .env file.
+  get value() {
+    return findSecret(name, STAGE) ?? name;
+  },
+  stage: STAGE,
   url: `https://${name.toLowerCase()}.invalid`,
   arn: `arn:aws:test:::${name}`,
 });

@@ -1,0 +1,26 @@
+import { existsSync, readFileSync, statSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { parseEnv } from "node:util";
+import { envFilesOf, secretVariable } from "../configuration/secrets.ts";
+
+/**
+ * Finds a secret as `todoke start` does. It does not load the files into `process.env`: their other
+ * variables, such as `DATABASE_URL`, could lead a test to real data.
+ */
+export function findSecret(name: string, stage: string): string | undefined {
+  const variable = secretVariable(name);
+  if (process.env[variable] !== undefined) return process.env[variable];
+  for (const file of envFilesOf(appFolderOf(process.cwd()) ?? process.cwd(), stage)) {
+    // Python's `.env` is a folder.
+    if (!existsSync(file) || statSync(file).isDirectory()) continue;
+    const value = parseEnv(readFileSync(file, "utf8"))[variable];
+    if (value !== undefined) return value;
+  }
+  return undefined;
+}
+
+/** In a monorepo, tests run in a package's folder, and the files are beside `sst.config.ts`. */
+function appFolderOf(folder: string): string | undefined {
+  if (existsSync(join(folder, "sst.config.ts"))) return folder;
+  return dirname(folder) === folder ? undefined : appFolderOf(dirname(folder));
+}
