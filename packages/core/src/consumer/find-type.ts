@@ -113,5 +113,9 @@ function unknownType(type: string | undefined, isStated: boolean, registry: Regi
   const advice = isStated
     ? "If that value is not the event type, return the type from overrideType()."
     : "The type came from typeOf() or overrideType().";
-  return `"${printable(type, 100)}" is not registered. Add it to events or to ignore. ${advice} ${registered}`;
+  return `"${printable(type, 100)}" is not registered. ${WHOSE_TYPE} ${advice} ${registered}`;
 }
+
+/** The consumer does not know the types of other components, so it cannot tell the cases apart. */
+const WHOSE_TYPE =
+  "If it is for another component, fix the sender's `to` or queue, and send it again. If it is for this one, add it to events. Add it to ignore only if it may be deleted.";

@@ -189,6 +189,11 @@ test("a payload with its own type field needs overrideType, and the dead letter 
   expect(await deliver({ ...docs, ...app }, products())).toEqual(["sent", "sent"]);
 });
 
+test("the advice for an unregistered type names another component before ignore", async () => {
+  await deliver(docs, input("type-told-by-typeof", { "X-GitHub-Event": "star" }));
+  expect(await details()).toMatch(/If it is for another component.*`to`.*ignore only if/);
+});
+
 test("an unregistered type from typeOf is named", async () => {
   await deliver(
     docs,

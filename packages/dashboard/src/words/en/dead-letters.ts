@@ -29,7 +29,7 @@ const reasons: ReasonWords<Exclude<KnownReason, UndeliveredReason>> = {
     title: "Unknown event type",
     means: "The consumer has no definition for this type.",
     action:
-      "Register the type, or list it in `ignore` or `aliases`. If the payload's `type` field is not the event type, use `overrideType`. Then redrive.",
+      "If it is for another component, fix the sender's `to` or queue, send it again, and discard this one. Otherwise register the type or add it to `aliases`, and redrive. If the payload's `type` field is not the event type, use `overrideType`. Use `ignore` only if these events may be deleted.",
   },
   schema_failed: {
     title: "Does not fit the schema",

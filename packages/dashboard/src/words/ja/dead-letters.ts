@@ -23,7 +23,7 @@ const reasons: ReasonWords<Exclude<KnownReason, UndeliveredReason>> = {
     title: "未登録のイベント種別",
     means: "この種別の定義がありません。",
     action:
-      "種別を登録するか、`ignore` または `aliases` に追加して再処理してください。本文の `type` が種別ではない場合は `overrideType` を使います。",
+      "別のコンポーネント宛てなら、送信元の `to` かキューを直して送り直し、これは破棄してください。そうでなければ、種別を登録するか `aliases` に追加して再処理します。本文の `type` が種別ではない場合は `overrideType` を使います。`ignore` は削除してよいイベントにだけ使ってください。",
   },
   schema_failed: {
     title: "スキーマに合わない",
