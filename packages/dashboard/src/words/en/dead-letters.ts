@@ -72,7 +72,7 @@ const reasons: ReasonWords<Exclude<KnownReason, UndeliveredReason>> = {
     title: "Same id, different data",
     means: "This id was sent twice with different data. The first was recorded, this one was not.",
     action:
-      "Ask the producer which is right. If they are two events, make `eventId` return a new id for this one only, and redrive. Recorded events must keep their ids. If only a retry counter differs, discard this one and leave the field out: `identity: (payload) => ({ ...Object(payload), attempt: null })`. This compares nothing outside the payload.",
+      "If another stage uses the same Postgres database, give each its own, and redrive. Otherwise ask the producer which is right. If they are two events, make `eventId` return a new id for this one only, and redrive. Recorded events must keep their ids. If only a retry counter differs, discard this one and leave the field out: `identity: (payload) => ({ ...Object(payload), attempt: null })`. This compares nothing outside the payload.",
   },
   business_conflict: {
     title: "Business conflict",
@@ -98,7 +98,7 @@ const reasons: ReasonWords<Exclude<KnownReason, UndeliveredReason>> = {
     means:
       "Postgres has the event's rows and receipt, but DynamoDB does not know the event, and `todoke_notifications` has no row for it. Todoke does not invent a notification.",
     action:
-      "Discard it if subscribers do not need it. Otherwise deploy the definition with a `notify` that uses only the payload, then redrive. The rows are not written again.",
+      "If another stage uses the same database, give each its own, and redrive. Otherwise discard it if subscribers do not need it, or deploy the definition with a `notify` that uses only the payload, then redrive. In the same database, the rows are not written again.",
   },
   given_up: {
     title: "Given up by the app",

@@ -67,7 +67,7 @@ const reasons: ReasonWords<Exclude<KnownReason, UndeliveredReason>> = {
     title: "同じ ID で内容が異なる",
     means: "同じ ID で異なる内容が届きました。記録したのは最初のものだけです。",
     action:
-      "どちらが正しいか送信元に確認してください。別のイベントなら、このイベントだけが新しい ID になるよう `eventId` を直して再処理します。記録済みイベントの ID は変えないでください。再試行回数だけの違いなら破棄し、`identity: (payload) => ({ ...Object(payload), attempt: null })` で比較から除きます。この場合、ペイロードの外側は比較されません。",
+      "別のステージが同じ Postgres データベースを使っている場合は、データベースを分けて再処理してください。そうでなければ、どちらが正しいか送信元に確認してください。別のイベントなら、このイベントだけが新しい ID になるよう `eventId` を直して再処理します。記録済みイベントの ID は変えないでください。再試行回数だけの違いなら破棄し、`identity: (payload) => ({ ...Object(payload), attempt: null })` で比較から除きます。この場合、ペイロードの外側は比較されません。",
   },
   business_conflict: {
     title: "業務データの競合",
@@ -91,7 +91,7 @@ const reasons: ReasonWords<Exclude<KnownReason, UndeliveredReason>> = {
     means:
       "Postgres には業務データとレシートがありますが、DynamoDB に記録がなく、`todoke_notifications` にも行がありません。Todoke は通知を推測で作りません。",
     action:
-      "通知が不要なら破棄してください。必要なら、ペイロードだけを使う `notify` に変えてデプロイし、再処理します。業務データが二重に書き込まれることはありません。",
+      "別のステージが同じデータベースを使っている場合は、データベースを分けて再処理してください。そうでなければ、通知が不要なら破棄してください。必要なら、ペイロードだけを使う `notify` に変えてデプロイし、再処理します。同じデータベースに業務データが二重に書き込まれることはありません。",
   },
   given_up: {
     title: "アプリが処理を断念",
