@@ -287,11 +287,16 @@ interface Failed {
 /** Rolls back a transaction whose notification cannot be used. */
 const ROLL_BACK = new Error("Roll back");
 
+const SHARED_DATABASE =
+  "If another stage uses this database, the stages share their receipts: give each its own database, and redrive.";
+
+/** A crash after the commit, or a new inbox, leaves the same state as another stage does. */
+const ONLY_IN_POSTGRES = `Postgres has a receipt with this id and other content, but this stage's inbox does not know the id. ${SHARED_DATABASE} Otherwise this applies:`;
+
 const NOTIFICATION_MISSING: NotRecorded = {
   kind: "refused",
   reason: "notification_missing",
-  detail:
-    "Postgres has this event's rows, but todoke_notifications has no notification for it, and it cannot be built again. Discard this dead letter, or deploy a notify that uses only the payload and redrive it",
+  detail: `Postgres has this event's rows, but todoke_notifications has no notification for it, and it cannot be built again. ${SHARED_DATABASE} Otherwise discard this dead letter, or deploy a notify that uses only the payload and redrive it`,
 };
 
 /** @returns the event as DynamoDB must record it, if its rows are committed now or were before */
@@ -299,7 +304,7 @@ async function transact(
   slot: Slot,
   event: SqlEvent,
   milliseconds: number,
-  { inbox, options, unavailable, cleaner, started, timeLeft }: Step,
+  { inbox, options, unavailable, cleaner, started, timeLeft, groups }: Step,
 ): Promise<SqlResult | Failed> {
   const { eventId, eventType, fingerprint, digest, sql } = event;
   const { database, isolationLevel } = sql.write;
@@ -333,6 +338,13 @@ async function transact(
   else unavailable.delete(database);
   if (failure && failure.error !== ROLL_BACK) return { kind: "failed", failure, hasBegun };
   if (result.kind === "prepared" && sql.storesNotification) cleaner.add(database);
+  if (result.kind === "refused" && result.reason === "payload_mismatch" && !options.claimed) {
+    // The first copy may be in this batch, or another consumer may have recorded it since our lookup.
+    if (groups.flat().some((one) => one.isSqlDone && one.prepared.eventId === eventId))
+      return result;
+    const [known] = await inbox.findDuplicates([event], timeLeft);
+    return known ? result : { ...result, detail: `${ONLY_IN_POSTGRES} ${result.detail}` };
+  }
   if (result !== NOTIFICATION_MISSING) return result;
   // Since our lookup, another consumer may have recorded a copy and deleted its stored notification.
   const [known] = await inbox.findDuplicates([event], timeLeft);

@@ -220,6 +220,21 @@ describe("one id twice in a batch", () => {
     expect(await world.balance()).toBe(202);
   });
 
+  test("other content names a shared database only if the inbox does not know the id", async () => {
+    const [deliver, theirs, ours] = [world.consumer(write), invoice(), invoice()];
+    await deliver([ours]);
+    await world.postgres.query(
+      `insert into todoke_receipts (component, event_id, event_type, fingerprint)
+       select component, '${theirs.id}', event_type, 'of another stage' from todoke_receipts`,
+    );
+    const copied = invoice();
+    expect(await deliver([theirs, copied, { ...copied, yen: 7 }])).toMatchObject([
+      { detail: expect.stringMatching(/^Postgres has a receipt.*If another stage uses/) },
+      {},
+      { detail: expect.stringMatching(/^An earlier event with this id differs/) },
+    ]);
+  });
+
   test("a copy does not overtake one that meets a conflict", async () => {
     const one = invoice();
     const statements = ["do $$ begin raise deadlock_detected; end $$"];
