@@ -18,6 +18,7 @@ import {
 import type { ReadRow } from "../dynamodb/read-row.ts";
 import { rowIdOf } from "../dynamodb/row-id.ts";
 import { type TableKeys, tableWithKey } from "../dynamodb/tables.ts";
+import { TABLE_NAME_ADVICE } from "../dynamodb/transaction.ts";
 import type { Guard } from "./guard.ts";
 import { watchRow } from "./schema-names.ts";
 
@@ -316,6 +317,8 @@ function readFault(
     return quoting(new DefinitionFault(message), errorText(error));
   }
   const isInaccessible = name === "ResourceNotFoundException" || name === "AccessDeniedException";
-  const advice = isInaccessible ? `. Check that ${table} exists and is in tables` : "";
+  const advice = isInaccessible
+    ? `. Check that ${table} exists and is in tables. ${TABLE_NAME_ADVICE}`
+    : "";
   return new RowUnread(errorText(error) + advice);
 }

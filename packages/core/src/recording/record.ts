@@ -6,7 +6,12 @@ import type { BusinessWrite } from "../definition/business-write.ts";
 import type { Guard } from "../definition/guard.ts";
 import type { Quoting } from "../diagnostics/redact.ts";
 import type { TableClient } from "../dynamodb/get-items.ts";
-import { type Contention, type Reason, transact } from "../dynamodb/transaction.ts";
+import {
+  type Contention,
+  type Reason,
+  TABLE_NAME_ADVICE,
+  transact,
+} from "../dynamodb/transaction.ts";
 import type { NewRow } from "../inbox/entity.ts";
 import { putSupersededReceipt } from "../inbox/receipt.ts";
 import { findDuplicates } from "./duplicates.ts";
@@ -195,7 +200,7 @@ async function commit(
     // These two errors name no item. Single transactions find the event that causes them.
     case "inaccessible": {
       if (slots.length > 1) return commitSingly(groups, context);
-      const advice = `Check that these exist, and that yours are in tables: ${tablesOf(events)}`;
+      const advice = `Check that these exist, and that yours are in tables: ${tablesOf(events)}. ${TABLE_NAME_ADVICE}`;
       return settle(slots, retry("unavailable", `${result.error}. ${advice}`));
     }
     case "invalid": {

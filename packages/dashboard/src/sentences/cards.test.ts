@@ -79,6 +79,16 @@ test.each<Omit<Cause, "severity">>([
   expect(cardOf(cause, { fifo: true }).advice).toContain("message group");
 });
 
+test.each([
+  ["ResourceNotFoundException: Requested resource not found", "hard-coded"],
+  ["AccessDeniedException", "hard-coded"],
+  ["InternalServerError", "AWS Health"],
+])("DynamoDB's error %s gets the advice %s", (error, advice) => {
+  const cause = { code: "not_recording", source: "dynamodb", error } as const;
+  for (const one of [cause, { ...cause, failed_minutes: 5 }])
+    expect(cardOf(one).advice?.match(/hard-coded|AWS Health/g)).toEqual([advice]);
+});
+
 test("an error that only repeats the name of the service is left out", () => {
   const errorOf = (error: string) =>
     cardOf({ code: "not_recording", source: "postgres", error }).error;

@@ -2,7 +2,7 @@
 
 import type { Cause, DeadLetterGroup, Overview, Progress } from "@todoke/api/contract";
 import { causeTable } from "@todoke/api/contract/causes";
-import { isWithoutClass } from "../upgrades/stored-errors.ts";
+import { isInaccessibleTable, isWithoutClass } from "../upgrades/stored-errors.ts";
 import type { Format } from "./format.ts";
 import { describeHeldGroups } from "./held-groups.ts";
 import { adviceOf, hasOwnText, titleOfReason } from "./reasons.ts";
@@ -142,17 +142,19 @@ function describe(cause: Cause, overview: Overview, format: Format): Wording | W
           advice: cards.advice.stalled,
         };
       }
+      const isTable = source === "dynamodb" && isInaccessibleTable(cause.error);
+      const advice = cards.advice[isTable ? "table" : source];
       if (cause.failed_minutes) {
         return {
           ...ofConsumer,
           ...toRetrying(),
           title: cards.recurs(cards.sources[source]),
           effect: cards.failedMinutes(number(cause.failed_minutes)) + queued,
-          advice: cards.advice[source],
+          advice,
         };
       }
       const title = outageTitle(cards.outages[source](since), cards.sources[source]);
-      return { ...ofConsumer, title, advice: cards.advice[source] };
+      return { ...ofConsumer, title, advice };
     }
     case "consumer_behind":
       return {

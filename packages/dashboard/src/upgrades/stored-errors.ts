@@ -7,3 +7,7 @@ export const isUnconfirmedSubscription = (error: string | undefined): boolean =>
 /** What a viewer gets of a plain `Error`, or of a thrown text. It says only that something has failed. */
 export const isWithoutClass = (error: string): boolean =>
   /^(Error|load\(\) failed:( Error)?)$/.test(error);
+
+/** DynamoDB has answered, so it is no outage. Viewers and alerts get this class too. */
+export const isInaccessibleTable = (error = ""): boolean =>
+  /^(ResourceNotFound|AccessDenied)Exception\b/.test(error);

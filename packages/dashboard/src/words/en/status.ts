@@ -95,6 +95,8 @@ export const words = {
         lambda: "Check the function's reserved concurrency, the account's limit and its VPC.",
         dynamodb:
           "SQS retries until the events are recorded. Check AWS Health, then the tables' capacity and permissions.",
+        table:
+          "A table does not exist, or the consumer may not use it. Check that its name comes from `Resource` and is not hard-coded, and that it is in `tables`. SQS retries until the events are recorded.",
         postgres:
           "SQS retries until the events are recorded. Check the database and its migrations.",
         dead_letters: "SQS retries. Check the permissions for the dead-letter table and queue.",
