@@ -36,6 +36,7 @@ catalog:
   csv-parse: 7.0.3
   diff: 10.0.1
   drizzle-orm: 0.45.4
+  drizzle-orm1: npm:drizzle-orm@1.0.0-rc.6
   electrodb: 3.9.3
   esbuild: 0.28.2
   express: 5.3.0

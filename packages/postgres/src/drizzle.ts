@@ -58,6 +58,8 @@ function databaseOf<Tx extends DrizzleTransaction>(db: Drizzle<Tx>): Database {
   if (isPgPool(client)) guardPool(client);
   const isPostgresJs = "unsafe" in client;
   const isSingleClient = "connectionParameters" in client;
+  // The Data API, and the driver that comes with Drizzle 1.0. Its bulk writes would not pass the gate.
+  const isUnsupported = "send" in client || "bulkInsert" in primary;
   return connect<Tx>(db, {
     transaction(body, isolationLevel) {
       // On a single Client, all transactions would share one session, and so one gate.
@@ -78,7 +80,7 @@ function databaseOf<Tx extends DrizzleTransaction>(db: Drizzle<Tx>): Database {
     needsOwnCommit: isPostgresJs,
     warning: isSingleClient
       ? { code: "single_client" }
-      : "send" in client
+      : isUnsupported
         ? { code: "unsupported_driver" }
         : undefined,
     // `pg` has one port, and postgres.js a list of them.
@@ -90,7 +92,7 @@ function databaseOf<Tx extends DrizzleTransaction>(db: Drizzle<Tx>): Database {
 function gateTransaction(tx: DrizzleTransaction, gate: Gate): DrizzleTransaction {
   const { session } = asObject(tx);
   const client = asObject(asObject(session).client);
-  if (!("unsafe" in client || "query" in client)) {
+  if ("bulkInsert" in tx || !("unsafe" in client || "query" in client)) {
     // The gate cannot see this driver's queries, so it must not report that there were none.
     gate.admit("");
     return tx;
@@ -105,7 +107,7 @@ function gateTransaction(tx: DrizzleTransaction, gate: Gate): DrizzleTransaction
       return caller?.attempt.gate === gate && !caller.inApp ? client : gated;
     },
   });
-  watchBuilders(tx, ["insert", "update", "delete"], gate);
+  watchBuilders(tx, ["insert", "update", "delete", "call"], gate);
   intercept(tx, "execute", (build, args) => {
     const query: { getQuery?(): { sql: string } } = asObject(build(...args));
     const text = query.getQuery?.().sql ?? "";

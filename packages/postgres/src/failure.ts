@@ -67,7 +67,9 @@ export function findSqlError(error: unknown): SqlError | undefined {
     if (inText)
       return { code: String(inText[1]), message: inText.input.replace(/(\n|;|Detail:).*/s, "") };
     // Node's "EPIPE" and Prisma's "P2002" look like a SQLSTATE, but have no severity.
-    if (typeof code === "string" && severity) return { code, message: String(message), routine };
+    // Prisma 8's own errors have a severity, and codes like "RUNTIME.NO_ROWS".
+    if (typeof code === "string" && code.length === 5 && severity)
+      return { code, message: String(message), routine };
   }
   return undefined;
 }
@@ -164,19 +166,23 @@ export const isConnectionError = (error: unknown): boolean =>
 
 /** For an error of the app's function that did not come from the server or the connection. */
 export function definitionFailure(error: unknown): TransactionFailure {
-  const { name, code, params, cause, message } = asObject(error);
+  const { name, code, cause, message } = asObject(error);
   const fault = causesOf(error).find((one) => one instanceof DefinitionFault);
-  // Prisma's messages show the query's arguments before the last line. Drizzle's list them.
+  // Prisma's messages show the query's arguments before the last line. Drizzle's have the
+  // query instead of the reason, and 0.x also lists the arguments.
   const ofPrisma =
     String(name).startsWith("PrismaClient") && `${name}: ${lastLine(String(message))}`;
   return {
     kind: "refused",
-    // Prisma's update() and delete() found no row.
-    reason: code === "P2025" ? "row_missing" : "definition_failed",
-    error: fault ?? (ofPrisma || (params && cause) || error),
+    reason: isMissingInPrisma(code) ? "row_missing" : "definition_failed",
+    error: fault ?? (ofPrisma || ("params" in asObject(error) && cause) || error),
     isRule: isRefusalOfApp(error),
   };
 }
+
+/** A query needs a row and has found none. The first code is that of Prisma 7, the others of Prisma 8. */
+const isMissingInPrisma = (code: unknown): boolean =>
+  code === "P2025" || code === "RUNTIME.NO_ROWS" || code === "ORM.RELATION_ROW_MISSING";
 
 /**
  * The ways in which a function says that its condition has failed. The errors of Drizzle and Kysely have
@@ -185,9 +191,11 @@ export function definitionFailure(error: unknown): TransactionFailure {
 export function isRefusalOfApp(error: unknown): boolean {
   if (error instanceof WriteRefused) return error.isFinal;
   const { name, code, message, node } = asObject(error);
-  const isDrizzleRollback = name === "DrizzleError" && message === "Rollback";
+  // The names of 0.x and of 1.0. Drizzle sets them as texts, so a minifier keeps them.
+  const isDrizzleRollback =
+    (name === "DrizzleError" || name === "TransactionRollbackError") && message === "Rollback";
   const isKyselyNoResult = message === "no result" && node !== undefined;
-  return code === "P2025" || isDrizzleRollback || isKyselyNoResult;
+  return isMissingInPrisma(code) || isDrizzleRollback || isKyselyNoResult;
 }
 
 /**

@@ -1,15 +1,13 @@
 // The same write with each client. Every pool has one connection, so a connection that is lost or
 // never returned fails the next test.
-import { eq, sql } from "drizzle-orm";
+import * as orm from "drizzle-orm";
 import { drizzle as drizzleOnPg } from "drizzle-orm/node-postgres";
-import {
-  integer,
-  type PgDatabase,
-  type PgQueryResultHKT,
-  pgTable,
-  text,
-} from "drizzle-orm/pg-core";
+import * as core from "drizzle-orm/pg-core";
 import { drizzle as drizzleOnPostgres } from "drizzle-orm/postgres-js";
+import * as orm1 from "drizzle-orm1";
+import { drizzle as drizzle1OnPg } from "drizzle-orm1/node-postgres";
+import * as core1 from "drizzle-orm1/pg-core";
+import { drizzle as drizzle1OnPostgres } from "drizzle-orm1/postgres-js";
 import {
   CamelCasePlugin,
   CompiledQuery,
@@ -122,10 +120,27 @@ function openPostgres(url: string, connect = postgres): Client {
   };
 }
 
-const invoices = pgTable("invoices", { id: text(), customer: text(), yen: integer() });
-const balances = pgTable("balances", { id: text(), yen: integer() });
+const drizzle0 = { orm, core, onPg: drizzleOnPg, onPostgres: drizzleOnPostgres };
+/** With the types of 0.x. packages/todoke/test/postgres.test.ts checks its own types. */
+const drizzle1: typeof drizzle0 = Object({
+  orm: orm1,
+  core: core1,
+  onPg: drizzle1OnPg,
+  onPostgres: drizzle1OnPostgres,
+});
+export const drizzles = [
+  { name: "Drizzle 0.x", ...drizzle0 },
+  { name: "Drizzle 1.0", ...drizzle1 },
+];
 
-function openDrizzle(db: PgDatabase<PgQueryResultHKT> & { $client: Pick<Client, "end"> }): Client {
+function openDrizzle(
+  db: core.PgDatabase<core.PgQueryResultHKT> & { $client: Pick<Client, "end"> },
+  version: typeof drizzle0,
+): Client {
+  const { eq, sql } = version.orm;
+  const { integer, pgTable, text } = version.core;
+  const invoices = pgTable("invoices", { id: text(), customer: text(), yen: integer() });
+  const balances = pgTable("balances", { id: text(), yen: integer() });
   // @ts-expect-error: tx has Drizzle's types
   withDrizzle(db, (tx) => tx.insert(invoices).values({ yen: "1" }));
   return {
@@ -220,12 +235,12 @@ interface ClientKind {
 
 export const clients: readonly ClientKind[] = [
   { name: "pg", open: openPg, isGuarded: true, roundTrips: 4 },
-  {
-    name: "Drizzle on pg",
-    open: (url) => openDrizzle(drizzleOnPg(poolOf(url))),
+  ...drizzles.map((version) => ({
+    name: `${version.name} on pg`,
+    open: (url: string) => openDrizzle(version.onPg({ client: poolOf(url) }), version),
     isGuarded: true,
     roundTrips: 5,
-  },
+  })),
   { name: "Kysely", open: openKysely, isGuarded: true, roundTrips: 5 },
   { name: "postgres.js", open: openPostgres, isGuarded: false, roundTrips: 6 },
   {
@@ -234,14 +249,15 @@ export const clients: readonly ClientKind[] = [
     isGuarded: false,
     roundTrips: 6,
   },
-  {
-    name: "Drizzle on postgres.js 3",
+  ...drizzles.map((version) => ({
+    name: `${version.name} on postgres.js 3`,
     // Drizzle is installed with the types of version 4.
-    open: (url) => openDrizzle(drizzleOnPostgres(Object(postgres3(url, options)))),
+    open: (url: string) =>
+      openDrizzle(version.onPostgres({ client: Object(postgres3(url, options)) }), version),
     isGuarded: false,
     // This pair spends two on each query with parameters.
     roundTrips: 8,
-  },
+  })),
   { name: "Prisma", open: (url) => openPrisma(url, true), isGuarded: true, roundTrips: 5 },
   {
     name: "Prisma without guardPool",

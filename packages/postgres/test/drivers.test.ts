@@ -2,9 +2,11 @@
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { hasRealPostgres } from "@todoke/testing/postgres/server";
-import { drizzle } from "drizzle-orm/node-postgres";
 import { drizzle as drizzleOverHttp } from "drizzle-orm/pg-proxy";
-import { drizzle as drizzleOnPostgres } from "drizzle-orm/postgres-js";
+import { drizzle as drizzle1OnPg } from "drizzle-orm1/node-postgres";
+import { procedure } from "drizzle-orm1/pg-core";
+import { drizzle as drizzle1OverHttp } from "drizzle-orm1/pg-proxy";
+import { drizzle as drizzle1OnOwnDriver } from "drizzle-orm1/postgres";
 import { Kysely, PostgresDialect } from "kysely";
 import { Client, Pool } from "pg";
 import postgres from "postgres";
@@ -14,7 +16,8 @@ import { transaction as withDrizzle } from "../src/drizzle.ts";
 import { transaction as withKysely } from "../src/kysely.ts";
 import { transaction as withPg } from "../src/pg.ts";
 import { transaction as withPostgres } from "../src/postgres.ts";
-import { invoice, type SqlWorld, startSqlWorld, summary } from "./world.ts";
+import { drizzles } from "./clients.ts";
+import { failureOf, invoice, type SqlWorld, startSqlWorld, summary } from "./world.ts";
 
 let world: SqlWorld;
 let pool: Pool;
@@ -52,10 +55,11 @@ test("Kysely: a write in another schema that is never sent gets a warning", asyn
 });
 
 test("a driver without transactions is explained, and is no outage", async () => {
-  const db = drizzleOverHttp(async (text) => ({ rows: await world.postgres.query(text) }));
+  const overHttp = async (text: string) => ({ rows: await world.postgres.query(text) });
   const queryOnly = Object({ query: world.postgres.query });
   for (const write of [
-    () => withDrizzle(db, (tx) => tx.execute(ADD)),
+    () => withDrizzle(drizzleOverHttp(overHttp), (tx) => tx.execute(ADD)),
+    () => withDrizzle(drizzle1OverHttp(overHttp), (tx) => tx.execute(ADD)),
     () => withPg(queryOnly, (tx) => tx.query(ADD)),
     () => withPostgres(queryOnly, (tx) => tx.unsafe(ADD)),
   ]) {
@@ -93,15 +97,94 @@ test("a client like the Data API's gets a warning, and its SQL errors are no out
   expect([...deliver.warnings]).toEqual(["unsupported_driver"]);
 });
 
-test("Drizzle on a single Client works, with a warning", async () => {
-  const client = new Client(world.postgres.url);
-  await client.connect();
-  onTestFinished(() => client.end());
-  const db = drizzle(client);
+describe.each(drizzles)("$name", ({ onPg, core }) => {
+  test("tx.rollback() is a rule of the app", async () => {
+    const db = onPg({ client: pool });
+    const failure = await failureOf(
+      withDrizzle(db, (tx) => tx.execute(ADD).then(() => tx.rollback())),
+    );
+    expect(failure).toMatchObject({ kind: "refused", isRule: true });
+    expect(await world.balance()).toBe(0);
+  });
+
+  test("a nested transaction can fail or roll back, without a warning", async () => {
+    const db = onPg({ client: pool });
+    const deliver = world.consumer(() =>
+      withDrizzle(db, async (tx) => {
+        await tx.transaction((inner) => inner.execute("select 1 / 0")).catch(() => undefined);
+        await tx
+          .transaction((inner) => inner.execute(ADD).then(() => inner.rollback()))
+          .catch(() => undefined);
+        await tx.transaction((inner) => inner.execute(ADD));
+      }),
+    );
+    expect(summary(await deliver([invoice()]))).toEqual(["sent"]);
+    expect([await world.balance(), ...deliver.warnings]).toEqual([1]);
+  });
+
+  test("an error of the driver is not hidden behind the text of the query", async () => {
+    const db = onPg({ client: pool });
+    const problem = new RangeError("No such date");
+    const value = Object({
+      toPostgres() {
+        throw problem;
+      },
+    });
+    const balances = core.pgTable("balances", { id: core.text() });
+    const failure = await failureOf(
+      withDrizzle(db, (tx) => tx.insert(balances).values({ id: value })),
+    );
+    expect(failure).toMatchObject({ reason: "definition_failed", error: problem });
+  });
+
+  test("with replicas, the primary's pool is guarded", async () => {
+    const primary = onPg({ client: new Pool({ connectionString: world.postgres.url, max: 1 }) });
+    onTestFinished(() => primary.$client.end());
+    const db = core.withReplicas(primary, [onPg({ client: pool })]);
+    const deliver = world.consumer(({ note }) =>
+      withDrizzle(db, (tx) => (note ? db : tx).execute(ADD)),
+    );
+    expect(summary(await deliver([invoice(), invoice({ note: "db" })]))).toEqual([
+      "sent",
+      "definition_failed",
+    ]);
+    expect([await world.balance(), ...deliver.warnings]).toEqual([1, "sql_outside_transaction"]);
+  });
+
+  test("a single Client works, with a warning", async () => {
+    const client = new Client(world.postgres.url);
+    await client.connect();
+    onTestFinished(() => client.end());
+    const db = onPg({ client });
+    const deliver = world.consumer(() => withDrizzle(db, (tx) => tx.execute(ADD)));
+    await deliver([invoice(), invoice()]);
+    await db.execute(ADD);
+    expect([await world.balance(), ...deliver.warnings]).toEqual([3, "single_client"]);
+  });
+});
+
+test("Drizzle 1.0: a call of a procedure that is never sent gets a warning", async () => {
+  await world.postgres.query(`create or replace procedure add_one() language sql as $$ ${ADD} $$`);
+  const db = drizzle1OnPg({ client: pool });
+  const addOne = procedure("add_one", {}, async () => undefined);
+  const deliver = world.consumer(({ note }) =>
+    withDrizzle(db, async (tx) => {
+      await tx.call(addOne);
+      if (note) tx.call(addOne);
+    }),
+  );
+  await deliver([invoice()]);
+  expect([await world.balance(), ...deliver.warnings]).toEqual([1]);
+  await deliver([invoice({ note: "forgets await" })]);
+  expect([await world.balance(), ...deliver.warnings]).toEqual([2, "sql_unsent_write"]);
+});
+
+test("Drizzle 1.0 on its own driver works, with a warning", async () => {
+  const db = drizzle1OnOwnDriver(world.postgres.url);
+  onTestFinished(() => db.$client.end());
   const deliver = world.consumer(() => withDrizzle(db, (tx) => tx.execute(ADD)));
-  await deliver([invoice(), invoice()]);
-  await db.execute(ADD);
-  expect([await world.balance(), ...deliver.warnings]).toEqual([3, "single_client"]);
+  expect(summary(await deliver([invoice()]))).toEqual(["sent"]);
+  expect([await world.balance(), ...deliver.warnings]).toEqual([1, "unsupported_driver"]);
 });
 
 test("Kysely without guardPool works, with a warning", async () => {
@@ -115,6 +198,16 @@ test("Kysely without guardPool works, with a warning", async () => {
   );
   await deliver([invoice()]);
   expect([await world.balance(), ...deliver.warnings]).toEqual([2, "pool_not_guarded"]);
+});
+
+test("pg: only a session setting that gets a new value causes a warning", async () => {
+  const deliver = world.consumer(({ note }) =>
+    withPg(pool, (tx) => tx.query(`set datestyle = '${note}'`)),
+  );
+  await deliver([invoice({ note: "ISO" })]);
+  expect([...deliver.warnings]).toEqual([]);
+  await deliver([invoice({ note: "German" })]);
+  expect([...deliver.warnings]).toEqual(["sql_session_state"]);
 });
 
 test("pg: queries with callbacks are part of the transaction", async () => {
@@ -166,20 +259,23 @@ describe.each<[number, typeof postgres]>([
     expect([await world.balance(), ...deliver.warnings]).toEqual([6]);
   });
 
-  test("the tx of a nested Drizzle transaction ends with the outer one", async () => {
-    const db = drizzleOnPostgres(open());
-    let late = async (): Promise<unknown> => undefined;
-    await world.consumer(() =>
-      withDrizzle(db, (tx) =>
-        tx.transaction(async (inner) => {
-          late = async () => inner.execute(ADD);
-          await late();
-        }),
-      ),
-    )([invoice()]);
-    await expect(late()).rejects.toThrow();
-    expect(await world.balance()).toBe(1);
-  });
+  test.each(drizzles)(
+    "$name: the tx of a nested transaction ends with the outer one",
+    async ({ onPostgres }) => {
+      const db = onPostgres({ client: open() });
+      let late = async (): Promise<unknown> => undefined;
+      await world.consumer(() =>
+        withDrizzle(db, (tx) =>
+          tx.transaction(async (inner) => {
+            late = async () => inner.execute(ADD);
+            await late();
+          }),
+        ),
+      )([invoice()]);
+      await expect(late()).rejects.toThrow();
+      expect(await world.balance()).toBe(1);
+    },
+  );
 
   test.runIf(hasRealPostgres)("warns of a query through a second connection", async () => {
     const sql = open();

@@ -14,6 +14,8 @@ import { startPostgres } from "@todoke/testing/postgres/server";
 import { queueRecord, type RecordOptions } from "@todoke/testing/queue-record";
 import { startWorld, type WorldOptions } from "@todoke/testing/world";
 import { z } from "zod";
+import type { PostgresWrite } from "../src/recorder.ts";
+import type { SqlTransaction } from "../src/write.ts";
 
 const Invoice = z.object({
   id: z.string(),
@@ -111,6 +113,14 @@ export async function startSqlWorld(options?: WorldOptions) {
       await Promise.all([aws.stop(), postgres.stop()]);
     },
   };
+}
+
+/** Runs a transaction without an event. @returns undefined after a commit */
+export function failureOf([write]: SqlTransaction) {
+  // The public type hides these fields.
+  const { database, writeRows } = write as PostgresWrite;
+  const request = { component: "", receipt: undefined, milliseconds: 60_000 };
+  return database.transact(request, (_, run) => run(writeRows).then(() => undefined));
 }
 
 export { summary } from "@todoke/testing/load-world";
