@@ -3,7 +3,7 @@ import { type Attempt, runAs } from "./attempt.ts";
 import type { Database, TransactionRequest, Work } from "./database.ts";
 import type { TransactionFailure } from "./failure.ts";
 import { Gate } from "./gate.ts";
-import { ACCESS_SETTINGS } from "./session.ts";
+import { KNOWN_SETTINGS } from "./session.ts";
 import { closeSockets, watchSockets } from "./sockets.ts";
 import { type Driver, run, type Transaction } from "./transaction.ts";
 
@@ -19,7 +19,7 @@ export function connect<Tx>(client: object, driver: Driver<Tx>): Database {
 /** Runs one transaction at a time, so a function instance needs only one connection. */
 function createDatabase<Tx>(driver: Driver<Tx>): Database {
   const sockets = new Set<Socket>();
-  const settingNames = new Set(ACCESS_SETTINGS);
+  const settingNames = new Set(KNOWN_SETTINGS);
   // It does not start as Promise.resolve(). The first transaction() runs this inside the app's
   // write(), where Todoke takes a new promise for work that is not awaited, and warns.
   let last: Promise<TransactionFailure | undefined> | undefined;

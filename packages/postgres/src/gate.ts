@@ -10,6 +10,8 @@ export class Gate {
   /** The settings that the function has changed for the session. */
   readonly settings = new Set<string>();
   readonly temporaryTables = new Set<string>();
+  /** Whether Todoke had to undo one of these. */
+  hasChangedSession = false;
   /** The error that aborted the transaction, or the last one that a savepoint took back. */
   lastError: SqlError | undefined;
 
@@ -126,8 +128,7 @@ export class Gate {
     else if (this.#unsentWrites > 0) this.#warn({ code: "sql_unsent_write" });
     if (/^(40|55P03|57014)/.test(this.lastError?.code ?? ""))
       this.#warn({ code: "sql_caught_timeout" });
-    if (this.settings.size + this.temporaryTables.size > 0)
-      this.#warn({ code: "sql_session_state" });
+    if (this.hasChangedSession) this.#warn({ code: "sql_session_state" });
   }
 }
 

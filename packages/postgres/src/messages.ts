@@ -1,5 +1,6 @@
 import { WORKING_DRIVER } from "@todoke/core/diagnostics/warning-table";
 import { warningText } from "@todoke/core/diagnostics/warnings";
+import { PRISMA_8_RECIPE } from "./prisma-8.ts";
 
 /** Mistakes that would break the guarantees if they went unnoticed. The event is refused. */
 export const mistakes = {
@@ -24,5 +25,6 @@ export const mistakes = {
     "The function cannot change the isolation level of a running transaction. " +
     'Pass { isolationLevel: "serializable" }, or another level, as the third argument of transaction()',
   oldDrizzle: "This version of Drizzle cannot send a plain text. Use drizzle-orm 0.36 or later",
+  prisma8: `This is a client of Prisma 8, and todoke/prisma works only with Prisma 7. Use todoke/pg with a Pool. ${PRISMA_8_RECIPE}`,
   noTransactions: `This driver cannot keep a transaction open, so Todoke cannot work with it. ${WORKING_DRIVER}`,
 };

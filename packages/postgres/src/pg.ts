@@ -12,6 +12,8 @@ interface Session {
   readonly client: PoolClient;
   /** BEGIN, until it is sent. It shares a round trip with the first statement. */
   begin: string;
+  /** The function's listeners for a lost connection. */
+  readonly listeners: [event: "error" | "end", listener: () => void][];
 }
 
 /**
@@ -54,14 +56,18 @@ function databaseOf(pool: Pool): Database {
   return connect<Session>(guardPool(pool), {
     async transaction(body, level) {
       const client = await pool.connect();
+      const begin = level ? `begin isolation level ${level}; ` : "begin; ";
+      const listeners: Session["listeners"] = [];
       try {
-        await body({ client, begin: level ? `begin isolation level ${level}; ` : "begin; " });
+        await body({ client, begin, listeners });
         await client.query("commit");
         client.release();
       } catch (error) {
         const { release } = client;
         await client.query("rollback").then(() => release(), release);
         throw error;
+      } finally {
+        for (const [event, listener] of listeners) client.off(event, listener);
       }
     },
     async query(session, text) {
@@ -69,8 +75,15 @@ function databaseOf(pool: Pool): Database {
       session.begin = "";
       return [await session.client.query(begin + text)].flat().at(-1)?.rows ?? [];
     },
-    gate: ({ client }, gate) =>
+    gate: ({ client, listeners }, gate) =>
       Object.assign(gateClient(client, gate), {
+        // Prisma 8 listens on each new `tx`, and never stops. On the connection that all events
+        // share, those listeners would pile up.
+        on(event: string, listener: () => void) {
+          if (event === "error" || event === "end") listeners.push([event, listener]);
+          client.addListener(event, listener);
+          return this;
+        },
         release() {
           throw new DefinitionFault(mistakes.ended);
         },

@@ -1,8 +1,11 @@
+import { DefinitionFault } from "@todoke/core/base/errors";
 import { asObject } from "@todoke/core/base/object";
 import { type SenderDatabase, senderDatabase } from "./commits.ts";
 import { connect } from "./connect.ts";
 import type { Database } from "./database.ts";
 import type { Gate } from "./gate.ts";
+import { mistakes } from "./messages.ts";
+import { isPrisma8 } from "./prisma-8.ts";
 import { isWrite } from "./sql-text.ts";
 import { type SqlTransaction, sqlWrite, type TransactionOptions } from "./write.ts";
 
@@ -18,8 +21,8 @@ interface Prisma<Tx> {
 }
 
 /**
- * Writes an event's rows to Postgres exactly once, with Prisma and its driver adapter for `pg`.
- * Create its pool with `guardPool`.
+ * Writes an event's rows to Postgres exactly once, with Prisma 7 and its driver adapter for `pg`.
+ * Create its pool with `guardPool`. For Prisma 8, use `todoke/pg`.
  * Return the result from `write`, or pass it to a subscriber's `once`.
  *
  * @param writeRows runs again after a rollback, so it must have no effect except through `tx`.
@@ -49,6 +52,7 @@ export function database<Tx extends PrismaTransaction>(prisma: Prisma<Tx>): Send
 }
 
 function databaseOf<Tx extends PrismaTransaction>(prisma: Prisma<Tx>): Database {
+  if (isPrisma8(prisma)) throw new DefinitionFault(mistakes.prisma8);
   return connect<Tx>(prisma, {
     transaction: (body, level) =>
       prisma.$transaction(async (tx) => {

@@ -6,6 +6,7 @@ import type { SenderTransaction } from "@todoke/core/sending/in-transaction";
 import { SendRefused } from "@todoke/core/sending/outgoing-event";
 import type { Query } from "./database.ts";
 import { findSqlError, isClientTimeout } from "./failure.ts";
+import { isPrisma8, PRISMA_8_RECIPE } from "./prisma-8.ts";
 import { literal } from "./receipts.ts";
 import { NOW, SEND_FAILED, SEND_REFUSED, SENT, TABLE_IDENTITY, tableHashOf } from "./stamps.ts";
 
@@ -85,7 +86,9 @@ const insertStamp = (key: string, eventType: string, condition: string): string 
 const ABORT_MILLISECONDS = 30_000;
 
 const NO_TRANSACTION =
-  "tx is not an open transaction, so nothing was sent. Pass the tx of pg, postgres.js, Drizzle, Kysely or Prisma, and not a pool or db. With pg, pass the client after BEGIN. Await send before the transaction ends, and not in Promise.all";
+  "tx is not an open transaction, so nothing was sent. Pass the tx of pg, postgres.js, Drizzle, Kysely or Prisma 7, and not a pool or db. With pg, pass the client after BEGIN. Await send before the transaction ends, and not in Promise.all";
+
+const PRISMA_8 = `tx comes from Prisma 8, so nothing was sent. Pass the client of pg on which you have run BEGIN. ${PRISMA_8_RECIPE}`;
 
 const ADVICE: Readonly<Record<string, string>> = {
   "25P01": NO_TRANSACTION,
@@ -107,7 +110,8 @@ function clientOf(given: unknown): { query: Query; begin?: string } {
   // Only for a method that `has` has found.
   const rowsFrom = async (method: string, query: unknown) =>
     rowsOf(await (tx[method] as (query: unknown) => unknown)(query));
-  // Prisma
+  if (isPrisma8(tx)) throw new SendRefused(PRISMA_8);
+  // Prisma 7
   if (has("$queryRawUnsafe") && !has("$connect"))
     return { query: (text) => rowsFrom("$queryRawUnsafe", text) };
   // Kysely. The argument is what its CompiledQuery.raw() returns.

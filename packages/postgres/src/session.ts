@@ -5,7 +5,13 @@ import type { Gate } from "./gate.ts";
 import { firstValue, literal, type Settings } from "./receipts.ts";
 
 /** They decide whether Todoke can reach its table. */
-export const ACCESS_SETTINGS = ["role", "search_path"];
+const ACCESS_SETTINGS = ["role", "search_path"];
+
+/**
+ * Every transaction reads these at its start. For any other setting, the first function that changes
+ * it runs twice. Prisma 8 sets DateStyle in each transaction.
+ */
+export const KNOWN_SETTINGS = [...ACCESS_SETTINGS, "datestyle"];
 
 const asRows = (settings: Settings, names: Iterable<string>): string => {
   const chosen = Object.fromEntries([...names].map((name) => [name, settings[name]]));
@@ -37,17 +43,23 @@ const dropTemporary = (table: string): string => `do $$ begin
 exception when undefined_table or invalid_schema_name or object_in_use or insufficient_privilege then null;
 end $$`;
 
-/** Makes what the function has changed for the session end with the transaction. */
+/**
+ * Makes what the function has changed for the session end with the transaction.
+ *
+ * @returns whether it had changed something. A setting that it has set to its old value does not count.
+ */
 export async function restoreSession(
   query: Query,
   original: Settings,
   { settings, temporaryTables }: Gate,
-): Promise<void> {
+): Promise<boolean> {
   for (const table of temporaryTables) await query(dropTemporary(table));
-  if (settings.size === 0) return;
+  if (settings.size === 0) return temporaryTables.size > 0;
   // The session gets its old value. The transaction keeps the new one, for deferred triggers.
-  await query(`with restored as (
-  select key, current_setting(key, true) as own, set_config(key, value, false)
+  const rows = await query(`with restored as (
+  select key, value, current_setting(key, true) as own, set_config(key, value, false)
   from ${asRows(original, settings)}
-) select set_config(key, own, true) from restored`);
+) select json_agg(json_build_array(value, set_config(key, own, true)))::text as pairs from restored`);
+  const pairs = firstValue<readonly [before: string | null, own: string][]>(rows);
+  return temporaryTables.size > 0 || pairs.some(([before, own]) => before !== own);
 }

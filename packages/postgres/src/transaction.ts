@@ -158,7 +158,7 @@ async function runSteps<Tx>(
     throw new Rollback(NEW_SETTINGS);
   }
   if (receipt && digest) await afterFunction(updateDigest(component, receipt.eventId, digest));
-  await restoreSession(query, start.settings, gate);
+  gate.hasChangedSession = await restoreSession(query, start.settings, gate);
 
   // If the function has caught an SQL error, the transaction is aborted. Postgres then answers
   // COMMIT with ROLLBACK, not with an error, and clients report a success. With a guarded pool,

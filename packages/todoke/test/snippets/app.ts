@@ -66,6 +66,9 @@ export const app = {
   `,
   // postgres.test.ts installs drizzle-kit, and runs it with the page's configuration.
   "drizzle-kit.d.ts": `declare module "drizzle-kit";`,
+  // Prisma 8 is not installed. packages/postgres/test/prisma-8.ts checks its recipe with the real types.
+  "prisma-8.d.ts": `declare module "@prisma/orm-postgres/*";`,
+  "docs/postgres.md/src/prisma/db.ts": "export declare const contract: object;",
   // Sentry is not installed. These are the parts of its types that the examples use.
   "sentry.d.ts": `
     declare module "@sentry/aws-serverless" {

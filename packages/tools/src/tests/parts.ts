@@ -74,6 +74,7 @@ export const parts = {
       "postgres/test/mark-applied.test.ts",
       "postgres/test/notifications.test.ts",
       "postgres/test/overview.test.ts",
+      "postgres/test/prisma-8.test.ts",
       "postgres/test/procedures.test.ts",
       "postgres/test/recover.test.ts",
       "postgres/test/subscriber-model/model.test.ts",

@@ -1,0 +1,9 @@
+import { asObject } from "@todoke/core/base/object";
+
+/** Whether this is a client or a transaction of Prisma 8. Like a client of `pg`, both have `query`. */
+export function isPrisma8(given: unknown): boolean {
+  const { orm, execute } = asObject(given);
+  return orm !== undefined && typeof execute === "function";
+}
+
+export const PRISMA_8_RECIPE = 'See "Prisma 8" in node_modules/todoke/docs/postgres.md';
