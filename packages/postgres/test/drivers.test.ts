@@ -166,7 +166,7 @@ describe.each(drizzles)("$name", ({ onPg, core }) => {
 test("Drizzle 1.0: a call of a procedure that is never sent gets a warning", async () => {
   await world.postgres.query(`create or replace procedure add_one() language sql as $$ ${ADD} $$`);
   const db = drizzle1OnPg({ client: pool });
-  const addOne = procedure("add_one", {}, async () => undefined);
+  const addOne = procedure("add_one", {}, () => undefined);
   const deliver = world.consumer(({ note }) =>
     withDrizzle(db, async (tx) => {
       await tx.call(addOne);
