@@ -291,7 +291,7 @@ test("of two renames in one millisecond the later one stays", async () => {
   });
 });
 
-test("times sort as strings with any number of digits, and whole milliseconds stay ISO 8601", () => {
+test("times sort as strings with any number of digits, and stay ISO 8601", () => {
   const seconds = [
     "00",
     "00.000001",
@@ -304,9 +304,10 @@ test("times sort as strings with any number of digits, and whole milliseconds st
   ];
   const times = seconds.map((one) => page.time.parse(`2026-03-01T18:00:${one}+0900`));
   expect([...new Set(times)].toSorted()).toEqual(times);
-  // Rows and ids have this text.
-  expect(page.time.parse("2026-03-01T18:00:00.123000+09:00")).toBe("2026-03-01T09:00:00.123Z");
-  expect(times.at(-2)?.slice(0, 24)).toBe("2026-03-01T09:00:00.123Z");
+  expect(times.at(-2)).toBe("2026-03-01T09:00:00.123900000Z");
+  // A row from the recipe with three decimals is still ordered against another millisecond.
+  const withOld = [times[2], "2026-03-01T09:00:00.123Z", times.at(-1)];
+  expect(withOld.toSorted()).toEqual(withOld);
 });
 
 test.each([
