@@ -98,8 +98,9 @@ function connect(running: Running) {
       const headers = { "content-type": "application/json" };
       const request = body && { method, headers, body: JSON.stringify(body) };
       const response = await fetch(`${url}/api/v1/${path}`, request);
-      expect(response.status, await response.clone().text()).toBeLessThan(300);
-      return response.json();
+      const text = await response.text();
+      expect(response.status, text).toBeLessThan(300);
+      return JSON.parse(text);
     };
   };
   return {
@@ -108,15 +109,15 @@ function connect(running: Running) {
     dashboard,
     listed: async (component?: string) => {
       const { items } = await dashboard(component)("events?limit=100");
-      return items.map((one) => `${one.event_type} ${one.event_id}`).sort();
+      return items.map((one: Record<string, string>) => `${one.event_type} ${one.event_id}`).sort();
     },
     async sendTo(QueueName: string, MessageBody: string) {
       const { QueueUrl } = await sqs.send(new GetQueueUrlCommand({ QueueName }));
       await sqs.send(new SendMessageCommand({ QueueUrl, MessageBody }));
     },
-    async stop() {
+    stop() {
       destroy();
-      await running.stop();
+      return running.stop();
     },
   };
 }
@@ -124,7 +125,7 @@ function connect(running: Running) {
 async function start(words: string) {
   const running = await startTodoke(app, words);
   const system = { ...running, ...connect(running) };
-  onTestFinished(system.stop);
+  onTestFinished(async () => void (await system.stop()));
   return system;
 }
 
@@ -179,7 +180,7 @@ describe("without a name", () => {
     ]) {
       const ask = system.dashboard(component);
       expect(await ask("me")).toMatchObject({ component });
-      expect((await ask("overview")).subscribers.map(({ name }) => name)).toEqual([own]);
+      expect((await ask("overview")).subscribers).toMatchObject([{ name: own }]);
     }
   });
 
@@ -187,7 +188,7 @@ describe("without a name", () => {
     const { stdout, status } = await todoke(app, "check --stage local --json").ended;
     expect(status, stdout).toBe(0);
     const { checks } = JSON.parse(stdout);
-    expect(new Set(checks.map(({ component }) => component))).toEqual(
+    expect(new Set(checks.map((one: { component: string }) => one.component))).toEqual(
       new Set(["Ledger", "Orders"]),
     );
   });
