@@ -223,7 +223,7 @@ const subscribers = {
 const retries = {
   /** For a function with its own `role`. See [retries](retries.md#quick-retries). */
   quick_retry_denied: () =>
-    "The function may not change the visibility of its messages, so each retry waits for the queue's visibility timeout. Allow sqs:ChangeMessageVisibility on its queue, or set quickRetries to false",
+    "The function may not change the visibility of its messages, so each retry waits for the queue's visibility timeout. Allow sqs:ChangeMessageVisibility on its queue. If you do not use RetryAfter, you can instead set quickRetries to false",
   /** Only under `sst dev`. If the clock leaves an invocation no time, its events are retried. */
   wrong_clock: ({ difference }: Parts<"difference">) =>
     `This machine's clock is about ${difference} AWS's. Under sst dev, that can make events wait. Set the clock`,
