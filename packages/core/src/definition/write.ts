@@ -155,11 +155,17 @@ interface EntityKey {
   readonly composite?: readonly string[];
 }
 
+interface EntityIndex {
+  readonly index?: string;
+  readonly pk: EntityKey;
+  readonly sk?: EntityKey;
+  /** Decides whether a row is in the index. */
+  readonly condition?: unknown;
+}
+
 interface EntitySchema {
   readonly attributes?: Readonly<Record<string, { readonly field?: string }>>;
-  readonly indexes?: Readonly<
-    Record<string, { readonly index?: string; readonly pk: EntityKey; readonly sk?: EntityKey }>
-  >;
+  readonly indexes?: Readonly<Record<string, EntityIndex>>;
 }
 
 /** ElectroDB attaches the entity to the result of commit(), under a symbol that it does not export. */
@@ -179,7 +185,8 @@ function entityKeyOf(business: BusinessWrite): readonly string[] | undefined {
 /**
  * `composite()` adds the same text as `where()` with `eq`, and leaves no other mark. But ElectroDB can
  * rebuild an index key only from attributes that the update sets, or that `composite()` states. So a
- * condition on any other attribute of a rebuilt key is from `composite()`.
+ * condition on any other attribute of a rebuilt key is from `composite()`. An index with a `condition`
+ * needs these attributes also to remove its keys.
  */
 function compositesOf(update: Update, business: BusinessWrite): Composite[] {
   const { ExpressionAttributeNames: names = {}, ExpressionAttributeValues: values = {} } = update;
@@ -191,16 +198,24 @@ function compositesOf(update: Update, business: BusinessWrite): Composite[] {
   const tests = equationsIn(update.ConditionExpression);
   if (tests.length === 0) return [];
   const assigned = new Set(equationsIn(update.UpdateExpression).map(({ field }) => field));
+  const [, removal = ""] = /\bREMOVE ((?:#[^\s,]+,? ?)+)/.exec(update.UpdateExpression ?? "") ?? [];
+  const removed = new Set(removal.split(/[, ]+/).flatMap((name) => names[name] ?? []));
+  const rebuiltKeysOf = ({ pk, sk, condition }: EntityIndex) =>
+    (sk ? [pk, sk] : [pk]).filter(
+      ({ field }) => assigned.has(field) || (condition !== undefined && removed.has(field)),
+    );
   const { attributes = {}, indexes = {} } = entitySchemaOf(business);
   return Object.values(indexes)
-    .flatMap(({ pk, sk }) => (sk ? [pk, sk] : [pk]))
-    .flatMap(({ field, composite = [] }) => (assigned.has(field) ? composite : []))
+    .flatMap(rebuiltKeysOf)
+    .flatMap(({ composite = [] }) => composite)
     .map((name) => attributes[name]?.field ?? name)
     .map((field) => ({
       field,
       values: tests.flatMap((test) => (test.field === field && test.value ? [test.value] : [])),
     }))
-    .filter(({ field, values }) => !assigned.has(field) && values.length > 0);
+    .filter(
+      ({ field, values }) => !assigned.has(field) && !removed.has(field) && values.length > 0,
+    );
 }
 
 /**

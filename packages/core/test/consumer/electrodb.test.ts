@@ -207,6 +207,7 @@ test("a row that differs from composite() is a conflict, and only the app's own 
         byKey: { pk: { field: "hall", composite: ["id"] }, sk: { field: "seat", composite: [] } },
         byOwner: {
           index: "byOwner",
+          condition: ({ state }) => state !== "closed",
           pk: { field: "byOwner", composite: ["team", "floor", "state"] },
         },
       },
@@ -215,9 +216,9 @@ test("a row that differs from composite() is a conflict, and only the app's own 
   );
   const key = { id: "T" };
   const home = { team: "red", floor: 1 };
-  const change = (version: number, stated = home) =>
+  const change = (version: number, stated = home, state = "open") =>
     Ticket.patch(key)
-      .set({ state: "open", version })
+      .set({ state, version })
       .composite(stated)
       .where((is, { lt }) => lt(is.version, version));
   const steps: [BusinessWrite, string][] = [
@@ -226,6 +227,9 @@ test("a row that differs from composite() is a conflict, and only the app's own 
     [change(2), "superseded"],
     [change(4, { ...home, team: "blue" }), "has another team-name than its composite()"],
     [change(4, { ...home, floor: 2 }), "has another floor than its composite()"],
+    // These take the row out of the index.
+    [change(2, home, "closed"), "superseded"],
+    [change(4, { ...home, floor: 2 }, "closed"), "has another floor than its composite()"],
     // The app's own eq, on a part of the key that it sets, and on one of a key that stays.
     [change(4).where((is, { eq }) => eq(is.state, "new")), "superseded"],
     [
@@ -252,5 +256,5 @@ test("a row that differs from composite() is a conflict, and only the app's own 
       expected.includes(" ") ? expected : `"kind":"${expected}"`,
     );
   }
-  expect(await world.deadLetters()).toMatchObject(Array(2).fill({ reason: "business_conflict" }));
+  expect(await world.deadLetters()).toMatchObject(Array(3).fill({ reason: "business_conflict" }));
 });
