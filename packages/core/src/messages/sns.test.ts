@@ -1,3 +1,4 @@
+import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { type App, eventOf, receive, resultsOf } from "../../test/receive.ts";
 import { retryIdOf } from "../consumer/waits.ts";
@@ -118,6 +119,75 @@ test("the dead letter and the wait of an element have the ids that version 0.5 g
     `message-1.${sha256Hex(`message-1 1 ${hash}`).slice(0, 16)}`,
   ]);
   expect(elements.map(retryIdOf)).toEqual([`message-1 0 ${hash}`, `message-1 1 ${hash}`]);
+});
+
+describe("in any nesting of envelopes, arrays and split", () => {
+  type Shape = "event" | { readonly layer: string; readonly inner: readonly Shape[] };
+  const shapes = fc.letrec<{ shape: Shape }>((tie) => ({
+    shape: fc.oneof(
+      { maxDepth: 3, depthSize: "xlarge" },
+      fc.constant("event" as const),
+      fc.record({
+        layer: fc.constantFrom("envelope", "record"),
+        inner: fc.array(tie("shape"), { minLength: 1, maxLength: 3 }),
+      }),
+    ),
+  })).shape;
+  const messages = fc.record({
+    inner: fc.array(shapes, { minLength: 1, maxLength: 3 }),
+    isSplit: fc.boolean(),
+    subjects: fc.uniqueArray(fc.string({ unit: "grapheme" }), { minLength: 2, maxLength: 2 }),
+  });
+  type Sample = typeof messages extends fc.Arbitrary<infer Value> ? Value : never;
+
+  /** Each envelope has its own id. @returns the body, and the innermost envelope's fields for each event */
+  function publish({ inner, isSplit, subjects }: Sample, copy: 0 | 1) {
+    const expected: object[] = [];
+    let count = 0;
+    const wrap = (content: (fields: typeof sns) => object) => {
+      count += 1;
+      const subject = subjects[copy] ?? "";
+      const fields = { ...sns, subject, messageId: `m-${copy}-${count}`, time: `t-${copy}` };
+      const own = { Subject: subject, MessageId: fields.messageId, Timestamp: fields.time };
+      return envelope(content(fields), own);
+    };
+    const all = (some: readonly Shape[], around: typeof sns) =>
+      some.map((one) => build(one, around));
+    function build(shape: Shape, around: typeof sns): object {
+      if (shape === "event") {
+        expected.push(around);
+        return { a: 1 };
+      }
+      const wrapped = wrap((fields) => all(shape.inner, fields));
+      return shape.layer === "record" ? { Records: [{ Sns: wrapped }] } : wrapped;
+    }
+    const body = wrap((fields) => (isSplit ? { all: all(inner, fields) } : all(inner, fields)));
+    return { body, expected };
+  }
+
+  test("each event and the redrive of its dead letter have the innermost envelope's fields", () => {
+    const property = fc.property(messages, (message) => {
+      const { body, expected } = publish(message, 0);
+      const events = receive(echo, body);
+      expect(seenIn(body)).toEqual(expected);
+      expect(events.map((one) => seenIn(one.body))).toEqual(expected.map((fields) => [fields]));
+      expect(new Set(events.map((one) => rowOf(one, new Map()).id)).size).toBe(expected.length);
+    });
+    fc.assert(property, { seed: 1, numRuns: 100 });
+  });
+
+  test("the fields change no event id, no fingerprint and no digest", () => {
+    const app: App = { ...echo, eventId: (_, message) => sha256Hex(JSON.stringify(message)) };
+    const storedOf = (body: object) =>
+      receive(app, body).map((one) => {
+        const { eventId, fingerprint, digest } = Object(one.content).event;
+        return [eventId, fingerprint, digest];
+      });
+    const property = fc.property(messages, (message) => {
+      expect(storedOf(publish(message, 1).body)).toEqual(storedOf(publish(message, 0).body));
+    });
+    fc.assert(property, { seed: 1, numRuns: 100 });
+  });
 });
 
 test.each(["decode", "split", "typeOf"])("an error of %s does not show the subject", (name) => {
