@@ -349,7 +349,7 @@ export const causeMeanings: Readonly<Record<CauseCode, string>> = {
   catching_up: "the sweeper publishes a backlog",
   subscriber_behind: "a subscriber is behind",
   load_failing:
-    "`load` of one event type throws or hangs. It is `info` until these events make the consumer behind or stalled, and lasts while they are retried",
+    "`load` of one event type throws or hangs, or its SQL function throws `RetryAfter`. It is `info` until these events make the consumer behind or stalled, and lasts while they are retried",
   subscriber_failing: "a subscriber reports errors",
   parked: "there are stopped events",
   dead_letters:

@@ -4,6 +4,7 @@ import { now } from "../api/client.ts";
 import { Pill } from "../elements/pill.tsx";
 import { EventLink, Id, Moment } from "../elements/values.tsx";
 import { number, t } from "../text/text.ts";
+import { isOfSqlFunction } from "../upgrades/stored-errors.ts";
 import { ListTable } from "./list-table.tsx";
 
 /** @param reader as in the API: `consumer`, or `subscriber:NAME` */
@@ -11,8 +12,11 @@ export const readerName = (reader: string): string =>
   reader === "consumer" ? t().retrying.consumer : reader.replace("subscriber:", "");
 
 /** A newer API may have reasons that this page does not know. */
-export const retryReasonText = ({ reason, dependency }: RetryingEvent): string =>
-  dependency === "postgres" ? t().retrying.postgres : (t().retrying.reasons[reason] ?? reason);
+export function retryReasonText({ reason, dependency, error }: RetryingEvent): string {
+  if (dependency === "postgres") return t().retrying.postgres;
+  if (reason === "load_failed" && isOfSqlFunction(error)) return t().retrying.transaction;
+  return t().retrying.reasons[reason] ?? reason;
+}
 
 /** With these, nothing has failed in the event itself. */
 const CALM: readonly RetryReason[] = [

@@ -89,6 +89,14 @@ test.each([
     expect(cardOf(one).advice?.match(/hard-coded|AWS Health/g)).toEqual([advice]);
 });
 
+test.each([
+  ["load() failed: RetryAfter", "load()"],
+  ["transaction() failed: RetryAfter", "transaction()"],
+])("the card for %s names only %s", (error, name) => {
+  const { title, advice } = cardOf({ code: "load_failing", event_types: ["paid"], error });
+  expect(`${title} ${advice}`.match(/\w+\(\)/g)).toEqual([name, name]);
+});
+
 test("an error that only repeats the name of the service is left out", () => {
   const errorOf = (error: string) =>
     cardOf({ code: "not_recording", source: "postgres", error }).error;

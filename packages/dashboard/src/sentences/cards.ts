@@ -2,7 +2,7 @@
 
 import type { Cause, DeadLetterGroup, Overview, Progress } from "@todoke/api/contract";
 import { causeTable } from "@todoke/api/contract/causes";
-import { isInaccessibleTable, isWithoutClass } from "../upgrades/stored-errors.ts";
+import { isInaccessibleTable, isOfSqlFunction, isWithoutClass } from "../upgrades/stored-errors.ts";
 import type { Format } from "./format.ts";
 import { describeHeldGroups } from "./held-groups.ts";
 import { adviceOf, hasOwnText, titleOfReason } from "./reasons.ts";
@@ -166,15 +166,18 @@ function describe(cause: Cause, overview: Overview, format: Format): Wording | W
       return { ...ofConsumer, title: cards.consumerSlow(waited), advice: cards.advice.slow };
     case "subscriber_slow":
       return { ...ofSubscriber, title: cards.slow(subscriber, waited), advice: cards.advice.slow };
-    case "load_failing":
+    case "load_failing": {
+      const isSql = isOfSqlFunction(cause.error);
+      const name = isSql ? cards.transactionOf(types) : cards.loadOf(types);
+      const advice = isSql ? cards.advice.transaction : cards.advice.load;
       return {
-        title: outageTitle(cards.failing(cards.loadOf(types), since), cards.loadOf(types)),
+        title: outageTitle(cards.failing(name, since), name),
         effect: cards.retried(number(cause.count ?? 0)) + held,
-        advice:
-          (overview.fifo ? cards.fifo.othersContinue : cards.othersContinue) + cards.advice.load,
+        advice: (overview.fifo ? cards.fifo.othersContinue : cards.othersContinue) + advice,
         notes: [lastDeploy],
         ...toRetrying({ reason: "load_failed", type: types }),
       };
+    }
     case "not_yet": {
       const { reason, count = 0, past_half = 0, deadline } = cause;
       const usual = reason === "not_committed" ? cards.notCommitted(types) : cards.notYet(types);

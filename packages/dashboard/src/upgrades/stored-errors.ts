@@ -8,6 +8,9 @@ export const isUnconfirmedSubscription = (error: string | undefined): boolean =>
 export const isWithoutClass = (error: string): boolean =>
   /^(Error|load\(\) failed:( Error)?)$/.test(error);
 
+/** `RetryAfter` in a SQL function has the reason `load_failed`, although the definition may have no `load`. */
+export const isOfSqlFunction = (error = ""): boolean => error.startsWith("transaction() failed");
+
 /** DynamoDB has answered, so it is no outage. Viewers and alerts get this class too. */
 export const isInaccessibleTable = (error = ""): boolean =>
   /^(ResourceNotFound|AccessDenied)Exception\b/.test(error);

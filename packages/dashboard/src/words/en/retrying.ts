@@ -25,6 +25,7 @@ export const words = {
   retrying: {
     reasons,
     postgres: "Postgres is unavailable",
+    transaction: "transaction() failed",
     consumer: "Consumer",
     columns: {
       reason: "Cause",

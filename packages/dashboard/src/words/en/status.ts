@@ -105,6 +105,7 @@ export const words = {
         devStopped:
           "Queued events and notifications are kept. Start sst dev, or run sst deploy to process them on AWS.",
         load: "Check what load() reads or calls. If the error is a bug, deploy a fix.",
+        transaction: "The function of transaction() throws RetryAfter. Check what it waits for.",
         notYet:
           "Their definition threw NotYet. SQS retries them, and they become dead letters when their waiting time is over.",
         waitEnds: "Find out why what they wait for does not arrive. ",
@@ -286,6 +287,7 @@ export const words = {
       recovered: "Events can be recorded again",
       devStopped: "sst dev is not running",
       loadOf: (type: string) => `load() of ${type}`,
+      transactionOf: (type: string) => `transaction() of ${type}`,
       notYet: (type: string) => `Events of type ${type} wait for something that has not arrived`,
       since: (at: string) => `Since ${at}`,
       catchingUp: (count: string, time: string) =>

@@ -22,6 +22,7 @@ export const words: typeof english.words = {
       not_dead_lettered: "デッドレターの保存に失敗",
     },
     postgres: "Postgres に接続できない",
+    transaction: "transaction() が失敗",
     consumer: "コンシューマー",
     columns: {
       reason: "原因",

@@ -102,6 +102,8 @@ export const words: typeof english = {
         devStopped:
           "キュー内のイベントと通知は保持されます。sst dev を起動するか、sst deploy を実行して AWS 上で処理してください。",
         load: "load() の読み取り先や呼び出し先を確認し、不具合であれば修正をデプロイしてください。",
+        transaction:
+          "transaction() の関数が RetryAfter で待機を指示しています。何を待っているか確認してください。",
         notYet:
           "イベント定義が NotYet で待機を指示しました。SQS が再試行し、待機時間を過ぎるとデッドレターになります。",
         waitEnds: "待っているデータが届かない原因を調べてください。",
@@ -266,6 +268,7 @@ export const words: typeof english = {
       recovered: "イベントを記録できる状態に戻りました",
       devStopped: "sst dev が起動していません",
       loadOf: (type) => `${type} の load()`,
+      transactionOf: (type) => `${type} の transaction()`,
       notYet: (type) => `${type} のイベントが、必要なデータの到着を待っています`,
       since: (at) => `${at} から`,
       catchingUp: (count, time) => `未送信分を送信中です（残り ${count} 件、約 ${time}）`,
