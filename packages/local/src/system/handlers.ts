@@ -1,4 +1,5 @@
 // Compares each subscriber's handlers with the consumer's definitions, when both have started.
+import { isDeepStrictEqual } from "node:util";
 import { compareHandlers, describeMissed, describeNote } from "@todoke/core/subscriber/mismatches";
 import type { App } from "../base/app.ts";
 import type { Started } from "../lambda/function-log.ts";
@@ -15,8 +16,17 @@ export function watchHandlers(
 ) {
   const started = new Map<string, Started>();
   const printed = new Map<string, readonly string[]>();
+  let hasTwoConsumers = false;
   return {
     onStart(line: Started): void {
+      // One file can create the consumers of two components. Its process then logs both, and no line
+      // says which is the handler. A deploy does not reset this, or its first line would be compared.
+      const earlier = line.from === consumer ? started.get(consumer) : undefined;
+      hasTwoConsumers ||=
+        earlier?.definitions !== undefined &&
+        line.definitions !== undefined &&
+        !isDeepStrictEqual(earlier.definitions, line.definitions);
+      if (hasTwoConsumers) return;
       started.set(line.from, line);
       const { definitions, topicUse } = started.get(consumer) ?? {};
       // Others publish to the topic too, so these definitions are not all that a subscriber can get.
