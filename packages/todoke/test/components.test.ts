@@ -245,6 +245,27 @@ test("--once also runs, crashes and counts the component that a subscriber sends
   expect(alone.output).not.toContain("Warning");
 }, 240_000);
 
+test("--once does not count what a consumer sends as redriven", async () => {
+  write(
+    "src/fees.ts",
+    `import { createConsumer, defineEvent } from "todoke";
+    import { send } from "todoke/send";
+    import * as z from "zod";
+    import { booked } from "./events.ts";
+    export const handler = createConsumer({ events: [defineEvent({
+      type: "placed", schema: z.object({ id: z.string() }), eventId: ({ id }) => id, notify: (body) => ({ body }),
+      load: ({ id }) => send(booked, { id }, { group: "all" }).then(() => ({})),
+    })] });`,
+  );
+  configure({
+    more: 'new Todoke("Fees", { consumer: { handler: "src/fees.handler", link: [ledger, totals] } });',
+  });
+  expect(await once("Fees --fresh --input orders.jsonl --no-subscribers")).toMatchObject({
+    recorded: 6,
+    redriven: 0,
+  });
+}, 240_000);
+
 test("a subscriber gets the notifications of each component on its topic", async () => {
   configure({ ledger: "topic: orders.topic" });
   const system = await start("--fresh");

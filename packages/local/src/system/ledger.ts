@@ -225,7 +225,8 @@ function watchDeliveries(system: System) {
     const sent = operation === "SendMessage" ? [answer] : recordsIn(answer.Successful);
     for (const { MessageId } of sent) messages.set(String(MessageId), []);
     if (isSubscriber(caller)) seen.sentBySubscribers += sent.length;
-    else if (caller !== "local") seen.redriven += sent.length;
+    // A consumer can send too, for example in `load`.
+    else if (caller !== "local" && !isConsumer(caller)) seen.redriven += sent.length;
   });
   system.onOutcome((line) => {
     const { service, outcome, why, error, message_id } = line;
