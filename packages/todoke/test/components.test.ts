@@ -240,7 +240,7 @@ test("--once also runs, crashes and counts the component that a subscriber sends
     lost: 0,
     subscribers: { Book: { handled: 1 }, Audit: { handled: 1 } },
   });
-  const alone = await once("Orders --fresh --input orders.jsonl --skip-subscribers Book");
+  const alone = await once("Orders --fresh --input orders.jsonl --skip-subscribers Book,Audit");
   expect(alone.output).toMatch(/Components +Orders +\(not running: Ledger\)/);
   expect(alone.output).not.toContain("Warning");
 }, 240_000);

@@ -131,9 +131,11 @@ function withChosenSubscribers(app: App, flags: Flags): App {
   const skipped = flags.skipSubscribers.map(
     (name) => all.find(([, { shownAs }]) => shownAs === name)?.[0] ?? name,
   );
-  const unknown = skipped.find((name) => !Object.hasOwn(subscribers, name));
+  // Also those of a component that does not run, for example because its sender is skipped.
+  const known = Object.values(declaredOf(app)).flat();
+  const unknown = skipped.find((name) => !known.includes(name));
   if (unknown !== undefined) {
-    const names = all.map(([name, { shownAs }]) => shownAs ?? name).join(", ") || "none";
+    const names = known.map((name) => subscribers[name]?.shownAs ?? name).join(", ") || "none";
     throw new UsageError(
       `--skip-subscribers: there is no subscriber "${unknown}". The app has: ${names}`,
     );
