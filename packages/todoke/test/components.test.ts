@@ -274,6 +274,17 @@ test("a subscriber gets the notifications of each component on its topic", async
   await expect.poll(() => system.total("audit placed"), PATIENT).toBe(1);
 }, 180_000);
 
+test("--once counts each notification once if two components on one topic use one id", async () => {
+  configure({ ledger: "topic: orders.topic" });
+  expect(await once("Orders --fresh --input orders.jsonl")).toMatchObject({
+    recorded: 6,
+    announced: 6,
+    announcements: 6,
+    // Book handles the three orders. Audit handles them, and their bookings.
+    handled: 9,
+  });
+}, 240_000);
+
 test("a renamed component has a new inbox, and the start says what AWS would do", async () => {
   configure();
   const first = await start("--fresh");

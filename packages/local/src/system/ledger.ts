@@ -100,7 +100,7 @@ export function keepLedger(system: System) {
       const idsHaving = (...kinds: string[]) =>
         new Set(having(...kinds).map(({ event_id = "" }) => event_id));
       const topic = system.messaging.topicArn;
-      const published = await system.notifications.byEvent(topic);
+      const published = await system.notifications.byEvent(topic, writes.types);
       const waiting = await waitingEvents(system);
       const deadLetters = await readDeadLetters(system);
 
@@ -167,6 +167,8 @@ export const writesDeadLetters = (call: Call): boolean =>
 function watchWrites(system: System) {
   const inboxes = new Set(Object.keys(system.subscribers).map(inboxOf));
   const recorded = new Set<string>();
+  /** Of the recorded events, by id. */
+  const types = new Map<string, unknown>();
   const writtenTwice = new Set<string>();
   const handledTwice = new Set<string>();
   const written = new Set<string>();
@@ -191,6 +193,7 @@ function watchWrites(system: System) {
         if (table === system.names.tables.ProcessedEvents && !isReceiptKey(id)) {
           eventId = id;
           recorded.add(eventId);
+          if (isJsonObject(values.event_type)) types.set(eventId, values.event_type.S);
         }
         const row = JSON.stringify([eventId, table, values[hashKey], values[rangeKey]]);
         // Nothing protects a business row without an inbox row from being written again.
@@ -199,7 +202,7 @@ function watchWrites(system: System) {
       }
     }
   });
-  return { recorded, writtenTwice, handledTwice };
+  return { recorded, types, writtenTwice, handledTwice };
 }
 
 /** By SQS message id: the outcomes of its events in its latest delivery. */
@@ -233,7 +236,7 @@ function watchDeliveries(system: System) {
     const who = service === "consumer" ? "consumer" : "subscriber";
     if (isRetry(line)) seen.lastFailure[who] = [why, error].filter(Boolean).join(": ");
     if (who === "subscriber" && (outcome === "done" || outcome === "skipped")) {
-      seen.handled.add(`${line.from} ${line.event_id}`);
+      seen.handled.add(`${line.from} ${line.event_type} ${line.event_id}`);
     }
     if (line.claimed) seen.claimSeenAt = performance.now();
     if (messages.has(message_id)) addOutcome(messages, line);

@@ -55,8 +55,9 @@ export function collectNotifications(sqs: SQSClient, QueueUrl: string, file: str
      * The number of notifications by event id, over all runs of this state folder.
      *
      * @param topicArn all topics have one file. @default all
+     * @param types by event id. Another component on the topic can use an id for another type.
      */
-    async byEvent(topicArn?: string) {
+    async byEvent(topicArn?: string, types?: ReadonlyMap<string, unknown>) {
       const counts = new Map<string, number>();
       const seen = new Set<string>();
       if (!existsSync(file)) return counts;
@@ -68,6 +69,9 @@ export function collectNotifications(sqs: SQSClient, QueueUrl: string, file: str
         seen.add(MessageId);
         // The attribute has `%` and characters such as 𠮷 percent-encoded.
         const eventId = percentDecode(MessageAttributes.event_id.Value);
+        const type = types?.get(eventId);
+        if (type !== undefined && type !== percentDecode(MessageAttributes.event_type.Value))
+          continue;
         counts.set(eventId, (counts.get(eventId) ?? 0) + 1);
       }
       return counts;
