@@ -283,7 +283,8 @@ function explainRetries(part: Part): readonly string[] {
     : "Send what they wait for.";
   const explained = [
     ...explain("not_yet", "NotYet still holds back", adviceForWaits),
-    ...explain("load_failed", "load() keeps failing for", "Fix load(), or what it calls."),
+    // `RetryAfter` in a SQL function has this reason too. Each line says which function it is.
+    ...explain("load_failed", "The definition keeps failing for", "Fix it, or what it calls."),
   ];
   if (explained.length === 0) {
     return [

@@ -81,9 +81,9 @@ test("what still waits or fails at the end is named, with the app's own text", a
     "NotYet still holds back 1 event:",
     expect.stringMatching(/^ {2}gift.received gift-1: The season does not exist/),
     "Send what they wait for.",
-    "load() keeps failing for 1 event:",
+    "The definition keeps failing for 1 event:",
     expect.stringMatching(/^ {2}price.changed price-1: .*The price API answered 503/),
-    "Fix load(), or what it calls.",
+    "Fix it, or what it calls.",
     "The queue keeps 2 messages for the next run; --fresh starts empty.",
     expect.stringMatching(/^The subscriber Opener keeps retrying 1 notification.*The season is …/),
   ]);
