@@ -215,7 +215,7 @@ test("the docs' time accepts CloudWatch's offset", async () => {
     only({ type: "alarm", schema, eventId: (one) => one.StateChangeTime }),
     input("alarm-time"),
   );
-  expect(await published()).toMatchObject([{ event_id: "2026-02-01T00:43:27.123Z" }]);
+  expect(await published()).toMatchObject([{ event_id: "2026-02-01T00:43:27.123000000Z" }]);
 });
 
 test("an event with a long subject is recorded, and the subject is shortened", async () => {

@@ -25,7 +25,16 @@ async function recover({ sweeps = [0], consumerRuns = 0, subscriberRuns = 0 }) {
     moveClock: (by: number) => moves.push({ at: Math.round(Date.now() / 1_000), by }),
     sweeper: { run },
     consumer: source(consumerRuns),
-    subscribers: { Idle: source(0), Slow: source(subscriberRuns) },
+    subscribers: { Idle: source(0) },
+    get components(): object[] {
+      return [system, other];
+    },
+  };
+  // The clock is also that of the other components.
+  const other = {
+    sweeper: { run: vi.fn(async () => {}) },
+    consumer: source(0),
+    subscribers: { Slow: source(subscriberRuns) },
   };
   const row = { due_at: "1970-01-01T00:01:30.000Z" };
   const ended = vi.fn();
@@ -34,6 +43,7 @@ async function recover({ sweeps = [0], consumerRuns = 0, subscriberRuns = 0 }) {
   // The request times out after 25 seconds.
   await vi.advanceTimersByTimeAsync(21_000);
   expect(ended).toHaveBeenCalled();
+  expect(other.sweeper.run).toHaveBeenCalledTimes(moves.length);
   return { moves: moves.map(({ at, by }) => `${by} at ${at}`), obstacle: ended.mock.calls[0]?.[0] };
 }
 

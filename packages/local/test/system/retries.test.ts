@@ -82,6 +82,23 @@ test("a quick pause is kept, the moved clock ends it, and later pauses are the l
   expect(later.stated).toBeLessThanOrEqual(1);
 });
 
+test.each([
+  ["is kept, also in an app without quick retries", true, 300],
+  ["is replaced with --once", false, 1],
+])("a pause of RetryAfter %s", async (_, quickRetries, seconds) => {
+  const app = { ...giftsApp, subscribers: {}, quickRetries: false };
+  const { system, stop } = await startWhole({ ...pauses, quickRetries, app });
+  onTestFinished(stop);
+  const { clients, messaging, consumer } = system;
+  const failed = new Promise((resolve) => system.onOutcome(resolve));
+  const price = { type: "price.changed", data: { id: "limited" } };
+  await sendMessages(clients.sqs, messaging.events.url, [toMessage(JSON.stringify(price))]);
+  await failed;
+  await messaging.withShortPolls(consumer.pause());
+  // A second may have passed, after which the message is no longer hidden.
+  expect(messaging.hiddenIn(messaging.events)[0]?.changedSeconds() ?? 1).toBe(seconds);
+});
+
 test("a moved clock does not give the message of a running function to another", async () => {
   const { system, stop } = await startWhole({ ...pauses, app: giftsApp });
   onTestFinished(stop);

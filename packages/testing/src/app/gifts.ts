@@ -1,5 +1,5 @@
 import { setTimeout as wait } from "node:timers/promises";
-import { defineEvent, NotYet } from "@todoke/core";
+import { defineEvent, NotYet, RetryAfter } from "@todoke/core";
 import { createConsumer } from "@todoke/functions/create-consumer";
 import { createSubscriber } from "@todoke/functions/create-subscriber";
 import { Entity } from "electrodb";
@@ -45,7 +45,8 @@ const priceChanged = defineEvent({
   type: "price.changed",
   schema: z.object({ id: z.string() }),
   eventId: ({ id }) => id,
-  load: async () => {
+  load: async ({ id }) => {
+    if (id === "limited") throw new RetryAfter(300);
     throw new Error("The price API answered 503");
   },
   write: () => [],
