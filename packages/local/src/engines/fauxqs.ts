@@ -81,6 +81,14 @@ async function openFiles(directory: string): Promise<Persistence> {
   persistence.updateMessageReady = (messageId) => {
     freeOne.run(messageId);
   };
+  // To store tags, the original replaces the queue's row, and SQLite then deletes its stored messages.
+  // They would stay in memory, and be missing after the next restart.
+  const insertQueue = persistence.insertQueue.bind(persistence);
+  const setTags = db.prepare("UPDATE sqs_queues SET tags = ? WHERE name = ?");
+  persistence.insertQueue = (queue) => {
+    const { changes } = setTags.run(JSON.stringify(Object.fromEntries(queue.tags)), queue.name);
+    if (changes === 0) insertQueue(queue);
+  };
   return persistence;
 }
 

@@ -154,6 +154,20 @@ test("messages and their receive counts survive a restart", async () => {
   ]);
 });
 
+test("a subscriber's waiting notification survives every restart", async () => {
+  const options = { directory: await testDirectory(), subscribers: { Mail: {} } };
+  const first = await start(options);
+  const TopicArn = first.messaging.topicArn;
+  await first.clients.sns.send(new PublishCommand({ TopicArn, Message: "waits" }));
+  await first.messaging.stop();
+  // Each start tags the queue.
+  await (await start(options)).messaging.stop();
+  const { messaging } = await start(options);
+  expect(Object.values(messaging.subscriberQueues).map(messaging.inspect)).toEqual([
+    { ready: 1, delayed: 0, inflight: 0 },
+  ]);
+});
+
 test("a FIFO queue returns several messages of a group in order, also on redelivery", async () => {
   const { messaging, send, receive, show } = await start({ fifo: true, maxReceives: 9 });
   const ofA = (messages: readonly Message[]) =>
