@@ -122,7 +122,7 @@ test("a paused sweeper does not hide an outage of SNS", async () => {
   outage.remove();
   system.clock.advance(61_000);
   await page.reload();
-  await updatesTo(problems(page), /SNS failed at the last attempt, at \d\d:/);
+  await updatesTo(problems(page), /SNS failed at the latest attempt, at \d\d:/);
   await act("POST", "/sweeper/resume", { reason: "Done" });
   await system.sweeper.run();
   await headingBecomes(page, healthy);

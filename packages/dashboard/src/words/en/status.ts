@@ -276,7 +276,7 @@ export const words = {
         `${count} of ${all} ${type} events failed`,
       messagesFailed: (count: string) => `${of(count, "message")} failed`,
       crashed: (count: string) => `${of(count, "message")} crashed the consumer`,
-      lastFailed: (name: string, at: string) => `${name} failed at the last attempt, at ${at}`,
+      lastFailed: (name: string, at: string) => `${name} failed at the latest attempt, at ${at}`,
       queued: (count: string) => `${of(count, "message waits", "messages wait")} in the queue. `,
       pending: (count: string) => `${of(count, "notification waits", "notifications wait")}. `,
       subscriberWaiting: (count: string) =>
