@@ -6,6 +6,7 @@ import { GetQueueUrlCommand, SendMessageCommand } from "@aws-sdk/client-sqs";
 import { createClients } from "@todoke/local/base/clients";
 import { freePort } from "@todoke/testing/free-port";
 import { writeInto } from "@todoke/testing/manual";
+import { shell } from "@todoke/testing/shell";
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { type Running, startTodoke, todoke } from "./command.ts";
 import { installInto } from "./install.ts";
@@ -191,6 +192,11 @@ describe("without a name", () => {
     expect(new Set(checks.map((one: { component: string }) => one.component))).toEqual(
       new Set(["Ledger", "Orders"]),
     );
+  });
+
+  test("a shell can read local.env, which has both links", async () => {
+    const script = '. .todoke/state/local.env; echo "$SST_RESOURCE_Orders $SST_RESOURCE_Ledger"';
+    expect(await shell(app, script)).toMatch(/"inbox":"ProcessedEvents".*"Ledger-ProcessedEvents"/);
   });
 
   test("a fault of one sandbox does not reach the other component", async () => {

@@ -85,13 +85,12 @@ export const handlerEnvironment = (
   names: TableNames = localTableNames,
 ): Variables => ({
   ...awsVariables(endpoint, app),
-  // Before the consumer's links, because a table of another component can have the name of one.
-  ...tableVariables(tables),
   ...consumerVariables({
     links: resourceLinks(messaging, names),
     component: componentOf(app),
     retentionDays: app.retentionDays,
   }),
+  ...tableVariables(tables),
 });
 
 /**

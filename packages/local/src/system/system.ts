@@ -141,9 +141,12 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
   );
   const { messaging, gateway, clients } = aws;
   keepPlainQueueName(gateway, [messaging, ...messaging.others]);
-  const needed = neededTables(app, owners);
-  await createTables(clients.dynamodb, needed, onProblem);
-  const tables = { ...(await createOtherTables(aws, app, onProblem)), ...needed };
+  const ofComponents = componentTables(app, owners);
+  const needed = { ...app.tables, ...subscriberInboxes(app) };
+  await createTables(clients.dynamodb, { ...ofComponents, ...needed }, onProblem);
+  /** These have their link's name. */
+  const linked = { ...(await createOtherTables(aws, app, onProblem)), ...needed };
+  const tables = { ...ofComponents, ...linked };
   await earlierRuns.catchUp(aws, onProblem);
   await storeRows(clients.dynamodb, tables, settings.rows ?? [], onProblem);
   if (settings.fresh && aws.dynamodb.kind === "external") {
@@ -188,7 +191,7 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
         ...handlerEnvironment(
           messaging,
           gateway.endpointFor("operator"),
-          tables,
+          linked,
           app,
           one.names.tables,
         ),
@@ -341,9 +344,8 @@ function queueOptions(one: Component, all: readonly Component[], owners: Owners)
   };
 }
 
-/** The tables without which the system does not start. */
-function neededTables(app: App, owners: Owners): Tables {
-  const ofTodoke = componentsOf(app).flatMap((component) => {
+function componentTables(app: App, owners: Owners): Tables {
+  const all = componentsOf(app).flatMap((component) => {
     const { tables } = namesOf(toNamed(component), owners);
     return [
       [tables.ProcessedEvents, ownTables.ProcessedEvents],
@@ -351,10 +353,12 @@ function neededTables(app: App, owners: Owners): Tables {
       [tables.TodokeDeadLetters, ownTables.TodokeDeadLetters],
     ];
   });
-  const inboxes = componentsOf(app)
-    .flatMap(({ subscribers }) => Object.keys(subscribers))
-    .map((name) => [inboxOf(name), subscriberInbox]);
-  return { ...Object.fromEntries(ofTodoke), ...app.tables, ...Object.fromEntries(inboxes) };
+  return Object.fromEntries(all);
+}
+
+function subscriberInboxes(app: App): Tables {
+  const names = componentsOf(app).flatMap(({ subscribers }) => Object.keys(subscribers));
+  return Object.fromEntries(names.map((name) => [inboxOf(name), subscriberInbox]));
 }
 
 /** @returns those that exist now */
