@@ -130,7 +130,7 @@ function describeChanges(
       return `the subscriber ${name} is no longer in the app. A deploy would delete its queue, with all waiting notifications (here: ${waiting}). Its receipts would be deleted too, or stay in a table that nothing reads. If you have renamed it, it would handle an old notification again that is sent again. ${KEPT}`;
     }
     if (from === undefined || from === to) return [];
-    return `the subscriber ${name} belonged to ${from}, and now belongs to ${to}. A deploy would replace its queue, and delete all waiting notifications (here: ${waiting}). Its receipts would stay.`;
+    return `the subscriber ${name} belonged to ${from}, and now belongs to ${to}. A deploy would replace its queue, and delete all waiting notifications (here: ${waiting}). Its receipts would stay. The local system keeps both.`;
   });
   return [...components, ...ofSubscribers];
 }
