@@ -347,3 +347,13 @@ test("in a state folder with one inbox for all components, none applies an event
   expect(summary.output).toContain("Its events and dead letters now belong to Orders");
   expect(await (await start("--no-subscribers")).listed("Orders")).toEqual(["booked fee-A"]);
 }, 240_000);
+
+test("a component that was renamed since such a folder's last run is named, and its data opens", async () => {
+  configure();
+  await once("Orders --fresh --input orders.jsonl --no-subscribers");
+  rmSync(join(app, ".todoke/state/components.json"));
+  configure({ orders: "Sales" });
+  const summary = await once("Sales --input orders.jsonl --no-subscribers");
+  expect(summary).toMatchObject({ recorded: 0, skipped: 3 });
+  expect(summary.output).toMatch(/component Orders is no longer .* Sales has taken over its data/);
+}, 120_000);

@@ -10,6 +10,7 @@ import {
   type NamedComponent,
   namesOf,
   type Owners,
+  PLAIN_PREFIX,
   subscriberOfQueue,
   subscriberQueueName,
   withOwners,
@@ -43,6 +44,11 @@ export function readEarlierRuns(
         ? aws.messaging.queueNames().flatMap((queue) => subscriberOfQueue(queue) ?? [])
         : Object.values(before).flat();
       const changes = describeChanges(before, new Set(subscribers), declared, owners, aws);
+      if (last && !isStillThere) {
+        // Its data must stay visible, and the plain names are the only place for it.
+        const text = describeVanishedComponent(last.name, () => PLAIN_PREFIX, aws);
+        onProblem(`Warning: ${text} Here, ${owners.tables} has taken over its data.`);
+      }
       for (const change of changes) onProblem(`Warning: ${change}`);
       state.rememberComponents({ owners, declared });
     },
@@ -97,35 +103,44 @@ async function shareReceipts(
 
 const KEPT = "Here, its data stays until you start with --fresh.";
 
+/** Counts in queues of both kinds, because a queue can be FIFO in one run and not in the next. */
+const waitingIn = (queuesOf: (fifo: boolean) => readonly string[], aws: LocalAws): number =>
+  [false, true]
+    .flatMap(queuesOf)
+    .flatMap((name) => Object.values(aws.messaging.inspect({ name })))
+    .reduce((sum, count) => sum + count, 0);
+
+function describeVanishedComponent(
+  name: string,
+  prefixOf: (fifo: boolean) => string,
+  aws: LocalAws,
+): string {
+  const waiting = waitingIn((fifo) => {
+    const names = messagingNames(prefixOf(fifo), fifo);
+    return [names.events, names.deadLetters, names.undelivered];
+  }, aws);
+  return `the component ${name} is no longer in the app. A deploy would delete its queues, with all waiting messages (here: ${waiting}). Its receipts, pending events and dead letters would be deleted too, or stay in tables that nothing reads. If you have renamed it, it would apply an old event again that a producer resends.`;
+}
+
 /** @param subscribers those of the last run, also if their components are unknown */
 function describeChanges(
   before: Declared,
   subscribers: ReadonlySet<string>,
   now: Declared,
   owners: Owners,
-  { messaging }: LocalAws,
+  aws: LocalAws,
 ): string[] {
-  /** Of both kinds, because a queue can be FIFO in one run and not in the next. */
-  const waitingIn = (queuesOf: (fifo: boolean) => readonly string[]): number =>
-    [false, true]
-      .flatMap(queuesOf)
-      .flatMap((name) => Object.values(messaging.inspect({ name })))
-      .reduce((sum, count) => sum + count, 0);
   const componentWith = (subscriber: string, declared: Declared) =>
     Object.keys(declared).find((name) => declared[name]?.includes(subscriber));
-
   const components = Object.keys(before)
     .filter((name) => !Object.hasOwn(now, name))
     .map((name) => {
-      const waiting = waitingIn((fifo) => {
-        const names = messagingNames(namesOf({ name, fifo }, owners).prefix, fifo);
-        return [names.events, names.deadLetters, names.undelivered];
-      });
-      return `the component ${name} is no longer in the app. A deploy would delete its queues, with all waiting messages (here: ${waiting}). Its receipts, pending events and dead letters would be deleted too, or stay in tables that nothing reads. If you have renamed it, it would apply an old event again that a producer resends. ${KEPT}`;
+      const prefixOf = (fifo: boolean) => namesOf({ name, fifo }, owners).prefix;
+      return `${describeVanishedComponent(name, prefixOf, aws)} ${KEPT}`;
     });
   const ofSubscribers = [...subscribers].flatMap((name) => {
     const [from, to] = [componentWith(name, before), componentWith(name, now)];
-    const waiting = waitingIn((fifo) => [subscriberQueueName(name, fifo)]);
+    const waiting = waitingIn((fifo) => [subscriberQueueName(name, fifo)], aws);
     if (to === undefined) {
       return `the subscriber ${name} is no longer in the app. A deploy would delete its queue, with all waiting notifications (here: ${waiting}). Its receipts would be deleted too, or stay in a table that nothing reads. If you have renamed it, it would handle an old notification again that is sent again. ${KEPT}`;
     }
