@@ -124,7 +124,7 @@ describe("a problem that the user can fix gives one line and status 2:", () => {
     expect(await ask(start(`--port ${await freePort()} --dashboard-port ${port}`, other))).toBe(
       `Port ${port} is in use. Stop what uses it, or choose another: --dashboard-port N\n`,
     );
-    expect(await ask(start(`--port ${await freePort()} --route-port ${port}`, other))).toBe(
+    expect(await ask(npm(`start --port ${await freePort()} --route-port ${port}`, other))).toBe(
       `Port ${port} is in use. Stop what uses it, or choose another: --route-port N\n`,
     );
     // `sweep` connects to the running system.
