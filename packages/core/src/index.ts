@@ -4,6 +4,7 @@ export { GiveUp, NotYet, RetryAfter } from "./base/errors.ts";
 export {
   type BusinessWrite,
   check,
+  mergeable,
   type TransactItem,
   unlessSuperseded,
   type WriteInput,

@@ -15,3 +15,26 @@ export function normalNumber(number: string): string {
   const [digits, power] = significant(number);
   return digits === "" ? "0" : `${number.startsWith("-") ? "-" : ""}${digits}e${power}`;
 }
+
+/**
+ * A number as a whole count of its smallest unit: with two decimals, `1.5` gives 150.
+ *
+ * @returns undefined if it is no number, or has more digits before or after the point
+ */
+export function toFixedPoint(
+  number: string | undefined,
+  { wholeDigits, decimals }: { readonly wholeDigits: number; readonly decimals: number },
+): bigint | undefined {
+  if (number === undefined || !/^-?\d+(\.\d+)?(e[+-]?\d\d?)?$/i.test(number)) return undefined;
+  const [digits, power] = significant(number);
+  if (power < -decimals || digits.length + power > wholeDigits) return undefined;
+  const units = BigInt(digits) * 10n ** BigInt(power + decimals);
+  return number.startsWith("-") ? -units : units;
+}
+
+/** The reverse of {@link toFixedPoint}, without an exponent. */
+export function fromFixedPoint(units: bigint, decimals: number): string {
+  const digits = String(units < 0n ? -units : units).padStart(decimals + 1, "0");
+  const text = `${digits.slice(0, -decimals)}.${digits.slice(-decimals)}`.replace(/\.?0*$/, "");
+  return units < 0n ? `-${text}` : text;
+}

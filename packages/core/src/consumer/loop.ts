@@ -123,10 +123,11 @@ async function loadNext(open: Groups<Entry>, context: LoopContext): Promise<void
 
   // 2. Load the events that share no known row with an earlier one.
   const starts = nextToPrepare(open, hasLoad).slice(0, GROUPS_AT_ONCE);
-  await load(independent(starts, rowIdsOf).flat(), context);
+  await load(independent(starts, rowIdsOf, mergeableIdsOf).flat(), context);
 
   // 3. Only now are their rows known. Of two events with the same row, the second waits.
-  const decided = independent(starts, rowIdsOf).map((group) =>
+  // If both writes are mergeable, both go on, and the recorder keeps their order.
+  const decided = independent(starts, rowIdsOf, mergeableIdsOf).map((group) =>
     before(group, ({ decision }) => !decision),
   );
   const isContended = starts.some((group) => group.some(({ reloads }) => reloads > 0));
@@ -221,6 +222,12 @@ function rowIdsOf({ decision, earlierRowIds }: Entry): readonly string[] {
   if (decision === undefined) return earlierRowIds;
   const writes = decision.result.kind === "prepared" ? decision.result.event.writes : [];
   return [...decision.guards, ...writes].map(({ rowId }) => rowId);
+}
+
+/** Of those, the rows whose writes can be merged. */
+function mergeableIdsOf({ decision }: Entry): readonly string[] {
+  const writes = decision?.result.kind === "prepared" ? decision.result.event.writes : [];
+  return writes.flatMap(({ rowId, mergeable }) => (mergeable ? rowId : []));
 }
 
 // After each turn: which events must be loaded again

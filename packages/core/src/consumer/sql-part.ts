@@ -1,6 +1,7 @@
 // What differs for an event whose write() returns a transaction(). Its function runs later, in
 // Postgres, and only then are its notification and its digest final.
 import { DefinitionFault } from "../base/errors.ts";
+import { isMarkedMergeable } from "../definition/business-write.ts";
 import type { EventType } from "../definition/event.ts";
 import type { Guard } from "../definition/guard.ts";
 import type { Notification } from "../definition/notification.ts";
@@ -113,6 +114,8 @@ export function checkSqlUse(
   const usesSql = sqlWrite !== undefined;
   if (usesSql && guards.length > 0) throw new DefinitionFault(GET_WITH_SQL);
   if (!usesSql && notifyAfter) throw new DefinitionFault(NOTIFY_AFTER_WITHOUT_SQL);
+  if (usesSql && isMarkedMergeable(sqlWrite))
+    warn({ code: "not_mergeable", write: "A transaction()", why: "its rows are in Postgres" });
   if (load === undefined) return;
   if (!firstUsedSql.has(type)) firstUsedSql.set(type, usesSql);
   if (firstUsedSql.get(type) !== usesSql) warn({ code: "sometimes_sql" });

@@ -3,6 +3,7 @@ import type { Entity, Schema, TransactWriteEntity } from "electrodb";
 import { DefinitionFault } from "../base/errors.ts";
 import { isJsonObject } from "../base/json.ts";
 import { asObject } from "../base/object.ts";
+import { noteTransactionUsed } from "../hooks/unused-transactions.ts";
 import { kindOf } from "../values/plain-data.ts";
 
 /**
@@ -57,6 +58,9 @@ export const ACTION = Symbol("action");
 /** Marks the parameters of a write that is wrapped in {@link unlessSuperseded}. */
 export const SUPERSEDABLE = Symbol("unlessSuperseded");
 
+/** Marks a write that is wrapped in {@link mergeable}. */
+const MERGEABLE = Symbol("mergeable");
+
 /**
  * ElectroDB's `check()`, which its types offer only inside its own transactions. The event is
  * recorded only if the row matches `where()`. The row is not changed.
@@ -103,11 +107,39 @@ export function check<
  */
 export function unlessSuperseded(input: WriteInput): BusinessWrite;
 export function unlessSuperseded(input: WriteInput, second?: unknown): BusinessWrite {
-  if (Array.isArray(input) || isJsonObject(second)) {
-    throw new DefinitionFault("unlessSuperseded() takes one write. Call it for each");
-  }
-  const write = toBusinessWrite(input);
+  const write = onlyWriteOf("unlessSuperseded", input, second);
   return { ...write, params: () => ({ ...asObject(write.params()), [SUPERSEDABLE]: true }) };
+}
+
+/**
+ * Allows that the consumer merges this update with those of other events in its batch. Use it for a
+ * row that many events change, such as a daily total. Ten events then take one transaction instead
+ * of ten, and each is still applied exactly once.
+ *
+ * A stream on the table gets one record for the merged update, and not one for each event.
+ *
+ * The update may add to numbers and set values. It may have no condition, except that of `patch()`.
+ * Any other write gets the warning `not_mergeable`, and is written as without `mergeable`.
+ *
+ * @example
+ * write: ({ day, yen }) => [mergeable(Total.update({ day }).add({ yen }))],
+ */
+export function mergeable(input: WriteInput): BusinessWrite;
+export function mergeable(input: WriteInput, second?: unknown): BusinessWrite {
+  const write = onlyWriteOf("mergeable", input, second);
+  // If this is a transaction() for Postgres, its copy runs in its place.
+  noteTransactionUsed(write);
+  const marked = { ...write, params: () => write.params(), [MERGEABLE]: true };
+  return marked;
+}
+
+export const isMarkedMergeable = (write: BusinessWrite): boolean => MERGEABLE in write;
+
+function onlyWriteOf(name: string, input: WriteInput, second: unknown): BusinessWrite {
+  if (Array.isArray(input) || isJsonObject(second)) {
+    throw new DefinitionFault(`${name}() takes one write. Call it for each`);
+  }
+  return toBusinessWrite(input);
 }
 
 /** @throws DefinitionFault if it is not an array of writes */

@@ -174,19 +174,25 @@ const mayBeCommitted = ({ prepared, outcome }: Slot): boolean =>
 /**
  * The first events of each group that can be committed at the same time: no two share an id or a row.
  *
+ * @param mergeableIdsOf events may share a row if it is one of these for each of them
  * @returns one list for each group. It is empty if the group's first event must wait.
  */
 export function independent<Member extends Slot>(
   groups: Groups<Member>,
   rowIdsOf: (slot: Member) => readonly string[],
+  mergeableIdsOf: (slot: Member) => readonly (string | undefined)[] = () => [],
 ): Groups<Member> {
   const reserved = new Set<string | undefined>();
+  const shared = new Set<string | undefined>();
   return groups.map((group) =>
     before(group, (slot) => {
       const used = [slot.eventId, ...rowIdsOf(slot)];
-      const mustWait = used.some((one) => reserved.has(one));
+      const mergeable = mergeableIdsOf(slot);
+      const mustWait = used.some(
+        (one) => reserved.has(one) || (shared.has(one) && !mergeable.includes(one)),
+      );
       // An event that waits reserves its rows too: a later one may change a row that it creates.
-      for (const one of used) reserved.add(one);
+      for (const one of used) (mustWait || !mergeable.includes(one) ? reserved : shared).add(one);
       return mustWait;
     }),
   );

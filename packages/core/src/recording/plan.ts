@@ -1,20 +1,26 @@
 import { daysToSeconds, limits } from "../base/limits.ts";
 import { printable } from "../base/text.ts";
-import type { BusinessWrite } from "../definition/business-write.ts";
+import { type BusinessWrite, isMarkedMergeable } from "../definition/business-write.ts";
 import { type Guard, type GuardedWrite, withGuards } from "../definition/guard.ts";
 import { keepDigits } from "../definition/keep-digits.ts";
+import { type Mergeable, readMergeable } from "../definition/mergeable.ts";
 import { fromBusinessWrite, toWrite, type Write } from "../definition/write.ts";
 import type { Quoting } from "../diagnostics/redact.ts";
-import type { Warning } from "../diagnostics/warnings.ts";
+import type { Warn, Warning } from "../diagnostics/warnings.ts";
 import type { TableKeys } from "../dynamodb/tables.ts";
 import type { NewRow } from "../inbox/entity.ts";
 import { receiptOf } from "../inbox/receipt.ts";
 import { ENTITY_COLUMNS } from "../inbox/row.ts";
 
+export interface PlannedWrite extends GuardedWrite {
+  /** Set if it is wrapped in `mergeable`, and can be merged. */
+  readonly mergeable?: Mergeable;
+}
+
 /** The transaction of one event. */
 export interface Plan {
   /** The inbox row, then the receipt if it is included, then the business writes and the guards. */
-  readonly writes: readonly GuardedWrite[];
+  readonly writes: readonly PlannedWrite[];
   /**
    * `no-room`: the business writes fill the transaction, and the receipt is left out. The inbox row
    * then never expires, because nothing else would stop a late duplicate.
@@ -53,7 +59,10 @@ export function planWrites(
   const warn = (warning: Warning) => warnings.push(warning);
   const own = businessWrites.map((write) => fromBusinessWrite(write, tableKeys, warn));
   if (own.some((write) => isKeyedByTime(write, row))) warn({ code: "keyed_by_time" });
-  const business = withGuards(own, guards).map(keepDigits);
+  const marks = businessWrites.map(isMarkedMergeable);
+  const business = withGuards(own, guards)
+    .map(keepDigits)
+    .map((write, index) => (marks[index] ? withMergeable(write, warn) : write));
   const ttl = Math.floor(Date.parse(row.recorded_at) / 1_000) + daysToSeconds(retentionDays);
   const wrote = business.flatMap(({ table, key, item }) =>
     key && !item.ConditionCheck ? [{ table, key }] : [],
@@ -75,6 +84,13 @@ export function planWrites(
       ? { writes, receipt: "included", keep: keepForever, warnings }
       : { writes: [inboxRow(true), ...business], receipt: "no-room", keep: true, warnings };
   return transactionFault(plan.writes) ?? plan;
+}
+
+function withMergeable(write: GuardedWrite, warn: Warn): PlannedWrite {
+  const mergeable = readMergeable(write);
+  if (typeof mergeable !== "string") return { ...write, mergeable };
+  warn({ code: "not_mergeable", write: `A write to ${write.table}`, why: mergeable });
+  return write;
 }
 
 /**

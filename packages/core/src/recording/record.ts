@@ -15,6 +15,7 @@ import {
 import type { NewRow } from "../inbox/entity.ts";
 import { putSupersededReceipt } from "../inbox/receipt.ts";
 import { findDuplicates } from "./duplicates.ts";
+import { mergeEvents } from "./merge.ts";
 import {
   type Groups,
   independent,
@@ -40,7 +41,8 @@ export interface Recorder {
   /**
    * Commits the events that can be committed at the same time, as many in one transaction as fit: ten
    * events cost one round trip. It settles at least one slot, and never throws. Call it again with
-   * the slots that stay open, such as the second of two events that write one row.
+   * the slots that stay open, such as the second of two events that write one row. If both writes are
+   * `mergeable`, those events share a transaction.
    *
    * @param groups a result of {@link next}
    */
@@ -56,9 +58,10 @@ export interface RecorderOptions extends TableClient, PlanOptions {}
 
 export function createRecorder(inbox: RecorderOptions): Recorder {
   const seen = new WeakSet<PreparedEvent>();
+  const alone = new WeakSet<PreparedEvent>();
   return {
     plan: (row, business, keep, guards) => planWrites(row, business, keep, inbox, guards),
-    record: (groups, timeLeft) => record(groups, { inbox, timeLeft, seen }),
+    record: (groups, timeLeft) => record(groups, { inbox, timeLeft, seen, alone }),
     findDuplicates: (events, timeLeft) => findDuplicates(events, timeLeft, inbox),
   };
 }
@@ -68,6 +71,8 @@ interface Context {
   readonly timeLeft: TimeLeft;
   /** The events that an earlier call of `record` has got. */
   readonly seen: WeakSet<PreparedEvent>;
+  /** The events that may have made a merged transaction fail. They are not merged again. */
+  readonly alone: WeakSet<PreparedEvent>;
 }
 
 const CONCURRENCY = { concurrency: limits.concurrency };
@@ -77,7 +82,9 @@ async function record(groups: Groups<PreparedSlot>, context: Context): Promise<v
   const open = next(groups);
   if (context.timeLeft() < limits.stopStartingMilliseconds)
     return settle(open.flat(), retry("out_of_time"));
-  await pMap(packTransactions(open), (transaction) => commit(transaction, context), CONCURRENCY);
+  await commitMerged(open, context);
+  if (open.flat().every(isOpen))
+    await pMap(packTransactions(open), (transaction) => commit(transaction, context), CONCURRENCY);
   settleCopies(open.flat());
 }
 
@@ -279,3 +286,45 @@ async function commitSingly(
   };
   await pMap(groups, commitGroup, CONCURRENCY);
 }
+
+// A merged transaction
+
+/**
+ * Commits one transaction in which events share a write, if there are such events. It never refuses
+ * an event: DynamoDB's reason for a shared write does not say which event is the cause. So an event
+ * that may be the cause goes alone, and gets its verdict from `commit`.
+ */
+async function commitMerged(groups: Groups<PreparedSlot>, context: Context): Promise<void> {
+  const { inbox, timeLeft, alone } = context;
+  const goAlone = (slots: readonly PreparedSlot[]) => {
+    for (const { prepared } of slots) alone.add(prepared);
+  };
+  for (let count = 1; timeLeft() >= limits.stopStartingMilliseconds; count++) {
+    const merged = mergeEvents(next(groups), ({ prepared }) => alone.has(prepared));
+    if (merged === undefined) return;
+    const { slots, writes } = merged;
+    const items = writes.map(({ item }) => item);
+    const result = await transact(inbox.dynamodb, items, timeLeft);
+    if (result.kind === "committed") return settle(slots, { kind: "recorded" });
+    if (result.kind === "unavailable") return settle(slots, retry("unavailable", result.error));
+    if (result.kind !== "cancelled") return goAlone(slots);
+
+    const reasons = new Map(writes.map(({ rowId }, index) => [rowId, result.reasons[index]]));
+    let contention: Contention | undefined;
+    for (const slot of slots) {
+      const own = slot.prepared.writes.map(({ rowId }) => reasons.get(rowId) ?? NO_REASON);
+      const verdict = verdictOf(slot.prepared, own);
+      if (verdict.kind === "duplicate") settle([slot], verdict);
+      else if (verdict.kind === "contended") contention = verdict;
+      else if (verdict.kind !== "unaffected") goAlone([slot]);
+    }
+    if (contention === undefined) continue;
+    // One by one, the events would keep the row busy for longer. So they stay merged while there is
+    // time. After that each gets one try, because the cause may be a row that only some of them write.
+    await inbox.sleep(backoffMilliseconds(BACKOFF[contention.why], count, inbox.random));
+    if (timeLeft() < limits.stopStartingMilliseconds + limits.publishReserveMilliseconds)
+      return goAlone(slots);
+  }
+}
+
+const NO_REASON: Reason = { kind: "none" };

@@ -10,7 +10,11 @@ import {
 } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
 import type { TimeLeft } from "../base/time.ts";
-import { toBusinessWrites, type WriteInput } from "../definition/business-write.ts";
+import {
+  isMarkedMergeable,
+  toBusinessWrites,
+  type WriteInput,
+} from "../definition/business-write.ts";
 import { fromBusinessWrite } from "../definition/write.ts";
 import { type Warn, type Warning, warningText } from "../diagnostics/warnings.ts";
 import { isOpen, needsSql, type SlotOutcome, toSlot } from "../recording/order.ts";
@@ -76,7 +80,10 @@ export function createOnce(
     calls += 1;
     const call = calls;
     refusals.keep();
-    const parts = splitWrites(toBusinessWrites(writes));
+    const given = toBusinessWrites(writes);
+    if (given.some(isMarkedMergeable))
+      warn({ code: "not_mergeable", write: "A write of once()", why: "only the consumer merges" });
+    const parts = splitWrites(given);
     const stored = refusals.storedFor(call);
     if (stored) throw refusals.repeat(stored, await findCause(stored, parts.sqlWrite));
     await commit(parts).catch((error: unknown) => {

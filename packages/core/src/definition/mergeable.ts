@@ -1,0 +1,116 @@
+// Reads an update that the app has wrapped in mergeable(): what it does with each of its values.
+// recording/merge.ts combines those values.
+import type { AttributeValue, Update } from "@aws-sdk/client-dynamodb";
+import { toFixedPoint } from "../base/decimal.ts";
+import { limits } from "../base/limits.ts";
+import { utf8Bytes } from "../base/text.ts";
+import { countOperators } from "../dynamodb/operators.ts";
+import type { GuardedWrite } from "./guard.ts";
+
+export interface Mergeable {
+  /** The update for several events, without their values. Only equal templates are merged. */
+  readonly template: Update;
+  readonly operands: readonly Operand[];
+}
+
+export interface Operand {
+  /** In the template. */
+  readonly placeholder: string;
+  /** Of several events' values, the row gets their `sum`, the `first` or the `last`. */
+  readonly keep: "sum" | "first" | "last";
+  readonly value: AttributeValue;
+}
+
+// DynamoDB refuses a total with more than 38 digits. A merged update must not hide that the total
+// would have been refused on the way: 1e38 + 1 + 9 is valid, but 1e38 + 1 is not. So the update has
+// the condition that the stored total is within 1e19. The amounts of one transaction add up to less
+// than that. No total on the way then has more than 20 digits before the point, and 18 from an amount
+// after it. For a stored total with more decimals, see `add` in merge.ts.
+export const AMOUNT = { wholeDigits: 18, decimals: 18 };
+const BOUNDS = { ":least": { N: String(-(10n ** 19n)) }, ":most": { N: String(10n ** 19n) } };
+const isWithinBounds = (path: string) =>
+  `(attribute_not_exists(${path}) OR ${path} BETWEEN :least AND :most)`;
+
+/** Not an element of a list: `SET list[9] = :a` appends to a shorter list, each time that it runs. */
+const PATH = String.raw`(?<path>#?\w+(?:\.#?\w+)*)`;
+const VALUE = String.raw`:\w+`;
+const IF_MISSING = String.raw`if_not_exists \( \k<path> , ${VALUE} \)`;
+
+/** Each reads only its own attribute, and none removes one. `keeps` has one entry for each value. */
+const CLAUSES: readonly { readonly form: RegExp; readonly keeps: readonly Operand["keep"][] }[] = [
+  { form: RegExp(`^ADD ${PATH} ${VALUE}$`), keeps: ["sum"] },
+  { form: RegExp(`^SET ${PATH} = \\k<path> [+-] ${VALUE}$`), keeps: ["sum"] },
+  { form: RegExp(`^SET ${PATH} = ${IF_MISSING} [+-] ${VALUE}$`), keeps: ["first", "sum"] },
+  { form: RegExp(`^SET ${PATH} = ${IF_MISSING}$`), keeps: ["first"] },
+  { form: RegExp(`^SET ${PATH} = ${VALUE}$`), keeps: ["last"] },
+];
+
+/** The condition of `patch()`. If it holds for the first event, it holds for the later ones. */
+const EXISTS = /^attribute_exists \( #?\w+ \)( AND attribute_exists \( #?\w+ \))*$/;
+
+/** @returns how the write is merged, or why it never is, as the end of a warning */
+export function readMergeable({ item: { Update }, guard }: GuardedWrite): Mergeable | string {
+  if (Update === undefined) return "it is not an update";
+  if (guard) return "load() has read its row";
+  const { ExpressionAttributeValues: values = {}, UpdateExpression = "", ...fields } = Update;
+  const { ConditionExpression: condition } = fields;
+  if (condition !== undefined && !EXISTS.test(spaced(condition)))
+    return "it has a condition. Only attribute_exists, as in patch(), is allowed";
+
+  const operands: Operand[] = [];
+  const conditions = condition === undefined ? [] : [condition];
+  const unused = new Set(Object.keys(values));
+  for (const clause of clausesOf(UpdateExpression)) {
+    const known = CLAUSES.find(({ form }) => form.test(clause));
+    if (known === undefined) return "it does more than add to numbers and set values";
+    const isSum = known.keeps.includes("sum");
+    if (isSum) conditions.push(isWithinBounds(known.form.exec(clause)?.groups?.path ?? ""));
+    const names = clause.match(/:\w+/g) ?? [];
+    for (const [index, keep] of known.keeps.entries()) {
+      const name = names[index] ?? "";
+      const value = values[name];
+      if (value === undefined) return "its expression names a value that it does not have";
+      if (isSum && value.N === undefined) return "it adds something that is not a number";
+      if (isSum && toFixedPoint(value.N, AMOUNT) === undefined)
+        return `an amount has more than ${AMOUNT.wholeDigits} digits before the point, or more than ${AMOUNT.decimals} after it`;
+      operands.push({ placeholder: `${name}_${operands.length}`, keep, value });
+      unused.delete(name);
+    }
+  }
+  // DynamoDB refuses this write, and would accept the template.
+  if (unused.size > 0) return "it has a value that its expression does not use";
+
+  // Each use of a value gets its own placeholder: one `:now` can be a `first` and a `last`.
+  let count = 0;
+  const template: Update = {
+    ...fields,
+    UpdateExpression: UpdateExpression.replace(/:\w+/g, (name) => `${name}_${count++}`),
+    ConditionExpression: conditions.join(" AND ") || undefined,
+    ExpressionAttributeValues: operands.some(({ keep }) => keep === "sum") ? BOUNDS : {},
+  };
+  if ([template.UpdateExpression, template.ConditionExpression].some(isTooLong))
+    return "it changes too many attributes";
+  return { template, operands };
+}
+
+const isTooLong = (expression = ""): boolean =>
+  utf8Bytes(expression) > limits.expressionBytes ||
+  countOperators(expression) > limits.expressionOperators;
+
+/** With one space between all tokens, and keywords in upper case. */
+const spaced = (expression: string): string =>
+  (expression.match(/[#:]?\w+(?:\.#?\w+)*|\S/g) ?? [])
+    .map((token) => (/^(SET|ADD|REMOVE|DELETE|AND)$/i.test(token) ? token.toUpperCase() : token))
+    .join(" ");
+
+/** `SET a = :a, b = (b + :b) ADD c :c` gives `SET a = :a`, `SET b = b + :b` and `ADD c :c`. */
+function clausesOf(expression: string): string[] {
+  return spaced(expression)
+    .split(/ (?=(?:SET|ADD|REMOVE|DELETE) )/)
+    .flatMap((section) => {
+      const [keyword, ...rest] = section.split(" ");
+      // The comma of if_not_exists() is the only one before a value.
+      const clauses = rest.join(" ").split(/ , (?!:)/);
+      return clauses.map((clause) => `${keyword} ${clause.replace(/= \( (.*) \)$/, "= $1")}`);
+    });
+}
