@@ -81,6 +81,24 @@ test.each([
 });
 
 test.each([
+  ["events share a row that each can merge", "a:x:merges | b:x:merges", "a | b"],
+  [
+    "another use of the row waits, and so do later ones",
+    "a:x:merges | b:x | c:x:merges",
+    "a |  | ",
+  ],
+  ["a mergeable write waits for another use", "a:x | b:x:merges", "a | "],
+  ["and for an event that waits", "a:y | b:y:x:merges | c:x:merges", "a |  | "],
+])("independent: %s", (_, given, expected) => {
+  const groups = independent(
+    batch(given),
+    ({ words }) => words.filter((word) => word !== "merges"),
+    ({ words }) => (words.includes("merges") ? ["x"] : []),
+  );
+  expect(show(groups)).toBe(expected);
+});
+
+test.each([
   ["all succeed", "a b | c", {}, "a b c"],
   ["a failure stops its group", "a b | c", { a: "failed" }, "a c"],
   ["a refusal stops its group, but not a copy", "a1 b | a2", { a1: "refused" }, "a1 a2"],

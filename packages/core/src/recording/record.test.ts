@@ -6,6 +6,7 @@ import {
   type TransactWriteItemsInput,
 } from "@aws-sdk/client-dynamodb";
 import { expect, test } from "vitest";
+import { readMergeable } from "../definition/mergeable.ts";
 import { toWrite } from "../definition/write.ts";
 import { next, toSlot } from "./order.ts";
 import type { PreparedEvent } from "./prepared-event.ts";
@@ -194,4 +195,91 @@ test("a subscriber's invalid write is refused, and its claim is not taken for a 
   const { receipt: _, ...claimed } = event("a");
   const { outcomes } = await record([[claimed]], [error("ValidationException"), receipt]);
   expect(outcomes).toEqual(["write_refused"]);
+});
+
+/** Its writes are the inbox row, the receipt, the given rows, and a mergeable addition to one row. */
+function adding(eventId: string, changes: Changes = {}): PreparedEvent {
+  const write = toWrite({
+    TableName: "T",
+    Key: { event_id: "row total" },
+    UpdateExpression: "ADD yen :yen",
+    ExpressionAttributeValues: { ":yen": 1 },
+  });
+  const mergeable = readMergeable(write);
+  if (typeof mergeable === "string") throw new Error(mergeable);
+  const plain = event(eventId, { rows: [], ...changes });
+  return { ...plain, writes: [...plain.writes, { ...write, mergeable }] };
+}
+const singles = (...events: PreparedEvent[]) => events.map((one) => [one]);
+const abc = () => singles(adding("a"), adding("b"), adding("c"));
+
+test.each([
+  ["all events of the row", abc(), ["abc"]],
+  ["several groups", [[adding("a"), adding("b")], [adding("c")]], ["abc"]],
+  ["no unmarked event", singles(adding("a"), event("u"), adding("b")), ["ab", "u"]],
+  ["no copy", singles(adding("a"), adding("b"), adding("a"), adding("c")), ["ab", "c"]],
+  [
+    "no event behind an unmarked one of its row",
+    singles(adding("a"), adding("b"), event("u", { rows: ["total"] }), adding("c")),
+    ["ab", "u", "c"],
+  ],
+  [
+    "no event behind an unmarked one of its group",
+    [[adding("a"), adding("b"), event("u"), adding("c")]],
+    ["ab", "uc"],
+  ],
+  [
+    "no two events that share another row",
+    singles(adding("a", { rows: ["x"] }), adding("b", { rows: ["x"] }), adding("c")),
+    ["a", "bc"],
+  ],
+  [
+    "100 items",
+    singles(adding("a", { rows: rows(95, "a") }), adding("b"), adding("c")),
+    ["ab", "c"],
+  ],
+  ["4 MB", singles(...[..."abc"].map((id) => adding(id, { bytes: 1_000_000 }))), ["ab", "c"]],
+])("a merged transaction holds %s", async (_, groups, transactions) => {
+  expect((await record(groups)).log).toEqual(transactions);
+});
+
+// The items are: a's inbox row and receipt, the total, then those of b and of c.
+const onTotal = (reason: string) => cancel(NONE, NONE, reason, NONE, NONE, NONE, NONE);
+const onB = (reason: string | CancellationReason) => cancel(NONE, NONE, NONE, reason);
+
+test.each([
+  ["a conflict", [onTotal(CONFLICT), onTotal(CONFLICT)], ["abc", 40, "abc", 80, "abc"]],
+  ["throttling", [onTotal("ThrottlingError")], ["abc", 100, "abc"]],
+  ["a failed condition of the total", [onTotal(FAILED)], ["abc", "a", "b", "c"]],
+  ["an invalid total", [onTotal("ValidationError")], ["abc", "a", "b", "c"]],
+  ["an invalid request", [error("ValidationException")], ["abc", "a", "b", "c"]],
+  ["a missing permission", [error("AccessDeniedException")], ["abc", "a", "b", "c"]],
+  [
+    "an invalid row of the last event",
+    [cancel(NONE, NONE, NONE, NONE, NONE, "ValidationError")],
+    ["abc", "ab", "c"],
+  ],
+])("a merged transaction refuses no event after %s", async (_, answers, log) => {
+  expect(await record(abc(), answers)).toEqual({ log, outcomes: Array(3).fill("recorded") });
+});
+
+test("a duplicate leaves a merged transaction", async () => {
+  expect(await record(abc(), [onB(EXISTS)])).toEqual({
+    log: ["abc", "ac"],
+    outcomes: ["recorded", "duplicate", "recorded"],
+  });
+});
+
+test("a merged transaction without an answer is not repeated", async () => {
+  expect(await record(abc(), [error("Timeout")])).toEqual({
+    log: ["abc"],
+    outcomes: Array(3).fill("unavailable"),
+  });
+});
+
+test("without time for another merged try, only the event with the conflict is retried", async () => {
+  expect(await record(abc(), [onB(CONFLICT), {}, cancel(CONFLICT)], 6_999)).toEqual({
+    log: ["abc", 40, "a", "b", 40, "c"],
+    outcomes: ["recorded", "transaction_conflict", "recorded"],
+  });
 });
