@@ -1,5 +1,6 @@
 import { GiveUp, NotYet, RetryAfter, WriteRefused } from "@todoke/core/base/errors";
 import { processBatch } from "@todoke/core/consumer/process";
+import { mergeable } from "@todoke/core/definition/business-write";
 import { warningText } from "@todoke/core/diagnostics/warnings";
 import { createRecorder } from "@todoke/core/recording/record";
 import { withSql } from "@todoke/core/recording/sql";
@@ -329,6 +330,13 @@ test("warns of a transaction() that write() does not return", async () => {
   const deliver = world.consumer((one) => client.pay(one).slice(1));
   await deliver([invoice()]);
   expect([...deliver.warnings]).toEqual(["unused_transaction"]);
+});
+
+test("a transaction() in mergeable() runs, with a warning", async () => {
+  const deliver = world.consumer((one) => client.pay(one).map(mergeable));
+  await deliver([invoice()]);
+  expect([...deliver.warnings]).toEqual(["not_mergeable"]);
+  expect(await world.balance()).toBe(100);
 });
 
 test("a COMMIT that passes by tx is reported with its event", async () => {

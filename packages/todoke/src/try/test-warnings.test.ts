@@ -1,5 +1,5 @@
 // `Object()` hides each mistake from the compiler, as JavaScript or a spread would.
-import { defineEvent, NotYet } from "@todoke/core";
+import { defineEvent, mergeable, NotYet } from "@todoke/core";
 import { createSubscriber } from "@todoke/functions/create-subscriber";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import * as z from "zod";
@@ -80,5 +80,46 @@ describe("unknown options", { timeout: 60_000 }, () => {
       expect.stringContaining("subjet (did you mean subject?)"),
       expect.stringContaining("no write() but the key writes"),
     ]);
+  });
+});
+
+describe("mergeable()", { timeout: 60_000 }, () => {
+  const row = { TableName: "Totals", Key: { id: "a" } };
+  const Update = { ...row, UpdateExpression: "ADD n :n", ExpressionAttributeValues: { ":n": 1 } };
+  const write = () => [mergeable({ Update })];
+  const because = (why: string) => [expect.stringContaining(`is never merged, because ${why}.`)];
+
+  test("gives no warning for an addition", async () => {
+    const result = await tryEvent(defineEvent({ ...definition, write }), {});
+    expect(result).toMatchObject({ rows: [{ id: "a", n: 1 }], warnings: [] });
+  });
+
+  test("warns of a delete", async () => {
+    const deleting = defineEvent({ ...definition, write: () => [mergeable({ Delete: row })] });
+    expect((await tryEvent(deleting, {})).warnings).toEqual(because("it is not an update"));
+  });
+
+  test("warns of a row that load() has read, and writes it", async () => {
+    const loading = defineEvent({
+      ...definition,
+      load: (_, { get }) => get("Totals", { id: "a" }, z.object({ n: z.number() })),
+      write,
+    });
+    expect(await tryEvent(loading, {})).toMatchObject({
+      rows: [{ id: "a", n: 1 }],
+      warnings: because("load() has read its row"),
+    });
+  });
+
+  test("warns in a subscriber, and writes the row", async () => {
+    const subscriber = createSubscriber({
+      name: "totals",
+      inbox: "I",
+      on: { paid: (_, { once }) => once(write()) },
+    });
+    expect(await trySubscriber(subscriber, notification)).toMatchObject({
+      rows: [{ id: "a", n: 1 }],
+      warnings: because("only the consumer merges"),
+    });
   });
 });
