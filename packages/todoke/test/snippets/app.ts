@@ -9,7 +9,7 @@ export const app = {
     import { Pool } from "pg";
     import type { Sql } from "postgres";
     import { Resource } from "sst";
-    import { check, createConsumer, defineEvent, GiveUp, NotYet, RetryAfter, unlessSuperseded } from "todoke";
+    import { check, createConsumer, defineEvent, GiveUp, mergeable, NotYet, RetryAfter, unlessSuperseded } from "todoke";
     import type { ConsumerOptions, EventOptions, NotificationContent } from "todoke";
     import { transaction } from "todoke/drizzle";
     import { guardPool } from "todoke/kysely";
@@ -22,7 +22,7 @@ export const app = {
     import { Balance, Invoice, invoicePaid } from "./docs/getting-started.md/src/events.ts";
     import { invoices as invoicesTable } from "./docs/postgres.md/src/schema.ts";
 
-    type Payload = Record<"invoiceId" | "customerId" | "name" | "renamedAt", string> & { yen: number };
+    type Payload = Record<"invoiceId" | "customerId" | "name" | "renamedAt" | "day", string> & { yen: number };
     type Options = Partial<
       | EventOptions<z.ZodType<Payload>, string, NotificationContent | null, unknown>
       | ConsumerOptions
@@ -39,6 +39,11 @@ export const app = {
       model: { service: "billing", entity: "customer", version: "1" },
       attributes: { customerId: { type: "string" }, name: { type: "string" }, renamedAt: { type: "string" } },
       indexes: { byId: { pk: { field: "pk", composite: ["customerId"] } } },
+    });
+    const Total = new Entity({
+      model: { service: "billing", entity: "total", version: "1" },
+      attributes: { day: { type: "string" }, yen: { type: "number" } },
+      indexes: { byDay: { pk: { field: "pk", composite: ["day"] } } },
     });
     declare const note: string | undefined, handler: string, response: Response;
     declare const app: Hono, secret: string;
