@@ -47,6 +47,7 @@ const forms = {
   subtract: (id, yen, note) => Total.update({ id }).subtract({ yen }).set({ note }),
   exact: (id, yen) => update(id, "add yen:n", { ":n": NumberValue.from(String(yen)) }),
   plus: (id, yen) => update(id, "SET yen = yen + :n", { ":n": yen }),
+  minus: (id, yen) => update(id, "SET yen = yen - :n", { ":n": yen }),
   sharedValue: (id, yen) =>
     update(id, "SET oldest = if_not_exists(oldest, :n),\n latest = :n ADD yen :n", { ":n": yen }),
   indexKey: (id, yen, note) => update(id, "ADD yen :n SET shop = :s", { ":n": yen, ":s": note }),
@@ -177,6 +178,19 @@ test("events without the mark are never merged", async () => {
   expect(transactions()).toBe(10);
 });
 
+test("a value that is set is the last event's, and with if_not_exists the first event's", async () => {
+  const { rows } = await play([ten({ form: "sharedValue" })]);
+  expect(rows[0]).toMatchObject({ oldest: { N: "1" }, latest: { N: "10" } });
+});
+
+test("different expressions with the same values are not merged", async () => {
+  const events: Event[] = [
+    { id: "a", form: "exact" },
+    { id: "b", form: "minus" },
+  ];
+  expect((await play([events])).rows[0].yen).toEqual({ N: "0" });
+});
+
 test("decimals are added exactly", async () => {
   const { rows } = await play([ten({ yen: 0.1 })]);
   expect([transactions(), rows[0].yen]).toEqual([1, { N: "1" }]);
@@ -225,7 +239,8 @@ test.each([
 const often = <Value>(usual: fc.Arbitrary<Value>, rare: fc.Arbitrary<Value>) =>
   fc.oneof({ arbitrary: usual, weight: 6 }, { arbitrary: rare, weight: 1 });
 const anyForm = fc.constantFrom(...(Object.keys(forms) as Form[]));
-const batch = fc.constantFrom(...(Object.keys(forms) as Form[]).slice(0, 11)).chain((usual) =>
+const updates = anyForm.filter((form) => form !== "put" && form !== "delete");
+const batch = updates.chain((usual) =>
   fc.array(
     fc.record({
       id: fc.nat(30).map(String),
