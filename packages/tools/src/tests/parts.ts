@@ -89,6 +89,7 @@ export const parts = {
       "lab/test/costs.test.ts",
       "lab/test/end-of-batch.test.ts",
       "lab/test/interruptions.test.ts",
+      "lab/test/merging.test.ts",
       "lab/test/store.test.ts",
     ],
   },
