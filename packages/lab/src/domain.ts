@@ -1,4 +1,5 @@
 import { NotYet } from "@todoke/core/base/errors";
+import { mergeable } from "@todoke/core/definition/business-write";
 import {
   type BusinessWrite,
   createRegistry,
@@ -28,6 +29,7 @@ const schemas = {
   "thing.renamed": z.object({ ...common, thing: text, at: z.int() }),
   "things.replaced": z.object({ ...common, things: z.array(text) }),
   "counter.raised": z.object({ ...common, counter: text, by: integer }),
+  "sale.made": z.object({ ...common, counter: text, by: integer, slip: text.optional() }),
   "seats.booked": z.object({ ...common, seats: z.array(z.object({ hall: text, seat: text })) }),
   "document.added": z.object({
     ...common,
@@ -61,13 +63,15 @@ const basics = <T extends Type>(type: T) => ({
   notify: ({ note }: { readonly note: string }) => ({ body: { note } }),
 });
 
-/** For this counter the key is empty, so DynamoDB refuses the whole request and names no item. */
+/** For this counter or slip the key is empty, so DynamoDB refuses the whole request and names no item. */
 export const EMPTY_KEY = "empty";
 
+const WITH_EMPTY_KEY: BusinessWrite = {
+  params: () => ({ TableName: "Things", Key: { id: "" }, UpdateExpression: "REMOVE note" }),
+};
+
 const raise = (counter: string, by: number | bigint): BusinessWrite =>
-  counter === EMPTY_KEY
-    ? { params: () => ({ TableName: "Things", Key: { id: "" }, UpdateExpression: "REMOVE note" }) }
-    : Thing.update({ id: counter }).add({ total: by });
+  counter === EMPTY_KEY ? WITH_EMPTY_KEY : Thing.update({ id: counter }).add({ total: by });
 
 /** How long an event waits for what it `needs`. It is between one and two visibility timeouts. */
 export const WAIT_SECONDS = 300;
@@ -110,6 +114,22 @@ export const events = [
     ...basics("counter.raised"),
     write: ({ counter, by }) => [raise(counter, by)],
     notify: ({ note, by }) => ({ body: { note, by } }),
+  }),
+  // A sum is the same in any order, so the counter also names its first and its last sale. Only
+  // sales whose ids have one length are merged. A slip is a row of the sale's own.
+  defineEvent({
+    ...basics("sale.made"),
+    write({ counter, by, slip, note }, { eventId }) {
+      const addition = mergeable(
+        Thing.update({ id: counter })
+          .add({ total: by })
+          .set({ last_sale: eventId })
+          .data((row, { ifNotExists }) => ifNotExists(row.first_sale, eventId)),
+      );
+      if (slip === undefined) return [addition];
+      if (slip === EMPTY_KEY) return [addition, WITH_EMPTY_KEY];
+      return [addition, Thing.create({ id: slip, event_id: eventId, note })];
+    },
   }),
   defineEvent({
     ...basics("seats.booked"),

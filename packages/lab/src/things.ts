@@ -18,6 +18,8 @@ export const Thing = new Entity(
       name: { type: "string" },
       named_at: { type: "number" },
       number: { type: "number" },
+      first_sale: { type: "string" },
+      last_sale: { type: "string" },
     },
     indexes: {
       byId: { pk: { field: "id", composite: ["id"], template: "${id}", casing: "none" } },

@@ -14,6 +14,7 @@ const SAMPLE: { [Kind in ScenarioKind]: [ScenarioName<Kind>, ...ScenarioName<Kin
   receipts: ["upgrade", "subscriber", "subscriber upgrade"],
   postgres: ["postgres", "postgres, sent again"],
   decisions: ["tickets in two consumers"],
+  merging: ["sales around a ticket on FIFO"],
   results: ["generated number", "label"],
   transactions: ["committed", "rolled back", "second attempt", "transactions on FIFO"],
   producers: ["several events"],

@@ -9,7 +9,8 @@ import { createClients } from "@todoke/local/base/clients";
 import { startAws } from "@todoke/local/engines/aws";
 import { createTables } from "@todoke/local/engines/tables";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { searchRandomly } from "../src/explore/search.ts";
+import { scenarios } from "../src/explore/scenarios.ts";
+import { searchAll, searchRandomly } from "../src/explore/search.ts";
 import { simulatedTables } from "../src/explore/state.ts";
 import { Store } from "../src/explore/store.ts";
 import { prepareSimulation } from "../src/explore/world.ts";
@@ -52,7 +53,7 @@ async function emptyTables(dynamodb: DynamoDBClient): Promise<void> {
   }
 }
 
-/** Plays random histories, and returns the commands and answers of each. */
+/** Plays random histories and two with merged updates. @returns the commands and answers of each */
 async function record(count: number): Promise<readonly (readonly RecordedCall[])[]> {
   const histories = new Map<Store, RecordedCall[]>();
   const keep = (store: Store, call: RecordedCall) => {
@@ -85,6 +86,8 @@ async function record(count: number): Promise<readonly (readonly RecordedCall[])
   const { timeout } = AbortSignal;
   prepareSimulation();
   await searchRandomly(1, count, {});
+  await searchAll(scenarios.sales, 0, {});
+  await searchAll(scenarios["sales on a large total"], 0, {});
   AbortSignal.timeout = timeout;
   vi.restoreAllMocks();
   return [...histories.values()];

@@ -45,6 +45,18 @@ export const drawn = (id: string, fields: Fields<"ticket.drawn"> = {}): Payload 
   last: 102,
   ...fields,
 });
+/** Its addition to the counter is `mergeable`. */
+export const sold = (
+  id: string,
+  by: number | bigint,
+  fields: Fields<"sale.made"> = {},
+): Payload => ({
+  type: "sale.made",
+  id,
+  counter: "counter",
+  by,
+  ...fields,
+});
 export const ordered = (id: string, fields: Fields<"order.placed"> = {}): Payload => ({
   type: "order.placed",
   id,

@@ -18,6 +18,7 @@ import {
   raised,
   renamed,
   replaced,
+  sold,
   visited,
 } from "./messages.ts";
 import { CLOSED_ACCOUNT } from "./postgres.ts";
@@ -39,20 +40,31 @@ import {
   sendAgain,
   sweep,
   type Turn,
+  together,
   visibilityEnds,
 } from "./turns.ts";
 
-type Theme = "upgrade" | "simple" | "mixed" | "tickets";
+type Theme = "upgrade" | "simple" | "mixed" | "tickets" | "sales";
 
 /** Builds a scenario from a seed. The same seed gives the same scenario. */
 export function randomScenario(seed: number): Scenario {
   const random = seededRandom(digest(String(seed)));
   const fifo = random() < 0.35;
   const hasLargeIds = random() < 0.1;
-  // Version 0.1 has no `load`, `notifyAfter` or `remember`, so an upgrade has only simple events.
-  const theme = pick<Theme>(random, "upgrade", "simple", "simple", "mixed", "mixed", "tickets");
-  const sent = [1, 2, 3]
-    .slice(0, pick(random, 1, 2, 3))
+  // Version 0.1 has no `load`, `notifyAfter`, `remember` or `mergeable`, so an upgrade has only
+  // simple events.
+  const theme = pick<Theme>(
+    random,
+    "upgrade",
+    "simple",
+    "simple",
+    "mixed",
+    "mixed",
+    "tickets",
+    "sales",
+  );
+  const sent = [1, 2, 3, 4]
+    .slice(0, theme === "sales" ? pick(random, 2, 3, 4) : pick(random, 1, 2, 3))
     .flatMap((index) => randomMessages(random, index, hasLargeIds, theme));
   const hasParcel = sent.some(({ events }) => events[0]?.payload.type === "parcel.packed");
   const scenario: Scenario = {
@@ -72,7 +84,7 @@ export function randomScenario(seed: number): Scenario {
 /** Adds transactions at any place. Two of them are attempts with one id and different content. */
 function withProducers(random: Random, turns: readonly Turn[]): readonly Turn[] {
   const any = (id: string) =>
-    pick(random, created(id), raised(id), paid(id), drawn(id), ordered(id));
+    pick(random, created(id), raised(id), paid(id), drawn(id), ordered(id), sold(id, 32));
   const retried = any("t1");
   const payloads = [{ ...retried, note: "a" }, { ...retried, note: "b" }, any("t2")];
   const all = [...turns];
@@ -98,9 +110,11 @@ function randomTurns(
   });
   const next = (chance: number): readonly Turn[] => {
     const omitted = upTo(7);
-    // Tickets collide only if consumers have different messages.
+    // Tickets and sales collide only if consumers have different messages.
     if (chance < 0.2 && theme === "tickets" && !fifo)
       return [deliverOnly(1, 3, 5), deliverOnly(2, 4, 6)];
+    if (chance < 0.2 && theme === "sales" && !fifo && random() < 0.5)
+      return [together(deliverOnly(1, 3, 5, 7), deliverOnly(2, 4, 6, 8))];
     if (chance > 0.3 && chance < 0.6 && hasParcel) return [notify(options())];
     if (chance < 0.36) return [deliver(options(), ({ sequence }) => fifo || sequence !== omitted)];
     if (chance < 0.48) return [sweep(options())];
@@ -189,23 +203,34 @@ function randomMessages(
     drawn(id, { counter: "new", last: 2 }),
     drawn(id, { needs: "named" }),
   );
+  // Amounts with different signs are not merged.
+  const sale = sold(
+    id,
+    pick<number | bigint>(random, 2 ** index, 2 ** index, 2 ** index, LARGE + 1n, -1),
+    pick(random, {}, {}, { slip: `slip ${id}` }, { counter: "new" }),
+  );
   const mixed = pick(
     random,
     simple,
     simple,
     ticket,
+    sale,
     visited(id),
     packed(id),
     quoted(id),
     ordered(id),
     ordered(id, { isSilent: true }),
   );
-  const base = { upgrade: simple, simple, mixed, tickets: ticket }[theme];
+  const sales = random() < 0.8 ? sale : pick(random, raised(id), drawn(id, { last: 200 }));
+  const base = { upgrade: simple, simple, mixed, tickets: ticket, sales }[theme];
   const payload = { ...base, id: hasLargeIds ? LARGE + BigInt(index) : id, note: "a" };
-  const pair = [
-    { ...payload, id: `${id}x` },
-    { ...payload, id: `${id}y` },
-  ];
+  // No two sales can create the same slip.
+  const withId = (id: string) => ({
+    ...payload,
+    id,
+    ...("slip" in payload && { slip: `slip ${id}` }),
+  });
+  const pair = [withId(`${id}x`), withId(`${id}y`)];
   const pairEvents = pair.map((one) => eventOf(one));
   const second = pick(
     random,
@@ -229,7 +254,12 @@ function randomMessages(
     messages(drawn(`${id}-`, { needs }), created(needs)),
     messages(ordered(`${id}-`, { needs }), paid(needs)),
   );
-  const others = theme === "mixed" && random() < 0.2 ? early : random() < 0.6 ? [second] : [];
+  const refusedSale = message(
+    sold(`r${index}`, 64, { slip: pick(random, "taken", EMPTY_KEY) }),
+    INVALID,
+  );
+  const ofTheme = theme === "mixed" ? early : theme === "sales" ? [refusedSale] : undefined;
+  const others = ofTheme && random() < 0.2 ? ofTheme : random() < 0.6 ? [second] : [];
   const group = pick(random, "g1", undefined, "g2");
   return [message(payload), ...others].map((one) => ({ ...one, group }));
 }

@@ -17,6 +17,7 @@ import {
   raised,
   renamed,
   replaced,
+  sold,
   visited,
 } from "./messages.ts";
 import { CLOSED_ACCOUNT } from "./postgres.ts";
@@ -40,6 +41,7 @@ import {
   sweep,
   sweepUntilClaim,
   type Turn,
+  together,
   twice,
   visibilityEnds,
   wait,
@@ -332,6 +334,74 @@ const decisions = {
   },
 } satisfies Record<string, Scenario>;
 
+// Each amount is another power of two, so a total shows which of them it has.
+const threeSales = messages(sold("e1", 1), sold("e2", 2, { slip: "slip" }), sold("e3", 4));
+const fourSales = messages(sold("e1", 1), sold("e2", 2), sold("e3", 4), sold("e4", 8));
+const deliverTwice = [deliver(), visibilityEnds, deliver()];
+
+/** Two sales before this message, and two after it. */
+const amongSales = (one: NewMessage) => fourSales.toSpliced(2, 0, one);
+const refusedSale = (slip: string, explanation: string) =>
+  message(sold("e5", 16, { slip }), { ...INVALID, explanation });
+
+const merging = {
+  sales: { messages: threeSales, turns: twoConsumers },
+  "expired sales": { messages: threeSales, turns: [deliver(), expire(35), deliver()] },
+  "sales with a copy": { messages: amongSales(message(sold("e1", 1))), turns: [deliver()] },
+  "sales with a redelivery": { messages: threeSales, turns: [deliverOnly(2), deliver()] },
+  "sales with different content": {
+    messages: amongSales(message(sold("e1", 16, { note: "b" }))),
+    turns: [deliver()],
+  },
+  "sales with different content, recorded before": {
+    messages: amongSales(message(sold("e1", 16, { note: "b" }))),
+    turns: [deliverOnly(3), deliverOnly(1, 2, 4, 5)],
+  },
+  "sales in two consumers": {
+    messages: fourSales,
+    turns: [together(deliverOnly(1, 2), deliverOnly(3, 4))],
+  },
+  "sales on FIFO": { fifo: true, messages: threeSales, turns: sweepThenRedeliver },
+  "sales in two groups": {
+    fifo: true,
+    messages: fourSales.map((one, index) => ({ ...one, group: `g${1 + (index % 2)}` })),
+    turns: deliverTwice,
+  },
+  "a refused sale": {
+    messages: amongSales(refusedSale("taken", "business_conflict")),
+    turns: [deliver()],
+  },
+  "a refused sale on FIFO": {
+    fifo: true,
+    messages: amongSales(refusedSale("taken", "business_conflict")),
+    turns: deliverTwice,
+  },
+  // DynamoDB refuses the whole merged transaction, and names no item.
+  "a sale with an empty key": {
+    messages: amongSales(refusedSale(EMPTY_KEY, "write_refused")),
+    turns: [deliver()],
+  },
+  // The merged update has a condition that fails for such a total. Each sale succeeds alone.
+  "sales on a large total": {
+    messages: [message(sold("e0", 10n ** 20n)), ...threeSales],
+    turns: [deliver()],
+  },
+  "sales around an unmarked write": {
+    fifo: true,
+    messages: amongSales(message({ type: "counter.raised", id: "e5", counter: "counter", by: 16 })),
+    turns: deliverTwice,
+  },
+  "sales around a ticket": {
+    messages: amongSales(message(drawn("e5", { last: 200 }))),
+    turns: [deliver()],
+  },
+  "sales around a ticket on FIFO": {
+    fifo: true,
+    messages: amongSales(message(drawn("e5", { last: 200 }))),
+    turns: deliverTwice,
+  },
+} satisfies Record<string, Scenario>;
+
 const results = {
   "generated number": {
     messages: messages(ordered("e1"), ordered("e2", { isSilent: true })),
@@ -506,6 +576,7 @@ const kinds = {
   receipts,
   postgres,
   decisions,
+  merging,
   results,
   transactions,
   producers,

@@ -79,13 +79,15 @@ export const notify =
     if (latest) await startSubscriber(world, latest.eventId, options);
   };
 
-/** Starts two processes of a kind at once. A race between them then takes only one surprise. */
-export const twice =
-  (turn: Turn): Turn =>
+/** Starts two processes at once. A race between them then takes only one surprise. */
+export const together =
+  (first: Turn, second: Turn): Turn =>
   async (world) => {
-    await turn(world);
-    await turn(world);
+    await first(world);
+    await second(world);
   };
+
+export const twice = (turn: Turn): Turn => together(turn, turn);
 
 export const wait =
   (seconds: number, why: string): Turn =>

@@ -86,7 +86,7 @@ export function checkCommitOrder(judge: Judge, own: Message, { eventId }: SentEv
         continue;
       judge.violate(
         "isolation",
-        `${eventId} was decided before ${event.eventId} of its message group`,
+        `${eventId} was committed before ${event.eventId} of its message group`,
       );
     }
   }

@@ -18,6 +18,7 @@ export function checkEffects(judge: Judge, changes: readonly Change[], by: Proce
     .flatMap((change) => checkRecording(judge, change, changes, by));
   for (const change of inbox) if (isReceiptKey(change.key)) checkReceipt(judge, change);
   checkThings(judge, changes, recorded);
+  checkSharedWrites(judge, inbox, recorded);
   for (const { table, key, before } of changes) {
     if (table === "Handled" && before)
       judge.violate("one effect", `the subscriber handled ${key} twice`);
@@ -80,7 +81,8 @@ function checkRecording(
   if (usesPostgres && judge.paid.get(key)?.note !== note) {
     judge.violate("atomic", `${key} was recorded, but Postgres has not committed its rows`);
   }
-  if (message && type === "ticket.drawn") checkCommitOrder(judge, message, event);
+  if (message && (type === "ticket.drawn" || type === "sale.made"))
+    checkCommitOrder(judge, message, event);
   checkDecision(judge, event, changes, after);
   const own = Object.entries(attributes?.M ?? {}).map(([name, value]) => [name, value.S]);
   judge.recordings.set(key, {
@@ -114,7 +116,11 @@ function checkReceipt(judge: Judge, { key, after }: Change): void {
   }
 }
 
-/** The business rows must have changed exactly as the recorded events say. */
+/**
+ * The business rows must have changed exactly as the recorded events say. Events that share a write
+ * are applied one after another, in the order of their inbox rows. `checkCommitOrder` has seen them
+ * in the same order.
+ */
 function checkThings(
   judge: Judge,
   changes: readonly Change[],
@@ -137,16 +143,42 @@ function checkThings(
   }
 }
 
-type Thing = Readonly<
-  Record<"event_id" | "note" | "total" | "name" | "named_at", string | undefined>
->;
+/**
+ * A transaction has one write for each row. So events that change the same row in it were merged.
+ * Each of them must allow that, and must keep its own receipt.
+ */
+function checkSharedWrites(
+  judge: Judge,
+  inbox: readonly Change[],
+  recorded: readonly SentEvent[],
+): void {
+  const rowIdsOf = (event: SentEvent) => writesOf(judge, event).map(([id]) => id);
+  for (const id of new Set(recorded.flatMap(rowIdsOf))) {
+    const sharing = recorded.filter((event) => rowIdsOf(event).includes(id));
+    if (sharing.length === 1) continue;
+    for (const { eventId, payload } of sharing) {
+      if (payload.type !== "sale.made" || payload.counter !== id) {
+        judge.violate(
+          "independent of the batch",
+          `${eventId} shares its write to the row ${id}, which is not mergeable`,
+        );
+      }
+      if (!inbox.some(({ key, before, after }) => key === receiptKey(eventId) && !before && after))
+        judge.violate("atomic", `${eventId} was merged without its receipt`);
+    }
+  }
+}
 
-const toThing = (row: Row = {}): Thing => ({
+type Thing = Readonly<ReturnType<typeof toThing>>;
+
+const toThing = (row: Row = {}) => ({
   event_id: row.event_id?.S,
   note: row.note?.S,
   total: row.total?.N,
   name: row.name?.S,
   named_at: row.named_at?.N,
+  first_sale: row.first_sale?.S,
+  last_sale: row.last_sale?.S,
 });
 
 type ExpectedWrite = readonly [id: string, apply: (row: Thing) => Thing];
@@ -168,6 +200,15 @@ function writesOf(judge: Judge, { eventId, payload }: SentEvent): readonly Expec
       return [[payload.thing, (row) => ({ ...row, name: note, named_at: String(payload.at) })]];
     case "counter.raised":
       return [raise(payload.counter, payload.by)];
+    case "sale.made":
+      return [
+        raise(payload.counter, payload.by),
+        [
+          payload.counter,
+          (row) => ({ ...row, first_sale: row.first_sale ?? eventId, last_sale: eventId }),
+        ],
+        ...(payload.slip === undefined ? [] : [put(payload.slip)]),
+      ];
     case "visit.counted":
       return [raise(payload.counter, 1)];
     case "ticket.drawn":
