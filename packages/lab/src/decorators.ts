@@ -45,7 +45,7 @@ export const mapItems = (
     send({ TransactItems: TransactItems.flatMap((item) => change(item, system)) }),
   );
 
-const isReceipt = ({ Put }: TransactWriteItem): boolean =>
+export const isReceipt = ({ Put }: TransactWriteItem): boolean =>
   isReceiptKey(Put?.Item?.event_id?.S ?? "");
 
 /** The value of a TTL attribute. */

@@ -2,6 +2,7 @@ import type { Bug } from "./bug.ts";
 import { commitBugs } from "./commits.ts";
 import { deadLetterBugs } from "./dead-letters.ts";
 import { decisionBugs } from "./decisions.ts";
+import { mergingBugs } from "./merging.ts";
 import { postgresBugs } from "./postgres.ts";
 import { publishingBugs } from "./publishing.ts";
 import { recordingBugs } from "./recording.ts";
@@ -14,6 +15,7 @@ export const bugs: readonly Bug[] = [
   ...deadLetterBugs,
   ...postgresBugs,
   ...decisionBugs,
+  ...mergingBugs,
   ...subscriberBugs,
   ...commitBugs,
 ];
