@@ -6,7 +6,7 @@ import type { QueueRecord } from "@todoke/core/messages/message";
 // write and publish the event's id.
 
 export const dynamodb = new DynamoDBClient();
-const sns = new SNSClient();
+export const sns = new SNSClient();
 
 /** Lambda's partial batch response: the messages that SQS must deliver again. */
 export interface BatchAnswer {
@@ -41,10 +41,10 @@ export const write = async (record: QueueRecord): Promise<void> => {
   await dynamodb.send(new UpdateItemCommand(effectOf(record)));
 };
 
-export async function publish(record: QueueRecord): Promise<void> {
+export async function publish(record: QueueRecord, client = sns): Promise<void> {
   const id = idOf(record);
   const { MessageGroupId } = record.attributes;
-  await sns.send(
+  await client.send(
     new PublishCommand({
       TopicArn: process.env.TOPIC_ARN,
       Message: id,

@@ -1,11 +1,13 @@
 import {
+  type DynamoDBClient,
   GetItemCommand,
   TransactionCanceledException,
   TransactWriteItemsCommand,
   UpdateItemCommand,
 } from "@aws-sdk/client-dynamodb";
+import type { SNSClient } from "@aws-sdk/client-sns";
 import type { QueueRecord } from "@todoke/core/messages/message";
-import { dynamodb, effectOf, idOf, oneByOne, publish } from "./contestant.ts";
+import { dynamodb, effectOf, idOf, oneByOne, publish, sns } from "./contestant.ts";
 
 // The pattern by hand, as in its article: one transaction for the event's status and the business
 // row, then the publish, then the mark; and three branches for an event that is already recorded.
@@ -14,11 +16,15 @@ import { dynamodb, effectOf, idOf, oneByOne, publish } from "./contestant.ts";
 const TableName = "ProcessedEvents";
 const keyOf = (record: QueueRecord) => ({ event_id: { S: idOf(record) } });
 
-export const handler = oneByOne(async (record) => {
-  if ((await recordOnce(record)) === "sent") return;
-  await publish(record);
-  await markSent(record);
-});
+/** The bench's model of a busy row passes clients of its own. */
+export const patternByHand = (clients: { dynamodb: DynamoDBClient; sns: SNSClient }) =>
+  oneByOne(async (record) => {
+    if ((await recordOnce(record, clients.dynamodb)) === "sent") return;
+    await publish(record, clients.sns);
+    await markSent(record, clients.dynamodb);
+  });
+
+export const handler = patternByHand({ dynamodb, sns });
 
 export const pendingRow = (record: QueueRecord) => ({
   TableName,
@@ -26,8 +32,8 @@ export const pendingRow = (record: QueueRecord) => ({
   ConditionExpression: "attribute_not_exists(event_id)",
 });
 
-export async function markSent(record: QueueRecord): Promise<void> {
-  await dynamodb.send(
+export async function markSent(record: QueueRecord, client = dynamodb): Promise<void> {
+  await client.send(
     new UpdateItemCommand({
       TableName,
       Key: keyOf(record),
@@ -39,14 +45,17 @@ export async function markSent(record: QueueRecord): Promise<void> {
 }
 
 /** @returns the event's status: `pending` if its notification still has to be published */
-async function recordOnce(record: QueueRecord): Promise<string | undefined> {
+async function recordOnce(
+  record: QueueRecord,
+  client: DynamoDBClient,
+): Promise<string | undefined> {
   const TransactItems = [{ Put: pendingRow(record) }, { Update: effectOf(record) }];
   try {
-    await dynamodb.send(new TransactWriteItemsCommand({ TransactItems }));
+    await client.send(new TransactWriteItemsCommand({ TransactItems }));
     return "pending";
   } catch (error) {
     if (!(error instanceof TransactionCanceledException)) throw error;
-    const { Item } = await dynamodb.send(new GetItemCommand({ TableName, Key: keyOf(record) }));
+    const { Item } = await client.send(new GetItemCommand({ TableName, Key: keyOf(record) }));
     // As the article's Item["status"], which fails when there is no row.
     if (Item === undefined) throw error;
     return Item.status?.S;
