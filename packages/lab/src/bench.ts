@@ -7,13 +7,14 @@ const usage = `Compares the time, calls and memory that Todoke and its alternati
 "send" counts the round trips of send with tx, and of a send after the commit.
 "recovery" measures how long events wait after a short outage, once, with the pauses of AWS.
 "growth" shows how CPU time and calls grow with ten times the events.
+"busy-row" measures ten events on one row, with and without mergeable(), and models conflicts between consumers.
 "single" measures only single events: in a running process, and at a cold start.
 
   npm run bench
 
   --only NAME     run one benchmark: ${Object.keys(choices).join(", ")}
-  --rounds N      rounds, in which the contestants take turns (default 3)
-  --batches N     batches per round; a quarter as many cold starts; "growth" starts with ten times as many events (default 20)
+  --rounds N      rounds, in which the contestants take turns; also the seeds of the model (default 3)
+  --batches N     batches per round; a quarter as many cold starts; "growth" starts with ten times as many events, and the model has 50 times as many (default 20)
   --latency MS    delay added to every call (default 4)
   --json          print the result as JSON on the last line
   --help          print this text

@@ -1,5 +1,7 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
+import { measureBusyRow } from "./busy-row/measured.ts";
+import { modelBusyRow } from "./busy-row/model.ts";
 import { coldStarts } from "./cold.ts";
 import { costs } from "./costs.ts";
 import { growth } from "./growth.ts";
@@ -14,6 +16,10 @@ import { loadBatches, warmBatches, warmSingleEvents } from "./warm.ts";
 export const benchmarks: Readonly<Record<string, Benchmark>> = {
   warm: warmBatches,
   load: loadBatches,
+  async *"busy-row"(settings) {
+    yield await measureBusyRow(settings);
+    yield await modelBusyRow(settings);
+  },
   cold: coldStarts,
   postgres: postgresBatches,
   send: sendWithTx,

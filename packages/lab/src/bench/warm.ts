@@ -14,7 +14,7 @@ import {
   timeBatch,
 } from "./measure.ts";
 
-interface Workload {
+export interface Workload {
   readonly title: string;
   readonly batchSize: number;
   /** The first event of each batch was also in the batch before it. */
@@ -24,6 +24,9 @@ interface Workload {
   /** Each batch changes the same rows as the batch before it, so its reads find them. */
   readonly isRowOld?: true;
 }
+
+/** With `isRowOld`, the row of the event at this position in its batch. */
+export const oldRow = (index: number): string => `row-${index}`;
 
 /** Contestants that do the same work, and the batches that they get. */
 interface Contest {
@@ -43,7 +46,7 @@ const workloads: readonly Workload[] = [
 ];
 
 /** The cost of one batch. */
-interface Sample {
+export interface Sample {
   readonly contestant: string;
   readonly calls: number;
   readonly milliseconds: number;
@@ -104,15 +107,8 @@ async function* measure(
   const bundles = await bundleProcesses(contestants.keys(), folder);
   const services = cleanup.use(await startServices());
   const workers = new Map<string, Worker>();
-  for (const [name, bundle] of bundles) {
-    const environment = services.environmentFor(name);
-    const worker = createWorker({ name, bundle, environment, timeoutMilliseconds: 60_000 });
-    cleanup.defer(() => worker.stop());
-    await worker.start();
-    workers.set(name, worker);
-    // Single events, so that V8 has seen about as many SDK calls of each contestant.
-    await runRound(services, name, worker, { title: "warm-up", batchSize: 1 }, 10 * batches);
-  }
+  for (const [name, bundle] of bundles)
+    workers.set(name, await startWarm(services, name, bundle, batches, cleanup));
   services.faults.add({ fault: { kind: "delay", milliseconds: latencyMilliseconds } });
   for (const workload of workloads) {
     const count = Math.ceil((10 * batches) / Math.max(10, workload.batchSize));
@@ -126,8 +122,29 @@ async function* measure(
   }
 }
 
+/** Starts a contestant's process, and warms it up. `cleanup` stops it. */
+export async function startWarm(
+  services: Services,
+  name: string,
+  bundle: string,
+  batches: number,
+  cleanup: AsyncDisposableStack,
+): Promise<Worker> {
+  const environment = services.environmentFor(name);
+  const worker = createWorker({ name, bundle, environment, timeoutMilliseconds: 60_000 });
+  cleanup.defer(() => worker.stop());
+  await worker.start();
+  // Single events, so that V8 has seen about as many SDK calls of each contestant.
+  await runRound(services, name, worker, { title: "warm-up", batchSize: 1 }, 10 * batches);
+  return worker;
+}
+
 /** A contestant that loses updates would be fast for the wrong reason. */
-async function assertTotal({ clients }: Services, id: string, events: number): Promise<void> {
+export async function assertTotal(
+  { clients }: Services,
+  id: string,
+  events: number,
+): Promise<void> {
   const { Item } = await clients.dynamodb.send(
     new GetItemCommand({ TableName: "Things", Key: { id: { S: id } }, ConsistentRead: true }),
   );
@@ -135,7 +152,7 @@ async function assertTotal({ clients }: Services, id: string, events: number): P
     throw new Error(`${events} events were sent to one row, but its total is ${Item?.total?.N}`);
 }
 
-async function runRound(
+export async function runRound(
   { gateway }: Services,
   contestant: string,
   worker: Worker,
@@ -158,7 +175,7 @@ async function runRound(
     calls = 0;
     const times = await timeBatch(
       worker,
-      ids.map((id, index) => counterMessage(id, isRowOld ? `row-${index}` : sharedRow)),
+      ids.map((id, index) => counterMessage(id, isRowOld ? oldRow(index) : sharedRow)),
     );
     samples.push({ contestant, calls, ...times });
   }

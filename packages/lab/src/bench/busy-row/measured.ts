@@ -1,0 +1,76 @@
+// Ten events on one row, with bundled handlers on the local engines. One batch runs at a time, so
+// there are no conflicts. `model.ts` has those.
+import { bundleProcesses } from "../../bundles.ts";
+import { startServices } from "../../services.ts";
+import { type BenchSettings, interleaved, median, type ResultTable } from "../measure.ts";
+import { assertTotal, oldRow, runRound, type Sample, startWarm, type Workload } from "../warm.ts";
+
+const batchSize = 10;
+
+interface Case extends Workload {
+  /** Names its process. Each case has its own, so that no case warms up another. */
+  readonly key: string;
+  /** In `contestants/`. */
+  readonly file: string;
+}
+
+const onOneRow = (key: string, title: string, file: string): Case => ({
+  key,
+  title,
+  file,
+  batchSize,
+  sharedRow: key,
+});
+
+const tenRows: Case = {
+  key: "ten-rows",
+  title: "ten rows, unmarked",
+  file: "todoke",
+  batchSize,
+  isRowOld: true,
+};
+
+const cases: readonly Case[] = [
+  onOneRow("marked", "one row, marked", "bench-mergeable-todoke"),
+  tenRows,
+  onOneRow("unmarked", "one row, unmarked", "todoke"),
+  onOneRow("by-hand", "one row, the pattern by hand", "published"),
+];
+
+/** @throws Error if a total is not exact */
+export async function measureBusyRow(settings: BenchSettings): Promise<ResultTable> {
+  const { rounds, batches, latencyMilliseconds, folder } = settings;
+  await using cleanup = new AsyncDisposableStack();
+  const bundles = await bundleProcesses(new Set(cases.map(({ file }) => file)), folder);
+  const services = cleanup.use(await startServices());
+  const started = [];
+  for (const one of cases) {
+    const bundle = bundles.get(one.file) ?? "";
+    started.push({ one, worker: await startWarm(services, one.key, bundle, batches, cleanup) });
+  }
+  services.faults.add({ fault: { kind: "delay", milliseconds: latencyMilliseconds } });
+  const samples: Sample[] = [];
+  for (const { one, worker } of interleaved(started, rounds))
+    samples.push(...(await runRound(services, one.key, worker, one, batches)));
+
+  for (const { sharedRow } of cases)
+    if (sharedRow) await assertTotal(services, sharedRow, rounds * batches * batchSize);
+  for (let index = 0; index < batchSize; index++)
+    await assertTotal(services, oldRow(index), rounds * batches);
+  return tableOf(samples);
+}
+
+function tableOf(samples: readonly Sample[]): ResultTable {
+  const medianOf = ({ key }: Case, figure: "calls" | "milliseconds") =>
+    median(samples.filter(({ contestant }) => contestant === key).map((one) => one[figure]));
+  return {
+    title: "measured: a batch of ten events",
+    headings: ["calls", "ms", "times as long as ten rows"],
+    figures: cases.map((one) => ({
+      name: one.title,
+      calls: medianOf(one, "calls"),
+      milliseconds: Number(medianOf(one, "milliseconds").toFixed(1)),
+      ratio: Number((medianOf(one, "milliseconds") / medianOf(tenRows, "milliseconds")).toFixed(2)),
+    })),
+  };
+}
