@@ -234,6 +234,7 @@ function mergeableIdsOf({ decision }: Entry): readonly string[] {
 
 /** @param entries all of the window that had no outcome before the turn, also if they did not take it */
 function dropStaleDecisions(entries: readonly Entry[], order: Order<Entry>): void {
+  const merging = entries.filter((entry) => mergeableIdsOf(entry).length > 0);
   for (const entry of entries) {
     const { outcome, decision, refusedWith } = entry;
     const guards = decision?.guards ?? [];
@@ -245,6 +246,10 @@ function dropStaleDecisions(entries: readonly Entry[], order: Order<Entry>): voi
       loadAgain(entry);
     }
   }
+  // Events with mergeable writes of one row got their turn together. If one is loaded again, the
+  // others wait for a new turn, or they would overtake it.
+  if (merging.some(({ decision }) => decision === undefined))
+    for (const entry of merging.filter(isOpen)) entry.prepared = undefined;
 
   // The events that still wait were looked up and loaded before this turn.
   const settled = entries.filter((entry) => !isOpen(entry));

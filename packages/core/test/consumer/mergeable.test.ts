@@ -77,6 +77,8 @@ const schema = z.object({
   own: z.string().optional(),
   /** A row that its load() reads. */
   reads: z.string().optional(),
+  /** A second one. After a refusal, such an event is loaded again. */
+  alsoReads: z.string().optional(),
 });
 type Event = Omit<z.input<typeof schema>, "run">;
 
@@ -95,7 +97,10 @@ const registry = createRegistry([
   defineEvent({
     ...common,
     type: "loading",
-    load: ({ run, reads }, { get }) => get(Total, { id: `${run}/${reads}` }),
+    load: async ({ run, reads, alsoReads }, { get }) => {
+      if (alsoReads) await get(Total, { id: `${run}/${alsoReads}` });
+      return get(Total, { id: `${run}/${reads}` });
+    },
     notify: (_, { loaded }) => ({ body: { saw: String(loaded?.yen) } }),
   }),
 ]);
@@ -201,6 +206,17 @@ test("events with load() are merged if they read other rows, and a later load() 
   const { published } = await play([[...events, { id: "last", reads: "a", rows: [] }]]);
   expect(transactions()).toBe(2);
   expect(published.at(-1)).toContain('"saw":"55"');
+});
+
+test("no event overtakes one that is loaded again, and creates the row that it has missed", async () => {
+  const { outcomes, rows } = await play([
+    [
+      { id: "patches", form: "patch", yen: 10, reads: "c", alsoReads: "d" },
+      { id: "creates", form: "add", yen: 1 },
+    ],
+  ]);
+  expect(outcomes[0]).toMatchObject({ kind: "given-back", why: "row_missing" });
+  expect(rows[0].yen).toEqual({ N: "1" });
 });
 
 test("a batch that is delivered again takes one transaction, and adds nothing", async () => {
