@@ -16,6 +16,9 @@ export interface Merged {
   readonly writes: readonly PlannedWrite[];
 }
 
+export const isMarked = ({ prepared }: PreparedSlot): boolean =>
+  prepared.writes.some(({ mergeable }) => mergeable);
+
 /**
  * Fills one transaction with the first events that have a mergeable write. An event that is left
  * out holds back the rest of its group, and the later events with one of its rows. An inbox row is
@@ -28,7 +31,6 @@ export function mergeEvents(
   groups: Groups<PreparedSlot>,
   mustGoAlone: (slot: PreparedSlot) => boolean,
 ): Merged | undefined {
-  const isMarked = ({ prepared }: PreparedSlot) => prepared.writes.some((one) => one.mergeable);
   if (!groups.some((group) => group.some(isMarked))) return undefined;
   const slots: PreparedSlot[] = [];
   const rows = new Map<string, PlannedWrite>();

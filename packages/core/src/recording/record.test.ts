@@ -226,7 +226,7 @@ test.each([
   [
     "no event behind an unmarked one of its group",
     [[adding("a"), adding("b"), event("u"), adding("c")]],
-    ["ab", "uc"],
+    ["ab", "u", "c"],
   ],
   [
     "no two events that share another row",
@@ -241,6 +241,18 @@ test.each([
   ["4 MB", singles(...[..."abc"].map((id) => adding(id, { bytes: 1_000_000 }))), ["ab", "c"]],
 ])("a merged transaction holds %s", async (_, groups, transactions) => {
   expect((await record(groups)).log).toEqual(transactions);
+});
+
+test("an unmarked event does not wait until all merged transactions are done", async () => {
+  const large = [..."abcdef"].map((id) => adding(id, { bytes: 1_000_000 }));
+  expect((await record(singles(event("u"), ...large))).log).toEqual(["ab", "u", "cd", "ef"]);
+});
+
+test("an unmarked copy of a merged event needs no call", async () => {
+  expect(await record(singles(adding("a"), adding("b"), event("a")))).toEqual({
+    log: ["ab"],
+    outcomes: ["recorded", "recorded", "already-applied"],
+  });
 });
 
 // The items are: a's inbox row and receipt, the total, then those of b and of c.

@@ -15,7 +15,7 @@ import {
 import type { NewRow } from "../inbox/entity.ts";
 import { putSupersededReceipt } from "../inbox/receipt.ts";
 import { findDuplicates } from "./duplicates.ts";
-import { mergeEvents } from "./merge.ts";
+import { isMarked, mergeEvents } from "./merge.ts";
 import {
   type Groups,
   independent,
@@ -83,8 +83,9 @@ async function record(groups: Groups<PreparedSlot>, context: Context): Promise<v
   if (context.timeLeft() < limits.stopStartingMilliseconds)
     return settle(open.flat(), retry("out_of_time"));
   await commitMerged(open, context);
-  if (open.flat().every(isOpen))
-    await pMap(packTransactions(open), (transaction) => commit(transaction, context), CONCURRENCY);
+  settleCopies(open.flat());
+  const rest = open.flat().every(isOpen) ? open : unmarkedStarts(open);
+  await pMap(packTransactions(rest), (transaction) => commit(transaction, context), CONCURRENCY);
   settleCopies(open.flat());
 }
 
@@ -110,6 +111,7 @@ async function lookUpReceipts(
 }
 
 const eventsOf = (slots: readonly PreparedSlot[]) => slots.map(({ prepared }) => prepared);
+const rowIdsOf = ({ prepared }: PreparedSlot) => prepared.writes.map(({ rowId }) => rowId);
 
 /** Saves the transaction of each event whose id another event has just recorded or found. */
 function settleCopies(slots: readonly PreparedSlot[]): void {
@@ -142,7 +144,7 @@ function packTransactions(groups: Groups<PreparedSlot>): Groups<PreparedSlot>[] 
   // A redelivered event is probably a duplicate, which cancels its whole transaction. So new events
   // get transactions of their own.
   const [fresh, redelivered] = [empty(), empty()];
-  const starts = independent(groups, ({ prepared }) => prepared.writes.map(({ rowId }) => rowId));
+  const starts = independent(groups, rowIdsOf);
   for (const [index, group] of groups.entries()) {
     const packing = group.some(({ prepared }) => prepared.redelivered) ? redelivered : fresh;
     const taken: PreparedSlot[] = [];
@@ -328,3 +330,10 @@ async function commitMerged(groups: Groups<PreparedSlot>, context: Context): Pro
 }
 
 const NO_REASON: Reason = { kind: "none" };
+
+/**
+ * The events that go on after a merged transaction. Marked events wait for the next one. The others
+ * must not wait for them: a long message on a busy row can take all the time.
+ */
+const unmarkedStarts = (groups: Groups<PreparedSlot>): Groups<PreparedSlot> =>
+  next(independent(next(groups), rowIdsOf), (slot) => !isMarked(slot));
