@@ -29,12 +29,15 @@ test.each([
   "SET yen = :a + :b",
   "SET earlier = yen ADD yen :a",
   "SET notes = list_append(notes, :a)",
-  "SET notes[9] = :a",
   "ADD yen :a REMOVE note",
   "DELETE tags :a",
   "",
 ])("%j is never merged", (expression) => {
   expect(read(expression)).toBe("it does more than add to numbers and set values");
+});
+
+test.each(["SET notes[9] = :a", "ADD #hours[12] :a"])("%j is never merged", (expression) => {
+  expect(read(expression)).toBe("it uses an element of a list");
 });
 
 test.each([

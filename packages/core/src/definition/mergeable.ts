@@ -61,6 +61,7 @@ export function readMergeable({ item: { Update }, guard }: GuardedWrite): Mergea
   const conditions = condition === undefined ? [] : [condition];
   const unused = new Set(Object.keys(values));
   for (const clause of clausesOf(UpdateExpression)) {
+    if (clause.includes("[")) return "it uses an element of a list";
     const known = CLAUSES.find(({ form }) => form.test(clause));
     if (known === undefined) return "it does more than add to numbers and set values";
     const isSum = known.keeps.includes("sum");
