@@ -262,7 +262,7 @@ const batch = updates.chain((usual) =>
       id: fc.nat(30).map(String),
       isMarked: often(fc.constant(true), fc.boolean()),
       form: often(fc.constant(usual), anyForm),
-      rows: often(fc.constant(["a"]), fc.constantFrom(["b"], ["a", "b"])),
+      rows: often<string[]>(fc.constant(["a"]), fc.constantFrom(["b"], ["a", "b"])),
       yen: often(fc.constantFrom(0, 1, 2, 9, 0.25), fc.constantFrom(-1, -10, 1e-30, 2 ** 53 - 1)),
       note: often(fc.constantFrom("aa", "bb", "é"), fc.constantFrom("", "c")),
       own: often(fc.constant(undefined), fc.constantFrom("x", "y")),

@@ -115,7 +115,7 @@ describe("mergeable()", { timeout: 60_000 }, () => {
     const subscriber = createSubscriber({
       name: "totals",
       inbox: "I",
-      on: { paid: (_, { once }) => once(write()) },
+      on: (_, { once }) => once(write()),
     });
     expect(await trySubscriber(subscriber, notification)).toMatchObject({
       rows: [{ id: "a", n: 1 }],
