@@ -55,8 +55,8 @@ test.each([
   [10n ** 18n - 1n, "sum"],
   [-1e-18, "sum"],
   [0.1 + 0.2, "sum"],
-  [10n ** 18n, "more than 18 digits"],
-  [1e-19, "more than 18 digits"],
+  [10n ** 18n, "at most 18 digits"],
+  [1e-19, "at most 18 digits"],
   [new Set(["a"]), "not a number"],
   ["1", "not a number"],
 ])("with the amount %s: %s", (amount, result) => {

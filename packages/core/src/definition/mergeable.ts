@@ -73,7 +73,7 @@ export function readMergeable({ item: { Update }, guard }: GuardedWrite): Mergea
       if (value === undefined) return "its expression names a value that it does not have";
       if (isSum && value.N === undefined) return "it adds something that is not a number";
       if (isSum && toFixedPoint(value.N, AMOUNT) === undefined)
-        return `an amount has more than ${AMOUNT.wholeDigits} digits before the point, or more than ${AMOUNT.decimals} after it`;
+        return `an amount is not a plain number with at most ${AMOUNT.wholeDigits} digits before the point and ${AMOUNT.decimals} after it`;
       operands.push({ placeholder: `${name}_${operands.length}`, keep, value });
       unused.delete(name);
     }

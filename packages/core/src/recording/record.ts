@@ -84,6 +84,7 @@ async function record(groups: Groups<PreparedSlot>, context: Context): Promise<v
     return settle(open.flat(), retry("out_of_time"));
   await commitMerged(open, context);
   settleCopies(open.flat());
+  // Without a merged transaction, all events are still open.
   const rest = open.flat().every(isOpen) ? open : unmarkedStarts(open);
   await pMap(packTransactions(rest), (transaction) => commit(transaction, context), CONCURRENCY);
   settleCopies(open.flat());
@@ -321,8 +322,8 @@ async function commitMerged(groups: Groups<PreparedSlot>, context: Context): Pro
       else if (verdict.kind !== "unaffected") goAlone([slot]);
     }
     if (contention === undefined) continue;
-    // One by one, the events would keep the row busy for longer. So they stay merged while there is
-    // time. After that each gets one try, because the cause may be a row that only some of them write.
+    // One by one, the events would keep the row busy for longer, so they stay merged. When time gets
+    // short, each is tried once alone, because the cause may be a row that only some of them write.
     await inbox.sleep(backoffMilliseconds(BACKOFF[contention.why], count, inbox.random));
     if (timeLeft() < limits.stopStartingMilliseconds + limits.publishReserveMilliseconds)
       return goAlone(slots);
