@@ -1,4 +1,5 @@
 import { DeleteTableCommand, paginateScan } from "@aws-sdk/client-dynamodb";
+import { mergeable, type WriteInput } from "@todoke/core/definition/business-write";
 import { createRegistry, defineEvent, unlessSuperseded } from "@todoke/core/definition/event";
 import { ownTables } from "@todoke/core/dynamodb/tables";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
@@ -44,32 +45,56 @@ const common = {
   },
 };
 
-const inDynamoDb = defineEvent({
+function writeItem({ action, locker, coins }: Use): WriteInput[] {
+  const TableName = "Orders";
+  const Key = { order_id: locker };
+  const values = { TableName, ExpressionAttributeValues: { ":coins": coins } };
+  const Item = { ...Key, coins };
+  const isNew = "attribute_not_exists(order_id)";
+  switch (action) {
+    case "create":
+      return [{ Put: { TableName, Item, ConditionExpression: isNew } }];
+    case "add":
+      return [{ Update: { ...values, Key, UpdateExpression: "ADD coins :coins" } }];
+    case "visit":
+      return [{ ConditionCheck: { ...values, Key, ConditionExpression: "coins >= :coins" } }];
+    case "newest":
+      return [
+        unlessSuperseded({
+          Put: { ...values, Item, ConditionExpression: `${isNew} OR coins < :coins` },
+        }),
+      ];
+    case "delete":
+      return [{ Delete: { TableName, Key } }];
+    default:
+      return [{ Put: { TableName, Item: { order_id: "" } } }];
+  }
+}
+
+const inDynamoDb = defineEvent({ ...common, type: "DynamoDB", write: writeItem });
+
+/** Its `add`, `visit` and `newest` are mergeable. The other actions are as above. */
+const marked = defineEvent({
   ...common,
-  type: "DynamoDB",
-  write({ action, locker, coins }) {
-    const TableName = "Orders";
-    const Key = { order_id: locker };
-    const values = { TableName, ExpressionAttributeValues: { ":coins": coins } };
-    const Item = { ...Key, coins };
-    const isNew = "attribute_not_exists(order_id)";
-    switch (action) {
-      case "create":
-        return [{ Put: { TableName, Item, ConditionExpression: isNew } }];
+  type: "mergeable",
+  write(use) {
+    const update = {
+      TableName: "Orders",
+      Key: { order_id: use.locker },
+      ExpressionAttributeValues: { ":coins": use.coins },
+    };
+    const add = { ...update, UpdateExpression: "ADD coins :coins" };
+    switch (use.action) {
       case "add":
-        return [{ Update: { ...values, Key, UpdateExpression: "ADD coins :coins" } }];
+        return [mergeable({ Update: add })];
       case "visit":
-        return [{ ConditionCheck: { ...values, Key, ConditionExpression: "coins >= :coins" } }];
-      case "newest":
         return [
-          unlessSuperseded({
-            Put: { ...values, Item, ConditionExpression: `${isNew} OR coins < :coins` },
-          }),
+          mergeable({ Update: { ...add, ConditionExpression: "attribute_exists(order_id)" } }),
         ];
-      case "delete":
-        return [{ Delete: { TableName, Key } }];
+      case "newest":
+        return [mergeable({ Update: { ...update, UpdateExpression: "SET coins = :coins" } })];
       default:
-        return [{ Put: { TableName, Item: { order_id: "" } } }];
+        return writeItem(use);
     }
   },
 });
@@ -92,7 +117,7 @@ const inPostgres = defineEvent({
     ),
 });
 
-const registry = createRegistry([inDynamoDb, inPostgres]);
+const registry = createRegistry([inDynamoDb, marked, inPostgres]);
 let runs = 0;
 
 /** Delivers the events until the queue is empty. Each run has its own ids and rows. */
@@ -148,6 +173,9 @@ async function resultOf(
   return JSON.parse(JSON.stringify(result).replaceAll(prefix, "")) as typeof result;
 }
 
+/** Updates merge only with equal ones, so these must be frequent. */
+const MERGED = ["add", "add", "add", "add", "visit", "visit", "visit", "newest", "newest"] as const;
+
 /** Few ids and rows, and repeated events, so that events meet. */
 const sequences = (types: readonly string[]) =>
   fc
@@ -155,7 +183,12 @@ const sequences = (types: readonly string[]) =>
       fc.record({
         type: fc.constantFrom(...types),
         id: fc.constantFrom(..."1234567"),
-        action: fc.constantFrom(...actions, "create", "newest"),
+        action: fc.constantFrom(
+          ...actions,
+          "create",
+          "newest",
+          ...(types.includes("mergeable") ? MERGED : []),
+        ),
         locker: fc.constantFrom(...lockers),
         coins: fc.constantFrom(1, 2, 3, 4, 5, 0),
       }),
@@ -164,7 +197,7 @@ const sequences = (types: readonly string[]) =>
     .chain((uses) => fc.array(fc.constantFrom(...uses), { minLength: 10, maxLength: 10 }));
 
 test.each(
-  ["DynamoDB", "Postgres", "DynamoDB and Postgres"].flatMap((databases) => [
+  ["DynamoDB", "Postgres", "DynamoDB and Postgres", "mergeable"].flatMap((databases) => [
     { databases, queue: "standard" },
     { databases, queue: "FIFO" },
   ]),

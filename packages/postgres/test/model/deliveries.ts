@@ -12,7 +12,7 @@ import { expect } from "vitest";
 import { database } from "../../src/pg.ts";
 import { senderTransaction } from "../../src/sender.ts";
 import type { SqlWorld } from "../world.ts";
-import { type Faults, injectFaults, withSqlFault } from "./faults.ts";
+import { type Faults, injectFaults, type Transaction, withSqlFault } from "./faults.ts";
 import type { Event, State } from "./model.ts";
 import { purses } from "./purses.ts";
 
@@ -39,7 +39,14 @@ const CALLS_PER_EVENT = 20;
 /** So a wait of an hour ends with its third try. */
 const PAUSE_SECONDS = 1_800;
 
-export async function deliverAll(world: SqlWorld, pool: pg.Pool, run: Run): Promise<Observed> {
+export type OnTransaction = (transaction: Transaction) => void;
+
+export async function deliverAll(
+  world: SqlWorld,
+  pool: pg.Pool,
+  run: Run,
+  onTransaction?: OnTransaction,
+): Promise<Observed> {
   await clear(world);
   const stamps: (Stamp | undefined)[] = [];
   for (const { sentIn } of run.messages) stamps.push(sentIn && (await stampOf(sentIn, pool)));
@@ -68,6 +75,7 @@ export async function deliverAll(world: SqlWorld, pool: pg.Pool, run: Run): Prom
       batch,
       time + delivery,
       run.faults[delivery] ?? {},
+      onTransaction,
     );
     const failed = batch.filter(({ id }) => failedIds.includes(id));
     const rest = queue.slice(batch.length);
@@ -101,6 +109,7 @@ async function deliver(
   })[],
   time: number,
   faults: Faults,
+  onTransaction: OnTransaction | undefined,
 ): Promise<readonly string[]> {
   const used = { loads: 0, sleep: 0 };
   const recordedIds = new Set<unknown>();
@@ -153,13 +162,17 @@ async function deliver(
   // Each call takes some of the time, so that a loop without an end fails the bounds below.
   const timeLeft = () => 30_000 - used.sleep - 50 * calls.count();
   const result = await withSqlFault(faults, relay, pool, () => consumer.process(records, timeLeft));
+  for (const transaction of calls.transactions) onTransaction?.(transaction);
 
   const eventCount = batch.flatMap(({ events }) => events).length;
   expect(loadedDuplicates, "events that were loaded after a copy was recorded").toEqual([]);
   expect(wrongAttempts, "events whose attempt is not their receive count").toEqual([]);
   expect(used.loads, "loads").toBeLessThanOrEqual(LOADS_PER_EVENT * eventCount);
   expect(calls.count(), "calls").toBeLessThanOrEqual(CALLS_PER_EVENT * eventCount);
-  const hasFaults = Object.keys(faults.calls ?? {}).length > 0 || faults.down?.length;
+  const hasFaults =
+    Object.keys(faults.calls ?? {}).length > 0 ||
+    faults.down?.length ||
+    faults.transactions?.some(Boolean);
   if (!hasFaults) await checkRetryRows(aws, batch, result, time);
   return calls.hasCrashed() ? batch.map(({ id }) => id) : result.failedMessageIds;
 }

@@ -1,12 +1,23 @@
 // Compares the real consumer with the reference model. TODOKE_TEST_SEED and TODOKE_TEST_RUNS try more.
-import { isDeepStrictEqual } from "node:util";
-import fc from "fast-check";
 import pg from "pg";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type SqlWorld, startSqlWorld } from "../world.ts";
-import { deliverAll, type Message, type Observed, type Run } from "./deliveries.ts";
-import type { Faults } from "./faults.ts";
-import { EMPTY, type Event, onFifo, onStandard, type State, take } from "./model.ts";
+import { deliverAll, type Message } from "./deliveries.ts";
+import type { Event } from "./model.ts";
+import {
+  ALL,
+  assertProperty,
+  CONDITIONS,
+  LOAD,
+  oneGroup,
+  POSTGRES,
+  type Property,
+  STAMPS,
+  someFaults,
+  standardWithFaults,
+  standardWithoutFaults,
+  twoGroups,
+} from "./properties.ts";
 import { PURSES_TABLE } from "./purses.ts";
 
 let world: SqlWorld;
@@ -23,188 +34,25 @@ afterAll(async () => {
   await world?.stop();
 });
 
-// Runs
+// The rules. merging.test.ts runs them again, with mergeable writes among these types.
 
-const CONDITIONS = ["open", "deposit", "withdraw", "raise"] as const;
-const STAMPS = ["stamp", "stamp", "reward"] as const;
-const LOAD = ["open", "raise", "spend", "audit", "draw"] as const;
-const POSTGRES = ["sqlDeposit", "sqlWithdraw", "sqlWithdraw", "sqlLoaded"] as const;
-const ALL = [...CONDITIONS, ...STAMPS, ...LOAD, ...POSTGRES, "invalid"] as const;
+const MIXES = [CONDITIONS, STAMPS, LOAD, POSTGRES, ALL, ALL];
 
-/** Few ids and rows, and events that are sent twice, so that events meet. */
-const events = (idOf: (type: string, digit: string) => string, count: number) =>
-  fc
-    .constantFrom<readonly Event["type"][]>(CONDITIONS, STAMPS, LOAD, POSTGRES, ALL, ALL)
-    .chain((types) =>
-      fc.array(
-        fc.record({
-          type: fc.constantFrom(...types),
-          id: fc.constantFrom(..."123456789ABC"),
-          purse: fc.constantFrom("a", "a", "b"),
-          coins: fc.integer({ min: 1, max: 4 }),
-        }),
-        { minLength: count - 2, maxLength: count - 2 },
-      ),
-    )
-    .map((some) => some.map((event): Event => ({ ...event, id: idOf(event.type, event.id) })))
-    .chain((some) =>
-      fc.shuffledSubarray([...some, ...some.slice(0, 2)], { minLength: count, maxLength: count }),
-    );
-
-const SENT_IN = [
-  undefined,
-  undefined,
-  undefined,
-  undefined,
-  "commit",
-  "commit",
-  "rollback",
-  "other table",
-] as const;
-
-/** Joins some events with the one before them into an array, and sends some messages with `tx`. */
-const inMessages = (all: fc.Arbitrary<readonly Event[]>, group?: string) =>
-  fc
-    .tuple(
-      all,
-      fc.infiniteStream(fc.nat(3), { noHistory: true }),
-      fc.infiniteStream(fc.constantFrom(...SENT_IN), { noHistory: true }),
-    )
-    .map(([some, draws, ends]) => {
-      const arrays: Event[][] = [];
-      for (const event of some) {
-        if (arrays.length === 0 || draws.next().value > 0) arrays.push([]);
-        arrays.at(-1)?.push(event);
-      }
-      return arrays.map(
-        (events): Message => ({ events, sentIn: ends.next().value, ...(group && { group }) }),
-      );
-    });
-
-const callFault = fc.constantFrom("fail", "lose answer", "lose answer", "conflict", "crash");
-const faultsOfDelivery: fc.Arbitrary<Faults> = fc.record(
-  {
-    calls: fc.array(fc.tuple(fc.nat(24), callFault), { maxLength: 4 }).map(Object.fromEntries),
-    down: fc.subarray(["Publish", "SendMessage", "TodokeDeadLetters", '"Ops"'], { maxLength: 1 }),
-    retryAfter: fc.dictionary(fc.constantFrom(..."123456789ABC"), fc.constantFrom(1, 60, 3_600)),
-    sql: fc.record({
-      at: fc.constantFrom(/begin/i, /purses/, /commit/i),
-      fault: fc.constantFrom("disconnect", "lose-answer"),
-    }),
-  },
-  { requiredKeys: ["calls", "down"] },
-);
-const someFaults = fc.array(faultsOfDelivery, { minLength: 1, maxLength: 4 });
-const noFaults = fc.constant([]);
-
-const runs = (messages: fc.Arbitrary<readonly Message[]>, faults: fc.Arbitrary<Run["faults"]>) =>
-  fc.record({ messages, batchSize: fc.constantFrom(10, 10, 10, 3), faults });
-
-const anyId = (_: string, digit: string) => digit;
-/** One id in two databases has one effect only if its events keep their order. */
-const idByDatabase = (type: string, digit: string) => (type.startsWith("sql") ? "s" : "d") + digit;
-
-async function forAll(all: fc.Arbitrary<Run>, check: (run: Run, observed: Observed) => void) {
-  const property = fc.asyncProperty(all, async (run) => {
-    check(run, withoutUnknownCommits(run, await deliverAll(world, pool, run)));
-  });
-  await fc.assert(property, {
-    seed: Number(process.env.TODOKE_TEST_SEED ?? 1),
-    // `npm test` uses PGlite, and has time for only a part of the runs.
-    numRuns: Number(process.env.TODOKE_TEST_RUNS ?? (world.postgres.isReal ? 40 : 10)),
-    unbiased: true,
-    endOnFailure: true,
-  });
-}
-
-// Comparing
-
-/** Each event whose commit is in another table must be an open dead letter, and nothing else. */
-function withoutUnknownCommits({ messages }: Run, observed: Observed): Observed {
-  const isUnknown = (deadLetter: string) => deadLetter.endsWith(" commit_unknown");
-  const sent = messages.flatMap(({ events, sentIn }) => (sentIn === "other table" ? events : []));
-  expect(observed.deadLetters.filter(isUnknown).sort()).toEqual(
-    sent.map(({ id }) => `${id} commit_unknown`).sort(),
-  );
-  return { ...observed, deadLetters: observed.deadLetters.filter((one) => !isUnknown(one)) };
-}
-
-/** The events of a rollback must have no effect at all. */
-const eventsOf = ({ messages }: Run) =>
-  messages.flatMap(({ events, sentIn }) =>
-    sentIn === undefined || sentIn === "commit" ? events : [],
-  );
-
-const inOrder = ({ rows, notifications, deadLetters }: Observed): Observed => ({
-  rows,
-  notifications,
-  deadLetters: deadLetters.toSorted(),
-});
-
-const unordered = (state: Observed): Observed =>
-  inOrder({ ...state, notifications: state.notifications.toSorted() });
-
-/** Whether the model reaches a wanted result in some order that keeps the order of each group. */
-function hasOrder(groups: readonly (readonly Event[])[], isWanted: (state: State) => boolean) {
-  const seen = new Set<string>();
-  function search(state: State, left: typeof groups): boolean {
-    const key = JSON.stringify([
-      left.map(({ length }) => length),
-      [state.rows, state.receipts].map((one) => Object.entries(one).sort()),
-      [state.notifications, state.deadLetters].map((one) => one.toSorted()),
-    ]);
-    if (seen.has(key)) return false;
-    seen.add(key);
-    if (left.flat().length === 0) return isWanted(state);
-    return left.some(
-      ([next, ...rest], index) => next && search(take(state, next), left.with(index, rest)),
-    );
-  }
-  return search(EMPTY, groups);
-}
-
-// The rules
-
-const likeFifo = (run: Run, observed: Observed) =>
-  expect(inOrder(observed)).toEqual(inOrder(onFifo(eventsOf(run))));
-
-const likeStandard = (run: Run, observed: Observed) =>
-  expect(unordered(observed)).toEqual(unordered(onStandard(eventsOf(run))));
+// `npm test` uses PGlite, and has time for only a part of the runs.
+const forAll = (property: Property) =>
+  assertProperty(property, (run) => deliverAll(world, pool, run), world.postgres.isReal ? 40 : 10);
 
 test("a message group has the model's rows, dead letters and notifications, with any faults", () =>
-  forAll(runs(inMessages(events(anyId, 9), "all"), someFaults), likeFifo));
+  forAll(oneGroup(MIXES, someFaults)));
 
 test("a standard queue without faults has the result of the batch's order", () =>
-  forAll(runs(inMessages(events(anyId, 9)), noFaults), likeStandard));
+  forAll(standardWithoutFaults(MIXES)));
 
 test("a standard queue with faults has the result of some order", () =>
-  forAll(runs(inMessages(events(idByDatabase, 7)), someFaults), (run, observed) => {
-    const groups = eventsOf(run).map((event) => [event]);
-    const isWanted = (state: State) => isDeepStrictEqual(unordered(state), unordered(observed));
-    expect(hasOrder(groups, isWanted), JSON.stringify(observed)).toBe(true);
-  }));
+  forAll(standardWithFaults(MIXES, someFaults)));
 
-test("message groups that share rows each keep their order", () => {
-  const names = ["x", "y"];
-  const groups = names.map((name) =>
-    inMessages(
-      events((_, digit) => name + digit, 5),
-      name,
-    ),
-  );
-  const messages = fc
-    .tuple(...groups)
-    .map(([x = [], y = []]) => [...x.slice(0, 2), ...y, ...x.slice(2)]);
-  const byGroup = (state: Observed) => ({
-    ...unordered(state),
-    order: names.map((name) => state.notifications.filter((one) => one.startsWith(name))),
-  });
-  return forAll(runs(messages, someFaults), (run, observed) => {
-    const groups = names.map((name) => eventsOf(run).filter(({ id }) => id.startsWith(name)));
-    const isWanted = (state: State) => isDeepStrictEqual(byGroup(state), byGroup(observed));
-    expect(hasOrder(groups, isWanted), JSON.stringify(observed)).toBe(true);
-  });
-});
+test("message groups that share rows each keep their order", () =>
+  forAll(twoGroups(MIXES, someFaults)));
 
 // Stories that a seed could miss
 
@@ -275,4 +123,13 @@ test("a copy that waited for another database is not loaded when the first is re
   expect(await deliverAll(world, pool, { messages, batchSize: 10, faults: [] })).toMatchObject({
     notifications: ["same 2"],
   });
+});
+
+test.each([
+  ["are summed", "tip 1, tip 2, redeem 4", { a: 7, "a/voucher-4": 4 }],
+  ["do not overtake another write to their row", "tip 1, reset 4, tip 2", { a: 6 }],
+  ["are seen by a later load()", "tip 1, tip 2, spend 3", { a: 0 }],
+])("mergeable updates %s", async (_, steps, rows) => {
+  const run = { messages: story(steps), batchSize: 10, faults: [] };
+  expect(await deliverAll(world, pool, run)).toMatchObject({ rows, deadLetters: [] });
 });

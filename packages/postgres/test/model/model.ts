@@ -52,6 +52,21 @@ const rules = {
   reward: (rows, purse) => ({ publish: `${purse}/stamp-2` in rows ? "earned" : "none" }),
   draw: (rows, purse, coins) => (at(rows, purse) < coins ? "given_up" : { publish: "won" }),
 
+  // mergeable()
+  tip: (rows, purse, coins) => ({ write: { [purse]: at(rows, purse) + coins }, publish: coins }),
+  topUp: (rows, purse, coins) =>
+    purse in rows ? { write: { [purse]: at(rows, purse) + coins }, publish: coins } : "row_missing",
+  reset: (_, purse, coins) => ({ write: { [purse]: coins } }),
+  redeem(rows, purse, coins) {
+    const voucher = `${purse}/voucher-${coins}`;
+    if (voucher in rows) return "business_conflict";
+    return { write: { [voucher]: coins, [purse]: at(rows, purse) + coins }, publish: coins };
+  },
+  match(rows, purse, coins) {
+    const gift = at(rows, purse === "a" ? "b" : "a") + coins;
+    return { write: { [purse]: at(rows, purse) + gift }, publish: gift };
+  },
+
   // Postgres
   sqlDeposit(rows, purse, coins) {
     const sum = at(rows, `sql/${purse}`) + coins;

@@ -1,6 +1,6 @@
 // The definitions whose behaviour `model.ts` describes.
 import { randomUUID } from "node:crypto";
-import { defineEvent, type Get, GiveUp, NotYet, unlessSuperseded } from "@todoke/core";
+import { defineEvent, type Get, GiveUp, mergeable, NotYet, unlessSuperseded } from "@todoke/core";
 import { createRegistry } from "@todoke/core/definition/event";
 import type pg from "pg";
 import { z } from "zod";
@@ -116,6 +116,60 @@ const withLoad = [
   }),
 ];
 
+const update = (order_id: string, UpdateExpression: string, coins: number) => ({
+  TableName,
+  Key: { order_id },
+  UpdateExpression,
+  ExpressionAttributeValues: { ":coins": coins },
+});
+const addMergeably = (purse: string, coins: number, condition?: { ConditionExpression: string }) =>
+  mergeable({ Update: { ...update(purse, "ADD coins :coins", coins), ...condition } });
+
+/** Each has exactly one update, and that is of its purse. */
+export const withMergeable = [
+  defineEvent({
+    ...common,
+    type: "tip",
+    write: ({ purse, coins }) => [addMergeably(purse, coins)],
+    notify: publishCoins,
+  }),
+  defineEvent({
+    ...common,
+    type: "topUp",
+    write: ({ purse, coins }) => [
+      addMergeably(purse, coins, { ConditionExpression: "attribute_exists(order_id)" }),
+    ],
+    notify: publishCoins,
+  }),
+  // Unlike a sum, its result depends on the order.
+  defineEvent({
+    ...common,
+    type: "reset",
+    write: ({ purse, coins }) => [
+      mergeable({ Update: update(purse, "SET coins = :coins", coins) }),
+    ],
+  }),
+  // Its other row can refuse it.
+  defineEvent({
+    ...common,
+    type: "redeem",
+    write: ({ purse, coins }) => [
+      { Put: { ...put(`${purse}/voucher-${coins}`, coins), ConditionExpression: IS_NEW } },
+      addMergeably(purse, coins),
+    ],
+    notify: publishCoins,
+  }),
+  // It reads the other purse, which other events add to.
+  defineEvent({
+    ...common,
+    type: "match",
+    load: async ({ purse, coins }, { get }) =>
+      ((await coinsOf(get, purse === "a" ? "b" : "a")) ?? 0) + coins,
+    write: ({ purse }, { loaded }) => [addMergeably(purse, loaded)],
+    notify: (_, { loaded }) => publish(loaded),
+  }),
+];
+
 const UPSERT = "insert into purses values ($1, $2) on conflict (name) do update set coins =";
 
 const inPostgres = (pool: pg.Pool) => [
@@ -151,7 +205,8 @@ const inPostgres = (pool: pg.Pool) => [
 ];
 
 export function purses(pool: pg.Pool, onLoad: (eventId: string, attempt?: number) => void) {
-  const counted = [...withConditions, ...withLoad, ...inPostgres(pool)].map((type) => ({
+  const types = [...withConditions, ...withLoad, ...withMergeable, ...inPostgres(pool)];
+  const counted = types.map((type) => ({
     ...type,
     read(...given: Parameters<typeof type.read>) {
       const read = type.read(...given);

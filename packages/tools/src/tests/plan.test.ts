@@ -27,7 +27,7 @@ test("all is every file, and the rest is all that `npm test` leaves out", () => 
 });
 
 test("with all parts, a Postgres test runs on PGlite and on a server", () => {
-  expect(plan(["--part", "all", "./packages/postgres/test/model"]).runs).toEqual([
+  expect(plan(["--part", "all", "./packages/postgres/test/model/model"]).runs).toEqual([
     { args: [model], usesPglite: true },
     { args: [model], usesPglite: false },
   ]);
