@@ -52,6 +52,9 @@ export const stepsApp = {
   subscribers: { Stepper: { module: steps, export: "stepper" } },
 } satisfies App;
 
+/** Each order has a row of its own, and adds to one total with `mergeable`. */
+export const salesApp = { ...app, consumer: { module: appFile("sales.ts") } } satisfies App;
+
 const choosy = appFile("choosy.ts");
 
 /** Mail handles only orders, and fails on ids that begin with "bounces". Audit gets only "counted". */

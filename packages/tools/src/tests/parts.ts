@@ -57,6 +57,7 @@ export const parts = {
       "functions/test/webhook-recipes.test.ts",
       "local/test/engines/external.test.ts",
       "local/test/system/chains.test.ts",
+      "local/test/system/merged-total.test.ts",
       "local/test/system/once-waiting.test.ts",
       "local/test/system/once.test.ts",
       "local/test/system/progress.test.ts",
