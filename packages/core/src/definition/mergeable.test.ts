@@ -33,7 +33,7 @@ test.each([
   "DELETE tags :a",
   "",
 ])("%j is never merged", (expression) => {
-  expect(read(expression)).toBe("it does more than add to numbers and set values");
+  expect(read(expression)).toContain("it does more than add to numbers and set values");
 });
 
 test.each(["SET notes[9] = :a", "ADD #hours[12] :a"])("%j is never merged", (expression) => {

@@ -48,7 +48,7 @@ const CLAUSES: readonly { readonly form: RegExp; readonly keeps: readonly Operan
 /** The condition of `patch()`. If it holds for the first event, it holds for the later ones. */
 const EXISTS = /^attribute_exists \( #?\w+ \)( AND attribute_exists \( #?\w+ \))*$/;
 
-/** @returns how the write is merged, or why it never is, as the end of a warning */
+/** @returns how the write is merged, or why it cannot be, as the end of a warning */
 export function readMergeable({ item: { Update }, guard }: GuardedWrite): Mergeable | string {
   if (Update === undefined) return "it is not an update";
   if (guard) return "load() has read its row";
@@ -63,7 +63,8 @@ export function readMergeable({ item: { Update }, guard }: GuardedWrite): Mergea
   for (const clause of clausesOf(UpdateExpression)) {
     if (clause.includes("[")) return "it uses an element of a list";
     const known = CLAUSES.find(({ form }) => form.test(clause));
-    if (known === undefined) return "it does more than add to numbers and set values";
+    if (known === undefined)
+      return "it does more than add to numbers and set values. For example, it appends, removes or reads another attribute";
     const isSum = known.keeps.includes("sum");
     if (isSum) conditions.push(isWithinBounds(known.form.exec(clause)?.groups?.path ?? ""));
     const names = clause.match(/:\w+/g) ?? [];
@@ -73,7 +74,7 @@ export function readMergeable({ item: { Update }, guard }: GuardedWrite): Mergea
       if (value === undefined) return "its expression names a value that it does not have";
       if (isSum && value.N === undefined) return "it adds something that is not a number";
       if (isSum && toFixedPoint(value.N, AMOUNT) === undefined)
-        return `an amount is not a plain number with at most ${AMOUNT.wholeDigits} digits before the point and ${AMOUNT.decimals} after it`;
+        return `an amount is not a plain number with at most ${AMOUNT.wholeDigits} digits before the point and ${AMOUNT.decimals} after it. Round amounts that you calculate`;
       operands.push({ placeholder: `${name}_${operands.length}`, keep, value });
       unused.delete(name);
     }

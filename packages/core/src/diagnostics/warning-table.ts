@@ -84,7 +84,7 @@ const writes = {
     `The ${action} on ${table} is in unlessSuperseded() but has no condition, so an older event overwrites a newer one. Add a condition`,
   /** The event's result is the same. See [a busy row](limits.md#a-busy-row). */
   not_mergeable: ({ write, why }: Parts<"write" | "why">) =>
-    `${write} is in mergeable(), but is never merged, because ${why}. Change the write, or remove mergeable()`,
+    `${write} is in mergeable(), but cannot be merged, because ${why}. Change the write, or remove mergeable()`,
   /** Events of a batch have the same `recordedAt`. */
   keyed_by_time: () =>
     "A row's key has recordedAt but not the event id. Events can have the same recordedAt, and then write the same row. Add eventId to the key",

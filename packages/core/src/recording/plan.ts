@@ -62,7 +62,7 @@ export function planWrites(
   const marks = businessWrites.map(isMarkedMergeable);
   const business = withGuards(own, guards)
     .map(keepDigits)
-    .map((write, index) => (marks[index] ? withMergeable(write, warn) : write));
+    .map((write, index) => (marks[index] ? withMergeable(write, index, warn) : write));
   const ttl = Math.floor(Date.parse(row.recorded_at) / 1_000) + daysToSeconds(retentionDays);
   const wrote = business.flatMap(({ table, key, item }) =>
     key && !item.ConditionCheck ? [{ table, key }] : [],
@@ -86,10 +86,11 @@ export function planWrites(
   return transactionFault(plan.writes) ?? plan;
 }
 
-function withMergeable(write: GuardedWrite, warn: Warn): PlannedWrite {
+function withMergeable(write: GuardedWrite, index: number, warn: Warn): PlannedWrite {
   const mergeable = readMergeable(write);
   if (typeof mergeable !== "string") return { ...write, mergeable };
-  warn({ code: "not_mergeable", write: `A write to ${write.table}`, why: mergeable });
+  const name = `Write number ${index + 1} (table ${write.table})`;
+  warn({ code: "not_mergeable", write: name, why: mergeable });
   return write;
 }
 
@@ -158,7 +159,7 @@ function repeatedRowRefusal(writes: readonly Write[]): Quoting | undefined {
   const row = [`table ${repeated.table}`, ...key.map(({ name, quote }) => `${name} ${quote}`)];
   return {
     reason: "definition_failed",
-    detail: `The event writes one row twice: ${row.join(", ")}. DynamoDB refuses that in a transaction. Merge the two writes.`,
+    detail: `The event writes one row twice: ${row.join(", ")}. DynamoDB refuses that in a transaction. Combine them into one write.`,
     quoted: key.map(({ quote }) => quote),
   };
 }

@@ -87,16 +87,22 @@ describe("mergeable()", { timeout: 60_000 }, () => {
   const row = { TableName: "Totals", Key: { id: "a" } };
   const Update = { ...row, UpdateExpression: "ADD n :n", ExpressionAttributeValues: { ":n": 1 } };
   const write = () => [mergeable({ Update })];
-  const because = (why: string) => [expect.stringContaining(`is never merged, because ${why}.`)];
+  const because = (why: string) => [expect.stringContaining(`cannot be merged, because ${why}.`)];
 
   test("gives no warning for an addition", async () => {
     const result = await tryEvent(defineEvent({ ...definition, write }), {});
     expect(result).toMatchObject({ rows: [{ id: "a", n: 1 }], warnings: [] });
   });
 
-  test("warns of a delete", async () => {
-    const deleting = defineEvent({ ...definition, write: () => [mergeable({ Delete: row })] });
-    expect((await tryEvent(deleting, {})).warnings).toEqual(because("it is not an update"));
+  test("warns of a delete, and says which write it is", async () => {
+    const Delete = { ...row, Key: { id: "b" } };
+    const deleting = defineEvent({
+      ...definition,
+      write: () => [...write(), mergeable({ Delete })],
+    });
+    const { warnings } = await tryEvent(deleting, {});
+    expect(warnings).toEqual(because("it is not an update"));
+    expect(warnings[0]).toContain("Write number 2 (table Totals)");
   });
 
   test("warns of a row that load() has read, and writes it", async () => {
