@@ -120,7 +120,8 @@ export const words = {
           "They were sent with tx, and their commits are in another table `todoke_receipts` than the consumer reads. Give both the same server, database and schema. After an hour, the events become dead letters.",
         subscriberWaits:
           "The subscriber threw NotYet. SQS retries these notifications, and they become undelivered when their waiting time is over.",
-        hotRow: "Too many events change the same row. Spread them over more rows.",
+        hotRow:
+          "Too many events change the same row. If they only add to it, wrap that write in `mergeable`. Otherwise spread them over more rows.",
         paused:
           "No event is recorded until it is resumed. SQS deletes messages after 14 days at most.",
         stopped: "SNS refused them repeatedly or permanently. Fix the cause, then send them again.",
