@@ -55,7 +55,7 @@ async function loadPage(stage: string, edit = (code: string) => code) {
     `import { GiveUp } from "todoke";`,
     `const Resource = ${JSON.stringify(links)}, createConsumer = (options) => options;`,
     block("getting-started.md", "// src/events.ts"),
-    ...["// src/api.ts", "// Every other stage", "import express", "const paidOrder"].map(recipe),
+    ...["// src/api.ts", "// Only two stages", "import express", "const paidOrder"].map(recipe),
     `export const { ignore, overrideType } = { ${recipe("ignore:")} ${recipe("overrideType:")} };`,
   ]
     .join("\n")

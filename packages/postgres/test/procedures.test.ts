@@ -1,4 +1,4 @@
-// Follows what docs/postgres.md says about restoring, renaming and changing the database.
+// Follows what the manual says about restoring, renaming and changing the database.
 import { randomUUID } from "node:crypto";
 import { DeleteItemCommand, ScanCommand } from "@aws-sdk/client-dynamodb";
 import { sleep } from "@todoke/core/base/time";
@@ -145,7 +145,7 @@ test("after a restore of Postgres, each function writes again only if its inbox 
 
 test("the page's SQL keeps the receipts of a renamed component and of its subscribers", async () => {
   await deliver();
-  await postgres.query(block("postgres.md", "update todoke_receipts"));
+  await postgres.query(block("procedures.md", "update todoke_receipts"));
   await emptyInboxes("ProcessedEvents", "FeesInbox");
   await deliver({ component: "shop/Billing" });
   expect(await rows()).toEqual(["consumer", "subscriber"]);

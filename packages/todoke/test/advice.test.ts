@@ -39,12 +39,30 @@ const bridged = (type: string, detail: object, beside = {}): TestMessage => ({
 const fromSns = (body: object, fields: object): TestMessage => ({
   body: { Type: "Notification", TopicArn: "arn:cache", Message: JSON.stringify(body), ...fields },
 });
+const toBase64 = (text: string) => Buffer.from(text).toString("base64");
+const fromNServiceBus = (id: unknown, json: string): TestMessage => ({
+  body: {
+    Headers: {
+      "NServiceBus.MessageId": id,
+      "NServiceBus.EnclosedMessageTypes": "Sales.OrderBilled, Sales, Version=1.0.0.0;Sales.IEvent",
+    },
+    Body: toBase64(json),
+    S3BodyKey: null,
+  },
+});
+function fromCelery(id: unknown, keywords: string, retries = 0): TestMessage {
+  const body = toBase64(`[[], ${keywords}, {"callbacks": null, "chain": null}]`);
+  const headers = { lang: "py", task: "shop.ship_order", id, retries };
+  return { body: toBase64(JSON.stringify({ body, headers })) };
+}
 const attribute = (name: string, value: unknown) =>
   typeof value === "string" ? { [name]: value } : {};
 const invoice = (invoiceId: string) => ({ invoiceId, customerId: "C", yen: 70 });
 
 type Values = Readonly<Record<string, unknown>>;
 interface Producer {
+  /** The consumer options of its recipe, if it has its own. */
+  readonly options?: `${string}Options`;
   /** Rows that the event needs. */
   readonly rows?: readonly BusinessWrite[];
   /** The values that the id is made of. */
@@ -172,6 +190,18 @@ const producers = {
       attributes: { "x-line-signature": "c2ln" },
     }),
   },
+  "Sales.OrderBilled": {
+    options: "nServiceBusOptions",
+    key: { id: "N" },
+    id: "N",
+    send: ({ id }, n) => fromNServiceBus(id, `{"OrderId":"O-${n}"}`),
+  },
+  "shop.ship_order": {
+    options: "celeryOptions",
+    key: { id: "T" },
+    id: "T",
+    send: ({ id }, n) => fromCelery(id, `{"order_id": "O-${n}"}`),
+  },
   "order.paid": {
     key: { orderNumber: 12 },
     id: "12",
@@ -189,51 +219,59 @@ test("every definition of the docs has a producer here", () => {
   expect(Object.keys(producers).sort()).toEqual(page.events.map(({ type }) => type).sort());
 });
 
-describe.each(Object.entries<Producer>(producers))("%s", (type, { key, id, send, rows }) => {
-  const consumer = { ...docs, events: page.events.filter((one) => one.type === type) };
-  const withEachPart = (value: unknown) =>
-    Object.keys(key).map((name) => send({ ...key, [name]: value }, 1));
-  const refused = expect.stringMatching(/^(schema_failed|invalid_event_id)$/);
+describe.each(Object.entries<Producer>(producers))(
+  "%s",
+  (type, { key, id, send, rows, options }) => {
+    const consumer = {
+      ...(options ? page[options] : docs),
+      events: page.events.filter((one) => one.type === type),
+    };
+    const withEachPart = (value: unknown) =>
+      Object.keys(key).map((name) => send({ ...key, [name]: value }, 1));
+    // Without its id, a framework's envelope is not recognised, so the event has no type.
+    const reasons = ["schema_failed", "invalid_event_id", ...(options ? ["unknown_type"] : [])];
+    const refused = expect.toBeOneOf(reasons);
 
-  test("an event that lacks a part of its id is a dead letter", async () => {
-    const messages = [undefined, null, ""].flatMap(withEachPart);
-    expect(await deliver(messages, consumer)).toMatchObject({
-      outcomes: messages.map(() => refused),
-      rows: [],
+    test("an event that lacks a part of its id is a dead letter", async () => {
+      const messages = [undefined, null, ""].flatMap(withEachPart);
+      expect(await deliver(messages, consumer)).toMatchObject({
+        outcomes: messages.map(() => refused),
+        rows: [],
+      });
     });
-  });
 
-  test("in a tie, only the same id with the same content is a duplicate", async () => {
-    const others = withEachPart("other");
-    const { events, outcomes } = await deliver(
-      [send(key, 1), send(key, 1), send(key, 2), ...others],
-      consumer,
-      rows,
-    );
-    expect(outcomes).toEqual([
-      "recorded",
-      "duplicate",
-      "payload_mismatch",
-      ...others.map(() => "recorded"),
-    ]);
-    expect(events[0]).toMatchObject({ eventId: id });
-  });
+    test("in a tie, only the same id with the same content is a duplicate", async () => {
+      const others = withEachPart("other");
+      const { events, outcomes } = await deliver(
+        [send(key, 1), send(key, 1), send(key, 2), ...others],
+        consumer,
+        rows,
+      );
+      expect(outcomes).toEqual([
+        "recorded",
+        "duplicate",
+        "payload_mismatch",
+        ...others.map(() => "recorded"),
+      ]);
+      expect(events[0]).toMatchObject({ eventId: id });
+    });
 
-  test("another producer's event with this type or this id is a dead letter", async () => {
-    const other = defineEvent({
-      type: "other",
-      schema: z.object({}),
-      eventId: () => id,
-      notify: () => ({}),
+    test("another producer's event with this type or this id is a dead letter", async () => {
+      const other = defineEvent({
+        type: "other",
+        schema: z.object({}),
+        eventId: () => id,
+        notify: () => ({}),
+      });
+      const messages = [plain(type, { serial: 1 }), plain("other", {}), send(key, 1)];
+      const { outcomes } = await deliver(messages, {
+        ...consumer,
+        events: [...consumer.events, other],
+      });
+      expect(outcomes).toEqual([refused, "recorded", "payload_mismatch"]);
     });
-    const messages = [plain(type, { serial: 1 }), plain("other", {}), send(key, 1)];
-    const { outcomes } = await deliver(messages, {
-      ...consumer,
-      events: [...consumer.events, other],
-    });
-    expect(outcomes).toEqual([refused, "recorded", "payload_mismatch"]);
-  });
-});
+  },
+);
 
 test.each(Object.entries(page).filter(([name]) => /options$/i.test(name)))(
   "%s leaves other producers' events alone",
@@ -276,6 +314,30 @@ test("SNS's subject gives the type only on its topic, and two equal notices are 
   expect(outcomes).toEqual(["recorded", "recorded", "duplicate", "unknown_type", "recorded"]);
   expect(events[0]).toMatchObject({
     notification: { body: expect.stringContaining(`"node":"node","at":"${at}"`) },
+  });
+});
+
+test("NServiceBus: a byte order mark changes nothing, and large numbers are not rounded", async () => {
+  const json = (total: bigint) => `{"OrderId":"注文-1","Total":${total}}`;
+  const bodies = [`\uFEFF${json(2n ** 60n)}`, json(2n ** 60n), json(2n ** 60n + 1n), "<Order/>"];
+  const { outcomes, events } = await deliver(
+    bodies.map((body) => fromNServiceBus("N", body)),
+    page.nServiceBusOptions,
+  );
+  expect(outcomes).toEqual(["recorded", "duplicate", "payload_mismatch", "schema_failed"]);
+  expect(events[0]).toMatchObject({
+    notification: { body: expect.stringContaining('"order_id":"注文-1"') },
+  });
+});
+
+test("Celery: a retry with other headers is a duplicate", async () => {
+  const { outcomes, events } = await deliver(
+    [0, 1].map((retries) => fromCelery("T", '{"order_id": "O-1"}', retries)),
+    page.celeryOptions,
+  );
+  expect(outcomes).toEqual(["recorded", "duplicate"]);
+  expect(events[0]).toMatchObject({
+    notification: { body: expect.stringContaining('"order_id":"O-1"') },
   });
 });
 

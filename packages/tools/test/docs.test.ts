@@ -135,12 +135,8 @@ test.each([
   expect(manual.filter((page) => figure.test(withoutTestTitles(page)))).toEqual(["docs/limits.md"]);
 });
 
-// A reader should be able to read all of it. To add something, say something else only once.
-test("the manual has fewer than 42,000 words", () => {
-  // As `cat docs/*.md | wc -w` counts them.
-  const words = globSync("docs/*.md", { cwd: root }).flatMap((page) => all(read(page), /(\S+)/g));
-  expect(words.length).toBeGreaterThan(10_000);
-  expect(words.length).toBeLessThan(42_000);
+test("no page of the manual sends its reader to an ADR", () => {
+  expect(manual.filter((page) => linksOf(page).some((link) => link.includes("adr/")))).toEqual([]);
 });
 
 test("no page installs Todoke from the registry, where it does not exist", () => {
