@@ -75,17 +75,17 @@ test("the bench counts five calls for ten events that read, and one without a no
   ]);
 });
 
-test("the bench counts three calls for ten marked events on one row", async () => {
+test("the bench counts three calls for ten mergeable events on one row", async () => {
   const settings = { rounds: 1, batches: 1, latencyMilliseconds: 0, folder: temporaryFolder() };
   expect((await measureBusyRow(settings)).figures).toMatchObject([
-    { name: "one row, marked", calls: 3 },
-    { name: "ten rows, unmarked", calls: 3, ratio: 1 },
-    { name: "one row, unmarked", calls: 12 },
+    { name: "one row, mergeable", calls: 3 },
+    { name: "ten rows, not mergeable", calls: 3, ratio: 1 },
+    { name: "one row, not mergeable", calls: 12 },
     { name: "one row, the pattern by hand", calls: 30 },
   ]);
 });
 
-test("in the model, a row takes hundreds of marked events a second", SLOW, async () => {
+test("in the model, a row takes hundreds of mergeable events a second", SLOW, async () => {
   const settings = { rounds: 1, batches: 4 };
   const { figures } = await modelBusyRow(settings);
   const between = (least: number, most: number) =>
@@ -93,16 +93,16 @@ test("in the model, a row takes hundreds of marked events a second", SLOW, async
   // At 20 ms each, a row takes 50 transactions a second. A merged one has up to ten events.
   const [merged, oneByOne, arrivals] = [between(150, 500), between(30, 50), between(25, 35)];
   expect(figures.map((row) => [row.name, row.consumers, row.eventsPerSecond])).toEqual([
-    ["backlog on one row: marked", 2, merged],
-    ["backlog on one row: unmarked", 2, oneByOne],
+    ["backlog on one row: mergeable", 2, merged],
+    ["backlog on one row: not mergeable", 2, oneByOne],
     ["backlog on one row: by hand", 2, between(0, 1)],
-    ["backlog on one row: marked", 20, merged],
-    ["backlog on one row: unmarked", 20, oneByOne],
+    ["backlog on one row: mergeable", 20, merged],
+    ["backlog on one row: not mergeable", 20, oneByOne],
     ["backlog on one row: by hand", 20, between(0, 1)],
-    ["30 a second on one row: marked", 20, arrivals],
-    ["30 a second on one row: unmarked", 20, arrivals],
-    ["backlog, 30 % on one row: marked", 20, merged],
-    ["backlog, 30 % on one row: unmarked", 20, between(70, 150)],
+    ["30 a second on one row: mergeable", 20, arrivals],
+    ["30 a second on one row: not mergeable", 20, arrivals],
+    ["backlog, 30 % on one row: mergeable", 20, merged],
+    ["backlog, 30 % on one row: not mergeable", 20, between(70, 150)],
   ]);
   // More consumers have more conflicts, and a cancelled transaction is charged too.
   expect(figures[3]?.unitsPerEvent).toBeGreaterThan(2 * Number(figures[0]?.unitsPerEvent));
@@ -137,7 +137,7 @@ test("all parts of the bench run together", SLOW, async () => {
 test.each([
   ["single", /batches of 1 .*plain items +3 +3 .*cold start.*plain items( +[1-9]\d*){6}\n/s],
   ["cold", /cold start.*\nTodoke( +[1-9]\d*){6}\n/],
-  ["busy-row", /\none row, marked +3 .*\na model: .*\nbacklog on one row: marked +2 +[1-9]/s],
+  ["busy-row", /\none row, mergeable +3 .*\na model: .*\nbacklog on one row: mergeable +2 +[1-9]/s],
   ["postgres", /4 consumers on 3 rows.*\nTodoke +[1-9]/],
 ])("the bench measures Todoke with --only %s", async (name, expected) => {
   const flags = ["--rounds=1", "--batches=1", "--latency=0"];

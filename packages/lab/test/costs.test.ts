@@ -11,7 +11,7 @@ test("the manual has the calls, units and dollars that `npm run bench -- --only 
   const rows = tables.flatMap(({ figures }) =>
     figures.map((row) => `| ${Object.values(row).join(" | ")} |`),
   );
-  expect(rows).toHaveLength(13);
+  expect(rows).toHaveLength(18);
   const manual = ["limits.md", "../packages/lab/README.md"].flatMap((name) =>
     page(name).split("\n"),
   );

@@ -1,8 +1,20 @@
 import { limits } from "@todoke/core/base/limits";
 import { metrics } from "@todoke/core/telemetry/metrics";
 import { startWeb } from "@todoke/local/web/web";
-import { count, invoked, nothing, rowOf, SECONDS, startCounted, tableOf } from "./counting.ts";
+import { counterWritesPerEvent } from "./counter-writes.ts";
+import {
+  type Counted,
+  count,
+  invoked,
+  isOnOps,
+  nothing,
+  rowOf,
+  SECONDS,
+  startCounted,
+  tableOf,
+} from "./counting.ts";
 import { type BenchSettings, counterMessage, type ResultTable } from "./measure.ts";
+import { notificationCosts } from "./notification-size.ts";
 import { outageCosts } from "./outage.ts";
 import { POLLS } from "./polls.ts";
 import { monthlyPrices } from "./prices.ts";
@@ -46,17 +58,27 @@ export async function* costs({
     const outcome = await system.consumer.pool.invoke({ Records });
     if (outcome.kind !== "returned") throw new Error(`The consumer ${outcome.kind}`);
   };
-  const perMillion = async (name: string, size: number, seconds: number) =>
-    rowOf(name, await count(system, () => consume(size)), 1e6 / size, {
+  const perMillion = (name: string, counted: Counted, size: number, seconds: number) =>
+    rowOf(name, counted, 1e6 / size, {
       ...invoked(1, seconds, size + 1),
       // The producer sends, and Lambda receives and deletes. Later the sweeper reads each receipt.
       sqsCalls: 3,
       readUnits: size,
     });
   await consume(1);
-  const single = await perMillion("one event", 1, SECONDS.single);
-  const batch = await perMillion("ten events", limits.batchSize, SECONDS.batch);
-  yield tableOf("one invocation", "dollars per million events", [batch, single]);
+  const single = await count(system, () => consume(1));
+  const batch = await count(system, () => consume(limits.batchSize));
+  // It starts with its share of the counters' writes, of one unit each.
+  const share = await counterWritesPerEvent();
+  const steady = { ...nothing(), calls: share, writeUnits: share };
+  await count(system, () => consume(1), 1, steady, isOnOps);
+  yield tableOf("one invocation", "dollars per million events", [
+    perMillion("ten events", batch, limits.batchSize, SECONDS.batch),
+    perMillion("one event", single, 1, SECONDS.single),
+    perMillion("one event, every second", steady, 1, SECONDS.single),
+  ]);
+
+  yield await notificationCosts(folder);
 
   yield await outageCosts(folder);
 

@@ -1,22 +1,29 @@
 // Counts calls and capacity units on the local system, for the tables of costs.
 import { createRequire } from "node:module";
 import { join } from "node:path";
+import type { Tables } from "@todoke/core/dynamodb/tables";
 import { pass } from "@todoke/local/faults/gateway";
 import { type Call, recordsIn } from "@todoke/local/faults/wire";
 import { type System, startSystem } from "@todoke/local/system/system";
-import { tables } from "../things.ts";
+import { tables as thingTables } from "../things.ts";
 import type { ResultTable } from "./measure.ts";
 import { dollarsOf, type Usage } from "./prices.ts";
 
 /** Lambda's time cannot be counted on this machine. These are estimates. */
 export const SECONDS = { sweep: 0.3, request: 0.1, single: 0.03, batch: 0.05 };
 
-type Counted = Required<Pick<Usage, "readUnits" | "writeUnits" | "sqsCalls" | "snsCalls">> & {
+export type Counted = Required<
+  Pick<Usage, "readUnits" | "writeUnits" | "sqsCalls" | "snsCalls">
+> & {
   calls: number;
 };
 
 /** @param contestant the consumer's file in `contestants/` */
-export function startCounted(contestant: string, folder: string): Promise<System> {
+export function startCounted(
+  contestant: string,
+  folder: string,
+  tables: Tables = thingTables,
+): Promise<System> {
   return startSystem({
     app: {
       consumer: { module: join(import.meta.dirname, `../contestants/${contestant}.ts`) },
@@ -51,6 +58,8 @@ export const nothing = (): Counted => ({
   snsCalls: 0,
 });
 
+export const isOnOps = ({ parsed }: Call): boolean => parsed.TableName === "Ops";
+
 /** Adds the calls of `work` to `total`. The DynamoDB engine reports the units, as AWS does. */
 export async function count(
   { gateway }: System,
@@ -82,11 +91,13 @@ export async function count(
   return total;
 }
 
+const rounded = (average: number): number => Number(average.toFixed(2));
+
 /** @param others what the gateway cannot see */
 export function rowOf(name: string, counted: Counted, times: number, others: Usage) {
   const { calls, readUnits, writeUnits } = counted;
   const dollars = (times * (dollarsOf(counted) + dollarsOf(others))).toFixed(2);
-  return { name, calls, readUnits, writeUnits, dollars };
+  return { name, calls: rounded(calls), readUnits, writeUnits: rounded(writeUnits), dollars };
 }
 
 export const tableOf = (

@@ -11,7 +11,7 @@ import { patternByHand } from "../../contestants/published.ts";
 import type { Clients } from "./aws.ts";
 import type { VirtualClock } from "./clock.ts";
 
-export type Contestant = "marked" | "unmarked" | "by hand";
+export type Contestant = "mergeable" | "not mergeable" | "by hand";
 
 /** @returns the ids of the messages that SQS must deliver again */
 export type Handler = (records: readonly QueueRecord[]) => Promise<readonly string[]>;
@@ -31,7 +31,7 @@ export function createHandler(
   const topicArn = "arn:aws:sns:ap-northeast-1:000000000000:notifications";
   const consumer = wireConsumer({
     ...wirePublisher({ ...clients, topicArn, tables: localTableNames, clock: now, sleep, random }),
-    registry: createRegistry([defineCounter({ isMarked: contestant === "marked" })], {}),
+    registry: createRegistry([defineCounter({ isMarked: contestant === "mergeable" })], {}),
     component: "lab",
     tableKeys: { Things: ["id"] },
     queues: { deadLetters: "dead-letters" },

@@ -24,16 +24,16 @@ const onOneRow = (key: string, title: string, file: string): Case => ({
 
 const tenRows: Case = {
   key: "ten-rows",
-  title: "ten rows, unmarked",
+  title: "ten rows, not mergeable",
   file: "todoke",
   batchSize,
   isRowOld: true,
 };
 
 const cases: readonly Case[] = [
-  onOneRow("marked", "one row, marked", "bench-mergeable-todoke"),
+  onOneRow("mergeable", "one row, mergeable", "bench-mergeable-todoke"),
   tenRows,
-  onOneRow("unmarked", "one row, unmarked", "todoke"),
+  onOneRow("not mergeable", "one row, not mergeable", "todoke"),
   onOneRow("by-hand", "one row, the pattern by hand", "published"),
 ];
 

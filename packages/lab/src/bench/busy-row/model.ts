@@ -10,7 +10,7 @@ interface Case extends Traffic {
   readonly contestants: readonly Contestant[];
 }
 
-const TODOKE = ["marked", "unmarked"] as const;
+const TODOKE = ["mergeable", "not mergeable"] as const;
 const ALL = [...TODOKE, "by hand"] as const;
 
 const cases: readonly Case[] = [
