@@ -112,14 +112,14 @@ export function unlessSuperseded(input: WriteInput, second?: unknown): BusinessW
 }
 
 /**
- * Allows that the consumer merges this update with those of other events in its batch. Use it for a
+ * Lets the consumer merge this update with those of other events in its batch. Use it for a
  * row that many events change, such as a daily total. Ten events then take one transaction instead
  * of ten, and each is still applied exactly once.
  *
  * A stream on the table gets one record for the merged update, and not one for each event.
  *
- * The update may add to numbers and set values. It may have no condition, except that of `patch()`.
- * Any other write gets the warning `not_mergeable`, and is written as without `mergeable`.
+ * The update may add to numbers and set values. Its only condition can be `attribute_exists`, as in
+ * `patch()`. Any other write gets the warning `not_mergeable`, and is written without merging.
  *
  * @example
  * write: ({ day, yen }) => [mergeable(Total.update({ day }).add({ yen }))],
