@@ -100,7 +100,7 @@ const reads = {
   /** See [what is guarded](handlers.md#what-is-guarded). */
   load_reads_unguarded: () =>
     "load() reads a row with its own client and does not use get(). That row is not guarded, so a concurrent change can be lost. Use get() for each row that events change",
-  /** For example `z.record`. See [what is guarded](handlers.md#what-is-guarded). */
+  /** For example `z.record`. See [what is guarded](handlers.md#attributes-that-your-schema-does-not-name). */
   schema_names_nothing: ({ table }: Parts<"table">) =>
     `The schema of a get() on ${table} names no attribute, so one that the row lacks is not guarded. Name each attribute that you use in an object schema`,
   unknown_get_option: ({ name }: Parts<"name">) =>
@@ -247,7 +247,7 @@ const postgres = {
   /** In a handler that has not called `once`. It follows `unused_transaction`. */
   transaction_awaited: () =>
     "The handler awaited a transaction() and did not pass it to once(), so its rows are missing. Write await once(transaction(…))",
-  /** See [publish the result of a transaction](postgres.md#publish-the-result-of-a-transaction). */
+  /** See [`load` with Postgres](postgres.md#load-with-postgres). */
   sometimes_sql: () =>
     "write() returns a transaction() for some events and not for others. If that depends on loaded, a delivery after a crash can become a dead letter. Always return it, and decide inside it",
   /** See [`notifyAfter`](postgres.md#publish-the-result-of-a-transaction). */
