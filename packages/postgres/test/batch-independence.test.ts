@@ -176,6 +176,15 @@ async function resultOf(
 /** Updates merge only with equal ones, so these must be frequent. */
 const MERGED = ["add", "add", "add", "add", "visit", "visit", "visit", "newest", "newest"] as const;
 
+/** On FIFO only neighbours are merged, and random sequences seldom have equal updates in a row. */
+const ADDITIONS = ([1, 2, 3] as const).map((coins) => ({
+  type: "mergeable",
+  id: `${coins}`,
+  action: "add" as const,
+  locker: "a",
+  coins,
+}));
+
 /** Few ids and rows, and repeated events, so that events meet. */
 const sequences = (types: readonly string[]) =>
   fc
@@ -211,9 +220,11 @@ test.each(
       expect(await resultOf(uses, "one array", queue === "FIFO")).toEqual(singly);
       for (const reason of singly.reasons) reasons.add(reason);
     });
+    const examples: [typeof ADDITIONS][] = databases === "mergeable" ? [[ADDITIONS]] : [];
     await fc.assert(property, {
       seed: queue.length,
-      numRuns: 12,
+      examples,
+      numRuns: 12 + examples.length,
       unbiased: true,
       endOnFailure: true,
     });
