@@ -120,6 +120,16 @@ test("each invoice gets a mail that is retried with its key, and a follow-up fro
     .toEqual(new Set(ids.map((id) => `placed/${id}`)));
 });
 
-test("the examples compile against the package", async () => {
+test("the examples compile, and so do handlers for both names of a renamed type", async () => {
+  const [call] = /createSubscriber<[^`]+/.exec(page("changing-events.md")) ?? [];
+  const handler = "async ({ body }, { idempotencyUuid }) => body.invoice_id + idempotencyUuid";
+  writeInto(
+    app,
+    "src/renamed.ts",
+    `import { createSubscriber } from "todoke/subscriber";
+    ${block("getting-started.md", "// src/events.ts")}
+    ${block("changing-events.md", "const ids")}
+    ${call}({ on: { "invoice.paid": ${handler}, "invoice.settled": ${handler} } });`,
+  );
   await checkTypes(app, { target: "esnext", allowImportingTsExtensions: true, types: ["node"] });
 });
