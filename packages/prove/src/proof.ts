@@ -4,6 +4,8 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { createToken } from "@todoke/api/http/access";
 import { errorText } from "@todoke/core/base/errors";
+import { parseJson } from "@todoke/core/base/json";
+import { asObject } from "@todoke/core/base/object";
 import { judgeCheck } from "./check.ts";
 import { serveCredentials } from "./credential-server.ts";
 import { collectErrors } from "./logs.ts";
@@ -23,6 +25,12 @@ export interface Signals {
   readonly stop: AbortSignal;
   /** Also ends the removal. */
   readonly leave: AbortSignal;
+}
+
+/** What the last deploy has returned. Empty if SST has written nothing. */
+function readOutputs(): Readonly<Record<string, unknown>> {
+  const file = join(appFolder, ".sst/outputs.json");
+  return existsSync(file) ? asObject(parseJson(readFileSync(file, "utf8"))) : {};
 }
 
 /** It does not throw, and it tries to remove whatever it may have created. */
@@ -56,7 +64,10 @@ export async function prove(session: Session, name: string, signals: Signals): P
     const ended = await sst("deploy", stop, leave);
     hasCreated ||= ended.succeeded || /\bCreat(ed|ing)\b/.test(ended.output);
     stop.throwIfAborted();
-    return ended;
+    // SST also exits with 0 if a signal has ended Pulumi, although the deploy is not complete.
+    if (!ended.succeeded || readOutputs().stage === name) return ended;
+    const output = `${ended.output}\nSST has reported no error, but has not written the outputs of this stage.`;
+    return { ...ended, succeeded: false, output };
   }
 
   async function deploy(): Promise<Verdict> {
@@ -75,9 +86,7 @@ export async function prove(session: Session, name: string, signals: Signals): P
   async function deployAndRun(): Promise<Evidence | undefined> {
     steps.deploy = await deploy();
     if (steps.deploy.result !== "held") return undefined;
-    const file = join(appFolder, ".sst/outputs.json");
-    const outputs = Outputs.parse(JSON.parse(readFileSync(file, "utf8")));
-    if (outputs.stage !== name) throw new Error("SST has written the outputs of another stage");
+    const outputs = Outputs.parse(readOutputs());
 
     const stage = openStage(outputs, secrets, session, stop);
     let evidence: Evidence | undefined;

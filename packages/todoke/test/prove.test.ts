@@ -267,3 +267,22 @@ test("Ctrl-C during the deploy waits for SST, and then removes", slow, async () 
   expect(report, said).toContain("The run was interrupted.");
   expect(namesWith("held", report), said).toEqual(["sst remove deletes the stage"]);
 });
+
+test(
+  "a deploy whose engine is killed is tried again, and does not count as held",
+  slow,
+  async () => {
+    await using rehearsal = await openRehearsal(clone);
+    // The configuration runs in a child process of the engine.
+    using _ = withChange(
+      clone,
+      CONFIG,
+      START_OF_APP,
+      'process.kill(process.ppid, "SIGKILL"); process.kill(process.pid, "SIGKILL");\n$&',
+    );
+    const { said, report } = await rehearsal.run(WITHOUT_QUESTION).ended;
+    expect(said).toContain("Deploying once more");
+    expect(report).toContain("has not written the outputs of this stage");
+    expect(report).toMatch(/^failed +AWS accepts every resource and policy/m);
+  },
+);
