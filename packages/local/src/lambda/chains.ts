@@ -15,12 +15,20 @@ interface Traced {
 const lineageOf = ({ attributes }: Traced): string =>
   /Lineage=([^;]*)/.exec(attributes.AWSTraceHeader ?? "")?.[1] ?? "";
 
-/** How often the chain that led to a message has invoked each function, by the function's name. */
+/** How often the chain that led to a batch has invoked each function, by the function's name. */
 export type Chain = ReadonlyMap<string, number>;
 
-export function chainOf(record: Traced): Chain {
-  const counts = lineageOf(record).matchAll(/([^|:]+):(\d+)/g);
-  return new Map(counts.map(([, name = "", count]) => [name, Number(count)]));
+/**
+ * An invocation has one header, so the messages of a batch share their counts. AWS does not say which
+ * a batch gets. The highest is the worst case.
+ */
+export function chainOf(batch: readonly Traced[]): Chain {
+  const chain = new Map<string, number>();
+  for (const record of batch) {
+    for (const [, name = "", count] of lineageOf(record).matchAll(/([^|:]+):(\d+)/g))
+      chain.set(name, Math.max(Number(count), chain.get(name) ?? 0));
+  }
+  return chain;
 }
 
 export const isTooLong = (chain: Chain, functionName: string): boolean =>
@@ -32,21 +40,4 @@ export function traceHeaderOf(chain: Chain, functionName: string): string {
   const lineage = [...next].map(([name, count]) => `${name}:${count}`).join("|");
   const hex = (bytes: number) => randomBytes(bytes).toString("hex");
   return `Root=1-${hex(4)}-${hex(12)};Parent=${hex(8)};Sampled=0;Lineage=${lineage}`;
-}
-
-/**
- * The first message, and those whose chains are as long as its own.
- *
- * An invocation has one header. If it had the messages of a new chain and of an old one, either the
- * new one would be stopped too early, or the old one never.
- */
-export function withSameChain<Message extends Traced>(
-  records: readonly Message[],
-  isFifo: boolean,
-): readonly Message[] {
-  const [lineage] = records.map(lineageOf);
-  const isSame = (record: Message) => lineageOf(record) === lineage;
-  const firstOther = records.findIndex((record) => !isSame(record));
-  // No message may overtake an earlier one of its group.
-  return isFifo && firstOther !== -1 ? records.slice(0, firstOther) : records.filter(isSame);
 }

@@ -9,7 +9,7 @@ import {
 import { inBatches } from "@todoke/core/base/batches";
 import { asObject } from "@todoke/core/base/object";
 import { backoffMilliseconds } from "@todoke/core/base/time";
-import { type Chain, chainOf, isTooLong, traceHeaderOf, withSameChain } from "./chains.ts";
+import { type Chain, chainOf, isTooLong, traceHeaderOf } from "./chains.ts";
 import type { InvocationOutcome, Pool, Worker } from "./lambda.ts";
 
 /** A message as a handler gets it. */
@@ -150,7 +150,6 @@ export function startEventSource(options: EventSourceOptions) {
     return [...batch, ...received];
   };
 
-  /** @returns the messages that did not succeed */
   const invoke = async (records: readonly LambdaRecord[], traceHeader?: string) => {
     const worker = await pool.acquire(stopping.signal);
     const { outcome, left } = await invokeAndDelete(
@@ -166,29 +165,17 @@ export function startEventSource(options: EventSourceOptions) {
         .catch(() => undefined)
         .then(() => (stopping.signal.aborted ? undefined : redeliver(left, options)));
     }
-    return left;
   };
 
-  /** One invocation, unless the messages come from chains of different lengths. */
+  /** Lambda invokes the function with the whole batch, or drops the whole batch as a loop. */
   const run = async (records: readonly LambdaRecord[]): Promise<void> => {
     const { chains } = options;
-    const [first] = records;
-    if (first === undefined) return;
-    if (chains === undefined) return void (await invoke(records));
-    const isFifo = queueArn.endsWith(".fifo");
-    const together = withSameChain(records, isFifo);
-    const chain = chainOf(first);
-    let left = together;
-    if (isTooLong(chain, chains.functionName)) {
-      chains.onStopped(together, chain);
-      await redeliver(together, options);
-    } else left = await invoke(together, traceHeaderOf(chain, chains.functionName));
-
-    const heldBack = new Set(isFifo ? left.map(({ attributes }) => attributes.MessageGroupId) : []);
-    const isHeldBack = ({ attributes }: LambdaRecord) => heldBack.has(attributes.MessageGroupId);
-    const others = records.filter((record) => !together.includes(record));
-    await redeliver(others.filter(isHeldBack), options);
-    await run(others.filter((record) => !isHeldBack(record)));
+    if (chains === undefined) return invoke(records);
+    const chain = chainOf(records);
+    if (!isTooLong(chain, chains.functionName))
+      return invoke(records, traceHeaderOf(chain, chains.functionName));
+    chains.onStopped(records, chain);
+    await redeliver(records, options);
   };
 
   const deliver = async (): Promise<void> => {

@@ -12,8 +12,9 @@ export function watchStoppedChains(onProblem: (problem: string) => void) {
       return reportedAt.size > 0;
     },
     /**
-     * On AWS, Lambda drops every receive of such a message until SQS gives up on it, which can take two
-     * days. No receive can have another result, so here they all count as made.
+     * On AWS, Lambda drops every receive of such a batch until SQS gives up on it, which can take two
+     * days. Here those receives all count as made. That is the worst case: on AWS, a message with a low
+     * count may later get into another batch.
      */
     stop(
       messages: readonly HiddenMessage[],
@@ -35,5 +36,5 @@ function explain(functionName: string, chain: Chain): string {
   const others = [...chain.keys()].filter((name) => name !== functionName).toSorted();
   const through = others.length > 0 ? `, through ${others.map(inWords).join(" and ")}` : "";
   const result = isConsumer(functionName) ? "a dead letter (too_many_receives)" : "undelivered";
-  return `Stopped a chain of events that has invoked ${inWords(functionName)} ${MAX_INVOCATIONS} times${through}. Lambda stops it too, because it looks like a loop. Its next message becomes ${result}. Find the send() that leads back to itself.`;
+  return `Stopped a chain of events that has invoked ${inWords(functionName)} ${MAX_INVOCATIONS} times${through}. Lambda stops it too, because it looks like a loop. Each message of that batch becomes ${result}. A batch shares one count, so steady traffic can cause this too. See "Chains that Todoke cannot count" in docs/subscribers.md.`;
 }
