@@ -6,6 +6,7 @@ import { queryIndex, timelineOf } from "@todoke/core/inbox/indexes";
 import { findReceipts, readOptions } from "@todoke/core/inbox/reads";
 import type { Receipt } from "@todoke/core/inbox/receipt";
 import { allShards, type InboxRow } from "@todoke/core/inbox/row";
+import { DEPTH_ATTRIBUTE } from "@todoke/core/messages/depth";
 import { traceIdOf } from "@todoke/core/messages/trace";
 import pMap from "p-map";
 import type { OperationsContext } from "../base/context.ts";
@@ -215,8 +216,8 @@ export async function searchEvents(
 function valuesOf(id: string, row: InboxRow | undefined): string {
   const { subject = "", body = "", attributes = {} } = row?.notification ?? {};
   const keys = row?.wrote.map(keyText) ?? [];
-  // A trace is random digits, so some would hold any order's number.
-  const { traceparent: _, tracestate: __, ...own } = attributes;
+  // A trace is random digits, so some would hold any order's number. The depth is no content either.
+  const { traceparent: _, tracestate: __, [DEPTH_ATTRIBUTE]: ___, ...own } = attributes;
   const values = [id, subject, row?.source.group_id, ...Object.values(own), ...keys];
   return `${foldText(values.join("\n"))}\n${searchableText(body)}`;
 }

@@ -64,6 +64,9 @@ export const limits = {
   /** An event whose rows keep changing becomes a dead letter when this many loads have refused it. */
   maxRefusedLoads: 5,
 
+  /** The next event of a chain becomes a dead letter. Lambda allows about as many invocations. */
+  chainEvents: 16,
+
   /** The consumer counts the crashes of a message from this receive on. */
   trackCrashesFromReceive: 3,
 
@@ -141,6 +144,9 @@ export const limits = {
   /** SNS's default, attributes included; the same for a whole PublishBatch. */
   notificationBytes: 256 * 1_024,
   publishBatchEntries: 10,
+
+  /** DynamoDB's 400 KiB, less room for the other columns of the inbox row. */
+  storedNotificationBytes: 390 * 1_024,
 
   /** https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/quotas-messages.html */
   queueMessageBytes: 1_024 * 1_024,

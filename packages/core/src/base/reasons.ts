@@ -43,6 +43,7 @@ const REASONS = {
   given_up: { source: "consumer", fault: "elsewhere", error: "own_text" },
   rolled_back: { source: "consumer", fault: "elsewhere", error: "plain" },
   commit_unknown: { source: "consumer", fault: "elsewhere", error: "plain" },
+  chain_too_long: { source: "consumer", fault: "elsewhere", error: "plain" },
   too_many_receives: { source: "queue", fault: "elsewhere", error: "plain" },
   subscriber_failed: { source: "delivery", fault: "elsewhere", error: "thrown" },
   subscriber_gave_up: { source: "delivery", fault: "elsewhere", error: "own_text" },

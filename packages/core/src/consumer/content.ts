@@ -27,8 +27,8 @@ export type EventContent =
   | (Retry & EventName);
 
 export interface Decided extends Prepared {
-  /** Set if Todoke has added a trace to its notification. */
-  readonly withoutTrace?: () => EventContent;
+  /** Set if Todoke has added attributes to its notification. It leaves out those that do not fit. */
+  readonly within?: (topicBytes: number) => EventContent;
 }
 
 /** A valid event whose definition has `load`. Its writes and its notification are not known yet. */

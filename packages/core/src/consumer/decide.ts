@@ -9,7 +9,7 @@ import {
   type Notification,
   type NotificationContent,
   preflight,
-  withTrace,
+  withPassedOn,
 } from "../definition/notification.ts";
 import type { EventContext } from "../definition/options.ts";
 import { unknownOptionsOfError } from "../diagnostics/unknown-options.ts";
@@ -24,6 +24,7 @@ import { readTrace } from "../messages/trace.ts";
 import { type NotRecorded, refused, retry } from "../recording/outcome.ts";
 import { type SqlWrite, splitWrites } from "../recording/sql.ts";
 import { copyOf } from "../values/copy.ts";
+import { depthOf } from "./chain.ts";
 import type { Decided, Decision, RefusedEvent, Unloaded } from "./content.ts";
 import {
   contextOf,
@@ -158,8 +159,8 @@ export function decide(
     const decided: Decided = parts
       ? withSqlPart(first.event, parts, identified, run)
       : { kind: "prepared", event: first.event };
-    if (!built.isTraced) return decided;
-    return { ...decided, withoutTrace: () => decideAgain({ omitsTrace: true }) };
+    if (!built.hasAddedAttributes) return decided;
+    return { ...decided, within: (topicBytes) => decideAgain({ topicBytes }) };
   });
   if (hasStartedWork && content.kind === "prepared") warnerOf(run)({ code: "started_work" });
   return content;
@@ -168,8 +169,8 @@ export function decide(
 interface Built extends Omit<Loaded, "value"> {
   readonly kind: "built";
   readonly notification: Notification | undefined;
-  /** Todoke has added a trace to the notification. */
-  readonly isTraced: boolean;
+  /** Todoke has added a trace or the depth to the notification. */
+  readonly hasAddedAttributes: boolean;
   readonly business: readonly BusinessWrite[];
   readonly sqlWrite: SqlWrite | undefined;
   /** Set if the payload alone does not determine the notification. It gets the SQL function's result. */
@@ -181,7 +182,8 @@ function build(identified: Identified, run: Run, loaded: Loaded | undefined): Bu
   const warn = warnerOf(run);
   const { context, reads } = contextOf(eventId, run, loaded?.reads);
   const { message, payload } = run.reading;
-  const trace = run.omitsTrace ? undefined : readTrace(message.attributes, message.body, payload);
+  const trace = readTrace(message.attributes, message.body, payload);
+  const passedOn = { trace, depth: depthOf(run) };
   let hasUsedLoaded = false;
   // Each function gets its own copy of `loaded`, so a change by notify() cannot reach write().
   const contextWith = (value: unknown): EventContext => {
@@ -196,13 +198,14 @@ function build(identified: Identified, run: Run, loaded: Loaded | undefined): Bu
   };
   const toNotification = (content: NotificationContent | null): Notified | RefusedEvent => {
     const eventName = { eventId, eventType: type.type };
-    const notification = content === null ? undefined : buildNotification(eventName, content, warn);
-    const refusal = notification && preflight(eventName, notification);
+    if (content === null) return { kind: "notified", notification: undefined };
+    const ofApp = buildNotification(eventName, content, warn);
+    const refusal = preflight(eventName, ofApp);
     if (refusal) return refuse(refusal.reason, redacted(refusal, run).detail, run);
-    const traced = notification && trace && withTrace(eventName, notification, trace);
-    return traced
-      ? { kind: "notified", notification: traced, untraced: notification }
-      : { kind: "notified", notification };
+    const within = (topicBytes: number | undefined) =>
+      withPassedOn(eventName, ofApp, passedOn, topicBytes, warn);
+    const notification = within(run.topicBytes);
+    return { kind: "notified", notification, ...(notification !== ofApp && { within }) };
   };
 
   run.step = "notify()";
@@ -230,7 +233,7 @@ function build(identified: Identified, run: Run, loaded: Loaded | undefined): Bu
   return {
     kind: "built",
     notification: notified.notification,
-    isTraced: notified.untraced !== undefined,
+    hasAddedAttributes: notified.within !== undefined,
     business,
     sqlWrite,
     notifyAfter: dependsOnRows ? afterSql : undefined,

@@ -46,13 +46,13 @@ export interface RunInput extends Preparing {
    * are compared with a later copy. If false, it gets the plain body, and all its fields count.
    */
   readonly watchesMessage: boolean;
-  /** The notification is too large for the topic with the trace. */
-  readonly omitsTrace?: true;
+  /** The topic's size limit. Set if the notification is over it with the attributes that Todoke adds. */
+  readonly topicBytes?: number;
 }
 
 /** Runs the app's functions once more, on the event as it was sent. */
 export type DecideAgain = (
-  change?: Partial<Pick<RunInput, "watchesMessage" | "omitsTrace">>,
+  change?: Partial<Pick<RunInput, "watchesMessage" | "topicBytes">>,
 ) => EventContent;
 
 /** The steps add what they find, so that a refusal can report it. */

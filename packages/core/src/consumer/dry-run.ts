@@ -1,7 +1,7 @@
 import { printable } from "../base/text.ts";
 import type { Clock, TimeLeft } from "../base/time.ts";
 import { type RowReading, shareReads } from "../dynamodb/read-row.ts";
-import type { QueueMessage } from "../messages/attributes.ts";
+import { type QueueMessage, withLabel } from "../messages/attributes.ts";
 import type { Recorder } from "../recording/record.ts";
 import { type Preparing, prepare } from "./prepare.ts";
 
@@ -35,7 +35,9 @@ export async function dryRun(
 
 function eventsOf(message: QueueMessage, consumer: Consumer) {
   const attributes = { ApproximateReceiveCount: "1" };
-  const record = { ...message, messageId: "dry-run", eventSourceARN: "", attributes };
+  // Both questions are about dead letters. A redrive starts the count of its chain again.
+  const redrive = withLabel(message, { source_message_id: "dry-run" });
+  const record = { ...redrive, messageId: "dry-run", eventSourceARN: "", attributes };
   return prepare(record, consumer.clock(), consumer).map(({ content }) => content);
 }
 

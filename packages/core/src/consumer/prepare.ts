@@ -17,6 +17,7 @@ import {
   unwrap,
 } from "../messages/message.ts";
 import { withStamp } from "../messages/stamp.ts";
+import { refuseIfTooDeep } from "./chain.ts";
 import type { EventContent, ReceivedEvent, RefusedEvent } from "./content.ts";
 import { decide, toUnloaded } from "./decide.ts";
 import {
@@ -148,9 +149,11 @@ function trySteps(input: Input): EventContent {
     if (!("read" in type)) return type;
     run.type = type;
 
-    // 2. Validate it and name it.
+    // 2. Validate it, name it, and end its chain if that is too long.
     const identified = identify(type, run);
     if (identified.kind === "refused") return identified;
+    const tooDeep = refuseIfTooDeep(identified, run);
+    if (tooDeep) return tooDeep;
 
     // 3. Build its notification and its writes. With load(), the loop does that in the event's turn.
     if (identified.load) return toUnloaded(identified, run);

@@ -24,8 +24,8 @@ import { fitTopic } from "./topic-limit.ts";
 export interface Notified {
   readonly kind: "notified";
   readonly notification: Notification | undefined;
-  /** Set if Todoke has added a trace: the notification as the app has built it. */
-  readonly untraced?: Notification;
+  /** Set if Todoke has added attributes. It leaves out those that do not fit. */
+  readonly within?: (topicBytes: number) => Notification;
 }
 
 /** What `decide` has built. */
@@ -71,11 +71,11 @@ export function withSqlPart(
       return refused(refuseAfter(error, { ...run, step: "notifyAfter()" }));
     }
     if (notified.kind === "refused") return refused(notified);
-    const { notification, untraced } = notified;
+    const { notification, within } = notified;
     const planned = withNotification(notification);
     if (planned.kind === "refused") return planned;
-    const plain = untraced && { withoutTrace: () => withNotification(untraced) };
-    const finished = await fitTopic({ ...planned, ...plain }, run.sizeLimit);
+    const smaller = within && { within: (bytes: number) => withNotification(within(bytes)) };
+    const finished = await fitTopic({ ...planned, ...smaller }, run.sizeLimit);
     if (finished.kind !== "prepared") return finished;
     // Without load(), write() sees only the payload. Each delivery then returns the transaction
     // again, and finds the stored notification through it. With load(), see checkEarlierCommit.

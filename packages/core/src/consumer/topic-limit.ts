@@ -20,29 +20,28 @@ export function askOnce(topic: Pick<Topic, "sizeLimit">, timeLeft: TimeLeft): Re
 /** The lowest `MaximumMessageSize` that a topic can have. */
 const FITS_ANY_TOPIC_BYTES = 1_024;
 
-/** @returns undefined if the event's notification fits the topic. A small one needs no call to SNS. */
-async function topicOutcome(
-  event: PreparedEvent,
-  sizeLimit: ReadSizeLimit | undefined,
-): Promise<Refused | Retry | undefined> {
-  const bytes = event.notification ? notificationBytes(event, event.notification) : 0;
-  if (bytes <= FITS_ANY_TOPIC_BYTES || sizeLimit === undefined) return undefined;
-  const { maxBytes, error } = await sizeLimit();
-  const refusal = sizeRefusal(bytes, maxBytes);
-  if (refusal === undefined) return undefined;
-  // If SNS did not answer, `maxBytes` is only a guess. An outage must not make a dead letter.
-  return error === undefined ? refused(refusal) : retry("unavailable", error);
-}
+const bytesOf = (event: PreparedEvent): number =>
+  event.notification ? notificationBytes(event, event.notification) : 0;
 
-/** @returns the event, without its trace if only that is over the limit, or why it does not fit */
+/**
+ * A small notification needs no call to SNS.
+ *
+ * @returns the event, without its trace or its depth if only they are over the limit, or why it does
+ *   not fit
+ */
 export async function fitTopic(
   decided: Decided,
   sizeLimit: ReadSizeLimit | undefined,
 ): Promise<Prepared | Refused | Retry> {
-  const outcome = await topicOutcome(decided.event, sizeLimit);
-  if (outcome === undefined) return decided;
-  const plain = decided.withoutTrace?.();
-  return plain?.kind === "prepared" ? fitTopic(plain, sizeLimit) : outcome;
+  const bytes = bytesOf(decided.event);
+  if (bytes <= FITS_ANY_TOPIC_BYTES || sizeLimit === undefined) return decided;
+  const { maxBytes, error } = await sizeLimit();
+  const smaller = bytes > maxBytes ? decided.within?.(maxBytes) : undefined;
+  const fitted = smaller?.kind === "prepared" ? smaller : decided;
+  const refusal = sizeRefusal(bytesOf(fitted.event), maxBytes);
+  if (refusal === undefined) return fitted;
+  // If SNS did not answer, `maxBytes` is only a guess. An outage must not make a dead letter.
+  return error === undefined ? refused(refusal) : retry("unavailable", error);
 }
 
 /** Refuses the prepared events whose notifications are too large for the topic. */

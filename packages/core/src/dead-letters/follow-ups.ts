@@ -7,7 +7,7 @@ import { limits } from "../base/limits.ts";
 import { abortBefore, type TimeLeft } from "../base/time.ts";
 import { batchGet } from "../dynamodb/get-items.ts";
 import { originalMessage, readLabel } from "../messages/attributes.ts";
-import { causedByOf } from "../messages/caused-by.ts";
+import { CAUSED_BY_ATTRIBUTE, causedByOf, withoutDepth } from "../messages/caused-by.ts";
 import { sha256Hex } from "../messages/fingerprint.ts";
 import type { QueueRecord } from "../messages/message.ts";
 import { readStamp } from "../messages/stamp.ts";
@@ -76,7 +76,9 @@ function readContent(record: QueueRecord): Content | undefined {
   const attributes = Object.entries(messageAttributes)
     .filter(([name]) => !OF_A_TRACER.test(name))
     .toSorted(([a], [b]) => (a < b ? -1 : 1))
-    .map(([name, one]) => [name, one.stringValue ?? one.binaryValue ?? ""]);
+    .map(([name, one]) => [name, one.stringValue ?? one.binaryValue ?? ""] as const)
+    // Stored hashes have no depth. With another hash, the copy of a discarded payment would be tried.
+    .map(([name, value]) => [name, name === CAUSED_BY_ATTRIBUTE ? withoutDepth(value) : value]);
   const hash = sha256Hex(JSON.stringify([stamped?.body ?? body, attributes]));
   return { hash, hasStamp: stamped !== undefined };
 }

@@ -5,6 +5,7 @@ import type { Quoting } from "../diagnostics/redact.ts";
 import { type KnownNames, unknownNames, withNearestNames } from "../diagnostics/unknown-names.ts";
 import type { Warn } from "../diagnostics/warnings.ts";
 import { MAX_ATTRIBUTES } from "../messages/attributes.ts";
+import { DEPTH_ATTRIBUTE, type Depth, FIRST } from "../messages/depth.ts";
 import { type Trace, traceAttributes } from "../messages/trace.ts";
 import { type ChangeOf, toJsonText } from "../values/json-text.ts";
 import { checkOwnFields, isReadAsBigint } from "../values/plain-data.ts";
@@ -123,9 +124,6 @@ const numberChange: ChangeOf = ({ value, original }) => {
 
 const MAX_SUBJECT_LENGTH = 100;
 
-/** DynamoDB's 400 KiB, less room for the other columns of the inbox row. */
-const MAX_STORED_BYTES = 390 * 1_024;
-
 /**
  * Cuts between words if it can, because half of an id looks like another id. For the same reason
  * a subject that is one single token is left as it is, and refused.
@@ -149,23 +147,43 @@ export const messageAttributes = (
   event_type: asAttribute(eventType),
 });
 
+/** What a notification takes from the message of its event. */
+export interface PassedOn {
+  readonly trace: Trace | undefined;
+  readonly depth: Depth;
+}
+
 /**
- * The trace is stored with the notification, so each copy has that of the delivery which recorded the
- * event. A trace never makes a notification invalid.
+ * Adds the trace, and then the depth, as far as the app's attributes leave room. So they never make a
+ * notification invalid. They are stored with it, and each copy has those of the delivery which
+ * recorded the event.
  *
- * @returns undefined if there is nothing to add, or no room for it
+ * @param topicBytes the topic's size limit, if it has been read
+ * @returns the same object if it has added nothing
  */
-export function withTrace(
+export function withPassedOn(
   event: EventName,
   notification: Notification,
-  trace: Trace,
-): Notification | undefined {
+  { trace, depth }: PassedOn,
+  topicBytes: number | undefined,
+  warn: Warn,
+): Notification {
+  if (trace === undefined && depth === FIRST) return notification;
+  const roomIn = (one: Notification) =>
+    MAX_ATTRIBUTES - Object.keys(messageAttributes(event, one)).length;
+  const add = (one: Notification, added: Readonly<Record<string, string>>, maxBytes: number) => {
+    const larger = { ...one, attributes: { ...one.attributes, ...added } };
+    const fits = notificationBytes(event, larger) <= Math.min(maxBytes, topicBytes ?? maxBytes);
+    return Object.keys(added).length > 0 && fits ? larger : one;
+  };
   const { attributes = {} } = notification;
-  const room = MAX_ATTRIBUTES - Object.keys(messageAttributes(event, notification)).length;
-  const added = traceAttributes(trace, attributes, room);
-  const traced = { ...notification, attributes: { ...attributes, ...added } };
-  const fits = notificationBytes(event, traced) <= limits.notificationBytes;
-  return Object.keys(added).length > 0 && fits ? traced : undefined;
+  const ofTrace = traceAttributes(trace, attributes, roomIn(notification));
+  const traced = add(notification, ofTrace, limits.notificationBytes);
+  // A subscriber sees that all attributes are taken. It warns only if it sends a follow-up.
+  if (depth === FIRST || roomIn(traced) === 0 || DEPTH_ATTRIBUTE in attributes) return traced;
+  const counted = add(traced, { [DEPTH_ATTRIBUTE]: String(depth) }, limits.storedNotificationBytes);
+  if (counted === traced) warn({ code: "notification_without_depth" });
+  return counted;
 }
 
 /**
@@ -196,8 +214,8 @@ export function notificationBytes(event: EventName, notification: Notification):
  */
 export function preflight(event: EventName, notification: Notification): Quoting | undefined {
   const bytes = notificationBytes(event, notification);
-  if (bytes > MAX_STORED_BYTES) {
-    const detail = `The notification is ${bytes} bytes, over the ${MAX_STORED_BYTES} that an inbox row can store. Send less in notify()`;
+  if (bytes > limits.storedNotificationBytes) {
+    const detail = `The notification is ${bytes} bytes, over the ${limits.storedNotificationBytes} that an inbox row can store. Send less in notify()`;
     return { reason: "notification_too_large", detail };
   }
   const fault = faultOf(event, notification);

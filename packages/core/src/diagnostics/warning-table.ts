@@ -128,6 +128,9 @@ const notifications = {
   /** For `event_id` and `event_type`. */
   body_field_overwritten: ({ name }: Parts<"name">) =>
     `body has its own ${name}, which Todoke overwrites. Rename that field`,
+  /** Only for an event that another has caused. See [chains that Todoke cannot count](subscribers.md#chains-that-todoke-cannot-count). */
+  notification_without_depth: () =>
+    "The notification is too large to carry the depth of its chain, so Todoke cannot end a loop through it. Send less in notify()",
 };
 
 const values = {
@@ -185,6 +188,12 @@ const subscribers = {
   /** It compares with the first 20 events that were sent, and not after a wait for refused rows. See [chains](subscribers.md#chains). */
   follow_up_id_changed: ({ type }: Parts<"type">) =>
     `A retry has sent ${type} with another id than before, so the consumer applies both. Build the id only from the notification and the result of remember()`,
+  /** See [chains that Todoke cannot count](subscribers.md#chains-that-todoke-cannot-count). */
+  depth_unknown: () =>
+    "This notification or an earlier one has no room for the depth of its chain, so Lambda may stop steady follow-ups as a loop. Return at most seven attributes from notify(), or five with a trace, and stay 1 KiB below the size limit",
+  /** See [chains that Todoke cannot count](subscribers.md#chains-that-todoke-cannot-count). */
+  follow_up_without_depth: ({ type }: Parts<"type">) =>
+    `The message of ${type} has no room for the depth of its chain, so Lambda may stop steady follow-ups as a loop. Pass at most nine attributes to send(), and stay 4 KiB below the queue's size limit`,
   /** The rows are written. This is logged for each event. */
   failed_after_once: ({ cause }: Parts<"cause">) =>
     `The handler failed after once() had committed, and is not called again. Await all other work, then call once(). ${cause}`,

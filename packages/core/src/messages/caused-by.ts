@@ -1,9 +1,11 @@
 // An event that a subscriber sends names the event whose notification the subscriber was handling.
-// The same text is in the message's attribute, in the inbox row and in the row of a retrying event.
+// The inbox row and the row of a retrying event have that text. The message's attribute also has the
+// event's depth.
 import { escapeForQueue, isJsonObject, parseJson } from "../base/json.ts";
 import { limits } from "../base/limits.ts";
 import { lineFault, utf8Bytes } from "../base/text.ts";
 import { producersAttributes, type QueueMessage } from "./attributes.ts";
+import { type Depth, FIRST, nextDepth, type PlaceInChain, readDepth } from "./depth.ts";
 
 export const CAUSED_BY_ATTRIBUTE = "todoke_caused_by";
 
@@ -13,8 +15,9 @@ export interface CausedBy {
   readonly event_type: string;
 }
 
-export const writeCausedBy = ({ event_id, event_type }: CausedBy): string =>
-  escapeForQueue(JSON.stringify({ event_id, event_type }));
+/** @param depth of the follow-up, and not of its cause */
+export const writeCausedBy = ({ event_id, event_type }: CausedBy, depth?: Depth): string =>
+  escapeForQueue(JSON.stringify({ event_id, event_type, depth }));
 
 const isName = (value: unknown): value is string =>
   typeof value === "string" &&
@@ -28,6 +31,24 @@ export function readCausedBy(text: string | undefined): CausedBy | undefined {
   if (!isJsonObject(json)) return undefined;
   const { event_id, event_type } = json;
   return isName(event_id) && isName(event_type) ? { event_id, event_type } : undefined;
+}
+
+function depthIn(text: string): Depth | undefined {
+  const json = parseJson(text);
+  return isJsonObject(json) ? readDepth(json.depth) : undefined;
+}
+
+/** Subscribers up to version 0.6 send no depth. Their follow-up is at least the second event. */
+export function placeOfFollowUp(text: string | undefined): PlaceInChain | undefined {
+  const causedBy = readCausedBy(text);
+  if (text === undefined || causedBy === undefined) return undefined;
+  return { depth: depthIn(text) ?? nextDepth(FIRST), causeType: causedBy.event_type };
+}
+
+/** The attribute as version 0.6 sends it. */
+export function withoutDepth(text: string): string {
+  const causedBy = readCausedBy(text);
+  return causedBy && depthIn(text) !== undefined ? writeCausedBy(causedBy) : text;
 }
 
 /** @returns the text for a row, if the message names a valid cause */

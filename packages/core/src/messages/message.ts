@@ -15,8 +15,9 @@ import type { Warn } from "../diagnostics/warnings.ts";
 import { toJsonText } from "../values/json-text.ts";
 import { kindOf } from "../values/plain-data.ts";
 import { GZIP_BASE64, plainBody, producersAttributes, type QueueAttribute } from "./attributes.ts";
-import { CAUSED_BY_ATTRIBUTE } from "./caused-by.ts";
+import { CAUSED_BY_ATTRIBUTE, placeOfFollowUp } from "./caused-by.ts";
 import { type Decode, decodeBody } from "./decode.ts";
+import { DEPTH_ATTRIBUTE, type PlaceInChain, placeAfterNotification } from "./depth.ts";
 import {
   isSnsEnvelope,
   type SnsEnvelope,
@@ -124,6 +125,8 @@ export interface UnwrappedEvent extends Reading, OwnBody {
    * its schema has refused the text.
    */
   readonly parsed?: Reading;
+  /** Set if another event has caused it. */
+  readonly place?: PlaceInChain;
 }
 
 export type NoEvent =
@@ -167,20 +170,30 @@ export function unwrap(
     );
   }
   const texts = Object.entries(producersAttributes(record.messageAttributes)).flatMap(
-    // The cause is not for the app's code, and must not change the digest of the attributes.
-    ([name, { stringValue }]) =>
-      stringValue === undefined || name === CAUSED_BY_ATTRIBUTE ? [] : [[name, stringValue]],
+    ([name, { stringValue }]) => (stringValue === undefined ? [] : [[name, stringValue] as const]),
   );
+  const all = Object.fromEntries(texts);
+  // These two are not for the app's code. They must change neither the digest of the attributes, nor
+  // an id that the app hashes from them.
+  const { [CAUSED_BY_ATTRIBUTE]: causedBy, [DEPTH_ATTRIBUTE]: _, ...attributes } = all;
   try {
     const stamped = readStamp(body);
-    const attributes = Object.fromEntries(texts);
-    const unwrapped = unwrapText(stamped?.body ?? body, { attributes }, readers);
+    const unwrapped = withPlace(
+      unwrapText(stamped?.body ?? body, { attributes }, readers),
+      placeOfFollowUp(causedBy) ?? placeAfterNotification(body, all),
+    );
     // A dead letter keeps the stamp, so that a redrive checks the commit again.
     return stamped ? { ...merge([{ unwrapped, text: body }]), stamp: stamped.stamp } : unwrapped;
   } catch {
     // JSON.stringify overflows the stack on deep nesting. Throwing would fail the whole batch.
     return refuse("unreadable_envelope", "The body is nested too deeply");
   }
+}
+
+/** Of several envelopes, the outermost counts, because it is the latest step of the chain. */
+function withPlace(unwrapped: Unwrapped, place: PlaceInChain | undefined): Unwrapped {
+  if (place === undefined || unwrapped.kind !== "events") return unwrapped;
+  return { ...unwrapped, events: unwrapped.events.map((event) => ({ ...event, place })) };
 }
 
 function unwrapText(text: string, inherited: Inherited, readers: Readers = {}): Unwrapped {
@@ -386,14 +399,18 @@ function unwrapSns(
 ): Unwrapped {
   const named = isJsonObject(sns.MessageAttributes) ? Object.entries(sns.MessageAttributes) : [];
   const texts = named.flatMap(([name, attribute]) =>
-    isJsonObject(attribute) && typeof attribute.Value === "string" ? [[name, attribute.Value]] : [],
+    isJsonObject(attribute) && typeof attribute.Value === "string"
+      ? [[name, attribute.Value] as const]
+      : [],
   );
+  const all = Object.fromEntries(texts);
+  const { [DEPTH_ATTRIBUTE]: _, ...ofPublisher } = all;
   const inSns = (message: Message): Message =>
     message.envelope === "plain" ? { ...message, envelope: "sns" } : message;
   const fields = snsFieldsOf(sns);
   const inner = unwrapText(
     sns.Message,
-    { attributes: { ...Object.fromEntries(texts), ...attributes }, sns: fields },
+    { attributes: { ...ofPublisher, ...attributes }, sns: fields },
     {
       decode,
       warn,
@@ -410,7 +427,7 @@ function unwrapSns(
     countOf(inner) === 1
       ? { text, idText: undefined }
       : { text: withMessage(head, own.text), idText: withMessage(idHead, own.idText ?? own.text) };
-  return {
+  const unwrapped: Unwrapped = {
     kind: "events",
     events: inner.events.map(({ undecoded, parsed, ...event }) => ({
       ...event,
@@ -421,6 +438,7 @@ function unwrapSns(
     })),
     others: inner.others.map((other) => ({ ...other, ...wrap(other) })),
   };
+  return withPlace(unwrapped, placeAfterNotification(sns.Message, all));
 }
 
 /** @param head the JSON of an SNS envelope without `Message` */

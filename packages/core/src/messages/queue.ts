@@ -5,6 +5,7 @@ import { errorText } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
 import { abortBefore, type TimeLeft } from "../base/time.ts";
 import { messageBytes, type QueueMessage, toSdkAttributes } from "./attributes.ts";
+import { removeLineage } from "./lineage.ts";
 
 export interface OutgoingMessage extends QueueMessage {
   readonly groupId: string | undefined;
@@ -12,6 +13,8 @@ export interface OutgoingMessage extends QueueMessage {
   readonly deduplicationId: string;
   /** Not for a FIFO queue. @default the queue's own delay */
   readonly delaySeconds?: number | undefined;
+  /** It carries the depth of its chain, so it does not need Lambda's count. */
+  readonly hasDepth?: boolean;
 }
 
 export type SendOutcome =
@@ -48,11 +51,12 @@ export async function sendToQueue(
         DelaySeconds: delaySeconds,
       }),
     );
+    const command = new SendMessageBatchCommand({ QueueUrl, Entries });
+    if (batch.every(({ hasDepth }) => hasDepth)) removeLineage(command);
     try {
-      const { Successful = [], Failed = [] } = await sqs.send(
-        new SendMessageBatchCommand({ QueueUrl, Entries }),
-        { abortSignal: abortBefore(timeLeft, 1_000) },
-      );
+      const { Successful = [], Failed = [] } = await sqs.send(command, {
+        abortSignal: abortBefore(timeLeft, 1_000),
+      });
       return Entries.map(({ Id }) => {
         const sent = Successful.find((entry) => entry.Id === Id);
         if (sent) return { kind: "sent", messageId: sent.MessageId ?? "" };

@@ -1,9 +1,11 @@
-// A follow-up is an event that a subscriber's handler sends. It names its cause and continues the
-// trace. Both are attributes, so they do not decide what is a duplicate.
+// A follow-up is an event that a subscriber's handler sends. It names its cause and its depth, and
+// continues the trace. These are attributes, so they do not decide what is a duplicate.
 import { limits } from "../base/limits.ts";
+import type { Warn } from "../diagnostics/warnings.ts";
 import { trackHandlers } from "../hooks/current-handler.ts";
 import { MAX_ATTRIBUTES, messageBytes, type QueueMessage } from "../messages/attributes.ts";
 import { CAUSED_BY_ATTRIBUTE, type CausedBy, writeCausedBy } from "../messages/caused-by.ts";
+import { type Depth, nextDepth } from "../messages/depth.ts";
 import { type Trace, traceAttributes } from "../messages/trace.ts";
 
 export interface FollowUp {
@@ -16,7 +18,10 @@ export interface FollowUp {
 /** One run of a handler. */
 export interface HandlerRun {
   readonly causedBy: CausedBy;
+  /** Of the event whose notification it handles. */
+  readonly depth: Depth;
   readonly trace: Trace | undefined;
+  readonly warn: Warn;
   /** Nothing is sent unless this succeeds. */
   beforeSend(isStamped: boolean): Promise<unknown> | undefined;
   /** SQS has accepted this event. @param isStamped it was sent with `tx`, and may be rolled back */
@@ -34,17 +39,21 @@ export function currentHandlerRun(): HandlerRun | undefined {
   return run?.isOver() ? undefined : run;
 }
 
-/** The app's own attributes come first. What has no room beside them is left out. */
+/**
+ * The app's own attributes come first, then the cause, then the trace.
+ *
+ * @returns undefined if the message has no room for them
+ */
 export function followUpAttributes(
   { body, messageAttributes: own }: QueueMessage,
-  { causedBy, trace }: HandlerRun,
-): QueueMessage["messageAttributes"] {
+  { causedBy, depth, trace }: HandlerRun,
+): QueueMessage["messageAttributes"] | undefined {
   const room = MAX_ATTRIBUTES - Object.keys(own).length;
   const added = Object.entries({
-    [CAUSED_BY_ATTRIBUTE]: writeCausedBy(causedBy),
+    [CAUSED_BY_ATTRIBUTE]: writeCausedBy(causedBy, nextDepth(depth)),
     ...traceAttributes(trace, own, room - 1),
   }).map(([name, stringValue]) => [name, { dataType: "String", stringValue }] as const);
   const messageAttributes = { ...own, ...Object.fromEntries(added) };
   const fits = room > 0 && messageBytes({ body, messageAttributes }) <= limits.queueMessageBytes;
-  return fits ? messageAttributes : own;
+  return fits ? messageAttributes : undefined;
 }

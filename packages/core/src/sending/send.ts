@@ -235,9 +235,13 @@ function toMessage(
   { id, fifo, handlerRun, failures }: Sending,
 ): OutgoingMessage {
   const isFollowUp = handlerRun && !failures.get(index)?.wasTooLong;
+  const withCause = isFollowUp ? followUpAttributes(event, handlerRun) : undefined;
+  if (!withCause) handlerRun?.warn({ code: "follow_up_without_depth", type: event.eventType });
+  if (handlerRun?.depth === "unknown") handlerRun.warn({ code: "depth_unknown" });
   return {
     body: event.body,
-    messageAttributes: isFollowUp ? followUpAttributes(event, handlerRun) : event.messageAttributes,
+    messageAttributes: withCause ?? event.messageAttributes,
+    hasDepth: withCause !== undefined && handlerRun?.depth !== "unknown",
     // On a standard queue a group is a tenant of fair queues. An event id is no tenant.
     groupId: fifo || event.hasOwnGroup ? event.group : undefined,
     // Not the event id: SQS would drop other content under that id, which must become a dead

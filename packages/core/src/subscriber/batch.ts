@@ -18,7 +18,7 @@ import { createNameReporter, type SubscriberName } from "../telemetry/subscriber
 import { deliveryOf } from "./delivery.ts";
 import { appErrorsOf, type Dispatcher, dispatch, type Handled, handledTypes } from "./dispatch.ts";
 import { moveToUndelivered } from "./give-up.ts";
-import { type Carrier, readNotification } from "./subscriber.ts";
+import { type Carrier, readWithDepth } from "./subscriber.ts";
 import { createTimeBudget } from "./time-budget.ts";
 
 export interface BatchContext extends Dispatcher {
@@ -34,7 +34,7 @@ export interface BatchContext extends Dispatcher {
   readonly onError?: OnError | undefined;
 }
 
-interface Delivery extends Pick<Handled, "notification"> {
+interface Delivery extends Pick<Handled, "notification">, Pick<Carrier, "depth"> {
   readonly record: QueueRecord;
 }
 
@@ -84,11 +84,12 @@ export function createBatchHandler(given: BatchContext) {
     }
 
     async function deliver(delivery: Delivery): Promise<Handled["outcome"]> {
-      const { record, notification } = delivery;
+      const { record, notification, depth } = delivery;
       let hasCrashRow = false;
       const carrier: Carrier = {
         messageId: record.messageId,
         attempt: receiveCount(record) || 1,
+        depth,
         isRepeated: receiveCount(record) > 1 || isResent(record),
         moveToUndelivered: (error, reason) =>
           moveToUndelivered(record, error, timeLeft, context.sqs, reason),
@@ -143,7 +144,8 @@ function toDelivery(record: QueueRecord): Delivery {
     key,
     one.stringValue,
   ]);
-  return { record, notification: readNotification(record.body, Object.fromEntries(texts)) };
+  const { notification, depth } = readWithDepth(record.body, Object.fromEntries(texts)) ?? {};
+  return { record, notification, depth };
 }
 
 /** The batch had no time left to call the handler. */

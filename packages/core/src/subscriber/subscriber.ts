@@ -6,6 +6,7 @@ import type { EventType } from "../definition/event.ts";
 import { withoutPayload } from "../diagnostics/payload-values.ts";
 import type { Warn, Warning, Warnings } from "../diagnostics/warnings.ts";
 import { wasAwaited, watchTransactions } from "../hooks/unused-transactions.ts";
+import { type Depth, depthOfNotification, FIRST } from "../messages/depth.ts";
 import { readTrace, type Trace } from "../messages/trace.ts";
 import type { RetryColumns } from "../ops/columns.ts";
 import type { SqlWrite } from "../recording/sql.ts";
@@ -182,6 +183,8 @@ export interface Carrier {
   readonly messageId: string;
   /** SQS's receive count. A function without a queue has none. @default 1 */
   readonly attempt?: number;
+  /** Not a field of the notification, which a handler may hash or copy into a follow-up. @default 1 */
+  readonly depth?: Depth | undefined;
   /** @returns why it could not be moved to the undelivered queue, if it could not */
   moveToUndelivered(error: string, reason: GiveUpReason): Promise<NotMoved | undefined>;
   /** SQS has delivered it before, or an operator has sent it again. */
@@ -233,7 +236,9 @@ export async function handleNotification(
   const sent: FollowUp[] = [];
   const handlerRun: HandlerRun = {
     causedBy: { event_id: notification.eventId, event_type: notification.eventType },
+    depth: carrier?.depth ?? FIRST,
     trace: notification.trace && { ...notification.trace },
+    warn,
     beforeSend(isStamped) {
       if (!isStamped) refusals.assertMaySend();
       return refusals.store();
@@ -377,11 +382,18 @@ export type NotificationAttributes = Readonly<Record<string, string | undefined>
  *
  * @returns undefined if it lacks `event_id` or `event_type`, so Todoke did not publish it
  */
-export function readNotification(
+export const readNotification = (
   text: string,
   attributes: NotificationAttributes,
   subject?: string,
-): ReceivedNotification | undefined {
+): ReceivedNotification | undefined => readWithDepth(text, attributes, subject)?.notification;
+
+/** As {@link readNotification}, with the depth of its event. */
+export function readWithDepth(
+  text: string,
+  attributes: NotificationAttributes,
+  subject?: string,
+): { readonly notification: ReceivedNotification; readonly depth: Depth } | undefined {
   const { event_id, event_type } = attributes;
   const json = parseStructure(text);
   if (isJsonObject(json) && json.Type === "Notification" && typeof json.Message === "string") {
@@ -390,19 +402,20 @@ export function readNotification(
       isJsonObject(one) && typeof one.Value === "string" ? one.Value : undefined;
     const values = Object.entries(wrapped).map(([name, one]) => [name, textIn(one)]);
     const title = typeof json.Subject === "string" ? json.Subject : undefined;
-    const inner = readNotification(json.Message, Object.fromEntries(values), title);
+    const inner = readWithDepth(json.Message, Object.fromEntries(values), title);
     // A notification's own body may be an envelope that the definition passes on.
-    if (event_id === undefined || inner?.eventId === decode(event_id)) return inner;
+    if (event_id === undefined || inner?.notification.eventId === decode(event_id)) return inner;
   }
   if (event_id === undefined || event_type === undefined) return undefined;
   const trace = readTrace(attributes);
-  return {
+  const notification = {
     eventId: decode(event_id),
     eventType: decode(event_type),
     subject,
     body: json ?? text,
     ...(trace && { trace }),
   };
+  return { notification, depth: depthOfNotification(text, attributes) };
 }
 
 /** notification.ts percent-encodes these values. Another publisher may not. */

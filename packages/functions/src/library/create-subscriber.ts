@@ -20,7 +20,7 @@ import { isFilteredOut } from "@todoke/core/subscriber/filter";
 import {
   type DeliveredContext,
   type ReceivedNotification,
-  readNotification,
+  readWithDepth,
 } from "@todoke/core/subscriber/subscriber";
 import { PROBE_REACHED, type Probe, type Reach, readProbe } from "@todoke/core/telemetry/probe";
 import type { SubscriberName } from "@todoke/core/telemetry/subscriber-names";
@@ -157,9 +157,11 @@ export function createSubscriber<Events extends readonly EventType[]>(
   ) {
     const texts = Object.entries(Sns.MessageAttributes).map(([key, { Value }]) => [key, Value]);
     const subject = Sns.Subject ?? undefined;
-    const notification = readNotification(Sns.Message, Object.fromEntries(texts), subject);
+    const { notification, depth } =
+      readWithDepth(Sns.Message, Object.fromEntries(texts), subject) ?? {};
     const carrier = {
       messageId: Sns.MessageId,
+      depth,
       moveToUndelivered: async () => ({ cause: "The function has no queue" }),
     };
     const outcome = await dispatch(notification, carrier, time, subscriber);

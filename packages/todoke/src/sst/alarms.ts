@@ -156,7 +156,7 @@ const spanningRetries = (periodSeconds: number, retrySeconds: $util.Input<number
 /** https://docs.aws.amazon.com/lambda/latest/dg/invocation-recursion.html */
 const chainStopped = ({ name }: sst.aws.Function, retrySeconds: $util.Input<number>): Alarm => ({
   description:
-    "Lambda stopped a chain of events after about 16 invocations, because it looks like a loop. The function does not get these messages. Find the subscriber that sends an event which leads back to itself.",
+    "Lambda stopped a chain of events after about 16 invocations, because it looks like a loop. The function does not get these messages. Todoke could not count this chain. It is a loop, or steady traffic through a function that sends without createSubscriber.",
   metric: {
     namespace: "AWS/Lambda",
     metricName: "RecursiveInvocationsDropped",

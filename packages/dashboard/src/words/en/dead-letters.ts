@@ -130,6 +130,13 @@ const reasons: ReasonWords<Exclude<KnownReason, UndeliveredReason>> = {
       "The consumer crashed at least five times on this message, usually out of memory or time.",
     action: "Read the consumer's log, fix the cause, then redrive.",
   },
+  chain_too_long: {
+    title: "Chain too long",
+    means:
+      "It is the 17th event of a chain in which each event has caused the next. That looks like a loop, so it was not recorded.",
+    action:
+      "If it is a loop, fix the subscriber that sends it, and discard it. Otherwise redrive it, which starts the count again.",
+  },
   too_many_receives: {
     title: "Too many receives",
     means: "SQS moved it after too many receives (1,000 by default).",

@@ -1,0 +1,70 @@
+// Todoke counts the events of a chain itself. Lambda counts for each invocation, so a new order gets
+// the count of an old follow-up in its batch, and steady traffic looks like a loop.
+// docs/adr/0028-depth-of-a-chain.md has the design.
+import { limits } from "../base/limits.ts";
+import { utf8Bytes } from "../base/text.ts";
+import { MAX_ATTRIBUTES } from "./attributes.ts";
+import { RESENT_ATTRIBUTE } from "./resent.ts";
+
+/** On the notification of each event but the first of its chain. */
+export const DEPTH_ATTRIBUTE = "todoke_depth";
+
+/**
+ * Which event of its chain this is, from 1.
+ *
+ * After a notification without room for the depth, the rest of the chain has `unknown`, and Lambda
+ * counts it. If the next event started at 1, its follow-up would remove Lambda's count. A loop would
+ * then lose both counts in each round.
+ */
+export type Depth = number | "unknown";
+
+export const FIRST = 1;
+
+export const nextDepth = (depth: Depth): Depth => (depth === "unknown" ? depth : depth + 1);
+
+/** Any producer can set the attributes, so other values are ignored. */
+export function readDepth(value: unknown): Depth | undefined {
+  if (value === "unknown") return value;
+  const isPlain = typeof value === "string" || typeof value === "number";
+  return isPlain && /^[1-9]\d{0,5}$/.test(String(value)) ? Number(value) : undefined;
+}
+
+/** Where an event is in its chain, if it is not the first. */
+export interface PlaceInChain {
+  readonly depth: Depth;
+  /** The type of the event before it. */
+  readonly causeType: string;
+}
+
+type Texts = Readonly<Record<string, string | undefined>>;
+
+/** A notification that has room for the depth, and does not have it, is the first of its chain. */
+export const depthOfNotification = (body: string, attributes: Texts): Depth =>
+  readDepth(attributes[DEPTH_ATTRIBUTE]) ?? (hadRoom(body, attributes) ? FIRST : "unknown");
+
+/** For the attribute, and for a subject, which raw delivery leaves out. */
+const ROOM_BYTES = 25 + 300;
+
+function hadRoom(body: string, attributes: Texts): boolean {
+  const published = Object.entries(attributes).filter(([name]) => name !== RESENT_ATTRIBUTE);
+  if (published.length >= MAX_ATTRIBUTES || DEPTH_ATTRIBUTE in attributes) return false;
+  let bytes = utf8Bytes(body);
+  for (const [name, value = ""] of published) bytes += utf8Bytes(`${name}String${value}`);
+  // If the topic has another limit, only the consumer knows it. The consumer then warns.
+  const isJustBelow = (limit: number) => bytes <= limit && bytes + ROOM_BYTES > limit;
+  return !isJustBelow(limits.notificationBytes) && !isJustBelow(limits.storedNotificationBytes);
+}
+
+/**
+ * A component's queue can subscribe to the topic of another. The notification then becomes the next
+ * event of its chain.
+ *
+ * @returns undefined if nothing shows that Todoke has published the message
+ */
+export function placeAfterNotification(body: string, attributes: Texts): PlaceInChain | undefined {
+  const { event_id, event_type } = attributes;
+  if (event_id === undefined || event_type === undefined) return undefined;
+  // Other producers use these two attributes as well.
+  if (!(DEPTH_ATTRIBUTE in attributes) && !body.startsWith('{"event_id":')) return undefined;
+  return { depth: nextDepth(depthOfNotification(body, attributes)), causeType: event_type };
+}
