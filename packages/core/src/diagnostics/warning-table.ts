@@ -190,10 +190,10 @@ const subscribers = {
     `A retry has sent ${type} with another id than before, so the consumer applies both. Build the id only from the notification and the result of remember()`,
   /** See [chains that Todoke cannot count](subscribers.md#chains-that-todoke-cannot-count). */
   depth_unknown: () =>
-    "This notification or an earlier one has no room for the depth of its chain, so Lambda may stop steady follow-ups as a loop. Return at most seven attributes from notify(), or five with a trace, and stay 1 KiB below the size limit",
+    "This notification or an earlier one has no room for the depth of its chain, so Lambda may stop steady follow-ups as a loop. Return at most seven attributes from notify(), or five with a trace. If its size is near the limit, send less",
   /** See [chains that Todoke cannot count](subscribers.md#chains-that-todoke-cannot-count). */
   follow_up_without_depth: ({ type }: Parts<"type">) =>
-    `The message of ${type} has no room for the depth of its chain, so Lambda may stop steady follow-ups as a loop. Pass at most nine attributes to send(), and stay 4 KiB below the queue's size limit`,
+    `The message of ${type} has no room for the depth of its chain, so Lambda may stop steady follow-ups as a loop. Pass at most nine attributes to send(). If its size is near the queue's limit, send less`,
   /** The rows are written. This is logged for each event. */
   failed_after_once: ({ cause }: Parts<"cause">) =>
     `The handler failed after once() had committed, and is not called again. Await all other work, then call once(). ${cause}`,
