@@ -118,7 +118,8 @@ const followUps = async () => {
   );
   return [sent.map(({ event_id }: { event_id: string }) => event_id), sent_count];
 };
-const causeOf = (eventId: string) => JSON.stringify({ event_id: eventId, event_type: "noted" });
+const causeOf = (eventId: string, depth?: number) =>
+  JSON.stringify({ event_id: eventId, event_type: "noted", depth });
 
 test.each([
   ["attributes", () => queueRecord(event(), { attributes: inject() })],
@@ -248,8 +249,8 @@ test("handlers that run at once each name their own event, and a late send names
     messageAttributes.todoke_caused_by?.stringValue,
   ]);
   expect(Object.fromEntries(causes)).toEqual({
-    "after 注文 𠮷": causeOf("注文 𠮷"),
-    [`after ${id}`]: causeOf(id),
+    "after 注文 𠮷": causeOf("注文 𠮷", 2),
+    [`after ${id}`]: causeOf(id, 2),
     late: undefined,
   });
 });

@@ -1,6 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { defineEvent, NotYet } from "@todoke/core";
 import { processBatch } from "@todoke/core/consumer/process";
+import { followUpHashOf } from "@todoke/core/dead-letters/follow-ups";
 import { packMessage } from "@todoke/core/dead-letters/items";
 import { closed, type DeadLetterRow } from "@todoke/core/dead-letters/row";
 import { updateDeadLetters } from "@todoke/core/dead-letters/table";
@@ -59,6 +60,17 @@ const close = (id: string, action: "recorded" | "discarded") => {
   const decide = (row?: DeadLetterRow) => row && { after: closed(row, { at, action }) };
   return updateDeadLetters([id], decide, () => 30_000, world.host);
 };
+
+test.each([undefined, 2, "unknown"])(
+  "with the depth %s, the hash is that of version 0.6",
+  (depth) => {
+    const todoke_caused_by = JSON.stringify({ event_id: "O-1", event_type: "ordered", depth });
+    const record = queueRecord("{}", { attributes: { todoke_caused_by } });
+    expect(followUpHashOf({ record, body: "{}" })).toBe(
+      "81a43839e4f1776e79fabceff165599add21b08bec83770f8619432f77626a99",
+    );
+  },
+);
 
 describe.each([
   ["FIFO", { groupId: "account" }],
@@ -211,6 +223,8 @@ describe.each([
     await deliver(...first);
     await close(first[0]?.messageId ?? "", "discarded");
     expect(await deliver(...attempt())).toEqual(["skipped", "skipped"]);
+    const todoke_caused_by = '{"event_id":"O-1","event_type":"ordered","depth":2}';
+    expect(await deliver(followUp(move(-100), { todoke_caused_by }))).toEqual(["skipped"]);
   });
 
   test.each([

@@ -140,21 +140,28 @@ test("a FIFO group keeps its order through failures, and blocks no other group",
   expect(done("b")).toEqual(["b1", "b2"]);
 });
 
-test("chains of different lengths get their own invocations, and keep the order of a FIFO group", async () => {
-  const chains = { functionName: "consumer", onStopped: () => {} };
-  const queue = await serve(FAIL_FIRST_TIME, { fifo: true, startPaused: true, chains });
-  for (const [body, invocations] of [
-    ["a1", 1],
-    ["a2!", 2],
-    ["a3", 1],
-    ["b1", 1],
-  ] as const) {
-    await queue.sendInChain(body, invocations);
-  }
+test.each([
+  [15, [["a1", "a2", "a3"]], [], ["Lineage=consumer:16"]],
+  [16, [], [["a1", "a2", "a3"]], []],
+])("a whole batch has its highest count, which is %i", async (count, invoked, dropped, passed) => {
+  const stopped: string[][] = [];
+  const lineages: unknown[] = [];
+  const queue = await serve("() => undefined", {
+    fifo: true,
+    startPaused: true,
+    redeliverySeconds: undefined,
+    onAnswer: ({ traceHeader }) => void lineages.push(traceHeader?.split(";").at(-1)),
+    chains: {
+      functionName: "consumer",
+      onStopped: (records) => stopped.push(records.map(({ body }) => body)),
+    },
+  });
+  await queue.send("a1");
+  await queue.sendInChain("a2", count);
+  await queue.sendInChain("a3", 1);
   queue.resume();
-  await queue.drained();
-  const bodies = queue.batches.map((batch) => batch.map(([body]) => body).join());
-  expect(bodies.filter((one) => one !== "b1")).toEqual(["a1", "a2!", "a2!", "a3"]);
+  const bodies = () => queue.batches.map((batch) => batch.map(([body]) => body));
+  await expect.poll(() => [bodies(), stopped, lineages]).toEqual([invoked, dropped, passed]);
 });
 
 test("a batch waits for its window, and closes at once when it is full", async () => {

@@ -23,6 +23,8 @@ export interface Message {
   readonly group?: string;
   /** Set if it was sent with `tx`: how that transaction has ended, or that it committed in another table. */
   readonly sentIn?: "commit" | "rollback" | "other table" | undefined;
+  /** Its place in its chain. */
+  readonly depth?: number | undefined;
 }
 
 export interface Run {
@@ -142,12 +144,12 @@ async function deliver(
       },
     }),
   );
-  const records = batch.map(({ events, id, receives, group, stamp }) => {
+  const records = batch.map(({ events, id, receives, group, stamp, depth }) => {
     const bodies = events.map(({ type, ...data }) => ({ type, data }));
     // Each copy and each delivery has another trace and another cause. Neither may change a result.
     const attributes = {
       traceparent: `00-${randomUUID().replaceAll("-", "")}-b7ad6b7169203331-01`,
-      todoke_caused_by: JSON.stringify({ event_id: randomUUID(), event_type: "cause" }),
+      todoke_caused_by: JSON.stringify({ event_id: randomUUID(), event_type: "cause", depth }),
     };
     const options = {
       messageId: id,
@@ -221,6 +223,10 @@ export async function observe({ aws, postgres }: SqlWorld): Promise<Observed> {
   for (const { attributes } of aws.asked) {
     const { notification } = Object(inbox.find(({ event_id }) => event_id === attributes.event_id));
     expect(attributes.traceparent, "the trace of a copy").toBe(notification.attributes.traceparent);
+    expect(attributes.todoke_depth, "the depth").toMatch(/^(2|16)$/);
+    expect(attributes.todoke_depth, "the depth of a copy").toBe(
+      notification.attributes.todoke_depth,
+    );
   }
   // On a standard queue, the sweeper would publish these.
   const pending = inbox

@@ -5,6 +5,8 @@ export interface Event {
   readonly id: string;
   readonly purse: string;
   readonly coins: number;
+  /** Of its message. */
+  readonly depth?: number | undefined;
 }
 
 export interface State {
@@ -84,10 +86,11 @@ const rules = {
 const at = (rows: State["rows"], key: string): number => rows[key] ?? 0;
 
 /** Takes one event. One that would wait becomes a dead letter, as at its last try. */
-export function take(state: State, { type, id, purse, coins }: Event): State {
+export function take(state: State, { type, id, purse, coins, depth = 2 }: Event): State {
   const content = `${type} ${purse} ${coins}`;
   const receipt = state.receipts[id];
   if (receipt === content) return state;
+  if (depth > 16) return { ...state, deadLetters: [...state.deadLetters, `${id} chain_too_long`] };
   const isMismatch = receipt !== undefined && type !== "invalid";
   const decision: Decision = isMismatch
     ? "payload_mismatch"

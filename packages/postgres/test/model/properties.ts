@@ -49,22 +49,33 @@ const SENT_IN = [
   "other table",
 ] as const;
 
-/** Joins some events with the one before them into an array, and sends some messages with `tx`. */
+const DEPTHS = [undefined, 2, 2, 2, 2, 16, 16, 17];
+
+/**
+ * Joins some events with the one before them into an array, and sends some messages with `tx`. Some
+ * are at the end of a chain that is too long.
+ */
 const inMessages = (all: fc.Arbitrary<readonly Event[]>, group?: string) =>
   fc
     .tuple(
       all,
       fc.infiniteStream(fc.nat(3), { noHistory: true }),
       fc.infiniteStream(fc.constantFrom(...SENT_IN), { noHistory: true }),
+      fc.infiniteStream(fc.constantFrom(...DEPTHS), { noHistory: true }),
     )
-    .map(([some, draws, ends]) => {
+    .map(([some, draws, ends, depths]) => {
       const arrays: Event[][] = [];
       for (const event of some) {
         if (arrays.length === 0 || draws.next().value > 0) arrays.push([]);
         arrays.at(-1)?.push(event);
       }
       return arrays.map(
-        (events): Message => ({ events, sentIn: ends.next().value, ...(group && { group }) }),
+        (events): Message => ({
+          events,
+          sentIn: ends.next().value,
+          depth: depths.next().value,
+          ...(group && { group }),
+        }),
       );
     });
 
@@ -119,8 +130,8 @@ function withoutUnknownCommits({ messages }: Run, observed: Observed): Observed 
 
 /** The events of a rollback must have no effect at all. */
 const eventsOf = ({ messages }: Run) =>
-  messages.flatMap(({ events, sentIn }) =>
-    sentIn === undefined || sentIn === "commit" ? events : [],
+  messages.flatMap(({ events, sentIn, depth }) =>
+    sentIn === undefined || sentIn === "commit" ? events.map((one) => ({ ...one, depth })) : [],
   );
 
 const inOrder = ({ rows, notifications, deadLetters }: Observed): Observed => ({

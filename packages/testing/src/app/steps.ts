@@ -12,20 +12,23 @@ const stepMade = defineEvent({
     number: z.number().default(1),
     last: z.number().optional(),
     delaySeconds: z.number().optional(),
+    /** The components that get the steps in turn. */
+    components: z.array(z.string()).default([]),
+    /** For the notification of each odd step. */
+    attributes: z.record(z.string(), z.string()).default({}),
   }),
   eventId: ({ chain, number }) => `${chain}-${number}`,
-  notify: (step) => ({ body: { step } }),
+  notify: (step) => ({ body: { step }, attributes: step.number % 2 === 1 ? step.attributes : {} }),
 });
 
 export const consumer = createConsumer({ events: [stepMade] });
 
 export const stepper = createSubscriber<[typeof stepMade]>({
-  name: "stepper",
-  inbox: "StepperInbox",
   on: {
     "step.made": async ({ body: { step } }, { send }) => {
       if (step.number === step.last) return;
-      const options = { group: step.chain, delaySeconds: step.delaySeconds };
+      const to = step.components[step.number % step.components.length];
+      const options = { group: step.chain, delaySeconds: step.delaySeconds, ...(to && { to }) };
       await send(stepMade, { ...step, number: step.number + 1 }, options);
     },
   },

@@ -40,9 +40,12 @@ export async function startWhole({
     ...settings,
   });
   cleanup.defer(system.stop);
-  const iam = await createLocalIam(system.messaging, system.tables);
-  system.gateway.onCall(iam.onCall);
-  cleanup.defer(iam.assertNoDenials);
+  // These policies are those of one component. They would deny each call of a second one.
+  if (system.components.length === 1) {
+    const iam = await createLocalIam(system.messaging, system.tables);
+    system.gateway.onCall(iam.onCall);
+    cleanup.defer(iam.assertNoDenials);
+  }
   system.gateway.onCall(skipSweepersWait);
   const demo = startDemo(system);
   if (demo) demo.on = false;

@@ -1,0 +1,49 @@
+import { dryRun } from "@todoke/core/consumer/dry-run";
+import { order } from "@todoke/testing/domain";
+import { queueRecord } from "@todoke/testing/queue-record";
+import { useWorld } from "@todoke/testing/use-world";
+import { expect, test } from "vitest";
+import { startDeadLetterWorld } from "./dead-letter-world.ts";
+import { subscribe } from "./subscriber-queue.ts";
+
+const world = useWorld(startDeadLetterWorld);
+
+const atDepth = (depth: number) => ({
+  todoke_caused_by: JSON.stringify({ event_id: "C-1", event_type: "cart.closed", depth }),
+});
+async function deliver(id: string, depth: number) {
+  await world.put(world.messaging.events.url, JSON.stringify(order(id)), atDepth(depth));
+  await world.process();
+}
+
+test.each(["a job", "SQS"])("a redrive by %s starts the count of a chain again", async (way) => {
+  await deliver(way, 17);
+  const deadLetters = await world.list();
+  expect(deadLetters).toMatchObject([{ event_id: way, reason: "chain_too_long" }]);
+  if (way === "SQS") await world.redriveWithSqs().then(() => world.process());
+  else await world.job("dead_letters.redrive", { message_ids: [deadLetters[0]?.message_id] });
+  expect(await world.list()).toEqual([]);
+  expect(world.acknowledged.all.map(({ attributes }) => attributes.todoke_depth)).toEqual([
+    undefined,
+  ]);
+  expect(await world.rows.inbox(way)).toMatchObject({
+    source: { caused_by: '{"event_id":"C-1","event_type":"cart.closed"}' },
+  });
+});
+
+test("the check of a corrected body has the result of its redrive", async () => {
+  const todokeDryRun = queueRecord(order("O-1"), { attributes: atDepth(17) });
+  expect(await dryRun({ todokeDryRun }, () => 30_000, world.processor)).toMatchObject({
+    events: [{ result: "valid" }],
+  });
+});
+
+test("a replay keeps the depth", async () => {
+  await deliver("O-2", 9);
+  const mail = await subscribe(world, "Mail");
+  const events = { from: "2020-01-01T00:00:00.000Z" };
+  await world.post("/jobs", { action: "subscriber.replay", subscriber: "Mail", events });
+  expect((await mail.take()).map(({ Body = "" }) => JSON.parse(Body))).toMatchObject([
+    { MessageAttributes: { todoke_depth: { Value: "9" } } },
+  ]);
+});
