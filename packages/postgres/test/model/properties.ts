@@ -49,35 +49,28 @@ const SENT_IN = [
   "other table",
 ] as const;
 
-const DEPTHS = [undefined, 2, 2, 2, 2, 16, 16, 17];
+/** For one stream. Several streams of a tuple would all draw the same random numbers. */
+const choices = fc.record({
+  joins: fc.constantFrom(false, false, false, true),
+  sentIn: fc.constantFrom(...SENT_IN),
+  depth: fc.constantFrom(undefined, 2, 2, 2, 2, 16, 16, 17),
+});
 
 /**
  * Joins some events with the one before them into an array, and sends some messages with `tx`. Some
  * are at the end of a chain that is too long.
  */
 const inMessages = (all: fc.Arbitrary<readonly Event[]>, group?: string) =>
-  fc
-    .tuple(
-      all,
-      fc.infiniteStream(fc.nat(3), { noHistory: true }),
-      fc.infiniteStream(fc.constantFrom(...SENT_IN), { noHistory: true }),
-      fc.infiniteStream(fc.constantFrom(...DEPTHS), { noHistory: true }),
-    )
-    .map(([some, draws, ends, depths]) => {
-      const arrays: Event[][] = [];
-      for (const event of some) {
-        if (arrays.length === 0 || draws.next().value > 0) arrays.push([]);
-        arrays.at(-1)?.push(event);
-      }
-      return arrays.map(
-        (events): Message => ({
-          events,
-          sentIn: ends.next().value,
-          depth: depths.next().value,
-          ...(group && { group }),
-        }),
-      );
-    });
+  fc.tuple(all, fc.infiniteStream(choices, { noHistory: true })).map(([some, draws]) => {
+    const messages: (Message & { readonly events: Event[] })[] = [];
+    for (const event of some) {
+      const { joins, sentIn, depth } = draws.next().value;
+      if (messages.length === 0 || !joins)
+        messages.push({ events: [], sentIn, depth, ...(group && { group }) });
+      messages.at(-1)?.events.push(event);
+    }
+    return messages;
+  });
 
 const callFault = fc.constantFrom("fail", "lose answer", "lose answer", "conflict", "crash");
 const faultsOfDelivery: fc.Arbitrary<Faults> = fc.record(
