@@ -108,7 +108,6 @@ const lostRows = {
   last_at: began,
 };
 const definitions = {
-  deployed_at: began,
   types: [{ type: "order.paid", aliases: ["order.settled"], has_notification: true, since: began }],
 };
 /** Mail's last report. It is newer than the definition. */

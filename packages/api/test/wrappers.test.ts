@@ -1,16 +1,18 @@
 import { createProber } from "@todoke/api/health/read/prober";
+import { flags } from "@todoke/core/ops/kinds";
+import { getOpsRow } from "@todoke/core/ops/store";
 import { sendMessages, toMessage } from "@todoke/local/system/producer";
 import { createOperationsContext } from "@todoke/local/web/web";
-import { app, appFile } from "@todoke/testing/app/app";
+import { app, appFile, giftsApp } from "@todoke/testing/app/app";
 import { startWhole } from "@todoke/testing/app/whole";
 import { order } from "@todoke/testing/domain";
 import { expect, onTestFinished, test } from "vitest";
 
 const module = appFile("wrapped.ts");
 
-async function start(wrapper: string) {
+async function start(wrapper: string, subscribers = {}) {
   const whole = await startWhole({
-    app: { ...app, consumer: { module, export: wrapper } },
+    app: { ...app, subscribers, consumer: { module, export: wrapper } },
     concurrency: 1,
     sweepIntervalSeconds: 600,
   });
@@ -41,6 +43,20 @@ test.each(["readsFirst", "passesRecords"])(
     expect(batchSizes.slice(3)).not.toContain(0);
   },
 );
+
+test("the sweeper does not invoke a healthy consumer, and the definitions are stored", async () => {
+  const { system, batchSizes } = await start("readsFirst", giftsApp.subscribers);
+  const message = toMessage(JSON.stringify(order("O-1")));
+  await sendMessages(system.clients.sqs, system.messaging.events.url, [message]);
+  await expect.poll(() => system.notifications.count).toBe(1);
+  for (let run = 0; run < 3; run++) {
+    system.clock.advance(60_000);
+    expect(await system.sweeper.run()).toMatchObject({ kind: "returned" });
+  }
+  expect(batchSizes).toEqual([1]);
+  const stored = await getOpsRow(flags.definitions, createOperationsContext(system));
+  expect(stored?.types).toContainEqual(expect.objectContaining({ type: "order.placed" }));
+});
 
 test("a correction is checked through a wrapper that reads Records[0]", async () => {
   const { system, ask } = await start("readsFirst");

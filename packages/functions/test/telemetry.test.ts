@@ -2,6 +2,9 @@ import { join } from "node:path";
 import { noCache } from "@todoke/api/base/cache";
 import { readTypeFigures } from "@todoke/api/figures/by-type";
 import { readFigures } from "@todoke/api/health/metrics";
+import { toItem } from "@todoke/core/dynamodb/attribute-value";
+import { flags } from "@todoke/core/ops/kinds";
+import { getOpsRow, opsKey, opsTableOf, putOpsItem } from "@todoke/core/ops/store";
 import { probeEvent } from "@todoke/core/telemetry/probe";
 import { wirePublishing } from "@todoke/core/wiring/publishing";
 import { pass } from "@todoke/local/faults/gateway";
@@ -165,6 +168,35 @@ test.each(["WARN", "ERROR", "FATAL"])("metrics arrive at Lambda's log level %s",
   await expect
     .poll(() => consumer.log.map((line) => JSON.parse(line)))
     .toMatchObject([{ _aws: { CloudWatchMetrics: [{ Namespace: "Todoke" }] }, Recorded: 1 }]);
+});
+
+const ops = () => opsTableOf(world.direct, world.host.tables.Ops);
+const storedTypes = async () => (await getOpsRow(flags.definitions, ops()))?.types;
+
+test("the first batch replaces the stored definitions, and an unchanged one keeps its time", async () => {
+  const since = "2020-01-01T00:00:00.000Z";
+  const kept = { type: "season.planned", aliases: [], has_notification: true, since };
+  // As version 0.6 stores them.
+  const columns = { deployed_at: since, types: [kept, { ...kept, type: "removed" }] };
+  await putOpsItem({ ...opsKey(flags.definitions), ...toItem(columns, "Ops") }, ops());
+  const consumer = await startConsumer({}, "gifts");
+  await consumer.process({ type: "season.opened", data: { id: "defined" } });
+  const types = await storedTypes();
+  expect(types?.filter((one) => one.since === since)).toEqual([kept]);
+  expect(types?.map(({ type }) => type)).toContain("season.opened");
+});
+
+test("a probe stores the definitions too, and a consumer on a shared topic removes them", async () => {
+  await (await startConsumer()).probe([]);
+  expect((await storedTypes())?.map(({ type }) => type)).toContain("order.placed");
+  await (await startConsumer({ TODOKE_TOPIC_USE: "shared" })).process(order("shared"));
+  expect(await storedTypes()).toBeUndefined();
+});
+
+test("a batch succeeds if the definitions cannot be stored", async () => {
+  const fault = world.faults.add({ operation: "UpdateItem", fault: { kind: "refuse" } });
+  onTestFinished(() => fault.remove());
+  await (await startConsumer()).process(order("without-ops"));
 });
 
 test("a probe learns which types are not left to a wildcard", async () => {

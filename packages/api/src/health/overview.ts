@@ -5,7 +5,6 @@ import { noCache } from "../base/cache.ts";
 import type { HealthContext, ScheduleContext } from "../base/context.ts";
 import type * as c from "../contract.ts";
 import { readGroups } from "../dead-letters/groups.ts";
-import type { Facts } from "./facts.ts";
 import { judgeSubscriberQueue } from "./judge/give-ups.ts";
 import { compareSubscribers } from "./judge/handlers.ts";
 import { judge } from "./judge/judge.ts";
@@ -30,9 +29,7 @@ export async function readOverview(
   query: c.OverviewQuery,
   sources: Sources,
   context: HealthContext,
-): Promise<
-  Pick<Facts, "definitions"> & { readonly overview: c.Overview; readonly ignored: IgnoredReading }
-> {
+): Promise<{ readonly overview: c.Overview; readonly ignored: IgnoredReading }> {
   const [store, first] = await Promise.all([
     required(sources.openMemory()),
     readFirstRound(query, sources, context),
@@ -42,7 +39,7 @@ export async function readOverview(
   const { pipeline, subscribers = [] } = overview;
   const parts = [pipeline.consumer, pipeline.publishing, ...subscribers.map((one) => one.progress)];
   await store.save(memory, parts.some(hasWork));
-  return { overview, ignored: first.ignored, definitions: first.definitions };
+  return { overview, ignored: first.ignored };
 }
 
 const hasWork = (progress: c.Progress | undefined): boolean => Boolean(progress?.waiting);

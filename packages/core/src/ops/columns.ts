@@ -123,18 +123,14 @@ export interface DefinedType {
 }
 
 export interface StoredDefinition extends DefinedType {
-  /** The deploy that has brought it in this form, ISO 8601. */
+  /** When the consumer first had it in this form, ISO 8601. */
   readonly since: string;
 }
 
-/** What the consumer has told the sweeper. */
+/** Version 0.6 also stores `deployed_at` and `again_at`. After a rollback, its sweeper replaces the row. */
 export interface DefinitionsColumns {
-  /** Missing if the consumer did not say, or if others may publish to its topic. */
+  /** Missing if others may publish to the consumer's topic. */
   readonly types?: readonly StoredDefinition[] | undefined;
-  /** The deploy that was asked, ISO 8601. */
-  readonly deployed_at: string;
-  /** When to ask that deploy again, in epoch milliseconds. */
-  readonly again_at?: number | undefined;
 }
 
 /**

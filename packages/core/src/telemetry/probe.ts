@@ -29,7 +29,7 @@ export interface Probe {
   readonly remember?: boolean | undefined;
   /** Event types that a wildcard has ignored. The consumer answers with `handledTypes`. */
   readonly types?: readonly string[] | undefined;
-  /** The consumer answers only with its definitions, and tests no database. */
+  /** The consumer answers only with its definitions, and tests no database. The sweeper of 0.6 asks this. */
   readonly definitions?: boolean | undefined;
 }
 

@@ -47,7 +47,7 @@ export function createThrottle(clock: Clock, neededMilliseconds: number, repeatM
 
 interface Update extends Omit<UpdateItemInput, "TableName" | "Key" | "ExpressionAttributeValues"> {
   /** Plain values. Undefined ones are left out. */
-  readonly values: Readonly<Record<string, unknown>>;
+  readonly values: Readonly<Record<string, unknown>> | undefined;
 }
 
 /**
@@ -65,7 +65,7 @@ export const updateReport = (
     new UpdateItemCommand({
       TableName: tableName,
       Key: opsKey(row),
-      ExpressionAttributeValues: toItem(values, "Ops"),
+      ExpressionAttributeValues: values && toItem(values, "Ops"),
       ...input,
     }),
     { abortSignal },

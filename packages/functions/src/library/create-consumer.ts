@@ -8,6 +8,7 @@ import { assertOnError } from "@todoke/core/diagnostics/on-error";
 import { endProcess, mayBeBroken } from "@todoke/core/hooks/background-errors";
 import { assertTextBodies } from "@todoke/core/messages/message";
 import { definedTypesOf } from "@todoke/core/subscriber/mismatches";
+import { createDefinitionsReporter } from "@todoke/core/telemetry/definitions";
 import {
   type ProbeAnswer,
   probeDynamoDb,
@@ -75,6 +76,10 @@ export function createConsumer(options: ConsumerOptions): ConsumerHandler {
   });
   const published = () => ({ definitions: definedTypesOf(events), topicUse });
   logStart("consumer", published);
+  const reportDefinitions = createDefinitionsReporter(
+    consumer.ops,
+    topicUse === undefined ? definedTypesOf(events) : undefined,
+  );
   const ops = { dynamodb, tableName: tables.Ops, keys: ["kind", "id"] };
   const handler: ConsumerHandler = async (event, context) => {
     const { timeLeft, clockError } = await invocationTime(context, ops, warn);
@@ -99,6 +104,8 @@ export function createConsumer(options: ConsumerOptions): ConsumerHandler {
         consumer.recorder.recheckDatabases(timeLeft),
         probe.check ? reachAsConsumer(inbox) : undefined,
         counters.flushIfDue(timeLeft),
+        // So an open dashboard learns of a deploy before the next event. `todoke check` has no effect.
+        !probe.check && reportDefinitions(timeLeft),
         probe.remember && saveNeedsRecord(dynamodb, tables.Ops, event.Records.length > 0),
       ]);
       const handledTypes = probe.types?.filter(
@@ -110,10 +117,13 @@ export function createConsumer(options: ConsumerOptions): ConsumerHandler {
     // An uncaught exception in an earlier invocation may have broken a client of the app. If this
     // batch fails too, the process ends below, and Lambda starts a new one.
     const wasSuspect = mayBeBroken();
-    const result =
+    // Beside the batch and not after it, so that the subscribers' reports are newer than the definitions.
+    const [result] = await Promise.all([
       clockError === undefined
-        ? await consumer.handle(event.Records, timeLeft)
-        : await retryUnread(event.Records, clockError, timeLeft, consumer);
+        ? consumer.handle(event.Records, timeLeft)
+        : retryUnread(event.Records, clockError, timeLeft, consumer),
+      reportDefinitions(timeLeft),
+    ]);
     reportBatch(result, context.awsRequestId, performance.now() - begun);
     if (wasSuspect && result.events.some(mayBeFaultOfProcess)) await endProcess();
     return {

@@ -2,7 +2,6 @@
 import { recordDeploy } from "@todoke/api/activity/deploys";
 import { within } from "@todoke/api/base/deadline";
 import { applyWaitingRequest } from "@todoke/api/health/consumer";
-import { askForDefinitions } from "@todoke/api/scheduled/definitions";
 import { recheckDroppedEvents } from "@todoke/api/scheduled/dropped-events";
 import { createRetryCleaner } from "@todoke/api/scheduled/expired-retries";
 import { trackIgnoredTypes } from "@todoke/api/scheduled/ignored-types";
@@ -86,12 +85,6 @@ export function sweeperTasks(timeLeft: TimeLeft): Task[] {
       after: "overview",
       logsAs: "alert not sent",
       run: async () => read && alert && inTime(alert(read.overview, timeLeft)),
-    },
-    {
-      name: "definitions",
-      after: "overview",
-      logsAs: "definitions not read",
-      run: async () => read && inTime(askForDefinitions(read, operations)),
     },
     {
       name: "ignored types",

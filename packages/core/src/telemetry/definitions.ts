@@ -1,0 +1,71 @@
+// The consumer stores its definitions, and the overview compares them with the subscribers' handlers.
+// The sweeper must not ask for them: an app's wrapper may fail on a probe, and that fires ConsumerErrors.
+import { isDeepStrictEqual } from "node:util";
+import { isoTime, type TimeLeft } from "../base/time.ts";
+import type { DefinedType } from "../ops/columns.ts";
+import { flags } from "../ops/kinds.ts";
+import { readOpsItem } from "../ops/store.ts";
+import {
+  createThrottle,
+  type ReportTable,
+  TIMEOUT_MILLISECONDS,
+  updateReport,
+} from "./reporting.ts";
+
+/** Without this pause, every batch would wait a second for a table that does not answer. */
+const RETRY_MILLISECONDS = 10_000;
+
+/**
+ * A process makes one call, and a second one if a deploy has changed the definitions.
+ *
+ * @param types undefined if others may publish to the topic, because no comparison is possible then
+ * @returns a function that stores them, until that has succeeded once. It never throws.
+ */
+export function createDefinitionsReporter(
+  table: ReportTable,
+  types: readonly DefinedType[] | undefined,
+) {
+  const throttle = createThrottle(table.clock, TIMEOUT_MILLISECONDS + 200, RETRY_MILLISECONDS);
+  let isSaved = false;
+  return async (timeLeft: TimeLeft): Promise<void> => {
+    if (isSaved) return;
+    await throttle(timeLeft, async (now) => {
+      await save(table, types, isoTime(now));
+      isSaved = true;
+    });
+  };
+}
+
+async function save(
+  table: ReportTable,
+  types: readonly DefinedType[] | undefined,
+  since: string,
+): Promise<void> {
+  const abortSignal = AbortSignal.timeout(TIMEOUT_MILLISECONDS);
+  const update = (UpdateExpression: string, values?: Record<string, unknown>) =>
+    updateReport(
+      table,
+      flags.definitions,
+      {
+        UpdateExpression,
+        ExpressionAttributeNames: { "#types": "types" },
+        ReturnValues: "ALL_NEW",
+        values,
+      },
+      abortSignal,
+    );
+  if (types === undefined) {
+    await update("REMOVE #types");
+    return;
+  }
+  const { Attributes = {} } = await update("SET #types = if_not_exists(#types, :types)", {
+    ":types": types.map((one) => ({ ...one, since })),
+  });
+  const stored = readOpsItem(flags.definitions, Attributes).types;
+  // An unchanged definition keeps its time. With a new one, its open problem would seem to be over.
+  const next = types.map(
+    (one) =>
+      stored?.find(({ since: _, ...old }) => isDeepStrictEqual(old, one)) ?? { ...one, since },
+  );
+  if (!isDeepStrictEqual(next, stored)) await update("SET #types = :types", { ":types": next });
+}
