@@ -251,6 +251,38 @@ test("--once also runs, crashes and counts the component that a subscriber sends
   expect(alone.output).not.toContain("Warning");
 }, 240_000);
 
+test.each([
+  ["has no file", "absent", "src/absent"],
+  ["cannot be built", "unbuilt", "generated.ts"],
+  ["cannot start", "throws", "No rates"],
+])(
+  "--once leaves out a linked component that %s, and runs the others",
+  async (_, file, cause) => {
+    write("src/unbuilt.ts", 'export { handler } from "./generated.ts";');
+    write("src/throws.ts", 'throw new Error("No rates"); export const handler = () => {};');
+    write("src/idle.ts", subscriber("async () => {}"));
+    configure({
+      more: `const billing = new Todoke("Billing", { consumer: "src/${file}.handler" });
+      orders.subscribe("Forward", { handler: "src/idle.handler", link: [billing] });`,
+    });
+    const { output, ...summary } = await once("Orders --fresh --input orders.jsonl");
+    expect(summary).toMatchObject({
+      recorded: 6,
+      lost: 0,
+      subscribers: { Forward: { handled: 3 } },
+    });
+    expect(output.match(/^Warning: .*/gm)).toEqual([
+      expect.stringContaining("the linked component Billing cannot run"),
+    ]);
+    expect(output).toContain(cause);
+    expect(output).toMatch(/Components +Orders, Ledger +\(not running: Billing\)/);
+
+    const named = await todoke(app, "start Billing --once --input orders.jsonl").ended;
+    expect(named).toMatchObject({ status: 2, output: expect.stringContaining(cause) });
+  },
+  240_000,
+);
+
 test("--once does not count what a consumer sends as redriven", async () => {
   write(
     "src/fees.ts",

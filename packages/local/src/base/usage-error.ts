@@ -8,3 +8,12 @@ export class UsageError extends Error {
 
 export const messageOf = (error: unknown): string =>
   error instanceof Error ? error.message : String(error);
+
+/** A component other than the first cannot be read, built or started. `--once` goes on without it. */
+export class OtherComponentFailed extends UsageError {
+  readonly component: string;
+  constructor(component: string, cause: unknown) {
+    super(messageOf(cause), { cause });
+    this.component = component;
+  }
+}

@@ -8,9 +8,10 @@ import {
   componentsOf,
   declaredOf,
   defaultIdentity,
+  type Message,
   nameOf,
 } from "../base/app.ts";
-import { UsageError } from "../base/usage-error.ts";
+import { OtherComponentFailed, UsageError } from "../base/usage-error.ts";
 import { appNameOf } from "../lambda/functions.ts";
 import { waitingEvents } from "../system/ledger.ts";
 import { type Demo, startDemo } from "../system/producer.ts";
@@ -68,8 +69,11 @@ watch.unref();
 export interface Program extends Pick<SystemSettings, "bundler"> {
   /** What the user types, such as "npm start". */
   readonly command: string;
-  /** @throws UsageError */
-  app(flags: Flags): Promise<App>;
+  /**
+   * @param leftOut linked components that must not run
+   * @throws UsageError
+   */
+  app(flags: Flags, leftOut: readonly string[]): Promise<App>;
   /** Resolves to the folder of the built page. */
   page(): Promise<string>;
   /** Starts sending demo requests to the app's routes. `--once` does not. */
@@ -99,8 +103,8 @@ async function main(program: Program, args: readonly string[]): Promise<number> 
     return 0;
   }
   try {
-    const app = await program.app(flags);
-    return await (flags.once ? once(flags, app, program) : live(flags, app, program));
+    if (flags.once) return await once(flags, program);
+    return await live(flags, await program.app(flags, []), program);
   } catch (error) {
     const { code, port } = asObject(error);
     if (typeof port !== "number" || (code !== "EADDRINUSE" && code !== "EACCES")) throw error;
@@ -199,9 +203,34 @@ async function start(app: App, flags: Flags, bundler: Program["bundler"]): Promi
   });
 }
 
-async function once(flags: Flags, app: App, { command, bundler }: Program): Promise<number> {
-  const messages = messagesOf(flags, app);
-  system = await start(app, flags, bundler);
+/**
+ * The user has named one component, and its input may never reach a linked one. So if a linked component
+ * cannot run, the start begins again without it. The app is read again too, because its links change.
+ */
+async function startForOnce(flags: Flags, program: Program) {
+  const leftOut: string[] = [];
+  // Read only once, because the input can be a pipe.
+  let messages: readonly Message[] | undefined;
+  for (;;) {
+    try {
+      const app = await program.app(flags, leftOut);
+      messages ??= messagesOf(flags, app);
+      return { app, messages, started: await start(app, flags, program.bundler) };
+    } catch (error) {
+      if (!(error instanceof OtherComponentFailed) || leftOut.includes(error.component))
+        throw error;
+      print(
+        `Warning: the linked component ${error.component} cannot run, so a send to it fails. ${error.message}`,
+      );
+      leftOut.push(error.component);
+    }
+  }
+}
+
+async function once(flags: Flags, program: Program): Promise<number> {
+  const { command } = program;
+  const { app, messages, started } = await startForOnce(flags, program);
+  system = started;
   if (system.components.some(({ lambdaApi }) => lambdaApi.isPaused)) {
     throw new UsageError(`Nothing was sent. Open the dashboard with ${command}, or add --fresh.`);
   }

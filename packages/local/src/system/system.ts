@@ -14,7 +14,7 @@ import { createMovedClock, type MovedClock } from "../base/clock.ts";
 import { describeLateValues, fillIn, type Sources } from "../base/late-values.ts";
 import { namesOf, type Owners } from "../base/names.ts";
 import { openState, type State } from "../base/state.ts";
-import { messageOf } from "../base/usage-error.ts";
+import { messageOf, OtherComponentFailed, UsageError } from "../base/usage-error.ts";
 import { type LocalAws, startAws } from "../engines/aws.ts";
 import { type CloudWatch, startCloudWatch } from "../engines/cloudwatch.ts";
 import { keepPlainQueueName } from "../engines/plain-queue.ts";
@@ -201,7 +201,16 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
     one.rememberLink();
   }
 
-  const bundles = await bundling;
+  const bundles = await bundling.catch(async (error: unknown) => {
+    // The error of one build for all does not say whose function has failed.
+    for (const one of app.otherComponents ?? []) {
+      const alone = functionsOf({ ...app, ...one, otherComponents: [] });
+      await bundler(alone, bundleDirectory).catch((cause: unknown) => {
+        throw new OtherComponentFailed(nameOf(one), cause);
+      });
+    }
+    throw error;
+  });
   const warnOfTableNames = watchTableNames(app, onProblem);
   warnOfTableNames(bundles);
   warnOfMissingExports(app, bundles, onProblem);
@@ -253,7 +262,14 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
   });
 
   const running: RunningComponent[] = [];
-  for (const one of prepared) running.push(await one.start(functions));
+  for (const one of prepared) {
+    try {
+      running.push(await one.start(functions));
+    } catch (error) {
+      if (one.component === app || !(error instanceof UsageError)) throw error;
+      throw new OtherComponentFailed(nameOf(one.component), error);
+    }
+  }
   // `--once` checks the other subscribers at its end. Scripts read its log, and a subscriber that is
   // already running could log the first event before the consumer does.
   const checkAtStart = () => {

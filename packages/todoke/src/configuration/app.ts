@@ -11,6 +11,7 @@ import {
   identityOf,
   type Component as LocalComponent,
 } from "@todoke/local/base/app";
+import { OtherComponentFailed, UsageError } from "@todoke/local/base/usage-error";
 import { isPlain } from "../args/function-args.ts";
 import { type Choice, chooseComponents } from "./choose.ts";
 import { filesOf } from "./code.ts";
@@ -125,7 +126,15 @@ export async function toApp(
   const { readCode, readSettings, needed, reached } = reader;
   const component = await readComponent(first, configuration, reader);
   const otherComponents: LocalComponent[] = [];
-  for (const one of others) otherComponents.push(await readComponent(one, configuration, reader));
+  for (const one of others) {
+    try {
+      otherComponents.push(await readComponent(one, configuration, reader));
+    } catch (error) {
+      throw error instanceof UsageError
+        ? new OtherComponentFailed(one.resource.name, error)
+        : error;
+    }
+  }
   const { routes, unlinkedRoutes } = servesRoutes
     ? await readRoutes(declarations, {
         readCode,

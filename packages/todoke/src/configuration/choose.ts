@@ -12,6 +12,8 @@ export interface Choice {
    * that passes this test.
    */
   readonly followsLinksOf?: ((subscriber: string) => boolean) | undefined;
+  /** The links to these components are not followed. */
+  readonly leftOut?: readonly string[];
 }
 
 /**
@@ -21,7 +23,7 @@ export interface Choice {
  */
 export async function chooseComponents(
   { components, running, outputs }: Declarations,
-  { names, flagForOne, followsLinksOf }: Choice,
+  { names, flagForOne, followsLinksOf, leftOut = [] }: Choice,
 ): Promise<readonly [Component, ...Component[]]> {
   // A name that is used twice has a warning already.
   const all = components.filter(
@@ -42,6 +44,7 @@ export async function chooseComponents(
   }
   running.push(first, ...others);
   if (followsLinksOf) {
+    const usable = all.filter(({ resource }) => !leftOut.includes(resource.name));
     // The loop also reaches the components that it adds.
     for (const { consumer, subscribers } of running) {
       const senders: OwnFunction[] = [
@@ -50,7 +53,7 @@ export async function chooseComponents(
       ];
       for (const { resource } of senders) {
         const link = [await outputs.resolve(resource.args?.link)].flat();
-        const linked = all.filter((one) => link.includes(one.resource.instance));
+        const linked = usable.filter((one) => link.includes(one.resource.instance));
         running.push(...linked.filter((one) => !running.includes(one)));
       }
     }

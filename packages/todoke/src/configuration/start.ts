@@ -19,15 +19,21 @@ function choiceOf(name: string | undefined, flags: Flags): Choice {
   };
 }
 
+/** The app is read again for each component that is left out. Its warnings must not be repeated. */
+const printed = new Set<string>();
+
 /** @throws UsageError */
-async function readApp(name: string | undefined, flags: Flags) {
+async function readApp(name: string | undefined, flags: Flags, leftOut: readonly string[]) {
   const configuration = await runConfiguration(process.cwd(), flags.stage);
   try {
     // Before the checks of the app, because the user needs the types to write a missing handler.
     writeResourceTypes(configuration);
-    return await toApp(configuration, choiceOf(name, flags), !flags.once);
+    return await toApp(configuration, { ...choiceOf(name, flags), leftOut }, !flags.once);
   } finally {
-    for (const warning of configuration.declarations.warnings) print(warning);
+    for (const warning of configuration.declarations.warnings.difference(printed)) {
+      print(warning);
+      printed.add(warning);
+    }
   }
 }
 
@@ -37,7 +43,7 @@ export function startApp(args: readonly string[]): Promise<void> {
   const name = /^\w/.test(first) ? first : undefined;
   const program = {
     command: "npx todoke start",
-    app: (flags: Flags) => readApp(name, flags),
+    app: (flags: Flags, leftOut: readonly string[]) => readApp(name, flags, leftOut),
     page: async () => dirname(createRequire(import.meta.url).resolve("#page/index.html")),
   };
   return run(program, name === undefined ? args : rest);
