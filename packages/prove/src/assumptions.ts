@@ -1,7 +1,15 @@
 // What Todoke expects of AWS. The stand-ins behave as we have read it, so only AWS can confirm these.
 import { asObject } from "@todoke/core/base/object";
 import type { Invocation } from "./app/note.ts";
-import { CONSUMER, filteredTypes, keys, types, WEBHOOK } from "./app/payload.ts";
+import {
+  CONSUMER,
+  filteredTypes,
+  keys,
+  RETRY_AFTER_SECONDS,
+  types,
+  WEBHOOK,
+} from "./app/payload.ts";
+import { loopEnds, steadyFollowUps } from "./chains.ts";
 import {
   FILTERED,
   type PlannedEvent,
@@ -99,6 +107,63 @@ function quickRetries(evidence: Evidence): Verdict {
       ),
     ],
     held: `each function got a failed message again within ${Math.ceil(Math.max(...pauses.map(({ seconds }) => seconds)))} seconds`,
+  });
+}
+
+/** SQS counts a pause in whole seconds, and by its own clock. */
+const TOLERANCE_SECONDS = 1;
+
+function retryAfter(evidence: Evidence): Verdict {
+  const { end, waits, hasSettled } = evidence;
+  const faults = ["retry-after", "subscriber-retry-after"] as const;
+  const events = struckBy(evidence, ...faults).map((event) => {
+    const reader = event.fault === "retry-after" ? CONSUMER : subscriberOf[event.component];
+    const thrownAt = end.struck.get(event.id) ?? 0;
+    const next = invocationsWith(end, event, reader).find(({ startedAt }) => startedAt > thrownAt);
+    return { ...event, seconds: ((next?.startedAt ?? Infinity) - thrownAt) / 1_000 };
+  });
+  const early = events.filter(({ seconds }) => seconds < RETRY_AFTER_SECONDS - TOLERANCE_SECONDS);
+  const unfinished = named(
+    "not finished",
+    events.filter((event) => timesHandled(end, event) === 0),
+  );
+  // The visibility timeout explains a longer pause too. It begins a little before the throw.
+  const measured = events.filter(({ seconds }) => seconds < 0.9 * waits.visibilitySeconds);
+  const unmeasured = faults.filter((fault) => !measured.some((one) => one.fault === fault));
+  const shortest = Math.round(Math.min(...events.map(({ seconds }) => seconds)));
+  return verdict({
+    violations: [named("retried too early", early), hasSettled && unfinished],
+    untried: [
+      missingFaults(evidence, ...faults) ??
+        named("no retry before the visibility timeout", unmeasured),
+      unfinished,
+    ],
+    held: `${events.length} events asked for ${RETRY_AFTER_SECONDS} seconds, waited at least ${shortest}, and finished`,
+  });
+}
+
+function mergedTotal({ end, hasSettled }: Evidence): Verdict {
+  const written = plan.sales.filter((sale) => timesWritten(end, sale) > 0);
+  const expected = written.reduce((sum, { number = 0 }) => sum + number, 0);
+  const total = end.rows.get(keys.sales)?.n ?? 0;
+  const unwritten = named(
+    "not written",
+    plan.sales.filter((sale) => !written.includes(sale)),
+  );
+  const batchesOfSales = plan.sales.map((sale) => invocationsWith(end, sale));
+  const firstBatches = batchesOfSales.flatMap((batches) => batches.slice(0, 1));
+  const repeated = batchesOfSales.filter((batches) => batches.length > 1);
+  return verdict({
+    violations: [
+      total !== expected && `the total is ${total}, and must be ${expected}`,
+      hasSettled && unwritten,
+    ],
+    untried: [
+      unwritten,
+      new Set(firstBatches).size === firstBatches.length && "no batch had two new sales",
+      repeated.length === 0 && "no sale was delivered again",
+    ],
+    held: `${written.length} sales add up to ${total}, although ${repeated.length} were delivered again`,
   });
 }
 
@@ -277,6 +342,11 @@ export const assumptions: Judges = {
 
   "Lambda delivers failed messages again": unlessLate(redelivery),
   "quick retries come early": quickRetries,
+  "RetryAfter delays the retry": retryAfter,
+  "a mergeable total is exact": mergedTotal,
+  "steady follow-ups are not stopped": steadyFollowUps,
+  "a loop ends in a dead letter": ({ beforeActions, hasSettled }) =>
+    loopEnds(plan.loop, beforeActions, hasSettled),
 
   "the schedule starts the sweeper"(evidence) {
     const { end } = evidence;
@@ -327,6 +397,14 @@ export const assumptions: Judges = {
     });
   }),
 
+  "a redrive counts a loop from the start": afterAction(
+    "redrive",
+    ({ beforeActions, end, hasSettled }) =>
+      refusalOf(beforeActions, plan.loop.refused)
+        ? loopEnds(plan.redrivenLoop, end, hasSettled)
+        : notTried("the loop has left no dead letter"),
+  ),
+
   "a replay reaches one subscriber": afterAction("replay", (evidence) => {
     const { beforeActions, end } = evidence;
     const events = struckBy(evidence, "subscriber-gives-up");
@@ -359,5 +437,4 @@ export const assumptions: Judges = {
 
   "alarms fire and reach their address": "the alarms are deployed, but no address confirms them",
   "CloudFront passes the dashboard's requests on": "this stage has no CloudFront",
-  "Lambda counts a chain per message": "it needs a long chain of events",
 };

@@ -8,7 +8,7 @@ const LINES_PER_SOURCE = 8;
 const LINE_LENGTH = 500;
 
 /** The app's own errors, and the warning that its `load` writes notes. */
-const ON_PURPOSE = /The proof has|load_writes/;
+const ON_PURPOSE = /The proof has|RetryAfter|load_writes/;
 
 /** It does not throw. @returns a paragraph for each function or table that has errors */
 export async function collectErrors(stage: Stage): Promise<string[]> {
@@ -30,7 +30,7 @@ export async function collectErrors(stage: Stage): Promise<string[]> {
 
 async function readTables(stage: Stage): Promise<string[]> {
   const { inbox, deadLetters } = await takeSnapshot(stage);
-  const expected = [...planned, ...plan.mismatches];
+  const expected = [...planned, ...plan.mismatches, plan.loop.refused, plan.redrivenLoop.refused];
   return [
     ...deadLetters
       .filter((one) => !expected.some((to) => to.id === one.event_id && to.refusal === one.reason))

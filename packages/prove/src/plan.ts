@@ -1,5 +1,6 @@
 // The events that the proof sends, and what must become of each.
-import { type Fault, types } from "./app/payload.ts";
+import { type Fault, idIn, type Series, types } from "./app/payload.ts";
+import type { Waits } from "./waits.ts";
 
 export const components = ["standard", "fifo"] as const;
 export type Component = (typeof components)[number];
@@ -18,13 +19,20 @@ export interface PlannedEvent {
   readonly type: string;
   readonly group?: string | undefined;
   readonly fault?: Fault | undefined;
+  readonly number?: number;
   /** Undefined makes the payload invalid. */
   readonly text: string | undefined;
   /** The reason of the dead letter that it must become. */
   readonly refusal?: string;
 }
 
-const IN_LOAD: readonly unknown[] = ["die-before-commit", "throw", "give-up", "condition-fails"];
+const IN_LOAD: readonly unknown[] = [
+  "die-before-commit",
+  "throw",
+  "retry-after",
+  "give-up",
+  "condition-fails",
+];
 
 function event(component: Component, name: string, more: Partial<PlannedEvent> = {}): PlannedEvent {
   const group = component === "fifo" ? (more.group ?? name) : undefined;
@@ -97,6 +105,47 @@ const many = onBoth((component) =>
 // A copy of an event with a fault could repair it, and hide a lost retry.
 const healthy = many.filter(({ fault, refusal }) => !fault && !refusal);
 
+/** On FIFO, each has a group of its own. Behind another failure, its usual pause would grow. */
+const paused = onBoth((component) =>
+  (["retry-after", "subscriber-retry-after"] as const).map((fault) =>
+    event(component, fault, { fault }),
+  ),
+);
+
+const inSeries = (series: Series, number: number): PlannedEvent => ({
+  component: "standard",
+  id: idIn(series, number),
+  type: types[series],
+  number,
+  text: TEXT,
+});
+
+export const ORDERS_PER_SECOND = 3;
+
+/** The command sends each order, and the subscriber its label. */
+export const steadyTraffic = ({ steadySeconds }: Waits) =>
+  times(steadySeconds * ORDERS_PER_SECOND, (index) => ({
+    order: inSeries("order", index + 1),
+    label: inSeries("label", index + 1),
+  }));
+
+/** Todoke records so many events of one chain. Lambda allows about as many invocations. */
+export const LONGEST_CHAIN = 16;
+
+const loopFrom = (number: number) => ({
+  recorded: times(LONGEST_CHAIN, (index) => inSeries("loop", number + index)),
+  refused: { ...inSeries("loop", number + LONGEST_CHAIN), refusal: "chain_too_long" },
+});
+export type Loop = ReturnType<typeof loopFrom>;
+
+const sales = times(40, (index) => inSeries("sale", index + 1));
+
+/** A sale of the first half is followed by its own copy, and a later one by the copy of an earlier sale. */
+const salesWithCopies = sales.flatMap((one, index) => [
+  one,
+  sales[index - sales.length / 2] ?? one,
+]);
+
 export const plan = {
   first,
   alone,
@@ -104,9 +153,17 @@ export const plan = {
   /** A copy right behind its event can overlap with it. The copies at the end find it sent. */
   together: [
     ...followers,
+    ...paused,
     ...many.flatMap((one, index) => (healthy.includes(one) && index % 4 === 0 ? [one, one] : one)),
+    ...salesWithCopies,
     ...healthy,
+    ...sales,
+    inSeries("loop", 1),
   ],
+  sales,
+  loop: loopFrom(1),
+  /** It begins with the dead letter of `loop`. */
+  redrivenLoop: loopFrom(LONGEST_CHAIN + 1),
   webhook: event("standard", "webhook", { type: types.webhook }),
   /** It has a wrong signature. */
   forged: event("standard", "forged", { type: types.webhook }),
@@ -116,11 +173,12 @@ export const plan = {
   resent: onBoth((component) => event(component, "resent")),
 };
 
-/** Each id once, in the order of sending. */
+/** Each id once, in the order of sending. A series has a judge of its own, and is not here. */
 export const planned: readonly PlannedEvent[] = [
   ...first,
   ...alone,
   ...followers,
+  ...paused,
   ...many,
   plan.webhook,
   ...plan.resent,
@@ -132,10 +190,11 @@ export const valid = planned.filter(({ refusal }) => refusal === undefined);
 export const withFault = (...faults: readonly Fault[]): PlannedEvent[] =>
   planned.filter(({ fault }) => fault !== undefined && faults.includes(fault));
 
-export const payloadOf = ({ id, group, fault, text }: PlannedEvent): object => ({
+export const payloadOf = ({ id, group, fault, number, text }: PlannedEvent): object => ({
   id,
   group,
   fault,
+  number,
   text,
   big: BigInt(BIG),
 });

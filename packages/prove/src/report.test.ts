@@ -4,7 +4,7 @@ import { page } from "@todoke/testing/manual";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { keys } from "./app/payload.ts";
 import { guarantees } from "./guarantees.ts";
-import { BIG, plan, planned, subscriberOf, TEXT, valid, withFault } from "./plan.ts";
+import { BIG, plan, planned, steadyTraffic, subscriberOf, TEXT, valid, withFault } from "./plan.ts";
 import { exitStatus, judge, missingLines, toReport } from "./report.ts";
 import type { Evidence } from "./scenario.ts";
 import { takeStillSnapshot } from "./snapshot.ts";
@@ -24,6 +24,19 @@ const invocation = (reader: string, eventId: string, startedAt: number, copy?: o
   failed: [],
 });
 
+const traffic = steadyTraffic(onAws);
+const inSeries = [
+  ...traffic.flatMap(({ order, label }) => [order, label]),
+  ...plan.sales,
+  ...plan.loop.recorded,
+];
+const endOfLoop = (event_id: string) => ({
+  event_id,
+  reason: "chain_too_long",
+  status: "open",
+  detail: "proof.looped",
+});
+
 /** Each valid event was delivered once, written and handled. No fault has happened. */
 function calmRun(): Open {
   const letters = [...planned.filter(({ refusal }) => refusal), ...plan.mismatches];
@@ -31,20 +44,24 @@ function calmRun(): Open {
   const row = (pk: string, values: object) => [pk, { pk, ...values }] as const;
   const end = {
     rows: new Map([
-      ...valid.flatMap(({ id, component }) =>
+      ...[...valid, ...inSeries].flatMap(({ id, component }) =>
         ["consumer", subscriberOf[component]].map((one) => row(keys.event(one, id), counted)),
       ),
+      row(keys.sales, { n: 820 }),
       row(keys.total, { n: valid.filter(({ group }) => !group).length }),
     ]),
     inbox: new Map(
       valid.map(({ id }) => [id, { event_id: id, status: "sent", sent_at: sentAt, ttl }]),
     ),
     receipts: new Map(valid.map(({ id }) => [id, ["event_id"]])),
-    deadLetters: letters.map(({ id, refusal }) => ({
-      event_id: id,
-      reason: refusal,
-      status: "open",
-    })),
+    deadLetters: [
+      endOfLoop("loop-17"),
+      ...letters.map(({ id, refusal }) => ({
+        event_id: id,
+        reason: refusal,
+        status: "open",
+      })),
+    ],
     invocations: [
       ...valid.flatMap(({ id, component }) => [
         invocation("consumer", id, 1_000),
@@ -54,7 +71,7 @@ function calmRun(): Open {
         invocation("Filtered", id, 2_000),
       ),
     ],
-    struck: new Set(),
+    struck: new Map(),
   };
   return {
     history: [end],
@@ -92,6 +109,7 @@ test("a line whose fault did not happen is not tried", () => {
     "SNS delivers from an encrypted topic",
     "DynamoDB accepts the PartiQL of the mark",
     "a guard may have 299 operators",
+    "a loop ends in a dead letter",
     "a filter passes only its types",
     "a filter passes a type with a backslash",
     "a signed webhook is recorded",
@@ -129,7 +147,6 @@ test("the check, the removal and the actions must be tried, but no line that nee
     "SQS reports a delayed message",
     "alarms fire and reach their address",
     "CloudFront passes the dashboard's requests on",
-    "Lambda counts a chain per message",
   ]);
 });
 
@@ -199,7 +216,7 @@ test.for<[string, (run: Open) => unknown]>([
   ["nothing changes silently", (run) => (written(run).big = "9007199254740992")],
   [
     "outages are not the event's fault",
-    (run) => run.end.struck.add("fifo-sns-down") && deadLetter(run, "fifo-sns-down"),
+    (run) => run.end.struck.set("fifo-sns-down", 0) && deadLetter(run, "fifo-sns-down"),
   ],
   ["valid events are accepted", (run) => deadLetter(run, ID)],
   ["payloads expire", (run) => (run.end.inbox.get(ID).ttl = undefined)],
@@ -210,7 +227,8 @@ test.for<[string, (run: Open) => unknown]>([
   ],
   [
     "no stale decision",
-    (run) => run.end.struck.add("fifo-50") && run.end.rows.set(keys.changing("fifo-50"), { n: 10 }),
+    (run) =>
+      run.end.struck.set("fifo-50", 0) && run.end.rows.set(keys.changing("fifo-50"), { n: 10 }),
   ],
   ["nothing is dropped on a guess", (run) => run.end.deadLetters.pop()],
   ["DynamoDB accepts the PartiQL of the mark", (run) => (run.end.inbox.get(ID).status = "pending")],
@@ -225,13 +243,13 @@ test.for<[string, (run: Open) => unknown]>([
   [
     "quick retries come early",
     (run) =>
-      run.end.struck.add("standard-11") &&
+      run.end.struck.set("standard-11", 0) &&
       run.end.invocations.push(invocation("consumer", "standard-11", 201_000)),
   ],
   [
     "the schedule starts the sweeper",
     (run) => {
-      run.end.struck.add("standard-sns-down");
+      run.end.struck.set("standard-sns-down", 0);
       Object.assign(run.end.inbox.get("standard-sns-down"), { status: "pending", attempts: 1 });
     },
   ],
@@ -264,7 +282,7 @@ test.for<[string, (run: Open) => unknown]>([
 /** Each fault has happened, and each event that threw was delivered again after two seconds. */
 function struckRun(): Open {
   const run = calmRun();
-  run.end.struck = new Set(planned.map(({ id }) => id));
+  run.end.struck = new Map(planned.map(({ id }) => [id, 0]));
   for (const { id, fault, component } of withFault("throw", "subscriber-throws")) {
     const reader = fault === "throw" ? "consumer" : subscriberOf[component];
     run.end.invocations.push(invocation(reader, id, 4_000));
@@ -361,6 +379,104 @@ test.for<[string, string, (run: Open) => unknown]>([
   expect(lineOf(name, run)?.result).toBe("not tried");
 });
 
+const batch = (reader: string, ids: string[], startedAt: number) => ({
+  ...invocation(reader, "", startedAt),
+  deliveries: ids.map((eventId) => ({ eventId })),
+});
+
+/** Each of the first orders shares its batch with the label of the order before it. */
+const sharedBatches = (count: number) =>
+  traffic
+    .slice(0, count)
+    .flatMap(({ order }, index) => [
+      batch("consumer", [order.id, `label-${index}`], 5_000),
+      batch("StandardAll", [order.id], 5_000),
+    ]);
+
+/** Sales and orders have shared batches, and each `RetryAfter` has had its pause. */
+function busyRun(): Open {
+  const run = calmRun();
+  for (const { id, fault, component } of withFault("retry-after", "subscriber-retry-after")) {
+    run.end.struck.set(id, 3_000);
+    const reader = fault === "retry-after" ? "consumer" : subscriberOf[component];
+    run.end.invocations.push(invocation(reader, id, 23_000));
+  }
+  run.end.invocations.push(
+    ...sharedBatches(20),
+    batch("consumer", ["sale-1", "sale-2"], 6_000),
+    batch("consumer", ["sale-1"], 7_000),
+  );
+  return run;
+}
+const startedAt = (run: Open, time: number): Open[] =>
+  run.end.invocations.filter((one: Open) => one.startedAt === time);
+const unhandle = (id: string) => (run: Open) => run.end.rows.delete(keys.event("StandardAll", id));
+
+const STEADY = "steady follow-ups are not stopped";
+const LOOP = "a loop ends in a dead letter";
+const PAUSE = "RetryAfter delays the retry";
+const TOTAL = "a mergeable total is exact";
+
+test.for<[string, string, string, (run: Open) => unknown]>([
+  [STEADY, "failed", "stuck or lost: label-360", leaveUnwritten("label-360")],
+  [STEADY, "failed", "stuck or lost: order-9", unhandle("order-9")],
+  [STEADY, "failed", "a dead letter: label-9", (run) => deadLetter(run, "label-9")],
+  [STEADY, "failed", "more than once: label-9", (run) => (written(run, "label-9").n = 2)],
+  [STEADY, "not tried", "reached only 16", (run) => (run.end.invocations = sharedBatches(16))],
+  [
+    STEADY,
+    "not tried",
+    "reached only 2",
+    (run) => {
+      run.end.invocations = sharedBatches(30).flatMap(({ reader, deliveries }) =>
+        deliveries.map(({ eventId }) => batch(reader, [eventId], 5_000)),
+      );
+    },
+  ],
+  [
+    LOOP,
+    "failed",
+    "loop-17 was written",
+    (run) => run.end.rows.set(keys.event("consumer", "loop-17"), { n: 1 }),
+  ],
+  [LOOP, "failed", "not written: loop-16", (run) => (written(run, "loop-16").n = 0)],
+  [LOOP, "failed", "more than once: loop-2", (run) => (written(run, "loop-2").n = 2)],
+  [LOOP, "failed", "no open dead letter", (run) => run.end.deadLetters.shift()],
+  [LOOP, "failed", "does not name", (run) => (run.end.deadLetters[0].detail = "")],
+  [LOOP, "not tried", "not written: loop-16", leaveUnwritten("loop-16")],
+  [
+    PAUSE,
+    "failed",
+    "too early: standard-retry-after",
+    (run) => (startedAt(run, 23_000)[0].startedAt = 21_000),
+  ],
+  [
+    PAUSE,
+    "failed",
+    "too early: fifo-subscriber-retry-after",
+    (run) => (startedAt(run, 23_000)[3].startedAt = 5_000),
+  ],
+  [PAUSE, "failed", "not finished", unhandle("standard-retry-after")],
+  [
+    PAUSE,
+    "not tried",
+    "before the visibility timeout",
+    (run) => {
+      for (const retry of startedAt(run, 23_000)) retry.startedAt = 201_000;
+    },
+  ],
+  [TOTAL, "failed", "is 821, and must be 820", (run) => (run.end.rows.get(keys.sales).n = 821)],
+  [TOTAL, "failed", "is 819, and must be 820", (run) => (run.end.rows.get(keys.sales).n = 819)],
+  [TOTAL, "failed", "not written: sale-3", (run) => (written(run, "sale-3").n = 0)],
+  [TOTAL, "not tried", "no batch had two", (run) => startedAt(run, 6_000)[0].deliveries.pop()],
+  [TOTAL, "not tried", "no sale was delivered again", (run) => run.end.invocations.pop()],
+])("%s: %s, with %s", ([name, result, detail, change]) => {
+  const run = busyRun();
+  expect(lineOf(name, run)?.result).toBe("held");
+  change(run);
+  expect(lineOf(name, run)).toEqual({ name, result, detail: expect.stringContaining(detail) });
+});
+
 test("the experiment with a backslash holds with either spelling, and names it", () => {
   const name = "a filter passes a type with a backslash";
   const run = calmRun();
@@ -380,7 +496,11 @@ test("a snapshot with one half of a transaction is taken again", async () => {
 });
 
 test("a redrive and sending again have held only if they have had their effect", () => {
-  const lines = ["a redrive records a dead letter", "an event can be sent again at once"];
+  const lines = [
+    "a redrive records a dead letter",
+    "a redrive counts a loop from the start",
+    "an event can be sent again at once",
+  ];
   const run = calmRun();
   run.end = structuredClone(run.beforeActions);
   expect(namesWith("failed", run)).toEqual(lines);
@@ -390,6 +510,9 @@ test("a redrive and sending again have held only if they have had their effect",
     run.end.rows.set(pk, { ...written(run), pk });
     run.end.deadLetters.find((one: Open) => one.event_id === id).status = "resolved";
   }
+  for (let number = 17; number <= 32; number++)
+    run.end.rows.set(keys.event("consumer", `loop-${number}`), { n: 1 });
+  run.end.deadLetters.push(endOfLoop("loop-33"));
   for (const { id, component } of plan.resent)
     run.end.invocations.push(
       invocation(subscriberOf[component], id, 9_000, { id: "second", hash: "a" }),
@@ -417,7 +540,7 @@ test("a late event and a throttled request are not failures of a guarantee", () 
 
 test("the order has held only if the events behind each fault have their place in it", () => {
   const evidence = calmRun();
-  evidence.end.struck = new Set(planned.map(({ id }) => id));
+  evidence.end.struck = new Map(planned.map(({ id }) => [id, 0]));
   expect(namesWith("not tried", evidence)).toContain("isolation");
 });
 

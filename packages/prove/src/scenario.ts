@@ -7,9 +7,11 @@ import { keys } from "./app/payload.ts";
 import {
   type Component,
   components,
+  ORDERS_PER_SECOND,
   type PlannedEvent,
   plan,
   planned,
+  steadyTraffic,
   subscriberOf,
   valid,
   withFault,
@@ -67,6 +69,7 @@ const DELAY_SECONDS = 900;
 export function createScenario(stage: Stage, waits: Waits, signal: AbortSignal) {
   const { outputs } = stage;
   const history: Snapshot[] = [];
+  const traffic = steadyTraffic(waits);
   const pause = () => wait(waits.pollSeconds * 1_000, undefined, { signal });
 
   /** Repeats a call, so that a short gap in the network does not end the run. */
@@ -138,6 +141,19 @@ export function createScenario(stage: Stage, waits: Waits, signal: AbortSignal) 
     });
   }
 
+  async function sendOrders(): Promise<void> {
+    const sends: Promise<void>[] = [];
+    for (const { order } of traffic) {
+      // Not awaited, because the way to a distant region must not lower the rate.
+      const sending = patiently(() => stage.send([order]));
+      // Its error is thrown below.
+      sending.catch(() => {});
+      sends.push(sending);
+      await wait(1_000 / ORDERS_PER_SECOND, undefined, { signal });
+    }
+    await Promise.all(sends);
+  }
+
   async function causeFaults() {
     // First, while a new account still has a free function for it.
     say("Posting a signed webhook, and one with a wrong signature");
@@ -151,15 +167,36 @@ export function createScenario(stage: Stage, waits: Waits, signal: AbortSignal) 
     say(`Sending ${plan.together.length} messages with duplicates and errors`);
     await stage.send([...plan.together, ...plan.mismatches]);
 
-    say(`Waiting for the sweeper, and ${waits.visibilitySeconds} seconds for the killed batches`);
+    say(
+      `Sending orders for ${waits.steadySeconds} seconds. A subscriber sends a follow-up for each`,
+    );
+    await Promise.all([
+      sendOrders(),
+      // The judges also need the snapshots of this time, in which rows are pending.
+      until(waits.steadySeconds, ({ inbox }) => {
+        sayNowAndThen(`${inbox.size} recorded`);
+        return false;
+      }),
+    ]);
+
+    say(
+      `Waiting for the sweeper. A killed batch is delivered again after ${waits.visibilitySeconds} seconds`,
+    );
     const sent = valid.filter((event) => !plan.resent.includes(event));
-    const refused = [...planned.filter(({ refusal }) => refusal), ...plan.mismatches];
+    const refused = [
+      ...planned.filter(({ refusal }) => refusal),
+      ...plan.mismatches,
+      plan.loop.refused,
+    ];
     const killed = withFault("die-after-commit", "die-after-publish");
     const hasSettled = await settle(
       waits.mostSeconds,
       (now) =>
         sent.every((event) => copiesOf(now, event).size > 0) &&
         areHandled(sent.filter(({ fault }) => fault !== "subscriber-gives-up"))(now) &&
+        areHandled([...plan.sales, ...traffic.flatMap(({ order, label }) => [order, label])])(
+          now,
+        ) &&
         refused.every((event) => refusalOf(now, event)) &&
         killed.every((event) => invocationsWith(now, event).length > 1),
     );
@@ -192,7 +229,7 @@ export function createScenario(stage: Stage, waits: Waits, signal: AbortSignal) 
       subscriber: subscriberOf[component],
       events: { event_ids: idsOf([...withFault("subscriber-gives-up"), ...plan.first]) },
     });
-    const message_ids = own(withFault("give-up")).flatMap(
+    const message_ids = own([...withFault("give-up"), plan.loop.refused]).flatMap(
       (event) => refusalOf(before, event)?.message_id ?? [],
     );
     if (message_ids.length === 0) return [resend, replay];
@@ -226,6 +263,7 @@ export function createScenario(stage: Stage, waits: Waits, signal: AbortSignal) 
       seconds,
       (now) =>
         areHandled(withFault("give-up", "subscriber-gives-up"))(now) &&
+        refusalOf(now, plan.redrivenLoop.refused) !== undefined &&
         plan.resent.every((event) => copiesOf(now, event).size > 1),
     );
 

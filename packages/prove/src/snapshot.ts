@@ -39,8 +39,8 @@ export interface Snapshot {
   readonly deadLetters: readonly DeadLetter[];
   /** The oldest first. */
   readonly invocations: readonly Invocation[];
-  /** The ids of the events whose fault has happened. */
-  readonly struck: ReadonlySet<string>;
+  /** When each fault has happened, in epoch milliseconds, by event id. */
+  readonly struck: ReadonlyMap<string, number>;
 }
 
 export async function takeSnapshot({ outputs, scan }: Stage): Promise<Snapshot> {
@@ -67,7 +67,9 @@ export async function takeSnapshot({ outputs, scan }: Stage): Promise<Snapshot> 
     invocations: notes
       .filter((note) => note.kind === "invocation")
       .toSorted((a, b) => a.startedAt - b.startedAt),
-    struck: new Set(notes.flatMap((note) => (note.kind === "fault" ? note.eventId : []))),
+    struck: new Map(
+      notes.flatMap((note) => (note.kind === "fault" ? [[note.eventId, note.at]] : [])),
+    ),
   };
 }
 

@@ -3,6 +3,8 @@ export interface Waits {
   readonly pollSeconds: number;
   /** Until SQS delivers the batch of a killed function again. */
   readonly visibilitySeconds: number;
+  /** How long orders keep arriving. Meanwhile, the killed batches wait for their redelivery. */
+  readonly steadySeconds: number;
   /** Nothing more is expected after so long without a waiting message or a pending row. */
   readonly quietSeconds: number;
   /** A message must be this old before its age is compared. */
@@ -19,6 +21,7 @@ export interface Waits {
 export const onAws: Waits = {
   pollSeconds: 3,
   visibilitySeconds: 200,
+  steadySeconds: 120,
   quietSeconds: 150,
   ageSeconds: 120,
   faultSeconds: 60,
@@ -29,6 +32,7 @@ export const onAws: Waits = {
 export const inRehearsal: Waits = {
   pollSeconds: 1,
   visibilitySeconds: 40,
+  steadySeconds: 60,
   quietSeconds: 20,
   ageSeconds: 20,
   faultSeconds: 60,

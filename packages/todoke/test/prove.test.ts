@@ -56,7 +56,6 @@ test("the command of the manual proves the guarantees, and removes its stage", s
     "conflicting transactions are retried",
     "alarms fire and reach their address",
     "CloudFront passes the dashboard's requests on",
-    "Lambda counts a chain per message",
   ]);
   expect(status).toBe(0);
   expect(rehearsal.signIn.keys().filter((key) => !key.startsWith("shown-"))).toEqual([]);

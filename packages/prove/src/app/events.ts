@@ -1,8 +1,9 @@
-import { defineEvent, GiveUp } from "todoke";
+import { setTimeout as wait } from "node:timers/promises";
+import { defineEvent, GiveUp, mergeable, RetryAfter } from "todoke";
 import * as z from "zod";
 import { die, isDue, noteFault } from "./faults.ts";
 import { FIXED } from "./note.ts";
-import { CONSUMER, filteredTypes, keys, Payload, types } from "./payload.ts";
+import { CONSUMER, filteredTypes, keys, Payload, RETRY_AFTER_SECONDS, types } from "./payload.ts";
 import { countWrites, dynamodb, hasNote, linkOf, update } from "./tables.ts";
 
 const TableName = linkOf("Rows").name;
@@ -13,6 +14,10 @@ async function causeFault(payload: Payload): Promise<null> {
   if (await isDue(payload, "throw")) {
     await noteFault(id, "throw");
     throw new Error("The proof has asked for this error");
+  }
+  if (await isDue(payload, "retry-after")) {
+    await noteFault(id, "retry-after");
+    throw new RetryAfter(RETRY_AFTER_SECONDS);
   }
   if (fault === "give-up" && !(await hasNote(FIXED))) {
     await noteFault(id, fault);
@@ -85,9 +90,40 @@ const wide = defineEvent({
   notify,
 });
 
+const inSeries = {
+  schema: Payload,
+  eventId,
+  write: (payload: Payload) => countWrites(CONSUMER, payload),
+  notify,
+};
+
+/** An idle consumer gets each message alone. While it waits, orders and labels gather for one batch. */
+const ORDER_MILLISECONDS = 700;
+
+const order = defineEvent({
+  ...inSeries,
+  type: types.order,
+  load: () => wait(ORDER_MILLISECONDS, null),
+});
+export const label = defineEvent({ ...inSeries, type: types.label });
+export const loop = defineEvent({ ...inSeries, type: types.loop });
+
+const sale = defineEvent({
+  ...inSeries,
+  type: types.sale,
+  write: (payload) => [
+    ...countWrites(CONSUMER, payload),
+    mergeable(update(keys.sales, "ADD n :amount", { ":amount": payload.number })),
+  ],
+});
+
 export const events = [
   ...[types.plain, types.webhook, ...filteredTypes].map(counted),
   faulty,
   stale,
   wide,
+  order,
+  label,
+  loop,
+  sale,
 ];

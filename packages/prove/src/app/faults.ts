@@ -8,7 +8,7 @@ const keyOf = (eventId: string): string => `fault/${eventId}`;
 
 /** The command counts a fault as tried only if it has this note. */
 export const noteFault = (eventId: string, fault: Fault): Promise<void> =>
-  writeNote(keyOf(eventId), { kind: "fault", eventId, fault });
+  writeNote(keyOf(eventId), { kind: "fault", eventId, fault, at: Date.now() });
 
 /** Whether the event names this fault, and has not had it yet. */
 export const isDue = async ({ id, fault }: Payload, wanted: Fault): Promise<boolean> =>

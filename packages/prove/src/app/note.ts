@@ -29,7 +29,7 @@ export const Note = z.discriminatedUnion("kind", [
     /** The messages that it has asked SQS to deliver again. */
     failed: z.array(z.string()).optional(),
   }),
-  z.object({ kind: z.literal("fault"), eventId: z.string(), fault: Fault }),
+  z.object({ kind: z.literal("fault"), eventId: z.string(), fault: Fault, at: z.number() }),
   z.object({ kind: z.literal("fixed") }),
 ]);
 export type Note = z.infer<typeof Note>;

@@ -15,6 +15,13 @@ export const types = {
   /** Reads the widest row that `get` accepts. */
   wide: "proof.guarded",
   webhook: "shop.paid",
+  /** The subscriber sends one label for each order. */
+  order: "proof.ordered",
+  label: "proof.labelled",
+  /** The subscriber answers each with the next. */
+  loop: "proof.looped",
+  /** Adds its number to one row, with `mergeable`. */
+  sale: "proof.sold",
 } as const;
 
 /** The `types` of the subscriber with a filter. */
@@ -35,6 +42,8 @@ export const Fault = z.enum([
   "sns-down",
   "throw",
   "subscriber-throws",
+  "retry-after",
+  "subscriber-retry-after",
   /** Until the command has written the note `FIXED`. */
   "give-up",
   "subscriber-gives-up",
@@ -44,11 +53,20 @@ export const Fault = z.enum([
 ]);
 export type Fault = z.infer<typeof Fault>;
 
+/** Longer than the first quick retries, and shorter than the visibility timeout. */
+export const RETRY_AFTER_SECONDS = 20;
+
+/** The events of a series have a number, from 1. */
+export type Series = "order" | "label" | "loop" | "sale";
+export const idIn = (series: Series, number: number): string => `${series}-${number}`;
+
 export const Payload = z.object({
   id: z.string(),
   /** Only on the FIFO queue. */
   group: z.string().optional(),
   fault: Fault.optional(),
+  /** Only in a series. */
+  number: z.number().optional(),
   text: z.string(),
   /** An integer beyond 2^53. */
   big: z.union([z.bigint(), z.string()]).transform(String),
@@ -65,8 +83,9 @@ export const keys = {
   event: (writer: string, id: string): string => `${writer}/event/${id}`,
   /** Its `ids` are the group's events, in the order of their commits. */
   order: (writer: string, group: string): string => `${writer}/order/${group}`,
-  /** Every event of the standard queue adds 1 to it, so that transactions conflict. */
+  /** The standard queue's events add 1 to it, so that transactions conflict. A series does not. */
   total: "total",
+  sales: "sales",
   changing: (id: string): string => `changing/${id}`,
   wide: "wide",
 };

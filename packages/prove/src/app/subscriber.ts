@@ -1,28 +1,40 @@
 import { hash } from "node:crypto";
 import { parseJson } from "@todoke/core/base/json";
 import { asObject } from "@todoke/core/base/object";
-import { createSubscriber, GiveUp } from "todoke/subscriber";
+import { createSubscriber, GiveUp, RetryAfter } from "todoke/subscriber";
+import { label, loop } from "./events.ts";
 import { dieAfter, isDue, noteFault } from "./faults.ts";
 import { FIXED } from "./note.ts";
-import { Payload } from "./payload.ts";
+import { idIn, Payload, RETRY_AFTER_SECONDS, types } from "./payload.ts";
 import { countWrites, hasNote, linkOf } from "./tables.ts";
 import { watched } from "./watch.ts";
 
 const name = process.env.SUBSCRIBER ?? "";
 
+/** The loop must end even if Todoke does not end it, because it costs money. */
+const LAST_OF_LOOP = 40;
+
 const subscriber = createSubscriber({
   name,
   inbox: linkOf(`${name}Inbox`).name,
-  async on({ body }, { once }) {
+  async on({ body, eventType }, { once, send }) {
     const payload = Payload.parse(body);
     if (await isDue(payload, "subscriber-throws")) {
       await noteFault(payload.id, "subscriber-throws");
       throw new Error("The proof has asked for this error");
     }
+    if (await isDue(payload, "subscriber-retry-after")) {
+      await noteFault(payload.id, "subscriber-retry-after");
+      throw new RetryAfter(RETRY_AFTER_SECONDS);
+    }
     if (payload.fault === "subscriber-gives-up" && !(await hasNote(FIXED))) {
       await noteFault(payload.id, payload.fault);
       throw new GiveUp("The proof has asked for this undelivered notification");
     }
+    const { number = 0 } = payload;
+    if (eventType === types.order) await send(label, { ...payload, id: idIn("label", number) });
+    if (eventType === types.loop && number < LAST_OF_LOOP)
+      await send(loop, { ...payload, id: idIn("loop", number + 1), number: number + 1 });
     await once(countWrites(name, payload));
   },
 });
