@@ -143,6 +143,7 @@ export async function runDeployed(
     const { id, inputs } = mapping;
     const { name, url } = ofArn(inputs.eventSourceArn).outputs;
     const queue = { name: String(name), url: String(url), arn: inputs.eventSourceArn };
+    const functionName = callerOf(functionOf(resources, mapping) ?? missing(inputs.functionName));
     const source = startEventSource({
       sqs: clients.sqs,
       queueUrl: queue.url,
@@ -154,7 +155,8 @@ export async function runDeployed(
         (messaging.findHidden(queue, receiptHandle)?.changedSeconds() ?? Infinity) <
         redeliverySeconds,
       startPaused: !isEnabled(mapping),
-      pool: poolOf(callerOf(functionOf(resources, mapping) ?? missing(inputs.functionName))),
+      chains: { functionName, onStopped: () => onProblem(`${functionName} was stopped as a loop`) },
+      pool: poolOf(functionName),
       onProblem,
     });
     return [id, source] as const;
