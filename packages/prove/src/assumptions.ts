@@ -344,7 +344,7 @@ export const assumptions: Judges = {
   "quick retries come early": quickRetries,
   "RetryAfter delays the retry": retryAfter,
   "a mergeable total is exact": mergedTotal,
-  "steady follow-ups are not stopped": steadyFollowUps,
+  "steady follow-ups are not stopped": ({ end, traffic }) => steadyFollowUps(end, traffic),
   "a loop ends in a dead letter": ({ beforeActions, hasSettled }) =>
     loopEnds(plan.loop, beforeActions, hasSettled),
 

@@ -1,40 +1,12 @@
 // The judges of follow-ups: steady traffic must flow, and a real loop must end.
-import { CONSUMER, types } from "./app/payload.ts";
-import { LONGEST_CHAIN, type Loop, steadyTraffic, subscriberOf } from "./plan.ts";
-import type { Evidence } from "./scenario.ts";
+
+import { types } from "./app/payload.ts";
+import { CONVINCING_COUNT, inheritedCount } from "./inherited-count.ts";
+import { LONGEST_CHAIN, type Loop, ORDERS_PER_SECOND, type Shipment } from "./plan.ts";
 import { refusalOf, type Snapshot, timesHandled, timesWritten } from "./snapshot.ts";
 import { named, type Verdict, verdict } from "./verdict.ts";
 
-/** Lambda stops a chain at "approximately" 16 invocations, so the traffic must go clearly beyond that. */
-const CONVINCING_COUNT = 20;
-
-/**
- * How high Lambda's count for the consumer would have grown, if each label had inherited the count of
- * its order's batch. A batch takes the highest count of its messages. Without shared batches, it is 2.
- */
-function inheritedCount({ end, waits }: Evidence): number {
-  const labelOf = new Map(steadyTraffic(waits).map(({ order, label }) => [order.id, label.id]));
-  const ofLabels = new Map<string, number>();
-  const ofNotifications = new Map<string, number>();
-  for (const { reader, deliveries } of end.invocations) {
-    const ids = deliveries.map(({ eventId }) => eventId);
-    const highest = (counts: ReadonlyMap<string, number>) =>
-      Math.max(...ids.map((id) => counts.get(id) ?? 0));
-    // Only an event's first delivery counts, because a duplicate sends nothing.
-    if (reader === CONSUMER) {
-      for (const id of ids)
-        if (!ofNotifications.has(id)) ofNotifications.set(id, highest(ofLabels) + 1);
-    } else if (reader === subscriberOf.standard) {
-      const labels = ids.flatMap((id) => labelOf.get(id) ?? []);
-      for (const id of labels) if (!ofLabels.has(id)) ofLabels.set(id, highest(ofNotifications));
-    }
-  }
-  return Math.max(0, ...ofNotifications.values());
-}
-
-export function steadyFollowUps(evidence: Evidence): Verdict {
-  const { end, waits } = evidence;
-  const traffic = steadyTraffic(waits);
+export function steadyFollowUps(end: Snapshot, traffic: readonly Shipment[]): Verdict {
   const events = traffic.flatMap(({ order, label }) => [order, label]);
   const refused = events.filter(({ id }) =>
     end.deadLetters.some(({ event_id }) => event_id === id),
@@ -44,7 +16,7 @@ export function steadyFollowUps(evidence: Evidence): Verdict {
     (one) => timesWritten(end, one) === 0 || timesHandled(end, one) === 0,
   );
   const doubled = events.filter((one) => timesWritten(end, one) > 1 || timesHandled(end, one) > 1);
-  const count = inheritedCount(evidence);
+  const count = inheritedCount(end, traffic);
   return verdict({
     violations: [
       named("a dead letter", refused),
@@ -55,7 +27,7 @@ export function steadyFollowUps(evidence: Evidence): Verdict {
       count < CONVINCING_COUNT &&
         `too few batches were shared: an inherited count would have reached only ${count}`,
     ],
-    held: `${traffic.length} orders in ${waits.steadySeconds} seconds each got their follow-up; an inherited count would have reached ${count}`,
+    held: `${traffic.length} orders in ${Math.round(traffic.length / ORDERS_PER_SECOND)} seconds each got their follow-up; an inherited count would have reached ${count}`,
   });
 }
 

@@ -37,7 +37,7 @@ function describeRun({ id, caller, region, isAws }: Account, stage: string): str
   as       ${caller}
   region   ${region}
   stage    ${stage} (new)
-  time     about 15 minutes, by our estimate, and up to 40 if events are stuck
+  time     about 15 minutes, by our estimate, and up to 45 if events are stuck
   cost     less than 10 US cents, by our estimate
 
 If this region has no SST app yet, SST also creates its two buckets and an ECR repository. These stay.

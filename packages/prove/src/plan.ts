@@ -1,6 +1,5 @@
 // The events that the proof sends, and what must become of each.
 import { type Fault, idIn, type Series, types } from "./app/payload.ts";
-import type { Waits } from "./waits.ts";
 
 export const components = ["standard", "fifo"] as const;
 export type Component = (typeof components)[number];
@@ -122,12 +121,12 @@ const inSeries = (series: Series, number: number): PlannedEvent => ({
 
 export const ORDERS_PER_SECOND = 3;
 
-/** The command sends each order, and the subscriber its label. */
-export const steadyTraffic = ({ steadySeconds }: Waits) =>
-  times(steadySeconds * ORDERS_PER_SECOND, (index) => ({
-    order: inSeries("order", index + 1),
-    label: inSeries("label", index + 1),
-  }));
+/** The command sends the order, and the subscriber its label. */
+export const shipment = (number: number) => ({
+  order: inSeries("order", number),
+  label: inSeries("label", number),
+});
+export type Shipment = ReturnType<typeof shipment>;
 
 /** Todoke records so many events of one chain. Lambda allows about as many invocations. */
 export const LONGEST_CHAIN = 16;

@@ -4,7 +4,7 @@ import { page } from "@todoke/testing/manual";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { keys } from "./app/payload.ts";
 import { guarantees } from "./guarantees.ts";
-import { BIG, plan, planned, steadyTraffic, subscriberOf, TEXT, valid, withFault } from "./plan.ts";
+import { BIG, plan, planned, shipment, subscriberOf, TEXT, valid, withFault } from "./plan.ts";
 import { exitStatus, judge, missingLines, toReport } from "./report.ts";
 import type { Evidence } from "./scenario.ts";
 import { takeStillSnapshot } from "./snapshot.ts";
@@ -24,7 +24,7 @@ const invocation = (reader: string, eventId: string, startedAt: number, copy?: o
   failed: [],
 });
 
-const traffic = steadyTraffic(onAws);
+const traffic = Array.from({ length: 30 }, (_, index) => shipment(index + 1));
 const inSeries = [
   ...traffic.flatMap(({ order, label }) => [order, label]),
   ...plan.sales,
@@ -79,6 +79,7 @@ function calmRun(): Open {
     end,
     hasSettled: true,
     webhook: { signed: { status: 200, body: {} }, forged: { status: 401, body: {} } },
+    traffic,
     actions: [],
     activity: [],
     overview: { status: 200, body: { causes: [] } },
@@ -418,7 +419,7 @@ const PAUSE = "RetryAfter delays the retry";
 const TOTAL = "a mergeable total is exact";
 
 test.for<[string, string, string, (run: Open) => unknown]>([
-  [STEADY, "failed", "stuck or lost: label-360", leaveUnwritten("label-360")],
+  [STEADY, "failed", "stuck or lost: label-30", leaveUnwritten("label-30")],
   [STEADY, "failed", "stuck or lost: order-9", unhandle("order-9")],
   [STEADY, "failed", "a dead letter: label-9", (run) => deadLetter(run, "label-9")],
   [STEADY, "failed", "more than once: label-9", (run) => (written(run, "label-9").n = 2)],

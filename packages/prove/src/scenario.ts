@@ -4,6 +4,7 @@ import { setTimeout as wait } from "node:timers/promises";
 import { errorText } from "@todoke/core/base/errors";
 import { FIXED } from "./app/note.ts";
 import { keys } from "./app/payload.ts";
+import { CONVINCING_COUNT, inheritedCount } from "./inherited-count.ts";
 import {
   type Component,
   components,
@@ -11,7 +12,8 @@ import {
   type PlannedEvent,
   plan,
   planned,
-  steadyTraffic,
+  type Shipment,
+  shipment,
   subscriberOf,
   valid,
   withFault,
@@ -47,6 +49,8 @@ export interface Evidence {
   /** False if messages or pending rows were left when the time was over. */
   readonly hasSettled: boolean;
   readonly webhook: { readonly signed: Answer; readonly forged: Answer };
+  /** The steady orders that were sent. */
+  readonly traffic: readonly Shipment[];
   readonly actions: readonly Action[];
   readonly activity: readonly Answer[];
   /** Of the component that has the webhook. */
@@ -63,13 +67,16 @@ export interface Evidence {
 /** The most attributes that a row of `get` may have: its guard then has 299 operators. */
 const WIDE_ATTRIBUTES = 150;
 
+/** On AWS, the killed batches wait longer, so the orders add no time. */
+const MOST_STEADY_SECONDS = 180;
+
 /** SQS's maximum. */
 const DELAY_SECONDS = 900;
 
 export function createScenario(stage: Stage, waits: Waits, signal: AbortSignal) {
   const { outputs } = stage;
   const history: Snapshot[] = [];
-  const traffic = steadyTraffic(waits);
+  const traffic: Shipment[] = [];
   const pause = () => wait(waits.pollSeconds * 1_000, undefined, { signal });
 
   /** Repeats a call, so that a short gap in the network does not end the run. */
@@ -141,16 +148,24 @@ export function createScenario(stage: Stage, waits: Waits, signal: AbortSignal) 
     });
   }
 
+  /** It goes on beyond its time until enough batches were shared, because a slow stage has fewer. */
   async function sendOrders(): Promise<void> {
     const sends: Promise<void>[] = [];
-    for (const { order } of traffic) {
-      // Not awaited, because the way to a distant region must not lower the rate.
-      const sending = patiently(() => stage.send([order]));
+    // No send waits for the one before it: the way to a distant region must not lower the rate.
+    const timer = setInterval(() => {
+      const next = shipment(traffic.length + 1);
+      traffic.push(next);
+      const sending = patiently(() => stage.send([next.order]));
       // Its error is thrown below.
       sending.catch(() => {});
       sends.push(sending);
-      await wait(1_000 / ORDERS_PER_SECOND, undefined, { signal });
-    }
+      if (traffic.length === MOST_STEADY_SECONDS * ORDERS_PER_SECOND) clearInterval(timer);
+    }, 1_000 / ORDERS_PER_SECOND);
+    await until(MOST_STEADY_SECONDS, (now) => {
+      sayNowAndThen(`${traffic.length} orders sent`);
+      const isLongEnough = traffic.length >= waits.steadySeconds * ORDERS_PER_SECOND;
+      return isLongEnough && inheritedCount(now, traffic) >= CONVINCING_COUNT;
+    }).finally(() => clearInterval(timer));
     await Promise.all(sends);
   }
 
@@ -168,16 +183,9 @@ export function createScenario(stage: Stage, waits: Waits, signal: AbortSignal) 
     await stage.send([...plan.together, ...plan.mismatches]);
 
     say(
-      `Sending orders for ${waits.steadySeconds} seconds. A subscriber sends a follow-up for each`,
+      `Sending orders for at least ${waits.steadySeconds} seconds. A subscriber sends a follow-up for each`,
     );
-    await Promise.all([
-      sendOrders(),
-      // The judges also need the snapshots of this time, in which rows are pending.
-      until(waits.steadySeconds, ({ inbox }) => {
-        sayNowAndThen(`${inbox.size} recorded`);
-        return false;
-      }),
-    ]);
+    await sendOrders();
 
     say(
       `Waiting for the sweeper. A killed batch is delivered again after ${waits.visibilitySeconds} seconds`,
@@ -277,6 +285,7 @@ export function createScenario(stage: Stage, waits: Waits, signal: AbortSignal) 
       end: await takeStillSnapshot(look),
       hasSettled: hasSettled && hasSettledAgain,
       webhook,
+      traffic,
       actions: actions.flat(),
       activity: await Promise.all(components.map((name) => stage.api(name, "/activity"))),
       overview: await stage.api(plan.forged.component, "/overview"),

@@ -3,7 +3,7 @@ export interface Waits {
   readonly pollSeconds: number;
   /** Until SQS delivers the batch of a killed function again. */
   readonly visibilitySeconds: number;
-  /** How long orders keep arriving. Meanwhile, the killed batches wait for their redelivery. */
+  /** Orders keep arriving for at least this time. Meanwhile, the killed batches wait for their redelivery. */
   readonly steadySeconds: number;
   /** Nothing more is expected after so long without a waiting message or a pending row. */
   readonly quietSeconds: number;

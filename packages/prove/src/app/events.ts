@@ -98,7 +98,7 @@ const inSeries = {
 };
 
 /** An idle consumer gets each message alone. While it waits, orders and labels gather for one batch. */
-const ORDER_MILLISECONDS = 700;
+const ORDER_MILLISECONDS = 1_000;
 
 const order = defineEvent({
   ...inSeries,
