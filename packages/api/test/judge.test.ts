@@ -108,6 +108,7 @@ const lostRows = {
   last_at: began,
 };
 const definitions = {
+  reported_at: began,
   types: [{ type: "order.paid", aliases: ["order.settled"], has_notification: true, since: began }],
 };
 /** Mail's last report. It is newer than the definition. */
@@ -402,10 +403,20 @@ test.each<[string, Change, string[]]>([
     },
     [],
   ],
+  [
+    "it filters out the type",
+    (now) => ({ ...mailFilters(now), deployedAt: began }),
+    ["type_missed"],
+  ],
+  [
+    "the consumer has not run since the deploy of its filter",
+    (now) => ({ ...mailFilters(now), deployedAt: new Date(BEGAN + 1).toISOString() }),
+    [],
+  ],
   ["its `on` is a function", mailReports({ handlers: null }), []],
   ["its function has several subscribers", mailReports({ created: ["I/a", "I/b"] }), []],
   [
-    "the consumer has not answered",
+    "the consumer has never run",
     (now) => ({ ...mailReports({})(now), definitions: undefined }),
     [],
   ],

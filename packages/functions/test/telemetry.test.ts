@@ -184,6 +184,8 @@ test("the first batch replaces the stored definitions, and an unchanged one keep
   const types = await storedTypes();
   expect(types?.filter((one) => one.since === since)).toEqual([kept]);
   expect(types?.map(({ type }) => type)).toContain("season.opened");
+  const { reported_at } = Object(await getOpsRow(flags.definitions, ops()));
+  expect(reported_at).toBe(types?.find(({ type }) => type === "season.opened")?.since);
 });
 
 test("a probe stores the definitions too, and a consumer on a shared topic removes them", async () => {

@@ -40,7 +40,7 @@ export interface FirstFacts {
   readonly groups: c.Overview["groups"];
   readonly ignoredTypes: readonly IgnoredType[];
   readonly lostWork: readonly LostWorkColumns[];
-  /** Undefined until the sweeper has asked the consumer. */
+  /** Undefined until the consumer has run. */
   readonly definitions: DefinitionsColumns | undefined;
   /** Since then, many events were sent with `tx`, and none had a commit. */
   readonly rolledBackSince: string | undefined;

@@ -1,6 +1,7 @@
 // The overview and its parts that have a route of their own: read, judge, remember.
 import { flags } from "@todoke/core/ops/kinds";
 import { getOpsRow } from "@todoke/core/ops/store";
+import { readDeploys } from "../activity/deploys.ts";
 import { noCache } from "../base/cache.ts";
 import type { HealthContext, ScheduleContext } from "../base/context.ts";
 import type * as c from "../contract.ts";
@@ -59,7 +60,10 @@ export async function readSubscribers(
   );
   const judged = complete.map((queue) => judgeSubscriberQueue(queue, memory, topic));
   await save(nextMemory(memory, judged), judged.map((one) => one.progress).some(hasWork));
-  const compared = compareSubscribers({ topic, queues, definitions });
+  // Only the comparison with a filter needs the last deploy.
+  const hasFilter = topic.subscriptions.some(({ types }) => types);
+  const deploys = hasFilter ? await readDeploys(context, sources.cache).catch(() => []) : [];
+  const compared = compareSubscribers({ topic, queues, definitions, deployedAt: deploys[0]?.at });
   return topic.subscriptions.map((one) => judgeSubscriber(one, judged, compared));
 }
 

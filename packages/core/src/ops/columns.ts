@@ -131,6 +131,8 @@ export interface StoredDefinition extends DefinedType {
 export interface DefinitionsColumns {
   /** Missing if others may publish to the consumer's topic. */
   readonly types?: readonly StoredDefinition[] | undefined;
+  /** When a process last stored them, ISO 8601. Since 0.7. */
+  readonly reported_at?: string | undefined;
 }
 
 /**

@@ -58,9 +58,13 @@ async function save(
     await update("REMOVE #types");
     return;
   }
-  const { Attributes = {} } = await update("SET #types = if_not_exists(#types, :types)", {
-    ":types": types.map((one) => ({ ...one, since })),
-  });
+  const { Attributes = {} } = await update(
+    "SET #types = if_not_exists(#types, :types), reported_at = :now",
+    {
+      ":now": since,
+      ":types": types.map((one) => ({ ...one, since })),
+    },
+  );
   const stored = readOpsItem(flags.definitions, Attributes).types;
   // An unchanged definition keeps its time. With a new one, its open problem would seem to be over.
   const next = types.map(

@@ -10,12 +10,16 @@ export type Compared = ReadonlyMap<
   ReturnType<typeof compareHandlers> & { readonly subscriber: string }
 >;
 
-type Known = Pick<Facts, "topic" | "definitions"> & { readonly queues: readonly QueueFacts[] };
+type Known = Pick<Facts, "topic" | "definitions" | "deployedAt"> & {
+  readonly queues: readonly QueueFacts[];
+};
 
 /** It leaves out each subscriber whose handlers are unknown, and all if another component may publish. */
-export function compareSubscribers({ topic, queues, definitions }: Known): Compared {
+export function compareSubscribers({ topic, queues, definitions, deployedAt }: Known): Compared {
   const defined = definitions?.types;
   if (topic === undefined || topic.hasOtherComponent || defined === undefined) return new Map();
+  // One deploy can rename a type and change a filter. Until the consumer runs again, only the filter is new.
+  const isCurrent = (definitions?.reported_at ?? "") >= (deployedAt ?? "");
   const entries = topic.subscriptions.flatMap(({ name: subscriber, queueArn, types }) => {
     const queue = queues.find((one) => queueArn && one.subscriber?.queueArn === queueArn);
     const { report = {} } = queue ?? {};
@@ -29,7 +33,7 @@ export function compareSubscribers({ topic, queues, definitions }: Known): Compa
     const isOlderThanReport = (type: string) =>
       defined.some((one) => one.type === type && Date.parse(one.since) <= reportedAt);
     const certain = missed.filter(({ isFilteredOut, type, wanted }) =>
-      isFilteredOut ? types?.includes(wanted) : isOlderThanReport(type),
+      isFilteredOut ? isCurrent && types?.includes(wanted) : isOlderThanReport(type),
     );
     const known = { subscriber, missed: certain, notes: queue.report ? notes : [] };
     return [[queueArn, known] as const];
