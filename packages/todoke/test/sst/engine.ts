@@ -7,9 +7,11 @@ import { createRequire } from "node:module";
 import { availableParallelism } from "node:os";
 import { dirname, join } from "node:path";
 import { text } from "node:stream/consumers";
+import { isDeepStrictEqual } from "node:util";
 import { type Resource, region } from "@todoke/testing/iam/resource";
 import { lookUp, outputsOf } from "./provider.ts";
 import { refusalToRemove, removedFrom, updatedInputs } from "./replacement.ts";
+import { refusalsOf } from "./rules.ts";
 
 const PULUMI = "@pulumi/pulumi";
 const {
@@ -211,7 +213,17 @@ async function deploy(isPreview: boolean): Promise<number> {
   }
   const all = [...resources.values()];
   const removed = status === 0 ? removedFrom(before, all) : [];
-  const refusals = removed.flatMap((one) => refusalToRemove(one, resources.get(one.urn)) ?? []);
+  // AWS sees only what a deploy creates or changes.
+  const isUnchanged = ({ urn, inputs }: Resource) =>
+    isDeepStrictEqual(
+      JSON.parse(JSON.stringify(inputs)),
+      before.find((old) => old.urn === urn)?.inputs,
+    );
+  const sent = isPreview ? [] : all.filter((one) => !one.external && !isUnchanged(one));
+  const refusals = [
+    ...sent.flatMap((one) => refusalsOf(one, all)),
+    ...removed.flatMap((one) => refusalToRemove(one, resources.get(one.urn)) ?? []),
+  ];
   for (const message of refusals) {
     emit({ diagnosticEvent: { message, color: "never", severity: "error" } });
   }
@@ -222,6 +234,7 @@ async function deploy(isPreview: boolean): Promise<number> {
     (succeeded && !isPreview ? all : before).map((one) => ({
       ...one,
       custom: one.id !== undefined,
+      dependencies: one.dependsOn,
     })),
   );
   emit({ summaryEvent: { resourceChanges: { create: all.length } } });
