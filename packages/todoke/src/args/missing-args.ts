@@ -4,13 +4,14 @@
 // `args.environment.STAGE = "a"` needs an object, as does `(all) => [...all, mine]`: apps could rely on
 // Todoke's functions having one. No value is both, and a transform cannot be tried twice, because it may
 // create resources. So the line of code that reads the argument decides. That line does not show a
-// test of a variable, as in `const { link } = args; if (!link) …`. Such a default gets a warning.
+// test of a variable, as in `const { link } = args; if (!link) …`. So a line that passes the empty
+// value on gets a warning.
 //
 // The empty value must stay an ordinary list or object, so nothing can watch how it is used.
 // `structuredClone` throws for a Proxy, and libraries do not merge an object with another prototype.
 import { type CallingLine, lineThatCalled } from "./calling-line.ts";
 import { emptyArgs, isData, type WhenResolved } from "./function-args.ts";
-import { type Use, useOf } from "./read-in-line.ts";
+import { useOf } from "./read-in-line.ts";
 
 interface Host {
   readonly whenResolved: WhenResolved;
@@ -45,7 +46,7 @@ export function provideMissingArgs(args: object, host: Host): () => void {
 
 interface MissingArg {
   readBy(line: CallingLine | undefined): object | undefined;
-  /** Keeps what a transform has put into the empty value, and warns of a lost default. */
+  /** Keeps what a transform has put into the empty value. */
   settle(): void;
 }
 
@@ -59,51 +60,19 @@ function addApply(value: unknown, { whenResolved }: Host): void {
 
 const isEmpty = (value: unknown): boolean => isData(value) && Object.keys(value).length === 0;
 
-/** A line that has got the empty value. */
-interface Read {
-  readonly line: CallingLine;
-  readonly use: Use;
-}
-
 function createMissingArg(args: object, name: string, empty: object, host: Host): MissingArg {
-  const reads: Read[] = [];
-
   function readBy(line: CallingLine | undefined): object | undefined {
     if (!isEmpty(empty)) return empty;
     // Undefined is what any other function would have. If that is wrong, the deploy fails and says so.
     if (line === undefined) return undefined;
     const use = useOf(name, line);
     if (use === "tested") return undefined;
-    reads.push({ line, use });
+    if (use === "passed on") host.warn(lostDefaultWarning(name, line.text, empty));
     return empty;
   }
 
-  function warnOf(uses: readonly Use[]): void {
-    const read = reads.find(({ use }) => uses.includes(use));
-    if (read) host.warn(lostDefaultWarning(name, read.line.text, empty));
-  }
-
-  function checkResult(result: unknown): unknown {
-    // `args.link?.map(…) ?? [mine]` uses a property, and still loses its default.
-    if (isEmpty(result)) warnOf(["variable", "other", "property"]);
-    return result;
-  }
-
   function settle(): void {
-    if (!isEmpty(empty)) {
-      if (!Object.hasOwn(args, name)) Reflect.set(args, name, empty);
-      return;
-    }
-    const result: unknown = Reflect.get(args, name);
-    if (result === undefined) warnOf(["variable", "other"]);
-    else if (isEmpty(result)) checkResult(result);
-    // `[...(link ?? [mine]), other]` is not empty, and still loses its default.
-    else if (isData(result)) warnOf(["variable"]);
-    else if (reads.some(({ use }) => use !== "spread")) {
-      // `$output(args.link).apply((all) => [...all, mine])` passes the value on, and is right.
-      const checked = host.whenResolved([result], ([resolved]) => checkResult(resolved));
-      Reflect.set(args, name, checked);
-    }
+    if (!isEmpty(empty) && !Object.hasOwn(args, name)) Reflect.set(args, name, empty);
   }
 
   return { readBy, settle };

@@ -3,12 +3,10 @@ import type { CallingLine } from "./calling-line.ts";
 
 /**
  * - `tested`: `args.link ??= …`, `!args.link`, `args.link === …`, `{ link = … }`
- * - `spread`: `...args.link`, `for (const one of args.link)`
- * - `property`: `args.link.length`, `args.link?.includes(db)`
- * - `variable`: `const all = args.link`, `const { link } = args`
- * - `other`: such as `merge(args.link, more)`
+ * - `used`: `...args.link`, `args.link.length`, `Object.keys(args.link)`. No default can follow.
+ * - `passed on`: `const { link } = args`, `merge(args.link, more)`, `args.link?.map(…)`
  */
-export type Use = "tested" | "spread" | "property" | "variable" | "other";
+export type Use = "tested" | "used" | "passed on";
 
 /** The text around one `OBJECT.name`. */
 interface Read {
@@ -20,21 +18,37 @@ interface Read {
 
 export function useOf(name: string, line: CallingLine): Use {
   const key = keyAt(name, line);
-  if (key !== undefined) return key.endsWith(" = ") ? "tested" : "variable";
+  if (key !== undefined) return key.endsWith(" = ") ? "tested" : "passed on";
   const reads = readsIn(name, line.text);
   // The column is that of the read, of its statement, or of a `??=` behind it.
   const own = reads.find(({ end }) => end + 2 >= line.column);
   if (own === undefined) {
     const hasDefault = new RegExp(`[{,] ${name}(: [\\w$]+)? = `).test(line.text);
-    return hasDefault || reads.some(isTested) ? "tested" : "other";
+    return hasDefault || reads.some(isTested) ? "tested" : "passed on";
   }
   if (isTested(own)) return "tested";
-  if (/^(\?\.|[.[])/.test(own.after)) return "property";
-  if (/(\.\.\.| of | in )$/.test(own.before)) return "spread";
+  // Their result is not undefined either, so `args.link?.map(…) ?? [mine]` loses its default.
+  if (/^\?\.(apply|concat|filter|flat|flatMap|map|reduce|slice|to[A-Z]\w+)\(/.test(own.after))
+    return "passed on";
+  if (/^(\?\.|[.[])/.test(own.after) || /(\.\.\.| of | in )$/.test(own.before)) return "used";
   // As in `Array.isArray(args.link) ? … : args.link ?? [mine]`. A test of another object does not
   // count: `Object.assign(args.environment, config.environment ?? {})`.
   if (reads.some((one) => one.object === own.object && isTested(one))) return "tested";
-  return own.before.endsWith("= ") && /^[;,]/.test(own.after) ? "variable" : "other";
+  return isForBuiltIn(own) || isSpreadByCallback(own, line.body) ? "used" : "passed on";
+}
+
+/** `Object.assign({}, args.environment)`, `{ ...structuredClone(args.nodejs), … }` */
+const isForBuiltIn = ({ before, after }: Read): boolean =>
+  /\bObject\.(assign|entries|getPrototypeOf|keys|values)\([^()]*$/.test(before) ||
+  (before.endsWith("...structuredClone(") && /^\)(,|]| }|$)/.test(after));
+
+/** `$output(args.link).apply((all) => [...all, mine])`, where `all` has no other use. */
+function isSpreadByCallback({ before, after }: Read, body: string): boolean {
+  const [, parameter, rest = ""] =
+    /^\)\.apply\(\s*\((\w+)\) =>(.*)/s.exec(`${after}\n${body}`) ?? [];
+  if (parameter === undefined || !/output\d*\)?\($/.test(before)) return false;
+  const spreads = new RegExp(`\\.\\.\\.${parameter}(,|]|\\s+[}\\]]|$)`, "g");
+  return !new RegExp(`\\b${parameter}\\b`).test(rest.replace(spreads, ""));
 }
 
 /** The key of a destructuring that is at the column, such as `link,` or `link = `. */
